@@ -8,7 +8,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// System adds a part of the event's System element by its path: "EventID", "Provider_Name", "TimeCreated_SystemTime".
+// System adds a value from the <System> element of a Windows event to e. path names the element, followed by the
+// attribute if there is one: "EventID", "Provider_Name", "TimeCreated_SystemTime".
 func System(e *event.Event, path, value string) {
 	switch path {
 	case "TimeCreated_SystemTime", "TimeCreated":
@@ -30,8 +31,8 @@ func System(e *event.Event, path, value string) {
 	Data(e, path, value)
 }
 
-// Data adds a value of the event's own data under the name that Windows gives it. Values of one name that follow each
-// other are a list.
+// Data adds a value from the <EventData> of a Windows event to e, under the name that Windows gives it. Consecutive
+// values with the same name become a list.
 func Data(e *event.Event, key, value string) {
 	if value == "" {
 		return
@@ -45,8 +46,9 @@ func Data(e *event.Event, key, value string) {
 }
 
 // dataName returns the field name for a key of EventData, ignoring spaces ("Process Name" is ProcessName, as in Sigma).
-// A key that is also a part of System keeps a separate name: the log that was cleared differs from the log that reports
-// it.
+//
+// A key that also occurs in <System> gets a separate field, because its meaning differs. For example, when a log is
+// cleared, Channel in EventData is the cleared log, and Channel in System is the log that reports it.
 func dataName(key string) string {
 	key = strings.ReplaceAll(key, " ", "")
 	if name, ok := event.LookupAlias(key); ok && !strings.HasPrefix(name.String(), "winlog.") {

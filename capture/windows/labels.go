@@ -2,10 +2,12 @@ package windows
 
 import "strings"
 
-// labelList maps the name of each value to its labels in the English and Chinese message text of events. Each line has
-// the form "name: label|label". A name that starts with "=" is a heading that identifies the role of the following
-// account. A name that starts with "+" is a part of that account. The name "-" marks labels that only end the previous
-// value.
+// labelList maps the name of each event value to the labels that precede it in English and Chinese message text. Each
+// line has the form "name: label|label". Three kinds of name are special:
+//
+//	=Role  the labels are section headings, such as "Subject", that give the role of the account listed below them
+//	+Part  the labels introduce a detail of that account, such as its user name
+//	-      the labels introduce no value, and only mark the end of the previous one
 const labelList = `
 =Subject: Subject|Creator Subject|使用者|主题|主体|创建者主题|创建者使用者
 =Target: Target Subject|New Logon|Account For Which Logon Failed|Account Whose Credentials Were Used|Account Information|New Account|Target Account
@@ -86,7 +88,7 @@ SubcategoryGuid: Subcategory GUID|子类别 GUID
 -: 共享信息|访问请求信息|应用程序信息|筛选器信息|证书信息|传递服务|传递的服务|模拟级别|受限制的管理员模式|虚拟帐户|提升的令牌|访问|退出状态
 `
 
-// sysmonList are Sysmon's labels, which are the names of its values in every language.
+// sysmonList lists Sysmon's labels. Sysmon does not translate them, so each label is also the name of its value.
 const sysmonList = `RuleName UtcTime ProcessGuid ProcessId Image FileVersion Description Product Company OriginalFileName CommandLine CurrentDirectory User
 LogonGuid LogonId TerminalSessionId IntegrityLevel Hashes ParentProcessGuid ParentProcessId ParentImage ParentCommandLine ParentUser Protocol Initiated
 SourceIsIpv6 SourceIp SourceHostname SourcePort SourcePortName DestinationIsIpv6 DestinationIp DestinationHostname DestinationPort DestinationPortName

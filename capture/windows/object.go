@@ -27,7 +27,8 @@ func Object(e *event.Event, v *fastjson.Value) bool {
 	return true
 }
 
-// readerOf returns the reader of v's form, nil for any other object, and the part of v to give it.
+// readerOf detects the JSON form of v. It returns the function that reads that form, and the value to pass to it, which
+// is the member "Event" if v has one. The function is nil if v is not a Windows event.
 func readerOf(v *fastjson.Value) (func(*event.Event, *fastjson.Value), *fastjson.Value) {
 	if inner := v.Get("Event"); inner != nil {
 		v = inner
@@ -55,7 +56,8 @@ func readNested(e *event.Event, v *fastjson.Value) {
 	}
 }
 
-// readSystem reads <System>: its parts have a text, attributes, or both.
+// readSystem reads the System element. Each of its children has text, XML attributes, or both. An attribute is stored
+// under the name child_attribute, such as Provider_Name.
 func readSystem(e *event.Event, o *fastjson.Object) {
 	o.Visit(func(key []byte, v *fastjson.Value) {
 		if v.Type() != fastjson.TypeObject {
@@ -64,6 +66,8 @@ func readSystem(e *event.Event, o *fastjson.Object) {
 			}
 			return
 		}
+		// XML-to-JSON converters either group the attributes under "#attributes", or prefix their names with "@" or
+		// "-".
 		attributes := v
 		if a := v.Get("#attributes"); a != nil {
 			attributes = a
@@ -120,7 +124,8 @@ func addMembers(e *event.Event, v *fastjson.Value, depth int) {
 	})
 }
 
-// readDataElement reads <Data> in its shapes: a value without a name, several, or objects that name themselves.
+// readDataElement reads a Data element. The element is an unnamed value, an object with a name and a value, or an array
+// of these. Unnamed values are stored under the name "Data".
 func readDataElement(e *event.Event, v *fastjson.Value) {
 	switch v.Type() {
 	case fastjson.TypeArray:
@@ -200,7 +205,7 @@ func readWinlogbeat(e *event.Event, v *fastjson.Value) {
 		}
 	}
 	e.Str(event.Message, firstText(v.Get("message")))
-	v.GetObject().Visit(func(key []byte, m *fastjson.Value) { // values that a module has moved to ECS names
+	v.GetObject().Visit(func(key []byte, m *fastjson.Value) { // a Winlogbeat module may have moved values to ECS fields
 		name := string(key)
 		skipped := []string{"winlog", "event", "@metadata", "agent", "ecs", "log"}
 		if m.Type() == fastjson.TypeObject && !slices.Contains(skipped, name) {
@@ -209,7 +214,8 @@ func readWinlogbeat(e *event.Event, v *fastjson.Value) {
 	})
 }
 
-// addByPath adds the members of an object by their path.
+// addByPath adds v to e under its dotted path, such as process.name. If v is an object, each member is added with its
+// key appended to the path.
 func addByPath(e *event.Event, path string, v *fastjson.Value, depth int) {
 	const depthMax = 8
 	known, ok := event.Lookup(path)

@@ -5,9 +5,12 @@ import (
 	"strings"
 )
 
-// positionList names the values of common events in order, as far as all versions of an event agree. Each line has the
-// form "log|event IDs|names". A number after a name means that the XML has the value in hexadecimal, with that many
-// bits. SUBJECT and TARGET expand to the parts of an account. An indented line continues the one before it.
+// positionList gives names to the values of common Windows events, for records that list the values only by position.
+// It covers only the leading values that are the same in all versions of an event.
+//
+// Each line has the form "log|event IDs|names". A number after a name, as in "ProcessId:64", means that the event's XML
+// form has the value in hexadecimal, with that many bits. SUBJECT and TARGET expand to the names of an account's parts.
+// An indented line continues the one before it.
 const positionList = `
 security|1102|SUBJECT
 security|4624|SUBJECT TargetUserSid TargetUserName TargetDomainName TargetLogonId:64 LogonType LogonProcessName

@@ -18,8 +18,8 @@ var integrityLevels = map[string]string{
 	"S-1-16-20480": "Protected",
 }
 
-// serviceAccounts maps SIDs to the standard names of the accounts that event 4688 names after the computer or in the
-// local language. It is read-only.
+// serviceAccounts maps the SIDs of the built-in service accounts to their standard names. Event 4688 itself gives the
+// computer's name or a localized name for these accounts. The map is read-only.
 var serviceAccounts = map[string]string{
 	"S-1-5-18": `NT AUTHORITY\SYSTEM`,
 	"S-1-5-19": `NT AUTHORITY\LOCAL SERVICE`,
@@ -66,6 +66,8 @@ func Complete(e *event.Event) {
 			addPID(e, event.ProcessPid, eventData("NewProcessId"))
 		}
 	}
+	// account returns the name of one of the event's two accounts. The role "Subject" is the account that created the
+	// process. The role "Target", if present, is the account under which the process runs.
 	account := func(role string) string {
 		if name := serviceAccounts[eventData(role+"UserSid")]; name != "" {
 			return name
@@ -87,6 +89,7 @@ func Complete(e *event.Event) {
 		{"LogonId", eventData(role + "LogonId")},
 		{"IntegrityLevel", level},
 	} {
+		// Add the value to the event's own data, unless the event already has it.
 		if eventData(f.key) == "" {
 			Data(e, f.key, f.value)
 		}

@@ -31,8 +31,10 @@ func Text(e *event.Event, id uint64, provider, text string) {
 	}
 	role := "Subject"
 	for _, v := range splitAtLabels(rsyslogUnescaper.Replace(text), known, id) {
-		// In labelList, "-" marks a label without a value, "=" a heading that sets the role of the next account, and
-		// "+" a part of that account.
+		// The first character of a name may be a marker. "-" marks a label that only ends the previous value. "=" marks
+		// a heading, such as "New Logon", which sets the role (such as Subject or Target) of the account that follows.
+		// "+" marks a field of that account, whose XML name is the role followed by the rest: "+LogonId" becomes
+		// "TargetLogonId".
 		switch v.name[0] {
 		case '-':
 			continue
@@ -49,10 +51,12 @@ func Text(e *event.Event, id uint64, provider, text string) {
 		if i := indexOf(v.name); i < 0 {
 			found = append(found, v)
 		} else if v.name == "IpAddress" || v.name == "IpPort" {
-			// the last one wins: a client chooses the earlier names and could inject a label
+			// Normally the first value of a name is kept. For these two the last one is kept, because the client
+			// chooses the text of earlier values and could inject a false label there.
 			found[i] = v
 		}
 	}
+	// Data adds one value to the event under its XML name.
 	for _, v := range found {
 		Data(e, v.name, v.text)
 	}
@@ -88,7 +92,8 @@ func nameFor(id uint64, name string) string {
 	return name
 }
 
-// splitAtLabels cuts a text at the labels that are known.
+// splitAtLabels cuts a text at its labels, and returns the value after each. known maps the labels to the names of
+// their values.
 func splitAtLabels(text string, known map[string]string, id uint64) []labelledValue {
 	text = trimSnareCounter(text)
 	var list []labelledValue
@@ -167,6 +172,7 @@ func trimValue(name, text string) string {
 		text = text[:i]
 	}
 	text, _, _ = strings.Cut(text, "  ")
+	// These values are single words.
 	switch name {
 	case "LogonType", "Status", "SubStatus", "IpAddress", "IpPort", "SourcePort", "KeyLength", "+LogonId":
 		text, _, _ = strings.Cut(text, " ")
