@@ -30,7 +30,7 @@ func Is(head []byte) bool { return bytes.HasPrefix(head, fileMagic) }
 
 // Read calls do for each record, with the record in e, which is valid until do returns. It returns how many chunks and
 // records could not be read.
-func Read(in io.Reader, e *event.Event, do func()) (bad uint64, err error) {
+func Read(in io.Reader, e *event.Event, onRecord func()) (unreadable uint64, err error) {
 	head := make([]byte, headerSize)
 	if _, err := io.ReadFull(in, head); err != nil || !Is(head) {
 		return 0, errors.New("read event log: invalid file header")
@@ -40,20 +40,20 @@ func Read(in io.Reader, e *event.Event, do func()) (bad uint64, err error) {
 		n, err := io.ReadFull(in, w.chunk)
 		switch {
 		case errors.Is(err, io.EOF):
-			return w.bad, nil
+			return w.badRecords, nil
 		case errors.Is(err, io.ErrUnexpectedEOF): // a truncated copy: read the records that it has
 			clear(w.chunk[n:])
 		case err != nil:
-			return w.bad, fmt.Errorf("read event log: %w", err)
+			return w.badRecords, fmt.Errorf("read event log: %w", err)
 		}
-		w.readRecords(do)
+		w.readRecords(onRecord)
 	}
 }
 
-func (w *walker) readRecords(do func()) {
+func (w *walker) readRecords(onRecord func()) {
 	if !bytes.HasPrefix(w.chunk, chunkMagic) {
 		if !bytes.Equal(w.chunk[:8], make([]byte, 8)) { // chunks that were never used are empty
-			w.bad++
+			w.badRecords++
 		}
 		return
 	}
@@ -64,16 +64,16 @@ func (w *walker) readRecords(do func()) {
 	for at+recordHeaderSize < chunkSize && bytes.HasPrefix(w.chunk[at:], recordMagic) {
 		size := int(binary.LittleEndian.Uint32(w.chunk[at+4:]))
 		if size < recordHeaderSize+trailerSize || size > chunkSize-at {
-			w.bad++
+			w.badRecords++
 			return
 		}
 		w.event.Reset("", filetime(binary.LittleEndian.Uint64(w.chunk[at+16:])))
 		w.event.Class = event.ClassLog
 		if err := w.record(at+recordHeaderSize, at+size-trailerSize); err != nil {
-			w.bad++
+			w.badRecords++
 		} else {
 			windows.Complete(w.event)
-			do()
+			onRecord()
 		}
 		at += size
 	}

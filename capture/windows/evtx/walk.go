@@ -12,10 +12,10 @@ import (
 
 // These limits bound the work for one record.
 const (
-	tokensMax  = 1 << 16
-	nestedMax  = 8  // templates within templates
-	elementMax = 32 // elements within elements
-	textMax    = 1 << 20
+	tokensMax        = 1 << 16
+	maxTemplateDepth = 8  // templates within templates
+	maxElementDepth  = 32 // elements within elements
+	textMax          = 1 << 20
 )
 
 var errBroken = errors.New("broken binary XML")
@@ -57,23 +57,23 @@ type value struct {
 
 // walker reads the records of a chunk.
 type walker struct {
-	event *event.Event
-	chunk []byte
-	bad   uint64
+	event      *event.Event
+	chunk      []byte
+	badRecords uint64
 
-	open       []element
-	attribute  string // being read
-	tokensLeft int
-	textLeft   int
-	nested     int
+	openElements  []element
+	attribute     string // being read
+	tokensLeft    int
+	textLeft      int
+	templateDepth int
 }
 
 func (w *walker) record(at, end int) error {
-	w.open = w.open[:0]
+	w.openElements = w.openElements[:0]
 	w.attribute = ""
 	w.tokensLeft = tokensMax
 	w.textLeft = textMax
-	w.nested = 0
+	w.templateDepth = 0
 	return w.walk(at, end, nil)
 }
 
@@ -151,14 +151,14 @@ var entities = map[string]string{"amp": "&", "lt": "<", "gt": ">", "quot": `"`, 
 // beginElement opens an element. Its start tag has a dependency ID (2 bytes), a length (4 bytes), the name, and the
 // length of the attributes (4 bytes) if it has any.
 func (w *walker) beginElement(at, end int, hasAttributes bool) (int, error) {
-	if err := checkBounds(at, 6, end); err != nil || len(w.open) >= elementMax {
+	if err := checkBounds(at, 6, end); err != nil || len(w.openElements) >= maxElementDepth {
 		return at, errBroken
 	}
 	name, at, err := w.name(at+6, end)
 	if hasAttributes {
 		at += 4
 	}
-	w.open = append(w.open, element{name: name})
+	w.openElements = append(w.openElements, element{name: name})
 	w.attribute = ""
 	return at, err
 }
@@ -214,7 +214,7 @@ func (w *walker) readText(at, end int) (int, error) {
 // substitutions.
 func (w *walker) template(at, end int) (int, error) {
 	const instanceSize = 9 // an unused byte, the template's ID and the offset of its definition
-	if err := checkBounds(at, instanceSize, end); err != nil || w.nested >= nestedMax {
+	if err := checkBounds(at, instanceSize, end); err != nil || w.templateDepth >= maxTemplateDepth {
 		return at, errBroken
 	}
 	definition := w.u32(at + 5)
@@ -248,9 +248,9 @@ func (w *walker) template(at, end int) (int, error) {
 	if dataOffset > end {
 		return at, errBroken
 	}
-	w.nested++
+	w.templateDepth++
 	err := w.walk(definition+headerSize, definition+headerSize+size, values)
-	w.nested--
+	w.templateDepth--
 	return dataOffset, err
 }
 
@@ -265,21 +265,21 @@ func (w *walker) substitute(index int, values []value) error {
 		w.appendText(w.formatValue(v)...)
 		return nil
 	}
-	if w.nested >= nestedMax {
+	if w.templateDepth >= maxTemplateDepth {
 		return errBroken
 	}
-	w.nested++
+	w.templateDepth++
 	err := w.walk(v.at, v.at+v.size, nil)
-	w.nested--
+	w.templateDepth--
 	return err
 }
 
 // appendText adds text to the attribute or element that is open.
 func (w *walker) appendText(texts ...string) {
-	if len(w.open) == 0 || len(texts) == 0 {
+	if len(w.openElements) == 0 || len(texts) == 0 {
 		return
 	}
-	e := &w.open[len(w.open)-1]
+	e := &w.openElements[len(w.openElements)-1]
 	switch {
 	case w.attribute == "" && len(texts) == 1 && len(e.texts) > 0: // the text continues after an entity
 		e.texts[len(e.texts)-1] += texts[0]
@@ -293,16 +293,18 @@ func (w *walker) appendText(texts ...string) {
 }
 
 // inSystem reports whether the open element is inside <Event><System>.
-func (w *walker) inSystem() bool { return len(w.open) > 2 && w.open[1].name == "System" }
+func (w *walker) inSystem() bool {
+	return len(w.openElements) > 2 && w.openElements[1].name == "System"
+}
 
 // endElement closes an element and adds its text to the event.
 func (w *walker) endElement() error {
-	if len(w.open) == 0 {
+	if len(w.openElements) == 0 {
 		return errBroken
 	}
 	system := w.inSystem()
-	e := w.open[len(w.open)-1]
-	w.open = w.open[:len(w.open)-1]
+	e := w.openElements[len(w.openElements)-1]
+	w.openElements = w.openElements[:len(w.openElements)-1]
 	name := e.name
 	if e.label != "" {
 		name = e.label
