@@ -28,8 +28,8 @@ var (
 // Is reports whether head, the first eight bytes of a file, is the EVTX signature.
 func Is(head []byte) bool { return bytes.HasPrefix(head, fileMagic) }
 
-// Read calls do for each record, with the record in e, which is valid until do returns. It returns how many chunks and
-// records could not be read.
+// Read parses an EVTX file. It decodes each record into e and calls onRecord. The content of e is valid only until
+// onRecord returns. Read returns the number of chunks and records that could not be read.
 func Read(in io.Reader, e *event.Event, onRecord func()) (unreadable uint64, err error) {
 	head := make([]byte, headerSize)
 	if _, err := io.ReadFull(in, head); err != nil || !Is(head) {
@@ -72,6 +72,7 @@ func (w *walker) readRecords(onRecord func()) {
 		if err := w.record(at+recordHeaderSize, at+size-trailerSize); err != nil {
 			w.badRecords++
 		} else {
+			// Complete adds the Sysmon fields that rules expect in a process creation event.
 			windows.Complete(w.event)
 			onRecord()
 		}

@@ -44,8 +44,8 @@ const (
 // element is an open XML element.
 type element struct {
 	name  string
-	label string   // its attribute Name
-	texts []string // one, or the items of a list
+	label string   // value of its Name attribute, which replaces name as the field name
+	texts []string // its text, or one text for each item if it holds a list
 }
 
 // value is the value of a template substitution.
@@ -62,7 +62,7 @@ type walker struct {
 	badRecords uint64
 
 	openElements  []element
-	attribute     string // being read
+	attribute     string // name of the attribute being read, or ""
 	tokensLeft    int
 	textLeft      int
 	templateDepth int
@@ -219,7 +219,7 @@ func (w *walker) template(at, end int) (int, error) {
 	}
 	definition := w.u32(at + 5)
 	at += instanceSize
-	const headerSize = 24 // offset of the next template, ID, length
+	const headerSize = 24 // offset of the next template (4 bytes), ID (16), length (4)
 	if err := checkBounds(definition, headerSize, chunkSize); err != nil {
 		return at, err
 	}
@@ -288,6 +288,7 @@ func (w *walker) appendText(texts ...string) {
 	case w.attribute == "Name" && !w.inSystem():
 		e.label += texts[0]
 	case w.inSystem() && texts[0] != "":
+		// An attribute within System becomes a field such as Provider_Name.
 		windows.System(w.event, e.name+"_"+w.attribute, texts[0])
 	}
 }
