@@ -17,7 +17,8 @@ const textMax = 256
 // Node is a node of the YAML syntax tree.
 type Node = ast.Node
 
-// Reader reads one document.
+// Reader reads one document. It keeps only the first error, so a caller can read on and check Err at the end. ListMax
+// is the maximum number of items in a list, and of keys in a mapping read by Pairs.
 type Reader struct {
 	ListMax int
 	Err     *yamltext.Error // the first error
@@ -38,9 +39,11 @@ func (r *Reader) Need(ok bool, at ast.Node, format string, args ...any) bool {
 // Keys maps each allowed key of a mapping to the function that reads its value.
 type Keys map[string]func(ast.Node)
 
-// Members reads a map.
+// Members reads a mapping, and passes the value of each key to that key's function in known. It records an error for a
+// key that is unknown or repeated, and for a required key that is missing.
 func (r *Reader) Members(from ast.Node, known Keys, required ...string) {
 	m, ok := from.(ast.MapNode)
+	// The error message below names the required keys. If none is required, let it name all known keys.
 	if !ok && len(required) == 0 {
 		required = slices.Sorted(maps.Keys(known))
 	}
@@ -63,7 +66,7 @@ func (r *Reader) Members(from ast.Node, known Keys, required ...string) {
 	}
 }
 
-// List reads a list, or its only item.
+// List reads a list, and converts each item with read. A single value counts as a list of one item.
 func List[T any](r *Reader, n ast.Node, read func(ast.Node) T) (list []T) {
 	items, ok := n.(*ast.SequenceNode)
 	if !ok {
@@ -77,7 +80,7 @@ func List[T any](r *Reader, n ast.Node, read func(ast.Node) T) (list []T) {
 	return list
 }
 
-// OneOf reads one of some words.
+// OneOf reads a value that must be one of the given words.
 func OneOf[T ~string](r *Reader, n ast.Node, words ...T) T {
 	word := T(r.Text(n))
 	r.Need(slices.Contains(words, word), n, "%q is none of %v", word, words)
