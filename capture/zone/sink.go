@@ -9,7 +9,7 @@ type eventSink interface {
 	Event(e *event.Event)
 }
 
-// Sink adds zones to events on their way.
+// Sink adds network zones to each event, and passes the event on to the next sink.
 type Sink struct {
 	table *Table
 	next  eventSink
@@ -24,8 +24,9 @@ func (s *Sink) Event(e *event.Event) {
 	s.next.Event(e)
 }
 
-// Tag adds the zones of an event's source and destination, the class and the direction of its flow. Tags of the flow
-// are read from the event: the innermost VLAN and the VNI.
+// Tag adds to an event the zones of its source and destination, and the class and direction of its flow. The class is
+// the kind of zone that the flow is attributed to. The zones are looked up by the event's addresses, its innermost VLAN
+// ID and its VNI (the network identifier of a tunnel).
 func (t *Table) Tag(e *event.Event) {
 	if t.Empty() {
 		return

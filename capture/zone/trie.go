@@ -8,10 +8,11 @@ type trie struct{ v4, v6 []trieNode }
 
 type trieNode struct {
 	child [2]int32
-	zone  int32 // the zone's index plus 1, or 0 if no network ends here
+	zone  int32 // the number of the network's zone, from 1; 0 if no network ends here
 }
 
-// add inserts a network. It returns false if the network already belongs to another zone.
+// add inserts a network for the zone with the given number, which counts from 1. It returns false if the network
+// already belongs to another zone.
 func (t *trie) add(p netip.Prefix, zone int) bool {
 	nodes := &t.v6
 	if p.Addr().Is4() {
@@ -43,7 +44,7 @@ func (t *trie) add(p netip.Prefix, zone int) bool {
 // bitAt returns bit i of an address, counting from the most significant bit.
 func bitAt(addr []byte, i int) byte { return (addr[i/8] >> (7 - i%8)) & 1 }
 
-// find returns the zone of the longest prefix that contains a, 0 when there is none.
+// find returns the zone number of the longest prefix that contains a, or 0 if there is none.
 func (t *trie) find(a netip.Addr) int {
 	if a.Is4In6() {
 		a = a.Unmap()
@@ -84,6 +85,7 @@ func (t *trie) find(a netip.Addr) int {
 			return int(found)
 		}
 	}
+	// All 128 bits have matched. The loop has not yet checked this last node.
 	if z := t.v6[at].zone; z != 0 {
 		found = z
 	}

@@ -11,10 +11,13 @@ import (
 	"unicode/utf8"
 )
 
-// Kind is the kind of a zone, and also the class of a flow.
+// Kind is the kind of a zone. It also serves as the class of a flow, which classify derives from the zones of the
+// flow's two ends.
 type Kind uint8
 
-// Kinds of zones. None is the class of a flow with both ends outside.
+// Kinds of zones. Boundary is where the site meets other networks. Management is the network from which the site is
+// administered. InVPC is one virtual private cloud or network segment, and InterVPC is a transit network between those.
+// None is not a kind of zone, but the class of a flow whose ends are both outside all zones.
 const (
 	None Kind = iota
 	Boundary
@@ -59,14 +62,16 @@ const (
 	nameMax    = 64
 )
 
-// Zone is a named part of the network.
+// Zone is a named part of the network. If it has tags (VLANs or VNIs), its Networks belong to it only in packets with
+// one of those tags.
 type Zone struct {
 	Name     string
 	Kind     Kind
 	Networks []netip.Prefix
 	VLANs    []uint16 // 1 to 4094
 	VNIs     []uint32 // 1 to 2^24-1
-	// Anywhere lists networks that belong to the zone regardless of tags, unless an earlier zone has the same network.
+	// Anywhere lists networks that belong to the zone regardless of a packet's tags, unless an earlier zone has the
+	// same network.
 	Anywhere []netip.Prefix
 }
 
@@ -78,7 +83,7 @@ type Table struct {
 	vlans    map[uint16]*tagZones // by innermost VLAN
 	vnis     map[uint32]*tagZones
 
-	extended atomic.Pointer[Table] // if set, look-ups use it instead of this table
+	extended atomic.Pointer[Table] // the table that the latest Extend built; if set, look-ups use it instead of this table
 }
 
 // BaseZones returns the zones that the table was made with, without those that Extend added.
@@ -319,7 +324,7 @@ const (
 	LabelSource      = "source_zone"
 	LabelDestination = "destination_zone"
 	LabelClass       = "zone_class"
-	LabelWay         = "network_direction" // always present
+	LabelWay         = "network_direction" // unlike the other keys, never omitted
 )
 
 // Label writes the path into an alert's metadata.
