@@ -30,7 +30,7 @@ import (
 const province, city, county, sibling = "440000", "440100", "440106", "440111"
 
 func spec() fsm.Spec {
-	return fsm.Spec{Name: "acts", Kinds: Kinds(), Table: &Table{shareBytes: 64 << 10}}
+	return fsm.Spec{Name: "acts", Kinds: Kinds(), Table: &Table{quotaBytes: 64 << 10}}
 }
 
 type site struct {

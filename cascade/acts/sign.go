@@ -36,8 +36,8 @@ func (l *Log) isOwn(s *wire.StoredAct) bool {
 	return s.GetAct().GetOrigin() == l.Site.String() && (s.GetVia() == l.Site.String() || l.hasOwnMark(s.GetAct()))
 }
 
-// publicAct converts a decrypted stored act to the form that callers see.
-func (l *Log) publicAct(s *wire.StoredAct) Act {
+// toPublicAct converts a decrypted stored act to the form that callers see.
+func (l *Log) toPublicAct(s *wire.StoredAct) Act {
 	a := actOf(s.GetAct(), s.GetId())
 	a.Unsigned = l.Signatures != nil && len(s.GetAct().GetProof()) == 0 && !l.isOwn(s)
 	return a

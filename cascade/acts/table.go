@@ -137,12 +137,12 @@ func decodeAct(v []byte) (*wire.StoredAct, error) {
 
 // Table is the ledger table that stores acts, the actions that people take on cases. All of its state is in its bucket.
 type Table struct {
-	// shareBytes is the quota for all acts received through one site.
-	shareBytes uint64
+	// quotaBytes is the quota for all acts received through one site.
+	quotaBytes uint64
 }
 
 // NewTable returns the table.
-func NewTable() *Table { return &Table{shareBytes: quotaBytesMax} }
+func NewTable() *Table { return &Table{quotaBytes: quotaBytesMax} }
 
 // Apply applies one command. Both command kinds are idempotent.
 func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
@@ -257,7 +257,7 @@ func (t *Table) enforceQuota(b *bbolt.Bucket, via string) error {
 				largest = string(k[len(prefixShare):])
 			}
 		}
-		if totalBytes <= t.shareBytes {
+		if totalBytes <= t.quotaBytes {
 			return nil
 		}
 		_, seq := b.Cursor().Seek([]byte(prefixExpiry + largest))

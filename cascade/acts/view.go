@@ -24,7 +24,7 @@ func (l *Log) Read(cases ...Case) ([][]Act, error) {
 				if err != nil {
 					return err
 				}
-				out[i] = append(out[i], l.publicAct(s))
+				out[i] = append(out[i], l.toPublicAct(s))
 			}
 			slices.SortFunc(out[i], compareActs)
 		}
@@ -70,7 +70,7 @@ func (l *Log) Follow(after uint64, wanted func(topic string) bool, each func(Act
 			if unsealErr != nil {
 				return false
 			}
-			a := l.publicAct(s)
+			a := l.toPublicAct(s)
 			a.Place = seq
 			a.via = identity.Site(s.GetVia())
 			each(a)

@@ -23,10 +23,10 @@ const (
 // children for each child, and again at each reconnect. It holds at most twice as many acts as the log had when the
 // index was built, plus indexSlack.
 type index struct {
-	mu        sync.Mutex
-	positions *positionsByKey
-	end       *wire.LogPlace // position up to which the log is indexed
-	addsLeft  int            // acts that may be added before the next rebuild
+	mu               sync.Mutex
+	positions        *positionsByKey
+	end              *wire.LogPlace // position up to which the log is indexed
+	addsUntilRebuild int            // acts that may be added before the next rebuild
 }
 
 // positionsByKey maps keyHome, keyVia and keyDown keys to ascending log positions. The index holds it by pointer so
@@ -51,13 +51,13 @@ func (in *index) update(b *bbolt.Bucket) error {
 	}
 	// Rebuild if there is no index yet, if it has grown too much, or if the last indexed act no longer matches the log,
 	// as after a restore.
-	rebuild := in.end == nil || in.addsLeft <= 0 || !bytes.Equal(last.GetHead(), in.end.GetHead())
+	rebuild := in.end == nil || in.addsUntilRebuild <= 0 || !bytes.Equal(last.GetHead(), in.end.GetHead())
 	after := in.end.GetSeq()
 	// If the update fails part-way, the nil forces a rebuild on the next call.
 	in.end = nil
 	if rebuild {
 		in.positions = &positionsByKey{}
-		in.addsLeft = 0
+		in.addsUntilRebuild = 0
 		after = 0
 	}
 	c := b.Cursor()
@@ -70,9 +70,9 @@ func (in *index) update(b *bbolt.Bucket) error {
 	}
 	in.end = end
 	if rebuild {
-		// Each call of add decremented addsLeft, which the rebuild had set to zero.
-		indexedActs := -in.addsLeft
-		in.addsLeft = indexedActs + indexSlack
+		// Each call of add decremented addsUntilRebuild, which the rebuild had set to zero.
+		indexedActs := -in.addsUntilRebuild
+		in.addsUntilRebuild = indexedActs + indexSlack
 	}
 	return nil
 }
@@ -89,7 +89,7 @@ func (in *index) add(seq uint64, a *wire.StoredAct) {
 	for _, key := range keys {
 		(*in.positions)[key] = append((*in.positions)[key], seq)
 	}
-	in.addsLeft--
+	in.addsUntilRebuild--
 }
 
 // next returns the first positions greater than after that are listed under any of the keys.
