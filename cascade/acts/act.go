@@ -11,8 +11,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Case identifies the subject of acts. Home is the site that the case belongs to. A Case is stored unencrypted in
-// ledgers and in the audit trail.
+// Case identifies the subject of acts, the actions that people take. Topic selects the kind of case, and Key the case
+// within that topic. Home is the site that the case belongs to. A Case is stored unencrypted in ledgers and in the
+// audit trail.
 type Case struct {
 	Topic string
 	Home  identity.Site
@@ -30,7 +31,8 @@ type Act struct {
 
 	Unsigned bool // received without its origin's signature
 
-	// order is the primary sort key within a case (see compareActs).
+	// order is the primary sort key within a case. It is the act's time in Unix nanoseconds, raised if necessary above
+	// the order of every act that the origin had seen.
 	order int64
 	// via is the site that the act was received from. Only Follow sets it.
 	via identity.Site
@@ -54,9 +56,11 @@ func actOf(a *wire.Act, id []byte) Act {
 	}
 }
 
-// compareActs orders the acts of a case by time, except that an act follows all acts that its origin had seen,
-// regardless of clocks. On a tie the higher site sorts later, so a county that uses the maximum timestamp cannot make
-// its act the last one.
+// compareActs orders the acts of a case by their order field. They are therefore sorted by time, except that an act
+// always follows the acts that its origin had seen.
+//
+// On a tie, the act of the site that is higher in the tree (the one with the shorter code prefix) sorts later. A lower
+// site therefore cannot make its act the last one by claiming the maximum order.
 func compareActs(a, b Act) int {
 	return cmp.Or(cmp.Compare(a.order, b.order), cmp.Compare(len(b.Origin.Prefix()), len(a.Origin.Prefix())),
 		a.At.Compare(b.At), cmp.Compare(a.ID, b.ID))

@@ -12,10 +12,13 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// These topic prefixes set how far the acts of a lasting log (one whose acts never expire) are replicated. Acts of
-// other topics are stored at their home site and the sites above it.
+// An act is one action that a person takes on a case, and the case's home is the site that it belongs to. A lasting log
+// is a log whose acts never expire.
+//
+// These topic prefixes set how far the acts of a lasting log are replicated. Acts of other topics are stored at their
+// home site and the sites above it.
 const (
-	Local = "local." // acts never leave their origin
+	Local = "local." // acts never leave the site that made them
 	Down  = "down."  // acts also go to every site below their home
 )
 
@@ -27,13 +30,15 @@ func (l *Log) hasScope(a *wire.Act, prefix string) bool {
 	return l.Lasting && strings.HasPrefix(a.GetTopic(), prefix)
 }
 
-// belongsAt reports whether site should store an act that its parent has.
+// belongsAt reports whether site should store an act. It should if the data of the act's home passes through site, or
+// if the act has a Down topic and site is at or below its home.
 func (s *session) belongsAt(a *wire.Act, site identity.Site) bool {
 	home := identity.Site(a.GetHome())
 	return s.topology.Carries(site, home) || s.hasScope(a, Down) && s.topology.Contains(home, site)
 }
 
-// Release removes acts from a lasting log. The caller must have stored them elsewhere and checked [Log.Passed].
+// Release removes acts from a lasting log. The caller must have stored them elsewhere, and must have checked with
+// [Log.Passed] that the neighbouring sites have them.
 func (l *Log) Release(ctx context.Context, list []Act) error {
 	command := &wire.CommandActs{}
 	for _, a := range list {
@@ -46,16 +51,18 @@ func (l *Log) Release(ctx context.Context, list []Act) error {
 	return l.propose(ctx, KindRelease, command)
 }
 
-// Passed reports whether each neighbour has committed all acts in list that concern it.
+// Passed reports whether each neighbour (the parent or a child) has committed all acts in list that must be sent to it.
 func (l *Log) Passed(list []Act, neighbours []identity.Site) (bool, error) {
 	for _, peer := range neighbours {
 		acked, err := l.position(prefixAcked + peer.String())
 		if err != nil {
 			return false, err
 		}
+		// This session has no connection. It serves only to ask which acts concern the peer.
 		s := l.session(nil, peer)
 		for _, a := range list {
-			// The peer lacks an act that lies after its acknowledged position, unless the act came from that peer.
+			// a.Place is the act's position in this site's log. The peer lacks an act that lies after its acknowledged
+			// position, unless the act came from that peer (a.via).
 			if a.Place > acked.GetSeq() && a.via != peer && s.concerns(a.storageKey()) {
 				return false, nil
 			}
@@ -65,21 +72,26 @@ func (l *Log) Passed(list []Act, neighbours []identity.Site) (bool, error) {
 }
 
 // acknowledge sends the peer the position up to which its log is committed here, unless that position was already sent.
+// A position is a sequence number and a head, which is the digest of the log up to that number.
 func (s *session) acknowledge() error {
 	held, err := s.position(prefixPeerPosition + s.peer.String())
 	if err != nil || bytes.Equal(held.GetHead(), s.ackedHead) {
 		return err
 	}
 	s.ackedHead = held.GetHead()
+	// An acknowledgement is a repeated hello. togglePositionMask binds the position to the session's routing scope, so
+	// that the peer sends its log from the start if that scope changes.
 	return s.conn.Write(helloFrame(s.togglePositionMask(held)))
 }
 
-// recordAck stores the position up to which the peer has committed this site's log.
+// recordAck stores the position up to which the peer has committed this site's log. held is the position that the peer
+// has reported.
 func (s *session) recordAck(ctx context.Context, held *wire.LogPlace) error {
 	known, err := s.position(prefixAcked + s.peer.String())
 	if err != nil {
 		return err
 	}
+	// after is the sequence number of held, or 0 if held does not match this site's log.
 	after, err := s.resumePosition(s.peer, held)
 	if err != nil || after == known.GetSeq() {
 		return err

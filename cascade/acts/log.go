@@ -24,8 +24,8 @@ var (
 	ErrFull    = errors.New("this site has acted on it as often as it may")
 )
 
-// Log holds a site's acts: the actions that people take on cases, replicated between sites. All fields except Tree,
-// Lasting and Signatures are required. It is safe for concurrent use.
+// Log holds a site's acts. An act is an action that a person takes on a case, and is replicated between sites. All
+// exported fields except Tree, Lasting and Signatures are required. A Log is safe for concurrent use.
 type Log struct {
 	Site   identity.Site
 	Tree   *topology.Lineage
@@ -36,7 +36,8 @@ type Log struct {
 	Lasting    bool            // true if Ledger is a LastingTable, whose acts never expire
 	Signatures *attest.Service // nil: nothing is signed or verified
 
-	// sessionErrors ends failed sessions and counts refusals and malformed frames.
+	// sessionErrors closes the replication sessions with other sites that fail, and counts their refusals and malformed
+	// frames.
 	sessionErrors wire.Endings
 	index         index
 }
@@ -56,6 +57,7 @@ type Draft struct {
 // Append commits drafts atomically on behalf of this site and the actor of ctx, and returns their IDs. auditLabel names
 // the action in the audit trail.
 func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([]string, error) {
+	// Via is the site through which the acts enter the ledger, which here is this site itself.
 	command := &wire.CommandActs{Via: l.Site.String(), What: auditLabel}
 	now := time.Now().UnixNano()
 	var ids []string
@@ -74,7 +76,8 @@ func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([
 			Expires: d.Expires.UnixNano(),
 			Body:    d.Body,
 		}
-		// Sort the act after every act that it is based on, regardless of clocks. The min prevents overflow.
+		// Order is the act's sort key. Raise it above that of every act that the draft is based on, even if another
+		// site's clock is ahead. The min prevents overflow.
 		for _, seen := range d.Seen {
 			a.Order = max(a.Order, min(seen.order, math.MaxInt64-1)+1)
 		}
@@ -86,6 +89,8 @@ func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([
 			return nil, err
 		}
 		stored := l.seal(a)
+		// For optimistic locking, the command carries the number of acts that the draft is based on. The ledger refuses
+		// the command if the case now has a different number of acts.
 		seen := uint32(len(d.Seen))
 		if d.Unjudged {
 			seen = seenUnchecked

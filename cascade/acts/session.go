@@ -17,14 +17,16 @@ import (
 // ledger.
 const commitPause = 20 * time.Millisecond
 
-// Serve exchanges acts with a child until the stream or ctx ends. The caller must have authorized the child.
+// Serve exchanges acts, the actions that people take on cases, with a child until the stream or ctx ends. The caller
+// must have authorized the child.
 func (l *Log) Serve(ctx context.Context, conn net.Conn, child identity.Peer) error {
 	return l.exchange(ctx, conn, child.Site)
 }
 
 // Uplink exchanges acts with the parent, one session after another, until ctx ends. It should run on the site's leader.
 func (l *Log) Uplink(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error {
-	// Keep reconnects with backoff. Returning false means that only a session that lasted resets the backoff.
+	// wire.Keep runs the first function repeatedly, with backoff. Because that function returns false, the backoff is
+	// reset only after a session that stayed up for a while.
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		conn, err := open(ctx)
 		if err != nil {
@@ -39,7 +41,9 @@ func (l *Log) Uplink(ctx context.Context, parent identity.Site, open func(contex
 	return nil
 }
 
-// session is one end of a stream on which two neighbouring sites exchange acts, the actions that people take on cases.
+// session is one end of a stream on which two neighbouring sites exchange acts. Each side tracks its position in the
+// other's log. A position (LogPlace) is a sequence number with the head, which is the digest of the log up to that
+// number.
 type session struct {
 	*Log
 	conn      *wire.Conn
@@ -47,8 +51,9 @@ type session struct {
 	upward    bool               // the peer is the parent
 	ackedHead []byte             // digest of the last acknowledged position in the peer's log
 	topology  *topology.Document // the session ends when the topology changes
-	// routingScope describes the routes of the lower of the two sites, and the sites that are exempt from signing. Log
-	// positions are bound to it; see togglePositionMask.
+	// routingScope encodes the settings that decide which acts are sent and trusted: the routes of the child in the
+	// topology, and the sites that are exempt from signing. A log position is valid only for one scope; see
+	// togglePositionMask.
 	routingScope []byte
 }
 
@@ -118,10 +123,11 @@ func (s *session) handshake() (*wire.LogPlace, error) {
 	return s.togglePositionMask(theirs.GetHello().GetHeld()), err
 }
 
-// togglePositionMask XORs the digest (head) of a log position with a hash of routingScope, so a second call undoes the
-// first. This binds the position to the scope in which it was reached, because acts that were skipped or not trusted in
-// one scope may be valid in another. In a different scope the position matches no log, so the log is read from its
-// start.
+// togglePositionMask XORs the head of a log position with a hash of routingScope, so a second call undoes the first. A
+// site masks positions in its own log before it sends them, and unmasks them when they come back.
+//
+// If the scope has changed in between, the unmasked position matches nothing, and the log is read again from its start.
+// That is needed because acts that were skipped or not trusted in one scope may be valid in another.
 func (s *session) togglePositionMask(p *wire.LogPlace) *wire.LogPlace {
 	if p == nil || len(s.routingScope) == 0 {
 		return p
@@ -145,14 +151,18 @@ func (s *session) send(ctx context.Context, peerPosition *wire.LogPlace) error {
 	if err != nil {
 		return err
 	}
+	// End returns the sequence number of the newest act in this site's log.
 	lastSeqBeforeSession, err := s.End()
 	if err != nil {
 		return err
 	}
-	// The loop sends one page of acts at a time, and waits for a ledger change when there is nothing to send.
+	// The loop sends one page of acts at a time, and waits for a ledger change when there is nothing to send. keys
+	// selects the parts of the log's index that hold the acts relevant to the session.
 	keys := s.indexKeys()
 	for {
 		changed := s.Ledger.Watch()
+		// A lasting log is one whose acts never expire. Its sites acknowledge how far they have committed each other's
+		// log.
 		if s.Lasting {
 			if err := s.acknowledge(); err != nil {
 				return err
@@ -175,9 +185,8 @@ func (s *session) send(ctx context.Context, peerPosition *wire.LogPlace) error {
 			return err
 		}
 		after = reached.Seq
-		// In a lasting log (one whose acts never expire), even an empty page is sent to advance the peer's position
-		// past its own acts. Otherwise the next session would send back acts that the peer has released (removed from
-		// its log).
+		// In a lasting log, even an empty page is sent to advance the peer's position past its own acts. Otherwise the
+		// next session would send back acts that the peer has since removed from its log.
 		mustAdvancePeer := s.Lasting && sawPeerActs
 		if len(pending) > 0 || mustAdvancePeer {
 			if err := s.writePage(ctx, pending, reached); err != nil {
@@ -234,7 +243,8 @@ func (s *session) isTrusted(a *wire.Act) bool {
 		return false
 	case s.upward:
 		return s.belongsAt(a, s.Site)
-	// A child may return this site's own acts, for example after this site was restored from a backup.
+	// A child may return this site's own acts, for example after this site was restored from a backup. They are
+	// recognized by their mark, a keyed digest that only this site can compute.
 	case origin == s.Site:
 		return s.hasOwnMark(a)
 	}

@@ -10,7 +10,10 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
+// This file signs and verifies acts. An act is an action that a person takes on a case. Acts are replicated between
+// sites, and each carries a proof: the signature of its origin, the site where it was made.
 func (l *Log) attestKind() attest.Kind {
+	// A lasting log holds acts that never expire. They are signed as a separate kind of item.
 	if l.Lasting {
 		return attest.CaseEvents
 	}
@@ -25,13 +28,15 @@ func itemOf(a *wire.Act) attest.Item {
 	}
 }
 
-// hasOwnMark reports whether a decrypted act carries this site's mark, a keyed digest that only this site can compute.
+// hasOwnMark reports whether a decrypted act carries this site's mark. The mark is a keyed digest that only this site
+// can compute. It lets the site recognize its own acts when they are sent back after a restore.
 func (l *Log) hasOwnMark(a *wire.Act) bool {
 	return a.GetOrigin() == l.Site.String() && subtle.ConstantTimeCompare(a.GetMark(), l.computeMark(a)) == 1
 }
 
-// isOwn reports whether this site made a decrypted act. A parent's claim is not enough, so this site never signs an act
-// forged in its name.
+// isOwn reports whether this site made a decrypted act. The act must name this site as its origin. It must also have
+// been stored directly by this site (Via names the site that it came from), or carry this site's mark. The origin alone
+// is not enough, because this site would then sign an act that its parent has forged in its name.
 func (l *Log) isOwn(s *wire.StoredAct) bool {
 	return s.GetAct().GetOrigin() == l.Site.String() && (s.GetVia() == l.Site.String() || l.hasOwnMark(s.GetAct()))
 }
@@ -54,14 +59,16 @@ func (s *session) sign(ctx context.Context, list []*wire.StoredAct) ([][]byte, e
 	for i, a := range list {
 		a.Act.Proof = items[i].Proof
 	}
+	// The peer is the parent, and now gets signed acts. Stop accepting unsigned acts that it sends back in this site's
+	// name.
 	if err == nil && s.upward && len(list) > 0 {
 		err = s.Signatures.RequireOwn(ctx, s.attestKind(), s.peer)
 	}
 	return chains, err
 }
 
-// verify checks the acts of a page and returns the acceptable ones, encrypted. Acts that are already stored are
-// omitted, because they may predate signatures.
+// verify checks the signatures of a list of received acts, and returns the acceptable acts, encrypted. Acts that are
+// already stored are omitted without a check, because they may date from before acts were signed.
 func (s *session) verify(
 	ctx context.Context, chains [][]byte, list []*wire.Act,
 ) (accepted []*wire.StoredAct, err error) {

@@ -17,7 +17,11 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Command kinds of the table. The numbers are stored on disk and must not change.
+// These are the kinds of command that the table applies. The table stores acts, which are the actions that people take
+// on a case, such as an incident. An act's origin is the site that made it, and a case's home is the site that the case
+// belongs to.
+//
+// The numbers are stored on disk and must not change.
 const (
 	KindAppend uint16 = 540 // acts of this site
 	KindAccept uint16 = 541 // acts from the parent or a child
@@ -28,7 +32,7 @@ func Kinds() []uint16 { return []uint16{KindAppend, KindAccept} }
 
 // Storage limits.
 const (
-	caseActsMax          = 200      // per origin and case
+	caseActsMax          = 200      // acts that one origin may add to one case
 	quotaBytesMax        = 64 << 20 // quota for acts received through one site
 	maxExpiredPerCommand = 1000
 )
@@ -40,9 +44,12 @@ const (
 	codeQuotaExceeded
 )
 
-// Key layout of the bucket. Strings in keys end with a zero byte, and numbers are 8 bytes, big-endian. A seq is a
-// sequence number in a log, and a head is the digest of the log up to that number. A share is a quota key (see
-// shareOf), and via is the site that acts were received from.
+// These constants give the key layout of the bucket, in the form "key → value". Strings in keys end with a zero byte,
+// and numbers are 8 bytes, big-endian. The layout uses these terms:
+//
+// A seq is a sequence number in a site's log of acts. A head is the digest of the log up to that number. via is the
+// neighbouring site that an act was received from. A share identifies the acts of one county that arrived via one site
+// (see shareOf). A lasting log is one whose acts never expire (see LastingTable).
 const (
 	prefixLog          = "l" // seq → StoredAct
 	prefixCase         = "c" // topic, home, key, origin, id → seq
@@ -52,12 +59,13 @@ const (
 	keyEnd             = "e" // → seq and head, in this log
 	keyDroppedCount    = "d" // → number of acts dropped or evicted before they expired
 
-	// peer → seq and head in this log, up to which the peer has committed; only in lasting logs (see LastingTable)
+	// peer → seq and head in this log, up to which the peer has committed; used only in lasting logs
 	prefixAcked = "t"
 	keyReleased = "r" // → number of acts released (removed) from a lasting log
 )
 
-// seenUnchecked replaces the number of acts seen for a draft that skips the optimistic locking check.
+// seenUnchecked is a special value in a command's Seen list. For each new act, that list normally holds the number of
+// acts that its case had when the author read it. seenUnchecked makes checkUnchanged skip that comparison.
 const seenUnchecked = math.MaxUint32
 
 func encodeUint64(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
@@ -137,7 +145,7 @@ func decodeAct(v []byte) (*wire.StoredAct, error) {
 
 // Table is the ledger table that stores acts, the actions that people take on cases. All of its state is in its bucket.
 type Table struct {
-	// quotaBytes is the quota for all acts received through one site.
+	// quotaBytes is the quota for all acts received through one site, summed over their shares.
 	quotaBytes uint64
 }
 
@@ -245,7 +253,7 @@ func deleteExpired(b *bbolt.Bucket, now int64) error {
 }
 
 // enforceQuota keeps the acts received through one site within their quota. It evicts acts of the county that uses the
-// most, earliest expiry first.
+// most bytes, earliest expiry first.
 func (t *Table) enforceQuota(b *bbolt.Bucket, via string) error {
 	for {
 		var totalBytes, largestBytes uint64
@@ -283,8 +291,8 @@ func deleteAct(b *bbolt.Bucket, seq uint64) error {
 // maxCasesInAudit is the maximum number of cases that one audit entry names.
 const maxCasesInAudit = 20
 
-// AboutLasting is like [About] for a lasting log, whose acts never expire. In its commands, the last act is the one
-// that was requested.
+// AboutLasting is like [About] for a lasting log, whose acts never expire. A command of such a log may hold several
+// acts. Only the last one was requested by the user, so only its case is named.
 func AboutLasting(body []byte) (object, what string) {
 	var c wire.CommandActs
 	if proto.Unmarshal(body, &c) != nil || len(c.GetActs()) == 0 {

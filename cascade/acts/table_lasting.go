@@ -13,7 +13,9 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// Command kinds of the lasting table. The numbers are stored on disk and must not change.
+// Command kinds of [LastingTable]. KindAppendLasting adds acts that were made at this site, KindAcceptLasting adds acts
+// from a neighbour (the parent or a child site), and KindRelease deletes acts. The numbers are stored on disk and must
+// not change.
 const (
 	KindAppendLasting uint16 = 600
 	KindAcceptLasting uint16 = 601
@@ -26,19 +28,22 @@ func LastingKinds() []uint16 {
 	return []uint16{KindAppendLasting, KindAcceptLasting, KindAcknowledged, KindRelease}
 }
 
-// Limits of a lasting log. Quotas are given in shares, units of lastingBytesMax bytes.
+// Limits of a lasting log, the log that a [LastingTable] stores. Quotas are counted in shares, and one share is
+// lastingBytesMax bytes.
 const (
 	lastingActsMax  = 10_000    // acts of this site per case
 	lastingBytesMax = 128 << 20 // one share: the quota for this site's replicated acts
-	localShares     = 8         // shares for acts of Local topics
-	// shares for a neighbour's own acts, which this site may release later than the neighbour
+	localShares     = 8         // quota for acts of Local topics, which never leave this site
+	// peerShares is the quota for the acts that a neighbour made itself. It exceeds the one share that they have at the
+	// neighbour, because this site may delete them later than the neighbour does.
 	peerShares    = 2
-	relayedShares = 16 // shares for all acts received through one neighbour
+	relayedShares = 16 // quota for all acts received through one neighbour
 )
 
-// LastingTable is the ledger table of a lasting log: its acts (the actions that people take on cases) never expire, and
-// stay until they are released, that is, removed explicitly. Unlike [Table], it refuses new acts when it is full
-// instead of evicting old ones. A refused act stays with its sender, which offers it again.
+// LastingTable is the ledger table for acts that must never be lost. An act is an action that a person takes on a case.
+// The acts in this table never expire, and stay until they are released, that is, deleted explicitly. Unlike [Table],
+// it refuses new acts when it is full instead of evicting old ones. A refused act stays with its sender, which offers
+// it again.
 type LastingTable struct{ shareBytes uint64 }
 
 // NewLastingTable returns the table.
@@ -55,7 +60,8 @@ func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		return nil, fmt.Errorf("acts: %w", err)
 	}
 	b := tx.Bucket()
-	// isLocalAppend means that this site made the acts, whatever their topic. Otherwise a neighbour sent them.
+	// isLocalAppend means that this site made the acts; it is unrelated to Local topics. Otherwise a neighbour sent
+	// them. In the body, Via names the site that the command came from, and Reached is a position in a log.
 	isLocalAppend := c.Kind == KindAppendLasting
 	var err error
 	switch {
@@ -66,8 +72,10 @@ func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	case len(body.GetActs()) > 0 && t.isFull(b, &body, isLocalAppend):
 		return nil, &ledger.Refusal{Code: codeQuotaExceeded, Text: ErrQuotaExceeded.Error()}
 	case isLocalAppend:
+		// Refuse the acts if their case has changed since it was read, or already has too many acts of this site.
 		err = checkUnchanged(b, &body, lastingActsMax)
 	default:
+		// Record how far this site has received the neighbour's log.
 		err = putPosition(b, prefixPeerPosition+body.GetVia(), body.GetReached())
 	}
 	for _, s := range body.GetActs() {
@@ -81,8 +89,8 @@ func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 }
 
 // quotaOwner returns the name of the quota that an act is charged to, which is normally the site that it came from.
-// Acts of Local topics, which never leave this site, have a quota of their own, so that files cannot use up the space
-// for reports.
+// Acts of Local topics have a quota of their own. Files attached to cases are stored as such acts, and must not use up
+// the space for the reports that are sent to other sites.
 func quotaOwner(c *wire.CommandActs, s *wire.StoredAct) string {
 	if strings.HasPrefix(s.GetAct().GetTopic(), Local) {
 		return Local
@@ -90,8 +98,9 @@ func quotaOwner(c *wire.CommandActs, s *wire.StoredAct) string {
 	return c.GetVia()
 }
 
-// isFull reports whether a quota that applies to the command is exceeded. Acts that a neighbour only relays count
-// against the larger limit, so a flooding county is blocked at its city, and the city's link stays usable.
+// isFull reports whether a quota that applies to the command is exceeded. A neighbour's own acts have a small quota,
+// and the acts that it relays for other sites count only against a larger one. A county that floods its city with acts
+// therefore reaches the small quota there, long before the city reaches the larger quota at the province.
 func (t *LastingTable) isFull(b *bbolt.Bucket, c *wire.CommandActs, isLocalAppend bool) bool {
 	// exceeds reports whether the byte counters whose keys begin with sharePrefix add up to more than that many shares.
 	exceeds := func(sharePrefix string, shares uint64) bool {
@@ -103,8 +112,8 @@ func (t *LastingTable) isFull(b *bbolt.Bucket, c *wire.CommandActs, isLocalAppen
 	}
 	via := c.GetVia() + "\x00"
 	if !isLocalAppend {
-		// A counter's key is the sending site followed by the first six digits of the origin (see shareOf). The first
-		// test therefore covers the neighbour's own acts, and the second all acts that it sent.
+		// A counter's key is the sending site, a zero byte, and the first six digits of the site that made the act (see
+		// shareOf). The prefix peerOwnActs therefore selects the neighbour's own acts, and via all acts that it sent.
 		peerOwnActs := fmt.Sprintf("%s%.6s", via, via)
 		return exceeds(peerOwnActs, peerShares) || exceeds(via, relayedShares)
 	}

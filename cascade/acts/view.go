@@ -11,7 +11,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Read returns the acts of each case, in the order that is the same at every site.
+// Read returns the acts of each case. An act is one action that a person has taken on a case. The acts are sorted in an
+// order that is the same at every site.
 func (l *Log) Read(cases ...Case) ([][]Act, error) {
 	out := make([][]Act, len(cases))
 	return out, l.Ledger.View(func(b *bbolt.Bucket) error {
@@ -61,7 +62,8 @@ func (l *Log) Changes(after uint64, each func(c Case, origin identity.Site)) (ui
 	return after, err
 }
 
-// Follow is like [Log.Changes], but passes the acts themselves, and only those of the wanted topics.
+// Follow is like [Log.Changes], but passes the acts themselves, and only those of the wanted topics. It sets each act's
+// Place to the act's position in the log.
 func (l *Log) Follow(after uint64, wanted func(topic string) bool, each func(Act)) (uint64, error) {
 	var unsealErr error
 	err := l.walk(after, func(seq uint64, s *wire.StoredAct) bool {
@@ -81,8 +83,11 @@ func (l *Log) Follow(after uint64, wanted func(topic string) bool, each func(Act
 	return after, errors.Join(err, unsealErr)
 }
 
-// Released returns the number of acts released (removed) from a lasting log, whose acts never expire. If that differs
-// from knownCount, it calls inspect with a function that reports whether the log still has the act at a position.
+// Released returns the number of acts that [Log.Release] has removed from the log. This applies to lasting logs, whose
+// acts never expire by themselves.
+//
+// knownCount is the number that the caller has last seen. If the number has changed, Released calls inspect, so that
+// the caller can find out which acts are gone: held reports whether the log still has the act at a position.
 func (l *Log) Released(knownCount uint64, inspect func(held func(place uint64) bool)) (uint64, error) {
 	err := l.Ledger.View(func(b *bbolt.Bucket) error {
 		if n := decodeUint64(b.Get([]byte(keyReleased))); n != knownCount {
@@ -131,9 +136,11 @@ func (l *Log) position(key string) (p *wire.LogPlace, err error) {
 	return p, err
 }
 
-// resumePosition returns the position after which to resume sending to a peer that has committed this log up to held. A
-// position's head, the digest of the log up to that point, must match too. It returns 0, the start, if this log has no
-// such position.
+// resumePosition returns the position after which to resume sending acts to a peer. held is the position up to which
+// the peer has committed this log.
+//
+// A position consists of a sequence number and a head, which is the digest of the log up to that number. If this log
+// has no position with the same head, resumePosition returns 0, so that the peer receives the log from its start.
 func (l *Log) resumePosition(peer identity.Site, held *wire.LogPlace) (after uint64, err error) {
 	err = l.Ledger.View(func(b *bbolt.Bucket) error {
 		// Check the last acknowledged position first, because the act at that position may have been released from the

@@ -13,15 +13,18 @@ import (
 )
 
 const (
-	indexSlack     = 1024 // extra acts that may be added before a rebuild drops the deleted ones
+	indexSlack     = 1024 // acts (recorded actions on cases) that may be added before a rebuild, beyond doubling the index
 	indexBatchSize = 256  // positions that a session fetches at a time
-	// keyDown lists the acts that are sent to every site below their case's home site.
+	// keyDown is the index key for acts that are sent to every site below their case's home site, the site that owns
+	// the case.
 	keyDown = "down"
 )
 
-// index lists the log positions that may concern each child. Without it, the parent would read the acts of all other
-// children for each child, and again at each reconnect. It holds at most twice as many acts as the log had when the
-// index was built, plus indexSlack.
+// index lists, for a parent site, the positions in its log of the acts that may concern each child site. Without the
+// index, the parent would read the whole log for each child, and again at each reconnect.
+//
+// Deleted acts leave the index only when it is rebuilt. The index holds at most twice as many acts as the log had at
+// the last rebuild, plus indexSlack.
 type index struct {
 	mu               sync.Mutex
 	positions        *positionsByKey
@@ -29,8 +32,8 @@ type index struct {
 	addsUntilRebuild int            // acts that may be added before the next rebuild
 }
 
-// positionsByKey maps keyHome, keyVia and keyDown keys to ascending log positions. The index holds it by pointer so
-// that Log stays comparable.
+// positionsByKey maps each index key (see keyHome, keyVia and keyDown) to log positions in ascending order. The index
+// holds the map by pointer, so that Log, which contains the index, stays a comparable type.
 type positionsByKey map[string][]uint64
 
 // keyHome returns the key for acts on cases of the sites whose codes begin with prefix.
@@ -41,6 +44,7 @@ func keyVia(site string) string { return "via " + site }
 
 // update indexes the acts that were added to the log since the last call.
 func (in *index) update(b *bbolt.Bucket) error {
+	// A position is a sequence number (Seq) with the digest of the log up to that number (Head).
 	end := getPosition(b, keyEnd)
 	if in.end != nil && end.GetSeq() == in.end.GetSeq() && bytes.Equal(end.GetHead(), in.end.GetHead()) {
 		return nil
@@ -70,7 +74,8 @@ func (in *index) update(b *bbolt.Bucket) error {
 	}
 	in.end = end
 	if rebuild {
-		// Each call of add decremented addsUntilRebuild, which the rebuild had set to zero.
+		// The rebuild set addsUntilRebuild to zero and each call of add decremented it, so its negation is the number
+		// of acts.
 		indexedActs := -in.addsUntilRebuild
 		in.addsUntilRebuild = indexedActs + indexSlack
 	}
@@ -96,7 +101,7 @@ func (in *index) add(seq uint64, a *wire.StoredAct) {
 func (in *index) next(l *Log, keys []string, after uint64) (list []uint64, _ error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if err := l.Ledger.View(in.update); err != nil { // under the lock, so that no older state follows a newer one
+	if err := l.Ledger.View(in.update); err != nil { // update under the lock, so that an older snapshot is never indexed after a newer one
 		return nil, err
 	}
 	for _, key := range keys {
@@ -136,7 +141,7 @@ func (s *session) walkForPeer(keys []string, after uint64, f func(seq uint64, a 
 		if err := s.Ledger.View(func(b *bbolt.Bucket) error {
 			for _, seq := range positions {
 				v := b.Get(logKey(seq))
-				if v == nil { // expired or released
+				if v == nil { // the act has left the log since it was indexed
 					continue
 				}
 				a, err := decodeAct(v)
