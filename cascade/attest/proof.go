@@ -21,7 +21,7 @@ const (
 	// A path step holds the sibling's side (0 for left, 1 for right) and its hash.
 	pathStepBytes = 1 + 32
 
-	flagUpgraded = 1 // every node on the path signs items and forwards proofs
+	flagAllNodesUpgraded = 1 // every node on the path signs items and forwards proofs
 )
 
 type keyID [keyBytes]byte

@@ -58,11 +58,11 @@ func (s *Service) Send(ctx context.Context, kind Kind, items []Item) (chains [][
 	return append(chains, chain), err
 }
 
-// encodeForwarded encodes the proof for storing and forwarding. It clears flagUpgraded unless this site is upgraded,
+// encodeForwarded encodes the proof for storing and forwarding. It clears flagAllNodesUpgraded unless this site is upgraded,
 // which means that all its nodes sign items and forward proofs (see Config.Upgraded).
 func (p proof) encodeForwarded(upgraded bool) []byte {
 	if !upgraded {
-		p.flags &^= flagUpgraded
+		p.flags &^= flagAllNodesUpgraded
 	}
 	return p.bytes()
 }
@@ -83,7 +83,7 @@ func (s *Service) sign(kind Kind, items []*Item, upgraded bool) ([]byte, error) 
 			return nil, fmt.Errorf("sign %s: %w", kind, err)
 		}
 		for i, it := range batch {
-			p := proof{flags: flagUpgraded, key: idOf(k.Key), signature: signature, path: paths[i]}
+			p := proof{flags: flagAllNodesUpgraded, key: idOf(k.Key), signature: signature, path: paths[i]}
 			it.Proof = p.encodeForwarded(upgraded)
 		}
 	}
