@@ -1,23 +1,31 @@
-// Package attest signs observations and acts (actions on cases) at their origin, and verifies them at every site that
-// they reach.
+// Package attest signs the items that sites exchange, and verifies them at every site that they reach. An item is an
+// observation or an act (an action on a case). Its origin is the site that created it, and a relay is a site that
+// forwards it.
 //
 // A site signs its own items as it sends them, with its current key: one SM2 signature over the Merkle root of up to 32
-// items. Each item gets a proof of at most 255 bytes, which relays store with the item and forward. A proof identifies
-// its key; the key's certificates are sent with each page and stored once. A proof therefore survives a new certificate
-// for the same key. Certificate dates are ignored, so a signature stays valid after a change of key or root.
+// items. Each item gets a proof of at most 255 bytes, which relays store with the item and forward.
+//
+// A proof identifies its key but holds no certificates. The key's certificates are sent with each page of items and
+// stored once. A proof therefore stays valid when the same key gets a new certificate. Certificate dates are ignored,
+// so a signature also stays valid after the site changes its key or the tree changes its root.
 //
 // # Unsigned items
 //
-// Earlier releases neither sign items nor forward proofs, so unsigned items are accepted and counted, with two
-// exceptions:
+// Earlier releases neither sign items nor forward proofs, so unsigned items are accepted and counted. There are two
+// exceptions.
 //
-//   - A proof carries a flag, which each site on its path clears unless all its nodes have run a signing release for a day. Once a flagged proof of an origin
-//     has come through a relay, unsigned items of that origin through that relay are refused: those of the same kind immediately, and those of other kinds
-//     after a day, because their backlog travels on other streams. Only [Config.AcceptUnsigned] lifts this.
-//   - A backup parent may not deliver unsigned items of a site whose own parent reports it online.
+// The first exception applies once a path is known to support proofs. A proof carries an "upgraded" flag. Each site on
+// its path clears the flag, unless all of that site's nodes have run a signing release for a day. A proof that arrives
+// with the flag set thus shows that the whole path forwards proofs. From then on, unsigned items of that origin are
+// refused if they come through the same relay. Items of the same kind as the flagged one are refused immediately. Items
+// of other kinds are refused after a day, because their backlog travels on other streams. Only listing a site in
+// [Config.AcceptUnsigned] lifts this restriction.
 //
-// A neighbour's own items need no proof, because the link has authenticated the neighbour. A proof whose key chains to
-// no known root is treated as absent.
+// The second exception concerns backup parents. A site's backup parent may not deliver unsigned items of that site
+// while the site's regular parent reports it online.
+//
+// The items that a neighbour (the parent or a child) has created itself need no proof, because the link has
+// authenticated the neighbour. A proof whose key chains to no known root is treated as absent.
 //
 // A Service is safe for concurrent use. A nil Service signs nothing and accepts everything as unsigned.
 package attest

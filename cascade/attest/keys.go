@@ -11,15 +11,15 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Storage limits. They apply per prefix of the site code, so that invented sites use up only the quota of the site that
-// invented them.
+// These constants limit the stored records for each county and each city, which are identified by prefixes of the site
+// code. A site that invents sites below itself therefore uses up only the quota of its own area.
 const (
 	countyRecordsMax = 512
 	cityRecordsMax   = 4096
 	verifiedMax      = 4096 // verified chains cached in memory
 )
 
-// key is a site's key whose chain leads to a known root.
+// key is a site's public signing key whose certificate chain leads to a known root. encoded is that chain.
 type key struct {
 	identity.Peer
 	encoded []byte
@@ -42,7 +42,8 @@ func (s *Service) verifyChain(encoded []byte) *key {
 	if k != nil {
 		return k
 	}
-	// peer is set even if the certificate dates are invalid
+	// The error is ignored, because signatures must stay valid after a certificate has expired. Verify fills in peer if
+	// the chain is valid or only its dates are wrong.
 	peer, _ := s.cfg.Trust.Verify(parseChain(encoded), time.Now())
 	if peer.Key == nil || peer.Role != identity.RoleSite {
 		return nil
@@ -57,8 +58,11 @@ func (s *Service) verifyChain(encoded []byte) *key {
 	return k
 }
 
-// loadKey returns a key from the store, or nil. If the key's chain passes through a key of this site's own chain, the
-// current certificates replace the stored ones from there up, because this site may have joined a parent since.
+// loadKey returns a key from the store, or nil if there is none whose chain verifies.
+//
+// The stored chain may be out of date, because this site may have joined a parent since it was stored. So if a
+// certificate in the stored chain has the same site and key as one in this site's own chain, loadKey first tries a
+// chain that continues from there with this site's current certificates.
 func (s *Service) loadKey(name string) (*key, error) {
 	record, found, err := s.cfg.Store.Get(name)
 	if !found {
@@ -92,8 +96,8 @@ func (s *Service) storeKey(ctx context.Context, k *key) error {
 		fmt.Sprintf("signing key of %s recorded: %s", k.Site, k.Key.Fingerprint()), k.encoded)
 }
 
-// put stores a record whose ID begins with prefix and origin. It drops the record if the origin's city or county has
-// reached its limit.
+// put stores a record about the site origin. id must begin with prefix, followed by origin. If the records with that
+// prefix have reached the limit for the origin's city or county, put drops the record and returns nil.
 func (s *Service) put(
 	ctx context.Context, prefix string, origin identity.Site, id, auditText string, data []byte,
 ) error {
@@ -126,10 +130,11 @@ func (s *Service) requireSignatures(ctx context.Context, kind Kind, via, origin 
 		fmt.Sprintf("%s of %s from %s must be signed from now on", kind, origin, via), nil)
 }
 
-// isSignatureRequired reports whether items of this kind and origin must be signed when they arrive through via. A
-// requirement applies to its own kind at once, and to the other kinds after a day, because their backlog travels on
-// other streams.
+// isSignatureRequired reports whether items of this kind and origin must be signed when they arrive through the
+// neighbour via. A requirement that was recorded for one kind applies to that kind at once. It applies to the other
+// kinds only after a day, because their older, unsigned items travel on other streams and may still be on their way.
 func (s *Service) isSignatureRequired(kind Kind, via, origin identity.Site) (bool, error) {
+	// These are all the kinds of item. Acts are actions on cases.
 	for _, k := range []Kind{Observations, Acts, CaseEvents} {
 		r, found, err := s.cfg.Store.Get(requirementID(k, via, origin))
 		if err != nil {
@@ -142,8 +147,9 @@ func (s *Service) isSignatureRequired(kind Kind, via, origin identity.Site) (boo
 	return false, nil
 }
 
-// RequireOwn stops accepting unsigned items that the parent sends back in this site's name. It has no effect until
-// Config.Upgraded reports true. The delay lets a reinstalled site first receive the items of its previous installation.
+// RequireOwn stops accepting unsigned items that the parent sends back in this site's name. It does nothing until
+// Config.Upgraded reports that all nodes of this site sign their items. Until then, a reinstalled site can still
+// receive the unsigned items of its previous installation.
 func (s *Service) RequireOwn(ctx context.Context, kind Kind, parent identity.Site) error {
 	if s == nil || !s.cfg.Upgraded() {
 		return nil

@@ -18,10 +18,10 @@ const (
 	keyBytes = 8
 	// The header holds the flags, the key ID and the signature length.
 	headerBytes = 1 + keyBytes + 1
-	// A path step holds the sibling's side (0 for left, 1 for right) and its hash.
+	// A step of a Merkle path holds the sibling's side (0 for left, 1 for right) and its hash.
 	pathStepBytes = 1 + 32
 
-	flagAllNodesUpgraded = 1 // every node on the path signs items and forwards proofs
+	flagAllNodesUpgraded = 1 // every node between the item's origin and here signs items and forwards proofs
 )
 
 type keyID [keyBytes]byte
@@ -31,8 +31,10 @@ func idOf(key *gmcrypto.PublicKey) keyID {
 	return keyID(sum[:keyBytes])
 }
 
-// proof is the signature of one item. It is encoded as flags, key ID, signature length, signature, and the sibling's
-// side and hash for each level of the Merkle tree.
+// proof shows that the site of origin signed an item. Items are signed in batches: the signature covers the root of a
+// Merkle tree of the batch, and path leads from the item to that root.
+//
+// A proof is encoded as flags, key ID, signature length, signature, and one path step for each level of the tree.
 type proof struct {
 	flags           byte
 	key             keyID

@@ -11,8 +11,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// standbyWait is how long unsigned items from a backup parent are held back while their origin is still reported online
-// at its usual parent. After that they are refused.
+// standbyWait limits how long unsigned items wait if they arrive through a backup parent while their origin, the site
+// that made them, is still reported online at its usual parent. After that time they are refused.
 const standbyWait = 15 * time.Second
 
 var (
@@ -20,7 +20,7 @@ var (
 	errStandby = errors.New("it is unsigned, and comes from a backup parent that is not in use")
 )
 
-// pageVerifier holds the state of one call of Receive.
+// pageVerifier holds the state of one call of Receive. A page is one batch of items from a neighbouring site.
 type pageVerifier struct {
 	*Service
 	kind     Kind
@@ -32,9 +32,12 @@ type pageVerifier struct {
 	waited time.Duration
 }
 
-// Receive verifies a page of items sent by the neighbour via. It sets Refused on the items that it refuses, and sets
-// Proof on the others to the proof to store, if any. After an error the results are invalid, and the page must be sent
-// again.
+// Receive verifies a page of items sent by the neighbouring site via. chains holds the certificate chains of the
+// signing keys. An item's proof is its origin's signature over a Merkle root, with the path from the item to that root.
+//
+// Receive sets Refused on the items that it refuses. On the other items, it sets Proof to the proof to store, if any.
+// After an error the results are invalid, and the page must be sent again. A nil Service accepts all items, and drops
+// their proofs.
 func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, chains [][]byte, items []Item) error {
 	if s == nil {
 		for i := range items {
@@ -60,6 +63,7 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 	}
 	usedKeys := map[*key]bool{}
 	mustSign := map[identity.Site]bool{}
+	// A site is upgraded if all its nodes run a release that signs items and forwards proofs.
 	upgraded := s.cfg.Upgraded()
 	for i := range items {
 		it := &items[i]
@@ -130,8 +134,10 @@ func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
 }
 
 // checkUnsigned accepts or refuses an unsigned item, deciding once per origin and page. The neighbour's own items are
-// always accepted. Others are refused if their origin is known to sign, or if the neighbour is still only the origin's
-// unused backup parent after standbyWait.
+// always accepted. Other items are refused in two cases:
+//
+//   - Their origin is known to sign, and AcceptUnsigned lists neither the origin nor the neighbour.
+//   - The neighbour is only the origin's backup parent, and the origin stays online at its usual parent for standbyWait.
 func (v *pageVerifier) checkUnsigned(ctx context.Context, it *Item) error {
 	reason, decided := v.unsigned[it.Origin]
 	unsignedAllowed := slices.Contains(v.cfg.AcceptUnsigned, it.Origin.String()) ||

@@ -10,8 +10,9 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Send prepares a page for sending: it signs the site's own items, and returns the certificate chains to send with the
-// proofs. It removes proofs whose key is no longer known.
+// Send prepares one page of items for sending to another site. It signs this site's own items, and keeps the existing
+// proofs (signatures with their Merkle paths) of the items that this site only forwards. It removes a proof whose key
+// is no longer known. It returns the certificate chains that the receiver needs to verify the proofs.
 func (s *Service) Send(ctx context.Context, kind Kind, items []Item) (chains [][]byte, err error) {
 	if s == nil {
 		return nil, nil
@@ -34,7 +35,7 @@ func (s *Service) Send(ctx context.Context, kind Kind, items []Item) (chains [][
 		k, cached := keys[name]
 		if !cached {
 			k, err = s.loadKey(name)
-			if k == nil && err == nil && !synced { // another node may just have stored it
+			if k == nil && err == nil && !synced { // another node of this site may just have stored the key
 				s.cfg.Store.Sync(ctx)
 				synced = true
 				k, err = s.loadKey(name)
@@ -58,8 +59,9 @@ func (s *Service) Send(ctx context.Context, kind Kind, items []Item) (chains [][
 	return append(chains, chain), err
 }
 
-// encodeForwarded encodes the proof for storing and forwarding. It clears flagAllNodesUpgraded unless this site is upgraded,
-// which means that all its nodes sign items and forward proofs (see Config.Upgraded).
+// encodeForwarded encodes the proof for storing and forwarding. flagAllNodesUpgraded tells a receiver that every site
+// on the item's path signs items and forwards proofs, so that it may refuse unsigned items on that path. The flag is
+// therefore cleared unless all nodes of this site do so (see Config.Upgraded).
 func (p proof) encodeForwarded(upgraded bool) []byte {
 	if !upgraded {
 		p.flags &^= flagAllNodesUpgraded
@@ -77,6 +79,7 @@ func (s *Service) sign(kind Kind, items []*Item, upgraded bool) ([]byte, error) 
 			kind, wire.ProofChainBytesMax)
 	}
 	for batch := range slices.Chunk(items, batchMax) {
+		// merkleRoot fills paths with the Merkle path of each item.
 		paths := make([][]byte, len(batch))
 		signature, err := s.cfg.Signer.Sign(signatureLabel, signedMessage(kind, s.cfg.Site, merkleRoot(batch, paths)))
 		if err != nil {
@@ -88,7 +91,7 @@ func (s *Service) sign(kind Kind, items []*Item, upgraded bool) ([]byte, error) 
 		}
 	}
 	if !bytes.Equal(encoded, encodeChain(s.cfg.Signer.Chain())) {
-		return nil, errors.New("the site's key has changed while it signed") // the next session signs again
+		return nil, errors.New("the site's key has changed while it signed") // the items are signed again in the next replication session
 	}
 	return encoded, nil
 }

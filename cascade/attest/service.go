@@ -18,14 +18,15 @@ import (
 // Kind is a kind of data. It is signed and stored, so it never changes.
 type Kind string
 
-// The kinds of data that are signed.
+// These are the kinds of data that are signed. Observations are things that a site has observed, such as discovered
+// assets. Acts are the actions that people take on a case.
 const (
 	Observations Kind = "observations"
 	Acts         Kind = "acts"
 	CaseEvents   Kind = "case events"
 )
 
-// Item is one observation or act.
+// Item is one piece of data to sign or verify. Origin is the site that created it.
 type Item struct {
 	Origin identity.Site
 	Digest [32]byte // covers all data that the origin attests
@@ -114,8 +115,9 @@ func (s *Service) Status() (refusal string, unsigned []identity.Site) {
 	return refusal, slices.Sorted(maps.Keys(s.unsignedAt))
 }
 
-// Exceptions returns a string that changes with Config.AcceptUnsigned. Callers bind their position in a peer's log to
-// it, so that refused items are sent again after a change.
+// Exceptions returns a string that changes whenever Config.AcceptUnsigned does. A caller keeps this string with its
+// read position in a peer's log. When the string changes, the position becomes invalid, so the peer sends the refused
+// items again.
 func (s *Service) Exceptions() string {
 	if s == nil {
 		return ""
