@@ -56,7 +56,7 @@ func TestLogCutBack(t *testing.T) {
 	tr.states(city, key, "440100/ v1 received", "440106/ v1 received", "440111/ v1 received")
 	var log [16]byte
 	if err := tr.places[county].ledger.View(func(b *bbolt.Bucket) (err error) {
-		log, _, err = logOf(b)
+		log, _, err = changeLogOf(b)
 		return err
 	}); err != nil {
 		t.Fatal(err)

@@ -161,7 +161,7 @@ func (ss *serverSession) handshake() error {
 			continue
 		}
 		ss.fetchesBlobs = hello.GetBlobs()
-		committedPosition, err := readMark(ss.cfg.Ledger, ss.peer.Site, hello.GetLog())
+		committedPosition, err := readCommittedPosition(ss.cfg.Ledger, ss.peer.Site, hello.GetLog())
 		if err != nil {
 			return err
 		}
@@ -220,9 +220,9 @@ func (ss *serverSession) writeLoop(ctx context.Context) error {
 // dueDocuments selects the versions to send to the child. A child that has an older version gets the new one even if it
 // is no longer a recipient, or it would apply the older version forever. A version that may have to wait is preceded by
 // its base version, which is in force in the meantime.
-func (ss *serverSession) dueDocuments(all []*wire.StoredDocument) (due []*wire.StoredDocument, _ error) {
+func (ss *serverSession) dueDocuments(changed []*wire.StoredDocument) (due []*wire.StoredDocument, _ error) {
 	store := Store{Ledger: ss.cfg.Ledger, Sealer: ss.cfg.Sealer}
-	for _, d := range all {
+	for _, d := range changed {
 		h := d.GetHeader()
 		childVersion := ss.childVersions[KeyOf(h)]
 		if h.GetVersion() <= childVersion || !ss.cfg.Tree.Above(siteOf(h.GetIssuer()), ss.peer.Site) {

@@ -83,10 +83,10 @@ func (c *Client) session(ctx context.Context) (handshakeDone bool, err error) {
 func (s *session) sendResults(ctx context.Context) error {
 	for {
 		s.mu.Lock()
-		due := s.results
+		queued := s.results
 		s.results = nil
 		s.mu.Unlock()
-		for _, r := range due {
+		for _, r := range queued {
 			if err := s.conn.Write(&wire.IssueUp{Body: &wire.IssueUp_Result{Result: r}}); err != nil {
 				return err
 			}

@@ -303,7 +303,7 @@ func applyStates(b *bbolt.Bucket, commandID [16]byte, body []byte) error {
 	if c.GetChild() == "" {
 		return nil
 	}
-	mark, err := markOf(b, siteOf(c.GetChild()))
+	mark, err := committedPositionOf(b, siteOf(c.GetChild()))
 	if err != nil {
 		return err
 	}
@@ -357,7 +357,7 @@ func putState(b *bbolt.Bucket, commandID [16]byte, s *wire.StoredState) error {
 			return fmt.Errorf("renumbering state: %w", err)
 		}
 	}
-	logID, last, err := logOf(b)
+	logID, last, err := changeLogOf(b)
 	if err != nil {
 		return err
 	}

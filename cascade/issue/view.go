@@ -187,9 +187,9 @@ func Highest(b *bbolt.Bucket, key Key) (uint64, error) {
 	return highest, nil
 }
 
-// logOf returns the ID of the state change log and the number of its last change. The ID is zero until the first
+// changeLogOf returns the ID of the state change log and the number of its last change. The ID is zero until the first
 // change.
-func logOf(b *bbolt.Bucket) (log [16]byte, last uint64, err error) {
+func changeLogOf(b *bbolt.Bucket) (log [16]byte, last uint64, err error) {
 	v := b.Get(keyLog)
 	if v == nil {
 		return log, 0, nil
@@ -201,8 +201,8 @@ func logOf(b *bbolt.Bucket) (log [16]byte, last uint64, err error) {
 	return [16]byte(v), binary.BigEndian.Uint64(v[16:]), nil
 }
 
-// markOf returns the ID of a child's change log and the position up to which it is committed here.
-func markOf(b *bbolt.Bucket, child identity.Site) (*wire.StateMark, error) {
+// committedPositionOf returns the ID of a child's change log and the position up to which it is committed here.
+func committedPositionOf(b *bbolt.Bucket, child identity.Site) (*wire.StateMark, error) {
 	m := &wire.StateMark{}
 	if err := proto.Unmarshal(b.Get(append([]byte{prefixMark}, child...)), m); err != nil {
 		return nil, fmt.Errorf("mark of %s: %w", child, err)

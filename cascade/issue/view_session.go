@@ -38,14 +38,14 @@ func readBody(l *ledger.Handle, s Sealer, d *wire.StoredDocument) (body []byte, 
 	return body, err
 }
 
-// readMark returns the position up to which a child's change log is committed here, or zero if logID is not the
+// readCommittedPosition returns the position up to which a child's change log is committed here, or zero if logID is not the
 // recorded log ID.
-func readMark(l *ledger.Handle, child identity.Site, logID []byte) (through uint64, err error) {
+func readCommittedPosition(l *ledger.Handle, child identity.Site, logID []byte) (through uint64, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		if b == nil {
 			return nil
 		}
-		m, err := markOf(b, child)
+		m, err := committedPositionOf(b, child)
 		if err == nil && bytes.Equal(m.GetLog(), logID) {
 			through = m.GetThrough()
 		}
@@ -74,7 +74,7 @@ func readHelloState(
 				})
 			}
 		}
-		logID, last, err = logOf(b)
+		logID, last, err = changeLogOf(b)
 		return err
 	})
 	return have, logID, last, err
@@ -96,7 +96,7 @@ func readChanges(
 		if err != nil || b == nil {
 			return err
 		}
-		logID, _, err := logOf(b)
+		logID, _, err := changeLogOf(b)
 		if err != nil {
 			return err
 		}

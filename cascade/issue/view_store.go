@@ -81,7 +81,7 @@ func (s Store) readInfo(b *bbolt.Bucket, key Key) (d *DocumentInfo, err error) {
 
 // EvaluateTerms reports, for every document whose kind is wanted, which versions may be in force at the given site and
 // time.
-func (s Store) EvaluateTerms(at Place, wanted func(kind string) bool) (all []Standing, err error) {
+func (s Store) EvaluateTerms(place Place, wanted func(kind string) bool) (all []Standing, err error) {
 	err = s.Ledger.View(func(b *bbolt.Bucket) error {
 		for _, key := range documentKeys(b) {
 			if !wanted(key.Kind) {
@@ -91,11 +91,11 @@ func (s Store) EvaluateTerms(at Place, wanted func(kind string) bool) (all []Sta
 			if err != nil {
 				return err
 			}
-			all = append(all, d.standingAt(at))
+			all = append(all, d.standingAt(place))
 		}
 		return nil
 	})
-	applyOverrides(all, at.Tree)
+	applyOverrides(all, place.Tree)
 	return all, err
 }
 
