@@ -32,12 +32,12 @@ type ClientStats struct {
 	Sessions  uint64 // streams opened
 	Documents uint64 // committed
 	Refused   uint64 // documents that failed verification or were not newer
-	States    uint64 // acknowledged by the parent
+	States    uint64 // reports of a document's state that the parent has acknowledged
 	Failures  uint64 // sessions that ended with an error
 }
 
-// Client receives documents from the parent, commits them to the ledger, and reports their states at this site and
-// below back to the parent. It should run on the site's leader.
+// Client receives signed documents, such as policies, from the parent site and commits them to the ledger. It reports
+// back the state of each document at this site and at the sites below. It should run on the site's leader.
 type Client struct {
 	cfg   ClientConfig
 	stats struct{ sessions, documents, refused, states, failures atomic.Uint64 }
@@ -60,6 +60,8 @@ func (c *Client) Stats() ClientStats {
 
 // Run maintains a session with the parent until ctx ends, and then returns nil.
 func (c *Client) Run(ctx context.Context) error {
+	// Keep runs one session after another, with backoff, and passes each session's error to the callback. Ended reports
+	// whether that error is a normal close.
 	wire.Keep(ctx, c.session, func(err error) {
 		if !wire.Ended(err) {
 			c.stats.failures.Add(1)

@@ -9,7 +9,8 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Large bodies are fetched as blobs outside the session, so that a block list is not queued behind a large rule set.
+// The large bodies of policy documents are fetched as blobs, outside the session with the parent. A block list is
+// therefore not queued behind a large rule set.
 
 const (
 	maxPostponed    = 256 // documents waiting for their bodies
@@ -22,8 +23,9 @@ func bodyRef(d *wire.Document) blob.Ref {
 	return ref
 }
 
-// postpone queues a document for fetchPostponed if its body has to be fetched (the document is "detached"), or if its
-// base version has not been committed yet. The base is the version that stays in force while this one has to wait.
+// postpone queues a document for fetchPostponed if the document cannot be committed yet. There are two reasons for
+// that. A "detached" document arrived without its body, which has to be fetched. Or the document names a base version
+// that has not been committed yet. The base is the earlier version that stays in force until the new one takes effect.
 func (s *session) postpone(ctx context.Context, d *wire.Document) (postponed bool, err error) {
 	if s.cfg.Blobs == nil {
 		return false, nil
@@ -57,7 +59,7 @@ func (s *session) fetchPostponed(ctx context.Context) error {
 			return nil
 		case d := <-s.postponed:
 			if err := s.queueResult(d, s.fetchAndCommit(ctx, d)); err != nil {
-				select { // wait, because the next session retries at once and a full disk would fail again
+				select { // The error ends the session, and the next session retries at once. Wait first, because a cause such as a full disk would recur.
 				case <-ctx.Done():
 				case <-time.After(fetchErrorDelay):
 				}
@@ -75,6 +77,7 @@ func (s *session) fetchAndCommit(ctx context.Context, d *wire.Document) error {
 		return err
 	}
 	body, err := s.cfg.Blobs.Bytes(ctx, bodyRef(d))
+	// A digest mismatch keeps its own code. Any other failure is reported as an unavailable body.
 	if code := wire.CodeOf(err); code == wire.CodeDigest {
 		return err
 	} else if err != nil {

@@ -108,8 +108,11 @@ func (p *Publisher) sign(d Draft) (*wire.Document, error) {
 	if err != nil {
 		return nil, err
 	}
-	// This check must follow readHighest. A concurrent version is then either seen here, or takes the same version
-	// number and makes the commit fail.
+	// Check the version that the draft expects to be the newest; with First, Replaces is 0, which means that no version
+	// may exist.
+	//
+	// This check must come after readHighest. If another publisher commits a version before the check, the check sees
+	// it. If it commits later, both publishers use the same version number, and this commit fails.
 	if d.Replaces != 0 || d.First {
 		if err := checkNewest(p.cfg.Ledger, key, d.Replaces); err != nil {
 			return nil, err
@@ -148,7 +151,9 @@ func propose(ctx context.Context, l *ledger.Handle, kind uint16, m proto.Message
 	return value, commitError(err)
 }
 
-// commitError maps a ledger failure to a wire error code, so that a peer learns only that the site cannot commit.
+// commitError converts a ledger failure to an error with a wire code, which can be reported to a peer. A table's
+// refusal and an encoding error are returned unchanged. An invalid command becomes CodeTooLarge. Any other failure
+// becomes CodeUnavailable, which says only that the site cannot commit now.
 func commitError(err error) error {
 	var refusal *ledger.Refusal
 	switch {
@@ -176,6 +181,7 @@ func (c committer) commit(ctx context.Context, doc *wire.Document, body []byte) 
 	}
 	header := proto.CloneOf(doc)
 	header.Body = nil
+	// Detached only says that a body is transferred separately from its header, so the flag is not stored.
 	header.Detached = false
 	var sealed [][]byte
 	for i := uint32(0); int(i)*wire.DocumentChunkBytes < len(body); i++ {

@@ -19,15 +19,15 @@ type ReporterConfig struct {
 	Sealer Sealer
 }
 
-// Report is the state of one version of a document on this node.
+// Report is the state of one version of a policy document on this node, such as applied, refused or held back.
 type Report struct {
 	Key
 	Version uint64
 	State   wire.State
-	Reason  string      // for refused and held: one line for the issuer's operator
+	Reason  string      // for the states refused and held: one line of explanation for the operator of the issuing site
 	At      time.Time   // when it happened
 	InForce uint64      // the version currently in force
-	Usual   *wire.Usual // the node's baseline, for a version that has a roll-out
+	Usual   *wire.Usual // for a version that is rolled out in stages: the node's alert rate, packet loss and CPU use before it came into force
 }
 
 // Reporter commits this node's states to the ledger, from where they are forwarded up to the issuer.

@@ -37,8 +37,9 @@ type ServerStats struct {
 	Malformed uint64 // frames that violated the protocol; each ended its session
 }
 
-// Server sends each child the documents that concern it and receives the child's state reports. Any number of sessions
-// may run at once.
+// Server runs at a parent site. It sends each child site the documents (versioned policies) that concern the child. In
+// return it receives state reports, which say whether the documents were applied in the child's subtree. Any number of
+// sessions may run at once.
 type Server struct {
 	cfg   ServerConfig
 	stats struct{ sessions, documents, states atomic.Uint64 }
@@ -130,7 +131,8 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 	})
 }
 
-// handshake reads the child's hello frames and replies with the position up to which the child's state log is committed
+// handshake reads the child's hello frames, which list the document versions that the child has. The child also keeps a
+// numbered log of state changes. The reply tells it, in the field Mark, up to which position that log is committed
 // here.
 func (ss *serverSession) handshake() error {
 	version := uint32(0)
@@ -218,13 +220,16 @@ func (ss *serverSession) writeLoop(ctx context.Context) error {
 }
 
 // dueDocuments selects the versions to send to the child. A child that has an older version gets the new one even if it
-// is no longer a recipient, or it would apply the older version forever. A version that may have to wait is preceded by
-// its base version, which is in force in the meantime.
+// is no longer a recipient, or it would apply the older version forever.
+//
+// A version's terms can delay its effect, for example until a start time or a later wave of a roll-out. The terms then
+// name a base version, which is in force in the meantime. The base version is sent first.
 func (ss *serverSession) dueDocuments(changed []*wire.StoredDocument) (due []*wire.StoredDocument, _ error) {
 	store := Store{Ledger: ss.cfg.Ledger, Sealer: ss.cfg.Sealer}
 	for _, d := range changed {
 		h := d.GetHeader()
 		childVersion := ss.childVersions[KeyOf(h)]
+		// Skip a version that the child already has, and a document whose issuer is not an ancestor of the child.
 		if h.GetVersion() <= childVersion || !ss.cfg.Tree.Above(siteOf(h.GetIssuer()), ss.peer.Site) {
 			continue
 		}
@@ -331,8 +336,8 @@ func (ss *serverSession) handleResult(ctx context.Context, r *wire.DocumentResul
 func (ss *serverSession) handleReport(ctx context.Context, r *wire.StateReport) error {
 	c := &wire.CommandStates{Child: string(ss.peer.Site), Log: r.GetLog(), Through: r.GetThrough()}
 	for i, s := range r.GetStates() {
-		// Carried reports whether the site's data may pass through the child, or once could. Carries, below, covers
-		// only the present.
+		// Carried reports whether the second site's data may pass through the first site now, or was allowed to in the
+		// past. Carries, which is used below, considers only the current tree.
 		if !ss.cfg.Tree.Carried(ss.peer.Site, siteOf(s.GetSite())) {
 			return wire.Refuse(wire.CodeOutOfScope, "report.states[%d].site: %s is not in the subtree of %s", i,
 				s.GetSite(), ss.peer.Site)

@@ -11,13 +11,14 @@ import (
 	"fengsui/federation/task"
 )
 
-// session is the child's side of one stream. It runs four goroutines, which read documents, fetch bodies, send results
-// and report states. The reader never writes, because it could deadlock with a parent that is itself blocked writing.
+// session is the child site's side of one stream, over which its parent sends signed documents (policies). It runs four
+// goroutines, which read documents, fetch bodies, send results and report states. The reader never writes, because it
+// could deadlock with a parent that is itself blocked writing.
 type session struct {
 	*Client
 	conn      *wire.Conn
 	acks      chan uint64
-	postponed chan *wire.Document // documents waiting for their body or base version
+	postponed chan *wire.Document // documents that wait for their body, or for an earlier version they depend on
 
 	mu      sync.Mutex
 	results []*wire.DocumentResult // waiting to be sent
@@ -33,6 +34,7 @@ func (c *Client) session(ctx context.Context) (handshakeDone bool, err error) {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	// Close conn when ctx ends, which unblocks its reads and writes.
 	defer wire.Bind(ctx, conn)()
 	c.stats.sessions.Add(1)
 	s := &session{
@@ -99,8 +101,8 @@ func (s *session) sendResults(ctx context.Context) error {
 	}
 }
 
-// handshake sends the versions that this site has, and returns the position up to which the parent has this site's
-// state log.
+// handshake sends the document versions that this site has. It returns the position up to which the parent has received
+// this site's state log. That log records the changes in the state of documents, such as applied or refused.
 func (s *session) handshake() (parentPosition uint64, err error) {
 	have, logID, lastChange, err := readHelloState(s.cfg.Ledger, s.cfg.Tree, s.cfg.Site)
 	if err != nil {
@@ -179,7 +181,7 @@ func (s *session) read(ctx context.Context) error {
 // that the parent sends the document again.
 func (s *session) handleDocument(ctx context.Context, d *wire.Document) (err error) {
 	// A body arrives in one of three ways: in chunks after the header, inside the header, or as a separate blob
-	// (detached).
+	// (detached). In the last two cases, postpone hands the document to fetchPostponed if it cannot be committed yet.
 	chunksFollow := !d.GetDetached() && uint64(len(d.GetBody())) != d.GetBodySize()
 	if chunksFollow {
 		d.Body, err = s.readChunks(d)
@@ -275,7 +277,8 @@ func (s *session) reportStates(ctx context.Context, position uint64) error {
 		if err != nil {
 			return err
 		}
-		// Wait if the log has no new changes. The position also advances over changes that are not reported.
+		// through is the position up to which the log was read. It also advances over changes that need no report. Wait
+		// only if there is nothing to report and the position has not moved.
 		if len(report.GetStates()) == 0 && through == position {
 			select {
 			case <-changed:

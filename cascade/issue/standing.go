@@ -10,13 +10,14 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Place is the site and time for which a document's terms are evaluated.
+// Place is the site and time for which the terms of a document are evaluated. A document is a versioned policy that a
+// site issues to the sites below it.
 type Place struct {
 	Site identity.Site
 	Tree *topology.Lineage
 	Now  time.Time
 	// Runs returns the version of a document that is in force at Site. The field is nil if Site is not the local site,
-	// because the versions in force and the holds of other sites are unknown.
+	// because this site does not know which versions other sites enforce or have pinned.
 	Runs func(Key) uint64
 }
 
@@ -26,7 +27,7 @@ type Standing struct {
 	Key
 	Newest   *wire.Document
 	Versions []*wire.StoredDocument // candidates to enforce; the node uses the first one that it can apply
-	State    wire.State             // waiting, held or ended; zero when the newest version is the first of Versions
+	State    wire.State             // why the newest version is not in force: waiting, held or ended; zero if it is the first of Versions
 	Reason   string
 	Next     time.Time // when the result next changes through time alone; zero: never
 }
@@ -36,7 +37,7 @@ type Standing struct {
 type DocumentInfo struct {
 	Versions        []*wire.StoredDocument // the newest first
 	Progress        *wire.Progress         // of the latest roll-out that has recorded progress; never nil
-	ProgressVersion uint64                 // version of the document that carries Progress
+	ProgressVersion uint64                 // version of the separate document in which Progress is stored
 	Hold            *Hold                  // nil if the document is not held
 }
 
@@ -58,8 +59,9 @@ func (d *DocumentInfo) Version(number uint64) *wire.StoredDocument {
 	return nil
 }
 
-// standingAt evaluates the versions from newest to oldest. It skips waiting and held versions, and stops at one that
-// ends the document for this Place.
+// standingAt returns the document's Standing at place. It evaluates the versions from newest to oldest, and skips those
+// that are waiting or held. It stops at a version that has ended (is withdrawn, expired or meant for other sites), so
+// no older version takes its place.
 func (d *DocumentInfo) standingAt(place Place) Standing {
 	s := Standing{Key: KeyOf(d.Newest()), Newest: d.Newest()}
 	for i, v := range d.Versions {
@@ -129,8 +131,9 @@ func (d *DocumentInfo) rolloutReached(document *wire.Document, r *wire.Rollout, 
 		return true
 	}
 	if newest := TermsOf(d.Newest()); r.GetId() != newest.Rollout.GetId() {
-		// This version belongs to an earlier roll-out. If the newest version names it as its base (fallback), that
-		// roll-out has finished and only its progress document is still missing. Otherwise it was abandoned.
+		// This version belongs to an earlier roll-out, which is not recorded as finished. The newest version names its
+		// fallback version in Base. If Base is this version, the earlier roll-out did finish, and only its progress
+		// document has not arrived yet. Otherwise the roll-out was abandoned.
 		return document.GetVersion() == newest.Base
 	}
 	wave := WaveOf(r, site)
@@ -141,8 +144,9 @@ func (d *DocumentInfo) rolloutReached(document *wire.Document, r *wire.Rollout, 
 	return d.Progress.GetId() == r.GetId() && wave <= len(d.Progress.GetPassed())
 }
 
-// applyOverrides ends each document whose terms mark it as a default, if a site below its issuer has issued a document
-// of the same kind and name that may be enforced.
+// applyOverrides takes overridden defaults out of force. A default is a document whose terms allow lower sites to
+// replace it. It is overridden if a site below its issuer has issued a document of the same kind and name, and that
+// document may be enforced.
 func applyOverrides(all []Standing, tree *topology.Lineage) {
 	for i, s := range all {
 		if len(s.Versions) == 0 || !TermsOf(s.Versions[0].GetHeader()).Default {

@@ -18,8 +18,8 @@ import (
 const (
 	KindStage  uint16 = 300 // a piece of a body that does not fit into one command
 	KindCommit uint16 = 301 // a document
-	KindStates uint16 = 302 // states of documents on nodes
-	KindHold   uint16 = 303 // pins this site to a version, or releases it
+	KindStates uint16 = 302 // reported states of documents on nodes, such as received or applied
+	KindHold   uint16 = 303 // sets or ends a hold, which pins this site to one version of a document
 	KindLabel  uint16 = 304 // a name for a set of sites
 )
 
@@ -35,14 +35,16 @@ const (
 	maxVersionsAhead = 1 << 20
 )
 
-// Keys of the bucket. A document key is issuer 0 kind 0 name 0; numbers are big endian.
+// Keys of the bucket, on the left, and their values. "document" stands for issuer 0 kind 0 name 0, where 0 is a zero
+// byte. Sizes in bytes are in parentheses, and numbers are big endian. The change log numbers the changes to states, so
+// that they can be reported to the parent in order.
 //
 //	d document version(8)        StoredDocument
 //	p bodyID(16) index(4)        an encrypted piece of a body
 //	b bodyID(16)                 time first staged, ns(8); deleted on commit
 //	s document site 0 node       StoredState
 //	c change(8)                  key of the changed state; only its latest change is listed
-//	m child                      StateMark
+//	m child                      StateMark: how far the child's change log is committed here
 //	g                            ID of the change log(16), last change(8)
 //	h document                   held version(8), encrypted reason
 //	l label                      site codes, separated by spaces
@@ -63,7 +65,8 @@ var keyLog = []byte{prefixLog}
 // TopicDocuments is the ledger topic for changes to documents and holds. It excludes states, which change constantly.
 const TopicDocuments = "documents"
 
-// Table holds the site's documents and their states on every known node. It is stateless: all data is in the bucket.
+// Table holds the site's documents, which are signed policies such as rule sets, and their states on every known node.
+// It is stateless: all data is in the bucket.
 type Table struct{}
 
 // NewTable returns the table.
@@ -234,8 +237,8 @@ func applyCommit(b *bbolt.Bucket, at time.Time, commandID [16]byte, body []byte)
 	return proto.Marshal(result)
 }
 
-// putDocument writes a document with its pieces. It deletes versions beyond historyMax, except the held version and the
-// new version's base.
+// putDocument writes a document with its encrypted pieces, and deletes the versions beyond historyMax. It keeps the
+// version that a hold pins. It also keeps the new version's base, which is the fallback version during a roll-out.
 func putDocument(b *bbolt.Bucket, key Key, doc *wire.StoredDocument, sealed [][]byte, at time.Time) error {
 	for i, piece := range sealed {
 		if err := b.Put(pieceKey(doc.GetBodyId(), uint32(i)), piece); err != nil {

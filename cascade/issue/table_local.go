@@ -12,7 +12,8 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Holds and labels are local to a site and are never sent to other sites.
+// labelsMax limits a site's labels. A label is a name for a set of sites, by which a document's targets can be chosen.
+// Labels and holds (see Hold) are local to a site, and are never sent to other sites.
 
 const labelsMax = 256
 

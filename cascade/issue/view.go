@@ -187,8 +187,8 @@ func Highest(b *bbolt.Bucket, key Key) (uint64, error) {
 	return highest, nil
 }
 
-// changeLogOf returns the ID of the state change log and the number of its last change. The ID is zero until the first
-// change.
+// changeLogOf returns the ID of this site's change log and the number of its last change. The log numbers the changes
+// of states, so that they can be reported to the parent site in order. The ID is zero until the first change.
 func changeLogOf(b *bbolt.Bucket) (log [16]byte, last uint64, err error) {
 	v := b.Get(keyLog)
 	if v == nil {
@@ -201,7 +201,8 @@ func changeLogOf(b *bbolt.Bucket) (log [16]byte, last uint64, err error) {
 	return [16]byte(v), binary.BigEndian.Uint64(v[16:]), nil
 }
 
-// committedPositionOf returns the ID of a child's change log and the position up to which it is committed here.
+// committedPositionOf returns the ID of a child site's change log and the position up to which that log is committed
+// here.
 func committedPositionOf(b *bbolt.Bucket, child identity.Site) (*wire.StateMark, error) {
 	m := &wire.StateMark{}
 	if err := proto.Unmarshal(b.Get(append([]byte{prefixMark}, child...)), m); err != nil {

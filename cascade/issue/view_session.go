@@ -12,10 +12,15 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The functions below read for the sessions and the publisher, each in one transaction.
+// The functions in this file read the ledger for the sessions between sites and for the publisher. Each uses one
+// transaction.
+//
+// A document is a policy that a site issues to the sites below. A state says how a node has handled a document. Each
+// site numbers the changes of its states in a change log, which it reports to its parent.
 
 func readHighest(l *ledger.Handle, key Key) (version uint64, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
+		// Highest covers both the versions stored here and those that sites below have reported.
 		version, err = Highest(b, key)
 		return err
 	})
@@ -38,8 +43,8 @@ func readBody(l *ledger.Handle, s Sealer, d *wire.StoredDocument) (body []byte, 
 	return body, err
 }
 
-// readCommittedPosition returns the position up to which a child's change log is committed here, or zero if logID is not the
-// recorded log ID.
+// readCommittedPosition returns the position up to which a child's change log is committed here. It returns zero if
+// logID differs from the recorded ID of that child's log.
 func readCommittedPosition(l *ledger.Handle, child identity.Site, logID []byte) (through uint64, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		if b == nil {
@@ -54,8 +59,9 @@ func readCommittedPosition(l *ledger.Handle, child identity.Site, logID []byte) 
 	return through, err
 }
 
-// readHelloState returns the contents of a child's hello: its versions of documents issued by sites above, and the ID
-// and last number of its change log.
+// readHelloState returns the contents of the hello with which site opens a session to its parent. These are the
+// versions that site holds of documents issued by sites above, the ID of its change log, and the number of the last
+// change in that log.
 func readHelloState(
 	l *ledger.Handle, tree *topology.Lineage, site identity.Site,
 ) (have []*wire.DocumentVersion, logID [16]byte, last uint64, err error) {
@@ -107,6 +113,7 @@ func readChanges(
 				through = stored.GetChange()
 				continue
 			}
+			// openState decrypts the stored state.
 			state, err := openState(sealer, stored)
 			if err != nil {
 				return err

@@ -14,7 +14,8 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// Store gives access to a site's documents. Each method reads in one transaction.
+// Store gives access to a site's documents (versioned policies). They are kept in the ledger, the site's replicated
+// database, and Sealer decrypts their bodies. Each method reads in one transaction.
 type Store struct {
 	Ledger *ledger.Handle
 	Sealer Sealer
@@ -74,13 +75,14 @@ func (s Store) readInfo(b *bbolt.Bucket, key Key) (d *DocumentInfo, err error) {
 	d.ProgressVersion = progress.GetHeader().GetVersion()
 	body, err := Body(b, s.Sealer, progress)
 	if proto.Unmarshal(body, d.Progress) != nil {
-		d.Progress.Reset() // invalid progress starts no wave and does not block other documents
+		d.Progress.Reset() // treat undecodable progress as none, so that it neither advances the roll-out nor fails the read of other documents
 	}
 	return d, err
 }
 
-// EvaluateTerms reports, for every document whose kind is wanted, which versions may be in force at the given site and
-// time.
+// EvaluateTerms returns a Standing for every document whose kind is wanted. A document's terms are the issuer's
+// conditions on where and when a version is in force. Its Standing says which versions meet them at the site and time
+// in place.
 func (s Store) EvaluateTerms(place Place, wanted func(kind string) bool) (all []Standing, err error) {
 	err = s.Ledger.View(func(b *bbolt.Bucket) error {
 		for _, key := range documentKeys(b) {
@@ -95,6 +97,7 @@ func (s Store) EvaluateTerms(place Place, wanted func(kind string) bool) (all []
 		}
 		return nil
 	})
+	// A document that is marked as a default gives way to a nearer site's document of the same kind and name.
 	applyOverrides(all, place.Tree)
 	return all, err
 }
@@ -111,10 +114,11 @@ func documentKeys(b *bbolt.Bucket) (list []Key) {
 	return slices.Compact(list)
 }
 
-// FindBody returns the body that matches ref, from any stored version of any document, or nil if there is none.
+// FindBody returns the body with the digest and size in ref, from any stored version of any document, or nil if there
+// is none.
 func (s Store) FindBody(ref blob.Ref) (body []byte) {
-	// Small bodies are never sent as blobs. They are not returned, because a child could guess the digest of a short
-	// list meant for other sites.
+	// Only large bodies are fetched by digest, as blobs. A small body is never returned, because a child site could
+	// guess the content of a short list meant for other sites, and request it by its digest.
 	if ref.Size <= wire.DocumentChunkBytes {
 		return nil
 	}
@@ -135,7 +139,8 @@ func (s Store) FindBody(ref blob.Ref) (body []byte) {
 	return body
 }
 
-// Labels returns the sites assigned to each of this site's labels.
+// Labels returns this site's labels, each with the codes of its sites. A label names a group of sites to which
+// documents can be issued.
 func (s Store) Labels() (labels map[string][]string, err error) {
 	err = s.Ledger.View(func(b *bbolt.Bucket) error {
 		labels = labelsOf(b)
