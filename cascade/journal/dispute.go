@@ -39,32 +39,32 @@ func (s store) applyHalt(body []byte) error {
 
 // ResumeBody returns the body of a KindResume command, which resumes a disputed stream after an operator has reviewed
 // it.
-func ResumeBody(l Stream, reason string) []byte {
-	return append(appendStream([]byte{byte(l.Class)}, l), reason...)
+func ResumeBody(stream Stream, reason string) []byte {
+	return append(appendStream([]byte{byte(stream.Class)}, stream), reason...)
 }
 
-func readResume(body []byte) (l Stream, reason string, err error) {
+func readResume(body []byte) (stream Stream, reason string, err error) {
 	r := reader{b: body}
 	class := wire.Class(r.u8("class"))
-	l = readStream(&r, class)
+	stream = readStream(&r, class)
 	reason = string(r.take(len(body)-r.off, "reason"))
 	if r.err == nil && (reason == "" || len(reason) > wire.TextBytesMax) {
 		r.fail("say why, in at most %d bytes", wire.TextBytesMax)
 	}
-	return l, reason, r.end()
+	return stream, reason, r.end()
 }
 
 func (s store) applyResume(body []byte) error {
-	l, _, err := readResume(body)
+	streamID, _, err := readResume(body)
 	if err != nil {
 		return fmt.Errorf("resume: %w", err)
 	}
-	stream, err := s.streamState(l)
+	stream, err := s.streamState(streamID)
 	if err != nil {
 		return err
 	}
 	if !stream.Halted() {
-		return fmt.Errorf("resume: %s is not halted", l)
+		return fmt.Errorf("resume: %s is not halted", streamID)
 	}
 	// Disputed stays set, so the dispute remains on record.
 	stream.Excused = true
@@ -79,8 +79,8 @@ func About(kind uint16, body []byte) (object, description string) {
 			return signed.Lane.String(), fmt.Sprintf("halted: its origin signed another head at %d", signed.Seq)
 		}
 	case KindResume:
-		if l, reason, err := readResume(body); err == nil {
-			return l.String(), "goes on: " + reason
+		if stream, reason, err := readResume(body); err == nil {
+			return stream.String(), "goes on: " + reason
 		}
 	}
 	return "", ""

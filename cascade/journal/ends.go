@@ -62,7 +62,7 @@ func (e Ends) Records() (n uint64) {
 // branch, if seen is the hash of exactly these ends, so that the sender knows it to be missing. Any other link is a
 // duplicate, conflicting or out of order, and changes nothing. Take returns the resulting ends, which are the
 // protocol's only acknowledgement; it does not modify e.
-func (e Ends) Take(l Link, seen Hash) (Ends, bool) {
+func (e Ends) Take(l Link, expectedEndsHash Hash) (Ends, bool) {
 	at := slices.IndexFunc(e, func(link Link) bool { return link.Last+1 == l.First && link.After == l.Before })
 	switch {
 	case l.First == 0 || l.Last < l.First:
@@ -71,7 +71,7 @@ func (e Ends) Take(l Link, seen Hash) (Ends, bool) {
 		out := slices.Clone(e)
 		out[at].Last, out[at].After = l.Last, l.After
 		return out.mergeWithNext(at), true
-	case len(e) < BranchesMax && seen == e.Hash():
+	case len(e) < BranchesMax && expectedEndsHash == e.Hash():
 		out := append(slices.Clone(e), l)
 		return out.mergeWithNext(len(out) - 1), true
 	}

@@ -123,13 +123,13 @@ func (s store) trim(kind uint16, run *Run, r *reader) error {
 			// Given counts the records that trimming has replaced with gaps.
 			run.Given += stretch.Records()
 		}
-		return s.countShed(trimmed)
+		return s.countDiscarded(trimmed)
 	}
 }
 
-// countShed adds to each stream's Shed (its count of discarded records) the records in the trimmed ranges that the
+// countDiscarded adds to each stream's Shed (its count of discarded records) the records in the trimmed ranges that the
 // parent does not hold. Lane identifies a stream, and Above lists the ranges that the parent holds.
-func (s store) countShed(trimmed []Stretch) error {
+func (s store) countDiscarded(trimmed []Stretch) error {
 	for _, stretch := range trimmed {
 		stream, err := s.streamState(stretch.Lane)
 		if err != nil {

@@ -170,15 +170,15 @@ func headKey(l Stream, last uint64) []byte {
 
 // addEntry appends an entry to its class's journal and sets its position. The caller must update the stream's state.
 func (s store) addEntry(e *Entry, at int64) error {
-	class, err := s.class(e.Class)
+	classState, err := s.class(e.Class)
 	if err != nil {
 		return err
 	}
-	e.Position = class.Next
+	e.Position = classState.Next
 	e.Received = at
 	const rowHeaderEstimate = 200
 	row := e.appendRow(make([]byte, 0, rowHeaderEstimate+len(e.sealed)))
-	run, err := s.run(e.Class, class.Run)
+	run, err := s.run(e.Class, classState.Run)
 	if err != nil {
 		return err
 	}
@@ -191,11 +191,11 @@ func (s store) addEntry(e *Entry, at int64) error {
 		if err := s.putRun(run); err != nil {
 			return err
 		}
-		class.Run = class.Run + 1
+		classState.Run = classState.Run + 1
 		run = nil
 	}
 	if run == nil {
-		run = &Run{Class: e.Class, Number: class.Run, First: e.Position, Opened: at}
+		run = &Run{Class: e.Class, Number: classState.Run, First: e.Position, Opened: at}
 	}
 	data, err := s.subBucket(bucketData)
 	if err != nil {
@@ -207,18 +207,18 @@ func (s store) addEntry(e *Entry, at int64) error {
 	}
 	// Positions only increase, so pages fill from the left and need little free space.
 	b.FillPercent = 0.9
-	after := e.After()
+	headAfter := e.After()
 	// The index maps the stream, last sequence number and position of the entry to the chain's head after it.
 	indexKey := binary.BigEndian.AppendUint64(headKey(e.Lane, e.First+uint64(e.Records)-1), e.Position)
-	if err := errors.Join(b.Put(entryKey(e.Position), row), b.Put(indexKey, after[:])); err != nil {
+	if err := errors.Join(b.Put(entryKey(e.Position), row), b.Put(indexKey, headAfter[:])); err != nil {
 		return fmt.Errorf("writing position %d of %s: %w", e.Position, e.Class.Word(), err)
 	}
 	run.Records += uint64(e.Records)
 	run.Weight += weight
-	run.Bytes += uint64(len(row) + len(indexKey) + len(after))
+	run.Bytes += uint64(len(row) + len(indexKey) + len(headAfter))
 	run.Newest = at
-	class.Next = run.End()
-	if err := errors.Join(s.putRun(run), s.putClass(class)); err != nil {
+	classState.Next = run.End()
+	if err := errors.Join(s.putRun(run), s.putClass(classState)); err != nil {
 		return err
 	}
 	return nil
@@ -251,13 +251,13 @@ func (s store) closeLargestRun() error {
 
 // closeRun ends the open run of a class; the next entry opens another.
 func (s store) closeRun(run *Run) error {
-	class, err := s.class(run.Class)
+	classState, err := s.class(run.Class)
 	if err != nil {
 		return err
 	}
 	run.Closed = true
-	class.Run = run.Number + 1
-	return errors.Join(s.putRun(run), s.putClass(class))
+	classState.Run = run.Number + 1
+	return errors.Join(s.putRun(run), s.putClass(classState))
 }
 
 // dropData deletes the entries of a run from the replicated state.
