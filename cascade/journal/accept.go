@@ -9,9 +9,12 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Offer is a batch, or a gap (a placeholder for discarded records), that a child site sends to its parent. Seen is the
-// hash of the parent's [Ends] as the child last saw them. Ends lists the branches (unbroken ranges) of a stream that a
-// site holds.
+// Offer is a batch, or a gap (a placeholder for discarded records), that a child site sends to its parent.
+//
+// Every offer belongs to a stream: the hash chain of the records that one site, the origin, produced in one class and
+// one epoch. An epoch is a period of the origin's history, and a new one begins when the origin loses its ledger.
+// [Ends] lists the branches (unbroken ranges) of a stream that a site holds. Seen is the hash of the parent's Ends as
+// the child last saw them.
 type Offer struct {
 	Entry
 	Seen Hash
@@ -23,6 +26,7 @@ type Offer struct {
 // entry identifies its stream.
 func NewOffer(stream Stream, first uint64, before Hash, ingest int64, b *Batch, sealed []byte, seen Hash) *Offer {
 	return &Offer{
+		// The outline is the metadata of the batch that can be read without decrypting it.
 		Entry: Entry{Lane: stream, First: first, Before: before, Ingest: ingest, Outline: b.Outline, sealed: sealed},
 		Seen:  seen,
 	}
@@ -77,7 +81,7 @@ const (
 	OfferTaken   Outcome = 1
 	OfferSkipped Outcome = 2 // duplicate, conflicting or out of order; the returned branches show which
 	OfferUnknown Outcome = 3 // the epoch is not registered at this site
-	OfferForeign Outcome = 4 // the stream of the registered epoch has a different genesis hash
+	OfferForeign Outcome = 4 // the offer does not start from the initial hash of the registered epoch's stream
 	OfferHalted  Outcome = 5 // the stream is disputed; see LaneState.Halted
 )
 
@@ -157,8 +161,8 @@ func (s store) applyAccept(now int64, body []byte) ([]byte, error) {
 		}
 		result = appendEnds(appendStream(result, stream.Lane), stream.Ends)
 	}
-	// The new entries were added to open runs, the journal ranges that are later archived. Close one if they have grown
-	// too large.
+	// The new entries were added to open runs. A run is a range of the journal that is archived as one file after it is
+	// closed. Close the largest run if the open runs have grown too large.
 	return result, s.closeLargestRun()
 }
 

@@ -12,20 +12,27 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Command kinds of the journal table. The numbers are stored on disk and must not change. The kinds from KindClose on
-// manage a run, which is a range of entries that is archived as one segment file; segment.go describes its lifecycle.
+// Command kinds of the journal table. The numbers are stored on disk and must not change.
+//
+// The journal keeps records in streams. A stream is the hash chain of the records of one class (a priority category)
+// that one site, the origin, produced in one epoch. An epoch is a period in which the site numbers its records
+// consecutively; the site begins a new one after a restore, for example. A head is the hash of a chain up to some
+// sequence number. A gap is an entry that stands in for lost or discarded records.
+//
+// The kinds from KindClose on manage a run, which is a range of entries that is archived as one segment file.
+// segment.go describes the lifecycle of a run.
 const (
 	KindAppend   uint16 = 210 // appends a batch produced by this site
 	KindAccept   uint16 = 211 // accepts batches and gaps from a child
 	KindAbove    uint16 = 212 // records which entries the parent holds
 	KindNewEpoch uint16 = 213 // begins a new epoch
-	KindAttest   uint16 = 214 // stores signed statements: grants, heads, receipts
+	KindAttest   uint16 = 214 // stores signed statements: grants of epochs, heads, and the parent's receipts
 	// appends a record that the ledger creates itself, in the transaction of the action that it describes
 	KindNote   uint16 = 215
 	KindHalt   uint16 = 216 // halts a stream whose origin signed a head that differs from the local one
 	KindResume uint16 = 217 // resumes a halted stream at an operator's request
-	// KindGrant is like KindAttest, but grants an epoch to an enrolled child even if this site has already granted
-	// epochs to OriginsMax sites.
+	// KindGrant stores a grant, the statement by which a parent recognizes an epoch of a child. Unlike KindAttest, it
+	// accepts the grant for an enrolled child even if this site has already granted epochs to OriginsMax sites.
 	KindGrant uint16 = 218
 	// The following kinds manage a run and its segment file.
 	KindClose   uint16 = 220 // closes a run
@@ -90,7 +97,9 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, fmt.Errorf("command kind %d does not belong to the journal", c.Kind)
 }
 
-// Formed is a batch as a node proposes it: encrypted, and numbered under the node's process ID.
+// Formed is a batch of records as a node proposes it to the ledger. It is encrypted, and numbered by the process (one
+// execution of the node's program) that formed it. The embedded Outline is the metadata that can be read without
+// decrypting Sealed.
 type Formed struct {
 	Origin  identity.Site
 	Class   wire.Class
@@ -106,7 +115,8 @@ func (b *Batch) Seal(s Sealer, class wire.Class) []byte {
 	return s.Seal(make([]byte, 0, len(b.Packed)+sealOverheadMax), b.Packed, sealContext(class, b.Root))
 }
 
-// Encode returns the body of a KindAppend command. Spools store batches in the same format.
+// Encode returns the body of a KindAppend command. A node's spool, its on-disk queue of uncommitted batches, uses the
+// same format.
 func (f *Formed) Encode() []byte {
 	b := appendStr8(make([]byte, 0, 128+len(f.Sealed)), string(f.Origin))
 	b = append(append(b, byte(f.Class)), f.Process[:]...)
@@ -173,7 +183,7 @@ func (a Answer) encode() []byte {
 }
 
 // markRetention is how long the Mark (the last accepted batch number) of an inactive process is kept. It exceeds the
-// age up to which any spool is trusted.
+// age up to which a spooled batch may still be proposed, so that a duplicate is still recognized.
 const markRetention = 13 * 30 * 24 * time.Hour
 
 // applyAppend appends one of this site's own batches, provided that its number is the next one expected from its
@@ -221,6 +231,7 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 	if err := s.appendOwn(own, batch.Class, e, c.At.UnixNano()); err != nil {
 		return nil, err
 	}
+	// closeLargestRun closes a run only if the open runs together have become too large.
 	if err := errors.Join(s.putMark(key, newMark, c), s.closeLargestRun()); err != nil {
 		return nil, err
 	}
@@ -257,8 +268,9 @@ func (s store) appendOwn(own ownSite, class wire.Class, e *Entry, at int64) erro
 	if err != nil {
 		return err
 	}
-	// Lane identifies the stream. e starts the stream, or continues its first branch; Ends lists the branches (unbroken
-	// ranges) held here.
+	// Lane is the ID of the stream, and Before is the head that precedes e. Ends lists the unbroken ranges of the
+	// stream that this site holds. e starts the stream if there is no range yet, and otherwise continues the first
+	// range.
 	e.Lane = stream.Lane
 	e.Ingest = at
 	e.First = 1
@@ -309,6 +321,9 @@ func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
 
 // appendToStream adds e to the journal if the stream accepts it, and reports whether it did. It updates stream in
 // memory; the caller must store it.
+//
+// seen is the hash of the stream's ranges as the sender last saw them. An entry that continues no range is accepted
+// only if that hash is current.
 func (s store) appendToStream(stream *StreamState, e *Entry, seen Hash, at int64) (bool, error) {
 	if e.First > math.MaxInt64 {
 		return false, nil
@@ -330,8 +345,8 @@ func (s store) appendToStream(stream *StreamState, e *Entry, seen Hash, at int64
 	return true, nil
 }
 
-// NewEpochBody returns the body of a KindNewEpoch command. The site begins a new epoch, unless it has already left the
-// given one. The command's result is the current epoch.
+// NewEpochBody returns the body of a KindNewEpoch command. The command makes the site begin a new epoch, unless its
+// current epoch is already later than leaving. The command's result is the current epoch.
 func NewEpochBody(origin identity.Site, leaving uint32) []byte {
 	return appendStream(nil, Stream{Origin: origin, Epoch: leaving})
 }
@@ -360,8 +375,9 @@ func (s store) applyNewEpoch(c *ledger.Command) ([]byte, error) {
 	return binary.BigEndian.AppendUint32(nil, own.epoch), nil
 }
 
-// AboveBody returns the body of a KindAbove command. It records that the parent holds all records of the class before a
-// position, and the given ranges of some streams.
+// AboveBody returns the body of a KindAbove command, which records how much the parent holds. The parent holds all
+// records of the class whose journal position is less than before. It also holds the ranges that streams lists for each
+// stream.
 func AboveBody(class wire.Class, before uint64, streams map[Stream]Ends) []byte {
 	b := binary.BigEndian.AppendUint64([]byte{byte(class)}, before)
 	b = binary.BigEndian.AppendUint16(b, uint16(len(streams)))
@@ -371,8 +387,8 @@ func AboveBody(class wire.Class, before uint64, streams map[Stream]Ends) []byte 
 	return b
 }
 
-// PiecesMax is the maximum number of ranges of a stream that are remembered as delivered. Any others are rediscovered
-// in the next session.
+// PiecesMax is the maximum number of ranges of a stream that are remembered as delivered to the parent. Any further
+// ranges are rediscovered in the next replication session.
 const PiecesMax = 16
 
 // applyParentProgress applies a KindAbove command. The Above fields of the class and of its streams record how much the

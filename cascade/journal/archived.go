@@ -8,11 +8,12 @@ import (
 
 // Archive reads entries that have been moved from the replicated state to segment files.
 type Archive interface {
-	// Around returns, in order, the entries of a dropped run that its segment stores together with the given position.
-	// A run is a range of entries that is archived as one segment file. If they cannot be read, the error is an
-	// *UnreadableError that gives their range.
+	// Around returns, in order, the entry at position and the entries that are stored together with it in the segment.
+	// run must be a dropped run: a range of entries that has been archived as one segment file and removed from the
+	// replicated state. If the entries cannot be read, the error is an *UnreadableError that gives their range.
 	Around(ctx context.Context, run *Run, position uint64) ([]*Entry, error)
-	// Holds reports whether a segment contains the given head of a stream at the given sequence number.
+	// Holds reports whether a segment contains a batch of the stream that ends at seq with the given head. A head is
+	// the hash of the stream's chain up to that sequence number.
 	Holds(ctx context.Context, l Stream, seq uint64, head Hash) (bool, error)
 }
 
@@ -71,8 +72,9 @@ func (c *Codec) plain(e *Entry, s Sealer) ([]byte, error) {
 	return c.decompress(nil, packed)
 }
 
-// Body encodes an entry for a segment, which compresses and encrypts many entries together: kind u8 ‖ received i64 ‖
-// the records, or the gap. The segment stores the entry's other fields itself.
+// Body encodes an entry for a segment, which compresses and encrypts many entries together. An entry is either a batch
+// of records, or a gap that stands for discarded records. The encoding is the kind (u8), the time received (i64), and
+// then the records or the gap. The segment stores the entry's other fields itself.
 func (c *Codec) Body(e *Entry, s Sealer) ([]byte, error) {
 	if e.Gap != nil {
 		return appendGap(binary.BigEndian.AppendUint64([]byte{rowGap}, uint64(e.Received)), e.Records, e.Gap), nil
@@ -88,8 +90,9 @@ func (e *Entry) appendBodyHeader(b []byte) []byte {
 	return binary.BigEndian.AppendUint64(append(b, rowBatch), uint64(e.Received))
 }
 
-// PackedBody is like Codec.Body but does not decompress. The body is header followed by the e.Size bytes that packed
-// decompresses to. Both are nil if the entry is not stored compressed.
+// PackedBody is like Codec.Body, but returns the body in two parts and leaves the records compressed. To get the body,
+// decompress packed, which yields e.Size bytes, and append the result to header. Both parts are nil if the entry is not
+// stored compressed.
 func (e *Entry) PackedBody(s Sealer) (header, packed []byte, err error) {
 	if e.Gap != nil || e.plain != nil {
 		return nil, nil, nil
@@ -98,7 +101,8 @@ func (e *Entry) PackedBody(s Sealer) (header, packed []byte, err error) {
 	return e.appendBodyHeader(nil), packed, err
 }
 
-// Restore rebuilds an entry from its body in a segment, and recomputes its outline.
+// Restore rebuilds an entry from its body in a segment. It recomputes the entry's Outline, which is the metadata that
+// is derived from the records, such as their root hash and time range.
 func (c *Codec) Restore(stream Stream, position, first uint64, before Hash, ingest int64, body []byte) (*Entry, error) {
 	r := reader{b: body}
 	kind := r.u8("kind")

@@ -22,15 +22,18 @@ const (
 
 const batchFormat = 1
 
-// Batch is a sequence of records of one class, created once by one node. It is never split, merged or renumbered
-// between the spool and the top site.
+// Batch is a sequence of records of one class (such as alerts), created once by one node. It is never split, merged or
+// renumbered on its way from that node's local queue (the spool) to the top site.
 type Batch struct {
 	Outline
 	Packed []byte // the records, compressed; see Unpack
 }
 
-// Outline is the metadata of a batch that a ledger can read without decrypting the batch. The creator and every
-// receiver compute it from the records.
+// Outline is the metadata of a batch. A site's replicated store (the ledger) can read it without decrypting the batch.
+// The creator and every receiver compute it from the records.
+//
+// Root is the root hash of the records, which represents them in the hash chain. A record ID consists of the ID of the
+// creating process and a counter, so Process, Low and High describe the range of the batch's IDs.
 type Outline struct {
 	Root     Hash
 	Records  int
@@ -66,8 +69,9 @@ func NewCodec() (*Codec, error) {
 
 // Size returns the number of bytes that the record counts towards BatchBytesMax.
 func (r *Record) Size() int {
-	// The terms are the ID, event time, level, type length, type and part count. A part counts as its tag plus the
-	// larger of its two encodings: a hash, or a length, salt and content.
+	// The summands are the sizes of the ID, event time, level, type length, type and part count. A part is a section of
+	// the record that can be withheld, leaving only its hash. It counts as its tag plus the larger of its two
+	// encodings: the hash, or a length, salt and content.
 	n := 16 + 8 + 1 + 1 + len(r.Type) + 1
 	for i := range r.Parts {
 		n += 1 + max(len(Hash{}), 4+saltBytes+len(r.Parts[i].Data))
@@ -101,7 +105,8 @@ func (c *Codec) Form(records []Record) (*Batch, error) {
 	return b, nil
 }
 
-// addSalts generates a random salt for every part that needs one and has none yet.
+// addSalts generates a random salt for every part that needs one and has none yet. The salt keeps anyone who has only a
+// withheld part's hash from guessing the content.
 func addSalts(records []Record) {
 	n := 0
 	each := func(f func(p *Part)) {
@@ -205,7 +210,8 @@ func readRecords(plain []byte) ([]Record, error) {
 	return own.readRecords(plain)
 }
 
-// readRecords decodes records, which point into plain and into s.
+// readRecords decodes the records of a decompressed batch. The records share memory with plain and with the scratch
+// buffers in s, so they are valid only until either is reused.
 func (s *scratch) readRecords(plain []byte) ([]Record, error) {
 	r := reader{b: plain}
 	if v := r.u8("format"); r.err == nil && v != batchFormat {

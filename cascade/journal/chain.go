@@ -22,16 +22,17 @@ const (
 	hashEpochID = 5
 )
 
-// appendLeafHeader appends the start of a leaf's hash input: 0 ‖ u16 length ‖ header ‖ u8 parts. The caller appends
-// SM3(part 1) ‖ … after it.
+// appendLeafHeader appends the start of the hash input of a leaf, which is the hash of one record: 0 ‖ u16 length ‖
+// header ‖ u8 number of parts. The caller appends SM3(part 1) ‖ … after it.
 func (r *Record) appendLeafHeader(b []byte) []byte {
+	// at is the offset of the two length bytes, which are filled in once the header has been appended.
 	at := len(b) + 1
 	b = r.appendHeader(append(b, hashLeaf, 0, 0))
 	binary.BigEndian.PutUint16(b[at:], uint16(len(b)-at-2))
 	return append(b, byte(len(r.Parts)))
 }
 
-// rootOf returns SM3(1 ‖ u16 records ‖ leaf 1 ‖ …).
+// rootOf returns the root hash of a batch from the leaves of its records: SM3(1 ‖ u16 records ‖ leaf 1 ‖ …).
 func rootOf(leaves []Hash) Hash {
 	root, _ := hashLeaves(make([]byte, 0, 3+len(leaves)*len(Hash{})), leaves)
 	return root
@@ -46,8 +47,8 @@ func hashLeaves(buf []byte, leaves []Hash) (Hash, []byte) {
 	return gmcrypto.SM3(buf), buf
 }
 
-// Next returns the chain's head after a batch: SM3(2 ‖ head before ‖ first sequence u64 ‖ records u16 ‖ ingest i64 ‖
-// root).
+// Next returns the chain's head, its latest hash, after a batch: SM3(2 ‖ head before ‖ first sequence u64 ‖ records u16
+// ‖ ingest i64 ‖ root). ingest is the time at which the origin site accepted the batch.
 func Next(before Hash, first uint64, records int, ingest int64, root Hash) Hash {
 	b := make([]byte, 0, 83)
 	b = append(b, hashHead)
@@ -58,8 +59,11 @@ func Next(before Hash, first uint64, records int, ingest int64, root Hash) Hash 
 	return gmcrypto.SM3(append(b, root[:]...))
 }
 
-// Genesis returns the head before a stream's first batch: SM3(3 ‖ str8 origin ‖ epoch u32 ‖ class u8 ‖ epoch ID). Two
-// epochs of a site that have the same number therefore have different chains.
+// Genesis returns the head before a stream's first batch: SM3(3 ‖ str8 origin ‖ epoch u32 ‖ class u8 ‖ epoch ID). str8
+// is a string with a one-byte length.
+//
+// An epoch is one generation of a site's streams. Because the hash includes the epoch ID, two epochs of a site have
+// different chains even if they have the same number.
 func Genesis(origin identity.Site, epoch uint32, class wire.Class, epochID Hash) Hash {
 	b := make([]byte, 0, 80)
 	b = append(b, hashGenesis, byte(len(origin)))

@@ -10,11 +10,17 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// A stream is disputed when its origin has signed a head that differs from the local head at the same sequence number,
-// which means that records were changed in transit. The stream accepts nothing until an operator has reviewed and
-// resumed it. Reconciliation continues to report that it cannot be proved.
+// A stream is a hash chain of records from one site, its origin. A head is the hash of that chain up to some sequence
+// number. A stream is disputed when its origin has signed a head that differs from the local head at the same sequence
+// number, which means that records were changed in transit.
+//
+// A disputed stream accepts nothing until an operator has reviewed and resumed it. Even after that, the reconciliation
+// report shows that the stream's integrity cannot be proved.
+//
+// Stream is an alias of the type Lane, and a field named Lane identifies a stream.
 
-// Halted reports whether the stream is disputed and has not been resumed, so that it accepts no entries.
+// Halted reports whether the stream is disputed and has not been resumed, so that it accepts no entries. Disputed is
+// the sequence number at which the heads differ, or 0. Excused is set when an operator resumes the stream.
 func (s *LaneState) Halted() bool { return s.Disputed > 0 && !s.Excused }
 
 // HaltBody returns the body of a KindHalt command. signed is the origin's signed head that differs from the local one.

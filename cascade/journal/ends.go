@@ -9,8 +9,8 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// BranchesMax is the maximum number of branches of one stream that a site holds. The last one is reserved for filling
-// in the stream from a child site.
+// BranchesMax is the maximum number of branches (see Ends) of one stream that a site holds. A child site does not open
+// the last branch with its newest records, so that one branch remains available for sending older records.
 const BranchesMax = wire.BranchesMax
 
 // Link is an unbroken range of a stream's hash chain: a batch, a gap, or a whole branch. Each of its two ends is a
@@ -58,10 +58,13 @@ func (e Ends) Records() (n uint64) {
 	return n
 }
 
-// Take decides whether a receiver accepts l. A link is accepted if it extends a branch. It is also accepted, as a new
-// branch, if seen is the hash of exactly these ends, so that the sender knows it to be missing. Any other link is a
-// duplicate, conflicting or out of order, and changes nothing. Take returns the resulting ends, which are the
-// protocol's only acknowledgement; it does not modify e.
+// Take decides whether a receiver that holds the branches e accepts the link l.
+//
+// A link is accepted if it extends a branch. It is also accepted as a new branch if expectedEndsHash, which the sender
+// supplies, equals e.Hash(). That shows that the sender knew exactly which branches the receiver holds, and thus that l
+// is missing. Any other link is a duplicate, conflicting or out of order, and changes nothing.
+//
+// Take returns the resulting ends, which are the protocol's only acknowledgement. It does not modify e.
 func (e Ends) Take(l Link, expectedEndsHash Hash) (Ends, bool) {
 	at := slices.IndexFunc(e, func(link Link) bool { return link.Last+1 == l.First && link.After == l.Before })
 	switch {
@@ -100,8 +103,8 @@ func (e Ends) With(l Link) Ends {
 	return out.sorted()
 }
 
-// HasOverlap reports whether any branches overlap, which means that two instances of the origin have continued the same
-// stream.
+// HasOverlap reports whether any branches overlap. That means that two copies of the origin, the site that produces the
+// stream, have both continued it.
 func (e Ends) HasOverlap() bool {
 	for i, s := range e {
 		if e[i+1:].Overlaps(s) {
@@ -160,6 +163,7 @@ func DeliveryStateOf(mine, theirs Ends, l Link, has func(seq uint64, head Hash) 
 		if their.Last < l.First || their.First > l.Last {
 			continue
 		}
+		// The parent holds l if its branch spans l, and ends at a head that this site has in the same branch as l.
 		if their.First <= l.First && l.Last <= their.Last && isSameBranch(mine, l, their.Last) &&
 			has(their.Last, their.After) {
 			return Held

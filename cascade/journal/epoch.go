@@ -11,11 +11,15 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Limits that bound the stored state, however many epochs and sites a malicious child invents.
+// An epoch is one run of sequence numbers of an origin, the site that produces the records. A parent recognizes a
+// child's epoch by signing a grant. The epoch ID is a hash that distinguishes two epochs with the same number; error
+// messages call an epoch a "life".
+//
+// These limits bound the stored state, however many epochs and sites a malicious child invents.
 const (
 	EpochsMax     = 256 // epochs per origin
-	maxEpochBurst = 8   // epochs that one origin may register within maxEpochBurst minutes
-	OriginsMax    = 256 // origins to which one site has granted epochs; not enforced at that site itself
+	maxEpochBurst = 8   // epochs that one origin may register in a window of the same number of minutes
+	OriginsMax    = 256 // origins to which one site may grant epochs; enforced only by the sites above the granting site
 )
 
 // ErrBudget means that a child has exceeded its limit of epochs or origins.
@@ -47,9 +51,9 @@ func (s store) eachEpoch(
 	})
 }
 
-// checkEpoch reports whether the stream's epoch is registered, and whether a range of the stream may begin at sequence
-// number first, after the head (chain hash) before. Only a range that begins at 1 is checked: before must then be the
-// genesis hash of the epoch.
+// checkEpoch checks a range of a stream that begins at sequence number first. before is the hash of the stream's chain
+// just before the range. known reports whether the stream's epoch is registered. validStart is false only if first is 1
+// or less and before is not the genesis hash of the epoch.
 func (s store) checkEpoch(stream Stream, first uint64, before Hash) (known, validStart bool, err error) {
 	validStart = first > 1
 	err = s.eachEpoch(stream.Origin, func(epoch uint32, epochID Hash, _ int64, _ []byte) bool {
@@ -62,7 +66,8 @@ func (s store) checkEpoch(stream Stream, first uint64, before Hash) (known, vali
 	return known, validStart, err
 }
 
-// putEpoch registers the epoch that a grant recognizes. In a grant, Head holds the epoch ID.
+// putEpoch registers the epoch that a grant recognizes, with the registration time at. In a grant, the field Head holds
+// the epoch ID.
 func (s store) putEpoch(grant *Signed, at int64) error {
 	row, err := s.encodeStored(grant)
 	if err != nil {

@@ -17,7 +17,8 @@ const (
 )
 
 // HeldBody returns the body of a KindHeld command, which reports that a node has the segments of these runs on its
-// disk, or has lost them. A run is a range of journal entries that is archived as one segment file.
+// disk, or has lost them. A run is a range of journal entries that is archived as one segment file. The nodes that have
+// the file are its holders.
 func HeldBody(node string, has bool, runs ...RunRef) []byte {
 	if has {
 		return heldBody(node, segmentHeld, runs)
@@ -25,7 +26,8 @@ func HeldBody(node string, has bool, runs ...RunRef) []byte {
 	return heldBody(node, segmentLost, runs)
 }
 
-// HeldNextBody returns the body of a KindHeld command that reports that a node has the trimmed segment of a run.
+// HeldNextBody returns the body of a KindHeld command, which reports that a node has the trimmed segment of a run. A
+// trimmed segment is a copy with some records removed (see TrimBody), and is later to replace the original.
 func HeldNextBody(node string, r RunRef) []byte { return heldBody(node, nextSegmentHeld, []RunRef{r}) }
 
 func heldBody(node string, status byte, runs []RunRef) []byte {
@@ -48,6 +50,7 @@ func (s store) applyHeld(body []byte) error {
 		if err != nil {
 			return err
 		}
+		// Only a sealed run has been written to a segment file.
 		if run != nil && run.Sealed {
 			runs = append(runs, run)
 		}
@@ -80,20 +83,25 @@ func (s store) applyHeld(body []byte) error {
 	return nil
 }
 
-// TrimBody returns the body of a KindTrim command. It announces a replacement segment for the run, in which gaps
-// replace the records that one site delivered. Any replacement announced earlier is discarded.
+// TrimBody returns the body of a KindTrim command, which announces a trimmed segment for the run. In that segment, the
+// records that one site delivered are replaced by gaps, which are placeholders for discarded records. Any trimmed
+// segment announced earlier is discarded.
 func TrimBody(r RunRef, segment Hash, size uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(appendRunRef(nil, r), segment[:]...), size)
 }
 
-// TrimmedBody returns the body of a KindTrimmed command. It replaces the run's segment with the trimmed one, which a
-// majority of the given number of voters must hold. stretches lists the ranges that became gaps.
+// TrimmedBody returns the body of a KindTrimmed command, which replaces the run's segment with the trimmed one. voters
+// is the number of the site's voting nodes, and a majority of them must hold the trimmed segment. stretches lists the
+// ranges of records that became gaps.
 func TrimmedBody(r RunRef, segment Hash, voters int, stretches []Stretch) []byte {
 	return appendStretches(append(append(appendRunRef(nil, r), segment[:]...), byte(voters)), stretches)
 }
 
 // trim applies a KindTrim or KindTrimmed command to run. KindTrim records the replacement segment in run.Next, and
-// KindTrimmed makes it the run's segment. A run that an operator has placed on hold (run.Held) cannot be trimmed.
+// KindTrimmed makes it the run's segment.
+//
+// A run cannot be trimmed while an operator has protected it from deletion (run.Held, which is unrelated to
+// run.Holders). Its records must exist only in the segment (run.Dropped), and the segment must not have expired.
 func (s store) trim(kind uint16, run *Run, r *reader) error {
 	segment := r.hash("segment")
 	switch {
@@ -127,8 +135,9 @@ func (s store) trim(kind uint16, run *Run, r *reader) error {
 	}
 }
 
-// countDiscarded adds to each stream's Shed (its count of discarded records) the records in the trimmed ranges that the
-// parent does not hold. Lane identifies a stream, and Above lists the ranges that the parent holds.
+// countDiscarded counts the trimmed records that the parent site does not hold, and adds them to their stream's Shed
+// counter. In a stretch, Lane identifies the stream and Link is the range of records. A stream's Above lists the ranges
+// that the parent holds.
 func (s store) countDiscarded(trimmed []Stretch) error {
 	for _, stretch := range trimmed {
 		stream, err := s.streamState(stretch.Lane)

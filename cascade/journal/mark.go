@@ -1,8 +1,9 @@
 package journal
 
-// Mark is the number of the last batch that a site has accepted from one process for one class. The process numbers its
-// batches 1, 2, 3 … as it creates them. Each may be offered any number of times: from memory, from the spool, or from a
-// copy of that spool on another machine.
+// Mark is the number of the last batch that a site has accepted from one process for one class (a type of record). It
+// lets the site accept each batch exactly once. The process numbers its batches 1, 2, 3 … as it creates them. A batch
+// may be offered any number of times: from memory, from the process's on-disk queue, or from a copy of that queue on
+// another machine.
 type Mark uint64
 
 // Verdict is a site's response to an offered batch.
@@ -10,7 +11,7 @@ type Verdict uint8
 
 // Verdicts on a batch.
 const (
-	Taken      Verdict = 1 // committed by this command
+	Taken      Verdict = 1 // the batch is the next one, and is committed now
 	Recognised Verdict = 2 // a duplicate that was committed before
 	Early      Verdict = 3 // earlier batches are missing and must be offered first
 )

@@ -10,8 +10,8 @@ import (
 )
 
 // Note is a record that a site's ledger writes itself while it applies a command, so every node writes the same bytes.
-// The record has the command's time. Its first part is What, the event itself. Its second part, tagged TagParties, is
-// the command's description of the requester, encrypted by the proposing node.
+// The record has the command's time. Its first part holds the field What, which is the encoded event. Its second part,
+// tagged TagParties, describes who requested the command, and was encrypted by the proposing node.
 type Note struct {
 	Origin identity.Site
 	Class  wire.Class
@@ -26,6 +26,7 @@ func (n *Note) Encode() []byte {
 	return append(b, n.What...)
 }
 
+// applyNote decodes a KindNote command, and appends its record to this site's own stream.
 func (s store) applyNote(c *ledger.Command) error {
 	r := reader{b: c.Body}
 	n := Note{Origin: identity.Site(r.str8("origin")), Class: wire.Class(r.u8("class")), Type: r.str8("type")}
@@ -36,7 +37,7 @@ func (s store) applyNote(c *ledger.Command) error {
 	}
 	rec := Record{ID: ID(c.ID), At: c.At.UnixNano(), Type: n.Type, Parts: []Part{{Tag: TagEvent, Data: n.What}}}
 	if len(c.Detail) > 0 {
-		salt := gmcrypto.SM3(c.ID[:], c.Detail) // a predictable salt is safe: the detail is already encrypted
+		salt := gmcrypto.SM3(c.ID[:], c.Detail) // the salt for this part's hash may be predictable, as the part is encrypted
 		rec.Parts = append(rec.Parts, Part{Tag: TagParties, Data: c.Detail, salt: salt[:saltBytes]})
 	}
 	if err := r.end(); err != nil {
@@ -49,6 +50,7 @@ func (s store) applyNote(c *ledger.Command) error {
 	if !n.Class.Valid() || n.Origin == "" || fromOtherSite {
 		return fmt.Errorf("note: class %d of %q, this site is %q", n.Class, n.Origin, own.origin)
 	}
+	// An epoch is one continuous numbering of a site's records. The site's first record begins its first epoch.
 	if own.epoch == 0 {
 		own, err = s.beginEpoch(ownSite{origin: n.Origin}, c.At, c.ID)
 		if err != nil {
@@ -61,5 +63,7 @@ func (s store) applyNote(c *ledger.Command) error {
 	if err := s.appendOwn(own, n.Class, e, c.At.UnixNano()); err != nil {
 		return err
 	}
+	// A run is a range of the journal that is archived once it is closed. Close the largest run if the open runs
+	// together have grown too large.
 	return s.closeLargestRun()
 }

@@ -16,7 +16,8 @@ const (
 	saltBytes      = 16
 )
 
-// Tag identifies the kind of content in a part, so that a relay can withhold the part without reading it.
+// Tag identifies the kind of content in a part of a record. A relay, which is a site that forwards records to its
+// parent, can use the tag to withhold a part without reading it.
 type Tag uint8
 
 // Tags of parts.
@@ -102,8 +103,9 @@ func (r *Record) Check() error {
 	return nil
 }
 
-// appendHeader appends the fields that are hashed directly: id 16, event time i64, level u8, type str8, and one tag per
-// part.
+// appendHeader appends the fields that go into the record's hash as they are, unlike the parts, which are represented
+// by their digests. The fields are the ID (16 bytes), the event time (int64), the level (1 byte), the type (with a
+// 1-byte length), and one tag per part.
 func (r *Record) appendHeader(b []byte) []byte {
 	b = append(b, r.ID[:]...)
 	b = binary.BigEndian.AppendUint64(b, uint64(r.At))
@@ -115,8 +117,9 @@ func (r *Record) appendHeader(b []byte) []byte {
 	return b
 }
 
-// appendTo appends the record in batch format: id 16, event time i64, level u8, type str8, u8 parts. Each part follows
-// as its tag and either a u32 length and the content or, if the tag's highest bit is set, the hash.
+// appendTo appends the record in batch format: the ID (16 bytes), the event time (int64), the level (1 byte), the type
+// (with a 1-byte length), and the number of parts (1 byte). Each part follows as its tag, a uint32 length and the
+// content. A withheld part has the highest bit of its tag set, and its hash in place of the length and content.
 func (r *Record) appendTo(b []byte) []byte {
 	b = append(b, r.ID[:]...)
 	b = binary.BigEndian.AppendUint64(b, uint64(r.At))
@@ -141,6 +144,7 @@ func (r *Record) appendTo(b []byte) []byte {
 // readRecord decodes the output of appendTo into out, whose content aliases the reader's bytes. The record's parts are
 // appended to parts, which is returned.
 func readRecord(r *reader, out *Record, parts []Part) []Part {
+	// The string passed to each read method names the field in error messages.
 	copy(out.ID[:], r.take(len(out.ID), "id"))
 	out.At, out.Level = int64(r.u64("event time")), r.u8("level")
 	out.Type = r.internedString(int(r.u8("type")))

@@ -9,20 +9,23 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Lane identifies a stream: the hash chain of the records of one class that an origin produced in one epoch.
+// Lane identifies a stream: the hash chain of the records of one class that one site, the origin, produced in one
+// epoch. An epoch is a span of time in which the origin's chain continues without starting over. The head of a chain is
+// its hash at a given point.
 type Lane struct {
 	Origin identity.Site
 	Epoch  uint32 // the second in which the epoch began, by the origin's clock
 	Class  wire.Class
 }
 
-// Stream is the usual name of Lane. The type keeps its older name, because exported structs embed it.
+// Stream is an alias of Lane, and is the preferred name. Lane cannot be renamed, because it is also the name of an
+// embedded field in exported structs.
 type Stream = Lane
 
 // String formats the stream as origin/epoch/class, for logs and errors.
 func (l Lane) String() string { return fmt.Sprintf("%s/%d/%s", l.Origin, l.Epoch, l.Class.Word()) }
 
-// Entry is a batch or a gap as it is stored in a site's journal.
+// Entry is a batch of records, or a gap, as it is stored in a site's journal.
 type Entry struct {
 	Lane            // the stream
 	Position uint64 // index of its first record among all records of the class, in the order this site accepted them
@@ -30,10 +33,10 @@ type Entry struct {
 	Before   Hash   // the chain's head before it
 	Ingest   int64  // when the origin's ledger accepted it, by the origin's clock
 	Received int64  // when this site's ledger accepted it
-	Outline         // for a gap, only Records is set
+	Outline         // the batch's unencrypted metadata; for a gap, only Records is set
 	Gap      *Gap   // nil for a batch
 	sealed   []byte
-	plain    []byte // set instead of sealed when the entry comes from a segment
+	plain    []byte // unencrypted records, set instead of sealed (see rowPlain, and archive segments)
 }
 
 // Gap is a placeholder for discarded records. It keeps the chain unbroken, and lets reconciliation show which site
@@ -93,7 +96,7 @@ func (e *Entry) Packed(s Sealer) ([]byte, error) {
 const (
 	rowBatch = 1
 	rowGap   = 2
-	rowPlain = 3 // an unencrypted batch created by the ledger, which has no key; its secrets arrive already encrypted
+	rowPlain = 3 // an unencrypted batch: the ledger created it and has no key; secrets in it are already encrypted
 
 	reasonBytesMax  = 200
 	sealOverheadMax = 512 // bytes that encryption may add
@@ -150,8 +153,8 @@ func readGap(r *reader) (records int, g *Gap) {
 	return records, g
 }
 
-// GapRecordsMax is the maximum number of records in one gap; a larger loss takes several gaps. A segment's blocks count
-// their records in 32 bits.
+// GapRecordsMax is the maximum number of records in one gap; a larger loss takes several gaps. The limit exists because
+// gaps are archived in segment files, whose blocks store their record counts in 32 bits.
 const GapRecordsMax = RunRecordsMax
 
 // appendStream appends the stream's origin and epoch. The class is not included.

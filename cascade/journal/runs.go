@@ -9,18 +9,20 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Limits at which a run is closed. They depend only on replicated state, so a run closes at the same entry on every
-// node.
+// Limits at which a run, a range of journal entries that is archived as one file, is closed. They depend only on
+// replicated state, so a run closes at the same entry on every node.
 const (
-	RunRecordsMax = 131_072 // a gap counts as one record; otherwise every claim of a large loss would close a run
+	RunRecordsMax = 131_072 // a gap (a range of lost records) counts as one record; otherwise every large gap would close a run
 	RunBytesMax   = 16 << 20
 	RunTimeMax    = 30 * 24 * time.Hour
 	openBytesMax  = 96 << 20 // all open runs together; the largest closes first
 	holdersMax    = 16
 )
 
-// Run describes a contiguous range of a class's journal. It is open while entries are added, and is archived as one
-// segment file after it closes.
+// Run describes a contiguous range of the journal of one record class. It is open while entries are added, and is
+// archived as one segment file after it closes. An entry is a batch of records, or a gap that stands for lost records.
+//
+// A segment can later be trimmed: it is rewritten with gaps in place of the records that one site delivered.
 type Run struct {
 	Class   wire.Class
 	Number  uint64
@@ -39,9 +41,9 @@ type Run struct {
 	Segment Hash     // digest of the segment's file
 	Size    uint64   // of the segment's file
 	Holders []string // nodes that have the segment on their disk
-	Next    File     // a trimmed segment that replaces this one once a majority holds it
-	Past    Hash     // the previous segment, to be removed
-	Given   uint64   // number of records that trimming replaced with gaps
+	Next    File     // a trimmed segment that replaces Segment once a majority of nodes have it
+	Past    Hash     // the segment that trimming has replaced, which is to be removed
+	Given   uint64   // number of records that trimming has given up and replaced with gaps
 }
 
 // File describes a segment file and the nodes that hold it.
@@ -154,7 +156,9 @@ func (s store) run(class wire.Class, number uint64) (*Run, error) {
 	return readRun(key, v)
 }
 
-// Key prefixes in a run's bucket. Entries are keyed by position, and chain heads by stream and last sequence number.
+// Key prefixes in a run's bucket. Entries are keyed by position. Chain heads are keyed by stream and last sequence
+// number. A stream is the hash chain of one site's records of one class, and a head is the chain's hash up to some
+// record.
 const (
 	prefixEntry = 'n'
 	prefixHead  = 'x'
@@ -208,7 +212,8 @@ func (s store) addEntry(e *Entry, at int64) error {
 	// Positions only increase, so pages fill from the left and need little free space.
 	b.FillPercent = 0.9
 	headAfter := e.After()
-	// The index maps the stream, last sequence number and position of the entry to the chain's head after it.
+	// The index maps the entry's stream (e.Lane), last sequence number and position to the chain's head after the
+	// entry.
 	indexKey := binary.BigEndian.AppendUint64(headKey(e.Lane, e.First+uint64(e.Records)-1), e.Position)
 	if err := errors.Join(b.Put(entryKey(e.Position), row), b.Put(indexKey, headAfter[:])); err != nil {
 		return fmt.Errorf("writing position %d of %s: %w", e.Position, e.Class.Word(), err)

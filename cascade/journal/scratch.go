@@ -27,8 +27,11 @@ func getScratch() *scratch {
 
 func (s *scratch) release() { scratchPool.Put(s) }
 
-// appendLeaves appends the leaf hash of each record to dst. It hashes all parts in one SM3 batch, and then all leaves
-// in another.
+// appendLeaves appends the leaf hash of each record to dst. A leaf hash covers the record's header and the hash of each
+// of its parts. A withheld part is one whose content a relaying site has replaced with its hash, so that hash is used
+// as it is.
+//
+// All parts are hashed in one SM3 batch, and then all leaves in another.
 func (s *scratch) appendLeaves(dst []Hash, records []Record) []Hash {
 	for i := range records {
 		for j := range records[i].Parts {
@@ -54,7 +57,7 @@ func (s *scratch) appendLeaves(dst []Hash, records []Record) []Hash {
 	return s.hashes.Sums(dst)
 }
 
-// root returns the root hash of the records, which represents them in the chain.
+// root returns the hash over the leaf hashes of the records. It represents the batch in its stream's hash chain.
 func (s *scratch) root(records []Record) Hash {
 	s.leaves = s.appendLeaves(s.leaves[:0], records)
 	var root Hash

@@ -36,7 +36,8 @@ func appendRunRef(b []byte, r RunRef) []byte {
 	return binary.BigEndian.AppendUint64(append(b, byte(r.Class)), r.Number)
 }
 
-// CloseBody returns the body of a KindClose command, which closes an open run whose first entry is old.
+// CloseBody returns the body of a KindClose command, which closes an open run so that it can be archived. It is used
+// for a run that has been open for too long.
 func CloseBody(r RunRef) []byte { return appendRunRef(nil, r) }
 
 // SealedBody returns the body of a KindSealed command, which records that a closed run has been written to the segment
@@ -46,8 +47,8 @@ func SealedBody(r RunRef, segment Hash, size uint64, voters int) []byte {
 	return append(binary.BigEndian.AppendUint64(b, size), byte(voters))
 }
 
-// DropBody returns the body of a KindDrop command, which removes the run's entries from the state. A majority of the
-// given number of voters must hold the segment.
+// DropBody returns the body of a KindDrop command, which removes the run's entries from the replicated state, so that
+// they exist only in the segment. A majority of the given number of voters must hold the segment.
 func DropBody(r RunRef, voters int) []byte { return append(appendRunRef(nil, r), byte(voters)) }
 
 // ExpireBody returns the body of a KindExpire command, which ends the run's retention. The parent must already hold the
@@ -61,10 +62,14 @@ func appendFlag(b []byte, set bool) []byte {
 	return append(b, 0)
 }
 
-// HoldBody returns the body of a KindHold command, with which an operator places or releases a hold on a run.
+// HoldBody returns the body of a KindHold command, with which an operator places or releases a hold on a run. A run
+// with a hold (Run.Held) can neither expire nor be discarded. This is unrelated to Run.Holders, the nodes that store
+// its segment.
 func HoldBody(r RunRef, hold bool) []byte { return appendFlag(appendRunRef(nil, r), hold) }
 
-// Stretch is an unbroken range of one stream within a run.
+// Stretch is an unbroken range of one stream within a run. A stream is a hash chain of the records of one class from
+// one site. Link gives the range's first and last sequence numbers, and the chain's heads (its hash values) before and
+// after the range.
 type Stretch struct {
 	Lane // the stream
 	Link
@@ -226,8 +231,9 @@ func (s store) shed(run *Run, at int64, r *reader) error {
 	return s.dropData(run)
 }
 
-// addGaps appends as many gaps as are needed to cover missing. The heads between these gaps are synthesized, because
-// the records' own heads may have been deleted.
+// addGaps appends as many gaps as are needed to cover missing, because one gap covers at most GapRecordsMax records.
+// The last gap ends at the real chain head. The heads between the gaps are synthesized, because the real ones may have
+// been deleted with the records.
 func (s store) addGaps(l Stream, missing Link, gap Gap, at int64) error {
 	for first, before := missing.First, missing.Before; first <= missing.Last; {
 		g := gap
@@ -246,8 +252,8 @@ func (s store) addGaps(l Stream, missing Link, gap Gap, at int64) error {
 	return nil
 }
 
-// subtractRanges returns the parts of l that lie outside the covered ranges. Those ranges must end at heads of the same
-// chain as l; the code that recorded them has ensured this.
+// subtractRanges returns the parts of l that lie outside the covered ranges. The result takes its hashes from the ends
+// of those ranges, so they must belong to the same hash chain as l. That was verified when the ranges were recorded.
 func subtractRanges(l Link, covered Ends) (rest []Link) {
 	covered = slices.Clone(covered)
 	slices.SortFunc(covered, func(a, b Link) int { return cmp.Compare(a.First, b.First) })

@@ -14,7 +14,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Kinds of statements. The numbers are stored on disk and must not change.
+// These are the kinds of statements. The numbers are stored on disk and must not change.
+//
+// A stream is the hash chain of the records that one site (the origin) has produced in one class and one epoch. An
+// epoch is a period of a site's history; a restore begins a new one. A head is the hash of a chain up to a sequence
+// number.
 const (
 	StatementGrant   byte = 1 // a grant: the parent recognizes this epoch of a child; Head is the epoch ID
 	StatementHead    byte = 2 // a signed head: the origin had this head at this sequence number
@@ -29,8 +33,8 @@ var labels = map[byte]gmcrypto.Label{
 	StatementReceipt: "fengsui receipt v1",
 }
 
-// Statement is a claim that a site signs about a stream. A head (the hash of the stream's chain at a sequence number)
-// covers all records before it, so one signature covers them all.
+// Statement is a claim that a site signs about a stream. A head depends on all records before it, so one signature
+// covers them all.
 type Statement struct {
 	Kind byte
 	By   identity.Site // the signer
@@ -98,8 +102,10 @@ func (s Statement) Sign(by Signer) (*Signed, error) {
 }
 
 // Verify checks that the site named in the statement has signed it. The certificate must lead to a trusted root, and
-// have been valid at the statement's time. Any site of a higher tier is accepted as the parent; only the topology shows
-// whether it really was.
+// have been valid at the statement's time.
+//
+// For a grant or a receipt, Verify accepts any site of a higher tier than the origin as the signer. Only the topology
+// shows whether that site really was the origin's parent.
 func (s *Signed) Verify(trust Verifier) error {
 	chain := make([]*identity.Certificate, 0, len(s.Chain))
 	for i, der := range s.Chain {
@@ -185,7 +191,10 @@ func DecodeSigned(b []byte) (*Signed, error) {
 const maxStatementsPerStream = 16
 
 // applyAttest stores signed statements, which the proposer has already verified. Each certificate chain is stored only
-// once. enrolled exempts the grants from the OriginsMax limit.
+// once.
+//
+// enrolled means that the grants are for children that an operator has invited to this site. Such grants are exempt
+// from OriginsMax, the limit on the number of children to which one site may grant epochs.
 func (s store) applyAttest(at int64, body []byte, enrolled bool) error {
 	r := reader{b: body}
 	var list []*Signed
@@ -200,6 +209,7 @@ func (s store) applyAttest(at int64, body []byte, enrolled bool) error {
 		return fmt.Errorf("vouch: %w", err)
 	}
 	for _, signed := range list { // check all statements before writing any
+		// A grant for an epoch that is not stored yet must stay within the limits on the number of epochs.
 		if signed.Kind == StatementGrant &&
 			s.get(bucketEpochs, epochKey(signed.Origin, signed.Epoch, signed.Head)) == nil {
 			if err := s.checkEpochBudget(signed, at, enrolled); err != nil {

@@ -11,12 +11,17 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Buckets of the table; DESIGN.md has the layouts.
+// Buckets of the journal's table. Each comment gives key → value; DESIGN.md has the byte layouts. They use these terms:
+//
+// A class is a category of records, such as alerts. The origin is the site that produced a record. An epoch is one span
+// of the origin's numbering of records, identified by its start time and a random ID. A stream is the hash chain of one
+// origin's records of one class in one epoch. A head is the hash of a stream up to some sequence number, and a branch
+// is an unbroken range of a stream. A run is a range of a class's journal that is archived as one file.
 var (
 	bucketStreams    = []byte("lanes")   // class, origin, epoch → branches and counts
-	bucketEpochs     = []byte("lives")   // origin, epoch, epoch ID → the parent's grant
-	bucketMarks      = []byte("marks")   // class, process → number of the last accepted batch
-	bucketClasses    = []byte("classes") // class                       → next position, open run
+	bucketEpochs     = []byte("lives")   // origin, epoch, epoch ID → the parent's signed grant of the epoch
+	bucketMarks      = []byte("marks")   // class, ID of the sending process → number of its last accepted batch
+	bucketClasses    = []byte("classes") // class → ClassState
 	bucketRuns       = []byte("runs")    // class, run → the run's metadata, kept after its records are deleted
 	bucketData       = []byte("data")    // class, run                  → a bucket with the entries of the run
 	bucketStatements = []byte("vouched") // kind, stream, sequence → signed statements
@@ -110,16 +115,16 @@ func (s store) putOwnSite(o ownSite) error {
 	return nil
 }
 
-// LaneState is a site's state for one stream. The embedded Lane identifies the stream.
+// LaneState is a site's state for one stream. Lane is the older name for a stream.
 type LaneState struct {
 	Lane         // the stream
-	Ends  Ends   // branches (unbroken ranges of the stream) held at this site
-	Above Ends   // ranges of them that the parent holds
+	Ends  Ends   // the branches of the stream that this site holds
+	Above Ends   // the parts of those branches that the parent site holds
 	Shed  uint64 // records that were discarded and replaced by gaps
 	Bytes uint64 // encrypted bytes accepted
 	At    int64  // when the last entry was accepted
 
-	Disputed uint64 // sequence number at which the origin signed a different head; 0 if none
+	Disputed uint64 // sequence number for which the origin signed a conflicting head; 0 if none
 	Excused  bool   // an operator resumed the stream despite the dispute
 }
 
@@ -140,6 +145,8 @@ func (s *LaneState) Pending() uint64 { return s.Produced() - s.Delivered() - s.S
 
 func streamKey(l Stream) []byte { return appendStream([]byte{byte(l.Class)}, l) }
 
+// appendEnds encodes a list of branches: their count, and then each one's first sequence number, the head before it,
+// its last sequence number and the head after it.
 func appendEnds(b []byte, e Ends) []byte {
 	b = append(b, byte(len(e)))
 	for _, s := range e {
@@ -151,6 +158,7 @@ func appendEnds(b []byte, e Ends) []byte {
 	return b
 }
 
+// readEnds decodes the output of appendEnds. The strings passed to a reader name the fields in error messages.
 func readEnds(r *reader) (e Ends) {
 	for n := int(r.u8("strands")); n > 0 && r.err == nil; n-- {
 		e = append(e, Link{
@@ -184,6 +192,7 @@ func (s *LaneState) read(v []byte) error {
 }
 
 func (s store) putStream(state *StreamState) error {
+	// The capacity is enough for the usual case of one branch in each list.
 	v := appendEnds(appendEnds(make([]byte, 0, 199), state.Ends), state.Above)
 	for _, n := range []uint64{state.Shed, state.Bytes, uint64(state.At), state.Disputed} {
 		v = binary.BigEndian.AppendUint64(v, n)
@@ -195,7 +204,7 @@ func (s store) putStream(state *StreamState) error {
 type ClassState struct {
 	Class wire.Class
 	Next  uint64 // position of the next record; the first is 1
-	Run   uint64 // the run that is open
+	Run   uint64 // number of the run that receives new records
 	Above uint64 // the parent holds everything before this position
 }
 

@@ -15,12 +15,14 @@ type Importer struct{ s store }
 // NewImporter returns an Importer that writes to the journal's bucket.
 func NewImporter(b *bbolt.Bucket) Importer { return Importer{store{b}} }
 
-// SaltedPart returns a part with the given salt instead of a random one, so that several sites can form the same batch.
+// SaltedPart returns a part of a record with the given salt instead of a random one. The salt enters the batch's hash,
+// so a fixed salt lets several sites build identical batches.
 func SaltedPart(tag Tag, data []byte, salt Hash) Part {
 	return Part{Tag: tag, Data: data, salt: salt[:saltBytes]}
 }
 
-// AddEpoch registers an epoch, with its grant if it has one.
+// AddEpoch registers an epoch, one generation of an origin site's streams. It also stores the epoch's grant, the parent
+// site's signed acceptance of the epoch, if there is one. at is the arrival time in Unix nanoseconds.
 func (i Importer) AddEpoch(epoch EpochInfo, at int64) error {
 	if epoch.Grant != nil {
 		return i.s.putEpoch(epoch.Grant, at)
@@ -29,7 +31,8 @@ func (i Importer) AddEpoch(epoch EpochInfo, at int64) error {
 		binary.BigEndian.AppendUint64(nil, uint64(at)))
 }
 
-// Imported is a batch with its stream, sequence number and times. Life is the ID of the stream's epoch.
+// Imported is a batch with its stream, first sequence number and times. Life is the ID of the stream's epoch. Ingest is
+// when the origin site accepted the batch, and Received is when this site did, both in Unix nanoseconds.
 type Imported struct {
 	Lane      // the stream
 	Life      Hash
@@ -46,6 +49,7 @@ func (i Importer) Add(imported Imported, sealer Sealer) error {
 	if err != nil {
 		return err
 	}
+	// Ends lists the unbroken ranges of the stream's hash chain that this site holds.
 	if imported.First != stream.Ends.Last()+1 {
 		return fmt.Errorf("stream %s: sequence %d follows %d", imported.Lane, imported.First, stream.Ends.Last())
 	}
@@ -57,6 +61,7 @@ func (i Importer) Add(imported Imported, sealer Sealer) error {
 		Outline: imported.Batch.Outline,
 	}
 	e.sealed = imported.Batch.Seal(sealer, imported.Class)
+	// The first batch of a stream chains to the genesis hash. Any other chains to the hash after the previous batch.
 	if len(stream.Ends) > 0 {
 		e.Before = stream.Ends[0].After
 	}
@@ -66,8 +71,9 @@ func (i Importer) Add(imported Imported, sealer Sealer) error {
 	if !imported.Delivered {
 		return i.s.putStream(stream)
 	}
-	// The Above fields record how much the parent holds. The position in the class advances only if all earlier entries
-	// were delivered too.
+	// The Above fields record how much the parent site holds. stream.Above is its part of this stream. class.Above is
+	// the journal position up to which it holds every entry of the class, so that position advances only if all earlier
+	// entries were delivered too.
 	stream.Above = stream.Ends
 	class, err := i.s.class(imported.Class)
 	if err != nil {

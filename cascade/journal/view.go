@@ -13,8 +13,13 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The functions below read the table's bucket within one transaction. The bucket may be nil while the table is empty.
-// Their results are copies, which remain valid after the transaction.
+// The functions below read the journal table's bucket within one transaction. The bucket may be nil while the table is
+// empty. Their results are copies, which remain valid after the transaction.
+//
+// Each class of records has its own journal, in which a position numbers the records from 1. An entry is one batch of
+// records. A stream is the hash chain of the records of one class that one origin (the producing site) wrote in one
+// epoch. A site begins a new epoch after a recovery, for example. "The state" is the site's replicated database, which
+// holds entries until they are archived.
 
 // Streams returns every stream of a class, or of all classes when class is 0, ordered by class, origin and epoch. In
 // each result, Lane identifies the stream, and Ends lists its branches (unbroken ranges) held here.
@@ -34,9 +39,11 @@ func Streams(b *bbolt.Bucket, class wire.Class) (list []*StreamState, err error)
 		if err := stream.read(v); err != nil || !stream.Ends.HasOverlap() {
 			return true, err
 		}
-		// Above lists the ranges that the parent holds by sequence number, so it counts a range only once where two
-		// branches overlap. Both branches are known to be delivered only when the whole class is: the position before
-		// which the parent holds everything (c.Above) has then reached the end of the journal (c.Next).
+		// stream.Above lists the ranges of sequence numbers that the parent holds. Where two branches overlap, it
+		// counts the shared numbers only once, so it understates what was delivered.
+		//
+		// c.Above is the position before which the parent holds everything of the class. If it has reached the end of
+		// the journal (c.Next), every branch has been delivered, and stream.Above is corrected accordingly.
 		c, err := ClassOf(b, stream.Class)
 		if err == nil && c.Above == c.Next {
 			stream.Above = stream.Ends
@@ -140,7 +147,8 @@ func CheckChildGrant(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16
 	return KindGrant, store{b}.checkEpochBudget(grant, now.UnixNano(), enrolled)
 }
 
-// Statements returns the retained statements of a kind about a stream, oldest first.
+// Statements returns the retained signed statements about a stream, oldest first. kind is StatementGrant, StatementHead
+// or StatementReceipt.
 func Statements(b *bbolt.Bucket, kind byte, l Stream) (list []*Signed, err error) {
 	s := store{b}
 	err = s.each(bucketStatements, statementKeyPrefix(kind, l), func(_, v []byte) (bool, error) {
@@ -161,6 +169,7 @@ func (s store) findRun(class *ClassState, position uint64) (*Run, error) {
 		if err != nil {
 			return nil, err
 		}
+		// Find the last run that begins at or before position.
 		if r != nil && r.First <= position {
 			low = mid
 		} else {
@@ -347,6 +356,7 @@ func BytesFrom(b *bbolt.Bucket, class wire.Class, position uint64) (total uint64
 	runs, err := Runs(b, class, first.Number)
 	for _, r := range runs {
 		size := r.Bytes
+		// A dropped run has left the state and exists only as a segment file, whose size is r.Size.
 		if r.Dropped && !r.Expired {
 			size = r.Size
 		}
