@@ -29,20 +29,21 @@ type Report struct {
 	At   time.Time
 	// fingerprint of the root of trust; compare it with the province's out of band, e.g. by phone
 	Root    gmcrypto.Fingerprint
-	Entries uint64 // batches and gaps
+	Entries uint64 // batches of records, and gaps that stand for missing records
 	Records uint64
 	// Lanes has one report for each stream in the file.
 	Lanes []*StreamReport
 }
 
-// StreamReport describes the verified content of one stream: the hash chain of one origin's records of one class in one
-// epoch. The embedded Lane identifies the stream.
+// StreamReport describes the verified content of one stream. A stream is the hash chain of the records that have the
+// same origin site, class and epoch. An epoch is one unbroken period of the origin's history. Field names and error
+// messages call a stream a "lane", and an epoch a "life".
 type StreamReport struct {
 	journal.Lane        // the stream
 	First, Last  uint64 // range of sequence numbers in the file
 	Records      uint64
-	Withheld     uint64 // parts that are present only as hashes
-	GivenUp      uint64 // records in gaps
+	Withheld     uint64 // parts of records that were left out, and are present only as hashes
+	GivenUp      uint64 // records that are missing, and are represented by gaps
 	Signed       uint64 // the origin's signature covers all records up to this sequence number
 	Whole        bool   // the file has the stream unbroken from its first record
 	Receipts     []Receipt
@@ -57,7 +58,8 @@ type Receipt struct {
 	At  time.Time
 }
 
-// branchEnd is the last sequence number of an unbroken range of a stream, with the chain's hash (head) at that point.
+// branchEnd is the end of a branch, which is an unbroken range of a stream. It holds the branch's last sequence number,
+// and the chain's hash (head) after that record.
 type branchEnd struct {
 	seq  uint64
 	head journal.Hash
@@ -117,7 +119,7 @@ func (f *frameReader) hash() (h journal.Hash) {
 type verifier struct {
 	Report
 	trust     journal.Verifier
-	unmatched map[journal.Stream][]*journal.Signed // heads and receipts not yet matched to an entry
+	unmatched map[journal.Stream][]*journal.Signed // signed heads and receipts that have not yet been matched to a batch or a gap
 	grants    map[journal.Hash]*journal.Signed
 	digest    hash.Hash
 	ended     bool
@@ -215,8 +217,8 @@ func (v *verifier) verifyFrame(kind byte, b []byte) error {
 	return err
 }
 
-// verifyStatement checks a statement's signature. Its head is compared with the chain later, when the records have been
-// read.
+// verifyStatement checks the signature of a statement, which is a grant, a signed head or a receipt. The chain hash
+// that a signed head or a receipt states is compared later, when the records have been read.
 func (v *verifier) verifyStatement(b []byte) error {
 	s, err := journal.DecodeSigned(b)
 	if err != nil {

@@ -15,7 +15,8 @@ import (
 
 const magic = "fengsui export v1\n"
 
-// Kinds of frames.
+// These are the kinds of frames. A frame consists of its kind, the length of its content, and the content. frameFrom
+// names the exporting site and the time, and frameSign holds one signed statement.
 const (
 	frameFrom   = 'F'
 	frameStream = 'L'
@@ -25,12 +26,14 @@ const (
 	frameEnd    = 'E'
 )
 
-// Stream is the header of one stream in an export file. All headers precede the records. The embedded Lane identifies
-// the stream.
+// Stream is the header of one stream in an export file. All headers precede the records.
+//
+// A stream is the hash chain of the records that one site (the origin) has produced in one class and one epoch. An
+// epoch is a period of the site's history; a restore begins a new one.
 type Stream struct {
-	journal.Lane                   // the stream
-	Lives        []journal.Hash    // IDs of the epochs with which the stream may begin
-	Signed       []*journal.Signed // grants, heads and receipts
+	journal.Lane                   // identifies the stream: origin, epoch and class
+	Lives        []journal.Hash    // IDs (hashes) of the epochs with which the stream may begin
+	Signed       []*journal.Signed // signed statements about the stream's epoch and chain hashes
 }
 
 // Writer writes one file.
@@ -59,6 +62,7 @@ func NewWriter(w io.Writer, site identity.Site, at time.Time, streams []Stream) 
 	for i, stream := range streams {
 		writer.streamIndex[stream.Lane] = uint32(i)
 		b := binary.BigEndian.AppendUint32(appendStr8(nil, string(stream.Origin)), stream.Epoch)
+		// The number of epoch IDs is written as one byte, so at most 255 are included.
 		b = append(b, byte(stream.Class), byte(min(len(stream.Lives), 255)))
 		for _, epochID := range stream.Lives[:min(len(stream.Lives), 255)] {
 			b = append(b, epochID[:]...)
@@ -92,6 +96,8 @@ func (w *Writer) writeFrame(kind byte, content []byte) error {
 	return nil
 }
 
+// beginEntry returns the fields with which the frames of batches and gaps begin: the stream's index, the sequence
+// number of the first record, and the hash of the chain before that record.
 func (w *Writer) beginEntry(e *journal.Entry) ([]byte, error) {
 	index, known := w.streamIndex[e.Lane]
 	if !known {
@@ -125,6 +131,7 @@ func (w *Writer) Gap(e *journal.Entry) error {
 		return err
 	}
 	b = binary.BigEndian.AppendUint32(b, uint32(e.Records))
+	// After is the hash of the chain after the discarded records, and By is the site that discarded them.
 	b = append(b, e.Gap.After[:]...)
 	b = appendStr8(appendStr8(b, string(e.Gap.By)), e.Gap.Reason)
 	return w.writeFrame(frameGap, binary.BigEndian.AppendUint64(b, uint64(e.Gap.At)))
