@@ -17,7 +17,8 @@ import (
 )
 
 const (
-	// BytesMax is the maximum uncompressed size of a bag's content.
+	// BytesMax is the maximum uncompressed size of the content of a bag. A bag is an evidence package: a ZIP archive
+	// signed by a site.
 	BytesMax = 128 << 20
 	filesMax = 64
 
@@ -39,7 +40,8 @@ type Label struct {
 	Why  string        `json:"why"`
 }
 
-// Report describes the verified content of a bag.
+// Report describes the verified content of a bag. Digest is the signed digest of the bag's list of checksums, and Root
+// is the fingerprint of the root certificate against which the signature was verified.
 type Report struct {
 	Label
 	Digest gmcrypto.Fingerprint `json:"digest"`
@@ -94,8 +96,8 @@ func pack(files map[string][]byte, at time.Time) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// Verify checks an archive and returns its content. The signature must lead to root. If root is nil, the bag's own root
-// is used and named in the report.
+// Verify checks an archive and returns its content. The signer's certificate chain must lead to the root certificate
+// whose fingerprint is root. If root is nil, the root of the bag's own chain is used, and the report names it.
 func Verify(archive []byte, root *gmcrypto.Fingerprint) (*Report, error) {
 	files, err := unpack(archive)
 	if err != nil {
