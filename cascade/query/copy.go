@@ -45,25 +45,25 @@ func hasSearched(s *wire.SiteAnswer) bool {
 
 // addCopies adds the matches from local copies to m. Call it after all partial results have been merged.
 func (h *Hub) addCopies(ctx context.Context, q *wire.Query, m *merger, copies Copies, start time.Time) {
-	wanted := map[identity.Site]*wire.Holdings{}
+	sitesToSearch := map[identity.Site]*wire.Holdings{}
 	for site, s := range m.sites {
 		switch c := s.GetCompleteness(); {
 		// This site's own alerts need no copy.
 		case site == h.cfg.Site:
 		case (c == wire.Offline || c == wire.Late) && s.GetMatched() == 0:
-			wanted[site] = nil
+			sitesToSearch[site] = nil
 		case hasSearched(s) && s.GetHoldings() != nil:
-			wanted[site] = s.GetHoldings()
+			sitesToSearch[site] = s.GetHoldings()
 		}
 	}
-	if len(wanted) == 0 {
+	if len(sitesToSearch) == 0 {
 		return
 	}
 	allowed := time.Duration(q.GetRemainingMs()) * time.Millisecond
 	ctx, cancel := context.WithTimeout(ctx, max(allowed-time.Since(start), allowed/10, copyTimeMin))
 	defer cancel()
 	p := newPartialResult(q)
-	matched, aggregates, err := copies.SearchCopies(ctx, q, wanted, p.addRow)
+	matched, aggregates, err := copies.SearchCopies(ctx, q, sitesToSearch, p.addRow)
 	if len(matched) == 0 {
 		if err != nil {
 			h.cfg.Logger.Warn("query: the copies of alerts cannot be searched", "err", err)
