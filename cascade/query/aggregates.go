@@ -12,11 +12,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ValueLimit returns how many of its most frequent values a site reports, so that the overall top k can be found among
-// them.
+// ValueLimit returns how many of its most frequent values a site reports. The limit exceeds the number of values that
+// were requested, so that the most frequent values of all sites together can be found among those reported.
 //
-// A wire.Figure specifies an aggregation, and wire.Figures is its result. The specification asks for the Top most
-// frequent values, for all values with a count of Least or more, or for the counts of the values in Only.
+// A wire.Figure specifies an aggregation. It asks for one of three things: the Top most frequent values, all values
+// whose count is at least Least, or the counts of the values listed in Only.
 func ValueLimit(spec *wire.Figure) int {
 	switch {
 	case len(spec.GetOnly()) > 0:
@@ -48,9 +48,11 @@ func mergeAggregates(spec *wire.Figure, parts []*wire.Aggregates) *wire.Aggregat
 	return out
 }
 
-// mergeValues merges lists of frequent values. A value's Count is a lower bound: the sum over the parts that list it. A
-// part's Rest is an upper bound on the count of any value that it omits. It is added to the More of each omitted value,
-// so that the true count lies between Count and Count+More.
+// mergeValues merges the parts' lists of frequent values into out.
+//
+// A merged value's Count is the sum over the parts that list the value, and is therefore a lower bound. A part's Rest
+// is an upper bound on the count of any value that the part omits. For each part that omits a value, that part's Rest
+// is added to the value's More. The true count thus lies between Count and Count+More.
 func mergeValues(spec *wire.Figure, out *wire.Aggregates, parts []*wire.Aggregates) {
 	byValue := map[string]*wire.Value{}
 	restOfListing := map[string]uint64{} // by value: the sum of Rest over the parts that list it
@@ -98,8 +100,9 @@ func Trim(result *wire.Aggregates, limit int) {
 	result.Values = kept
 }
 
-// refineTopK sends follow-up queries until the k most frequent values are certain or time runs out. Few queries need
-// this, because each site reports more than k values.
+// refineTopK repeats the query with narrower aggregations until the k most frequent values are certain or time runs
+// out. It updates the aggregation's result, a.Figures, in place. Few queries need a repetition, because each site
+// reports more than k values.
 func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, a *Answer, start time.Time, copies Copies) {
 	k := int(q.GetFigure().GetTop())
 	requery := func(f *wire.Figure) *Answer {
@@ -118,8 +121,8 @@ func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, a *Answer, start ti
 		return b
 	}
 	threshold := kthCount(a.Figures.Values, k)
-	// A value that no site reported could be in the top k. It would then have at least an even share of the threshold
-	// at some site, so ask for all such values.
+	// A value that no site reported could be in the top k. Its total would then reach the threshold, so at least one
+	// site would have counted it threshold/len(a.Sites) times or more. Ask each site for all values with such a count.
 	if a.Figures.Rest >= max(threshold, 1) {
 		if b := requery(&wire.Figure{
 			Field: q.Figure.Field,

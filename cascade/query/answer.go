@@ -70,8 +70,8 @@ func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, failure error)
 	rows := p.rows
 	sites := p.sites
 	aggregates := p.aggregates
-	// A result that ended before its last page carries the reason in code and text. Its fallback is the completeness to
-	// report for a site that it does not list.
+	// If the result ended before its last page, p.code and p.text give the reason. p.fallback is the completeness to
+	// report for a site that the result does not list.
 	if failure == nil && !isClosed(p.complete) {
 		failure = &wire.Error{Code: p.code, Text: p.text}
 	}

@@ -18,10 +18,14 @@ func headroom(left time.Duration) time.Duration {
 	return min(max(left/10, 20*time.Millisecond), 250*time.Millisecond)
 }
 
-// Ask answers q from this site's own records and from every site below it that is in scope, by ctx's deadline or
-// Query.remaining_ms, whichever comes first. An error concerns only the query itself (malformed, unknown scope,
-// expression not understood here); failures of single sites are reported in Answer.Sites. If a user of this site asks
-// for the most frequent values, follow-up queries make their counts exact.
+// Ask answers q from this site's own records and from every site below it that is in scope. It returns by ctx's
+// deadline or after q.RemainingMs, whichever comes first.
+//
+// An error concerns only the query itself: it is malformed, its scope is unknown, or this site does not understand its
+// expression. Failures of single sites are reported in Answer.Sites.
+//
+// Each site returns only its own most frequent values, so their merged counts may be too low. If the query comes from a
+// user of this site, follow-up queries make these counts exact.
 func (h *Hub) Ask(ctx context.Context, q *wire.Query) (*Answer, error) {
 	return h.AskWithCopies(ctx, q, nil)
 }
@@ -41,8 +45,9 @@ func (h *Hub) ask(callerCtx context.Context, q *wire.Query, copies Copies) (*Ans
 	if err != nil {
 		return nil, err
 	}
-	// Each subtree gets a copy of the query whose Only list names just its own sites. Via is cleared because it is set
-	// only on a query that is forwarded between the nodes of one site.
+	// template is the basis of the queries for the children. Its Only list, which restricts a query to certain sites,
+	// is cleared here and refilled for each subtree. Its Via is cleared too, because that is set only on a query that
+	// is forwarded between the nodes of one site.
 	template := withVia(q, "")
 	template.Only = nil
 
@@ -80,8 +85,8 @@ func (h *Hub) ask(callerCtx context.Context, q *wire.Query, copies Copies) (*Ans
 // askOwnSite adds the results of this node and of the site's other nodes to m. It returns an error if this node refuses
 // the query.
 func (h *Hub) askOwnSite(ctx context.Context, q *wire.Query, m *merger) error {
-	// Others lists the site's other nodes that store their own events. A query about the nodes themselves goes to all
-	// other live nodes instead, which Living lists.
+	// Choose which other nodes of this site to query. Usually these are the nodes that store their own events
+	// (cfg.Others). A query about the nodes themselves goes to all other live nodes (cfg.Living).
 	others := h.cfg.Others
 	if q.GetStore() == StoreNodes {
 		others = h.cfg.Living
@@ -104,12 +109,12 @@ func (h *Hub) askOwnSite(ctx context.Context, q *wire.Query, m *merger) error {
 	return refused
 }
 
-// budgetBytesPerRow is a child's minimum byte budget for each requested row, however many children there are, because
-// all of the newest rows may come from one child.
+// budgetBytesPerRow sets the minimum byte budget of a child: this many bytes for each requested row. The minimum does
+// not shrink with the number of children, because all of the newest rows may come from one child.
 const budgetBytesPerRow = 8 << 10
 
-// queryForSubtree returns the copy of q to send to subtree, which is one of subtreeCount subtrees. Each gets twice an
-// even share of the byte budget, because few use all of theirs.
+// queryForSubtree returns the copy of q to send to subtree, which is one of subtreeCount subtrees. The byte budget
+// limits the size of an answer. Each subtree gets twice an even share of it, because few subtrees use all of theirs.
 func queryForSubtree(q *wire.Query, only siteFilter, subtree childSubtree, subtreeCount int) *wire.Query {
 	down := withVia(q, "")
 	doubleShare := 2 * q.BudgetBytes / uint64(subtreeCount)
@@ -205,8 +210,8 @@ func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site,
 	status := &wire.SiteAnswer{
 		Site: string(site), Completeness: wire.Answered, Matched: matched, TookMs: milliseconds(time.Since(start)),
 	}
-	// When a site above queries this site's alerts, report how much of them this site still holds. The requester can
-	// then add those lost in a restore from its own copy.
+	// When a site above queries this site's alerts, report the holdings: how many of its own alerts this site still
+	// holds. If this site lost alerts in a restore from backup, the requester can then add them from its own copy.
 	askedFromAbove := site == h.cfg.Site && identity.Site(q.GetAsker()) != site
 	isAlertQuery := !isNodeLocal(q.GetStore())
 	if h.cfg.Holdings != nil && askedFromAbove && isAlertQuery {

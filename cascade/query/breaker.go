@@ -11,9 +11,9 @@ const (
 	breakerMinWait     = 500 * time.Millisecond // missing a shorter deadline does not count against the child
 )
 
-// breaker is a circuit breaker that keeps a hung child from delaying every query until its deadline. A child that is
-// only slow does not trip it, because such a child sends partial results by its own deadline. Each session has its own
-// breaker, so a child that reconnects is queried at once.
+// breaker is a circuit breaker that keeps a hung child site from delaying every query until its deadline. A child that
+// is only slow does not trip it, because such a child sends partial results by its own deadline. Each session with a
+// child has its own breaker, so a child that reconnects is queried at once.
 type breaker struct {
 	mu        sync.Mutex
 	timeouts  int
@@ -40,7 +40,8 @@ func (b *breaker) recordTimeout(sentAt, now time.Time) {
 	}
 }
 
-// reset closes the breaker. It is called for every page, even a late one.
+// reset closes the breaker, so that queries are allowed again. It is called for every page of results from the child,
+// even one that arrives after the deadline.
 func (b *breaker) reset() {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -32,6 +32,8 @@ func NewClient(cfg ClientConfig) (*Client, error) {
 
 // Run answers the parent until ctx ends, and then returns nil.
 func (c *Client) Run(ctx context.Context) error {
+	// Keep runs one session after another, with backoff. The result false means that only a long-lasting session resets
+	// the backoff.
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) { return false, c.runSession(ctx) }, func(err error) {
 		if !wire.Ended(err) {
 			c.cfg.Logger.Warn("query: session with the parent ended, will open another", "err", err)
@@ -45,6 +47,7 @@ func (c *Client) runSession(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// Close conn when ctx ends or the session is over.
 	defer wire.Bind(ctx, conn)()
 	framed := wire.NewSmallConn(conn)
 	if err := framed.Write(&wire.QueryUp{
@@ -70,12 +73,14 @@ func (c *Client) handleQuery(ctx context.Context, q *wire.Query) (*partialResult
 		p.addPage(&wire.AnswerPage{Last: true, Sites: []*wire.SiteAnswer{refused}})
 		return p, nil
 	}
+	// Figures holds the results of the query's aggregations.
 	p.addPage(&wire.AnswerPage{Rows: a.Rows, Last: true, Sites: a.Sites, Figures: a.Figures})
 	return p, nil
 }
 
-// askForParent passes a query from the parent to the hub. It refuses a query that claims to come from this site or one
-// below, because a site does not mask personal data in answers to its own queries.
+// askForParent passes a query from the parent to the hub. It refuses a query that names this site, or a site below it,
+// as its asker. A site does not mask personal data in answers to its own queries, so the parent could otherwise obtain
+// unmasked data.
 func (c *Client) askForParent(ctx context.Context, q *wire.Query) (*Answer, error) {
 	if c.cfg.Site.Contains(identity.Site(q.GetAsker())) {
 		return nil, wire.Refuse(wire.CodeForbidden, "a question from above comes in the name of %s", q.GetAsker())

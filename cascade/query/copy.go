@@ -11,10 +11,13 @@ import (
 
 // Copies searches this site's copies of the alerts that the sites below have delivered.
 type Copies interface {
-	// SearchCopies is like Searcher.Search over the alerts of the given sites. A site's holdings describe how much of
-	// its own alerts it still holds, which after a restore may be less than it has delivered. For a site with nil
-	// holdings SearchCopies searches all alerts; otherwise it searches those beyond the holdings. The returned counts
-	// name only the sites for which such a copy exists.
+	// SearchCopies is like Searcher.Search, but searches the local copies of the given sites' alerts.
+	//
+	// Each site maps to its holdings, which say up to which record the site still has its own alerts. After a restore
+	// from a backup, a site may have fewer alerts than it has delivered. SearchCopies searches only the alerts beyond
+	// the holdings, or all alerts of the site if its holdings are nil.
+	//
+	// The returned map holds the number of matches by site. It omits the sites of which there is no copy to search.
 	SearchCopies(
 		ctx context.Context,
 		q *wire.Query,
@@ -23,15 +26,19 @@ type Copies interface {
 	) (map[identity.Site]uint64, *wire.Aggregates, error)
 }
 
-// copyTimeMin is the minimum time for searching the copies when a late site has used up the deadline.
+// copyTimeMin is the minimum time allowed for searching the copies. It applies when waiting for a slow site has used up
+// the query's deadline.
 const copyTimeMin = 200 * time.Millisecond
 
-// AskWithCopies is like Ask, but uses local copies for the alerts that a site below cannot supply because it is offline
-// or late, or lost them in a restore. An offline or late site is still listed as such, since it may have more alerts.
-// Each alert is counted at its site or here, never at both.
+// AskWithCopies is like Ask, but falls back on local copies for the alerts that a site below cannot supply. That
+// happens if the site is offline, does not answer in time (wire.Late), or has lost alerts in a restore. An offline or
+// late site is still listed as such, because it may have alerts that it has not delivered. Each alert is counted at its
+// own site or here, never at both.
 func (h *Hub) AskWithCopies(ctx context.Context, q *wire.Query, copies Copies) (*Answer, error) {
 	start := time.Now()
 	a, err := h.ask(ctx, q, copies)
+	// Figure is the query's aggregation. If it requests the k most frequent values, the site where the query originated
+	// refines that list with follow-up queries.
 	if err == nil && q.GetFigure().GetTop() > 0 && identity.Site(q.GetAsker()) == h.cfg.Site {
 		h.refineTopK(ctx, q, a, start, copies)
 	}

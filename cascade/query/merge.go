@@ -16,7 +16,8 @@ import (
 
 const overBudgetText = "its rows are larger than its share of the answer: ask it alone, or for fewer"
 
-// merger combines partial results into one answer as they arrive.
+// merger combines partial results into one answer as they arrive. Each result comes from a source, which is this site
+// or a child that answers for its subtree.
 type merger struct {
 	q      *wire.Query
 	filter siteFilter
@@ -26,8 +27,8 @@ type merger struct {
 	sources    []*sourceRows
 	sites      map[identity.Site]*wire.SiteAnswer
 	aggregates []*wire.Aggregates
-	// matchesFromCopies counts, by site, the matches found in this site's copies of that site's alerts. It is nil
-	// unless such copies were searched, which happens only in alert queries.
+	// matchesFromCopies counts, for each site below, the matches found in the copies of its alerts that this site
+	// holds. It is nil unless such copies were searched, which happens only in alert queries.
 	matchesFromCopies map[identity.Site]uint64
 	firstDropped      *wire.Row // the newest row that did not fit; no older row may take its place
 	overBudget        bool      // firstDropped exceeded the byte budget, not the row limit
@@ -65,8 +66,8 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 		p = newPartialResult(m.q).end(wire.Refused, wire.CodeVersion,
 			source.String()+" cannot count for some of its sites alone: upgrade it")
 	}
-	// A source may answer for itself and the sites below it. As a backup parent, it may also answer for the queried
-	// sites that it currently relays for.
+	// A source may answer for itself and the sites below it. It may also be the backup parent of other sites, which
+	// connect to it while their own parent is unreachable. It may answer for those too, if they are expected.
 	mayAnswerFor := func(name string) bool {
 		site := identity.Site(name)
 		if m.tree.Contains(source, site) {
@@ -78,8 +79,9 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 	accepted := &sourceRows{source: source}
 	rowsPerOrigin := map[string]int{}
 	for _, r := range p.rows {
-		// A query about nodes yields one row per node. If a site sent more rows than it can have nodes, they would
-		// use up the share of its sibling sites further up.
+		// A query about nodes yields one row per node. Drop a site's rows beyond the maximum number of nodes.
+		// Otherwise, in the merge at the next site up, they would displace the rows of other sites from the same
+		// source.
 		if m.q.GetStore() == StoreNodes {
 			rowsPerOrigin[r.GetOrigin()]++
 			if rowsPerOrigin[r.GetOrigin()] > wire.SiteNodesMax {
@@ -161,7 +163,8 @@ func NewestFirst(a, b *wire.Row) int {
 // unused shares go to the others. A source with many rows, or with timestamps in the future, therefore cannot displace
 // the other sources.
 func (m *merger) selectRows() []*wire.Row {
-	// The alerts of a single site are paged too, even if some of them come from the local copy.
+	// An alert query for a single site is paged, even if its rows come from two sources: the site itself and this
+	// site's copies of its alerts.
 	isSingleSiteWithCopy := m.matchesFromCopies != nil && !m.q.GetSubtree()
 	if isPaged(m.q.GetStore()) || isSingleSiteWithCopy {
 		return m.newestRows()
@@ -187,7 +190,7 @@ func (m *merger) selectRows() []*wire.Row {
 		if seen[id] {
 			continue
 		}
-		if !selected.addRowLocked(r) { // no other goroutine has selected, so no lock is needed
+		if !selected.addRowLocked(r) { // selected is local to this function, so no lock is needed
 			if len(selected.rows) >= selected.limit {
 				break
 			}
@@ -202,12 +205,12 @@ func (m *merger) selectRows() []*wire.Row {
 	return selected.rows
 }
 
-// isPaged reports whether a store is read page by page, newest first. StoreNodes is not: its rows have no such order,
-// and every node's row is needed.
+// isPaged reports whether a store is read page by page, newest first. That applies to the stores of which each node
+// holds only its own part, except StoreNodes: its rows have no such order, and every node's row is needed.
 func isPaged(store string) bool { return isNodeLocal(store) && store != StoreNodes }
 
-// newestRows picks the rows of a paged answer: the newest rows of all sources without a gap, so that the next page
-// begins at the last row.
+// newestRows picks the rows of a paged answer: the newest rows of all sources. It stops at the first row that does not
+// fit, because the next page continues after the last row returned and would never show a skipped one.
 func (m *merger) newestRows() []*wire.Row {
 	var all []*wire.Row
 	for _, s := range m.sources {
@@ -220,7 +223,7 @@ func (m *merger) newestRows() []*wire.Row {
 		if m.firstDropped != nil && NewestFirst(m.firstDropped, r) <= 0 {
 			break
 		}
-		if !selected.addRowLocked(r) { // no other goroutine has selected, so no lock is needed
+		if !selected.addRowLocked(r) { // selected is local to this function, so no lock is needed
 			m.firstDropped = r
 			m.overBudget = selected.overBudget
 			break

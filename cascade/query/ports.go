@@ -27,8 +27,8 @@ const StoreNodes = "nodes"
 // Searcher searches this site's own records.
 type Searcher interface {
 	// Search calls found for each match, newest first, until found returns false, and counts all matches. It also
-	// computes the aggregates that Query.figure requests. It returns soon after ctx ends. For an expression that it
-	// does not understand, it returns a *wire.Error with CodeQuery.
+	// computes the aggregates that the query requests in its Figure field. It returns soon after ctx ends. For an
+	// expression that it does not understand, it returns a *wire.Error with CodeQuery.
 	Search(
 		ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
 	) (matched uint64, aggregates *wire.Aggregates, err error)
@@ -48,8 +48,8 @@ type HubConfig struct {
 	Searcher Searcher
 	// Known lists every site below this one, so that an answer also names the sites that do not respond.
 	Known func() ([]Place, error)
-	// Locate names the other nodes of this site that may hold a child's session, the likeliest first; Forward opens
-	// a stream to a node's Hub.Serve. Nil where a site has one node.
+	// Locate names the other nodes of this site to which a child site may be connected, the likeliest first. Forward
+	// opens a stream to such a node's Hub.Serve. Both are nil in a site of one node.
 	Locate  func(child identity.Site) (nodes []string)
 	Forward func(ctx context.Context, node string) (net.Conn, error)
 	// Others lists the other nodes of this site that store their own events. It is nil or returns nothing if there are
@@ -57,11 +57,12 @@ type HubConfig struct {
 	Others func() []string
 	// Living lists the other nodes of this site that are alive, for StoreNodes. It may be nil.
 	Living func() []string
-	// Foreign returns the Searcher for a child that is a third-party platform and so has no session, and nil for any
-	// other child. The field may be nil.
+	// Foreign returns the Searcher for a child that is a third-party platform, which does not connect to the Hub. It
+	// returns nil for any other child. The field may be nil.
 	Foreign func(child identity.Site) Searcher
-	// Holdings returns how much of its own alerts this site holds, for AskWithCopies at a site above. It may be nil,
-	// and may return nil.
+	// Holdings reports which of its own alerts this site still has. After a restore from backup, the sites above may
+	// have more. They use the report in AskWithCopies, to search their own copies for the missing alerts. The field may
+	// be nil, and may return nil.
 	Holdings func() *wire.Holdings
 	Logger   *slog.Logger
 }
@@ -72,7 +73,7 @@ type Answer struct {
 	Rows    []*wire.Row        // newest first, without duplicates, at most Query.limit
 	Sites   []*wire.SiteAnswer // one for every site in scope, by code
 	Matched uint64             // total over all sites; exceeds len(Rows) if the limit truncated the rows
-	Figures *wire.Aggregates   // the aggregates that Query.figure requested, or nil
+	Figures *wire.Aggregates   // the aggregates that the query requested, or nil
 	Took    time.Duration
 
 	// Copied gives, for each site whose alerts were searched in a local copy, the number of matches from that copy.

@@ -50,6 +50,7 @@ func (s *session) run(ctx context.Context) error {
 		case *wire.QueryUp_End:
 			return body.End.Err()
 		default:
+			// The only other message is the hello, which was read before the session began.
 			return wire.Refuse(wire.CodeMalformed, "hello: a second one")
 		}
 	}
@@ -137,7 +138,8 @@ type partialResult struct {
 	overBudget bool          // a row within the row limit exceeded the byte budget
 	complete   chan struct{} // closed with the last page
 
-	// fallback, code and text are the status of the expected sites that this result does not list.
+	// fallback, code and text are the status to report for any site that should have answered but is missing from
+	// sites.
 	fallback wire.Completeness
 	code     wire.Code
 	text     string
