@@ -22,10 +22,10 @@ const (
 	// WaitMax is the longest time for which a query may stay open.
 	WaitMax = 7 * 24 * time.Hour
 
-	answerBytesMax     = 512 << 10 // byte budget for rows, which are stored in the ledger
+	answerBytesMax     = 512 << 10 // size limit for an answer's rows, which are stored in the ledger (the site's replicated state)
 	minFollowUpTimeout = 30 * time.Second
 	pollInterval       = 2 * time.Second
-	retryInterval      = 30 * time.Second // for a site that seems online but has not answered
+	retryInterval      = 30 * time.Second // between attempts to query a site that seems online but has not answered
 )
 
 // Service manages the deferred queries of a site. A deferred query stays open for the sites that could not answer at
@@ -43,7 +43,8 @@ type Service struct {
 	Age func(time.Time) time.Duration
 }
 
-// Query is a deferred query with its answer so far.
+// Query is a deferred query with its answer so far. Head is its metadata, which is stored unencrypted beside the other
+// fields.
 type Query struct {
 	Head   `json:"-"`
 	Query  *wire.Query   `json:"query"`
@@ -99,6 +100,7 @@ func (s *Service) save(ctx context.Context, q *Query) error {
 
 // Forget cancels a query and deletes its answer.
 func (s *Service) Forget(ctx context.Context, id []byte) error {
+	// A command without encrypted content deletes the query.
 	return s.propose(ctx, command{Head: Head{ID: id}})
 }
 
@@ -183,6 +185,7 @@ func (s *Service) querySites(ctx context.Context, q *Query, sites []string) erro
 	followUp.RemainingMs = max(followUp.RemainingMs, uint32(minFollowUpTimeout.Milliseconds()))
 	_, _ = rand.Read(followUp.Id) // never fails
 	later, err := s.Hub.Ask(ctx, followUp)
+	// If all of the sites are still missing, there is nothing to save.
 	if err != nil || len(missingSites(later)) == len(later.Sites) {
 		return err
 	}

@@ -14,8 +14,8 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// KindSave is the command that stores a query with its answer so far, or deletes it. The number is part of the stored
-// format.
+// KindSave is the command that stores or deletes a deferred query, together with its answer so far. A deferred query is
+// one that is kept open for the sites that have yet to answer. The number is part of the stored format.
 const KindSave uint16 = 400
 
 // Kinds lists the table's command kinds.
@@ -71,8 +71,8 @@ func key(prefix byte, id []byte) []byte { return append([]byte{prefix}, id...) }
 // Table is the ledger table of deferred queries. All its state is in the bucket.
 type Table struct{}
 
-// Apply applies one command. It uses optimistic locking on Head.Round, so that two leaders cannot both add to an
-// answer.
+// Apply applies one command. It accepts a write only if its Head.Round is one more than the stored one. This optimistic
+// lock prevents two leaders from both adding to an answer.
 func (Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	var body command
 	if err := json.Unmarshal(c.Body, &body); err != nil || c.Version > 1 || len(body.ID) != wire.IDBytes {
