@@ -22,13 +22,13 @@ func (s *Server) isUnderOtherRoot(m *wire.Member) bool {
 
 // recertify certifies the member's stored key again, under the current root.
 func (s *Server) recertify(
-	ctx context.Context, m *wire.Member, r identity.Request, request []byte,
+	ctx context.Context, m *wire.Member, r identity.Request, rawRequest []byte,
 ) (*wire.Member, error) {
-	chain, err := s.certify(ctx, r, &wire.WardRequest{Request: request, Name: m.Name})
+	chain, err := s.certify(ctx, r, &wire.WardRequest{Request: rawRequest, Name: m.Name})
 	if err != nil {
 		return nil, fmt.Errorf("certifying %s: %w", m.Site, err)
 	}
-	cmd := &wire.CommandRenew{Site: m.Site, Key: m.Key, Next: m.Key, Request: request}
+	cmd := &wire.CommandRenew{Site: m.Site, Key: m.Key, Next: m.Key, Request: rawRequest}
 	for _, c := range chain {
 		cmd.Chain = append(cmd.Chain, c.Raw())
 	}

@@ -92,11 +92,11 @@ func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []
 
 // rank scores a report on a repositioned site. A live path to the site matters most. Among reports that are equal in
 // that, one that names the parent assigned in p ranks higher.
-func rank(r Report, p topology.Place) (n int) {
+func rank(r Report, place topology.Place) (n int) {
 	if r.Live {
 		n += 2
 	}
-	if r.Parent == string(p.Parent) {
+	if r.Parent == string(place.Parent) {
 		n++
 	}
 	return n
