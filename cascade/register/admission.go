@@ -16,8 +16,8 @@ func fingerprint(k *gmcrypto.PublicKey) []byte {
 	return f[:]
 }
 
-// buildClaim turns an enrolment request into a command, after checking it against the channel's authenticated key and
-// this site's position in the tree.
+// buildClaim turns an enrolment request into a claim, the ledger command with which an applicant redeems its invite. It
+// checks that the channel has authenticated a key, and that the applicant can be a child or a node of this site.
 func (s *Server) buildClaim(peer identity.Peer, req *wire.EnrolRequest) (*wire.CommandClaim, identity.Request, error) {
 	var certRequest identity.Request
 	if _, err := wire.CheckVersion(req.GetVersion()); err != nil {
@@ -48,7 +48,8 @@ func (s *Server) buildClaim(peer identity.Peer, req *wire.EnrolRequest) (*wire.C
 	}, certRequest, nil
 }
 
-// enrol answers an enrolment request with its current state, and again when it is decided.
+// enrol answers an enrolment request with its current state, and again when it is decided. It calls onVerified once the
+// applicant has proved that it holds an invite.
 func (s *Server) enrol(
 	ctx context.Context, c *wire.Conn, peer identity.Peer, req *wire.EnrolRequest, onVerified func(),
 ) error {
@@ -56,6 +57,7 @@ func (s *Server) enrol(
 	if err != nil {
 		return err
 	}
+	// Check the claim against the local replica first, so that an invalid invite costs no commit.
 	precheck, err := precheckClaim(s.cfg.Ledger, s.cfg.Now(), cmd)
 	if err != nil {
 		return err
@@ -122,7 +124,7 @@ func (s *Server) awaitDecision(ctx context.Context, c *wire.Conn, m *wire.Member
 		if err != nil {
 			return err
 		}
-		// this node's replica may lag behind the outcome
+		// Ignore a stored member that is older than m, because this node's replica may not have applied the claim yet.
 		if current != nil && lastChangedAt(current) >= lastChangedAt(m) {
 			if !bytes.Equal(current.Key, m.Key) {
 				return wire.Refuse(wire.CodeNameTaken, "another key has meanwhile asked for %s %s", m.Site, m.Node)

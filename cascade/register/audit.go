@@ -10,9 +10,9 @@ import (
 	"fengsui/federation/topology"
 )
 
-// DescribeCommand returns the audit fields for a command: its object, the requested action, and the table's outcome,
-// which is decoded from value. A command that was rejected as malformed has no value. Every replica stores the returned
-// text, so it must never change.
+// DescribeCommand returns the audit fields for a command: its object, the requested action, and the outcome. value is
+// the encoded outcome that the table returned when it applied the command; it is empty if the command was rejected as
+// malformed. Every replica stores the returned text, so that text must never change.
 func DescribeCommand(kind uint16, body, value []byte) (object, action string, outcome *wire.Outcome) {
 	outcome = &wire.Outcome{Code: wire.CodeOK}
 	if proto.Unmarshal(value, outcome) != nil {
@@ -48,6 +48,7 @@ func DescribeCommand(kind uint16, body, value []byte) (object, action string, ou
 		return "keys of this site", fmt.Sprintf("number %d", keys.GetNumber()), outcome
 	case kind == KindParent && read(&parent):
 		return parent.GetSite(), "is the parent", outcome
+	// "Chart" is the name of the topology document on the wire and in the audit text.
 	case kind == KindTopology && read(&topo):
 		if c, err := topology.Parse(topo.GetChart().GetBody()); err == nil {
 			return fmt.Sprintf("chart %d of %s", c.Version, c.Top), wire.Clip(c.Note), outcome

@@ -13,7 +13,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// EnrolConfig configures Enrol. All fields are required except Addresses, Pending, Retry and Now.
+// EnrolConfig configures Enrol, with which a new site or node obtains its certificate from the site that invited it.
+// Token is the invitation. All fields are required except Addresses, Pending, Retry and Now.
 type EnrolConfig struct {
 	Token *wire.Token
 	// Request is the certificate request (identity.NewRequest) for a site's CA key or for a node's key. A resumed
@@ -48,8 +49,9 @@ const (
 	replicaLag = 3 * time.Second
 )
 
-// Enrol retries until the request is approved or permanently refused, or ctx ends. It is idempotent: calling it again
-// with the same request, at any later time, returns an answer that was lost. A refusal is a *wire.Error.
+// Enrol sends the enrolment request, and retries until it is approved or permanently refused, or ctx ends. A refusal is
+// a *wire.Error. If the reply is lost, Enrol can be called again with the same request at any later time, and returns
+// the same decision.
 func Enrol(ctx context.Context, cfg EnrolConfig) (*Enrolled, error) {
 	if cfg.Token == nil || cfg.ChannelKey == nil || cfg.Open == nil || cfg.Name == "" {
 		return nil, errors.New("enrolling: token, channel key, open and name are required")
@@ -105,6 +107,7 @@ func attemptEnrol(ctx context.Context, cfg EnrolConfig, r identity.Request) (*En
 	if err != nil {
 		return nil, fmt.Errorf("reaching the inviting site: %w", err)
 	}
+	// Close conn when ctx ends or this function returns.
 	defer wire.Bind(ctx, conn)()
 	c := wire.NewConn(conn)
 	req := &wire.EnrolRequest{

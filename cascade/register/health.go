@@ -14,8 +14,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// urgentBurst is how many changes to the problems of one child's subtree may be committed without delay. Further
-// changes wait for countsCommitInterval.
+// urgentBurst is how many changes to the problems of one child's subtree may be committed to the ledger without delay.
+// Further changes wait for countsCommitInterval, the minimum interval between commits of a child's routine reports.
 const urgentBurst = 3
 
 // EncodeHealth returns the wire encoding of h, or nil if h is nil.
@@ -43,7 +43,8 @@ func briefHealth(b []byte) []byte {
 	return EncodeHealth(h)
 }
 
-// sameProblems reports whether two summaries of the same shape list the same problems, ignoring statistics and details.
+// sameProblems reports whether two summaries list the same problems, ignoring statistics and details. A summary is a
+// child's report on the state of each site in its subtree. Both summaries must list the same sites in the same order.
 func sameProblems(a, b *wire.Summary) bool {
 	return slices.EqualFunc(a.Sites, b.Sites, func(x, y *wire.SiteState) bool {
 		if bytes.Equal(x.Health, y.Health) {
@@ -77,9 +78,9 @@ func (s *Server) cacheSummary(site identity.Site, summary *wire.Summary) {
 	s.latestSummaries[site] = summary
 }
 
-// Refresh replaces the health of the sites below with the latest values from the heartbeat sessions on this node, and
-// clears it for sites without a session. It is meant for a site that cannot commit, whose ledger holds only stale
-// reports.
+// Refresh updates the health of the sites below in summary, which is this site's own summary. It uses the latest values
+// from the heartbeat sessions on this node, and clears the health of sites without a session. It is meant for times
+// when this site cannot commit to its ledger, so that the reports in the ledger are stale.
 func (s *Server) Refresh(summary *wire.Summary) {
 	// The key includes the reporting child, so a child can report only on its own subtree.
 	type reportKey struct{ child, site string }
@@ -107,7 +108,8 @@ func (s *Server) Refresh(summary *wire.Summary) {
 	}
 }
 
-// ReportHealth sends the parent the health of a site that has no leader, and therefore no heartbeat. It closes conn.
+// ReportHealth sends a site's health to its parent. It is used while the site has no leader, because heartbeats, which
+// normally carry the health, are sent only by the leader. It closes conn.
 func ReportHealth(ctx context.Context, conn net.Conn, site identity.Site, health []byte) error {
 	defer wire.Bind(ctx, conn)()
 	c := wire.NewConn(conn)
@@ -129,11 +131,13 @@ func ReportHealth(ctx context.Context, conn net.Conn, site identity.Site, health
 	return nil
 }
 
-// ServeHealth handles one ReportHealth call and closes conn. The child's link stays offline. If the link is online, the
-// report comes from a minority of the child's nodes and is ignored.
+// ServeHealth handles one ReportHealth call and closes conn. The report does not mark the child's link as online. If
+// the link is already online, the child does have a leader. The report then comes from a minority of its nodes, and is
+// ignored.
 func (s *Server) ServeHealth(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
 		reported := up.GetHeartbeat().GetSummary()
+		// The first entry of a summary is the reporting site itself.
 		if reported.GetSite() != string(peer.Site) || DecodeHealth(reported.Sites[0].Health) == nil {
 			return errWrongStream("the sender's own health")
 		}

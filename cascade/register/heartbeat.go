@@ -90,6 +90,7 @@ func (h *Heartbeat) runSession(ctx context.Context) (answered bool, err error) {
 	if err != nil {
 		return false, fmt.Errorf("opening heartbeat stream: %w", err)
 	}
+	// Close the stream when ctx ends or this function returns.
 	defer wire.Bind(ctx, conn)()
 	c := wire.NewSmallConn(conn)
 	tick := time.NewTicker(wire.HeartbeatEvery)
@@ -133,12 +134,15 @@ func (h *Heartbeat) runSession(ctx context.Context) (answered bool, err error) {
 	}
 }
 
-// minOffsetChange is the smallest change of the clock offset that justifies a new summary.
+// minOffsetChange keeps the estimated clock offset stable, because every change of the offset causes a new summary to
+// be sent. A new estimate must differ by more than this, in addition to the measurement error.
 const minOffsetChange = 10 * time.Millisecond
 
-// recordReply updates the session state from a reply. It estimates the clock offset as the parent's time minus the
-// midpoint of the round trip, which is accurate to half the round trip. The estimate is kept until a reply contradicts
-// it, so a delayed reply raises no alarm.
+// recordReply updates the session state from a reply.
+//
+// It estimates the clock offset as the parent's time minus the midpoint of the round trip. The error is at most half
+// the round trip. The previous estimate is kept unless the new one differs by more than that error plus
+// minOffsetChange. A delayed reply therefore does not look like a clock problem.
 func (h *Heartbeat) recordReply(sent, received time.Time, r *wire.HeartbeatReply) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

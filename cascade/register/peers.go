@@ -48,8 +48,8 @@ func NodeRevoked(l *ledger.Handle, site identity.Site, node string) (bool, error
 	return m.GetState() == wire.EnrolRevoked, err
 }
 
-// Starts returns how many times a node of this site has started, according to this replica. Starts of another machine
-// that had the same name earlier do not count: a replica that is catching up may still list that machine.
+// Starts returns how many times a node of this site has started, according to this replica. It returns 0 if the name is
+// listed with another key. That happens when a lagging replica still lists an earlier machine of the same name.
 func Starts(l *ledger.Handle, node identity.Peer) (uint64, error) {
 	m, err := readMember(l, wire.PurposeNode, node.Site, node.Node)
 	if err != nil || node.Key == nil || !bytes.Equal(m.GetKey(), fingerprint(node.Key)) {
@@ -97,9 +97,11 @@ func CheckRenewer(l *ledger.Handle, peer identity.Peer) error {
 	return nil
 }
 
-// CheckAncestor returns nil if peer is a node of a site above this one, unless it presents a site key that has been
-// replaced. A node that was removed from that site still knows the old key, but no site certifies that key again.
-// Therefore a key other than the latest known one is accepted only if its certificate is newer.
+// CheckAncestor returns nil if peer is a node of a site above this one, and does not present a site key that has been
+// replaced.
+//
+// A node that was removed from its site still knows the old site key, but that key never gets a new certificate. A key
+// that differs from the latest known key is therefore accepted only if its certificate is newer.
 func CheckAncestor(l *ledger.Handle, topo *topology.Document, here identity.Site, peer identity.Peer) error {
 	parent, err := readParent(l)
 	if err != nil {

@@ -10,7 +10,8 @@ import (
 )
 
 // isUnderOtherRoot reports whether a child's stored certificate does not chain to the current root. That happens when
-// this site joined a parent after certifying the child.
+// this site joined a parent after certifying the child. Only approved sites are checked. A standby member is not
+// checked either: it may connect here, but another site is its parent.
 func (s *Server) isUnderOtherRoot(m *wire.Member) bool {
 	chain, err := parseChain(m.Chain)
 	if err != nil || m.Purpose != wire.PurposeSite || m.State != wire.EnrolApproved || m.Standby {
@@ -20,14 +21,18 @@ func (s *Server) isUnderOtherRoot(m *wire.Member) bool {
 	return errors.Is(err, identity.ErrUntrusted)
 }
 
-// recertify certifies the member's stored key again, under the current root.
+// recertify certifies the member's stored key again, under the current root. r is the member's parsed certificate
+// request, and rawRequest is its encoded form.
 func (s *Server) recertify(
 	ctx context.Context, m *wire.Member, r identity.Request, rawRequest []byte,
 ) (*wire.Member, error) {
+	// If this site cannot sign for the member, certify sends the WardRequest to the parent. A WardRequest asks for a
+	// certificate on behalf of another site.
 	chain, err := s.certify(ctx, r, &wire.WardRequest{Request: rawRequest, Name: m.Name})
 	if err != nil {
 		return nil, fmt.Errorf("certifying %s: %w", m.Site, err)
 	}
+	// Record the new chain as a renewal in which the next key equals the current key.
 	cmd := &wire.CommandRenew{Site: m.Site, Key: m.Key, Next: m.Key, Request: rawRequest}
 	for _, c := range chain {
 		cmd.Chain = append(cmd.Chain, c.Raw())

@@ -14,12 +14,13 @@ import (
 // release.
 const FirstRelease = "7c67176"
 
-// tooOldVersion replaces, in a summary, the version of a site that runs the first release. Sites above forward it like
-// any other version.
+// tooOldVersion is the version that is reported for a site that runs the first release. It replaces the site's own
+// version in a summary, the report on a subtree that each site sends to its parent. Sites above forward it like any
+// other version.
 const tooOldVersion = FirstRelease + " (too old)"
 
-// enrolVersion in a request shows that the applicant is newer than the first release. Earlier releases send 1, and
-// accept any higher number.
+// enrolVersion is the protocol version in this release's enrolment requests. It shows that the applicant is newer than
+// the first release. Earlier releases send 1, and accept any higher number.
 const enrolVersion = 2
 
 // probeWait is how long an applicant that runs the first release is given to disconnect before its invite is used.

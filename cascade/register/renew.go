@@ -24,7 +24,8 @@ func (s *Server) ServeRenew(ctx context.Context, conn net.Conn, peer identity.Pe
 		switch {
 		case up.GetRenew() != nil:
 			chain, err = s.renew(ctx, peer, up.GetRenew())
-		// A ward request is one that a child forwards for a site that was moved below it.
+		// In a ward request, a child asks for a certificate on behalf of another site, which was moved below that
+		// child.
 		case up.GetWard() != nil:
 			chain, err = s.certifyMovedSite(ctx, peer, up.GetWard())
 		default:
@@ -54,7 +55,7 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 	switch {
 	case err != nil:
 		return nil, err
-	// A standby member may connect here, but another site is its parent.
+	// A standby member uses this site only as its backup parent. It may connect here, but renews with its real parent.
 	case m.GetState() != wire.EnrolApproved || m.Standby:
 		return nil, wire.Refuse(wire.CodeRevoked, "%s is not an approved child of %s", peer.Site, s.cfg.Site)
 	}
@@ -96,8 +97,9 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 	return out.Member.Chain, nil
 }
 
-// certify signs the certificate of a site whose code is below this site's code. It forwards any other request to the
-// parent as a WardRequest, which asks for a certificate on behalf of another site.
+// certify obtains the certificate of a site. Site codes are hierarchical, and this site signs only for the codes below
+// its own. It forwards any other request to the parent as a WardRequest, which asks for a certificate on behalf of
+// another site.
 func (s *Server) certify(
 	ctx context.Context, certRequest identity.Request, req *wire.WardRequest,
 ) ([]*identity.Certificate, error) {
@@ -114,8 +116,8 @@ func (s *Server) certify(
 	return requestChain(conn, &wire.RegisterUp{Body: &wire.RegisterUp_Ward{Ward: req}})
 }
 
-// certifyMovedSite certifies a site that the topology document has moved below a child. The child attests the key, as
-// every parent does. A backup parent cannot attest it.
+// certifyMovedSite certifies a site that the topology document has moved below a child. The child attests the site's
+// key, as every parent does for its children. A child that is only the site's backup parent cannot attest the key.
 func (s *Server) certifyMovedSite(
 	ctx context.Context, peer identity.Peer, req *wire.WardRequest,
 ) (derChain [][]byte, err error) {
@@ -126,8 +128,8 @@ func (s *Server) certifyMovedSite(
 	if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 		return nil, err
 	}
-	// The peer's certificate must not have lapsed, and the request must be for a site that was moved below the peer.
-	// Such a site is below the peer in the topology document, but not according to its site code.
+	// The peer's certificate must not have expired (Lapsed), and the request must be for a site that was moved below
+	// the peer. Such a site is below the peer in the topology document, but not according to its site code.
 	isSiteRequest := certRequest.Node == ""
 	belowByCode := peer.Site.Contains(certRequest.Site)
 	if peer.Lapsed || !isSiteRequest || belowByCode || !s.cfg.Tree.Above(peer.Site, certRequest.Site) {

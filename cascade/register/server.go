@@ -35,7 +35,7 @@ type Secrets interface {
 }
 
 // ServerConfig configures a Server. Site, Node, Ledger, Issuer, Secrets, Root, Nodes and Logger are required. Tree,
-// Trust and Above are needed for topology documents.
+// Trust and Above are needed for topology documents, the signed documents that assign each site its parent.
 type ServerConfig struct {
 	Site    identity.Site
 	Node    string // this node
@@ -46,8 +46,9 @@ type ServerConfig struct {
 	Root func() gmcrypto.Fingerprint
 	// Nodes returns the current nodes of this site with their advertised addresses.
 	Nodes func() []*wire.NodeAddress
-	// Leads reports whether this node is the site's leader. The leader marks a link offline if the node that holds it
-	// is not Alive. If either function is nil, such a link stays online until its child reconnects.
+	// Leads reports whether this node is the site's leader, and Alive reports whether another node of the site is up.
+	// The leader marks a child's link offline if the node that serves the link is down. If either function is nil, such
+	// a link stays online until its child reconnects.
 	Leads  func() bool
 	Alive  func(node string) bool
 	Now    func() time.Time // default time.Now
@@ -61,8 +62,8 @@ type ServerConfig struct {
 
 	Tree  *topology.Lineage
 	Trust Trust // verifies topology documents
-	// Above opens a renewal stream to the parent. A site that was moved here must be certified by a site whose code is
-	// above its own.
+	// Above opens a certificate renewal stream to the parent. This site can certify only sites whose site code falls
+	// under its own. For any other site that was moved here, it forwards the request to the parent.
 	Above func(ctx context.Context) (net.Conn, error)
 }
 
@@ -81,9 +82,10 @@ type Server struct {
 	enrolSlots chan struct{} // semaphore for enrolments in progress
 	mu         sync.Mutex
 	sessions   map[identity.Site]map[[wire.IDBytes]byte]bool // heartbeat sessions held here
-	// when a summary was last committed, over all sessions
+	// lastSummaryAt holds, for each child, when its summary was last committed in any session. A summary is the child's
+	// report on its own subtree.
 	lastSummaryAt   map[identity.Site]time.Time
-	urgentLimiters  map[identity.Site]*rate.Limiter // limits commits caused by changed problems
+	urgentLimiters  map[identity.Site]*rate.Limiter // limits the extra commits made when a child's health problems change
 	latestSummaries map[identity.Site]*wire.Summary // for each child with a session on this node
 	stats           struct{ enrolments, sessions atomic.Uint64 }
 	// sessionEnds tells peers why their streams end, and counts refused and malformed requests.
@@ -159,7 +161,8 @@ func errWrongStream(want string) error {
 // proved that it holds an invite. Until then the peer is unauthenticated, and costs only a read of this replica.
 func (s *Server) ServeEnrol(ctx context.Context, conn net.Conn, peer identity.Peer, onVerified func()) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
-		// Only the first release of this program sends heartbeats on this stream, so the session is marked as too old.
+		// Only the first release of this program sends heartbeats on the enrolment stream. The true argument marks the
+		// child's release as too old.
 		if up.GetHeartbeat() != nil && peer.Role == identity.RoleNode {
 			return s.serveSession(ctx, c, peer, up.GetHeartbeat(), true)
 		}
@@ -271,7 +274,7 @@ func (s *Server) checkInvitable(site identity.Site) error {
 		return wire.Refuse(wire.CodeOutOfScope, "%s belongs below %s, by the word of %s", site, parent, topo.Top)
 	case topo.RoleOf(s.cfg.Site, site) != topology.Parent:
 		return wire.Refuse(wire.CodeOutOfScope, "%s is not below %s", site, s.cfg.Site)
-	// A drained site accepts no children.
+	// A drained site is one that the topology document has closed to children.
 	case topo.Place(s.cfg.Site).Drained:
 		return wire.Refuse(wire.CodeForbidden, "%s is drained, and takes no children", s.cfg.Site)
 	}
@@ -301,14 +304,16 @@ type Decision struct {
 	Reason  string
 }
 
-// Approve certifies the applicant's key and admits it. A second approval changes nothing, unless the site has changed
-// its key since. In that case the site may change its key again without waiting for a day.
+// Approve certifies the applicant's key and admits the applicant. Approving a member again changes nothing, unless the
+// member has changed its key since. In that case the approval confirms the new key, which lifts the waiting time of one
+// day before the next key change.
 func (s *Server) Approve(ctx context.Context, d Decision) error {
 	m, err := s.member(d)
 	if err != nil {
 		return err
 	}
-	// A standby member may connect here, but like a moved one it has another parent.
+	// A standby member is a site for which this site is only a fallback. It may connect here, but like a member that
+	// has moved away, it has another parent.
 	if m.State == wire.EnrolMoved || m.Standby {
 		return wire.Refuse(wire.CodeConflict, "%s has another parent: fengsui topology move, at the topmost site",
 			m.Site)
@@ -362,6 +367,8 @@ func (s *Server) approve(ctx context.Context, m *wire.Member, by, reason string,
 	}
 	var chain []*identity.Certificate
 	if m.Purpose == wire.PurposeSite {
+		// certify signs the request here, or forwards it to the parent as a WardRequest, a request on behalf of another
+		// site.
 		chain, err = s.certify(ctx, r, &wire.WardRequest{Request: m.Request, Name: m.Name})
 	} else {
 		chain, err = s.cfg.Issuer.IssueNode(ctx, r)

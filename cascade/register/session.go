@@ -20,7 +20,9 @@ import (
 // sites, nodes or links is committed with the next heartbeat.
 const countsCommitInterval = 10 * time.Second
 
-// session is the server side of one child's heartbeat stream.
+// session is the server side of the heartbeat stream of one child site. A heartbeat may carry a summary: the sites and
+// nodes of the child's subtree, with their record counts and health. The session commits the summaries, and the state
+// of the link to the child, to the ledger.
 type session struct {
 	*Server
 	peer      identity.Peer
@@ -30,15 +32,16 @@ type session struct {
 	linked    bool // this session has taken over the link from any earlier session
 }
 
-// serveSession serves a heartbeat session. It ends after silence for HeartbeatLost, a broken stream or a revocation.
-// The link is then marked offline, unless another session has taken it over. tooOld means that the child runs an
-// unsupported release, which is then recorded in its summaries.
+// serveSession serves a heartbeat session. The session ends if the child is silent for wire.HeartbeatLost, the stream
+// breaks, or the child is revoked. The link is then marked offline, unless another session has taken it over. tooOld
+// means that the child runs an unsupported release, which is then recorded in its summaries.
 func (s *Server) serveSession(
 	ctx context.Context, c *wire.Conn, peer identity.Peer, first *wire.Heartbeat, tooOld bool,
 ) error {
 	if _, err := wire.CheckVersion(first.GetVersion()); err != nil {
 		return err
 	}
+	// An empty role means that the topology does not allow the peer to connect to this site as a child.
 	if s.cfg.Tree.Document().RoleOf(s.cfg.Site, peer.Site) == "" {
 		return wire.Refuse(wire.CodeForbidden, "%s is not below %s", peer, s.cfg.Site)
 	}
@@ -92,7 +95,7 @@ func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.He
 			return wire.Refuse(wire.CodeOutOfScope, "heartbeat.summary.site: %s, from %s", s.Site, se.peer.Site)
 		}
 		if size := proto.Size(s); size > wire.SummaryBytesMax {
-			se.sessionEnds.CountRefused() // the previous summary stays in effect
+			se.sessionEnds.CountRefused() // Count the summary as a refused request. The previous summary stays in effect.
 			se.cfg.Logger.Warn("register: a summary is too large and is left out", "child", se.peer.Site, "bytes", size)
 		} else {
 			se.pending = s
@@ -140,8 +143,9 @@ func (se *session) commitLink(ctx context.Context, online bool) error {
 	return err
 }
 
-// commitSummary commits the pending summary if it is due. The session's first summary and a change of sites, nodes or
-// links are urgent. A change of problems is urgent within a rate limit.
+// commitSummary commits the pending summary if it is due. An urgent summary is due sooner. The session's first summary
+// is urgent, and so is a change of sites, nodes or links. A change in the health problems that the sites report is
+// urgent only as often as a rate limit allows.
 func (se *session) commitSummary(ctx context.Context) error {
 	now := se.cfg.Now()
 	if se.pending == nil {
@@ -227,8 +231,8 @@ func (s *Server) Run(ctx context.Context) error {
 	}
 }
 
-// reapBatchSize is how many links are marked offline concurrently, and thus in one commit. After a restart, all links
-// are dead.
+// reapBatchSize is how many links are marked offline concurrently. The ledger combines concurrent proposals into one
+// commit. That matters after a restart, when all links must be marked at once.
 const reapBatchSize = 128
 
 // reapDeadLinks marks offline every link that is recorded as online but whose session no longer exists.

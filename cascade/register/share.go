@@ -11,7 +11,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Shared holds the keys that the nodes of this site share, according to this replica.
+// Shared holds the keys that the nodes of this site share, as recorded in this node's replica of the ledger.
 type Shared struct {
 	Number  uint64 // number of the last change; 0 while the first node's initial keys are in use
 	SiteKey *gmcrypto.PublicKey
@@ -19,7 +19,7 @@ type Shared struct {
 	Wrapped map[string][]byte       // secrets by node name, encrypted to that node's key
 	Drawn   time.Time               // when keys were last generated
 
-	Left    bool     // a node was revoked after Drawn
+	Left    bool     // a node has left the site: it was revoked after Drawn, so new keys are needed
 	Missing []string // approved nodes that have no entry in Wrapped
 
 	nodes         map[string]*gmcrypto.PublicKey
@@ -32,8 +32,9 @@ func (s *Shared) HasNode(node string) bool { return s.nodes[node] != nil }
 // Changed returns a channel that is closed when membership or the shared keys change.
 func (s *Server) Changed() <-chan struct{} { return s.cfg.Ledger.WatchTopic(TopicTrust) }
 
-// ChildConnectedAfter reports whether an online child connected after the given time. Its certificate was valid then,
-// so its clock agrees with this one to within months.
+// ChildConnectedAfter reports whether an online child site connected after the given time. Callers use this to check
+// the local clock: the child's certificate was valid when it connected, so the two sites' clocks agree to within
+// months.
 func (s *Server) ChildConnectedAfter(after time.Time) bool {
 	children, _ := readMembers(s.cfg.Ledger, wire.PurposeSite) // empty if the ledger cannot be read
 	return slices.ContainsFunc(children, func(m *wire.Member) bool {
@@ -89,11 +90,12 @@ func (s *Server) Shared() (*Shared, error) {
 	return out, nil
 }
 
-// Share commits the changes in sh, with the secrets that encrypt returns for each approved node's key. CodeConflict
-// means that a concurrent change was committed first.
+// Share commits sh as the next version of the shared keys. It calls encrypt with each approved node's public key, to
+// get the secrets encrypted for that node. An error with CodeConflict means that a concurrent change was committed
+// first.
 func (s *Server) Share(ctx context.Context, sh *Shared, encrypt func(node *gmcrypto.PublicKey) ([]byte, error)) error {
 	if sh.lastRevokedAt.After(sh.Drawn) && sh.Left {
-		sh.Drawn = sh.lastRevokedAt // the revocation was stamped by a clock that is ahead of this one
+		sh.Drawn = sh.lastRevokedAt // the revocation's time came from a clock that is ahead; otherwise Left would stay true
 	}
 	k := &wire.SiteKeys{Number: sh.Number + 1, SiteKey: fingerprint(sh.SiteKey), Drawn: sh.Drawn.UnixNano()}
 	for _, c := range sh.Chain {

@@ -8,7 +8,8 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// summaryOverhead is the encoded size of a summary without its sites, in bytes.
+// summaryOverhead is the encoded size of a summary without its sites, in bytes. A summary is a site's report to its
+// parent on the state of itself and of all sites below it.
 const summaryOverhead = 64
 
 // Strip levels say how much data has been removed from a site. Each level includes the ones before it.
@@ -114,6 +115,7 @@ func fitSummary(summary *wire.Summary) *wire.Summary {
 	var branches []*branch
 	branchOf := map[string]*branch{}
 	for _, s := range summary.Sites[1:] {
+		// Sites[0] is this site and has no branch, so each of its direct children starts a new branch.
 		b := branchOf[s.Parent]
 		if b == nil {
 			b = &branch{}
@@ -148,6 +150,8 @@ func fitSummary(summary *wire.Summary) *wire.Summary {
 	return summary
 }
 
-// shapeCommitInterval is the minimum interval between commits of a child's summary when sites, nodes or links have
-// changed. It allows one commit per heartbeat, and no more for a child that sends heartbeats too fast.
+// shapeCommitInterval is the minimum time between two writes of a child's summary to the ledger. It applies when the
+// shape of the tree has changed, that is, its sites, nodes or links. It is a little shorter than the heartbeat
+// interval, so every regular heartbeat can be written, but a child cannot cause more writes by sending heartbeats
+// faster.
 const shapeCommitInterval = wire.HeartbeatEvery * 3 / 4

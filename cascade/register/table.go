@@ -14,13 +14,14 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Command kinds of the table. The numbers are a file format. Bodies and values are protobuf
-// (wire/state.proto); every value but that of KindSummary and KindParent is an Outcome.
+// Command kinds of the table. The numbers are stored on disk, so they must not change. The comment beside each kind
+// names the protobuf message in the command's body (see wire/state.proto). The result of a command is an encoded
+// wire.Outcome.
 const (
 	KindInvite   uint16 = 100 // wire.Invite
 	KindClaim    uint16 = 101 // wire.CommandClaim: an enrolment request
-	KindDecide   uint16 = 102 // wire.CommandDecide
-	KindLink     uint16 = 103 // wire.CommandLink
+	KindDecide   uint16 = 102 // wire.CommandDecide: approves, rejects or revokes a member
+	KindLink     uint16 = 103 // wire.CommandLink: a child's heartbeat session began or ended
 	KindSummary  uint16 = 104 // wire.Summary of a child
 	KindParent   uint16 = 105 // wire.Parent
 	KindWithdraw uint16 = 106 // wire.CommandWithdraw: cancels an invite
@@ -40,29 +41,34 @@ func Kinds() []uint16 {
 
 const commandVersion = 1
 
-// TopicTrust is the ledger topic that signals changes to membership and keys. Authorizers and the managers of members
-// and keys watch it. Links and summaries change constantly and do not trigger it.
+// TopicTrust is the ledger topic that signals changes to membership and keys. Code that authorizes peers or manages
+// members and keys watches this topic. Link states and summaries change constantly, so they do not trigger it.
 const TopicTrust = "trust"
 
-// Table keeps invites, members, their links and summaries, and the site's parent. A member is a child site or a node of
-// this site. The table's keys and their values are:
+// Table is the part of the site's replicated state that holds invites, members, summaries and the site's parent. A
+// member is a child site or a node of this site; its purpose (wire.Purpose) says which. A child's link is the state of
+// its heartbeat session with this site. A summary is a child's report on the sites in its subtree.
+//
+// The table's keys and their values are:
 //
 //	'i' invite id              wire.Invite
-//	'm' purpose site 0 node    wire.Member
+//	'm' purpose site 0 node    wire.Member, including its link
 //	's' site                   wire.Summary
 //	'p'                        wire.Parent
 //	'k'                        wire.SiteKeys
 //	'c'                        wire.CommandChart, the topology document
 type Table struct {
-	// cached because every summary is checked against the document, which grows with the number of sites
+	// topologyCache holds the parsed topology document, which records where the tree of sites differs from the tree
+	// that the site codes imply. It is cached because every summary is checked against the document, and the document
+	// grows with the number of sites.
 	topologyCache atomic.Pointer[parsedTopology]
 }
 
 // NewTable returns the table.
 func NewTable() *Table { return &Table{} }
 
-// Apply applies one command. An error means that the body does not decode or is malformed. Results that callers act on
-// are in the Outcome's code.
+// Apply applies one command and returns its encoded wire.Outcome. A body that does not decode or is malformed causes an
+// error. A refusal, such as for an expired invite, is not an error: callers find it in the Outcome's code.
 func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Version > commandVersion {
 		return nil, fmt.Errorf("register command %d has version %d, known up to %d: upgrade this node", c.Kind,
@@ -99,7 +105,8 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, fmt.Errorf("command kind %d does not belong to register", c.Kind)
 }
 
-// applyCommand decodes a body, wakes the watchers of the site that it names, applies it, and encodes the outcome.
+// applyCommand decodes the command's body into m, passes m to apply, and encodes the outcome. If m names a site,
+// applyCommand also notifies the watchers of the ledger topic that is named after that site.
 func applyCommand[M proto.Message](
 	tx *ledger.Tx,
 	c *ledger.Command,
@@ -183,6 +190,7 @@ func checkSite(s string) error {
 	return nil
 }
 
+// applyInvite stores a new invite. The invite's secret is not stored; Verifier is the SM3 hash of that secret.
 func applyInvite(b *bbolt.Bucket, at time.Time, invite *wire.Invite) (*wire.Outcome, error) {
 	if len(invite.GetId()) != wire.IDBytes || len(invite.GetVerifier()) != wire.DigestBytes ||
 		invite.GetPurpose() == 0 {
@@ -193,7 +201,7 @@ func applyInvite(b *bbolt.Bucket, at time.Time, invite *wire.Invite) (*wire.Outc
 		return nil, err
 	}
 	if b.Get(inviteKey(invite.Id)) != nil {
-		return &wire.Outcome{Code: wire.CodeOK}, nil // duplicate proposal
+		return &wire.Outcome{Code: wire.CodeOK}, nil // the same command was submitted twice
 	}
 	now := at.UnixNano()
 	if invite.Expires <= now {
@@ -254,7 +262,8 @@ func applyWithdraw(b *bbolt.Bucket, _ time.Time, cmd *wire.CommandWithdraw) (*wi
 }
 
 // applyDecide changes a member from pending to approved or rejected, from rejected to approved, or from approved to
-// revoked. Of two decisions on the same request, the first wins.
+// revoked. Repeating a decision succeeds. Any other change is refused as a conflict, such as a rejection that arrives
+// after an approval.
 func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.Outcome, error) {
 	key := memberKey(cmd.GetPurpose(), cmd.GetSite(), cmd.GetNode())
 	m := &wire.Member{}
@@ -267,16 +276,17 @@ func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.
 	case !bytes.Equal(m.Key, cmd.Key):
 		return refusal(wire.CodeConflict, "%s %s has meanwhile asked with another key: look again", cmd.Site,
 			cmd.Node), nil
-	// An approved member is approved again while it has a key change that no operator has reviewed. Changed is the time
-	// of that change.
+	// An operator reviews a member's key change by approving the member again. m.Changed is the time of the unreviewed
+	// key change, or 0 if there is none.
 	case m.State == cmd.State && cmd.State == wire.EnrolApproved && m.Changed != 0:
-		// This approval is the review, so the member's next key change need not wait.
+		// While Changed is set, another key change within minKeyChangeInterval is refused. Clearing it lifts that
+		// limit.
 		m.Changed, m.Reason = 0, wire.Clip(cmd.Reason)
 		return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, key, m)
 	case m.State == cmd.State:
 		return &wire.Outcome{Code: wire.CodeOK, Member: m}, nil
 	}
-	if len(cmd.Invite) > 0 { // automatic approval: the invite takes the place of an operator
+	if len(cmd.Invite) > 0 { // automatic approval by a pre-approved invite, which must not have been withdrawn
 		invite := &wire.Invite{}
 		found, err = get(b, inviteKey(cmd.Invite), invite)
 		if err != nil {
@@ -289,6 +299,7 @@ func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.
 	approvable := m.State == wire.EnrolPending || m.State == wire.EnrolRejected
 	switch {
 	case cmd.State == wire.EnrolApproved && approvable && len(cmd.Chain) > 0:
+		// An approval carries the certificate chain that was issued to the member.
 		m.Chain = cmd.Chain
 	// A rejection needs only the change of state below.
 	case cmd.State == wire.EnrolRejected && m.State == wire.EnrolPending:
@@ -336,8 +347,8 @@ func approvedSite(b *bbolt.Bucket, site string) (*wire.Member, *wire.Outcome, er
 	return m, nil, nil
 }
 
-// applyLink records that a child's session began or ended. The link's Since time changes only when it goes online or
-// offline. The end of a session that another has replaced is ignored.
+// applyLink records that a child's heartbeat session began or ended. The link's Since time changes only when the link
+// goes online or offline. The end of a session is ignored if a newer session has already replaced it.
 func applyLink(b *bbolt.Bucket, at time.Time, cmd *wire.CommandLink) (*wire.Outcome, error) {
 	m, denied, err := approvedSite(b, cmd.GetSite())
 	if err != nil || denied != nil {
@@ -367,9 +378,10 @@ func (t *Table) applySummary(b *bbolt.Bucket, _ time.Time, s *wire.Summary) (*wi
 	if err != nil {
 		return nil, err
 	}
-	// Chart is the version of the child's topology document. The scope is checked only if that equals this site's
-	// version: the child must be allowed to relay each listed site's data, now or in the past. Otherwise the summary is
-	// accepted, and sites outside the child's subtree are filtered out when it is read.
+	// s.Sites[0] describes the child itself, and its Chart field is the version of the child's topology document. If
+	// this site has the same version, the child may list only sites whose data it is, or once was, allowed to relay. If
+	// the versions differ, the summary is accepted without this check. Sites outside the child's subtree are then
+	// filtered out when the summary is read.
 	for _, x := range s.Sites {
 		if s.Sites[0].Chart == topo.Number() && !topo.EverCarried(identity.Site(s.Site), identity.Site(x.Site)) {
 			return refusal(wire.CodeOutOfScope, "%s tells of %s, which is not below it", s.Site, x.Site), nil
@@ -381,8 +393,8 @@ func (t *Table) applySummary(b *bbolt.Bucket, _ time.Time, s *wire.Summary) (*wi
 	return &wire.Outcome{Code: wire.CodeOK}, put(b, summaryKey(s.Site), s)
 }
 
-// applyParent stores the record of this site's parent. If the parent is unchanged, it keeps the original Since and the
-// more recently certified site key.
+// applyParent stores the record of this site's parent. If the parent is the same site as before, applyParent keeps the
+// original Since time, and keeps the SiteKey of whichever record has the later Certified time.
 func applyParent(b *bbolt.Bucket, at time.Time, p *wire.Parent) (*wire.Outcome, error) {
 	if err := checkSite(p.GetSite()); err != nil {
 		return nil, err
@@ -403,7 +415,7 @@ func applyParent(b *bbolt.Bucket, at time.Time, p *wire.Parent) (*wire.Outcome, 
 	p.Since = at.UnixNano()
 	if known && old.Site == p.Site {
 		p.Since = old.Since
-		if old.Certified > p.Certified { // the proposer had not seen the newest key
+		if old.Certified > p.Certified { // the node that submitted the command had not seen the newest key
 			p.SiteKey = old.SiteKey
 			p.Certified = old.Certified
 		}

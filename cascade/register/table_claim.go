@@ -13,11 +13,11 @@ import (
 )
 
 // evaluateClaim decides the outcome of a claim (an enrolment request) without changing anything. A replica calls it
-// before proposing, so that a request without an invite costs no commit, and Apply calls it again. The returned invite
-// is nil unless the request is new and must be stored.
+// before proposing the claim, so that a request without a valid invite costs no Raft commit. Apply calls it again. The
+// returned invite is nil unless the request is new and must be stored.
 //
-// A repeated request with the same key always gets the same answer, regardless of the invite's later state. The
-// exception is a withdrawn invite, which approves nothing, not even a pending request.
+// A repeated request with the same key gets the same answer, even if the invite has since expired. The exception is a
+// withdrawn invite, which no longer approves a pending request.
 func evaluateClaim(
 	b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim,
 ) (out *wire.Outcome, invite *wire.Invite, err error) {
@@ -100,8 +100,9 @@ func applyClaim(b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim) (*wire.Ou
 	return out, put(b, memberKey(out.Member.Purpose, cmd.Site, cmd.Node), out.Member)
 }
 
-// applyStart records a node's start count. If another process has used the count, two copies of one disk are running,
-// and the second is refused. The site's first node never enrols, so its first start registers it.
+// applyStart records that a node has started. cmd.Count is the node's own count of its starts, and cmd.Instance
+// identifies the process. If another process has already reported that count, two copies of one disk are running, and
+// the second is refused. The site's first node never enrols, so its first start registers it.
 func applyStart(b *bbolt.Bucket, at time.Time, cmd *wire.CommandStart) (*wire.Outcome, error) {
 	if err := checkSite(cmd.GetSite()); err != nil {
 		return nil, err

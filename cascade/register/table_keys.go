@@ -11,9 +11,9 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// minKeyChangeInterval is how long a child must wait between key changes, unless an operator has reviewed the first
-// change. The thief of a node can act as the site until the theft is reported, and could otherwise take over the site's
-// identity permanently.
+// minKeyChangeInterval is how long a child site must wait between two key changes, unless an operator has reviewed the
+// first change. The limit guards against a stolen node. The thief can act as the site until the theft is reported, and
+// without the limit could take over the site's identity permanently.
 const minKeyChangeInterval = 24 * time.Hour
 
 // applyKeys replaces the keys that the site's nodes share. It uses optimistic locking on Number, so the first of two
@@ -24,6 +24,7 @@ func applyKeys(b *bbolt.Bucket, _ time.Time, k *wire.SiteKeys) (*wire.Outcome, e
 		return nil, fmt.Errorf("site keys: %d nodes, key of %d bytes, %d certificates", len(k.GetWrapped()),
 			len(k.GetSiteKey()), len(k.GetChain()))
 	}
+	// Wrapped has one element for each node: the shared secrets, encrypted for that node.
 	for _, w := range k.Wrapped {
 		if w.Node == "" || len(w.Key) != wire.DigestBytes || len(w.Secrets) == 0 ||
 			len(w.Secrets) > wire.SecretsBytesMax {
@@ -31,6 +32,7 @@ func applyKeys(b *bbolt.Bucket, _ time.Time, k *wire.SiteKeys) (*wire.Outcome, e
 		}
 	}
 	old := &wire.SiteKeys{}
+	// keyKeys is the bucket key under which the site's current keys are stored.
 	if _, err := get(b, keyKeys, old); err != nil {
 		return nil, err
 	}
@@ -40,8 +42,9 @@ func applyKeys(b *bbolt.Bucket, _ time.Time, k *wire.SiteKeys) (*wire.Outcome, e
 	return &wire.Outcome{Code: wire.CodeOK}, put(b, keyKeys, k)
 }
 
-// applyRenew stores a child's new certificate, and its new key if it has one. The previous key may request the renewal
-// again, because the reply may have been lost.
+// applyRenew stores a child site's new certificate chain, and its new key if it has one. cmd.Key is the fingerprint of
+// the key on record when the request was made, and cmd.Next is that of the newly certified key. The replaced key is
+// kept in Previous. The child may repeat the request with that key, because the reply may have been lost.
 func applyRenew(b *bbolt.Bucket, at time.Time, cmd *wire.CommandRenew) (*wire.Outcome, error) {
 	if len(cmd.GetKey()) != wire.DigestBytes || len(cmd.Next) != wire.DigestBytes || len(cmd.Chain) == 0 ||
 		len(cmd.Chain) > wire.ChainCertsMax {
@@ -55,6 +58,7 @@ func applyRenew(b *bbolt.Bucket, at time.Time, cmd *wire.CommandRenew) (*wire.Ou
 	switch {
 	case keyChanges && !bytes.Equal(m.Key, cmd.Key):
 		return refusal(wire.CodeConflict, "%s has meanwhile changed its key", cmd.Site), nil
+	// Changed is the time of the last key change. It is 0 once an operator has reviewed that change.
 	case keyChanges && m.Changed != 0 && at.Sub(time.Unix(0, m.Changed)) < minKeyChangeInterval:
 		// The refusal is also stored as the member's Reason, so that an operator sees it.
 		out := refusal(wire.CodeForbidden,

@@ -14,9 +14,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// isNewerTopology reports whether a supersedes b. A CommandChart is the stored form of a topology document, and Rooted
-// is the date of the root certificate that signed it. That date is compared first, so a stolen key of an earlier root
-// cannot override its successor by using a high version.
+// isNewerTopology reports whether a supersedes b. A topology document is the signed description of the tree of sites:
+// it gives the parents and keys of sites. CommandChart is its stored form.
+//
+// Rooted is the date of the root certificate that signed the document. That date is compared before the version, so a
+// stolen key of an earlier root cannot override its successor by using a high version.
 func isNewerTopology(a, b *wire.CommandChart) bool {
 	return cmp.Or(cmp.Compare(a.GetRooted(), b.GetRooted()), cmp.Compare(a.GetVersion(), b.GetVersion())) > 0
 }
@@ -42,7 +44,9 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 		return nil, err
 	}
 	here := identity.Site(cmd.GetSite())
-	// Add a member for each unknown site that the document allows to connect here. The next loop sets its final state.
+	// A member is this site's record of a child site. Add a member for each unknown site that the document allows to
+	// connect here. It starts as EnrolMoved, which means that it is not admitted here, and the next loop sets its final
+	// state.
 	for _, site := range topo.Sites() {
 		if topo.RoleOf(here, site) != "" && b.Get(memberKey(wire.PurposeSite, string(site), "")) == nil {
 			members = append(members, &wire.Member{
@@ -72,8 +76,8 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 	return &wire.Outcome{Code: wire.CodeOK}, put(b, keyTopology, cmd)
 }
 
-// updateMemberFromTopology updates a member to match the topology document. A parent's own record of a key takes
-// precedence over the document, as does any site's revocation of a key.
+// updateMemberFromTopology updates a member to match the topology document. Two local facts take precedence over the
+// document: the key that this site has recorded as the member's parent, and this site's revocation of a key.
 func updateMemberFromTopology(m *wire.Member, topo *topology.Document, here identity.Site) {
 	site := identity.Site(m.Site)
 	place := topo.Place(site)
@@ -83,8 +87,9 @@ func updateMemberFromTopology(m *wire.Member, topo *topology.Document, here iden
 	enrolledHere := len(m.InviteId) > 0
 	sameKey := bytes.Equal(m.Key, place.Key)
 
-	// A pending, rejected or revoked member stays unchanged, unless the document gives it another key and lets it
-	// connect here although this site is not its parent.
+	// A pending, rejected or revoked member normally stays unchanged. The exception needs three conditions: the
+	// document gives the member a different key, it lets the member connect here, and this site is not the member's
+	// parent.
 	if m.State != wire.EnrolApproved && m.State != wire.EnrolMoved {
 		hasOtherKey := len(place.Key) > 0 && !sameKey
 		if !hasOtherKey || !mayConnect || role == topology.Parent {

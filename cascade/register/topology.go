@@ -121,13 +121,14 @@ func (s *Server) CommitTopology(ctx context.Context, signed *wire.SignedChart) e
 	if err != nil {
 		return err
 	}
-	// Rooted is the date of the signing root certificate, which takes precedence over the version.
+	// Rooted is the start date of the root certificate that signed the document. Documents are compared by that date
+	// first and by version second, so that a stolen key of an earlier root cannot win with a high version.
 	cmd := &wire.CommandChart{Site: string(s.cfg.Site), Rooted: root.NotBefore().Unix(), Version: doc.Version}
 	if !isNewerTopology(cmd, stored) {
 		return wire.Refuse(wire.CodeStaleVersion, "this chart is version %d, and %d is held", doc.Version,
 			stored.GetVersion())
 	}
-	// drops any fields that a relay added
+	// Copy only the known fields, to drop any that a relaying site added.
 	cmd.Chart = &wire.SignedChart{Body: signed.Body, Signature: signed.Signature, Chain: signed.Chain}
 	_, err = s.propose(ctx, KindTopology, cmd)
 	return err
@@ -152,6 +153,7 @@ func (s *Server) handleTopologyOffer(ctx context.Context, offer *wire.ChartOffer
 // it may not know of the move yet.
 func (s *Server) ServeTopology(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
+		// The message's Chart field holds the peer's offer, and the offer's Chart field holds the signed document.
 		if up.GetChart() == nil {
 			return errWrongStream("the chart")
 		}
@@ -212,6 +214,8 @@ func (s *Server) CheckUplink(ctx context.Context, conn net.Conn) error {
 
 // WatchTopology receives topology updates from the uplink site until ctx ends, and then returns nil.
 func (s *Server) WatchTopology(ctx context.Context, open func(context.Context) (net.Conn, error)) error {
+	// Keep runs one session after another, with backoff. The result false means that only a long session resets the
+	// backoff.
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		conn, err := open(ctx)
 		if err != nil {
@@ -227,6 +231,7 @@ func (s *Server) WatchTopology(ctx context.Context, open func(context.Context) (
 // exchangeTopology offers this site's document to a site above and commits the documents that it receives. If once is
 // set, it returns after the first reply, with an error if that site refuses to be the uplink.
 func (s *Server) exchangeTopology(ctx context.Context, conn net.Conn, once bool) error {
+	// Close conn when ctx ends or this function returns.
 	defer wire.Bind(ctx, conn)()
 	stored, err := readTopologyRecord(s.cfg.Ledger)
 	if err != nil {

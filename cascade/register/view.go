@@ -14,7 +14,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The functions below read within one transaction and return copies.
+// list decodes all values whose key begins with prefix. Like the other readers in this file, it reads within one
+// transaction and returns copies.
 
 func list[M proto.Message](b *bbolt.Bucket, prefix []byte, newMessage func() M) ([]M, error) {
 	if b == nil {
@@ -32,8 +33,8 @@ func list[M proto.Message](b *bbolt.Bucket, prefix []byte, newMessage func() M) 
 	return out, nil
 }
 
-// Members returns every child site (purpose site) or every further node of this site (purpose
-// node) that ever asked to enrol, ordered by code or name.
+// Members returns all members of one kind that ever asked to enrol. With PurposeSite these are the child sites, ordered
+// by code. With PurposeNode they are the nodes that asked to join this site, ordered by name.
 func Members(b *bbolt.Bucket, purpose wire.Purpose) ([]*wire.Member, error) {
 	return list(b, []byte{prefixMember, byte(purpose)}, func() *wire.Member { return &wire.Member{} })
 }
@@ -77,7 +78,8 @@ func readMember(l *ledger.Handle, purpose wire.Purpose, site identity.Site, node
 	return m, err
 }
 
-// precheckClaim runs evaluateClaim on this replica.
+// precheckClaim evaluates a claim, which is a request to enrol with an invite, against this node's replica. It changes
+// nothing.
 func precheckClaim(l *ledger.Handle, at time.Time, cmd *wire.CommandClaim) (out *wire.Outcome, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		if b == nil {

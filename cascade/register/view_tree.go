@@ -11,17 +11,18 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Report is a site's state as reported by one child, or this site's own view of that child. A site that is moving or
-// has a backup parent may have several reports.
+// Report is a site's state as reported by one child, or this site's own view of that child. A site may have several
+// reports if it is moving to another parent or has a backup parent, because it is then reachable through several
+// children.
 type Report struct {
 	*wire.SiteState
-	Live bool // every link on the way to it is online
+	Live bool // every link between this site and the reported site is online
 
 	rank int // of several reports on a site, the highest rank is shown
 }
 
-// reportsByChild returns, for each child, its reports on the sites that it may report on. Parents come before their
-// children.
+// reportsByChild returns one list of reports for each child of the site here. A list holds only the sites that the
+// child is allowed to report on, with parents before their children.
 func reportsByChild(b *bbolt.Bucket, here string) ([][]Report, error) {
 	topo, err := storedTopology(b)
 	if err != nil {
@@ -44,11 +45,14 @@ func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []
 	})
 	reserved := map[string]bool{} // codes of direct children, which no other child may report
 	for _, m := range members {
-		// A child that the topology document has repositioned has a Parent in its Place, and its code is not reserved.
+		// The topology document lists the sites that the top site has repositioned, for example below another parent.
+		// Place returns an empty Parent for all other sites. The code of a repositioned child is not reserved, because
+		// another child may now report it.
 		reserved[m.Site] = topo.Place(identity.Site(m.Site)).Parent == ""
 	}
 	var all [][]Report
 	for _, m := range members {
+		// If the child has sent no summary yet, this default remains, and lists only the child itself.
 		reported := &wire.Summary{Sites: []*wire.SiteState{{Site: m.Site, Name: m.Name}}}
 		if _, err := get(b, summaryKey(m.Site), reported); err != nil {
 			return nil, err
@@ -90,8 +94,8 @@ func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []
 	return all, nil
 }
 
-// rank scores a report on a repositioned site. A live path to the site matters most. Among reports that are equal in
-// that, one that names the parent assigned in p ranks higher.
+// rank scores a report on a repositioned site. A live report always ranks above one that is not live. As a tie-breaker,
+// a report ranks higher if it names the parent that the topology document assigns.
 func rank(r Report, place topology.Place) (n int) {
 	if r.Live {
 		n += 2
@@ -120,8 +124,8 @@ func Reports(l *ledger.Handle, here identity.Site) (list []Report, err error) {
 	return list, err
 }
 
-// membersAbove returns the children that are site itself or may relay for it, ordered by code. It reads no other
-// members.
+// membersAbove returns those children of this site that either are the given site or may relay its data, ordered by
+// site code. It does not read the records of other children.
 func membersAbove(b *bbolt.Bucket, topo *topology.Document, site identity.Site) (list []*wire.Member, _ error) {
 	for _, code := range topo.Ancestors(site) {
 		m, err := MemberOf(b, wire.PurposeSite, code, "")
@@ -182,7 +186,7 @@ func WholeSubtree(b *bbolt.Bucket, self *wire.SiteState, thirdParty ...*wire.Sit
 		}
 	}
 	out := &wire.Summary{Site: self.GetSite(), Sites: []*wire.SiteState{self}}
-	// Include each site's best report, provided that its parent was included from the same child.
+	// Include each site's best report, but only if the report on its parent was taken from the same child's list.
 	for _, list := range all {
 		included := map[string]bool{self.GetSite(): true}
 		for _, r := range list {
