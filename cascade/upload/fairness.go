@@ -15,13 +15,13 @@ const usageDecayBytes = 16 << 20
 
 // chargeChild adds uploaded bytes to a child's usage.
 func (s *session) chargeChild(child identity.Site, bytes int) {
-	if s.usage == nil {
-		s.usage = map[identity.Site]int{}
+	if s.recentBytesByChild == nil {
+		s.recentBytesByChild = map[identity.Site]int{}
 	}
-	s.usage[child] += bytes
-	if s.usage[child] > usageDecayBytes {
-		for c := range s.usage {
-			s.usage[c] /= 2
+	s.recentBytesByChild[child] += bytes
+	if s.recentBytesByChild[child] > usageDecayBytes {
+		for c := range s.recentBytesByChild {
+			s.recentBytesByChild[c] /= 2
 		}
 	}
 }
@@ -70,19 +70,21 @@ func (s *session) starvedStreams(p *sendPlan, states []*journal.StreamState) (li
 			continue
 		}
 		hasUnsentRecords := state.Ends.Last() > stream.parentEnds.Last()
-		belowMaxUsage := s.usage[stream.child] < maxUsage
+		belowMaxUsage := s.recentBytesByChild[stream.child] < maxUsage
 		if stream.phase == phaseReady && hasUnsentRecords && belowMaxUsage {
 			list = append(list, stream)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b *streamState) int { return cmp.Compare(s.usage[a.child], s.usage[b.child]) })
+	slices.SortStableFunc(list, func(a, b *streamState) int {
+		return cmp.Compare(s.recentBytesByChild[a.child], s.recentBytesByChild[b.child])
+	})
 	return list
 }
 
 // maxChildUsage returns the highest usage of any child. The caller must hold s.mu.
 func (s *session) maxChildUsage() int {
 	highest := 0
-	for _, n := range s.usage {
+	for _, n := range s.recentBytesByChild {
 		highest = max(highest, n)
 	}
 	return highest
@@ -94,7 +96,7 @@ func (s *session) continueStream(p *sendPlan, stream *streamState) error {
 	for {
 		s.mu.Lock()
 		end, canResume := stream.resumePoint()
-		belowMaxUsage := s.usage[stream.child] < s.maxChildUsage()
+		belowMaxUsage := s.recentBytesByChild[stream.child] < s.maxChildUsage()
 		maySend := canResume && stream.phase == phaseReady && s.windowHasSpace(sourceFairShare) && belowMaxUsage
 		s.mu.Unlock()
 		if !maySend {

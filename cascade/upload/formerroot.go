@@ -29,6 +29,6 @@ func (s *session) grantFor(epoch journal.EpochInfo) (*journal.Signed, error) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.unsaved = append(s.unsaved, grant)
+	s.unsavedStatements = append(s.unsavedStatements, grant)
 	return grant, nil
 }

@@ -172,7 +172,7 @@ func (s *session) handleGrant(stream *streamState, statement *wire.Statement) er
 		return wire.Refuse(wire.CodeMalformed, "a grant for %s/%d, asked for lane %s", grant.Origin, grant.Epoch,
 			stream.Lane)
 	}
-	s.unsaved = append(s.unsaved, grant)
+	s.unsavedStatements = append(s.unsavedStatements, grant)
 	return nil
 }
 
@@ -192,6 +192,6 @@ func (s *session) handleReceipt(statement *wire.Statement) error {
 		return wire.Refuse(wire.CodeConflict, "a receipt for a head of lane %s at %d that was never here", receipt.Lane,
 			receipt.Seq)
 	}
-	s.unsaved = append(s.unsaved, receipt)
+	s.unsavedStatements = append(s.unsavedStatements, receipt)
 	return nil
 }

@@ -10,12 +10,12 @@ import (
 
 // sendPlan holds the messages to send after examining some journal entries.
 type sendPlan struct {
-	batches    []*wire.Batch
-	newStreams []*streamState // streams to announce to the parent
-	asks       []*streamState // streams with chain points to ask about
-	newlyHeld  []*streamState // streams of which the parent holds more than was known
-	progressed bool
-	err        error
+	batches        []*wire.Batch
+	newStreams     []*streamState // streams to announce to the parent
+	streamsToQuery []*streamState // streams with chain points to ask about
+	newlyHeld      []*streamState // streams of which the parent holds more than was known
+	progressed     bool
+	err            error
 }
 
 // planFromCursor plans the messages for the pending entries of cur, until they run out or the send window is full.
@@ -84,7 +84,7 @@ func (s *session) planEntry(
 	// point is a sequence number with the hash after that record.
 	link := e.Link()
 	switch {
-	case stream.phase == phaseAsking && len(stream.asked) < wire.AskPlacesMax && slices.Contains(p.asks, stream):
+	case stream.phase == phaseAsking && len(stream.asked) < wire.AskPlacesMax && slices.Contains(p.streamsToQuery, stream):
 		// p already has a request about this stream, with space for another chain point.
 		stream.asked = append(stream.asked, chainPoint{seq: link.Last, head: link.After})
 		return false, nil
@@ -123,7 +123,7 @@ func (s *session) planEntry(
 		stream.phase = phaseAsking
 		stream.asked = []chainPoint{{seq: link.Last, head: link.After}}
 		stream.skip(e.Position)
-		p.asks = append(p.asks, stream)
+		p.streamsToQuery = append(p.streamsToQuery, stream)
 		return false, nil
 	}
 	if !s.windowHasSpace(source) {
@@ -180,8 +180,8 @@ func (s *session) planBatch(
 	// that the parent is expected to hold.
 	expectedEndsHash, ok := stream.markSent(link, source == sourceNewest)
 	if !ok {
-		if stream.stuckAt == 0 || e.Position < stream.stuckAt {
-			stream.stuckAt = e.Position
+		if stream.firstUnsendable == 0 || e.Position < stream.firstUnsendable {
+			stream.firstUnsendable = e.Position
 		}
 		return nil
 	}
@@ -248,7 +248,7 @@ func (s *session) writePlan(p sendPlan) error {
 			return err
 		}
 	}
-	for _, stream := range p.asks {
+	for _, stream := range p.streamsToQuery {
 		s.mu.Lock()
 		ask := &wire.UploadAsk{Origin: string(stream.Origin), Epoch: stream.Epoch}
 		for _, a := range stream.asked {
@@ -268,18 +268,18 @@ func (s *session) writePlan(p sendPlan) error {
 func (s *session) ackedPosition() uint64 {
 	position := s.backlogCursor.next
 	// An unreadable part of the archive was skipped and has yet to be sent.
-	if s.skipped.run != nil {
-		position = min(position, s.skipped.position)
+	if s.firstSkipped.run != nil {
+		position = min(position, s.firstSkipped.position)
 	}
 	for i := range s.inFlight {
 		position = min(position, s.inFlight[i].position)
 	}
 	for _, stream := range s.streams {
-		if stream.retryFrom > 0 {
-			position = min(position, stream.retryFrom)
+		if stream.firstSkipped > 0 {
+			position = min(position, stream.firstSkipped)
 		}
-		if stream.stuckAt > 0 {
-			position = min(position, stream.stuckAt)
+		if stream.firstUnsendable > 0 {
+			position = min(position, stream.firstUnsendable)
 		}
 	}
 	return position

@@ -75,7 +75,7 @@ func (s *session) handleHelloReply(m *wire.UploadEnds) error {
 				reply.GetEpoch(), stream.Lane)
 		}
 		if reply.GetCode() != wire.CodeOK {
-			s.suspendStream(stream, stream.retryFrom, "the parent takes nothing of it",
+			s.suspendStream(stream, stream.firstSkipped, "the parent takes nothing of it",
 				(&wire.Status{Code: reply.GetCode(), Text: cmp.Or(reply.GetReason(), "asked for its ends")}).Err())
 			continue
 		}
@@ -119,7 +119,7 @@ func (s *session) reconcileStream(stream *streamState, parentEnds journal.Ends) 
 func (s *session) resyncStream(stream *streamState, parentEnds journal.Ends) error {
 	isOwnHead, err := s.matchOwnHeads(stream.Lane, parentEnds)
 	if err != nil {
-		s.suspendStream(stream, stream.retryFrom, "what the parent holds of it cannot be looked up here", err)
+		s.suspendStream(stream, stream.firstSkipped, "what the parent holds of it cannot be looked up here", err)
 		return nil
 	}
 	stream.reset(parentEnds, isOwnHead)
@@ -129,8 +129,8 @@ func (s *session) resyncStream(stream *streamState, parentEnds journal.Ends) err
 	if stream.Origin == s.cfg.Origin && slices.Contains(isOwnHead, false) {
 		s.suspectedForks = append(s.suspectedForks, stream)
 	}
-	if retryFrom := stream.retryFrom; retryFrom > 0 {
-		stream.retryFrom = 0
+	if retryFrom := stream.firstSkipped; retryFrom > 0 {
+		stream.firstSkipped = 0
 		s.rewind(retryFrom)
 	}
 	return nil
@@ -173,13 +173,13 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 		if !slices.Contains(affected, stream) {
 			affected = append(affected, stream)
 		}
-		theirs, reported := parentEnds[stream.Lane]
+		reportedEnds, reported := parentEnds[stream.Lane]
 		// The batch was delivered if it lies within a branch at the parent that ends in our own chain. Otherwise it
 		// must be examined again.
 		containsBatch := func(branch journal.Link) bool {
 			return branch.First <= batch.link.First && batch.link.Last <= branch.Last && stream.ownHeads[branch.After]
 		}
-		if reported && slices.ContainsFunc(theirs, containsBatch) {
+		if reported && slices.ContainsFunc(reportedEnds, containsBatch) {
 			stream.delivered = stream.delivered.With(batch.link)
 			records += batch.link.Records()
 			continue
@@ -197,11 +197,11 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 	for _, stream := range affected {
 		// Once none of the stream's batches is in flight, adopt the parent's ends if they were not as expected. A
 		// stream that is suspended, or that awaits a reply about chain points, is resynchronized later.
-		theirs, reported := parentEnds[stream.Lane]
+		reportedEnds, reported := parentEnds[stream.Lane]
 		resyncsLater := stream.phase == phaseRefused || stream.phase == phaseAsking
-		unexpectedEnds := stream.phase == phaseResync || !slices.Equal(theirs, stream.parentEnds)
+		unexpectedEnds := stream.phase == phaseResync || !slices.Equal(reportedEnds, stream.parentEnds)
 		if reported && stream.inFlight == 0 && !resyncsLater && unexpectedEnds {
-			if err := s.resyncStream(stream, theirs); err != nil {
+			if err := s.resyncStream(stream, reportedEnds); err != nil {
 				return err
 			}
 		}
@@ -222,7 +222,7 @@ func (s *session) handleHeld(h *wire.UploadHeld) error {
 	stream := s.pendingAsks[0]
 	s.pendingAsks = s.pendingAsks[1:]
 	if code := h.GetEnds().GetCode(); code != wire.CodeOK {
-		s.suspendStream(stream, stream.retryFrom, "the parent cannot tell now what it holds of it",
+		s.suspendStream(stream, stream.firstSkipped, "the parent cannot tell now what it holds of it",
 			(&wire.Status{Code: code, Text: "asked for places"}).Err())
 		return nil
 	}

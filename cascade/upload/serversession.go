@@ -431,7 +431,7 @@ func (ss *serverSession) haltedMessage(stream journal.Stream) string {
 
 // haltIfDiverged halts a stream if the chain held here cannot be the one that its origin signed.
 func (ss *serverSession) haltIfDiverged(ctx context.Context, head *journal.Signed) error {
-	differs, state, err := readDispute(ss.cfg.Ledger, head)
+	differs, state, err := readHeadConflict(ss.cfg.Ledger, head)
 	// Disputed is nonzero if the stream is already halted.
 	if err != nil || !differs || state.Disputed > 0 {
 		return err

@@ -37,30 +37,30 @@ type session struct {
 	wake   chan struct{} // receive signals send that something changed
 	cancel context.CancelFunc
 
-	mu              sync.Mutex
-	greeted         bool
-	started         bool  // the initial hellos have been answered
-	progressed      bool  // the parent committed something
-	receiveErr      error // the error that ended receive
-	streams         map[journal.Stream]*streamState
-	pendingHellos   [][]*streamState // unanswered hellos, in order
-	pendingAsks     []*streamState   // unanswered requests about chain points, in order
-	inFlight        []sentBatch      // unacknowledged batches, in order
-	inFlightBytes   [numSources]int  // their bytes, by source
-	pacer           pacer
-	usage           map[identity.Site]int // bytes recently sent for each child
-	windowFull      bool                  // the backlog exceeds the window
-	lastBatchNumber uint64
-	refusedSince    time.Time // when the first stream or run was suspended; used only by send
-	headsDue        time.Time // when to look for heads to sign; zero if there are none
-	waitingSince    time.Time // time of the last reply, or of a request sent while none was pending
-	backlogCursor   cursor    // backlogCursor ascends from the last position known to be delivered.
+	mu                 sync.Mutex
+	greeted            bool
+	started            bool  // the initial hellos have been answered
+	progressed         bool  // the parent committed something
+	receiveErr         error // the error that ended receive
+	streams            map[journal.Stream]*streamState
+	pendingHellos      [][]*streamState // unanswered hellos, in order
+	pendingAsks        []*streamState   // unanswered requests about chain points, in order
+	inFlight           []sentBatch      // unacknowledged batches, in order
+	inFlightBytes      [numSources]int  // their bytes, by source
+	pacer              pacer
+	recentBytesByChild map[identity.Site]int // bytes recently sent for each child
+	windowFull         bool                  // the backlog exceeds the window
+	lastBatchNumber    uint64
+	refusedSince       time.Time // when the first stream or run was suspended; used only by send
+	headsDue           time.Time // when to look for heads to sign; zero if there are none
+	waitingSince       time.Time // time of the last reply, or of a request sent while none was pending
+	backlogCursor      cursor    // backlogCursor ascends from the last position known to be delivered.
 	// newestCursor starts near the journal's end. It is in use only while backlogCursor.end is nonzero.
 	newestCursor cursor
-	// unsaved holds the parent's grants and receipts that have yet to be stored in the ledger.
-	unsaved        []*journal.Signed
-	suspectedForks []*streamState // own streams in which the parent holds a head that is not ours
-	skipped        skippedRun     // written only by send
+	// unsavedStatements holds the parent's grants and receipts that have yet to be stored in the ledger.
+	unsavedStatements []*journal.Signed
+	suspectedForks    []*streamState // own streams in which the parent holds a head that is not ours
+	firstSkipped      skippedRun     // written only by send
 }
 
 // skippedRun is the lowest position that was skipped because its run (a range of entries archived as one segment file)
@@ -147,7 +147,7 @@ func (s *session) startNewestCursor() error {
 	if hasTwoCursors {
 		return nil
 	}
-	start, err := readNewest(s.cfg.Ledger, s.class, from, threshold)
+	start, err := readNewestStart(s.cfg.Ledger, s.class, from, threshold)
 	if err != nil || start <= from {
 		return err
 	}
@@ -171,7 +171,7 @@ func (s *session) addStream(id journal.Stream) *streamState {
 func (s *session) wait(ctx context.Context, changed <-chan struct{}) error {
 	var timeout, headsDue, retry <-chan time.Time
 	s.mu.Lock()
-	needsRetry := s.skipped.run != nil
+	needsRetry := s.firstSkipped.run != nil
 	if s.isAwaitingReply() {
 		t := time.NewTimer(time.Until(s.waitingSince.Add(wire.ReceiptTimeout)))
 		defer t.Stop()
@@ -364,14 +364,14 @@ func (s *session) skipRun(run *journal.Run, position uint64, err error) {
 		"class", run.Class.Word(), "run", run.Number, "position", position, "err", err)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.skipped.run == nil || position < s.skipped.position {
-		s.skipped = skippedRun{run: run, position: position}
+	if s.firstSkipped.run == nil || position < s.firstSkipped.position {
+		s.firstSkipped = skippedRun{run: run, position: position}
 	}
 }
 
 // retrySkippedRun rewinds to the skipped run if the run has become readable.
 func (s *session) retrySkippedRun(ctx context.Context) {
-	skipped := s.skipped
+	skipped := s.firstSkipped
 	if skipped.run == nil {
 		return
 	}
@@ -380,7 +380,7 @@ func (s *session) retrySkippedRun(ctx context.Context) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.skipped = skippedRun{}
+	s.firstSkipped = skippedRun{}
 	s.rewind(skipped.position)
 }
 
@@ -388,9 +388,9 @@ func (s *session) retrySkippedRun(ctx context.Context) {
 // checking suspected forks.
 func (s *session) runLedgerTasks(ctx context.Context) error {
 	s.mu.Lock()
-	unsaved := s.unsaved
+	unsaved := s.unsavedStatements
 	suspects := s.suspectedForks
-	s.unsaved = nil
+	s.unsavedStatements = nil
 	s.suspectedForks = nil
 	s.mu.Unlock()
 	if len(unsaved) > 0 {

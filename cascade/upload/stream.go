@@ -37,24 +37,24 @@ func hasEndAt(e journal.Ends, p chainPoint) bool {
 // streamState is a session's view of one record stream. A stream consists of branches (unbroken ranges of its hash
 // chain), which journal.Ends lists. A position counts records in the journal of the whole class, not within one stream.
 type streamState struct {
-	journal.Lane               // the stream
-	child        identity.Site // the child whose share of the link the stream uses
-	phase        phase
-	parentEnds   journal.Ends          // the parent's ends once all batches in flight are acknowledged
-	ownHeads     map[journal.Hash]bool // heads in parentEnds that are also in our own chains
-	heldByParent map[journal.Hash]bool // the parent's replies about chain points; valid while its ends are as expected
-	asked        []chainPoint
-	delivered    journal.Ends // pieces of our chains that the parent holds
-	inFlight     int          // unacknowledged batches
-	retryFrom    uint64       // lowest position that was skipped; 0 if none
-	stuckAt      uint64       // lowest position that does not fit the parent's branches; 0 if none
-	heads        headProgress
+	journal.Lane                  // the stream
+	child           identity.Site // the child whose share of the link the stream uses
+	phase           phase
+	parentEnds      journal.Ends          // the parent's ends once all batches in flight are acknowledged
+	ownHeads        map[journal.Hash]bool // heads in parentEnds that are also in our own chains
+	heldByParent    map[journal.Hash]bool // the parent's replies about chain points; valid while its ends are as expected
+	asked           []chainPoint
+	delivered       journal.Ends // pieces of our chains that the parent holds
+	inFlight        int          // unacknowledged batches
+	firstSkipped    uint64       // lowest position that was skipped; 0 if none
+	firstUnsendable uint64       // lowest position that does not fit the parent's branches; 0 if none
+	heads           headProgress
 }
 
 // skip marks a position to be retried later.
 func (s *streamState) skip(position uint64) {
-	if s.retryFrom == 0 || position < s.retryFrom {
-		s.retryFrom = position
+	if s.firstSkipped == 0 || position < s.firstSkipped {
+		s.firstSkipped = position
 	}
 }
 

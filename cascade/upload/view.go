@@ -53,9 +53,9 @@ func readPage(handle *ledger.Handle, class wire.Class, from uint64, maxBytes int
 	return page, err
 }
 
-// readNewest returns the position of the newest records if more than maxBytes follow position from. Otherwise it
+// readNewestStart returns the position of the newest records if more than maxBytes follow position from. Otherwise it
 // returns 0.
-func readNewest(handle *ledger.Handle, class wire.Class, from, maxBytes uint64) (start uint64, err error) {
+func readNewestStart(handle *ledger.Handle, class wire.Class, from, maxBytes uint64) (start uint64, err error) {
 	err = view(handle, "a journal", func(b *bbolt.Bucket) error {
 		backlogBytes, err := journal.BytesFrom(b, class, from)
 		if err != nil || backlogBytes <= maxBytes {
@@ -138,8 +138,8 @@ func readChainPoints(
 	return held, ends, archived, err
 }
 
-// readDispute reports whether a signed head contradicts the stream's chain here, and returns the stream's state.
-func readDispute(handle *ledger.Handle, s *journal.Signed) (differs bool, state *journal.StreamState, err error) {
+// readHeadConflict reports whether a signed head contradicts the stream's chain here, and returns the stream's state.
+func readHeadConflict(handle *ledger.Handle, s *journal.Signed) (differs bool, state *journal.StreamState, err error) {
 	err = view(handle, "lane "+s.Lane.String(), func(b *bbolt.Bucket) (err error) {
 		state, err = journal.StreamOf(b, s.Lane)
 		if err != nil {
