@@ -20,29 +20,32 @@ import (
 
 // ClientConfig configures a Client. All fields except Urgent, Away, Fresh, Child, AckEvery and AckRecords are required.
 //
-// A stream (journal.Lane) is the hash chain of one site's records of one class in one epoch. A head is the hash of that
-// chain up to some record. A site's ends of a stream are the ranges of the chain that it holds.
+// A stream (journal.Stream) is the hash chain of the records of one class that one site, the origin, produced in one
+// epoch. A site starts a new epoch when it cannot continue its chains, for example because another copy of the site has
+// written to them. A head is the hash of a chain up to some record. A site's ends (journal.Ends) are the ranges of a
+// chain that the site holds.
 type ClientConfig struct {
 	Origin identity.Site // this site
-	Urgent bool          // upload only urgent classes, because the link skips a tier
+	Urgent bool          // upload only the urgent classes, because this link bypasses a tier of the tree
 	Ledger *ledger.Handle
 	Sealer journal.Sealer   // decrypts records that this site encrypted
 	Signer journal.Signer   // signs the heads of this site's own streams
-	Trust  journal.Verifier // verifies the parent's grants and receipts
+	Trust  journal.Verifier // verifies the parent's signed grants (of an epoch) and receipts (for records)
 	// Open returns a new connection to the parent site. It may block until a link is up.
 	Open  func(ctx context.Context) (net.Conn, error)
 	Codec *journal.Codec
 	Away  journal.Archive // reads archived records; nil if nothing is ever archived
-	// Fresh blocks until everything committed so far is visible through Ledger. It is called before the client
-	// concludes that a head which the parent holds for one of this site's streams comes from another copy of the site.
-	// Nil means that the ledger never lags.
+	// Fresh blocks until everything committed so far is visible through Ledger. Nil means that the ledger never lags.
+	//
+	// If the parent holds a head of this site's own stream that is unknown here, the client concludes that another copy
+	// of the site exists. It calls Fresh first, to rule out that the local ledger is merely behind.
 	Fresh func(ctx context.Context) error
-	// Child maps an origin to the direct child that the origin is below. The link is shared fairly between these
-	// children. If Child is nil, each origin has its own share.
+	// Child returns the direct child of this site whose subtree contains origin. The link is shared fairly between
+	// these children. If Child is nil, each origin has its own share.
 	Child func(origin identity.Site) identity.Site
 	// AckEvery and AckRecords bound the time and the number of delivered records before deliveries are recorded in the
-	// ledger (default 200 ms and 4096). Correctness does not depend on them, because the parent's ends are
-	// authoritative.
+	// ledger (default 200 ms and 4096). Correctness does not depend on them, because the parent itself reports which
+	// ranges it holds.
 	AckEvery   time.Duration
 	AckRecords uint64
 	Logger     *slog.Logger
@@ -54,7 +57,7 @@ type ClientStats struct {
 	Batches   uint64 // sent
 	Records   uint64 // sent
 	Delivered uint64 // records in batches that the parent's replies showed as committed
-	Rewinds   uint64 // unexpected replies: another sender came first, or a batch was refused
+	Rewinds   uint64 // unexpected replies from the parent: another sender delivered first, or a batch was refused
 	Failures  uint64 // sessions that ended with an error
 	Refused   uint64 // times the parent refused a stream; it is retried after a minute
 	Unread    uint64 // times an archived run of records was unreadable and was skipped for a while
@@ -177,7 +180,8 @@ func (c *Client) Run(ctx context.Context) error {
 	}
 }
 
-// uploadClass keeps a session open for one class until ctx ends.
+// uploadClass keeps a session open for one class until ctx ends. wire.Keep repeats the first function with a backoff,
+// and passes each session's error to the second.
 func (c *Client) uploadClass(ctx context.Context, class wire.Class) {
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		defer c.busy[class.Rank()].Store(false)
@@ -199,6 +203,7 @@ func (c *Client) runSession(ctx context.Context, class wire.Class) (progressed b
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	// Bind closes conn when ctx ends or when release is called.
 	release := wire.Bind(ctx, conn)
 	s := &session{
 		Client:  c,
@@ -215,6 +220,7 @@ func (c *Client) runSession(ctx context.Context, class wire.Class) (progressed b
 	release() // unblocks receive
 	wg.Wait()
 	sendEndedNormally := wire.Ended(err)
+	// CodeOf returns CodeInternal for an error that carries no protocol code.
 	isProtocolError := wire.CodeOf(s.receiveErr) != wire.CodeInternal
 	if s.receiveErr != nil && (sendEndedNormally || isProtocolError) {
 		err = s.receiveErr // the parent's error says more than "connection closed"

@@ -7,8 +7,10 @@ import (
 )
 
 // These functions convert between journal types and wire messages. The messages' Check methods have already validated
-// all lengths. A branch is an unbroken range of a record stream; it is a journal.Link in memory and a wire.Strand on
-// the wire. A journal.Lane identifies a stream.
+// all lengths.
+//
+// A branch is an unbroken range of a record stream. It is a journal.Link in memory and a wire.Strand on the wire.
+// journal.Ends lists the branches of one stream.
 
 func branchesToWire(e journal.Ends) []*wire.Strand {
 	list := make([]*wire.Strand, 0, len(e))

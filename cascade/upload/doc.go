@@ -1,16 +1,24 @@
 // Package upload replicates a site's journal to its parent site. [Client] sends the batches that the parent lacks, and
 // [Server] commits them.
 //
+// # Terms
+//
+// A class is the priority of a record. An epoch is a period of a site's history; a new epoch begins when the site
+// starts with an empty ledger, or has lost records that its parent holds. A stream is the sequence of one site's
+// records of one class in one epoch. A branch is an unbroken range of a stream.
+//
 // # Guarantees
 //
-// The parent replies with the ends of its branches (the unbroken stretches of a record stream), after the commit.
-// Nothing else counts as an acknowledgement. Despite failed links, failed machines and copied disks, each batch of each
-// epoch reaches the parent's journal exactly once. cascade/journal has the rules and the model that tests them.
+// After each commit, the parent replies with the last positions of the branches that it holds. Only this reply counts
+// as an acknowledgement. Despite failed links, failed machines and copied disks, each batch of each epoch reaches the
+// parent's journal exactly once. Package cascade/journal implements the rules for accepting batches, and a simulation
+// that tests those rules.
 //
 // # API
 //
-//	NewClient(ClientConfig) (*Client, error)  // Run(ctx) error: blocks, reconnects, nil when ctx ends; Stats()
-//	NewServer(ServerConfig) (*Server, error)  // Serve(ctx, conn, peer) error: one session; Stats()
+// [NewClient] returns a Client. [Client.Run] blocks, reconnects after failures, and returns nil when its context ends.
+// [NewServer] returns a Server. [Server.Serve] runs one session with a peer. Both types report their counters through
+// Stats.
 //
 // Clients run only on the site's leader. Two clients would be correct but would waste work.
 //

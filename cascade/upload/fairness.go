@@ -10,7 +10,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// usageDecayBytes is the usage of one child above which the usage counts of all children are halved.
+// usageDecayBytes makes old uploads count less. When the usage of one child site exceeds it, the usage counts of all
+// children are halved.
 const usageDecayBytes = 16 << 20
 
 // chargeChild adds uploaded bytes to a child's usage.
@@ -26,10 +27,11 @@ func (s *session) chargeChild(child identity.Site, bytes int) {
 	}
 }
 
-// sendFairShare prevents head-of-line blocking between children. The session's cursors send the journal in order of
-// position, so a large upload of one child would delay every later record. While the backlog exceeds the send window,
-// the children that have sent the least therefore continue their own streams out of order. The cursors later find these
-// batches already delivered.
+// sendFairShare prevents head-of-line blocking between the child sites whose records this site relays to its parent.
+//
+// The session's cursors send the journal in order of position, so a large upload of one child would delay every later
+// record. While the backlog exceeds the send window, sendFairShare therefore sends further batches out of order, for
+// the children that have sent the least. The cursors later find that these batches are already delivered.
 func (s *session) sendFairShare() (progressed bool, err error) {
 	s.mu.Lock()
 	windowFull := s.windowFull
@@ -38,6 +40,7 @@ func (s *session) sendFairShare() (progressed bool, err error) {
 	if !windowFull {
 		return false, nil
 	}
+	// If the backlog is large, also start a second cursor near the end of the journal, so that new records do not wait.
 	if err := s.startNewestCursor(); err != nil {
 		return false, err
 	}
@@ -123,11 +126,13 @@ func (s *session) continueStream(p *sendPlan, stream *streamState) error {
 	}
 }
 
-// resumePoint returns the newest branch end at the parent that is also in our own chain. Its sequence number is 0 while
-// the parent holds nothing. ok is false if the parent holds later records that are not in our chain.
+// resumePoint returns the point after which the stream can be continued: the end of the parent's newest branch that is
+// also part of this site's hash chain. Its sequence number is 0 while the parent holds nothing. ok is false if the
+// parent holds later records that are not in this site's chain.
 func (s *streamState) resumePoint() (p chainPoint, ok bool) {
 	for _, branch := range s.parentEnds {
-		// Last is the branch's last sequence number, and After is the chain's hash after that record.
+		// Last is the branch's last sequence number, and After is the chain's hash after that record. ownHeads holds
+		// the hashes that are known to be in this site's chain.
 		if s.ownHeads[branch.After] && branch.Last > p.seq {
 			p = chainPoint{seq: branch.Last, head: branch.After}
 		}
@@ -135,8 +140,8 @@ func (s *streamState) resumePoint() (p chainPoint, ok bool) {
 	return p, len(s.parentEnds) == 0 || p.seq == s.parentEnds.Last()
 }
 
-// The window holds about as many bytes as the link carries in maxQueueDelay. A newly committed record therefore waits
-// no longer than that, however slow the link is.
+// The send window starts at initialWindowBytes, and is adjusted to hold about as many bytes as the link carries in
+// maxQueueDelay. A newly committed record therefore waits no longer than maxQueueDelay, however slow the link is.
 const (
 	initialWindowBytes = 64 << 10
 	maxQueueDelay      = time.Second

@@ -9,9 +9,11 @@ import (
 	"fengsui/federation/topology"
 )
 
-// A head is the hash of a stream's chain up to some record. A signed head covers all records before it, so one head
-// serves many batches. A head is sent when a stream becomes idle, and periodically while it is active. The parent
-// replies with a receipt.
+// A stream is a hash chain of the records of one class from one site, its origin. A head is the chain's hash at some
+// record. A signed head covers all records before it, so one signature serves many batches.
+//
+// A head is sent when a stream becomes idle, and periodically while the stream is active. The parent replies with a
+// signed receipt.
 const (
 	headIdleDelay      = time.Second
 	headActiveInterval = 10 * time.Second
@@ -22,8 +24,9 @@ const (
 type headProgress struct {
 	sentSeq          uint64 // sequence number of the last head sent
 	lastDeliveredSeq uint64 // last delivered sequence number at the previous check
-	lastDueAt        time.Time
-	awaitingOrigin   bool // the origin has signed nothing newer; check again when the ledger changes
+	// lastDueAt is when a head of the stream was last selected for sending.
+	lastDueAt      time.Time
+	awaitingOrigin bool // the origin has signed nothing newer; check again when the ledger changes
 }
 
 // hasUnsentHeads reports whether the parent holds records for which it has not been sent a signed head.
@@ -90,8 +93,8 @@ func (s *session) sendHeads() error {
 			stream.heads.sentSeq = last
 		}
 		for _, branch := range stream.delivered {
-			// The head to send is the chain's hash (After) at the end of the newest delivered range. Lane is the
-			// stream's ID.
+			// stream.delivered lists the ranges of the chain that the parent holds. The head to send is the hash
+			// (After) at the end of the newest range. Lane is the stream's ID.
 			if branch.Last == last {
 				due = append(due, journal.Statement{
 					Kind: journal.StatementHead,
@@ -112,8 +115,10 @@ func (s *session) sendHeads() error {
 		if head.Origin == s.cfg.Origin {
 			signed, err = head.Sign(s.cfg.Signer)
 		} else if signed, err = readHead(s.cfg.Ledger, head.Lane); err == nil {
-			// The stream is relayed, so send the newest head that its origin has signed instead.
-			// The parent would refuse this head. Its origin signs it again after joining the current tree.
+			// The stream comes from a site below, so send the newest head that its origin has signed instead.
+			//
+			// If that head was signed before this site joined its current tree, the parent would refuse it. Drop it and
+			// wait, because the origin signs it again under the current tree.
 			if s.isFromFormerRoot(signed) {
 				signed = nil
 			}
@@ -133,8 +138,9 @@ func (s *session) sendHeads() error {
 	return nil
 }
 
-// claimRelayedHead reports whether a head signed by the origin should be sent, and if so marks it as sent. The head
-// must be new to the parent, and the parent must hold all records before it.
+// claimRelayedHead reports whether a head that another site has signed should be sent, and if so marks it as sent. The
+// head must be new to the parent, and the parent must hold all records before it. signed is nil if there is no usable
+// head.
 func (s *session) claimRelayedHead(id journal.Stream, signed *journal.Signed) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -147,7 +153,8 @@ func (s *session) claimRelayedHead(id journal.Stream, signed *journal.Signed) bo
 	return true
 }
 
-// verifyStatement decodes and verifies the parent's signed statement about a stream.
+// verifyStatement decodes and verifies the parent's signed statement about a stream. The statement must be of the given
+// kind, and its signer must be of a higher tier than this site.
 func (s *session) verifyStatement(statement *wire.Statement, kind byte) (*journal.Signed, error) {
 	signed, err := journal.DecodeSigned(statement.GetSigned())
 	if err != nil {
@@ -162,7 +169,8 @@ func (s *session) verifyStatement(statement *wire.Statement, kind byte) (*journa
 	return signed, nil
 }
 
-// handleGrant verifies a grant, the parent's signed recognition of a stream's epoch, and queues it for storage.
+// handleGrant verifies a grant and queues it for storage. A grant is the parent's signed recognition of a stream's
+// epoch. The epoch is part of the stream's ID, and tells successive chains of the same origin apart.
 func (s *session) handleGrant(stream *streamState, statement *wire.Statement) error {
 	grant, err := s.verifyStatement(statement, journal.StatementGrant)
 	if err != nil {
@@ -176,8 +184,9 @@ func (s *session) handleGrant(stream *streamState, statement *wire.Statement) er
 	return nil
 }
 
-// handleReceipt verifies the parent's receipt for a stream up to a head, and queues it for storage if that head is
-// ours.
+// handleReceipt verifies the parent's receipt for a stream up to a head, and queues it for storage. It refuses a
+// receipt whose head is not in this site's copy of the chain. A head that could be looked up only in the archive is
+// accepted without that check.
 func (s *session) handleReceipt(statement *wire.Statement) error {
 	receipt, err := s.verifyStatement(statement, journal.StatementReceipt)
 	if err != nil {

@@ -8,20 +8,26 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// sendPlan holds the messages to send after examining some journal entries.
+// sendPlan holds the messages to send to the parent site after examining some journal entries.
+//
+// Each entry belongs to a stream, whose records form a hash chain. A branch is an unbroken range of that chain. A chain
+// point is a sequence number together with the hash after that record.
 type sendPlan struct {
 	batches        []*wire.Batch
 	newStreams     []*streamState // streams to announce to the parent
-	streamsToQuery []*streamState // streams with chain points to ask about
+	streamsToQuery []*streamState // streams for which to ask the parent whether it holds certain chain points
 	newlyHeld      []*streamState // streams of which the parent holds more than was known
 	progressed     bool
 	err            error
 }
 
-// planFromCursor plans the messages for the pending entries of cur, until they run out or the send window is full.
+// planFromCursor plans the messages for the pending entries of cur, until they run out or the send window is full. cur
+// is one of the session's two cursors in the journal. backlogCursor sends the oldest records first. While the backlog
+// is large, newestCursor also sends the newest records, so that they need not wait.
 //
-// If cur has no pending entries, it takes over entries. The caller read them without holding s.mu, when cur was at the
-// position requested. from is that position, advanced past any records that could not be read.
+// If cur has no pending entries, the entries argument becomes its pending entries. The caller read them without holding
+// s.mu. requested is the position that cur had then. from is the same position, advanced past any records that could
+// not be read.
 func (s *session) planFromCursor(cur *cursor, requested, from uint64, entries []*journal.Entry) (p sendPlan) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -33,7 +39,8 @@ func (s *session) planFromCursor(cur *cursor, requested, from uint64, entries []
 		cur.pending = entries
 	}
 	defer func() {
-		// Record the deliveries that planning discovered. Lane is the stream's ID.
+		// Planning found records that the parent already holds. Store that progress, without counting the records as
+		// newly delivered. Lane is the stream's ID.
 		for _, stream := range p.newlyHeld {
 			const newlyDeliveredRecords = 0
 			s.acks.add(stream.Lane, stream.delivered, s.ackedPosition(), newlyDeliveredRecords)
@@ -69,9 +76,12 @@ func (s *session) planFromCursor(cur *cursor, requested, from uint64, entries []
 	return p
 }
 
-// planEntry adds to p what one entry requires: a batch if the parent lacks the entry, or a request to the parent if
-// that is unknown. An entry whose stream is not ready is marked for retry. localEnds caches the branches that this site
-// holds of each stream. full reports that the entry must wait for space in the window.
+// planEntry adds to p whatever one entry requires. If the parent lacks the entry, it adds a batch. If it is unknown
+// whether the parent has the entry, it adds a request to find out. An entry whose stream is not ready is marked for
+// retry.
+//
+// localEnds caches the branches that this site holds of each stream. full reports that the entry must wait for space in
+// the window.
 func (s *session) planEntry(
 	p *sendPlan, e *journal.Entry, source batchSource, localEnds map[journal.Stream]journal.Ends,
 ) (full bool, err error) {
@@ -80,8 +90,8 @@ func (s *session) planEntry(
 		stream = s.addStream(e.Lane)
 		p.newStreams = append(p.newStreams, stream)
 	}
-	// link is the entry's range of the hash chain: its sequence numbers, and the hashes before and after it. A chain
-	// point is a sequence number with the hash after that record.
+	// link is the entry's range of the hash chain: its sequence numbers (First to Last), and the hashes Before and
+	// After it.
 	link := e.Link()
 	switch {
 	case stream.phase == phaseAsking && len(stream.asked) < wire.AskPlacesMax && slices.Contains(p.streamsToQuery, stream):
@@ -132,9 +142,12 @@ func (s *session) planEntry(
 	return false, s.planBatch(p, stream, e, link, source)
 }
 
-// windowHasSpace reports whether the source may send another batch. The whole window is available unless a more urgent
-// class has something to send. The limit is halved while there are two cursors, and always for batches that are sent
-// out of order for fairness. A source that has nothing in flight may always send one batch.
+// windowHasSpace reports whether the source may send another batch. A source that has nothing in flight may always send
+// one.
+//
+// Each class of records has its own session. The limit is normally the whole send window, but it falls to yieldBytes
+// while a more urgent class has something to send. The limit is halved while there are two cursors. It is also halved
+// for batches that are sent out of order to give each child site a fair share.
 func (s *session) windowHasSpace(source batchSource) bool {
 	limit := s.pacer.window
 	for i := range s.class.Rank() {
@@ -175,9 +188,10 @@ func (s *session) planBatch(
 		}
 		b.Packed = packed
 	}
-	// markSent fails if the batch would open a new branch and the parent cannot take another. Remembering its position
-	// keeps it from counting as delivered. If the batch does open a branch, it carries in Seen the hash of the branches
-	// that the parent is expected to hold.
+	// markSent fails if the batch would open a new branch and the parent already holds as many branches as it accepts.
+	// firstUnsendable then records the position, so that ackedPosition does not pass it.
+	//
+	// A batch that does open a branch carries, in Seen, a hash of the branches that the parent must hold to accept it.
 	expectedEndsHash, ok := stream.markSent(link, source == sourceNewest)
 	if !ok {
 		if stream.firstUnsendable == 0 || e.Position < stream.firstUnsendable {
@@ -227,7 +241,7 @@ func (s *session) suspendStream(stream *streamState, position uint64, reason str
 	}
 }
 
-// retryRefused announces the refused streams to the parent again.
+// retryRefused announces the refused streams to the parent again, in hello messages.
 func (s *session) retryRefused() error {
 	var list []*streamState
 	s.mu.Lock()

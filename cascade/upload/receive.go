@@ -11,6 +11,10 @@ import (
 )
 
 // receive handles the parent's replies until the connection ends, and then cancels the session.
+//
+// A session uploads streams of records to the parent site. Each stream is a hash chain, and a head is the chain's hash
+// at one record. A branch is an unbroken range of the chain. A site's "ends" for a stream are the list of branches that
+// it holds. In the wire format and in package journal, a stream is called a Lane and a branch a Strand or Link.
 func (s *session) receive() {
 	defer s.cancel()
 	for {
@@ -53,9 +57,8 @@ func (s *session) handleReply(down *wire.UploadDown) error {
 	return nil
 }
 
-// handleHelloReply handles the parent's reply to a hello, which announces streams. For each stream (Lane), the reply
-// lists the parent's ends: the branches (Strands), or unbroken ranges of the stream's hash chain, that the parent
-// holds.
+// handleHelloReply handles the parent's reply to a hello, the message in which this site announces streams. The reply
+// lists the parent's ends for each of those streams.
 func (s *session) handleHelloReply(m *wire.UploadEnds) error {
 	if len(s.pendingHellos) == 0 || len(m.GetLanes()) != len(s.pendingHellos[0]) {
 		return wire.Refuse(wire.CodeMalformed, "ends: %d lanes, not as asked", len(m.GetLanes()))
@@ -79,6 +82,7 @@ func (s *session) handleHelloReply(m *wire.UploadEnds) error {
 				(&wire.Status{Code: reply.GetCode(), Text: cmp.Or(reply.GetReason(), "asked for its ends")}).Err())
 			continue
 		}
+		// A grant is the parent's signed statement that it recognizes the stream.
 		for _, g := range reply.GetGrants() {
 			if err := s.handleGrant(stream, g); err != nil {
 				return err
@@ -109,13 +113,14 @@ func (s *session) reconcileStream(stream *streamState, parentEnds journal.Ends) 
 	// sequence numbers then do not show which branch was delivered.
 	if regressed || info.Ends.HasOverlap() {
 		stream.delivered = nil
-		// Examine the whole journal again, from its first position.
+		// skip marks a journal position for a retry. Position 1 makes the session examine the whole journal again.
 		stream.skip(1)
 	}
 	return s.resyncStream(stream, parentEnds)
 }
 
-// resyncStream adopts the parent's ends and resumes the stream.
+// resyncStream adopts the parent's ends and resumes the stream. For each of the parent's branches, it first looks up
+// whether the branch's last head is also in this site's copy of the chain.
 func (s *session) resyncStream(stream *streamState, parentEnds journal.Ends) error {
 	isOwnHead, err := s.matchOwnHeads(stream.Lane, parentEnds)
 	if err != nil {
@@ -136,8 +141,9 @@ func (s *session) resyncStream(stream *streamState, parentEnds journal.Ends) err
 	return nil
 }
 
-// rewind makes the cursors examine all entries from position on again. If backlogCursor.end is nonzero, there are two
-// cursors: backlogCursor covers the positions before that end, and newestCursor covers the rest.
+// rewind makes the session examine all journal entries from position on again. Normally backlogCursor alone reads the
+// journal. If backlogCursor.end is nonzero, it covers only the positions before that end, and newestCursor covers the
+// rest.
 func (s *session) rewind(position uint64) {
 	if s.backlogCursor.end == 0 || position < s.backlogCursor.end {
 		s.backlogCursor.rewind(position)
@@ -174,8 +180,8 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 			affected = append(affected, stream)
 		}
 		reportedEnds, reported := parentEnds[stream.Lane]
-		// The batch was delivered if it lies within a branch at the parent that ends in our own chain. Otherwise it
-		// must be examined again.
+		// The batch was delivered if one of the parent's branches contains it, and that branch's last head (After) is
+		// also in this site's chain. Otherwise the batch's position is marked for a retry.
 		containsBatch := func(branch journal.Link) bool {
 			return branch.First <= batch.link.First && batch.link.Last <= branch.Last && stream.ownHeads[branch.After]
 		}
@@ -195,8 +201,9 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 		s.stats.delivered.Add(records)
 	}
 	for _, stream := range affected {
-		// Once none of the stream's batches is in flight, adopt the parent's ends if they were not as expected. A
-		// stream that is suspended, or that awaits a reply about chain points, is resynchronized later.
+		// Once none of the stream's batches is in flight, adopt the parent's ends if they were not as expected. Two
+		// kinds of stream are resynchronized later instead: a suspended stream (phaseRefused), and a stream that awaits
+		// the reply that handleHeld processes (phaseAsking).
 		reportedEnds, reported := parentEnds[stream.Lane]
 		resyncsLater := stream.phase == phaseRefused || stream.phase == phaseAsking
 		unexpectedEnds := stream.phase == phaseResync || !slices.Equal(reportedEnds, stream.parentEnds)
@@ -212,7 +219,8 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 	return nil
 }
 
-// handleHeld handles the parent's reply about which chain points (sequence numbers with their chain hashes) it holds.
+// handleHeld handles the parent's reply to a request that asked which chain points the parent holds. A chain point is a
+// sequence number with its head.
 func (s *session) handleHeld(h *wire.UploadHeld) error {
 	// The reply must match the oldest pending request: the same stream, and one result for each chain point.
 	if len(s.pendingAsks) == 0 || streamFromWire(h.GetEnds(), s.class) != s.pendingAsks[0].Lane ||

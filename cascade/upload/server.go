@@ -25,11 +25,11 @@ type ServerConfig struct {
 	Ledger *ledger.Handle
 	Sealer journal.Sealer // encrypts incoming records with this site's key
 	Codec  *journal.Codec
-	Signer journal.Signer   // signs grants and receipts
+	Signer journal.Signer   // signs receipts, and the grants that recognize the epochs of a child's streams
 	Trust  journal.Verifier // verifies the signatures of sites below
 	Away   journal.Archive  // reads archived records; nil if nothing is ever archived
-	// Waits returns the reason why a child must hold back records of a class because there is no space for more of its
-	// records, or "" if it may send. If Waits is nil, children never wait.
+	// Waits returns the reason why a child must hold back its records of a class, or "" if it may send them. A child
+	// must wait when this site has no space for more of its records. If Waits is nil, children never wait.
 	Waits  func(child identity.Site, class wire.Class) string
 	Logger *slog.Logger
 }
@@ -42,14 +42,16 @@ type ServerStats struct {
 	Passed    uint64 // batches that changed nothing: duplicate, competing or out of order
 	Refused   uint64 // batches, streams or sessions refused
 	Malformed uint64 // frames or batches that failed validation
-	Disputed  uint64 // streams halted because their origin signed a different head than the one held here
+	Disputed  uint64 // streams halted because their origin signed a head (the latest position) that conflicts with the one here
 	Busy      uint64 // sessions refused because the child has too many
 	Waits     uint64 // batches and streams deferred because there is no space for more of the child's records
 }
 
 // Server receives and commits the uploads of child sites. Any number of sessions may run concurrently, including
-// several of one child and on several nodes of the site. Each child, together with the sites below it, has its own
-// budget.
+// several of one child and on several nodes of the site.
+//
+// Each child, together with the sites below it, has its own budget of sessions, proposals and uncommitted bytes. The
+// load of one child therefore cannot use up the resources of another.
 type Server struct {
 	cfg   ServerConfig
 	stats struct {
@@ -97,6 +99,7 @@ func (s *Server) Stats() ServerStats {
 func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	// Close conn when ctx ends or when Serve returns.
 	defer wire.Bind(ctx, conn)()
 	s.stats.sessions.Add(1)
 	ss := &serverSession{

@@ -13,11 +13,13 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// serverSession is the server's side of one upload session.
+// serverSession is the parent's side of one upload session, in which a child sends records. This file uses these terms:
 //
-// The wire and journal types call a stream a Lane. A stream's ends are the branches (Strands on the wire), or unbroken
-// ranges of its hash chain, that a site holds. A head is the chain's hash after a record, and a chain point (Place on
-// the wire) is a sequence number with its head.
+//   - A stream (Lane in the wire and journal types) is the hash chain of the records of one class that one site, the
+//     origin, wrote in one epoch. An epoch is numbered by the second in which it began.
+//   - A head is the chain's hash after a record. A chain point (Place on the wire) is a sequence number with its head.
+//   - A branch (Strand on the wire) is an unbroken range of a stream. A stream's ends list the branches that a site holds.
+//   - An offer is a batch of records that is proposed to the ledger. A gap stands in for records that were discarded.
 type serverSession struct {
 	*Server
 	conn             *wire.Conn
@@ -26,7 +28,7 @@ type serverSession struct {
 	class            wire.Class
 	version          uint32
 	queue            chan incoming
-	uncommittedBytes atomic.Int64 // acquired from the budget and not yet released
+	uncommittedBytes atomic.Int64 // acquired from the child's budget, and not yet released
 }
 
 // incoming is a queued frame: a hello, a request about chain points, a signed head or a batch. Frames are answered in
@@ -46,8 +48,8 @@ func (ss *serverSession) mayUpload(site identity.Site) bool {
 	return ss.cfg.Tree.Carries(ss.peer.Site, site)
 }
 
-// mayInspect reports whether the child may ask which records of site are held here. A former parent of the site may do
-// so to finish its reconciliation, but it cannot add records.
+// mayInspect reports whether the child may ask which records of site are held here. A child that used to relay the
+// site's records may still ask, so that it can finish reconciling them, but it cannot add records.
 func (ss *serverSession) mayInspect(site identity.Site) bool {
 	return ss.cfg.Tree.Carried(ss.peer.Site, site)
 }
@@ -129,6 +131,7 @@ func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 		ss.stats.waits.Add(1)
 		return refuse(wire.CodeBusy, "%s", reason)
 	}
+	// before is the stream's head before the batch's first record.
 	before := hashFromWire(b.GetBefore())
 	// A batch that opens a new branch carries the hash of the ends that the child expects this site to have.
 	expectedEndsHash := hashFromWire(b.GetSeen())
@@ -241,8 +244,9 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 			return err
 		}
 		for i, outcome := range accepted.Outcomes {
-			// An offer is committed, is skipped because it changes nothing, belongs to a halted stream, or fails
-			// because no recorded epoch matches the start of its stream.
+			// An offer has one of four outcomes. It is committed (OfferTaken), or skipped because it changes nothing.
+			// It is refused if its stream is halted by a dispute (see haltIfDiverged), or, in the default case, if no
+			// recorded epoch matches the start of its stream.
 			switch outcome {
 			case journal.OfferTaken:
 				ss.stats.records.Add(uint64(offers[i].Records))
@@ -277,6 +281,7 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 }
 
 func (ss *serverSession) proposeOffers(ctx context.Context, offers []*journal.Offer) (*journal.Accepted, error) {
+	// The backlog limiter throttles proposals of new records.
 	ss.backlog.Wait(ctx, ss.class)
 	value, err := ss.proposeThrottled(ctx, ledger.Command{
 		Kind: journal.KindAccept,
@@ -367,6 +372,7 @@ func (ss *serverSession) handleHead(ctx context.Context, head *journal.Signed) e
 	if err != nil {
 		return err
 	}
+	// No receipt is sent for a head that is not held. Unless the head may be in the archive, check for a conflict.
 	if !held {
 		if !archived {
 			return ss.haltIfDiverged(ctx, head)
@@ -395,9 +401,10 @@ func (ss *serverSession) handleHead(ctx context.Context, head *journal.Signed) e
 	})
 }
 
-// waitForHead waits until this node's replica has reached a signed head, and reports whether the head is held. The wait
-// is needed because a follower acknowledges a batch before it applies it. The child sends each head only once per
-// session, so a replica that does not catch up ends the session.
+// waitForHead waits until this node's replica has reached a signed head. It reports whether the head is held in the
+// ledger, and whether it may be in the archive instead. The wait is needed because a follower acknowledges a batch
+// before it applies it. The child sends each head only once per session, so a replica that does not catch up ends the
+// session.
 func (ss *serverSession) waitForHead(ctx context.Context, head *journal.Signed) (held, archived bool, err error) {
 	timeout := time.After(wire.ReceiptTimeout / 2)
 	point := chainPoint{seq: head.Seq, head: head.Head}
@@ -429,7 +436,8 @@ func (ss *serverSession) haltedMessage(stream journal.Stream) string {
 		ss.peer.Site, ss.cfg.Site, stream))
 }
 
-// haltIfDiverged halts a stream if the chain held here cannot be the one that its origin signed.
+// haltIfDiverged halts a stream if the chain held here cannot be the one that its origin signed. A halted stream
+// accepts no records until an operator resumes it.
 func (ss *serverSession) haltIfDiverged(ctx context.Context, head *journal.Signed) error {
 	differs, state, err := readHeadConflict(ss.cfg.Ledger, head)
 	// Disputed is nonzero if the stream is already halted.
@@ -502,10 +510,14 @@ func (ss *serverSession) handleHello(ctx context.Context, hello *wire.UploadHell
 	return ss.conn.Write(&wire.UploadDown{Body: &wire.UploadDown_Ends{Ends: answer}})
 }
 
-// ensureEpoch makes sure that an announced epoch of a stream is recorded in the ledger. An epoch needs a grant, a
-// signed statement in which its origin's parent recognizes it. This site grants the epochs of a direct child. Any other
-// epoch must come with its grant. The result is the grant to send to the child, or nil if the child needs none. Fields
-// named Life hold an epoch ID, a hash that distinguishes two epochs with the same number.
+// ensureEpoch makes sure that an announced epoch of a stream is recorded in the ledger. It returns the grant to send to
+// the child, or nil if the child needs none.
+//
+// An epoch needs a grant, a signed statement in which its origin's parent recognizes it. This site grants the epochs of
+// a direct child. Any other epoch must come with its grant.
+//
+// Fields named Life hold an epoch ID, a hash that distinguishes two epochs with the same number. A grant stores this ID
+// in its Head field.
 func (ss *serverSession) ensureEpoch(
 	ctx context.Context, info streamInfo, announced *wire.Life,
 ) (*journal.Signed, error) {
@@ -538,6 +550,7 @@ func (ss *serverSession) ensureEpoch(
 	if err != nil {
 		return nil, err
 	}
+	// checkGrant returns the kind of command with which to record the grant.
 	kind, err := checkGrant(ss.cfg.Ledger, grant, info.Origin == ss.peer.Site)
 	if err != nil { // avoid a commit that would be refused anyway
 		return nil, wire.Refuse(wire.CodeBusy, "%w", err)

@@ -23,13 +23,22 @@ const (
 	retryAfter         = time.Minute
 )
 
-// session is one connection to the parent, for one class. One goroutine sends and one receives. mu guards the state
-// that they share.
+// session is one connection to the parent site, which uploads the journal's records of one class. One goroutine sends
+// and one receives. mu guards the state that they share.
 //
-// A hello announces streams (which the wire and journal types call Lanes). The parent replies with its ends: the ranges
-// of each stream's hash chain that it holds. A head is the chain's hash after a record, and a chain point is a sequence
-// number with its head. A position counts records in the journal of the whole class. The window limits the bytes that
-// are sent but not yet acknowledged.
+// The code uses these terms:
+//
+// A stream holds the records of one origin site, one class and one epoch, linked in a hash chain. The wire and journal
+// types call a stream a Lane. An epoch is one unbroken period of a site's history; the site starts a new one when its
+// history has forked.
+//
+// A head is the chain's hash after a record. A chain point is a sequence number together with its head. A position
+// counts records in the journal of the whole class, across all streams.
+//
+// A hello is a message that announces streams. The parent answers it with its ends, which are the ranges (branches) of
+// each stream that it holds.
+//
+// The window is the limit on the bytes that are sent but not yet acknowledged.
 type session struct {
 	*Client
 	conn   *wire.Conn
@@ -48,23 +57,24 @@ type session struct {
 	inFlight           []sentBatch      // unacknowledged batches, in order
 	inFlightBytes      [numSources]int  // their bytes, by source
 	pacer              pacer
-	recentBytesByChild map[identity.Site]int // bytes recently sent for each child
+	recentBytesByChild map[identity.Site]int // bytes recently sent for each child site
 	windowFull         bool                  // the backlog exceeds the window
 	lastBatchNumber    uint64
-	refusedSince       time.Time // when the first stream or run was suspended; used only by send
-	headsDue           time.Time // when to look for heads to sign; zero if there are none
+	refusedSince       time.Time // when the wait to retry a refused stream or a skipped run began; used only by send
+	headsDue           time.Time // when to next send signed heads for the delivered records; zero if none are pending
 	waitingSince       time.Time // time of the last reply, or of a request sent while none was pending
 	backlogCursor      cursor    // backlogCursor ascends from the last position known to be delivered.
 	// newestCursor starts near the journal's end. It is in use only while backlogCursor.end is nonzero.
 	newestCursor cursor
-	// unsavedStatements holds the parent's grants and receipts that have yet to be stored in the ledger.
+	// unsavedStatements holds the parent's signed statements that have yet to be stored in the ledger. A grant
+	// recognizes an epoch, and a receipt confirms that the parent holds a stream up to a record.
 	unsavedStatements []*journal.Signed
 	suspectedForks    []*streamState // own streams in which the parent holds a head that is not ours
 	firstSkipped      skippedRun     // written only by send
 }
 
-// skippedRun is the lowest position that was skipped because its run (a range of entries archived as one segment file)
-// could not be read.
+// skippedRun identifies the first archived records that could not be read and were skipped. A run is a range of journal
+// entries that is archived as one segment file.
 type skippedRun struct {
 	run      *journal.Run // nil if nothing was skipped
 	position uint64
@@ -87,7 +97,7 @@ type batchSource int
 const (
 	sourceOldest    batchSource = iota // the cursor that ascends from the last delivered position
 	sourceNewest                       // the cursor over the newest records
-	sourceFairShare                    // a child that would otherwise wait behind another child's bulk
+	sourceFairShare                    // batches of a child site that would otherwise wait behind another child's large backlog
 	numSources
 )
 
@@ -114,8 +124,8 @@ func (s *session) send(ctx context.Context) error {
 	}
 }
 
-// begin finds the starting position and announces all streams. Fully delivered streams are included, because a parent
-// that was restored from a backup has older ends for those too.
+// begin finds the starting position and announces all streams. It includes the streams that were already fully
+// delivered, because a parent that was restored from a backup may have lost their last records.
 func (s *session) begin() error {
 	state, err := readClass(s.cfg.Ledger, s.class)
 	if err != nil {
@@ -309,12 +319,14 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 		if p.err != nil {
 			return progressed, p.err
 		}
+		// p holds the messages that planFromCursor has chosen to send next.
 		if err := s.writePlan(p); err != nil {
 			return progressed, err
 		}
 		progressed = progressed || p.progressed
 	}
 	s.mu.Lock()
+	// While this class is busy, the sessions of less urgent classes limit themselves to yieldBytes.
 	s.busy[s.class.Rank()].Store(progressed || len(s.inFlight) > 0)
 	s.mu.Unlock()
 	return progressed, nil
@@ -409,9 +421,12 @@ func (s *session) runLedgerTasks(ctx context.Context) error {
 	return nil
 }
 
-// checkFork examines one of this site's own streams for which the parent holds a head that is not ours. Either this
-// replica lags, or another instance has written under the site's name, from a copy of its disk or before a restore. In
-// the latter case new records get a new epoch. Records that only this site holds are still uploaded.
+// checkFork examines one of this site's own streams in which the parent holds a head that this replica does not know.
+// There are two possible causes. Either this replica lags behind its site, or another instance has written under the
+// site's name: a copy of the site's disk, or the site itself before a restore.
+//
+// In the second case the history has forked, so checkFork starts a new epoch for new records. The records of the old
+// epoch that only this site holds are still uploaded.
 func (s *session) checkFork(ctx context.Context, stream *streamState) error {
 	// Fresh waits until this replica has caught up, which rules out lag.
 	if err := s.cfg.Fresh(ctx); err != nil {
@@ -447,6 +462,7 @@ func (s *session) matchOwnHeads(stream journal.Stream, parentEnds journal.Ends) 
 		points = append(points, chainPoint{seq: branch.Last, head: branch.After})
 	}
 	held, _, archived, err := readChainPoints(s.cfg.Ledger, stream, points)
+	// If part of the stream is archived, look in the archive (cfg.Away) for the points that the ledger does not hold.
 	if err != nil || !archived || s.cfg.Away == nil {
 		return held, err
 	}

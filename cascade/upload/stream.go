@@ -7,11 +7,15 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// phase is the upload state of one stream.
+// phase is the state of one record stream's upload to the parent site.
+//
+// The records of a stream form a hash chain, and a head is the chain's hash after a given record. A site may hold
+// several unbroken ranges of the chain, called branches. The list of a site's branches is called its ends
+// (journal.Ends). The parent acknowledges batches by replying with its ends.
 type phase uint8
 
 const (
-	phaseHello   phase = iota // waiting for the parent's ends
+	phaseHello   phase = iota // waiting for the parent's first list of branches
 	phaseReady                // batches may be sent
 	phaseAsking               // waiting to learn which chain points the parent holds
 	phaseResync               // a reply was unexpected; waiting until no batch is in flight
@@ -34,21 +38,23 @@ func hasEndAt(e journal.Ends, p chainPoint) bool {
 	return false
 }
 
-// streamState is a session's view of one record stream. A stream consists of branches (unbroken ranges of its hash
-// chain), which journal.Ends lists. A position counts records in the journal of the whole class, not within one stream.
+// streamState is a session's view of one record stream. Sequence numbers count the records within the stream. Positions
+// count the records in this site's journal, in which all streams of one class (a type of record) are interleaved.
 type streamState struct {
-	journal.Lane                  // the stream
-	child           identity.Site // the child whose share of the link the stream uses
-	phase           phase
-	parentEnds      journal.Ends          // the parent's ends once all batches in flight are acknowledged
-	ownHeads        map[journal.Hash]bool // heads in parentEnds that are also in our own chains
-	heldByParent    map[journal.Hash]bool // the parent's replies about chain points; valid while its ends are as expected
+	journal.Lane               // the stream
+	child        identity.Site // the child site whose share of the upload bandwidth this stream uses
+	phase        phase
+	parentEnds   journal.Ends          // the branches that the parent will have once all batches in flight are acknowledged
+	ownHeads     map[journal.Hash]bool // the heads in parentEnds that this site holds too
+	heldByParent map[journal.Hash]bool // whether the parent holds each head that it was asked about; valid only while its ends match parentEnds
+	// asked lists the chain points of the pending request to the parent.
 	asked           []chainPoint
-	delivered       journal.Ends // pieces of our chains that the parent holds
+	delivered       journal.Ends // the ranges of this site's branches that the parent holds
 	inFlight        int          // unacknowledged batches
 	firstSkipped    uint64       // lowest position that was skipped; 0 if none
-	firstUnsendable uint64       // lowest position that does not fit the parent's branches; 0 if none
-	heads           headProgress
+	firstUnsendable uint64       // lowest position that cannot be sent because it does not fit the parent's branches; 0 if none
+	// heads tracks which signed heads have been sent to the parent.
+	heads headProgress
 }
 
 // skip marks a position to be retried later.
@@ -77,9 +83,12 @@ func (s *streamState) classify(link journal.Link, localEnds journal.Ends) journa
 	return journal.Missing
 }
 
-// markSent records link as sent. If link opens a new branch, expectedEndsHash is the hash of the ends that the parent
-// must have to accept it. ok is false if no further branch can be opened. One branch is reserved for older records, so
-// the cursor over the newest records may not use the last one.
+// markSent records link as sent. If link does not extend one of the parent's branches, it opens a new branch. The
+// parent accepts that only if its ends have the hash expectedEndsHash, which is otherwise nil.
+//
+// The number of branches is limited, and ok is false if no further branch can be opened. A session may run two cursors,
+// one over the newest records and one over the backlog. The last branch is reserved for the backlog, so it is
+// unavailable if fromNewestCursor is set.
 func (s *streamState) markSent(link journal.Link, fromNewestCursor bool) (expectedEndsHash *journal.Hash, ok bool) {
 	extends := slices.ContainsFunc(s.parentEnds, func(branch journal.Link) bool {
 		return branch.Last+1 == link.First && branch.After == link.Before
@@ -106,8 +115,8 @@ func (s *streamState) markSent(link journal.Link, fromNewestCursor bool) (expect
 	return expectedEndsHash, true
 }
 
-// reset adopts the parent's ends once no batch is in flight. ours[i] reports whether the end of theirs[i] is in our own
-// chains.
+// reset replaces parentEnds with theirs, the ends that the parent has reported. It is called once no batch is in
+// flight. ours[i] reports whether this site also holds the head at which theirs[i] ends.
 func (s *streamState) reset(theirs journal.Ends, ours []bool) {
 	s.phase = phaseReady
 	s.parentEnds = theirs
@@ -123,7 +132,7 @@ func (s *streamState) reset(theirs journal.Ends, ours []bool) {
 // cursor iterates over the journal of a class in order of position.
 type cursor struct {
 	next    uint64 // position of the first entry not yet examined
-	end     uint64 // position where another cursor started; 0 if there is none
+	end     uint64 // for the backlog cursor, the position at which the cursor over the newest records started; otherwise 0
 	pending []*journal.Entry
 }
 

@@ -12,8 +12,12 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// view runs f on the journal's bucket, and names the subject in any error. The subjects below, like the journal's
-// types, call a stream a "lane" and an epoch a "life".
+// view runs f on the journal's bucket, and names the subject in any error.
+//
+// The journal stores records in streams. A stream is the hash chain of one site's records of one class in one epoch,
+// which is a numbered generation of that site's ledger. A head is the hash of a chain up to some sequence number, and a
+// branch is an unbroken range of a stream. The error texts below and some of the journal's names say "lane" for a
+// stream and "life" for an epoch.
 func view(handle *ledger.Handle, subject string, f func(b *bbolt.Bucket) error) error {
 	if err := handle.View(f); err != nil {
 		return fmt.Errorf("reading %s: %w", subject, err)
@@ -53,8 +57,8 @@ func readPage(handle *ledger.Handle, class wire.Class, from uint64, maxBytes int
 	return page, err
 }
 
-// readNewestStart returns the position of the newest records if more than maxBytes follow position from. Otherwise it
-// returns 0.
+// readNewestStart supports sending the newest records ahead of a large backlog. If more than maxBytes of records follow
+// position from, it returns the position that lies about newestBytes before the journal's end. Otherwise it returns 0.
 func readNewestStart(handle *ledger.Handle, class wire.Class, from, maxBytes uint64) (start uint64, err error) {
 	err = view(handle, "a journal", func(b *bbolt.Bucket) error {
 		backlogBytes, err := journal.BytesFrom(b, class, from)
@@ -92,7 +96,7 @@ func readFollowing(handle *ledger.Handle, stream journal.Stream, p chainPoint) (
 // streamInfo is the local state of a stream, as needed to send or answer a hello.
 type streamInfo struct {
 	*journal.LaneState                     // the stream's state
-	epochs             []journal.EpochInfo // the recorded epochs that have the stream's epoch number
+	epochs             []journal.EpochInfo // all recorded epochs with the stream's epoch number; different epochs can share a number
 }
 
 func readStream(handle *ledger.Handle, stream journal.Stream) (out streamInfo, err error) {
@@ -112,9 +116,9 @@ func readStream(handle *ledger.Handle, stream journal.Stream) (out streamInfo, e
 	return out, err
 }
 
-// readChainPoints reports which of the given points of a stream's hash chain this site holds. From the same snapshot it
-// returns the stream's ends, which are the ranges of the chain held here. archived is true if some points can only be
-// looked up in archive segments.
+// readChainPoints reports, for each of the given points of a stream's hash chain, whether this site holds it. It also
+// returns ends, the branches of the stream that this site holds, read in the same transaction. archived is true if some
+// point was not found but may be in an archive segment, which this function does not search.
 func readChainPoints(
 	handle *ledger.Handle, stream journal.Stream, points []chainPoint,
 ) (held []bool, ends journal.Ends, archived bool, err error) {
@@ -138,7 +142,8 @@ func readChainPoints(
 	return held, ends, archived, err
 }
 
-// readHeadConflict reports whether a signed head contradicts the stream's chain here, and returns the stream's state.
+// readHeadConflict reports whether a signed head contradicts this site's copy of the stream. It also returns the
+// stream's state.
 func readHeadConflict(handle *ledger.Handle, s *journal.Signed) (differs bool, state *journal.StreamState, err error) {
 	err = view(handle, "lane "+s.Lane.String(), func(b *bbolt.Bucket) (err error) {
 		state, err = journal.StreamOf(b, s.Lane)
@@ -160,8 +165,9 @@ func readOwnEpoch(handle *ledger.Handle) (origin identity.Site, epoch uint32, er
 	return origin, epoch, err
 }
 
-// checkGrant returns the kind of command that stores a grant (a parent's signed recognition of a site's epoch), or the
-// reason why the grant cannot be stored now. isDirectChild is true if the epoch belongs to a direct child.
+// checkGrant checks whether a grant can be stored now. A grant is a parent's signed recognition of a site's epoch.
+// checkGrant returns the kind of ledger command that stores the grant, or the reason for refusing it. isDirectChild is
+// true if the epoch belongs to a direct child.
 func checkGrant(handle *ledger.Handle, grant *journal.Signed, isDirectChild bool) (kind uint16, refused error) {
 	if err := view(handle, "the lives on record", func(b *bbolt.Bucket) error {
 		if isDirectChild {
@@ -176,8 +182,9 @@ func checkGrant(handle *ledger.Handle, grant *journal.Signed, isDirectChild bool
 	return kind, refused
 }
 
-// readHead returns the newest head (chain hash) of a stream that its origin signed. It returns nil if the stream's
-// branches overlap: two epochs then share the stream, and the parent may hold the other one.
+// readHead returns the newest head of a stream that the stream's origin site has signed. It returns nil if the stream's
+// branches overlap. In that case two instances of the origin have continued the same stream, and the parent may hold
+// the other instance's records.
 func readHead(handle *ledger.Handle, stream journal.Stream) (newest *journal.Signed, err error) {
 	err = view(handle, "signed heads", func(b *bbolt.Bucket) error {
 		list, err := journal.Statements(b, journal.StatementHead, stream)
