@@ -1,6 +1,8 @@
 package wire
 
-// Check implements Message.
+// Check implements Message. Two sites exchange ActsFrames to replicate their logs of acts (see [Act.Check]). In a
+// hello, "held" is how far the sender has received the other site's log. A page carries the next acts of the sender's
+// log, the certificate chains for their signatures, and the log position that it has "reached".
 func (f *ActsFrame) Check() error {
 	switch b := f.GetBody().(type) {
 	case *ActsFrame_Hello:
@@ -17,13 +19,15 @@ func (f *ActsFrame) Check() error {
 	return malformed("body", "missing or unknown")
 }
 
-// Check implements Checker.
+// Check implements Checker. A LogPlace is a position in a site's log of acts: a sequence number, and the digest
+// ("head") of the log up to there.
 func (p *LogPlace) Check() error {
 	return firstError(checkPositive("seq", p.GetSeq()), checkDigest("head", p.GetHead()))
 }
 
-// Check implements Checker. An act is something that a person did about a case, at the case's home site or at a site
-// above it.
+// Check implements Checker. An act records something that a person did about a case. "home" is the site that owns the
+// case. "origin" is the site where the act was done: the home site or a site above it. "mark" is a tag by which only
+// the origin can recognize the act as its own.
 func (a *Act) Check() error {
 	return firstError(
 		checkName("topic", a.GetTopic()),

@@ -1,6 +1,6 @@
 package wire
 
-// Limits on a site's health in a summary, and on the streams that a query answer lists as held.
+// Limits on the health report that a site sends to its parent.
 const (
 	HealthBytesMax        = 4 << 10
 	HealthProblemsMax     = 10
@@ -9,7 +9,8 @@ const (
 	HeldStreamsMax = 32
 )
 
-// Check implements Checker.
+// Check implements Checker. SiteBytesMax, the size limit of a site code, also serves as the limit for short status
+// words here and in SiteProblem.
 func (h *SiteHealth) Check() error {
 	if h == nil {
 		return malformed("health", "missing")

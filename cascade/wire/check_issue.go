@@ -36,6 +36,8 @@ func (d *IssueDown) Check() error {
 	return malformed("body", "missing or unknown")
 }
 
+// checkDocumentKey checks the three fields that identify a document. A document is a signed policy that a site issues
+// to the sites below it. IssueDown messages carry documents to a child site, and IssueUp messages carry its replies.
 func checkDocumentKey(issuer, kind, name string) error {
 	return firstError(checkSite("issuer", issuer), checkName("kind", kind), checkName("name", name))
 }
@@ -49,6 +51,7 @@ func (d *Document) Check() error {
 		checkLen("body_digest", d.GetBodyDigest(), DigestBytes),
 		checkPositive("signature", uint64(len(d.GetSignature()))),
 		checkMax("signature: bytes", len(d.GetSignature()), 256),
+		// The certificate chain is required.
 		checkChain("chain", d.GetChain(), true),
 		checkMax("terms: bytes", len(d.GetTerms()), TermsBytesMax),
 	)
@@ -61,6 +64,7 @@ func (d *Document) Check() error {
 		}
 	}
 	switch {
+	// The terms say where and when the document is in force.
 	case proto.Unmarshal(d.Terms, &Terms{}) != nil:
 		return malformed("terms", "do not decode")
 	case d.BodySize > DocumentBodyBytesMax:
@@ -88,7 +92,8 @@ func (v *DocumentVersion) Check() error {
 		checkPositive("version", v.GetVersion()))
 }
 
-// Check implements Checker. Only the first hello must carry a version; see CheckVersion.
+// Check implements Checker. It does not check the protocol version. A child may send several hellos, and only the first
+// must carry that version; see CheckVersion.
 func (h *IssueHello) Check() error {
 	return firstError(
 		checkMax("have", len(h.GetHave()), HelloVersionsMax),
@@ -131,6 +136,7 @@ func (s *DocumentState) Check() error {
 func (r *StateReport) Check() error {
 	return firstError(
 		checkLen("log", r.GetLog(), IDBytes),
+		// Through is the number of the last change in the sender's log that the report covers.
 		checkPositive("through", r.GetThrough()),
 		checkMax("states", len(r.GetStates()), ReportStatesMax),
 		checkEach("states", r.GetStates()),

@@ -1,6 +1,10 @@
 package wire
 
 // Check implements Message. The frame must have exactly one valid body.
+//
+// A child site uploads records to its parent in UploadUp frames. The records form streams, called lanes in the
+// protocol. A stream is the hash chain of the records of one class from one origin site in one epoch (a numbered
+// generation of that site's journal). A "head" is the chain's hash after a given record.
 func (u *UploadUp) Check() error {
 	switch b := u.GetBody().(type) {
 	case *UploadUp_Hello:
@@ -15,7 +19,7 @@ func (u *UploadUp) Check() error {
 	return malformed("body", "missing or unknown")
 }
 
-// Check implements Message.
+// Check implements Message. UploadDown is a frame from the parent to the child.
 func (d *UploadDown) Check() error {
 	switch b := d.GetBody().(type) {
 	case *UploadDown_Ends:
@@ -39,7 +43,8 @@ func (h *UploadHello) Check() error {
 	)
 }
 
-// Check implements Checker. A Lane names a record stream, and its Lives are the epochs that share the stream.
+// Check implements Checker. A Lane names a stream. Its Lives identify the epochs that use the stream's epoch number;
+// normally there is only one.
 func (l *Lane) Check() error {
 	return firstError(
 		checkSite("origin", l.GetOrigin()),
@@ -50,12 +55,14 @@ func (l *Lane) Check() error {
 	)
 }
 
-// Check implements Checker. A Life holds the ID of an epoch and, if the epoch has been granted, the grant.
+// Check implements Checker. A Life holds the unique ID of an epoch. It also holds the grant, once there is one: the
+// signed statement by which the origin's parent accepts the epoch.
 func (l *Life) Check() error {
 	return firstError(checkDigest("life", l.GetLife()), checkOptional("grant", l.GetGrant()))
 }
 
-// Check implements Checker.
+// Check implements Checker. UploadEnds is the parent's answer to a hello or to batches. It says which records the
+// parent holds, and which batches it refused.
 func (e *UploadEnds) Check() error {
 	return firstError(
 		checkPositive("version", uint64(e.GetVersion())),
@@ -66,7 +73,7 @@ func (e *UploadEnds) Check() error {
 	)
 }
 
-// Check implements Checker. LaneEnds lists the branches (Strands) of one stream that the parent holds.
+// Check implements Checker. LaneEnds lists the ranges (Strands) of one stream that the parent holds.
 func (e *LaneEnds) Check() error {
 	if e.GetCode() <= 0 {
 		return malformed("code", "missing")
@@ -82,7 +89,8 @@ func (e *LaneEnds) Check() error {
 	)
 }
 
-// Check implements Checker. A Strand is a branch: an unbroken range of a stream's hash chain.
+// Check implements Checker. A Strand is an unbroken range of a stream's hash chain. "before" and "after" are the
+// chain's hashes before its first record and after its last.
 func (s *Strand) Check() error {
 	if s.GetLast() < s.GetFirst() {
 		return malformed("last", "%d is before %d", s.GetLast(), s.GetFirst())
@@ -99,7 +107,7 @@ func (r *Refusal) Check() error {
 	return firstError(checkPositive("number", r.GetNumber()), checkText("reason", r.GetReason(), TextBytesMax))
 }
 
-// Check implements Checker.
+// Check implements Checker. UploadAsk asks whether the parent holds the given positions (Places) of one stream.
 func (a *UploadAsk) Check() error {
 	return firstError(
 		checkSite("origin", a.GetOrigin()),
@@ -115,12 +123,13 @@ func (p *Place) Check() error {
 	return firstError(checkPositive("seq", p.GetSeq()), checkDigest("head", p.GetHead()))
 }
 
-// Check implements Checker.
+// Check implements Checker. UploadHeld answers an UploadAsk, with one boolean for each position.
 func (h *UploadHeld) Check() error {
 	return firstError(checkMax("held", len(h.GetHeld()), AskPlacesMax), inField("ends", h.GetEnds().Check()))
 }
 
-// Check implements Checker. It checks only the size; cascade/journal decodes the content.
+// Check implements Checker. A Statement is a site's signed assertion about a stream. Only its size is checked here;
+// cascade/journal decodes the content.
 func (s *Statement) Check() error {
 	return firstError(checkPositive("signed", uint64(len(s.GetSigned()))),
 		checkMax("signed: bytes", len(s.GetSigned()), StatementBytesMax))
@@ -128,7 +137,7 @@ func (s *Statement) Check() error {
 
 // Check implements Checker. The records are validated when they are unpacked.
 func (b *Batch) Check() error {
-	// The limit leaves room to add record counts without overflow.
+	// This limit ensures that adding a record count to the sequence number cannot overflow.
 	if b.GetFirstSeq() > 1<<62 {
 		return malformed("first_seq", "%d is out of range", b.FirstSeq)
 	}
@@ -137,6 +146,7 @@ func (b *Batch) Check() error {
 	if hasGap == hasRecords {
 		return malformed("packed", "a batch has either records or a gap")
 	}
+	// "seen" is an optional hash of the ranges that the sender last saw the parent report.
 	if len(b.GetSeen()) != 0 && len(b.GetSeen()) != DigestBytes {
 		return malformed("seen", "%d bytes, want none or %d", len(b.Seen), DigestBytes)
 	}
@@ -151,7 +161,7 @@ func (b *Batch) Check() error {
 	)
 }
 
-// Check implements Checker.
+// Check implements Checker. A Gap stands in for records that the site "by" has discarded.
 func (g *Gap) Check() error {
 	if g == nil {
 		return malformed("", "missing")

@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// Short names of the generated constants.
+// These are short names for the generated constants of Class. A class is a category of the records that a site uploads
+// to its parent.
 const (
 	ClassAlert          = Class_CLASS_ALERT
 	ClassIncident       = Class_CLASS_INCIDENT
@@ -41,8 +42,8 @@ func (c Class) Rank() int {
 	return len(byPriority)
 }
 
-// Urgent reports whether records of the class bypass an unreachable tier. That applies to cases and to alerts of the
-// two highest severities.
+// Urgent reports whether records of the class are sent to a site further up while the parent is unreachable. That
+// applies to warnings, incidents, tickets and alarms. Alarms are the alerts of the two highest severities.
 func (c Class) Urgent() bool { return c.Rank() <= ClassAlarm.Rank() }
 
 // Valid reports whether c is a possible class number, known here or not. A class is stored in one byte.

@@ -3,7 +3,7 @@ package wire
 import "time"
 
 // Limits on the data that one peer may send or one table may store. Senders observe them and receivers enforce them;
-// see each message's Check. Units come last in the names.
+// see each message's Check method. A name gives the subject first and then the unit, as in FrameBytesMax.
 const (
 	// FrameBytesMax caps one frame of any interface, before it is allocated.
 	FrameBytesMax = 640 << 10
@@ -19,18 +19,21 @@ const (
 	// DigestBytes is the length of an SM3 digest or fingerprint.
 	DigestBytes = 32
 
-	// HelloStreamsMax caps the streams of one UploadHello and of its reply. More streams need more hellos.
+	// HelloStreamsMax caps the streams of one UploadHello and of its reply. More streams need more hellos. A stream is
+	// the hash chain of one site's records of one class in one epoch. An epoch is a generation of a site's chains; a
+	// restored site begins a new one.
 	HelloStreamsMax = 256
-	// BranchesMax caps the branches (unbroken stretches) of one stream that a site holds.
+	// BranchesMax caps the branches of one stream that a site holds. A branch is an unbroken range of the stream's
+	// records.
 	BranchesMax = 8
 	// EpochsMax caps the epochs that share one stream because they began in the same second.
 	EpochsMax = 16
-	// AskPlacesMax caps the chain points in one UploadAsk.
+	// AskPlacesMax caps the positions in a stream's hash chain that one UploadAsk asks about.
 	AskPlacesMax = 64
 	// WindowBatches and WindowBytes cap the unacknowledged batches and bytes of one session.
 	WindowBatches = 256
 	WindowBytes   = 1 << 20
-	// StatementBytesMax caps a signed statement with its certificates.
+	// StatementBytesMax caps a statement that a site has signed about a stream, with its certificates.
 	StatementBytesMax = 1024 + ChainCertsMax*(CertBytesMax+4)
 	// GapReasonBytesMax caps the text that explains why records were dropped.
 	GapReasonBytesMax = 200
@@ -50,7 +53,7 @@ const (
 	CertBytesMax  = 8 << 10
 	// SecretsBytesMax caps the encrypted secrets that a new node receives.
 	SecretsBytesMax = 64 << 10
-	// SummaryBytesMax caps a summary.
+	// SummaryBytesMax caps a summary, a site's description of itself and the sites below it.
 	SummaryBytesMax = 128 << 10
 	// SummarySitesMax caps the sites of a summary, SiteNodesMax the nodes of each.
 	SummarySitesMax = 4096
@@ -58,20 +61,20 @@ const (
 	// InvitesMax caps the invites that a site stores. The oldest unusable ones are evicted first.
 	InvitesMax = 4096
 
-	// DocumentBodyBytesMax caps a document's body.
+	// DocumentBodyBytesMax caps a document's body. A document is a signed policy that is sent down the tree of sites.
 	DocumentBodyBytesMax = 64 << 20
 	// DocumentChunkBytes is the size of a body's pieces on the wire and in the ledger; a
 	// body up to one chunk travels inside its document.
 	DocumentChunkBytes = 256 << 10
 	// DocumentTargetsMax caps a document's targets.
 	DocumentTargetsMax = 1024
-	// TermsBytesMax caps a document's terms, which name sites.
+	// TermsBytesMax caps a document's terms, which say where and when it is in force. They may list many sites.
 	TermsBytesMax = 96 << 10
 	// HelloVersionsMax caps the versions of one IssueHello.
 	HelloVersionsMax = 1024
 	// DocumentsMax caps the documents (issuer, kind, name) one site holds.
 	DocumentsMax = 16 << 10
-	// ReportStatesMax caps the states of one report.
+	// ReportStatesMax caps the document states, such as applied or refused, in one StateReport.
 	ReportStatesMax = 512
 
 	// QueryExprBytesMax caps a query's expression.
