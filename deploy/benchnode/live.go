@@ -102,7 +102,7 @@ func (b *bench) live(ctx context.Context) error {
 func highestRate(
 	rate float64, trial func(rate float64) (sendRate, float64, error),
 ) (best sendRate, limited bool, err error) {
-	lost := false // an earlier trial lost packets, so the rate is being lowered
+	lowering := false // an earlier trial lost packets, so the rate is being lowered
 	for {
 		got, captured, err := trial(rate)
 		switch {
@@ -114,13 +114,13 @@ func highestRate(
 		case captured < 1 && rate == 0:
 			rate = max(got.packets*captured/rateStep, rateMin)
 		case captured < 1:
-			lost = true
+			lowering = true
 			rate = got.packets / rateStep
 			if rate < rateMin {
 				return sendRate{}, false, fmt.Errorf("it loses packets even at %.0f a second", got.packets)
 			}
 		// The first trial without loss while lowering the rate ends the search.
-		case lost:
+		case lowering:
 			return got, false, nil
 		// Nothing was lost, but the sender ran at full speed or missed the requested rate.
 		case rate == 0 || got.packets < 0.95*rate:

@@ -39,7 +39,7 @@ func (b *bench) replay(ctx context.Context) error {
 	for _, c := range order {
 		costs[c] = make([]cost, b.rounds)
 	}
-	if err := b.replayRounds(ctx, order, costs); err != nil {
+	if err := b.runReplayRounds(ctx, order, costs); err != nil {
 		return err
 	}
 	fmt.Print("\nCPU seconds for the replayed capture, without start-up and the loading of rules. A node's are those of all its processes until every event is stored.\n\n" +
@@ -62,19 +62,19 @@ func (b *bench) replay(ctx context.Context) error {
 			formatSpread("%.0f", events))
 	}
 	if b.has(withNode) && b.has(withDetect) && b.has(withSM3) {
-		var floor []float64
+		var lowerBound []float64
 		for round, roundCost := range costs[withNode] {
-			floor = append(floor, (costs[withSM3][round].cpu+roundCost.engines)/costs[withDetect][round].cpu)
+			lowerBound = append(lowerBound, (costs[withSM3][round].cpu+roundCost.engines)/costs[withDetect][round].cpu)
 		}
 		fmt.Printf("\nFloor for the node, (`detect` with SM3 + the store's engines) ÷ `detect`: %s\n",
-			formatSpread("%.2f", floor))
+			formatSpread("%.2f", lowerBound))
 	}
 	return nil
 }
 
-// replayRounds fills costs. A node is nearly idle while it waits for its store's flush, so the next contestant runs
+// runReplayRounds fills costs. A node is nearly idle while it waits for its store's flush, so the next contestant runs
 // meanwhile.
-func (b *bench) replayRounds(ctx context.Context, order []string, costs map[string][]cost) error {
+func (b *bench) runReplayRounds(ctx context.Context, order []string, costs map[string][]cost) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	var storing sync.WaitGroup
