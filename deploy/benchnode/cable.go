@@ -21,6 +21,8 @@ func (n *node) checkLinkDown(ctx context.Context) error {
 			return err == nil && len(s.Capture) == 1 && s.Capture[0].State == want
 		}
 	}
+	// The capture link is a veth pair. The node captures on soakIn, and soakOut is the far end. Each step sets the far
+	// end up or down, and then waits for one effect.
 	for _, step := range []struct {
 		farEnd, what string
 		happened     func() bool

@@ -19,7 +19,8 @@ const (
 	nodeMemory  = "memory of the node"
 	childMemory = "memory of its children"
 
-	// A size counts as flat if it grows from the third quarter to the last by at most 5% plus this many bytes.
+	// A size counts as flat if its median grows by at most 5% plus a fixed allowance from the third quarter of the
+	// samples to the last. These constants are the allowances for memory and for files, in bytes.
 	memorySlack = 32 * mib
 	fileSlack   = mib
 )
@@ -44,11 +45,11 @@ func (n *node) sample() sample {
 }
 
 // evaluateGrowth returns a table of the samples. It also returns an error unless every size is flat in the second half
-// and within its bound, if it has one. It compares medians, because memory and journals fluctuate. A bound may be
-// exceeded by a quarter, because quotas are enforced between writes and files grow in steps.
+// of the run and within its bound, if it has one. It compares medians, because memory and journals fluctuate. A bound
+// may be exceeded by 25%, because quotas are enforced between writes and files grow in steps.
 //
-// slack multiplies the growth that counts as flat. A run with slack above 1 is too short to reach the bounds, so
-// bounded sizes may still grow.
+// slack is a factor for memorySlack and fileSlack. A value above 1 is for short runs, which do not reach the bounds, so
+// a size that has a bound may then still grow.
 func evaluateGrowth(samples []sample, bounds map[string]int64, slack int64) (string, error) {
 	if len(samples) < 8 {
 		return "", fmt.Errorf("%d samples are too few to judge", len(samples))

@@ -96,13 +96,16 @@ func (b *bench) live(ctx context.Context) error {
 	return nil
 }
 
-// highestRate raises the rate in steps until a trial loses packets, or lowers it until a trial does not. If rate is 0,
-// it starts from the rate that is captured at the sender's full speed. trial returns the fraction that was captured.
-// limited means that the sender could go no faster.
+// highestRate finds the highest packet rate without loss. Starting at rate, it raises the rate in steps until a trial
+// loses packets, or lowers it until a trial does not. If rate is 0, the first trial runs at the sender's full speed,
+// and the rate that was captured then becomes the starting point.
+//
+// trial sends at the given rate, and returns the rate achieved and the fraction of packets captured. limited reports
+// whether the sender could go no faster.
 func highestRate(
 	rate float64, trial func(rate float64) (sendRate, float64, error),
 ) (best sendRate, limited bool, err error) {
-	lowering := false // an earlier trial lost packets, so the rate is being lowered
+	lowering := false // an earlier trial lost packets
 	for {
 		got, captured, err := trial(rate)
 		switch {
@@ -210,6 +213,7 @@ func addVeth(ctx context.Context, out, in string, mtu int) error {
 }
 
 func (b *bench) listenDetect(ctx context.Context, l *liveTarget, dir, in string) error {
+	// The command logs its statistics every second, and l.count reads them from that log. eve is its alert output.
 	cmd, eve, err := b.detectCommand(ctx, dir, "--interface", in, "--stats", "1")
 	if err != nil {
 		return err
@@ -263,7 +267,7 @@ func (b *bench) listenNode(ctx context.Context, l *liveTarget, in string) error 
 		}
 		return c, err
 	}
-	l.check = func() error { // flows keep timing out, so the search may find more
+	l.check = func() error { // Check that the node's events can be found by a query. The query may find more than were counted, because flows keep timing out and produce further events.
 		s, err := n.status(ctx)
 		if err != nil {
 			return err

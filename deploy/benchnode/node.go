@@ -49,8 +49,8 @@ func (s *nodeStatus) shed() uint64 {
 	return n
 }
 
-// startNode initializes and starts a node. Extra settings have the form KEY=VALUE, where the prefix DATA/ in a value
-// means the data directory.
+// startNode initializes and starts a node. builtin enables the built-in detections. Extra settings have the form
+// KEY=VALUE, where the prefix DATA/ in a value means the data directory.
 func (b *bench) startNode(ctx context.Context, builtin bool, settings ...string) (*node, error) {
 	data, err := os.MkdirTemp(b.dir, "node")
 	if err != nil {
@@ -91,6 +91,9 @@ func (b *bench) startNode(ctx context.Context, builtin bool, settings ...string)
 	return n, nil
 }
 
+// loadRules waits until the node is ready, issues the rules as a policy, and waits until they are applied and the node
+// is idle. The node is ready once it is the leader, its event store has started for every class of events and, with
+// builtin, its built-in scenarios are loaded.
 func (n *node) loadRules(ctx context.Context, rules string, builtin bool) error {
 	err := n.waitUntil(ctx, "the node was ready", 300*time.Millisecond, func() bool {
 		s, err := n.status(ctx)

@@ -25,11 +25,12 @@ const storeFlushWait = 15 * time.Second
 
 // cost holds the measurements of one replay.
 type cost struct {
-	cpu, engines   float64 // CPU seconds of all processes, and the share of the event store's engines
+	cpu, engines   float64 // CPU seconds of all processes, and the part of them used by the event store's child processes
 	alerts, events uint64
 }
 
-// replay measures the CPU time for the capture. Every contestant (program under test) is restarted for each round.
+// replay measures the CPU time that each contestant (program under test) needs for the capture file, and prints a
+// table. Every contestant is restarted for each round.
 func (b *bench) replay(ctx context.Context) error {
 	order := slices.DeleteFunc([]string{withNode, withBuiltin, withDetect, withSM3, withSuricata}, func(c string) bool {
 		notInstalled := c == withSuricata && b.suricata == nil
@@ -61,6 +62,8 @@ func (b *bench) replay(ctx context.Context) error {
 			formatSpread("%.2f", engines), formatSpread("%.2f", ratio), formatSpread("%.0f", alerts),
 			formatSpread("%.0f", events))
 	}
+	// A node does at least the work of detect with SM3 file hashing, and also stores events. The sum of these two costs
+	// is therefore a lower bound for the node's cost.
 	if b.has(withNode) && b.has(withDetect) && b.has(withSM3) {
 		var lowerBound []float64
 		for round, roundCost := range costs[withNode] {
@@ -72,8 +75,8 @@ func (b *bench) replay(ctx context.Context) error {
 	return nil
 }
 
-// runReplayRounds fills costs. A node is nearly idle while it waits for its store's flush, so the next contestant runs
-// meanwhile.
+// runReplayRounds runs every contestant once per round, and fills costs. After its replay, a node is nearly idle while
+// it waits for its event store to flush, so the next contestant starts during that wait.
 func (b *bench) runReplayRounds(ctx context.Context, order []string, costs map[string][]cost) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
@@ -88,7 +91,7 @@ func (b *bench) runReplayRounds(ctx context.Context, order []string, costs map[s
 			err := warmPageCache(b.pcap)
 			switch {
 			case err != nil:
-			// The error is reported below.
+			// The page cache could not be warmed. The error is reported after the switch.
 			case c == withDetect, c == withSM3:
 				*into, err = b.replayDetect(ctx, c == withSM3)
 			case c == withSuricata:
@@ -132,7 +135,8 @@ func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (co
 	if err != nil {
 		return nil, err
 	}
-	// The node's child processes are the engines of its event store.
+	// cpu returns the CPU seconds of the node's own process and of its child processes. The children are the engines of
+	// its event store.
 	ownBefore, enginesBefore := n.cpu()
 	var job struct {
 		State  string
@@ -177,8 +181,8 @@ func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (co
 	}, nil
 }
 
-// detectCommand prepares `fengsui detect` with a node's settings. Its EVE output goes to a file in dir, which the
-// caller must close.
+// detectCommand prepares `fengsui detect` with the settings that a node uses. The command's EVE output goes to a file
+// in dir. The caller must close the returned file.
 func (b *bench) detectCommand(ctx context.Context, dir string, args ...string) (*exec.Cmd, *os.File, error) {
 	eve, err := os.Create(filepath.Join(dir, "eve.json"))
 	cmd := exec.CommandContext(ctx, b.program, append([]string{
@@ -197,8 +201,9 @@ func (b *bench) detectCommand(ctx context.Context, dir string, args ...string) (
 	return cmd, eve, err
 }
 
-// replayDetect passes an empty capture on a pipe before the real one. Once detect has read the pipe, its rules are
-// known to be loaded.
+// replayDetect measures `fengsui detect`, without the time that it takes to load its rules. To find that time, it first
+// passes an empty capture on a pipe. detect reads the pipe only after its rules are loaded, and goes on to the real
+// capture when the pipe is closed.
 func (b *bench) replayDetect(ctx context.Context, sm3 bool) (cost, error) {
 	dir, err := os.MkdirTemp(b.dir, withDetect)
 	if err != nil {

@@ -22,6 +22,7 @@ import (
 )
 
 const (
+	// These are the two ends of a veth pair. Packets are sent on soakOut, and the node captures them on soakIn.
 	soakOut, soakIn    = "send0", "capture0"
 	soakSyslog         = "127.0.0.1:5514" // the port is free, because the network namespace is private
 	packetsPerLogLine  = 100
@@ -49,10 +50,12 @@ var soakLimits = []string{
 	"limits.rule_counters=2000", "limits.business_actors=1000", "limits.alert_groups=2000",
 }
 
-// soakBounds limits the data that grows by design until it reaches a limit, which takes about an hour.
+// soakBounds gives the size limit of each file or directory of the node that grows by design. Reaching these limits
+// takes about an hour.
 var soakBounds = map[string]int64{
-	"events":     256 * mib,
-	"evidence":   32 * mib,
+	"events":   256 * mib,
+	"evidence": 32 * mib,
+	// This file stores observations, and has the two observation limits above.
 	"shelves.db": (16 + 16) * mib,
 	"archive":    (6 + 6) * mib, // the quota, plus a new segment until the oldest is deleted
 	"store":      128 * mib,
@@ -151,6 +154,7 @@ func (b *bench) feed(
 			now := n.sample()
 			afterSample()
 			samples = append(samples, now)
+			// Report progress twelve times per run.
 			if len(samples)%(soakSamples/12) == 0 {
 				progress("soak, %s: node %d MiB, children %d MiB", time.Since(began).Round(time.Second),
 					now[nodeMemory]/mib, now[childMemory]/mib)
