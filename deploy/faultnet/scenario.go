@@ -10,7 +10,7 @@ import (
 type Environment interface {
 	Machines() int
 	Running(machine int) bool
-	Detect(machine, alerts int)
+	RaiseAlerts(machine, alerts int)
 	Advance(time.Duration)
 
 	Cut(a, b int)
@@ -45,7 +45,7 @@ func (s *Scenario) Play(rounds int) {
 	for range rounds {
 		for m := range s.Env.Machines() {
 			if s.Env.Running(m) && s.Rand.IntN(2) == 0 {
-				s.Env.Detect(m, 1+s.Rand.IntN(40))
+				s.Env.RaiseAlerts(m, 1+s.Rand.IntN(40))
 			}
 		}
 		s.Env.Advance(milliseconds(s.Rand.IntN(2) * s.Rand.IntN(200)))

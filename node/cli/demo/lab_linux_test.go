@@ -153,9 +153,9 @@ func (m *machines) grow(seed uint64) {
 // seen.
 func (m *machines) move() {
 	const from, moved = 3, 5
-	m.Detect(moved, 0)
+	m.RaiseAlerts(moved, 0)
 	m.Cut(from, moved)
-	m.Detect(moved, 0)
+	m.RaiseAlerts(moved, 0)
 	m.Kill(moved)
 	m.Start(moved)
 	m.RestoreLinks()
@@ -165,7 +165,7 @@ func (m *machines) move() {
 	})
 	m.books.moved = map[string]string{county: otherCity}
 	m.tell("%s is moved from %s to %s", county, city, otherCity)
-	m.Detect(moved, 0)
+	m.RaiseAlerts(moved, 0)
 }
 
 func (m *machines) upgrade() {
@@ -205,8 +205,8 @@ func (m *machines) node(i int, fate string) *Node {
 	return m.lab.Nodes[i]
 }
 
-// Detect lets a county see the whole capture; the tiers above see no traffic.
-func (m *machines) Detect(i, _ int) {
+// RaiseAlerts lets a county see the whole capture; the tiers above see no traffic.
+func (m *machines) RaiseAlerts(i, _ int) {
 	if n := m.lab.Nodes[i]; parentOf(n.Site) != province {
 		m.must(m.books.replay(m.ctx, n, m.pcap))
 	}

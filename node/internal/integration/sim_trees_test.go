@@ -127,17 +127,17 @@ func (s *sim) balanced() error {
 // simStage lets a story play with simulated machines.
 type simStage struct{ *sim }
 
-func (s simStage) Machines() int            { return len(s.nodes) }
-func (s simStage) Running(m int) bool       { return s.nodes[m].node != nil }
-func (s simStage) Detect(m, alerts int)     { s.nodes[m].detect(alerts) }
-func (s simStage) Advance(d time.Duration)  { s.pass(d) }
-func (s simStage) Cut(a, b int)             { s.net.SetCut(s.nodes[a].cfg.Listen, s.nodes[b].cfg.Listen, true) }
-func (s simStage) RestoreLinks()            { s.lines() }
-func (s simStage) Impair(f faultnet.Faults) { s.net.Impair(f.Loss, f.Delay); s.net.SetJitter(f.Jitter) }
-func (s simStage) Stop(m int)               { s.nodes[m].off() }
-func (s simStage) Kill(m int)               { s.nodes[m].crash() }
-func (s simStage) Wipe(m int)               { s.nodes[m].wipe() }
-func (s simStage) Start(m int)              { s.nodes[m].on() }
+func (s simStage) Machines() int             { return len(s.nodes) }
+func (s simStage) Running(m int) bool        { return s.nodes[m].node != nil }
+func (s simStage) RaiseAlerts(m, alerts int) { s.nodes[m].detect(alerts) }
+func (s simStage) Advance(d time.Duration)   { s.pass(d) }
+func (s simStage) Cut(a, b int)              { s.net.SetCut(s.nodes[a].cfg.Listen, s.nodes[b].cfg.Listen, true) }
+func (s simStage) RestoreLinks()             { s.lines() }
+func (s simStage) Impair(f faultnet.Faults)  { s.net.Impair(f.Loss, f.Delay); s.net.SetJitter(f.Jitter) }
+func (s simStage) Stop(m int)                { s.nodes[m].off() }
+func (s simStage) Kill(m int)                { s.nodes[m].crash() }
+func (s simStage) Wipe(m int)                { s.nodes[m].wipe() }
+func (s simStage) Start(m int)               { s.nodes[m].on() }
 
 // lines mends every cut line.
 func (s *sim) lines() {
