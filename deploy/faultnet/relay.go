@@ -60,7 +60,8 @@ type front struct {
 	conversations map[netip.AddrPort]*conversation
 }
 
-// conversation holds the upstream socket and fault state of one sender.
+// conversation holds the state of one sender. upstream is its socket to the target. up decides the loss, duplication
+// and delay of its packets to the target, and down does the same for the replies.
 type conversation struct {
 	peer     netip.AddrPort
 	upstream *net.UDPConn
@@ -250,6 +251,7 @@ func (r *Relay) relayReplies(f *front, c *conversation) {
 
 // forward applies the current faults to one packet. It copies b if the packet is delayed.
 func (r *Relay) forward(b []byte, s *shaper, send func([]byte) error) {
+	// There is one delay for each copy to send: none for a lost packet, and several for a duplicated one.
 	delays := s.nextDelays(*r.faults.Load())
 	if r.cut.Load() {
 		r.wasCut.Add(1)

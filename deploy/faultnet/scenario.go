@@ -48,6 +48,7 @@ func (s *Scenario) Play(rounds int) {
 				s.Env.RaiseAlerts(m, 1+s.Rand.IntN(40))
 			}
 		}
+		// In half of the rounds the fault follows at once, and otherwise within 200 ms.
 		s.Env.Advance(milliseconds(s.Rand.IntN(2) * s.Rand.IntN(200)))
 		s.injectFault()
 		s.Env.Advance(milliseconds(s.Rand.IntN(20_000)))
@@ -71,6 +72,7 @@ func (s *Scenario) injectFault() {
 		s.Env.RestoreLinks()
 	case 3:
 		s.Impaired++
+		// Lose up to 9 % of the packets and delay them by up to 200 ms. Half of the time, also add jitter.
 		s.Env.Impair(Faults{
 			Loss:   float64(s.Rand.IntN(10)) / 100,
 			Delay:  milliseconds(s.Rand.IntN(200)),
@@ -79,6 +81,7 @@ func (s *Scenario) injectFault() {
 	case 4, 5:
 		switch {
 		case !s.Env.Running(a):
+			// One restart in four begins with corrupted state.
 			if s.Rand.IntN(4) == 0 {
 				s.Wiped++
 				s.Env.Wipe(a)
