@@ -1,10 +1,13 @@
 // Package release names builds and puts versions in order.
 //
-// The file VERSION holds the number of this source tree. Between releases it ends in "-dev", and a build adds the time
-// of its commit, so that development builds are ordered among themselves and before the release they lead to.
-// In an export without a repository, the commit and its time come from the file COMMIT, which git archive fills in.
-// The script describe prints the same name for the Makefile.
-// The file commits.txt gives numbers to the releases that call themselves by their commit.
+// The file VERSION holds the version number of this source tree. Between releases the number ends in "-dev", and a
+// build appends the time of its commit. Development builds therefore sort by that time, and before the release that
+// they lead to.
+//
+// In an export without a repository, the commit and its time come from the file COMMIT, which git archive fills in. The
+// shell script named "describe" prints the same build name for the Makefile.
+//
+// Some releases report a commit hash as their version. The file commits.txt maps those commits to version numbers.
 package release
 
 import (
@@ -62,8 +65,8 @@ func Compare(a, b string) Order {
 	return Unknown
 }
 
-// isUndated reports whether two development builds lead to the same release, and the first lacks the time of its
-// commit.
+// isUndated reports whether number and other are development builds of the same release, and only other has a commit
+// time. Such builds cannot be ordered.
 func isUndated(number, other string) bool {
 	return strings.HasSuffix(number, devSuffix) && strings.HasPrefix(other, number+".")
 }
@@ -152,7 +155,8 @@ func readRepositorySource(settings []debug.BuildSetting) (source, bool) {
 	}, true
 }
 
-// readExportedSource reads the file COMMIT. Outside an export, that holds a placeholder.
+// readExportedSource parses the content of the file COMMIT. Outside an export, the file holds a placeholder, and the
+// result is false.
 func readExportedSource(text string) (source, bool) {
 	commit, unixTime, _ := strings.Cut(strings.TrimSpace(text), " ")
 	seconds, err := strconv.ParseInt(unixTime, 10, 64)
