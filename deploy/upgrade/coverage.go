@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	// MinSettle is the shortest trial. The supervisor needs it to stop a program that lacks sources or rules
+	// MinHealthyFor is the shortest trial. The supervisor needs it to stop a program that lacks sources or rules
 	// before that program declares itself healthy.
-	MinSettle = 4 * time.Second
+	MinHealthyFor = 4 * time.Second
 
 	coveragePollInterval = 500 * time.Millisecond
 )
@@ -85,7 +85,7 @@ func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, started Sta
 		case <-ticker.C:
 		}
 		trialEnded := !d.isOnTrial(started)
-		current, err := readCoverageWithin(ctx, inspector, trial.Within)
+		current, err := readCoverageWithin(ctx, inspector, trial.HealthyDeadline)
 		if err != nil {
 			if !trialEnded {
 				continue // it is still starting
@@ -93,7 +93,7 @@ func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, started Sta
 			if silentSince.IsZero() {
 				silentSince = time.Now()
 			}
-			if ctx.Err() == nil && time.Since(silentSince) >= trial.Within {
+			if ctx.Err() == nil && time.Since(silentSince) >= trial.HealthyDeadline {
 				return &coverageError{fmt.Errorf("did not report its sources and rules: %w", err)}
 			}
 			continue

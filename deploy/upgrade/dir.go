@@ -37,11 +37,11 @@ type Release struct {
 type Trial struct {
 	Release
 	// Order identifies the upgrade order, the request to upgrade, that began this trial.
-	Order        int64          `json:"order"`
-	HealthyFor   time.Duration  `json:"settle"` // it must be continuously healthy for this long
-	Within       time.Duration  `json:"within"` // deadline, counted from its start
-	HealthBefore map[string]int `json:"before"` // severity of each health check under the previous program
-	Starts       int            `json:"starts"`
+	Order           int64          `json:"order"`
+	HealthyFor      time.Duration  `json:"settle"` // it must be continuously healthy for this long
+	HealthyDeadline time.Duration  `json:"within"` // deadline, counted from its start
+	HealthBefore    map[string]int `json:"before"` // severity of each health check under the previous program
+	Starts          int            `json:"starts"`
 
 	Coverage *Coverage `json:"coverage,omitempty"` // of the previous program; nil if that release does not record it
 }

@@ -207,7 +207,7 @@ func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 	if s.Trial != nil {
 		// Allow twice the trial's deadline. By then a working program has evaluated itself, and can report its own
 		// reason for failing.
-		deadline = time.After(2 * s.Trial.Within)
+		deadline = time.After(2 * s.Trial.HealthyDeadline)
 	}
 	if s.Trial != nil && s.Trial.Coverage != nil {
 		watcher.Go(func() {
@@ -230,7 +230,7 @@ func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 			if d.isOnTrial(s) {
 				_ = cmd.Process.Kill() // fails only if it has just exited
 				<-ended                //nolint:errcheck // it says that it was killed
-				return fmt.Errorf("no word from it in %s", 2*s.Trial.Within)
+				return fmt.Errorf("no word from it in %s", 2*s.Trial.HealthyDeadline)
 			}
 		}
 	}

@@ -40,7 +40,7 @@ func try(t *testing.T, d Dir, version, program string, within time.Duration) {
 	t.Helper()
 	r, err := d.Stage(packed(t, version, runtime.GOARCH, program))
 	check(t, err)
-	check(t, d.Begin(Trial{Release: r, Order: 1, Within: within}))
+	check(t, d.Begin(Trial{Release: r, Order: 1, HealthyDeadline: within}))
 }
 
 // upgraded is a node with 1.0.0 installed, on which 2.0.0 has proved itself.
@@ -108,7 +108,7 @@ func TestAnUpgradeIsInterruptedAtEachStep(t *testing.T) {
 	if files, _ := filepath.Glob(d.Path("*" + filePrefix + "*")); len(files) != 2 {
 		t.Errorf("programs: %v", files)
 	}
-	check(t, d.Begin(Trial{Release: r, Within: time.Hour}))
+	check(t, d.Begin(Trial{Release: r, HealthyDeadline: time.Hour}))
 	for i := range startsMax {
 		ctx, cancel := context.WithCancel(t.Context())
 		_ = d.Supervise(ctx, Supervisor{Version: "1.0.0", Stdout: interrupter(cancel)}) // sleep does not stop in order

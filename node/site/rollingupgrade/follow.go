@@ -141,9 +141,9 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	}
 	// The node must stay healthy for at least MinSettle, which gives the supervisor time to compare the two programs'
 	// coverage. Within, the deadline of the trial, is extended by the same amount.
-	extension := max(upgrade.MinSettle-o.HealthyFor, 0)
+	extension := max(upgrade.MinHealthyFor-o.HealthyFor, 0)
 	trial := upgrade.Trial{
-		Release: f.staged, Order: o.ID, HealthyFor: o.HealthyFor + extension, Within: o.Within + extension,
+		Release: f.staged, Order: o.ID, HealthyFor: o.HealthyFor + extension, HealthyDeadline: o.Within + extension,
 		HealthBefore: map[string]int{}, Coverage: &coverage,
 	}
 	if err := f.Site.ReportStage(ctx, o, Trying, ""); err != nil {
@@ -237,7 +237,7 @@ func (f *Follower) superviseTrial(ctx context.Context, t *upgrade.Trial) error {
 	began := time.Now()
 	healthySince := time.Now()
 	reason := "it was too slow"
-	for time.Since(began) < t.Within {
+	for time.Since(began) < t.HealthyDeadline {
 		for _, c := range f.Health(ctx) {
 			before, known := t.HealthBefore[c.Name]
 			// A check is unhealthy if it is worse than before the upgrade, or if it is new and failing.
@@ -264,7 +264,7 @@ func (f *Follower) superviseTrial(ctx context.Context, t *upgrade.Trial) error {
 		}
 	}
 	f.Logger.Error("the new version is not healthy: rolling back", "version", t.Version, "why", reason)
-	if err := f.Dir.Fail(fmt.Sprintf("was not healthy within %s (%s)", t.Within, reason)); err != nil {
+	if err := f.Dir.Fail(fmt.Sprintf("was not healthy within %s (%s)", t.HealthyDeadline, reason)); err != nil {
 		return err
 	}
 	return upgrade.ErrSwitch
