@@ -10,8 +10,9 @@ import (
 )
 
 const (
-	// MinHealthyFor is the shortest trial. The supervisor needs it to stop a program that lacks sources or rules
-	// before that program declares itself healthy.
+	// MinHealthyFor is the lower bound of Trial.HealthyFor, the time for which an upgraded program must stay healthy
+	// before it is accepted. It gives the supervisor time to stop a program that lacks sources or rules before that
+	// program declares itself healthy.
 	MinHealthyFor = 4 * time.Second
 
 	coveragePollInterval = 500 * time.Millisecond
@@ -70,8 +71,9 @@ type coverageError struct{ reason error }
 
 func (e *coverageError) Error() string { return e.reason.Error() }
 
-// watchCoverage compares the program on trial with its predecessor. The program may be an earlier release that makes no
-// such check, so its own confirmation is not enough. It returns nil when the trial has passed or ctx has ended.
+// watchCoverage compares the coverage of the program on trial with that of its predecessor. The program's own
+// confirmation is not enough, because it may be an earlier release that makes no such check. watchCoverage returns nil
+// when the trial has passed or ctx has ended.
 func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, started State) error {
 	trial := started.Trial
 	ticker := time.NewTicker(coveragePollInterval)
@@ -85,6 +87,8 @@ func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, started Sta
 		case <-ticker.C:
 		}
 		trialEnded := !d.isOnTrial(started)
+		// trial.Within is the time limit of the whole trial. It also serves as the timeout of one query, and as the
+		// time for which the program may fail to answer after the trial has ended.
 		current, err := readCoverageWithin(ctx, inspector, trial.HealthyDeadline)
 		if err != nil {
 			if !trialEnded {

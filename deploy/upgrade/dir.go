@@ -21,7 +21,8 @@ const (
 	spareBytes = 512 << 20 // disk space that staging must leave free for the ledger
 )
 
-// Dir is the directory of a node's programs. It is created on first use.
+// Dir is the directory that holds the programs that a node has received through upgrades. It is created on first use.
+// The program that was originally installed stays outside it, and acts as a supervisor that runs the current release.
 type Dir string
 
 // In returns the Dir inside a node's data directory.
@@ -36,23 +37,23 @@ type Release struct {
 // Trial is a release that is being tested before it becomes current.
 type Trial struct {
 	Release
-	// Order identifies the upgrade order, the request to upgrade, that began this trial.
+	// Order is the ID of the upgrade request that began this trial.
 	Order           int64          `json:"order"`
-	HealthyFor      time.Duration  `json:"settle"` // it must be continuously healthy for this long
-	HealthyDeadline time.Duration  `json:"within"` // deadline, counted from its start
+	HealthyFor      time.Duration  `json:"settle"` // time for which the release must stay healthy
+	HealthyDeadline time.Duration  `json:"within"` // time from its start by which it must have done so
 	HealthBefore    map[string]int `json:"before"` // severity of each health check under the previous program
 	Starts          int            `json:"starts"`
 
-	Coverage *Coverage `json:"coverage,omitempty"` // of the previous program; nil if that release does not record it
+	Coverage *Coverage `json:"coverage,omitempty"` // sources and rules of the previous program; nil if unknown
 }
 
-// State is the content of the state file. Its format must stay compatible, because the installed program may be years
-// older than the one that it runs.
+// State is the content of the state file. Its format must stay compatible, because the installed program reads it, and
+// may be years older than the release that it runs.
 type State struct {
-	Installed string   `json:"installed,omitempty"` // version of the supervisor
+	Installed string   `json:"installed,omitempty"` // version of the installed program
 	Current   *Release `json:"current,omitempty"`   // nil = the installed program
 	Trial     *Trial   `json:"trial,omitempty"`
-	Order     int64    `json:"order,omitempty"`   // the upgrade order whose trial ended last
+	Order     int64    `json:"order,omitempty"`   // ID of the upgrade request whose trial ended last
 	Failure   string   `json:"failure,omitempty"` // reason for the rollback; empty if there was none
 }
 

@@ -11,21 +11,22 @@ import (
 	"fengsui/federation/durable"
 )
 
-// installationFile is separate from the state file, because earlier releases drop unknown fields when they rewrite that
-// file.
+// installationFile is the name of the file that holds the Installation. The record is not part of the upgrade state
+// file, because earlier releases drop unknown fields when they rewrite the state file.
 const installationFile = "installation.json"
 
-// Installation records when the installed program was installed, so that upgrade orders from before that time can be
-// recognized.
+// Installation records when the current program was installed. The record is used to recognize upgrade orders (a site's
+// instructions to upgrade) that were issued before the installation.
 type Installation struct {
 	Program string    `json:"program"`        // version of the installed program
-	Since   time.Time `json:"since,omitzero"` // its first start on this data; zero if that is not known
-	// OldOrders holds, for each issuing site, the upgrade order that is known to predate Since, regardless of clocks.
+	Since   time.Time `json:"since,omitzero"` // first start of that version with this data directory; zero if unknown
+	// OldOrders maps an issuing site to the ID of an order that is known to predate Since. Storing the ID keeps the
+	// order recognized as old even if the clock is changed later.
 	OldOrders map[string]int64 `json:"old_orders,omitempty"`
 }
 
-// Installation reads the record. A missing or damaged one is returned empty: it is then made again, as after a
-// reinstallation.
+// Installation reads the record. It returns an empty record if the file is missing or damaged. The caller then creates
+// a new record, as after a reinstallation.
 func (d Dir) Installation() (Installation, error) {
 	data, err := os.ReadFile(d.Path(installationFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -8,8 +8,8 @@ import (
 	"syscall"
 )
 
-// tie makes the kernel kill a child when this process dies. The kernel watches the thread that starts the child, so
-// that thread stays locked until release is called.
+// tie makes the kernel kill cmd's process when this process dies. The kernel sends the signal as soon as the thread
+// that started the child exits. The calling goroutine therefore stays locked to its thread until release is called.
 func tie(cmd *exec.Cmd) (release func()) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	runtime.LockOSThread()
@@ -29,8 +29,9 @@ func owned(dir string) error {
 	return nil
 }
 
-// ExecTied replaces this supervised process with a program that still dies with the supervisor. The kernel keeps that
-// setting for each thread, and only the thread that calls exec remains.
+// ExecTied replaces this supervised process with another program, which is still killed when the supervisor dies. The
+// parent-death signal is a setting of each thread, and only the thread that calls exec survives. ExecTied therefore
+// sets the signal again on that thread.
 func ExecTied(program string, args, environ []string) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()

@@ -21,24 +21,26 @@ import (
 const (
 	// EnvRelease is set for a supervised program, and holds the version of its bundle.
 	EnvRelease = "SUPERVISED_RELEASE"
-	// EnvChecksCoverage is set if the supervisor compares sources and rules during a trial.
+	// EnvChecksCoverage is set if the supervisor checks coverage. Coverage is the traffic and log sources that a node
+	// monitors and the rules that it applies; a new release must not lose any of them.
 	EnvChecksCoverage = "SUPERVISOR_CHECKS_COVERAGE"
 	// ExitSwitch is the exit code for ErrSwitch.
 	ExitSwitch = 75
 )
 
 const (
-	startsMax = 3 // per trial, so that a program that crashes the machine is not restarted forever
-	// StopBudget is how long a node may take to stop: more than the budgets of its services together, less than the
-	// unit's TimeoutStopSec.
+	startsMax = 3 // per trial of a new release, so that one that crashes the machine is not restarted forever
+	// StopBudget is how long a node may take to stop. It is longer than the stop timeouts of all its services together,
+	// and shorter than TimeoutStopSec in the systemd unit.
 	StopBudget = 280 * time.Second
 )
 
 // ErrSwitch means that a different program must run next.
 var ErrSwitch = errors.New("another version takes over")
 
-// Supervisor configures the installed program in its role as the parent process of a release, which is a program from
-// an upgrade bundle. A new release first runs on trial, and is rolled back if that fails.
+// Supervisor configures the supervising process. The program that was installed from a package acts as the supervisor,
+// and runs a release (a program from an upgrade bundle) as its child. A new release first runs on trial, and is rolled
+// back if the trial fails.
 type Supervisor struct {
 	Version        string
 	Args, Environ  []string
@@ -88,9 +90,11 @@ func (d Dir) HasUnstartedTrial() bool {
 	return err == nil && s.Trial != nil && s.Trial.Starts == 0
 }
 
-// SuperviseTrial runs the release on trial as a child of the current release, and likewise each trial that follows. It
-// is for a machine whose installed program does not check coverage. That program holds the lock, and selects the next
-// release after ErrSwitch.
+// SuperviseTrial is for a machine whose installed program does not check coverage. There the current release acts as a
+// second supervisor: it runs the release on trial as its own child, and does the same for each trial that follows.
+//
+// SuperviseTrial does not lock the directory, because the installed program holds the lock. After ErrSwitch, the
+// installed program selects the next release.
 func (d Dir) SuperviseTrial(ctx context.Context, sup Supervisor) error {
 	for d.HasUnstartedTrial() {
 		var started State
@@ -139,8 +143,8 @@ func (d Dir) runAndEvaluate(ctx context.Context, sup Supervisor, s State) error 
 	return ErrSwitch
 }
 
-// selectRelease decides which program runs next. It writes nothing for a release that is already current, which must
-// start even on a full disk.
+// selectRelease decides which program runs next. installed is the version of the installed program. If there is no
+// trial and that version is unchanged, it writes nothing, so that the current release can start even on a full disk.
 func (d Dir) selectRelease(installed string) (State, error) {
 	s, err := d.State()
 	if err != nil {
@@ -160,7 +164,8 @@ func (d Dir) selectRelease(installed string) (State, error) {
 		if reinstalled && next.Current != nil && release.Compare(installed, next.Current.Version) != release.Older {
 			next.Current = nil // the installed package has caught up with the bundle
 		}
-		// Installing a package supersedes a trial that has already started.
+		// Installing a package supersedes a trial that has already started. Order records the upgrade order whose trial
+		// ended last.
 		if reinstalled && next.Trial != nil && next.Trial.Starts > 0 {
 			next.Order = next.Trial.Order
 			next.Trial = nil
@@ -175,7 +180,8 @@ func (d Dir) selectRelease(installed string) (State, error) {
 	return s, err
 }
 
-// isOnTrial reports whether the trial in started is still in progress.
+// isOnTrial reports whether a trial is still in progress. started is the state at the time when the release was
+// started.
 func (d Dir) isOnTrial(started State) bool {
 	s, _ := d.State() // the next selectRelease reports an unreadable state
 	return started.Trial != nil && s.Trial != nil && s.Trial.Order == started.Trial.Order
@@ -205,8 +211,8 @@ func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 	go func() { ended <- cmd.Wait() }()
 	var deadline <-chan time.Time
 	if s.Trial != nil {
-		// Allow twice the trial's deadline. By then a working program has evaluated itself, and can report its own
-		// reason for failing.
+		// Trial.Within is the time in which the release must prove healthy. Allow twice as long, so that a release that
+		// is still responsive can first report its own reason for failing.
 		deadline = time.After(2 * s.Trial.HealthyDeadline)
 	}
 	if s.Trial != nil && s.Trial.Coverage != nil {
