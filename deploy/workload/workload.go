@@ -30,7 +30,7 @@ const ConfigEnv = "FENGSUI_HEAT"
 // Parameters of the workload.
 const (
 	RecordBytes = 300
-	Window      = 8192 // records that the first hop has not acknowledged
+	Window      = 8192 // maximum number of records that the first server has not acknowledged
 	Clients     = 512  // concurrent writers in the cluster benchmark
 	maxInFlight = 4 * Window
 	steadyRate  = 10_000
@@ -41,7 +41,7 @@ const (
 // RunConfig is the configuration of one benchmark run.
 type RunConfig struct {
 	Hops int           // links between the sender's server and the receiver's; 0 selects a three-node cluster instead
-	Cut  bool          // the first link is cut for Time
+	Cut  bool          // if set, the first link is taken down for the duration Time
 	Time time.Duration // duration of each phase
 }
 
