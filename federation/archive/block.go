@@ -130,11 +130,11 @@ func (p *packer) open(f *Footer, i int, sealed []byte) ([]Batch, error) {
 
 // appendBatch encodes one batch: the stretch index and the record count (uvarints), the ingest time relative to the
 // previous batch (varint), the length (uvarint) and the body.
-func appendBatch(dst []byte, stretch int, b *Batch, prevIngest int64, length int) []byte {
+func appendBatch(dst []byte, stretch int, b *Batch, prevIngest int64, bodyLen int) []byte {
 	dst = binary.AppendUvarint(dst, uint64(stretch))
 	dst = binary.AppendUvarint(dst, uint64(b.Records))
 	dst = binary.AppendVarint(dst, b.Ingest-prevIngest)
-	dst = binary.AppendUvarint(dst, uint64(length))
+	dst = binary.AppendUvarint(dst, uint64(bodyLen))
 	return append(dst, b.Body...)
 }
 
@@ -185,7 +185,7 @@ func decodeBatches(f *Footer, i int, plain []byte) ([]Batch, error) {
 // records in one block.
 func (s *Stretch) firstSequenceIn(i int) uint64 {
 	sequence := s.First
-	for _, m := range s.marks {
+	for _, m := range s.parts {
 		if int(m.block) >= i {
 			break
 		}

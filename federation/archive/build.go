@@ -36,7 +36,7 @@ type Build struct {
 	file          *os.File
 	footer        Footer
 	openStretches map[stretchEnd]int // stretch indexes, by the point where each can be extended
-	written       int64
+	writtenBytes  int64
 
 	// The current block consists of frames followed by pending.
 	frames            []byte // already compressed
@@ -181,10 +181,10 @@ func (b *Build) extendStretch(batch *Batch, outline *Outline, length int) int {
 	s.Last, s.After = batch.Sequence+uint64(batch.Records)-1, outline.After
 	b.openStretches[stretchEnd{Lane: batch.Lane, sequence: s.Last + 1, head: s.After}] = i
 	block := uint32(len(b.footer.Blocks))
-	if n := len(s.marks); n == 0 || s.marks[n-1].block != block {
-		s.marks = append(s.marks, blockMark{block: block, before: outline.Before})
+	if n := len(s.parts); n == 0 || s.parts[n-1].block != block {
+		s.parts = append(s.parts, stretchPart{block: block, before: outline.Before})
 	}
-	m := &s.marks[len(s.marks)-1]
+	m := &s.parts[len(s.parts)-1]
 	m.records += batch.Records
 	if !outline.Gap {
 		m.bytes += uint32(length)
@@ -202,11 +202,11 @@ func (b *Build) flushBlock() error {
 	if _, err := b.file.Write(sealed); err != nil {
 		return fmt.Errorf("writing the segment of class %d, run %d: %w", b.run.Class, b.run.Number, err)
 	}
-	durable.WriteBack(b.file, b.written, int64(len(sealed)))
+	durable.WriteBack(b.file, b.writtenBytes, int64(len(sealed)))
 	b.block.Digest = gmcrypto.SM3(sealed)
 	b.block.length = uint32(len(sealed))
-	b.block.offset = b.written
-	b.written += int64(len(sealed))
+	b.block.offset = b.writtenBytes
+	b.writtenBytes += int64(len(sealed))
 	b.footer.Blocks = append(b.footer.Blocks, b.block)
 	b.startBlock(b.block.First + uint64(b.block.Records))
 	return nil
@@ -232,7 +232,7 @@ func (b *Build) Finish() (*Built, error) {
 	if err := b.a.commitFile(b.file, digest, sealed); err != nil {
 		return nil, err
 	}
-	return &Built{Digest: digest, Bytes: b.written + int64(len(sealed)) + trailerBytes, Footer: &b.footer}, nil
+	return &Built{Digest: digest, Bytes: b.writtenBytes + int64(len(sealed)) + trailerBytes, Footer: &b.footer}, nil
 }
 
 // Discard removes the temporary file, unless Finish has renamed it. It may be called at any time.

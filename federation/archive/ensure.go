@@ -35,11 +35,11 @@ func (a *Archive) Ensure(ctx context.Context, d Digest) error {
 
 // restore assembles the segment in a partial file, and then puts that file in place of the missing or damaged one.
 func (a *Archive) restore(ctx context.Context, d Digest) error {
-	sealed, err := a.loadSealedFooter(ctx, d)
+	sealedFooter, err := a.loadSealedFooter(ctx, d)
 	if err != nil {
 		return err
 	}
-	footer, err := a.openFooter(sealed)
+	footer, err := a.openFooter(sealedFooter)
 	if err != nil {
 		return err
 	}
@@ -57,7 +57,7 @@ func (a *Archive) restore(ctx context.Context, d Digest) error {
 	if err := a.quarantine(d); err != nil {
 		return err
 	}
-	return a.commitFile(part, d, sealed)
+	return a.commitFile(part, d, sealedFooter)
 }
 
 // fillBlocks writes all blocks to the partial file. It keeps each block that is already intact there, and otherwise
@@ -147,14 +147,14 @@ func (a *Archive) quarantine(d Digest) error {
 // Pieces implements Source for the segments stored on this node. Piece 0 is the encrypted footer, and piece i is
 // encrypted block i-1. If a piece is damaged, it is not served and the segment is marked for repair.
 func (a *Archive) Pieces(ctx context.Context, d Digest, first, count int, handle func(piece []byte) error) error {
-	sealed, err := a.readLocalFooter(d)
+	sealedFooter, err := a.readLocalFooter(d)
 	if err != nil {
 		if errors.Is(err, errLocalDamage) {
 			a.markDamaged(d)
 		}
 		return fmt.Errorf("%w: %w", ErrMissing, err)
 	}
-	footer, err := a.openFooter(sealed)
+	footer, err := a.openFooter(sealedFooter)
 	if err != nil {
 		return err
 	}
@@ -164,7 +164,7 @@ func (a *Archive) Pieces(ctx context.Context, d Digest, first, count int, handle
 			count, first)
 	}
 	for i := first; i < first+count; i++ {
-		piece := sealed
+		piece := sealedFooter
 		if i > 0 {
 			piece, err = a.readLocalBlock(a.path(d), &footer.Blocks[i-1])
 			if err != nil {

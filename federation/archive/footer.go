@@ -14,10 +14,10 @@ const (
 	tooManyIDRanges = 255 // stored instead of the count when it exceeds maxIDRanges
 	// These are the encoded sizes of the footer's entries, field by field (see appendEncoded). For a block and a
 	// stretch they are minimums.
-	blockEntryBytes = 4 + 32 + 4 + 4*8 + 1 + 1
-	idRangeBytes    = idProcessBytes + 2*idCounterBytes
-	markBytes       = 4 + 4 + 4 + 32
-	stretchBytes    = 1 + 4 + 8 + 32 + 4 + markBytes
+	blockEntryBytes  = 4 + 32 + 4 + 4*8 + 1 + 1
+	idRangeBytes     = idProcessBytes + 2*idCounterBytes
+	stretchPartBytes = 4 + 4 + 4 + 32
+	stretchBytes     = 1 + 4 + 8 + 32 + 4 + stretchPartBytes
 )
 
 // Span is a range of times in nanoseconds since 1970, both ends included.
@@ -96,11 +96,11 @@ type Stretch struct {
 	Lane                 // the stream
 	First, Last   uint64 // sequence numbers
 	Before, After Head
-	marks         []blockMark
+	parts         []stretchPart
 }
 
-// blockMark describes the part of a stretch that is in one block.
-type blockMark struct {
+// stretchPart describes the part of a stretch that is in one block.
+type stretchPart struct {
 	block   uint32
 	records uint32
 	bytes   uint32 // uncompressed size of the batches, excluding gaps
@@ -126,14 +126,14 @@ func (f *Footer) Records() uint64 {
 func (f *Footer) Shares() map[string]uint64 {
 	blockTotals := make([]uint64, len(f.Blocks))
 	for i := range f.Stretches {
-		for _, m := range f.Stretches[i].marks {
+		for _, m := range f.Stretches[i].parts {
 			blockTotals[m.block] += uint64(m.bytes)
 		}
 	}
 	shares := map[string]uint64{}
 	for i := range f.Stretches {
 		s := &f.Stretches[i]
-		for _, m := range s.marks {
+		for _, m := range s.parts {
 			if m.bytes > 0 {
 				storedBytes := uint64(f.Blocks[m.block].length)
 				share := storedBytes * uint64(m.bytes) / blockTotals[m.block]
@@ -184,7 +184,7 @@ func (f *Footer) Find(stream Stream, sequence uint64) []Place {
 			continue
 		}
 		firstInBlock := s.First
-		for _, m := range s.marks {
+		for _, m := range s.parts {
 			if sequence-firstInBlock < uint64(m.records) {
 				all = append(all, Place{Block: int(m.block), Sequence: firstInBlock, Before: m.before})
 				break
@@ -198,7 +198,7 @@ func (f *Footer) Find(stream Stream, sequence uint64) []Place {
 // HeadIn returns the chain head before a stretch's first batch in the given block. The caller can compute the later
 // heads from the batches.
 func (f *Footer) HeadIn(stretch, block int) Head {
-	for _, m := range f.Stretches[stretch].marks {
+	for _, m := range f.Stretches[stretch].parts {
 		if int(m.block) == block {
 			return m.before
 		}
@@ -240,8 +240,8 @@ func (f *Footer) appendEncoded(b []byte) []byte {
 		b = be.AppendUint32(b, s.Epoch)
 		b = be.AppendUint64(b, s.First)
 		b = append(b, s.After[:]...)
-		b = be.AppendUint32(b, uint32(len(s.marks)))
-		for _, m := range s.marks {
+		b = be.AppendUint32(b, uint32(len(s.parts)))
+		for _, m := range s.parts {
 			b = be.AppendUint32(b, m.block)
 			b = be.AppendUint32(b, m.records)
 			b = be.AppendUint32(b, m.bytes)
@@ -323,16 +323,16 @@ func (c *cursor) idRanges() []IDs {
 func (c *cursor) stretch(s *Stretch, blockRecords []uint64) error {
 	s.Origin = string(c.take(int(c.u8())))
 	s.Epoch, s.First, s.After = c.u32(), c.u64(), c.hash()
-	s.marks = make([]blockMark, c.count(markBytes, len(blockRecords)))
+	s.parts = make([]stretchPart, c.count(stretchPartBytes, len(blockRecords)))
 	records := uint64(0)
-	for i := range s.marks {
-		m := blockMark{block: c.u32(), records: c.u32(), bytes: c.u32(), before: c.hash()}
+	for i := range s.parts {
+		m := stretchPart{block: c.u32(), records: c.u32(), bytes: c.u32(), before: c.hash()}
 		blockExists := int64(m.block) < int64(len(blockRecords))
-		inBlockOrder := i == 0 || m.block > s.marks[i-1].block
+		inBlockOrder := i == 0 || m.block > s.parts[i-1].block
 		if c.failed || !blockExists || m.records == 0 || !inBlockOrder {
 			return fmt.Errorf("%w: its blocks are invalid", ErrDamaged)
 		}
-		s.marks[i] = m
+		s.parts[i] = m
 		blockRecords[m.block] += uint64(m.records)
 		records += uint64(m.records)
 	}
@@ -340,7 +340,7 @@ func (c *cursor) stretch(s *Stretch, blockRecords []uint64) error {
 	if c.failed || records == 0 || sequenceOverflows {
 		return fmt.Errorf("%w: it is empty or cut off", ErrDamaged)
 	}
-	s.Before = s.marks[0].before
+	s.Before = s.parts[0].before
 	s.Last = s.First + records - 1
 	return nil
 }

@@ -109,7 +109,7 @@ func (f *Footer) memorySize() int {
 		n += 144 + 32*len(f.Blocks[i].ids)
 	}
 	for i := range f.Stretches {
-		n += 160 + 40*len(f.Stretches[i].marks)
+		n += 160 + 40*len(f.Stretches[i].parts)
 	}
 	return n
 }
