@@ -31,25 +31,26 @@ const (
 )
 
 // Batch is one batch of journal records. The archive stores and returns it unchanged. Ingest is the time at which the
-// batch was ingested.
+// batch was ingested. Each batch belongs to one stretch, a contiguous part of a stream within a segment (one file of
+// the archive).
 type Batch struct {
-	Lane            // the stream
+	Lane            // the stream: the records of one origin in one epoch
 	Position uint64 // journal position of the first record
 	Sequence uint64 // sequence number of the first record in its stream
 	Records  uint32
 	Ingest   int64
 	Body     []byte
-	Stretch  int // index into Footer.Stretches, the contiguous parts of streams; set only when reading
+	Stretch  int // index into Footer.Stretches; set only when reading
 }
 
-// Outline is the metadata by which a batch is indexed. It is stored in the footer. Event is the range of the records'
-// event times, and Level is their highest severity.
+// Outline is the metadata by which a batch is indexed. It is stored in the segment's footer. Event is the range of the
+// records' event times, and Level is their highest severity.
 type Outline struct {
-	Before, After Head // heads of the stream's hash chain around the batch
+	Before, After Head // the hash of the stream's chain before and after the batch
 	Event         Span
 	Level         uint8
-	IDs           IDs  // zero if the ids come from several processes
-	Gap           bool // placeholder for records dropped under load: has no ids, and is not counted by Footer.Shares
+	IDs           IDs  // the records' IDs; zero if several processes generated them
+	Gap           bool // the batch stands in for records dropped under load, and has no IDs
 }
 
 // packer compresses and encrypts batches into blocks, and decodes them again. It is safe for concurrent use.
@@ -86,7 +87,8 @@ func (r Run) blockAAD(block int) []byte {
 // requested by its own digest.
 const footerAAD = "fengsui segment footer v1"
 
-// seal builds an encrypted block from already compressed frames and the uncompressed batches that follow them.
+// seal builds an encrypted block. Its content is frames, which holds zstd frames that are already compressed, followed
+// by batches, which holds encoded batches that are not compressed yet.
 func (p *packer) seal(run Run, block int, frames, batches []byte) []byte {
 	// The first byte is the encoding, initially encodingPlain. Run.Plain disables compression.
 	plaintext := append(make([]byte, 1, 1+len(frames)+len(batches)), frames...)
@@ -129,7 +131,8 @@ func (p *packer) open(f *Footer, i int, sealed []byte) ([]Batch, error) {
 }
 
 // appendBatch encodes one batch: the stretch index and the record count (uvarints), the ingest time relative to the
-// previous batch (varint), the length (uvarint) and the body.
+// previous batch (varint), bodyLen (uvarint) and the body. bodyLen exceeds len(b.Body) if the rest of the body follows
+// in a zstd frame (see Build.AddFrame).
 func appendBatch(dst []byte, stretch int, b *Batch, prevIngest int64, bodyLen int) []byte {
 	dst = binary.AppendUvarint(dst, uint64(stretch))
 	dst = binary.AppendUvarint(dst, uint64(b.Records))
@@ -181,8 +184,8 @@ func decodeBatches(f *Footer, i int, plain []byte) ([]Batch, error) {
 	return batches, nil
 }
 
-// firstSequenceIn returns the stretch's first sequence number in block i. Each of the stretch's marks counts its
-// records in one block.
+// firstSequenceIn returns the stretch's first sequence number in block i. s.marks has one element for each block that
+// holds records of the stretch, with the number of those records.
 func (s *Stretch) firstSequenceIn(i int) uint64 {
 	sequence := s.First
 	for _, m := range s.parts {

@@ -12,13 +12,14 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Run identifies a closed range of the journal of one record class.
+// Run identifies a range of records of one class in the journal. The range is closed, so it gains no more records. Each
+// run is archived as one segment file.
 type Run struct {
 	Class  uint8
 	Number uint64
 	First  uint64 // journal position of the first record
-	// Plain disables compression, because the compressed length would leak data that shares a block with
-	// attacker-controlled input.
+	// Plain disables compression. If a block mixes secret data with attacker-controlled input, its compressed length
+	// could leak the secret.
 	Plain bool
 }
 
@@ -29,13 +30,14 @@ type Built struct {
 	Footer *Footer
 }
 
-// Build writes one segment. After an error, only Discard may be called.
+// Build writes one segment: a file of encrypted blocks of batches, followed by an index (the footer). After an error,
+// only Discard may be called.
 type Build struct {
 	a             *Archive
 	run           Run
 	file          *os.File
 	footer        Footer
-	openStretches map[stretchEnd]int // stretch indexes, by the point where each can be extended
+	openStretches map[stretchEnd]int // indexes into footer.Stretches, by the point at which each stretch can be extended
 	writtenBytes  int64
 
 	// The current block consists of frames followed by pending.
@@ -46,8 +48,9 @@ type Build struct {
 	prevIngest        int64 // ingest time of the previous batch in this block
 }
 
-// stretchEnd is the point at which a stretch (a contiguous part of one stream) can be extended: its stream, next
-// sequence number and hash chain head.
+// A stream is the sequence of records from one origin, linked by a hash chain. A stretch is a contiguous part of one
+// stream. stretchEnd is the point at which a stretch can be extended: its stream, the next sequence number, and the
+// latest hash (the head) of the chain.
 type stretchEnd struct {
 	Lane     // the stream
 	sequence uint64
@@ -74,8 +77,9 @@ func (b *Build) startBlock(position uint64) {
 	b.block = Block{First: position, Ingest: emptySpan(), Event: emptySpan(), ids: []IDs{}}
 }
 
-// Add appends the next batch of the run, and does not retain the batch's bytes. After writing a full block it pauses
-// for Config.Rest, to leave the disk and the CPU free for commits.
+// Add appends the next batch of the run, and does not retain the batch's bytes. outline is the metadata by which the
+// batch is indexed. After writing a full block, Add pauses for the duration that Config.Rest returns, to leave the disk
+// and the CPU free for commits.
 func (b *Build) Add(ctx context.Context, batch Batch, outline Outline) error {
 	return b.add(ctx, &batch, &outline, len(batch.Body))
 }
@@ -134,10 +138,11 @@ func (b *Block) add(batch *Batch, outline *Outline) {
 	b.Event = b.Event.union(outline.Event)
 	b.Level = max(b.Level, outline.Level)
 	if outline.Gap {
-		return // a gap stands for dropped records, and has no ids
+		return // the batch is a placeholder for dropped records, and has no ids
 	}
-	// The block keeps one id range for each process that created its records. A nil list means that the block may hold
-	// any id, and stays nil. The list also becomes nil if the batch's ids are not given as a range.
+	// The block keeps one range of record ids for each process that created its records. A nil list means that the
+	// block may hold any id, and stays nil. The list becomes nil if the batch has no id range, or if there would be too
+	// many ranges.
 	if b.ids == nil || outline.IDs == (IDs{}) {
 		b.ids = nil
 		return
@@ -162,8 +167,9 @@ func (b *Block) add(batch *Batch, outline *Outline) {
 }
 
 // extendStretch adds the batch to the stretch that it continues, or to a new stretch, and returns the stretch's index.
-// It also updates the stretch's mark for the current block, which counts the stretch's records and bytes in that block.
-// The outline's Before and After are the heads of the hash chain around the batch.
+// A stretch has one stretchPart for each block that it occurs in, which counts its records and bytes there.
+// extendStretch also updates the stretchPart of the current block. The outline's Before and After are the heads of the
+// hash chain before and after the batch.
 func (b *Build) extendStretch(batch *Batch, outline *Outline, length int) int {
 	from := stretchEnd{Lane: batch.Lane, sequence: batch.Sequence, head: outline.Before}
 	i, known := b.openStretches[from]
@@ -202,6 +208,7 @@ func (b *Build) flushBlock() error {
 	if _, err := b.file.Write(sealed); err != nil {
 		return fmt.Errorf("writing the segment of class %d, run %d: %w", b.run.Class, b.run.Number, err)
 	}
+	// Start writing the block to disk now, so that the final sync does not delay other writers.
 	durable.WriteBack(b.file, b.writtenBytes, int64(len(sealed)))
 	b.block.Digest = gmcrypto.SM3(sealed)
 	b.block.length = uint32(len(sealed))

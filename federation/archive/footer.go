@@ -57,7 +57,8 @@ func (i IDs) contains(id ID) bool {
 // Head is the latest hash of a stream's hash chain.
 type Head [32]byte
 
-// Lane identifies a stream: the records of one origin in one epoch, within the segment's record class.
+// Lane identifies a stream: the hash chain of the records that one site (the origin) wrote in one epoch, within the
+// segment's record class. An epoch is a generation of a site's streams, in which sequence numbers start again from 1.
 type Lane struct {
 	Origin string
 	Epoch  uint32
@@ -90,8 +91,8 @@ func (b *Block) MayHold(id ID) bool {
 	return b.ids == nil
 }
 
-// Stretch is a contiguous part of a stream's hash chain within the segment. Before and After are the chain heads at its
-// two ends. It has one mark for each block that holds some of its records.
+// Stretch is a contiguous range of a stream's hash chain within the segment. Before and After are the chain heads at
+// its two ends. It has one stretchPart for each block that holds some of its records.
 type Stretch struct {
 	Lane                 // the stream
 	First, Last   uint64 // sequence numbers
@@ -99,7 +100,7 @@ type Stretch struct {
 	parts         []stretchPart
 }
 
-// stretchPart describes the part of a stretch that is in one block.
+// stretchPart describes the part of a stretch that is in one block. before is the chain head before its first record.
 type stretchPart struct {
 	block   uint32
 	records uint32
@@ -107,7 +108,8 @@ type stretchPart struct {
 	before  Head
 }
 
-// Footer is the index of a segment's contents.
+// Footer is the index of the contents of a segment, which is one archive file. Run identifies the range of the journal
+// that the segment holds. A record's journal position is its index among all records of its class.
 type Footer struct {
 	Run       Run
 	Blocks    []Block
@@ -121,8 +123,8 @@ func (f *Footer) Records() uint64 {
 }
 
 // Shares returns the number of bytes of the file attributed to each origin. Blocks are compressed as a whole, so a
-// shared block is divided in proportion to each origin's uncompressed bytes. A block that holds only gaps (shed
-// records) is not attributed to any origin.
+// shared block is divided in proportion to each origin's uncompressed bytes. A block that holds only gaps, which are
+// placeholders for dropped records, is not attributed to any origin.
 func (f *Footer) Shares() map[string]uint64 {
 	blockTotals := make([]uint64, len(f.Blocks))
 	for i := range f.Stretches {
@@ -195,8 +197,8 @@ func (f *Footer) Find(stream Stream, sequence uint64) []Place {
 	return all
 }
 
-// HeadIn returns the chain head before a stretch's first batch in the given block. The caller can compute the later
-// heads from the batches.
+// HeadIn returns the chain head before a stretch's first batch of records in the given block. Both arguments are
+// indexes into the footer's lists. The caller can compute the later heads from the batches.
 func (f *Footer) HeadIn(stretch, block int) Head {
 	for _, m := range f.Stretches[stretch].parts {
 		if int(m.block) == block {
@@ -258,6 +260,8 @@ func decodeFooter(b []byte) (*Footer, error) {
 		return nil, fmt.Errorf("footer has version %d, this program reads %d", v, footerVersion)
 	}
 	f := &Footer{Run: Run{Class: c.u8(), Number: c.u64(), First: c.u64()}}
+	// count reads the number of entries in a list. Its arguments are the minimum size of an entry and the maximum
+	// number.
 	blocks := c.count(blockEntryBytes, blocksMax)
 	if blocks == 0 {
 		return nil, fmt.Errorf("%w: footer without blocks", ErrDamaged)

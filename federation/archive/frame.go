@@ -2,18 +2,19 @@ package archive
 
 import "github.com/klauspost/compress/zstd"
 
-// FrameBytesMin is the minimum decompressed size of a frame that is stored in a block unchanged. Smaller batches
-// compress much better together.
+// FrameBytesMin is the minimum decompressed size of a zstd frame that is copied into an archive block without being
+// recompressed. Smaller frames are not accepted, because their data compresses much better together with other data.
 const FrameBytesMin = blockBytes / 4
 
 // AcceptsFrame reports whether AddFrame would accept a zstd frame. The caller must know that the frame decompresses to
-// size bytes.
+// size bytes. No frame is accepted if compression is disabled (Plain).
 func (b *Build) AcceptsFrame(frame []byte, size int) bool {
 	return !b.run.Plain && size >= FrameBytesMin && len(frame) < size && isOneFrame(frame, size)
 }
 
-// isOneFrame reports whether frame is exactly one zstd frame (RFC 8878 §3.1.1). A decoder ignores a few trailing bytes
-// after the last frame, but inside a block they would corrupt the next frame.
+// isOneFrame reports whether frame is exactly one zstd frame (RFC 8878 §3.1.1) that declares size bytes of content.
+// Trailing bytes must be ruled out. A decoder ignores a few of them after the last frame, but inside an archive block
+// they would corrupt the next frame.
 func isOneFrame(frame []byte, size int) bool {
 	var h zstd.Header
 	if h.Decode(frame) != nil || h.Skippable || !h.SingleSegment || h.HasCheckSum || h.DictionaryID != 0 ||
