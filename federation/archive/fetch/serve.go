@@ -11,10 +11,12 @@ import (
 	"fengsui/federation/archive"
 )
 
-// maxConcurrentRequests limits the streams served at once. Each holds a piece in memory and reads from disk.
+// maxConcurrentRequests limits the streams served at once, because each holds a piece of a segment in memory and reads
+// from disk.
 const maxConcurrentRequests = 4
 
-// Server serves pieces of an archive to other nodes.
+// Server serves an archive's segment files to other nodes, in pieces. A piece is a segment's encrypted footer or one of
+// its encrypted blocks.
 type Server struct {
 	source archive.Source
 	slots  chan struct{}
@@ -30,12 +32,14 @@ func NewServer(source archive.Source) *Server {
 // of this site.
 func (s *Server) Serve(ctx context.Context, conn net.Conn) error {
 	defer func() { _ = conn.Close() }() // only the error from serving the request matters
+	// When ctx ends, a deadline in the past interrupts any blocked read or write.
 	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
 	_ = conn.SetDeadline(time.Now().Add(pieceTimeout))
 	var request [requestBytes]byte
 	if _, err := io.ReadFull(conn, request[:]); err != nil {
 		return fmt.Errorf("reading the segment request: %w", err)
 	}
+	// A request holds the segment's digest, the index of the first piece and the number of pieces.
 	d := archive.Digest(request[:32])
 	first := binary.BigEndian.Uint32(request[32:])
 	count := binary.BigEndian.Uint32(request[36:])
@@ -49,6 +53,7 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn) error {
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
+	// Each piece is preceded by its length.
 	var head [4]byte
 	err := s.source.Pieces(ctx, d, int(first), int(count), func(p []byte) error {
 		_ = conn.SetDeadline(time.Now().Add(pieceTimeout))
