@@ -99,7 +99,7 @@ func (c *Cluster) compareDigests(ctx context.Context) error {
 			return fmt.Errorf("%w: after entry %d", ErrDiffers, own.index)
 		}
 	}
-	c.counters.differing.Store(uint64(differing))
+	c.counters.differingVoters.Store(uint64(differing))
 	if differing > 0 {
 		c.cfg.Logger.Error("nodes of this site hold different states, and neither side is the majority",
 			"entry", own.index, "others", differing)

@@ -221,7 +221,7 @@ func (c *Cluster) submit(r *raft.Raft, batch []*proposal) []entryFuture {
 		if err == nil {
 			e.future = r.Apply(data, enqueueTimeout)
 			c.counters.entries.Add(1)
-			c.counters.bytes.Add(uint64(len(data)))
+			c.counters.entryBytes.Add(uint64(len(data)))
 		}
 		futures = append(futures, e)
 		cmds = cmds[n:]

@@ -101,7 +101,7 @@ func (c *Cluster) readLoop() {
 				break gather
 			}
 		}
-		c.counters.rounds.Add(1)
+		c.counters.readRounds.Add(1)
 		c.readRound(batch, &confirmedTerm)
 	}
 }

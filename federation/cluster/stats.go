@@ -13,10 +13,10 @@ import (
 
 // counters holds the counts since Open.
 type counters struct {
-	calls, commands, noLeader, unknown, lowSpace atomic.Uint64
-	entries, bytes                               atomic.Uint64
-	forwarded, served, badStreams, rounds        atomic.Uint64
-	freeBytes, differing                         atomic.Uint64
+	calls, commands, noLeader, unknownOutcomes, lowSpace atomic.Uint64
+	entries, entryBytes                                  atomic.Uint64
+	forwarded, served, badStreams, readRounds            atomic.Uint64
+	freeBytes, differingVoters                           atomic.Uint64
 }
 
 func (c *counters) recordProposal(commands int, err error) {
@@ -25,7 +25,7 @@ func (c *counters) recordProposal(commands int, err error) {
 	case err == nil:
 		c.commands.Add(uint64(commands))
 	case errors.Is(err, ErrUnknownOutcome):
-		c.unknown.Add(1)
+		c.unknownOutcomes.Add(1)
 	case errors.Is(err, ErrNoLeader):
 		c.noLeader.Add(1)
 	case errors.Is(err, ErrLowSpace):
@@ -62,7 +62,7 @@ func (c *Cluster) Stats() Stats {
 	if r == nil {
 		return Stats{FSM: c.cfg.FSM.Stats()}
 	}
-	k, logs := &c.counters, c.storage.logs
+	counts, logs := &c.counters, c.storage.logs
 	leader, _ := c.Leader()
 	applied, _ := c.cfg.FSM.Applied()
 	voters := 0
@@ -80,13 +80,13 @@ func (c *Cluster) Stats() Stats {
 		Leader: leader, IsLeader: c.IsLeader(), Term: r.CurrentTerm(), Voters: voters,
 		LastIndex: r.LastIndex(), CommitIndex: r.CommitIndex(),
 		AppliedIndex: applied, SnapshotIndex: snapshot, LogFirst: first,
-		Calls: k.calls.Load(), Commands: k.commands.Load(),
-		NoLeader: k.noLeader.Load(), Unknown: k.unknown.Load(), LowSpace: k.lowSpace.Load(),
-		Entries: k.entries.Load(), EntryBytes: k.bytes.Load(),
-		Forwarded: k.forwarded.Load(), Served: k.served.Load(),
-		BadStreams: k.badStreams.Load(), ReadRounds: k.rounds.Load(),
+		Calls: counts.calls.Load(), Commands: counts.commands.Load(),
+		NoLeader: counts.noLeader.Load(), Unknown: counts.unknownOutcomes.Load(), LowSpace: counts.lowSpace.Load(),
+		Entries: counts.entries.Load(), EntryBytes: counts.entryBytes.Load(),
+		Forwarded: counts.forwarded.Load(), Served: counts.served.Load(),
+		BadStreams: counts.badStreams.Load(), ReadRounds: counts.readRounds.Load(),
 		LogEntries: logs.entries.Load(), LogBytes: logs.bytes.Load(),
-		FreeBytes: k.freeBytes.Load(), Differing: k.differing.Load(), FSM: c.cfg.FSM.Stats(),
+		FreeBytes: counts.freeBytes.Load(), Differing: counts.differingVoters.Load(), FSM: c.cfg.FSM.Stats(),
 	}
 }
 
