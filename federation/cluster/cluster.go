@@ -18,7 +18,7 @@ type Cluster struct {
 	log     *logAdapter
 	storage *storage
 	layer   *trackedLayer
-	// notices tells followers of a commit at once, without waiting for the next entry.
+	// notices informs followers of a commit at once, so that they need not wait for the next log entry to learn of it.
 	notices commitNotifier
 
 	calls    chan *proposal    // from Propose to proposeLoop; unbuffered, so a call that was not received had no effect
@@ -29,8 +29,8 @@ type Cluster struct {
 	failed   chan struct{}     // closed when storage has failed
 
 	raft atomic.Pointer[raft.Raft]
-	// lastDigest is the digest of the state at the last mark entry, which the leader commits so that all replicas
-	// compare their states at the same index (see compare.go). It is nil before the first mark.
+	// lastDigest is the digest of the state at the last mark entry, or nil before the first one. A mark is a log entry
+	// that the leader commits to make all replicas compare their states at the same index (see compare.go).
 	lastDigest   atomic.Pointer[stateDigest]
 	spaceLevel   atomic.Int32 // spaceOK, spaceLow or spaceCritical
 	lowSince     atomic.Int64 // when spaceLevel last left spaceOK, in Unix nanoseconds
@@ -159,8 +159,9 @@ func (c *Cluster) Run(ctx context.Context) error {
 	return errors.Join(cause, stopErr)
 }
 
-// confirmWithVoters calls Config.Confirm if the site has other voters. It returns false without an error if this node
-// was stopped before they answered.
+// confirmWithVoters checks with the site's other voters, through Config.Confirm, that this node was not started from an
+// old copy of its disk. It reports whether the node may start raft. It returns false without an error if this node was
+// stopped before the voters answered.
 func (c *Cluster) confirmWithVoters(ctx context.Context) (bool, error) {
 	if c.cfg.Confirm == nil {
 		return true, nil
@@ -185,7 +186,7 @@ func (c *Cluster) confirmWithVoters(ctx context.Context) (bool, error) {
 // withStopCancel returns a context that is also canceled when this cluster begins to stop.
 func (c *Cluster) withStopCancel(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
-	go func() { // ends when the caller cancels, at the latest
+	go func() { // this goroutine exits at the latest when the caller cancels
 		select {
 		case <-c.stopping:
 			cancel()
@@ -211,8 +212,9 @@ func (c *Cluster) waitForStop(ctx context.Context) error {
 	}
 }
 
-// startRaft creates the raft instance. raft panics on some disk failures during start-up, and on others guardedStore
-// exits the calling goroutine. So raft is created in its own goroutine, and both cases become errors.
+// startRaft creates the raft instance. A disk failure during start-up either makes raft panic, or makes the log store
+// (guardedStore) exit the calling goroutine. startRaft therefore creates raft in a separate goroutine, and converts
+// both outcomes to errors.
 func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err error) {
 	trans = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Stream:  c.layer,

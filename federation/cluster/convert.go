@@ -14,13 +14,17 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Each node converts the site's state to a new format independently:
+// This file lets each node convert the site's state to a new format independently of the other nodes.
 //
-// A node applies its whole log (Replay), converts the result, and keeps it as its only snapshot, with an empty log
-// (Resume). The snapshot has the term of the last entry, and an index that grows with that entry's index and differs
-// from node to node. So an election prefers the same logs as before, and its winner has every committed entry. No other
-// node matches the winner at any index, so each receives the winner's snapshot. The replicas are therefore equal, even
-// if their logs differed or the conversion uses random numbers.
+// A node applies its whole log (Replay) and converts the resulting state. It keeps that state as its only snapshot,
+// with an empty log (Resume).
+//
+// The snapshot has the term of the last entry. Its index is the last entry's index times indexMultiplier, plus a number
+// that is unique to the node. A longer log thus still gives a higher index, so an election prefers the same nodes as
+// before, and its winner has every committed entry.
+//
+// No two nodes have the same index, so the winner's log matches no other node's, and Raft sends the winner's snapshot
+// to each of them. The replicas are therefore equal, even if their logs differed or the conversion uses random numbers.
 
 // indexMultiplier scales old log indexes so that each node of a site gets a distinct new index for the same old one.
 const indexMultiplier = 64
@@ -54,6 +58,7 @@ func (t translatingLog) GetLog(index uint64, l *raft.Log) (err error) {
 func Replay(cfg Config, translate func(entry []byte) ([]byte, error)) (h History, err error) {
 	err = withOfflineStorage(&cfg, func(s *storage) error {
 		s.logs.walStore = translatingLog{s.logs.walStore, translate}
+		// reconcile checks that the log belongs to the state, and restores the newest snapshot if necessary.
 		if err := s.reconcile(&cfg); err != nil {
 			return err
 		}
@@ -161,8 +166,8 @@ type raftFSM struct {
 	dir string
 }
 
-// Restore installs the leader's snapshot and then deletes the one made by Resume, which may have a higher index and
-// would be preferred at the next start.
+// Restore installs the leader's snapshot, and then deletes the snapshot that Resume made. That snapshot may have a
+// higher index than the leader's, in which case Raft would prefer it at the next start.
 func (f raftFSM) Restore(source io.ReadCloser) error {
 	if err := f.FSM.Restore(source); err != nil {
 		return err

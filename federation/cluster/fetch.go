@@ -20,10 +20,12 @@ import (
 // fetchChunkBytes is how much of a snapshot must be transferred within transportTimeout.
 const fetchChunkBytes = 1 << 20
 
-// Fetch replaces state with the state of another node, and stores that in dir as the newest snapshot. from is a stream
-// to the other node, opened like those of Config.Forward; Fetch closes it. Use Fetch when this node's state is wrong or
-// too old for its log. The votes and the log are unchanged, so this node loses nothing that it has acknowledged. The
-// cluster in dir must be closed.
+// Fetch replaces state with the state of another node, and stores the fetched state in dir as the newest snapshot. from
+// is a connection to the other node, of the kind that Config.Forward opens; Fetch closes it. The cluster in dir must be
+// closed.
+//
+// Use Fetch when this node's state is wrong, or so old that its log no longer holds the entries that follow it. Fetch
+// leaves the Raft votes and the log unchanged, so this node loses nothing that it has acknowledged.
 func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logger *slog.Logger) (err error) {
 	defer func() { _ = from.Close() }() // the transfer is over
 	// Cancellation aborts pending I/O through a deadline in the past.
@@ -90,6 +92,7 @@ func requestSnapshot(conn net.Conn) (*raft.SnapshotMeta, error) {
 	if err != nil {
 		return nil, err
 	}
+	// "it" stands for the other node in the error message.
 	if err := statusError("it", status(code), reply); err != nil {
 		return nil, err
 	}
@@ -158,6 +161,7 @@ func decodeSnapshotHead(b []byte) (*raft.SnapshotMeta, error) {
 		return nil, fmt.Errorf("%w: a snapshot of %d bytes", errProtocol, uint64(m.Size))
 	}
 	for _, s := range list {
+		// In a Raft server address, "@" separates the node name from the network address.
 		if strings.Contains(s.Node, "@") {
 			return nil, fmt.Errorf("%w: the node name %q contains @", errProtocol, s.Node)
 		}

@@ -11,8 +11,9 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// forwardBatch sends a batch of calls to the leader in one request. Calls that came from another node fail with
-// ErrNoLeader, so that two nodes that each consider the other the leader do not forward them in a loop.
+// forwardBatch sends a batch of proposals to the leader in one request. A proposal that another node has forwarded to
+// this one is not forwarded again, but fails with ErrNoLeader. Otherwise two nodes that each consider the other the
+// leader would forward it in a loop.
 func (c *Cluster) forwardBatch(batch []*proposal) {
 	leader, leaderKnown := c.Leader()
 	var local []*proposal

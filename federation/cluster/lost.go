@@ -97,13 +97,14 @@ func commitMark(ctx context.Context, conn net.Conn) error {
 	if err != nil {
 		return err
 	}
-	const nodeName = "it" // how the error message refers to the leader
+	const nodeName = "it" // statusError names the node; the caller's message already names the leader
 	return statusError(nodeName, status(code), reply)
 }
 
 // Reseed replaces a lost log or snapshot with a snapshot of this node's own state. That is safe in a site of one node,
-// whose state holds every acknowledged entry, and in a site of two, where the other node has every committed entry. The
-// caller must ensure that there is no further node. other is nil in a site of one.
+// because its state holds every acknowledged entry. It is also safe in a site of two, because the other node has every
+// committed entry. The caller must ensure that there is no third node. other is the second node, or nil in a site of
+// one.
 func Reseed(cfg Config, other *Server) error {
 	if applied, _ := cfg.FSM.Applied(); applied == 0 {
 		return errors.New("the state is lost as well")
@@ -114,6 +115,7 @@ func Reseed(cfg Config, other *Server) error {
 // repairStorage opens the storage, calls change, and removes the marker of a lost log. The node may then vote again,
 // but only in terms later than that of its state.
 func repairStorage(cfg Config, change func(*storage, *Config) error) (err error) {
+	// The repair uses only files, so it needs no network transport.
 	cfg.Layer = nullLayer{}
 	cfg, err = cfg.withDefaults()
 	if err != nil {
@@ -167,7 +169,8 @@ func (s *storage) reseed(cfg *Config, other *Server) error {
 	index, term := cfg.FSM.Applied()
 	needsSnapshot := len(list) == 0 || list[0].Index < index // list is ordered newest first
 	if needsSnapshot {
-		// The FSM takes no snapshot until its last entry has been applied again, which changes nothing.
+		// The FSM refuses to take a snapshot until it has applied an entry. Apply a no-op at the index that it has
+		// already reached, which changes nothing.
 		_ = cfg.FSM.Apply(&raft.Log{Index: index, Term: term, Type: raft.LogNoop})
 		if err := s.writeSnapshot(cfg, conf, index, term); err != nil {
 			return err

@@ -55,7 +55,8 @@ const (
 	opRemove    operation = 4
 	opServers   operation = 5
 	opProgress  operation = 6
-	// opSum asks for the digest of the state at the last mark, an entry at which all replicas compare their states.
+	// opSum asks for the digest of the replicated state at the last mark. A mark is a log entry at which all replicas
+	// compute a digest, so that their states can be compared.
 	opSum      operation = 7
 	opSnapshot operation = 8
 )

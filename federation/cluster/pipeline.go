@@ -8,9 +8,9 @@ import (
 
 // failFastTransport is raft's transport with pipelines that close at the first failed response.
 //
-// Raft 1.8.0 stops reading a pipeline's responses after a failed one, and closes the pipeline only when its sender
-// returns. A sender with more requests in flight waits for that reader forever, so the follower gets no more entries
-// and raft cannot stop.
+// It works around a deadlock in raft 1.8.0. After a failed response, raft stops reading the pipeline's responses, but
+// closes the pipeline only when its sending goroutine returns. If that goroutine has more requests in flight, it waits
+// forever for their responses to be read. The follower then gets no more entries, and raft cannot stop.
 type failFastTransport struct {
 	*raft.NetworkTransport
 	notices *commitNotifier
@@ -31,7 +31,8 @@ func (t failFastTransport) AppendEntriesPipeline(
 		stored:         make(chan struct{}, 1),
 	}
 	p.relaying.Go(p.relayResponses)
-	// pipeline.Close does not wait for this goroutine, because an unresponsive follower would block it.
+	// This goroutine sends commit notices, which are empty AppendEntries requests that tell the follower the new commit
+	// index. pipeline.Close does not wait for it, because an unresponsive follower would block it.
 	t.notices.sending.Go(func() {
 		t.notices.notifyFollower(p, func(r *raft.AppendEntriesRequest) {
 			// A failure is harmless, because raft's own messages deliver the commit index later.

@@ -15,9 +15,11 @@ import (
 )
 
 // Refound forces a new cluster with this node as its only member, from the node's state and every entry of its log. It
-// then applies the given commands, so that the state records the start of a new epoch. Use it for a site that has
-// permanently lost its quorum, or for a state restored from a backup. Entries that only other nodes had are lost, and
-// those nodes must not be started again on their old disks.
+// then applies the given commands, with which the caller records in the state that a new epoch of the site's history
+// begins.
+//
+// Use it for a site that has permanently lost its quorum, or for a state restored from a backup. Entries that only
+// other nodes had are lost, and those nodes must not be started again on their old disks.
 //
 // The node must not be running. The commands must have their time and ID set, and a refused command is an error.
 // Refound can be called again after a crash.
@@ -35,6 +37,7 @@ func Refound(cfg Config, commands ...ledger.Command) (err error) {
 	if err := errors.Join(s.refound(&cfg, commands), s.close()); err != nil {
 		return fmt.Errorf("re-creating the site: %w", err)
 	}
+	// lostFile marks a node that has lost its log and must not vote. That no longer applies to the new cluster.
 	return durable.Remove(filepath.Join(cfg.Dir, lostFile))
 }
 
@@ -90,7 +93,7 @@ func (s *storage) applyLog(cfg *Config) (first, last uint64, err error) {
 		return 0, 0, fmt.Errorf("reading the log: %w", err)
 	}
 	index, _ := cfg.FSM.Applied()
-	// The log has entries that are not applied yet, but it begins after the next one that the state needs.
+	// The log has unapplied entries, but there is a gap between the last applied entry and the start of the log.
 	if index < last && index+1 < first {
 		return 0, 0, fmt.Errorf(
 			"the state ends at entry %d and the log begins at %d: entries are missing: restore a backup", index, first)
@@ -103,7 +106,7 @@ func (s *storage) applyLog(cfg *Config) (first, last uint64, err error) {
 		if l.Type != raft.LogCommand && l.Type != raft.LogConfiguration {
 			continue
 		}
-		const strict = false // replaying repeats earlier refusals
+		const strict = false // commands that were refused originally are refused again
 		if err := applyEntry(cfg.FSM, &l, strict); err != nil {
 			return 0, 0, err
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// counters holds the counts since Open.
+// counters holds the counts since Open. The fields of Stats describe their meanings.
 type counters struct {
 	calls, commands, noLeader, unknownOutcomes, lowSpace atomic.Uint64
 	entries, entryBytes                                  atomic.Uint64
@@ -40,15 +40,17 @@ type Stats struct {
 	Term     uint64
 	Voters   int
 
-	LastIndex, CommitIndex, AppliedIndex, SnapshotIndex uint64 // log indexes; AppliedIndex is that of the state
+	LastIndex, CommitIndex, AppliedIndex, SnapshotIndex uint64 // log indexes; AppliedIndex comes from the FSM
 	LogFirst                                            uint64 // oldest entry kept
 
-	Calls, Commands      uint64 // Propose calls, commands acknowledged
-	NoLeader, Unknown    uint64 // Propose calls that failed with ErrNoLeader, ErrUnknownOutcome
-	LowSpace             uint64
-	Entries, EntryBytes  uint64 // submitted to raft by this node as leader
-	Forwarded, Served    uint64 // requests sent to the leader, answered for others
-	BadStreams           uint64 // forward streams that ended in an error
+	Calls, Commands   uint64 // Propose calls, commands acknowledged
+	NoLeader, Unknown uint64 // Propose calls that failed with ErrNoLeader, ErrUnknownOutcome
+	// LowSpace counts the Propose calls that failed with ErrLowSpace.
+	LowSpace            uint64
+	Entries, EntryBytes uint64 // submitted to raft by this node as leader
+	Forwarded, Served   uint64 // requests sent to the leader; requests answered for other nodes
+	BadStreams          uint64 // forward streams that ended in an error
+	// ReadRounds counts the batches of reads, each of which shares one read index.
 	ReadRounds           uint64
 	LogEntries, LogBytes uint64 // written to this node's log
 	FreeBytes            uint64 // free disk space at the last check
