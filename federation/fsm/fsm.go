@@ -29,7 +29,7 @@ type FSM struct {
 	mu            sync.Mutex
 	failed        chan struct{} // closed when the state machine stops; replaced by Reopen
 	current       *store        // nil after Close
-	at            position
+	applied       position
 	receivedIndex uint64 // highest index received from Raft or restored since Open; lower than at.index during a replay
 	fatal         error
 	asideReason   error // why the state file was renamed as unreadable when last opened; nil if it was readable
@@ -81,7 +81,7 @@ func Open(dir string, specs []Spec) (*FSM, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the state %s: %w", path, errors.Join(err, s.close()))
 	}
-	f := &FSM{path: path, reg: reg, failed: make(chan struct{}), current: s, at: at, marks: make(chan *Mark, 1)}
+	f := &FSM{path: path, reg: reg, failed: make(chan struct{}), current: s, applied: at, marks: make(chan *Mark, 1)}
 	f.watch.init()
 	f.recordAside(asideReason)
 	f.countIgnoredCheckpoint(s)
@@ -156,7 +156,7 @@ func (f *FSM) Reopen() error {
 		return errors.Join(ErrClosed, s.close())
 	}
 	f.current = s
-	f.at = at
+	f.applied = at
 	f.receivedIndex = 0
 	f.recordAside(asideReason)
 	f.countIgnoredCheckpoint(s)
@@ -228,7 +228,7 @@ func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 	}
 	defer s.release()
 	f.mu.Lock()
-	at := f.at
+	at := f.applied
 	f.mu.Unlock()
 	if last := logs[len(logs)-1]; last.Index <= at.index {
 		// Nothing to write; applyLogs still compares terms, and touches no bucket.
@@ -321,7 +321,7 @@ func (f *FSM) publishBatch(out *batch, logs []*raft.Log) {
 			f.stats.Entries++
 		}
 	}
-	if out.at != f.at {
+	if out.at != f.applied {
 		f.stats.Batches++
 	}
 	f.stats.Commands += uint64(out.commands)
@@ -329,7 +329,7 @@ func (f *FSM) publishBatch(out *batch, logs []*raft.Log) {
 	f.stats.Skipped += uint64(out.skipped)
 	f.stats.Panics += uint64(len(out.panics))
 	f.stats.Untold += uint64(out.unaudited)
-	f.at = out.at
+	f.applied = out.at
 	f.receivedIndex = max(f.receivedIndex, logs[len(logs)-1].Index)
 	f.watch.notifyApplied()
 	for c := range out.changed {

@@ -156,8 +156,8 @@ func (c *redoContent) hasSum(id int, sum uint32) bool {
 // without that command's writes.
 func reapply(s *store, reg *registry, logs []*raft.Log) error {
 	outcomes := map[commandPos]attemptOutcome{}
-	applyAll := func(tx *bbolt.Tx) error {
-		at, err := readMeta(tx)
+	reapplyAll := func(tx *bbolt.Tx) error {
+		applied, err := readMeta(tx)
 		if err == nil {
 			err = createBuckets(tx, reg.names)
 		}
@@ -166,14 +166,14 @@ func reapply(s *store, reg *registry, logs []*raft.Log) error {
 			var out *batch
 			// applyLogs returns early after a KindMark command, which marks a point at which replicas compare their
 			// states. The loop then continues with the remaining entries.
-			out, err = applyLogs(tx, reg, at, rest, outcomes)
-			at = out.at
+			out, err = applyLogs(tx, reg, applied, rest, outcomes)
+			applied = out.at
 			rest = rest[len(out.responses):]
 		}
 		return err
 	}
 	for {
-		err := catchReadFault("applying the redo file", func() error { return s.db.Update(applyAll) })
+		err := catchReadFault("applying the redo file", func() error { return s.db.Update(reapplyAll) })
 		undoErr, ok := errors.AsType[*undoError](err)
 		if !ok {
 			return err

@@ -92,7 +92,7 @@ func (f *FSM) swap(s *store, at position) error {
 	old := f.current
 	if old != nil {
 		f.current = s
-		f.at = at
+		f.applied = at
 		f.receivedIndex = at.index
 		f.stats.Restores++
 		f.watch.notifyAll()

@@ -60,7 +60,7 @@ func ReadSnapshotHeader(r io.Reader) (index, term uint64, err error) {
 func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 	f.mu.Lock()
 	fatal := f.fatal
-	at := f.at
+	at := f.applied
 	replayed := f.receivedIndex
 	f.mu.Unlock()
 	if fatal != nil {

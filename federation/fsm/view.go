@@ -41,7 +41,7 @@ func catchReadFault(step string, read func() error) (err error) {
 func (f *FSM) Applied() (index, term uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.at.index, f.at.term
+	return f.applied.index, f.applied.term
 }
 
 // WaitApplied returns when the state holds the entry with the given index, or when ctx
@@ -49,7 +49,7 @@ func (f *FSM) Applied() (index, term uint64) {
 func (f *FSM) WaitApplied(ctx context.Context, index uint64) error {
 	for {
 		f.mu.Lock()
-		at := f.at
+		at := f.applied
 		fatal := f.fatal
 		failed := f.failed
 		advanced := f.watch.advanced
