@@ -18,8 +18,9 @@ import (
 // stateFile is the name of the state inside the directory given to Open.
 const stateFile = "state.db"
 
-// FSM is the replicated state of one site on one node. It satisfies raft.FSM and
-// raft.BatchingFSM.
+// FSM is the replicated state of one site on one node. It satisfies raft.FSM and raft.BatchingFSM. The state is a bbolt
+// database that is divided into tables. Each table owns a bucket and applies its own kinds of command. A Raft log entry
+// holds one or more commands.
 type FSM struct {
 	path string
 	reg  *registry
@@ -30,12 +31,12 @@ type FSM struct {
 	failed        chan struct{} // closed when the state machine stops; replaced by Reopen
 	current       *store        // nil after Close
 	applied       position
-	receivedIndex uint64 // highest index received from Raft or restored since Open; lower than at.index during a replay
+	receivedIndex uint64 // receivedIndex is the highest index received from Raft or restored since Open. It is lower than applied.index while Raft replays old entries.
 	fatal         error
 	asideReason   error // why the state file was renamed as unreadable when last opened; nil if it was readable
 	stats         Stats
 	watch         watchers
-	marks         chan *Mark // holds the newest Mark (a view of the state for comparing replicas) not yet received
+	marks         chan *Mark // marks holds the newest Mark that no reader has taken yet. A Mark is a read-only view of the state, used to compare replicas. A KindMark command creates it.
 	// closeOnce closes the store and remembers the result. It is nil until Close is called.
 	closeOnce func() error
 }
@@ -231,7 +232,8 @@ func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 	at := f.applied
 	f.mu.Unlock()
 	if last := logs[len(logs)-1]; last.Index <= at.index {
-		// Nothing to write; applyLogs still compares terms, and touches no bucket.
+		// All of these entries have been applied before, so no transaction is needed. applyLogs only compares their
+		// terms.
 		out, err = applyLogs(nil, f.reg, at, logs, nil)
 	} else {
 		out, err = f.commit(s, at, logs)
@@ -249,8 +251,10 @@ func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 	return out, nil
 }
 
-// commit runs applyLogs in a transaction, and retries it for each command that has to be undone. A command's result
-// therefore depends only on the commands before it, and never on how Raft batched the entries.
+// commit runs applyLogs in a transaction. A command that fails after it has written must be undone, but bbolt has no
+// savepoints. commit therefore rolls the transaction back, records the command's outcome, and retries without that
+// command's writes. As a result, a command's result depends only on the commands before it, and never on how Raft
+// batched the entries.
 func (f *FSM) commit(s *store, at position, logs []*raft.Log) (*batch, error) {
 	outcomes := map[commandPos]attemptOutcome{}
 	for {
@@ -289,7 +293,8 @@ func (f *FSM) transact(
 		}
 	}()
 	err = s.db.Update(func(tx *bbolt.Tx) error {
-		// If bbolt flushes this commit itself, unused space at the end of the file may be filled with zeros first.
+		// If bbolt flushes this commit itself, first fill unused space at the end of the file with zeros, which makes
+		// later flushes cheaper.
 		if !s.db.NoSync {
 			s.prefill.Advance(s.file, tx.Size()) // no page beyond this size has ever been committed
 		}
@@ -297,7 +302,7 @@ func (f *FSM) transact(
 		if err != nil {
 			return err
 		}
-		// The redo file may make the entries durable, so that bbolt can skip its own flushes.
+		// Where possible, make the entries durable in the redo file, so that bbolt can skip its own flushes.
 		err = s.redo.prepare(f.path, tx, logs[:len(out.responses)], f.avoidRedo.Load())
 		committing = err == nil
 		return err

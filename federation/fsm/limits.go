@@ -18,8 +18,8 @@ const (
 	refusalTextBytesMax = 1024
 )
 
-// Limits on the follow-ups of one command from the log. They determine which commands are refused, so they are as fixed
-// as the wire format.
+// Limits on the follow-ups of one command from the log. A follow-up is a further command that a table queues while it
+// applies a command. These limits determine which commands are refused, so they are as fixed as the wire format.
 const (
 	followUpsPerCommandMax = 16      // direct follow-ups of one command
 	followUpsMax           = 64      // total at all depths
@@ -37,11 +37,12 @@ const undosPerBatchMax = 8
 // Beyond the limit, watchers of further topics wake on every change of their table.
 const topicsMax = 4096
 
-// Limits of the redo file.
+// Limits of the redo file. The file makes a small transaction durable with one sequential flush instead of bbolt's two.
+// It holds a checkpoint of the state, and the entries applied since then.
 const (
 	redoBytes          = 1 << 20   // file size; each transaction takes at least one page
-	redoRecordBytesMax = 128 << 10 // above this, writing the data twice costs more than bbolt's own flushes
-	redoGrowthBytesMax = 128 << 10 // state growth since the checkpoint; bbolt reuses new pages only after the next one
+	redoRecordBytesMax = 128 << 10 // redoRecordBytesMax is the size above which a transaction bypasses the redo file. Writing more data twice would cost more than bbolt's own flushes.
+	redoGrowthBytesMax = 128 << 10 // redoGrowthBytesMax is how much the state may grow before it is flushed and the checkpoint ends. bbolt cannot reuse the pages written since a checkpoint until that checkpoint ends.
 )
 
 // Limits of the snapshot stream.

@@ -137,8 +137,9 @@ func (c *redoContent) belongsTo(metas *metaPages) bool {
 	case 0:
 		return true
 	case 1:
-		// The one intact page must be recorded, or be that of the last commit. Each record holds the checksums from
-		// before one commit, so only the last commit's meta page appears in no record.
+		// The one intact page must be recorded, or be that of the last commit. c.tx is the transaction ID at the
+		// checkpoint, and c.sums has one record for the checkpoint and one for each later commit. A record holds the
+		// checksums from before its commit, so only the last commit's meta page appears in no record.
 		lastCommit := c.tx + uint64(len(c.sums)-1)
 		return recorded == 1 || newestTxID == lastCommit
 	default:

@@ -64,10 +64,11 @@ func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 	replayed := f.receivedIndex
 	f.mu.Unlock()
 	if fatal != nil {
-		// The state lacks entries that Raft considers applied.
+		// After a fatal error, the state lacks entries that Raft considers applied, so a snapshot would be incomplete.
 		return nil, fatal
 	}
-	// After a restart, Raft has not yet replayed the log up to the state's position.
+	// After a restart, Raft replays its log, and the stored state may be ahead of that replay. Refuse a snapshot until
+	// the replay has reached the state's position.
 	if replayed < at.index {
 		return nil, ErrReplaying
 	}

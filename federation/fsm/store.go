@@ -18,10 +18,10 @@ import (
 type store struct {
 	db      *bbolt.DB
 	file    *os.File        // the file that db has open
-	prefill durable.Prefill // used inside write transactions only
+	prefill durable.Prefill // zeroes the file's unused end to speed up flushes; used inside write transactions only
 	redo    redoLog
 
-	ignoredCheckpoint bool // the redo file found at opening belonged to another state
+	ignoredCheckpoint bool // at opening, the redo file belonged to another state and was not applied
 
 	mu     sync.Mutex
 	refs   int // the FSM's own plus one per transaction
@@ -34,13 +34,16 @@ const lockTimeout = 300 * time.Millisecond
 
 var errInUse = errors.New("in use by another process: stop it first")
 
-// openStore opens or creates the file and its buckets, with these options:
-//   - every commit is flushed, unless the redo file covers it: bbolt pages carry no
-//     checksums, so damage from an unflushed, half-written file could not be noticed;
-//   - the free list is not written (NoFreelistSync): after a backlog has drained it would
-//     cost megabytes in every commit; it is rebuilt at open;
-//   - the address space is reserved at once (InitialMmapSize): growing the map has to wait
-//     for every reader, so one slow reader or snapshot would stall Apply.
+// openStore opens or creates the file and its buckets. It chooses the bbolt options as follows.
+//
+// Every commit is flushed, unless the redo file (a write-ahead log beside the state) has already made it durable. bbolt
+// pages carry no checksums, so damage from an unflushed, half-written file could not be noticed.
+//
+// The free list is not written (NoFreelistSync), but is rebuilt at opening. After a backlog has drained, writing it
+// would cost megabytes in every commit.
+//
+// The address space is reserved at once (InitialMmapSize). Growing the memory map has to wait for every reader, so one
+// slow reader or snapshot would otherwise stall Apply.
 func openStore(path string, names []string) (*store, error) {
 	var file *os.File
 	db, err := bbolt.Open(path, 0o600, &bbolt.Options{

@@ -27,9 +27,10 @@ type Spec struct {
 	Kinds      []uint16 // the commands it applies
 	MaxVersion uint8    // highest Command.Version its table understands; 0 means 1
 	Table      Table
-	// Trail returns a command that records another command from the log in this table's audit trail, or nil for no
-	// record. It is called once that command has its result, even a refusal, and the returned command runs in the same
-	// transaction. At most one table may set Trail, and it must be as deterministic as Apply.
+	// Trail builds the audit record of a command from the log. It is called once c has its result, even if c was
+	// refused. It returns a second command, which adds the record to this table's audit trail and runs in the same
+	// transaction as c, or nil for no record. At most one table may set Trail, and Trail must be as deterministic as
+	// Apply.
 	Trail func(c *ledger.Command, answer ledger.Result) *ledger.Command
 }
 
@@ -73,6 +74,7 @@ func newRegistry(specs []Spec) (*registry, error) {
 		}
 		seen[s.Name] = true
 		for _, k := range s.Kinds {
+			// KindMark is a no-op command that the state machine handles itself.
 			if k == KindMark {
 				problems = append(problems, fmt.Errorf("table %q: kind %d belongs to the state machine", s.Name, k))
 			}

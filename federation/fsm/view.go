@@ -76,10 +76,12 @@ func (f *FSM) Stats() Stats {
 	return f.stats
 }
 
-// Watch returns a channel that is closed when a batch has been applied that changed the
-// named table (topic ""), or one topic of it, and when a snapshot has been restored. Call it
-// again for the next change; to miss nothing, call it before reading. A name that no spec
-// lists is never notified except by a restore.
+// Watch returns a channel that is closed when an applied batch has changed the named table, or when a snapshot has been
+// restored. A topic is a name that a command attaches to its change of a table. If topic is not "", Watch selects the
+// changes with that topic.
+//
+// The channel signals one change, so call Watch again for the next. To miss nothing, call it before reading the state.
+// For a table that the FSM was not opened with, only a restore closes the channel.
 func (f *FSM) Watch(table, topic string) <-chan struct{} {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -89,7 +91,7 @@ func (f *FSM) Watch(table, topic string) <-chan struct{} {
 // watchers holds the channels to close on a change, guarded by FSM.mu. Watchers of the same table and topic share a
 // channel.
 type watchers struct {
-	advanced chan struct{}            // closed at every advance of the position
+	advanced chan struct{}            // closed and replaced whenever the applied index advances
 	changes  map[change]chan struct{} // tables, and up to topicsMax topics
 }
 

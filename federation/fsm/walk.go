@@ -31,7 +31,7 @@ func writeState(w io.Writer, tx *bbolt.Tx) error {
 	c := tx.Cursor()
 	for name, value := c.First(); name != nil; name, value = c.Next() {
 		if value != nil || bytes.Equal(name, metaName) {
-			continue // bbolt allows no key-value pairs at the top level
+			continue // skip the state machine's own bucket, and anything that is not a bucket
 		}
 		b := tx.Bucket(name)
 		if k, _ := b.Cursor().First(); k == nil && b.Sequence() == 0 {
@@ -205,7 +205,7 @@ func wrapTruncation(err error) error {
 	return err
 }
 
-// hashLabel separates state hashes from snapshot digests.
+// hashLabel is mixed into state hashes, so that they never equal a snapshot digest.
 const hashLabel = "fengsui fsm state v1"
 
 // Hash is a digest over the content of all tables, equal on replicas that have applied
