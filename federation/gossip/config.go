@@ -36,7 +36,7 @@ type Config struct {
 // which can grow to twice that length. The comment on each field ends with its default.
 type Tuning struct {
 	ProbeInterval    time.Duration // between probes of one random member each; 400 ms
-	ProbeTimeout     time.Duration // for an answer, before others are asked to probe; below ProbeInterval; 200 ms
+	ProbeTimeout     time.Duration // wait for a probe's answer before asking other nodes to probe; must be below ProbeInterval; 200 ms
 	SuspicionMult    int           // probe intervals in which a suspected node may refute the suspicion; 3
 	GossipInterval   time.Duration // between gossip rounds; 100 ms
 	PushPullInterval time.Duration // between full exchanges with one random member; 15 s
