@@ -13,8 +13,8 @@ const FlagIgnoreUnknown uint8 = 1 << 0
 // or cannot wait, and does not affect how they are applied.
 const FlagReserve uint8 = 1 << 1
 
-// FlagKeepExpired marks a command whose proposer does not trust its own clock. A table then deletes nothing because of
-// the command's time.
+// FlagKeepExpired marks a command whose proposer does not trust its own clock. The table that applies the command (the
+// part of the state machine that owns its kind) then does not use the command's time to delete expired entries.
 const FlagKeepExpired uint8 = 1 << 2
 
 // Command is one self-contained change to the replicated state. Applying it needs no clock, randomness or
@@ -95,7 +95,7 @@ type Refusal struct {
 const (
 	CodeUnknownKind = 0xFFFF_FFFF // skipped: this replica does not know the kind, and the flags allow that
 	CodePanic       = 0xFFFF_FFFE // the table panicked
-	CodeFollowUps   = 0xFFFF_FFFD // more follow-up commands than one command may have
+	CodeFollowUps   = 0xFFFF_FFFD // the command queued too many follow-up commands; see Tx.Then
 )
 
 // Error returns the table's text.
