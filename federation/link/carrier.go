@@ -77,7 +77,7 @@ func carrierTLS() (server, client *tls.Config, err error) {
 func carrierConfig() *quic.Config {
 	return &quic.Config{
 		InitialPacketSize:              initialPacketBytes,
-		HandshakeIdleTimeout:           carrierIdleTimeout,
+		HandshakeIdleTimeout:           quicHandshakeIdleTimeout,
 		MaxIdleTimeout:                 idleTimeout,
 		KeepAlivePeriod:                keepAlivePeriod,
 		InitialStreamReceiveWindow:     streamWindowBytes,

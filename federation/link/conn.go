@@ -169,7 +169,7 @@ func (c *conn) serve(qs *quic.Stream) {
 	}
 	var first [1]byte
 	_ = qs.SetReadDeadline(time.Now().Add(kindTimeout))
-	if _, err := io.ReadFull(s.sealed, first[:]); err != nil {
+	if _, err := io.ReadFull(s.encrypted, first[:]); err != nil {
 		refuse(streamBadRecord)
 		return
 	}
@@ -232,7 +232,7 @@ func (c *conn) open(ctx context.Context, k Kind) (*Stream, error) {
 	if d, ok := ctx.Deadline(); ok {
 		_ = qs.SetWriteDeadline(d)
 	}
-	if _, err := s.sealed.Write([]byte{byte(k)}); err != nil {
+	if _, err := s.encrypted.Write([]byte{byte(k)}); err != nil {
 		s.reset(streamAborted)
 		_ = s.Close()
 		return nil, c.noteFailure(err)

@@ -61,10 +61,10 @@ func (d *dialCall) finish(c *conn, err error) {
 	}
 }
 
-// commit is called before our hello is sent. From then on the peer may open streams on the connection, so the dial can
+// disableCancel is called before our hello is sent. From then on the peer may open streams on the connection, so the dial can
 // no longer be cancelled, and an unneeded connection is retired instead. commit returns false if the dial has already
 // been cancelled.
-func (d *dialCall) commit() bool {
+func (d *dialCall) disableCancel() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.cancel = nil
@@ -234,7 +234,7 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 	return nil
 }
 
-// dialCarrier establishes the QUIC connection. An unanswered attempt is abandoned after carrierIdleTimeout and
+// dialCarrier establishes the QUIC connection. An unanswered attempt is abandoned after quicHandshakeIdleTimeout and
 // restarted until ctx ends. A new attempt retransmits at short intervals, so a recovered network path is found quickly.
 func (t *Transport) dialCarrier(ctx context.Context, addr net.Addr) (*quic.Conn, error) {
 	for {
@@ -350,7 +350,7 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 	if call.replaces != nil {
 		mine.flags |= helloReplaces
 	}
-	if !call.commit() {
+	if !call.disableCancel() {
 		return nil, hello{}, context.Cause(ctx)
 	}
 	if err := c.sendHello(ctx, mine); err != nil {

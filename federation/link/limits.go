@@ -6,8 +6,8 @@ import "time"
 const (
 	// authTimeout bounds everything from the first packet of a connection to the end of its hello exchange.
 	authTimeout = 3 * time.Second
-	// carrierIdleTimeout ends a QUIC handshake in which the peer falls silent; quic-go also ends it at twice this.
-	carrierIdleTimeout = 1500 * time.Millisecond
+	// quicHandshakeIdleTimeout ends a QUIC handshake in which the peer falls silent; quic-go also ends it at twice this.
+	quicHandshakeIdleTimeout = 1500 * time.Millisecond
 	// idleTimeout ends a connection on which no packet has arrived, despite keep-alives.
 	idleTimeout = 5 * time.Second
 	// keepAlivePeriod is the silence after which QUIC pings the peer.

@@ -53,10 +53,10 @@ func (s *carrierStream) RemoteAddr() net.Addr { return s.q.RemoteAddr() }
 
 // Stream is an encrypted stream to or from an authenticated peer. It implements net.Conn.
 type Stream struct {
-	conn   *conn
-	raw    *carrierStream
-	sealed *channel.Conn
-	kind   Kind
+	conn      *conn
+	raw       *carrierStream
+	encrypted *channel.Conn
+	kind      Kind
 
 	writing  atomic.Int32
 	closing  atomic.Bool
@@ -70,7 +70,7 @@ func (c *conn) newStream(qs *quic.Stream) *Stream {
 	raw := &carrierStream{Stream: qs, q: c.quicConn}
 	return &Stream{
 		conn: c, raw: raw, done: make(chan struct{}),
-		sealed: c.sess.Stream(raw, uint64(qs.StreamID()), c.dialed),
+		encrypted: c.sess.Stream(raw, uint64(qs.StreamID()), c.dialed),
 	}
 }
 
@@ -97,7 +97,7 @@ func (s *Stream) Done() <-chan struct{} { return s.done }
 // Read reads data from the peer. io.EOF means that the peer closed its direction gracefully. Any other end, including a
 // lost connection, gives a different error.
 func (s *Stream) Read(p []byte) (int, error) {
-	n, err := s.sealed.Read(p)
+	n, err := s.encrypted.Read(p)
 	s.conn.t.stats.bytesReceived.Add(uint64(n))
 	return n, err
 }
@@ -114,7 +114,7 @@ func (s *Stream) Write(p []byte) (int, error) {
 	defer release()
 	s.writing.Add(1)
 	defer s.writing.Add(-1)
-	n, err := s.sealed.Write(p)
+	n, err := s.encrypted.Write(p)
 	s.conn.t.stats.bytesSent.Add(uint64(n))
 	return n, err
 }
@@ -122,7 +122,7 @@ func (s *Stream) Write(p []byte) (int, error) {
 // CloseWrite gracefully closes the sending direction. The peer reads io.EOF after the data already written. Reading is
 // still possible.
 func (s *Stream) CloseWrite() error {
-	if err := s.sealed.CloseWrite(); err != nil {
+	if err := s.encrypted.CloseWrite(); err != nil {
 		return fmt.Errorf("close write: %w", err)
 	}
 	return nil
@@ -145,7 +145,7 @@ func (s *Stream) Close() error {
 	if s.writing.Load() > 0 {
 		s.reset(streamAborted)
 	}
-	if err := s.sealed.Close(); err != nil && !errors.Is(err, net.ErrClosed) {
+	if err := s.encrypted.Close(); err != nil && !errors.Is(err, net.ErrClosed) {
 		s.closeErr = fmt.Errorf("close stream: %w", err)
 	}
 	return s.closeErr
@@ -173,13 +173,13 @@ func (s *Stream) LocalAddr() net.Addr { return s.raw.LocalAddr() }
 func (s *Stream) RemoteAddr() net.Addr { return s.raw.RemoteAddr() }
 
 // SetDeadline sets both deadlines. A read or write that misses its deadline fails with os.ErrDeadlineExceeded.
-func (s *Stream) SetDeadline(t time.Time) error { return s.sealed.SetDeadline(t) }
+func (s *Stream) SetDeadline(t time.Time) error { return s.encrypted.SetDeadline(t) }
 
 // SetReadDeadline sets the deadline of reads.
-func (s *Stream) SetReadDeadline(t time.Time) error { return s.sealed.SetReadDeadline(t) }
+func (s *Stream) SetReadDeadline(t time.Time) error { return s.encrypted.SetReadDeadline(t) }
 
 // SetWriteDeadline sets the deadline of writes.
-func (s *Stream) SetWriteDeadline(t time.Time) error { return s.sealed.SetWriteDeadline(t) }
+func (s *Stream) SetWriteDeadline(t time.Time) error { return s.encrypted.SetWriteDeadline(t) }
 
 // panicText formats a recovered value, truncated to 200 bytes.
 func panicText(v any) string {
