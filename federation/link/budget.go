@@ -47,6 +47,7 @@ func (r *registry) releaseSiteSlotLocked(c *conn) {
 func (c *conn) acquireStreamSlot() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	// peerStreamsSeen counts every stream that the peer has ever opened, including those refused here.
 	c.peerStreamsSeen++
 	limit := peerStreamsMax
 	if c.isSelfSigned() {
@@ -59,6 +60,7 @@ func (c *conn) acquireStreamSlot() bool {
 		c.usage.streams.Add(-1)
 		return false
 	}
+	// serving counts the open streams that the peer opened, and active counts the open streams of both sides.
 	c.serving++
 	c.active++
 	return true
@@ -73,9 +75,11 @@ func (c *conn) releaseStreamSlot() {
 	}
 }
 
-// reserveUnread counts n bytes that are being written to another site that dialled this node, and returns a function
-// that releases them. If the site leaves too much data unread, the stream is reset. A write is always allowed if it is
-// the only one pending.
+// reserveUnread charges a write of n bytes to the remote site's budget of unread bytes, and returns a function that
+// releases the charge. It applies only to connections that another site has dialled.
+//
+// If the site leaves too much data unread, the stream is reset. A write of any size is allowed if no other write to the
+// site is pending.
 func (s *Stream) reserveUnread(n int) (release func(), err error) {
 	usage := s.conn.usage
 	if usage == nil || s.conn.dialed {

@@ -18,7 +18,7 @@ type dialCall struct {
 	target   Target
 	key      dialKey
 	peer     peerKey // the peer being dialled, if known; guarded by registry.mu
-	replaces *conn   // the silent connection that this dial replaces
+	replaces *conn   // the connection that this dial replaces because the peer has gone silent on it
 
 	done chan struct{}
 
@@ -38,8 +38,8 @@ type queuedDatagram struct {
 	data []byte
 }
 
-// finish completes the call for all waiters. Only the first call has an effect. It cancels a dial that is no longer
-// needed, and sends the queued datagrams.
+// finish completes the dial for all waiters, and has no effect if it is called again. It cancels the dial if that is
+// still running, and sends the queued datagrams.
 func (d *dialCall) finish(c *conn, err error) {
 	d.mu.Lock()
 	if d.ended {
@@ -61,9 +61,10 @@ func (d *dialCall) finish(c *conn, err error) {
 	}
 }
 
-// disableCancel is called before our hello is sent. From then on the peer may open streams on the connection, so the dial can
-// no longer be cancelled, and an unneeded connection is retired instead. commit returns false if the dial has already
-// been cancelled.
+// disableCancel is called before this side sends its hello, the first message after the handshake. From then on the
+// peer may open streams on the connection, so the dial can no longer be cancelled. If the connection turns out to be
+// unneeded, it is retired instead: it takes no new streams, but its open ones continue. disableCancel returns false if
+// the dial has already been cancelled.
 func (d *dialCall) disableCancel() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -95,8 +96,8 @@ func (t *Transport) connect(ctx context.Context, target Target) (*conn, error) {
 	}
 }
 
-// abandon removes a waiter, and cancels the dial if none is left. A caller whose deadline expired does not abandon the
-// dial. It continues until its own timeout, so that the next caller finds the connection.
+// abandon removes a waiter, and cancels the dial if none is left. A caller whose deadline expired does not call
+// abandon. The dial then continues until its own timeout, so that the next caller finds the connection.
 func (d *dialCall) abandon() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -154,7 +155,7 @@ func (t *Transport) runDial(call *dialCall) {
 	if err := t.dial(ctx, call); err != nil {
 		// The dial failed. If the peer has connected in the meantime, use that connection instead.
 		if other := t.registry.endDial(call, true /* failed */); other != nil {
-			// The peer may be holding that connection back as a spare, so ask it to use the connection.
+			// The peer may be holding that connection back as a spare. A promote message asks the peer to use it.
 			other.sendControl(appendEmpty(nil, messagePromote))
 			call.finish(other, nil)
 			return
@@ -182,8 +183,9 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 	if err != nil {
 		return fail(reasonUnreachable, ErrUnreachable, err)
 	}
-	// Every connection needs a slot, whose authenticated flag lets the receive windows grow. An outgoing connection
-	// does not count toward the handshake limits, so there is nothing to release.
+	// Every connection needs a slot, which is its entry in the handshake limiter. The slot's authenticated flag lets
+	// the receive windows grow. An outgoing connection does not count toward the handshake limits, so there is nothing
+	// to release.
 	handshakeSlot := &slot{start: time.Now(), release: func() {}}
 	q, err := t.dialCarrier(context.WithValue(ctx, slotKey{}, handshakeSlot), addr)
 	if err != nil {
@@ -234,8 +236,9 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 	return nil
 }
 
-// dialCarrier establishes the QUIC connection. An unanswered attempt is abandoned after quicHandshakeIdleTimeout and
-// restarted until ctx ends. A new attempt retransmits at short intervals, so a recovered network path is found quickly.
+// dialCarrier establishes the carrier, which is the QUIC connection under the encrypted channel. An unanswered attempt
+// is abandoned after quicHandshakeIdleTimeout and restarted until ctx ends. A new attempt retransmits at short
+// intervals, so a recovered network path is found quickly.
 func (t *Transport) dialCarrier(ctx context.Context, addr net.Addr) (*quic.Conn, error) {
 	for {
 		q, err := t.quic.Dial(ctx, addr, t.clientTLS, t.quicConf)
@@ -322,6 +325,8 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 		return nil, hello{}, fmt.Errorf("open first stream: %w", err)
 	}
 	var verifyErr error
+	// Note how often this node's identity has been renewed. If it is renewed during the handshake, which may have used
+	// the old certificate, conn.run can detect that.
 	renewals := t.renewals.Load()
 	conf, err := t.channelConfig(q, call.target, &verifyErr)
 	if err != nil {
@@ -345,6 +350,7 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 	if !call.target.isSingleNode() {
 		t.registry.setDialPeer(call, c.key)
 	}
+	// Dials are numbered, so that both sides prefer the later of two connections.
 	c.serial = t.dials.Add(1)
 	mine := hello{instance: t.instance, advertise: t.advertise, serial: c.serial}
 	if call.replaces != nil {

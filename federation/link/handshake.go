@@ -75,6 +75,8 @@ func classifyHandshakeError(err, verifyErr error) *handshakeError {
 // serveIncoming authenticates a connection that the peer dialled. If that succeeds within authTimeout of the first
 // packet, it serves the connection until it ends.
 func (t *Transport) serveIncoming(q *quic.Conn) {
+	// The slot is this connection's place among the limited number of pending handshakes. The limiter may abort the
+	// handshake to free the slot.
 	handshakeSlot := slotOf(q)
 	defer handshakeSlot.release()
 	ctx, abort := context.WithCancelCause(t.ctx)
@@ -107,6 +109,7 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 			failure = &handshakeError{reason: reasonTimeout, code: codeTimeout, err: err}
 		case closedByPeer && appErr.ErrorCode == codeSelf: // the peer's close can overtake its refusal on the stream
 			failure = &handshakeError{reason: reasonSelf, code: codeSelf, err: err}
+		// The handshake only seemed malformed: the peer broke it off because it does not trust this node.
 		case closedByPeer && appErr.ErrorCode == codeUntrusted && failure.reason == reasonMalformed:
 			failure = &handshakeError{reason: reasonRefused, code: codeHandshake, err: err}
 		}
@@ -116,6 +119,7 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 		return
 	}
 	handshakeSlot.release()
+	// Only a peer that is not a node of any site has a self-signed certificate.
 	if !c.isSelfSigned() {
 		// Later handshakes from this node's address use the limiter's pool for known addresses.
 		t.limiter.known.add(addrPortOf(q.RemoteAddr()).Addr())
@@ -173,7 +177,9 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 		return nil, false, err
 	}
 	var verifyErr error
+	// Note how often this node's identity has been renewed, so that conn.run can detect a renewal during the handshake.
 	renewals := t.renewals.Load()
+	// The empty Target expects no particular peer.
 	conf, err := t.channelConfig(q, Target{}, &verifyErr)
 	if err != nil {
 		return nil, false, err
@@ -187,6 +193,7 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 		return nil, false, admissionError(err)
 	}
 	_ = handshakeConn.Close()
+	// Let the peer open another stream in place of this one.
 	handshakeStream.ReleaseStreamCredit()
 	controlStream, err := early.next(ctx)
 	if err != nil {
@@ -211,6 +218,7 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 	slotOf(q).authenticated.Store(true)
 	mine := hello{instance: t.instance, advertise: t.advertise}
 	if isSpare {
+		// Tell the peer to wait for the connection that this node is dialling.
 		mine.flags |= helloWait
 	}
 	if err := c.sendHello(ctx, mine); err != nil {

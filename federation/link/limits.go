@@ -6,7 +6,8 @@ import "time"
 const (
 	// authTimeout bounds everything from the first packet of a connection to the end of its hello exchange.
 	authTimeout = 3 * time.Second
-	// quicHandshakeIdleTimeout ends a QUIC handshake in which the peer falls silent; quic-go also ends it at twice this.
+	// quicHandshakeIdleTimeout ends a QUIC handshake in which the peer falls silent. quic-go also ends any handshake
+	// that takes twice this time in total.
 	quicHandshakeIdleTimeout = 1500 * time.Millisecond
 	// idleTimeout ends a connection on which no packet has arrived, despite keep-alives.
 	idleTimeout = 5 * time.Second
@@ -14,17 +15,20 @@ const (
 	keepAlivePeriod = 750 * time.Millisecond
 	// monitorInterval is how often a running transport checks its connections.
 	monitorInterval = 250 * time.Millisecond
-	// paddedPingAfter is the silence after which a packet long enough to trigger a stateless reset is sent.
+	// paddedPingAfter is the silence after which a padded ping is sent. That packet is long enough for a peer that has
+	// lost the connection to answer with a QUIC stateless reset.
 	paddedPingAfter = time.Second
 	// suspectAfter is the silence after which a connection is avoided for new streams.
 	suspectAfter = 2 * time.Second
 	// reverifyPeriod is how often the certificate chains of established connections are verified again.
 	reverifyPeriod = time.Minute
-	// yieldTimeout is how long a dialler that received helloWait waits for the peer's connection before it uses its
-	// own.
+	// yieldTimeout applies when two nodes dial each other at once, and the peer answers with helloWait to give its own
+	// connection priority. The dialler waits this long for the peer's connection, and then uses the one that it dialled
+	// itself.
 	yieldTimeout = time.Second
-	// simultaneousDialWindow is the age up to which two connections of one pair count as dialled at the same time. It
-	// exceeds authTimeout, so the peer knew of any older connection before it dialled, and must have lost it.
+	// simultaneousDialWindow is how old our connection to a peer may be for the peer's new connection to count as
+	// dialled at the same time. The window exceeds authTimeout. If our connection is older, the peer therefore knew of
+	// it before dialling, and can only have dialled because it has lost that connection.
 	simultaneousDialWindow = 2 * authTimeout
 	// kindTimeout is how long an accepted stream may take to send its kind.
 	kindTimeout = 3 * time.Second
@@ -37,7 +41,8 @@ const (
 	knownAddrTTL  = 7 * 24 * time.Hour
 	// knownAddrSaveInterval is how often the timestamps of known addresses are refreshed on disk.
 	knownAddrSaveInterval = 24 * time.Hour
-	// handshakeGrace is how long a connection is protected from eviction by others from its own network.
+	// handshakeGrace is how long an unauthenticated connection is protected from being evicted to make space for other
+	// connections from the same network.
 	handshakeGrace = 500 * time.Millisecond
 	// unauthenticatedMax limits unauthenticated connections, including evicted ones that have not ended yet: QUIC can
 	// close a connection only once its first message is complete. One /16 (IPv4) or /48 (IPv6) may use a quarter of the
@@ -95,7 +100,8 @@ const (
 	datagramQueueMax = 256
 	// datagramsPerDialMax bounds datagrams waiting for a connection that is being dialled.
 	datagramsPerDialMax = 32
-	// paddedPingBytes makes the packet of a padding datagram longer than the 42 bytes below which QUIC sends no reset.
+	// paddedPingBytes is the payload size of a padded ping. It makes the packet longer than the 42 bytes below which
+	// QUIC sends no stateless reset.
 	paddedPingBytes = 48
 
 	// controlMessageMax bounds the body of a control message.

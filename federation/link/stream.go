@@ -15,7 +15,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// carrierStream adapts a QUIC stream to net.Conn for gmcrypto/channel, and converts its errors to this package's.
+// carrierStream is the QUIC stream that carries the encrypted records of a Stream. It adapts the QUIC stream to
+// net.Conn for gmcrypto/channel, and converts QUIC's errors to those of this package.
 type carrierStream struct {
 	*quic.Stream
 	q *quic.Conn
@@ -41,8 +42,11 @@ func (s *carrierStream) Close() error {
 	return s.CloseWrite()
 }
 
-// CloseWrite closes only the sending direction. It ignores QUIC's error for an already cancelled direction, because the
-// peer may have read the channel's encrypted end marker, which is authoritative, and left before the QUIC FIN was sent.
+// CloseWrite closes only the sending direction.
+//
+// It ignores the error that QUIC returns if that direction is already cancelled. The encrypted channel sends its own
+// end marker, and that marker decides whether the data is complete. The peer may therefore read the marker and cancel
+// the stream before the QUIC FIN is sent.
 func (s *carrierStream) CloseWrite() error {
 	_ = s.Stream.Close()
 	return nil
@@ -105,8 +109,8 @@ func (s *Stream) Read(p []byte) (int, error) {
 // Write encrypts and sends p. Each call produces at least one record, so one large Write is cheaper than many small
 // ones.
 func (s *Stream) Write(p []byte) (int, error) {
-	// Pending writes to another site that dialled this node count toward a limit. If that site leaves too much data
-	// unread, the stream is reset.
+	// If the peer is another site that dialled this node, the bytes of unfinished writes count toward a limit. The
+	// stream is reset when that site leaves too much data unread.
 	release, err := s.reserveUnread(len(p))
 	if err != nil {
 		return 0, err
@@ -132,8 +136,9 @@ func (s *Stream) CloseWrite() error {
 // delivered while the connection is open. A Write that is blocked in another goroutine fails, and the peer then sees a
 // reset instead of io.EOF. Close does not wait for the peer. A second Close returns the result of the first.
 func (s *Stream) Close() error {
-	// This avoids sync.Once. The first call may wait for a deadline, and a simulated clock does not advance while
-	// another goroutine is blocked on a mutex.
+	// A second caller waits on a channel instead of in sync.Once, for the sake of tests with a simulated clock. The
+	// first call may wait for a deadline, and the simulated clock does not advance while a goroutine is blocked on the
+	// mutex in sync.Once.
 	if s.closing.Swap(true) {
 		<-s.done
 		return s.closeErr

@@ -26,7 +26,7 @@ type Transport struct {
 	self      gmcrypto.Fingerprint
 	instance  [instanceBytes]byte // random ID, by which peers recognize that this node has restarted
 
-	socket    net.PacketConn // owned unless cfg.PacketConn was given
+	socket    net.PacketConn // closed by Close, unless it is cfg.PacketConn
 	quic      *quic.Transport
 	quicConf  *quic.Config
 	serverTLS *tls.Config
@@ -36,7 +36,7 @@ type Transport struct {
 	stats     stats
 	dials     atomic.Uint64              // serial numbers of connections we dialled
 	revokedBy atomic.Pointer[Revocation] // set while a peer refuses to admit this node
-	renewals  atomic.Uint64              // calls of Renewed
+	renewals  atomic.Uint64              // counts changes of this node's identity; see Renewed
 
 	// ctx is cancelled by Close. All goroutines of the transport derive their context from it.
 	ctx    context.Context
@@ -65,10 +65,11 @@ func Open(cfg Config) (*Transport, error) {
 		return nil, fmt.Errorf("link config: %w", err)
 	}
 	t := &Transport{
-		cfg:       cfg,
-		log:       cfg.Logger,
-		self:      cfg.Key.Public().Fingerprint(),
-		socket:    cfg.PacketConn,
+		cfg:    cfg,
+		log:    cfg.Logger,
+		self:   cfg.Key.Public().Fingerprint(),
+		socket: cfg.PacketConn,
+		// The carrier is the QUIC connection underneath a link. Peers are authenticated by a handshake inside it.
 		quicConf:  carrierConfig(),
 		limiter:   newHandshakeLimiter(),
 		handlers:  make(map[Kind]handler),
@@ -77,6 +78,8 @@ func Open(cfg Config) (*Transport, error) {
 	if _, err := rand.Read(t.instance[:]); err != nil {
 		return nil, fmt.Errorf("link instance: %w", err)
 	}
+	// Known addresses are those from which nodes connected recently. They have their own handshake slots, so that a
+	// flood of unauthenticated clients cannot lock those nodes out.
 	if err := t.limiter.known.load(cfg.KnownFile); err != nil {
 		t.log.Warn("known addresses not loaded: unauthenticated connections may delay members", "err", err)
 	}
@@ -203,8 +206,9 @@ func (t *Transport) Run(ctx context.Context) error {
 	return errors.Join(err, listener.Close(), t.limiter.known.save())
 }
 
-// acceptConnections starts a goroutine for each connection whose first message is complete. From then on the connection
-// can be closed. The handshakeLimiter limits their number.
+// acceptConnections starts a goroutine for each incoming connection. Accept returns a connection once the first message
+// of its QUIC handshake is complete, which is also the earliest time at which it can be closed. t.limiter bounds the
+// number of unauthenticated connections.
 func (t *Transport) acceptConnections(ctx context.Context, l *quic.EarlyListener) error {
 	for {
 		q, err := l.Accept(ctx)
@@ -233,7 +237,7 @@ func (t *Transport) sameSite(p identity.Peer) bool {
 		chain[0].Site() == p.Site
 }
 
-// start runs f in a goroutine Close waits for, unless the transport is closed.
+// start runs f in a goroutine that Close waits for. If the transport is closed, it returns false without running f.
 func (t *Transport) start(f func()) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -244,8 +248,9 @@ func (t *Transport) start(f func()) bool {
 	return true
 }
 
-// monitor checks the established connections four times a second. It tracks their silence, sends padded pings, and
-// closes expired ones. Once a minute it checks that each peer is still trusted.
+// monitor checks the established connections four times a second, and closes expired ones. It pings a silent
+// connection, with enough padding that a restarted peer answers with a QUIC stateless reset. Once a minute it checks
+// that each peer is still trusted (readmit), and saves the known addresses.
 func (t *Transport) monitor(ctx context.Context) {
 	tick := time.NewTicker(monitorInterval)
 	defer tick.Stop()
