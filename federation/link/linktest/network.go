@@ -227,11 +227,11 @@ func (s *Socket) SetReadDeadline(t time.Time) error {
 		s.timer = nil
 	}
 	// If the previous deadline has passed, its channel is closed and must be replaced.
-	passed := s.deadline
+	expiry := s.deadline
 	select {
-	case <-passed:
-		passed = make(chan struct{})
-		s.deadline = passed
+	case <-expiry:
+		expiry = make(chan struct{})
+		s.deadline = expiry
 	default:
 	}
 	if t.IsZero() {
@@ -241,16 +241,16 @@ func (s *Socket) SetReadDeadline(t time.Time) error {
 		s.timer = time.AfterFunc(d, func() {
 			s.mu.Lock()
 			defer s.mu.Unlock()
-			if s.deadline == passed {
+			if s.deadline == expiry {
 				select {
-				case <-passed:
+				case <-expiry:
 				default:
-					close(passed)
+					close(expiry)
 				}
 			}
 		})
 		return nil
 	}
-	close(passed)
+	close(expiry)
 	return nil
 }
