@@ -37,7 +37,9 @@ const (
 	leaderGrace = 3 * time.Second
 )
 
-// Replica is this node's copy of the site's ledger, and its membership in the Raft cluster.
+// Replica is this node's copy of the site's ledger, and its membership in the Raft cluster. In this file, "the state"
+// is the local database (Config.State), and "a cluster" is one cluster.Cluster, the local Raft instance. When a cluster
+// fails, Run repairs the state if necessary and opens a new one.
 type Replica struct {
 	cfg Config
 
@@ -45,7 +47,7 @@ type Replica struct {
 	needsReopen        bool   // reopen the state
 	needsFetch         bool   // fetch the state from another node
 	unreadableLogged   uint64 // count of unreadable states already logged
-	ignoredCheckpoints uint64 // count of ignored redo files (from another state) already logged
+	ignoredCheckpoints uint64 // count of ignored checkpoint files (state.db.redo) already logged
 
 	mu              sync.Mutex
 	cluster         *cluster.Cluster // nil while there is none
@@ -72,7 +74,8 @@ func New(cfg Config) *Replica {
 }
 
 // planRecovery decides from a failure how to recover. An unreadable state is reopened. The state is fetched from
-// another node if it differs from theirs, or if entries are missing between it and the log.
+// another node if it differs from the other nodes' states, or if it is so far behind the Raft log that entries are
+// missing in between.
 func (r *Replica) planRecovery(err error) {
 	r.needsReopen = r.needsReopen || errors.Is(err, fsm.ErrUnreadable)
 	r.needsFetch = r.needsFetch || errors.Is(err, cluster.ErrDiffers) || errors.Is(err, cluster.ErrMissing)
@@ -330,7 +333,7 @@ func (r *Replica) Remove(ctx context.Context, node string) error {
 	return r.withCluster(ctx, func(c *cluster.Cluster) error { return c.Remove(ctx, node) })
 }
 
-// ServeForward answers another node of this site; it closes conn.
+// ServeForward serves a connection on which another node of this site forwards requests to the leader. It closes conn.
 func (r *Replica) ServeForward(ctx context.Context, conn net.Conn) error {
 	if c := r.currentCluster(); c != nil {
 		return c.ServeForward(ctx, conn)
