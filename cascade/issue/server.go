@@ -338,7 +338,7 @@ func (ss *serverSession) handleReport(ctx context.Context, r *wire.StateReport) 
 	for i, s := range r.GetStates() {
 		// Carried reports whether the second site's data may pass through the first site now, or was allowed to in the
 		// past. Carries, which is used below, considers only the current tree.
-		if !ss.cfg.Tree.Carried(ss.peer.Site, siteOf(s.GetSite())) {
+		if !ss.cfg.Tree.EverCarried(ss.peer.Site, siteOf(s.GetSite())) {
 			return wire.Refuse(wire.CodeOutOfScope, "report.states[%d].site: %s is not in the subtree of %s", i,
 				s.GetSite(), ss.peer.Site)
 		}

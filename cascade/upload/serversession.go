@@ -51,7 +51,7 @@ func (ss *serverSession) mayUpload(site identity.Site) bool {
 // mayInspect reports whether the child may ask which records of site are held here. A child that used to relay the
 // site's records may still ask, so that it can finish reconciling them, but it cannot add records.
 func (ss *serverSession) mayInspect(site identity.Site) bool {
-	return ss.cfg.Tree.Carried(ss.peer.Site, site)
+	return ss.cfg.Tree.EverCarried(ss.peer.Site, site)
 }
 
 // readLoop reads and queues frames until the connection ends.
@@ -596,7 +596,7 @@ func (ss *serverSession) verifyRelayedGrant(
 	if grant.Kind != journal.StatementGrant || !namesEpoch {
 		return nil, wire.Refuse(wire.CodeMalformed, "the grant is for another life")
 	}
-	if !ss.cfg.Tree.Carried(grant.By, info.Origin) {
+	if !ss.cfg.Tree.EverCarried(grant.By, info.Origin) {
 		return nil, wire.Refuse(wire.CodeSignature, "its grant: %s has nothing to say about %s", grant.By, info.Origin)
 	}
 	return grant, nil

@@ -53,3 +53,10 @@ func (d *Document) Ways(site identity.Site) (list []UplinkTarget) {
 func (p Place) Settled() bool {
 	return p.NotMoving()
 }
+
+// Carried is the earlier name of [Lineage.EverCarried].
+//
+// Deprecated: Use [Lineage.EverCarried].
+func (l *Lineage) Carried(a, b identity.Site) bool {
+	return l.EverCarried(a, b)
+}

@@ -75,5 +75,5 @@ func (l *Lineage) Above(a, b identity.Site) bool { return a != b && l.Contains(a
 // Carries reports whether b's data may pass through a.
 func (l *Lineage) Carries(a, b identity.Site) bool { return l.Document().Carries(a, b) }
 
-// Carried reports whether b's data may pass through a, or was once allowed to.
-func (l *Lineage) Carried(a, b identity.Site) bool { return l.Document().EverCarried(a, b) }
+// EverCarried reports whether b's data may pass through a, or was once allowed to.
+func (l *Lineage) EverCarried(a, b identity.Site) bool { return l.Document().EverCarried(a, b) }

@@ -77,7 +77,7 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 	// The peer is a node of this site (sameSite), a node of a site whose data passes or once passed through this one
 	// (below), or neither.
 	sameSite := isNode && p.Site == a.site
-	below := isNode && p.Site != a.site && a.tree.Carried(a.site, p.Site)
+	below := isNode && p.Site != a.site && a.tree.EverCarried(a.site, p.Site)
 	forRenewal := slices.Contains([]link.Kind{link.KindLink, link.KindRenew, link.KindTopology}, k)
 	// Lapsed means that the peer's certificate has expired.
 	if p.Lapsed && !sameSite && !forRenewal {

@@ -228,7 +228,7 @@ func (e *event) isSignatureAllowed() bool {
 }
 
 // wasAbove reports whether a is above b, or was before b was moved.
-func (c *caseState) wasAbove(a, b identity.Site) bool { return a != b && c.tree.Carried(a, b) }
+func (c *caseState) wasAbove(a, b identity.Site) bool { return a != b && c.tree.EverCarried(a, b) }
 
 // isAnswer reports whether the sites below may add this kind of event to a warning or period.
 func isAnswer(what string) bool {

@@ -314,7 +314,7 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	}
 	// Pass on the reminders that people at this site or above have entered, each to the receivers that it applies to.
 	for _, e := range c.all(Reminded) {
-		if c.tree.Carried(e.origin(), c.here) {
+		if c.tree.EverCarried(e.origin(), c.here) {
 			addNotice("news/"+e.id(), time.Time{}, reminder, func(r Receiver) bool {
 				return slices.ContainsFunc(r.Reminded, e.At.Equal)
 			})

@@ -114,7 +114,7 @@ func (f *Filter) matchesScope(r *Row, tree *topology.Lineage) bool {
 	if scope == "" || scope == r.Site {
 		return true
 	}
-	if !withoutSubtree && tree.Carried(scope, r.Site) {
+	if !withoutSubtree && tree.EverCarried(scope, r.Site) {
 		return true
 	}
 	return r.Kind.isBroadcast() && tree.Contains(r.Site, scope)

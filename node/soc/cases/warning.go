@@ -241,7 +241,7 @@ func (c *caseState) isAddressedTo(site identity.Site) bool {
 
 // concerns reports whether a site shows the case at all.
 func (c *caseState) concerns(site identity.Site) bool {
-	return c.tree.Carried(site, c.Site) || c.isAddressedTo(site)
+	return c.tree.EverCarried(site, c.Site) || c.isAddressedTo(site)
 }
 
 // receiverKey identifies a site, or a unit of it.
@@ -304,7 +304,7 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 			}
 		}
 		for _, key := range affected {
-			if r := all[key]; r != nil && c.tree.Carried(e.origin(), key.site) {
+			if r := all[key]; r != nil && c.tree.EverCarried(e.origin(), key.site) {
 				r.apply(e)
 			}
 		}
