@@ -17,11 +17,12 @@ const (
 	maxPastCarriers  = 64 // per site
 )
 
-// Document is a topology document: it lists where the tree differs from the hierarchy of site codes. It must not be
-// modified once it is shared.
+// Document is a topology document: it lists where the tree of sites differs from the hierarchy of site codes. It must
+// not be modified once it is shared.
 //
-// A site's code is a prefix padded with zeros. By default, the sites whose prefixes extend it are below it, and a
-// shorter prefix means a higher tier. A site "carries" another if it forwards that site's data upward.
+// A site's code is a prefix padded with zeros: the code 440100 has the prefix 4401. By default, a site is above all
+// sites whose prefixes extend its own, and a shorter prefix means a higher tier. A site "carries" another if it
+// forwards that site's data upward.
 type Document struct {
 	Version  uint64                    `json:"version"`
 	Top      identity.Site             `json:"top"`
@@ -34,8 +35,9 @@ type Document struct {
 // order is an operator's request to change the tree, such as to move a site below another parent.
 type Place struct {
 	Name string `json:"name,omitempty"`
-	Key  []byte `json:"key,omitempty"` // fingerprint of the site's key; empty while its parent attests none
-	// Pinned means that an operator supplied Key. The old parent's attestation is then ignored until the move ends.
+	Key  []byte `json:"key,omitempty"` // fingerprint of the site's key; empty until its parent has reported a key for it
+	// Pinned means that an operator supplied Key. The key that the old parent reports for the site is then ignored
+	// until the move ends.
 	Pinned bool `json:"pinned,omitempty"`
 
 	Parent identity.Site   `json:"parent"`
@@ -50,12 +52,12 @@ type Place struct {
 	Since   time.Time `json:"since,omitzero"`    // time of the last order
 }
 
-// Station holds the addresses and the key of a site. Sites that did not enrol at that site use them to reach and
-// authenticate it.
+// Station holds the addresses and the key of an upper site. A lower site that the document directs there, but that
+// enrolled elsewhere, needs them to reach and authenticate the upper site.
 type Station struct {
 	Addrs     []string `json:"addrs"`
 	Key       []byte   `json:"key"`       // fingerprint
-	Certified int64    `json:"certified"` // Unix seconds; another key is accepted only if it was certified later
+	Certified int64    `json:"certified"` // when Key was certified, in Unix seconds; a different key is accepted only if it was certified later
 }
 
 // Parse decodes a topology document and validates its structure. It does not verify the author.
@@ -113,7 +115,7 @@ func (d *Document) Sites() []identity.Site {
 	return slices.Sorted(maps.Keys(d.Places))
 }
 
-// Place returns the site's entry. Its Parent is empty if the site has none.
+// Place returns the Place of a site. If the site has no Place, the result is the zero value, whose Parent is empty.
 func (d *Document) Place(site identity.Site) Place {
 	if d == nil {
 		return Place{}
@@ -170,8 +172,8 @@ func (d *Document) isAtOrAbove(a, b identity.Site, upperSites func(Place) []iden
 	queue := []identity.Site{b}
 	for i := 0; i < len(queue); i++ {
 		placed := d.nearestPlaced(queue[i])
-		// An ancestor by code counts only if no site with a Place lies between the two, because a Place overrides the
-		// codes above it.
+		// Check whether a is above queue[i] by its code. A Place overrides the hierarchy of codes above the placed
+		// site, so a counts only if it is at or below the nearest placed site.
 		if a.Contains(queue[i]) && (placed == "" || placed.Contains(a)) {
 			return true
 		}
@@ -223,8 +225,9 @@ func (d *Document) CarriedOutsideCode(site identity.Site) []identity.Site {
 	return slices.DeleteFunc(d.Sites(), func(s identity.Site) bool { return site.Contains(s) || !d.Carries(site, s) })
 }
 
-// Scope returns a text that changes whenever the document changes the carriers of the site or of the sites below it. It
-// is empty if the site codes alone apply.
+// Scope returns a text that describes the routes that concern a site: the current and past carriers of every placed
+// site above or below it. Callers use the text to detect a change of these routes. It is empty if the site codes alone
+// determine the routes.
 func (d *Document) Scope(site identity.Site) (text []byte) {
 	for _, s := range d.Sites() {
 		if p := d.Places[s]; d.EverCarried(site, s) || d.EverCarried(s, site) {

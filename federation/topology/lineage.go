@@ -7,9 +7,12 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Lineage holds a node's current topology document. The zero value and nil use the site codes alone. It is safe for
-// concurrent use, also during a ledger read. A table's Apply must not use it, because replicas learn of a new document
-// at different times.
+// Lineage holds a node's current topology document, which assigns each site its parent. It is safe for concurrent use,
+// also during a ledger read. Without a document, as for the zero value or a nil Lineage, the hierarchy follows from the
+// site codes alone.
+//
+// The Apply method of a ledger table must not use a Lineage. Replicas learn of a new document at different times, so
+// their results would differ.
 type Lineage struct {
 	mu        sync.Mutex
 	doc       *Document
@@ -66,7 +69,7 @@ func (l *Lineage) Bind(ctx context.Context) (context.Context, context.CancelFunc
 	}
 }
 
-// Contains reports whether b is a or is under a's authority.
+// Contains reports whether site b is site a itself, or is under a's authority.
 func (l *Lineage) Contains(a, b identity.Site) bool { return l.Document().Contains(a, b) }
 
 // Above reports whether a contains b and is a different site.
