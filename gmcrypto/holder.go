@@ -65,5 +65,5 @@ func (s softwareHolder) Decrypt(ciphertext []byte) ([]byte, error) {
 func (s softwareHolder) Agree(
 	ephemeral *ecdh.PrivateKey, peerStatic, peerEphemeral *ecdh.PublicKey,
 ) (*ecdh.PublicKey, error) {
-	return s.k.static.SM2MQV(ephemeral, peerStatic, peerEphemeral)
+	return s.k.ecdhKey.SM2MQV(ephemeral, peerStatic, peerEphemeral)
 }

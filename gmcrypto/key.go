@@ -66,8 +66,8 @@ type PrivateKey struct {
 	holder Holder // performs the private-key operations, in software or in a cryptographic module
 
 	// The private key material, set only when the key is held in software.
-	key    *sm2.PrivateKey
-	static *ecdh.PrivateKey
+	key     *sm2.PrivateKey
+	ecdhKey *ecdh.PrivateKey
 }
 
 // The library creates a channel the first time it generates a key or signs. If that happens inside a testing/synctest
@@ -95,7 +95,7 @@ func ParsePrivateKey(scalar []byte) (*PrivateKey, error) {
 }
 
 func newPrivateKey(k *sm2.PrivateKey) (*PrivateKey, error) {
-	static, err := k.ECDH()
+	ecdhKey, err := k.ECDH()
 	if err != nil {
 		return nil, fmt.Errorf("SM2 private key: %w", err)
 	}
@@ -103,10 +103,10 @@ func newPrivateKey(k *sm2.PrivateKey) (*PrivateKey, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !bytes.Equal(pub.raw, static.PublicKey().Bytes()) {
+	if !bytes.Equal(pub.raw, ecdhKey.PublicKey().Bytes()) {
 		return nil, errors.New("SM2 private key: public half does not belong to it")
 	}
-	key := &PrivateKey{key: k, static: static, pub: pub}
+	key := &PrivateKey{key: k, ecdhKey: ecdhKey, pub: pub}
 	key.holder = softwareHolder{key}
 	return key, nil
 }
@@ -131,7 +131,7 @@ func (k *PrivateKey) SM2() *sm2.PrivateKey { return k.key }
 
 // ECDH returns the key in the form used by the SM2 key exchange, or nil for a HeldKey. Only sub-packages of gmcrypto
 // may use it.
-func (k *PrivateKey) ECDH() *ecdh.PrivateKey { return k.static }
+func (k *PrivateKey) ECDH() *ecdh.PrivateKey { return k.ecdhKey }
 
 // String identifies the key by its fingerprint, without revealing it.
 func (k *PrivateKey) String() string {

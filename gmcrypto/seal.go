@@ -146,11 +146,11 @@ func (s *Sealer) awaitKey(number byte) []byte {
 		s.mu.RLock()
 		keys, added := s.keys, s.added
 		s.mu.RUnlock()
-		switch i := int(number) - 1; {
-		case i < 0 || i > len(keys):
+		switch index := int(number) - 1; {
+		case index < 0 || index > len(keys):
 			return nil
-		case i < len(keys):
-			return keys[i]
+		case index < len(keys):
+			return keys[index]
 		}
 		select {
 		case <-added:
