@@ -70,9 +70,10 @@ type PrivateKey struct {
 	ecdhKey *ecdh.PrivateKey
 }
 
-// The library creates a channel the first time it generates a key or signs. If that happens inside a testing/synctest
-// bubble, using the channel in the next bubble crashes the process, in any package and test order. This call creates
-// the channel at initialization, and fails at once because its random source is empty.
+// This call is made only for its side effect. The SM2 library creates a channel the first time it generates a key or
+// signs. If that happens inside a testing/synctest bubble, using the channel in the next bubble crashes the process.
+// This call creates the channel at initialization, before any test runs. It fails at once, because its random source is
+// empty.
 var _, _ = sm2.GenerateKey(io.MultiReader())
 
 // GenerateKey makes a new key pair from the operating system's randomness.
@@ -116,6 +117,7 @@ func (k *PrivateKey) Public() *PublicKey { return k.pub }
 
 // Decrypt decrypts the output of PublicKey.Encrypt. Any failure is ErrDecrypt.
 func (k *PrivateKey) Decrypt(ct []byte) ([]byte, error) {
+	// The extra 256 bytes allow for the overhead of SM2 encryption and its ASN.1 encoding.
 	if len(ct) > plaintextMax+256 {
 		return nil, ErrDecrypt
 	}
@@ -126,7 +128,8 @@ func (k *PrivateKey) Decrypt(ct []byte) ([]byte, error) {
 	return plaintext, nil
 }
 
-// SM2 returns the underlying library key, or nil for a HeldKey. Only sub-packages of gmcrypto may use it.
+// SM2 returns the underlying library key, or nil for a key that a Holder keeps outside this process (see HeldKey). Only
+// sub-packages of gmcrypto may use it.
 func (k *PrivateKey) SM2() *sm2.PrivateKey { return k.key }
 
 // ECDH returns the key in the form used by the SM2 key exchange, or nil for a HeldKey. Only sub-packages of gmcrypto

@@ -25,6 +25,7 @@ const (
 // MarshalKey encodes a private key as PEM with PKCS#8 inside, encrypted when
 // passphrase is not empty (PBES2: PBKDF2-HMAC-SM3, SM4-CBC).
 func MarshalKey(k *PrivateKey, passphrase []byte) ([]byte, error) {
+	// The key is held in a cryptographic module, and cannot be exported.
 	if k.key == nil {
 		return nil, ErrHeld
 	}

@@ -37,8 +37,8 @@ const (
 	// SM4-GCM's distinguishing advantage then stays below 2^-64 (σ²/2^129).
 	sealMessagesMax = 1 << 32
 	sealBytesMax    = 1 << 36
-	// sealCacheMax bounds the sub-key cache of Open. There is one sub-key, of about 1 KiB, per process start of each
-	// node that has sealed data.
+	// sealCacheMax bounds the number of sub-keys that Open caches. Each node creates a sub-key whenever its process
+	// starts, and a cached sub-key takes about 1 KiB.
 	sealCacheMax = 256
 )
 

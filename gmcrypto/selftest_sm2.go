@@ -47,7 +47,8 @@ func selfTestSignature() error {
 	return nil
 }
 
-// GB/T 32918.5-2017 annex C: C1 || C3 || C2.
+// selfTestDecryption decrypts the example of GB/T 32918.5-2017 annex C, whose ciphertext has the order C1 || C3 || C2.
+// It then checks that a modified ciphertext is rejected.
 func selfTestDecryption() error {
 	k, err := ParsePrivateKey(decodeHex(selfTestPrivate))
 	if err != nil {
@@ -101,6 +102,7 @@ func selfTestExchange() error {
 		return errSelfTest
 	}
 	id := []byte(selfTestDefaultID)
+	// Derive the 16-byte key as B, the responder (true). Both parties use the default ID.
 	key, err := v.SM2SharedKey(true, 16, dB.PublicKey(), dA.PublicKey(), id, id)
 	if err != nil {
 		return err
