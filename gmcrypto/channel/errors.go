@@ -20,9 +20,8 @@ var (
 	// ErrSelf means the peer holds our own key: we dialled ourselves, or our
 	// messages were sent back to us.
 	ErrSelf = errors.New("peer is this node itself")
-	// ErrConfirm means the two sides do not agree: the peer does not hold its
-	// certificate's key, a message was changed, or the two ends sit on different
-	// carriers (a man in the middle).
+	// ErrConfirm means the two sides derived different keys. Either the peer does not hold its certificate's key, a
+	// message was changed, or a man in the middle has split the underlying transport connection in two.
 	ErrConfirm = errors.New("key confirmation does not match")
 )
 

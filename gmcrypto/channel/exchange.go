@@ -27,8 +27,9 @@ const (
 	labelNext      = "fengsui channel v1 next"
 )
 
-// transcript is the running hash of the handshake: prologue and carrier
-// binding first, then each message as it was sent.
+// transcript is the running hash of the handshake. It covers the prologue label, the cipher suite and the channel
+// binding first, and then each message as it was sent. The channel binding is a secret of the underlying TLS connection
+// (RFC 9266), which ties the handshake to that connection.
 type transcript struct{ hash [32]byte }
 
 func newTranscript(binding []byte) transcript {
@@ -40,8 +41,9 @@ func newTranscript(binding []byte) transcript {
 
 func (t *transcript) add(part []byte) { t.hash = gmcrypto.SM3(t.hash[:], part) }
 
-// identity returns the SM2 user identity of a party: its role label and the transcript so far. As a result Z, the
-// shared key and both confirmations cover the carrier binding, the versions, and every byte sent before.
+// identity returns the SM2 user identity of a party: its role label and the transcript so far. The identity goes into
+// the party's hash Z (ZA or ZB in the standard). The shared key and both confirmations therefore cover the channel
+// binding, the versions, and every byte sent before.
 func (t *transcript) identity(label string) []byte { return append([]byte(label), t.hash[:]...) }
 
 // exchange is the key agreement of GB/T 32918.3-2016 §6.1, with the optional confirmation made mandatory. It is used

@@ -19,7 +19,7 @@ import (
 const (
 	// HandshakeTimeMax limits a handshake, even if its context allows longer.
 	HandshakeTimeMax = 10 * time.Second
-	// BindingBytesMin is the shortest carrier binding that is accepted.
+	// BindingBytesMin is the minimum length of Config.Binding.
 	BindingBytesMin = 16
 	bindingBytesMax = 1024
 	// refusalTimeMax is the write timeout for sending a refusal to the peer.
@@ -109,6 +109,8 @@ func run(ctx context.Context, c net.Conn, h handshake) (*Session, error) {
 	}
 	defer h.exchange.destroy()
 	h.transcript = newTranscript(h.cfg.Binding)
+	// The hash before the first message covers the channel binding. It is the salt from which the session's keys are
+	// derived.
 	salt := h.transcript.hash
 	if err := steps(); err != nil {
 		h.sendRefusal(err)
@@ -144,8 +146,8 @@ func applyDeadline(ctx context.Context, c net.Conn) (release func(), err error) 
 	}, nil
 }
 
-// withCause adds the context's error to one that it has caused. The connection's
-// deadline may fire a moment before the context's own timer does.
+// withCause adds the context's error to err if the context has ended. It also does so for a timeout at the context's
+// deadline, because the connection's deadline may fire slightly before the context's own timer.
 func withCause(ctx context.Context, err error) error {
 	cause := context.Cause(ctx)
 	if d, ok := ctx.Deadline(); ok && cause == nil && errors.Is(err, os.ErrDeadlineExceeded) && !time.Now().Before(d) {
@@ -184,7 +186,7 @@ func (h *handshake) runClient() error {
 	}
 	h.transcript.add(m2.signed())
 	server := party{static: h.peer.Key.ECDH(), identity: h.transcript.identity(labelServer), point: m2.point()}
-	// The third argument is the peer.
+	// The arguments are the client, the server, and whichever of the two is the peer.
 	if err := h.exchange.agree(client, server, server); err != nil {
 		return err
 	}
@@ -288,7 +290,7 @@ func (h *handshake) sendRefusal(err error) {
 		return
 	}
 	if !h.client && errors.Is(err, ErrConfirm) {
-		return // the client has left the handshake: it would read this as a record
+		return // the client has finished its handshake, and would read the refusal as session data
 	}
 	_ = h.conn.SetWriteDeadline(time.Now().Add(refusalTimeMax))
 	_, _ = h.conn.Write(newRefusal(hint))

@@ -24,8 +24,9 @@ type Session struct {
 	destroyed bool
 }
 
-// newSession derives the session's secrets from K. The transcript hash is in
-// the info, the prologue hash (with the carrier binding) is the salt.
+// newSession derives the session's secrets with HKDF from key, the shared key of the handshake. transcript is the hash
+// of the whole handshake, and goes into HKDF's info. salt is the hash from before the first message. It covers the
+// channel binding, a secret that only the two ends of the underlying transport know.
 func newSession(client bool, peer identity.Peer, key *[32]byte, salt, transcript []byte) *Session {
 	s := &Session{client: client, peer: peer}
 	copy(s.master[:], gmcrypto.HKDFSM3(key[:], salt, labelMaster+string(transcript), 32))
@@ -72,9 +73,11 @@ func (s *Session) Export(label string, n int) []byte {
 }
 
 // Stream wraps c in an encrypted stream and takes ownership of c. Both ends must pass the same id, and use each id at
-// most once in a session. A repeated id would reuse keys, so it gives a Conn that fails with ErrStreamReused. (QUIC
-// stream ids are already unique. Ids fall into four classes by their two lowest bits, and an id that is 8192 or more
-// positions behind the highest one used in its class is also rejected.)
+// most once in a session. A repeated id would reuse keys, so it gives a Conn that fails with ErrStreamReused.
+//
+// Ids are tracked like QUIC stream ids, which can be passed unchanged. The two lowest bits select one of four classes,
+// and the other bits are the stream's number in its class. Only the latest 8192 numbers of a class are remembered, so
+// an older number is rejected as if it had been used.
 //
 // initiator must be true if this side was the client of the handshake, regardless of which side opened the stream. A
 // wrong value gives a Conn that fails with ErrRole.
@@ -108,7 +111,8 @@ func (s *Session) Destroy() {
 	clear(s.exporter[:])
 }
 
-// streamWindow remembers which of the latest stream numbers were used.
+// streamWindow remembers which of the latest stream numbers were used. bits is a ring: number n has the bit at n modulo
+// streamWindowSize.
 type streamWindow struct {
 	next uint64 // one above the highest number used
 	bits [streamWindowSize / 64]uint64
@@ -123,11 +127,12 @@ func (w *streamWindow) claim(n uint64) bool {
 		if n-w.next >= streamWindowSize {
 			clear(w.bits[:])
 		} else {
-			for i := w.next; i < n; i++ { // numbers skipped are free again
+			for i := w.next; i < n; i++ { // clear the bits of skipped numbers, which older numbers may have set
 				w.bits[i/64%uint64(len(w.bits))] &^= 1 << (i % 64)
 			}
 		}
 		w.next = n + 1
+	// n is too old for the window to show whether it was used.
 	case w.next-n > streamWindowSize:
 		return false
 	case w.bits[n/64%uint64(len(w.bits))]&(1<<(n%64)) != 0:
