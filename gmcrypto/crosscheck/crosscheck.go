@@ -24,7 +24,8 @@ type Result struct {
 	Err       error // the first mismatch
 }
 
-// Run compares the three algorithms. Its inputs are deterministic, so that a mismatch can be reproduced.
+// Run compares this program's SM2, SM3 and SM4 ("ours") with the independent implementation tjfoc/gmsm ("theirs"). Its
+// inputs are deterministic, so that a mismatch can be reproduced.
 func Run() []Result {
 	return []Result{compare("SM2", 8, checkSM2), compare("SM3", 1100, checkSM3), compare("SM4", 600, checkSM4)}
 }
@@ -38,6 +39,8 @@ func (in inputs) next(n int) []byte {
 	return b
 }
 
+// compare runs check for the given number of cases, and stops at the first mismatch. The case number n determines the
+// length of the message, so the cases cover a range of lengths.
 func compare(algorithm string, cases int, check func(in inputs, n int) error) Result {
 	in := inputs{rand.NewChaCha8([32]byte{})}
 	for n := range cases {
@@ -60,6 +63,7 @@ func checkSM4(in inputs, n int) error {
 	key := in.next(16)
 	nonce := in.next(12)
 	msg := in.next(n)
+	// Also vary the length of the additional data.
 	aad := in.next(n % 40)
 	ours, err := gcm(sm4.NewCipher(key))
 	if err != nil {
@@ -84,8 +88,8 @@ func gcm(block cipher.Block, err error) (cipher.AEAD, error) {
 	return cipher.NewGCM(block)
 }
 
-// checkSM2 has each implementation derive the public key and verify the other's signature. It then decrypts a
-// ciphertext of the second implementation with ours.
+// checkSM2 has each implementation derive the public key from the same private key, and verify the other's signature.
+// It then decrypts their ciphertext with our implementation.
 func checkSM2(in inputs, n int) error {
 	scalar, msg := in.next(32), in.next(1+17*n)
 	ours, err := gmcrypto.ParsePrivateKey(scalar)
