@@ -36,3 +36,8 @@ const RoleGuest = RoleEnrolling
 func CheckLine(roots []*Certificate) error {
 	return CheckSuccession(roots)
 }
+
+// LineMax is the earlier name of [MaxRoots].
+//
+// Deprecated: Use [MaxRoots].
+const LineMax = MaxRoots

@@ -11,23 +11,23 @@ const (
 	// Overlap is how long a root remains trusted after it is replaced: a year, plus the day by which certificates are
 	// backdated.
 	Overlap = 366 * 24 * time.Hour
-	// LineMax is the maximum number of successive roots that a tree retains.
-	LineMax = 8
+	// MaxRoots is the maximum number of successive roots that a tree retains.
+	MaxRoots = 8
 )
 
 // Succeed creates the certificate of a root that replaces an earlier one. The earlier root signs it, so a peer that
 // trusts only the earlier root can verify the successor from the chain alone.
 func Succeed(
-	old *gmcrypto.PrivateKey,
+	rootKey *gmcrypto.PrivateKey,
 	root *Certificate,
-	next *gmcrypto.PublicKey,
+	successorKey *gmcrypto.PublicKey,
 	from time.Time,
-	valid time.Duration,
+	validity time.Duration,
 ) (*Certificate, error) {
-	if err := checkIssuer(old, root); err != nil {
+	if err := checkIssuer(rootKey, root); err != nil {
 		return nil, fmt.Errorf("make the successor of %s: %w", root, err)
 	}
-	template, err := newTemplate(root.subject, root.displayName, next, from, valid)
+	template, err := newTemplate(root.subject, root.displayName, successorKey, from, validity)
 	if err != nil {
 		return nil, fmt.Errorf("make the successor of %s: %w", root, err)
 	}
@@ -38,14 +38,14 @@ func Succeed(
 	template.MaxPathLen = pathLengthMax
 	// issuer and subject share a name, so only the key ID distinguishes them
 	template.AuthorityKeyId = root.x.SubjectKeyId
-	return sign(template, root.x.ToX509(), next, old)
+	return sign(template, root.x.ToX509(), successorKey, rootKey)
 }
 
 // CheckSuccession checks that roots form a line: the successive roots of one tree, newest first, each signed by the
 // next in the slice.
 func CheckSuccession(roots []*Certificate) error {
-	if len(roots) == 0 || len(roots) > LineMax {
-		return fmt.Errorf("%d roots in the rotation chain, want 1 to %d: %w", len(roots), LineMax, ErrMalformed)
+	if len(roots) == 0 || len(roots) > MaxRoots {
+		return fmt.Errorf("%d roots in the rotation chain, want 1 to %d: %w", len(roots), MaxRoots, ErrMalformed)
 	}
 	for i, c := range roots {
 		if c.Role() != RoleSite || c.Site() != roots[0].Site() {
@@ -67,15 +67,15 @@ func CheckSuccession(roots []*Certificate) error {
 
 // Follow replaces t's anchors with a succession of roots that CheckSuccession accepts. The newest is trusted
 // indefinitely, and each other root until Overlap after its successor became valid.
-func (t *Trust) Follow(line []*Certificate) error {
-	if err := CheckSuccession(line); err != nil {
+func (t *Trust) Follow(roots []*Certificate) error {
+	if err := CheckSuccession(roots); err != nil {
 		return err
 	}
 	anchors := map[gmcrypto.Fingerprint]anchor{}
-	for i, c := range line {
+	for i, c := range roots {
 		a := anchor{cert: c}
 		if i > 0 {
-			a.replacedAt = line[i-1].NotBefore()
+			a.replacedAt = roots[i-1].NotBefore()
 		}
 		anchors[c.Fingerprint()] = a
 	}

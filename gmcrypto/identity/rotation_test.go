@@ -123,5 +123,5 @@ func TestCheckLine(t *testing.T) {
 	f("twice the same", ErrSignature, d.line[2], d.line[2])
 	f("another tree's", ErrSignature, d.line[0], other.line[0])
 	f("a city", ErrLevel, d.line[0], d.city(0, testDay)[0])
-	f("too many", ErrMalformed, slices.Repeat(d.line[:1], LineMax+1)...)
+	f("too many", ErrMalformed, slices.Repeat(d.line[:1], MaxRoots+1)...)
 }

@@ -78,7 +78,7 @@ func (c *Credentials) SuccessorRoots(next *gmcrypto.PublicKey, now time.Time) ([
 		return nil, err
 	}
 	roots := append([]*identity.Certificate{root}, c.Roots()...)
-	return roots[:min(len(roots), identity.LineMax)], nil
+	return roots[:min(len(roots), identity.MaxRoots)], nil
 }
 
 // setChain makes chain this node's current chain. The trusted roots determine where it ends: after a change of root,
