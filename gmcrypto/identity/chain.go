@@ -51,13 +51,13 @@ func (p Peer) String() string {
 	return s
 }
 
-// Trust is a set of trust anchors. Only Follow changes the set, and the change also applies to every Trust derived with
-// WithEnrollingPeers. It is safe for concurrent use.
+// Trust is a set of trust anchors. Only Follow, which installs a succession of roots, changes the set. That change also
+// applies to every Trust derived with WithEnrollingPeers. A Trust is safe for concurrent use.
 type Trust struct {
 	anchors        *atomic.Pointer[map[gmcrypto.Fingerprint]anchor] // the map is never written to
 	allowEnrolling bool
 	signatures     *signatureCache
-	formerTrusts   atomic.Pointer[[]formerTrust] // see SetFormer; not shared with trusts made from this one
+	formerTrusts   atomic.Pointer[[]formerTrust] // roots that sites had before they joined this tree (see SetFormer); not shared with derived trusts
 }
 
 // NewTrust returns a Trust with the given authorities as anchors. Certificates of other roles are ignored, because they
@@ -116,13 +116,14 @@ func (t *Trust) Verify(chain []*Certificate, now time.Time) (Peer, error) {
 	}
 	path, root, err := t.pathToAnchor(chain)
 	if err != nil {
-		// The chain may still be valid under a former trust; see SetFormer.
+		// A site's chain may lead to a root that the site had before it joined this tree; see SetFormer.
 		if peer, ok := t.verifyFormer(chain, now); ok {
 			return peer, nil
 		}
 		return Peer{}, err
 	}
 	for i := 1; i < len(path); i++ {
+		// replacedAt is zero while no successor of the anchor is known.
 		if err := t.checkStep(path, i, root.replacedAt.IsZero()); err != nil {
 			return Peer{}, err
 		}
@@ -132,6 +133,7 @@ func (t *Trust) Verify(chain []*Certificate, now time.Time) (Peer, error) {
 	if err := checkTime(path, now); err != nil {
 		return peer, err
 	}
+	// An anchor that has been replaced stays trusted only for a limited time.
 	return peer, root.checkRotation(path, now)
 }
 
@@ -185,18 +187,20 @@ func namesIssuer(c, parent *Certificate) bool {
 	return bytes.Equal(c.x.RawIssuer, parent.x.RawSubject) && bytes.Equal(c.x.AuthorityKeyId, parent.x.SubjectKeyId)
 }
 
-// checkStep checks that path[i] was allowed to sign path[i-1] and did so. allowSuccessor permits the top site to
-// present a root that succeeds the trust anchor. It is false if the anchor's successor is already known, because no
-// other root can be that successor.
+// checkStep checks that path[i] was allowed to sign path[i-1] and did so.
+//
+// A successor is a new root of the top site that is signed by an earlier root of that site. allowSuccessor permits
+// path[i-1] to be such a successor. It is false if the anchor's successor is already known, because no other root can
+// be that successor.
 func (t *Trust) checkStep(path []*Certificate, i int, allowSuccessor bool) error {
 	child, parent := path[i-1], path[i]
-	authoritiesBelow := 0 // authorities below parent; an earlier root of the same site is not above it
+	authoritiesBelow := 0 // certificates of other sites' authorities below parent; a successor does not count
 	for _, c := range path[:i] {
 		if c.Role() == RoleSite && c.Site() != parent.Site() {
 			authoritiesBelow++
 		}
 	}
-	// A successor is a root of the top site that is signed by an earlier root of the same site.
+	// Only the top site may sign a successor for itself.
 	allowSuccessor = allowSuccessor && child.Site() == parent.Site() && parent.Site() == path[len(path)-1].Site()
 	switch {
 	case parent.Role() != RoleSite:

@@ -11,7 +11,7 @@ const (
 	// Overlap is how long a root remains trusted after it is replaced: a year, plus the day by which certificates are
 	// backdated.
 	Overlap = 366 * 24 * time.Hour
-	// MaxRoots is the maximum number of successive roots that a tree retains.
+	// MaxRoots is the maximum number of successive root certificates that a tree of sites retains.
 	MaxRoots = 8
 )
 
@@ -31,7 +31,8 @@ func Succeed(
 	if err != nil {
 		return nil, fmt.Errorf("make the successor of %s: %w", root, err)
 	}
-	// two rotations in a day, or a clock set back: keep the roots in order
+	// A successor must start later than its predecessor. That may not hold after two rotations in a day, or after the
+	// clock was set back.
 	if !template.NotBefore.After(root.NotBefore()) {
 		template.NotBefore = root.NotBefore().Add(time.Second)
 	}
@@ -41,8 +42,8 @@ func Succeed(
 	return sign(template, root.x.ToX509(), successorKey, rootKey)
 }
 
-// CheckSuccession checks that roots form a line: the successive roots of one tree, newest first, each signed by the
-// next in the slice.
+// CheckSuccession checks that roots are the successive root certificates of one tree of sites, newest first, each
+// signed by the next in the slice.
 func CheckSuccession(roots []*Certificate) error {
 	if len(roots) == 0 || len(roots) > MaxRoots {
 		return fmt.Errorf("%d roots in the rotation chain, want 1 to %d: %w", len(roots), MaxRoots, ErrMalformed)
@@ -99,6 +100,7 @@ func (a anchor) checkRotation(path []*Certificate, now time.Time) error {
 	case now.After(a.replacedAt.Add(Overlap)):
 		return newChainError(path, top,
 			fmt.Errorf("%w (another root took its place on %s)", ErrExpired, a.replacedAt.Format(time.DateOnly)))
+	// A replaced root must not issue new site certificates, even during the overlap.
 	case top > 0 && path[top-1].Role() == RoleSite && path[top-1].NotBefore().After(a.replacedAt):
 		return newChainError(path, top-1, fmt.Errorf("%w (issued by a root that had been replaced)", ErrExpired))
 	}
