@@ -28,7 +28,7 @@ const (
 	headerBytes     = len(magic) + fileIDBytes
 	chunkBytes      = 128 << 10
 	maxSealOverhead = 512 // bytes that encryption may add to a chunk
-	lastBit         = 1 << 31
+	lastChunkFlag   = 1 << 31
 )
 
 // chunkAAD generates the associated data that binds each chunk to its file and position.
@@ -116,7 +116,7 @@ func (w *Writer) flush(last bool) {
 	w.out = w.sealer.Seal(append(w.out[:0], 0, 0, 0, 0), w.pending, w.aad.next(last))
 	length := uint32(len(w.out) - 4)
 	if last {
-		length |= lastBit
+		length |= lastChunkFlag
 	}
 	binary.BigEndian.PutUint32(w.out, length)
 	w.pending = w.pending[:0]
@@ -176,8 +176,8 @@ func (r *Reader) readChunk() error {
 		return wrapReadError(err)
 	}
 	length := binary.BigEndian.Uint32(head[:])
-	last := length&lastBit != 0
-	length &^= lastBit
+	last := length&lastChunkFlag != 0
+	length &^= lastChunkFlag
 	if length > chunkBytes+maxSealOverhead {
 		return fmt.Errorf("%w: chunk %d has %d bytes", ErrDamaged, r.aad.n, length)
 	}
