@@ -63,7 +63,8 @@ type Writer struct {
 	err     error // first error; nothing is written after it
 }
 
-// NewWriter begins a file. Each chunk is one Write to w, so w can make it durable before the next.
+// NewWriter begins an encrypted file. context is authenticated with every chunk, so NewReader must be given the same
+// value. Each chunk is one Write to w, so w can make it durable before the next.
 func NewWriter(w io.Writer, s Sealer, context string) (*Writer, error) {
 	fileID := make([]byte, fileIDBytes)
 	if _, err := rand.Read(fileID); err != nil {
