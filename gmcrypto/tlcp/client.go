@@ -33,6 +33,7 @@ func Client(ctx context.Context, raw net.Conn, cfg ClientConfig) (*Conn, error) 
 		if err != nil {
 			return err
 		}
+		// The premaster secret begins with the two bytes of the protocol version.
 		secret := append(uint16Bytes(version), randomBytes(secretSize-2)...)
 		encrypted, err := encryption.key.Encrypt(secret)
 		if err != nil {
@@ -58,7 +59,7 @@ func (h *handshake) exchangeHellos(suites []Suite) error {
 		offer = append(offer, uint16Bytes(uint16(s))...)
 	}
 	h.clientRandom = helloRandom()
-	// The empty vector is the session ID.
+	// vector prefixes its content with a length of the given number of bytes. The empty vector is the session ID.
 	h.send(typeClientHello, uint16Bytes(version), h.clientRandom, vector(1, nil), vector(2, offer),
 		vector(1, []byte{noCompression}))
 	if err := h.flush(); err != nil {
@@ -88,6 +89,7 @@ func (h *handshake) verifyServer(cfg ClientConfig) (*Certificate, error) {
 	if err != nil {
 		return nil, err
 	}
+	// A TLCP server sends its signing certificate, then its encryption certificate, and then their issuers.
 	if len(chain) < 2 || !chain[1].Encrypts() {
 		return nil, failf(alertBadCertificate, "the server shows no certificate for encryption")
 	}
@@ -110,6 +112,7 @@ func (h *handshake) verifyServer(cfg ClientConfig) (*Certificate, error) {
 
 // receiveHelloDone reads the end of the server's flight and reports whether the server requests a certificate.
 func (h *handshake) receiveHelloDone() (certRequested bool, err error) {
+	// Buffer one byte to see the type of the next message.
 	if err := h.fill(1); err != nil {
 		return false, err
 	}
