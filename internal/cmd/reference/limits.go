@@ -12,22 +12,22 @@ import (
 // shared are the title and introduction of its four tables: limits with common metrics, other configurable limits,
 // fixed limits, and limits of replicated state.
 type limitsText struct {
-	page, settable, keyed, fixed, shared               string
-	subjectHeading, value, key, metric, atLimitHeading string
-	byVolume, byMemory, colon, comma                   string
+	pageIntro, settableIntro, keyedIntro, fixedIntro, sharedIntro string
+	subjectHeading, value, key, metric, atLimitHeading            string
+	byVolume, byMemory, colon, comma                              string
 }
 
 func limitsTextFor(code string) limitsText {
 	if code == "zh" {
 		return limitsText{
-			page: "# 容量上限\n\n[English](limits.md)\n\n本页由 `make generate` 生成，列出随流量、日志或其他站点增长的存储和表，以及达到上限后的后果。\n",
-			settable: "## 统一监测的上限\n\n配置项为 0 或省略时取默认值，修改后需重启。按内存确定的默认值在内存不少于 8 GiB 时取最大值，内存较少时按比例减少。只有一个数值的默认值与机器无关，因为调低会影响检测或丢失数据。\n\n" +
+			pageIntro: "# 容量上限\n\n[English](limits.md)\n\n本页由 `make generate` 生成，列出随流量、日志或其他站点增长的存储和表，以及达到上限后的后果。\n",
+			settableIntro: "## 统一监测的上限\n\n配置项为 0 或省略时取默认值，修改后需重启。按内存确定的默认值在内存不少于 8 GiB 时取最大值，内存较少时按比例减少。只有一个数值的默认值与机器无关，因为调低会影响检测或丢失数据。\n\n" +
 				"各项的指标为 `fengsui_limit_used`、`fengsui_limit_max` 和 `fengsui_limit_lost_total`，标签 `limit` 为配置项去掉 `limits.` 后的名称。" +
 				"按流量来源、输入或工作协程分别计的上限，以用量最大者为准。`fengsui node status` 列出已用九成或已有丢弃的项，缓存除外。\n\n" +
 				"主机和外部地址的删除会同步到本站点其他节点，主机的删除还会同步到上级，因此以写入节点中最小的上限为准。观测数据的大小为估算值；`shelves.db` 会重用空闲页，但不会缩小。\n",
-			keyed:          "## 其他可配置的上限\n",
-			fixed:          "## 固定的上限\n\n按节点计。\n",
-			shared:         "## 复制状态的上限\n\n按站点计。所有节点必须一致，因此不可配置。\n",
+			keyedIntro:     "## 其他可配置的上限\n",
+			fixedIntro:     "## 固定的上限\n\n按节点计。\n",
+			sharedIntro:    "## 复制状态的上限\n\n按站点计。所有节点必须一致，因此不可配置。\n",
 			subjectHeading: "对象",
 			value:          "默认值",
 			key:            "配置项",
@@ -40,9 +40,9 @@ func limitsTextFor(code string) limitsText {
 		}
 	}
 	return limitsText{
-		page: "# Limits\n\n[中文](limits.zh-CN.md)\n\n`make generate` writes this page. It lists the stores and tables that traffic, logs or other sites can grow, " +
+		pageIntro: "# Limits\n\n[中文](limits.zh-CN.md)\n\n`make generate` writes this page. It lists the stores and tables that traffic, logs or other sites can grow, " +
 			"and what happens at their limits.\n",
-		settable: "## Limits with common metrics\n\nA key that is 0 or left out has its default, and a change needs a restart. " +
+		settableIntro: "## Limits with common metrics\n\nA key that is 0 or left out has its default, and a change needs a restart. " +
 			"A default by memory is largest from 8 GiB, and shrinks in proportion with less. " +
 			"A single number is the default on every machine, because less would cost detections or data.\n\n" +
 			"Each has the metrics `fengsui_limit_used`, `fengsui_limit_max` and `fengsui_limit_lost_total`, whose label `limit` is the key without `limits.`. " +
@@ -50,9 +50,9 @@ func limitsTextFor(code string) limitsText {
 			"`fengsui node status` lists those that are 90 % used or have dropped something, except caches.\n\n" +
 			"Dropped machines and external addresses also leave the site's other nodes, and machines the sites above, so the lowest limit of the nodes that record them counts. " +
 			"The size of observations is an estimate. `shelves.db` reuses its free pages, and never shrinks.\n",
-		keyed:          "## Other limits with a key\n",
-		fixed:          "## Fixed limits\n\nThese count for each node.\n",
-		shared:         "## Limits of replicated state\n\nThese count for each site. All nodes must agree on them, so they have no key.\n",
+		keyedIntro:     "## Other limits with a key\n",
+		fixedIntro:     "## Fixed limits\n\nThese count for each node.\n",
+		sharedIntro:    "## Limits of replicated state\n\nThese count for each site. All nodes must agree on them, so they have no key.\n",
 		subjectHeading: "what",
 		value:          "default",
 		key:            "key",
@@ -85,7 +85,7 @@ func limitsPage(l language) string {
 		}
 	}
 	var b strings.Builder
-	b.WriteString(text.page)
+	b.WriteString(text.pageIntro)
 	type optionalColumns struct{ key, metric bool }
 	table := func(head string, list []limits.Limit, with optionalColumns) {
 		// row writes one row of the table, and returns its number of columns.
@@ -124,10 +124,10 @@ func limitsPage(l language) string {
 		}
 	}
 	settable := limits.Settable()
-	table(text.settable, settable[:], optionalColumns{key: true})
-	table(text.keyed, keyed, optionalColumns{key: true, metric: true})
-	table(text.fixed, fixed, optionalColumns{metric: true})
-	table(text.shared, shared, optionalColumns{metric: true})
+	table(text.settableIntro, settable[:], optionalColumns{key: true})
+	table(text.keyedIntro, keyed, optionalColumns{key: true, metric: true})
+	table(text.fixedIntro, fixed, optionalColumns{metric: true})
+	table(text.sharedIntro, shared, optionalColumns{metric: true})
 	return b.String()
 }
 

@@ -22,26 +22,26 @@ type language struct {
 	// code selects the language of the help, suffix ends the file names, and example is the example configuration.
 	code, suffix, example string
 	// commandsIntro begins the commands page. sharedHeading is the title of its section on all commands.
-	commands, shared string
+	commandsIntro, sharedHeading string
 	// configurationIntro begins the configuration page. variablesHead is the header of its tables of variables.
-	configuration, variablesHead string
+	configurationIntro, variablesHead string
 }
 
 func languages() []language {
 	return []language{{
 		code: "en", suffix: ".md", example: config.Example(),
-		commands: "# Commands\n\n[中文](commands.zh-CN.md)\n\n`make generate` writes this page from the text that `fengsui COMMAND --help` prints. " +
+		commandsIntro: "# Commands\n\n[中文](commands.zh-CN.md)\n\n`make generate` writes this page from the text that `fengsui COMMAND --help` prints. " +
 			"[The command line](../en/command-line.md) explains what all commands share.\n",
-		shared: "For all commands",
-		configuration: "# Configuration\n\n[中文](configuration.zh-CN.md)\n\n`make generate` writes this page from the text that `fengsui help config` prints. " +
+		sharedHeading: "For all commands",
+		configurationIntro: "# Configuration\n\n[中文](configuration.zh-CN.md)\n\n`make generate` writes this page from the text that `fengsui help config` prints. " +
 			"`fengsui config check` checks a file.\n",
 		variablesHead: "| key | environment variable |",
 	}, {
 		code: "zh", suffix: ".zh-CN.md", example: helpzh.Example(),
-		commands: "# 命令参考\n\n[English](commands.md)\n\n本页由 `make generate` 生成，内容与 `fengsui COMMAND --help` 的输出相同。" +
+		commandsIntro: "# 命令参考\n\n[English](commands.md)\n\n本页由 `make generate` 生成，内容与 `fengsui COMMAND --help` 的输出相同。" +
 			"各命令的通用用法见[命令行](../zh/command-line.md)。\n",
-		shared: "通用说明",
-		configuration: "# 配置参考\n\n[English](configuration.md)\n\n本页由 `make generate` 生成，内容与 `fengsui help config` 的输出相同。" +
+		sharedHeading: "通用说明",
+		configurationIntro: "# 配置参考\n\n[English](configuration.md)\n\n本页由 `make generate` 生成，内容与 `fengsui help config` 的输出相同。" +
 			"可用 `fengsui config check` 检查配置文件。\n",
 		variablesHead: "| 配置项 | 环境变量 |",
 	}}
@@ -83,11 +83,11 @@ func commandsPage(ctx context.Context, l language) string {
 			}
 		}
 	}
-	fmt.Fprintf(&body, "\n## %s\n", l.shared)
+	fmt.Fprintf(&body, "\n## %s\n", l.sharedHeading)
 	for _, topic := range shared {
 		fmt.Fprintf(&body, "\n### %s\n%s", topic.Title, fencedBlock("text", topic.Text))
 	}
-	return l.commands + index.String() + body.String()
+	return l.commandsIntro + index.String() + body.String()
 }
 
 // topLevelKey matches a top-level YAML key, with the comment that precedes it.
@@ -96,7 +96,7 @@ var topLevelKey = regexp.MustCompile(`(?m)^(?:#.*\n)*(\w+):`)
 func configurationPage(l language) string {
 	var b strings.Builder
 	starts := topLevelKey.FindAllStringSubmatchIndex(l.example, -1)
-	b.WriteString(l.configuration + fencedBlock("yaml", l.example[:starts[0][0]]))
+	b.WriteString(l.configurationIntro + fencedBlock("yaml", l.example[:starts[0][0]]))
 	for i, m := range starts {
 		key := l.example[m[2]:m[3]]
 		end := len(l.example)
