@@ -8,9 +8,9 @@ import (
 	"fengsui/node/infra/limits"
 )
 
-// limitsText holds the text of the limits page in one language. page introduces the page. settable, keyed, fixed and
-// shared are the title and introduction of its four tables: limits with common metrics, other configurable limits,
-// fixed limits, and limits of replicated state.
+// limitsText holds the text of the limits page in one language. The fields that end in Intro hold the title and
+// introduction of the page and of its four tables: limits with common metrics (settable), other limits with a
+// configuration key (keyed), fixed limits, and limits of replicated state (shared).
 type limitsText struct {
 	pageIntro, settableIntro, keyedIntro, fixedIntro, sharedIntro string
 	subjectHeading, value, key, metric, atLimitHeading            string
@@ -110,7 +110,9 @@ func limitsPage(l language) string {
 			if len(limit.Files) > 0 {
 				subject += text.colon + inlineCode(strings.Join(limit.Files, "`"+text.comma+"`"))
 			}
-			// The default is a share of the data volume, or scales with memory, or is a fixed value.
+			// The default is a share of the data volume, or scales with memory, or is a fixed value. Only the limits of
+			// limits.Settable have a Max, and their defaults scale unless they are Constant. A default that scales is
+			// shown as a range, from Value divided by the floor divisor up to Value.
 			if limit.VolumeDivisor > 0 {
 				value = fmt.Sprintf(text.byVolume, limit.VolumeDivisor,
 					formatAmount(limit, limit.Value/limits.VolumeFloorDivisor), formatAmount(limit, limit.Value))

@@ -70,6 +70,8 @@ func write(ctx context.Context, dir string) error {
 }
 
 func commandsPage(ctx context.Context, l language) string {
+	// The help has three levels of sections: tasks, groups of commands with the same noun, and commands. shared holds
+	// the topics that apply to all commands.
 	tasks, shared := cli.Help(ctx, l.code)
 	var index, body strings.Builder
 	for _, task := range tasks {
@@ -95,6 +97,8 @@ var topLevelKey = regexp.MustCompile(`(?m)^(?:#.*\n)*(\w+):`)
 
 func configurationPage(l language) string {
 	var b strings.Builder
+	// Each top-level key gets a section. In a match m, m[0] is where the key's comment begins, and m[2]:m[3] is the
+	// key.
 	starts := topLevelKey.FindAllStringSubmatchIndex(l.example, -1)
 	b.WriteString(l.configurationIntro + fencedBlock("yaml", l.example[:starts[0][0]]))
 	for i, m := range starts {
