@@ -10,9 +10,9 @@ import (
 	"strings"
 )
 
-// appliesCommands matches a file that implements a replicated table, which is one with an Apply method on a ledger
+// applyMethodPattern matches a file that implements a replicated table, which is one with an Apply method on a ledger
 // transaction.
-var appliesCommands = regexp.MustCompile(`(?m)^func \(.*\) Apply\(\w+ \*ledger\.Tx`)
+var applyMethodPattern = regexp.MustCompile(`(?m)^func \(.*\) Apply\(\w+ \*ledger\.Tx`)
 
 // refusalFacts lists the messages in the source files of replicated tables. Every node writes the text of a rejected
 // command's error into its own copy of the audit trail, so the text must be identical across releases.
@@ -28,7 +28,7 @@ func refusalFacts(tree fs.FS) (facts, error) {
 			return nil
 		}
 		text, err := fs.ReadFile(tree, name)
-		if err != nil || !appliesCommands.Match(text) {
+		if err != nil || !applyMethodPattern.Match(text) {
 			return err
 		}
 		file, err := parser.ParseFile(token.NewFileSet(), name, text, parser.SkipObjectResolution)
@@ -39,8 +39,8 @@ func refusalFacts(tree fs.FS) (facts, error) {
 			if lit, ok := n.(*ast.BasicLit); ok && lit.Kind == token.STRING {
 				// The parser has checked the literal, so Unquote cannot fail. A string of three or more words counts as
 				// a message.
-				if words, _ := strconv.Unquote(lit.Value); strings.Count(words, " ") > 1 {
-					f.add("says", strconv.Quote(words))
+				if literalText, _ := strconv.Unquote(lit.Value); strings.Count(literalText, " ") > 1 {
+					f.add("says", strconv.Quote(literalText))
 				}
 			}
 		}
