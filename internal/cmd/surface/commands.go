@@ -13,9 +13,10 @@ import (
 	"fengsui/node/module/command"
 )
 
-// commandFacts lists the commands with their flags, and the JSON fields that each can print. A fact is one line of the
-// public surface that other programs may rely on. The fields are found by static analysis of every value that the
-// command's code can pass to encoding/json.
+// commandFacts returns two sets of facts: the commands with their flags, and the JSON fields that each command can
+// print. A fact is one line of the public surface that other programs may rely on. The fields are found by static
+// analysis of every value that the command's code can pass to encoding/json. The values of schemas are the Go types
+// that the API uses.
 func commandFacts(s *source, all []cli.Description, schemas map[string]string) (commands, printed facts, err error) {
 	commands, printed = facts{}, facts{}
 	inAPI := map[string]bool{}
@@ -39,7 +40,8 @@ func commandFacts(s *source, all []cli.Description, schemas map[string]string) (
 				}
 			}
 			if len(c.Flags) == 0 {
-				// These flags are added by command.CommonFlags, which the walker does not follow.
+				// The description has no flags if another package parses them. Use the flags that the walker found
+				// instead. Add those of command.CommonFlags, which the walker does not follow.
 				for _, f := range append(w.flags, "--lang VALUE", "--o VALUE", "--output VALUE") {
 					commands.add(name, f)
 				}
@@ -49,9 +51,14 @@ func commandFacts(s *source, all []cli.Description, schemas map[string]string) (
 	return commands, printed, nil
 }
 
-// findCommand returns the syntax node from which to analyse a command. It prefers the Run field of a literal with the
-// command's name. Next comes a constructor call whose first argument is the name, or is the verb if the constructor is
-// named after the command's group. If the name is computed, it returns the function at the command's recorded line.
+// findCommand returns the syntax node from which to analyse a command. In order of preference, that is:
+//
+//  1. the Run field of a literal with the command's name;
+//  2. a constructor call whose first argument is the command's name;
+//  3. the function at the command's recorded line, for a command whose name is computed.
+//
+// A name such as "store tail" consists of a group and a verb. In case 2, the verb alone also matches if the
+// constructor's name begins with the group.
 func (s *source) findCommand(c cli.Description) ast.Node {
 	var constructor, runner ast.Node
 	group, verb, _ := strings.Cut(c.Name, " ")
@@ -134,8 +141,8 @@ func (w *callWalker) valueOf(e ast.Expr, sc scope) exprInfo {
 	return v
 }
 
-// visit follows every function that code uses. A call is visited before its callee's identifier, so the arguments are
-// known by then.
+// visit follows every function that code uses. The traversal reaches a call before the identifier of the called
+// function, so the call's arguments are already recorded when that identifier is reached.
 func (w *callWalker) visit(code ast.Node, sc scope) {
 	arguments := map[*ast.Ident][]ast.Expr{}
 	for n := range ast.Preorder(code) {
@@ -185,7 +192,7 @@ func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, 
 	if decl == nil || strings.HasSuffix(callKey, "command.CommonFlags") {
 		return
 	}
-	// Stop at references to other commands, which help lists but does not run.
+	// Stop at references to other commands. The help command lists them, but does not run them.
 	results := fn.Signature().Results()
 	buildsCommand := len(args) == 0 && results.Len() == 1 && isCommand(results.At(0).Type())
 	if buildsCommand || callKey == "fengsui/node/cli.allCommands" {
@@ -213,8 +220,8 @@ func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, 
 }
 
 // recordJSON records the JSON fields that encoding/json writes for expr, which is at path in the output. ancestors
-// holds the enclosing types, so that a recursive type is expanded only once. API types are expanded only at the top
-// level.
+// holds the enclosing types, so that a recursive type is expanded only once. A nested API type is not expanded, because
+// api.txt already lists its fields.
 func (w *callWalker) recordJSON(path string, expr exprInfo, sc scope, ancestors []types.Type) {
 	record := func(kind string) {
 		if path != "" {

@@ -46,6 +46,8 @@ func main() {
 	}
 }
 
+// update regenerates the files or, if write is false, only checks them. The public surface is collected as sets of
+// facts. A fact is one line of a list in deploy/surface, such as a route, a command or a configuration key.
 func update(write bool) error {
 	document, err := api.Document(node.Routes)
 	if err != nil {
@@ -59,7 +61,7 @@ func update(write bool) error {
 	if err != nil {
 		return err
 	}
-	// served, but not listed in the OpenAPI document
+	// These routes are served, but are not listed in the OpenAPI document.
 	for _, route := range []string{api.RouteMetrics, api.RouteDocument, api.RouteTAXII} {
 		routes.add("route GET", route)
 	}
@@ -68,10 +70,13 @@ func update(write bool) error {
 		return err
 	}
 	schemas := api.SchemaTypes(node.Routes)
+	// printed holds the JSON fields that the commands print.
 	commands, printed, err := commandFacts(code, cli.Describe(context.Background()), schemas)
 	if err != nil {
 		return err
 	}
+	// Refusals are the error messages of the replicated tables. Every node writes them to its own copy of the audit
+	// trail, so they must be identical across releases.
 	refusals, err := refusalFacts(os.DirFS("."))
 	if err != nil {
 		return err
@@ -87,6 +92,7 @@ func update(write bool) error {
 		syncFile(documentFile, write, func(string) (string, error) { return indented.String(), nil }),
 		syncFile(namesFile, write, func(old string) (string, error) { return pinNames(old, schemas) }),
 	}
+	// Merge the current facts into each list. extend fails on an incompatible change, such as a removed line.
 	for name, current := range map[string]facts{
 		"api":      routes,
 		"commands": commands,

@@ -34,8 +34,9 @@ type document struct {
 	Components struct{ Schemas map[string]*schema }
 }
 
-// apiFacts lists routes, parameters, schemas and fields. "takes X" marks an input from callers, which must not gain
-// required fields later.
+// apiFacts lists the routes, parameters, schemas and fields of an OpenAPI document. Each fact is one line that
+// describes a part of the API on which clients may rely. The fact "takes X" says that callers supply the input of the
+// operation or schema X. X must therefore not gain required fields in a later release.
 func apiFacts(text []byte) (facts, error) {
 	var d document
 	if err := json.Unmarshal(text, &d); err != nil {
@@ -112,6 +113,7 @@ func (d *document) addRequestFacts(f facts, s *schema) {
 	}
 	if name := path.Base(s.Ref); s.Ref != "" {
 		s = d.Components.Schemas[name]
+		// Visit each schema only once, because schemas can be recursive.
 		if s == nil || f["takes "+name] {
 			return
 		}

@@ -10,12 +10,15 @@ import (
 	"strings"
 )
 
-// applyMethodPattern matches a file that implements a replicated table, which is one with an Apply method on a ledger
-// transaction.
+// applyMethodPattern matches the source of a file that implements a replicated table. Such a file has an Apply method
+// that takes a ledger transaction.
 var applyMethodPattern = regexp.MustCompile(`(?m)^func \(.*\) Apply\(\w+ \*ledger\.Tx`)
 
-// refusalFacts lists the messages in the source files of replicated tables. Every node writes the text of a rejected
-// command's error into its own copy of the audit trail, so the text must be identical across releases.
+// refusalFacts lists the messages in the source files of replicated tables. Each becomes a fact, which is one line of
+// the recorded public surface, in the form: says "message".
+//
+// When a table rejects a command, every node writes the error's text into its own copy of the audit trail. The text
+// must therefore be identical across releases.
 func refusalFacts(tree fs.FS) (facts, error) {
 	f := facts{}
 	return f, fs.WalkDir(tree, ".", func(name string, d fs.DirEntry, err error) error {

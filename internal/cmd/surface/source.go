@@ -77,6 +77,7 @@ type source struct {
 
 func loadSource() (*source, error) {
 	s := newSource()
+	// Compile the package in the current directory, with all its dependencies.
 	all, imports, err := compilePackages(s.fset, ".", ".")
 	if err != nil {
 		return nil, err
@@ -159,8 +160,9 @@ func fieldValue(lit *ast.CompositeLit, field string) ast.Expr {
 
 var metricName = regexp.MustCompile(`^fengsui_[a-z0-9_]+$`)
 
-// metricFacts reads metric names from the source, because a running node publishes only the metrics of its enabled
-// services. Labels are found only if they are in the same composite literal as the name.
+// metricFacts returns the metric names and labels as facts, which are the lines of a list of the program's public
+// interface. It reads them from the source, because a running node publishes only the metrics of its enabled services.
+// Labels are found only if they are in the same composite literal as the name.
 func metricFacts(s *source) facts {
 	f := facts{}
 	for _, file := range s.metrics {
