@@ -141,8 +141,8 @@ func (r runner) runSkipped(res *results, allowed allowedSkips) error {
 		pkg, name, _ := strings.Cut(strings.TrimSpace(line), " ")
 		t := testID{pkg: pkg, name: name}
 		allowance := allowed.find(t)
-		// runBy says how an allowed skip is run instead. Only a test that skips under the race detector can be run
-		// here.
+		// allowance is the test's line in allowedSkipsFile, if it has one. A listed test stays skipped, unless it skips
+		// only under the race detector (withoutRace). Such a test is run here without the detector.
 		if allowance != nil && allowance.runBy != withoutRace {
 			res.outcomes[t] = &outcome{action: "skip"}
 			continue

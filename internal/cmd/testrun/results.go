@@ -82,6 +82,8 @@ func (r *results) read(events io.Reader) error {
 	}
 }
 
+// logLine matches a line that a test has logged, and captures the message. The last message of a skipped test is the
+// reason for the skip.
 var logLine = regexp.MustCompile(`^\s+\S+\.go:\d+: (.*)`)
 
 func (r *results) recordOutcome(t testID, action string, seconds float64) {
@@ -150,7 +152,9 @@ func (r *results) report(allowed allowedSkips, strict bool) bool {
 	for _, t := range r.withAction("skip") {
 		reason := cmp.Or(r.outcomes[t].reason, "no reason given")
 		allowance := allowed.find(t)
-		// A test that may skip only under the race detector should have run without it.
+		// An allowance permits a test to skip, and its runBy says how the test is run instead. The value withoutRace
+		// permits a skip only under the race detector. Such a test should have been run again without the detector, so
+		// a remaining skip is a failure.
 		if strict && (allowance == nil || allowance.runBy == withoutRace) {
 			failures = append(failures, fmt.Sprintf("%s skipped: %s (provide what it needs, or give the reason in %s)",
 				t, reason, allowedSkipsFile))
