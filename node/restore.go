@@ -84,20 +84,20 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	if err := prepareRestoreDir(cfg.Data); err != nil {
 		return nil, err
 	}
-	f, err := fsm.Open(filepath.Join(cfg.Data, format.StateDir), restoreTables(identity.Site(cfg.Site)))
+	state, err := fsm.Open(filepath.Join(cfg.Data, format.StateDir), restoreTables(identity.Site(cfg.Site)))
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // a second Close; only the first one's error matters
+	defer func() { _ = state.Close() }() // a second Close; only the first one's error matters
 	snapshot, err := source.OpenState()
 	if err != nil {
 		return nil, err
 	}
-	if err := f.Restore(snapshot); err != nil {
+	if err := state.Restore(snapshot); err != nil {
 		return nil, err
 	}
 	out := &RecoveryResult{Site: source.Keys.Site, Node: cfg.Node, DataAsOf: source.At, Result: &nodefiles.Result{}}
-	if err := checkNodeNameUnused(f, out.Site, cfg.Node); err != nil {
+	if err := checkNodeNameUnused(state, out.Site, cfg.Node); err != nil {
 		return nil, err
 	}
 	opt.Progress(fmt.Sprintf("copying %d segments", source.Segments))
@@ -110,11 +110,11 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	}
 	out.Segments = n
 	opt.Progress("copying observations, files and the configuration")
-	merged, err := nodefiles.Restore(source, sealer, &cfg, out.Result)
+	restoredConfig, err := nodefiles.Restore(source, sealer, &cfg, out.Result)
 	if err != nil {
 		return nil, err
 	}
-	if err := out.noteTreePosition(f, &cfg, source, sealer); err != nil {
+	if err := out.noteTreePosition(state, &cfg, source, sealer); err != nil {
 		return nil, err
 	}
 	opt.Progress("beginning the site anew")
@@ -122,11 +122,11 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	if err != nil {
 		return nil, err
 	}
-	if err := reinitializeSite(&cfg, f, opt.Logger, out, "the site was restored from a backup",
+	if err := reinitializeSite(&cfg, state, opt.Logger, out, "the site was restored from a backup",
 		commands...); err != nil {
 		return nil, err
 	}
-	pass, err := merged.Passphrase()
+	pass, err := restoredConfig.Passphrase()
 	if err != nil {
 		return nil, err
 	}
@@ -257,20 +257,20 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryR
 		return nil, err
 	}
 	defer func() { _ = unlock() }() // the lock is released when the process exits anyway
-	f, err := fsm.Open(filepath.Join(cfg.Data, format.StateDir), tables(identity.Site(cfg.Site)))
+	state, err := fsm.Open(filepath.Join(cfg.Data, format.StateDir), tables(identity.Site(cfg.Site)))
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // a second Close; only the first one's error matters
+	defer func() { _ = state.Close() }() // a second Close; only the first one's error matters
 	out := &RecoveryResult{Site: cred.Member.Site, Node: cfg.Node}
 	if info, err := os.Stat(filepath.Join(cfg.Data, format.StateDir, "state.db")); err == nil {
 		out.DataAsOf = info.ModTime() // time of the last commit that it has seen
 	}
 	if !accept {
-		out.Index, _ = f.Applied()
+		out.Index, _ = state.Applied()
 		// The commands are discarded. The call only fills in out.Revoked.
-		_, err := out.recoveryCommands(&cfg, f, "")
-		return out, errors.Join(err, f.Close())
+		_, err := out.recoveryCommands(&cfg, state, "")
+		return out, errors.Join(err, state.Close())
 	}
 	// The file's time is that of the last commit, and other nodes may have been the leader for a while before it.
 	record := restores.Record{
@@ -283,19 +283,19 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryR
 	if err != nil {
 		return nil, err
 	}
-	return out, reinitializeSite(&cfg, f, log, out, "the site lost its quorum", newCommand(docstore.KindChange, body))
+	return out, reinitializeSite(&cfg, state, log, out, "the site lost its quorum", newCommand(docstore.KindChange, body))
 }
 
 // reinitializeSite starts a new epoch of the site, with this node as the only member of its Raft group.
 func reinitializeSite(
 	cfg *config.Config,
-	f *fsm.FSM,
+	state *fsm.FSM,
 	log *slog.Logger,
 	out *RecoveryResult,
 	reason string,
-	more ...ledger.Command,
+	extraCommands ...ledger.Command,
 ) error {
-	commands, err := out.recoveryCommands(cfg, f, reason)
+	commands, err := out.recoveryCommands(cfg, state, reason)
 	if err != nil {
 		return err
 	}
@@ -308,11 +308,11 @@ func reinitializeSite(
 		Node:      cfg.Node,
 		Dir:       filepath.Join(cfg.Data, format.RaftDir),
 		Advertise: advertise,
-		FSM:       f,
+		FSM:       state,
 		Logger:    log,
-	}, append(commands, more...)...); err != nil {
+	}, append(commands, extraCommands...)...); err != nil {
 		return err
 	}
-	out.Index, _ = f.Applied()
-	return f.Close()
+	out.Index, _ = state.Applied()
+	return state.Close()
 }

@@ -76,18 +76,18 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		{"watch the node", n.openMonitor},
 	}
 	// Every module is opened before any module's Ready function runs.
-	var ready []step
+	var readySteps []step
 	for _, s := range n.specs() {
 		if s.Open != nil {
 			steps = append(steps, step{"open the " + s.Name, func() error { return s.Open(n.Host) }})
 		}
 		if s.Ready != nil {
-			ready = append(ready, step{"prepare the " + s.Name, s.Ready})
+			readySteps = append(readySteps, step{"prepare the " + s.Name, s.Ready})
 		}
 	}
 	steps = append(steps, step{"connect the modules", func() error { return module.CheckHooks(n.specs()) }})
 	listeners := []step{{"open the console", n.openConsole}, {"open the local API", n.openAPI}}
-	for _, s := range slices.Concat(steps, ready, listeners) {
+	for _, s := range slices.Concat(steps, readySteps, listeners) {
 		if err := s.do(); err != nil {
 			return n, fmt.Errorf("%s: %w", s.name, err)
 		}
