@@ -24,7 +24,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// WithOperator returns a context whose proposals are audited under the name of the local user with this ID.
+// WithOperator returns a context in which ledger commands are audited under the name of the operating system user with
+// the given uid.
 func (n *Node) WithOperator(ctx context.Context, uid int) context.Context {
 	name := "uid " + strconv.Itoa(uid)
 	if u, err := osuser.LookupId(strconv.Itoa(uid)); err == nil {
@@ -49,8 +50,8 @@ func ownCertificates(console config.Console) ca.Own {
 	}
 }
 
-// accounts is the module for users, approvals, the audit recorder and the console's certificates. Their routes are
-// built into the router.
+// accounts is the module for users, approvals, the audit recorder and the console's certificates. It registers no API
+// routes, because the router has theirs built in.
 type accounts struct{ n *Node }
 
 // Spec implements module.Module.
@@ -109,6 +110,8 @@ func (n *Node) openAccounts(*module.Host) error {
 	// limits the time that it may take to stop.
 	n.Lifecycle.Add(
 		lifecycle.Service{
+			// The recorder stops after the last request has been served, while the ledger and the spool (the local
+			// queue of records) can still accept its last entries.
 			Name: "audit", Order: 390, Budget: 4 * time.Second, Run: n.Recorder.Run, Restart: true,
 			Why: "no more requests, and ledger and spool still take the last lines",
 		},
@@ -125,7 +128,7 @@ func (n *Node) openAccounts(*module.Host) error {
 	return nil
 }
 
-// WithUser returns a context whose proposals are audited under the name of the session's user.
+// WithUser returns a context in which ledger commands are audited under the name of the session's user.
 func (n *Node) WithUser(ctx context.Context, s *user.Session) context.Context {
 	session := *s
 	// the address of this call, not the one where the session began
@@ -139,9 +142,9 @@ func (n *Node) approvalService() *approval.Service {
 	return &approval.Service{Ledger: n.Table(schema.TableRequests), Sealer: n.Cred.Sealer, WaitApplied: n.WaitApplied}
 }
 
-// alertAccountReset raises an alert when the node's operator has reset an account. The audit entry is forwarded upward
-// too, but only auditors read it. A takeover of an administrator's account looks the same, so the staff on duty above
-// should see it promptly.
+// alertAccountReset raises an alert when the node's operator has reset an account. An attacker who takes over an
+// administrator's account would cause the same reset, so the staff on duty at the sites above should see it promptly.
+// The audit entry is not enough for that: it also reaches those sites, but only auditors read it.
 func (n *Node) alertAccountReset(a *user.Account) {
 	now := time.Now()
 	class, r, err := alertcodec.AlertRecord(&alert.Alert{

@@ -37,9 +37,9 @@ type LedgerBenchmark struct {
 // LedgerResults holds the measurements of BenchLedger. Times are in seconds unless the name says otherwise.
 type LedgerResults struct {
 	Records         int     `json:"records"`
-	Templates       int     `json:"templates"` // alerts raised by the sensor; the records are variations of them
+	Templates       int     `json:"templates"` // number of alerts that the sensor raised; the records are variations of these
 	AppendPerSecond float64 `json:"append_per_second"`
-	StateBytes      int64   `json:"state_db_bytes"` // the file never shrinks, so this is its peak
+	StateBytes      int64   `json:"state_db_bytes"` // peak size of the state database, whose file never shrinks
 	Segments        uint64  `json:"segments"`
 	SegmentRecords  uint64  `json:"segment_records"`
 	SegmentBytes    uint64  `json:"segment_bytes"`
@@ -63,7 +63,7 @@ type LedgerResults struct {
 type bench struct {
 	LedgerBenchmark
 	ctx       context.Context
-	templates []journal.Record // still encoded: decoded, they would take more memory than the node that is measured
+	templates []journal.Record // kept encoded, because decoded they would use more memory than the node under test
 	n         *Node
 	out       LedgerResults
 }
@@ -364,8 +364,8 @@ func (be *bench) fillLedger() (err error) {
 	return nil
 }
 
-// waitForSegments waits until every closed run (a full range of journal entries) has been archived from the state to a
-// segment file.
+// waitForSegments waits until every closed run has been archived. A run is a range of journal entries, and it is closed
+// once it is full. Archiving moves it from the state database to a segment file.
 func (be *bench) waitForSegments() error {
 	return be.pollUntil(func() (bool, error) {
 		s := be.n.History.Stats()

@@ -31,6 +31,7 @@ func (n *Node) openConsole() error {
 		Logger:           log,
 		PlatformForToken: n.tree.Hooks.Platforms.Owner,
 	}
+	// Plain means HTTP without TLS, which is allowed only on loopback.
 	if !c.Plain {
 		cfg.TLS = n.CA.LazyTLS()
 		cfg.TLCP = n.CA.Identity
@@ -61,7 +62,8 @@ func (n *Node) openConsole() error {
 		return err
 	}
 	n.registerConsoleTelemetry()
-	// Services stop in descending Order, and Why gives the reason for this one's.
+	// Services stop in descending Order, and Budget limits the time for stopping. Why gives the reason for this Order:
+	// the console stops early, so that its users get an error at once.
 	n.Lifecycle.Add(lifecycle.Service{
 		Name: "console", Order: 510, Budget: 4 * time.Second, Run: n.console.Run, Close: n.console.Close,
 		Why: "people are told at once instead of waiting for an answer",

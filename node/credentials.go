@@ -18,6 +18,7 @@ func (n *Node) loadCredentials() error {
 	if err != nil {
 		return err
 	}
+	// Load the node's keys. A damaged key file is first restored from its spare copy.
 	n.Cred, err = damagemod.Credentials(n.Inventory, n.Config, pass)
 	if err != nil {
 		return err
@@ -27,6 +28,7 @@ func (n *Node) loadCredentials() error {
 		return fmt.Errorf("the data directory %s belongs to %s/%s, the configuration says %s/%s", n.Config.Data,
 			m.Site, m.Node, n.Site, n.Config.Node)
 	}
+	// The keys belong to this node, so the inventory of the data directory may now make spare copies of its files.
 	n.Inventory.Trust()
 	n.renewCertificateIfDue(time.Now())
 	return n.checkClock()

@@ -21,10 +21,10 @@ import (
 )
 
 // Process holds the hooks of a node that runs in its own process. Only such a node reloads its configuration, makes
-// scheduled backups and can be upgraded; for an upgrade, Run returns upgrade.ErrSwitch.
+// scheduled backups and can be upgraded. To switch to a new program version, the node's Run returns upgrade.ErrSwitch.
 type Process struct {
 	Load   func() (*config.Config, error) // reads the configuration again
-	Level  *slog.LevelVar                 // of the logger
+	Level  *slog.LevelVar                 // the logger's level, which a reload updates
 	Hangup <-chan os.Signal
 }
 
@@ -65,6 +65,8 @@ func (n *Node) reload() (config.Reloaded, error) {
 	var updated *config.Config
 	var result config.Reloaded
 	if err == nil {
+		// updated is the configuration that will be in force. result lists the changes that are applied now, and those
+		// that need a restart.
 		updated, result = previous.Reload(next, n.Started)
 		result.Failed, err = n.settings.Manager.Reload(context.Background(), updated)
 	}
@@ -121,6 +123,7 @@ func (n *Node) registerMachineMetrics() {
 
 // initLimits computes the limits for this machine and registers the metrics of their use.
 func (n *Node) initLimits() error {
+	// Self returns a function that measures this process's resources, including the memory available to it.
 	sampleResources := governor.Self()
 	resources, _ := sampleResources() // unreadable values are 0, which gives the largest defaults
 	volume, _ := durable.VolumeSize(n.Config.Data)

@@ -30,8 +30,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// restoringFile marks a data directory into which a backup is being restored. A repeated restore may discard the
-// directory's content.
+// restoringFile marks a data directory into which a backup is being restored. If a restore finds this file, an earlier
+// restore was interrupted, and its partial state may be deleted.
 const restoringFile = "restoring"
 
 // RecoveryResult describes a site after Restore or RecoverQuorum.
@@ -40,8 +40,8 @@ type RecoveryResult struct {
 	Node     string        `json:"node"`
 	DataAsOf time.Time     `json:"through"` // time of the backup, or of the last entry that this node applied
 	Index    uint64        `json:"index"`
-	Revoked  []string      `json:"revoked"`           // nodes of the old site
-	Segments int           `json:"segments"`          // restored
+	Revoked  []string      `json:"revoked"`           // nodes of the old site, whose membership is revoked
+	Segments int           `json:"segments"`          // number of archive segments restored
 	Damaged  []string      `json:"damaged,omitempty"` // segments that are damaged in the backup
 
 	// The remaining fields are set only by Restore. Parent is the parent site, which sends back the data that it has
@@ -88,7 +88,7 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = state.Close() }() // a second Close; only the first one's error matters
+	defer func() { _ = state.Close() }() // This Close is for the error paths. On success, reinitializeSite closes the state and reports the error.
 	snapshot, err := source.OpenState()
 	if err != nil {
 		return nil, err
@@ -114,6 +114,7 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	if err != nil {
 		return nil, err
 	}
+	// Add to the result what the restore means for the site's parent, children and other nodes.
 	if err := out.noteTreePosition(state, &cfg, source, sealer); err != nil {
 		return nil, err
 	}
@@ -169,13 +170,13 @@ func RestoreDefaults(from, recoveryKey string) (map[string]string, error) {
 	return known, nil
 }
 
-// restoreTables returns the tables of a state that is being restored.
+// restoreTables returns the table definitions for the state machine during a restore.
 func restoreTables(site identity.Site) []fsm.Spec {
 	specs := Specs()
 	for _, s := range specs {
 		for i, t := range s.Tables {
 			if t.Name == schema.TableUsers {
-				// This variant of the users table is used only during a restore.
+				// This variant of the users table applies the command that skips account numbers; see restoreCommands.
 				s.Tables[i].Table = user.RestoreTable{}
 			}
 		}
@@ -183,7 +184,9 @@ func restoreTables(site identity.Site) []fsm.Spec {
 	return module.Tables(site, specs)
 }
 
-// restoreCommands returns the commands that record the restore in the site's state and skip a range of account numbers.
+// restoreCommands returns two ledger commands. The first records the restore, with the site's public keys from this
+// backup and from the newest backup. The second skips a range of account numbers. Numbers that were assigned after the
+// backup must not be reused, because the audit trails of the sites above attribute them to other users.
 func restoreCommands(
 	source *backup.Copy, key *gmcrypto.PrivateKey, sealer *gmcrypto.Sealer, node string,
 ) ([]ledger.Command, error) {
@@ -261,7 +264,7 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryR
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = state.Close() }() // a second Close; only the first one's error matters
+	defer func() { _ = state.Close() }() // This Close is for the error paths. The other paths close the state themselves and report the error.
 	out := &RecoveryResult{Site: cred.Member.Site, Node: cfg.Node}
 	if info, err := os.Stat(filepath.Join(cfg.Data, format.StateDir, "state.db")); err == nil {
 		out.DataAsOf = info.ModTime() // time of the last commit that it has seen
@@ -272,7 +275,8 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryR
 		_, err := out.recoveryCommands(&cfg, state, "")
 		return out, errors.Join(err, state.Close())
 	}
-	// The file's time is that of the last commit, and other nodes may have been the leader for a while before it.
+	// Through is the time up to which the state is known to be complete. DataAsOf is only the time of this node's last
+	// commit, and the node may have been behind the leader by then. So subtract an hour as a safety margin.
 	record := restores.Record{
 		At:      time.Now(),
 		Through: out.DataAsOf.Add(-time.Hour),
@@ -286,7 +290,8 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryR
 	return out, reinitializeSite(&cfg, state, log, out, "the site lost its quorum", newCommand(docstore.KindChange, body))
 }
 
-// reinitializeSite starts a new epoch of the site, with this node as the only member of its Raft group.
+// reinitializeSite makes this node the only member of the site's Raft group, and closes the state machine. It also
+// starts a new epoch, a new series of the site's record numbers.
 func reinitializeSite(
 	cfg *config.Config,
 	state *fsm.FSM,

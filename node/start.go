@@ -57,7 +57,8 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		Health:     telemetry.NewHealth(healthOrder...),
 		Lifecycle:  lifecycle.New(opt.Logger),
 	}
-	// Store a copy, because the settings module modifies cfg, whereas a reload must compare with the file's values.
+	// Live holds the current configuration, which a reload compares with the file. Store a copy there, because the
+	// settings module later modifies cfg.
 	n.Live.Store(new(*cfg))
 	type step struct {
 		name string
@@ -65,11 +66,11 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 	}
 	steps := []step{
 		{"check the cryptography", gmcrypto.SelfTest}, // a faulty processor or binary must not touch a key
-		// a newer release's directory is not touched, not even its lock
+		// Check the format before locking, so that a directory of a newer release is left entirely untouched.
 		{"read the data's format", n.checkFormat},
 		{"lock the data directory", n.lockDataDirectory}, // a second start must not touch a file
 		{"check the data directory", func() error { return damagemod.Inspect(n.Inventory) }},
-		{"check the clock", n.openClockGuard}, // before a migration changes the dates of the files
+		{"check the clock", n.openClockGuard}, // Check the clock before migrating, because the check may use the modification times of files, which a migration changes.
 		{"open the data directory", n.migrate},
 		{"open the node's credentials", n.loadCredentials},
 		{"fit the limits to the machine", n.initLimits},
@@ -114,7 +115,8 @@ func (n *Node) lockDataDirectory() error {
 }
 
 func (n *Node) openClockGuard() error {
-	// The guard detects jumps of the system clock.
+	// The guard detects jumps of the system clock. If its own file is missing, it takes the last known time from the
+	// newest of DataFiles.
 	n.Clock = clockguard.Open(clockguard.Config{
 		Dir:       n.Config.Data,
 		DataFiles: []string{format.StateDir + "/*", format.RaftDir + "/log/*", "shelves.db"},
@@ -187,8 +189,9 @@ func shrinkAfterStart(ctx context.Context) error {
 	return nil
 }
 
-// Handler returns the API with the routes of all modules. The local socket and the console each get their own. It is
-// built at the first request, because its schemas are more than half of an idle node's heap.
+// Handler returns an HTTP handler for the API, with the routes of all modules. The local socket and the console each
+// get their own handler. The API is built only at the first request, because its schemas would take more than half of
+// an idle node's heap.
 func (n *Node) Handler(log *slog.Logger) http.Handler {
 	core := api.Core{
 		Node:            status{n},
@@ -208,7 +211,7 @@ func (n *Node) Handler(log *slog.Logger) http.Handler {
 }
 
 func (n *Node) openAPI() error {
-	// A node that was given its own network socket has no local API.
+	// opt.Socket is a simulated network that replaces the UDP socket. Such a node has no local API.
 	if n.opt.Socket != nil {
 		return nil
 	}

@@ -40,7 +40,8 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 		Inputs:    s.collector.InputsStatus(),
 		Detection: s.detection.Status(),
 		Pipeline: api.PipelineStatus{
-			Queued:     intake.Queued,
+			Queued: intake.Queued,
+			// OldSpool holds the records that an earlier release left on disk.
 			Spooled:    intake.Spooled + s.storage.OldSpool.Waiting(),
 			MemoryOnly: intake.Unspooled,
 			Committed:  intake.Committed,
@@ -69,7 +70,8 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 	out.Pipeline.Alerts, out.Pipeline.Records = s.sensor.Service.Counts()
 	// Aggregated counts the alerts that were merged into another alert's record.
 	out.Pipeline.Aggregated = out.Pipeline.Alerts - min(out.Pipeline.Alerts, out.Pipeline.Records)
-	// A missing quorum is normal for a moment at every start and change of leader.
+	// Without a quorum the node accepts no writes. That is normal for a short time at every start and change of leader,
+	// so no reason is given in out.ReadOnly.
 	if !out.Cluster.Quorum {
 		out.State = "read-only"
 	}

@@ -26,8 +26,9 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// recoveryCommands returns commands that revoke the other nodes and begin a new epoch, so that the parent never
-// mistakes a new record for an old one. It also lists the revoked nodes in r.Revoked.
+// recoveryCommands returns the ledger commands that revoke the site's other nodes and begin a new epoch. An epoch is a
+// generation of the site's record numbering, so after the change the parent never mistakes a new record for an old one
+// with the same number. recoveryCommands also lists the revoked nodes in r.Revoked.
 func (r *RecoveryResult) recoveryCommands(
 	cfg *config.Config, f *fsm.FSM, reason string,
 ) (list []ledger.Command, err error) {
@@ -62,8 +63,8 @@ func (r *RecoveryResult) recoveryCommands(
 	return list, err
 }
 
-// noteTreePosition adds to the result the consequences of the restored site's position in the tree: its parent,
-// children and other nodes.
+// noteTreePosition reads the restored site's parent, children and other nodes from the state f. It records the parent
+// in r, and adds to r the notes about what may be missing since the backup.
 func (r *RecoveryResult) noteTreePosition(
 	f *fsm.FSM, cfg *config.Config, source *backup.Copy, sealer *gmcrypto.Sealer,
 ) error {
@@ -105,7 +106,8 @@ func checkNodeNameUnused(f *fsm.FSM, site identity.Site, node string) error {
 	})
 }
 
-// Entries returns all batches of a class that are still in the state, and not yet archived.
+// Entries returns the batches of a class of records, oldest first, from the start of the journal. It stops at the first
+// batch that has been archived.
 func (n *Node) Entries(class wire.Class) (all []*journal.Entry, err error) {
 	err = n.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
 		const pageBytes = 1 << 20
@@ -129,7 +131,7 @@ func (n *Node) Entries(class wire.Class) (all []*journal.Entry, err error) {
 // ClosedRuns returns the number of runs (ranges of journal entries, each archived as one segment) that are closed and
 // wait to be archived.
 func (n *Node) ClosedRuns() (count int) {
-	runs, _ := n.mesh.Runs() // the next commit will report an unreadable state
+	runs, _ := n.mesh.Runs() // on error the count is 0; the next commit reports the unreadable state
 	for _, r := range runs {
 		// A run is Dropped from the state once it has been archived.
 		if r.Closed && !r.Dropped {
