@@ -290,12 +290,12 @@ type Policy struct {
 	Withdrawn bool        `json:"withdrawn,omitempty"`
 	Rollout   *Rollout    `json:"rollout,omitempty"` // the roll-out of this version, or the one that it interrupted
 	// set if the answering site stays on one version instead of applying newer ones
-	Hold *PolicyAct `json:"hold,omitempty"`
+	Hold *PolicyAction `json:"hold,omitempty"`
 
 	Skipped *SkippedRules `json:"skipped,omitempty" doc:"only in the answer to issuing"`
-	// Account reports how the files were imported.
-	Account *PolicyAccount `json:"account,omitempty" doc:"only in the answer to issuing, if the files were converted"`
-	Table   *table.Summary `json:"table,omitempty" doc:"only in the answer to issuing a table"`
+	// ImportReport reports how the files were imported.
+	ImportReport *PolicyImportReport `json:"account,omitempty" doc:"only in the answer to issuing, if the files were converted"`
+	Table        *table.Summary      `json:"table,omitempty" doc:"only in the answer to issuing a table"`
 }
 
 // PolicyState is one node's state for the newest policy version that it has seen.

@@ -264,7 +264,7 @@ func (c *Client) Export(ctx context.Context, r ExportRequest) (Export, error) {
 
 // SetUpward sets the bandwidth limit for records sent to the parent.
 func (c *Client) SetUpward(ctx context.Context, u Upward) (Upward, error) {
-	return Call[Upward](ctx, c, http.MethodPut, RouteUpward, nil, u)
+	return Call[Upward](ctx, c, http.MethodPut, RouteUplinkBandwidth, nil, u)
 }
 
 // Users lists the site's accounts.

@@ -55,7 +55,7 @@ type PolicyChanges struct {
 	// Refusal is set only in a preview, and gives the reason why the policy would not be signed.
 	Refusal string `json:"refusal,omitempty" doc:"of a preview: why it would not be signed"`
 	// ImportReport reports how a draft's files were imported, if they had to be converted.
-	ImportReport *PolicyAccount `json:"account,omitempty" doc:"of a draft whose files were converted"`
+	ImportReport *PolicyImportReport `json:"account,omitempty" doc:"of a draft whose files were converted"`
 	// Table summarizes the imported table, if the draft was given as one.
 	Table *table.Summary `json:"table,omitempty" doc:"of a draft that is a table"`
 }

@@ -37,9 +37,9 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 	case key == "": // the caller will not retry, but the leader may still change during this call
 		next(huma.WithContext(ctx, idempotency.WithRequestKey(ctx.Context(), rand.Text())))
 		return
-	case len(key) > keyBytesMax:
+	case len(key) > idempotencyKeyBytesMax:
 		Refuse(w,
-			Problemf(CodeBadRequest, "use a UUID", "an %s has at most %d bytes", HeaderIdempotencyKey, keyBytesMax))
+			Problemf(CodeBadRequest, "use a UUID", "an %s has at most %d bytes", HeaderIdempotencyKey, idempotencyKeyBytesMax))
 		return
 	}
 	// Scope the key to the session, so that one caller cannot obtain another's response.

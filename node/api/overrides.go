@@ -6,8 +6,8 @@ type PolicyFile struct {
 	Content []byte `json:"content"`
 }
 
-// PolicyAccount reports how a table or a loosely formatted list was imported.
-type PolicyAccount struct {
+// PolicyImportReport reports how a table or a loosely formatted list was imported.
+type PolicyImportReport struct {
 	Rows      int      `json:"rows" doc:"rows and lines read, without comments"`
 	Entries   int      `json:"entries" doc:"made of them; a range gives several"`
 	Skipped   int      `json:"skipped"`

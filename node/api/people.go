@@ -45,8 +45,8 @@ type LoginStep struct {
 	LastLoginFrom string    `json:"last_from,omitempty"`
 }
 
-// LoginWays holds the settings that the login page needs.
-type LoginWays struct {
+// LoginOptions holds the settings that the login page needs.
+type LoginOptions struct {
 	Site           string `json:"site"`
 	Provider       string `json:"provider,omitempty"` // title of the OpenID provider, if there is one
 	MaxFailures    int    `json:"failures"`           // number of failures that locks an account
@@ -116,22 +116,22 @@ type OwnAlert struct {
 	Target string    `json:"target"`
 }
 
-// Glimpse is an overview of the tree for a user who is still setting up an account. It contains no addresses and no
+// SetupOverview is an overview of the tree for a user who is still setting up an account. It contains no addresses and no
 // alert details.
-type Glimpse struct {
-	Sites  []GlimpseSite `json:"sites"`  // this one first
-	Alerts uint64        `json:"alerts"` // alerts received at this site
-	Shed   uint64        `json:"shed"`
+type SetupOverview struct {
+	Sites           []SetupOverviewSite `json:"sites"`  // this one first
+	Alerts          uint64              `json:"alerts"` // alerts received at this site
+	DiscardedAlerts uint64              `json:"shed"`
 	// median time from detector to this ledger, over the newest alerts
-	LatencyMillis float64   `json:"climb_ms"`
-	Origin        string    `json:"origin,omitempty"` // origin of the newest alert
-	Detected      time.Time `json:"detected,omitzero"`
-	Issued        time.Time `json:"issued,omitzero"` // when the newest policy was issued
-	Applied       int       `json:"applied"`         // nodes that have applied that policy
+	LatencyMillis   float64   `json:"climb_ms"`
+	NewestOrigin    string    `json:"origin,omitempty"` // origin of the newest alert
+	NewestDetected  time.Time `json:"detected,omitzero"`
+	PolicyIssued    time.Time `json:"issued,omitzero"` // when the newest policy was issued
+	NodesWithPolicy int       `json:"applied"`         // nodes that have applied that policy
 }
 
-// GlimpseSite is one site in a Glimpse.
-type GlimpseSite struct {
+// SetupOverviewSite is one site in a SetupOverview.
+type SetupOverviewSite struct {
 	Site   string `json:"site"`
 	Name   string `json:"name"`
 	Parent string `json:"parent,omitempty"`

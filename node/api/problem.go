@@ -226,11 +226,11 @@ const QuorumAdvice = "start the missing nodes; if they are lost for good, stop t
 
 // readOnlyHint returns QuorumAdvice if the site has had no leader for longer than an election takes, and usual
 // otherwise.
-func readOnlyHint(r *ledger.ReadOnly, usual string) string {
+func readOnlyHint(r *ledger.ReadOnly, defaultHint string) string {
 	if r != nil && errors.Is(r.Err, cluster.ErrNoLeader) {
 		return QuorumAdvice
 	}
-	return usual
+	return defaultHint
 }
 
 // LedgerProblem converts errors from the ledger and the cascade layer into problems that an API caller can act on.

@@ -170,7 +170,7 @@ func requestRoutes(router *Router) {
 	const tag = "requests"
 	Handle(router, tag, Operation{
 		Method:         "GET",
-		Path:           RouteRequests,
+		Path:           RouteApprovalRequests,
 		ID:             "requests",
 		NeedsSetupDone: true,
 		Summary:        "Calls that take a second person: one's own, and all for who decides or audits",
@@ -189,7 +189,7 @@ func requestRoutes(router *Router) {
 	}
 	Handle(router, tag, Operation{
 		Method:         "GET",
-		Path:           RouteRequest,
+		Path:           RouteApprovalRequest,
 		ID:             "request",
 		NeedsSetupDone: true,
 		Summary:        "One of them, with the call itself",
@@ -229,7 +229,7 @@ func requestRoutes(router *Router) {
 		},
 	} {
 		transition.o.Method = "POST"
-		transition.o.Path = RouteRequest + "/" + transition.verb
+		transition.o.Path = RouteApprovalRequest + "/" + transition.verb
 		transition.o.ID = transition.verb + "-request"
 		Handle(router, tag, transition.o, func(ctx context.Context, in *transitionInput) (Request, error) {
 			// Only a person may approve a request, so a session that uses an API token is refused.
@@ -295,15 +295,15 @@ func (ro *Router) requestOf(r approval.Request) Request {
 
 // Requests lists the calls that need an approver, newest first.
 func (c *Client) Requests(ctx context.Context) ([]Request, error) {
-	return Get[[]Request](ctx, c, RouteRequests, nil)
+	return Get[[]Request](ctx, c, RouteApprovalRequests, nil)
 }
 
 // Request returns one approval request, including its call.
 func (c *Client) Request(ctx context.Context, number string) (Request, error) {
-	return Get[Request](ctx, c, FillRoute(RouteRequest, number), nil)
+	return Get[Request](ctx, c, FillRoute(RouteApprovalRequest, number), nil)
 }
 
 // DecideRequest decides on a request. verb is "agree" or "decline".
 func (c *Client) DecideRequest(ctx context.Context, number, verb, remark string) (Request, error) {
-	return Post[Request](ctx, c, FillRoute(RouteRequest, number)+"/"+verb, Remark{remark})
+	return Post[Request](ctx, c, FillRoute(RouteApprovalRequest, number)+"/"+verb, Remark{remark})
 }

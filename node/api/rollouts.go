@@ -122,10 +122,10 @@ type DriftFinding struct {
 	Detail  string `json:"detail"`
 }
 
-// PolicyAct holds the parameters of an action on a policy, such as a hold, which keeps a site on one version, or the
+// PolicyAction holds the parameters of an action on a policy, such as a hold, which keeps a site on one version, or the
 // release of a hold. For a hold, Version is the version to keep (by default the one in force) and Why is shown to the
 // issuer. Other actions are refused unless Version is the newest.
-type PolicyAct struct {
+type PolicyAction struct {
 	Issuer  string `json:"issuer,omitempty" doc:"hold, release: needed where several sites issued one of that name"`
 	Version uint64 `json:"version,omitempty" doc:"hold: the one to stay on, absent: the one in force; otherwise: refuse unless this is the newest"`
 	Why     string `json:"why,omitempty" maxLength:"300" doc:"hold: the issuer reads it"`

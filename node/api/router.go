@@ -107,7 +107,7 @@ func Handler(core Core, log *slog.Logger, routes ...func(*Router)) http.Handler 
 	mux := http.NewServeMux()
 	router := newRouter(mux, core, log, routes)
 	mux.Handle("GET "+RouteMetrics, router.metricsHandler())
-	mux.Handle("GET "+RouteDocument, router.documentHandler())
+	mux.Handle("GET "+RouteOpenAPI, router.documentHandler())
 	// No route matched. Try the other methods to distinguish a wrong method from an unknown path.
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		for _, method := range []string{"GET", "POST", "PUT", "PATCH", "DELETE"} {

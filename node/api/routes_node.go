@@ -89,7 +89,7 @@ type SenderStatus struct {
 	Name      string      `json:"name"`
 	Lines     uint64      `json:"lines"`
 	Shed      uint64      `json:"shed,omitempty"`
-	Unread    uint64      `json:"unread,omitempty"`
+	Unparsed  uint64      `json:"unread,omitempty"`
 	Last      time.Time   `json:"last"`
 	Malformed []Malformed `json:"malformed,omitempty"`
 }

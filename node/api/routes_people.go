@@ -469,9 +469,9 @@ func externalLoginRoutes(r *Router) {
 		ID:      "login-ways",
 		Public:  true,
 		Summary: "What the login page has to know",
-	}, func(context.Context, *NoInput) (LoginWays, error) {
+	}, func(context.Context, *NoInput) (LoginOptions, error) {
 		rules := users.Rules()
-		ways := LoginWays{Site: r.Core.Site, MaxFailures: rules.Failures, LockoutMinutes: rules.LockoutMinutes}
+		ways := LoginOptions{Site: r.Core.Site, MaxFailures: rules.Failures, LockoutMinutes: rules.LockoutMinutes}
 		d, err := users.Directories()
 		if d.OIDC != nil {
 			ways.Provider = d.OIDC.Title

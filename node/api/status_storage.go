@@ -36,8 +36,8 @@ type FileLoss struct {
 	Kind    string    `json:"kind"`
 	Problem string    `json:"problem" doc:"deleted, cut, changed or unreadable"`
 	Found   time.Time `json:"found"`
-	// Aside is the path to which the damaged file was moved.
-	Aside string `json:"aside,omitempty" doc:"where the damaged file is kept"`
+	// MovedTo is the path to which the damaged file was moved.
+	MovedTo string `json:"aside,omitempty" doc:"where the damaged file is kept"`
 	// Refilled is when the file's data was recovered.
 	Refilled time.Time `json:"refilled,omitzero" doc:"absent while the data is still lost"`
 	More     int       `json:"more,omitempty" doc:"further files of this kind that are not listed"`

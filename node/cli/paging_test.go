@@ -33,7 +33,7 @@ func checkLargestPages(t *testing.T, ts *testscript.TestScript, args []string) {
 		Paths map[string]struct {
 			Get struct{ Parameters []listParameter }
 		}
-	}](t.Context(), c, api.RouteDocument, nil)
+	}](t.Context(), c, api.RouteOpenAPI, nil)
 	ts.Check(err)
 
 	lists := 0

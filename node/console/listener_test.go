@@ -99,11 +99,11 @@ func TestNothingElseIsServed(t *testing.T) {
 		}
 	}
 	for request, want := range map[[2]string]int{
-		{"GET", api.RouteDocument}: 401,
-		{"GET", api.RouteMetrics}:  401,
-		{"TRACE", "/"}:             405,
-		{"TRACE", api.RouteMe}:     405,
-		{"GET", api.RouteLogout}:   405,
+		{"GET", api.RouteOpenAPI}: 401,
+		{"GET", api.RouteMetrics}: 401,
+		{"TRACE", "/"}:            405,
+		{"TRACE", api.RouteMe}:    405,
+		{"GET", api.RouteLogout}:  405,
 	} {
 		if got, _ := d.head(request[0], request[1]); got != want {
 			t.Errorf("%s: %d", request, got)

@@ -62,7 +62,7 @@ func update(write bool) error {
 		return err
 	}
 	// These routes are served, but are not listed in the OpenAPI document.
-	for _, route := range []string{api.RouteMetrics, api.RouteDocument, api.RouteTAXII} {
+	for _, route := range []string{api.RouteMetrics, api.RouteOpenAPI, api.RouteTAXII} {
 		routes.add("route GET", route)
 	}
 	code, err := loadSource()

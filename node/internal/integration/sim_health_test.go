@@ -270,7 +270,7 @@ func TestARestoredSiteWithdrawsAPolicyThatItHasForgotten(t *testing.T) {
 		}))
 		anew.on()
 		s.until("the withdrawal", func() error {
-			_, err := anew.node.policy.Rollouts().Act(ctx, "withdraw", "indicators", "late", api.PolicyAct{})
+			_, err := anew.node.policy.Rollouts().Act(ctx, "withdraw", "indicators", "late", api.PolicyAction{})
 			return err
 		})
 		holds("0")

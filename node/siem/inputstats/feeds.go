@@ -120,8 +120,8 @@ func (w *Watch) senderFeed(f api.Feed, s api.SenderStatus) api.Feed {
 	f.Name = cmp.Or(s.Name, f.Name)
 	f.Last = s.Last
 	// Unread counts the lines that could not be parsed, and Shed those that were dropped.
-	f.Total.Read = saturatingSub(s.Lines, s.Unread+s.Shed)
-	f.Total.Unparsed = s.Unread
+	f.Total.Read = saturatingSub(s.Lines, s.Unparsed+s.Shed)
+	f.Total.Unparsed = s.Unparsed
 	f.Total.Lost = s.Shed
 	for _, m := range s.Malformed {
 		m.Sample = "" // viewing raw data requires a different right

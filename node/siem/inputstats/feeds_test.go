@@ -46,7 +46,7 @@ func TestSendersStandInTheirZoneAlsoWhenSilent(t *testing.T) {
 		State: "running", Silent: []api.SenderStatus{{Name: "10.0.0.2"}},
 		Senders: []api.SenderStatus{
 			{Name: collector.Gone},
-			{Name: "10.0.0.1", Lines: 9, Shed: 2, Unread: 3, Malformed: []api.Malformed{{Sample: "secret"}}},
+			{Name: "10.0.0.1", Lines: 9, Shed: 2, Unparsed: 3, Malformed: []api.Malformed{{Sample: "secret"}}},
 		},
 	}
 	w := &Watch{

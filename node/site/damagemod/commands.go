@@ -82,8 +82,8 @@ func StatusLines(e command.Env, list []api.FileLoss) (lines []any) {
 		if l.More > 0 {
 			text += e.Sprintf(", and %d more of its kind", l.More)
 		}
-		if l.Aside != "" {
-			text += e.Sprintf(", kept as %s", l.Aside)
+		if l.MovedTo != "" {
+			text += e.Sprintf(", kept as %s", l.MovedTo)
 		}
 		if l.Refilled.IsZero() {
 			lines = append(lines, "damaged", text, "  lost", l.Lost.In(e.Lang()),

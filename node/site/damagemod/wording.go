@@ -107,7 +107,7 @@ func describe(list []datadir.Loss) []api.FileLoss {
 			Kind:     l.Kind,
 			Problem:  l.Problem,
 			Found:    l.Found,
-			Aside:    l.Aside,
+			MovedTo:  l.Aside,
 			Refilled: l.Restored,
 			More:     l.More,
 		}

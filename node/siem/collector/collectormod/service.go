@@ -159,11 +159,11 @@ func (m *Module) InputsStatus() []api.InputStatus {
 		}
 		for _, from := range in.Silent {
 			s.Silent = append(s.Silent, api.SenderStatus{
-				Name:   from.Name,
-				Lines:  from.Lines,
-				Shed:   from.Shed,
-				Unread: from.Unread,
-				Last:   from.Last,
+				Name:     from.Name,
+				Lines:    from.Lines,
+				Shed:     from.Shed,
+				Unparsed: from.Unread,
+				Last:     from.Last,
 			})
 		}
 		for _, from := range in.Senders {
@@ -175,11 +175,11 @@ func (m *Module) InputsStatus() []api.InputStatus {
 			s.Cut = s.Cut + from.Cut
 			s.Unparsed = s.Unparsed + from.Unread
 			senderStatus := api.SenderStatus{
-				Name:   from.Name,
-				Lines:  from.Lines,
-				Shed:   from.Shed,
-				Unread: from.Unread,
-				Last:   from.Last,
+				Name:     from.Name,
+				Lines:    from.Lines,
+				Shed:     from.Shed,
+				Unparsed: from.Unread,
+				Last:     from.Last,
 			}
 			if from.Clock.Hours != 0 && len(s.ClockOffsets) < maxSendersInStatus {
 				s.ClockOffsets = append(s.ClockOffsets, api.SenderClockOffset{

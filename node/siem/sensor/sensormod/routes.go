@@ -139,7 +139,7 @@ func ReplayRoutes(
 func upwardRoutes(r *api.Router, setUpward func(context.Context, api.Upward) (api.Upward, error)) {
 	api.Handle(r, "node", api.Operation{
 		Method:  "PUT",
-		Path:    api.RouteUpward,
+		Path:    api.RouteUplinkBandwidth,
 		ID:      "set-upward",
 		Audited: true,
 		Need:    user.RightSystem,

@@ -18,7 +18,7 @@ import (
 // Unpacked describes how the body of a request was produced.
 type Unpacked struct {
 	Skipped *api.SkippedRules
-	Account *api.PolicyAccount
+	Account *api.PolicyImportReport
 	Table   *table.Summary
 	// Refusal says why a table or list could not be converted. The request then has no body.
 	Refusal string

@@ -49,8 +49,8 @@ type Source struct {
 // Result is a converted body, with a report of the conversion.
 type Result struct {
 	Body   []byte
-	Report *api.PolicyAccount // nil for canonical text
-	Table  *table.Summary     // of the first file that is a table
+	Report *api.PolicyImportReport // nil for canonical text
+	Table  *table.Summary          // of the first file that is a table
 }
 
 // Reading holds the state of a conversion in progress, and collects its notes and errors.
@@ -60,7 +60,7 @@ type Reading struct {
 
 	files   []Source
 	current string // name of the current file, which prefixes messages if there are several
-	report  api.PolicyAccount
+	report  api.PolicyImportReport
 	summary *table.Summary
 	guessed *table.Summary // the likeliest headings of a file without known ones
 	errs    []string

@@ -162,13 +162,13 @@ func issueWithShrinkPrompt(
 		return command.PrintJSON(e.Stdout, p)
 	}
 	e.Printf("%s %s version %d issued by %s\n", p.Kind, p.Name, p.Version, p.Issuer)
-	printConversionSummary(e, p.Account, p.Table)
+	printConversionSummary(e, p.ImportReport, p.Table)
 	return nil
 }
 
 // printConversionSummary prints how a table or a free-form list was converted to policy entries. report is the
 // conversion report, which the API calls an account. It is nil if nothing was converted.
-func printConversionSummary(e command.Env, report *api.PolicyAccount, tableSummary *table.Summary) {
+func printConversionSummary(e command.Env, report *api.PolicyImportReport, tableSummary *table.Summary) {
 	if report == nil {
 		return
 	}

@@ -233,7 +233,7 @@ func policyActionCommand(verb, pastTense, summary, help string) command.Command 
 		Help:    help + "\n\n    fengsui policy " + verb + " ruleset base" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			var request api.PolicyAct
+			var request api.PolicyAction
 			switch verb {
 			case "hold":
 				f.StringVar(&request.Why, "why", "", "the reason")

@@ -126,7 +126,7 @@ var LabelSites = api.Endpoint[api.Body[api.PolicyLabel], struct{}]{
 type ActionInput struct {
 	Kind string `path:"kind"`
 	Name string `path:"name"`
-	Body api.PolicyAct
+	Body api.PolicyAction
 }
 
 // actionEndpoint returns the endpoint of an action on a policy. verb is pause, resume, withdraw, hold or release.

@@ -183,7 +183,7 @@ func (svc *Service) isKnownOnlyBelow(kind, name string) bool {
 
 // Act performs an action on a policy. verb is pause or resume for a roll-out, withdraw, hold (pin this site to a
 // version) or release (end the hold).
-func (svc *Service) Act(ctx context.Context, verb, kind, name string, act api.PolicyAct) (none api.Policy, err error) {
+func (svc *Service) Act(ctx context.Context, verb, kind, name string, act api.PolicyAction) (none api.Policy, err error) {
 	if verb == "hold" || verb == "release" {
 		return svc.setHold(ctx, verb == "hold", kind, name, act)
 	}
@@ -249,7 +249,7 @@ func (svc *Service) Restore(
 }
 
 func (svc *Service) setHold(
-	ctx context.Context, on bool, kind, name string, act api.PolicyAct,
+	ctx context.Context, on bool, kind, name string, act api.PolicyAction,
 ) (none api.Policy, err error) {
 	if err := svc.CheckEditable(kind, name); err != nil {
 		return none, err
@@ -269,7 +269,7 @@ func (svc *Service) setHold(
 		if act.Version == 0 {
 			hold.Version = svc.Reconciler.InForce(key)
 		}
-		out.Hold = &api.PolicyAct{Version: hold.Version, Why: hold.Why}
+		out.Hold = &api.PolicyAction{Version: hold.Version, Why: hold.Why}
 	}
 	return out, svc.committedOrRefused(ctx, svc.Store.SetHold(ctx, key, hold))
 }

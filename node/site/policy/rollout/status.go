@@ -233,7 +233,7 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 	out.Policy.Sites = map[string]int{}
 	out.Policy.Rollout = rolloutOf(history)
 	if h := history.Hold; h != nil {
-		out.Policy.Hold = &api.PolicyAct{Version: h.Version, Why: h.Why}
+		out.Policy.Hold = &api.PolicyAction{Version: h.Version, Why: h.Why}
 	}
 	for _, v := range history.Versions {
 		out.Versions = append(out.Versions, PolicyOf(v.GetHeader()))

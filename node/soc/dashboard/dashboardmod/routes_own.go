@@ -59,8 +59,8 @@ func glimpse(
 	policies policymod.PolicyService,
 	topologyOf func(context.Context) (api.TopologySite, error),
 	_ *api.NoInput,
-) (api.Glimpse, error) {
-	out := api.Glimpse{Sites: []api.GlimpseSite{}}
+) (api.SetupOverview, error) {
+	out := api.SetupOverview{Sites: []api.SetupOverviewSite{}}
 	if who := api.CallerOf(ctx).Session; !who.ByLink() || !who.Account.HasRight(user.RightViewSite) {
 		return out, nil
 	}
@@ -68,7 +68,7 @@ func glimpse(
 	// Walk the tree breadth first. Each step removes the first site from the queue and appends its children.
 	for queue := []api.TopologySite{top}; len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
 		site := queue[0]
-		out.Sites = append(out.Sites, api.GlimpseSite{
+		out.Sites = append(out.Sites, api.SetupOverviewSite{
 			Site:   site.Site,
 			Name:   site.Name,
 			Parent: site.Parent,
@@ -80,7 +80,7 @@ func glimpse(
 	for _, stream := range balances.Streams {
 		if stream.Class == "alert" || stream.Class == "alarm" {
 			out.Alerts = out.Alerts + stream.Produced - stream.Shed
-			out.Shed = out.Shed + stream.Shed
+			out.DiscardedAlerts = out.DiscardedAlerts + stream.Shed
 		}
 	}
 	newest, alertsErr := alerts.Alerts(ctx, api.AlertFilter{Newest: true, Limit: api.DefaultPageSize})
@@ -90,16 +90,16 @@ func glimpse(
 	}
 	slices.Sort(latencies)
 	if len(latencies) > 0 {
-		out.Origin = newest.Alerts[0].Origin
-		out.Detected = newest.Alerts[0].Detected
+		out.NewestOrigin = newest.Alerts[0].Origin
+		out.NewestDetected = newest.Alerts[0].Detected
 		out.LatencyMillis = latencies[len(latencies)/2].Seconds() * 1000
 	}
 	// Report when the newest policy was issued, and how many times it has been applied.
 	issued, policiesErr := policies.Policies(ctx)
 	for _, p := range issued {
-		if p.Created.After(out.Issued) {
-			out.Issued = p.Created
-			out.Applied = p.States["applied"]
+		if p.Created.After(out.PolicyIssued) {
+			out.PolicyIssued = p.Created
+			out.NodesWithPolicy = p.States["applied"]
 		}
 	}
 	return out, errors.Join(treeErr, balanceErr, alertsErr, policiesErr)
@@ -118,7 +118,7 @@ func ownRoutes(
 		ID:         "glimpse",
 		OwnAccount: true,
 		Summary:    "The tree at work, for who came by a link and will have the right to look",
-	}, func(ctx context.Context, in *api.NoInput) (api.Glimpse, error) {
+	}, func(ctx context.Context, in *api.NoInput) (api.SetupOverview, error) {
 		return glimpse(ctx, r, alerts, balance, policies, topologyOf, in)
 	})
 }
