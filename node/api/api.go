@@ -24,7 +24,8 @@ type Status struct {
 	Console   string    `json:"console,omitempty"` // address of the web console; empty if this node has none
 
 	ConsoleNote string `json:"console_note,omitempty"` // why the console's address serves the API but no pages
-	// streams that accept no more records until an operator resumes them
+	// HaltedStreams lists the record streams that accept no more records until an operator resumes them. A stream is
+	// the sequence of one site's records of one class, such as alerts.
 	HaltedStreams []string  `json:"halted,omitempty"`
 	Restarts      []Restart `json:"restarts,omitempty"`  // services that panicked and were restarted
 	ReadOnly      string    `json:"read_only,omitempty"` // why the ledger accepts no commands, and since when
@@ -45,7 +46,7 @@ type Status struct {
 	History      HistoryStatus   `json:"history"`
 	Events       EventsStatus    `json:"events"`
 	Share        []ShareStatus   `json:"share"`
-	// damaged files in the data directory, including those refilled within the last week
+	// Damage lists the damaged files in the data directory, including those that were restored within the last week.
 	Damage []FileLoss    `json:"damage,omitempty"`
 	Limits []LimitStatus `json:"limits,omitempty"`
 
@@ -183,7 +184,7 @@ type Certificate struct {
 type Root struct {
 	Fingerprint string    `json:"fingerprint"`
 	Since       time.Time `json:"since"`
-	Until       time.Time `json:"until"` // for a replaced root: the end of its last year
+	Until       time.Time `json:"until"` // for a replaced root: the end of the final year in which it is trusted
 }
 
 // Health is the answer of RouteHealth. Status is the worst of the checks: ok, degraded, failing.
@@ -221,7 +222,7 @@ type Invite struct {
 	State   string    `json:"state"` // open, used, expired
 }
 
-// Site is one child site in the register.
+// Site is one child site in the register, which is this site's list of the sites that have asked to enrol with it.
 type Site struct {
 	Site        string    `json:"site"`
 	Name        string    `json:"name"`
@@ -258,12 +259,12 @@ type PolicyRequest struct {
 	// confirms a body without entries, which disables the policy's previous content
 	Empty bool `json:"empty,omitempty"`
 
-	Shrink   bool   `json:"shrink,omitempty"`   // confirms losing half or more of the entries, or any sites
+	Shrink   bool   `json:"shrink,omitempty"`   // Shrink confirms that the new version may have half of the previous entries or fewer, or apply to fewer sites.
 	Replaces uint64 `json:"replaces,omitempty"` // refuse unless this is the newest version; 0 = any
 
 	Terms   PolicyTerms  `json:"terms,omitzero"`
 	Rollout *RolloutPlan `json:"rollout,omitempty"` // absent: everywhere at once
-	// sign even if this node would refuse the policy or it exceeds the cost limit
+	// Force signs and issues the policy even if this node would refuse it, or if it exceeds the cost limit.
 	Force bool `json:"force,omitempty"`
 
 	Files       []PolicyFile `json:"files,omitempty" maxItems:"2000" doc:"instead of a body: files and archives, which become one"`
@@ -288,7 +289,7 @@ type Policy struct {
 
 	Terms     PolicyTerms `json:"terms"`
 	Withdrawn bool        `json:"withdrawn,omitempty"`
-	Rollout   *Rollout    `json:"rollout,omitempty"` // the roll-out of this version, or the one that it interrupted
+	Rollout   *Rollout    `json:"rollout,omitempty"` // the roll-out of this version, or an earlier roll-out that this version interrupted
 	// set if the answering site stays on one version instead of applying newer ones
 	Hold *PolicyAction `json:"hold,omitempty"`
 
@@ -318,17 +319,19 @@ type PolicyStatus struct {
 	Versions []Policy     `json:"versions"` // retained versions, newest first
 }
 
-// Alert is one alert record in this site's ledger, own or received.
+// Alert is one alert record in this site's ledger, raised here or received from a site below. Origin is the site that
+// raised it, and Seq is its sequence number among that site's records of one Class and Epoch. A site begins a new
+// epoch, and with it a new sequence, when it is restored from a backup, for example.
 type Alert struct {
 	Position string `json:"position"` // resume point for paging and tail at this node's site; opaque
 	ID       string `json:"id"`       // record id, 32 hex digits, the same at every tier
 	Origin   string `json:"origin"`
-	Sensor   string `json:"sensor"` // the origin's node that detected it
+	Sensor   string `json:"sensor"` // the node of the origin site that detected it
 	Epoch    uint32 `json:"epoch"`
 	Class    string `json:"class"`
 	Seq      uint64 `json:"seq"`
 
-	Time     time.Time `json:"time"`     // of the packet
+	Time     time.Time `json:"time"`     // time of the packet
 	Detected time.Time `json:"detected"` // origin's clock when the detector raised it
 	Received time.Time `json:"received"` // this site's clock when its ledger accepted it
 
@@ -341,7 +344,7 @@ type Alert struct {
 	Severity int    `json:"severity"` // 1 (worst) to 4, as Suricata
 	// the priority shown to users: 1 critical, 2 high, 3 medium, 4 low
 	Level int `json:"level"`
-	// the asset at the origin's own end of the flow, as known to the origin
+	// Asset is the machine at the end of the flow that belongs to the origin site, as named in that site's inventory.
 	Asset     string `json:"asset,omitempty"`
 	Unit      string `json:"unit,omitempty"` // the unit that owns the asset
 	Zone      string `json:"zone,omitempty"` // the asset's zone

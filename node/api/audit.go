@@ -59,13 +59,13 @@ type AuditLine struct {
 	Kind       uint16      `json:"kind"`            // the command's number
 	Topics     []string    `json:"topics"`
 	Object     string      `json:"object,omitempty"`
-	ObjectName string      `json:"whom,omitempty"` // set if the object is a user of this site
+	ObjectName string      `json:"whom,omitempty"` // the user's name, if the object is a user of this site
 	// Action describes the requested action.
 	Action  string `json:"what,omitempty"`
 	Refused string `json:"refused,omitempty"` // reason for the refusal; empty on success
 	Digest  string `json:"digest,omitempty"`  // SM3 of the command's body
-	Before  string `json:"before"`            // head of the hash chain before the entry's batch
-	After   string `json:"after"`             // head of the hash chain after that batch
+	Before  string `json:"before"`            // hash of the audit chain before the entry's batch
+	After   string `json:"after"`             // hash of the audit chain after that batch
 
 	ZH *AuditText `json:"zh,omitempty" doc:"with Accept-Language: zh"`
 }
@@ -87,7 +87,9 @@ type AuditSummary struct {
 	Chains []AuditChain   `json:"chains"` // this site's chain comes first
 }
 
-// AuditChain is the current epoch of one site's audit trail.
+// AuditChain describes the hash chain of one site's audit trail in its current epoch, the latest run of sequence
+// numbers. Written counts the entries that the site has produced. Disputed means that the site has signed a chain hash
+// that differs from the one held here.
 type AuditChain struct {
 	Site     string   `json:"site"`
 	Name     string   `json:"name"`
@@ -95,7 +97,7 @@ type AuditChain struct {
 	Signed   uint64   `json:"signed"` // the entries up to this one are signed by that site
 	Disputed bool     `json:"disputed"`
 	Top      bool     `json:"top"`               // the site has no parent to sign a receipt
-	Receipt  *Receipt `json:"receipt,omitempty"` // the furthest-reaching receipt from a site above
+	Receipt  *Receipt `json:"receipt,omitempty"` // the signed confirmation from a site above that covers the most entries
 }
 
 // AuditProof is the outcome of verifying the site's audit trail.
@@ -103,7 +105,7 @@ type AuditProof struct {
 	Valid    bool   `json:"holds"`
 	Mismatch string `json:"fault,omitempty"` // the first inconsistency found
 	Lines    uint64 `json:"lines"`
-	// InGaps counts the entries that lie in gaps of the trail.
+	// InGaps counts the entries that are missing because the trail has only a gap record in their place.
 	InGaps uint64 `json:"given_up"`
 	Root   string `json:"root,omitempty"` // fingerprint of the root of trust
 }

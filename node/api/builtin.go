@@ -2,7 +2,8 @@ package api
 
 import "fengsui/node/infra/bilingual"
 
-// States of built-in detection at a site.
+// These are the states of built-in detection at a site. BuiltinOffered means that the detections are available, but no
+// policy has yet turned any of them on or all of them off.
 const (
 	BuiltinOn      = "on"
 	BuiltinOff     = "off"
@@ -18,7 +19,8 @@ type Builtin struct {
 	Detections []BuiltinDetection `json:"detections" doc:"those that were selected"`
 }
 
-// BuiltinGroup counts the detections of one category.
+// BuiltinGroup counts the detections of one category. Part is the type of detector that runs them, and On is the number
+// that are enabled.
 type BuiltinGroup struct {
 	Part     string `json:"part" enum:"signatures,web,scenarios,sigma"`
 	Category string `json:"category"`
@@ -43,7 +45,7 @@ type BuiltinDetection struct {
 	OffBy      string      `json:"off_by,omitempty" doc:"the policy that switches it off: ISSUER/builtin/NAME"`
 }
 
-// BuiltinFilter selects built-in detections.
+// BuiltinFilter selects the built-in detections that Builtin.Detections lists.
 type BuiltinFilter struct {
 	Select string `query:"select" maxLength:"200" doc:"all, a part, PART/CATEGORY or an id; absent: only the counts"`
 }

@@ -88,7 +88,7 @@ func (c *Client) Invites(ctx context.Context) ([]Invite, error) {
 	return Get[[]Invite](ctx, c, RouteInvites, nil)
 }
 
-// Sites lists the child sites in the register.
+// Sites lists the child sites in this site's membership table.
 func (c *Client) Sites(ctx context.Context) ([]Site, error) {
 	return Get[[]Site](ctx, c, RouteSites, nil)
 }
@@ -242,7 +242,8 @@ func (c *Client) Enforcement(ctx context.Context) (Enforcement, error) {
 	return Get[Enforcement](ctx, c, RouteEnforcement, nil)
 }
 
-// Balance returns the reconciliation of the ledger's streams: how many records each has produced, delivered and shed.
+// Balance returns the record counts of each stream in the ledger (the site's replicated state): how many were produced,
+// delivered and dropped under load.
 func (c *Client) Balance(ctx context.Context) (Balances, error) {
 	return Get[Balances](ctx, c, RouteBalance, nil)
 }
@@ -252,7 +253,7 @@ func (c *Client) Backup(ctx context.Context, r BackupRequest) (Backup, error) {
 	return Post[Backup](ctx, c, RouteBackups, r)
 }
 
-// Receipts returns the receipts that the sites above have signed.
+// Receipts returns the signed statements in which the sites above confirm how much of each record stream they hold.
 func (c *Client) Receipts(ctx context.Context) ([]Receipt, error) {
 	return Get[[]Receipt](ctx, c, RouteReceipts, nil)
 }
@@ -394,7 +395,8 @@ func (c *Client) Send(ctx context.Context, method, path string, v url.Values, in
 			return nil, fmt.Errorf("build request of %s: %w", path, err)
 		}
 		req.Header, req.URL.RawQuery = header, v.Encode()
-		// Return the outcome, unless the call failed and may be retried.
+		// waitForRetry reports whether err is worth a retry and, if so, first sleeps for the back-off delay. Otherwise
+		// the result is final.
 		if res, err := c.roundTrip(req); !c.waitForRetry(ctx, retries, &backoff, err) {
 			return res, err
 		}
@@ -415,6 +417,7 @@ func (c *Client) roundTrip(req *http.Request) (*http.Response, error) {
 		return nil, Problemf(CodeUnreadable, "is the node of the same version?", "the node answered %s with status %d",
 			req.URL.Path, res.StatusCode)
 	}
+	// This client authenticates with a token or a certificate, so replace the node's request to log in.
 	if p.Code == CodeLogin {
 		p.Message = "the node does not know this token or certificate"
 		p.Hint = "it may have ended or been revoked: make a new one"

@@ -6,8 +6,8 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-// CodeShrinks refuses a policy that would lose half or more of its entries, or any of its sites, unless the request
-// confirms this.
+// CodeShrinks is the error code for a new policy version that would lose half or more of the policy's entries, or any
+// of its sites. Such a version is refused unless the request confirms the loss.
 const CodeShrinks Code = "shrinks"
 
 // PolicySite is one target site's state for the newest version of a policy.
@@ -33,7 +33,7 @@ type PolicyChanges struct {
 	From  uint64 `json:"from" doc:"0: from nothing"`
 	To    uint64 `json:"to" doc:"0: to a draft"`
 	Title string `json:"title,omitempty" doc:"the comment in the first line"`
-	// EntriesBefore and After are the numbers of entries before and after the change.
+	// EntriesBefore is the number of entries before the change, and After is the number of entries after it.
 	EntriesBefore int `json:"entries_before"`
 	After         int `json:"entries_after"`
 	// Shrinks is set if the policy loses half or more of its entries.
@@ -46,8 +46,8 @@ type PolicyChanges struct {
 	Changes      []PolicyChange `json:"changes" doc:"the first 500"`
 	// Mistakes lists the errors in the rules that appear in Changes. It is set only for a draft.
 	Mistakes []RuleMistake `json:"mistakes,omitempty" doc:"of a draft: in the rules among the listed changes"`
-	// Covers is set if a block list would cut off home networks or registered assets. Clients should ask the user to
-	// confirm before issuing it.
+	// Covers lists the home networks and registered assets that a block list would cut off, and is nil if there are
+	// none. If it is set, clients should ask the user to confirm before issuing the list.
 	Covers *Coverage `json:"covers,omitempty" doc:"of a block list that would cut off home networks or registered assets: ask before it is issued"`
 
 	// Skipped describes the rules that were left out of a draft because the engine rejects them.
@@ -67,14 +67,15 @@ type PolicyChange struct {
 	Old  string `json:"old,omitempty"`
 	New  string `json:"new,omitempty"`
 
-	// For a draft of a list, HeldBy names the lists that contain this entry regardless of this line, and HeldAt the
-	// sites at which they do. An empty HeldAt means all of the draft's target sites.
+	// HeldBy and HeldAt are set only for a draft of a list, such as a block list. HeldBy names the lists that contain
+	// this entry whether or not the draft has this line. HeldAt names the sites at which those lists contain it. An
+	// empty HeldAt means all of the draft's target sites.
 	HeldBy []string `json:"held_by,omitempty" doc:"of a draft of a list: the lists, as ISSUER/NAME, that hold the entry whether or not this line is there"`
 	HeldAt []string `json:"held_at,omitempty" doc:"the sites where they do; absent: all that the draft is meant for"`
 }
 
-// Coverage lists the assets and networks that a block would cut off, at this site and, as far as they have registered
-// them, at the sites below.
+// Coverage lists the assets and networks that a block list would cut off. It includes those of this site, and those
+// that the sites below have registered.
 type Coverage struct {
 	EntryCount int            `json:"entry_count"`
 	AssetCount int            `json:"asset_count"`
@@ -90,7 +91,7 @@ type CoveredEntry struct {
 	Networks   []CoveredNetwork `json:"networks,omitempty" doc:"that it covers or lies in; at most 10"`
 }
 
-// CoveredAsset is a registered asset.
+// CoveredAsset is a registered asset that would be cut off. Unit is the organization that owns it.
 type CoveredAsset struct {
 	Site    string `json:"site"`
 	Address string `json:"address"`
@@ -122,7 +123,8 @@ type RuleFilter struct {
 	SID   uint32 `query:"sid"`
 }
 
-// RuleList is the result of a search in this site's rule sets.
+// RuleList is the result of a search in this site's rule sets. On and Off count the enabled and the disabled rules that
+// match the search.
 type RuleList struct {
 	// Total counts all enabled rules, whether or not they match the search.
 	Total int           `json:"total" doc:"rules that are switched on, found or not"`
@@ -203,6 +205,8 @@ type Trial struct {
 }
 
 // TrialHit is a place in the capture where a rule matched. Lead and Trail are the bytes before and after the match.
+// PreviousMatched and DraftMatched report which version of the rule matched there: the one before the edit, the draft,
+// or both.
 type TrialHit struct {
 	Packet          uint64 `json:"packet"`
 	Src             string `json:"src"`

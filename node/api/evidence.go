@@ -2,7 +2,8 @@ package api
 
 import "time"
 
-// PlacedAlert is an alert with its commit time and delivery state.
+// PlacedAlert is an alert that is stored in this site's ledger. It adds when the alert was committed at the site that
+// raised it, and whether it has been delivered to this site's parent.
 type PlacedAlert struct {
 	Alert
 	Committed time.Time `json:"committed" doc:"origin's clock when its ledger took it"`
@@ -37,13 +38,14 @@ type EvidenceHit struct {
 // LabelEvidence is the metadata that names the file of an alert's packets.
 const LabelEvidence = "evidence"
 
-// EvidenceStatus reports on the stored packet captures of alerts.
+// EvidenceStatus reports on the stored packet captures of alerts. Displaced counts the files that were removed although
+// an open alert group or an incident protected them.
 type EvidenceStatus struct {
 	Files   uint64 `json:"files"` // currently stored
 	Bytes   uint64 `json:"bytes"`
 	Written uint64 `json:"written"`
-	Removed uint64 `json:"removed"`  // to free space
-	NotKept uint64 `json:"not_kept"` // no space, too many at once, or a disk error
+	Removed uint64 `json:"removed"`  // files removed to free space
+	NotKept uint64 `json:"not_kept"` // NotKept counts the captures that were never stored, because of a lack of space, too many captures at once, or a disk error.
 	Error   string `json:"error,omitempty"`
 
 	FilesMax  uint64          `json:"files_max,omitempty"`

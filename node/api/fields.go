@@ -79,8 +79,9 @@ func (ro *Router) checkBodyFields(ctx huma.Context, r *http.Request) *Problem {
 		return Problemf(CodeBadRequest, "", "read the body as JSON: %v", err)
 	}
 	o := OperationOf(ctx)
-	// A failed login must reach the audit whatever its name is, and another platform's report must not be lost over its
-	// title.
+	// Names are not checked on public routes, because a failed login must reach the audit trail with any user name.
+	// They are not checked on the routes for third-party platforms either, because a report must not be lost on account
+	// of its title.
 	anyNames := o.Public || o.Platform || o.AnyNames
 	checker := bodyChecker{schemas: ro.Huma.OpenAPI().Components.Schemas, checkNames: !anyNames}
 	return checker.checkValue(declared.Content[jsonType].Schema, value)

@@ -90,8 +90,8 @@ func readBody(w http.ResponseWriter, r *http.Request, o *huma.Operation) *Proble
 		return nil
 	}
 	timeout := BodyTimeout
-	// A public route gets less time, because an unauthenticated client occupies one of the limited call slots while it
-	// sends.
+	// A public route, which has no security requirement, gets less time. The number of concurrent calls is limited, and
+	// a slow unauthenticated client counts against that limit for as long as it sends.
 	if o.Security == nil {
 		timeout = publicBodyTimeout
 	}
@@ -256,8 +256,8 @@ func (c *Caller) Local() bool {
 	return c != nil && c.Session == nil && !c.Anonymous && !c.From.IsValid()
 }
 
-// Refusal returns the reason why the caller may not perform o, or nil if it may. All rights checks go through this
-// method.
+// Refusal returns the reason why the caller may not perform o, or nil if it may. The caller must have the right o.Need,
+// or the alternative right o.OrNeed if there is one. All rights checks go through this method.
 func (c *Caller) Refusal(o *Operation) *Problem {
 	p := c.refusalFor(o)
 	if p == nil || o.OrNeed == "" {

@@ -24,9 +24,11 @@ const (
 	headerReplayed       = "Idempotent-Replayed"
 )
 
-// idempotent is middleware that gives a write repeated under the same Idempotency-Key the first response, with no
-// second effect. The response is kept only in this node's memory, because it may contain a secret. If it is lost, the
-// ledger still knows that the write was done (node/storage/idempotency).
+// idempotent is middleware that makes a write safe to repeat. A request that repeats an Idempotency-Key gets the first
+// request's response, and has no second effect.
+//
+// The response is kept only in this node's memory, because it may contain a secret. If the response is lost, the ledger
+// (the site's replicated state store) still records that the write was done; see node/storage/idempotency.
 func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	key := r.Header.Get(HeaderIdempotencyKey)
@@ -34,7 +36,7 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 	case !acceptsIdempotencyKey(ctx.Operation()):
 		next(ctx)
 		return
-	case key == "": // the caller will not retry, but the leader may still change during this call
+	case key == "": // the node itself may repeat the write after a leader change, so it needs a key
 		next(huma.WithContext(ctx, idempotency.WithRequestKey(ctx.Context(), rand.Text())))
 		return
 	case len(key) > idempotencyKeyBytesMax:
@@ -120,8 +122,8 @@ type attempt struct {
 // response body.
 func (a *attempt) size() int { return a.response.Cap() + 1<<10 }
 
-// begin returns the attempt for a key, and whether it is new and must be run by the caller. It first evicts the
-// responses that are too old or exceed the memory limit.
+// begin returns the attempt for a key. first is true if the attempt is new, in which case the caller must run it. begin
+// first evicts the responses that are too old or exceed the memory limit.
 func (at *attemptCache) begin(key string, requestHash [32]byte, now time.Time) (a *attempt, first bool) {
 	at.mu.Lock()
 	defer at.mu.Unlock()

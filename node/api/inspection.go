@@ -27,7 +27,7 @@ func (w Wording) In(language string) string {
 	return w.EN
 }
 
-// States of a finding or a clause.
+// States of a finding or a clause. Missing means that the requirement is not met.
 const (
 	Met     = "met"
 	Unknown = "unknown" // the program cannot check it; a person must

@@ -3,7 +3,8 @@ package api
 import "time"
 
 // Balance is the reconciliation of one stream at this site: produced = delivered + shed + pending. A stream is the
-// sequence of records of one class that one site, the origin, produced in one epoch.
+// sequence of records of one class that one site, the origin, produced in one epoch. A site begins a new epoch when it
+// must not continue its old streams, such as after a recovery.
 type Balance struct {
 	Origin   string `json:"origin"`
 	Epoch    uint32 `json:"epoch"`
@@ -13,12 +14,13 @@ type Balance struct {
 	// acknowledged by the parent; equals Produced at the top site, which has no parent
 	Delivered uint64 `json:"delivered"`
 	Pending   uint64 `json:"pending"`
-	// the origin has signed everything up to this record; 0: no signature received yet
+	// Signed is the sequence number up to which the origin has signed the stream, or 0 if no signature has arrived yet.
 	Signed uint64 `json:"signed"`
-	// Branches counts the unbroken parts of the stream that this site holds. It is 1, unless records are missing or an
-	// old copy of the origin was started.
+	// Branches counts the unbroken runs of the stream's records that this site holds. It is normally 1. It is higher if
+	// records are missing, or if the origin was started from an old copy of its data.
 	Branches int `json:"strands"`
-	// record at which the origin signed a chain head that differs from the one here; 0: none
+	// Disputed is the sequence number at which the hash chain that the origin signed differs from the chain stored
+	// here, or 0 if the two agree.
 	Disputed uint64 `json:"disputed,omitempty"`
 	Halted   bool   `json:"halted,omitempty"` // no more records are accepted until an operator resumes the stream
 }
@@ -68,7 +70,7 @@ type HistoryStatus struct {
 	Quota    uint64 `json:"quota_bytes"`
 	// days that fit in the quota at the rate of the last 30 days; -1: too early to estimate
 	Days int `json:"days"`
-	// Waiting counts the closed journal ranges whose records are still in the ledger and have yet to be archived.
+	// Waiting counts the ranges of records that are ready to be archived, but are still in the ledger.
 	Waiting uint64 `json:"waiting"`
 	Missing uint64 `json:"missing"` // segments that this node still has to fetch
 	Damaged int    `json:"damaged"` // segments under repair
@@ -84,7 +86,7 @@ type HistoryShare struct {
 	Site  string `json:"site"`
 	Bytes uint64 `json:"bytes"`
 	Share uint64 `json:"share_bytes"` // its allowance when space is short
-	Waits bool   `json:"waits"`       // it was asked to pause its uploads; its archived records are dropped next
+	Waits bool   `json:"waits"`       // the site was asked to pause its uploads, and is the next to lose archived records
 }
 
 // BackupRequest requests a backup of the site.

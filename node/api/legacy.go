@@ -69,6 +69,7 @@ func withLegacyRoutes(next http.Handler) http.Handler {
 		})
 		paths[path] = true
 	}
+	// A pattern without a method catches the requests for a known path that use another method.
 	for path := range paths {
 		mux.HandleFunc(LegacyPrefix+path, func(w http.ResponseWriter, r *http.Request) {
 			writeLegacyProblem(w, Problemf(CodeBadMethod, "", "%s does not take %s", r.URL.Path, r.Method))
@@ -186,8 +187,9 @@ func (l legacyRoute) convertBody(r *http.Request) error {
 	return err
 }
 
-// convertLegacyPolicy disables the checks before signing, which the first release did not have: it allows an empty
-// policy, one that shrinks, and one that this node would refuse. Each node reports whether it could apply the policy.
+// convertLegacyPolicy disables the checks before signing, which the first release did not have. It allows an empty
+// policy ("empty"), a policy that shrinks ("shrink"), and a policy that this node would refuse ("force"). Each node
+// still reports afterwards whether it could apply the policy.
 func convertLegacyPolicy(body object) error {
 	body["empty"] = true
 	body["shrink"] = true

@@ -7,13 +7,15 @@ import (
 	"strconv"
 )
 
-// The first release has one class for all alerts. This release puts the two most severe levels in the class alarm.
+// This file converts responses for clients of the first release, which has one class for all alerts. The current
+// release puts the two most severe levels in a separate class, alarm.
 const (
 	classAlert = "alert"
 	classAlarm = "alarm"
 
-	// alarmEpoch is added to the epoch of an alarm. The two classes are numbered separately, and (origin, epoch, class,
-	// seq) must identify one record.
+	// alarmEpoch is a bit that is set in the epoch of an alarm when the alarm is presented as an alert. An epoch is a
+	// generation of a site's sequence numbers. The two classes are numbered separately, so without this bit an alarm
+	// and an alert could have the same origin, epoch, class and sequence number.
 	alarmEpoch = 1 << 31
 )
 
@@ -108,7 +110,7 @@ func toLegacyAlert(a object) {
 		return
 	}
 	a["class"] = classAlert
-	if epoch := numberOf(a["epoch"]); epoch > 0 { // rows of a query have none
+	if epoch := numberOf(a["epoch"]); epoch > 0 { // rows of a query have no epoch
 		a["epoch"] = epoch | alarmEpoch
 	}
 }
@@ -135,7 +137,9 @@ func toLegacyTopology(site object) {
 	}
 }
 
-// toLegacyBalance merges the alert streams of each origin and epoch into one, and drops all other streams.
+// toLegacyBalance converts a balance, which counts the records of each stream that were produced, shed (dropped),
+// delivered and are pending. It merges the alert and alarm streams of each origin and epoch into one, and drops all
+// other streams.
 func toLegacyBalance(balance object) {
 	streams := []object{}
 	byKey := map[[2]any]object{}

@@ -9,16 +9,19 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// RecorderPort connects the API to the audit trail. RecordCall records a call that no ledger command would record;
-// refused is the problem code, or "" on success. WithUserActor returns a context whose actions are attributed to the
-// session's user.
+// RecorderPort connects the API to the audit trail.
+//
+// Commands written to the ledger (the site's replicated log) are audited there. RecordCall audits a call that writes no
+// such command. Its refused argument is the problem code, or "" on success.
+//
+// WithUserActor returns a context whose actions are attributed to the session's user.
 type RecorderPort interface {
 	RecordCall(ctx context.Context, call, object, refused string)
 	WithUserActor(ctx context.Context, s *user.Session) context.Context
 }
 
-// auditCalls is middleware that records calls refused for lack of rights, and calls marked Audited, which leave no
-// ledger command.
+// auditCalls is middleware that audits two kinds of calls that write no ledger command: calls that are refused for lack
+// of rights, and calls to operations that are marked Audited.
 func (ro *Router) auditCalls(ctx huma.Context, next func(huma.Context)) {
 	o := OperationOf(ctx)
 	caller := CallerOf(ctx.Context())

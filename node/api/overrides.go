@@ -6,7 +6,8 @@ type PolicyFile struct {
 	Content []byte `json:"content"`
 }
 
-// PolicyImportReport reports how a table or a loosely formatted list was imported.
+// PolicyImportReport is an import report. It describes how a table or a loosely formatted list was converted to the
+// entries of a policy.
 type PolicyImportReport struct {
 	Rows      int      `json:"rows" doc:"rows and lines read, without comments"`
 	Entries   int      `json:"entries" doc:"made of them; a range gives several"`
@@ -32,16 +33,17 @@ type RuleOverride struct {
 	Value    string `json:"value,omitempty" doc:"the level, the threshold, the pattern, or a class's description and priority"`
 	With     string `json:"with,omitempty" doc:"what replaces the pattern"`
 	Note     string `json:"note,omitempty"`
-	// Matched counts this site's rules that the override selects. Kept and Failed count subsets of them, and Reason
-	// explains the first failure.
+	// Matched counts this site's rules that the override selects. Of these, Kept counts the disabled rules that still
+	// run, without alerting, because other rules depend on them. Failed counts the rules that were left unchanged
+	// because the engine would reject the changed rule. Reason explains the first such failure.
 	Matched int    `json:"matched" doc:"rules of this site that it selects"`
 	Kept    int    `json:"kept,omitempty" doc:"of these, disabled ones that run without alerts because other rules need them"`
 	Failed  int    `json:"failed,omitempty" doc:"of these, left as they were because the engine would refuse them"`
 	Reason  string `json:"reason,omitempty" doc:"for the first that failed"`
 }
 
-// OverrideRequest changes this site's overrides. One that is added replaces an earlier one of the same sort for the
-// same selector.
+// OverrideRequest changes this site's overrides. An added override replaces an earlier override of the same kind that
+// has the same selector.
 type OverrideRequest struct {
 	Name   string       `json:"name,omitempty" maxLength:"64" doc:"of the policy; absent: local"`
 	Add    []string     `json:"add,omitempty" maxItems:"1000" doc:"lines such as: disable 2019401 # too noisy"`

@@ -4,63 +4,72 @@ import "time"
 
 // Routes of version 1. A {…} in a path is a placeholder for a value.
 const (
-	RouteStatus          = Prefix + "/status"
-	RouteHealth          = Prefix + "/health"
-	RouteMetrics         = Prefix + "/metrics"
-	RouteTAXII           = "/taxii2/" // fixed by the TAXII standard
-	RouteOpenAPI         = Prefix + "/openapi.json"
-	RouteTopology        = Prefix + "/topology"
-	RouteInvites         = Prefix + "/invites"
-	RouteSites           = Prefix + "/sites"
-	RouteSiteApprove     = Prefix + "/sites/{site}/approve"
-	RouteSiteReject      = Prefix + "/sites/{site}/reject"
-	RouteSiteRevoke      = Prefix + "/sites/{site}/revoke"
-	RouteNode            = Prefix + "/nodes/{node}"
-	RouteRoots           = Prefix + "/roots"
-	RoutePolicies        = Prefix + "/policies"
-	RoutePolicy          = Prefix + "/policies/{kind}/{name}"
-	RoutePolicyStatus    = Prefix + "/policies/{kind}/{name}/status"
-	RouteAlerts          = Prefix + "/alerts"
-	RouteAlertIDs        = Prefix + "/alerts/ids"
-	RouteAlertTail       = Prefix + "/alerts/tail"
-	RouteEvidence        = Prefix + "/evidence"
-	RouteQuery           = Prefix + "/query"
-	RouteUnmask          = Prefix + "/events/unmask"
-	RouteEventExport     = Prefix + "/events/export"
-	RouteSavedSearches   = Prefix + "/searches"
-	RouteSavedSearch     = Prefix + "/searches/{id}"
-	RouteReplays         = Prefix + "/replays"
-	RouteReplay          = Prefix + "/replays/{id}"
-	RouteEnforcement     = Prefix + "/enforcement"
-	RouteBalance         = Prefix + "/ledger/balance"
-	RouteBackups         = Prefix + "/backups"
-	RouteReceipts        = Prefix + "/ledger/receipts"
+	RouteStatus      = Prefix + "/status"
+	RouteHealth      = Prefix + "/health"
+	RouteMetrics     = Prefix + "/metrics"
+	RouteTAXII       = "/taxii2/" // fixed by the TAXII standard
+	RouteOpenAPI     = Prefix + "/openapi.json"
+	RouteTopology    = Prefix + "/topology"
+	RouteInvites     = Prefix + "/invites"
+	RouteSites       = Prefix + "/sites"
+	RouteSiteApprove = Prefix + "/sites/{site}/approve"
+	RouteSiteReject  = Prefix + "/sites/{site}/reject"
+	RouteSiteRevoke  = Prefix + "/sites/{site}/revoke"
+	RouteNode        = Prefix + "/nodes/{node}"
+	// RouteRoots creates a new root of trust at the topmost site.
+	RouteRoots         = Prefix + "/roots"
+	RoutePolicies      = Prefix + "/policies"
+	RoutePolicy        = Prefix + "/policies/{kind}/{name}"
+	RoutePolicyStatus  = Prefix + "/policies/{kind}/{name}/status"
+	RouteAlerts        = Prefix + "/alerts"
+	RouteAlertIDs      = Prefix + "/alerts/ids"
+	RouteAlertTail     = Prefix + "/alerts/tail"
+	RouteEvidence      = Prefix + "/evidence"
+	RouteQuery         = Prefix + "/query"
+	RouteUnmask        = Prefix + "/events/unmask"
+	RouteEventExport   = Prefix + "/events/export"
+	RouteSavedSearches = Prefix + "/searches"
+	RouteSavedSearch   = Prefix + "/searches/{id}"
+	RouteReplays       = Prefix + "/replays"
+	RouteReplay        = Prefix + "/replays/{id}"
+	RouteEnforcement   = Prefix + "/enforcement"
+	// RouteBalance reconciles the records that were produced with those that were delivered, dropped or are pending.
+	RouteBalance  = Prefix + "/ledger/balance"
+	RouteBackups  = Prefix + "/backups"
+	RouteReceipts = Prefix + "/ledger/receipts"
+	// RouteResume lets a disputed stream of records continue.
 	RouteResume          = Prefix + "/ledger/resume"
 	RouteExports         = Prefix + "/ledger/exports"
 	RouteAudit           = Prefix + "/audit"
 	RouteAuditProof      = Prefix + "/audit/proof"
 	RouteUplinkBandwidth = Prefix + "/upward"
 
-	RouteLoginOptions     = Prefix + "/login/ways"
-	RouteLoginChallenge   = Prefix + "/login/challenge"
-	RouteLoginPasskey     = Prefix + "/login/passkey"
-	RouteLoginProvider    = Prefix + "/login/provider"
-	RouteLoginReturn      = Prefix + "/login/provider/return"
-	RouteLoginPass        = Prefix + "/login/pass"
-	RouteMyLock           = Prefix + "/me/lock"
-	RouteWakeChallenge    = Prefix + "/me/wake/challenge"
-	RouteWakePasskey      = Prefix + "/me/wake/passkey"
-	RoutePasskeyOffer     = Prefix + "/me/passkeys/offer"
-	RoutePasskeys         = Prefix + "/me/passkeys"
-	RouteRecovery         = Prefix + "/me/recovery"
-	RoutePasses           = Prefix + "/me/passes"
-	RouteMyAlerts         = Prefix + "/me/alerts"
-	RouteGlimpse          = Prefix + "/me/glimpse"
-	RouteLoginRules       = Prefix + "/roles/rules"
-	RouteUserGroups       = Prefix + "/groups"
-	RouteUserGroup        = Prefix + "/groups/{name}"
-	RouteAdmissions       = Prefix + "/admissions"
-	RouteAdmission        = Prefix + "/admissions/{id}"
+	RouteLoginOptions   = Prefix + "/login/ways"
+	RouteLoginChallenge = Prefix + "/login/challenge"
+	RouteLoginPasskey   = Prefix + "/login/passkey"
+	RouteLoginProvider  = Prefix + "/login/provider"
+	RouteLoginReturn    = Prefix + "/login/provider/return"
+	// A pass is a one-time credential with which a user of a site above logs in to a site below.
+	RouteLoginPass = Prefix + "/login/pass"
+	RouteMyLock    = Prefix + "/me/lock"
+	// The wake routes unlock a locked session.
+	RouteWakeChallenge = Prefix + "/me/wake/challenge"
+	RouteWakePasskey   = Prefix + "/me/wake/passkey"
+	// An offer route begins the enrolment of a passkey or of another second factor.
+	RoutePasskeyOffer = Prefix + "/me/passkeys/offer"
+	RoutePasskeys     = Prefix + "/me/passkeys"
+	RouteRecovery     = Prefix + "/me/recovery"
+	RoutePasses       = Prefix + "/me/passes"
+	RouteMyAlerts     = Prefix + "/me/alerts"
+	// RouteGlimpse previews the tree of sites for a user who has arrived through a one-time login link.
+	RouteGlimpse    = Prefix + "/me/glimpse"
+	RouteLoginRules = Prefix + "/roles/rules"
+	RouteUserGroups = Prefix + "/groups"
+	RouteUserGroup  = Prefix + "/groups/{name}"
+	// An admission gives a user of a site above temporary access to this site.
+	RouteAdmissions = Prefix + "/admissions"
+	RouteAdmission  = Prefix + "/admissions/{id}"
+	// RouteDirectories configures the LDAP server and the OpenID provider.
 	RouteDirectories      = Prefix + "/directories"
 	RouteApprovalRequests = Prefix + "/requests"
 	RouteApprovalRequest  = Prefix + "/requests/{number}"
@@ -87,6 +96,7 @@ const (
 	RouteUser         = Prefix + "/users/{number}"
 	RouteUserReset    = Prefix + "/users/{number}/reset"
 	RouteUserLink     = Prefix + "/users/{number}/link"
+	// RouteSiteRoot serves the root certificate with which browsers and log senders verify this site.
 	RouteSiteRoot     = Prefix + "/root"
 	RouteUserUnlock   = Prefix + "/users/{number}/unlock"
 	RouteUserSessions = Prefix + "/users/{number}/sessions"
@@ -95,20 +105,20 @@ const (
 const (
 	BodyBytesMax           = 48 << 20 // a request body: a rule set of 32 MiB as base64 fits
 	responseBytesMax       = 256 << 20
-	lineBytesMax           = 1 << 20   // one line of a tail
-	headerBytesMax         = 256 << 10 // positions grow with the number of sites
-	callsMax               = 128       // concurrent calls, including tails
+	lineBytesMax           = 1 << 20   // one line of the live alert stream
+	headerBytesMax         = 256 << 10 // a paging cursor grows with the number of sites
+	callsMax               = 128       // concurrent calls, including live alert streams
 	callTimeout            = 90 * time.Second
 	BodyTimeout            = 30 * time.Second // for a request body to arrive
 	ioTimeout              = 30 * time.Second
 	idleTimeout            = 60 * time.Second
 	shutdownTimeout        = 3 * time.Second
 	DefaultBodyBytesMax    = 1 << 20  // for a call that sets no other limit
-	publicBodyBytesMax     = 64 << 10 // the same, for a call that needs no login
+	publicBodyBytesMax     = 64 << 10 // default limit for a call that needs no login
 	publicBodyTimeout      = 5 * time.Second
 	jsonDepthMax           = 32
 	JSONValuesMax          = 250_000
-	detailBytesMax         = 2000 // of a problem's detail, which may quote the request
+	detailBytesMax         = 2000 // the detail text of an error response, which may quote the request
 	idempotencyKeyBytesMax = 128
 	cachedResponseTTL      = 10 * time.Minute // for writes repeated under an Idempotency-Key
 	cachedResponseBytesMax = 16 << 20

@@ -93,7 +93,7 @@ type PasskeyAnswer struct {
 	Name   string `json:"name,omitempty" maxLength:"64" doc:"of a new key"`
 }
 
-// OwnAlerts is one page of the alerts about a unit's networks and assets, the newest first.
+// OwnAlerts is one page of the alerts about the networks and assets of the caller's unit (organisation), newest first.
 type OwnAlerts struct {
 	Networks []string   `json:"networks"`
 	Alerts   []OwnAlert `json:"alerts"`
@@ -116,13 +116,14 @@ type OwnAlert struct {
 	Target string    `json:"target"`
 }
 
-// SetupOverview is an overview of the tree for a user who is still setting up an account. It contains no addresses and no
-// alert details.
+// SetupOverview summarizes the tree of sites for a user who is still setting up an account. It contains no addresses
+// and no alert details.
 type SetupOverview struct {
 	Sites           []SetupOverviewSite `json:"sites"`  // this one first
 	Alerts          uint64              `json:"alerts"` // alerts received at this site
 	DiscardedAlerts uint64              `json:"shed"`
-	// median time from detector to this ledger, over the newest alerts
+	// LatencyMillis is the median time from the detection of an alert to its arrival at this site, over the newest
+	// alerts.
 	LatencyMillis   float64   `json:"climb_ms"`
 	NewestOrigin    string    `json:"origin,omitempty"` // origin of the newest alert
 	NewestDetected  time.Time `json:"detected,omitzero"`
@@ -147,7 +148,7 @@ type Me struct {
 	Roles             []user.Role  `json:"roles"`
 	Rights            []user.Right `json:"rights"`
 	Todo              []string     `json:"todo"`   // setup steps required before anything else: password, factor
-	Locked            bool         `json:"locked"` // the session waits for a factor
+	Locked            bool         `json:"locked"` // the session is locked until a second factor is given
 	IdleMinutes       int          `json:"idle_minutes"`
 	Until             time.Time    `json:"until"`
 	Factors           []Factor     `json:"factors"`
@@ -156,7 +157,7 @@ type Me struct {
 	LastLoginFrom     string       `json:"last_from,omitempty"`
 	Site              string       `json:"site"`
 	Source            string       `json:"source,omitempty"` // external source of the account: ldap, oidc, above
-	ByLink            bool         `json:"by_link"`          // the first password is set without an old one
+	ByLink            bool         `json:"by_link"`          // logged in by a LoginLink, so no old password is needed
 	Rules             user.Rules   `json:"rules"`
 }
 
@@ -262,7 +263,8 @@ type NewUser struct {
 	Roles    []user.Role `json:"roles,omitempty"`
 	Groups   []string    `json:"groups,omitempty" maxItems:"32"`
 	Until    time.Time   `json:"until,omitzero"`
-	// SoleOfficer creates the account of a site that has only one officer. It gets all the roles that the tag lists.
+	// SoleOfficer creates the account of a site that has only one officer. The account gets the roles of system
+	// administrator, security administrator, duty officer and analyst.
 	SoleOfficer bool `json:"sole,omitempty" doc:"the site's only officer: system and security administrator, duty officer and analyst. At the local socket only"`
 }
 
@@ -286,7 +288,8 @@ type FirstPassword struct {
 	Password string `json:"password"`
 }
 
-// RoleList holds the rights of each role, and the login rules.
+// RoleList holds the rights of each role, and the login rules. Bounds gives the allowed range of each numeric login
+// rule.
 type RoleList struct {
 	Roles           []RoleRights         `json:"roles"`
 	Rights          []user.Right         `json:"rights"`

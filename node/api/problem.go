@@ -35,8 +35,8 @@ const (
 	CodeNotAllowed  Code = "not_allowed" // the caller lacks the right
 	CodeLogin       Code = "login"       // not logged in, or the session has ended
 	CodeDenied      Code = "denied"      // wrong CAPTCHA, password or code; the hint names which
-	CodeLocked      Code = "locked"      // the session waits for a factor; the user's input is kept
-	// an earlier attempt under this Idempotency-Key took effect, and its answer is lost
+	CodeLocked      Code = "locked"      // the session needs the password or a one-time code again
+	// CodeDone means that an earlier attempt with this Idempotency-Key took effect, but its response is lost.
 	CodeDone        Code = "already_done"
 	CodeKeyReused   Code = "key_reused"    // the Idempotency-Key belongs to another request
 	CodeUntrusted   Code = "untrusted"     // client side: the node's certificate is not trusted
@@ -224,8 +224,8 @@ func StoreProblem(err error) error {
 // QuorumAdvice is the hint for a site that has lost its quorum.
 const QuorumAdvice = "start the missing nodes; if they are lost for good, stop this node and run: fengsui node recover"
 
-// readOnlyHint returns QuorumAdvice if the site has had no leader for longer than an election takes, and usual
-// otherwise.
+// readOnlyHint returns QuorumAdvice if the site has had no leader for longer than an election takes. Otherwise it
+// returns defaultHint.
 func readOnlyHint(r *ledger.ReadOnly, defaultHint string) string {
 	if r != nil && errors.Is(r.Err, cluster.ErrNoLeader) {
 		return QuorumAdvice
@@ -233,7 +233,8 @@ func readOnlyHint(r *ledger.ReadOnly, defaultHint string) string {
 	return defaultHint
 }
 
-// LedgerProblem converts errors from the ledger and the cascade layer into problems that an API caller can act on.
+// LedgerProblem converts errors into problems that an API caller can act on. It handles the errors of the ledger (the
+// site's replicated state) and of the cascade layer (the protocol between sites).
 func LedgerProblem(err error) error {
 	var readOnly *ledger.ReadOnly
 	if errors.As(err, &readOnly) {

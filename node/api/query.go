@@ -9,17 +9,20 @@ type QueryRequest struct {
 	Since time.Time `json:"since,omitzero"`                             // by event time, inclusive
 	Until time.Time `json:"until,omitzero"`                             // exclusive
 	After string    `json:"after,omitempty"`                            // Next of the previous page
-	// site (default): own records. subtree: own and all below. A site code: that site and all below it, or only that
-	// site if followed by !
+	// Scope selects the sites to search. "site", the default, selects this site's own records. "subtree" adds those of
+	// all sites below. A site code selects that site and all below it, or only that site if the code is followed by
+	// "!".
 	Scope    string        `json:"scope,omitempty"`
 	Deadline time.Duration `json:"deadline_ns,omitempty"`                       // 0 = 5 s; at most 60 s
 	Limit    int           `json:"limit,omitempty" minimum:"0" maximum:"10000"` // rows, or values; 0 = 100
 	Count    bool          `json:"count,omitempty"`                             // return only the number of matches
-	// instead of rows: the most frequent values of this field
+	// Top names a field. If it is set, the result lists the most frequent values of that field instead of rows.
 	Top string `json:"top,omitempty" maxLength:"128"`
-	// instead of rows: how many match in each step of time
+	// Step is the width of a time bucket. If it is set, the result holds the number of matches in each bucket instead
+	// of rows.
 	Step time.Duration `json:"step_ns,omitempty" minimum:"0"`
-	// where steps begin, after midnight UTC; east of Greenwich it is negative
+	// Offset shifts the boundaries of the buckets from midnight UTC. For example, an offset of -8 hours makes daily
+	// buckets begin at midnight in UTC+8.
 	Offset time.Duration `json:"offset_ns,omitempty"`
 	// Reason is recorded in the audit trail with the user and the query.
 	Reason string `json:"why,omitempty" maxLength:"500" doc:"why it is asked; stands in the audit, beside who asked for what"`
@@ -55,8 +58,9 @@ type QueryWarning struct {
 // Event is an observed event: text values by the field names of docs/fields.md. Lists are encoded as JSON.
 type Event map[string]string
 
-// ValueCount is the number of rows with a value. Up to More further rows may exist at sites that could not be queried
-// again.
+// ValueCount is the number of rows that have a value. Each site reports only its own most frequent values, so Count is
+// a lower bound. The true count lies between Count and Count+More. More is nonzero if a site that omitted the value
+// could not be queried again for it.
 type ValueCount struct {
 	Value string `json:"value"`
 	Count uint64 `json:"count"`

@@ -41,7 +41,8 @@ func (ro *Router) recheckRights(ctx huma.Context, next func(huma.Context)) {
 			return
 		}
 	}
-	// A short change was allowed when it began, and its caller must learn the outcome.
+	// A short call that changes something is not checked again. It was allowed when it began, and its caller must learn
+	// the outcome.
 	if r.Method != http.MethodGet && !o.ReadOnly && !o.LongRunning && respondsWithJSON(ctx.Operation()) {
 		next(ctx)
 		return
@@ -61,7 +62,7 @@ func (ro *Router) canRecheck(who *Caller) bool {
 // currentRefusal looks the caller's session up again, and returns why a running call may not go on, or nil.
 // It uses no cache, so a change that this node has applied always counts.
 func (ro *Router) currentRefusal(who *Caller, o *Operation) *Problem {
-	// The lookup does not count as user activity, so it does not keep the session from locking.
+	// The argument false keeps the lookup from counting as user activity, so an idle session still locks.
 	session, err := who.SessionIn(ro.Core.Users, false)
 	if err != nil {
 		return (&Caller{Anonymous: true}).Refusal(o)

@@ -33,15 +33,15 @@ type Request struct {
 	AccountName string         `json:"whom,omitempty"`   // the account that the call concerns; omitted in lists
 }
 
-// Signature records who took a step of a request, and when.
+// Signature records who made a request or decided on it, and when. It is not a cryptographic signature.
 type Signature struct {
-	Number uint32      `json:"number"` // 0: the node's operator
+	Number uint32      `json:"number"` // account number; 0 for the node's operator
 	Name   string      `json:"name"`
 	Roles  []user.Role `json:"roles,omitempty"`
 	At     time.Time   `json:"at"`
 }
 
-// Remark is the comment that accompanies a step of a request.
+// Remark is the comment that a user enters when agreeing to, declining, explaining or withdrawing a request.
 type Remark struct {
 	Text string `json:"text,omitempty" maxLength:"500"`
 }
@@ -241,7 +241,8 @@ func requestRoutes(router *Router) {
 			if err == nil {
 				err = router.Core.Requests.Transition(ctx, in.Number, transition.to, in.Body.Text)
 			}
-			// The node makes the call now, unless the requester has to repeat it.
+			// The node makes the approved call now. The exceptions are calls whose response is meant only for the
+			// requester, or whose body was not stored in full. The requester has to repeat those.
 			if err == nil && transition.to == approval.Agreed && r.Call.Automatic() {
 				err = router.executeApproved(ctx, &r)
 			}
@@ -267,7 +268,8 @@ func (ro *Router) loadRequest(ctx context.Context, number uint32) (Request, erro
 	}
 	out := ro.requestOf(r)
 	call, err := ro.Core.Requests.Call(number)
-	// If the call concerns an account, turn its path into the audit form "user NUMBER" and resolve that to a name.
+	// If the call concerns an account, find the account's name. The resolver expects the form "user NUMBER", as in the
+	// audit log, so the prefix of the call's path is replaced with "user ".
 	out.Call, out.AccountName = &call, ro.Core.Users.AuditNameResolver()(strings.Replace(call.Target, RouteUsers+"/",
 		"user ", 1))
 	return out, accountProblem(err)

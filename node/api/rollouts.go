@@ -6,14 +6,14 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-// PolicyTerms define where and when a policy is in force, and which other policies it needs. A site must match every
-// given selector, including the targets.
+// PolicyTerms define where and when a policy is in force, and which other policies it needs. The policy applies to a
+// site only if the site is among the policy's targets and also matches Tiers and Labels, if those are given.
 type PolicyTerms struct {
 	Tiers []string `json:"tiers,omitempty" maxItems:"3" enum:"province,city,county"`
 	// Labels selects the sites that have one of these labels when the policy is signed.
 	Labels []string `json:"labels,omitempty" maxItems:"16" doc:"the sites that have one of them when it is signed"`
-	// Binding limits what sites below may do. No site may hold back a "mandatory" policy. A "default" policy is
-	// replaced by a policy of the same name from a nearer site.
+	// Binding limits what sites below may do. A site cannot stay on an older version of a "mandatory" policy. A
+	// "default" policy gives way to a policy of the same name whose issuer is closer to the site.
 	Binding string    `json:"binding,omitempty" enum:",mandatory,default" doc:"mandatory: no site may hold it; default: a nearer site's own of the same name replaces it"`
 	From    time.Time `json:"from,omitzero"`
 	Until   time.Time `json:"until,omitzero"`
@@ -28,8 +28,12 @@ type RolloutPlan struct {
 	Shares   []int    `json:"shares,omitempty" maxItems:"6" doc:"per cent of all sites, ascending"`
 	// ObservationPeriod is how long each wave must stay healthy before the next begins.
 	ObservationPeriod time.Duration `json:"watch_ns,omitempty" doc:"for how long each wave has to be well; absent: 5 minutes"`
-	// Limits holds the thresholds of the health gate. The tag gives each key with its unit and default: a multiple of
-	// the usual value, percentage points, or a number of sites.
+	// Limits holds the thresholds of the health gate, the check that each wave must pass. The keys and their defaults
+	// are:
+	//
+	// "alerts" is the number of alerts as a multiple of the usual number (3). "drops" and "cpu" are the increases in
+	// dropped packets (0.1) and in processor use (10), in percentage points. "refused" and "ailing" are the numbers of
+	// sites that refused the version (0) and that have a node which started failing (0).
 	Limits    map[string]float64 `json:"limits,omitempty" doc:"alerts (times the usual, 3), drops (points, 0.1), cpu (points, 10), refused (sites, 0), ailing (sites, 0)"`
 	OnFailure string             `json:"on_failure,omitempty" enum:",pause,rollback"`
 }
@@ -54,7 +58,8 @@ type RolloutWave struct {
 	Passed time.Time `json:"passed,omitzero"`
 }
 
-// GateReading is one measurement of a wave's health gate. The gate fails when the value exceeds the limit.
+// GateReading is one measurement of a wave's health gate. The gate fails when the value exceeds the limit. Measure is a
+// key of RolloutPlan.Limits, or "stalled" for the sites for which the wave has waited too long.
 type GateReading struct {
 	Measure string  `json:"measure" enum:"alerts,drops,cpu,refused,ailing,stalled"`
 	Value   float64 `json:"value"`
@@ -69,7 +74,7 @@ type PolicyCheckRequest struct {
 	DryRun bool `json:"dry_run,omitempty" doc:"also try it on each site's recent traffic: rule sets, indicators and block lists"`
 }
 
-// PolicyCheck is the predicted effect of a policy.
+// PolicyCheck is the predicted effect of a policy. CostMax is the highest SiteCheck.Cost that a node allows.
 type PolicyCheck struct {
 	Changes PolicyChanges  `json:"changes"`
 	CostMax uint64         `json:"cost_max"`
@@ -116,15 +121,18 @@ type DriftFinding struct {
 	Site     string `json:"site"`
 	Node     string `json:"node,omitempty"`
 	Document string `json:"document,omitempty"`
-	// Finding is "untrue" if the node runs something other than it reported earlier, and "stray" if it runs a policy
-	// that does not target it.
+	// Finding is "untrue" if the node runs something other than it reported earlier, and "behind" if it lacks the
+	// newest version. It is "stray" if the node runs a policy that does not target it, and "unknown" if the node did
+	// not answer.
 	Finding string `json:"finding" enum:"untrue,behind,stray,unknown" doc:"untrue: it has reported otherwise; stray: it runs what is not meant for it; unknown: it did not answer"`
 	Detail  string `json:"detail"`
 }
 
-// PolicyAction holds the parameters of an action on a policy, such as a hold, which keeps a site on one version, or the
-// release of a hold. For a hold, Version is the version to keep (by default the one in force) and Why is shown to the
-// issuer. Other actions are refused unless Version is the newest.
+// PolicyAction holds the parameters of an action on a policy. One such action is a hold, which keeps a site on one
+// version until the hold is released.
+//
+// For a hold, Version is the version to keep, by default the one in force, and Why is shown to the policy's issuer. For
+// other actions, Version is the expected newest version, and the action is refused if it is not the newest.
 type PolicyAction struct {
 	Issuer  string `json:"issuer,omitempty" doc:"hold, release: needed where several sites issued one of that name"`
 	Version uint64 `json:"version,omitempty" doc:"hold: the one to stay on, absent: the one in force; otherwise: refuse unless this is the newest"`

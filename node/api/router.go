@@ -33,7 +33,7 @@ type Router struct {
 
 	Mux *http.ServeMux // for routes outside the OpenAPI document
 
-	// AdmitPlatform guards the operations that are marked Platform.
+	// AdmitPlatform authenticates the third-party platforms that call the operations marked Platform.
 	AdmitPlatform func(ctx huma.Context, next func(huma.Context))
 
 	attempts attemptCache
@@ -127,8 +127,8 @@ func Handler(core Core, log *slog.Logger, routes ...func(*Router)) http.Handler 
 func humaConfig() huma.Config {
 	c := huma.DefaultConfig("Fengsui", "1")
 	c.Info.Description = "What the console and the command line use. Refusals are problem details (RFC 9457) with a code that never changes."
-	c.CreateHooks = nil // their schema links would contain the host name that the caller sent
-	// huma would serve them without authentication
+	c.CreateHooks = nil // huma's default hooks add schema links, which would contain the host name that the caller sent
+	// Turn off huma's own documentation routes, which it would serve without authentication.
 	c.DocsPath = ""
 	c.SchemasPath = ""
 	c.OpenAPIPath = ""
@@ -158,15 +158,16 @@ type Operation struct {
 	AllowLocked    bool // allowed while the session is locked
 	// requires authentication within the last few minutes; an older session is locked first
 	NeedsRecentAuth  bool
-	Approval         user.ApprovalClass // waits for an approver if the site's rules list this class
-	RequesterRepeats bool               // the response is only for the requester, who repeats the call after approval
-	Audited          bool               // gets an audit entry although it leaves no ledger command
+	Approval         user.ApprovalClass // the call waits for a second person's approval if the site's rules require that for this class
+	RequesterRepeats bool               // once approved, the requester must repeat the call, because the response is for that person only
+	Audited          bool               // is audited explicitly, because it commits no command to the ledger (the replicated state)
 	Summary          string
 	Description      string // longer description, for API users
-	// long-running, for as long as the caller stays connected: paced replays take hours, and a first backup copies all
-	// history
+	// LongRunning lets the call run for as long as the caller stays connected. For example, replaying a capture at its
+	// original speed can take hours, and a first backup copies all history.
 	LongRunning bool
-	// changes nothing although it is not a GET: it takes no Idempotency-Key, and ends when the caller disconnects
+	// ReadOnly marks a call that changes nothing although it is not a GET. It takes no Idempotency-Key, and ends when
+	// the caller disconnects.
 	ReadOnly    bool
 	StreamsBody bool  // reads its own body as it arrives, so it cannot be repeated under an Idempotency-Key
 	AnyNames    bool  // accepts names with control characters, such as that of a malware sample
@@ -188,7 +189,7 @@ func (o Operation) Describe(tag string) huma.Operation {
 		Tags:            []string{tag},
 		DefaultStatus:   o.Status,
 		MaxBodyBytes:    cmp.Or(o.BodyMax, DefaultBodyBytesMax),
-		BodyReadTimeout: -1, // requireWellFormed reads the body
+		BodyReadTimeout: -1, // no timeout in huma, because the requireWellFormed middleware reads the body
 		Metadata:        map[string]any{MetaOperation: &o},
 		Errors: []int{
 			http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden, http.StatusServiceUnavailable,
@@ -274,8 +275,8 @@ func (ro *Router) Problem(ctx context.Context, call string, err error) *Problem 
 	return Problemf(CodeInternal, "", "%v", err)
 }
 
-// limitDuration is middleware that applies callTimeout to every call that is not marked LongRunning. The timeout covers
-// the longest wait of such calls.
+// limitDuration is middleware that applies callTimeout to every call that is not marked LongRunning. callTimeout is
+// long enough for the longest wait that such a call can make.
 func (ro *Router) limitDuration(ctx huma.Context, next func(huma.Context)) {
 	if OperationOf(ctx).LongRunning {
 		next(ctx)
@@ -338,6 +339,7 @@ func (ro *Router) documentHandler() http.Handler {
 
 // Refuse writes a problem as the response. It is for middleware and handlers outside huma.
 func Refuse(w http.ResponseWriter, p *Problem) {
+	// Pass the problem to the writer that translates responses, if there is one.
 	announceProblem(w, p)
 	b, err := p.MarshalJSON()
 	if err != nil { // cannot happen: a Problem holds only strings and a number

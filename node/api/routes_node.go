@@ -55,7 +55,7 @@ type InputStatus struct {
 	Lines       uint64         `json:"lines"`
 	Bytes       uint64         `json:"bytes"`
 	Shed        uint64         `json:"shed"`      // dropped for lack of capacity
-	Cut         uint64         `json:"cut"`       // longer than 64 KiB
+	Cut         uint64         `json:"cut"`       // truncated because they were longer than 64 KiB
 	Unparsed    uint64         `json:"unread"`    // not recognized by any mapping pack
 	Malformed   uint64         `json:"malformed"` // not valid as a log
 	SenderCount int            `json:"senders_count"`
@@ -63,11 +63,11 @@ type InputStatus struct {
 
 	Silent []SenderStatus `json:"silent,omitempty"` // senders that have been silent far longer than usual
 
-	// senders whose times are off by whole hours, at most 100
+	// ClockOffsets lists at most 100 senders whose times are off by whole hours.
 	ClockOffsets []SenderClockOffset `json:"clock_offsets,omitempty"`
 
 	UnreadableCount int              `json:"unreadable_files_count,omitempty"`
-	UnreadableFiles []UnreadableFile `json:"unreadable_files,omitempty"` // at present, at most 100
+	UnreadableFiles []UnreadableFile `json:"unreadable_files,omitempty"` // at most 100 of the files that cannot be read now
 }
 
 // UnreadableFile is a log file that an input cannot read.
@@ -80,7 +80,8 @@ type UnreadableFile struct {
 type SenderClockOffset struct {
 	Sender string `json:"sender"`
 	Hours  int    `json:"hours"` // ahead of the node's clock; below 0: behind
-	// the input's time_zone that would correct it; absent when the logs name a zone
+	// TimeZone is the value of the input's time_zone setting that would correct the offset. It is absent if the logs
+	// specify their own zone.
 	TimeZone string `json:"time_zone,omitempty"`
 }
 

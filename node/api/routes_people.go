@@ -85,6 +85,7 @@ func accountProblem(err error) error {
 	case errors.As(err, &denied) && !denied.Until.IsZero():
 		return Problemf(CodeBusy, "wait, or ask an administrator to open the account", "%v", denied)
 	case errors.As(err, &denied):
+		// The hint names the login step that failed, such as the password.
 		return Problemf(CodeDenied, denied.Step, "%v", denied)
 	case errors.As(err, &weak):
 		return Problemf(CodeRefused, "", "%v", weak)
@@ -169,6 +170,8 @@ func loginRoutes(r *Router) {
 	})
 }
 
+// nextLoginStep tells the client how to continue. Next is "in" if the login is complete. It is "code" if a second
+// factor is needed, which the client must send together with Ticket.
 func nextLoginStep(result user.LoginResult) LoginStep {
 	if result.Token != "" {
 		return LoginStep{Next: "in", Name: result.FullName}
@@ -323,8 +326,11 @@ func selfRoutes(r *Router) {
 	})
 }
 
-// me describes the user of a session. In the account, Seen and From are the time and address of the last login,
-// Recovery counts the unused recovery codes, and Fresh means that the password must be changed first.
+// me describes the user of a session. Todo lists the setup steps, such as choosing a password, that the user must
+// complete first.
+//
+// In the account, Seen and From are the time and address of the last login. Recovery counts the unused recovery codes,
+// and Fresh means that the password must be changed first.
 func (ro *Router) me(session *user.Session) Me {
 	a, rules := &session.Account, ro.Core.Users.Rules()
 	out := Me{
@@ -460,7 +466,7 @@ func passkeyRoutes(r *Router) {
 }
 
 // externalLoginRoutes registers the logins of users who are authenticated elsewhere: by an OpenID provider or by a site
-// above.
+// above. A site above gives its user a pass, a short-lived credential for one login at a site below.
 func externalLoginRoutes(r *Router) {
 	users := r.Core.Users
 	Handle(r, "login", Operation{

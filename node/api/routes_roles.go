@@ -22,6 +22,8 @@ func roleRoutes(router *Router) {
 		Need:    user.RightViewSite,
 		Summary: "What each role may do, and what is asked of logins",
 	}, func(context.Context, *NoInput) (RoleList, error) {
+		// Rules are the site's login rules, and Bounds the permitted ranges of the numeric ones. SiteRights are the
+		// rights that a custom role may have.
 		out := RoleList{
 			Rights:          user.Rights(),
 			Rules:           users.Rules(),
@@ -74,8 +76,9 @@ func roleRoutes(router *Router) {
 	})
 }
 
-// checkCanDefineRole refuses a holder of the role, who could raise their own rights. It also refuses a user who is
-// temporarily admitted from a site above, because the role would outlast the admission.
+// checkCanDefineRole returns an error if the caller may not define or remove the role. A holder of the role may not,
+// because they could raise their own rights. A user who is temporarily admitted from a site above may not either,
+// because the role would outlast the admission.
 func checkCanDefineRole(caller *Caller, role user.Role) error {
 	switch {
 	case caller.isAdmittedFromAbove():

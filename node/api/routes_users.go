@@ -12,6 +12,9 @@ import (
 // Days returns n days as a duration.
 func Days(n int) time.Duration { return time.Duration(n) * 24 * time.Hour }
 
+// userRoutes registers the routes that manage accounts and access. An operation with Approval waits for a second
+// person's approval if the site's rules require that. With RequesterRepeats, the response is meant only for the
+// requester, who repeats the call after the approval to obtain it.
 func userRoutes(r *Router) {
 	accessRoutes(r)
 	requestRoutes(r)
@@ -47,8 +50,8 @@ func userRoutes(r *Router) {
 			return FirstPassword{}, err
 		}
 		add := users.Add
-		// The only officer of a site combines administrator roles that are otherwise separated, so only the node's
-		// operator may create that account.
+		// SoleOfficer is for a site that has only one security officer. That account combines administrator roles that
+		// are otherwise separated, so only the node's operator, who calls through the local socket, may create it.
 		if u.SoleOfficer {
 			if !CallerOf(ctx).Local() {
 				return FirstPassword{}, Problemf(CodeNotAllowed, "ask the node's operator: fengsui user add --sole",
@@ -356,7 +359,8 @@ func userOf(a *user.Account) User {
 }
 
 // checkCanAssignRoles stops a caller from creating or taking over an account whose role supervises the caller's own.
-// The node's operator appoints the three administrators (三员), and a system administrator assigns the other roles.
+// The node's operator, who has no session, may assign any role, and appoints the three administrators (三员): system
+// administrator, security administrator and auditor. A system administrator assigns the other roles.
 func checkCanAssignRoles(caller *Caller, roles []user.Role) error {
 	if caller.Session == nil {
 		return nil

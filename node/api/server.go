@@ -34,7 +34,7 @@ type Server struct {
 	cfg   Config
 	ln    net.Listener
 	http  *http.Server
-	stop  context.CancelCauseFunc // cancels running calls, especially tails
+	stop  context.CancelCauseFunc // cancels running calls, such as those that follow a log
 	slots chan struct{}
 
 	closeOnce sync.Once
@@ -129,8 +129,10 @@ func withPeer(ctx context.Context, c net.Conn) context.Context {
 	return context.WithValue(ctx, peerKey{}, peer{uid, err})
 }
 
-// timedBody is a request body that must arrive within the I/O timeout. http.Server.ReadTimeout would also end every
-// call that takes longer, because its deadline applies to the read with which the server detects a disconnect.
+// timedBody is a request body that must arrive within the I/O timeout.
+//
+// http.Server.ReadTimeout cannot be used for this. Its deadline also applies to the background read with which the
+// server detects a disconnect, so it would end every call that runs for longer than the timeout.
 type timedBody struct {
 	io.ReadCloser
 	controller *http.ResponseController
@@ -141,7 +143,7 @@ func (s *Server) withReadTimeout(w http.ResponseWriter, body io.ReadCloser) io.R
 	if body == http.NoBody {
 		return body
 	}
-	// not a connection (a test's recorder): nothing to limit
+	// This fails only for a test's recorder, which has no connection to limit.
 	_ = controller.SetReadDeadline(time.Now().Add(s.cfg.IOTimeout))
 	return timedBody{body, controller}
 }

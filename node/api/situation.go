@@ -5,18 +5,19 @@ import "time"
 // Levels holds alert counts by level: critical, high, medium, low.
 type Levels [4]uint64
 
-// Situation counts the alerts that this site's ledger holds, by the time at which they happened. Hours covers the last
-// 24 hours and Days the last 30 days, oldest first.
+// Situation holds the alert counts of this site and the sites that report to it. Alerts are counted by the time at
+// which they happened. Hours covers the last 24 hours and Days the last 30 days, oldest first.
 type Situation struct {
-	// Since is the start of the last hour, rounded to a whole minute.
+	// Since is the start of the last hour, the window that Kinds and the lists after it cover. It is rounded to a whole
+	// minute.
 	Since time.Time             `json:"since" doc:"where the last hour begins: on a whole minute"`
 	Sites map[string]SiteAlerts `json:"sites" doc:"by origin"`
 	Hours []Period              `json:"hours" doc:"24, the present one last"`
 	Days  []Period              `json:"days" doc:"30 days of Beijing time, today last"`
 	// Kinds lists the most frequent kinds of alert in the last hour.
 	Kinds []ValueCount `json:"kinds" doc:"the most frequent in the last hour"`
-	// Like Kinds, the following lists hold the most frequent values of the last hour. "Without the right alerts" means
-	// that the caller lacks the permission named "alerts".
+	// Like Kinds, the following lists hold the most frequent values of the last hour. Attackers, Sources and Targets
+	// are empty if the caller lacks the permission to read alerts.
 	Attackers []ValueCount `json:"attackers" doc:"likewise; empty without the right alerts"`
 	Victims   []ValueCount `json:"victims" doc:"likewise"`
 	Sources   []ValueCount `json:"sources" doc:"likewise; empty without the right alerts"`
@@ -28,7 +29,7 @@ type Situation struct {
 	LowerBounds bool `json:"rough" doc:"there were too many different values to count each: the lists give lower bounds"`
 }
 
-// SiteAlerts holds one origin's alert counts by level.
+// SiteAlerts holds the counts of the alerts that one site has raised in the last hour and the last day, by level.
 type SiteAlerts struct {
 	Hour Levels `json:"hour"`
 	Day  Levels `json:"day"`
