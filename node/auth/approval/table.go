@@ -35,7 +35,7 @@ const (
 )
 
 const (
-	requestTTL        = 24 * time.Hour // time to decide, and again to use an approval
+	requestTTL        = 24 * time.Hour // time allowed for the decision, and then for using the approval
 	maxOpenPerUser    = 16             // open requests
 	maxStoredRequests = 256            // the oldest closed request is evicted; it remains in the audit
 	keyBytes          = 1 + 4          // a prefix and a request number
@@ -168,6 +168,9 @@ func advanceRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*sto
 	if json.Unmarshal(b.Get(key(prefixRequest, s.Number)), r) != nil {
 		return nil, ErrUnknown
 	}
+	// allowedFrom maps each target state to the states from which it can be reached. The requester adds a justification
+	// by moving from Waiting to Waiting. A request becomes Done before the approved call is made, so Failed follows
+	// Done.
 	allowedFrom := map[State][]State{
 		Waiting:   {Waiting},
 		Agreed:    {Waiting},
