@@ -31,7 +31,7 @@ type Line struct {
 	Number uint32           `json:"number,omitempty"` // the actor's number: an account number, or an operator's uid
 	Roles  uint16           `json:"roles,omitempty"`
 	Object string           `json:"object,omitempty"` // the object of the command
-	What   string           `json:"what,omitempty"`   // the requested action
+	Action string           `json:"what,omitempty"`   // the requested action
 	Code   uint32           `json:"code,omitempty"`   // refusal code; 0: success
 	Text   string           `json:"text,omitempty"`   // the refusal as text
 	Digest string           `json:"digest"`           // SM3 of the command's body
@@ -103,39 +103,39 @@ func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 	// This range of kinds belongs to package register.
 	case c.Kind >= 100 && c.Kind < 200:
 		var out *wire.Outcome
-		l.Object, l.What, out = register.DescribeCommand(c.Kind, c.Body, result.Value)
+		l.Object, l.Action, out = register.DescribeCommand(c.Kind, c.Body, result.Value)
 		code = out.GetCode()
 		l.Text = out.GetText()
 	case c.Kind == journal.KindHalt || c.Kind == journal.KindResume:
-		l.Object, l.What = journal.About(c.Kind, c.Body)
+		l.Object, l.Action = journal.About(c.Kind, c.Body)
 	// Package acts logs the actions taken on cases. Like the calls in the other arms, About and AboutLasting return the
 	// object and the action.
 	case c.Kind == acts.KindAppend:
-		l.Object, l.What = acts.About(c.Body)
+		l.Object, l.Action = acts.About(c.Body)
 	case c.Kind == acts.KindAppendLasting:
-		l.Object, l.What = acts.AboutLasting(c.Body)
+		l.Object, l.Action = acts.AboutLasting(c.Body)
 	case c.Kind == issue.KindHold || c.Kind == issue.KindLabel:
-		l.Object, l.What = issue.DescribeLocal(c.Kind, c.Body)
+		l.Object, l.Action = issue.DescribeLocal(c.Kind, c.Body)
 	case c.Kind == deferred.KindSave:
-		l.Object, l.What = deferred.DescribeCommand(c.Body)
+		l.Object, l.Action = deferred.DescribeCommand(c.Body)
 	case c.Kind == issue.KindCommit:
-		l.Object, l.What, code = issue.DescribeCommit(c.Body, result.Value)
+		l.Object, l.Action, code = issue.DescribeCommit(c.Body, result.Value)
 	case c.Kind == KindDisclosure || c.Kind == KindSearch:
-		l.Object, l.What = describeCommand(c.Kind, c.Body)
+		l.Object, l.Action = describeCommand(c.Kind, c.Body)
 	case subject.Describe != nil:
-		l.Object, l.What = subject.Describe(c.Body)
+		l.Object, l.Action = subject.Describe(c.Body)
 	case c.Kind == docstore.KindChange:
-		l.Object, l.What = docstore.Describe(c.Body)
+		l.Object, l.Action = docstore.Describe(c.Body)
 	case c.Kind == KindEvent:
 		var e Event
 		_ = json.Unmarshal(c.Body, &e) // the table has already refused a malformed body
 		l.Object = e.Object
-		l.What = e.Action
+		l.Action = e.Action
 		l.Text = e.Refused
 	case c.Kind == approval.KindStep:
-		l.Object, l.What = approval.DescribeCommand(c.Body, result.Value)
+		l.Object, l.Action = approval.DescribeCommand(c.Body, result.Value)
 	case slices.Contains(user.Kinds(), c.Kind):
-		l.Object, l.What = user.DescribeCommand(c.Kind, c.Body, result.Value)
+		l.Object, l.Action = user.DescribeCommand(c.Kind, c.Body, result.Value)
 	}
 	// A pending or duplicate command does not count as refused.
 	if code != wire.CodeOK && code != wire.CodePending && code != wire.CodeDuplicate {

@@ -20,7 +20,7 @@ func TestStrangersCannotWriteAtWill(t *testing.T) {
 				t.Errorf("%+v, %v", l, err)
 			}
 			n := 1
-			_, _ = fmt.Sscanf(l.What, "login (%d times more)", &n)
+			_, _ = fmt.Sscanf(l.Action, "login (%d times more)", &n)
 			lines, told = lines+1, told+n
 			return true
 		},

@@ -33,7 +33,7 @@ func (l Line) Topics() []string {
 	}
 	// An entry is notable unless its action is routine and succeeded.
 	routineActions := []string{"", user.AuditProofUsed, "logged out", "session renewed", "first password given"}
-	if !slices.Contains(routineActions, l.What) || l.Refused() {
+	if !slices.Contains(routineActions, l.Action) || l.Refused() {
 		topics = append(topics, TopicNotable)
 	}
 	return topics
@@ -48,7 +48,7 @@ func (l Line) mainTopic() string {
 	case user.KindProof:
 		// Using a one-time code or a recovery code is part of a login. The other commands of this kind change
 		// credentials.
-		if strings.HasSuffix(l.What, " used") {
+		if strings.HasSuffix(l.Action, " used") {
 			return TopicLogin
 		}
 		return TopicRights
@@ -64,17 +64,17 @@ func (l Line) mainTopic() string {
 	case KindDisclosure, KindSearch:
 		// Exports are recognized by their wording: "taken as FORMAT" for the result of a search, and "records with" or
 		// "records without" for records of the ledger.
-		if strings.HasPrefix(l.What, "export") || strings.Contains(l.What, "taken as ") ||
-			strings.HasPrefix(l.What, "records with") {
+		if strings.HasPrefix(l.Action, "export") || strings.Contains(l.Action, "taken as ") ||
+			strings.HasPrefix(l.Action, "records with") {
 			return TopicExport
 		}
 		return TopicData
 	case KindEvent:
-		if strings.HasPrefix(l.What, "call: export-") {
+		if strings.HasPrefix(l.Action, "call: export-") {
 			return TopicExport
 		}
 		// Every event other than an API call concerns a login.
-		if !strings.HasPrefix(l.What, "call: ") {
+		if !strings.HasPrefix(l.Action, "call: ") {
 			return TopicLogin
 		}
 	}

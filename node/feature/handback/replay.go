@@ -102,15 +102,15 @@ func (r *replayer) replayEntry(ctx context.Context, l audit.Line, signed bool) e
 		return nil
 	// The register is the table of enrolled members. An object without "/" is a site rather than a node. The field
 	// l.What holds the entry's action.
-	case l.Kind == register.KindDecide && strings.HasPrefix(l.What, "revoked") && !strings.Contains(l.Object, "/"):
+	case l.Kind == register.KindDecide && strings.HasPrefix(l.Action, "revoked") && !strings.Contains(l.Object, "/"):
 		revoke = r.RevokeSite
 		objectKind = "site"
 		name = l.Object
 	case l.Kind == thirdparty.KindRevoke:
 		revoke = r.RevokePlatform
-	case l.Kind == docstore.KindChange && objectKind == "host" && l.What == "revoke":
+	case l.Kind == docstore.KindChange && objectKind == "host" && l.Action == "revoke":
 		revoke = r.RevokeHost
-	case l.Kind == user.KindAdmission && l.What == "ended":
+	case l.Kind == user.KindAdmission && l.Action == "ended":
 		revoke = r.endAdmission
 	default:
 		r.reportChange(l)
@@ -149,7 +149,7 @@ func (r *replayer) reportChange(l audit.Line) {
 		if a, err := r.Users.Account(user.NumberOf(object)); err == nil {
 			object = "account " + a.Name
 		}
-		r.notReplayed = append(r.notReplayed, fmt.Sprintf("%.60s: %.60s", object, l.What))
+		r.notReplayed = append(r.notReplayed, fmt.Sprintf("%.60s: %.60s", object, l.Action))
 	}
 }
 
@@ -157,7 +157,7 @@ func (r *replayer) reportChange(l audit.Line) {
 // site signs within seconds, but the machine may be lost in that time, and disabling is easy to undo.
 func (r *replayer) trackAccountChange(l audit.Line, signed bool) {
 	number := user.NumberOf(l.Object)
-	change := user.ParseChange(l.What)
+	change := user.ParseChange(l.Action)
 	if known, err := r.Users.Account(number); err != nil || known.Made.After(r.restored) {
 		r.reportChange(l) // the account was created after the backup
 		return

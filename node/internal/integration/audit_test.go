@@ -132,7 +132,7 @@ func TestWhatHasALine(t *testing.T) {
 				t.Errorf("record %+v, %v", records[0], err)
 			}
 			got = append(got,
-				strings.TrimSpace(strings.Join([]string{l.Actor.String(), l.Object, l.What, l.Text}, " | ")))
+				strings.TrimSpace(strings.Join([]string{l.Actor.String(), l.Object, l.Action, l.Text}, " | ")))
 		}
 		return nil
 	})

@@ -99,7 +99,7 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 	}
 	out.Kind = decoded.Kind
 	out.Object = decoded.Object
-	out.Action = decoded.What
+	out.Action = decoded.Action
 	out.Refused = decoded.Text
 	out.Digest = decoded.Digest
 	out.Topics = decoded.Topics()
