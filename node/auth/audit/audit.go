@@ -26,7 +26,7 @@ const Type = "audit"
 // Line is the audit entry for one command. It is a file format: fields are only ever added. Roles has one bit for each
 // built-in role that the actor held.
 type Line struct {
-	Kind   uint16           `json:"kind"`             // the command's number
+	Kind   uint16           `json:"kind"`             // the kind of command
 	Actor  ledger.ActorType `json:"actor"`            // the kind of actor
 	Number uint32           `json:"number,omitempty"` // the actor's number: an account number, or an operator's uid
 	Roles  uint16           `json:"roles,omitempty"`
@@ -48,8 +48,8 @@ func Decode(b []byte) (l Line, err error) {
 // Refused reports whether the command had no effect.
 func (l Line) Refused() bool { return l.Code != 0 || l.Text != "" }
 
-// isAlwaysAudited reports whether commands of this kind get an entry regardless of their actor. Commands by people
-// always get one. The remaining commands get none, because the reconciliation of record counts accounts for them.
+// isAlwaysAudited reports whether commands of this kind get an audit entry even if no person issued them. Other
+// automatic commands get no entry. They are accounted for by the reconciliation of record counts instead.
 func isAlwaysAudited(kind uint16, subjects map[uint16]Subject) bool {
 	switch kind {
 	case register.KindInvite, register.KindDecide, register.KindWithdraw, register.KindKeys, register.KindRenew,
@@ -61,14 +61,17 @@ func isAlwaysAudited(kind uint16, subjects map[uint16]Subject) bool {
 	return subjects[kind].Always || kind == KindEvent || slices.Contains(user.Kinds(), kind)
 }
 
-// Subject tells the audit how to handle one kind of command that belongs to a higher layer, which this package does not
-// import.
+// Subject configures the auditing of one kind of command. Higher layers supply it for their own commands, because this
+// package cannot import them.
 type Subject struct {
-	Always   bool // the commands get an entry regardless of their actor
+	Always bool // the commands get an entry regardless of their actor
+	// Describe returns the object and the action of a command, for its audit entry.
 	Describe func(body []byte) (object, what string)
 }
 
-// Trail returns the function with which a site's state machine derives the audit entry of a command; see fsm.Spec.
+// Trail returns the audit hook of a site's state machine; see fsm.Spec. Given an applied command and its result, the
+// hook returns a second command that stores the audit entry, or nil if no entry is needed. subjects is keyed by command
+// kind.
 func Trail(site identity.Site, subjects map[uint16]Subject) func(*ledger.Command, ledger.Result) *ledger.Command {
 	return func(c *ledger.Command, result ledger.Result) *ledger.Command {
 		byPerson := c.Actor.Type == ledger.ActorUser || c.Actor.Type == ledger.ActorOperator
@@ -108,8 +111,7 @@ func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 		l.Text = out.GetText()
 	case c.Kind == journal.KindHalt || c.Kind == journal.KindResume:
 		l.Object, l.Action = journal.About(c.Kind, c.Body)
-	// Package acts logs the actions taken on cases. Like the calls in the other arms, About and AboutLasting return the
-	// object and the action.
+	// Package acts stores the actions taken on cases. The Lasting variant is for actions that never expire.
 	case c.Kind == acts.KindAppend:
 		l.Object, l.Action = acts.About(c.Body)
 	case c.Kind == acts.KindAppendLasting:

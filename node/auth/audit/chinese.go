@@ -13,9 +13,12 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// translatePhrase translates part of an audit entry. Entries are stored in English and translated when they are read.
-// Each kind has its own context in the catalogue (zh/audit.po), so that a query or a reason in one kind of entry cannot
-// be mistaken for the wording of another.
+// translatePhrase translates part of an audit entry into Chinese. Entries are stored in English and translated when
+// they are read.
+//
+// context selects a gettext context in the catalogue (zh/audit.po). Each kind of entry has its own context. Otherwise
+// text that a user typed in one kind of entry, such as a query or a reason, could be mistaken for the fixed wording of
+// another kind.
 
 func translatePhrase(context, text string) string {
 	return i18n.Printer{Language: i18n.Chinese, Context: "audit " + context}.Phrase(text)
@@ -62,7 +65,7 @@ func ChineseAction(kind uint16, text string) (action, detail string) {
 		action = translatePhrase(catalogContextOf(kind), head)
 		detail = translatePhrase("call", call)
 	case kind == register.KindTopology:
-		// A change of the topology is shown under the name of the API operation that makes it.
+		// A change of the topology is shown under the name of the API operation that makes it, whose ID is "steer".
 		action = translatePhrase("call", "steer")
 		detail = i18n.Printer{Language: i18n.Chinese}.Message(text)
 	default:
@@ -78,7 +81,8 @@ func ChineseAction(kind uint16, text string) (action, detail string) {
 // ChineseObject translates the kind of an entry's object, and keeps its name.
 func ChineseObject(object string) string { return translatePhrase("object", object) }
 
-// ChineseName translates the words around an actor's name: the node of an operator, the token of a user.
+// ChineseName translates the fixed words in an actor's display name, such as "NAME at NODE" for an operator and "NAME
+// by token TOKEN" for a user. The first word of actor is the actor's kind, which selects the catalogue context.
 func ChineseName(actor, name string) string {
 	kind, _, _ := strings.Cut(actor, " ")
 	return translatePhrase(kind, name)

@@ -14,7 +14,7 @@ import (
 // versions.
 const (
 	TopicLogin   = "login"
-	TopicRights  = "rights" // accounts, roles, groups, rules, users admitted from above, approvals
+	TopicRights  = "rights" // accounts, roles, groups, rules, approvals, and admitted users of higher sites
 	TopicPolicy  = "policy"
 	TopicData    = "data" // raw data read, masked values shown
 	TopicExport  = "export"
@@ -40,7 +40,7 @@ func (l Line) Topics() []string {
 }
 
 // mainTopic returns the topic that follows from the entry's command kind and, where that is ambiguous, from the text of
-// its action (What). It returns "" if no topic applies.
+// its action (What). It returns "" if no topic applies. A "proof" is a user's credential, such as a one-time code.
 func (l Line) mainTopic() string {
 	switch l.Kind {
 	case user.KindSession, user.KindLock:
