@@ -36,8 +36,8 @@ func (n *Node) WithOperator(ctx context.Context, uid int) context.Context {
 }
 
 // ownCertificates returns the console certificates and keys that the operator has configured.
-func ownCertificates(console config.Console) ca.Own {
-	return ca.Own{
+func ownCertificates(console config.Console) ca.OwnCertificates {
+	return ca.OwnCertificates{
 		Certificate:           console.Certificate,
 		Key:                   console.Key,
 		SigningCertificate:    console.TLCP.SigningCertificate,

@@ -39,7 +39,7 @@ type Config struct {
 	WaitApplied func(ctx context.Context)
 
 	// Own names the organisation's own certificate files, which are used instead of certificates issued by the site.
-	Own   Own
+	Own   OwnCertificates
 	Clock *clockguard.Guard
 }
 

@@ -15,23 +15,23 @@ import (
 	"fengsui/gmcrypto/tlcp"
 )
 
-// Own names the files of an organisation's own certificates. For each kind that is omitted, the site's CA issues the
+// OwnCertificates names the files of an organisation's own certificates. For each kind that is omitted, the site's CA issues the
 // certificate.
-type Own struct {
+type OwnCertificates struct {
 	Certificate, Key                     string // for TLS: PEM, or one PKCS#12 file and no Key
 	SigningCertificate, SigningKey       string // for TLCP: PEM
 	EncryptionCertificate, EncryptionKey string
 	Passphrase                           func() ([]byte, error) // of the PKCS#12 file and of the SM2 keys; nil: none
 }
 
-func (o Own) passphrase() ([]byte, error) {
+func (o OwnCertificates) passphrase() ([]byte, error) {
 	if o.Passphrase == nil {
 		return nil, nil
 	}
 	return o.Passphrase()
 }
 
-func (o Own) loadTLS() (*tls.Certificate, error) {
+func (o OwnCertificates) loadTLS() (*tls.Certificate, error) {
 	load := o.loadPKCS12
 	if o.Key != "" {
 		load = func() (tls.Certificate, error) { return tls.LoadX509KeyPair(o.Certificate, o.Key) }
@@ -44,7 +44,7 @@ func (o Own) loadTLS() (*tls.Certificate, error) {
 }
 
 // loadPKCS12 converts the file to PEM, so that crypto/tls checks that the key belongs to the certificate.
-func (o Own) loadPKCS12() (none tls.Certificate, err error) {
+func (o OwnCertificates) loadPKCS12() (none tls.Certificate, err error) {
 	passphrase, err := o.passphrase()
 	if err != nil {
 		return none, err
@@ -72,7 +72,7 @@ func toPEM(c *x509.Certificate) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw})
 }
 
-func (o Own) loadTLCP() (*tlcp.Identity, error) {
+func (o OwnCertificates) loadTLCP() (*tlcp.Identity, error) {
 	passphrase, err := o.passphrase()
 	if err != nil {
 		return nil, err

@@ -51,10 +51,10 @@ func TestAUnitsOwnPKCS12AndSM2Pair(t *testing.T) {
 	if shown := must(New(cfg).Identity()).Signing.Certificate.PEM(); string(shown) != string(must(os.ReadFile(cfg.Own.SigningCertificate))) {
 		t.Error("another SM2 certificate is shown than the unit's")
 	}
-	for want, spoil := range map[string]func(*Own){
-		"console.passphrase_file": func(o *Own) { o.Passphrase = nil },
-		"is not the key of":       func(o *Own) { o.SigningKey = o.EncryptionKey },
-		"swapped": func(o *Own) {
+	for want, spoil := range map[string]func(*OwnCertificates){
+		"console.passphrase_file": func(o *OwnCertificates) { o.Passphrase = nil },
+		"is not the key of":       func(o *OwnCertificates) { o.SigningKey = o.EncryptionKey },
+		"swapped": func(o *OwnCertificates) {
 			o.SigningCertificate, o.SigningKey = o.EncryptionCertificate, o.EncryptionKey
 		},
 	} {
