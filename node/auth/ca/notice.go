@@ -17,14 +17,15 @@ type Notice struct {
 	Expired bool // browsers already refuse the certificate
 }
 
-// Check loads the organisation's own certificates, so that a mistake shows at startup rather than at the first
-// connection.
+// Check loads the certificate files that the organisation has configured, so that a mistake shows at startup rather
+// than at the first connection.
 func (a *Authority) Check() error {
 	_, err := a.ownExpiries()
 	return err
 }
 
-// Notices reports certificates that expire soon or cannot be read, and roots that are about to be replaced.
+// Notices reports configured certificates that expire soon or cannot be read, and the site's root certificates that are
+// about to be replaced.
 func (a *Authority) Notices(now time.Time) []Notice {
 	var list []Notice
 	expiries, err := a.ownExpiries()
@@ -50,6 +51,8 @@ func (a *Authority) Notices(now time.Time) []Notice {
 		kind    uint16
 		command string
 	}{{KindRoot, "fengsui site root"}, {KindSM2Root, "fengsui site root --sm2"}} {
+		// A root is replaced rootRenewBefore ahead of its expiry, at which point it is no longer fresh. Give notice if
+		// that happens within expiryNoticePeriod.
 		if r, err := a.storedRoot(k.kind); err == nil && !r.isFresh(now.Add(expiryNoticePeriod)) {
 			day := beijing.Format(r.notAfter.Add(-rootRenewBefore), time.DateOnly)
 			list = append(list,

@@ -15,13 +15,14 @@ import (
 	"fengsui/gmcrypto/tlcp"
 )
 
-// OwnCertificates names the files of an organisation's own certificates. For each kind that is omitted, the site's CA issues the
-// certificate.
+// OwnCertificates names the files of the certificates that an organisation supplies itself. There are two kinds: one
+// certificate for TLS, and a pair for TLCP, the Chinese counterpart of TLS. For a kind that is omitted, the site's CA
+// issues the certificates.
 type OwnCertificates struct {
-	Certificate, Key                     string // for TLS: PEM, or one PKCS#12 file and no Key
+	Certificate, Key                     string // for TLS: two PEM files, or PKCS#12 in Certificate alone
 	SigningCertificate, SigningKey       string // for TLCP: PEM
 	EncryptionCertificate, EncryptionKey string
-	Passphrase                           func() ([]byte, error) // of the PKCS#12 file and of the SM2 keys; nil: none
+	Passphrase                           func() ([]byte, error) // for the PKCS#12 file and the SM2 keys; may be nil
 }
 
 func (o OwnCertificates) passphrase() ([]byte, error) {

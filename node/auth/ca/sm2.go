@@ -9,14 +9,15 @@ import (
 
 const sm2KeyContext = "fengsui TLCP root v1"
 
-// tlcpKeyLifetime is how long a node uses its TLCP keys. TLCP has no forward secrecy. Keeping the keys only in memory,
-// and only for one day, approximates it.
+// tlcpKeyLifetime is how long a node uses its TLCP keys. TLCP has no forward secrecy, so the node limits the exposure
+// by keeping the keys only in memory, and only for one day.
 const tlcpKeyLifetime = 24 * time.Hour
 
 // Identity returns the two SM2 certificates that this node currently presents over TLCP.
 func (a *Authority) Identity() (*tlcp.Identity, error) { return a.identityAt(time.Now()) }
 
 func (a *Authority) identityAt(now time.Time) (*tlcp.Identity, error) {
+	// If the organization has configured its own certificates, they are used instead of those that the site issues.
 	if a.cfg.Own.SigningCertificate != "" {
 		return a.ownTLCP.get()
 	}

@@ -2,7 +2,8 @@ package ca
 
 import "go.etcd.io/bbolt"
 
-// storedRoot returns the ledger's root of the given kind.
+// storedRoot returns one of the site's root certificates, with its encrypted key, as stored in the ledger. kind is
+// KindRoot for the P-256 root, or KindSM2Root.
 func (a *Authority) storedRoot(kind uint16) (r *root, err error) {
 	err = a.cfg.Ledger.View(func(b *bbolt.Bucket) error {
 		r, err = readRoot(b, kind)
