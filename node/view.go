@@ -159,7 +159,7 @@ func existingSite(cfg *config.Config) (site enrol.ExistingSite, err error) {
 		keys, errKeys := register.KeysOf(b)
 		parent, errParent := register.ParentOf(b)
 		topologyDoc, errTopology := register.TopologyOf(b)
-		site.HasTopology = topologyDoc != nil
+		site.HasTopologyDocument = topologyDoc != nil
 		// The site needs a new key if its stored keys have no certificate chain.
 		site.NeedsNewKey = keys != nil && len(keys.Chain) == 0
 		for _, m := range nodes {

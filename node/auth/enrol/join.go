@@ -55,7 +55,7 @@ func Join(ctx context.Context, cfg Config, token string, via []string) error {
 	defer release()
 	if alreadyEnrolled {
 		// The site already exists, and now joins the token's parent.
-		if err := joinLate(ctx, &cfg, t); err != nil {
+		if err := joinExistingSite(ctx, &cfg, t); err != nil {
 			return err
 		}
 		return s.ensureRecoveryKey(&cfg)

@@ -66,10 +66,10 @@ func (c *Credentials) Superseded(chain []*identity.Certificate) bool {
 	}
 	// Verify against the current roots only, without the former ones.
 	_, err := c.Trust.Present().Verify(chain, time.Now())
-	return errors.Is(err, identity.ErrUntrusted) || c.isDroppedKey(chain[0].PublicKey())
+	return errors.Is(err, identity.ErrUntrusted) || c.isAbandonedKey(chain[0].PublicKey())
 }
 
-func (c *Credentials) isDroppedKey(key *gmcrypto.PublicKey) bool {
+func (c *Credentials) isAbandonedKey(key *gmcrypto.PublicKey) bool {
 	return c.Member.Joined != nil && slices.Contains(c.Member.Joined.AbandonedKeys, key.Fingerprint())
 }
 

@@ -19,11 +19,11 @@ import (
 
 // ExistingSite describes a site that joins a parent after it was set up, as read from the ledger of a stopped node.
 type ExistingSite struct {
-	Parent      *ParentSite // nil if the site has no parent
-	OtherNodes  []string    // the other nodes
-	Children    []string
-	HasTopology bool // the ledger holds a topology document
-	NeedsNewKey bool // a removed node still knows the site's key
+	Parent              *ParentSite // nil if the site has no parent
+	OtherNodes          []string    // the other nodes
+	Children            []string
+	HasTopologyDocument bool // the ledger holds a topology document
+	NeedsNewKey         bool // a removed node still knows the site's key
 }
 
 // parentProbeTimeout limits the attempt to reach one address of the current parent.
@@ -42,9 +42,9 @@ func UsedToken(dir, token string) bool {
 
 func inviteID(t *wire.Token) string { return hex.EncodeToString(t.GetInviteId()) }
 
-// joinLate enrols an existing site below the token's parent. Only the site's certificates change, and its key if that
+// joinExistingSite enrols an existing site below the token's parent. Only the site's certificates change, and its key if that
 // key must not be used again.
-func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
+func joinExistingSite(ctx context.Context, cfg *Config, t *wire.Token) error {
 	c, err := Load(cfg.Dir, cfg.Passphrase)
 	switch {
 	case err != nil:
@@ -66,11 +66,11 @@ func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 	// Use the parent from member.json if the ledger has none, or if it still has the one from before an earlier join.
 	// With a topology document, the ledger's parent is kept.
 	parentOutdated := site.Parent != nil && c.Member.Joined != nil && site.Parent.Site != c.Member.Parent.Site
-	if site.Parent == nil || (parentOutdated && !site.HasTopology) {
+	if site.Parent == nil || (parentOutdated && !site.HasTopologyDocument) {
 		site.Parent = c.Member.Parent // the ledger does not record it yet
 	}
 	// A topology document cannot be carried into another tree, and a top site that joins a parent changes trees.
-	if site.HasTopology && c.IsTop() {
+	if site.HasTopologyDocument && c.IsTop() {
 		return errHasTopology(cfg.Site)
 	}
 	// Changing parents requires that the current parent has revoked this site.
@@ -83,7 +83,7 @@ func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 		}
 		site.NeedsNewKey = true // a key that one parent has revoked is not reused at another
 	}
-	key, enrolled, err := c.certifyLate(ctx, cfg, t, &site)
+	key, enrolled, err := c.certifyExistingSite(ctx, cfg, t, &site)
 	if wire.CodeOf(err) == wire.CodeNameTaken {
 		return fmt.Errorf("%w: %s knows another key of %s. If this directory takes that site's place, run `fengsui site revoke %s` there, then this command again",
 			err, t.GetParent(), cfg.Site, cfg.Site)
@@ -92,7 +92,7 @@ func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 		return err
 	}
 	root := enrolled.Chain[len(enrolled.Chain)-1]
-	if site.HasTopology && root.Site() != c.Root().Site() {
+	if site.HasTopologyDocument && root.Site() != c.Root().Site() {
 		return errHasTopology(cfg.Site)
 	}
 	if err := c.switchTo(key, enrolled, t, cfg.Now()); err != nil {
@@ -165,9 +165,9 @@ func (c *Credentials) checkRevokedByParent(ctx context.Context, cfg *Config, par
 		cfg.Site, parent.Site, state, cfg.Site, parent.Site)
 }
 
-// certifyLate requests a certificate for the site's key. It requests one for a new key instead if a removed node knows
+// certifyExistingSite requests a certificate for the site's key. It requests one for a new key instead if a removed node knows
 // the current key or the parent has revoked it.
-func (c *Credentials) certifyLate(
+func (c *Credentials) certifyExistingSite(
 	ctx context.Context, cfg *Config, t *wire.Token, site *ExistingSite,
 ) (*gmcrypto.PrivateKey, *register.Enrolled, error) {
 	try := func(key *gmcrypto.PrivateKey) (*gmcrypto.PrivateKey, *register.Enrolled, error) {

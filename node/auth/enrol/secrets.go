@@ -122,10 +122,10 @@ func (s store) writeSecrets(node *gmcrypto.PrivateKey, sec *Secrets) error {
 	return s.writeSiteKeys(sec.Site, sealer, sec.SiteKey)
 }
 
-// Adopt takes over the site's rotated secrets: new data keys at once, and the site key once chain certifies it. It
+// AdoptSecrets takes over the site's rotated secrets: new data keys at once, and the site key once chain certifies it. It
 // returns the site key from the secrets, and whether this node has a new certificate under that key. If it is
 // interrupted at any point, it can be run again.
-func (c *Credentials) Adopt(
+func (c *Credentials) AdoptSecrets(
 	sealed []byte, chain []*identity.Certificate, now time.Time,
 ) (siteKey *gmcrypto.PrivateKey, renewed bool, err error) {
 	s, err := openSecrets(c.NodeKey, sealed, c.Member.Site)
@@ -146,7 +146,7 @@ func (c *Credentials) Adopt(
 		}
 	}
 	// Never go back to a key that the site abandoned when it joined its parent.
-	if c.isDroppedKey(s.SiteKey.Public()) {
+	if c.isAbandonedKey(s.SiteKey.Public()) {
 		return c.SiteKey(), false, nil
 	}
 	if len(chain) > 0 && c.IsTop() { // the top site's chain is the list of roots

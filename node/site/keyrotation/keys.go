@@ -289,7 +289,7 @@ func (m *Manager) adopt(shared *register.Shared) error {
 	if sealed == nil {
 		return nil // the leader will notice, and wrap them for this node
 	}
-	siteKey, renewed, err := m.cfg.Credentials.Adopt(sealed, shared.Chain, time.Now())
+	siteKey, renewed, err := m.cfg.Credentials.AdoptSecrets(sealed, shared.Chain, time.Now())
 	if err != nil {
 		return fmt.Errorf("adopting generation %d of the site's keys: %w", shared.Number, err)
 	}
