@@ -36,7 +36,7 @@ type Credentials struct {
 	store store
 
 	mu       sync.Mutex // guards the fields below, which change when a node leaves the site or the root is replaced
-	dataKeys [][]byte   // the key ring, oldest first
+	dataKeys [][]byte   // the keys with which Sealer encrypts stored data, oldest first
 	siteKey  *gmcrypto.PrivateKey
 	chain    []*identity.Certificate // the node's certificate and its issuers, without the root
 	root     *identity.Certificate
@@ -126,8 +126,8 @@ func (c *Credentials) checkConsistency(keys []*gmcrypto.PrivateKey) error {
 	return nil
 }
 
-// Starts returns the node's start count from its own disk. An old copy of the disk has a lower count than the site has
-// recorded.
+// Starts returns how often the node has started, according to its own disk. The site records this count too, so a lower
+// count here reveals that the node runs from an old copy of its disk.
 func (c *Credentials) Starts() (uint64, error) { return c.store.starts() }
 
 // CountStart increments the start count and returns the new value.

@@ -17,12 +17,13 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ExistingSite describes a site that joins a parent after it was set up, as read from the ledger of a stopped node.
+// ExistingSite describes a site that is already set up and now joins a parent. It is read from the ledger (the site's
+// replicated state) of a stopped node.
 type ExistingSite struct {
 	Parent              *ParentSite // nil if the site has no parent
-	OtherNodes          []string    // the other nodes
+	OtherNodes          []string    // names of the site's nodes other than this one
 	Children            []string
-	HasTopologyDocument bool // the ledger holds a topology document
+	HasTopologyDocument bool // the ledger holds a topology document, which records moves of sites within the tree
 	NeedsNewKey         bool // a removed node still knows the site's key
 }
 
@@ -42,8 +43,8 @@ func UsedToken(dir, token string) bool {
 
 func inviteID(t *wire.Token) string { return hex.EncodeToString(t.GetInviteId()) }
 
-// joinExistingSite enrols an existing site below the token's parent. Only the site's certificates change, and its key if that
-// key must not be used again.
+// joinExistingSite enrols an existing site below the parent that issued the token. The site keeps its data and gets new
+// certificates. It also gets a new key if its current key was revoked or is known to a removed node.
 func joinExistingSite(ctx context.Context, cfg *Config, t *wire.Token) error {
 	c, err := Load(cfg.Dir, cfg.Passphrase)
 	switch {
@@ -63,13 +64,15 @@ func joinExistingSite(ctx context.Context, cfg *Config, t *wire.Token) error {
 			return err
 		}
 	}
-	// Use the parent from member.json if the ledger has none, or if it still has the one from before an earlier join.
-	// With a topology document, the ledger's parent is kept.
+	// Determine the current parent. A join writes the new parent to member.json (c.Member) and sets Joined there, but
+	// the ledger records that parent only later. So use the parent from member.json if the ledger has none or an
+	// outdated one. If there is a topology document, the ledger's parent is kept even if it differs.
 	parentOutdated := site.Parent != nil && c.Member.Joined != nil && site.Parent.Site != c.Member.Parent.Site
 	if site.Parent == nil || (parentOutdated && !site.HasTopologyDocument) {
 		site.Parent = c.Member.Parent // the ledger does not record it yet
 	}
-	// A topology document cannot be carried into another tree, and a top site that joins a parent changes trees.
+	// A topology document is valid only in its own tree. A top site that joins a parent enters another tree, so it must
+	// not have such a document.
 	if site.HasTopologyDocument && c.IsTop() {
 		return errHasTopology(cfg.Site)
 	}
@@ -146,7 +149,7 @@ func (c *Credentials) checkRevokedByParent(ctx context.Context, cfg *Config, par
 	if err != nil {
 		return err
 	}
-	defer func() { _ = transport.Close() }() // nothing was sent
+	defer func() { _ = transport.Close() }() // The error is ignored, because no data was sent.
 	state := "cannot be asked now"
 	for _, addr := range parent.Addrs {
 		cfg.Progress(fmt.Sprintf("asking the present parent %s at %s", parent.Site, addr))
@@ -165,8 +168,9 @@ func (c *Credentials) checkRevokedByParent(ctx context.Context, cfg *Config, par
 		cfg.Site, parent.Site, state, cfg.Site, parent.Site)
 }
 
-// certifyExistingSite requests a certificate for the site's key. It requests one for a new key instead if a removed node knows
-// the current key or the parent has revoked it.
+// certifyExistingSite requests a site certificate from the new parent, and returns it with the key that it certifies.
+// That is the site's current key, unless a removed node knows the current key or a parent has revoked it. A new key is
+// then used.
 func (c *Credentials) certifyExistingSite(
 	ctx context.Context, cfg *Config, t *wire.Token, site *ExistingSite,
 ) (*gmcrypto.PrivateKey, *register.Enrolled, error) {
@@ -180,8 +184,8 @@ func (c *Credentials) certifyExistingSite(
 		return key, enrolled, err
 	}
 	singleNode := len(site.OtherNodes) == 0
-	// Only a site of one node can change its key here. Try the current key first, unless such a site needs a new key or
-	// has saved one in an interrupted run.
+	// Only a single-node site can change its key here. Such a site starts with a new key if it is known to need one, or
+	// if an interrupted run has already saved one in joinKeyFile. Otherwise the current key is tried first.
 	startWithNewKey := singleNode && (site.NeedsNewKey || c.store.has(joinKeyFile))
 	if !startWithNewKey {
 		key, enrolled, err := try(c.SiteKey())
@@ -198,9 +202,9 @@ func (c *Credentials) certifyExistingSite(
 	}
 	key, newEnrolment, err := try(newKey)
 	switch wire.CodeOf(err) {
-	case wire.CodeNameTaken: // the parent may still have the current key on record
+	case wire.CodeNameTaken: // The parent may still have the current key on record, so fall back to that key.
 		return try(c.SiteKey())
-	case wire.CodeRevoked: // the next run generates another key
+	case wire.CodeRevoked: // Delete the revoked new key, so that the next run generates another.
 		err = errors.Join(err, c.store.remove(joinKeyFile))
 	}
 	return key, newEnrolment, err

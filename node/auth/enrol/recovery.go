@@ -113,12 +113,14 @@ func (c *Credentials) Recoverable() (*Recoverable, error) {
 	if c.Recovery == nil {
 		return nil, ErrNoRecovery
 	}
+	// The nil argument leaves out the list of the site's node keys.
 	sealed, err := c.Secrets(nil).Seal(c.Recovery)
 	if err != nil {
 		return nil, err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	// c.chain begins with the node's own certificate, which is left out, and lacks the root.
 	chain := append(slices.Clone(c.chain[1:]), c.root)
 	return &Recoverable{
 		Site:    c.Member.Site,
@@ -167,6 +169,7 @@ func Restore(cfg Config, r *Recoverable, key *gmcrypto.PrivateKey) error {
 		return err
 	}
 	defer release()
+	// The directory already holds this node.
 	if done {
 		return nil
 	}
@@ -188,5 +191,6 @@ func Restore(cfg Config, r *Recoverable, key *gmcrypto.PrivateKey) error {
 	if err != nil {
 		return err
 	}
+	// The last certificate of the chain is the root, which is already in the trust file.
 	return s.write(nodeCrtFile, identity.MarshalPEM(crt[:len(crt)-1]))
 }

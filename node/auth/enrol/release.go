@@ -11,18 +11,23 @@ import (
 	"fengsui/federation/link"
 )
 
-// AnyNode is a wildcard name in NodeKeys. Like a name with a zero fingerprint, it stands for a node whose key was not
-// recorded. See peerauth.Authorizer.
+// AnyNode is a wildcard name in NodeKeys, the map from the names of a site's nodes to their key fingerprints. It is
+// stored for a node that has never heard from its site, and so knows no keys. peerauth.Authorizer then admits any node
+// of the site, until the site's ledger lists node keys.
 const AnyNode = "*"
 
-// releaseProbeTimeout limits the probe of the inviting site's release. An enrolling peer has three seconds to present
-// its invite.
+// releaseProbeTimeout limits how long checkRelease waits for the inviting site's answer. It is short, because that site
+// allows an enrolling peer only three seconds to present its invite.
 const releaseProbeTimeout = 2 * time.Second
 
-// checkRelease refuses to enrol at a site that runs the first release of the program. It tells the releases apart by
-// opening a heartbeat stream: the first release answers link.ErrKindUnknown, whereas later ones know the kind and
-// refuse it to an enrolling peer with link.ErrKindRefused. Any other error in opening the stream is returned. An error
-// in reading it is left for the enrolment itself to report.
+// checkRelease refuses to enrol at a site that runs the first release of the program.
+//
+// It tells the releases apart by opening a heartbeat stream. The first release does not know this kind of stream, and
+// answers link.ErrKindUnknown. Later releases know the kind, and refuse it to an enrolling peer with
+// link.ErrKindRefused.
+//
+// Any other error in opening the stream is returned. Any other error in reading the stream is ignored, and left for the
+// enrolment itself to report.
 func checkRelease(ctx context.Context, cfg *Config, transport *link.Transport, target link.Target) error {
 	stream, err := transport.OpenStream(ctx, target, link.KindHeartbeat)
 	if err == nil {

@@ -12,23 +12,25 @@ import (
 // ErrReplaced means that a signature relies on a key that its site, or a site above it, has replaced.
 var ErrReplaced = fmt.Errorf("%w: its key was replaced", identity.ErrUntrusted)
 
-// Signatures verifies the signers of documents. The site's own chain holds the newest known certificates of the sites
-// above. An older certificate with a different key is rejected, because a removed node may still use that key.
+// Signatures verifies the certificate chains of those who sign documents. This node's own chain holds the newest known
+// certificates of its site and the sites above. A signer's chain is rejected if it has an older certificate with a
+// different key for one of those sites. Such a key has been replaced, but a node that was removed from the site may
+// still use it.
 type Signatures struct{ *Credentials }
 
 // Verify is like Trust.Verify, but also rejects keys that are known to have been replaced.
 func (s Signatures) Verify(chain []*identity.Certificate, now time.Time) (identity.Peer, error) {
-	// Present leaves out the roots that this site trusted before it joined its parent.
+	// Present returns the currently trusted roots, without those that this site trusted before it joined its parent.
 	peer, err := s.Trust.Present().Verify(chain, now)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for i, c := range peer.Chain { // the chain is set even if it has expired
+	for i, c := range peer.Chain { // leaf first; set even if err reports an expired certificate
 		followsSameSite := i > 0 && peer.Chain[i-1].Role() == identity.RoleSite && peer.Chain[i-1].Site() == c.Site()
 		if followsSameSite {
-			break // an earlier root, which only certifies its successor
+			break // c is the site's previous root, which is in the chain only to certify the new root
 		}
-		// Compare with this node's own issuers and its root. A certificate of the same site that has a different key
-		// and is not newer has been replaced.
+		// Compare c with the certificates of this node's issuers (its chain without the leaf) and its root. c has been
+		// replaced if it belongs to the same site, has a different key, and is not newer.
 		ownIssuers := append(slices.Clone(s.chain[1:]), s.root)
 		for _, own := range ownIssuers {
 			sameSite := c.Site() == own.Site() && c.Role() == identity.RoleSite

@@ -9,8 +9,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// maxEarlierRootsInChain is how many earlier roots a chain carries after its own root. They serve peers that do not
-// know the newest root yet, or whose invite names an earlier one.
+// maxEarlierRootsInChain is how many earlier root certificates a certificate chain carries after its own root. They are
+// for peers that do not know the newest root yet, or whose invite names an earlier root.
 const maxEarlierRootsInChain = 2
 
 // IsTop reports whether this node belongs to the top site, whose certificate is the root.
@@ -81,11 +81,11 @@ func (c *Credentials) SuccessorRoots(next *gmcrypto.PublicKey, now time.Time) ([
 	return roots[:min(len(roots), identity.MaxRoots)], nil
 }
 
-// setChain makes chain this node's current chain. The trusted roots determine where it ends: after a change of root,
-// the same certificates may lead to an earlier or a later one.
+// setChain makes chain this node's current certificate chain. It stores the chain as verification builds it from the
+// trusted roots, because after a change of root the same certificates may lead to an earlier or a later root.
 func (c *Credentials) setChain(chain []*identity.Certificate, now time.Time) error {
 	peer, err := c.Trust.Verify(chain, now)
-	if len(peer.Chain) < 2 { // the chain is set even if only the validity period is wrong
+	if len(peer.Chain) < 2 { // err is ignored if a chain was built, as it is when only the validity period is violated
 		return fmt.Errorf("the certificates of this node: %w", err)
 	}
 	c.mu.Lock()

@@ -122,9 +122,11 @@ func (s store) writeSecrets(node *gmcrypto.PrivateKey, sec *Secrets) error {
 	return s.writeSiteKeys(sec.Site, sealer, sec.SiteKey)
 }
 
-// AdoptSecrets takes over the site's rotated secrets: new data keys at once, and the site key once chain certifies it. It
-// returns the site key from the secrets, and whether this node has a new certificate under that key. If it is
-// interrupted at any point, it can be run again.
+// AdoptSecrets switches this node to the site's rotated secrets, which sealed holds in encrypted form. New data keys
+// are used at once. The new site key is used only once chain, the site's certificate chain, certifies it.
+//
+// siteKey is the site key from the secrets, unless the site has abandoned that key. renewed reports whether this node
+// got a new certificate under that key. If the call is interrupted at any point, it can be repeated.
 func (c *Credentials) AdoptSecrets(
 	sealed []byte, chain []*identity.Certificate, now time.Time,
 ) (siteKey *gmcrypto.PrivateKey, renewed bool, err error) {
@@ -145,7 +147,7 @@ func (c *Credentials) AdoptSecrets(
 			}
 		}
 	}
-	// Never go back to a key that the site abandoned when it joined its parent.
+	// A site that existed before it joined its parent abandoned its keys at that time. Never go back to one of them.
 	if c.isAbandonedKey(s.SiteKey.Public()) {
 		return c.SiteKey(), false, nil
 	}
@@ -163,8 +165,8 @@ func (c *Credentials) AdoptSecrets(
 		return s.SiteKey, false, fmt.Errorf("the new certificate of %s is invalid: %w", c.Member.Site,
 			errors.Join(err, identity.ErrUntrusted))
 	}
-	// Save the old key too. The certificate for the new key is written afterwards, so a crash in between leaves the old
-	// one in use.
+	// Save the old site key together with the new one. The node's certificate under the new key is written afterwards,
+	// so after a crash in between, the old certificate and key are still in use.
 	if err := c.store.writeSiteKeys(c.Member.Site, c.Sealer, s.SiteKey, c.SiteKey()); err != nil {
 		return s.SiteKey, false, err
 	}
