@@ -45,7 +45,7 @@ func (l Line) mainTopic() string {
 	switch l.Kind {
 	case user.KindSession, user.KindLock:
 		return TopicLogin
-	case user.KindProof:
+	case user.KindCredentials:
 		// Using a one-time code or a recovery code is part of a login. The other commands of this kind change
 		// credentials.
 		if strings.HasSuffix(l.Action, " used") {

@@ -43,8 +43,8 @@ func DescribeCommand(kind uint16, body, result []byte) (object, text string) {
 		if json.Unmarshal(body, &c) == nil {
 			text = c.auditText()
 		}
-	case KindProof:
-		var c proofCommand
+	case KindCredentials:
+		var c credentialCommand
 		if json.Unmarshal(body, &c) == nil {
 			text = c.auditText()
 		}
@@ -164,7 +164,7 @@ func (c *accountCommand) auditText() string {
 	return strings.Join(parts, ", ")
 }
 
-func (c *proofCommand) auditText() string {
+func (c *credentialCommand) auditText() string {
 	switch {
 	case c.Reset:
 		return "reset"

@@ -134,7 +134,7 @@ func (svc *Service) accountForTicket(id string, p purpose, keep bool) (*storedAc
 		return nil, challenge, ErrNoSession
 	}
 	a, err := svc.loadAccount(challenge.user)
-	if err == nil && (a.Epoch != challenge.epoch || checkActive(a, now) != nil) {
+	if err == nil && (a.SessionEpoch != challenge.epoch || checkActive(a, now) != nil) {
 		return nil, challenge, ErrNoSession
 	}
 	return a, challenge, err

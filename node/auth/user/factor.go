@@ -44,9 +44,9 @@ func (svc *Service) factors(a *storedAccount, kinds ...string) ([]storedFactor, 
 
 // consumeProof records that a one-time proof (a code, a recovery code, a passkey counter or a pass) was used, so that
 // it cannot be replayed. Like a factorCheck it returns kind, or "" if the proof had been used before.
-func (svc *Service) consumeProof(ctx context.Context, kind string, c proofCommand) (string, error) {
+func (svc *Service) consumeProof(ctx context.Context, kind string, c credentialCommand) (string, error) {
 	_, err := svc.proposeOrQueue(ctx, pendingCommand{
-		fmt.Sprintf("proof %d %s %d %x", c.Number, c.UsedFactorID, c.Step, c.UsedRecoveryCode), KindProof, c,
+		fmt.Sprintf("proof %d %s %d %x", c.Number, c.UsedFactorID, c.Step, c.UsedRecoveryCode), KindCredentials, c,
 	})
 	if errors.Is(err, errAlreadyUsed) {
 		return "", nil
@@ -59,7 +59,7 @@ func (svc *Service) consumeProof(ctx context.Context, kind string, c proofComman
 func (svc *Service) bindFactor(
 	ctx context.Context, s *Session, kind, name string, secret []byte, lastStep int64,
 ) (codes []string, err error) {
-	c := proofCommand{Number: s.Account.Number, Keep: s.digest[:], Add: &storedFactor{
+	c := credentialCommand{Number: s.Account.Number, Keep: s.digest[:], Add: &storedFactor{
 		ID:       randomText(12),
 		Kind:     kind,
 		Name:     name,
@@ -69,7 +69,7 @@ func (svc *Service) bindFactor(
 	if s.Account.Recovery == 0 {
 		codes, c.Recovery = svc.newRecoveryCodes(s.Account.Number)
 	}
-	if _, err = svc.propose(ctx, KindProof, c); err != nil {
+	if _, err = svc.propose(ctx, KindCredentials, c); err != nil {
 		return nil, err
 	}
 	return codes, nil
@@ -81,14 +81,14 @@ func (svc *Service) UnbindFactor(ctx context.Context, s *Session, id string) err
 	if !slices.ContainsFunc(s.Account.Factors, func(f Factor) bool { return f.ID == id }) {
 		return refuse(codeMissing, "there is no such factor")
 	}
-	_, err := svc.propose(ctx, KindProof, proofCommand{Number: s.Account.Number, RemoveFactorID: id})
+	_, err := svc.propose(ctx, KindCredentials, credentialCommand{Number: s.Account.Number, RemoveFactorID: id})
 	return err
 }
 
 // RenewRecovery replaces the user's recovery codes. They cannot be retrieved later.
 func (svc *Service) RenewRecovery(ctx context.Context, s *Session) ([]string, error) {
 	codes, hashes := svc.newRecoveryCodes(s.Account.Number)
-	if _, err := svc.propose(ctx, KindProof, proofCommand{Number: s.Account.Number, Recovery: hashes}); err != nil {
+	if _, err := svc.propose(ctx, KindCredentials, credentialCommand{Number: s.Account.Number, Recovery: hashes}); err != nil {
 		return nil, err
 	}
 	return codes, nil

@@ -66,12 +66,12 @@ func (svc *Service) codeCheck(given string) factorCheck {
 		}
 		for _, f := range list {
 			if step := matchingStep(f.Kind, f.Secret, given, now); step > f.LastStep {
-				return svc.consumeProof(ctx, f.Kind, proofCommand{Number: a.Number, UsedFactorID: f.ID, Step: step})
+				return svc.consumeProof(ctx, f.Kind, credentialCommand{Number: a.Number, UsedFactorID: f.ID, Step: step})
 			}
 		}
 		spent := svc.recoveryHash(a.Number, given)
 		if slices.ContainsFunc(a.Recovery, func(x []byte) bool { return bytes.Equal(x, spent) }) {
-			return svc.consumeProof(ctx, recoveryFactor, proofCommand{Number: a.Number, UsedRecoveryCode: spent})
+			return svc.consumeProof(ctx, recoveryFactor, credentialCommand{Number: a.Number, UsedRecoveryCode: spent})
 		}
 		return "", nil
 	}

@@ -58,7 +58,7 @@ func (svc *Service) challenge(
 	owner := passkey.Owner{
 		Site:   svc.cfg.Issuer,
 		Origin: origin,
-		Handle: a.Index,
+		Handle: a.NameIndex,
 		Name:   account.Name,
 		Keys:   map[string][]byte{},
 	}
@@ -82,11 +82,11 @@ func (svc *Service) BindPasskey(
 	if !ok || pending.purpose != forPasskey || pending.user != s.Account.Number {
 		return nil, invalidf("the challenge is over: begin again")
 	}
-	key, count, err := pending.ceremony.FinishRegistration(answer)
+	key, signCount, err := pending.ceremony.FinishRegistration(answer)
 	if err != nil {
 		return nil, invalidf("%v", err)
 	}
-	return svc.bindFactor(ctx, s, FactorPasskey, name, key, int64(count))
+	return svc.bindFactor(ctx, s, FactorPasskey, name, key, int64(signCount))
 }
 
 // AnswerPasskey performs the second step of a login with a device's response to ChallengeTicket.
@@ -111,20 +111,20 @@ func (svc *Service) passkeyCheck(challengeID string, answer []byte) factorCheck 
 		if !ok || pending.purpose != forPasskey || pending.user != a.Number {
 			return "", nil
 		}
-		id, count, err := pending.ceremony.FinishLogin(answer)
+		id, signCount, err := pending.ceremony.FinishLogin(answer)
 		if err != nil {
 			svc.log.Info("a passkey was rejected", "account", a.Number, "error", err)
 		}
 		for _, f := range a.Factors {
 			switch {
 			case f.ID != id: // not the key that signed the answer
-			case count == 0 && f.LastStep == 0: // the device has no signature counter
+			case signCount == 0 && f.LastStep == 0: // the device has no signature counter
 				return FactorPasskey, nil
-			case int64(count) > f.LastStep: // only a higher counter is accepted: any other indicates a cloned device
-				return svc.consumeProof(ctx, FactorPasskey, proofCommand{
+			case int64(signCount) > f.LastStep: // only a higher counter is accepted: any other indicates a cloned device
+				return svc.consumeProof(ctx, FactorPasskey, credentialCommand{
 					Number:       a.Number,
 					UsedFactorID: id,
-					Step:         int64(count),
+					Step:         int64(signCount),
 				})
 			}
 		}

@@ -234,7 +234,7 @@ func (svc *Service) continueLogin(
 	out.Ticket, err = svc.challenges.add(pendingChallenge{
 		purpose:     forFactor,
 		user:        a.Number,
-		epoch:       a.Epoch,
+		epoch:       a.SessionEpoch,
 		firstFactor: firstFactor,
 	}, time.Now())
 	return out, err
@@ -272,7 +272,7 @@ func (svc *Service) NewLoginLink(number uint32) (string, error) {
 	if !a.MustChangePassword || len(a.Factors) > 0 {
 		return "", errors.New("the account has been used: reset it first")
 	}
-	return svc.challenges.add(pendingChallenge{purpose: forLink, user: a.Number, epoch: a.Epoch}, time.Now())
+	return svc.challenges.add(pendingChallenge{purpose: forLink, user: a.Number, epoch: a.SessionEpoch}, time.Now())
 }
 
 // LoginWithLink logs in with the secret from [Service.NewLoginLink].

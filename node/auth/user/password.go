@@ -49,7 +49,7 @@ func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPasswor
 			return "", &WeakPasswordError{fmt.Sprintf("it is one of the last %d", rules.PasswordHistory+1)}
 		}
 	}
-	if _, err := svc.propose(ctx, KindProof, proofCommand{
+	if _, err := svc.propose(ctx, KindCredentials, credentialCommand{
 		Number:   a.Number,
 		Password: svc.newVerifier(newPassword),
 	}); err != nil {

@@ -167,7 +167,7 @@ func (svc *Service) decryptAccount(a *storedAccount) (Account, error) {
 		Revision: a.Revision,
 		Roles:    a.roles(),
 		Made:     timeFromNanos(a.CreatedAt),
-		Until:    timeFromNanos(a.Until),
+		Until:    timeFromNanos(a.ExpiresAt),
 		Stopped:  a.DisabledReason,
 		Locked:   timeFromNanos(a.LockedUntil),
 		Fresh:    a.MustChangePassword,
@@ -186,7 +186,7 @@ func (svc *Service) decryptAccount(a *storedAccount) (Account, error) {
 	if err != nil {
 		return out, fmt.Errorf("read the profile of account %d: %w", a.Number, err)
 	}
-	if from, err := svc.cfg.Sealer.Open(nil, a.LastLoginFrom, []byte(fromContext)); err == nil {
+	if from, err := svc.cfg.Sealer.Open(nil, a.LastLoginFrom, []byte(addressAAD)); err == nil {
 		out.From = string(from)
 	}
 	for _, f := range a.Factors {
@@ -365,13 +365,13 @@ func (svc *Service) Reset(ctx context.Context, number uint32) (password string, 
 	if err != nil {
 		return "", err
 	}
-	c := proofCommand{Number: number, Reset: true}
+	c := credentialCommand{Number: number, Reset: true}
 	if a.Source == "" {
 		password = firstPassword()
 		c.Password = svc.newVerifier(password)
 		c.MustChangePassword = true
 	}
-	if _, err = svc.propose(ctx, KindProof, c); err != nil {
+	if _, err = svc.propose(ctx, KindCredentials, c); err != nil {
 		return "", err
 	}
 	svc.throttle.reset(number)

@@ -52,7 +52,7 @@ var (
 )
 
 const (
-	fromContext = "fengsui user address v1"
+	addressAAD  = "fengsui user address v1"
 	tokenPrefix = "fst_"
 	secretLen   = 32
 )
@@ -105,10 +105,10 @@ func (svc *Service) startSession(
 	token, digest := newToken("")
 	s := sessionRecord{
 		User:    a.Number,
-		Epoch:   a.Epoch,
+		Epoch:   a.SessionEpoch,
 		Began:   now.UnixNano(),
 		Until:   now.Add(time.Duration(svc.Rules().SessionHours) * time.Hour).UnixNano(),
-		From:    svc.cfg.Sealer.Seal(nil, []byte(from), []byte(fromContext)),
+		From:    svc.cfg.Sealer.Seal(nil, []byte(from), []byte(addressAAD)),
 		Factors: factors,
 	}
 	ctx = svc.withActor(ctx, a, from)
@@ -205,7 +205,7 @@ func (svc *Service) Session(token string, isActivity bool) (*Session, error) {
 	}
 	// The account's Epoch increases to end all of its sessions. A pending command under the session's ID is a logout
 	// that is not yet committed.
-	if record.Epoch != a.Epoch || record.Until <= now.UnixNano() || checkActive(a, now) != nil ||
+	if record.Epoch != a.SessionEpoch || record.Until <= now.UnixNano() || checkActive(a, now) != nil ||
 		svc.pending.has(sessionID(digest)) {
 		return nil, ErrNoSession
 	}
@@ -238,7 +238,7 @@ func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccou
 		Factors: s.Factors,
 		digest:  digest,
 	}
-	if from, err := svc.cfg.Sealer.Open(nil, s.From, []byte(fromContext)); err == nil {
+	if from, err := svc.cfg.Sealer.Open(nil, s.From, []byte(addressAAD)); err == nil {
 		out.From = string(from)
 	}
 	// Only local passwords expire. account.Password is the time when the password was set.
@@ -255,7 +255,7 @@ func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccou
 
 // checkActive returns an error if the account is disabled or has expired.
 func checkActive(a *storedAccount, now time.Time) error {
-	expired := a.Until != 0 && a.Until <= now.UnixNano()
+	expired := a.ExpiresAt != 0 && a.ExpiresAt <= now.UnixNano()
 	if a.DisabledReason != "" || expired {
 		return errInactive
 	}
@@ -269,7 +269,7 @@ func (svc *Service) tokenSession(digest [32]byte) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	if r.Epoch != a.Epoch || r.Until <= now.UnixNano() || checkActive(a, now) != nil {
+	if r.Epoch != a.SessionEpoch || r.Until <= now.UnixNano() || checkActive(a, now) != nil {
 		return nil, ErrNoSession
 	}
 	account, err := svc.decryptAccount(a)
@@ -337,7 +337,7 @@ func (svc *Service) activeSessions(user uint32, now time.Time) (*storedAccount, 
 	svc.sessions.mu.Lock()
 	defer svc.sessions.mu.Unlock()
 	for digest, s := range svc.sessions.uncommitted {
-		if s.User == user && s.Epoch == a.Epoch && s.Until > now.UnixNano() {
+		if s.User == user && s.Epoch == a.SessionEpoch && s.Until > now.UnixNano() {
 			list = append(list, sessionEntry{digest, s})
 		}
 	}
@@ -434,7 +434,7 @@ func (svc *Service) createToken(ctx context.Context, digest [32]byte, t tokenRec
 			return &ledger.Refusal{Code: codeConflict, Text: "the account has no right " + string(r) + " to give"}
 		}
 	}
-	t.Epoch = a.Epoch
+	t.Epoch = a.SessionEpoch
 	t.CreatedAt = time.Now().UnixNano()
 	_, err = svc.propose(ctx, KindToken, tokenCommand{Digest: digest[:], Create: &t})
 	return err

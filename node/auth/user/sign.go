@@ -93,7 +93,7 @@ func (svc *Service) signingKey(ctx context.Context, a *storedAccount) (*gmcrypto
 		return nil, err
 	}
 	defer clear(plain)
-	_, err = svc.propose(ctx, KindProof, proofCommand{
+	_, err = svc.propose(ctx, KindCredentials, credentialCommand{
 		Number:     a.Number,
 		SigningKey: svc.cfg.Sealer.Seal(nil, plain, aad),
 	})

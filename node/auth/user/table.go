@@ -16,7 +16,7 @@ import (
 // Command kinds of the table. The numbers are stored on disk and must not change.
 const (
 	KindAccount     uint16 = 500 // profile, roles and groups
-	KindProof       uint16 = 501 // passwords and other credentials
+	KindCredentials uint16 = 501 // passwords and other credentials
 	KindSession     uint16 = 502 // login and logout
 	KindLock        uint16 = 503 // lockout and unlock
 	KindToken       uint16 = 504 // API tokens
@@ -29,7 +29,7 @@ const (
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 {
 	return []uint16{
-		KindAccount, KindProof, KindSession, KindLock, KindToken, KindRules, KindGroup, KindAdmission, KindDirectories,
+		KindAccount, KindCredentials, KindSession, KindLock, KindToken, KindRules, KindGroup, KindAdmission, KindDirectories,
 	}
 }
 
@@ -73,12 +73,12 @@ var keyLastNumber = []byte{'l'}
 type storedAccount struct {
 	Number         uint32 `json:"number"`
 	Revision       uint32 `json:"revision"` // incremented on each write, for optimistic locking
-	Epoch          uint32 `json:"epoch"`    // sessions of an earlier epoch are invalid
-	Index          []byte `json:"index"`    // blind index of the name
+	SessionEpoch   uint32 `json:"epoch"`    // sessions of an earlier epoch are invalid
+	NameIndex      []byte `json:"index"`    // blind index of the name
 	Profile        []byte `json:"profile"`  // encrypted
 	Roles          []Role `json:"roles"`
 	CreatedAt      int64  `json:"made"`
-	Until          int64  `json:"until,omitempty"`   // when the account expires
+	ExpiresAt      int64  `json:"until,omitempty"`   // when the account expires
 	DisabledReason string `json:"stopped,omitempty"` // the reason that it is disabled
 	Password       []byte `json:"password,omitempty"`
 	Set            int64  `json:"set,omitempty"` // when the password was set
@@ -163,7 +163,7 @@ type (
 		Admission      string          `json:"admission,omitempty"`
 		Constraints    roleConstraints `json:"charter"`
 	}
-	proofCommand struct {
+	credentialCommand struct {
 		Number             uint32        `json:"number"`
 		Password           []byte        `json:"password,omitempty"`
 		MustChangePassword bool          `json:"fresh,omitempty"`
@@ -230,8 +230,8 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	switch c.Kind {
 	case KindAccount:
 		return apply(b, c, applyAccount)
-	case KindProof:
-		return apply(b, c, applyProof)
+	case KindCredentials:
+		return apply(b, c, applyCredentials)
 	case KindSession:
 		return applyExpiring(b, c, applySession)
 	case KindLock:
@@ -293,7 +293,7 @@ func applyAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, err
 	}
 	// Disabling or enabling the account, or changing its roles, ends its sessions.
 	if c.DisabledReason != nil || !slices.Equal(oldRoles, union(a.roles())) {
-		a.Epoch++
+		a.SessionEpoch++
 	}
 	// Refuse to remove the last account that can manage accounts.
 	isOtherManager := func(other *storedAccount) bool {
@@ -318,7 +318,7 @@ func (c *accountCommand) applyTo(b *bbolt.Bucket, a *storedAccount) error {
 		a.Groups = c.Groups
 	}
 	if c.Until != nil {
-		a.Until = *c.Until
+		a.ExpiresAt = *c.Until
 	}
 	if c.DisabledReason != nil {
 		a.DisabledReason = *c.DisabledReason
@@ -338,12 +338,12 @@ func addAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, error
 		return 0, refuse(codeNameTaken, "the name is taken")
 	}
 	a := &storedAccount{
-		Number:    decodeNumber(b.Get(keyLastNumber)) + 1,
-		Index:     c.Index,
-		Source:    c.Source,
-		Subject:   c.Subject,
-		CreatedAt: at.UnixNano(),
-		Epoch:     1,
+		Number:       decodeNumber(b.Get(keyLastNumber)) + 1,
+		NameIndex:    c.Index,
+		Source:       c.Source,
+		Subject:      c.Subject,
+		CreatedAt:    at.UnixNano(),
+		SessionEpoch: 1,
 	}
 	if c.FirstPassword != nil {
 		a.Password = c.FirstPassword
@@ -360,7 +360,7 @@ func addAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, error
 	return a.Number, errors.Join(b.Put(keyLastNumber, n), b.Put(nameKey(c.Index), n), writeAccount(b, a))
 }
 
-func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) {
+func applyCredentials(b *bbolt.Bucket, at time.Time, c *credentialCommand) (uint32, error) {
 	a, err := readAccount(b, c.Number)
 	if err != nil {
 		return 0, err
@@ -374,7 +374,7 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 		a.Password = c.Password
 		a.Set = at.UnixNano()
 		a.MustChangePassword = c.MustChangePassword
-		a.Epoch = a.Epoch + 1
+		a.SessionEpoch = a.SessionEpoch + 1
 		a.LockedUntil = 0
 	}
 	if c.Reset {
@@ -382,7 +382,7 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 		a.Recovery = nil
 		a.LockedUntil = 0
 		a.UnlockedAt = at.UnixNano()
-		a.Epoch = a.Epoch + 1
+		a.SessionEpoch = a.SessionEpoch + 1
 	}
 	// A reset carries no key, so it removes the stored one: an administrator who resets an account must not gain its
 	// signing key.
@@ -419,11 +419,11 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 	// Binding the first factor ends the other password-only sessions, which must not gain full access. The session that
 	// bound it moves to the new epoch, and so stays valid.
 	if c.Add != nil && len(a.Factors) == 1 {
-		oldEpoch := a.Epoch
-		a.Epoch++
+		oldEpoch := a.SessionEpoch
+		a.SessionEpoch++
 		s, ok := getRecord[sessionRecord](b, prefixSession, c.Keep)
 		if ok && s.User == a.Number && s.Epoch == oldEpoch {
-			s.Epoch = a.Epoch
+			s.Epoch = a.SessionEpoch
 			err = putByDigest(b, prefixSession, c.Keep, s)
 		}
 	}

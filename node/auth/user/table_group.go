@@ -109,7 +109,7 @@ func applyGroup(b *bbolt.Bucket, _ time.Time, c *groupCommand) (uint32, error) {
 		}
 		// A new epoch ends the account's sessions.
 		if !slices.Equal(before, a.roles()) {
-			a.Epoch++
+			a.SessionEpoch++
 		}
 	}
 	for _, a := range members {
@@ -155,8 +155,8 @@ func endAdmission(b *bbolt.Bucket, at time.Time, id string) error {
 		if a.Admission != id {
 			continue
 		}
-		a.Until = at.UnixNano()
-		a.Epoch = a.Epoch + 1
+		a.ExpiresAt = at.UnixNano()
+		a.SessionEpoch = a.SessionEpoch + 1
 		if err := writeAccount(b, a); err != nil {
 			return err
 		}

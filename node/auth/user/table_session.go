@@ -22,7 +22,7 @@ func applySession(b *bbolt.Bucket, at, expiry time.Time, c *sessionCommand) (uin
 			if err != nil {
 				return 0, err
 			}
-			a.Epoch++
+			a.SessionEpoch++
 			return a.Number, writeAccount(b, a)
 		}
 		s, _ := getRecord[sessionRecord](b, prefixSession, c.Digest)
@@ -33,14 +33,14 @@ func applySession(b *bbolt.Bucket, at, expiry time.Time, c *sessionCommand) (uin
 		return 0, err
 	}
 	// The epoch has advanced since the user authenticated, for example because the password changed.
-	if c.Begin.Epoch != a.Epoch {
+	if c.Begin.Epoch != a.SessionEpoch {
 		return 0, refuse(codeStale, "the account was changed meanwhile")
 	}
-	fields := func(s *sessionRecord) (owner, epoch uint32, began, until int64) {
+	fieldsOf := func(s *sessionRecord) (owner, epoch uint32, began, until int64) {
 		return s.User, s.Epoch, s.Began, s.Until
 	}
 	const keep = sessionsMax - 1 // leaves space for the new session
-	if err := pruneRecords(b, prefixSession, expiry, keep, fields, a); err != nil {
+	if err := pruneRecords(b, prefixSession, expiry, keep, fieldsOf, a); err != nil {
 		return 0, err
 	}
 	a.LastLoginAt = at.UnixNano()
@@ -57,11 +57,11 @@ func applyToken(b *bbolt.Bucket, _, expiry time.Time, c *tokenCommand) (uint32, 
 	if err != nil {
 		return 0, err
 	}
-	fields := func(t *tokenRecord) (owner, epoch uint32, began, until int64) {
+	fieldsOf := func(t *tokenRecord) (owner, epoch uint32, began, until int64) {
 		return t.User, t.Epoch, t.CreatedAt, t.Until
 	}
 	const keep = tokensMax - 1 // leaves space for the new token
-	if err := pruneRecords(b, prefixToken, expiry, keep, fields, a); err != nil {
+	if err := pruneRecords(b, prefixToken, expiry, keep, fieldsOf, a); err != nil {
 		return 0, err
 	}
 	return a.Number, putByDigest(b, prefixToken, c.Digest, c.Create)
@@ -75,7 +75,7 @@ func pruneRecords[T any](
 	prefix byte,
 	expiry time.Time,
 	keep int,
-	fields func(*T) (owner, epoch uint32, began, until int64),
+	fieldsOf func(*T) (owner, epoch uint32, began, until int64),
 	a *storedAccount,
 ) error {
 	type ownRecord struct {
@@ -90,9 +90,9 @@ func pruneRecords[T any](
 		if err := json.Unmarshal(v, &r); err != nil {
 			return fmt.Errorf("reading %x: %w", k, err)
 		}
-		owner, epoch, began, until := fields(&r)
+		owner, epoch, began, until := fieldsOf(&r)
 		switch {
-		case until <= expiry.UnixNano(), owner == a.Number && epoch != a.Epoch:
+		case until <= expiry.UnixNano(), owner == a.Number && epoch != a.SessionEpoch:
 			toDelete = append(toDelete, bytes.Clone(k))
 		case owner == a.Number:
 			own = append(own, ownRecord{bytes.Clone(k), began})

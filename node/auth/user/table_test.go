@@ -89,13 +89,13 @@ func TestTable(t *testing.T) {
 		},
 		{command(KindAccount, accountCommand{Number: 9}), codeUnknown, ""},
 		{
-			command(KindProof, proofCommand{Number: 1, Password: []byte("v1"), MustChangePassword: true}),
+			command(KindCredentials, credentialCommand{Number: 1, Password: []byte("v1"), MustChangePassword: true}),
 			0,
 			"user 1: first password given",
 		},
-		{command(KindProof, proofCommand{Number: 1, Password: []byte("v2")}), 0, "user 1: password changed"},
+		{command(KindCredentials, credentialCommand{Number: 1, Password: []byte("v2")}), 0, "user 1: password changed"},
 		{
-			command(KindProof, proofCommand{
+			command(KindCredentials, credentialCommand{
 				Number:   1,
 				Add:      &storedFactor{ID: "f", Kind: FactorTOTP},
 				Recovery: [][]byte{[]byte("r")},
@@ -103,10 +103,10 @@ func TestTable(t *testing.T) {
 			0,
 			"user 1: second factor added: totp",
 		},
-		{command(KindProof, proofCommand{Number: 1, UsedFactorID: "f", Step: 7}), 0, "user 1: one-time proof used"},
-		{command(KindProof, proofCommand{Number: 1, UsedFactorID: "f", Step: 7}), codeAlreadyUsed, ""},
-		{command(KindProof, proofCommand{Number: 1, UsedRecoveryCode: []byte("r")}), 0, "user 1: recovery code used"},
-		{command(KindProof, proofCommand{Number: 1, UsedRecoveryCode: []byte("r")}), codeAlreadyUsed, ""},
+		{command(KindCredentials, credentialCommand{Number: 1, UsedFactorID: "f", Step: 7}), 0, "user 1: one-time proof used"},
+		{command(KindCredentials, credentialCommand{Number: 1, UsedFactorID: "f", Step: 7}), codeAlreadyUsed, ""},
+		{command(KindCredentials, credentialCommand{Number: 1, UsedRecoveryCode: []byte("r")}), 0, "user 1: recovery code used"},
+		{command(KindCredentials, credentialCommand{Number: 1, UsedRecoveryCode: []byte("r")}), codeAlreadyUsed, ""},
 		{command(KindSession, sessionCommand{Digest: digest("a"), Begin: session(1)}), codeStale, ""},
 		{command(KindSession, sessionCommand{Digest: digest("a"), Begin: session(4)}), 0, "user 1: logged in with "},
 		{command(KindSession, sessionCommand{Digest: digest("a")}), 0, "user 1: logged out"},
@@ -126,8 +126,8 @@ func TestTable(t *testing.T) {
 			"user 1: token backup made for system",
 		},
 		{command(KindToken, tokenCommand{Digest: digest("t")}), 0, "user 1: token ended"},
-		{command(KindProof, proofCommand{Number: 1, RemoveFactorID: "f"}), codeLastRemaining, ""},
-		{command(KindProof, proofCommand{Number: 1, Reset: true}), 0, "user 1: reset"},
+		{command(KindCredentials, credentialCommand{Number: 1, RemoveFactorID: "f"}), codeLastRemaining, ""},
+		{command(KindCredentials, credentialCommand{Number: 1, Reset: true}), 0, "user 1: reset"},
 		{
 			command(KindGroup, groupCommand{Group: Group{Name: "night", Roles: []Role{RoleDuty}, External: "cn=n"}}),
 			0,

@@ -45,7 +45,7 @@ func (svc *Service) loadAllAccounts(now time.Time) (list []*storedAccount, sessi
 		list = readAccounts(bucket)
 		epochs := map[uint32]uint32{}
 		for _, a := range list {
-			epochs[a.Number] = a.Epoch
+			epochs[a.Number] = a.SessionEpoch
 		}
 		forEachRecord(bucket, prefixSession, func(_ []byte, s *sessionRecord) {
 			if s.Until > now.UnixNano() && s.Epoch == epochs[s.User] {
@@ -102,7 +102,7 @@ func (svc *Service) sessionsOf(user uint32, now time.Time) (a *storedAccount, li
 			return err
 		}
 		forEachRecord(bucket, prefixSession, func(digest []byte, s *sessionRecord) {
-			if s.User == user && s.Epoch == a.Epoch && s.Until > now.UnixNano() {
+			if s.User == user && s.Epoch == a.SessionEpoch && s.Until > now.UnixNano() {
 				list = append(list, sessionEntry{[32]byte(digest), *s})
 			}
 		})
@@ -125,7 +125,7 @@ func (svc *Service) tokensOf(user uint32, now time.Time) (list []tokenEntry, err
 			return err
 		}
 		forEachRecord(bucket, prefixToken, func(digest []byte, r *tokenRecord) {
-			if r.User == user && r.Epoch == a.Epoch && r.Until > now.UnixNano() {
+			if r.User == user && r.Epoch == a.SessionEpoch && r.Until > now.UnixNano() {
 				list = append(list, tokenEntry{[32]byte(digest), *r})
 			}
 		})
