@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// AuditProofUsed is the audit text for the use of a one-time proof. It immediately precedes the entry for the login.
+// AuditProofUsed is the audit text for the use of a one-time proof of identity, such as a login code. In the audit
+// trail, it immediately precedes the entry for the login.
 const AuditProofUsed = "one-time proof used"
 
 // auditObject returns the name of an account in the audit trail. It uses the account number, because names are
@@ -29,8 +30,8 @@ func (svc *Service) AuditNameResolver() func(object string) string {
 	}
 }
 
-// DescribeCommand returns the audit object and the audit text for a command. Every replica stores these strings, so
-// they are part of the on-disk format and must never change. A body that cannot be decoded gets no text.
+// DescribeCommand returns the audit object and the audit text for a ledger command. Every replica stores these strings,
+// so they are part of the on-disk format and must never change. A body that cannot be decoded gets no text.
 func DescribeCommand(kind uint16, body, result []byte) (object, text string) {
 	var request struct{ Number uint32 }
 	_ = json.Unmarshal(body, &request) // a refused command has no result, but its body may name the account
@@ -122,6 +123,7 @@ func (c *groupCommand) auditText() string {
 	return text
 }
 
+// auditText describes a change to an admission, which lets users of a site above log in here.
 func (c *admissionCommand) auditText() string {
 	if c.End {
 		return "ended"
@@ -136,6 +138,7 @@ func (c *admissionCommand) auditText() string {
 
 func (c *accountCommand) auditText() string {
 	var parts []string
+	// A command without an account number creates the account.
 	if c.Number == 0 {
 		parts = append(parts, "account made")
 	}
@@ -164,6 +167,7 @@ func (c *accountCommand) auditText() string {
 	return strings.Join(parts, ", ")
 }
 
+// auditText describes a change to an account's credentials, or the use of a one-time proof.
 func (c *credentialCommand) auditText() string {
 	switch {
 	case c.Reset:

@@ -20,7 +20,8 @@ import (
 // not unlock a locked session, because the connection keeps presenting it after the user has walked away.
 const FactorCertificate = "certificate"
 
-// BindCertificate adds the client certificate of a user's connection as one of the user's second factors.
+// BindCertificate adds the client certificate of a user's connection as one of the user's second factors. It returns
+// new recovery codes if the account has none.
 func (svc *Service) BindCertificate(
 	ctx context.Context, s *Session, name string, cert *tlcp.Certificate,
 ) (recovery []string, err error) {
@@ -38,6 +39,7 @@ func (svc *Service) AnswerCertificate(
 	ctx context.Context, ticket string, cert *tlcp.Certificate, from netip.Addr,
 ) (LoginResult, error) {
 	digest := certificateDigest(cert)
+	// The callback returns the kind of factor that it has verified, or "" to reject the certificate.
 	return svc.finishLogin(ctx, ticket, from, func(_ context.Context, a *storedAccount, now time.Time) (string, error) {
 		bound, err := svc.factors(a, FactorCertificate)
 		if !cert.ValidAt(now) ||

@@ -18,9 +18,10 @@ import (
 const (
 	SourceLDAP  = "ldap"
 	SourceOIDC  = "oidc"
-	SourceAbove = "above" // a site above: see Admission
+	SourceAbove = "above" // a user of a higher site, who may log in here under an Admission (a temporary grant)
 )
 
+// directoriesContext is the associated data with which the directory settings are encrypted.
 const directoriesContext = "fengsui user directories v1"
 
 // ErrNoProvider means that OpenID login is currently unavailable. The reason is only in the node's log, so that
@@ -107,7 +108,8 @@ func (svc *Service) BeginOIDC(ctx context.Context, from netip.Addr) (url, ticket
 	return flow.URL, ticket, err
 }
 
-// FinishOIDC performs the first step of a login for a user who returns from the provider.
+// FinishOIDC performs the first step of a login for a user who returns from the provider. The second factor is checked
+// in a later step.
 func (svc *Service) FinishOIDC(ctx context.Context, ticket, state, code string, from netip.Addr) (LoginResult, error) {
 	const keepTicket = false // a ticket can be used only once
 	challenge, ok := svc.challenges.redeem(ticket, time.Now(), keepTicket)
@@ -152,11 +154,13 @@ func (svc *Service) syncDirectoryUser(ctx context.Context, source string, p idp.
 		accountCommand{Source: source, Groups: groupNames})
 }
 
-// syncExternalAccount creates or updates the account of an externally authenticated user. It never returns an account
-// that was created for a different subject.
+// syncExternalAccount creates or updates the account of an externally authenticated user. subject is the user's
+// identifier at the external source, and c holds the source and the values to set. It never returns an account that was
+// created for a different subject.
 func (svc *Service) syncExternalAccount(
 	ctx context.Context, p Profile, subject string, c accountCommand,
 ) (*storedAccount, failure) {
+	// Store only a keyed hash of the subject, which is enough to compare it.
 	c.Subject = svc.cfg.Sealer.BlindIndex("user subject", []byte(c.Source+" "+subject))
 	c.Constraints = defaultConstraints()
 	a, err := svc.loadAccountByName(p.Name)
@@ -173,9 +177,11 @@ func (svc *Service) syncExternalAccount(
 	case isUpToDate(a, &c):
 		return a, ""
 	default:
+		// With an account number, the command updates that account instead of creating one.
 		c.Number = a.Number
 	}
 	if err == nil {
+		// Commit the command to the site's replicated ledger.
 		_, err = svc.propose(ctx, KindAccount, c)
 	}
 	if err == nil {
@@ -188,7 +194,8 @@ func (svc *Service) syncExternalAccount(
 	return a, ""
 }
 
-// isUpToDate reports whether the account already has the admission, roles and groups that c would set.
+// isUpToDate reports whether the account already has the admission ID, roles and groups that c would set. A nil list in
+// c leaves the account's list unchanged.
 func isUpToDate(a *storedAccount, c *accountCommand) bool {
 	sameRoles := c.Roles == nil || slices.Equal(a.Roles, c.Roles)
 	sameGroups := c.Groups == nil || slices.Equal(a.Groups, c.Groups)

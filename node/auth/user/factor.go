@@ -42,9 +42,12 @@ func (svc *Service) factors(a *storedAccount, kinds ...string) ([]storedFactor, 
 	return list, nil
 }
 
-// consumeProof records that a one-time proof (a code, a recovery code, a passkey counter or a pass) was used, so that
-// it cannot be replayed. Like a factorCheck it returns kind, or "" if the proof had been used before.
+// consumeProof records that a one-time proof was used, so that it cannot be replayed. A proof is a one-time code, a
+// recovery code, a passkey's signature counter, or a login pass that a site above has signed for one of its users. Like
+// a factorCheck, consumeProof returns kind, or "" if the proof had been used before.
 func (svc *Service) consumeProof(ctx context.Context, kind string, c credentialCommand) (string, error) {
+	// The first field is a key that identifies the proof, so that a second use is detected even before the command is
+	// committed.
 	_, err := svc.proposeOrQueue(ctx, pendingCommand{
 		fmt.Sprintf("proof %d %s %d %x", c.Number, c.UsedFactorID, c.Step, c.UsedRecoveryCode), KindCredentials, c,
 	})
@@ -59,6 +62,7 @@ func (svc *Service) consumeProof(ctx context.Context, kind string, c credentialC
 func (svc *Service) bindFactor(
 	ctx context.Context, s *Session, kind, name string, secret []byte, lastStep int64,
 ) (codes []string, err error) {
+	// Number identifies the account. Keep identifies the session that adds the factor, which stays valid.
 	c := credentialCommand{Number: s.Account.Number, Keep: s.digest[:], Add: &storedFactor{
 		ID:       randomText(12),
 		Kind:     kind,
@@ -66,6 +70,7 @@ func (svc *Service) bindFactor(
 		Secret:   svc.cfg.Sealer.Seal(nil, secret, []byte(factorContext)),
 		LastStep: lastStep,
 	}}
+	// Account.Recovery is a count of the account's recovery codes.
 	if s.Account.Recovery == 0 {
 		codes, c.Recovery = svc.newRecoveryCodes(s.Account.Number)
 	}

@@ -24,7 +24,8 @@ func (svc *Service) OfferPasskey(s *Session, origin string) (Challenge, error) {
 	return svc.challenge(s.Account.Number, origin, passkey.BeginRegistration)
 }
 
-// ChallengeTicket returns a passkey challenge for a user who has passed the first step of a login.
+// ChallengeTicket returns a passkey challenge for a user who has passed the first step of a login. The ticket is the
+// proof of that step.
 func (svc *Service) ChallengeTicket(ticket, origin string) (Challenge, error) {
 	// Keep the ticket, because the second step still needs it.
 	a, _, err := svc.accountForTicket(ticket, forFactor, keepChallenge)
@@ -103,8 +104,8 @@ func (svc *Service) UnlockWithPasskey(
 	return svc.unlockSession(ctx, token, from, svc.passkeyCheck(challengeID, answer))
 }
 
-// passkeyCheck returns a check that consumes the challenge and verifies the device's answer. The check returns "" and
-// no error if the answer is rejected.
+// passkeyCheck returns a check that consumes the challenge and verifies the device's answer. The check returns
+// FactorPasskey if the answer is accepted, and "" with no error if it is rejected.
 func (svc *Service) passkeyCheck(challengeID string, answer []byte) factorCheck {
 	return func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
 		pending, ok := svc.challenges.redeem(challengeID, now, consumeChallenge)
@@ -115,6 +116,7 @@ func (svc *Service) passkeyCheck(challengeID string, answer []byte) factorCheck 
 		if err != nil {
 			svc.log.Info("a passkey was rejected", "account", a.Number, "error", err)
 		}
+		// Find the key that signed the answer. For a passkey, LastStep is the last signature counter that was accepted.
 		for _, f := range a.Factors {
 			switch {
 			case f.ID != id: // not the key that signed the answer

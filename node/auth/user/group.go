@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// Group gives its members roles. The three administrative roles are excluded, because they must be assigned to
-// individuals.
+// Group gives its members roles. A group cannot have the three administrative roles (system administrator, security
+// administrator and auditor), because those must be assigned to individuals.
 type Group struct {
 	Name     string `json:"name"`
 	Roles    []Role `json:"roles"`
@@ -26,7 +26,10 @@ func (svc *Service) SetGroup(ctx context.Context, g Group) error {
 	if err := checkName(g.Name); err != nil {
 		return err
 	}
-	// a group grants no administrative role, so the laxer constraints are safe
+	// Constraints say which roles one account must not combine. The sole-officer constraints are the laxer set: they
+	// let one person be both system and security administrator. That is safe here, because a group grants no
+	// administrative role. withSiteRoles checks that the roles exist, and extends the constraints to the roles that the
+	// site has defined.
 	rules, err := svc.withSiteRoles(soleOfficerConstraints(), g.Roles)
 	if err != nil {
 		return err
@@ -43,6 +46,7 @@ func (svc *Service) SetGroup(ctx context.Context, g Group) error {
 			return invalidf("%q is no network like 10.101.3.0/24", text)
 		}
 	}
+	// Sort and deduplicate the roles. The result is never nil.
 	g.Roles = append([]Role{}, union(g.Roles)...)
 	_, err = svc.propose(ctx, KindGroup, groupCommand{Group: g, Constraints: rules})
 	return err

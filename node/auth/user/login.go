@@ -162,7 +162,8 @@ func (svc *Service) checkPassword(
 	return nil, failPassword
 }
 
-// passwordCheck returns a check that accepts the account's password.
+// passwordCheck returns a check that accepts the account's password. The check returns the kind of factor that it
+// verified, or "" for a wrong guess.
 func (svc *Service) passwordCheck(name, password string) factorCheck {
 	return func(ctx context.Context, a *storedAccount, _ time.Time) (string, error) {
 		_, reason := svc.checkPassword(ctx, a, name, password)
@@ -170,7 +171,8 @@ func (svc *Service) passwordCheck(name, password string) factorCheck {
 		case reason == "":
 			return StepPassword, nil
 		case reason == failPassword || len(normalizeCode(password)) <= recoveryCodeLength:
-			// Input that is short enough to be a code counts as a wrong guess even if the directory failed.
+			// The same input may already have been tried as a one-time code. If it is short enough to be one, it counts
+			// as a wrong guess even if the LDAP directory failed.
 			return "", nil
 		default:
 			return "", &DeniedError{Step: StepExternal, Reason: string(reason)}
@@ -210,8 +212,8 @@ func isDormant(a *storedAccount, r Rules, now time.Time) bool {
 	return now.Sub(lastActivity) > time.Duration(r.DormantDays)*day
 }
 
-// continueLogin continues after the first step. It issues a ticket for the second factor or, if the account has none,
-// starts a session that can only bind one.
+// continueLogin continues after the first step. If the account has a second factor, it issues a ticket for the second
+// step. Otherwise it starts a restricted session, in which the user can only register a second factor.
 func (svc *Service) continueLogin(
 	ctx context.Context, a *storedAccount, from netip.Addr, firstFactor string,
 ) (LoginResult, error) {
@@ -231,6 +233,8 @@ func (svc *Service) continueLogin(
 			out.Kinds = append(out.Kinds, f.Kind)
 		}
 	}
+	// The ticket is valid only while the account's Epoch is unchanged. Epoch increases when the password or the roles
+	// change.
 	out.Ticket, err = svc.challenges.add(pendingChallenge{
 		purpose:     forFactor,
 		user:        a.Number,

@@ -37,6 +37,7 @@ func newSecret() []byte {
 func otpCode(kind string, secret []byte, step int64) string {
 	counter := binary.BigEndian.AppendUint64(nil, uint64(step))
 	if kind == FactorSM3 {
+		// Pad the counter with zeros to the 16 bytes that codeSM3 requires.
 		return fmt.Sprintf("%06d", codeSM3(secret, append(counter, make([]byte, 8)...)))
 	}
 	mac := hmac.New(sha1.New, secret)
@@ -47,7 +48,8 @@ func otpCode(kind string, secret []byte, step int64) string {
 	return fmt.Sprintf("%06d", binary.BigEndian.Uint32(sum[at:])&0x7fffffff%otpModulus)
 }
 
-// codeSM3 is the code of GM/T 0021-2012 for a key and an input of at least 16 bytes: time, event, challenge.
+// codeSM3 computes the one-time code of GM/T 0021-2012. The standard forms the input from the time, an event counter
+// and a challenge, and requires at least 16 bytes. Only the time is used here.
 func codeSM3(key, input []byte) uint32 {
 	sum := gmcrypto.SM3(key, input)
 	var n uint32

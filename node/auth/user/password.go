@@ -21,17 +21,19 @@ type WeakPasswordError struct{ Reason string }
 // Error implements error.
 func (w *WeakPasswordError) Error() string { return "the new password is not taken: " + w.Reason }
 
-// SetPassword changes the user's own password. A user who logged in with a link needs no old password. All sessions
-// end, and the calling session gets a new token.
+// SetPassword changes the user's own password. It ends all of the user's sessions, and returns a new token for the
+// caller.
 func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPassword string) (string, error) {
 	a, err := svc.loadAccount(s.Account.Number)
 	if err != nil {
 		return "", err
 	}
+	// Source names the external authenticator, and is empty for an account with a local password.
 	if a.Source != "" {
 		return "", invalidf("this account has no password here: change it where it comes from")
 	}
-	// Verify the old password, unless the user logged in with a link to set the first one.
+	// Verify the old password, unless the user must set a new one and has logged in with a login link instead of a
+	// password. attemptProof runs the check as one throttled authentication attempt.
 	if !a.MustChangePassword || !s.ByLink() {
 		from, _ := netip.ParseAddr(s.From) // without an address, failures count only against the account
 		if _, err := svc.attemptProof(ctx, a, from, StepPassword, svc.passwordCheck(s.Account.Name, old)); err != nil {
@@ -49,6 +51,7 @@ func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPasswor
 			return "", &WeakPasswordError{fmt.Sprintf("it is one of the last %d", rules.PasswordHistory+1)}
 		}
 	}
+	// KindCredentials is the ledger command that changes an account's credentials.
 	if _, err := svc.propose(ctx, KindCredentials, credentialCommand{
 		Number:   a.Number,
 		Password: svc.newVerifier(newPassword),

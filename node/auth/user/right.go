@@ -84,7 +84,8 @@ func (r Role) IsAdministrative() bool {
 	return r == RoleSystem || r == RoleSecurity || r == RoleAuditor
 }
 
-// defaultConstraints returns the role constraints of this version of the program.
+// defaultConstraints returns the rules that this version of the program imposes on accounts' roles: which roles exclude
+// each other, and which roles can manage users.
 func defaultConstraints() (c roleConstraints) {
 	for i, a := range Roles() {
 		if slices.Contains(a.Rights(), RightUsers) {

@@ -51,8 +51,8 @@ type Bound struct {
 	Value *int   `json:"-"`
 }
 
-// Bounds lists the numeric rules with their ranges. The lax end of each range is the weakest value that still passes an
-// inspection.
+// Bounds lists the numeric rules, under their JSON names, with their allowed ranges. The less strict end of each range
+// is the weakest value that still passes an MLPS inspection.
 func (r *Rules) Bounds() []Bound {
 	return []Bound{
 		{"length", 8, 64, &r.Length},
@@ -75,8 +75,8 @@ const (
 	ApprovePolicies ApprovalClass = "policies" // rules, indicators and blocks issued to the sites below
 	ApproveSites    ApprovalClass = "sites"    // revoking a site, a new root of trust
 	ApproveSystem   ApprovalClass = "system"   // the site's nodes
-	ApproveUsers    ApprovalClass = "users"    // accounts, groups, visitors
-	ApproveRaw      ApprovalClass = "raw"      // packets, masked values, files of events
+	ApproveUsers    ApprovalClass = "users"    // accounts, groups, logins of users from a site above
+	ApproveRaw      ApprovalClass = "raw"      // access to packets, masked values and files of events
 	ApproveRules    ApprovalClass = "rules"    // the login rules themselves; see NeedsApproval
 )
 

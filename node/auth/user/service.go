@@ -33,11 +33,11 @@ type Config struct {
 	Documents *docstore.Store // stores site-defined roles; nil = the site has none
 
 	Site     identity.Site
-	Signer   assertion.Signer        // signs the passes with which this site's users log in at sites below
-	Trust    assertion.Trust         // verifies the passes of users from a site above
+	Signer   assertion.Signer        // signs the passes, assertions that log this site's users in at sites below
+	Trust    assertion.Trust         // verifies the passes that users from a site above present
 	Tree     *topology.Lineage       // the tree of sites
 	Audit    Audit                   // nil = only commands are audited
-	ReadOnly func() *ledger.ReadOnly // why the ledger is currently read-only; nil = found out only by proposing
+	ReadOnly func() *ledger.ReadOnly // returns why the ledger is read-only, or nil; if unset, only a proposal finds out
 }
 
 // Audit records the events that are not ledger commands.
@@ -131,7 +131,7 @@ type Account struct {
 	Made     time.Time
 	Until    time.Time // expiry; zero: none
 	Stopped  string    // the reason that it is disabled; "": enabled
-	Locked   time.Time // locked until this time
+	Locked   time.Time // end of the lockout
 	Fresh    bool      // the password must be changed before anything else
 	Password time.Time // when the password was set; zero: none yet
 	Factors  []Factor
@@ -319,6 +319,8 @@ func (p *Profile) check() error {
 // Update changes an account. A change of its roles ends its existing sessions.
 func (svc *Service) Update(ctx context.Context, number uint32, c Change) (Account, error) {
 	old, err := svc.Account(number)
+	// The constraints say which roles may not be held together. They depend on the account's current roles, because an
+	// account that already has both administrator roles may keep them.
 	constraints, rolesErr := svc.withSiteRoles(constraintsFor(old.Own), c.Roles)
 	if err = errors.Join(err, rolesErr); err != nil {
 		return old, err
@@ -365,6 +367,7 @@ func (svc *Service) Reset(ctx context.Context, number uint32) (password string, 
 	if err != nil {
 		return "", err
 	}
+	// A proof command changes an account's password and other credentials.
 	c := credentialCommand{Number: number, Reset: true}
 	if a.Source == "" {
 		password = firstPassword()
@@ -398,6 +401,7 @@ func (svc *Service) setSetting(ctx context.Context, kind uint16, value any, audi
 // Unlock unlocks an account that was locked after failures or for being unused.
 func (svc *Service) Unlock(ctx context.Context, number uint32) error {
 	svc.throttle.reset(number)
+	// A lock command with only the account's number removes the lock.
 	_, err := svc.propose(ctx, KindLock, lockCommand{Number: number})
 	return err
 }

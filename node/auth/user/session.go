@@ -24,7 +24,8 @@ const (
 	TodoFactor   = "factor"   // bind a second factor
 )
 
-// Session is the login of a user, or of a program that acts for a user.
+// Session is the login of a user, or of a program that acts for a user. From is the client's address. Factors names the
+// authentication factors that were used.
 type Session struct {
 	ID        string // public identifier for lists; not the secret token
 	Account   Account
@@ -33,7 +34,7 @@ type Session struct {
 	From      string
 	Factors   string
 	Todo      []string
-	Locked    bool // a factor is required to continue
+	Locked    bool // the user must authenticate again to continue
 	AuthStale bool // the last authentication is too old for sensitive actions
 	// TokenName is the name of the API token, not its secret. It is empty for a user's login.
 	TokenName   string
@@ -65,8 +66,8 @@ type localSessions struct {
 	uncommitted map[[32]byte]sessionRecord
 }
 
-// sessionActivity records when a session was last used, when its user last authenticated, and when that unlocked the
-// user's signing key.
+// sessionActivity records when a session was last used, when its user last authenticated, and when an authentication
+// last unlocked the user's signing key.
 type sessionActivity struct{ lastUsed, authenticated, keyUnlocked time.Time }
 
 // recentAuthWindow is how long an authentication counts as recent.
@@ -97,8 +98,8 @@ func (svc *Service) beginSession(
 	return svc.startSession(ctx, a, from, factors, renewed, now)
 }
 
-// startSession implements beginSession. renewed marks a session that replaces one after a password change, and is not a
-// new login. Without a quorum, the session exists only on this node.
+// startSession creates a session and returns its token. renewed is true if the session replaces another one after a
+// password change, and so is not a new login. Without a quorum, the session exists only on this node.
 func (svc *Service) startSession(
 	ctx context.Context, a *storedAccount, from, factors string, renewed bool, now time.Time,
 ) (string, error) {
@@ -112,7 +113,8 @@ func (svc *Service) startSession(
 		Factors: factors,
 	}
 	ctx = svc.withActor(ctx, a, from)
-	// answered is false if the ledger neither committed nor refused the command.
+	// answered is false if the ledger neither committed nor refused the command, as when it has no quorum. The session
+	// is then kept in memory only.
 	answered, err := svc.tryPropose(ctx, KindSession, sessionCommand{Digest: digest[:], Begin: &s, Renewed: renewed})
 	if !answered {
 		if err = svc.sessions.addUncommitted(digest, s); err == nil {

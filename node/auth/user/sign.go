@@ -18,11 +18,13 @@ var (
 		"only a user logged in at their own site, whose account has not changed since, can sign")
 )
 
-// keyUnlockDuration is how long a session may sign after presenting a second factor. It allows for several documents,
-// because a code cannot be used twice.
+// keyUnlockDuration is how long a session may sign after presenting a second factor. It is long enough for signing
+// several documents, because the user cannot present the same one-time code again for each of them.
 const keyUnlockDuration = 2 * time.Minute
 
-// unlockSigningKey allows a session to sign, if the kind of factor that it has just presented is a second factor.
+// unlockSigningKey allows the session with the given token digest to sign for keyUnlockDuration from its latest
+// authentication. kind is the kind of credential that the session has just presented. It must be a recovery code or one
+// of the account's second factors; otherwise nothing is unlocked.
 func (l *localSessions) unlockSigningKey(digest [32]byte, a *storedAccount, kind string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -44,7 +46,7 @@ func (svc *Service) Sign(ctx context.Context, s *Session, statement signature.St
 		return nil, ErrNotEntitled
 	}
 	now := time.Now()
-	a, sessions, err := svc.activeSessions(s.Account.Number, now) // a change of roles ends all sessions
+	a, sessions, err := svc.activeSessions(s.Account.Number, now) // A change of roles ends all sessions, so a session that is still listed has the account's current roles.
 	if err != nil {
 		return nil, err
 	}
@@ -93,6 +95,7 @@ func (svc *Service) signingKey(ctx context.Context, a *storedAccount) (*gmcrypto
 		return nil, err
 	}
 	defer clear(plain)
+	// Store the encrypted key. KindCredentials is the ledger command that changes an account's credentials.
 	_, err = svc.propose(ctx, KindCredentials, credentialCommand{
 		Number:     a.Number,
 		SigningKey: svc.cfg.Sealer.Seal(nil, plain, aad),

@@ -187,8 +187,9 @@ func (a *Account) HasRight(right Right) bool {
 	return RolesGrant(a.Roles, right) || slices.Contains(a.granted, right)
 }
 
-// siteRoleRights returns the rights granted by the site-defined roles among roles. An auditor gets none, because a node
-// of an earlier release may have put an auditor into a group with such a role.
+// siteRoleRights returns the rights granted by the site-defined roles among roles. An auditor must not hold a
+// site-defined role, and gets no rights from one. The check is repeated here because a node of an earlier release may
+// have put an auditor into a group that has such a role.
 func (svc *Service) siteRoleRights(roles []Role) (rights []Right) {
 	siteRoles := siteRolesOf(roles)
 	if len(siteRoles) == 0 || slices.Contains(roles, RoleAuditor) {
@@ -207,8 +208,8 @@ func (svc *Service) siteRoleRights(roles []Role) (rights []Right) {
 	return slices.DeleteFunc(rights, func(r Right) bool { return !slices.Contains(SiteRoleRights(), r) })
 }
 
-// withSiteRoles checks that all roles are built in or site-defined. It returns c extended so that an auditor may hold
-// no site-defined role.
+// withSiteRoles checks that all roles are built in or site-defined. It returns c with additional constraints, which
+// make each site-defined role mutually exclusive with the auditor role.
 func (svc *Service) withSiteRoles(c roleConstraints, roles []Role) (roleConstraints, error) {
 	defined, err := svc.SiteRoles()
 	if err != nil {

@@ -13,7 +13,8 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// Command kinds of the table. The numbers are stored on disk and must not change.
+// Command kinds of the table, which holds a site's accounts in the ledger (the site's replicated state store). The
+// numbers are stored on disk and must not change.
 const (
 	KindAccount     uint16 = 500 // profile, roles and groups
 	KindCredentials uint16 = 501 // passwords and other credentials
@@ -22,7 +23,7 @@ const (
 	KindToken       uint16 = 504 // API tokens
 	KindRules       uint16 = 505 // password and login rules
 	KindGroup       uint16 = 506
-	KindAdmission   uint16 = 507 // admits users of a site above
+	KindAdmission   uint16 = 507 // admissions: time-limited permissions for users of a site above to log in here
 	KindDirectories uint16 = 508 // external identity providers
 )
 
@@ -41,7 +42,7 @@ const (
 	groupsMax          = 1000
 	admissionsMax      = 256
 	factorsMax         = 8
-	maxPasswordHistory = 10 // verifiers of earlier passwords
+	maxPasswordHistory = 10 // hashes of earlier passwords
 	maxCommandVersion  = 1
 )
 
@@ -73,15 +74,15 @@ var keyLastNumber = []byte{'l'}
 type storedAccount struct {
 	Number         uint32 `json:"number"`
 	Revision       uint32 `json:"revision"` // incremented on each write, for optimistic locking
-	SessionEpoch   uint32 `json:"epoch"`    // sessions of an earlier epoch are invalid
-	NameIndex      []byte `json:"index"`    // blind index of the name
+	SessionEpoch   uint32 `json:"epoch"`    // a counter; incrementing it invalidates all existing sessions
+	NameIndex      []byte `json:"index"`    // blind index (keyed hash) of the name, for lookup
 	Profile        []byte `json:"profile"`  // encrypted
 	Roles          []Role `json:"roles"`
 	CreatedAt      int64  `json:"made"`
 	ExpiresAt      int64  `json:"until,omitempty"`   // when the account expires
 	DisabledReason string `json:"stopped,omitempty"` // the reason that it is disabled
 	Password       []byte `json:"password,omitempty"`
-	Set            int64  `json:"set,omitempty"` // when the password was set
+	Set            int64  `json:"set,omitempty"` // when the password was set, in Unix nanoseconds
 	// the password was set by another person and must be changed first
 	MustChangePassword bool           `json:"fresh,omitempty"`
 	PastPasswords      [][]byte       `json:"past,omitempty"`
@@ -157,7 +158,7 @@ type (
 		Groups         []string        `json:"groups,omitzero"` // nil: unchanged
 		Until          *int64          `json:"until,omitempty"`
 		DisabledReason *string         `json:"stopped,omitempty"` // "": enable the account
-		FirstPassword  []byte          `json:"first,omitempty"`   // verifier of a new account's first password
+		FirstPassword  []byte          `json:"first,omitempty"`   // hash of a new account's first password
 		Source         string          `json:"source,omitempty"`
 		Subject        []byte          `json:"subject,omitempty"`
 		Admission      string          `json:"admission,omitempty"`
@@ -171,7 +172,7 @@ type (
 		RemoveFactorID     string        `json:"drop,omitempty"` // ID of a factor to remove
 		// remove all factors, recovery codes, sessions and locks
 		Reset bool `json:"reset,omitempty"`
-		// digest of the session that adds a factor; it stays valid
+		// Keep is the digest of the session that adds the factor. That session stays valid when the others are ended.
 		Keep             []byte   `json:"keep,omitempty"`
 		Recovery         [][]byte `json:"recovery,omitempty"`
 		UsedRecoveryCode []byte   `json:"spent,omitempty"` // a recovery code that was used

@@ -9,8 +9,8 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// roleConstraints holds the rules about roles that the table enforces. They are sent in each command that needs them,
-// because during an upgrade the nodes of a site run different code but must apply a command identically.
+// roleConstraints holds the rules about roles that the ledger's user table enforces. They are sent in each command that
+// needs them, because during an upgrade the nodes of a site run different code but must apply a command identically.
 type roleConstraints struct {
 	Exclusive [][2]Role `json:"apart"`    // pairs of roles that no account may hold together
 	Managers  []Role    `json:"managers"` // at least one local account must keep one of these
@@ -87,6 +87,8 @@ func inheritRoles(a *storedAccount, groups map[string]*Group, c *roleConstraints
 	return c.check(a.roles())
 }
 
+// applyGroup creates, changes or removes a group, and updates the inherited roles of its members. The numeric result is
+// the command's result in the ledger, and is always 0 for the commands in this file.
 func applyGroup(b *bbolt.Bucket, _ time.Time, c *groupCommand) (uint32, error) {
 	groups, name := readGroups(b), c.Group.Name
 	switch {
@@ -107,7 +109,7 @@ func applyGroup(b *bbolt.Bucket, _ time.Time, c *groupCommand) (uint32, error) {
 		if err := inheritRoles(a, groups, &c.Constraints); err != nil {
 			return 0, err
 		}
-		// A new epoch ends the account's sessions.
+		// Incrementing Epoch invalidates the account's current sessions.
 		if !slices.Equal(before, a.roles()) {
 			a.SessionEpoch++
 		}
@@ -123,6 +125,8 @@ func applyGroup(b *bbolt.Bucket, _ time.Time, c *groupCommand) (uint32, error) {
 	return 0, putJSON(b, textKey(prefixGroup, name), c.Group)
 }
 
+// applyAdmission stores or ends an admission. at is the command's time. When it stores an admission, it also deletes
+// those that have expired by the time expiry.
 func applyAdmission(b *bbolt.Bucket, at, expiry time.Time, c *admissionCommand) (uint32, error) {
 	if c.End {
 		return 0, endAdmission(b, at, c.Admission.ID)
@@ -146,7 +150,8 @@ func applyAdmission(b *bbolt.Bucket, at, expiry time.Time, c *admissionCommand) 
 	return 0, errors.Join(err, putJSON(b, textKey(prefixAdmission, c.Admission.ID), c.Admission))
 }
 
-// endAdmission deletes an admission, and expires the accounts of the visitors that it admitted.
+// endAdmission deletes an admission. It also expires the accounts that were admitted under it, and invalidates their
+// sessions.
 func endAdmission(b *bbolt.Bucket, at time.Time, id string) error {
 	if b.Get(textKey(prefixAdmission, id)) == nil {
 		return refuse(codeMissing, "there is no admission %q", id)
@@ -164,6 +169,7 @@ func endAdmission(b *bbolt.Bucket, at time.Time, id string) error {
 	return b.Delete(textKey(prefixAdmission, id))
 }
 
+// applySetting returns a function that stores a command's value under key.
 func applySetting(key byte) func(*bbolt.Bucket, time.Time, *settingCommand) (uint32, error) {
 	return func(b *bbolt.Bucket, _ time.Time, c *settingCommand) (uint32, error) {
 		return 0, b.Put([]byte{key}, c.Value)

@@ -8,10 +8,12 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// RestoreTable replaces Table while a backup is restored. It treats KindRules as a command to skip account numbers.
-// Numbers that were assigned after the backup must not be reused, because the audit trail at the sites above already
-// attributes them to other users. No running node ever applies that command, because the restored site starts from a
-// snapshot taken after it.
+// RestoreTable is used in place of Table, the state machine of user accounts, while a backup is restored. It applies a
+// single command, which skips a range of account numbers. Numbers that were assigned after the backup must not be
+// reused, because the audit trail at the sites above already attributes them to other users.
+//
+// The command is sent with the kind KindRules, which Table would interpret differently. That is safe, because the
+// restored site starts from a snapshot taken after the command, so no running node ever applies it.
 type RestoreTable struct{}
 
 // SkipNumbersCommand returns the body of the command that RestoreTable applies.
@@ -26,6 +28,8 @@ func SkipNumbersCommand() []byte {
 func (RestoreTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	const gap = 100
 	last := int64(decodeNumber(tx.Bucket().Get(keyLastNumber)))
+	// The command's time, in tenths of a second, selects the extra amount. If too few numbers are free, none are
+	// skipped.
 	if spread := (accountsMax - last - gap) / 4; spread > 0 {
 		last += gap + max(c.At.UnixNano()/int64(100*time.Millisecond), 0)%spread
 	}

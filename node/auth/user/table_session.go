@@ -13,8 +13,14 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// applySession stores a new session if c.Begin is set. Otherwise it ends all sessions of c.User by advancing the
-// account's epoch or, if that is 0, the one session with c.Digest.
+// applySession applies a session command and returns the number of the affected account. There are three cases:
+//
+// If c.Begin is set, it stores that new session. Otherwise, if c.User is not 0, it ends all of that user's sessions.
+// Otherwise it ends the one session with c.Digest.
+//
+// An account's epoch is a counter, and its sessions are valid only while they carry the current value. Incrementing the
+// epoch therefore ends them all. at is the time of the command. Sessions that have expired by the time expiry are
+// deleted.
 func applySession(b *bbolt.Bucket, at, expiry time.Time, c *sessionCommand) (uint32, error) {
 	if c.Begin == nil {
 		if c.User != 0 {
@@ -48,6 +54,8 @@ func applySession(b *bbolt.Bucket, at, expiry time.Time, c *sessionCommand) (uin
 	return a.Number, errors.Join(writeAccount(b, a), putByDigest(b, prefixSession, c.Digest, c.Begin))
 }
 
+// applyToken stores a new API token if c.Create is set, and otherwise deletes the token with c.Digest. It returns the
+// number of the token's account.
 func applyToken(b *bbolt.Bucket, _, expiry time.Time, c *tokenCommand) (uint32, error) {
 	if c.Create == nil {
 		t, _ := getRecord[tokenRecord](b, prefixToken, c.Digest)
@@ -67,9 +75,9 @@ func applyToken(b *bbolt.Bucket, _, expiry time.Time, c *tokenCommand) (uint32, 
 	return a.Number, putByDigest(b, prefixToken, c.Digest, c.Create)
 }
 
-// pruneRecords deletes the sessions or tokens under prefix that have expired by the given time. Of account a, it also
-// deletes those of an earlier epoch, and the oldest ones until at most keep remain. fields extracts the needed fields
-// from a record.
+// pruneRecords deletes the sessions or tokens under prefix that have expired by the time expiry. It also deletes
+// account a's records from an earlier epoch, and then a's oldest records until at most keep remain. fieldsOf extracts
+// the needed fields from a record.
 func pruneRecords[T any](
 	b *bbolt.Bucket,
 	prefix byte,
@@ -182,7 +190,8 @@ func readAccounts(b *bbolt.Bucket) []*storedAccount {
 	return list
 }
 
-// readAccountByName finds an account by the blind index of its name.
+// readAccountByName finds an account by the blind index of its name, a hash that allows lookup without storing the name
+// in clear text.
 func readAccountByName(b *bbolt.Bucket, index []byte) (*storedAccount, error) {
 	v := b.Get(nameKey(index))
 	if len(v) != 4 {

@@ -38,7 +38,9 @@ func (svc *Service) loadAccountByName(name string) (a *storedAccount, err error)
 	return a, err
 }
 
-// loadAllAccounts returns all accounts, and the number of valid sessions of each.
+// loadAllAccounts returns all accounts, and the number of valid sessions of each. A session is valid if it has not
+// expired and has its account's current Epoch, a counter that is incremented to invalidate all earlier sessions and
+// tokens.
 func (svc *Service) loadAllAccounts(now time.Time) (list []*storedAccount, sessions map[uint32]int, err error) {
 	sessions = map[uint32]int{}
 	err = svc.view(func(bucket *bbolt.Bucket) error {
@@ -57,10 +59,10 @@ func (svc *Service) loadAllAccounts(now time.Time) (list []*storedAccount, sessi
 	return list, sessions, err
 }
 
-// NumbersUsed returns how many of the site's account numbers are assigned or were skipped. It returns 0 while the
-// ledger cannot be read.
+// NumbersUsed returns how many of the site's account numbers are used up. This includes the numbers that were skipped
+// after a restore from backup. It returns 0 while the ledger cannot be read.
 func (svc *Service) NumbersUsed() (n uint64) {
-	_ = svc.view(func(bucket *bbolt.Bucket) error { // reading the accounts reports this error
+	_ = svc.view(func(bucket *bbolt.Bucket) error { // callers see the same error when they read the accounts
 		n = uint64(decodeNumber(bucket.Get(keyLastNumber)))
 		return nil
 	})
@@ -68,7 +70,8 @@ func (svc *Service) NumbersUsed() (n uint64) {
 }
 
 // loadCredential returns the session or token with the given digest, and its account. If uncommitted is not nil, it is
-// a record that exists only in memory, and is used instead of the stored one.
+// a record that exists only in memory, and is used instead of the stored one. user returns the account number of a
+// record.
 func loadCredential[T any](
 	svc *Service, prefix byte, digest [32]byte, uncommitted *T, user func(*T) uint32,
 ) (r T, a *storedAccount, err error) {

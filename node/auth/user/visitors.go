@@ -13,9 +13,11 @@ import (
 	"fengsui/node/auth/user/assertion"
 )
 
-// Admission allows users of a site above to log in here as visitors, for a limited time. With a Name, it admits that
-// user with these roles. Without one, it delegates the roles: any user who holds one of them at the site above also
-// holds it here.
+// Admission allows users of a site above to log in here as visitors, for a limited time. A visitor logs in with a pass,
+// which is the home site's signed statement about the user.
+//
+// If Name is set, the admission gives Roles to that one user. Otherwise it delegates Roles: any user who holds one of
+// them at the site above also holds it here.
 type Admission struct {
 	ID    string    `json:"id,omitempty"`
 	Site  string    `json:"site" maxLength:"16"`
@@ -46,6 +48,7 @@ func (svc *Service) Admit(ctx context.Context, a Admission) (Admission, error) {
 	a.Roles = union(a.Roles)
 	r := admissionRecord{ID: a.ID, Site: site.String(), Roles: a.Roles, Until: a.Until.UnixNano()}
 	if err = checkRoles(a.Roles); err == nil && a.Name != "" {
+		// The constraints forbid one user to hold conflicting roles.
 		c := defaultConstraints()
 		r.Name = svc.cfg.Sealer.Seal(nil, []byte(a.Name), []byte(admissionContext))
 		err = cmp.Or(checkName(a.Name), c.check(a.Roles))
@@ -110,10 +113,11 @@ func (svc *Service) IssuePass(ctx context.Context, s *Session, to string) (strin
 		return "", invalidf("a visitor fetches passes at home")
 	}
 	p := assertion.Pass{
-		From:   svc.cfg.Site,
-		To:     site,
-		Name:   s.Account.Name,
-		Full:   s.Account.FullName,
+		From: svc.cfg.Site,
+		To:   site,
+		Name: s.Account.Name,
+		Full: s.Account.FullName,
+		// Issuer is this site's name, which becomes the visitor's organisation.
 		Unit:   svc.cfg.Issuer,
 		Issued: time.Now(),
 	}
@@ -157,6 +161,7 @@ func (svc *Service) LoginVisitor(ctx context.Context, encodedPass string, from n
 	if reason != "" {
 		return LoginResult{}, svc.denyWithReason(ctx, a, from, reason)
 	}
+	// Record the pass as used, so that it cannot be replayed.
 	if _, err := svc.attemptProof(ctx, a, from, StepExternal, svc.passCheck(encodedPass)); err != nil {
 		return LoginResult{}, err
 	}
@@ -168,7 +173,8 @@ func (svc *Service) LoginVisitor(ctx context.Context, encodedPass string, from n
 func visitorName(p *assertion.Pass) string { return p.Name + "@" + p.From.String() }
 
 // passCheck returns a check that accepts a pass only if it names the account's user and is newer than the last pass
-// used.
+// used. The check returns passFactor if it accepts the pass, and "" otherwise. It records the pass's issue time as the
+// Step of the used proof.
 func (svc *Service) passCheck(encodedPass string) factorCheck {
 	return func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
 		p, err := assertion.Verify(encodedPass, svc.cfg.Site, svc.cfg.Tree, svc.cfg.Trust, now)
