@@ -353,7 +353,7 @@ func (s *setup) defaultName() string {
 // initNode runs `fengsui node init`.
 func (s *setup) initNode(ctx context.Context) error {
 	var out bytes.Buffer
-	joiningMarker := filepath.Join(s.data, joiningName)
+	joiningMarkerPath := filepath.Join(s.data, joiningName)
 	e := command.Env{Stdin: strings.NewReader(s.token), Stdout: &out, Stderr: io.Discard, Environ: s.env.Environ}
 	args := []string{
 		"--json",
@@ -378,11 +378,11 @@ func (s *setup) initNode(ctx context.Context) error {
 				Environ: []string{config.EnvLanguage + "=" + s.localized("zh", "en")},
 			}.Begin(ctx, "node init").Stderr
 		}
-		if err := errors.Join(os.MkdirAll(s.data, 0o700), os.WriteFile(joiningMarker, nil, 0o600)); err != nil {
+		if err := errors.Join(os.MkdirAll(s.data, 0o700), os.WriteFile(joiningMarkerPath, nil, 0o600)); err != nil {
 			return fmt.Errorf("make the data directory: %w", err)
 		}
 		// An earlier run began to join a parent. Going on without its invitation would create a separate site.
-	} else if _, err := os.Stat(joiningMarker); err == nil && !isEnrolled(s.data) {
+	} else if _, err := os.Stat(joiningMarkerPath); err == nil && !isEnrolled(s.data) {
 		return fmt.Errorf("%s is waiting to join its parent: run this again with the same --invite", s.data)
 	}
 	if err := runNodeInit(ctx, e, args); err != nil {
@@ -391,7 +391,7 @@ func (s *setup) initNode(ctx context.Context) error {
 	if err := json.Unmarshal(out.Bytes(), &s.result); err != nil {
 		return fmt.Errorf("read the output of node init: %w", err)
 	}
-	_ = os.Remove(joiningMarker) // the marker is ignored once the node is enrolled
+	_ = os.Remove(joiningMarkerPath) // the marker is ignored once the node is enrolled
 	if key := s.result.RecoveryKey; key != "" {
 		s.printLine("已创建站点 %s，数据目录 %s\n", "Made the site %s in %s\n", s.result.Site, s.data)
 		s.printLine("恢复密钥：%s\n  用于解密本站点的备份，只显示这一次。请抄写下来，不要保存在这台机器上。\n",

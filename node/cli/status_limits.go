@@ -17,11 +17,11 @@ func limitLines(e command.Env, list []api.LimitStatus) (out []any) {
 			continue
 		}
 		// The observation store's limit for this site is always shown, and that for the sites below once it is in use.
-		name := "limit"
+		label := "limit"
 		isOwnObservations := l.Key == settable[limits.Observations].Key
 		hasObservationsBelow := l.Key == settable[limits.ObservationsBelow].Key && l.Used > 0
 		if isOwnObservations || hasObservationsBelow {
-			name = "observed"
+			label = "observed"
 		} else if l.Lost == 0 && !limits.NearlyFull(l.Used, l.Max) {
 			continue
 		}
@@ -32,7 +32,7 @@ func limitLines(e command.Env, list []api.LimitStatus) (out []any) {
 		if l.Lost > 0 {
 			line += e.Sprintf(", %d items dropped", l.Lost)
 		}
-		out = append(out, name, line)
+		out = append(out, label, line)
 	}
 	return out
 }

@@ -29,25 +29,25 @@ officer: system, security, duty and analyst in one account, which the compliance
 			f.Var(&groups, "group", "groups whose roles it has too")
 			f.Var(&roles, "role", "what the account may do; more than one, separated by commas")
 			// --full is the user's full name.
-			full := f.String("full", "", "what people call them")
+			fullName := f.String("full", "", "what people call them")
 			unit := f.String("unit", "", "where they work")
 			phone := f.String("phone", "", "where they can be reached")
 			until := f.String("until", "", "last day of the account")
-			sole := f.Bool("sole", false, "the site's only officer")
-			link := f.Bool("link", false, "print an address that opens the account once")
+			soleOfficer := f.Bool("sole", false, "the site's only officer")
+			printLink := f.Bool("link", false, "print an address that opens the account once")
 			if err := f.ParseArgs(args, 1, 1, "one name to log in with"); err != nil {
 				return err
 			}
-			r := api.NewUser{
+			newUser := api.NewUser{
 				Name:        f.Args[0],
-				FullName:    *full,
+				FullName:    *fullName,
 				Unit:        *unit,
 				Phone:       *phone,
 				Roles:       parseListFlag[user.Role](roles),
 				Groups:      groups,
-				SoleOfficer: *sole,
+				SoleOfficer: *soleOfficer,
 			}
-			if len(r.Roles)+len(r.Groups) == 0 && !r.SoleOfficer {
+			if len(newUser.Roles)+len(newUser.Groups) == 0 && !newUser.SoleOfficer {
 				return command.Usagef("want --role or --group")
 			}
 			if *until != "" {
@@ -56,16 +56,16 @@ officer: system, security, duty and analyst in one account, which the compliance
 					return command.Usagef("--until %s is not a date: write 2027-01-31", *until)
 				}
 				// The account expires at the end of the given day.
-				r.Until = day.AddDate(0, 0, 1)
+				newUser.Until = day.AddDate(0, 0, 1)
 			}
 			c, err := f.Client()
 			if err != nil {
 				return err
 			}
-			if *link {
-				return addWithLink(ctx, f, c, r)
+			if *printLink {
+				return addWithLink(ctx, f, c, newUser)
 			}
-			created, err := c.AddUser(ctx, r)
+			created, err := c.AddUser(ctx, newUser)
 			if err != nil {
 				return err
 			}
