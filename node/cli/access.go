@@ -336,6 +336,7 @@ func printRequests(f *command.Flags, all ...api.Request) error {
 				r.Operation,
 				command.Word(r.State),
 				cmp.Or(r.Decided, &api.Signature{Name: "-"}).Name,
+				// Remark says why the request was declined or failed. Reason is the requester's own justification.
 				cmp.Or(r.Remark, r.Reason),
 			}
 		})

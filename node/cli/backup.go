@@ -55,6 +55,8 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 		"recorded after the backup is lost unless it reached the parent site.", *from); err != nil {
 		return err
 	}
+	// The backup supplies default settings. If it cannot be read, the flags may still suffice, so readErr is examined
+	// only below.
 	defaults, readErr := node.RestoreDefaults(*from, string(key))
 	// The advertised address in the backup belongs to the old listen address.
 	if configFlags.Values["listen"] != "" {
@@ -140,7 +142,7 @@ func runNodeRecover(_ context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	// A dry run provides the details for the confirmation.
+	// Before prompting, do a dry run, which changes nothing. It supplies the site, node and time that the prompt shows.
 	if *accept && f.WillPrompt() {
 		const acceptLoss = false
 		r, err := node.RecoverQuorum(*cfg, logger, acceptLoss)

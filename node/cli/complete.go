@@ -35,6 +35,7 @@ policy names and case numbers. The packages install all three.
 			}
 			switch root := (&cobra.Command{Use: "fengsui"}); strings.Join(f.Args, "") {
 			case "", "bash":
+				// Here and for fish, the argument true includes descriptions in the completions.
 				return errors.Join(root.GenBashCompletionV2(e.Stdout, true), printText(e, bashCompletionFallback))
 			case "zsh":
 				return root.GenZshCompletion(e.Stdout)
@@ -89,7 +90,8 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 		if len(args) == 0 && !strings.HasPrefix(word, "-") {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		// No command is named yet. An empty command provides the flags that all commands for a node share.
+		// No command has been typed yet. Complete the flags of a dummy command, which has only the flags that are
+		// common to all commands that call a node.
 		emptyCommand := command.ForNode("", "", 0, 0, "", "", func(*command.Flags) command.Action { return nil })
 		return completeCommand(ctx, e, emptyCommand, args, word)
 	}
@@ -102,7 +104,7 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 	return command.ExitDone
 }
 
-// setSummaries sets the summary of every noun and verb, in the given language.
+// setSummaries sets the summary of every command group (noun) and command (verb), in the given language.
 func (t commandTree) setSummaries(lang string) {
 	for _, node := range t.root.Commands() {
 		node.Short = nounSummary(node.Name(), lang)
@@ -222,6 +224,7 @@ func expectedValues(c command.Command, f *command.Flags, flagName string, index 
 		}
 	}
 	for _, m := range flagInArgs.FindAllStringSubmatch(c.Args, -1) {
+		// m[1] is a flag's name in the synopsis, and m[2] is its placeholder.
 		if m[1] == flagName {
 			placeholder = m[2]
 		}

@@ -46,6 +46,8 @@ func runDemo(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	o := demo.Options{Stdin: e.Stdin, Stdout: e.Stdout, Stderr: e.Stderr, Getenv: e.Getenv, Program: os.Args[0]}
 	var rules command.List
+	// In these help texts, "the story" is the demo's scripted tour. "The relay" is the simulated network link between
+	// two sites.
 	f.BoolVar(&o.Once, "once", false, "end after the story")
 	f.BoolVar(&o.Small, "small", false, "one node a site, and no story")
 	f.BoolVar(&o.Bare, "bare", false, "no sample data but traffic and cases, and one account")
@@ -55,9 +57,11 @@ func runDemo(ctx context.Context, e command.Env, args []string) error {
 	f.StringVar(&o.Pcap, "pcap", "", "capture file to replay")
 	f.Var(&rules, "rules", "rule file")
 	f.Uint64Var(&o.Seed, "seed", 1, "of the relay's decisions by chance")
+	// The command takes no positional arguments.
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
+	// Warn if this binary was built without the web console.
 	if !console.Built() {
 		o.Warning = console.NotBuilt
 	}

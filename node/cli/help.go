@@ -15,6 +15,8 @@ import (
 	"fengsui/node/module/command"
 )
 
+// helpCommand returns the help command. Most commands consist of a noun and a verb, as in "clock show", and help groups
+// them by noun.
 func helpCommand() command.Command {
 	return command.Command{
 		Name:    "help",
@@ -30,6 +32,7 @@ how to reach a node on another machine, "output" the formats and languages, and 
 	}
 }
 
+// topics holds the English text of the help pages that are not about a command.
 var topics = map[string]string{
 	"remote": remoteHelp,
 	"exit-codes": `0  done
@@ -133,8 +136,10 @@ func nounHelp(e command.Env, noun string) string {
 		e.Sprintf("`fengsui help %s COMMAND` explains one.\n", noun) + olderNamesNote(e, noun)
 }
 
-// olderNamesNote returns a note that names the former spelling of a renamed command or noun, or "" if there is none.
+// olderNamesNote returns a note with the former name of a renamed command or noun, or "" if there is none. listed is
+// the current name.
 func olderNamesNote(e command.Env, listed string) string {
+	// spellings returns all accepted names, with the former ones first.
 	if older := spellings(listed)[0]; older != listed {
 		return e.Sprintf("\nThe earlier name `%s` works too.\n", older)
 	}
@@ -169,7 +174,8 @@ func commandHelp(e command.Env, c command.Command) string {
 		strings.TrimSpace(c.Name+" "+c.Args), bodyIn(c, e.Lang()))
 }
 
-// printCommandHelp prints the help of one command. If its name is also a noun, it lists that noun's commands.
+// printCommandHelp prints the help of one command, followed by the text in more. If the command's name is also a noun,
+// it also lists that noun's commands.
 func printCommandHelp(e command.Env, c command.Command, more string) error {
 	text := commandHelp(e, c)
 	if others := commandsOf(c.Name); len(others) > 0 {

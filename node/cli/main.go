@@ -25,6 +25,8 @@ func thisBuild() release.Build {
 
 // Main runs one command and returns its exit code. args excludes the program's name.
 func Main(args []string, e command.Env) int {
+	// This program also runs as its own sandboxed child processes. In such a process, one of these Enter functions
+	// takes over and never returns. Otherwise they do nothing.
 	sandbox.Enter()
 	for _, s := range node.Specs() {
 		if s.Enter != nil {
@@ -38,6 +40,7 @@ func Main(args []string, e command.Env) int {
 }
 
 // ownCommands returns the commands that set up a node, run it and manage its accounts. All others belong to modules.
+// The number given to WithOrder is the position of a group of commands in the help.
 func ownCommands() []command.Command {
 	return slices.Concat(
 		command.WithOrder(10, setupCommand(), demoCommand(), nodeInitCommand(), nodeRunCommand(), nodeStatusCommand()),
@@ -50,6 +53,7 @@ func ownCommands() []command.Command {
 			groupRemoveCommand(), roleSetCommand(), roleListCommand(), roleRemoveCommand(),
 			visitorAdmitCommand(), visitorListCommand(), visitorEndCommand(), requestListCommand(),
 			requestShowCommand(),
+			// The arguments are the command's verb, the API's name for the same decision, and the summary.
 			requestDecideCommand("approve", "agree", "approve a request (two-person approval)"),
 			requestDecideCommand("reject", "decline", "reject an approval request")),
 		command.WithOrder(490, benchLedgerCommand(), benchStoreCommand(), apiCommand(), versionCommand(),

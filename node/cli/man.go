@@ -39,7 +39,8 @@ func manCommand() command.Command {
 	}
 }
 
-// manPages returns the man pages for the program, each noun and each command, in the language of e.
+// manPages returns the man pages in the language of e. There is one page for the program, one for each group of
+// commands, such as "alert", and one for each command, such as "alert list".
 func manPages(e command.Env) (map[string]string, error) {
 	t := newCommandTree()
 	t.setSummaries(e.Lang())

@@ -23,6 +23,8 @@ func roleNames(f *command.Flags, roles ...user.Role) string {
 	return cmp.Or(strings.Join(words, f.T(", ")), "-")
 }
 
+// roleSetCommand returns the command "role set". Here and below, the second argument of AtNode describes the command's
+// single positional argument, and is "" if it takes none.
 func roleSetCommand() command.Command {
 	return command.AtNode(command.Command{
 		Name: "role set", Args: "NAME --right RIGHTS [--description TEXT]", Summary: "create or replace a custom role",
@@ -63,7 +65,7 @@ func roleListCommand() command.Command {
 			}
 			return command.PrintAll(f, list.Roles, []string{"name", "rights", "description"},
 				func(r api.RoleRights) []any {
-					rights := make([]string, len(r.Rights)) // as --right takes them
+					rights := make([]string, len(r.Rights)) // not translated, so that they can be passed to --right
 					for i, right := range r.Rights {
 						rights[i] = string(right)
 					}

@@ -24,9 +24,11 @@ import (
 	"fengsui/node/site/migrate"
 )
 
-// supervise runs the program of the node's installed upgrade bundle as a child process. If there is none, it returns
-// upgrade.ErrSwitch, and the caller runs the node in this process. It needs only the data directory, because the
-// configuration may hold keys that this version does not know.
+// supervise runs the program of the node's installed upgrade bundle as a child process. If it does not start such a
+// program, it returns upgrade.ErrSwitch, and the caller runs the node in this process.
+//
+// It does not validate the configuration, which may hold keys that only the bundle's newer version knows. It only peeks
+// at the few settings that it needs, such as the data directory.
 func supervise(
 	ctx context.Context,
 	f *command.Flags,
@@ -39,6 +41,7 @@ func supervise(
 	if err != nil {
 		return err
 	}
+	// Restore the configuration file if it has been destroyed.
 	if err := damagemod.RestoreConfig(path); err != nil {
 		return err
 	}
@@ -52,13 +55,17 @@ func supervise(
 	if cfg.Data == "" {
 		return upgrade.ErrSwitch
 	}
-	// Do the same if this process already has a supervisor and need not supervise an upgrade's trial run itself.
+	// Also run the node in this process if the process already has a supervisor, unless it must supervise a trial
+	// itself. A trial is the first run of a new release, which is rolled back if it fails.
 	if supervised && !mustSuperviseTrial(e, cfg.Data) {
 		return upgrade.ErrSwitch
 	}
+	// Prevent root from running the packaged service's node by hand, which would leave files that the service cannot
+	// open.
 	if err := checkNotPackaged("/", cfg.Data); err != nil {
 		return err
 	}
+	// Fall back to the installed program if the bundle's program is damaged.
 	if err := damagemod.CheckRelease(cfg.Data); err != nil {
 		return err
 	}
@@ -94,7 +101,8 @@ func supervise(
 }
 
 // mustSuperviseTrial reports whether this program, which came in a bundle, has to supervise the next upgrade's trial
-// run itself, because the installed program is too old to notice lost sources and rules.
+// itself. That is so if a trial is pending, and the current supervisor is too old to check that the new release has
+// kept all sources and rules. Newer supervisors set EnvChecksCoverage.
 func mustSuperviseTrial(e command.Env, data string) bool {
 	return e.Getenv(upgrade.EnvChecksCoverage) == "" && upgrade.In(data).HasUnstartedTrial()
 }
@@ -103,6 +111,7 @@ func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	configFlags := command.ConfigFlags{Values: map[string]string{}}
 	configFlags.DeclareSet(f)
+	// The command prints until it is interrupted.
 	f.Stream()
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
@@ -131,6 +140,7 @@ func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 	// There is no supervisor, so this process becomes one below.
 	case e.Getenv(upgrade.EnvRelease) == "":
 	case mustSuperviseTrial(e, data):
+		// ExecTied is like Exec, but the new program still dies with the existing supervisor.
 		execProgram = upgrade.ExecTied
 	default:
 		return command.Exit(upgrade.ExitSwitch)

@@ -116,7 +116,7 @@ func runSetup(ctx context.Context, e command.Env, args []string) error {
 	if err == nil {
 		err = s.finish(ctx, client)
 	}
-	if err != nil && *s.flags.JSON && s.result.RecoveryKey != "" { // it is never shown again
+	if err != nil && *s.flags.JSON && s.result.RecoveryKey != "" { // The JSON result is not printed after an error, and the recovery key can never be shown again.
 		fmt.Fprintf(e.Stderr, "recovery key: %s\n", s.result.RecoveryKey)
 	}
 	if node == nil {
@@ -146,6 +146,7 @@ func (s *setup) parse(args []string) error {
 	f.BoolVar(&s.builtin, "builtin", true, "a new site has built-in detection on")
 	f.BoolVar(&s.yes, "yes", false, "ask nothing")
 	lang := f.String("lang", "", "zh or en")
+	// The command takes no positional arguments.
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
@@ -212,7 +213,8 @@ func (s *setup) initAndStart(ctx context.Context, client *api.Client) (*startedN
 		return nil, err
 	}
 	if isNewNode {
-		// a marker left by a run that ended before it wrote the configuration
+		// The joining marker is a file which shows that the node is waiting to join a parent. Remove a stale marker,
+		// left by a run that ended before it wrote the configuration.
 		_ = os.Remove(filepath.Join(s.data, joiningName))
 		if err := s.promptForSettings(ctx); err != nil {
 			return nil, err
@@ -372,7 +374,7 @@ func (s *setup) initNode(ctx context.Context) error {
 			s.tokenDefaults["site"])
 		args = append(args, "--invite", "-")
 		e.Stderr = s.env.Stderr
-		if !*s.flags.JSON { // print progress in setup's language, although `node init` runs with --json
+		if !*s.flags.JSON { // Begin returns a stderr that carries setup's language, so that progress is printed in that language although `node init` runs with --json.
 			e.Stderr = command.Env{
 				Stderr:  s.env.Stderr,
 				Environ: []string{config.EnvLanguage + "=" + s.localized("zh", "en")},

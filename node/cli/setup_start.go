@@ -36,6 +36,8 @@ const (
 // fillDefaults sets defaults for the values of a new configuration that the user has not given.
 func (s *setup) fillDefaults() (err error) {
 	v := s.values
+	// Without an invitation token, the node starts a new site, which needs a code and a name. trialSite is a
+	// placeholder code that no real site has.
 	if s.token == "" {
 		v["site"], v["node"] = cmp.Or(v["site"], trialSite), cmp.Or(v["node"], "n1")
 		v["name"] = cmp.Or(v["name"], s.defaultName())
@@ -49,6 +51,7 @@ func (s *setup) fillDefaults() (err error) {
 	if at, err := netip.ParseAddrPort(v["listen"]); err == nil && at.Addr().IsUnspecified() && v["advertise"] == "" {
 		v["advertise"] = netip.AddrPortFrom(ownAddress(), at.Port()).String()
 	}
+	// A probe only monitors traffic, so it gets no console.
 	if _, given := v["console.listen"]; !given && v["probe"] != "true" {
 		v["console.listen"], err = freeAddress("tcp", consolePort)
 	}
@@ -144,8 +147,9 @@ func (s *setup) addConsole() error {
 	return errors.Join(err, file.Close())
 }
 
-// unitFor returns the systemd unit that runs the node of a data directory. It returns "" if the package is not
-// installed under the directory root, or has no unit for that data directory.
+// unitFor returns the systemd unit that runs the node of a data directory. root is the root of the file system,
+// normally "/". It returns "" if systemd is not running, the fengsui package is not installed, or the package has no
+// unit for that data directory.
 func unitFor(root, data string) string {
 	exists := func(path string) bool {
 		_, err := os.Stat(filepath.Join(root, path))
@@ -223,7 +227,8 @@ func (n *startedNode) wait() error {
 	return n.err
 }
 
-// start starts the node and waits until it accepts changes. It returns the node if that runs in this process.
+// start starts the node and waits until it accepts changes. It returns a startedNode only in foreground mode, in which
+// the node runs in this process.
 func (s *setup) start(ctx context.Context, client *api.Client) (*startedNode, error) {
 	if s.foreground {
 		s.result.Started = "foreground"
@@ -317,6 +322,7 @@ func (s *setup) printStarted() {
 		r.Stop = "systemctl stop " + unit
 	}
 	switch r.Started {
+	// The node was already running when setup began.
 	case "before":
 		s.printLine("节点 %s/%s 已在运行。停止：%s", "The node %s/%s runs already. To stop it: %s", r.Site, r.Node, r.Stop)
 	case "systemd":
@@ -331,8 +337,8 @@ func (s *setup) printStarted() {
 	}
 }
 
-// joiningName is the file that marks a data directory whose invitation has not been approved yet. Without it, a second
-// run could create a root of trust there.
+// joiningName is the file that marks a data directory whose node is waiting for approval to join by invitation. Without
+// the file, a second run of setup could create a new root of trust in that directory.
 const joiningName = "joining"
 
 // isEnrolled reports whether a node has its certificate.

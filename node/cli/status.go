@@ -29,6 +29,7 @@ func nodeStatusCommand() command.Command {
 func runNodeStatus(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	watch := f.Bool("watch", false, "go on until interrupted")
+	// With --watch, the command prints until it is interrupted.
 	f.Stream("watch")
 	c, err := f.ParseAndDial(args, 0, 0, "")
 	if err != nil {
@@ -50,8 +51,9 @@ func runNodeStatus(ctx context.Context, e command.Env, args []string) error {
 	return show(e.Stdout)
 }
 
-// alertsLine formats the alert counters. Alerts can be spooled to disk even when the site has a leader, for example if
-// its disk is full.
+// alertsLine formats the alert counters. "folded" counts the repeats that were aggregated, and "shed" counts the alerts
+// that were dropped. Spooled alerts wait on disk, usually because the site has no quorum. They can also be spooled
+// while the site has a leader, for example if its disk is full, and the line then does not mention the quorum.
 func alertsLine(e command.Env, s api.Status) string {
 	p := s.Pipeline
 	disk := e.T("on disk without quorum")
@@ -79,6 +81,7 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 		"key", e.Sprintf("%s, certificate until %s", s.Certificate.Fingerprint,
 			command.FormatTime(s.Certificate.NotAfter)),
 	}
+	// The current root certificate comes first, followed by earlier ones that are still trusted.
 	for i, r := range s.Roots {
 		name := "root"
 		if i > 0 {
@@ -125,6 +128,7 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	lines = append(lines, "history", historyLine(e, s.History))
 	lines = append(lines, eventLines(e, s.Events)...)
 	lines = append(lines, limitLines(e, s.Limits)...)
+	// Share lists the external targets to which the node forwards data.
 	for _, t := range s.Share {
 		lines = append(lines,
 			"shared",
@@ -134,6 +138,8 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	if err := command.PrintPairs(w, append(lines, loadLines(e, s)...)...); err != nil {
 		return err
 	}
+	// One table lists the cluster members, the capture sources and the log inputs. Its headings describe only the
+	// members, and its empty first column indents the rows.
 	t := terminal.NewTable("", "member", "address", "votes", "alive", "leads")
 	for _, n := range s.Cluster.Nodes {
 		t.Row(" ", n.Name, n.Addr, command.YesNo(n.Voter), command.YesNo(n.Alive), command.YesNo(n.Leader))
@@ -199,7 +205,8 @@ func historyLine(e command.Env, h api.HistoryStatus) string {
 		line += e.Sprintf(", %d still to be fetched", h.Missing)
 	}
 	for _, p := range h.Parts {
-		// This site's part of the history is over its share of the quota, so the site was told to wait.
+		// p is the part of the history that comes from the site p.Site. Waits is set if that part exceeds its share of
+		// the quota, so that p.Site was told to wait before sending more.
 		if p.Waits {
 			line += e.Sprintf("; %s has %d MB of it, its share is %d MB: it was told to wait", p.Site, p.Bytes>>20,
 				p.Share>>20)

@@ -8,15 +8,17 @@ import (
 	"fengsui/node/module/command"
 )
 
-// limitLines formats the size of the observation store, and other limits once they are nearly reached or have caused
-// losses. Caches are skipped, because they are full by design.
+// limitLines returns the status lines for the node's limits, as alternating labels and texts for command.PrintPairs. It
+// shows the size of the observation store, which holds observed data outside the ledger. It shows other limits only if
+// they are nearly reached or have caused losses. Caches are skipped, because they are full by design.
 func limitLines(e command.Env, list []api.LimitStatus) (out []any) {
 	settable := limits.Settable()
 	for _, l := range list {
 		if slices.ContainsFunc(settable[:], func(row limits.Limit) bool { return row.Key == l.Key && row.Cache }) {
 			continue
 		}
-		// The observation store's limit for this site is always shown, and that for the sites below once it is in use.
+		// The observation store has two limits. The limit for this site's observations is always shown. The limit for
+		// those of the sites below is shown once there are any.
 		label := "limit"
 		isOwnObservations := l.Key == settable[limits.Observations].Key
 		hasObservationsBelow := l.Key == settable[limits.ObservationsBelow].Key && l.Used > 0

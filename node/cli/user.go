@@ -33,8 +33,12 @@ officer: system, security, duty and analyst in one account, which the compliance
 			unit := f.String("unit", "", "where they work")
 			phone := f.String("phone", "", "where they can be reached")
 			until := f.String("until", "", "last day of the account")
+			// --sole is for a site with a single staff member. The account gets the system, security, duty and analyst
+			// roles.
 			soleOfficer := f.Bool("sole", false, "the site's only officer")
 			printLink := f.Bool("link", false, "print an address that opens the account once")
+			// The numbers are the minimum and maximum count of positional arguments, and the text describes them in a
+			// usage error.
 			if err := f.ParseArgs(args, 1, 1, "one name to log in with"); err != nil {
 				return err
 			}
@@ -87,8 +91,9 @@ func printPassword(f *command.Flags, p api.FirstPassword) error {
 	return err
 }
 
-// addWithLink creates an account and prints its login link. Without a console the link would not work, so no account is
-// created. The exception is --json, where the calling program gets only the link's secret and builds the URL itself.
+// addWithLink creates an account and prints its one-time login link. If the node has no web console, the link would not
+// work, so no account is created. With --json no console is needed, because the calling program gets only the link's
+// secret and builds the URL itself.
 func addWithLink(ctx context.Context, f *command.Flags, c *api.Client, user api.NewUser) error {
 	st, err := c.Status(ctx)
 	if err != nil {
