@@ -21,8 +21,8 @@ func (s *scenario) createCases(ctx context.Context, sites []trafficSite) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	c := s.lab.Site(county)[0].Client()
-	past, err := createClosedIncident(ctx, c)
-	s.closedIncident = past.Number
+	closedIncident, err := createClosedIncident(ctx, c)
+	s.closedIncident = closedIncident.Number
 	if err := errors.Join(err, createBreachIncident(ctx, c), createTickets(ctx, c),
 		s.issueWarning(ctx, sites)); err != nil {
 		return fmt.Errorf("create the demo's cases: %w", err)
@@ -60,7 +60,7 @@ func phoneReport(office, caller, answeredBy string, at time.Time) cases.Entry {
 // createClosedIncident creates a closed incident in which one telephone report was late.
 func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error) {
 	ago := func(minutes time.Duration) time.Time { return time.Now().Add(-minutes * time.Minute) }
-	form := formFields{"form": "事件信息报告"}
+	reportForm := formFields{"form": "事件信息报告"}
 	return openCaseWithEntries(ctx, c,
 		cases.Opening{
 			Kind:     cases.KindIncident,
@@ -79,10 +79,10 @@ func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error
 		cases.Entry{What: "核实", At: ago(48), Attrs: formFields{"class": "失陷主机事件", "系统损失": "较小"}},
 		phoneReport("县委网信办", "许静", "周敏", ago(45)), phoneReport("县政府", "刘建国", "周敏", ago(37)),
 		phoneReport("县委办公室", "黄伟", "梁海燕", ago(22)),
-		cases.Entry{What: cases.DocumentApproved, DecidedBy: "许静", Attrs: form}, cases.Entry{
+		cases.Entry{What: cases.DocumentApproved, DecidedBy: "许静", Attrs: reportForm}, cases.Entry{
 			What:      cases.DocumentApproved,
 			DecidedBy: "刘建国",
-			Attrs:     form,
+			Attrs:     reportForm,
 		},
 		cases.Entry{What: "报告", By: "县政府", DecidedBy: "刘建国", Attrs: formFields{"via": "书面"}},
 		cases.Entry{What: "报告", By: "县委办公室", DecidedBy: "黄伟", Attrs: formFields{"via": "书面"}},

@@ -36,14 +36,14 @@ type Lab struct {
 	Nodes  []*Node
 	Relays map[string]*faultnet.Relay // by site code: the relay between the site and its parent
 
-	binary     string
-	environ    []string
-	seed       uint64
-	lastPort   int // offset of the last port assigned
-	spawner    *spawner
-	wg         sync.WaitGroup
-	small      bool
-	stopRelays []context.CancelFunc
+	binary         string
+	environ        []string
+	seed           uint64
+	lastPort       int // offset of the last port assigned
+	spawner        *spawner
+	wg             sync.WaitGroup
+	oneNodePerSite bool
+	stopRelays     []context.CancelFunc
 
 	failed   chan struct{}
 	failOnce sync.Once
@@ -74,15 +74,15 @@ func NewLab(c LabConfig) (*Lab, error) {
 			os.Remove(dir))
 	}
 	return &Lab{
-		Dir:      dir,
-		Relays:   map[string]*faultnet.Relay{},
-		binary:   c.Binary,
-		environ:  c.Environ,
-		seed:     c.Seed,
-		lastPort: rand.N(portCount),
-		small:    c.Small,
-		spawner:  newSpawner(),
-		failed:   make(chan struct{}),
+		Dir:            dir,
+		Relays:         map[string]*faultnet.Relay{},
+		binary:         c.Binary,
+		environ:        c.Environ,
+		seed:           c.Seed,
+		lastPort:       rand.N(portCount),
+		oneNodePerSite: c.Small,
+		spawner:        newSpawner(),
+		failed:         make(chan struct{}),
 	}, nil
 }
 

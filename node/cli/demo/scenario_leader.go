@@ -11,12 +11,12 @@ import (
 func (s *scenario) killLeader(ctx context.Context) error {
 	s.out.beginStep("leader", "折", "The province's leader is killed in the middle of a burst", "折将：省级主节点被杀，不丢不重")
 	passes := min(maxBurstPasses, minBurstAlerts/max(1, s.alertsPerPass)+1)
-	before, _ := s.watcher.count(tierProvince)
+	countBefore, _ := s.watcher.count(tierProvince)
 	began := time.Now()
 	burst := make(chan error, 1)
 	go func() { _, err := s.replay(ctx, passes, 0); burst <- err }() // waited for below
 	// Let a quarter of the burst arrive before killing the leader.
-	err := s.watcher.wait(ctx, tierProvince, before+max(1, passes*s.alertsPerPass/4))
+	err := s.watcher.wait(ctx, tierProvince, countBefore+max(1, passes*s.alertsPerPass/4))
 	if err != nil {
 		return errors.Join(fmt.Errorf("wait for the burst to reach the province: %w", err), <-burst)
 	}
@@ -33,27 +33,27 @@ func (s *scenario) killLeader(ctx context.Context) error {
 	if err != nil {
 		return errors.Join(err, <-burst)
 	}
-	elected := time.Since(killed)
+	electionTime := time.Since(killed)
 	s.out.row(leader.ID(),
-		fmt.Sprintf("killed (-9) with %d of the burst's alerts at the province", countAtKill-before), "")
-	s.out.row(next.ID(), "leads after", formatDuration(elected))
+		fmt.Sprintf("killed (-9) with %d of the burst's alerts at the province", countAtKill-countBefore), "")
+	s.out.row(next.ID(), "leads after", formatDuration(electionTime))
 	if err := s.watcher.wait(ctx, tierProvince, countAtKill+1); err != nil {
 		return errors.Join(fmt.Errorf("wait for records after the election: %w", err), <-burst)
 	}
 	if err := <-burst; err != nil {
 		return err
 	}
-	diff, err := s.awaitEqualLedgers(ctx)
+	ledgers, err := s.awaitEqualLedgers(ctx)
 	if err != nil {
 		return err
 	}
 	burstTime := time.Since(began)
-	burstAlerts := diff.province - before
+	burstAlerts := ledgers.province - countBefore
 	s.out.row(fmt.Sprintf("%d alerts", burstAlerts),
 		fmt.Sprintf("raised and carried up two tiers through it: %.0f a second",
 			float64(burstAlerts)/burstTime.Seconds()),
 		formatDuration(burstTime))
-	s.printLedgersEqual(diff)
+	s.printLedgersEqual(ledgers)
 	if burstAlerts < minBurstAlerts && passes < maxBurstPasses {
 		return fmt.Errorf("the burst was %d alerts, want %d", burstAlerts, minBurstAlerts)
 	}
@@ -63,7 +63,7 @@ func (s *scenario) killLeader(ctx context.Context) error {
 	}
 	err = poll(ctx, func() (bool, error) {
 		ids, err := s.countyAlertIDs(ctx, leader)
-		return len(ids) == diff.province, err
+		return len(ids) == ledgers.province, err
 	})
 	if err != nil {
 		return fmt.Errorf("wait until %s has caught up: %w", leader.ID(), err)
@@ -73,13 +73,13 @@ func (s *scenario) killLeader(ctx context.Context) error {
 	s.out.endStep(map[string]any{
 		"killed":      leader.ID(),
 		"leads":       next.ID(),
-		"election_ms": ms(elected),
+		"election_ms": ms(electionTime),
 		"burst":       burstAlerts,
 		"burst_ms":    ms(burstTime),
 		"rejoin_ms":   ms(catchUpTime),
-		"county":      diff.county,
-		"city":        diff.city,
-		"province":    diff.province,
+		"county":      ledgers.county,
+		"city":        ledgers.city,
+		"province":    ledgers.province,
 	})
 	return nil
 }
@@ -112,7 +112,7 @@ func (s *scenario) leaderOf(ctx context.Context, site string, exclude *Node) (*N
 // checkReconciliation checks that the ledgers are equal and that the counts of every stream add up.
 func (s *scenario) checkReconciliation(ctx context.Context) error {
 	s.out.beginStep("account", "账", "The books are closed", "对账：产生 = 已上报 + 待上报")
-	diff, err := s.awaitEqualLedgers(ctx)
+	ledgers, err := s.awaitEqualLedgers(ctx)
 	if err != nil {
 		return err
 	}
@@ -161,12 +161,12 @@ func (s *scenario) checkReconciliation(ctx context.Context) error {
 			fmt.Sprintf("produced %d = delivered %d + pending 0", s.reconciledAlerts, s.reconciledAlerts),
 			"balanced")
 	}
-	s.printLedgersEqual(diff)
-	s.summary.Detected = diff.county
-	s.summary.City = diff.city
-	s.summary.Province = diff.province
-	s.summary.Lost = diff.lost
-	s.summary.Duplicated = diff.duplicated
+	s.printLedgersEqual(ledgers)
+	s.summary.Detected = ledgers.county
+	s.summary.City = ledgers.city
+	s.summary.Province = ledgers.province
+	s.summary.Lost = ledgers.lost
+	s.summary.Duplicated = ledgers.duplicated
 	s.out.endStep(map[string]any{"lanes": streams})
 	s.out.printSummary(s.summary.Balance, s.summary)
 	return nil

@@ -32,13 +32,13 @@ func cities() (codes []string) {
 
 // counties returns the county codes of the first ofCities cities: the first county of each city, then the second of
 // each, and so on.
-func counties(ofCities int) (codes []string) {
-	lines := strings.Split(guangdong, "\n")[:ofCities]
-	for rank, more := 1, true; more; rank++ {
+func counties(cityCount int) (codes []string) {
+	lines := strings.Split(guangdong, "\n")[:cityCount]
+	for column, more := 1, true; more; column++ {
 		more = false
 		for _, line := range lines {
-			if sites := strings.Fields(line); rank < len(sites) {
-				codes = append(codes, sites[rank][:codeDigits])
+			if sites := strings.Fields(line); column < len(sites) {
+				codes = append(codes, sites[column][:codeDigits])
 				more = true
 			}
 		}

@@ -157,9 +157,9 @@ func importDirectory(ctx context.Context, c *api.Client, code string, linkRoleAc
 // the current shift.
 func setUpRoster(ctx context.Context, c *api.Client) error {
 	// Each of turns is the comma-separated rotation of persons for one post, in the order of duty.Posts.
-	shift := func(name, start string, turns ...string) duty.Shift {
+	shift := func(name, start string, rotations ...string) duty.Shift {
 		s := duty.Shift{Name: name, Start: start}
-		for i, persons := range turns {
+		for i, persons := range rotations {
 			s.Assignments = append(s.Assignments, duty.Assignment{
 				Post:    duty.Posts()[i],
 				Persons: strings.Split(persons, ","),

@@ -31,7 +31,7 @@ func (l *Lab) BuildTree(ctx context.Context) (map[string]time.Duration, error) {
 		{county, []string{"n1"}},
 		{siblingCounty, []string{"n1"}},
 	} {
-		if l.small {
+		if l.oneNodePerSite {
 			site.names = site.names[:1]
 		}
 		if _, err := l.ReserveNodes(site.code, site.names...); err != nil {
@@ -159,16 +159,16 @@ func (l *Lab) accessLog() string { return filepath.Join(l.Dir, "access.log") }
 // and for syslog.
 func (l *Lab) writeSiteConfig(n *Node) error {
 	site := day.New(n.Site, siteName(n.Site), 0)
-	more := "\nzones_file: zones.txt\nassets_file: assets.txt\n"
+	extraConfig := "\nzones_file: zones.txt\nassets_file: assets.txt\n"
 	if n.Site == county {
-		more += fmt.Sprintf("inputs:\n  - {type: file, name: web, paths: [%q], pack: nginx, every: 50ms}\n",
+		extraConfig += fmt.Sprintf("inputs:\n  - {type: file, name: web, paths: [%q], pack: nginx, every: 50ms}\n",
 			l.accessLog())
-		more += "  - {type: syslog, name: hosts, listen: '127.0.0.1:0', protocol: tcp}\n"
+		extraConfig += "  - {type: syslog, name: hosts, listen: '127.0.0.1:0', protocol: tcp}\n"
 	}
 	return errors.Join(
 		appendTo(filepath.Join(n.Data, "zones.txt"), site.Zones()),
 		appendTo(filepath.Join(n.Data, "assets.txt"), site.Assets()),
-		appendTo(filepath.Join(n.Data, config.FileName), []byte(more)),
+		appendTo(filepath.Join(n.Data, config.FileName), []byte(extraConfig)),
 	)
 }
 
