@@ -44,9 +44,11 @@ func openCaseWithEntries(
 	return v, nil
 }
 
-// phoneReport returns a case entry for a report by telephone from caller, at office, to answeredBy. In an entry, What
-// is the event of the emergency plan, By is the role in which it was done, and DecidedBy is the person on whose behalf
-// it is recorded. The plan names its events and fields in Chinese.
+// phoneReport returns a case entry that records a report by telephone. caller made the call for office, and answeredBy
+// answered it. A zero time means now.
+//
+// In an entry, What is an event of the emergency plan, By is the role that acted, and DecidedBy is the person on whose
+// behalf the entry is recorded. The plan names its events and fields in Chinese.
 func phoneReport(office, caller, answeredBy string, at time.Time) cases.Entry {
 	return cases.Entry{
 		What:      "报告",
@@ -102,6 +104,7 @@ func createBreachIncident(ctx context.Context, c *api.Client) error {
 		return err
 	}
 	shell := found.Groups[0]
+	// member returns an entry that adds a person to the incident's response team.
 	member := func(duty, name, office, phone string) cases.Entry {
 		return cases.Entry{
 			What:  cases.MemberJoined,
@@ -122,7 +125,8 @@ func createBreachIncident(ctx context.Context, c *api.Client) error {
 	return err
 }
 
-// createTickets creates three tickets: one closed, one awaiting a retest, and one that failed its retest.
+// createTickets creates three tickets: one closed, one awaiting a retest, and one that failed its retest. A ticket's
+// severity ranges from 1 (critical) to 4 (low).
 func createTickets(ctx context.Context, c *api.Client) error {
 	ticket := func(address string, severity int, title, description, impact string, tasks ...string) cases.Opening {
 		return cases.Opening{
@@ -155,7 +159,8 @@ func createTickets(ctx context.Context, c *api.Client) error {
 	return errors.Join(closedErr, waitingErr, failedErr)
 }
 
-// issueWarning issues a warning from the province, which every second site confirms.
+// issueWarning opens an orange-level warning at the province and issues it (发布预警). Every second site then confirms that
+// it has received the warning (确认收到).
 func (s *scenario) issueWarning(ctx context.Context, sites []trafficSite) error {
 	v, err := openCaseWithEntries(ctx, s.lab.RunningNode(province).Client(),
 		cases.Opening{

@@ -20,8 +20,8 @@ func (s *scenario) createAdmin(ctx context.Context) (string, error) {
 	})
 }
 
-// roleAccounts returns one account for each role. The accounts of the duty room and of the unit belong to persons in
-// the directory.
+// roleAccounts returns one account for each role. The duty officer's account and the account of a unit (a monitored
+// organisation) belong to persons in the demo's contact directory.
 func roleAccounts() []api.NewUser {
 	account := func(role user.Role, name, full string, groups ...string) api.NewUser {
 		return api.NewUser{Name: name, FullName: full, Roles: []user.Role{role}, Groups: groups}
@@ -48,7 +48,8 @@ func withAccounts(persons string) string {
 	return strings.Join(rows, "\n")
 }
 
-// createRoleAccounts creates an account for each role, and returns their one-time login URLs.
+// createRoleAccounts creates an account for each role, and returns their one-time login URLs. It creates none with the
+// option Bare, which omits most sample data.
 func (s *scenario) createRoleAccounts(ctx context.Context) (links map[user.Role]string, err error) {
 	links = map[user.Role]string{}
 	if s.opts.Bare {
@@ -103,6 +104,7 @@ func (s *scenario) printInstructions(adminURL string, roleURLs map[user.Role]str
 		s.out.write("\n  " + s.out.style.Bold(bold) + "  " + s.out.style.Dim(dim) + "\n")
 	}
 	heading("Still running", "the sites have an ordinary day now. In a second terminal try:")
+	// Each pair is a command and the site at which to run it.
 	for _, c := range [][2]string{
 		{"topology show", province},
 		{"alert tail", province},

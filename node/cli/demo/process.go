@@ -26,7 +26,8 @@ const (
 	logTailBytes = 16 << 10         // bytes read from the log's end to find those lines
 )
 
-// Node is one node of the lab: its data directory, and its process while it runs.
+// Node is one node of the lab, the set of local processes that the demo runs. It has a data directory and, while it
+// runs, a process.
 type Node struct {
 	Site, Name string // such as 440106 and n1
 	Data       string // data directory
@@ -36,7 +37,7 @@ type Node struct {
 	spawner *spawner // starts its processes; the lab's, unless the node has a network namespace of its own
 	client  *api.Client
 	logPath string
-	userns  bool // start in a user namespace of its own, for the right to make a network namespace
+	userns  bool // start in a new user namespace, which grants the right to create a network namespace
 
 	mu      sync.Mutex
 	running *nodeProcess // nil while it does not run
@@ -175,8 +176,8 @@ func (n *Node) watch(proc *nodeProcess, out io.Reader) {
 	}
 }
 
-// signal sends sig to the process. expectExit marks the process's exit as intended. It returns the signalled process,
-// or nil if none is running.
+// signal sends sig to the process. If expectExit is set, the exit that follows is not reported as a failure. signal
+// returns the signalled process, or nil if none is running.
 func (n *Node) signal(sig os.Signal, expectExit bool) (*nodeProcess, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

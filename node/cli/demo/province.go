@@ -19,7 +19,7 @@ import (
 const (
 	queryDeadline = 5 * time.Second
 	idleDuration  = 10 * time.Second         // five heartbeats
-	smallReserve  = "limits.free_disk=16MiB" // the default reserves of 144 sites would take 18 GB of one disk
+	smallReserve  = "limits.free_disk=16MiB" // the default free-disk reserves of 144 sites would take 18 GB of one disk
 	killOneIn     = 12                       // the demo kills one county in this many: ten of 122
 )
 
@@ -52,6 +52,7 @@ func (s *scenario) provinceSteps() []step {
 			const extraTimePerCounty = 3 * time.Second
 			ctx, cancel := context.WithTimeout(ctx, stepTimeout+time.Duration(s.opts.Shape.Counties)*extraTimePerCounty)
 			defer cancel()
+			// proportional is the PSS: resident memory, with shared pages counted once.
 			p.peakMemory = max(p.peakMemory, measureUsage(s.lab.Nodes...).proportional)
 			return st.run(ctx)
 		}
@@ -300,6 +301,7 @@ func (p *provinceScenario) reconcile(ctx context.Context) error {
 		"memory_mb": p.peakMemory >> 20,
 		"total_ms":  ms(time.Since(p.began)),
 	})
+	// b is both the text summary and the JSON summary.
 	p.out.printSummary(b, b)
 	return nil
 }

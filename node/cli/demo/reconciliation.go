@@ -9,19 +9,21 @@ import (
 	"fengsui/node/api"
 )
 
-// Balance counts how many of the alerts that counties detected arrived at the sites above.
+// Balance counts how many of the alerts that counties detected arrived at the sites above. The demo's sites form a tree
+// of one province, its cities and their counties.
 type Balance struct {
 	Detected   int `json:"detected"`
-	City       int `json:"city"` // of those, in the ledgers of their cities
+	City       int `json:"city"` // how many of the detected alerts the counties' parent cities hold
 	Province   int `json:"province"`
 	Lost       int `json:"lost"`
 	Duplicated int `json:"duplicated"`
 }
 
-// reconciler counts the alerts that each site has raised, and compares the ledgers with those counts.
+// reconciler counts the alerts that each site has raised, and compares those counts with the sites' ledgers (their
+// replicated stores of alerts).
 type reconciler struct {
 	lab   *Lab
-	moved map[string]string // parent city of each county that has moved from the city in its code
+	moved map[string]string // by county: its new parent city, if that is no longer the city that its site code implies
 
 	mu     sync.Mutex
 	raised map[string]int // by site
@@ -29,6 +31,7 @@ type reconciler struct {
 
 // replay replays a capture at a node and counts its alerts.
 func (re *reconciler) replay(ctx context.Context, n *Node, pcap string) error {
+	// Rebase shifts the packet times so that the capture starts now.
 	r, err := n.replay(ctx, api.ReplayRequest{Path: pcap, Rebase: true})
 	re.mu.Lock()
 	defer re.mu.Unlock()
@@ -77,6 +80,7 @@ func (n *Node) awaitDelivered(ctx context.Context) (map[string][]api.AlertID, er
 			return false, err
 		}
 		for _, l := range b.Streams {
+			// Alerts travel in two classes of record streams. Pending counts the records that are not acknowledged yet.
 			if l.Pending > 0 && (l.Class == "alert" || l.Class == "alarm") {
 				return false, nil
 			}

@@ -29,12 +29,12 @@ type Options struct {
 	Program string   // program name shown in the suggested commands
 	Binary  string   // the program to start; "" = this one
 	Environ []string // added to every child's environment
-	Seed    uint64   // random seed of the relays
+	Seed    uint64   // random seed of the relays, which simulate the links between the sites
 
 	Stdin          io.Reader // commands in interactive mode, one per line; may be nil
 	Stdout, Stderr io.Writer
 	Getenv         func(string) string
-	OnLab          func(*Lab) // if set, called once with the lab before any node starts; for tests
+	OnLab          func(*Lab) // for tests; called once with the Lab (the set of node processes) before any starts
 }
 
 // StepError reports which step of the scenario failed.
@@ -101,6 +101,8 @@ func Run(ctx context.Context, o Options) (err error) {
 		}
 	}()
 	s := &scenario{opts: o, lab: l, out: newPrinter(o.Stdout, o.JSON, o.Getenv), watcher: newWatcher()}
+	// Deferred calls run in reverse order, so the second cancel below stops the background goroutines before this waits
+	// for them.
 	defer s.wg.Wait() // the alert tails end with ctx
 	defer cancel(nil)
 	if err := s.prepare(); err != nil {

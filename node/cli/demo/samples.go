@@ -16,8 +16,9 @@ import (
 	"fengsui/node/api"
 )
 
-// sampleLoader fills the pages of the province's console that the simulated traffic and cases leave empty. It uses only
-// the API, and every target that is scanned, checked or sent commands is one of the demo's own servers on loopback.
+// sampleLoader loads sample data for those console pages that the simulated traffic and cases leave empty. The demo
+// runs a tree of sites, and the console is that of the province site. The loader uses only the API. Every target that
+// it scans, checks or sends commands to is one of the demo's own servers on loopback.
 type sampleLoader struct {
 	lab                      *Lab
 	provinceNode, countyNode *Node
@@ -31,7 +32,8 @@ type sampleLoader struct {
 const maxConcurrentSamples = 4
 
 // startSamples loads the sample data in the background, and sends the outcome once on the returned channel. If one part
-// fails, the other parts and the demo continue.
+// fails, the other parts and the demo continue. With the Bare option, no sample data is loaded and nothing is sent on
+// the channel.
 func (s *scenario) startSamples(demoCtx context.Context) <-chan error {
 	done := make(chan error, 1)
 	if s.opts.Bare {

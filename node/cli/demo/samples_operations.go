@@ -33,7 +33,8 @@ import (
 	"fengsui/node/soc/triage/triagemod"
 )
 
-// provinceDay returns the generator of the province's simulated traffic, with 6 events in its peak hour.
+// provinceDay returns the generator of the province's simulated traffic, with about 6 scans or attacks in its peak
+// hour.
 func provinceDay() *day.Site { return day.New(province, "省", 6) }
 
 // province gives the province its own network: assets in a cloud, a day of traffic and logs, a scanner's report, and
@@ -75,7 +76,8 @@ func (s *sampleLoader) province(ctx context.Context) error {
 		s.business(ctx), remediate(ctx, c), remediate(ctx, s.countyNode.Client()))
 }
 
-// remediate sends the vulnerabilities of a site's portal to its unit, and fixes the two least urgent of the others.
+// remediate works on the vulnerabilities from a site's Nessus scan. It opens a ticket for those of the unit
+// (organisation) that runs the portal, and marks the two least urgent of the others as fixed.
 func remediate(ctx context.Context, c *api.Client) error {
 	st, err := c.Status(ctx)
 	if err != nil {
@@ -142,7 +144,7 @@ func (s *sampleLoader) intelligence(ctx context.Context) error {
 const log4shell = `{"title": "Log4j 远程执行代码漏洞", "indicators": ["198.51.100.88"], "flaws": [{"id": "CVE-2021-44228", "title_zh": "Log4j 远程执行代码",
 "severity": "critical", "exploited": true, "solution": "升级到 2.17.1", "affects": [{"product": "log4j", "from": "2.0", "before": "2.15.0"}]}]}`
 
-// rules issues a warning package, and switches one rule off.
+// rules issues a vulnerability catalog that warns of Log4Shell, and switches one detection rule off.
 func (s *sampleLoader) rules(ctx context.Context) error {
 	c := s.provinceNode.Client()
 	return errors.Join(
@@ -199,8 +201,8 @@ func (s *sampleLoader) risks(ctx context.Context) error {
 	)
 }
 
-// registers adds entries to the records of intelligence, meetings and training. It also plans a key period (a time of
-// heightened protection) that has not begun.
+// registers adds one entry each to the registers (the record books that the emergency plan requires) of intelligence,
+// meetings and training. It also schedules a future period of heightened protection, which is opened as a case.
 func (s *sampleLoader) registers(ctx context.Context) error {
 	c := s.provinceNode.Client()
 	today := time.Now().In(stats.Beijing())
@@ -224,8 +226,8 @@ func (s *sampleLoader) registers(ctx context.Context) error {
 	return errors.Join(append(errs, errorOnly(casesmod.OpenCase.Call(ctx, c, api.BodyOf(period))))...)
 }
 
-// triage closes the county's alert groups for scans, and takes the other non-urgent groups for handling. The urgent
-// groups are left for the user.
+// triage closes the county's alert groups for scans, and claims the other non-urgent groups for handling. The urgent
+// groups, of levels 1 and 2, are left for the user.
 func (s *sampleLoader) triage(ctx context.Context) error {
 	c := s.countyNode.Client()
 	list, err := triagemod.AlertGroups.Call(ctx, c, triage.Query{Filter: triage.Filter{

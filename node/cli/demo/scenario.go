@@ -9,7 +9,8 @@ import (
 	"fengsui/node/api"
 )
 
-// scenario holds the state of one run of the demo.
+// scenario holds the state of one run of the demo. The demo runs a tree of sites with three tiers: a province, a city
+// below it, and counties below the city. A tail is a live subscription to a site's alerts.
 type scenario struct {
 	opts    Options
 	lab     *Lab
@@ -23,8 +24,9 @@ type scenario struct {
 	raised        uint64 // alert records that the replays wrote to the county's ledger
 	alertsPerPass int    // alert records from one replay of the capture
 
-	blocked []string // entries blocked in the county's kernel, as read back
-	// reconciledAlerts is the number of the county's alert records in the latest reconciliation of a site's streams.
+	blocked []string // entries of the county's kernel block list, as read back from it
+	// reconciledAlerts is the number of the county's alert records that the latest reconciliation found. A
+	// reconciliation checks that a site holds all the records that their origin has written.
 	reconciledAlerts uint64
 
 	closedIncident string // case number of the county's closed incident
@@ -39,6 +41,7 @@ type step struct {
 
 // steps returns the steps that the options select. demoCtx lasts for the whole demo, unlike the context of a step.
 func (s *scenario) steps(demoCtx context.Context) []step {
+	// A Shape gives the number of cities and counties, and selects the scenario for a whole province.
 	if s.opts.Shape != (Shape{}) {
 		return s.provinceSteps()
 	}
@@ -119,6 +122,7 @@ func (s *scenario) startTails(demoCtx, ctx context.Context) error {
 func (s *scenario) replay(ctx context.Context, passes int, speed float64) (int, error) {
 	total := 0
 	for range passes {
+		// Rebase shifts the packet times so that the capture begins now.
 		r, err := s.lab.Site(county)[0].replay(ctx, api.ReplayRequest{Path: s.pcap, Speed: speed, Rebase: true})
 		if err != nil {
 			return total, err

@@ -21,14 +21,17 @@ const (
 
 // alerts replays the traffic at the county and follows the alerts to city and province.
 func (s *scenario) alerts(ctx context.Context) error {
+	// The arguments are the step's ID, the character that serves as its icon, and its title in English and Chinese.
 	s.out.beginStep("alerts", "烽", "Attacks in a county's traffic; the province knows", "烽火传警：县区发现，省市即知")
 	speed := float64(replaySpeed)
 	if s.opts.Pcap != "" {
+		// A speed of 0 replays as fast as possible.
 		speed = 0
 	}
 	printerDone := make(chan struct{})
 	printCtx, stop := context.WithCancel(ctx)
 	go func() { defer close(printerDone); s.printAlerts(printCtx) }() // stopped and waited for below
+	// Replay the capture once. n is the number of alerts that it raised.
 	n, err := s.replay(ctx, 1, speed)
 	if err == nil && n == 0 {
 		err = errors.New("no alert: the rules match nothing in the capture")
@@ -165,6 +168,7 @@ func (s *scenario) queryWhileCut(ctx context.Context) ([]api.SiteAnswer, error) 
 	}
 	what := strings.Join(parts, " · ")
 	s.out.row("query the subtree", what, formatDuration(r.Elapsed))
+	// Of the demo's four sites, the county that is cut off must be offline, and the other three must answer.
 	if r.Complete || s.summary.Query.Offline != 1 || s.summary.Query.Answered != 3 {
 		return nil, fmt.Errorf("query the subtree: %d answered, %d offline, complete %v; want 3, 1, false",
 			s.summary.Query.Answered, s.summary.Query.Offline, r.Complete)

@@ -23,7 +23,8 @@ const indicatorIP = "198.19.77.7"
 // shareIndicator shows that an indicator from one county raises an alert in a county of another city.
 func (s *scenario) shareIndicator(ctx context.Context) error {
 	s.out.beginStep("intel", "报", "One county's finding protects a county of another city", "情报上报：一县发现，全省设防")
-	// These are the second city and its first county.
+	// counties(2) lists the counties of the first two cities in turns, so index 1 is the first county of the second
+	// city.
 	otherCity, otherCounty := cities()[1], counties(2)[1]
 	for _, code := range []string{otherCity, otherCounty} {
 		if err := s.lab.addSite(ctx, code); err != nil {
@@ -33,6 +34,8 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 	s.out.row(siteLabel(otherCounty), "joins under "+siteLabel(otherCity), formatDuration(time.Since(s.out.stepStart)))
 	top := s.lab.RunningNode(province)
 	otherCountyNode := s.lab.Site(otherCounty)[0]
+	// The province adopts an indicator once two independent sites report it, or as soon as the trusted county does. The
+	// constant county is the site code of the scenario's main county.
 	if _, err := threatintelmod.SetSharingRules.Call(ctx, top.Client(), api.BodyOf(sharing.SharingRules{
 		Sites:   2,
 		Trusted: []string{county},
@@ -40,6 +43,7 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 		return fmt.Errorf("set the province's indicator sharing rules: %w", err)
 	}
 	began := time.Now()
+	// The trusted county adds the indicator, named "web shell controller", and shares it with the sites above.
 	finding := threatintel.Decision{
 		Act:   threatintel.Add,
 		Share: true,
@@ -69,6 +73,7 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 	if err := os.WriteFile(pcap, c.Pcap(binary.LittleEndian, false /* nanosecond timestamps */), 0o600); err != nil {
 		return fmt.Errorf("prepare the attacker's traffic: %w", err)
 	}
+	// Rebase shifts the packet times so that the connection happens now.
 	r, err := otherCountyNode.replay(ctx, api.ReplayRequest{Path: pcap, Rebase: true})
 	if err != nil {
 		return err

@@ -7,14 +7,16 @@ import (
 	"time"
 )
 
-// killLeader kills the province's leader in the middle of a burst of alerts.
+// killLeader kills the leader node of the province, the top one of the demo's three tiers, in the middle of a burst of
+// alerts. It then checks that all the county's alerts arrive, and that the restarted node catches up.
 func (s *scenario) killLeader(ctx context.Context) error {
 	s.out.beginStep("leader", "折", "The province's leader is killed in the middle of a burst", "折将：省级主节点被杀，不丢不重")
+	// A pass is one replay of the capture file. Use enough passes to raise minBurstAlerts alerts.
 	passes := min(maxBurstPasses, minBurstAlerts/max(1, s.alertsPerPass)+1)
 	countBefore, _ := s.watcher.count(tierProvince)
 	began := time.Now()
 	burst := make(chan error, 1)
-	go func() { _, err := s.replay(ctx, passes, 0); burst <- err }() // waited for below
+	go func() { _, err := s.replay(ctx, passes, 0); burst <- err }() // speed 0: as fast as possible; the result is awaited below
 	// Let a quarter of the burst arrive before killing the leader.
 	err := s.watcher.wait(ctx, tierProvince, countBefore+max(1, passes*s.alertsPerPass/4))
 	if err != nil {
@@ -146,6 +148,7 @@ func (s *scenario) checkReconciliation(ctx context.Context) error {
 						"delivered": stream.Delivered,
 						"pending":   stream.Pending,
 					})
+					// The class "alarm" holds the urgent alerts.
 					if stream.Class == "alert" || stream.Class == "alarm" { // the other classes are not alerts
 						s.reconciledAlerts += stream.Produced
 					}

@@ -14,8 +14,9 @@ const (
 	siblingCounty = "440111"
 )
 
-// guangdong has a line for each city with its counties, each as code and name, in the order in which the demo adds
-// them: the first few lie far apart on the map.
+// guangdong has one line for each city: the city, followed by its counties. Each site is written as its code directly
+// followed by its name. The lines are in the order in which the demo adds the cities, and the first few cities lie far
+// apart on the map.
 //
 //go:embed guangdong.txt
 var guangdong string
@@ -30,7 +31,7 @@ func cities() (codes []string) {
 	return codes
 }
 
-// counties returns the county codes of the first ofCities cities: the first county of each city, then the second of
+// counties returns the county codes of the first cityCount cities: the first county of each city, then the second of
 // each, and so on.
 func counties(cityCount int) (codes []string) {
 	lines := strings.Split(guangdong, "\n")[:cityCount]

@@ -20,8 +20,11 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// These are the account groups at each site. They grant no account roles (user.Role), and only link accounts to units.
-// The duty room's unit holds all of the emergency plan's roles for its tier, so that one user can act in each of them.
+// These are the account groups at each site. They grant no account roles (user.Role), and only link accounts to units,
+// the organizations in the site's directory.
+//
+// The emergency response plan has roles of its own. The duty room's unit holds all of those that the site has to fill,
+// so that one user can act in each of them.
 const (
 	staffGroup = "duty-room"
 	unitGroup  = "service-centre"
@@ -101,6 +104,7 @@ func addGroups(ctx context.Context, c *api.Client) error {
 // importDirectory imports a site's units and persons, and a county's assets. If linkRoleAccounts is set, the province's
 // persons are linked to the accounts of roleAccounts.
 func importDirectory(ctx context.Context, c *api.Client, code string, linkRoleAccounts bool) error {
+	// An empty Site selects the site that c is connected to.
 	directory, err := dispatchmod.Directory.Call(ctx, c, dispatchmod.DirectoryInput{Site: ""})
 	if err = errors.Join(err, addGroups(ctx, c)); err != nil {
 		return err
@@ -156,7 +160,8 @@ func importDirectory(ctx context.Context, c *api.Client, code string, linkRoleAc
 // setUpRoster sets a roster that leaves one night a week without an analyst, and puts the demo's officer on duty for
 // the current shift.
 func setUpRoster(ctx context.Context, c *api.Client) error {
-	// Each of turns is the comma-separated rotation of persons for one post, in the order of duty.Posts.
+	// shift builds a shift from one rotation for each post, in the order of duty.Posts. A rotation is a comma-separated
+	// list of the persons who take turns. An empty name leaves that turn unstaffed.
 	shift := func(name, start string, rotations ...string) duty.Shift {
 		s := duty.Shift{Name: name, Start: start}
 		for i, persons := range rotations {

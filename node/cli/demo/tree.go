@@ -17,10 +17,12 @@ import (
 	"fengsui/node/config"
 )
 
-// BuildTree builds the scenario's tree through the real registration: a province and a city of three nodes each, and
-// two counties of one node each. Each site reaches its parent through a relay, and the first county may enforce block
-// lists in its own namespace. BuildTree returns when all sites have their voters and all links are online, with the
-// time that each site took.
+// BuildTree builds the demo's tree of sites by the same enrolment steps as a real installation. The tree has a province
+// and a city of three nodes each, and two counties of one node each. Each site reaches its parent through a relay. The
+// first county may enforce block lists in its own network namespace.
+//
+// BuildTree returns when all nodes are Raft voters and all links are online. The result is the time until each site was
+// started, by site code.
 func (l *Lab) BuildTree(ctx context.Context) (map[string]time.Duration, error) {
 	for _, site := range []struct {
 		code  string
@@ -93,6 +95,7 @@ func enforcementSettings(n *Node) []string {
 		return nil
 	}
 	if os.Geteuid() != 0 {
+		// Test for user namespaces by running the short-lived command `fengsui version` in one.
 		n.userns = userNamespaces(n.lab.command("version"))
 	}
 	return []string{"enforce.mode=nftables", "enforce.namespace=private"}
@@ -111,12 +114,13 @@ func (l *Lab) startFirstNode(ctx context.Context, n, parent *Node, settings ...s
 	settings = append(settings, aggregationWindowSetting, "console.listen=127.0.0.1:0",
 		"console.plain=true", loopbackWebsites)
 	if parent == nil {
+		// The root site needs no invitation token.
 		if err := l.Init(ctx, n, siteName(n.Site), "", settings...); err != nil {
 			return err
 		}
 		return n.Start(ctx)
 	}
-	// Reach the parent through the relay. Fronts returns the relay's own addresses.
+	// Reach the parent through the relay, at the addresses on which the relay listens (Fronts).
 	settings = append(settings, "parent.via="+strings.Join(l.Relays[n.Site].Fronts(), ","))
 	settings = append(settings, "evidence.dir="+filepath.Join(n.Data, "evidence"), "evidence.ring=8MiB")
 	if err := l.enrol(ctx, n, parent, settings...); err != nil {
@@ -158,6 +162,7 @@ func (l *Lab) accessLog() string { return filepath.Join(l.Dir, "access.log") }
 // writeSiteConfig writes a node's zones and assets. For the county, it also configures inputs for the web server's log
 // and for syslog.
 func (l *Lab) writeSiteConfig(n *Node) error {
+	// Only the zones and assets of the simulated site are needed, so its rate of attacks is 0.
 	site := day.New(n.Site, siteName(n.Site), 0)
 	extraConfig := "\nzones_file: zones.txt\nassets_file: assets.txt\n"
 	if n.Site == county {
