@@ -229,7 +229,7 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 		unwritten[k] = v
 	}
 	if _, ok := unwritten["capture.external_net"]; !ok {
-		b.WriteString(config.NewSiteDefaults)
+		b.WriteString(config.NewSiteDefaultsYAML)
 	}
 	// Write the values as YAML, in the order of config.Keys. A key such as a.b goes under the heading of its section a.
 	section := ""

@@ -153,52 +153,52 @@ func operationKeys() []key[Config] {
 	}
 }
 
-// bound is the allowed range of a numeric setting. Settings that boundsOf does not list may have any value of their
+// numericRange is the allowed range of a numeric setting. Settings that rangeOf does not list may have any value of their
 // type.
-type bound struct{ min, max float64 }
+type numericRange struct{ min, max float64 }
 
-func boundsOf(path string) (bound, bool) {
+func rangeOf(path string) (numericRange, bool) {
 	switch path {
 	case "speed":
-		return bound{0, 1000}, true
+		return numericRange{0, 1000}, true
 	case "repeat":
-		return bound{1, 1_000_000}, true
+		return numericRange{1, 1_000_000}, true
 	case "limits.workers", "workers":
-		return bound{0, 1024}, true
+		return numericRange{0, 1024}, true
 	case "snaplen":
-		return bound{0, 262144}, true
+		return numericRange{0, 262144}, true
 	case "ring":
-		return bound{0, 1 << 32}, true
+		return numericRange{0, 1 << 32}, true
 	case "files.keep":
-		return bound{0, 64 << 20}, true
+		return numericRange{0, 64 << 20}, true
 	case "files.store_bytes", "evidence.bytes":
-		return bound{0, 1 << 50}, true
+		return numericRange{0, 1 << 50}, true
 	case "files.store_files", "evidence.files":
-		return bound{0, 10_000_000}, true
+		return numericRange{0, 10_000_000}, true
 	case "evidence.ring", "limits.traffic_memory":
-		return bound{0, 1 << 34}, true
+		return numericRange{0, 1 << 34}, true
 	case "evidence.cut":
-		return bound{0, 1 << 28}, true
+		return numericRange{0, 1 << 28}, true
 	case "evidence.before", "evidence.after":
-		return bound{0, float64(time.Hour)}, true
+		return numericRange{0, float64(time.Hour)}, true
 	case "governor.cpu", "governor.memory", "governor.upward":
-		return bound{0, 100}, true
+		return numericRange{0, 100}, true
 	case "governor.link", "console.rate":
-		return bound{0, 1_000_000}, true
+		return numericRange{0, 1_000_000}, true
 	case "limits.alert_queue":
-		return bound{0, 10_000_000}, true
+		return numericRange{0, 10_000_000}, true
 	case "history.days", "store.events", "store.logs", "store.alerts":
-		return bound{0, 36500}, true
+		return numericRange{0, 36500}, true
 	case "limits.spool", "limits.free_disk", "limits.raft_log", "limits.events", "history.quota", "backup.quota":
-		return bound{0, 1 << 50}, true
+		return numericRange{0, 1 << 50}, true
 	case "store.copy_wait":
-		return bound{0, float64(time.Minute)}, true
+		return numericRange{0, float64(time.Minute)}, true
 	case "backup.every":
-		return bound{0, float64(31 * 24 * time.Hour)}, true
+		return numericRange{0, float64(31 * 24 * time.Hour)}, true
 	case "capture.fold_window":
-		return bound{0, float64(24 * time.Hour)}, true
+		return numericRange{0, float64(24 * time.Hour)}, true
 	}
-	return bound{}, false
+	return numericRange{}, false
 }
 
 // secretKeys maps keys under which users try to write secrets to the setting to use instead.

@@ -40,8 +40,8 @@ type Mirror struct {
 
 const externalNetPath = "capture.external_net"
 
-// NewSiteDefaults is the text that a new configuration file has in addition to the given settings. It uses a one-line
+// NewSiteDefaultsYAML is the text that a new configuration file has in addition to the given settings. It uses a one-line
 // dotted key so that a capture section can still be appended to the file. An external_net in that section takes
 // precedence.
-const NewSiteDefaults = "# Attackers may have private addresses too. \"!$HOME_NET\" makes rules ignore them.\n" +
+const NewSiteDefaultsYAML = "# Attackers may have private addresses too. \"!$HOME_NET\" makes rules ignore them.\n" +
 	externalNetPath + ": any\n"

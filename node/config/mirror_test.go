@@ -37,8 +37,8 @@ func TestTrueFalseOrAuto(t *testing.T) {
 func TestNewSiteDefaultsGiveWayToACaptureSection(t *testing.T) {
 	const own = "capture:\n  external_net: 10.0.0.0/8\n"
 	for text, want := range map[string]string{
-		"": "!$HOME_NET", NewSiteDefaults: "any", NewSiteDefaults + "capture:\n  fold_window: 5s\n": "any",
-		NewSiteDefaults + own: "10.0.0.0/8", own + NewSiteDefaults: "10.0.0.0/8",
+		"": "!$HOME_NET", NewSiteDefaultsYAML: "any", NewSiteDefaultsYAML + "capture:\n  fold_window: 5s\n": "any",
+		NewSiteDefaultsYAML + own: "10.0.0.0/8", own + NewSiteDefaultsYAML: "10.0.0.0/8",
 	} {
 		c, err := Parse("f.yaml", "/", []byte(minimal+text))
 		if err != nil {

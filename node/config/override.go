@@ -21,9 +21,9 @@ func applyOverrides(c *Config, o Overrides) []Problem {
 	for i, k := range fields {
 		names[i] = envName(k.path)
 	}
-	set := func(k key[Config], source, shown, text string) {
+	set := func(k key[Config], source, displayName, text string) {
 		if problem := setText(k, c, ".", text); problem != "" {
-			out = append(out, Problem{File: source, Key: shown, Text: quote(text) + " " + problem})
+			out = append(out, Problem{File: source, Key: displayName, Text: quote(text) + " " + problem})
 			return
 		}
 		c.explicitKeys = append(c.explicitKeys, k.path)

@@ -114,7 +114,7 @@ func describeType(p any) string {
 
 // setText parses and validates text and stores it in the key's field. It returns "" or a description of the problem.
 func setText[T any](k key[T], into *T, dir, text string) string {
-	limit, bounded := boundsOf(k.path)
+	limit, bounded := rangeOf(k.path)
 	outside := func(v float64) bool { return bounded && !(v >= limit.min && v <= limit.max) }
 	switch p := k.ptr(into).(type) {
 	case *string:

@@ -45,7 +45,7 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	}
 	// Ignore capture.external_net if the file has it only as the default for new sites. It is then not a user's choice,
 	// so it must not override the backup.
-	if bytes.Contains(previousText, []byte(config.NewSiteDefaults)) &&
+	if bytes.Contains(previousText, []byte(config.NewSiteDefaultsYAML)) &&
 		settingText(existing.Keys, "capture.external_net") == "any" {
 		existing.Keys = slices.DeleteFunc(existing.Keys, func(s config.Setting) bool {
 			return s.Key == "capture.external_net"
