@@ -25,7 +25,8 @@ const (
 )
 
 // checkNotEmpty rejects a blank value. Like every check function in this file, it returns "" for a valid value, and
-// otherwise a description of the problem that reads on from the quoted value.
+// otherwise a description of the problem. The description has no subject, because the error message puts the quoted
+// value in front of it.
 func checkNotEmpty(s string) string {
 	if strings.TrimSpace(s) == "" {
 		return "is empty; give a value or remove the key"

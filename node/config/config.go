@@ -9,7 +9,10 @@ import (
 	"fengsui/node/infra/limits"
 )
 
-// Config holds all settings of a node. The zero value is not usable; use Load or Default.
+// Config holds all settings of a node. A site is one installation, which consists of one or more nodes, and sites form
+// a tree. The zero value is not usable; use Load or Default.
+//
+// In the field comments of this file, a prefix such as "capture.home_net:" is the setting's key in the YAML file.
 type Config struct {
 	Path string // file it was read from, absolute; "" when made without a file
 
@@ -22,7 +25,7 @@ type Config struct {
 	Parent         Parent    // the site above
 	Probe          bool      // this node only monitors; its users and cases are at the parent
 	Adopt          bool      // the top site may move other sites under this one, or make it their backup parent
-	AcceptUnsigned []string  // sites that were downgraded to a release that does not sign
+	AcceptUnsigned []string  // sites whose unsigned data is accepted, after a downgrade to a release that does not sign
 	PassphraseFile string    // file whose first line decrypts this node's private key; "" = key is not encrypted
 	Capture        []Capture // capture.sources: where frames come from
 
@@ -70,7 +73,7 @@ type Config struct {
 // Parent says how to reach the site above.
 type Parent struct {
 	Via    []string // UDP addresses used instead of those the parent announces (a relay, NAT); empty = as announced
-	Others []string // the same for sites other than the one this site enrolled with, each as SITE=host:port
+	Others []string // like Via, for parents other than the site this site enrolled with; each is SITE=host:port
 }
 
 // AddressesOf returns the addresses that Others lists for a site.
@@ -105,7 +108,7 @@ type Files struct {
 	Store      string   // files.store: directory for files that rules ask to keep; "" = none are kept
 	StoreBytes int64    // files.store_bytes: size limit of that directory; 0 = 2 GiB
 	StoreFiles int      // files.store_files: file limit of that directory; 0 = 100000
-	Judge      bool     // files.judge: programs, documents and archives are also stored there and analyzed
+	Judge      bool     // files.judge: also store programs, documents and archives in Store, and analyze them
 }
 
 // Websites holds the website monitoring options that only the operator may enable.
@@ -144,7 +147,7 @@ type Store struct {
 
 	Nodes       []string // store.nodes: storage nodes that keep the events, as host:port
 	MirrorNodes []string // store.mirror_nodes: other storage nodes, which keep a second copy
-	KeyFile     string   // store.key_file: their key
+	KeyFile     string   // store.key_file: file with the key for those storage nodes
 
 	CopyOff  bool          // store.copy_off: this node's logs get no copy on another node
 	CopyWait time.Duration // store.copy_wait: how long an acknowledgement waits for that copy
@@ -201,7 +204,7 @@ type Console struct {
 	ClientAuthorities      string // console.tlcp_client_authorities: PEM file
 
 	TLCP           TLCP
-	PassphraseFile string   // console.passphrase_file: of the PKCS#12 file and of the SM2 keys
+	PassphraseFile string   // console.passphrase_file: holds the passphrase of the PKCS#12 file and the SM2 keys
 	Rate           int      // console.rate: calls per second per account; 0 = default
 	Directories    []string // console.directories: where console users may write backups and exports and read captures
 	LogDirectories []string // console.log_directories: where inputs created in the console may read log files
@@ -228,7 +231,7 @@ type Log struct {
 // Limits holds upper bounds. 0 selects the default of the component that enforces the limit, which also documents the
 // behaviour beyond it.
 type Limits struct {
-	Settable limits.Values // 0 = sized for the machine
+	Settable limits.Values // the limits of package limits; 0 = sized for the machine
 
 	Workers    int   // goroutines that inspect packets
 	AlertQueue int   // alerts waiting to be committed

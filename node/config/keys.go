@@ -12,12 +12,12 @@ type key[T any] struct {
 	path  string
 	doc   string
 	ptr   func(*T) any
-	check func(text string) string // returns "" or the problem and its fix; called for a string or each item of a list
+	check func(text string) string // validates a string or each list item; returns "" or the problem and its fix
 	file  bool                     // the value names a file: relative names are relative to the configuration file
 }
 
-// namedKeys returns the table of settings, in the order in which help lists them. It omits the lists of entries, such
-// as inputs, and the keys that limitKeys generates.
+// namedKeys returns the table of settings, in the order in which help lists them. It omits the keys inside list
+// entries, such as those of an input. It also omits the keys that limitKeys generates, one for each configurable limit.
 func namedKeys() []key[Config] {
 	return slices.Concat(nodeKeys(), detectionKeys(), analysisKeys(), storageKeys(), consoleKeys(), operationKeys())
 }
@@ -153,10 +153,11 @@ func operationKeys() []key[Config] {
 	}
 }
 
-// numericRange is the allowed range of a numeric setting. Settings that rangeOf does not list may have any value of their
-// type.
+// numericRange is the allowed range of a numeric setting. Sizes are in bytes, and durations in nanoseconds.
 type numericRange struct{ min, max float64 }
 
+// rangeOf returns the allowed range of a setting. It returns false if the setting may have any value of its type. The
+// path of a key inside a list entry, such as "speed" in a capture source, is relative to that entry.
 func rangeOf(path string) (numericRange, bool) {
 	switch path {
 	case "speed":
@@ -201,7 +202,8 @@ func rangeOf(path string) (numericRange, bool) {
 	return numericRange{}, false
 }
 
-// secretKeys maps keys under which users try to write secrets to the setting to use instead.
+// secretKeys lists the keys under which users might try to put a secret into the configuration file. It maps each to
+// the setting or command to use instead.
 var secretKeys = map[string]string{
 	"passphrase": "passphrase_file",
 	"password":   "passphrase_file",

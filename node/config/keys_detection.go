@@ -2,6 +2,9 @@ package config
 
 import "fengsui/capture/zone"
 
+// detectionKeys returns the settings of traffic capture and detection. In each key, ptr returns the field that receives
+// the value. file marks a file name, which is resolved relative to the configuration file. An autoBool accepts true,
+// false or auto.
 func detectionKeys() []key[Config] {
 	return []key[Config]{
 		{
@@ -108,6 +111,8 @@ func detectionKeys() []key[Config] {
 	}
 }
 
+// analysisKeys returns the settings for files seen in traffic, website monitoring, and the packets kept as evidence of
+// alerts.
 func analysisKeys() []key[Config] {
 	return []key[Config]{
 		{
@@ -129,6 +134,7 @@ func analysisKeys() []key[Config] {
 			file:  true,
 		},
 		{
+			// This setting turns on the malware analysis of files that are extracted from traffic.
 			path: "files.judge",
 			doc:  "keep and analyse programs, documents and archives",
 			ptr:  func(c *Config) any { return &c.Files.Judge },

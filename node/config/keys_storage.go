@@ -6,6 +6,9 @@ import (
 	"fengsui/node/infra/privacy"
 )
 
+// storageKeys returns the settings for resource limits (the governor), the ledger's history, backups, upgrades and the
+// event store. Each doc is a help text, and may refer to the key before it. The minimum of 184 days is HistoryDaysMin,
+// the legally required retention.
 func storageKeys() []key[Config] {
 	return []key[Config]{
 		{

@@ -16,7 +16,8 @@ type limitValue struct {
 	value *int64
 }
 
-// limitKeys returns one key for each configurable limit.
+// limitKeys returns one key for each configurable limit. The value 0 selects the default, which depends on the
+// machine's size unless the limit is marked Constant.
 func limitKeys() (list []key[Config]) {
 	for id, l := range limits.Settable() {
 		doc := l.Description.EN + "; 0 = by the machine"

@@ -27,21 +27,22 @@ func (a autoBool) String() string {
 	return strconv.FormatBool(*a.value)
 }
 
-// Mirror selects the workarounds for defects of mirror ports and network cards.
+// Mirror selects the workarounds for defects of mirror ports and network cards. Each comment gives the field's key in
+// the capture section.
 type Mirror struct {
-	ChecksumAuto bool // capture.checksum_validation is auto
-	VLANTracking bool // capture.vlan_tracking
-	VLANAuto     bool // capture.vlan_tracking is auto
-	ZeroLength   bool // capture.zero_length
-	SynAckFirst  bool // capture.synack_first
-	AsyncOneside bool // capture.async_oneside
-	Midstream    bool // capture.midstream
+	ChecksumAuto bool // checksum_validation is auto
+	VLANTracking bool // vlan_tracking: VLAN tags distinguish flows
+	VLANAuto     bool // vlan_tracking is auto: a flow's first reply may carry other tags
+	ZeroLength   bool // zero_length: use the frame's length where an IP header says 0
+	SynAckFirst  bool // synack_first: follow TCP sessions whose SYN/ACK precedes the SYN
+	AsyncOneside bool // async_oneside: follow TCP sessions seen in one direction only
+	Midstream    bool // midstream: follow TCP sessions whose handshake was missed
 }
 
 const externalNetPath = "capture.external_net"
 
-// NewSiteDefaultsYAML is the text that a new configuration file has in addition to the given settings. It uses a one-line
-// dotted key so that a capture section can still be appended to the file. An external_net in that section takes
-// precedence.
+// NewSiteDefaultsYAML is written into a new configuration file, unless the operator has chosen a value for
+// capture.external_net. It uses a one-line dotted key, so that the operator can still append a capture section to the
+// file. An external_net in that section takes precedence.
 const NewSiteDefaultsYAML = "# Attackers may have private addresses too. \"!$HOME_NET\" makes rules ignore them.\n" +
 	externalNetPath + ": any\n"

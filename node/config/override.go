@@ -22,6 +22,7 @@ func applyOverrides(c *Config, o Overrides) []Problem {
 		names[i] = envName(k.path)
 	}
 	set := func(k key[Config], source, displayName, text string) {
+		// "." makes relative paths refer to the working directory.
 		if problem := setText(k, c, ".", text); problem != "" {
 			out = append(out, Problem{File: source, Key: displayName, Text: quote(text) + " " + problem})
 			return

@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// Values holds the settings of one capture source or input as JSON values: strings, numbers, booleans or lists of
-// strings.
+// Values holds the settings of one packet capture source or log input as JSON values: strings, numbers, booleans or
+// lists of strings.
 type Values map[string]any
 
 // Text returns the value of a key if it is text.
@@ -41,14 +41,15 @@ func ParseInterface(v Values) (Capture, error) {
 	return s, nil
 }
 
-// ParseInput reads an entry of inputs. Relative file names are relative to dir.
+// ParseInput reads an entry of the configuration's list of log inputs. Relative file names are relative to dir.
 func ParseInput(v Values, dir string) (Input, error) {
 	var in Input
 	i := slices.Index(transportNames(), v.Text("type"))
 	if i < 0 {
 		return in, fmt.Errorf("type: %s is not one of %s", quote(v.Text("type")), strings.Join(transportNames(), ", "))
 	}
-	// Run is the transport's implementation, which holds its settings.
+	// The type names a transport, which is a way of receiving logs. The field Run holds the transport's implementation
+	// and its settings.
 	in.Run = transports()[i].newInput()
 	if err := setValues(in.keys(), &in, dir, v); err != nil {
 		return in, err
@@ -64,7 +65,7 @@ func ParseInput(v Values, dir string) (Input, error) {
 func (in Input) Values() Values {
 	values := valuesOf(in.keys(), &in)
 	if !in.Failover {
-		delete(values, "failover") // earlier releases refuse the key
+		delete(values, "failover") // omitted when false, because earlier releases reject this key as unknown
 	}
 	return values
 }
@@ -86,6 +87,7 @@ func (c Capture) Values() Values {
 	if c.Interface != "" {
 		return valuesOf(interfaceKeys(), &c)
 	}
+	// The source is a capture file, so leave out the keys that only concern live capture.
 	return valuesOf(slices.DeleteFunc(sourceKeys(), func(k key[Capture]) bool {
 		return slices.Contains([]string{"workers", "snaplen", "ring", "promiscuous"}, k.path)
 	}), &c)
@@ -111,6 +113,8 @@ func setValues[T any](fields []key[T], into *T, dir string, v Values) error {
 	return nil
 }
 
+// setValue stores a value in the setting k of into. Like setList, it returns a description of the problem, or "" on
+// success.
 func setValue[T any](k key[T], into *T, dir string, value any) string {
 	var text string
 	switch v := value.(type) {
