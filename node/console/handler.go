@@ -155,8 +155,9 @@ func withDeadlines(next http.Handler) http.Handler {
 		}
 		next.ServeHTTP(deadlineWriter{w}, r)
 		if api.EndedEarly(w) && r.Header.Get("Sec-Fetch-Mode") != "" {
-			// A browser page cannot read the trailer that reports an incomplete response. Make the download fail, or a
-			// partial file would look complete.
+			// The response is incomplete, and Sec-Fetch-Mode shows that the client is a browser. A browser page cannot
+			// read the HTTP trailer that reports an incomplete response. Make the download fail, or a partial file
+			// would look complete.
 			_ = deadlineWriter{w}.FlushError() // without any response the browser would retry
 			// A deadline in the past aborts the response.
 			deadlineWriter{w}.setDeadline(time.Unix(1, 0))

@@ -25,6 +25,7 @@ type file struct {
 	etag           string
 }
 
+// newPages indexes the console's files. It omits hidden files and the contents of hidden directories.
 func newPages(console fs.FS) pages {
 	p := pages{}
 	// files that cannot be listed are not served
@@ -65,7 +66,8 @@ func (p pages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	name := strings.TrimPrefix(path.Clean(r.URL.Path), "/")
 	if p[name] == nil {
-		// a missing file, not a route of the application
+		// A path with an extension is a missing file, unless the browser is navigating to it. Any other path is a route
+		// of the application.
 		if path.Ext(name) != "" && r.Header.Get("Sec-Fetch-Dest") != "document" {
 			http.NotFound(w, r)
 			return
