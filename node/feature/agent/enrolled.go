@@ -88,15 +88,15 @@ const (
 // host's network isolation.
 type enrolledAgent struct {
 	Options
-	state      state
-	key        *gmcrypto.PrivateKey
-	spool      *spool.Spool
-	kernel     activity.Source // nil if kernel activity is not monitored
-	taskErrors map[string]string
-	nodeIndex  int // selects the node to contact; incremented after a failure
-	limiter    *rate.Limiter
-	isolation  *isolationManager
-	outcome    *protocol.Outcome // not yet reported to the site
+	state          state
+	key            *gmcrypto.PrivateKey
+	spool          *spool.Spool
+	kernel         activity.Source // nil if kernel activity is not monitored
+	taskErrors     map[string]string
+	nodeIndex      int // selects the node to contact; incremented after a failure
+	limiter        *rate.Limiter
+	isolation      *isolationManager
+	pendingOutcome *protocol.Outcome // not yet reported to the site
 
 	collector      inventory.Collector
 	files          fileState
@@ -161,7 +161,7 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 		group.Go(func() error { return forwardInputs(ctx, agent.Inputs, agent.spool, agent.Data, agent.Logger) })
 	}
 	agent.Logger.Info("the agent has started", "host", agent.state.Name, "site", agent.state.Site,
-		"hears", agent.condition().ActivitySource,
+		"hears", agent.selfStatus().ActivitySource,
 		"allows", agent.Allow)
 	if slices.Contains(agent.Allow, protocol.DoPatch) && agent.Patches == (software.Origin{}) {
 		agent.Logger.Warn("any package that the site sends runs its scripts as root: --patch-signed or --patch-pins restricts that")
@@ -244,14 +244,14 @@ func (e *enrolledAgent) checkIn(ctx context.Context) (time.Duration, error) {
 		e.recordTaskResult("carry out an order", e.handleOrder(ctx, answer.Order, nonce))
 	}
 	// Check in again at once if there is an outcome to report, a rescan is due, or the key has changed.
-	if e.outcome != nil || e.lastScan.IsZero() || answer.Renewed {
+	if e.pendingOutcome != nil || e.lastScan.IsZero() || answer.Renewed {
 		return minRetryDelay, nil
 	}
 	return min(max(answer.Next, minRetryDelay), maxCheckInInterval), nil
 }
 
-// condition returns the agent's own status, for its report to the site.
-func (e *enrolledAgent) condition() protocol.Condition {
+// selfStatus returns the agent's own status, for its report to the site.
+func (e *enrolledAgent) selfStatus() protocol.Condition {
 	c := protocol.Condition{
 		Version:        e.Version,
 		Allows:         e.Allow,
@@ -276,8 +276,8 @@ func (e *enrolledAgent) condition() protocol.Condition {
 
 func (e *enrolledAgent) buildReport(nonce string, welcome protocol.Welcome) *protocol.Report {
 	r := &protocol.Report{
-		Nonce: nonce, Condition: e.condition(), Digest: e.findingsDigest, Baseline: protocol.Digest(e.state.Baseline),
-		Changes: e.files.Changes, OmittedChanges: e.files.Untold, Sample: e.nextSample(), Outcome: e.outcome,
+		Nonce: nonce, Condition: e.selfStatus(), Digest: e.findingsDigest, Baseline: protocol.Digest(e.state.Baseline),
+		Changes: e.files.Changes, OmittedChanges: e.files.Untold, Sample: e.nextSample(), Outcome: e.pendingOutcome,
 	}
 	// welcome.Findings is the digest of the findings that the site has. Send the findings only if it differs.
 	if e.findingsDigest != "" && e.findingsDigest != welcome.Findings {
@@ -298,7 +298,7 @@ func (e *enrolledAgent) buildReport(nonce string, welcome protocol.Welcome) *pro
 func (e *enrolledAgent) applyAnswer(a *protocol.Answer) error {
 	var errs []error
 	if a.Accepted {
-		e.outcome = nil
+		e.pendingOutcome = nil
 		errs = append(errs, e.files.markReported(e.path(fileStateFile)))
 	}
 	if a.Renewed {

@@ -45,7 +45,7 @@ func (e *enrolledAgent) handleOrder(ctx context.Context, signed *protocol.Signed
 		return e.isolation.release()
 	}
 	if i := slices.IndexFunc(e.state.Done, func(c completedOrder) bool { return c.Order == o.ID }); i >= 0 {
-		e.outcome = new(e.state.Done[i].Outcome)
+		e.pendingOutcome = new(e.state.Done[i].Outcome)
 		return nil
 	}
 	err = e.executeOrder(ctx, o)
@@ -53,13 +53,13 @@ func (e *enrolledAgent) handleOrder(ctx context.Context, signed *protocol.Signed
 	if errors.Is(err, errRetryLater) || interrupted {
 		return err // no outcome is recorded, so the site sends the order again
 	}
-	e.outcome = &protocol.Outcome{Order: o.ID, At: time.Now()}
+	e.pendingOutcome = &protocol.Outcome{Order: o.ID, At: time.Now()}
 	if err != nil {
-		e.outcome.Error = err.Error()
+		e.pendingOutcome.Error = err.Error()
 	}
 	e.Logger.Info("an order from the site has finished", "order", o.ID, "do", o.Action, "name", o.Name,
-		"version", o.Version, "error", e.outcome.Error)
-	e.state.Done = append(e.state.Done, completedOrder{Outcome: *e.outcome, Proof: signed})
+		"version", o.Version, "error", e.pendingOutcome.Error)
+	e.state.Done = append(e.state.Done, completedOrder{Outcome: *e.pendingOutcome, Proof: signed})
 	if excess := len(e.state.Done) - maxCompletedOrders; excess > 0 {
 		e.state.Done = e.state.Done[excess:]
 	}
