@@ -62,11 +62,12 @@ func Run(ctx context.Context, cfg Config) error {
 	return forwardInputs(ctx, cfg.Inputs, up, cfg.Data, cfg.Logger)
 }
 
-// openLink opens a transport that trusts only the nodes of home, and presents a self-signed certificate for key.
+// openLink opens a transport that presents a self-signed certificate for key. It trusts only the nodes of home, the
+// site to which the agent reports.
 func openLink(listen string, home Home, key *gmcrypto.PrivateKey, log *slog.Logger) (*link.Transport, error) {
 	trust := register.VerifyParent(&cascade.Token{Parent: home.Site.String(), RootFingerprint: home.Root[:]}, time.Now)
 	transport, err := link.Open(link.Config{
-		// a placeholder, because an agent is never dialled
+		// Advertise is only a placeholder, because no node ever dials an agent.
 		Listen: listen, Advertise: "127.0.0.1:1", Key: key, Verify: trust, Logger: log,
 		Chain: func() []*identity.Certificate {
 			cert, err := identity.NewEnrolmentCertificate(key, home.Site, "agent", time.Now().Add(-certBackdating))
@@ -178,8 +179,9 @@ func newLimiter(perSecond int) *rate.Limiter {
 	return rate.NewLimiter(rate.Limit(perSecond), burstBytes)
 }
 
-// pace waits until the rate limit has caught up with the earlier batches, and then charges this one. Charging first
-// would leave an open stream idle for the whole time that a large batch costs.
+// pace enforces the rate limit for a batch of size bytes. It first waits until the limiter has recovered from the
+// earlier batches. It then reserves the tokens for this batch without waiting for them, so the next batch bears that
+// delay. Waiting for them now would leave an open stream idle for a long time before a large batch.
 func pace(ctx context.Context, l *rate.Limiter, size int) error {
 	if d := l.ReserveN(time.Now(), 0).Delay(); d > 0 && !task.Sleep(ctx, d) {
 		return ctx.Err()

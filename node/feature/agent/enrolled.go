@@ -34,7 +34,7 @@ import (
 type Options struct {
 	Data           string
 	RootDir        string          // root directory of the host's file system
-	Allow          []string        // permitted kinds of order, and protocol.Samples
+	Allow          []string        // kinds of order (signed command) that the site may send, and protocol.Samples to allow uploads of new programs
 	Libraries      string          // directory in which signature libraries are installed
 	Patches        software.Origin // which package files may be installed
 	Watch          []string        // glob patterns of files to monitor
@@ -96,10 +96,11 @@ type enrolledAgent struct {
 	nodeIndex      int // selects the node to contact; incremented after a failure
 	limiter        *rate.Limiter
 	isolation      *isolationManager
-	pendingOutcome *protocol.Outcome // not yet reported to the site
+	pendingOutcome *protocol.Outcome // result of the last order, until the site has accepted it
 
-	collector      inventory.Collector
-	files          fileState
+	collector inventory.Collector
+	files     fileState
+	// findings is the result of the last scan of the host.
 	findings       protocol.Findings
 	findingsDigest string
 	lastScan       time.Time
@@ -141,6 +142,7 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 	}
 	if agent.ActivitySource != activity.Off {
 		agent.kernel, err = activity.Open(agent.ActivitySource)
+		// If the kernel's activity cannot be monitored, the agent runs without it and reports the error to the site.
 		agent.recordTaskResult("hear the kernel", err)
 	}
 	group, ctx := errgroup.WithContext(ctx)
@@ -275,6 +277,8 @@ func (e *enrolledAgent) selfStatus() protocol.Condition {
 }
 
 func (e *enrolledAgent) buildReport(nonce string, welcome protocol.Welcome) *protocol.Report {
+	// The baseline is the host's copy of the site's own configuration checks. Untold counts the file changes that did
+	// not fit in Changes. A sample is a program that has appeared on the host.
 	r := &protocol.Report{
 		Nonce: nonce, Condition: e.selfStatus(), Digest: e.findingsDigest, Baseline: protocol.Digest(e.state.Baseline),
 		Changes: e.files.Changes, OmittedChanges: e.files.Untold, Sample: e.nextSample(), Outcome: e.pendingOutcome,
@@ -301,6 +305,7 @@ func (e *enrolledAgent) applyAnswer(a *protocol.Answer) error {
 		e.pendingOutcome = nil
 		errs = append(errs, e.files.markReported(e.path(fileStateFile)))
 	}
+	// Renewed means that the site has registered the new key that the report announced.
 	if a.Renewed {
 		errs = append(errs, e.useNextKey())
 	}
@@ -308,6 +313,7 @@ func (e *enrolledAgent) applyAnswer(a *protocol.Answer) error {
 		e.state.Baseline = *a.Baseline
 		e.lastScan = time.Time{} // force a scan with the new checks
 	}
+	// Root is the fingerprint of the newest root of the tree of sites. Save the state only if it has changed.
 	if a.Baseline != nil || a.Root != e.state.Root || !slices.Equal(a.Nodes, e.state.AnnouncedNodes) {
 		e.state.Root = a.Root
 		e.state.AnnouncedNodes = a.Nodes

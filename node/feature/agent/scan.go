@@ -23,9 +23,10 @@ type fileState struct {
 	Index    integrity.Index
 	Versions map[string]string // package versions at that scan
 	Changes  []integrity.Change
-	// Untold counts the changes that did not fit in Changes and that no package upgrade explains.
+	// Untold counts the changes that were dropped because Changes was full. Changes that a package upgrade explains are
+	// not counted.
 	Untold  uint16
-	Samples []string // paths of files to send as samples
+	Samples []string // paths of changed programs whose content is to be sent to the site
 }
 
 // add queues a change. If the queue is full, changes explained by a package upgrade are dropped first.
@@ -82,9 +83,9 @@ func (e *enrolledAgent) scanHost(ctx context.Context) error {
 	return errors.Join(err, e.scanFiles(ctx, versions))
 }
 
-// scanFiles queues the file changes since the last scan. versions maps each package to its installed versions. A change
-// to a file of a package whose version has changed is attributed to that package. Other changed programs are queued as
-// samples, if the owner allows it.
+// scanFiles queues the file changes since the last scan. versions maps each package to its installed versions. If a
+// changed file belongs to a package whose version has changed, the change is attributed to that package. Other changed
+// programs are queued as samples, if the agent's Allow list permits samples.
 func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]string) error {
 	saved := &e.files
 	e.recordTaskResult("watch files", integrity.CheckPatternsMatch(e.RootDir, e.Watch))
@@ -127,8 +128,8 @@ func isProgram(path string, f integrity.File) bool {
 	return worldReadable && (executable || hasCodeExtension)
 }
 
-// nextSample reads the first file that is queued as a sample. It returns nil if there is none, if the owner does not
-// allow samples, or if the file is too large or not world-readable.
+// nextSample reads the first file that is queued as a sample. It returns nil if there is none, if the agent's Allow
+// list does not permit samples, or if the file is too large or not world-readable.
 func (e *enrolledAgent) nextSample() *protocol.Sample {
 	if len(e.files.Samples) == 0 || !slices.Contains(e.Allow, protocol.Samples) {
 		return nil
