@@ -27,13 +27,14 @@ import (
 	"fengsui/node/siem/sensor/governor"
 )
 
-// These are the shares of its host's resources that an agent may use, as set by section 6.1 of the LD/T industry
-// standard.
+// These are the shares of its host's resources that an agent may use. They are set by section 6.1 of the LD/T standard,
+// a Chinese industry standard.
 const (
 	maxMemoryPercent    = 5
 	maxBandwidthPercent = 10
 )
 
+// agentCommand returns the command for an agent that only forwards logs, and authenticates with a token.
 func agentCommand() command.Command {
 	return command.Command{
 		Name:    "agent",
@@ -121,6 +122,7 @@ func setMemoryLimit() {
 // defaultDataDir is where an enrolled agent keeps its key and its unsent data.
 const defaultDataDir = "/var/lib/fengsui-agent"
 
+// agentCommands returns the commands for an enrolled agent, which has its own key and also monitors its host.
 func agentCommands() []command.Command {
 	return []command.Command{
 		{
@@ -211,10 +213,11 @@ func enrolAgent(ctx context.Context, e command.Env, args []string) error {
 func runEnrolledAgent(ctx context.Context, e command.Env, args []string) (err error) {
 	f := command.NewFlags(e)
 	opts := agent.Options{
-		Watch:     integrity.DefaultPatterns(),
-		Version:   e.Version,
-		Dial:      agent.DialLink,
-		Firewall:  enforce.Isolator{},
+		Watch:    integrity.DefaultPatterns(),
+		Version:  e.Version,
+		Dial:     agent.DialLink,
+		Firewall: enforce.Isolator{},
+		// Return unneeded memory to the system after each scan.
 		AfterScan: resident.Shrink,
 	}
 	f.StringVar(&opts.Data, "data", defaultDataDir, "")
@@ -246,6 +249,7 @@ func runEnrolledAgent(ctx context.Context, e command.Env, args []string) (err er
 	}
 	setMemoryLimit()
 	runtime.GOMAXPROCS(1) // never use more than one of the host's cores
+	// Collect garbage more often than by default, to keep the heap small.
 	debug.SetGCPercent(30)
 	return agent.RunEnrolled(ctx, opts)
 }

@@ -1,4 +1,4 @@
-// Package agentmod provides the commands that run on a monitored host. They need no node in their process.
+// Package agentmod provides the commands that run on a monitored host. These commands work without starting a node.
 package agentmod
 
 import (
@@ -18,6 +18,7 @@ func New() *Module { return &Module{} }
 func (m *Module) Spec() module.Spec { return module.Spec{Name: "agent", Commands: commands} }
 
 func commands() []command.Command {
+	// The numbers are the positions of the commands in the help text.
 	return slices.Concat(
 		command.WithOrder(350, agentCommand()),
 		command.WithOrder(370, agentCommands()...),
