@@ -19,7 +19,7 @@ import (
 const (
 	Passed     = "passed"
 	Failed     = "failed"
-	Absent     = "absent" // the host has none of its files
+	Absent     = "absent" // the host has none of the files that the check examines
 	Unreadable = "unreadable"
 )
 
@@ -35,7 +35,7 @@ type Result struct {
 	Found string `json:"found,omitempty" doc:"where, and the value of a setting; never a whole line"`
 }
 
-// Run evaluates the checks against the system under root.
+// Run evaluates configuration checks against the file system under root. programs lists the host's running programs.
 func Run(checks []Check, root string, programs []inventory.Program) []Result {
 	results := make([]Result, len(checks))
 	for i := range checks {
@@ -66,8 +66,9 @@ type checkRun struct {
 	paths []string
 }
 
-// run evaluates the check according to which of its tests is set. found describes the evidence, such as a file and
-// line.
+// run evaluates the check. A check has exactly one test: the value of a Setting, the Mode of files, programs of which
+// one must be Running, ports that must be Closed, or a pattern that some line must match (Has) or no line may match
+// (Lacks). found describes the evidence, such as a file and line.
 func (c *checkRun) run(programs []inventory.Program) (passed bool, found string, err error) {
 	switch {
 	case c.Setting != nil:
@@ -124,7 +125,8 @@ func (s *Setting) allows(value string) bool {
 // assignment is a value, and the file and line that give it. where is empty if no line has set the value.
 type assignment struct{ value, where string }
 
-// block is the part of a file from one line with Setting.Blocks to the next.
+// block is a block of overrides in a file, such as a Match block in sshd_config. It runs from one line that begins with
+// the keyword Setting.Blocks to the next. The lines outside all blocks are the general part.
 type block struct {
 	file string
 	all  bool // "Match all": overrides the general part for all users
@@ -145,7 +147,8 @@ func (c *checkRun) checkSetting() (passed bool, found string, err error) {
 			words = slices.Insert(words, 0, "")
 		}
 		begins := func(key string) bool { return len(words) > 0 && key != "" && strings.EqualFold(words[0], key) }
-		// The key Until ends the part of a file that is examined, and the key Blocks starts a block of overrides.
+		// A line that begins with the keyword in s.Until ends the examined part of a file. A line that begins with the
+		// keyword in s.Blocks starts a block of overrides.
 		if begins(s.Until) {
 			return false
 		}
@@ -161,6 +164,7 @@ func (c *checkRun) checkSetting() (passed bool, found string, err error) {
 		// The key may appear anywhere in the line, such as after "export" or among the arguments of a PAM module.
 		i := slices.IndexFunc(words, func(w string) bool { return strings.EqualFold(w, s.Key) })
 		hasValue := i >= 0 && i+1 < len(words)
+		// If s.First is set, the first occurrence of the key applies. Otherwise the last does.
 		earlierValueWins := s.First && target.where != ""
 		if hasValue && !earlierValueWins {
 			*target = assignment{value: words[i+1], where: where}
@@ -188,13 +192,15 @@ func (c *checkRun) checkSetting() (passed bool, found string, err error) {
 	return s.allows(general.value), found, err
 }
 
-// eachLine calls each for the lines of the files, with comments removed. If each returns false, the rest of that file
-// is skipped.
+// eachLine calls the function each for every line of the files, with comments removed. where is the file name and line
+// number. If each returns false, the rest of that file is skipped.
 func (c *checkRun) eachLine(each func(where, line string) bool) error {
 	for _, path := range c.paths {
 		if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 			continue
 		}
+		// Own marks a check that the site has defined itself. Such a check may read only files that every user can
+		// read.
 		if c.Own && !c.isWorldReadable(path) {
 			return fmt.Errorf("%s is not world-readable, so a site's custom check cannot read it", path[len(c.root):])
 		}
