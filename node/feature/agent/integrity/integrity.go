@@ -19,13 +19,15 @@ import (
 
 const (
 	filesMax = 20_000
-	// The last reservedSlots of the index are only for patterns with at most smallPatternMax files, so that flooding
-	// one directory cannot hide new files elsewhere.
+	// The last reservedSlots free slots of the index are available only to patterns that cover at most smallPatternMax
+	// files. So an attacker who floods one directory cannot keep new files elsewhere out of the index.
 	reservedSlots   = filesMax / 10
 	smallPatternMax = filesMax / 5
 	hashedBytesMax  = 256 << 20 // a larger file is identified by its size and ctime
 
-	// File timestamps are coarse, so a file written just before a scan can be written again with the same ctime.
+	// ctimeSettleTime is how old a ctime must be before it is trusted. File timestamps are coarse, so a file written
+	// just before a scan can be written again without a change of its ctime. A file with a younger ctime is read again
+	// at the next scan.
 	ctimeSettleTime = 2 * time.Second
 )
 
@@ -53,11 +55,11 @@ type File struct {
 type Index struct {
 	Patterns []string
 	Files    map[string]File
-	Left     int // files beyond the limit, which are not monitored
+	Left     int // number of files that were left out because the index is full, and are not monitored
 }
 
-// Change is a difference between two scans. What is "rights" if only the mode or the owner changed. Package names the
-// upgraded package that explains the change, if there is one.
+// Change is a difference in one file between two scans. The field What is "added", "removed", "content" or "rights";
+// "rights" means that only the mode or the owner changed.
 type Change struct {
 	Path   string    `json:"path"`
 	What   string    `json:"what" doc:"added, removed, content or rights"`
@@ -78,7 +80,7 @@ func Scan(ctx context.Context, root string, patterns []string, old Index) (Index
 	root = strings.TrimSuffix(root, "/")
 	now := time.Now()
 	index := Index{Patterns: patterns, Files: make(map[string]File, len(old.Files))}
-	freeSlots := filesMax - len(old.Files) // a flood of new files must not push known ones out
+	freeSlots := filesMax - len(old.Files) // Known files keep their slots, so that a flood of new files cannot push them out.
 	var changes []Change
 	var patternFiles int // files of the current pattern
 	scanEntry := func(path string, d fs.DirEntry, err error) error {
@@ -142,8 +144,8 @@ func Scan(ctx context.Context, root string, patterns []string, old Index) (Index
 	return index, changes, nil
 }
 
-// CheckPatternsMatch returns an error that lists the owner's patterns that match nothing to monitor. DefaultPatterns
-// are exempt, because they need not exist on every host.
+// CheckPatternsMatch returns an error that lists the user-supplied patterns that match nothing to monitor.
+// DefaultPatterns are exempt, because they need not exist on every host.
 func CheckPatternsMatch(root string, patterns []string) error {
 	var unmatched []string
 	for _, pattern := range patterns {
