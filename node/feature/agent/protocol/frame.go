@@ -14,15 +14,15 @@ import (
 	"unicode"
 )
 
-// These are the limits on messages.
+// These are the limits on messages. HelloMax, FrameMax, SampleMax and textMax are sizes in bytes.
 const (
 	HelloMax  = 2 << 10
 	FrameMax  = 4 << 20
 	SampleMax = 1 << 20
-	ListMax   = 256 // unless the field has a maxItems tag
+	ListMax   = 256 // items in a list, unless the field has a maxItems tag
 
 	textMax   = 512
-	valuesMax = 100_000 // a three-byte JSON value can take a hundred bytes once decoded
+	valuesMax = 100_000 // JSON values in a message; limited because a three-byte value can take a hundred bytes once decoded
 )
 
 // ErrMalformed means that a frame is oversized or cannot be decoded.
@@ -65,6 +65,7 @@ func Read(r io.Reader, maxBytes uint32, message any) error {
 	if err != nil {
 		return err
 	}
+	// The number of commas is a cheap estimate of the number of values.
 	if bytes.Count(text, []byte(",")) > valuesMax {
 		return fmt.Errorf("%w: more than %d values", ErrMalformed, valuesMax)
 	}

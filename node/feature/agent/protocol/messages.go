@@ -15,23 +15,25 @@ import (
 	"fengsui/node/feature/agent/inventory"
 )
 
-// Hello is the first message on a host's connection.
+// Hello is the first message on a host's connection. A connection serves for enrolment if Invitation is set, for a
+// download if Fetch is set, and otherwise for a check-in.
 type Hello struct {
 	Host       string `json:"host"`
-	Invitation string `json:"invitation,omitempty"` // the secret of a token; the host requests only enrolment
-	Fetch      string `json:"fetch,omitempty"`      // id of the order whose file is requested
+	Invitation string `json:"invitation,omitempty"` // the Secret of a Token
+	Fetch      string `json:"fetch,omitempty"`      // ID of the order (an instruction from the site) whose file is requested, from Offset on
 	Offset     int64  `json:"offset,omitempty"`
 }
 
 // Welcome answers a Hello.
 type Welcome struct {
 	Refusal  string `json:"refusal,omitempty"`
-	Findings string `json:"findings,omitempty"` // digest of the findings that the site has
+	Findings string `json:"findings,omitempty"` // digest of the host's Findings as the site has stored them
 	Renew    bool   `json:"renew,omitempty"`    // the host's key is due for renewal
 	Events   bool   `json:"events,omitempty"`   // this node accepts events
 }
 
-// Findings is the result of a host's scan of itself.
+// Findings is the result of a host's scan of itself. Results holds the outcome of its baseline (configuration) checks,
+// and Libraries lists the signature files that it has installed.
 type Findings struct {
 	Inventory inventory.Inventory `json:"inventory"`
 	Results   []baseline.Result   `json:"results,omitempty"`
@@ -61,15 +63,17 @@ type Condition struct {
 	Isolated bool `json:"isolated,omitempty" doc:"as its kernel says"`
 }
 
-// Report is the status that a host sends at a check-in.
+// Report is the status that a host sends at a check-in. An order in the reply must repeat Nonce, which prevents replay.
+// NextKey is the fingerprint of the host's new key during a renewal.
 type Report struct {
 	Nonce     string             `json:"nonce"`
 	Condition Condition          `json:"condition"`
 	Digest    string             `json:"digest"` // digest of the host's findings
 	Findings  *Findings          `json:"findings,omitempty"`
-	Baseline  string             `json:"baseline"` // digest of the host's copy of the site's own checks
+	Baseline  string             `json:"baseline"` // digest of the host's copy of the baseline checks that the site defines
 	Changes   []integrity.Change `json:"changes,omitempty"`
-	// OmittedChanges is the number of further unexplained changes that did not fit in Changes.
+	// Changes lists unexplained changes to monitored files. OmittedChanges is the number of further changes that did
+	// not fit in that list.
 	OmittedChanges uint16               `json:"untold,omitempty"`
 	Sample         *Sample              `json:"sample,omitempty"`
 	Outcome        *Outcome             `json:"outcome,omitempty"`
@@ -89,17 +93,17 @@ type Outcome struct {
 	At    time.Time `json:"at,omitzero"` // when the site received it
 }
 
-// Answer is the site's reply to a Report.
+// Answer is the site's reply to a Report. Nodes lists the addresses at which the host can reach the site's nodes.
 type Answer struct {
 	// Accepted reports whether the site accepted the report. It is false if the host's key has expired.
 	Accepted bool    `json:"taken"`
 	Renewed  bool    `json:"renewed,omitempty"` // the site has registered Report.NextKey
 	Order    *Signed `json:"order,omitempty"`
-	// Baseline, if not nil, replaces the host's copy of the site's own checks.
+	// Baseline, if not nil, replaces the host's copy of the baseline checks that the site defines.
 	Baseline *string `json:"baseline,omitempty"`
 	// Next is the delay until the next check-in.
 	Next  time.Duration        `json:"next"`
-	Root  gmcrypto.Fingerprint `json:"root"` // the newest root of the tree
+	Root  gmcrypto.Fingerprint `json:"root"` // the newest root certificate of the hierarchy of sites
 	Nodes []string             `json:"nodes,omitempty"`
 }
 
@@ -110,7 +114,8 @@ func Digest(v any) string {
 	return fmt.Sprintf("%.12x", sum.Sum(nil))
 }
 
-// Token is all that a host needs to enrol.
+// Token is all that a host needs to enrol: the site, the root certificate to trust, the addresses of the site's nodes,
+// and a secret.
 type Token struct {
 	Site   identity.Site        `json:"site"`
 	Root   gmcrypto.Fingerprint `json:"root"`
