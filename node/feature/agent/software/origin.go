@@ -29,7 +29,8 @@ func (o Origin) Check() error {
 	return err
 }
 
-// pins reads the pinned digests. It is called for each patch, so that the owner can add one while the agent runs.
+// pins reads the pinned digests. The file is read again for each package that is verified, so that the owner can add a
+// digest while the agent runs.
 func (o Origin) pins() ([]string, error) {
 	if o.Pins == "" {
 		return nil, nil
@@ -141,6 +142,7 @@ func (m Manager) checkAptLists(ctx context.Context, name, sum string) error {
 		return fmt.Errorf("%.64q is not a valid package name", name)
 	}
 	listed := false
+	// The options point apt at the managed root and its package database, and keep it from using cache files.
 	err := runCommand(ctx, []string{
 		"apt-cache", "-o", "Dir=" + m.root, "-o", "Dir::State::status=" + filepath.Join(m.root, m.database),
 		"-o", "Dir::Cache::pkgcache=", "-o", "Dir::Cache::srcpkgcache=", "show", name,
