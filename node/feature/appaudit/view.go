@@ -83,15 +83,15 @@ func (svc *Service) List(now time.Time, days int) ([]*System, error) {
 // Graph returns the usage of one system over the given number of days.
 func (svc *Service) Graph(site identity.Site, name string, now time.Time, days int) (Graph, error) {
 	g := Graph{System: System{Site: site, Name: name}, NamesAccounts: site == svc.cfg.Observations.Site()}
-	from := svc.byRole
+	collection := svc.byRole
 	if g.NamesAccounts {
-		from = svc.byAccount
+		collection = svc.byAccount
 		if described := business.Named(svc.Systems(), name); described != nil {
 			g.Title = described.Title
 		}
 	}
 	all := business.Day{Uses: []business.Use{}}
-	if err := svc.eachDay(from, site, name+"/", now, days, func(_ identity.Site, d *business.Day) {
+	if err := svc.eachDay(collection, site, name+"/", now, days, func(_ identity.Site, d *business.Day) {
 		all.Merge(d)
 	}); err != nil {
 		return g, err
@@ -110,7 +110,7 @@ func (svc *Service) Graph(site identity.Site, name string, now time.Time, days i
 // eachDay calls do for the statistics of the given number of days. site selects one site, and prefix selects the keys
 // that continue with it after the date; an empty value selects all. It first flushes this node's current counts.
 func (svc *Service) eachDay(
-	from *lwwstore.Collection[business.Day],
+	collection *lwwstore.Collection[business.Day],
 	site identity.Site,
 	prefix string,
 	now time.Time,
@@ -119,7 +119,7 @@ func (svc *Service) eachDay(
 ) error {
 	err := svc.flushUsage(now)
 	for ago := 0; ago < days && err == nil; ago++ {
-		err = from.Each(site, dateOf(now, ago)+"/"+prefix, func(item lwwstore.Item[business.Day]) bool {
+		err = collection.Each(site, dateOf(now, ago)+"/"+prefix, func(item lwwstore.Item[business.Day]) bool {
 			do(item.Origin, &item.Value)
 			return true
 		})
