@@ -26,7 +26,8 @@ const (
 	// DaysMax is how many days of usage statistics are kept.
 	DaysMax      = 31
 	saveInterval = 5 * time.Minute
-	baselineAAD  = "business actors"
+	// baselineAAD is the additional authenticated data with which the file of baselines is encrypted.
+	baselineAAD = "business actors"
 )
 
 // Config connects a Service to its node.
@@ -36,12 +37,13 @@ type Config struct {
 	Observations    *lwwstore.Store
 	File            string // path of the file with the learnt baselines
 	Sealer          *gmcrypto.Sealer
-	InstallDetector func(engine.Detector) // installs the detector, which is nil when no system is described
+	InstallDetector func(engine.Detector) // installs the detector; called with nil to remove it when no system is described
 	Logger          *slog.Logger
 	OnDamaged       func() // optional; called if File cannot be read
 }
 
-// Service holds the active descriptions of business systems. It is safe for concurrent use.
+// Service audits the use of business systems (an organization's applications). It holds their active descriptions,
+// which arrive as policies. It is safe for concurrent use.
 type Service struct {
 	// Memory holds the learnt baselines and the usage that has been counted but not yet stored.
 	Memory business.Memory
@@ -56,7 +58,7 @@ type Service struct {
 
 // New returns a Service without descriptions.
 func New(cfg Config) *Service {
-	// There is one key per day and system for each of three nodes.
+	// There is one key per day, system and node. The limit allows for three nodes.
 	const maxKeys = 3 * (DaysMax + 1) * business.SystemsMax
 	const ttl = DaysMax * 24 * time.Hour
 	return &Service{
@@ -97,7 +99,9 @@ func appendSystems(list []*business.System, name string, body []byte) ([]*busine
 	return list, nil
 }
 
-// Build implements policy.Builder. If two policies describe a system of the same name, that of the higher site wins.
+// Build implements policy.Builder. It returns a function that activates the described systems and returns their number,
+// and the reason for each document that it refuses. If two policies describe a system of the same name, that of the
+// higher site wins.
 func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var list []*business.System
 	refused := map[policy.Key]string{}

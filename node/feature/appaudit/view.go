@@ -12,7 +12,8 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// ErrUnknown means that a system is neither described here nor reported by a site below.
+// ErrUnknown means that this site has no description (monitoring configuration) of a business system, and that no site
+// below has reported the system.
 var ErrUnknown = errors.New("no such business system")
 
 // System summarises one business system of one site over a number of days. Acts counts the user actions, and Last is
@@ -107,8 +108,11 @@ func (svc *Service) Graph(site identity.Site, name string, now time.Time, days i
 	return g, nil
 }
 
-// eachDay calls do for the statistics of the given number of days. site selects one site, and prefix selects the keys
-// that continue with it after the date; an empty value selects all. It first flushes this node's current counts.
+// eachDay calls do for each record of daily statistics in collection, over the given number of days including today. It
+// first flushes this node's current counts.
+//
+// site selects the records of one site, or of all sites if it is empty. A record's key is its date and a slash,
+// followed by the name of its system. prefix selects the keys whose part after the date begins with prefix.
 func (svc *Service) eachDay(
 	collection *lwwstore.Collection[business.Day],
 	site identity.Site,
