@@ -164,14 +164,14 @@ func TestALeakIsTraced(t *testing.T) {
 
 	w.until("who read what", func() error {
 		own, err := appauditmod.BusinessGraph.Call(ctx, below.Client, appauditmod.BusinessGraphInput{
-			Span: appauditmod.Span{Days: 2},
-			Name: "benefits",
-			Site: "",
+			BusinessSystemsInput: appauditmod.BusinessSystemsInput{Days: 2},
+			Name:                 "benefits",
+			Site:                 "",
 		})
 		above, wrong := appauditmod.BusinessGraph.Call(ctx, top.Client, appauditmod.BusinessGraphInput{
-			Span: appauditmod.Span{Days: 2},
-			Name: "benefits",
-			Site: "440100",
+			BusinessSystemsInput: appauditmod.BusinessSystemsInput{Days: 2},
+			Name:                 "benefits",
+			Site:                 "440100",
 		})
 		return errors.Join(says(own.Uses, err, "li.na clerk /export|wu.hao clerk /citizens/*", private),
 			says(above.Uses, wrong, "clerk|48003", "li.na|/export"))

@@ -145,7 +145,7 @@ func businessListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			list, err := BusinessSystems.Call(ctx, c, Span{Days: *days})
+			list, err := BusinessSystems.Call(ctx, c, BusinessSystemsInput{Days: *days})
 			if err != nil {
 				return err
 			}
@@ -175,9 +175,9 @@ func businessShowCommand() command.Command {
 				return err
 			}
 			g, err := BusinessGraph.Call(ctx, c, BusinessGraphInput{
-				Span: Span{Days: *days},
-				Name: f.Args[0],
-				Site: *site,
+				BusinessSystemsInput: BusinessSystemsInput{Days: *days},
+				Name:                 f.Args[0],
+				Site:                 *site,
 			})
 			if err != nil {
 				return err

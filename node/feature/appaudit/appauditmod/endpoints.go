@@ -7,22 +7,22 @@ import (
 	"fengsui/node/feature/appaudit/trace"
 )
 
-// Span is the input of [BusinessSystems].
-type Span struct {
+// BusinessSystemsInput is the input of [BusinessSystems].
+type BusinessSystemsInput struct {
 	// Days is the number of days to cover, including today.
 	Days int `query:"days" default:"7" minimum:"1" maximum:"31" doc:"today among them"`
 }
 
 // BusinessGraphInput is the input of [BusinessGraph].
 type BusinessGraphInput struct {
-	Span
+	BusinessSystemsInput
 	Name string `path:"name" maxLength:"48"`
 	// Site defaults to this site.
 	Site string `query:"site" pattern:"^[0-9]{0,12}$" doc:"this one, without it"`
 }
 
 // BusinessSystems lists the business systems of this site and the sites below.
-var BusinessSystems = api.Endpoint[Span, []*appaudit.System]{
+var BusinessSystems = api.Endpoint[BusinessSystemsInput, []*appaudit.System]{
 	Method:  "GET",
 	Path:    RouteBusinessSystems,
 	ID:      "business-systems",

@@ -30,7 +30,7 @@ type TraceEvidenceRequest struct {
 
 func businessRoutes(router *api.Router, m *Module) {
 	const tag = "business"
-	api.Handle(router, tag, BusinessSystems, func(ctx context.Context, in *Span) ([]*appaudit.System, error) {
+	api.Handle(router, tag, BusinessSystems, func(ctx context.Context, in *BusinessSystemsInput) ([]*appaudit.System, error) {
 		return m.Systems(ctx, in.Days)
 	})
 
