@@ -40,6 +40,7 @@ recognised; FIELD is account, role, session, address, method, path, module, acti
 			f := command.NewFlags(e)
 			var columns trial.Columns
 			f.Var(&columns, "column", "")
+			// At least two arguments are required; -1 means that there is no maximum.
 			if err := f.ParseArgs(args, 2, -1, "a name for the system, and its logs"); err != nil {
 				return err
 			}
@@ -53,6 +54,7 @@ recognised; FIELD is account, role, session, address, method, path, module, acti
 			}
 			for _, p := range proposal.Polls {
 				// A poll is a request that clients repeat periodically. Counted means that it stays in the statistics.
+				// Acts is a number of operations that people or programs performed in the system.
 				if p.Counted {
 					e.Notef("%s is polled every %s but may give out data, so it still counts; if it gives out none, describe it with does: nothing\n",
 						terminal.Clean(p.Pattern()), p.Period)
@@ -97,7 +99,7 @@ func businessCheckCommand() command.Command {
 			if err != nil || len(systems) == 0 {
 				return cmp.Or(err, fmt.Errorf("%s describes no system", f.Args[0]))
 			}
-			// The built-in emergency plan supplies the calendar of working days.
+			// The empty name opens the built-in emergency response plan, which supplies the calendar of working days.
 			builtinPlan, err := activeplan.Open("")
 			if err != nil {
 				return err
@@ -111,7 +113,8 @@ func businessCheckCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			// The output is a list, even if it is empty and nothing is printed.
+			// Declare that the output is a plain list of rows. PrintAll would do so, but is not called without
+			// findings.
 			f.Rows("")
 			// The totals are printed last, after any table of findings.
 			defer f.Notef("%d systems, %d events, %d acts, %d alerts\n", len(systems), result.Events, result.Acts,
@@ -224,7 +227,8 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 			if (r.Alert == "") == (r.System == "") {
 				return command.Usagef("name an alert, or a --system")
 			}
-			// --out and --reason must be given together, and --clear is valid only with them.
+			// --out and --reason must be given together, and --clear, which leaves data unmasked, is valid only with
+			// them.
 			if hasOut, hasReason := *out != "", r.Why != ""; hasOut != hasReason || (r.Unmasked && !hasOut) {
 				return command.Usagef("an evidence package takes both --out and --reason")
 			}

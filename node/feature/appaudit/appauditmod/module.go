@@ -69,6 +69,8 @@ func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.openBusiness()
 	m.policy.Handle(policy.KindBusiness, m.svc)
+	// Order is the service's position in the start sequence, Why is the reason for that position, and Budget is the
+	// service's shutdown timeout.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "business systems",
 		Order:   420,
@@ -83,6 +85,7 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) routes(r *api.Router) { businessRoutes(r, m) }
 
 func commands() []command.Command {
+	// 460 is the position of these commands in the help text.
 	return command.WithOrder(460, businessLearnCommand(), businessCheckCommand(), businessListCommand(),
 		businessShowCommand(), businessTraceCommand(),
 		businessVerifyCommand())

@@ -11,7 +11,7 @@ import (
 	"fengsui/node/feature/appaudit/trace"
 )
 
-// Routes of business systems.
+// Routes for auditing business systems, which are the applications whose use a site monitors.
 const (
 	RouteBusinessSystems = api.Prefix + "/business/systems"
 	RouteBusinessSystem  = RouteBusinessSystems + "/{name}"
@@ -19,10 +19,11 @@ const (
 	RouteTraceEvidence   = api.Prefix + "/business/evidence"
 )
 
-// TraceEvidenceRequest asks for a trace as a signed package.
+// TraceEvidenceRequest asks for a trace as a signed ZIP archive. A trace follows an alert or a clue, such as a leaked
+// value, to the sessions, people and machines behind it.
 type TraceEvidenceRequest struct {
 	trace.Query
-	// Why is the reason for the export. It is recorded in the package and in the audit log.
+	// Why is the reason for the export. It is recorded in the archive and in the audit log.
 	Why string `json:"why" minLength:"1" maxLength:"500" doc:"stands in the package and in the audit"`
 	// Unmasked leaves names and numbers in clear text. It requires the permission user.RightRaw.
 	Unmasked bool `json:"clear,omitempty" doc:"names and numbers unmasked; takes the right raw"`
@@ -57,8 +58,8 @@ func businessRoutes(router *api.Router, m *Module) {
 		Summary:          "A trace with its events as a signed ZIP archive",
 		Description:      "`fengsui business verify` checks it without a node. The audit holds its digest.",
 	}
-	// The site's rules may require an approval for this call. The response is only for the requester, who then repeats
-	// the call once it is approved (RequesterRepeats).
+	// The site's rules may require another user to approve this call. The archive must reach only the requester, so
+	// approval does not run the call. Instead, the requester repeats it after the approval (RequesterRepeats).
 	huma.Register(router.Huma, op.Describe(tag),
 		func(ctx context.Context, in *api.Body[TraceEvidenceRequest]) (*archive, error) {
 			file, err := m.Evidence(ctx, in.Body)

@@ -28,6 +28,8 @@ import (
 	"fengsui/node/soc/triage"
 )
 
+// openBusiness creates the service that audits how business systems (the organization's applications) are used. Its
+// Memory holds the learnt behaviour of each actor, which is a person or program that uses a system.
 func (m *Module) openBusiness() {
 	m.svc = appaudit.New(appaudit.Config{
 		Site: business.Site{
@@ -57,12 +59,14 @@ func (m *Module) openBusiness() {
 	m.BackupFiles = append(m.BackupFiles, m.svc.BackupFiles)
 	m.Counter("fengsui_business_crowded_total",
 		"Accounts and days of business systems that were forgotten for want of room.", m.svc.Memory.Crowded.Load)
+	// Withheld counts the alerts that were suppressed by a check's hourly quota.
 	m.Counter("fengsui_business_withheld_total", "Alerts beyond what one check raises for one system in an hour.",
 		m.svc.Memory.Withheld.Load)
 }
 
-// displayMasker returns a function that prepares a field's value for this site's users. It applies the same masking as
-// a search, and also masks names.
+// displayMasker returns a function that prepares a field's value for display to this site's users. It applies the same
+// masking as a search. If the event store encrypts user names, the function returns a user name in that encrypted form
+// instead.
 func (m *Module) displayMasker() func(event.Name, string) string {
 	// privacy.Answers selects the rules for search results. Seals encrypts and decrypts personal data in fields.
 	masks := m.masking.Builtin.Transforms(privacy.Answers, m.masking.Seals)
@@ -93,7 +97,8 @@ func (m *Module) Graph(_ context.Context, site, name string, days int) (appaudit
 	return g, err
 }
 
-// Trace follows a query to sessions, people and machines, and masks the result.
+// Trace follows an alert, account, address or leaked value to the sessions, people and machines behind it, and masks
+// the result.
 func (m *Module) Trace(ctx context.Context, q trace.Query) (*trace.Trace, error) {
 	t, _, err := m.trace(ctx, q)
 	if err != nil {
@@ -103,7 +108,8 @@ func (m *Module) Trace(ctx context.Context, q trace.Query) (*trace.Trace, error)
 	return t, nil
 }
 
-// trace returns an unmasked trace. It is recorded in the audit log like any search of logs.
+// trace returns an unmasked trace and, if the query names an alert, that alert. The query is recorded in the audit log
+// like any search of logs.
 func (m *Module) trace(ctx context.Context, q trace.Query) (t *trace.Trace, a *api.PlacedAlert, err error) {
 	tracer, err := m.tracer(ctx)
 	if err != nil {
@@ -149,6 +155,7 @@ func alertOrigin(a *api.Alert) trace.AlertOrigin {
 		origin.Addresses[i], _ = netip.ParseAddr(address) // an alert may lack either
 	}
 	if len(a.Events) > 0 {
+		// An event is identified by its site, its node and its sequence number.
 		origin.Event = fmt.Sprintf("%s/%s/%d", a.Origin, a.Sensor, a.Events[len(a.Events)-1])
 	}
 	return origin
@@ -221,7 +228,8 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	}
 	files, err := t.Files(mask)
 	if sourceAlert != nil && err == nil {
-		// Remove the fields that identify the person. The trace identifies them, as far as the export rules allow.
+		// Remove the alert's fields that identify the person. The package then identifies the person only in the trace,
+		// to which the export masking rules have been applied.
 		if !r.Unmasked {
 			sourceAlert.Entity = ""
 			sourceAlert.Line = ""
@@ -233,6 +241,7 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	if err != nil {
 		return nil, err
 	}
+	// A bag is a ZIP archive that is signed with the site's key.
 	archive, digest, err := bag.Seal(bag.Label{Site: m.Site, At: time.Now(), By: m.ActorName(ctx), Why: r.Why}, files,
 		m.Cred.SiteKey(), m.Cred.SiteChain())
 	if err != nil {
