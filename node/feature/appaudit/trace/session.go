@@ -74,15 +74,15 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 	last := actions[len(actions)-1]
 	hasDirectSeed := slices.ContainsFunc(actions, func(act action) bool { return act.isSeed && !act.inferred })
 	s := &Session{
-		ID:        shortID(last.Session),
-		Account:   first.Account,
-		IsProgram: first.isProgram(),
-		From:      first.At,
-		To:        last.At,
-		Acts:      len(actions),
-		Rows:      rowsRead(actions),
-		Inferred:  !hasDirectSeed,
-		Machines:  []*Machine{},
+		ID:          shortID(last.Session),
+		Account:     first.Account,
+		IsProgram:   first.isProgram(),
+		From:        first.At,
+		To:          last.At,
+		ActionCount: len(actions),
+		Rows:        rowsRead(actions),
+		Inferred:    !hasDirectSeed,
+		Machines:    []*Machine{},
 	}
 	// Remember each full ID that was shortened, so that it can also be shortened in exported events.
 	if s.ID != last.Session {
@@ -166,20 +166,20 @@ func (t *traceBuilder) addStep(s *Session, act action, inferred bool) {
 			Refused:  act.Refused,
 		})
 	}
-	x := &s.Steps[i]
-	x.Acts++
-	x.Rows += act.Rows
-	x.IsSeed = x.IsSeed || act.isSeed
-	x.Inferred = inferred
+	matched := &s.Steps[i]
+	matched.ActionCount++
+	matched.Rows += act.Rows
+	matched.IsSeed = matched.IsSeed || act.isSeed
+	matched.Inferred = inferred
 }
 
 // identifyMachine identifies the client from the last DHCP lease before the action, because the address may be
 // reassigned later.
 func (t *traceBuilder) identifyMachine(ctx context.Context, act action) *Machine {
 	m := &Machine{
-		Address: act.Address.String(),
-		Host:    act.row["fengsui.db.client_host"],
-		Agent:   cmp.Or(act.row["user_agent.original"], act.row["fengsui.db.client"]),
+		Address:   act.Address.String(),
+		Host:      act.row["fengsui.db.client_host"],
+		UserAgent: cmp.Or(act.row["user_agent.original"], act.row["fengsui.db.client"]),
 	}
 	m.Asset, m.Place = t.Machine(act.Address)
 	leaseFilter := fmt.Sprintf("fengsui.dhcp.assigned_ip:=%q (event.action:=dhcpack or fengsui.dhcp.dhcp_type:=ack)",

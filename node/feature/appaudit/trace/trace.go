@@ -64,24 +64,24 @@ type Session struct {
 	Person    string `json:"person,omitempty"`
 	Unit      string `json:"unit,omitempty"`
 	// Inferred means that only time and row count link the session to the trace's starting point.
-	Inferred bool       `json:"inferred,omitempty" doc:"tied to the question by time and amount only"`
-	From     time.Time  `json:"from"`
-	To       time.Time  `json:"to"`
-	Acts     int        `json:"acts"`
-	Rows     int64      `json:"rows" doc:"read"`
-	Machines []*Machine `json:"machines"`
-	Steps    []Step     `json:"steps"`
+	Inferred    bool       `json:"inferred,omitempty" doc:"tied to the question by time and amount only"`
+	From        time.Time  `json:"from"`
+	To          time.Time  `json:"to"`
+	ActionCount int        `json:"acts"`
+	Rows        int64      `json:"rows" doc:"read"`
+	Machines    []*Machine `json:"machines"`
+	Steps       []Step     `json:"steps"`
 }
 
 // Machine is a client machine that a session came from.
 type Machine struct {
-	Address string    `json:"address"`
-	Host    string    `json:"host,omitempty"`
-	MAC     string    `json:"mac,omitempty"`
-	Leased  time.Time `json:"leased,omitzero" doc:"the DHCP lease that gave host and MAC"`
-	Asset   string    `json:"asset,omitempty"`
-	Place   string    `json:"place,omitempty"`
-	Agent   string    `json:"agent,omitempty"`
+	Address   string    `json:"address"`
+	Host      string    `json:"host,omitempty"`
+	MAC       string    `json:"mac,omitempty"`
+	Leased    time.Time `json:"leased,omitzero" doc:"the DHCP lease that gave host and MAC"`
+	Asset     string    `json:"asset,omitempty"`
+	Place     string    `json:"place,omitempty"`
+	UserAgent string    `json:"agent,omitempty"`
 }
 
 // Step aggregates the similar actions of a session.
@@ -98,9 +98,9 @@ type Step struct {
 	// IsSeed means that the step contains an action that the trace started from.
 	IsSeed bool `json:"asked,omitempty" doc:"the question led here"`
 	// Inferred means that the step is a database statement that was linked to an export only by time and row count.
-	Inferred bool  `json:"inferred,omitempty" doc:"a statement of the application at the time of an export"`
-	Acts     int   `json:"acts"`
-	Rows     int64 `json:"rows"`
+	Inferred    bool  `json:"inferred,omitempty" doc:"a statement of the application at the time of an export"`
+	ActionCount int   `json:"acts"`
+	Rows        int64 `json:"rows"`
 }
 
 // MaskFields replaces each value that came from an event or the directory with the result of mask, which is given the
@@ -118,7 +118,7 @@ func (t *Trace) MaskFields(mask func(field event.Name, text string) string) {
 			maskField(event.SourceIP, &m.Address)
 			maskField(event.SourceMAC, &m.MAC)
 			maskField(event.DHCPHostname, &m.Host)
-			maskField(event.UserAgentOriginal, &m.Agent)
+			maskField(event.UserAgentOriginal, &m.UserAgent)
 		}
 		for i := range s.Steps {
 			maskField(event.URLPath, &s.Steps[i].Resource)
@@ -173,20 +173,20 @@ func (t *Trace) Report(translate func(string) string) string {
 	for _, s := range t.Sessions {
 		b.WriteByte('\n')
 		line("session", s.ID, fmt.Sprintf(translate("%s to %s"), when(s.From), when(s.To)),
-			fmt.Sprintf(translate("%d acts, %d rows read"), s.Acts, s.Rows),
+			fmt.Sprintf(translate("%d acts, %d rows read"), s.ActionCount, s.Rows),
 			textIf(s.Inferred, translate("inferred from time and amount")))
 		line("account", cmp.Or(s.Account, translate("none")), s.Role, textIf(s.IsProgram, translate("a program")),
 			s.Person, s.Unit)
 		for _, m := range s.Machines {
 			line("machine", m.Address, m.Host, m.MAC,
 				textIf(!m.Leased.IsZero(), fmt.Sprintf(translate("leased %s"), when(m.Leased))), m.Asset, m.Place,
-				m.Agent)
+				m.UserAgent)
 		}
 		for _, step := range s.Steps {
 			line(beijing.Format(step.At, time.TimeOnly),
 				textIf(step.IsSeed, "▶ ")+translate(string(step.Verb))+" "+textIf(step.Table, translate("table "))+
 					step.Resource,
-				textIf(step.Acts > 1, fmt.Sprintf(translate("%d times"), step.Acts)),
+				textIf(step.ActionCount > 1, fmt.Sprintf(translate("%d times"), step.ActionCount)),
 				textIf(step.Rows > 0, fmt.Sprintf(translate("%d rows"), step.Rows)),
 				textIf(step.Refused, translate("refused")), textIf(step.Inferred, translate("inferred")))
 		}
