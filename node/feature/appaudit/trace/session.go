@@ -17,8 +17,8 @@ const (
 	stepsMax           = 50
 )
 
-// splitSessions groups the actions of one actor into sessions. It uses the system's own session ID or, where an event
-// has none, the address, logins and pauses.
+// splitSessions groups the actions of one actor into sessions. It groups by the session ID that the business system
+// logged. An action without an ID is assigned by its address, by logins and logouts, and by pauses.
 func splitSessions(actions []action) (sessions [][]action) {
 	byID := map[string]int{}
 	byAddress := map[netip.Addr]int{}
@@ -68,7 +68,8 @@ func sessionRank(actions []action) int64 {
 	return rowsRead(actions)
 }
 
-// buildSession summarizes the actions of one session. A seed is an action that the trace started from.
+// buildSession summarizes the actions of one session. A seed is an action that the trace started from. The session is
+// marked as inferred unless it contains a seed that was found directly, and not by correlating times and row counts.
 func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Session {
 	first := actions[0]
 	last := actions[len(actions)-1]
@@ -99,7 +100,8 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 		t.addStep(s, act, false)
 		if act.Address.IsValid() &&
 			!slices.ContainsFunc(s.Machines, func(m *Machine) bool { return m.Address == act.Address.String() }) {
-			// Record in the trace that it is incomplete (Cut) if this machine exceeds the limit.
+			// A gap is a note in the trace about missing information. Add the gap Cut if this machine exceeds the
+			// limit.
 			t.addGapIf(len(s.Machines) == machinesMax, Cut)
 			if len(s.Machines) < machinesMax {
 				s.Machines = append(s.Machines, t.identifyMachine(ctx, act))
@@ -110,8 +112,9 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 			export = &actions[i]
 		}
 	}
-	// Add the database statements that probably served the export: a program's reads at that time that returned as many
-	// rows, or that read a whole table when a row count is unknown.
+	// Add the database statements that probably served the export. Such a statement is a read by a program at the time
+	// of the export, and it returned as many rows as the export. If either row count is unknown, a read of a whole
+	// table matches too.
 	if export != nil {
 		since, until := export.At.Add(-requestStatementWindow), export.At.Add(simultaneousWindow)
 		for _, act := range t.find(ctx, "fengsui.db.statement:*", since, until) {
@@ -145,7 +148,7 @@ func (t *traceBuilder) addStep(s *Session, act action, inferred bool) {
 		return step.Verb == act.Verb && step.Resource == act.Resource && step.Table == act.Database &&
 			step.Refused == act.Refused
 	})
-	// Seeds may exceed the limit, up to twice as many steps.
+	// A session has at most stepsMax steps. A seed may still add a step until there are twice as many.
 	limit := stepsMax
 	if act.isSeed {
 		limit = 2 * stepsMax

@@ -19,8 +19,8 @@ import (
 // Row is a stored event: its values by field name.
 type Row = map[string]string
 
-// Trace lists the sessions in a business system that lie behind an alert or a query, with their accounts, people and
-// machines.
+// Trace is the result of investigating an alert or a query in one business system. It lists the user sessions that were
+// involved, with their accounts, people and machines.
 type Trace struct {
 	System string `json:"system"`
 	Title  string `json:"title"`
@@ -56,14 +56,15 @@ var gapMessages = map[Gap]string{
 
 // Session is one period of activity of one account.
 type Session struct {
-	// ID is the beginning of the system's own session ID. If it is empty, the actions were grouped by address and time.
+	// ID is a prefix of the business system's own session ID. If it is empty, the actions were grouped into a session
+	// by address and time.
 	ID        string `json:"id,omitempty" doc:"how the system's own begins; without one, acts were joined by address and time"`
 	Account   string `json:"account,omitempty"`
 	Role      string `json:"role,omitempty"`
 	IsProgram bool   `json:"program,omitempty"`
 	Person    string `json:"person,omitempty"`
 	Unit      string `json:"unit,omitempty"`
-	// Inferred means that only time and row count link the session to the trace's starting point.
+	// Inferred means that the session is linked to the traced alert or query only by its time and its row count.
 	Inferred    bool       `json:"inferred,omitempty" doc:"tied to the question by time and amount only"`
 	From        time.Time  `json:"from"`
 	To          time.Time  `json:"to"`
@@ -87,8 +88,9 @@ type Machine struct {
 // Step aggregates the similar actions of a session.
 type Step struct {
 	// At and Event are the time and the event.id of the first action.
-	At       time.Time     `json:"at" doc:"of the first"`
-	Event    string        `json:"event" doc:"its event.id"`
+	At    time.Time `json:"at" doc:"of the first"`
+	Event string    `json:"event" doc:"its event.id"`
+	// Store names the event store that holds that event: "logs" or "events".
 	Store    string        `json:"store"`
 	Verb     business.Verb `json:"verb"`
 	Resource string        `json:"resource"`
@@ -126,8 +128,8 @@ func (t *Trace) MaskFields(mask func(field event.Name, text string) string) {
 	}
 }
 
-// Files returns the files of an evidence package. mask is applied to each event, and session IDs are then truncated. If
-// mask is nil, the events are written unmasked.
+// Files returns the files of an evidence package, by name. It applies mask to each event, and then truncates the
+// session IDs in the result. If mask is nil, the events are written unchanged.
 func (t *Trace) Files(mask func(Row) Row) (map[string][]byte, error) {
 	var pairs []string
 	for key := range t.sessionIDs {
@@ -166,6 +168,7 @@ func (t *Trace) Report(translate func(string) string) string {
 	line := func(name string, parts ...string) {
 		text := strings.Join(slices.DeleteFunc(parts, func(p string) bool { return p == "" }), ", ")
 		quoted := fmt.Sprintf("%q", text) // escaped, so that log content cannot inject lines into the report
+		// Print the label in a column of width 9, and then the escaped text without its quotation marks.
 		fmt.Fprintf(&b, "%s %s\n", terminal.Pad(translate(name), 9), quoted[1:len(quoted)-1])
 	}
 	when := func(at time.Time) string { return beijing.Format(at, time.DateTime) }

@@ -69,7 +69,9 @@ type Search struct {
 	Limit        int
 }
 
-// Tracer builds traces from the data sources that its fields provide.
+// Tracer builds traces from the data sources that its fields provide. A trace shows the sessions behind an alert or a
+// query: who did what in a business system, and from where. Person looks up the holder of an account, and Machine the
+// asset at an address.
 type Tracer struct {
 	Systems []*business.System
 	// Search returns decrypted events, and reports whether the result is complete.
@@ -132,7 +134,8 @@ type traceBuilder struct {
 	err      error
 }
 
-// action is a business.Act together with its stored event.
+// action is a business.Act (one request or database statement) together with its stored event. inferred marks an action
+// that did not match the query itself, but that inferRequests linked to one that did.
 type action struct {
 	business.Act
 	row              Row
@@ -163,6 +166,8 @@ func (t *Tracer) newBuilder(s *business.System) *traceBuilder {
 	return &traceBuilder{Tracer: t, system: s, trace: empty}
 }
 
+// addGapIf records g in the trace if cond is true. A Gap names information that the trace lacks. For example, Cut means
+// that a limit was reached or a node did not answer.
 func (t *traceBuilder) addGapIf(cond bool, g Gap) {
 	if cond && !slices.Contains(t.trace.Gaps, g) {
 		t.trace.Gaps = append(t.trace.Gaps, g)
@@ -245,6 +250,7 @@ func systemFilter(s *business.System, store string) string {
 			}
 			all = append(all, "("+strings.Join(values, " or ")+")")
 		}
+		// Log selectors apply only to the log store. Traffic is selected by the servers alone.
 		if store == logStore {
 			alternatives = append(alternatives, "("+strings.Join(all, " ")+")")
 		}
@@ -267,8 +273,11 @@ func eventOf(e *event.Event, row Row) *event.Event {
 }
 
 // inferRequests returns the user requests that may have caused an action that has no user. These are normally the
-// requests from the same address at the same time. For a database statement, they are the first non-empty set of:
-// requests with the same row count, nearby exports, and simultaneous requests of a similar kind.
+// requests from the same address at the same time.
+//
+// For a database statement, three tests are tried in order, and the first one that finds any requests is used. They
+// look for requests with the same row count, then for nearby exports, and then for simultaneous requests of a similar
+// kind.
 func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action {
 	// Requests are the nearby events that have an account and no database statement.
 	since, until := seed.At.Add(-requestStatementWindow), seed.At.Add(requestStatementWindow)
