@@ -117,7 +117,7 @@ func businessCheckCommand() command.Command {
 			// findings.
 			f.Rows("")
 			// The totals are printed last, after any table of findings.
-			defer f.Notef("%d systems, %d events, %d acts, %d alerts\n", len(systems), result.Events, result.Acts,
+			defer f.Notef("%d systems, %d events, %d acts, %d alerts\n", len(systems), result.Events, result.Operations,
 				len(result.Findings))
 			if len(result.Findings) == 0 {
 				return nil

@@ -144,7 +144,7 @@ func (s *skippedRecords) add(place string, reason error) {
 
 func (p *player) noteSkipped(path string, s skippedRecords) {
 	if s.count > 0 {
-		p.notes = append(p.notes, fmt.Errorf("%s: %d records are left out, the first at %w", path, s.count, s.first))
+		p.warnings = append(p.warnings, fmt.Errorf("%s: %d records are left out, the first at %w", path, s.count, s.first))
 	}
 }
 
@@ -209,7 +209,7 @@ func (p *player) playTable(
 	if errors.Is(err, table.ErrNoHeader) && len(headings) > 0 {
 		if table.IsWorkbook(data) {
 			// A workbook cannot be a log, so it counts as handled although nothing was replayed.
-			p.notes = append(p.notes, fmt.Errorf("%s: its headings were not understood", path))
+			p.warnings = append(p.warnings, fmt.Errorf("%s: its headings were not understood", path))
 			return true, headings, nil
 		}
 		return false, headings, nil // it may be a database log, which is CSV without headings
@@ -218,7 +218,7 @@ func (p *player) playTable(
 		return false, nil, err
 	}
 	for _, note := range summary.Notes() {
-		p.notes = append(p.notes, fmt.Errorf("%s: %w", path, errors.New(note)))
+		p.warnings = append(p.warnings, fmt.Errorf("%s: %w", path, errors.New(note)))
 	}
 	p.noteSkipped(path, skippedRows)
 	return true, headings, nil

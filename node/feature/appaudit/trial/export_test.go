@@ -39,7 +39,7 @@ func actsOf(t testing.TB, name, text string, columns Columns) (string, error) {
 				" ", a.Address, " ", a.Verb, " ", a.Resource, " ", a.Refused))
 		}
 	})
-	for _, note := range p.notes {
+	for _, note := range p.warnings {
 		lines = append(lines, strings.TrimPrefix(note.Error(), paths[0]+": "))
 	}
 	return strings.Join(lines, "\n"), err
@@ -126,7 +126,7 @@ func TestAProposalKeepsTheFieldsAndNoCitizen(t *testing.T) {
 	}
 	text := strings.NewReplacer(`, hours: "`, `}  # "`).Replace(string(p.Text))
 	if r := must(Try(t.Context(), must(business.Read("a.yaml", []byte(text))), business.Site{}, paths,
-		nil)); r.Acts != 1 || len(r.Findings) != 1 || r.Findings[0].Scenario != "odd-hours" {
+		nil)); r.Operations != 1 || len(r.Findings) != 1 || r.Findings[0].Scenario != "odd-hours" {
 		t.Errorf("%+v with\n%s", r, text)
 	}
 }

@@ -34,10 +34,10 @@ type player struct {
 	systems []*business.System
 	columns Columns
 
-	piped         bool     // an input is a pipe, and cannot be read twice
+	hasPipeInput  bool     // an input is a pipe, and cannot be read twice
 	anyUnderstood bool     // at least one record was understood
 	fieldNames    []string // field names as they appear in the files
-	notes         []error
+	warnings      []error
 }
 
 func newPlayer(systems []*business.System, columns Columns) (*player, error) {
@@ -54,7 +54,7 @@ func newPlayer(systems []*business.System, columns Columns) (*player, error) {
 }
 
 func (p *player) play(ctx context.Context, paths []string, sink engine.Tap) error {
-	p.notes = nil
+	p.warnings = nil
 	for _, root := range paths {
 		files, err := p.filesIn(root)
 		for i := 0; err == nil && i < len(files); i++ {
@@ -78,7 +78,7 @@ func (p *player) play(ctx context.Context, paths []string, sink engine.Tap) erro
 func (p *player) filesIn(root string) (files []string, err error) {
 	if info, err := os.Stat(root); err != nil || !info.IsDir() {
 		if err == nil && !info.Mode().IsRegular() {
-			p.piped = true
+			p.hasPipeInput = true
 		}
 		return []string{root}, nil // the code that opens it reports the error
 	}
@@ -130,7 +130,7 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 		err = behavior.PlayAsNode(ctx, path, engine.Tap(emit))
 	}
 	if errors.As(err, new(*sigma.DamageError)) {
-		p.notes = append(p.notes, err)
+		p.warnings = append(p.warnings, err)
 		err = nil
 	}
 	if err != nil {
@@ -150,10 +150,10 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 	p.anyUnderstood = p.anyUnderstood || understood > undated
 	switch {
 	case undated > 0:
-		p.notes = append(p.notes,
+		p.warnings = append(p.warnings,
 			fmt.Errorf("%s: %d records are left out because their time was not understood", path, undated))
 	case understood == 0 && records > 0:
-		p.notes = append(p.notes, fmt.Errorf("%s: none of its %d records was understood", path, records))
+		p.warnings = append(p.warnings, fmt.Errorf("%s: none of its %d records was understood", path, records))
 	}
 	return nil
 }

@@ -16,9 +16,9 @@ const findingsMax = 100_000
 
 // Result is the outcome of evaluating files against descriptions of business systems.
 type Result struct {
-	Findings     []behavior.Finding
-	Events, Acts int64
-	Notes        []error // problems with parts of the files that were not read
+	Findings           []behavior.Finding
+	Events, Operations int64
+	Notes              []error // problems with parts of the files that were not read
 }
 
 // Columns maps the field names in a log to standard fields, as --column does. An empty key leaves the column out.
@@ -48,11 +48,11 @@ func Try(
 	})
 	for _, d := range memory.TakeDays() {
 		for _, n := range d.Hours {
-			result.Acts += n
+			result.Operations += n
 		}
 	}
-	result.Notes = replay.notes
-	if err == nil && len(paths) > 0 && result.Acts == 0 && len(result.Findings) == 0 {
+	result.Notes = replay.warnings
+	if err == nil && len(paths) > 0 && result.Operations == 0 && len(result.Findings) == 0 {
 		err = replay.explainNothingUnderstood(fmt.Errorf("none of %d events belongs to a described system: check logs and servers with `fengsui normalize test auto`",
 			result.Events))
 	}
@@ -91,14 +91,14 @@ func Learn(ctx context.Context, name string, paths []string, columns Columns) (p
 		err = replay.play(ctx, paths, learner.Event)
 	}
 	// The learner asks for a second pass if it has found polling. A pipe cannot be read twice.
-	if err == nil && !replay.piped && learner.StartSecondPass() {
+	if err == nil && !replay.hasPipeInput && learner.StartSecondPass() {
 		err = replay.play(ctx, paths, learner.Event)
 	}
 	if err != nil {
 		return p, err
 	}
 	p.Polls = learner.Polls()
-	p.Notes = replay.notes
+	p.Notes = replay.warnings
 	p.Text, err = learner.Propose(name)
 	if learner.Acts == 0 {
 		err = replay.explainNothingUnderstood(err)
