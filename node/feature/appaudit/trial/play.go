@@ -29,7 +29,8 @@ const (
 	sortedMax     = 500_000 // events of a file that needs sorting
 )
 
-// player replays files as events, the events of each file oldest first.
+// player replays files as events, the events of each file oldest first. systems holds the descriptions of the business
+// systems to audit. A record is understood if one of these descriptions can interpret it.
 type player struct {
 	systems []*business.System
 	columns Columns
@@ -41,6 +42,8 @@ type player struct {
 }
 
 func newPlayer(systems []*business.System, columns Columns) (*player, error) {
+	// columns maps headings in the files to the field keys of a description, as given with --column. An empty key
+	// leaves the column out.
 	for _, heading := range slices.Sorted(maps.Keys(columns)) {
 		for _, s := range systems {
 			if key := columns[heading]; key != "" {
@@ -91,7 +94,7 @@ func (p *player) filesIn(root string) (files []string, err error) {
 	return files, err
 }
 
-// playFile replays one file, and adds notes about the records that were not understood.
+// playFile replays one file, and adds warnings about the records that were not understood.
 func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) error {
 	var records, understood, undated int
 	var names []string
@@ -110,7 +113,8 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 		}
 		// A line without a time gets the time at which it was read, so a time within this run is not the event's own.
 		hasOwnTime := e.Time != 0 && (e.Time < began || e.Time > time.Now().UnixNano())
-		// Records from exports already have their time. A record that is understood but has no time is left out.
+		// A record from an exported audit log (KindRecord) already has its time. Any other record gets its time from
+		// setTime. If that fails for a record that is understood, the record is left out.
 		dated := true
 		if e.Kind != business.KindRecord {
 			dated = p.setTime(e, hasOwnTime) == nil
@@ -124,6 +128,8 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 		}
 		ordered.add(e)
 	}
+	// First try the file as an exported audit log, which is a table or a JSON list of records. Its records are always
+	// sorted.
 	exported, headings, err := p.playExport(path, func(e *event.Event) { ordered.mustSort = true; emit(e) })
 	if !exported && err == nil {
 		// Read the file as a log or a capture, in the same way as a node would.
@@ -180,8 +186,9 @@ func (p *player) understands(e *event.Event) bool {
 	return slices.ContainsFunc(p.systems, func(s *business.System) bool { return s.Understands(e) })
 }
 
-// setTime sets a record's time from its own fields, unless it already has a time and no description names another time
-// field.
+// setTime sets a record's time from the record's date and time fields, using the first system description that yields a
+// valid time. If the record already has a time (hasTime), only descriptions that explicitly name a time field are
+// tried.
 func (p *player) setTime(e *event.Event, hasTime bool) (err error) {
 	for _, s := range p.systems {
 		date, clock, named := s.TimeText(e)

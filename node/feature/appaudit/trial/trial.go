@@ -14,7 +14,8 @@ import (
 
 const findingsMax = 100_000
 
-// Result is the outcome of evaluating files against descriptions of business systems.
+// Result is the outcome of evaluating files against descriptions of business systems. Events counts the events that
+// were read, and Operations counts the operations that people or programs performed in those systems.
 type Result struct {
 	Findings           []behavior.Finding
 	Events, Operations int64
@@ -24,8 +25,9 @@ type Result struct {
 // Columns maps the field names in a log to standard fields, as --column does. An empty key leaves the column out.
 type Columns = table.Mapping
 
-// Try replays logs and captures in sequence. Files do not show which input would have received them, so if there is
-// only one system, they are assumed to belong to it.
+// Try replays logs and captures in sequence, and returns the alerts that the described systems would raise. On a node,
+// the input that receives a log helps to identify the log's system, but a file has no input. If only one system is
+// described, all logs are therefore assumed to belong to it.
 func Try(
 	ctx context.Context, systems []*business.System, site business.Site, paths []string, columns Columns,
 ) (result Result, err error) {
@@ -34,6 +36,7 @@ func Try(
 		return result, err
 	}
 	var memory business.Memory
+	// NewJudge returns an evaluator, which examines events and passes each alert to the callback.
 	evaluator := business.NewDetector(systems, site, &memory).NewJudge(func(a *alert.Alert) {
 		if len(result.Findings) < findingsMax {
 			result.Findings = append(result.Findings, behavior.FindingOf(a))
@@ -46,6 +49,7 @@ func Try(
 		}
 		evaluator.Event(e)
 	})
+	// The detector's daily statistics hold the number of operations in each hour.
 	for _, d := range memory.TakeDays() {
 		for _, n := range d.Hours {
 			result.Operations += n
@@ -76,7 +80,8 @@ func addNodeFields(e *event.Event, s *business.System) {
 	}
 }
 
-// Proposal is a proposed description of a business system, with notes for its reviewer.
+// Proposal is a proposed description of a business system, with notes for its reviewer. Polls lists the requests that
+// clients repeat on a timer.
 type Proposal struct {
 	Text  []byte
 	Polls []learn.Poll
@@ -100,6 +105,7 @@ func Learn(ctx context.Context, name string, paths []string, columns Columns) (p
 	p.Polls = learner.Polls()
 	p.Notes = replay.warnings
 	p.Text, err = learner.Propose(name)
+	// The learner recognised no operation in the files.
 	if learner.Acts == 0 {
 		err = replay.explainNothingUnderstood(err)
 	}
