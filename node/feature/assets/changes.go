@@ -72,7 +72,7 @@ func (svc *Service) reportChanges(changes []change, learning bool) error {
 		if entry == nil && fromTraffic && noDirectory {
 			continue
 		}
-		for _, t := range c.reportedTurns(entry != nil) {
+		for _, t := range c.turnsToReport(entry != nil) {
 			batch.Add(eventOf(c, t, entry))
 			// A shadow asset raises an alert unless the site has no directory, where every server would be one, or it
 			// was seen in traffic during the learning period. A change to a registered asset raises an alert if its
@@ -108,8 +108,8 @@ func (svc *Service) entryOf(m *asset.Machine, v *directory.View) *directory.Asse
 	return entry
 }
 
-// reportedTurns returns the individual changes (turns) to report, adjusted for whether the machine is registered.
-func (c *change) reportedTurns(registered bool) (turns []asset.Change) {
+// turnsToReport returns the individual changes (turns) to report, adjusted for whether the machine is registered.
+func (c *change) turnsToReport(registered bool) (turns []asset.Change) {
 	for _, t := range c.Turns {
 		if t.What == asset.Found {
 			t.To = ""

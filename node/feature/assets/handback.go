@@ -14,16 +14,16 @@ import (
 func (svc *Service) TakeBack() error {
 	svc.writeMu.Lock()
 	defer svc.writeMu.Unlock()
-	known := map[string]lwwstore.Item[*asset.Machine]{}
+	localMachines := map[string]lwwstore.Item[*asset.Machine]{}
 	if err := svc.own.Each(svc.cfg.Site, "", func(it lwwstore.Item[*asset.Machine]) bool {
-		known[it.Key] = it
+		localMachines[it.Key] = it
 		return true
 	}); err != nil {
 		return err
 	}
 	newer := map[string]*asset.Machine{}
 	if err := svc.replicated.Each(svc.cfg.Site, "", func(it lwwstore.Item[*asset.Machine]) bool {
-		old, had := known[it.Key]
+		old, had := localMachines[it.Key]
 		if had {
 			it.Value.Names = old.Value.Names
 			it.Value.Marks = old.Value.Marks
@@ -31,14 +31,14 @@ func (svc *Service) TakeBack() error {
 		if !had || (it.At.After(old.At) && !reflect.DeepEqual(it.Value, old.Value)) {
 			newer[it.Key] = it.Value
 		}
-		delete(known, it.Key)
+		delete(localMachines, it.Key)
 		return true
 	}); err != nil {
 		return err
 	}
 	// The machines that remain in known are missing from the replicated copy, so they are deleted here too.
 	var forgotten []string
-	for key := range known {
+	for key := range localMachines {
 		forgotten = append(forgotten, key)
 	}
 	return errors.Join(svc.own.PutAll(newer), svc.own.Delete(forgotten...))

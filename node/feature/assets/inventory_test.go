@@ -51,7 +51,7 @@ func newSite(t testing.TB, store *lwwstore.Store) *site {
 	weak := map[netip.Addr]int{addr("10.0.0.3"): 3, addr("10.0.0.4"): 1}
 	s.Service = New(Config{
 		Site: store.Site(), Observations: store, Docs: cards, Directory: directorytest.Empty(cards, store.Site()),
-		Inside: netip.Addr.IsPrivate, IsLeader: func() bool { return true }, Logger: slog.New(slog.DiscardHandler),
+		BelongsToSite: netip.Addr.IsPrivate, IsLeader: func() bool { return true }, Logger: slog.New(slog.DiscardHandler),
 		Raise:  func(a *alert.Alert) { s.alerts = append(s.alerts, fmt.Sprint(a.Msg, a.Metadata["business_system"])) },
 		Record: func(b *event.Batch) bool { s.events += b.Len(); return true },
 		Alerts: func(context.Context, triage.Filter) (triage.Listing, error) {

@@ -83,19 +83,19 @@ type Searches struct {
 }
 
 func searchesFor(a netip.Addr, inside bool, scope triage.Scope) Searches {
-	is := func(field string) string { return fmt.Sprintf("%s:=%q", field, a) }
-	loginFilter := is("source.ip")
+	fieldEquals := func(field string) string { return fmt.Sprintf("%s:=%q", field, a) }
+	loginFilter := fieldEquals("source.ip")
 	if inside { // a host's own log seldom names the host
-		loginFilter = fmt.Sprintf(`(%s OR destination.ip:"" (%s OR host.ip:%q))`, is("destination.ip"),
-			is("fengsui.sender"),
+		loginFilter = fmt.Sprintf(`(%s OR destination.ip:"" (%s OR host.ip:%q))`, fieldEquals("destination.ip"),
+			fieldEquals("fengsui.sender"),
 			a)
 	}
 	return Searches{
 		Scope:   string(scope),
-		Traffic: is("source.ip") + " OR " + is("destination.ip"),
+		Traffic: fieldEquals("source.ip") + " OR " + fieldEquals("destination.ip"),
 		Logins: loginFilter +
 			" (event.category:authentication OR event.dataset:in(ssh,rdp,rfb) OR fengsui.db.operation:=LOGIN OR fengsui.ftp.command:=PASS OR fengsui.smb.ntlmssp.host:*)",
-		OutgoingFlows: is("source.ip") + " event.dataset:=flow",
+		OutgoingFlows: fieldEquals("source.ip") + " event.dataset:=flow",
 	}
 }
 
@@ -120,7 +120,7 @@ func (svc *Service) Profile(
 			p.Elsewhere = append(p.Elsewhere, site)
 		}
 	}
-	p.Inside = p.Row != nil || svc.cfg.Inside(a)
+	p.Inside = p.Row != nil || svc.cfg.BelongsToSite(a)
 	p.Searches = searchesFor(a, p.Inside, cmp.Or(scope, triage.Scope(svc.cfg.Site)))
 	if !includeAlertData {
 		return p, nil

@@ -32,7 +32,7 @@ var errSuperseded = errors.New("the scan was changed, or the leader has changed"
 // for a large one.
 func (s *Scans) run(ctx context.Context) {
 	for ctx.Err() == nil {
-		changed := s.orders.Watch()
+		changed := s.scanDocs.Watch()
 		list, err := s.List()
 		busy := false
 		for _, p := range list {
@@ -191,7 +191,7 @@ func (s *Scans) runWhileAllowed(
 	defer stop(nil)
 	watch.Go(func() {
 		for task.Sleep(ctx, time.Second) {
-			current, err := s.orders.Get(scan.ID)
+			current, err := s.scanDocs.Get(scan.ID)
 			scanChanged := err != nil || current.Version != scan.Version
 			if scanChanged || !s.service.cfg.IsLeader() {
 				stop(errSuperseded)

@@ -67,9 +67,9 @@ type Progress struct {
 
 // Scans manages and runs the scans of a site.
 type Scans struct {
-	service *Service
-	orders  *docstore.Collection[*Scan]
-	rounds  *lwwstore.Collection[Round]
+	service  *Service
+	scanDocs *docstore.Collection[*Scan]
+	rounds   *lwwstore.Collection[Round]
 
 	mu        sync.Mutex
 	nextProbe time.Time // earliest time at which this node may send the next probe
@@ -77,9 +77,9 @@ type Scans struct {
 
 func newScans(svc *Service) *Scans {
 	return &Scans{
-		service: svc,
-		orders:  docstore.Open[*Scan](svc.cfg.Docs, "scans", scansMax),
-		rounds:  lwwstore.NewCollection[Round](svc.cfg.Observations, lwwstore.Options{Name: "scan rounds"}),
+		service:  svc,
+		scanDocs: docstore.Open[*Scan](svc.cfg.Docs, "scans", scansMax),
+		rounds:   lwwstore.NewCollection[Round](svc.cfg.Observations, lwwstore.Options{Name: "scan rounds"}),
 	}
 }
 
@@ -113,7 +113,7 @@ func (s *Scan) addresses() (list []netip.Addr, err error) {
 // Save orders a scan, or another round of the scan that has the same ID, or the same targets and ports. It is refused
 // unless authorisations on file cover every target.
 func (s *Scans) Save(ctx context.Context, scan Scan) (*Scan, error) {
-	scans, err := s.orders.All()
+	scans, err := s.scanDocs.All()
 	if err != nil {
 		return nil, err
 	}
@@ -137,17 +137,17 @@ func (s *Scans) Save(ctx context.Context, scan Scan) (*Scan, error) {
 		}
 	}
 	description := fmt.Sprintf("ordered: %.300s, ports %s", strings.Join(scan.Targets, " "), scan.Ports)
-	if err := s.service.cfg.Docs.Commit(ctx, "scan "+scan.ID, description, s.orders.Put(&scan)); err != nil {
+	if err := s.service.cfg.Docs.Commit(ctx, "scan "+scan.ID, description, s.scanDocs.Put(&scan)); err != nil {
 		return nil, err
 	}
-	return s.orders.Get(scan.ID)
+	return s.scanDocs.Get(scan.ID)
 }
 
 // Remove deletes a scan, even in the middle of a round. Its results are kept.
 func (s *Scans) Remove(ctx context.Context, id string) error {
-	scan, err := s.orders.Get(id)
+	scan, err := s.scanDocs.Get(id)
 	if err == nil {
-		err = s.service.cfg.Docs.Commit(ctx, "scan "+id, "removed", s.orders.Remove(scan))
+		err = s.service.cfg.Docs.Commit(ctx, "scan "+id, "removed", s.scanDocs.Remove(scan))
 	}
 	if err != nil {
 		return err
@@ -157,7 +157,7 @@ func (s *Scans) Remove(ctx context.Context, id string) error {
 
 // List returns all scans, the most recently ordered first.
 func (s *Scans) List() ([]Progress, error) {
-	scans, err := s.orders.All()
+	scans, err := s.scanDocs.All()
 	list := []Progress{}
 	for _, scan := range scans {
 		r, _, err := s.rounds.Get(s.service.cfg.Site, scan.ID)

@@ -36,16 +36,16 @@ const (
 
 // Config holds the dependencies and limits of a Service.
 type Config struct {
-	Site         identity.Site
-	Node         string
-	Zones        []zone.Zone // as configured on this node
-	Tree         *topology.Lineage
-	Observations *lwwstore.Store
-	Docs         *docstore.Store
-	Directory    *directory.Service
-	Inside       func(netip.Addr) bool
-	IsLeader     func() bool
-	Logger       *slog.Logger
+	Site          identity.Site
+	Node          string
+	Zones         []zone.Zone // as configured on this node
+	Tree          *topology.Lineage
+	Observations  *lwwstore.Store
+	Docs          *docstore.Store
+	Directory     *directory.Service
+	BelongsToSite func(netip.Addr) bool
+	IsLeader      func() bool
+	Logger        *slog.Logger
 
 	MachinesMax, ExternalAddressesMax int // 0 = the maximum that a site supports
 	SightingsMax, UDPOnlyMax          int // 0: the default
@@ -93,7 +93,7 @@ type Service struct {
 func New(cfg Config) *Service {
 	svc := &Service{
 		cfg:      cfg,
-		Listener: asset.NewListener(cfg.Inside),
+		Listener: asset.NewListener(cfg.BelongsToSite),
 		Permits:  scanpermit.New(cfg.Docs),
 		sites:    map[identity.Site]*asset.Index{cfg.Site: asset.NewIndex()},
 		own: lwwstore.NewCollection[*asset.Machine](cfg.Observations, lwwstore.Options{

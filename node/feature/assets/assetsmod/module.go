@@ -93,7 +93,7 @@ func (m *Module) open(h *module.Host) error {
 		Registers:            m.cases.Engine,
 		Node:                 m.Config.Node,
 		Zones:                zones,
-		Inside:               m.enrich.BelongsToSite,
+		BelongsToSite:        m.enrich.BelongsToSite,
 		MachinesMax:          m.Limits.Value(limits.Machines),
 		ExternalAddressesMax: m.Limits.Value(limits.ExternalAddresses),
 		SightingsMax:         m.Limits.Value(limits.PendingSightings),
