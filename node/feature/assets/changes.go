@@ -21,8 +21,9 @@ const Detector = "asset"
 // recorded as an event.
 const maxAlertsPerHour = 100
 
-// change is the effect of one sighting, which is one source's observation of an address. It holds the machine before
-// and after, and the individual changes (asset.Change), whose What field gives their kind.
+// change describes how one observation of an address has changed a machine in the inventory. The embedded Effect holds
+// the machine Before and After, and a list of Turns. A turn is one individual change, such as an opened port, and its
+// What field gives its kind. source is where the observation came from, such as traffic.
 type change struct {
 	asset.Effect
 	source string
@@ -55,9 +56,12 @@ var changeKinds = map[string]struct {
 	asset.BecameExposed:  {"Service now answers the Internet", alert.Medium},
 }
 
-// reportChanges records changes as events, and raises alerts for changes to registered assets and for new shadow assets
-// (unregistered machines that offer a service). learning is true during a site's first asset.Learning period, in which
-// shadow assets seen in traffic raise no alert.
+// reportChanges records changes as events. It also raises alerts for changes to registered assets and for new shadow
+// assets. A registered asset is listed in the directory, which the site's staff maintain. A shadow asset is an
+// unregistered machine that offers a service.
+//
+// learning is true during a site's initial learning period (asset.Learning). In that period, shadow assets seen in
+// traffic raise no alert.
 func (svc *Service) reportChanges(changes []change, learning bool) error {
 	view, err := svc.cfg.Directory.View()
 	if err != nil {
@@ -74,9 +78,9 @@ func (svc *Service) reportChanges(changes []change, learning bool) error {
 		}
 		for _, t := range c.turnsToReport(entry != nil) {
 			batch.Add(eventOf(c, t, entry))
-			// A shadow asset raises an alert unless the site has no directory, where every server would be one, or it
-			// was seen in traffic during the learning period. A change to a registered asset raises an alert if its
-			// kind has a level.
+			// A shadow asset raises an alert, with two exceptions. At a site without a directory, every server would be
+			// a shadow asset. During the learning period, those seen in traffic are expected. A change to a registered
+			// asset raises an alert if its kind has a level.
 			stillLearning := fromTraffic && learning
 			alertsAsShadow := t.What == Shadow && !noDirectory && !stillLearning
 			alertsAsRegistered := entry != nil && changeKinds[t.What].level != 0
@@ -112,6 +116,7 @@ func (svc *Service) entryOf(m *asset.Machine, v *directory.View) *directory.Asse
 func (c *change) turnsToReport(registered bool) (turns []asset.Change) {
 	for _, t := range c.Turns {
 		if t.What == asset.Found {
+			// For a newly found machine, To holds the source of the observation, which is left out of the message.
 			t.To = ""
 			if !registered {
 				t.What = unregistered
@@ -193,8 +198,8 @@ type alertLimiter struct {
 	shadows, changes int
 }
 
-// raise passes a on while its count is within the hourly limit. The first alert over the limit is replaced by one that
-// says so.
+// raise passes the alert to the callback while the count is within the hourly limit. The first alert over the limit is
+// replaced by an alert that announces the limit, and later ones are dropped.
 func (l *alertLimiter) raise(a *alert.Alert, raise func(*alert.Alert)) {
 	if time.Since(l.windowStart) > time.Hour {
 		*l = alertLimiter{windowStart: time.Now()}

@@ -10,7 +10,8 @@ import (
 )
 
 // evictAtLimits sets up eviction, so that there is space for new machines and addresses however many forged or
-// transient ones appear.
+// transient ones appear. svc.own holds this site's machines in full. svc.replicated holds the copies that are sent to
+// the parent, and the machines of the sites below.
 func (svc *Service) evictAtLimits() {
 	machines := cmp.Or(svc.cfg.MachinesMax, asset.MachinesMax)
 	svc.own.Evict(machines, svc.machinePriority)
@@ -21,13 +22,16 @@ func (svc *Service) evictAtLimits() {
 		})
 }
 
-// machinePriority ranks a machine for eviction. Invalid records are evicted first, and registered machines last.
+// machinePriority ranks a machine for eviction. Transient items, which include invalid records, are evicted first, and
+// Established items next. Referenced items are never evicted.
 func (svc *Service) machinePriority(it lwwstore.Item[*asset.Machine]) lwwstore.Priority {
 	m := it.Value
 	// Sound reports whether the record is valid and within the limits on its size.
 	if !m.Sound() {
 		return lwwstore.Transient
 	}
+	// Keep a machine that is registered in the asset directory. If the directory cannot be read, any machine may be
+	// registered, so keep it too.
 	if view, err := svc.cfg.Directory.View(); err != nil || svc.entryOf(m, view) != nil {
 		return lwwstore.Referenced
 	}
@@ -57,6 +61,8 @@ func (svc *Service) ExternalAddressesHeld() (held int64, evicted uint64) {
 	return svc.externalAddresses.Len(), svc.externalAddresses.Evicted()
 }
 
+// limitSightings applies two configured limits: on the sightings (observations of a machine in traffic) that wait to be
+// processed, and on the machines that are known from UDP alone.
 func (svc *Service) limitSightings() {
 	svc.Listener.Limit(svc.cfg.SightingsMax)
 	svc.sites[svc.cfg.Site].LimitUDPOnly(svc.cfg.UDPOnlyMax)

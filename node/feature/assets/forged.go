@@ -4,6 +4,7 @@ import (
 	"fengsui/analyze/asset"
 )
 
+// leaseIgnored is the kind of change that an alert about a leaseConflict reports.
 const leaseIgnored = "lease_ignored"
 
 // leaseConflict is a DHCP lease that was ignored because it claims a server's address.
@@ -28,6 +29,8 @@ func (svc *Service) alertLeaseConflicts(conflicts []leaseConflict) error {
 	}
 	for _, c := range conflicts {
 		if entry := svc.entryOf(c.server, view); entry != nil {
+			// An asset.Change describes a change to a machine. The lease's Mark identifies the machine that claimed the
+			// address, for example by its MAC address.
 			svc.leaseAlerts.raise(alertOf(c.server.Addr(),
 				asset.Change{What: leaseIgnored, To: c.lease.Mark + " " + c.lease.Addr.String()}, entry), svc.cfg.Raise)
 		}

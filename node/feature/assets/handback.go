@@ -8,9 +8,11 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// TakeBack updates the site's own machine list from the replicated copy, after the parent has returned that copy. Names
-// and marks (identifiers such as MAC addresses) never leave the site, so each machine keeps those that are known
-// locally.
+// TakeBack updates this site's machine list after the site has lost data and has recovered it from its parent.
+//
+// The site keeps two collections. svc.own holds its machines in full. svc.replicated holds the copy that is sent to the
+// parent, and is the one that was recovered. That copy lacks Names and Marks (identifiers such as MAC addresses),
+// because they never leave the site. Each machine therefore keeps the names and marks that are known locally.
 func (svc *Service) TakeBack() error {
 	svc.writeMu.Lock()
 	defer svc.writeMu.Unlock()
@@ -36,7 +38,7 @@ func (svc *Service) TakeBack() error {
 	}); err != nil {
 		return err
 	}
-	// The machines that remain in known are missing from the replicated copy, so they are deleted here too.
+	// The machines that remain in localMachines are missing from the replicated copy, so they are deleted here too.
 	var forgotten []string
 	for key := range localMachines {
 		forgotten = append(forgotten, key)

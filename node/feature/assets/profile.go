@@ -52,8 +52,8 @@ func (svc *Service) recordExternalAddresses(addrs map[netip.Addr]time.Time) erro
 	return svc.externalAddresses.PutAll(updates)
 }
 
-// Profile holds the details of an address (LD/T 04-2022 §5.3 c). It only summarizes the vulnerabilities of an asset.
-// Their details, and threat intelligence about the address, have their own API calls.
+// Profile holds the details of an address, as the standard LD/T 04-2022 §5.3 c requires. It only summarizes the
+// vulnerabilities of an asset. Their details, and threat intelligence about the address, have their own API calls.
 type Profile struct {
 	IP netip.Addr `json:"ip"`
 	// Inside means that the address is internal: it belongs to an asset, or to this site's networks.
@@ -85,7 +85,7 @@ type Searches struct {
 func searchesFor(a netip.Addr, inside bool, scope triage.Scope) Searches {
 	fieldEquals := func(field string) string { return fmt.Sprintf("%s:=%q", field, a) }
 	loginFilter := fieldEquals("source.ip")
-	if inside { // a host's own log seldom names the host
+	if inside { // a host's own log seldom has a destination, so also match by the log's sender or host
 		loginFilter = fmt.Sprintf(`(%s OR destination.ip:"" (%s OR host.ip:%q))`, fieldEquals("destination.ip"),
 			fieldEquals("fengsui.sender"),
 			a)
@@ -99,9 +99,11 @@ func searchesFor(a netip.Addr, inside bool, scope triage.Scope) Searches {
 	}
 }
 
-// Profile returns the details of an address within a scope. If several sites have an asset at that address, it
-// describes that of the first. includeAlertData is for callers with the right to read alerts. Without it, the profile
-// omits the alerts, the summary of vulnerabilities, and when an external address was seen.
+// Profile returns the details of an address within a scope, which is a site with or without the sites below it. If
+// several sites have an asset at that address, the profile describes the asset of the site with the lowest code.
+//
+// includeAlertData is for callers with the right to read alerts. Without it, the profile omits the alerts, the summary
+// of vulnerabilities, and the times at which an external address was seen.
 func (svc *Service) Profile(
 	ctx context.Context, scope triage.Scope, a netip.Addr, includeAlertData bool,
 ) (Profile, error) {
@@ -130,6 +132,7 @@ func (svc *Service) Profile(
 		return p, err
 	}
 	if p.Row != nil {
+		// Add only the vulnerabilities. The nil set of attacked addresses leaves Row.Attacked unchanged.
 		svc.addThreats(p.Row, nil)
 	}
 	found, err := svc.cfg.Alerts(ctx, triage.Filter{Scope: scope, Text: a.String(), Limit: 10_000})
@@ -143,8 +146,8 @@ func (svc *Service) Profile(
 	return p, err
 }
 
-// rowAt describes a site's asset at an address, combining the discovered machine with its directory entries. It returns
-// nil if nothing is registered or has been discovered there.
+// rowAt describes a site's asset at an address. It combines the machine that was discovered there with the entries that
+// users have registered in the asset directory v. It returns nil if nothing is registered or has been discovered there.
 func (svc *Service) rowAt(site identity.Site, v *directory.View, a netip.Addr) *Row {
 	m := svc.MachineAt(site, a)
 	registered := v.AssetAt(a)
@@ -164,8 +167,8 @@ func (svc *Service) rowAt(site identity.Site, v *directory.View, a netip.Addr) *
 	return &r
 }
 
-// Claim registers a machine that was discovered at this site in the directory. An empty name or unit in entry defaults
-// to the discovered one.
+// Claim adds a machine that was discovered at this site to the asset directory. If entry has no name or no unit (the
+// organization that owns the asset), the discovered one is used.
 func (svc *Service) Claim(ctx context.Context, entry directory.Asset) (*directory.Asset, error) {
 	view, err := svc.cfg.Directory.View()
 	if err != nil {
@@ -179,6 +182,7 @@ func (svc *Service) Claim(ctx context.Context, entry directory.Asset) (*director
 	case r.Asset != nil:
 		return nil, docstore.Invalidf("this machine is registered already, as %s at %s", r.Asset.Name, r.Asset.IP)
 	default:
+		// Clear the ID and the version, so that the entry is saved as a new document.
 		entry.Head = docstore.Head{}
 		entry.Name = cmp.Or(entry.Name, cmp.Or(r.Machine.Names...), entry.IP)
 		entry.Unit = cmp.Or(entry.Unit, r.Unit)

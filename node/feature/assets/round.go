@@ -21,15 +21,15 @@ import (
 const (
 	maxBatchAddresses    = 64   // addresses that are probed concurrently
 	maxBatchProbes       = 8192 // keeps batches with many ports small, because an interrupted batch is repeated
-	maxThoroughAddresses = 256  // larger scans skip unknown addresses that do not answer at once
+	maxThoroughAddresses = 256  // larger scans skip an unknown address if neither a ping nor the most common ports get an answer
 	scanPollInterval     = 15 * time.Second
 )
 
 // errSuperseded aborts a batch that this node should no longer scan.
 var errSuperseded = errors.New("the scan was changed, or the leader has changed")
 
-// run executes scans while this node is the leader. The scans take turns by batch, so that a small one does not wait
-// for a large one.
+// run executes scans while this node is the leader. A round is one run of a scan over all its addresses, and is carried
+// out in batches. The scans take turns by batch, so that a small scan does not wait for a large one.
 func (s *Scans) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		changed := s.scanDocs.Watch()
@@ -74,6 +74,8 @@ func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 		switch {
 		case ctx.Err() != nil:
 			return false
+		// The scan, the leader or an exclusion changed during the batch. Discard the batch, and let run read the new
+		// state.
 		case errors.Is(err, errSuperseded) || errors.Is(err, scanpermit.ErrExcluded):
 			return true
 		case errors.Is(err, scanpermit.ErrNotNow):
@@ -157,8 +159,8 @@ func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 		return err
 	}
 	for i, seen := range sightings {
-		// Record which ports were probed, and count the addresses that answered. A sighting is Silent if nothing
-		// answered.
+		// A sighting is the result for one address, and is Silent if nothing answered. Record which ports were probed,
+		// and count the addresses that answered and those that are new.
 		sightings[i].Probed = scan.Ports
 		if !seen.Silent {
 			next.Answered++
@@ -228,7 +230,8 @@ func (s *Scans) pace(ctx context.Context, to netip.Addr) error {
 	return err
 }
 
-// probeAddresses probes addrs concurrently. With brief, an unknown address that does not answer at once is skipped.
+// probeAddresses probes addrs concurrently. If brief is set, it skips an unknown address when neither a ping nor the
+// most common ports get an answer.
 func (s *Scans) probeAddresses(
 	ctx context.Context, addrs []netip.Addr, ports []uint16, brief bool,
 ) ([]asset.Sighting, error) {

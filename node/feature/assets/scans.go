@@ -23,7 +23,8 @@ const (
 	addressesMax = 1 << addressBits // per scan
 )
 
-// Scan is an order to scan networks. Each new version of it starts a round at once.
+// Scan is an order to scan networks. A round is one pass over all of its targets. Each time the order is saved it gets
+// a new version, which starts a round at once.
 type Scan struct {
 	docstore.Head
 	Targets []string `json:"targets" maxItems:"256" doc:"networks and addresses, 65536 addresses in all"`
@@ -129,7 +130,8 @@ func (s *Scans) Save(ctx context.Context, scan Scan) (*Scan, error) {
 	if _, err := scan.addresses(); err != nil || errPorts != nil {
 		return nil, docstore.Invalidf("%v", cmp.Or(err, errPorts))
 	}
-	// A target that is authorised only at other hours is accepted. Its round waits for them.
+	// A target that is authorised only at other times of day is accepted. The round then waits until the authorised
+	// hours begin.
 	for _, target := range scan.Targets {
 		_, err := s.service.Permits.Allows(scanpermit.Inventory, target, time.Now())
 		if err != nil && !errors.Is(err, scanpermit.ErrNotNow) {

@@ -50,7 +50,8 @@ type VulnerabilitySummary struct {
 	Level int `json:"level" doc:"of the worst: 1 critical to 4 low"`
 }
 
-// Row is one asset.
+// Row is one asset. Asset is its entry in the directory, which is the inventory that people maintain. Machine is the
+// host as it was discovered on the network. One of the two may be nil.
 type Row struct {
 	Site         identity.Site `json:"site"`
 	IP           netip.Addr    `json:"ip"`
@@ -90,7 +91,7 @@ func (svc *Service) entriesOf(
 	}
 	// Otherwise use the entry of the latest former address that no other machine has taken.
 	for i := len(m.History) - 1; i >= 0 && len(list) == 0; i-- {
-		// What is the kind of a change in the machine's history.
+		// A change of the kind Moved has the machine's former address in From.
 		if t := &m.History[i]; t.What == asset.Moved {
 			former, err := netip.ParseAddr(t.From)
 			if err == nil && v.AssetAt(former) != nil && svc.MachineAt(site, former) == nil {
@@ -171,7 +172,8 @@ func (svc *Service) attackedAddresses(
 	ctx context.Context, scope triage.Scope,
 ) (map[identity.Site]map[netip.Addr]bool, error) {
 	found, err := svc.cfg.Alerts(ctx, triage.Filter{
-		Scope:  scope,
+		Scope: scope,
+		// These are the triage states of alerts that have not been resolved.
 		States: []string{"open", "taken", "handed"},
 		Limit:  10_000,
 	})
@@ -275,6 +277,7 @@ func newRowCollector(f Filter) *rowCollector {
 		words:     strings.Fields(strings.ToLower(f.Text)),
 	}
 	for i := range c.groups {
+		// Each grouping counts the rows by their value of one attribute.
 		c.groups[i] = map[string]int{}
 	}
 	return c
@@ -333,6 +336,7 @@ func (c *rowCollector) add(r *Row) {
 	// Keep the row if it may belong on the page. Sort and trim only when about twice as many rows as needed are kept.
 	if c.cutoff == nil || byUrgency(r, c.cutoff) < 0 {
 		c.best = append(c.best, *r)
+		// paging.End is the number of rows up to the end of the requested page.
 		if len(c.best)/2 > paging.End(c.Offset, c.Limit) {
 			c.truncate()
 		}

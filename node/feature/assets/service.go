@@ -31,7 +31,7 @@ import (
 const (
 	day              = 24 * time.Hour
 	machineRetention = 90 * day
-	flushDelay       = 2 * time.Second // time to collect sightings for one write
+	flushDelay       = 2 * time.Second // time to collect sightings (observations of addresses) for one write
 )
 
 // Config holds the dependencies and limits of a Service.
@@ -48,19 +48,21 @@ type Config struct {
 	Logger        *slog.Logger
 
 	MachinesMax, ExternalAddressesMax int // 0 = the maximum that a site supports
-	SightingsMax, UDPOnlyMax          int // 0: the default
+	SightingsMax, UDPOnlyMax          int // limits on queued sightings and on machines seen only in UDP; 0 = default
 
 	Raise  func(*alert.Alert)
 	Record func(*event.Batch) bool // stores events; it counts those that it drops
 	Alerts func(context.Context, triage.Filter) (triage.Listing, error)
 
 	// These may be nil. SubmitSurvey passes discovered software on for vulnerability matching. InKeyPeriod reports
-	// whether the site is in a period of heightened protection.
+	// whether the site is in a period of heightened protection (重保).
 	SubmitSurvey    vuln.Intake
 	InKeyPeriod     func() bool
 	SystemAt        func(netip.Addr) string // the monitored business system at an address, registered or not
 	Vulnerabilities func(identity.Site, netip.Addr) (count, level int)
-	Registers       RecordStore
+	// Registers gives access to the record books of the emergency plan, such as those of network admissions and zone
+	// changes. It may be nil.
+	Registers RecordStore
 }
 
 // Service is the inventory of a site and of those below it.
@@ -70,14 +72,14 @@ type Service struct {
 	Scans    *Scans
 
 	cfg Config
-	// own holds this site's machines in full. replicated holds copies without names, which are replicated upward, and
-	// the machines of the sites below.
+	// own holds this site's machines in full. replicated holds anonymized copies of them, which are replicated to the
+	// sites above. It also holds the machines of the sites below.
 	own               *lwwstore.Collection[*asset.Machine]
 	replicated        *lwwstore.Collection[*asset.Machine]
 	externalAddresses *lwwstore.Collection[SeenPeriod]
 	load              func() error
 	refused           atomic.Uint64
-	refusedUDP        atomic.Uint64 // the part of refused that is UDP-only
+	refusedUDP        atomic.Uint64 // the part of refused that came from UDP traffic alone
 	leasesIgnored     atomic.Uint64
 
 	writeMu      sync.Mutex // held from evaluating sightings until they are stored
@@ -90,6 +92,9 @@ type Service struct {
 }
 
 // New returns a Service. It loads its data on first use.
+//
+// Each collection may hold twice the number of items at which eviction starts, because a peer that is catching up
+// receives new items before it learns of the evictions.
 func New(cfg Config) *Service {
 	svc := &Service{
 		cfg:      cfg,
@@ -143,7 +148,8 @@ func (svc *Service) indexUpdater(own bool) func(lwwstore.Item[*asset.Machine]) {
 		switch {
 		case it.Deleted:
 			svc.sites[it.Origin].Remove(keyAddr)
-		// Reject a record that exceeds the limits for local ones, or is stored under another address.
+		// Reject a record that is not Sound, meaning that it exceeds the limits for locally created records. Also
+		// reject a record whose key is not its own address.
 		case !it.Value.Sound() || it.Value.Addr() != keyAddr:
 			svc.refused.Add(1)
 		default:
@@ -193,13 +199,17 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 	writes := map[netip.Addr]*asset.Machine{}
 	now := time.Now()
 	svc.mu.Lock()
+	// For the period asset.Learning after the first sighting, traffic is still revealing the site's usual machines and
+	// services.
 	learning := now.Sub(cmp.Or(svc.firstSeen, now)) < asset.Learning
 	for _, s := range sightings {
 		if s.At.IsZero() || s.At.After(now) {
 			s.At = now
 		}
-		// See applies the sighting to the index. Contested is the server in whose favour a DHCP lease was ignored, Full
-		// means that the index is at its limit, and After is nil if nothing changed.
+		// See applies the sighting to the index and returns its effect:
+		//
+		// Contested is set if the sighting is a DHCP lease that was ignored, and is the server that keeps the address.
+		// Full means that the index is at its limit. After is the updated machine, or nil if nothing changed.
 		effect := svc.sites[svc.cfg.Site].See(s)
 		switch {
 		case effect.Contested != nil:
