@@ -21,6 +21,7 @@ import (
 )
 
 func assetListCommand() command.Command {
+	// The two numbers given to ForNode are the minimum and maximum number of arguments; -1 means no limit.
 	return command.ForNode("asset list",
 		"[WORD…] [--only WHICH] [--zone ZONE] [--site SITE] [--limit N] [--offset N] [--json]", 0, -1,
 		"list registered and discovered assets",
@@ -64,7 +65,11 @@ func assetShowCommand() command.Command {
 					return err
 				}
 				page := assettext.Address{Profile: profile}
+				// The profile supplies queries instead of events. The client runs them, so that the user's rights,
+				// masking and audit apply.
 				s := profile.Searches
+				// query searches the last 24 hours of a store. If top names a field, the result holds the most frequent
+				// values of that field instead of events. A failure only marks the page as incomplete.
 				query := func(store, expr, top string) api.QueryResult {
 					found, err := c.Query(ctx, api.QueryRequest{
 						Expr:  expr,
@@ -226,7 +231,8 @@ another round of the same scan.
 		})
 }
 
-// followScan returns the progress of a scan. With wait, it shows the progress until the round has ended.
+// followScan returns the progress of a scan. If wait is set, it displays the progress until the current round (one run
+// of the scan) has ended.
 func followScan(ctx context.Context, e command.Env, c *api.Client, id string, wait bool) (assets.Progress, error) {
 	progress := e.Progress()
 	defer progress.Done()
@@ -239,6 +245,7 @@ func followScan(ctx context.Context, e command.Env, c *api.Client, id string, wa
 		if !wait || !all[i].Round.Ended.IsZero() {
 			return all[i], nil
 		}
+		// Why is the reason for which an unfinished round is waiting.
 		if r := all[i].Round; r.Why != "" {
 			progress.Show("%s …", e.Message(r.Why))
 		} else {

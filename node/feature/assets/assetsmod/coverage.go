@@ -6,7 +6,8 @@ import (
 	"fengsui/node/site/policy/coverage"
 )
 
-// registered lists the registered assets and the networks of units, for this site and the sites below.
+// registered lists the addresses that the directories of this site and the sites below know. These are the addresses of
+// registered assets, and the networks of units (the organisations that a site looks after).
 func (m *Module) registered() (cfg coverage.Config, err error) {
 	views, err := m.dispatch.Service.Directory.Views()
 	for site, v := range views {

@@ -41,10 +41,10 @@ type Module struct {
 	Hooks Hooks
 }
 
-// Hooks holds the dependencies that later modules provide.
+// Hooks holds the dependencies that are provided by modules which are constructed after this one.
 type Hooks struct {
-	// vulnmgmtmod sets these.
-	Survey    vuln.Intake // takes the findings of a scan
+	// vulnmgmtmod sets the next three hooks.
+	Survey    vuln.Intake // passes the findings of a scan to vulnerability management
 	KeyPeriod func() bool // reports whether the site is in a period of heightened protection
 	// Vulnerabilities returns the count and the worst level of an address's vulnerabilities.
 	Vulnerabilities func(identity.Site, netip.Addr) (count, level int)
@@ -105,9 +105,12 @@ func (m *Module) open(h *module.Host) error {
 		InKeyPeriod:          m.Hooks.KeyPeriod,
 		Vulnerabilities:      m.Hooks.Vulnerabilities,
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
+			// The query is not made on behalf of a user, so the person is empty.
 			return m.triage.Service.List(ctx, triage.Person{}, f)
 		},
 	})
+	// A tap is a detector that sees every event but raises no alerts. This one produces sightings, which are
+	// observations of machines in the traffic.
 	m.detection.Rules.Use("assets", engine.Tap(m.Service.Listener.Event))
 	m.Limits.Watch(limits.Machines, m.Service.MachinesHeld)
 	m.Limits.Watch(limits.ExternalAddresses, m.Service.ExternalAddressesHeld)
@@ -117,6 +120,8 @@ func (m *Module) open(h *module.Host) error {
 		"Sightings of machines that found no room, or came from below and made no sense.", m.Service.Refused)
 	m.Counter("fengsui_asset_leases_ignored_total", "DHCP leases that would have taken an address from a server.",
 		m.Service.LeasesIgnored)
+	// Services start in ascending Order and stop in reverse, and Budget is the time allowed for stopping. This Order
+	// lets the machines seen in the last flows before a shutdown still enter the inventory.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "assets",
 		Order:   330,
@@ -130,6 +135,7 @@ func (m *Module) open(h *module.Host) error {
 
 func (m *Module) routes(r *api.Router) { inventoryRoutes(r, m.Service) }
 
+// commands returns the module's CLI commands. The number is their position in the help text.
 func commands() []command.Command {
 	return command.WithOrder(300, assetListCommand(), assetShowCommand(), assetClaimCommand(), assetForgetCommand(),
 		assetScanCommand(), assetScansCommand(),

@@ -20,8 +20,8 @@ const (
 	RouteAuthorisations = api.Prefix + "/authorisations"
 )
 
-// handleInventory registers an operation whose handler takes the service, and reports a missing scan authorisation as
-// api.CodeRefused.
+// handleInventory registers f as the handler of the declared endpoint, and passes the service to it. It reports a
+// missing scan authorisation as api.CodeRefused.
 func handleInventory[I, O any, D api.Declaration[I, O]](
 	r *api.Router,
 	assets *assets.Service,
@@ -45,6 +45,8 @@ func parseAddress(text string) (netip.Addr, error) {
 	return a, nil
 }
 
+// inventoryRoutes registers the routes of assets, scans and scan authorisations. Search and Profile include
+// vulnerabilities and alerts only for callers who have RightAlerts.
 func inventoryRoutes(r *api.Router, svc *assets.Service) {
 	handleInventory(r, svc, Inventory,
 		func(ctx context.Context, service *assets.Service, in *assets.Filter) (assets.Listing, error) {
@@ -84,7 +86,8 @@ func inventoryRoutes(r *api.Router, svc *assets.Service) {
 			return struct{}{}, service.Scans.Remove(ctx, in.ID)
 		})
 
-	// Filing and withdrawing authorisations needs RightIssue, the right to issue policies. The role that orders scans
+	// An authorisation is a stored permit to scan. The endpoints that create and withdraw authorisations need
+	// RightIssue, the right to issue policies, whereas ordering a scan needs RightTriage. So the role that orders scans
 	// cannot authorise them.
 	handleInventory(r, svc, Authorisations,
 		func(_ context.Context, service *assets.Service, _ *api.NoInput) ([]*scanpermit.Permit, error) {
