@@ -51,11 +51,13 @@ func severityWord(n int) command.Word {
 	return [...]command.Word{"", "critical", "high", "medium", "low"}[min(max(n, 0), 4)]
 }
 
+// entryAndMachine returns a row's entry in the asset register and its discovered machine. A missing one is returned as
+// an empty value, never as nil.
 func entryAndMachine(r *assets.Row) (*directory.Asset, *asset.Machine) {
 	return cmp.Or(r.Asset, &directory.Asset{}), cmp.Or(r.Machine, &asset.Machine{})
 }
 
-// List formats a page of assets with its statistics.
+// List formats a page of assets with its statistics. A shadow asset is one that offers services but is not registered.
 func (te Text) List(l assets.Listing) string {
 	return Table(te, l.Rows, []string{"site", "ip", "state", "name", "unit", "severity", "seen", "services…"},
 		func(r assets.Row) []any {
@@ -79,7 +81,7 @@ func (te Text) List(l assets.Listing) string {
 			l.Counts[assets.Shadow], l.Counts["exposed"], l.Counts[assets.StatusUnseen])
 }
 
-// Address is the profile of an address with the results of its searches.
+// Address holds what is known about one IP address: its profile, and its logins and connections of the last day.
 type Address struct {
 	assets.Profile
 	Logins           []api.Event      `json:"logins"`
@@ -176,7 +178,7 @@ func (te Text) internalAsset(r *assets.Row) string {
 					serves,
 				}
 			})
-	// An asset.Change is one change in the machine's history, and What is its kind.
+	// The What field of a history entry is the kind of change, such as port_opened.
 	return out + te.T("\nHistory\n") +
 		Table(te, m.History, []string{"time", "what", "port", "from", "to"}, func(t asset.Change) []any {
 			return []any{FormatTime(t.At), command.Word(t.What), t.Port, t.From, t.To}
@@ -188,6 +190,7 @@ func (te Text) Scans(list []assets.Progress) string {
 	return Table(te, list, []string{
 		"id", "targets", "ports", "state", "addresses", "answered", "new", "excluded", "next", "why…",
 	}, func(p assets.Progress) []any {
+		// A round is one run of a scan. This is the latest one.
 		r := p.Round
 		return []any{
 			p.Scan.ID,
@@ -204,7 +207,7 @@ func (te Text) Scans(list []assets.Progress) string {
 	})
 }
 
-// Authorisations lists authorisations.
+// Authorisations lists the authorisations to scan.
 func (te Text) Authorisations(list []*scanpermit.Permit) string {
 	return Table(te, list, []string{
 		"id", "reference", "by", "for", "until", "hours", "rate", "targets", "excluded…",
