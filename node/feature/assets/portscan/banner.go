@@ -86,6 +86,7 @@ func (p *Prober) grabBanner(ctx context.Context, to netip.AddrPort) (result bann
 // withConn connects and calls use. The connection is closed after a few seconds at most.
 func (p *Prober) withConn(ctx context.Context, to netip.AddrPort, use func(net.Conn)) error {
 	conn, _, err := p.dial(ctx, to)
+	// If the port is closed or unreachable, err is nil too.
 	if conn == nil {
 		return err
 	}

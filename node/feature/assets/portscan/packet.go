@@ -17,8 +17,8 @@ import (
 	"fengsui/federation/task"
 )
 
-// openRawSocket opens a raw socket for one protocol and remote address. It returns nil if raw sockets are disabled or
-// not permitted.
+// openRawSocket opens a raw socket for one protocol and remote address. It returns nil if raw sockets are not
+// permitted, or if p.Connect is set, which forces the use of ordinary connections.
 func (p *Prober) openRawSocket(to netip.Addr, protocol int) *net.IPConn {
 	if p.Connect {
 		return nil
@@ -28,7 +28,8 @@ func (p *Prober) openRawSocket(to netip.Addr, protocol int) *net.IPConn {
 	return conn
 }
 
-// pseudoHeader returns the addresses of the IP header that the kernel will write, which checksums must cover.
+// pseudoHeader returns an IP layer with the source and destination addresses that the kernel will use. TCP and ICMPv6
+// checksums cover these addresses.
 func pseudoHeader(conn *net.IPConn, to netip.Addr) gopacket.NetworkLayer {
 	from := conn.LocalAddr().(*net.IPAddr).IP
 	if to.Is4() {
@@ -40,6 +41,7 @@ func pseudoHeader(conn *net.IPConn, to netip.Addr) gopacket.NetworkLayer {
 func (p *Prober) send(
 	ctx context.Context, conn *net.IPConn, to netip.Addr, packet ...gopacket.SerializableLayer,
 ) error {
+	// Pace blocks until the rate limit allows the next probe.
 	if err := p.Pace(ctx, to); err != nil {
 		return err
 	}
@@ -117,8 +119,8 @@ func (p *Prober) ping(ctx context.Context, to netip.Addr) (bool, error) {
 	}
 }
 
-// synScan sends a SYN to each port, and a second one if there is no answer. The kernel does not know these connections,
-// and resets those that are accepted.
+// synScan sends a SYN to each port, and a second SYN to the ports that do not answer. The SYNs bypass the kernel's TCP
+// stack, so the kernel answers each SYN-ACK with a reset, and no connection is left open.
 func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, ports []uint16) (portStates, error) {
 	type reply struct {
 		port uint16

@@ -36,13 +36,14 @@ type Target struct {
 	Addr      netip.Addr
 	Ports     []uint16
 	KnownOpen []uint16 // ports that were open before; retried, so that a lost packet does not mark them closed
-	Brief     bool     // give up if neither the echo request nor the most common ports get an answer
+	Brief     bool     // give up early if neither a ping nor the most common ports get an answer
 }
 
 // portStates maps each port that has answered to whether it is open.
 type portStates map[uint16]bool
 
-// Probe scans one address. The caller must still set the sighting's time and its list of probed ports.
+// Probe scans one address and returns the observations as a sighting. The sighting is Silent if nothing answered. The
+// caller must still set its time and its list of probed ports.
 func (p *Prober) Probe(ctx context.Context, target Target) (asset.Sighting, error) {
 	s := asset.Sighting{Addr: target.Addr, Source: asset.Scan, Silent: true}
 	alive, err := p.ping(ctx, target.Addr)
