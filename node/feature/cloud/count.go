@@ -106,7 +106,7 @@ func (svc *Service) runTrafficWriter(ctx context.Context) {
 	for ; ctx.Err() == nil; last = time.Now() {
 		select {
 		case <-ctx.Done():
-		case <-svc.meter.wake:
+		case <-svc.trafficMeter.wake:
 		}
 		select {
 		case <-ctx.Done():
@@ -120,12 +120,12 @@ func (svc *Service) runTrafficWriter(ctx context.Context) {
 
 // writeTraffic adds the volumes in memory to this node's stored traffic of the current hour.
 func (svc *Service) writeTraffic(now time.Time) error {
-	svc.meter.mu.Lock()
-	volumes := svc.meter.volumes
-	truncated := svc.meter.overflowed
-	svc.meter.volumes = map[zonePair]*Volume{}
-	svc.meter.overflowed = false
-	svc.meter.mu.Unlock()
+	svc.trafficMeter.mu.Lock()
+	volumes := svc.trafficMeter.volumes
+	truncated := svc.trafficMeter.overflowed
+	svc.trafficMeter.volumes = map[zonePair]*Volume{}
+	svc.trafficMeter.overflowed = false
+	svc.trafficMeter.mu.Unlock()
 	if len(volumes) == 0 {
 		return nil
 	}

@@ -88,7 +88,7 @@ type Service struct {
 	cursors      *lwwstore.Collection[feedCursor]
 	summaries    *lwwstore.Collection[tenantSummary]
 	traffic      *lwwstore.Collection[hourlyTraffic]
-	meter        meter
+	trafficMeter meter
 	threats      threatCounter
 
 	mu              sync.Mutex
@@ -102,7 +102,7 @@ func New(cfg Config) *Service {
 	return &Service{
 		cfg:          cfg,
 		tenants:      docstore.Open[*Tenant](cfg.Docs, "cloud tenants", tenantsMax),
-		meter:        meter{volumes: map[zonePair]*Volume{}, wake: make(chan struct{}, 1)},
+		trafficMeter: meter{volumes: map[zonePair]*Volume{}, wake: make(chan struct{}, 1)},
 		threats:      threatCounter{buckets: map[alertBucketKey]*alertBucket{}},
 		syncStatuses: lwwstore.NewCollection[Reading](cfg.Observations, lwwstore.Options{Name: "cloud readings"}),
 		resources: lwwstore.NewCollection[tenantResources](cfg.Observations,

@@ -131,15 +131,15 @@ func (svc *Service) updateZones() error {
 		svc.owners, svc.zoneErr = owners, svc.cfg.Zones.Extend(zones)
 	}
 	// A configured zone named tenant/vpc counts as a VPC too.
-	wanted := len(zones) > 0 ||
+	hasVPCs := len(zones) > 0 ||
 		slices.ContainsFunc(svc.cfg.Zones.BaseZones(), func(z zone.Zone) bool { return strings.Contains(z.Name, "/") })
 	switch {
-	case wanted && !svc.countingTraffic:
-		svc.cfg.SetDetector(engine.Tap(svc.meter.countFlow))
-	case !wanted && svc.countingTraffic:
+	case hasVPCs && !svc.countingTraffic:
+		svc.cfg.SetDetector(engine.Tap(svc.trafficMeter.countFlow))
+	case !hasVPCs && svc.countingTraffic:
 		svc.cfg.SetDetector(nil)
 	}
-	svc.countingTraffic = wanted
+	svc.countingTraffic = hasVPCs
 	return svc.zoneErr
 }
 
