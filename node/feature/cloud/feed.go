@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	listTimeout = 3 * time.Minute // the longest list needs 100 s of pauses
+	listTimeout = 3 * time.Minute // the longest list spends 100 s in pauses between its requests
 	seenMax     = 25_000
 )
 
@@ -74,11 +74,12 @@ func (f feed[T]) poll(ctx context.Context, syncer *tenantSyncer) error {
 	}
 
 	next := feedCursor{Until: end, Seen: seen}
+	// By default the cursor advances past the window. The last two cases keep it on this window instead.
 	switch unreadEnd := f.unreadEnd(items, from.Add(-f.lag), to); {
 	case listErr == nil:
 	// The window is complete, so advance to the next one.
 	case tooMany && !unreadEnd.After(from):
-	// Another read would return the same items, or only the overlap, so advance as well.
+	// The list was too long, but another read would return only the same items or the overlap. Advance as well.
 	case unreadEnd.IsZero():
 		// The read failed and the unread part is unknown, so repeat it.
 		next = feedCursor{Until: from, Seen: seen, UnreadEnd: cursor.UnreadEnd, End: cursor.End}

@@ -77,9 +77,11 @@ type Filter struct {
 	View string `query:"view" enum:"boundary,in-vpc,inter-vpc,management" doc:"narrows everything but the four views themselves"`
 }
 
-// Stats holds the last 24 hours' statistics of a view, a platform, a tenant or a VPC. A view is a kind of traffic:
-// boundary, in-vpc, inter-vpc or management. Traffic between two rows counts for both, and once for a row that contains
-// both.
+// Stats is one row of a [Posture]. It holds the last 24 hours' statistics of a view, a platform, a tenant or a VPC. A
+// view is a kind of traffic: boundary, in-vpc, inter-vpc or management.
+//
+// Traffic counts for the rows of both its source and its destination. If one row contains both, such as a tenant with
+// two VPCs, the traffic counts only once for that row.
 type Stats struct {
 	Key  string `json:"key"`
 	Name string `json:"name,omitempty"`
@@ -146,13 +148,13 @@ type postureBuilder struct {
 	Filter
 	service     *Service
 	since       time.Time
-	tenantSites map[string][]identity.Site // by tenant ID: the sites that have such a tenant, selected or not
-	rows        map[string][]*Stats        // by site/zone: the rows of its platform, its tenant and, for a VPC, the VPC
+	tenantSites map[string][]identity.Site // by tenant ID: all sites that have a tenant with that ID, even if the filter excludes them
+	rows        map[string][]*Stats        // by "site/tenant/vpc": the rows of the platform, the tenant and the VPC; the key "site/tenant/" has only the first two
 	interVPC    map[*Stats]bool            // VPCs with traffic or alerts to or from other VPCs
 }
 
-// posture builds the posture of the tenants that f selects and include accepts. include gets this site's tenant with
-// the same ID, which may be nil for another site's tenant.
+// posture builds the posture of the tenants that f selects and include accepts. include receives the tenant's site, and
+// this site's own tenant with the same ID. That tenant is nil if this site has none with the ID.
 func (svc *Service) posture(ctx context.Context, f Filter, include func(identity.Site, *Tenant) bool) (Posture, error) {
 	builder := &postureBuilder{
 		Posture: Posture{
@@ -175,6 +177,7 @@ func (svc *Service) posture(ctx context.Context, f Filter, include func(identity
 	ownTenants, err := svc.tenants.All()
 	scopeSite, siteOnly := f.Scope.Site()
 	scopeSite = cmp.Or(scopeSite, svc.cfg.Site)
+	// The empty arguments select all sites and all keys.
 	err = errors.Join(err, svc.summaries.Each("", "", func(it lwwstore.Item[tenantSummary]) bool {
 		builder.tenantSites[it.Key] = append(builder.tenantSites[it.Key], it.Origin)
 		removed := it.Origin == svc.cfg.Site && ownTenants[it.Key] == nil
@@ -287,8 +290,9 @@ func (b *postureBuilder) addInstances(tenants []string) error {
 	return nil
 }
 
-// rowsOf returns the rows of a zone as named by the origin site. The zone's tenant is the origin's own, or else that of
-// the nearest site above.
+// rowsOf returns the rows of a network zone. name is "tenant/vpc", as the site origin reported it. Several sites may
+// use the same tenant ID, so the tenant is the origin's own if it has one, and otherwise that of the nearest site
+// above. For an unknown VPC, rowsOf returns the rows of the whole tenant.
 func (b *postureBuilder) rowsOf(origin identity.Site, name string) []*Stats {
 	tenant, _, isVPC := strings.Cut(name, "/")
 	var tenantSite identity.Site
@@ -349,7 +353,7 @@ func (b *postureBuilder) addTraffic(it lwwstore.Item[hourlyTraffic]) bool {
 	if probe.Flows == 0 {
 		return true
 	}
-	if last := len(b.Probes) - 1; last >= 0 && b.Probes[last].Node == probe.Node { // a node's hours arrive in order
+	if last := len(b.Probes) - 1; last >= 0 && b.Probes[last].Node == probe.Node { // The items of one node are consecutive, so merge this hour into the node's existing entry.
 		probe.add(b.Probes[last].Volume)
 		b.Probes = b.Probes[:last]
 	}

@@ -29,14 +29,15 @@ const (
 	pollInterval         = 15 * time.Second
 	maxConcurrentTenants = 8
 	failuresBeforeAlert  = 3
-	maxCatchUpWindow     = 6 * time.Hour // of a feed in one sync, after an outage
+	maxCatchUpWindow     = 6 * time.Hour // longest time range that one sync reads after an outage
 	findingAlertsMax     = 500           // per tenant and sync; all findings are also stored as logs
 	// The maximum delays with which clouds list audit events and findings.
 	auditLag    = 30 * time.Minute
 	findingsLag = day
 )
 
-// Reading is the status of the last sync with a tenant's cloud.
+// Reading is the status of the last sync with a tenant's cloud. A sync reads the cloud's assets, audit events and
+// security findings.
 type Reading struct {
 	TenantVersion uint32    `json:"of" doc:"the version of the tenant"`
 	At            time.Time `json:"at,omitzero"`
@@ -162,7 +163,8 @@ func (s *tenantSyncer) syncAssets(ctx context.Context) (err error) {
 		err = s.updateZones()
 		s.tenantResources = resources
 	}
-	// The inventory has one machine per address, so it gets only addresses that belong to this VPC alone.
+	// The inventory has one machine per address, but VPCs may overlap. It therefore gets only the addresses that belong
+	// to a single VPC. A sighting's Mark is an identifier that is unique to the machine.
 	var sightings []asset.Sighting
 	for _, in := range resources.Instances {
 		for _, a := range slices.Concat(in.Private, in.Public) {
@@ -221,6 +223,8 @@ func recordEvents[T any](
 
 // syncAuditLogs stores the cloud's new audit events as logs, and raises an alert for each that stops the audit trail.
 func (s *tenantSyncer) syncAuditLogs(ctx context.Context) error {
+	// A feed reads one list of the cloud's API in overlapping time windows, and passes the items to its handle
+	// function.
 	regional := feed[provider.AuditEvent]{
 		name: "acts",
 		lag:  auditLag,
@@ -353,7 +357,8 @@ func (r *tenantResources) locate(f provider.Finding) (vpc string, class zone.Kin
 	return vpc, zone.Boundary
 }
 
-// raise labels an alert as a sensor would, and raises it. An alert without a VPC concerns the whole tenant.
+// raise adds the tenant and the zone labels to an alert, as a sensor would, and raises it. titleZH is the alert's
+// Chinese title, and class is the kind of traffic. An empty vpc means that the alert concerns the whole tenant.
 func (s *tenantSyncer) raise(a *alert.Alert, titleZH, vpc string, class zone.Kind) {
 	a.Detector = Detector
 	a.Entity = "cloud:" + s.tenant.ID

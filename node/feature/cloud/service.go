@@ -57,10 +57,11 @@ type VPC struct {
 
 // Config configures a Service.
 type Config struct {
-	Site         identity.Site
-	Node         string
-	Tree         *topology.Lineage
-	Docs         *docstore.Store
+	Site identity.Site
+	Node string
+	Tree *topology.Lineage
+	Docs *docstore.Store
+	// Observations is the replicated last-write-wins store for data that was observed and can be observed again.
 	Observations *lwwstore.Store
 	Directory    func() (*directory.View, error)
 	Zones        *zone.Table // the configured zones; VPCs are added to them
@@ -72,8 +73,8 @@ type Config struct {
 	KnownMachines func() []*asset.Machine                   // the machines of this site
 	Record        func(context.Context, *event.Batch) error // returns when the events are on disk
 	Raise         func(*alert.Alert)
-	// Alerts passes the next batch of alerts since the given time to take, each alert only once. It reports whether no
-	// more alerts remain.
+	// Alerts reads the next batch of alerts since the given time, and calls take for each. No alert is passed twice.
+	// whole reports whether all alerts have now been read.
 	Alerts func(
 		ctx context.Context, since time.Time, take func(t Threat, labels map[string][]string),
 	) (whole bool, err error)
@@ -165,8 +166,8 @@ func (svc *Service) Save(ctx context.Context, t Tenant) error {
 	if err = errors.Join(errView, err); err != nil {
 		return err
 	}
-	// An omitted secret is kept only if the endpoint and the key are unchanged. A user who lacks the secret must not be
-	// able to redirect signed requests.
+	// If the secret is omitted, the stored secret is kept, but only if the endpoint and the key ID are unchanged.
+	// Otherwise a user who does not know the secret could redirect signed requests to another server.
 	if old := all[t.ID]; old != nil && old.Endpoint == t.Endpoint && old.KeyID == t.KeyID {
 		t.Secret = cmp.Or(t.Secret, old.Secret)
 	}
@@ -185,6 +186,7 @@ func (svc *Service) Save(ctx context.Context, t Tenant) error {
 	if err != nil {
 		return err
 	}
+	// Check that the VPCs of all tenants, including this one, form a valid table together with the configured zones.
 	if _, err := zone.New(append(svc.cfg.Zones.BaseZones(), zones...)); err != nil {
 		return docstore.Invalidf("%v", err)
 	}
@@ -203,7 +205,8 @@ func (svc *Service) Remove(ctx context.Context, id string) error {
 	return errors.Join(svc.syncStatuses.Delete(id), svc.resources.Delete(id), svc.summaries.Delete(id))
 }
 
-// TenantStatus is a tenant without its secret, and the result of its last sync.
+// TenantStatus is a tenant without its secret. Reading is the status of the last sync, in which the tenant's resources
+// and logs were read from its cloud.
 type TenantStatus struct {
 	Tenant  Tenant  `json:"tenant"`
 	Reading Reading `json:"reading"`

@@ -52,7 +52,7 @@ func parsePrefixes(texts []string) (list []netip.Prefix) {
 	return list
 }
 
-// prefixOwners maps a network or an address to the VPC that has it, or to "" if several VPCs do.
+// prefixOwners maps a network or an address to the VPC that has it, as "tenant/vpc", or to "" if several VPCs do.
 type prefixOwners map[netip.Prefix]string
 
 func (o prefixOwners) add(name string, networks ...netip.Prefix) {
@@ -67,9 +67,11 @@ func (o prefixOwners) add(name string, networks ...netip.Prefix) {
 
 func hostPrefix(a netip.Addr) netip.Prefix { return netip.PrefixFrom(a, a.BitLen()) }
 
-// buildZones makes a zone for each VPC. Outside its tunnels, a zone matches only the networks that users have assigned
-// to it, and its public addresses. Private addresses that only the cloud reports are left out: the tenant chooses them,
-// and could use them to see another tenant's alerts.
+// buildZones makes a zone, a named part of the network by which traffic is classified, for each VPC.
+//
+// Traffic in the VPC's own tunnel, identified by its VNI, matches all of the VPC's networks. Other traffic matches only
+// the networks that users have assigned to the VPC, and its public addresses. Private addresses that only the cloud
+// reports do not match there, because the tenant chooses them and could use them to see another tenant's alerts.
 func (svc *Service) buildZones(tenants map[string]*Tenant) (list []zone.Zone, owners prefixOwners, err error) {
 	owners = prefixOwners{}
 	for _, id := range slices.Sorted(maps.Keys(tenants)) {
@@ -77,7 +79,7 @@ func (svc *Service) buildZones(tenants map[string]*Tenant) (list []zone.Zone, ow
 		if err != nil {
 			return nil, nil, err
 		}
-		// anywhere holds, by VPC, the networks that belong to its zone regardless of tunnel tags.
+		// anywhere holds, by VPC, the networks that belong to its zone whichever VLAN or tunnel the traffic is in.
 		anywhere := map[string][]netip.Prefix{}
 		for _, v := range tenants[id].VPCs {
 			anywhere[v.ID] = parsePrefixes(v.Networks)
@@ -110,11 +112,12 @@ func (svc *Service) buildZones(tenants map[string]*Tenant) (list []zone.Zone, ow
 	return slices.DeleteFunc(list, func(z zone.Zone) bool { return len(z.VNIs)+len(z.Anywhere) == 0 }), owners, nil
 }
 
-// owns reports whether an address belongs to the given VPC alone.
+// owns reports whether an address belongs to the given VPC alone. vpc has the form "tenant/vpc".
 func (svc *Service) owns(vpc string, a netip.Addr) bool {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	// Look the address up without a VLAN or VNI. Only the zones of VPCs have a slash in their name.
+	// Find the address's zone without a VLAN or VNI (the two zeros). That zone must not be another VPC's. Only the
+	// zones of VPCs have a slash in their name.
 	enclosing := svc.cfg.Zones.Find(a, 0, 0)
 	inOtherVPC := enclosing != nil && enclosing.Name != vpc && strings.Contains(enclosing.Name, "/")
 	return svc.owners[hostPrefix(a)] == vpc && !inOtherVPC
@@ -143,8 +146,8 @@ func (svc *Service) updateZones() error {
 	return svc.zoneErr
 }
 
-// Run keeps the zones current, stores their traffic, and syncs the clouds while this node is the leader, until ctx
-// ends. It is idle while there are no clouds.
+// Run keeps the zones current and stores their traffic counts until ctx ends. While this node is the leader, it also
+// fetches the clouds' resources. It is idle while there are no clouds.
 func (svc *Service) Run(ctx context.Context) error {
 	resourcesChanged := make(chan struct{}, 1)
 	if err := svc.resources.Watch(func(lwwstore.Item[tenantResources]) { notify(resourcesChanged) }); err != nil {
