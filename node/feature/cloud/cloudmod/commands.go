@@ -12,6 +12,8 @@ import (
 	"fengsui/node/soc/triage"
 )
 
+// cloudSetCommand returns the command "cloud set". Here and below, the two numbers passed to ForNode are the minimum
+// and maximum number of arguments.
 func cloudSetCommand() command.Command {
 	return command.ForNode("cloud set", "FILE", 1, 1, "add or change a cloud tenant",
 		`FILE is JSON, or - for standard input, which keeps the secret off the command line. The provider is alibaba, huawei or tencent; without one, only the
@@ -29,7 +31,8 @@ VPCs are known. The unit's users can see this tenant.
 				if err != nil {
 					return err
 				}
-				// If the file gives no version for an existing tenant, it replaces the current one.
+				// An update must name the version that it replaces. If the file gives none for an existing tenant, use
+				// the current version.
 				if i := slices.IndexFunc(all, func(c cloud.TenantStatus) bool { return c.Tenant.ID == t.ID }); i >= 0 {
 					t.Version = cmp.Or(t.Version, all[i].Tenant.Version)
 				}
@@ -76,6 +79,7 @@ func cloudPostureCommand() command.Command {
 		`KEY is a platform, a tenant or a VPC, as shown in the first column.
 
     fengsui cloud posture 440106/school --view boundary`, func(f *command.Flags) command.Action {
+			// A view is one of the four kinds of traffic that the usage text lists.
 			view := f.String("view", "", "one of the four")
 			site := f.String("site", "", "a site below")
 			return func(ctx context.Context, c *api.Client) error {
@@ -96,6 +100,7 @@ func tenantsText(text assettext.Text, list []cloud.TenantStatus) string {
 	return assettext.Table(text, list, []string{
 		"id", "name", "platform", "provider", "read", "logs", "findings", "trouble…",
 	}, func(c cloud.TenantStatus) []any {
+		// Reading is the status of the last synchronisation with the tenant's cloud.
 		t, r := c.Tenant, c.Reading
 		return []any{
 			t.ID,
@@ -132,7 +137,8 @@ func postureText(text assettext.Text, p cloud.Posture) string {
 			}
 		}) + "\n"
 	}
-	// The zone error and the note about incomplete counts share one line of the output.
+	// ZoneError explains why traffic cannot be attributed to the right VPCs. It shares the last line of the output with
+	// the note about incomplete counts.
 	p.ZoneError = text.Message(p.ZoneError)
 	if p.Incomplete {
 		p.ZoneError += text.T(" not everything is counted")

@@ -61,6 +61,7 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	const alertBatchSize = 100_000 // alerts read per call, while the caller waits
+	// The sweep yields every stored alert once, continuing from one call to the next.
 	sweep := m.records.Reader.Sweep()
 	m.svc = cloud.New(cloud.Config{
 		Site:          m.Site,
@@ -79,6 +80,7 @@ func (m *Module) open(h *module.Host) error {
 		KnownMachines: func() []*asset.Machine { return m.assets.Service.Machines(m.Site) },
 		Alerts: func(ctx context.Context, since time.Time, take func(cloud.Threat, map[string][]string)) (bool, error) {
 			return sweep.Next(ctx, since, alertBatchSize, func(a *api.Alert) {
+				// Ends returns the attacker and the victim, or the given addresses if neither is known.
 				from, to := a.Ends(a.SrcIP, a.DestIP)
 				take(cloud.Threat{
 					ID:     a.ID,
@@ -92,6 +94,8 @@ func (m *Module) open(h *module.Host) error {
 			})
 		},
 	})
+	// Services start in ascending Order and stop in reverse. Why gives the reason for the Order, and Budget is the
+	// timeout for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "clouds",
 		Order:   350,
@@ -106,6 +110,7 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) routes(r *api.Router) { cloudRoutes(r, m.svc, m.dispatch.Service) }
 
 func commands() []command.Command {
+	// The number is the position of these commands in the help.
 	return command.WithOrder(310, cloudSetCommand(), cloudListCommand(), cloudRemoveCommand(), cloudPostureCommand())
 }
 
