@@ -23,7 +23,7 @@ type huawei struct{ *client }
 // get makes a GET request, omitting query parameters that are empty. A response without the top-level field
 // requiredField is an error.
 func (h huawei) get(
-	ctx context.Context, service, version, path, requiredField string, query map[string]string,
+	ctx context.Context, service, apiVersion, path, requiredField string, query map[string]string,
 ) (value, error) {
 	values := url.Values{"limit": {strconv.Itoa(pageSize)}}
 	for name, v := range query {
@@ -32,14 +32,14 @@ func (h huawei) get(
 		}
 	}
 	return h.call(ctx,
-		h.baseURL(service, "https://{service}.{region}.myhuaweicloud.com")+"/"+version+"/"+h.Project+"/"+path+
+		h.baseURL(service, "https://{service}.{region}.myhuaweicloud.com")+"/"+apiVersion+"/"+h.Project+"/"+path+
 			"?"+values.Encode(),
 		path, requiredField)
 }
 
-func (h huawei) call(ctx context.Context, address, action, requiredField string) (value, error) {
+func (h huawei) call(ctx context.Context, requestURL, action, requiredField string) (value, error) {
 	return h.do(ctx, action, requiredField, func() (*http.Request, error) {
-		r, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+		r, err := http.NewRequestWithContext(ctx, http.MethodGet, requestURL, nil)
 		if err != nil {
 			return nil, err
 		}
@@ -56,8 +56,8 @@ func (h huawei) call(ctx context.Context, address, action, requiredField string)
 func millis(t time.Time) string { return strconv.FormatInt(t.UnixMilli(), 10) }
 
 func (h huawei) Networks(ctx context.Context) ([]Network, error) {
-	return collect(func(_ int, last string) ([]value, string, error) {
-		answer, err := h.get(ctx, "vpc", "v1", "vpcs", "vpcs", map[string]string{"marker": last})
+	return collect(func(_ int, lastID string) ([]value, string, error) {
+		answer, err := h.get(ctx, "vpc", "v1", "vpcs", "vpcs", map[string]string{"marker": lastID})
 		items := answer.list("vpcs")
 		if len(items) < pageSize {
 			return items, "", err
@@ -69,10 +69,10 @@ func (h huawei) Networks(ctx context.Context) ([]Network, error) {
 }
 
 func (h huawei) Instances(ctx context.Context) ([]Instance, error) {
-	return collect(func(number int, _ string) ([]value, string, error) {
+	return collect(func(pageIndex int, _ string) ([]value, string, error) {
 		// offset counts pages, not items
 		answer, err := h.get(ctx, "ecs", "v1", "cloudservers/detail",
-			"servers", map[string]string{"offset": strconv.Itoa(number + 1)})
+			"servers", map[string]string{"offset": strconv.Itoa(pageIndex + 1)})
 		items := answer.list("servers")
 		return items, nextIfFull(items), err
 	}, func(v value) Instance {
@@ -176,13 +176,13 @@ func (h huawei) Findings(ctx context.Context, from, to time.Time) ([]Finding, er
 		"Medium":   alert.Medium,
 		"Low":      alert.Low,
 	}
-	return collect(func(number int, _ string) ([]value, string, error) {
+	return collect(func(pageIndex int, _ string) ([]value, string, error) {
 		answer, err := h.get(ctx, "hss", "v5", "event/events", "total_num", map[string]string{
 			"category":              "host",
 			"enterprise_project_id": "all_granted_eps",
 			"begin_time":            millis(from),
 			"end_time":              millis(to),
-			"offset":                strconv.Itoa(number * pageSize),
+			"offset":                strconv.Itoa(pageIndex * pageSize),
 		})
 		items := answer.list("data_list")
 		return items, nextIfFull(items), err

@@ -29,8 +29,8 @@ const (
 type pacer struct {
 	sleep func(context.Context, time.Duration) bool
 
-	mu   sync.Mutex
-	last time.Time // time of the last response: evenly sent requests may still arrive together
+	mu           sync.Mutex
+	lastResponse time.Time // time of the last response: evenly sent requests may still arrive together
 }
 
 // cloudError is a response that lacks the requested data.
@@ -58,7 +58,7 @@ func (c *client) do(
 	}
 	var throttled error
 	for range triesMax {
-		if !c.pace.sleep(ctx, time.Until(c.pace.last.Add(pause))) {
+		if !c.pace.sleep(ctx, time.Until(c.pace.lastResponse.Add(pause))) {
 			return value{}, cmp.Or(throttled, fmt.Errorf("ask for %s: %w", action, ctx.Err()))
 		}
 		r, err := sign()
@@ -66,7 +66,7 @@ func (c *client) do(
 			return value{}, err
 		}
 		answer, err := c.send(r, action, requiredField)
-		c.pace.last = time.Now()
+		c.pace.lastResponse = time.Now()
 		failed, ok := errors.AsType[*cloudError](err)
 		if !ok || !throttle.Temporary(failed.status, failed.code) {
 			return answer, err
