@@ -52,6 +52,7 @@ func (a alibaba) pages(ctx context.Context, service, version, action, path, page
 				query.Set("NextToken", token)
 			}
 		}
+		// A response is an error unless it has the top-level field of path.
 		requiredField, _, _ := strings.Cut(path, ".")
 		answer, err := a.do(ctx, action, requiredField, func() (*http.Request, error) {
 			encodedQuery := strings.ReplaceAll(query.Encode(), "+", "%20")
@@ -88,7 +89,7 @@ func (a alibaba) Networks(ctx context.Context) ([]Network, error) {
 		})
 }
 
-// Instances implements Cloud.
+// Instances implements Cloud. Given several field paths, text returns the first non-empty value.
 func (a alibaba) Instances(ctx context.Context) ([]Instance, error) {
 	const interfaces = "NetworkInterfaces.NetworkInterface/"
 	return collect(a.pages(ctx, "ecs", "2014-05-26", "DescribeInstances", "Instances.Instance",
@@ -131,6 +132,8 @@ func (a alibaba) AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEv
 		})
 }
 
+// GlobalAuditEvents implements Cloud. It is meant for events that a cloud records only in its central region, and
+// returns none for Alibaba.
 func (alibaba) GlobalAuditEvents(context.Context, time.Time, time.Time) ([]AuditEvent, error) {
 	return nil, nil
 }

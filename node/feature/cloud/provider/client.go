@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	pageSize         = 50 // the largest that every call accepts
+	pageSize         = 50 // the largest page size that every provider API accepts
 	itemsMax         = 10_000
 	responseBytesMax = 8 << 20
 	textMax          = 128
@@ -62,7 +62,8 @@ func (c *client) withRegion(region string) *client {
 	return &other
 }
 
-// baseURL fills in the service and region of a URL template: the configured endpoint, or else public.
+// baseURL returns the URL of a service. It fills the service and the region into the configured endpoint or, if there
+// is none, into the provider's public URL template.
 func (c *client) baseURL(service, public string) string {
 	return strings.NewReplacer("{service}", service,
 		"{region}", c.Region).Replace(strings.TrimSuffix(cmp.Or(c.Endpoint, public), "/"))
@@ -118,7 +119,8 @@ func (v value) at(path string) value {
 	return v
 }
 
-// list returns the items at paths; a single value is a list of one. "a/b" is the b of every item of a.
+// list returns the items at paths. A single value counts as a list of one. A slash descends into a list: "a/b" selects
+// member b of every item of the list a.
 func (v value) list(paths ...string) (items []value) {
 	for _, path := range paths {
 		if outer, inner, nested := strings.Cut(path, "/"); nested {
@@ -159,7 +161,7 @@ func (v value) embeddedJSON(path string) value {
 	inner := v.at(path)
 	in := json.NewDecoder(strings.NewReader(inner.raw("")))
 	in.UseNumber()
-	_ = in.Decode(&inner.v) // any other value is returned unchanged
+	_ = in.Decode(&inner.v) // on an error, such as for a value that is not a string of JSON, inner stays unchanged
 	return inner
 }
 
@@ -175,6 +177,7 @@ func (v value) text(paths ...string) string {
 	return ""
 }
 
+// addr returns the first valid address at path, or the zero address.
 func (v value) addr(path string) netip.Addr { return cmp.Or(v.addrs(path)...) }
 
 func (v value) addrs(paths ...string) (list []netip.Addr) {

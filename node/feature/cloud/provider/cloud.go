@@ -88,6 +88,8 @@ var labelPattern = regexp.MustCompile(`^[A-Za-z0-9-]+$`)
 // Open validates an Access and returns its Cloud. It makes no network call.
 func Open(a Access) (Cloud, error) {
 	c := &client{Access: a, pace: &pacer{sleep: task.Sleep}}
+	// Validate the endpoint template by expanding it for a sample service. "https://public" is a placeholder that
+	// passes the checks below when no endpoint is configured.
 	u, err := url.Parse(c.baseURL("ecs", "https://public"))
 	switch {
 	case !labelPattern.MatchString(a.Region):

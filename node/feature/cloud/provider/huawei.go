@@ -55,6 +55,8 @@ func (h huawei) call(ctx context.Context, requestURL, action, requiredField stri
 
 func millis(t time.Time) string { return strconv.FormatInt(t.UnixMilli(), 10) }
 
+// Networks lists the VPCs. Here and below, collect takes two functions. The first gets a page's index and token, and
+// returns its items and the next token, which is empty after the last page. The second converts one item.
 func (h huawei) Networks(ctx context.Context) ([]Network, error) {
 	return collect(func(_ int, lastID string) ([]value, string, error) {
 		answer, err := h.get(ctx, "vpc", "v1", "vpcs", "vpcs", map[string]string{"marker": lastID})
@@ -100,10 +102,13 @@ func (h huawei) AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEve
 	return h.traces(ctx, "", from, to)
 }
 
+// GlobalAuditEvents lists the audit events of IAM, such as logins and permission changes. Huawei records them in one
+// central region instead of the account's region.
 func (h huawei) GlobalAuditEvents(ctx context.Context, from, to time.Time) (events []AuditEvent, err error) {
 	region := cmp.Or(h.CentralRegion, "cn-north-4")
-	// There is nothing to read if the feature is off, if AuditEvents already covers the central region, or if a
-	// dedicated cloud has none configured.
+	// There is nothing to read in three cases. The setting "none" turns these events off. If the central region is the
+	// account's region, AuditEvents already returns them. A dedicated cloud (one with its own endpoint) has no default
+	// central region.
 	dedicatedWithoutCentral := h.Endpoint != "" && h.CentralRegion == "" && h.CentralProject == ""
 	if region == "none" || region == h.Region || dedicatedWithoutCentral {
 		return nil, nil
@@ -149,7 +154,8 @@ func (h huawei) traces(ctx context.Context, service string, from, to time.Time) 
 		})
 		return answer.list("traces"), answer.raw("meta_data.marker"), err
 	}, func(v value) AuditEvent {
-		// The HTTP status is needed too, because a trace_rating of "incident" does not show whether the call succeeded.
+		// The field "code" is the call's HTTP status. It is needed to detect failures, because trace_rating does so
+		// only with the value "warning". The value "incident" does not show whether the call succeeded.
 		status, _ := strconv.Atoi(v.raw("code"))
 		trackerDisabled := v.equalsAny("trace_name", "updateTracker") &&
 			v.embeddedJSON("request").equalsAny("status", "disabled")

@@ -19,7 +19,7 @@ import (
 
 const (
 	callPause   = 100 * time.Millisecond
-	lookupPause = 500 * time.Millisecond // ActionTrail allows two calls a second
+	lookupPause = 500 * time.Millisecond // the pause for LookupEvents; Alibaba's ActionTrail allows two calls a second
 	triesMax    = 6
 	retryMin    = time.Second
 	retryMax    = 30 * time.Second
@@ -30,7 +30,7 @@ type pacer struct {
 	sleep func(context.Context, time.Duration) bool
 
 	mu           sync.Mutex
-	lastResponse time.Time // time of the last response: evenly sent requests may still arrive together
+	lastResponse time.Time // pauses count from here, because evenly sent requests may still arrive together
 }
 
 // cloudError is a response that lacks the requested data.

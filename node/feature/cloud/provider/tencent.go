@@ -15,11 +15,13 @@ import (
 	"fengsui/node/infra/cloudsign"
 )
 
-// tencent reads VPC, CVM, CloudAudit, and the malware and brute-force findings of Cloud Workload Protection.
+// tencent reads VPC, CVM, CloudAudit, and the malware and brute-force findings of Cloud Workload Protection (the
+// service "cwp") from Tencent Cloud.
 type tencent struct{ *client }
 
 type object = map[string]any
 
+// call makes one signed API call. A response without the top-level field requiredField is an error.
 func (t tencent) call(
 	ctx context.Context, service, version, action, requiredField string, parameters object,
 ) (value, error) {
@@ -28,7 +30,7 @@ func (t tencent) call(
 		return value{}, err
 	}
 	public := "https://{service}.tencentcloudapi.com"
-	// the finance regions are reached only by their own hosts
+	// The finance regions, whose names end in -fsi, are reachable only through their regional host names.
 	if strings.HasSuffix(t.Region, "-fsi") && service != "cwp" {
 		public = "https://{service}.{region}.tencentcloudapi.com"
 	}
@@ -47,6 +49,7 @@ func (t tencent) call(
 	})
 }
 
+// pages returns a pager for an API action that pages by offset and returns its items in listField.
 func (t tencent) pages(ctx context.Context, service, version, action, listField string, parameters object) pager {
 	return func(number int, _ string) ([]value, string, error) {
 		parameters["Offset"] = number * pageSize
@@ -96,6 +99,7 @@ func (t tencent) AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEv
 	return events, err
 }
 
+// GlobalAuditEvents returns no events: this provider reads all of them in AuditEvents.
 func (tencent) GlobalAuditEvents(context.Context, time.Time, time.Time) ([]AuditEvent, error) {
 	return nil, nil
 }
@@ -112,6 +116,7 @@ func (t tencent) events(ctx context.Context, from, to time.Time) ([]AuditEvent, 
 			parameters["NextToken"] = json.Number(token)
 		}
 		answer, err := t.call(ctx, "cloudaudit", "2019-03-19", "DescribeEvents", "ListOver", parameters)
+		// ListOver marks the last page.
 		if answer.raw("ListOver") == "true" {
 			return answer.list("Events"), "", err
 		}
@@ -128,7 +133,7 @@ func (t tencent) events(ctx context.Context, from, to time.Time) ([]AuditEvent, 
 			Resource: v.text("Resources.ResourceName"),
 			User:     v.text("Username"),
 			From:     v.addr("SourceIPAddress"),
-			// ErrorCode covers only permission errors
+			// ErrorCode covers only permission errors, so apiErrorCode is checked too.
 			Failed: !v.equalsAny("ErrorCode", "", "0") || !details.equalsAny("apiErrorCode", "", "0"),
 			// StopsTrail marks an event that turns audit logging off.
 			StopsTrail: switchedOff || v.equalsAny("EventName", "StopLogging", "DeleteAudit", "DeleteAuditTrack"),
@@ -165,8 +170,9 @@ func (t tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, e
 	if err != nil {
 		return malware, err
 	}
-	// Attacks are selected by their last attempt, because a guess may succeed days after the first. The last attempt of
-	// a running attack advances during the query, so the window ends an hour later.
+	// Brute-force attacks are selected by the time of their last attempt, because a password may be guessed days after
+	// the first attempt. For an attack that is still running, that time advances during the query. The window is
+	// therefore extended by an hour.
 	bruteForce, err := collect(t.pages(ctx, "cwp", version, "DescribeBruteAttackList",
 		"BruteAttackList", timeFilter("Modify", to.Add(time.Hour))), func(v value) Finding {
 		f := Finding{
