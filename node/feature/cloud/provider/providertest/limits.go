@@ -27,14 +27,14 @@ var (
 func (s *Server) Throttle(busy func(action string) bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.busy = busy
+	s.shouldThrottle = busy
 }
 
 // TooFast returns how many calls have exceeded a rate limit.
 func (s *Server) TooFast() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.tooFast
+	return s.callsOverRateLimit
 }
 
 // checkLimits returns the status and the error code for a call that exceeds a limit. Rates are measured by the signed
@@ -44,14 +44,14 @@ func (s *Server) checkLimits(c call) (status int, code string) {
 	s.calls[rateKey]++
 	tooFast := s.calls[rateKey] > cmp.Or(callsPerSecond[c.action], 20)
 	if tooFast {
-		s.tooFast++
+		s.callsOverRateLimit++
 	}
 	nonce := c.Header.Get("X-Acs-Signature-Nonce")
 	s.calls[nonce]++
 	switch {
 	case nonce != "" && s.calls[nonce] > 1:
 		return http.StatusBadRequest, "SignatureNonceUsed"
-	case tooFast || s.busy != nil && s.busy(c.action):
+	case tooFast || s.shouldThrottle != nil && s.shouldThrottle(c.action):
 		if s.Provider == "huawei" {
 			return http.StatusTooManyRequests, "APIGW.0308"
 		}
@@ -78,13 +78,13 @@ func (c call) pageSize() int {
 
 // fail writes an error in the provider's form.
 func (s *Server) fail(w http.ResponseWriter, status int, code string) {
-	form := `{"Response": {"Error": {"Code": %q, "Message": "refused"}}}`
+	bodyFormat := `{"Response": {"Error": {"Code": %q, "Message": "refused"}}}`
 	if s.Provider != "tencent" { // Tencent always responds with 200
-		form = map[string]string{
+		bodyFormat = map[string]string{
 			"alibaba": `{"Code": %q, "Message": "refused"}`,
 			"huawei":  `{"error_code": %q, "error_msg": "refused"}`,
 		}[s.Provider]
 		w.WriteHeader(status)
 	}
-	_, _ = fmt.Fprintf(w, form, code)
+	_, _ = fmt.Fprintf(w, bodyFormat, code)
 }

@@ -34,11 +34,11 @@ type Server struct {
 	provider.Access
 	answers map[string]json.RawMessage // by service, action and, for later pages, token
 
-	mu          sync.Mutex
-	auditEvents []provider.AuditEvent
-	busy        func(action string) bool
-	calls       map[string]int // by action and second, and by nonce
-	tooFast     int
+	mu                 sync.Mutex
+	auditEvents        []provider.AuditEvent
+	shouldThrottle     func(action string) bool
+	calls              map[string]int // by action and second, and by nonce
+	callsOverRateLimit int
 }
 
 // Serve emulates a cloud until the test ends.
