@@ -8,7 +8,9 @@ import (
 	"strconv"
 )
 
-// callsPerSecond and pageMax are the documented limits, by action.
+// callsPerSecond and pageMax are the providers' documented limits, by API action. Other actions are limited to 20 calls
+// per second and 100 items per page. auditRegions lists the regions in which Tencent offers its audit action,
+// DescribeEvents.
 var (
 	callsPerSecond = map[string]int{"LookupEvents": 2, "DescribeEvents": 20}
 	pageMax        = map[string]int{
@@ -37,8 +39,8 @@ func (s *Server) TooFast() int {
 	return s.callsOverRateLimit
 }
 
-// checkLimits returns the status and the error code for a call that exceeds a limit. Rates are measured by the signed
-// time, so that they also hold under a test's fake clock.
+// checkLimits returns the status and the error code for a call that exceeds a limit, or 0 and "" otherwise. It counts
+// calls by the timestamp in their signature, so that rate limits also work under a test's fake clock.
 func (s *Server) checkLimits(c call) (status int, code string) {
 	rateKey := fmt.Sprint(c.action, c.signed.Unix())
 	s.calls[rateKey]++
@@ -46,6 +48,7 @@ func (s *Server) checkLimits(c call) (status int, code string) {
 	if tooFast {
 		s.callsOverRateLimit++
 	}
+	// Alibaba rejects a nonce that was used before. The same map counts the uses of each nonce.
 	nonce := c.Header.Get("X-Acs-Signature-Nonce")
 	s.calls[nonce]++
 	switch {
@@ -76,7 +79,7 @@ func (c call) pageSize() int {
 	return n
 }
 
-// fail writes an error in the provider's form.
+// fail writes an error response in the provider's format.
 func (s *Server) fail(w http.ResponseWriter, status int, code string) {
 	bodyFormat := `{"Response": {"Error": {"Code": %q, "Message": "refused"}}}`
 	if s.Provider != "tencent" { // Tencent always responds with 200

@@ -32,16 +32,16 @@ var key = cloudsign.Key{ID: "reader", Secret: "a secret for a test"}
 // limits.
 type Server struct {
 	provider.Access
-	answers map[string]json.RawMessage // by service, action and, for later pages, token
+	answers map[string]json.RawMessage // canned responses, keyed by service, action and, for later pages, the page token
 
 	mu                 sync.Mutex
 	auditEvents        []provider.AuditEvent
 	shouldThrottle     func(action string) bool
-	calls              map[string]int // by action and second, and by nonce
+	calls              map[string]int // call counts per action and second (for rate limits), and per nonce (to detect replays)
 	callsOverRateLimit int
 }
 
-// Serve emulates a cloud until the test ends.
+// Serve emulates a cloud until the test ends. name is "alibaba", "huawei" or "tencent".
 func Serve(t testing.TB, name string) provider.Access {
 	t.Helper()
 	return Start(t, name).Access

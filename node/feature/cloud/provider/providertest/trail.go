@@ -34,6 +34,7 @@ func (s *Server) parseTime(text string) time.Time {
 
 // trailPage returns the requested page of the recorded audit events, in the provider's format.
 func (s *Server) trailPage(c call) object {
+	// Providers name their parameters differently, so get returns the first of the names that is set.
 	from := s.parseTime(c.get("StartTime", "from"))
 	to := s.parseTime(c.get("EndTime", "to"))
 	events := slices.DeleteFunc(slices.Clone(s.auditEvents), func(a provider.AuditEvent) bool {
