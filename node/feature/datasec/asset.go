@@ -216,7 +216,7 @@ func (c *Catalog) Asset(id string) (Asset, error) {
 	if err != nil {
 		return Asset{}, err
 	}
-	a := c.stored(id)
+	a := c.storedAsset(id)
 	if a == nil {
 		return Asset{}, fmt.Errorf("%w: %.80q among the data assets", docstore.ErrUnknown, id)
 	}

@@ -56,7 +56,7 @@ type Catalog struct {
 	sources     *docstore.Collection[*Source]
 	corrections *docstore.Collection[*Correction]
 	assets      *lwwstore.Collection[Asset]
-	scans       *lwwstore.Collection[Round]
+	scans       *lwwstore.Collection[ScanStatus]
 	summaries   *lwwstore.Collection[Summary]
 
 	endpoints atomic.Int64 // stored or pending; written by the listener
@@ -80,7 +80,7 @@ func New(cfg Config) (*Catalog, error) {
 			Name:             "data-assets",
 			MaxKeysPerOrigin: assetsMax,
 		}),
-		scans: lwwstore.NewCollection[Round](cfg.Observations, lwwstore.Options{
+		scans: lwwstore.NewCollection[ScanStatus](cfg.Observations, lwwstore.Options{
 			Name:             "data-rounds",
 			MaxKeysPerOrigin: 2 * sourcesMax,
 		}),
@@ -113,8 +113,8 @@ func (c *Catalog) notifyChanged() {
 	}
 }
 
-// stored returns an asset as it was scanned, without grades, or nil.
-func (c *Catalog) stored(id string) *Asset {
+// storedAsset returns an asset as it was scanned, without grades, or nil.
+func (c *Catalog) storedAsset(id string) *Asset {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.assetsByID[id]

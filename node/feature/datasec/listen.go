@@ -119,7 +119,7 @@ func (l *listener) handleCall(call *apiwatch.Call) {
 	// fill twice the limit.
 	notable := len(verdict.Flaws) > 0 || len(verdict.Labels) > 0
 	before, known := l.pending[id]
-	if old := l.stored(id); !known && old != nil {
+	if old := l.storedAsset(id); !known && old != nil {
 		before, known = *old, true
 	}
 	if !known {

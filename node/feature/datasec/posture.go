@@ -79,7 +79,7 @@ type Summary struct {
 	Site identity.Site `json:"site"`
 	Name string        `json:"name"`
 	Kind string        `json:"kind"`
-	Round
+	ScanStatus
 	Counts
 }
 
@@ -92,7 +92,7 @@ func (c *Catalog) summarise() (map[string]*Summary, error) {
 	all := map[string]*Summary{}
 	for name, s := range sources { // read before the assets, so that a finished scan is counted completely
 		all[name] = &Summary{Site: c.cfg.Observations.Site(), Name: name, Kind: s.Kind}
-		all[name].Round, err = c.lastScan(s)
+		all[name].ScanStatus, err = c.lastScan(s)
 		if err != nil {
 			return nil, err
 		}

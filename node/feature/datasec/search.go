@@ -37,8 +37,8 @@ const (
 	flushInterval = 5 * time.Second
 )
 
-// Round is the state of the latest scan of a source.
-type Round struct {
+// ScanStatus is the state of the latest scan of a source.
+type ScanStatus struct {
 	State   string    `json:"state" enum:"waiting,unauthorised,searching,searched,failed,listening"`
 	Error   string    `json:"error,omitempty"`
 	Ended   time.Time `json:"ended,omitzero"`
@@ -49,22 +49,22 @@ type Round struct {
 }
 
 // lastScan returns the latest scan of a source. A scan that was made with other settings or classes does not count.
-func (c *Catalog) lastScan(s *Source) (Round, error) {
+func (c *Catalog) lastScan(s *Source) (ScanStatus, error) {
 	if s.Kind == API {
-		return Round{State: Listening}, nil
+		return ScanStatus{State: Listening}, nil
 	}
 	r, _, err := c.scans.Get(c.cfg.Observations.Site(), s.ID)
 	settingsHash := hashID(fmt.Sprint(s.Version, s.Changed.UnixNano()), c.Scheme().Digest)
 	if r.SettingsHash != settingsHash {
-		r = Round{State: Waiting, Ended: r.Ended, SettingsHash: settingsHash}
+		r = ScanStatus{State: Waiting, Ended: r.Ended, SettingsHash: settingsHash}
 	}
 	return r, err
 }
 
-func (r Round) isDue(s *Source) bool {
+func (ss ScanStatus) isDue(s *Source) bool {
 	// Abs keeps a scan that was stamped by a clock running ahead from delaying the next one.
-	age := time.Since(r.Ended).Abs()
-	switch r.State {
+	age := time.Since(ss.Ended).Abs()
+	switch ss.State {
 	case Listening:
 		return false
 	case Scanned:
@@ -121,7 +121,7 @@ type sourceScan struct {
 	*scanner
 	source       *Source
 	scheme       *dataclass.Scheme
-	progress     Round
+	progress     ScanStatus
 	pending      map[string]Asset
 	seen         map[string]bool
 	unlistedDirs []string // folders that could not be listed; their known files stay in the catalogue
@@ -135,7 +135,7 @@ func (s *sourceScan) run(ctx context.Context) error {
 		return nil
 	}
 	if err == nil {
-		s.progress = Round{State: Scanning, Ended: s.progress.Ended, SettingsHash: s.progress.SettingsHash}
+		s.progress = ScanStatus{State: Scanning, Ended: s.progress.Ended, SettingsHash: s.progress.SettingsHash}
 		s.pending = map[string]Asset{}
 		s.seen = map[string]bool{}
 		// catches panics, because drivers parse data from an untrusted server
@@ -230,7 +230,7 @@ func (s *sourceScan) recordAsset(a Asset, labels []dataclass.Label) {
 	}
 	if a.UnreadableReason != "" {
 		s.Unread.Add(1)
-		if old := s.stored(a.ID); old != nil && (a.Kind == Table || len(labels) == 0) {
+		if old := s.storedAsset(a.ID); old != nil && (a.Kind == Table || len(labels) == 0) {
 			a.Fields = old.Fields
 			a.Rows = old.Rows
 		}
@@ -246,8 +246,8 @@ func displayName(name string) string {
 	return personal.Redact(decoded)
 }
 
-// unreadReason returns a short reason for an error that affects only one table or file, and "" for any other error.
-func unreadReason(err error) string {
+// unreadableReason returns a short reason for an error that affects only one table or file, and "" for any other error.
+func unreadableReason(err error) string {
 	for _, known := range []struct {
 		err  error
 		word string
@@ -299,14 +299,14 @@ func (s *sourceScan) scanTables(ctx context.Context) error {
 		columns, rows, err := db.Sample(ctx, t)
 		if err == nil {
 			s.progress.Read++
-		} else if unreadReason(err) == "" {
+		} else if unreadableReason(err) == "" {
 			return err
 		}
 		labels := make([]dataclass.Label, len(columns))
 		for i, column := range columns {
 			labels[i] = s.scheme.Classify(column)
 		}
-		s.recordAsset(Asset{Kind: Table, Name: name, Rows: rows, UnreadableReason: unreadReason(err)}, labels)
+		s.recordAsset(Asset{Kind: Table, Name: name, Rows: rows, UnreadableReason: unreadableReason(err)}, labels)
 	}
 	return listErr
 }
@@ -358,7 +358,7 @@ func (s *sourceScan) scanFiles(ctx context.Context) error {
 }
 
 func (s *sourceScan) recordFile(share fs.FS, name string, labels []dataclass.Label, readErr error) error {
-	a := Asset{Kind: File, Name: name, UnreadableReason: unreadReason(readErr)}
+	a := Asset{Kind: File, Name: name, UnreadableReason: unreadableReason(readErr)}
 	switch {
 	case readErr == nil:
 		s.progress.Read++

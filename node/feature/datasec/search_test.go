@@ -83,7 +83,7 @@ func TestPostgreSQLIsSearchedAndGraded(t *testing.T) {
 			_, grade, _ := s.Table("postgres", "INSURED")
 			return grade == 3
 		})
-		if kept, _ := json.Marshal(s.stored(insured)); strings.Contains(string(kept), personaltest.Nth(0).Identity) {
+		if kept, _ := json.Marshal(s.storedAsset(insured)); strings.Contains(string(kept), personaltest.Nth(0).Identity) {
 			t.Errorf("a value is kept: %s", kept)
 		}
 	})
@@ -207,6 +207,6 @@ func TestAFolderIsSearchedAndOnlyCountsClimb(t *testing.T) {
 	}
 	check(t, county.Remove(t.Context(), "public"))
 	until(t, "both to forget it", func() bool {
-		return len(city.posture(t).Sources) == 0 && county.stored(hashID("public", "cut.docx")) == nil
+		return len(city.posture(t).Sources) == 0 && county.storedAsset(hashID("public", "cut.docx")) == nil
 	})
 }
