@@ -147,8 +147,9 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict,
 	})
 }
 
-// checkGradeCeiling raises one alert for all assets whose grade exceeds the source's ceiling. The alert names no file,
-// because alerts are forwarded to the sites above.
+// checkGradeCeiling raises one alert for all assets of a source whose sensitivity grade exceeds s.Ceiling, the highest
+// grade that the source may hold. A ceiling of 0 means no limit. The alert names no file, because alerts are forwarded
+// to the sites above.
 func (c *Catalog) checkGradeCeiling(s *Source) error {
 	v, err := c.currentView()
 	if err != nil || s.Ceiling == 0 {
@@ -165,7 +166,7 @@ func (c *Catalog) checkGradeCeiling(s *Source) error {
 		return nil
 	}
 	a := alert.Alert{Rule: Misplaced}
-	// A host name or a folder leaves the address empty.
+	// The source's address may be a host name or a folder. Parsing then fails, and the alert has no destination.
 	a.Dst, _ = netip.ParseAddrPort(s.Address)
 	if grade == dataclass.HighlySensitive { // the highest data grade raises the severity
 		a.Grade = alert.High
@@ -177,7 +178,8 @@ func (c *Catalog) checkGradeCeiling(s *Source) error {
 	return nil
 }
 
-// vulnFindings returns an endpoint's open vulnerabilities, and those that it no longer has as fixed.
+// vulnFindings converts an endpoint's vulnerabilities to findings. Those that the latest call showed are reported as
+// open. Those that are in before but not in after are reported as fixed.
 func vulnFindings(before, after *Asset) (list []vuln.Finding) {
 	server, _ := netip.ParseAddrPort(before.Server) // written by this package, so it is valid
 	method, _, _ := strings.Cut(before.Name, " ")

@@ -45,10 +45,12 @@ type Config struct {
 	Logger         *slog.Logger
 }
 
-// Catalog holds the data assets of a site.
+// Catalog holds the data assets of a site: the tables, files and API endpoints that were found in its configured data
+// sources. Sources and users' corrections are documents in the ledger. Assets and scan results are kept in the
+// observation store, a replicated last-write-wins store for data that can be observed again.
 type Catalog struct {
-	Judged, Missed atomic.Uint64 // API calls that were evaluated, and that were missed
-	Unlisted       atomic.Uint64 // calls to endpoints that exceeded the endpoint limit
+	Judged, Missed atomic.Uint64 // API calls that were evaluated, and that could not be evaluated in time
+	Unlisted       atomic.Uint64 // calls to endpoints that were not recorded because of EndpointsMax
 	Unread         atomic.Uint64 // unreadable tables and files
 
 	cfg         Config
@@ -59,7 +61,7 @@ type Catalog struct {
 	scans       *lwwstore.Collection[ScanStatus]
 	summaries   *lwwstore.Collection[Summary]
 
-	endpoints atomic.Int64 // stored or pending; written by the listener
+	endpoints atomic.Int64 // number of API endpoints, stored or about to be; written by the traffic listener
 
 	issuedScheme atomic.Pointer[dataclass.Scheme]
 	latest       atomic.Pointer[gradedView]
@@ -113,7 +115,7 @@ func (c *Catalog) notifyChanged() {
 	}
 }
 
-// storedAsset returns an asset as it was scanned, without grades, or nil.
+// storedAsset returns an asset as it was scanned, before sensitivity grades are applied, or nil if there is none.
 func (c *Catalog) storedAsset(id string) *Asset {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -147,7 +149,7 @@ func (c *Catalog) drop(ctx context.Context, unwanted func(*Asset) bool) error {
 	return errors.Join(c.assets.Delete(ids...), c.submitFindings(ctx, fixed))
 }
 
-// Scheme returns the classification scheme in force.
+// Scheme returns the classification scheme in force, which defines the classes of data and their sensitivity grades.
 func (c *Catalog) Scheme() *dataclass.Scheme {
 	if s := c.issuedScheme.Load(); s != nil {
 		return s
@@ -155,7 +157,9 @@ func (c *Catalog) Scheme() *dataclass.Scheme {
 	return dataclass.Builtin()
 }
 
-// Build implements policy.Builder. If two policies define a class with the same ID, the higher site's definition wins.
+// Build implements policy.Builder. It builds the classification scheme from policies. If two policies define a class
+// with the same ID, the higher site's definition wins. The returned function installs the scheme and returns its number
+// of classes. The map gives the reason for each refused policy.
 func (c *Catalog) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var scheme *dataclass.Scheme
 	refused, size := map[policy.Key]string{}, 0
@@ -194,6 +198,7 @@ func (c *Catalog) compareIssuers(a, b string) int {
 func (c *Catalog) Run(ctx context.Context) error {
 	for {
 		changed := c.sources.Watch()
+		// change is the number of the latest change to the sources. It is 0 only if none has ever been stored.
 		if _, change, err := c.sources.Read(); change > 0 || err != nil {
 			break
 		}
@@ -213,7 +218,8 @@ func (c *Catalog) Run(ctx context.Context) error {
 	return nil
 }
 
-// runPeriodically calls work every pollInterval, and also when sources or corrections change or wake fires.
+// runPeriodically calls work every pollInterval, and also when sources or corrections change or wake fires. action
+// describes the work in the log message of a failure.
 func (c *Catalog) runPeriodically(
 	ctx context.Context, action string, wake <-chan struct{}, work func(context.Context) error,
 ) {

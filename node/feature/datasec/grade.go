@@ -84,14 +84,17 @@ func newGrader(scheme *dataclass.Scheme, corrections map[string]*Correction) gra
 	return g
 }
 
-// grade gives an asset the highest grade of its fields, unless a correction sets its grade. Personal data in bulk
-// raises the grade by one, if that data determines the grade and the grade is neither the lowest nor the highest.
+// grade returns the asset with the grades (sensitivity levels) of its fields and its own grade filled in. The asset
+// gets the highest grade of its fields, unless a correction sets its grade. An asset that holds personal data about
+// many people is raised by one grade. That happens only if the personal data has the asset's highest grade, and that
+// grade is neither the lowest nor the highest of the scale.
 func (g grader) grade(a Asset) Asset {
 	a.Fields = slices.Clone(a.Fields)
 	personalGrade := 0
 	for i := range a.Fields {
 		f := &a.Fields[i]
 		f.Correction = g.corrections[fieldKey{a.ID, f.Name}]
+		// Fall back to a correction for all columns of this name.
 		if f.Correction == nil && a.Kind != File {
 			f.Correction = g.corrections[fieldKey{"", strings.ToLower(f.Name)}]
 		}
@@ -108,6 +111,7 @@ func (g grader) grade(a Asset) Asset {
 		}
 		a.Grade = max(a.Grade, f.Grade)
 	}
+	// List the classes with the highest grade first.
 	slices.SortFunc(a.Classes, func(x, y string) int {
 		return cmp.Or(g.scheme.Class(y).Grade-g.scheme.Class(x).Grade, cmp.Compare(x, y))
 	})

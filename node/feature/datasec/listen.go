@@ -13,14 +13,15 @@ import (
 )
 
 const (
-	endpointsMax      = 5000 // default limit; as many again are allowed if they are vulnerable or classified
+	endpointsMax      = 5000 // default limit on endpoints; vulnerable or classified endpoints may fill twice the limit
 	endpointFieldsMax = 100
 	refreshInterval   = time.Hour // an unchanged endpoint is written at this interval
 	vulnerabilityTTL  = 30 * day  // a vulnerability that an active endpoint has not shown for this long counts as fixed
 	endpointTTL       = 90 * day
 )
 
-// listener turns the calls that this node sees into endpoints, vulnerabilities and alerts.
+// listener turns the API calls that this node sees in traffic into endpoints, vulnerabilities and alerts. It receives
+// the calls from a tap, a detector that queues them. Each Source of kind API names one API to watch.
 type listener struct {
 	*Catalog
 	evaluator apiwatch.Evaluator
@@ -74,6 +75,7 @@ func (l *listener) updateTap(ctx context.Context) <-chan struct{} {
 	}
 	var tap *apiwatch.Tap
 	if len(targets) > 0 {
+		// Missed counts the calls that do not fit in the tap's queue.
 		tap = apiwatch.NewTap(targets, &l.Missed)
 		l.cfg.SetDetector(tap)
 	} else {
@@ -88,7 +90,8 @@ func (l *listener) updateTap(ctx context.Context) <-chan struct{} {
 	return changed
 }
 
-// Endpoints returns the number of listed endpoints, and the number of calls to endpoints that exceeded the limit.
+// Endpoints returns the number of endpoints in the catalog (listed), and the number of calls to endpoints that were
+// left out because the catalog was at its limit (unlisted).
 func (c *Catalog) Endpoints() (listed int64, unlisted uint64) {
 	return c.endpoints.Load(), c.Unlisted.Load()
 }
@@ -106,7 +109,7 @@ func (l *listener) flush(ctx context.Context) error {
 }
 
 func (l *listener) handleCall(call *apiwatch.Call) {
-	// Judged counts the calls that were evaluated.
+	// Judged counts the calls that were evaluated. A call is counted only after it has been handled.
 	defer l.Judged.Add(1)
 	defer l.tap.Done(call)
 	verdict := l.evaluator.Call(l.Scheme(), call)
@@ -161,8 +164,8 @@ func (a *Asset) findVulnerability(kind string) *Vulnerability {
 func (a *Asset) applyVerdict(verdict apiwatch.Verdict, now time.Time) (after Asset, changed bool) {
 	after = *a
 	after.Seen, after.Fields = now, slices.Clip(a.Fields)
-	// Drop the vulnerabilities that have expired, and a missing login once the endpoint has been seen to require one
-	// (Guarded).
+	// Drop the vulnerabilities that have expired. Also drop the vulnerability NoLogin if this call showed that the
+	// endpoint requires a login (verdict.Guarded).
 	after.Vulnerabilities = slices.DeleteFunc(slices.Clone(a.Vulnerabilities), func(vulnerability Vulnerability) bool {
 		expired := now.Sub(vulnerability.Seen) > vulnerabilityTTL
 		nowRequiresLogin := vulnerability.Type == apiwatch.NoLogin && verdict.Guarded

@@ -20,7 +20,8 @@ const (
 	namesMax    = 1000 // distinct classes or vulnerability types that are counted
 )
 
-// Counts holds numbers of assets.
+// Counts holds numbers of data assets, such as tables, files and API endpoints: in total, and by sensitivity grade,
+// class of data and type of vulnerability.
 type Counts struct {
 	Assets          int            `json:"assets"`
 	Unreadable      int            `json:"unread"`
@@ -73,8 +74,8 @@ func (c *Counts) add(more Counts) {
 	}
 }
 
-// Summary is the data about a source that is replicated to the sites above. Its error is left out, because that may
-// name an account.
+// Summary describes one data source: the status of its latest scan, and the counts of its assets. Summaries are
+// replicated to the sites above. The scan's error text is removed before that, because it may name an account.
 type Summary struct {
 	Site identity.Site `json:"site"`
 	Name string        `json:"name"`
@@ -90,7 +91,7 @@ func (c *Catalog) summarise() (map[string]*Summary, error) {
 		return nil, err
 	}
 	all := map[string]*Summary{}
-	for name, s := range sources { // read before the assets, so that a finished scan is counted completely
+	for name, s := range sources { // Read the scan status before the assets, so that a scan that is reported as finished has all its assets counted.
 		all[name] = &Summary{Site: c.cfg.Observations.Site(), Name: name, Kind: s.Kind}
 		all[name].ScanStatus, err = c.lastScan(s)
 		if err != nil {
@@ -109,8 +110,9 @@ func (c *Catalog) summarise() (map[string]*Summary, error) {
 	return all, nil
 }
 
-// updateSummaries refreshes the view. The leader also stores the changed summaries for replication, and deletes
-// orphaned data.
+// updateSummaries recomputes the summaries, which on every node also rebuilds the cached list of graded assets. The
+// leader then stores the changed summaries for replication, and deletes the scans, summaries and assets of sources that
+// no longer exist.
 func (c *Catalog) updateSummaries(ctx context.Context) error {
 	began := time.Now()
 	all, err := c.summarise()
@@ -141,8 +143,8 @@ func (c *Catalog) updateSummaries(ctx context.Context) error {
 	if err != nil || readErr != nil {
 		return errors.Join(err, readErr)
 	}
-	// Drop the assets whose source is gone or has changed between API and scanned, and the endpoints that are excluded
-	// or have expired.
+	// Drop an asset if its source is gone, or no longer has that kind of asset: an API source has only endpoints, and a
+	// scanned source has none. Also drop the endpoints that are excluded or have expired.
 	return c.drop(ctx, func(a *Asset) bool {
 		s := sources[a.Source]
 		matchesSource := s != nil && (s.Kind == API) == (a.Kind == Endpoint)
@@ -177,7 +179,8 @@ type Posture struct {
 	Levels  [4]int  `json:"levels" doc:"those from critical to low"`
 	Alerts  []Alert `json:"alerts" doc:"the newest 200 of them"`
 	Partial bool    `json:"partial,omitempty" doc:"older alerts are missing"`
-	// Missed counts the API calls that this node could not evaluate in time, or whose endpoint exceeded the limit.
+	// Missed counts the API calls that this node could not evaluate in time, and the calls to endpoints that were not
+	// recorded because the limit on endpoints was reached.
 	Missed uint64 `json:"missed,omitempty" doc:"calls to APIs that this node had no time to judge, or no room to list, since it started"`
 }
 
@@ -187,7 +190,7 @@ func ThreatFilter(scope triage.Scope, days int) triage.Filter {
 		Scope: scope,
 		From:  time.Now().AddDate(0, 0, -days),
 		Kinds: []string{dataalert.Category},
-		// These are the states of alert groups that are not closed.
+		// These are the states of alert groups that are not closed: unassigned, taken by an analyst, or handed over.
 		States: []string{"open", "taken", "handed"},
 		Limit:  alertsShown,
 	}
@@ -224,6 +227,7 @@ func (c *Catalog) Posture(scope triage.Scope, threats triage.Listing) (Posture, 
 			p.Levels[i] = level.Count
 		}
 	}
+	// An empty scope covers all sites. Any other covers one site and, unless siteOnly is set, the sites below it.
 	scopeSite, siteOnly := scope.Site()
 	inScope := func(site identity.Site) bool {
 		if scope == "" || site == scopeSite {
@@ -234,6 +238,7 @@ func (c *Catalog) Posture(scope triage.Scope, threats triage.Listing) (Posture, 
 	addSource := func(s Summary) {
 		if inScope(s.Site) {
 			p.add(s.Counts)
+			// The counts by class are returned only as totals, not for each source.
 			s.Classes = nil
 			p.Sources = append(p.Sources, s)
 		}

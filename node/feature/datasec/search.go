@@ -21,7 +21,8 @@ import (
 	"fengsui/node/infra/textextract"
 )
 
-// States of a source. An API source is never scanned and is always Listening.
+// States of a source. A source is a database, file share, folder or API that is examined for classified data. An API
+// source is never scanned and is always Listening.
 const (
 	Waiting      = "waiting"
 	Unauthorised = "unauthorised"
@@ -37,14 +38,15 @@ const (
 	flushInterval = 5 * time.Second
 )
 
-// ScanStatus is the state of the latest scan of a source.
+// ScanStatus is the state of the latest scan of a source. The tables and files that a scan finds are called assets.
 type ScanStatus struct {
 	State   string    `json:"state" enum:"waiting,unauthorised,searching,searched,failed,listening"`
 	Error   string    `json:"error,omitempty"`
 	Ended   time.Time `json:"ended,omitzero"`
 	Read    int       `json:"read,omitempty" doc:"tables or files"`
 	Skipped int       `json:"skipped,omitempty" doc:"files that are no documents"`
-	// SettingsHash is a hash of the source's version and the classification scheme that the scan used.
+	// SettingsHash is a hash of the source's version and of the classification scheme (the definitions of the data
+	// classes) that the scan used.
 	SettingsHash string `json:"basis,omitempty" doc:"changes with the source and with the classes"`
 }
 
@@ -75,8 +77,8 @@ func (ss ScanStatus) isDue(s *Source) bool {
 	return true
 }
 
-// checkAuthorised checks that a source may be scanned, and returns the pause between two tables or files. A local
-// folder is authorised by being mounted.
+// checkAuthorised checks that a scan permit covers the source now, and returns the pause between two tables or files
+// that the permit's rate requires. A local folder needs no permit, because mounting it authorises the scan.
 func (c *Catalog) checkAuthorised(s *Source) (time.Duration, error) {
 	if s.Kind == Folder {
 		return 0, nil
@@ -94,8 +96,9 @@ type scanner struct {
 	fileCaches map[string]fileCache // by source
 }
 
-// fileCache holds the labels of files, keyed by a digest of their name, size, modification time and the scheme. It
-// avoids reading files again, so that a scan that may run only at night still finishes.
+// fileCache holds the labels (the data classes found) of files, keyed by a digest of their name, size, modification
+// time and the scheme. An interrupted scan need not read those files again, so a scan that is permitted only at night
+// still finishes over several nights.
 type fileCache map[string][]dataclass.Label
 
 var errOutdated = errors.New("the source has changed, or the leader has changed")
@@ -138,7 +141,8 @@ func (s *sourceScan) run(ctx context.Context) error {
 		s.progress = ScanStatus{State: Scanning, Ended: s.progress.Ended, SettingsHash: s.progress.SettingsHash}
 		s.pending = map[string]Asset{}
 		s.seen = map[string]bool{}
-		// catches panics, because drivers parse data from an untrusted server
+		// Catch panics, because drivers parse data from an untrusted server. Whatever the result, store the assets
+		// found, and raise an alert if any is more sensitive than the source is allowed to hold.
 		err = errors.Join(task.Catch(func() error { return s.scanSource(ctx) }), s.flush(),
 			s.checkGradeCeiling(s.source))
 	}
@@ -170,7 +174,7 @@ func (s *sourceScan) scanSource(ctx context.Context) error {
 			return err
 		}
 	}
-	// Drop the assets that this scan did not find again.
+	// Drop the assets that this scan did not find again, except those in folders that could not be listed.
 	return s.drop(ctx, func(a *Asset) bool {
 		return a.Source == s.source.ID && !s.seen[a.ID] &&
 			!slices.ContainsFunc(s.unlistedDirs, func(dir string) bool { return strings.HasPrefix(a.Name, dir) })
@@ -193,7 +197,7 @@ func (s *sourceScan) checkAddresses(ctx context.Context) error {
 
 // beforeItem is called before each table or file. It checks that the scan may continue, and applies the rate limit.
 func (s *sourceScan) beforeItem(ctx context.Context) error {
-	// Stop if the source was removed or changed, or if this node is no longer the leader.
+	// Stop if the source was removed or changed (Head includes its version), or if this node is no longer the leader.
 	if current, err := s.sources.Get(s.source.ID); err != nil || current.Head != s.source.Head || !s.cfg.IsLeader() {
 		return errOutdated
 	}
@@ -313,6 +317,7 @@ func (s *sourceScan) scanTables(ctx context.Context) error {
 
 func (s *sourceScan) openShare(ctx context.Context) (*fileshare.Share, error) {
 	if s.source.Kind == SMB {
+		// For SMB, the field Database holds the name of the share.
 		return fileshare.OpenSMB(ctx, s.source.Address, s.source.Database, s.source.User, s.source.Password)
 	}
 	mount, dir, err := s.source.splitMount(s.cfg.Mounts)
@@ -373,7 +378,7 @@ func (s *sourceScan) recordFile(share fs.FS, name string, labels []dataclass.Lab
 		a.UnreadableReason = "damaged"
 	}
 	for _, l := range labels {
-		// The size of a file, in rows, is the highest number of matches of any one class.
+		// A file has no rows, so Rows holds the highest number of distinct values found for any one class.
 		a.Rows = max(a.Rows, int64(l.Matched))
 	}
 	if len(labels) > 0 || a.UnreadableReason != "" {

@@ -97,8 +97,8 @@ func (s *Source) host() string {
 	return host
 }
 
-// splitMount splits a folder's path into an allowed mount point and the rest. The right to configure sources must not
-// allow scanning the node's own files.
+// splitMount splits a folder's path into one of the allowed mount points and the rest. Folders elsewhere are refused,
+// so that a user who may configure sources cannot scan the node's own files.
 func (s *Source) splitMount(mounts []string) (mount, dir string, err error) {
 	for _, mount := range mounts {
 		if dir, ok := strings.CutPrefix(path.Clean(s.Address), mount+"/"); ok {
@@ -132,7 +132,8 @@ func (c *Catalog) Sources() ([]Source, error) {
 	return list, err
 }
 
-// Save adds a source, or updates the version of it that s names. The source is scanned as soon as that is authorised.
+// Save adds a source or, if s.Version is set, updates that version of an existing source. The source is scanned as soon
+// as an authorisation allows it.
 func (c *Catalog) Save(ctx context.Context, s Source) error {
 	if err := s.normalize(c.cfg.Mounts); err != nil {
 		return docstore.Invalidf("%v", err)
@@ -171,7 +172,8 @@ func (c *Catalog) StartScan(ctx context.Context, name string) error {
 	return c.cfg.Docs.Commit(ctx, "data source "+name, "search asked for", c.sources.Put(s))
 }
 
-// Remove deletes a source and its assets. Its corrections are kept for a later source of the same name.
+// Remove deletes a source and the data assets that were found in it. Users' corrections of their classification are
+// kept for a later source of the same name.
 func (c *Catalog) Remove(ctx context.Context, name string) error {
 	s, err := c.sources.Get(name)
 	if err != nil {
