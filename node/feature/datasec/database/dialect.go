@@ -15,13 +15,15 @@ const Oracle = "oracle"
 type dialect struct {
 	// session holds the statements that are run before each query.
 	session []string
-	// returns schema, table, rows, column, type, comment; a table's columns are adjacent
+	// catalogueQuery lists all columns, with those of one table adjacent. Each result row holds the schema, the table,
+	// its estimated row count, and the column's name, type and comment.
 	catalogueQuery string
 	quotes         string // the opening and the closing identifier quote
-	// by column type: an expression for the start of column $ as text; "" is the default
+	// textExpr maps a column type to an SQL expression for the first 500 characters or bytes of a value. "$" stands for
+	// the column's name. The key "" is the default, and the expression NULL skips a type.
 	textExpr     map[string]string
-	selectFormat string // takes the columns, the table and the row limit
-	sampleClause string // follows the table name; takes a percentage of its pages
+	selectFormat string // format of the query; its arguments are the columns, the table and the row limit
+	sampleClause string // format of the clause after the table name that samples a percentage of its pages
 }
 
 // dialects holds the dialect of each kind. It is read-only.
@@ -34,7 +36,7 @@ var dialects = map[string]dialect{
 			FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace JOIN pg_attribute a ON a.attrelid = c.oid
 			WHERE c.relkind IN ('r', 'p', 'm') AND NOT c.relispartition AND a.attnum > 0 AND NOT a.attisdropped AND n.nspname !~ '^(pg_|information_schema$)'
 			ORDER BY 1, 2, a.attnum`,
-		// a cast could call a function that the table's owner defined
+		// textExpr uses concat instead of a cast, because a cast could call a function that the table's owner defined.
 		quotes: `""`, textExpr: map[string]string{"": "left(concat($), 500)", "bytea": "substr($, 1, 500)"},
 		selectFormat: "SELECT %s FROM %s LIMIT %d", sampleClause: " TABLESAMPLE SYSTEM (%f)",
 	},
@@ -70,7 +72,7 @@ var dialects = map[string]dialect{
 		selectFormat: "SELECT TOP (%[3]d) %[1]s FROM %[2]s",
 		sampleClause: " TABLESAMPLE (%f PERCENT)",
 	},
-	Oracle: { // Oracle's readers never wait for locks
+	Oracle: { // needs no session statements, because Oracle's readers never wait for locks
 		catalogueQuery: `SELECT t.owner, t.table_name, t.num_rows, c.column_name, NVL2(c.data_type_owner, 'OBJECT', c.data_type), m.comments
 			FROM all_tables t JOIN all_users u ON u.username = t.owner JOIN all_tab_columns c ON c.owner = t.owner AND c.table_name = t.table_name
 			LEFT JOIN all_col_comments m ON m.owner = c.owner AND m.table_name = c.table_name AND m.column_name = c.column_name
@@ -102,6 +104,7 @@ func (d dialect) sampleQuery(t Table, spread bool) string {
 	}
 	from := d.quote(t.Schema) + "." + d.quote(t.Name)
 	if spread {
+		// Sample the percentage that yields about rowsSampled rows. The lower bound keeps %f from printing it as zero.
 		from += fmt.Sprintf(d.sampleClause, max(100*rowsSampled/float64(t.Rows), 0.000001))
 	}
 	return fmt.Sprintf(d.selectFormat, strings.Join(columns, ", "), from, rowsSampled)
