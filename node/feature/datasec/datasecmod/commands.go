@@ -21,6 +21,8 @@ import (
 	"fengsui/node/soc/triage"
 )
 
+// dataSetCommand returns `data set`. Here and below, the two numbers passed to command.ForNode are the minimum and
+// maximum number of positional arguments.
 func dataSetCommand() command.Command {
 	return command.ForNode("data set",
 		"NAME TYPE ADDRESS [DATABASE] [--user U] [--password FILE] [--tls] [--days N] [--ceiling GRADE] [--exclude PATTERN…]",
@@ -91,8 +93,9 @@ func dataSearchCommand() command.Command {
 				defer progress.Done()
 				for err == nil {
 					var p datasec.Posture
-					// Poll the source's state. The "!" limits the scope to this site. The posture's alerts are not
-					// needed, so request only one day of them.
+					// Poll the source's state, which is part of the posture (the summary of all data sources and their
+					// alerts). The "!" limits the scope to this site. The posture's alerts are not needed, so request
+					// only one day of them.
 					p, err = DataPosture.Call(ctx, c, DataPostureInput{Scope: triage.Scope(status.Site + "!"), Days: 1})
 					matching := slices.DeleteFunc(p.Sources, func(s datasec.Summary) bool { return s.Name != f.Args[0] })
 					switch {
@@ -315,6 +318,7 @@ func dataCorrectCommand() command.Command {
 				case *undo:
 					return WithdrawDataCorrection.Do(ctx, c, IDInput{ID: field.Correction.ID})
 				case *everywhere:
+					// A correction that names no asset applies to all columns of that name.
 					correction.Asset = ""
 				}
 				if *class == "none" {
@@ -372,6 +376,8 @@ func dataFindCommand() command.Command {
 			if err := f.ParseArgs(args, 1, -1, "a file or folder"); err != nil {
 				return err
 			}
+			// Declare that the output is a list, even if no file is found. "" means that the rows are not nested in a
+			// JSON object.
 			f.Rows("")
 			var found []examinedFile
 			var examined, skipped int64
@@ -399,7 +405,7 @@ func dataFindCommand() command.Command {
 			if len(found) == 0 {
 				return nil
 			}
-			// After printing the files, the command fails because there are some.
+			// Print the files, and then fail: the exit status must show that files need attention.
 			return cmp.Or(command.PrintAll(f, found, []string{"holds", "unread", "file…"},
 				func(file examinedFile) []any {
 					var classes []string
@@ -414,7 +420,7 @@ func dataFindCommand() command.Command {
 }
 
 // examineFiles returns the files below root that contain classified data or cannot be read. It calls count for every
-// file.
+// file. isDocument is false for a file from which no text can be extracted, such as a program or a link.
 func examineFiles(
 	ctx context.Context, scheme *dataclass.Scheme, root string, count func(isDocument bool),
 ) (found []examinedFile, err error) {

@@ -74,7 +74,7 @@ var ScanDataSource = api.Endpoint[IDInput, struct{}]{
 	Summary: "Have a source searched now",
 }
 
-// DataAssets lists the site's data assets that match f.
+// DataAssets lists the site's data assets that match the filter.
 var DataAssets = api.Endpoint[datasec.Filter, datasec.Listing]{
 	Method:  "GET",
 	Path:    RouteDataAssets,
@@ -92,7 +92,7 @@ var DataAsset = api.Endpoint[IDInput, datasec.Asset]{
 	Summary: "One data asset with its fields",
 }
 
-// CorrectData corrects the class or grade of a data asset or field.
+// CorrectData corrects the class or the sensitivity grade of a data asset or field.
 var CorrectData = api.Endpoint[api.Body[datasec.Correction], struct{}]{
 	Method:  "POST",
 	Path:    RouteDataCorrections,

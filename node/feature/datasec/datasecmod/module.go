@@ -44,17 +44,19 @@ func (m *Module) Spec() module.Spec {
 		Name:     "data security",
 		Routes:   m.routes,
 		Commands: commands,
-		Enter:    textextract.RunIfChild,
-		Open:     m.open,
+		// Text is extracted from files in a sandboxed child process. Enter runs at the start of every process.
+		Enter: textextract.RunIfChild,
+		Open:  m.open,
 	}
 }
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
 	m.Catalog, err = datasec.New(datasec.Config{
-		Docs:           m.Documents(),
-		Observations:   m.Observations,
-		Tree:           &m.Lineage,
+		Docs:         m.Documents(),
+		Observations: m.Observations,
+		Tree:         &m.Lineage,
+		// Local folders may be scanned only below these directories.
 		Mounts:         []string{"/mnt", "/media"},
 		IsLeader:       m.Cluster.IsLeader,
 		Logger:         m.Log.With("part", "data"),
@@ -67,6 +69,7 @@ func (m *Module) open(h *module.Host) (err error) {
 		return err
 	}
 	m.Limits.Watch(limits.APIEndpoints, m.Catalog.Endpoints)
+	// Judged counts the API calls that were evaluated for sensitive data.
 	m.Counter("fengsui_data_calls_judged_total", "Calls to watched APIs that were judged.", m.Catalog.Judged.Load)
 	m.Counter("fengsui_data_calls_missed_total", "Calls to watched APIs that came faster than they could be judged.",
 		m.Catalog.Missed.Load)
@@ -74,6 +77,7 @@ func (m *Module) open(h *module.Host) (err error) {
 		m.Catalog.Unlisted.Load)
 	m.Counter("fengsui_data_unread_total", "Tables and files that a search could not read whole.",
 		m.Catalog.Unread.Load)
+	// The catalogue applies the policies that define the classes of data.
 	m.policy.Handle(policy.KindClasses, m.Catalog)
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "data",
@@ -89,6 +93,7 @@ func (m *Module) open(h *module.Host) (err error) {
 func (m *Module) routes(r *api.Router) { dataRoutes(r, m.Catalog, m.triage.Service) }
 
 func commands() []command.Command {
+	// 280 is the position of these commands in the help.
 	return command.WithOrder(280, dataSetCommand(), dataRemoveCommand(), dataSearchCommand(), dataStatusCommand(),
 		dataListCommand(), dataShowCommand(),
 		dataCorrectCommand(), dataClassesCommand(), dataAlertsCommand(), dataFindCommand())

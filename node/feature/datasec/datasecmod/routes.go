@@ -38,6 +38,7 @@ func handleDataRoute[I, O any, D api.Declaration[I, O]](
 	})
 }
 
+// handleDataAction is like handleDataRoute, for a handler that returns no data.
 func handleDataAction[I any, D api.Declaration[I, struct{}]](
 	r *api.Router, declared D, f func(context.Context, *I) error,
 ) {
