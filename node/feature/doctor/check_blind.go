@@ -13,7 +13,7 @@ func (f *facts) blindSpotFindings() (list []api.Finding) {
 	d := f.Status.Detection
 	// subjects maps the ID of a blind spot to the ID of its finding. All other blind spots are faults of the mirror
 	// port, the switch port that copies traffic to this node.
-	subjects := map[string]string{
+	subjectOf := map[string]string{
 		blindspot.NoSource:       "sources",
 		blindspot.NoRules:        "rules",
 		blindspot.NoTraffic:      "traffic",
@@ -36,7 +36,7 @@ func (f *facts) blindSpotFindings() (list []api.Finding) {
 	} {
 		before := len(list)
 		for _, s := range f.Status.BlindSpots {
-			if cmp.Or(subjects[s.ID], "mirror") == healthy.ID {
+			if cmp.Or(subjectOf[s.ID], "mirror") == healthy.ID {
 				list = append(list, f.runChecks(func(*facts) finding { return healthy.withBlindSpot(s) })...)
 			}
 		}

@@ -37,13 +37,13 @@ func damageFinding(kind string, list []api.FileLoss) finding {
 	if len(list) > namedMax {
 		files = append(files, "…")
 	}
-	c := newFinding("damage-"+kind, "文件损坏", "Damaged files")
-	l := list[0]
+	result := newFinding("damage-"+kind, "文件损坏", "Damaged files")
+	first := list[0]
 	names := strings.Join(files, ", ")
-	if !l.Refilled.IsZero() {
-		return c.unknown("%s 曾损坏，已恢复", "damaged and recovered: %s", names).withAdvice("检查磁盘", "check the disk")
+	if !first.Refilled.IsZero() {
+		return result.unknown("%s 曾损坏，已恢复", "damaged and recovered: %s", names).withAdvice("检查磁盘", "check the disk")
 	}
-	return c.notMet("%[1]s 已损坏，丢失：%[2]s", "%[1]s damaged; lost: %[3]s", names, l.Lost.ZH, l.Lost.EN).
+	return result.notMet("%[1]s 已损坏，丢失：%[2]s", "%[1]s damaged; lost: %[3]s", names, first.Lost.ZH, first.Lost.EN).
 		withAdvice("%[1]s；确认接受损失：fengsui node acknowledge", "%[2]s; to accept the loss: fengsui node acknowledge",
-			l.Remedy.ZH, l.Remedy.EN)
+			first.Remedy.ZH, first.Remedy.EN)
 }

@@ -86,11 +86,11 @@ func checkEncryptionAtRest(f *facts) finding {
 }
 
 func checkHashChains(f *facts) finding {
-	disputed := count(f.Reconciliation.Streams, func(stream api.Balance) bool { return stream.Halted })
+	disputed := count(f.StreamBalances.Streams, func(stream api.Balance) bool { return stream.Halted })
 	damaged := f.Status.History.Damaged
 	return newFinding("chains", "记录以哈希链保护", "Records are chained").
 		metIf(disputed+damaged == 0, "%d 条 SM3 链，%d 条有争议，%d 个文件损坏", "SM3 chains: %d; disputed: %d; damaged files: %d",
-			len(f.Reconciliation.Streams), disputed, damaged).
+			len(f.StreamBalances.Streams), disputed, damaged).
 		withAdvice("查看 fengsui ledger reconcile 和 fengsui node status",
 			"see fengsui ledger reconcile and fengsui node status")
 }
@@ -117,7 +117,7 @@ func checkOffsiteCopy(f *facts) finding {
 			withAdvice("在异地机房部署一个节点，并向检查人员出示", "run one of its nodes in another city, and show that to the inspector")
 	}
 	var pending uint64
-	for _, stream := range f.Reconciliation.Streams {
+	for _, stream := range f.StreamBalances.Streams {
 		pending += stream.Pending
 	}
 	return c.unknown("告警、事件和审计实时上报 %s，%d 条待上报；日志和账号只随备份离开本站",
@@ -168,7 +168,7 @@ func checkAssetAttributes(f *facts) finding {
 
 func checkAlerts(f *facts) finding {
 	var alerts uint64
-	for _, stream := range f.Reconciliation.Streams {
+	for _, stream := range f.StreamBalances.Streams {
 		if stream.Class == "alert" || stream.Class == "alarm" {
 			alerts += stream.Produced
 		}
@@ -215,8 +215,8 @@ func checkRuleFreshness(f *facts) finding {
 		"turn a source on (fengsui updates enable), or import an offline package (fengsui updates import)")
 }
 
-// onSite returns a check for a requirement that must be inspected on site. zh and en name the evidence to show.
-func onSite(zh, en string) check {
+// checkOnSite returns a check for a requirement that must be inspected on site. zh and en name the evidence to show.
+func checkOnSite(zh, en string) check {
 	return func(*facts) finding {
 		return newFinding("on-site", "现场核查", "On-site check").unknown("系统无法自查：%[1]s", "not visible from here: %[2]s",
 			zh, en).

@@ -42,7 +42,7 @@ func checkNTP(f *facts) finding {
 	switch {
 	case !f.ntpKnown:
 		c = c.unknown("无法从内核获知对时状态", "the kernel does not tell whether its clock is kept")
-	case f.synced:
+	case f.clockSynced:
 		c = c.metIf(true, "内核时钟已同步，误差不超过 %v", "the kernel's clock is kept, to within %v",
 			f.clockError.Round(time.Millisecond))
 	default:
@@ -78,10 +78,10 @@ func checkClockOffset(f *facts) finding {
 
 // checkUDPBuffers checks the kernel's limits on receive (rmem) and send (wmem) buffers.
 func checkUDPBuffers(f *facts) finding {
-	c := newFinding("buffers", "UDP 缓冲区", "UDP buffers").metIf(min(f.rmem, f.wmem) >= minUDPBufferBytes,
+	c := newFinding("buffers", "UDP 缓冲区", "UDP buffers").metIf(min(f.receiveBufferMax, f.sendBufferMax) >= minUDPBufferBytes,
 		"接收 %d kB，发送 %d kB",
-		"%d kB to receive, %d kB to send", f.rmem/1000, f.wmem/1000)
-	if f.rmem == 0 {
+		"%d kB to receive, %d kB to send", f.receiveBufferMax/1000, f.sendBufferMax/1000)
+	if f.receiveBufferMax == 0 {
 		c = c.unknown("无法读取内核的上限", "the kernel's limits cannot be read from here")
 	}
 	return c.withAdvice("在宿主机上执行 %s", "on the host: %s",

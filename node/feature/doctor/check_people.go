@@ -139,7 +139,7 @@ func checkConsoleClients(f *facts) finding {
 
 func checkAudit(f *facts) finding {
 	var lines uint64
-	for _, stream := range f.Reconciliation.Streams {
+	for _, stream := range f.StreamBalances.Streams {
 		if stream.Origin == f.Status.Site && stream.Class == "audit" {
 			lines += stream.Produced
 		}

@@ -28,7 +28,7 @@ type Node struct {
 	Status            api.Status
 	Health            api.Health
 	Tree              api.TopologySite
-	Reconciliation    api.Balances
+	StreamBalances    api.Balances
 	Receipts          []api.Receipt
 	Policies          []api.Policy
 	Accounts          []user.Account

@@ -23,15 +23,15 @@ func sound() *facts {
 	now := time.Now()
 	f := &facts{now: now, config: config.Default(), nodes: []api.Vitals{{}, {LastBackup: now}}}
 	f.machine = machine{
-		used:         1 << 30,
-		free:         1 << 40,
-		volume:       "dm-0",
-		encrypted:    true,
-		keyEncrypted: true,
-		ntpKnown:     true,
-		synced:       true,
-		rmem:         8 << 20,
-		wmem:         8 << 20,
+		used:             1 << 30,
+		free:             1 << 40,
+		volume:           "dm-0",
+		encrypted:        true,
+		keyEncrypted:     true,
+		ntpKnown:         true,
+		clockSynced:      true,
+		receiveBufferMax: 8 << 20,
+		sendBufferMax:    8 << 20,
 	}
 	f.verifications = verifications{
 		audit:      api.AuditProof{Valid: true},
@@ -53,7 +53,7 @@ func sound() *facts {
 	f.LearningScenarios, f.Assets, f.IntelSources = 1, 1, 1
 	f.nodes[0].Node, f.nodes[0].Captures = "n1", []api.CaptureLink{{Name: "eth1", State: api.LinkUp}}
 	f.Areas = map[string][]string{"n1/eth1": {"wan", "man", "cloud"}}
-	f.Reconciliation.Streams = []api.Balance{{Class: "audit", Produced: 1}, {Class: "alarm", Produced: 1}}
+	f.StreamBalances.Streams = []api.Balance{{Class: "audit", Produced: 1}, {Class: "alarm", Produced: 1}}
 	f.Receipts, f.Policies = []api.Receipt{{Class: "audit", By: "440000", At: now}},
 		[]api.Policy{{Kind: "ruleset", Name: "base", Created: now}}
 	return f
@@ -87,9 +87,9 @@ func findings(t *testing.T, f *facts) map[string]string {
 func TestEveryFindingFollowsItsFacts(t *testing.T) {
 	spoil := map[string]func(*facts){
 		"disk":    func(f *facts) { f.used = 10 * f.free },
-		"ntp":     func(f *facts) { f.synced = false },
+		"ntp":     func(f *facts) { f.clockSynced = false },
 		"clock":   func(f *facts) { f.nodes[1].Offset = -2 * time.Second },
-		"buffers": func(f *facts) { f.wmem = 212992 },
+		"buffers": func(f *facts) { f.sendBufferMax = 212992 },
 		"rights":  func(f *facts) { f.config.Capture = []config.Capture{{Interface: "eth1"}} },
 		"files":   func(f *facts) { f.exposedPath = "node.key" },
 		"volume":  func(f *facts) { f.encrypted = false },
@@ -113,7 +113,7 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 		"auditor":          func(f *facts) { f.Accounts[2].Roles = nil },
 		"console":          func(f *facts) { f.config.Console.Plain = true },
 		"clients":          func(f *facts) { f.config.Console.Clients = []string{"0.0.0.0/0"} },
-		"audit":            func(f *facts) { f.Reconciliation.Streams[0].Origin = "440106" },
+		"audit":            func(f *facts) { f.StreamBalances.Streams[0].Origin = "440106" },
 		"audit-chain":      func(f *facts) { f.audit.Valid = false },
 		"audit-receipt":    func(f *facts) { f.Receipts = nil },
 		"algorithms":       func(f *facts) { f.algorithms[0].Err = errors.New("differs") },
@@ -126,7 +126,7 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 		"baselines":        func(f *facts) { f.LearningScenarios = 0 },
 		"assets":           func(f *facts) { f.Assets = 0 },
 		"asset-attributes": func(f *facts) { f.IncompleteAssets = 1 },
-		"alerts":           func(f *facts) { f.Reconciliation.Streams = nil },
+		"alerts":           func(f *facts) { f.StreamBalances.Streams = nil },
 		"collection":       func(f *facts) { f.Status.Inputs = nil },
 		"policies":         func(f *facts) { f.Policies[0].States = map[string]int{"refused": 1} },
 		"fresh-rules":      func(f *facts) { f.now = f.now.Add(32 * day) },

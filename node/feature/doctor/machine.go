@@ -19,12 +19,12 @@ type machine struct {
 	exposedPath  string // dir, or a key file in it, that other users can access
 	keyEncrypted bool
 
-	ntpKnown, synced bool
-	clockError       time.Duration // upper bound, by the kernel's estimate
+	ntpKnown, clockSynced bool
+	clockError            time.Duration // upper bound, by the kernel's estimate
 
-	rmem, wmem   uint64
-	runsAsRoot   bool
-	capabilities uint64
+	receiveBufferMax, sendBufferMax uint64
+	runsAsRoot                      bool
+	capabilities                    uint64
 }
 
 // Bits of capabilities(7).
@@ -36,8 +36,8 @@ const (
 func readMachine(dir string) machine {
 	system := os.DirFS("/")
 	m := machine{dir: dir, runsAsRoot: os.Geteuid() == 0, exposedPath: findExposedPath(dir)}
-	m.rmem = parseUint(readTrimmed(system, "proc/sys/net/core/rmem_max"), 10)
-	m.wmem = parseUint(readTrimmed(system, "proc/sys/net/core/wmem_max"), 10)
+	m.receiveBufferMax = parseUint(readTrimmed(system, "proc/sys/net/core/rmem_max"), 10)
+	m.sendBufferMax = parseUint(readTrimmed(system, "proc/sys/net/core/wmem_max"), 10)
 	m.capabilities = parseUint(wordAfter(readTrimmed(system, "proc/self/status"), "CapEff:"), 16)
 	m.keyEncrypted = strings.Contains(readTrimmed(os.DirFS(dir), "node.key"), "ENCRYPTED PRIVATE KEY")
 	if device := m.askKernel(); device != "" {

@@ -22,7 +22,7 @@ func (m *machine) askKernel() (device string) {
 		// at 16 s when no daemon has set it for nine hours.
 		m.ntpKnown = true
 		m.clockError = time.Duration(clock.Maxerror) * time.Microsecond
-		m.synced = m.clockError < 16*time.Second
+		m.clockSynced = m.clockError < 16*time.Second
 	}
 	var dir unix.Stat_t
 	if unix.Stat(m.dir, &dir) != nil {

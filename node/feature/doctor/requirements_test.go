@@ -36,7 +36,7 @@ func TestTheCompliancePageAgreesWithTheRequirements(t *testing.T) {
 	clauses, onPage := shownClauses(t), map[string]bool{}
 	for _, site := range []string{"440000", "440100", "440106"} {
 		f := sound()
-		f.Status.Site, f.Tree.Site, f.Reconciliation.Streams[0].Origin, f.Receipts[0].Origin = site, site, site, site
+		f.Status.Site, f.Tree.Site, f.StreamBalances.Streams[0].Origin, f.Receipts[0].Origin = site, site, site, site
 		for _, c := range f.compliance().Standards[2].Clauses {
 			id := "D-" + strings.ReplaceAll(c.Number, " ", "-")
 			if id == "D-5.1" {

@@ -231,7 +231,7 @@ func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 	out.Status, errs[0] = m.node.Status(ctx)
 	out.Health, errs[1] = m.node.Health(ctx)
 	out.Tree, errs[2] = m.tree.Topology(ctx)
-	out.Reconciliation, errs[3] = m.records.Balance(ctx)
+	out.StreamBalances, errs[3] = m.records.Balance(ctx)
 	out.Receipts, errs[4] = m.records.Receipts(ctx)
 	out.Policies, errs[5] = m.policy.Policies(ctx)
 	out.Accounts, errs[6] = m.Users.Accounts()
