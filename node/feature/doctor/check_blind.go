@@ -7,12 +7,13 @@ import (
 	"fengsui/node/feature/doctor/blindspot"
 )
 
-// blindSpotFindings turns the node's blind spots (reasons why it may miss attacks) into findings. Each subject gets one
-// finding for each of its blind spots, or one met finding if it has none.
+// blindSpotFindings turns the node's blind spots (reasons why it may miss attacks) into findings, the results in the
+// doctor's report. Each blind spot belongs to a subject, such as "rules" or "traffic". A subject gets one finding for
+// each of its blind spots. If it has none and applies to this node, it gets one passing finding (api.Met).
 func (f *facts) blindSpotFindings() (list []api.Finding) {
 	d := f.Status.Detection
-	// subjects maps the ID of a blind spot to the ID of its finding. All other blind spots are faults of the mirror
-	// port, the switch port that copies traffic to this node.
+	// subjectOf maps the ID of a blind spot to its subject, which is also the ID of its finding. All other blind spots
+	// are faults of the mirror port, the switch port that copies traffic to this node.
 	subjectOf := map[string]string{
 		blindspot.NoSource:       "sources",
 		blindspot.NoRules:        "rules",
@@ -23,7 +24,8 @@ func (f *facts) blindSpotFindings() (list []api.Finding) {
 		blindspot.PacketDrops:    "traffic",
 		blindspot.TrafficMemory:  "traffic",
 	}
-	// Each entry is the finding for a subject without blind spots. Its texts are in Chinese and then in English.
+	// Each entry is the passing finding of one subject: metIf(true, …) marks it as passing and sets its evidence text.
+	// Texts are given in Chinese and then in English.
 	for _, healthy := range []finding{
 		newFinding("sources", "流量和日志来源", "Sources").metIf(true, "%d 个流量来源，%d 个日志输入",
 			"capture sources: %d; log inputs: %d", len(f.Status.Capture), len(f.Status.Inputs)),
@@ -34,6 +36,7 @@ func (f *facts) blindSpotFindings() (list []api.Finding) {
 		newFinding("notification", "告警通知", "Notification").metIf(true, "已配置告警通知通道", "alerts go out on a channel"),
 		newFinding("duty", "值班", "Duty").metIf(true, "当前有人值班", "somebody is on duty"),
 	} {
+		// The calls of runChecks below only convert a finding to an api.Finding and set its time.
 		before := len(list)
 		for _, s := range f.Status.BlindSpots {
 			if cmp.Or(subjectOf[s.ID], "mirror") == healthy.ID {

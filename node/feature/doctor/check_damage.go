@@ -13,6 +13,7 @@ func (f *facts) damageFindings() []api.Finding {
 	groups := map[string][]api.FileLoss{}
 	for _, loss := range f.Status.Damage {
 		kind := loss.Kind
+		// Refilled is the time at which the file's data was recovered.
 		if !loss.Refilled.IsZero() {
 			kind = "refilled"
 		}
@@ -28,6 +29,8 @@ func (f *facts) damageFindings() []api.Finding {
 	return f.runChecks(checks...)
 }
 
+// damageFinding describes one group of damaged files. Each text is given in Chinese and then in English. Both formats
+// get the same arguments, and select their own by index.
 func damageFinding(kind string, list []api.FileLoss) finding {
 	const namedMax = 5
 	var files []string

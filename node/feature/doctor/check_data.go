@@ -12,8 +12,11 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// checkAlgorithms reports the result of comparing the SM algorithms with a second implementation. Like every check, it
-// gives each text in Chinese and then in English, followed by the format arguments of both.
+// checkAlgorithms reports the result of comparing the SM algorithms with a second implementation.
+//
+// In every check, the methods of a finding take a Chinese format string, an English one, and then the arguments of
+// both. metIf sets the finding to met or not met according to its first argument. The text describes the evidence in
+// either case.
 func checkAlgorithms(f *facts) finding {
 	c := newFinding("algorithms", "算法正确性自检", "Algorithm self-test")
 	c.At = f.verifiedAt
@@ -30,8 +33,8 @@ func checkAlgorithms(f *facts) finding {
 		runtime.GOARCH)
 }
 
-// cryptoModuleID is the ID of the finding about a certified cryptographic module. Software keys cannot meet the clauses
-// that include it.
+// cryptoModuleID is the ID of the finding about a certified cryptographic module. A clause of a standard that includes
+// this finding needs such hardware, and cannot be met with keys held in software.
 const cryptoModuleID = "module"
 
 func checkCryptoModule(f *facts) finding {
@@ -86,6 +89,7 @@ func checkEncryptionAtRest(f *facts) finding {
 }
 
 func checkHashChains(f *facts) finding {
+	// Each stream of ledger records is one hash chain. A stream is halted while its chain is disputed.
 	disputed := count(f.StreamBalances.Streams, func(stream api.Balance) bool { return stream.Halted })
 	damaged := f.Status.History.Damaged
 	return newFinding("chains", "记录以哈希链保护", "Records are chained").

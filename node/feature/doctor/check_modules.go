@@ -38,7 +38,11 @@ func moduleOf(id string) string {
 	return "management"
 }
 
-// withModuleProblems returns c, unless a failed health check or a blind spot of the module overrides it.
+// withModuleProblems gives the finding c its module's ID, and returns it. If the module has a failed health check, or a
+// blind spot of the severity SeverityBlind, it returns a finding about that problem instead.
+//
+// Most callers therefore pass a finding that has no ID and is unconditionally met (metIf with true). Its text describes
+// the module when nothing is wrong.
 func (f *facts) withModuleProblems(module string, c finding) finding {
 	c.ID = "module-" + module
 	if unhealthy, found := f.unhealthy(c, func(name string) bool { return moduleOf(name) == module }); found {
@@ -46,7 +50,7 @@ func (f *facts) withModuleProblems(module string, c finding) finding {
 	}
 	for _, s := range f.Status.BlindSpots {
 		spotModule := moduleOf(s.ID)
-		if spotModule == "management" { // the remaining blind spots are mirror port faults
+		if spotModule == "management" { // the blind spots that moduleOf does not list are mirror port faults
 			spotModule = "collection"
 		}
 		if s.Severity == api.SeverityBlind && spotModule == module {
@@ -108,7 +112,8 @@ func managementModule(f *facts) finding {
 
 func (f *facts) coverage() coverage.ProbeCoverage { return coverage.Evaluate(f.Tree, f.nodes, f.Areas) }
 
-// deploymentClause returns the number of the clause on probe placement for the site's tier.
+// deploymentClause returns the clause of T/DSAG 003 that says where a site must place its probes. The clause depends on
+// whether the site is a province, a city or a county.
 func deploymentClause(site string) string {
 	return [...]string{
 		coverage.Province: "5.3.2",
@@ -117,6 +122,7 @@ func deploymentClause(site string) string {
 	}[coverage.TierOf(site)]
 }
 
+// checkProbeAreas checks that a probe captures traffic in each network area that this site must cover.
 func checkProbeAreas(f *facts) finding {
 	names := map[string]api.Wording{
 		coverage.WAN:   {ZH: "下级广域网接入区", EN: "the lines of the tier below"},
@@ -136,7 +142,7 @@ func checkProbeAreas(f *facts) finding {
 	if len(zh) > 0 {
 		c = c.notMet("未发现正在采集的探针：%[1]s", "no probe is known to capture in: %[2]s", strings.Join(zh, "、"),
 			strings.Join(en, ", "))
-		// If no area is known to lack a probe, the state is only unknown.
+		// If no area is known to lack a probe, report the state as unknown rather than as not met.
 		if !slices.ContainsFunc(ownAreas, func(a coverage.AreaCoverage) bool { return a.State == api.Missing }) {
 			c.State = api.Unknown
 		}

@@ -2,6 +2,8 @@ package doctor
 
 import "fengsui/node/auth/user"
 
+// checkSeparationOfDuties checks that no active account is both system administrator and security administrator.
+// IsSoleOfficer reports that combination of roles. Each text is given in Chinese and then in English.
 func checkSeparationOfDuties(f *facts) finding {
 	c := newFinding("separation", "三员分立", "Separation of duties")
 	if n := count(f.activeAccounts(), func(a user.Account) bool { return user.IsSoleOfficer(a.Roles) }); n > 0 {

@@ -13,8 +13,8 @@ func (f *facts) childSiteFindings() []api.Finding {
 		return nil
 	}
 	// checkSites returns a check that yields result unchanged if no site is affected. Otherwise the finding gets the
-	// given state, and its evidence consists of the label zh or en, the affected sites, and those of their problems
-	// that includeProblem selects.
+	// given state and new evidence. The evidence begins with the label zh or en, and lists the affected sites with the
+	// problems that includeProblem selects.
 	checkSites := func(
 		result finding, affected []api.TopologySite, includeProblem func(api.SiteProblem) bool, state, zh, en string,
 	) check {
@@ -28,6 +28,8 @@ func (f *facts) childSiteFindings() []api.Finding {
 		return func(*facts) finding { return result }
 	}
 	blocking := func(p api.SiteProblem) bool { return p.ID == sitehealth.BlockLists || p.ID == sitehealth.Firewall }
+	// Each finding starts as met, by metIf(true, …), with the evidence to show if no site is affected. The state
+	// api.Missing means that the check has failed.
 	return f.runChecks(
 		checkSites(newFinding("sites-stuck", "下级告警入库", "Ledgers below").metIf(true,
 			"无下级报告阻塞", "no site below reports that it is stuck"),

@@ -38,8 +38,8 @@ func (f *facts) compliance() api.Compliance {
 	}
 }
 
-// clause runs the checks of one clause, whose requirement zh and en summarize. The clause takes the state of its worst
-// finding.
+// clause evaluates one clause of a standard by running its checks. zh and en summarize the requirement in Chinese and
+// English. The clause takes the state of its worst finding.
 func (f *facts) clause(number, zh, en string, checks ...check) api.Clause {
 	found := f.runChecks(checks...)
 	worstFirst := []string{api.Missing, api.Unknown, api.Met}
@@ -64,8 +64,12 @@ var (
 	checkSecurityLabels = notImplemented("安全标记", "security labels")
 )
 
-// mlpsClauses evaluates GB/T 22239-2019: all clauses on the computing environment (8.1.4) and the management centre
-// (8.1.5), and those on networks and borders that apply to a monitoring system.
+// mlpsClauses evaluates GB/T 22239-2019, the Multi-Level Protection Scheme. It covers all clauses on the computing
+// environment (8.1.4) and the management centre (8.1.5), and those on networks and borders that apply to a monitoring
+// system.
+//
+// checkOnSite stands for a requirement that the program cannot verify. Its arguments name the evidence to show to an
+// inspector.
 func (f *facts) mlpsClauses() []api.Clause {
 	return []api.Clause{
 		f.clause("8.1.2.1 e", "关键设备有硬件冗余", "Key equipment is redundant", checkRedundancy),
@@ -188,6 +192,7 @@ func (f *facts) cryptoClauses() []api.Clause {
 func (f *facts) dsagClauses() []api.Clause {
 	return []api.Clause{
 		f.clause("5.1", "七个功能模块齐备并正常运行", "The seven modules are there and work", moduleChecks()...),
+		// The standard has a separate clause on probe placement for provinces, cities and counties.
 		f.clause(deploymentClause(f.Status.Site), "探针覆盖本级应监测的各区域", "Probes cover the areas of this tier",
 			checkProbeAreas),
 		f.clause("6.7.1 a", "管理用户和用户组", "Users and groups are managed", checkAccounts,

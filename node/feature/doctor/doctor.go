@@ -25,9 +25,11 @@ const (
 
 // Node holds the facts that a running node supplies to the doctor.
 type Node struct {
-	Status            api.Status
-	Health            api.Health
-	Tree              api.TopologySite
+	Status api.Status
+	Health api.Health
+	Tree   api.TopologySite
+	// StreamBalances reconciles the record counts of each stream, and Receipts are the signed statements of the sites
+	// above that they hold this site's records.
 	StreamBalances    api.Balances
 	Receipts          []api.Receipt
 	Policies          []api.Policy
@@ -41,7 +43,7 @@ type Node struct {
 	IncompleteAssets  int            // assets that lack one of the six required attributes
 	AssetsError       error          // why the directory cannot be read
 
-	Areas        map[string][]string // areas that each probe watches
+	Areas        map[string][]string // areas that each probe (traffic sensor) watches
 	IntelSources int
 	IntelFailing []string // names of the intelligence sources that fail or no longer update
 }
@@ -70,7 +72,8 @@ type DataLocation struct {
 	Dirs []string
 }
 
-// Doctor inspects one node. All exported fields are required.
+// Doctor inspects one node, to diagnose operational problems and to check its compliance with security standards. All
+// exported fields are required.
 type Doctor struct {
 	Clock           *clockguard.Guard
 	Config          *config.Config
@@ -209,7 +212,8 @@ func (d *Doctor) Diagnose(ctx context.Context) (api.Diagnosis, error) {
 		Nodes:        f.nodes,
 		Certificates: f.Certificates,
 		Backups:      backup.History(d.Config.Data),
-		Modules:      f.runChecks(moduleChecks()...),
+		// These checks are reported apart from the general findings.
+		Modules: f.runChecks(moduleChecks()...),
 	}
 	out.Findings = append(out.Findings, f.damageFindings()...)
 	out.Storage, err = d.sizes.get(sizesCacheTTL, func() (list []api.Stored, _ error) {

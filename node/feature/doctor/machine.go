@@ -20,7 +20,7 @@ type machine struct {
 	keyEncrypted bool
 
 	ntpKnown, clockSynced bool
-	clockError            time.Duration // upper bound, by the kernel's estimate
+	clockError            time.Duration // upper bound of the system clock's error, by the kernel's estimate
 
 	receiveBufferMax, sendBufferMax uint64
 	runsAsRoot                      bool
@@ -40,6 +40,7 @@ func readMachine(dir string) machine {
 	m.sendBufferMax = parseUint(readTrimmed(system, "proc/sys/net/core/wmem_max"), 10)
 	m.capabilities = parseUint(wordAfter(readTrimmed(system, "proc/self/status"), "CapEff:"), 16)
 	m.keyEncrypted = strings.Contains(readTrimmed(os.DirFS(dir), "node.key"), "ENCRYPTED PRIVATE KEY")
+	// askKernel fills in the volume's size and the clock's state. It returns the path of the volume's device in sysfs.
 	if device := m.askKernel(); device != "" {
 		m.volume = wordAfter(readTrimmed(system, device+"/uevent"), "DEVNAME=")
 		m.encrypted = isEncryptedDevice(system, device)
@@ -64,7 +65,7 @@ func isEncryptedDevice(system fs.FS, device string) bool {
 }
 
 func findExposedPath(dir string) string {
-	// errors are ignored, because the directory's own mode matters most
+	// The error is ignored. Without the key files, dir itself is still checked, and its mode matters most.
 	keys, _ := filepath.Glob(filepath.Join(dir, "*.key"))
 	for _, name := range append([]string{dir}, keys...) {
 		if info, err := os.Stat(name); err == nil && info.Mode().Perm()&0o077 != 0 {
