@@ -162,7 +162,7 @@ func (f *Facts) ruleSpots() []api.BlindSpot {
 // trafficSpots finds sources that deliver nothing. An input without logs makes a node blind only if no other source
 // delivers.
 func (f *Facts) trafficSpots() (list []api.BlindSpot) {
-	var quiet []api.BlindSpot
+	var silentInputs []api.BlindSpot
 	delivering := false
 	for _, c := range f.Capture {
 		if s, silent := f.silentSource(c); silent {
@@ -173,12 +173,12 @@ func (f *Facts) trafficSpots() (list []api.BlindSpot) {
 	}
 	for _, in := range f.Inputs {
 		if s, silent := f.silentInput(in); silent {
-			quiet = append(quiet, s)
+			silentInputs = append(silentInputs, s)
 		} else {
 			delivering = delivering || in.State != "done"
 		}
 	}
-	for _, s := range quiet {
+	for _, s := range silentInputs {
 		if delivering {
 			s.Severity = api.SeverityWarning
 		}
