@@ -11,11 +11,12 @@ import (
 const (
 	alarmAfter   = 30 * time.Second // a switch that renegotiates its link is not an outage
 	clearAfter   = 5 * time.Minute  // so that a flapping link counts as one outage
-	dropStepsMin = 3                // ten-second steps with drops; a single burst may span two
+	dropStepsMin = 3                // dropStepsMin is the number of ten-second intervals with drops that warrants an alert. A single burst may span two.
 )
 
-// Alarm raises an alert when a source has no traffic or keeps dropping packets, another if the severity rises from
-// warning to blind (the highest), and a last one when the outage ends. It is not safe for concurrent use.
+// Alarm raises alerts about outages of capture sources. An outage is a blind spot in which a source has no traffic or
+// keeps dropping packets. Alarm raises one alert when an outage has lasted for alarmAfter, another if its severity
+// rises from warning to blind (the highest), and a last one when it ends. It is not safe for concurrent use.
 type Alarm struct {
 	Node    string
 	outages []*outage // at most two for each source
@@ -32,6 +33,7 @@ type outage struct {
 // Check updates the outages from f and returns the alerts that are due. Call it every few seconds.
 func (a *Alarm) Check(f Facts) (due []*alert.Alert) {
 	var present []*outage
+	// OfCapture lists the current blind spots of the capture sources.
 	for _, s := range OfCapture(f) {
 		if !f.warrantsAlert(s) {
 			continue
@@ -58,8 +60,8 @@ func (a *Alarm) Check(f Facts) (due []*alert.Alert) {
 	return due
 }
 
-// warrantsAlert reports whether s should raise an alert. Full traffic memory, a single burst of drops, and a quiet link
-// in the first minutes of capture appear only in the health check.
+// warrantsAlert reports whether s should raise an alert. Three conditions appear only in the health check: exhausted
+// memory for traffic, a single burst of drops, and a quiet link in the first minutes of capture.
 func (f *Facts) warrantsAlert(s api.BlindSpot) bool {
 	h := f.Health[s.Source]
 	switch s.ID {

@@ -25,8 +25,10 @@ const (
 )
 
 const (
+	// firstPacketTimeout is how long a new source may take to deliver its first packet or log line.
 	firstPacketTimeout = 5 * time.Second
-	silentAfter        = 5 * time.Minute
+	// silentAfter is how long a capture source may deliver nothing before it counts as silent.
+	silentAfter = 5 * time.Minute
 )
 
 // Facts is the state of a node from which blind spots are derived.
@@ -39,8 +41,8 @@ type Facts struct {
 	Detection        api.Detection
 	HasChildren      bool // sites below report to this one
 	SiblingHasSource bool // another node of the site has a source
-	// Notifications describes who would be notified of an alert. It is nil if this node sends no notifications, as at a
-	// probe.
+	// Notifications describes who would be notified of an alert. It is nil if this node does not send notifications
+	// itself.
 	Notifications *notify.Reach
 }
 
@@ -126,7 +128,7 @@ func noRules(d api.Detection) api.BlindSpot {
 		ID: NoRules, Severity: api.SeverityBlind, Title: wordingf("无生效的检测规则", "No detection rules in force"),
 		Detail: wordingf("特征规则、Sigma 规则、行为场景和 Web 攻击检测均未生效",
 			"no signature, Sigma rule or scenario is in force, and the web attack detector is off"),
-		// The advice depends on whether built-in detection is on.
+		// Select the advice by whether built-in detection is on: the key false is for off, and true is for on.
 		Advice: map[bool]api.Wording{
 			false: wordingf("启用内置检测（fengsui builtin on），或下发规则集",
 				"switch on built-in detection (fengsui builtin on), or issue a rule set"),
@@ -159,8 +161,8 @@ func (f *Facts) ruleSpots() []api.BlindSpot {
 	return []api.BlindSpot{s}
 }
 
-// trafficSpots finds sources that deliver nothing. An input without logs makes a node blind only if no other source
-// delivers.
+// trafficSpots finds sources that deliver nothing. A log input that delivers nothing has SeverityBlind only if no other
+// source delivers. Otherwise it is a warning.
 func (f *Facts) trafficSpots() (list []api.BlindSpot) {
 	var silentInputs []api.BlindSpot
 	delivering := false

@@ -8,8 +8,8 @@ import (
 // Drops are reported if they reach 1% of packets and at least dropsMin packets.
 const dropsMin = 100
 
-// OfCapture lists the blind spots in which a source misses packets, the worst first. It needs only Now, Capture, Health
-// and Interfaces.
+// OfCapture lists the blind spots (reasons why attacks may be missed) that arise because a capture source misses
+// packets, the worst first. Of f, it uses only the fields Now, Capture, Health and Interfaces.
 func OfCapture(f Facts) (list []api.BlindSpot) {
 	for _, c := range f.Capture {
 		if s, silent := f.silentSource(c); silent {
@@ -29,8 +29,8 @@ func dropRatio(l sensor.Loss) float64 {
 
 func (f *Facts) lossSpots(c api.CaptureStatus) (list []api.BlindSpot) {
 	h := f.Health[c.Name]
-	// The one-minute window shows a new overload at once. The ten-minute window keeps recurring bursts from making the
-	// report flap.
+	// Report the window with the higher drop ratio. The one-minute window shows a new overload at once. The ten-minute
+	// window keeps recurring bursts from making the report flap.
 	loss := h.LastTenMinutes
 	period := wordingf("最近 10 分钟", "in the last ten minutes")
 	if dropRatio(h.LastMinute) >= dropRatio(loss) {
@@ -48,6 +48,8 @@ func (f *Facts) lossSpots(c api.CaptureStatus) (list []api.BlindSpot) {
 			Advice: wordingf("增加该网口的 workers 或 ring，收窄过滤条件，或为节点增加处理器",
 				"give this source more workers, a larger ring or a narrower filter, or the node more processors"),
 		}
+		// The Chinese and the English format share one argument list, so each uses indexes to pick its own wording of
+		// the period.
 		s.Detail = wordingf("%[1]s丢弃 %[3]d 个报文（共 %[4]d，%.0[5]f%%），均未检测",
 			"%[3]d of %[4]d packets (%.0[5]f %%) were dropped uninspected %[2]s",
 			period.ZH, period.EN, s.Count, s.Of, 100*share)
