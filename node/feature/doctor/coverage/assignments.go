@@ -13,7 +13,8 @@ import (
 
 const probesMax = 1000
 
-// ProbeAreas lists the areas that a probe watches.
+// ProbeAreas lists the network areas that a probe watches. "wan" is the access area for the links from the tier below,
+// "man" is the access area for the tier's own organisations, and "cloud" is its government cloud.
 type ProbeAreas struct {
 	// Probe is the probe's ID.
 	Probe string `json:"probe" minLength:"1" maxLength:"200" doc:"its id"`
@@ -59,6 +60,7 @@ func (a *Assignments) Set(ctx context.Context, current ProbeCoverage, in ProbeAr
 		}
 	}
 	in.Areas = slices.Compact(slices.Sorted(slices.Values(in.Areas)))
+	// The ID of the document is a hash of the probe's ID.
 	sum := gmcrypto.SM3([]byte(in.Probe))
 	id := hex.EncodeToString(sum[:16])
 	return docstore.Retry(func() error {

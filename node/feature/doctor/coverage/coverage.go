@@ -1,7 +1,8 @@
-// Package coverage reports whether each area that a tier must watch has a working probe (T/DSAG 003 §5.3.2 to §5.3.4).
+// Package coverage reports whether each network area that a tier must watch has a working probe (T/DSAG 003 §5.3.2 to
+// §5.3.4). A tier is a level of government: province, city or county.
 //
 // A probe is a captured interface of one of the site's nodes, or a child site that runs as a probe. Operators assign
-// its areas, because they depend on the switch that it is connected to.
+// the areas of a probe by hand, because they depend on the switch that the probe is connected to.
 package coverage
 
 import (
@@ -17,7 +18,7 @@ import (
 // Network areas that probes watch.
 const (
 	WAN   = "wan"   // access area for the links of the tier below
-	MAN   = "man"   // access area for the tier's own units
+	MAN   = "man"   // access area for the tier's own organisations
 	Cloud = "cloud" // the tier's government cloud
 )
 
@@ -64,6 +65,7 @@ const (
 	County
 )
 
+// regionOf returns the region code of a site, which is the first six digits of the site's code.
 func regionOf(site string) string { return site[:min(len(site), 6)] }
 
 // TierOf reads a site's tier from its GB/T 2260 code.
@@ -85,8 +87,8 @@ func areasOf(region string) []string {
 	return []string{WAN, MAN, Cloud}
 }
 
-// Evaluate computes the coverage of the site at the root of tree, from the vitals of the nodes that answered and the
-// areas assigned to each probe.
+// Evaluate computes the coverage of the site at the root of tree. nodes holds the health reports of the site's nodes
+// that answered. assigned maps the ID of each probe to its areas.
 func Evaluate(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]string) ProbeCoverage {
 	own := regionOf(tree.Site)
 	probes := map[string]ProbeState{}
@@ -135,6 +137,8 @@ func Evaluate(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]s
 	return out
 }
 
+// stateOf returns the state of a child site that runs as a probe. The probe is silent if it reports a lack of traffic
+// at the level SiteBlind, which means that attacks go unnoticed there.
 func stateOf(s api.TopologySite) string {
 	silent := func(p api.SiteProblem) bool { return p.ID == blindspot.NoTraffic && p.Level == api.SiteBlind }
 	switch {
