@@ -29,9 +29,9 @@ func (m *Module) coverageRoutes(r *api.Router) {
 		Summary: "Say which areas a probe watches",
 	},
 		func(ctx context.Context, in *api.Body[coverage.ProbeAreas]) (struct{}, error) {
-			now, err := m.coverage(ctx)
+			current, err := m.coverage(ctx)
 			if err == nil {
-				err = m.areas.Set(ctx, now, in.Body)
+				err = m.areas.Set(ctx, current, in.Body)
 			}
 			return struct{}{}, err
 		})

@@ -42,7 +42,7 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 			h.Inputs++
 		}
 	}
-	add := func(id, level, detail string) {
+	addProblem := func(id, level, detail string) {
 		h.Problems = append(h.Problems, sitehealth.Problem(id, level, m.Config.Node, detail))
 	}
 	// refusal is the reason why the ledger accepts no writes, or nil if it does.
@@ -50,11 +50,11 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	switch {
 	case refusal == nil:
 	case errors.Is(refusal.Err, cluster.ErrLowSpace):
-		add(sitehealth.Ledger, api.SiteStuck, "disk full")
+		addProblem(sitehealth.Ledger, api.SiteStuck, "disk full")
 	case errors.Is(refusal.Err, cluster.ErrNoLeader):
-		add(sitehealth.Ledger, api.SiteStuck, "no quorum")
+		addProblem(sitehealth.Ledger, api.SiteStuck, "no quorum")
 	default:
-		add(sitehealth.Ledger, api.SiteStuck, refusal.Why)
+		addProblem(sitehealth.Ledger, api.SiteStuck, refusal.Why)
 	}
 	for _, f := range m.Health.Report(ctx).Findings {
 		// The site's summary already covers links, clocks and the sites below.
@@ -66,7 +66,7 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 		if f.State == telemetry.OK || inSummary || reportedAsBlindSpot || reportedAsRefusal {
 			continue
 		}
-		add(f.Name, api.SiteDegraded, f.Detail)
+		addProblem(f.Name, api.SiteDegraded, f.Detail)
 		if f.Name == sitehealth.Firewall {
 			h.Enforcement = sitehealth.EnforcementFailing
 		}
@@ -79,13 +79,13 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 		case s.Severity == api.SeverityBlind && s.ID != blindspot.NoNotification && s.ID != blindspot.NobodyOnDuty:
 			// Missing notifications or duty officers do not make the site blind, because its alerts still reach the
 			// sites above.
-			add(s.ID, api.SiteBlind, s.Source)
+			addProblem(s.ID, api.SiteBlind, s.Source)
 		case slices.ContainsFunc(impaired, func(spot api.BlindSpot) bool {
 			return spot.ID == s.ID && spot.Source == s.Source
 		}):
-			add(s.ID, api.SiteDegraded, s.Source)
+			addProblem(s.ID, api.SiteDegraded, s.Source)
 		default:
-			add(s.ID, api.SiteWarning, s.Source)
+			addProblem(s.ID, api.SiteWarning, s.Source)
 		}
 	}
 	return h

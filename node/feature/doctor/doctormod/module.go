@@ -55,10 +55,10 @@ type Module struct {
 
 	node    api.Node
 	Service *doctor.Doctor
-	// feeds tracks the statistics of capture sources and log inputs.
-	feeds  *inputstats.Watch
-	tester *selftest.Tester
-	areas  *coverage.Assignments // the network areas (WAN, MAN, cloud) that each probe is assigned to watch
+	// inputStats tracks the statistics of capture sources and log inputs.
+	inputStats *inputstats.Watch
+	tester     *selftest.Tester
+	areas      *coverage.Assignments // the network areas (WAN, MAN, cloud) that each probe is assigned to watch
 }
 
 // New returns the module, not yet open.
@@ -122,7 +122,7 @@ func (m *Module) open(h *module.Host) error {
 	if err != nil {
 		return err
 	}
-	m.feeds = &inputstats.Watch{
+	m.inputStats = &inputstats.Watch{
 		Inputs: m.collector.InputsStatus,
 		Assets: m.enrich.Assets,
 		Sources: func() []api.CaptureStatus {
@@ -130,9 +130,9 @@ func (m *Module) open(h *module.Host) error {
 		},
 	}
 	for _, z := range zones {
-		m.feeds.ZoneNames = append(m.feeds.ZoneNames, z.Name)
+		m.inputStats.ZoneNames = append(m.inputStats.ZoneNames, z.Name)
 	}
-	m.feeds.Zones, err = enrich.OpenZones(c)
+	m.inputStats.Zones, err = enrich.OpenZones(c)
 	if err != nil {
 		return err
 	}
@@ -144,7 +144,7 @@ func (m *Module) open(h *module.Host) error {
 		Name:    "feeds",
 		Order:   500,
 		Budget:  time.Second,
-		Run:     m.feeds.Run,
+		Run:     m.inputStats.Run,
 		Restart: true,
 		Why:     "it reads the counters of capture and logs",
 	})
@@ -173,7 +173,7 @@ func (m *Module) open(h *module.Host) error {
 }
 
 func (m *Module) routes(r *api.Router) {
-	inspectionRoutes(r, m.Service, m.feeds.Feeds)
+	inspectionRoutes(r, m.Service, m.inputStats.Feeds)
 	selfTestRoutes(r, m.tester.Run)
 	m.coverageRoutes(r)
 }
