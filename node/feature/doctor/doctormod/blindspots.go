@@ -15,11 +15,12 @@ import (
 	"fengsui/node/infra/telemetry"
 )
 
-// roleIdle is the role that a node without a source gossips to the other nodes of its site. Older releases announce no
-// such role, and are assumed to have a source.
+// roleIdle is the role that a node gossips to the other nodes of its site if it has no source of packets or logs. Older
+// releases never announce this role, so their nodes are assumed to have a source.
 const roleIdle = "idle"
 
-// role returns the role that this node gossips: "voter" if it has a source of packets or logs, and roleIdle otherwise.
+// role returns the role that this node gossips: the default role "voter" if it has a source of packets or logs, and
+// roleIdle otherwise.
 func (m *Module) role() string {
 	if blindspot.HasSource(m.sensor.Service.Sources(), m.collector.InputsStatus()) {
 		return "voter"
@@ -35,7 +36,7 @@ func (m *Module) captureFacts() blindspot.Facts {
 		Now:     time.Now(),
 	}
 	if slices.ContainsFunc(f.Capture, func(c api.CaptureStatus) bool { return c.Interface != "" }) {
-		f.Interfaces, _ = net.Interfaces() // on error, a pulled cable is reported as silence
+		f.Interfaces, _ = net.Interfaces() // on error, an unplugged interface is reported as one without traffic
 	}
 	return f
 }
@@ -54,7 +55,8 @@ func (m *Module) runCaptureAlarm(ctx context.Context) error {
 	return nil
 }
 
-// linksMax keeps a node's vitals within one frame.
+// linksMax is the maximum number of captured interfaces in a node's vitals (its report on its machine), so that the
+// report fits in one protocol frame.
 const linksMax = 32
 
 func (m *Module) addSensorVitals(v *api.Vitals) {
@@ -86,8 +88,8 @@ func (m *Module) replayHints(faults []pipeline.Fault) []api.BlindSpot {
 	return blindspot.OfReplay(faults, m.detection.Status())
 }
 
-// publishBlindSpots adds the blind spots to the health report and the metrics. Only those of capture change the health
-// status, because a problem such as an empty roster is not a failure of the node.
+// publishBlindSpots adds the blind spots to the health report and the metrics. Only blind spots of packet capture
+// change the health status. Others, such as an empty duty roster, are not failures of the node.
 func (m *Module) publishBlindSpots() {
 	m.Health.SetBlindSpots(func(ctx context.Context) any { return m.BlindSpots(ctx) })
 	m.AddFamily(telemetry.Family{

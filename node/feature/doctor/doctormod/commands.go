@@ -41,6 +41,7 @@ as FILE.html or FILE.csv with the site's signature; --verify checks such a file,
 			export := f.String("export", "", "file for the inspector")
 			verify := f.String("verify", "", "exported file to check")
 			lang := f.String("lang", "", "zh or en")
+			// The command takes no positional arguments.
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
@@ -94,6 +95,7 @@ func (r doctorRun) diagnose(ctx context.Context, c *api.Client, modules bool) er
 		}
 	}
 	if *r.flags.JSON {
+		// Declare that the output is a list, whose rows are in the JSON member "findings".
 		r.flags.Rows("findings")
 		if err := command.PrintJSON(r.Stdout, d); err != nil {
 			return err
@@ -104,6 +106,7 @@ func (r doctorRun) diagnose(ctx context.Context, c *api.Client, modules bool) er
 			r.printAdvice(f)
 		}
 	}
+	// api.Missing is the state of a check that has failed.
 	if err == nil && slices.ContainsFunc(d.Findings, func(f api.Finding) bool { return f.State == api.Missing }) {
 		return command.Exit(1)
 	}
@@ -115,6 +118,7 @@ func (r doctorRun) compliance(ctx context.Context, c *api.Client) error {
 	if err != nil {
 		return err
 	}
+	// Declare that the output is a list, in which each printed object is one row.
 	r.flags.Rows("")
 	var exitErr error
 	for _, s := range all.Standards {

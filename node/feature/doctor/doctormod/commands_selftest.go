@@ -32,6 +32,7 @@ func runSelfTest(ctx context.Context, e command.Env, args []string) error {
 	strict := f.Bool("strict", false, "also fail while the node is blind")
 	timeout := f.Duration("timeout", 20*time.Second, "for the whole test, at most 1m")
 	lang := f.String("lang", "", "zh or en")
+	// The command takes no positional arguments.
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
@@ -54,6 +55,7 @@ func runSelfTest(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	if *f.JSON {
+		// Declare that the output is a list, whose rows are in the JSON member "stages".
 		f.Rows("stages")
 		err = command.PrintJSON(e.Stdout, r)
 	} else {

@@ -8,7 +8,8 @@ import (
 	"fengsui/node/feature/doctor/coverage"
 )
 
-// RouteCoverage lists the site's probes and the areas that they watch.
+// RouteCoverage is the API path that lists the site's probes (sensors that capture traffic) and the network areas that
+// they watch.
 const RouteCoverage = api.Prefix + "/coverage"
 
 func (m *Module) coverageRoutes(r *api.Router) {
@@ -21,6 +22,7 @@ func (m *Module) coverageRoutes(r *api.Router) {
 		Summary: "The site's probes, their cables, and the areas that they cover",
 	},
 		func(ctx context.Context, _ *api.NoInput) (coverage.ProbeCoverage, error) { return m.coverage(ctx) })
+	// HandleStored is like Handle, but also converts errors of the document store into API problems.
 	api.HandleStored(r, tag, api.Operation{
 		Method:  "PUT",
 		Path:    RouteCoverage,

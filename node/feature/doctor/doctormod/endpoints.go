@@ -14,7 +14,7 @@ var Diagnose = api.Endpoint[api.NoInput, api.Diagnosis]{
 	Summary: "What is wrong with the node or its machine, and what to do",
 }
 
-// Compliance returns the clauses of the standards with their evidence.
+// Compliance returns the clauses of the security standards, each with the evidence of whether the node meets it.
 var Compliance = api.Endpoint[api.NoInput, api.Compliance]{
 	Method:  "GET",
 	Path:    RouteCompliance,
@@ -23,7 +23,8 @@ var Compliance = api.Endpoint[api.NoInput, api.Compliance]{
 	Summary: "Clauses of the standards with their evidence",
 }
 
-// ExportCompliance returns the compliance report as a signed file.
+// ExportCompliance returns the compliance report as a signed file. It is marked ReadOnly because it changes nothing,
+// although it is a POST.
 var ExportCompliance = api.Endpoint[api.Body[api.ComplianceRequest], api.ComplianceFile]{
 	Method:   "POST",
 	Path:     RouteComplianceExport,

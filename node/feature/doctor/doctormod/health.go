@@ -18,6 +18,8 @@ import (
 func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	d := m.detection.Status()
 	intake := m.Intake.Stats()
+	// Waiting counts the records that have not reached the ledger. Spooled records wait on disk, and OldSpool holds
+	// those left by an earlier release.
 	h := &wire.SiteHealth{
 		Waiting:     intake.Spooled + m.storage.OldSpool.Waiting(),
 		Rules:       uint32(d.Signatures + d.Sigma + d.Scenarios),
@@ -25,7 +27,7 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 		Blocked:     uint32(d.Blocked),
 		Enforcement: sitehealth.EnforcementOn,
 	}
-	// Queued records count only while the intake is held up.
+	// Records that are queued in memory count only while the intake, which commits records to the ledger, is held up.
 	if intake.Waiting { // otherwise the queued records are merely in transit
 		h.Waiting += uint64(intake.Queued)
 	}
@@ -57,9 +59,9 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 		addProblem(sitehealth.Ledger, api.SiteStuck, refusal.Why)
 	}
 	for _, f := range m.Health.Report(ctx).Findings {
-		// The site's summary already covers links, clocks and the sites below.
+		// The summary that the site sends along with this report already covers links, clocks and the sites below.
 		inSummary := slices.Contains([]string{"parent", "topology", "sites", "clock"}, f.Name)
-		reportedAsBlindSpot := f.Name == "capture" && f.State == telemetry.Degraded // added in the next loop
+		reportedAsBlindSpot := f.Name == "capture" && f.State == telemetry.Degraded // the loop over the blind spots adds it
 		// Skip healthy checks and those that are reported elsewhere. If the ledger refuses writes, the switch above has
 		// already reported the cause of failed ledger and intake checks.
 		reportedAsRefusal := refusal != nil && (f.Name == sitehealth.Ledger || f.Name == "intake")
@@ -71,14 +73,15 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 			h.Enforcement = sitehealth.EnforcementFailing
 		}
 	}
-	// impaired lists the blind spots in which a capture source misses packets. They count as degraded.
+	// A blind spot is a reason why the node may miss attacks, or fail to tell anyone about them. Mere notes are not
+	// reported. impaired lists the blind spots in which a capture source misses packets, which count as degraded.
 	impaired := m.sensor.Hooks.Impaired()
 	for _, s := range m.BlindSpots(ctx) {
 		switch {
 		case s.Severity == api.SeverityNote:
 		case s.Severity == api.SeverityBlind && s.ID != blindspot.NoNotification && s.ID != blindspot.NobodyOnDuty:
-			// Missing notifications or duty officers do not make the site blind, because its alerts still reach the
-			// sites above.
+			// The site is blind: attacks go unnoticed there. The two exceptions, no notification channel and nobody on
+			// duty, do not make it blind, because its alerts still reach the sites above.
 			addProblem(s.ID, api.SiteBlind, s.Source)
 		case slices.ContainsFunc(impaired, func(spot api.BlindSpot) bool {
 			return spot.ID == s.ID && spot.Source == s.Source

@@ -82,6 +82,7 @@ func New(
 		events:    events,
 		node:      node,
 	}
+	// Provide the callbacks through which other modules use this one. Vitals are a node's measurements for diagnosis.
 	m.tree.Hooks.Role = m.role
 	m.tree.Hooks.Vitals = func() api.Vitals { return m.Service.Vitals() }
 	m.tree.Hooks.NodeHealth = m.nodeHealth
@@ -110,6 +111,8 @@ func (m *Module) open(h *module.Host) error {
 		AddSensorVitals: m.addSensorVitals,
 		Clock:           m.Clock,
 		Expires:         func() time.Time { return m.Cred.Certificate().NotAfter() },
+		// These are the directories of each kind of data, with its retention in days. "waiting" is data that is still
+		// queued on disk.
 		DataLocations: []doctor.DataLocation{
 			{Kind: "store", Days: min(c.Store.EventDays, c.Store.LogDays), Dirs: []string{dataPath(format.StoreDir)}},
 			{Kind: "archive", Days: c.History.Days, Dirs: []string{dataPath(format.ArchiveDir)}},
@@ -156,6 +159,8 @@ func (m *Module) open(h *module.Host) error {
 		Restart: true,
 		Why:     "it raises alerts, and capture that is stopping is no outage",
 	})
+	// The disk alarm sends notifications about full volumes. Its Why below means that it proposes commands to the
+	// site's Raft ledger.
 	alarm := &diskalarm.Alarm{
 		Full:   m.events.FullVolumes,
 		Send:   m.dispatch.Service.Notifier.Send,
@@ -178,6 +183,7 @@ func (m *Module) routes(r *api.Router) {
 	m.coverageRoutes(r)
 }
 
+// commands returns the module's CLI commands. The numbers are their positions in the help text.
 func commands() []command.Command {
 	return slices.Concat(
 		command.WithOrder(20, nodeDoctorCommand()),
@@ -203,7 +209,7 @@ func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 	if offset, known := m.tree.Up.Offset(); known {
 		out.ParentOffset = &offset
 	}
-	// Learning counts the scenarios in force that learn baselines.
+	// Count the active detection scenarios that learn a baseline of normal behaviour.
 	out.LearningScenarios = m.detection.Watch.Learning()
 	if directory, err := m.dispatch.Service.Directory.View(); err == nil {
 		out.Assets = len(directory.Assets)
@@ -215,14 +221,15 @@ func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 	} else {
 		out.AssetsError = err // not fatal, because the other checks matter most when something is broken
 	}
-	out.Areas, _ = m.areas.All() // also not fatal; no area then counts as covered
+	out.Areas, _ = m.areas.All() // An error is not fatal here either. No area then counts as covered.
 	sources, err := m.intel.Service.Sources()
 	out.IntelSources = len(sources)
 	if err != nil {
 		out.IntelFailing = []string{err.Error()}
 	}
 	for _, s := range sources {
-		// Only the sources that this site manages itself count. A silent source no longer updates.
+		// Only the intelligence sources that this site manages itself count. A silent source is one that no longer
+		// updates.
 		if s.Mine && (s.Error != "" || s.Silent) {
 			out.IntelFailing = append(out.IntelFailing, s.Name)
 		}
