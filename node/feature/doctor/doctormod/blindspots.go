@@ -139,13 +139,13 @@ func (m *Module) publishBlindSpots() {
 
 func (m *Module) selfTester() *selftest.Tester {
 	t := &selftest.Tester{
-		Site:     m.Site,
-		Node:     m.Config.Node,
-		Pipeline: m.sensor.Service.Pipeline(),
-		Intake:   m.Intake,
-		Status:   m.node.Status,
-		Balance:  m.records.Balance,
-		Settle:   m.WaitApplied,
+		Site:        m.Site,
+		Node:        m.Config.Node,
+		Pipeline:    m.sensor.Service.Pipeline(),
+		Intake:      m.Intake,
+		Status:      m.node.Status,
+		Balance:     m.records.Balance,
+		WaitApplied: m.WaitApplied,
 	}
 	if !m.Config.Probe {
 		t.Notifier = m.dispatch.Service.Notifier

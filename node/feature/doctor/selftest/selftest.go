@@ -30,14 +30,14 @@ const (
 
 // Tester tests one node. Notifier is nil at a probe; all other fields are required.
 type Tester struct {
-	Site     identity.Site
-	Node     string
-	Pipeline pipeline.Config
-	Intake   *ingest.Intake
-	Notifier *notify.Notifier
-	Status   func(context.Context) (api.Status, error)
-	Balance  func(context.Context) (api.Balances, error)
-	Settle   func(context.Context) // waits until this node has applied all committed entries
+	Site        identity.Site
+	Node        string
+	Pipeline    pipeline.Config
+	Intake      *ingest.Intake
+	Notifier    *notify.Notifier
+	Status      func(context.Context) (api.Status, error)
+	Balance     func(context.Context) (api.Balances, error)
+	WaitApplied func(context.Context) // waits until this node has applied all committed entries
 
 	running sync.Mutex
 }

@@ -107,7 +107,7 @@ func (t *Tester) commit(ctx context.Context, r *journal.Record) outcome {
 		_ = job.Wait(ctx) // the committed count below shows a failure
 	}
 	if _, committed := job.Counts(); committed == 1 {
-		t.Settle(ctx)
+		t.WaitApplied(ctx)
 		return outcome{
 			state:  api.StagePassed,
 			detail: wordingf("测试记录已写入本站点的记录库", "the site's ledger has the test record"),
