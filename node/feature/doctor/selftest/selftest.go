@@ -28,7 +28,7 @@ const (
 	pollInterval   = 50 * time.Millisecond
 )
 
-// Tester tests one node. Notifier is nil at a probe; all other fields are required.
+// Tester tests one node. Notifier is nil at a site that runs as a probe. All other fields are required.
 type Tester struct {
 	Site        identity.Site
 	Node        string

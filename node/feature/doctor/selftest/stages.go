@@ -55,6 +55,7 @@ func (t *Tester) detect(id journal.ID, status *api.Status) (*journal.Record, out
 	if err != nil {
 		return nil, internalFailure(err)
 	}
+	// Turn the alert record into a self-test record, which has no severity.
 	r.Type = RecordType
 	r.Level = 0
 	hasNoRules := func(s api.BlindSpot) bool { return s.ID == blindspot.NoRules && s.Severity == api.SeverityBlind }
@@ -135,7 +136,8 @@ func (t *Tester) notify(ctx context.Context, id string) outcome {
 			detail: wordingf("本节点是探针，由上级站点通知", "this node is a probe: its parent notifies people"),
 		}
 	}
-	// reach counts the channels for alerts, and the deliveries that an alert would cause now.
+	// reach.Channels is the number of notification channels that accept alerts. reach.Deliveries is the number of
+	// deliveries that an alert would cause now.
 	reach, err := t.Notifier.Reach()
 	if err != nil {
 		return internalFailure(err)
@@ -220,8 +222,9 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 	if parent == nil {
 		return outcome{state: api.StageNotSetUp, detail: wordingf("本站点无上级", "this site has no parent")}
 	}
-	// This site has one such stream for each epoch. The target for each stream is the number of records that it had
-	// when it was first seen. Later records are not waited for.
+	// This site has one stream of urgent alerts for each epoch. (A new epoch begins when a site loses its ledger.) The
+	// target of a stream is the number of records that it had when this function first saw it. Later records are not
+	// waited for.
 	targetByEpoch := map[uint32]uint64{}
 	var err error
 	finished := pollUntil(ctx, func() bool {
