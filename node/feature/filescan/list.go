@@ -96,8 +96,8 @@ func (svc *Service) updateIndex(it lwwstore.Item[File]) {
 	svc.index[it.Key] = s
 }
 
-// keysToEvict returns the keys of a twentieth of the reports if there are too many: those with the lowest scores,
-// oldest first.
+// keysToEvict returns the keys of the reports to delete once the index holds filesMax reports. It selects filesMax/20
+// reports: those with the lowest scores, and among equal scores those seen least recently.
 func (svc *Service) keysToEvict() (keys []string) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
@@ -146,7 +146,8 @@ func (svc *Service) List(f Filter) Page {
 	return page
 }
 
-// File returns the report whose digest has the given prefix, with a list of similar files.
+// File returns the report of the one file whose SHA-256 begins with digest, with up to 20 similar files. It returns
+// ErrUnknown if no file or several files match.
 func (svc *Service) File(digest string) (File, error) {
 	found := svc.filterSummaries(func(s *Summary) bool { return strings.HasPrefix(s.SHA256, strings.ToLower(digest)) })
 	if len(found) != 1 {

@@ -69,9 +69,11 @@ type Service struct {
 	// counts of files analysed, and of files missed because the queue was full or the analysis failed
 	Analyzed, Missed atomic.Uint64
 
-	cfg           Config
-	site          identity.Site
-	files         *lwwstore.Collection[File]
+	cfg   Config
+	site  identity.Site
+	files *lwwstore.Collection[File]
+	// traitPolicies holds the texts of the policies in force. They define the traits, the rules by which files are
+	// analysed.
 	traitPolicies atomic.Pointer[[]string]
 	queue         chan *Sample
 	queuedBytes   atomic.Int64
@@ -100,8 +102,9 @@ func New(cfg Config) (*Service, error) {
 	return svc, svc.files.Watch(svc.updateIndex)
 }
 
-// Build implements policy.Builder for policies of file traits, which are the rules for analysing files. The policies of
-// lower sites come later, and so take precedence.
+// Build implements policy.Builder for the policies that define traits. It returns a function that activates the
+// accepted policies, and the reason for each policy that was refused. Policies are sorted by key, which begins with the
+// issuing site. Those of sites lower in the tree therefore come later, and take precedence.
 func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var texts []string
 	size, refused := 0, map[policy.Key]string{}
