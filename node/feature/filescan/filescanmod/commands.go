@@ -27,13 +27,13 @@ func fileAnalyzeCommand() command.Command {
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			// Traits are the rules for analysing files.
-			traits := f.String("traits", "", "a file of traits and families")
+			traitsFile := f.String("traits", "", "a file of traits and families")
 			submit := f.Bool("submit", false, "analyse on the node")
 			const minArgs, noMaxArgs = 1, -1
 			if err := f.ParseArgs(args, minArgs, noMaxArgs, "files"); err != nil {
 				return err
 			}
-			analyze, err := newFileAnalyzer(ctx, e, f, *traits, *submit)
+			analyze, err := newFileAnalyzer(ctx, e, f, *traitsFile, *submit)
 			if err != nil {
 				return err
 			}
