@@ -26,7 +26,7 @@ func fileAnalyzeCommand() command.Command {
     fengsui file analyse notice.docm` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			// Traits are the rules for analysing files.
+			// Traits are the rules for analysing files. A family is a named kind of malware.
 			traitsFile := f.String("traits", "", "a file of traits and families")
 			submit := f.Bool("submit", false, "analyse on the node")
 			const minArgs, noMaxArgs = 1, -1
@@ -38,6 +38,7 @@ func fileAnalyzeCommand() command.Command {
 				return err
 			}
 			var exitStatus, fileErrors error
+			// Declare that the output is a list in which each printed report is one row.
 			f.Rows("")
 			progress := e.Progress()
 			for i, name := range f.Args {
@@ -48,6 +49,7 @@ func fileAnalyzeCommand() command.Command {
 					r, err = analyze(filepath.Base(name), data)
 					progress.Done()
 				}
+				// The command fails if any file is not clean, or could not be analysed.
 				if r.Verdict != specimen.Clean {
 					exitStatus = command.Exit(command.ExitFailed)
 				}
@@ -104,6 +106,7 @@ func newFileAnalyzer(
 	}, nil
 }
 
+// printReport prints the verdict and then the report's parts: the file itself, followed by the files nested in it.
 func printReport(e command.Env, r *specimen.Report) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s (%d)  %s\n", e.T(r.Verdict), r.Score, r.Parts[0].SHA256)
@@ -119,6 +122,7 @@ func printReport(e command.Env, r *specimen.Report) error {
 			details := strings.Join(append([]string{description}, reason.Words...), " · ")
 			fmt.Fprintf(&b, "%s  +%d %s\n", indent, reason.Weight, details)
 		}
+		// TLSH is a similarity hash. Show it for the file itself, and for each part that added to the score.
 		if p.TLSH != "" && (p.Depth == 0 || len(p.Reasons) > 0) {
 			fmt.Fprintf(&b, "%s  %s\n", indent, p.TLSH)
 		}

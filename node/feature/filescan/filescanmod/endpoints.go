@@ -30,7 +30,8 @@ var GetSample = api.Endpoint[GetSampleInput, filescan.File]{
 	Summary: "A file's verdict, its reasons, and where it was seen",
 }
 
-// AnalyzeSample submits a file for analysis.
+// AnalyzeSample submits a file for analysis. BodyMax allows for the base64 encoding of the file. AnyNames accepts a
+// file name with control characters, which a malware sample may have.
 var AnalyzeSample = api.Endpoint[api.Body[SampleUpload], filescan.File]{
 	Method:      "POST",
 	Path:        RouteSamples,

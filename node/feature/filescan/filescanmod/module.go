@@ -1,4 +1,4 @@
-// Package filescanmod analyses files from traffic, mail, hosts and people, in a sandbox.
+// Package filescanmod analyses files in a sandbox. The files come from traffic, mail, hosts and users' uploads.
 package filescanmod
 
 import (
@@ -31,7 +31,8 @@ type Module struct {
 // New returns the module, not yet open.
 func New(policy *policymod.Module, sensor *sensormod.Module) *Module {
 	m := &Module{policy: policy, sensor: sensor}
-	// Have the sensor extract from traffic the files that can be analysed, and queue each one after it has been stored.
+	// Have the sensor extract files from traffic. dissect.Worth selects those that can carry code, and Kept is called
+	// for each file after it has been stored, to queue it for analysis.
 	m.sensor.Hooks.ScanFiles = func(c *file.Config, store *file.StoreConfig) {
 		c.Wanted = dissect.Worth
 		store.Kept = m.offerStoredFile
@@ -47,6 +48,7 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
+	// Files.Judge is the setting that turns on the analysis of files from traffic and mail.
 	m.Service, err = filescan.New(filescan.Config{
 		Observations: m.Observations,
 		Raise:        m.Alerts.Raise,
@@ -58,7 +60,10 @@ func (m *Module) open(h *module.Host) (err error) {
 	}
 	m.Counter("fengsui_files_judged_total", "Files that were taken apart and judged.", m.Service.Analyzed.Load)
 	m.Counter("fengsui_files_missed_total", "Files that were to be judged and were not.", m.Service.Missed.Load)
+	// The service receives its file detection rules as policies of this kind.
 	m.policy.Handle(policy.KindTraits, m.Service)
+	// Services start in ascending Order and stop in reverse, and Why gives the reason for this position. Budget is the
+	// time allowed for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "files",
 		Order:   320,
@@ -74,6 +79,7 @@ func (m *Module) routes(r *api.Router) { sampleRoutes(r, m.Service) }
 
 func commands() []command.Command {
 	return slices.Concat(
+		// 180 is the position of these commands in the help. The hidden command runs the sandboxed child process.
 		command.WithOrder(180, fileAnalyzeCommand(), fileListCommand(), fileShowCommand()),
 		[]command.Command{
 			{
