@@ -21,9 +21,15 @@ import (
 )
 
 // A hand-back returns to a restored child site the records that it had sent to its parent. The child sends a request,
-// and the parent replies with frames, each a line of JSON: the chain heads (hashes of a record stream up to some point)
-// that the child has signed, its batches of audit entries and directory filings (changes to its units and assets), and
-// an end frame. Fields may only be added.
+// and the parent replies with frames, each a line of JSON. The frames carry, in this order:
+//
+// First, the chain heads that the child has signed. A chain head is the hash of a record stream up to some point.
+//
+// Second, the child's batches of audit entries and of directory filings, which are changes to its units and assets.
+//
+// Last, an end frame with counts.
+//
+// Fields of these types may only be added.
 type (
 	request struct {
 		Since time.Time `json:"since"`
@@ -34,12 +40,14 @@ type (
 		End   *end   `json:"end,omitempty"`
 	}
 	batch struct {
-		Epoch  uint32     `json:"epoch"`
-		Class  wire.Class `json:"class"`
-		First  uint64     `json:"first"`
-		Before []byte     `json:"before"`
-		Ingest int64      `json:"ingest"`
-		Packed []byte     `json:"packed"`
+		Epoch uint32     `json:"epoch"`
+		Class wire.Class `json:"class"`
+		// First is the sequence number of the first record, and Before is the chain head before the batch. Ingest is
+		// the time at which the batch was stored, in Unix nanoseconds. Packed holds the encoded records.
+		First  uint64 `json:"first"`
+		Before []byte `json:"before"`
+		Ingest int64  `json:"ingest"`
+		Packed []byte `json:"packed"`
 	}
 	end struct {
 		Alerts map[uint32]uint64 `json:"alerts"`         // number of alerts that the parent holds, by epoch
@@ -75,7 +83,8 @@ func readLine(lines *bufio.Scanner, v any) error {
 	return json.Unmarshal(lines.Bytes(), v)
 }
 
-// alertsByEpoch counts the alerts that the streams hold in each epoch, without those that were discarded.
+// alertsByEpoch counts the alerts that the streams hold in each epoch, without those that were discarded. An epoch is a
+// span of a site's journal; a restore begins a new one. The class Alarm holds the high and critical alerts.
 func alertsByEpoch(streams []*journal.StreamState) map[uint32]uint64 {
 	counts := map[uint32]uint64{}
 	for _, stream := range streams {
@@ -177,8 +186,9 @@ type collector struct {
 	// localBatches holds the chain heads of this site's batches that are not older than since. It is keyed by hash,
 	// because the restored site has reused sequence numbers.
 	localBatches map[journal.Hash]bool
-	since        time.Time
-	until        time.Time // later records belong to the restored site
+	// The lost period runs from since, the end of the backup, to until, the time of the restore.
+	since time.Time
+	until time.Time // later records were written after the restore
 
 	signedHeads   []journal.Hash
 	previousHead  map[journal.Hash]journal.Hash // chain head after a batch → head before it
@@ -280,7 +290,7 @@ func (c *collector) finish(e *end) {
 	})
 	held := alertsByEpoch(c.localStreams)
 	for epoch, n := range e.Alerts {
-		if int64(epoch) < c.until.Unix() { // an epoch's number is the Unix time of its start
+		if int64(epoch) < c.until.Unix() { // only epochs that began before the restore; an epoch's number is its Unix start time
 			c.alerts += n - min(held[epoch], n)
 		}
 	}

@@ -22,8 +22,8 @@ import (
 // RevokeFunc repeats a revocation that was made after the backup, and reports whether that changed anything.
 type RevokeFunc func(ctx context.Context, name, reason string, restored time.Time) (bool, error)
 
-// outcome is the result of a hand-back as shown to operators: the changes that were recovered, and those that need a
-// manual check.
+// outcome is the result of a hand-back, in which the parent site returns the data that this site lost when it was
+// restored from a backup. It lists, for operators, the changes that were recovered and those that need a manual check.
 type outcome struct{ recoveredChanges, needsReview []string }
 
 // accountState is the final state of one account according to the lost audit entries.
@@ -34,6 +34,8 @@ type accountState struct {
 
 // replayer replays the lost audit entries that remove rights. Entries that grant rights are only reported, because a
 // later entry that removed those rights may never have reached the parent.
+//
+// An entry counts as signed if this site's signature covers it. An unsigned entry could have been forged by the parent.
 type replayer struct {
 	*Service
 	restored    time.Time
@@ -48,7 +50,8 @@ const (
 )
 
 // replay applies the data that the parent returned to a site that was restored at the given time. It repeats
-// revocations and account restrictions, recovers the signed directory filings, and lists everything else for review.
+// revocations and account restrictions, and recovers the signed filings (records of the site's directory of units and
+// assets). It lists everything else for review.
 func (s *Service) replay(ctx context.Context, lost lostData, restored time.Time) (outcome, error) {
 	r := &replayer{Service: s, restored: restored, accounts: map[uint32]*accountState{}}
 	var filings [][]byte
@@ -100,8 +103,8 @@ func (r *replayer) replayEntry(ctx context.Context, l audit.Line, signed bool) e
 	case l.Kind == user.KindAccount && user.NumberOf(l.Object) != 0:
 		r.trackAccountChange(l, signed)
 		return nil
-	// The register is the table of enrolled members. An object without "/" is a site rather than a node. The field
-	// l.What holds the entry's action.
+	// Package register keeps the table of enrolled sites and nodes. An object without "/" is a site rather than a node.
+	// The field l.What holds the entry's action.
 	case l.Kind == register.KindDecide && strings.HasPrefix(l.Action, "revoked") && !strings.Contains(l.Object, "/"):
 		revoke = r.RevokeSite
 		objectKind = "site"
@@ -130,8 +133,7 @@ func (r *replayer) replayEntry(ctx context.Context, l audit.Line, signed bool) e
 	return err
 }
 
-// reportChange lists a notable change by a user or operator for manual review. It skips logins and audit operations,
-// and the changes that are recovered in another way: cases and triage decisions (package acts), units and assets.
+// reportChange lists a notable change by a user or operator for manual review.
 func (r *replayer) reportChange(l audit.Line) {
 	objectKind, _, _ := strings.Cut(l.Object, " ")
 	switch {
@@ -153,8 +155,9 @@ func (r *replayer) reportChange(l audit.Line) {
 	}
 }
 
-// trackAccountChange records a change of an account. An unsigned entry is trusted only if it disables the account: a
-// site signs within seconds, but the machine may be lost in that time, and disabling is easy to undo.
+// trackAccountChange records a change of an account. An unsigned entry is trusted only if it disables the account. A
+// site signs its entries within seconds, but its machine may be lost in that time, so a genuine entry can be unsigned.
+// Disabling an account by mistake is easy to undo.
 func (r *replayer) trackAccountChange(l audit.Line, signed bool) {
 	number := user.NumberOf(l.Object)
 	change := user.ParseChange(l.Action)
@@ -210,6 +213,7 @@ func (r *replayer) restrict(ctx context.Context, number uint32, a *accountState)
 		change.Groups = intersect(old.Groups, a.Groups)
 	}
 	wasDisabled := a.DisabledReason != nil && *a.DisabledReason != ""
+	// Stopped holds the reason why an account is disabled.
 	isEnabled := old.Stopped == ""
 	if wasDisabled && isEnabled {
 		change.DisabledReason = new(fmt.Sprintf("%.200s", *a.DisabledReason))

@@ -1,12 +1,18 @@
-// Package handback recovers from the parent the data that a site has sent upward and then lost.
+// Package handback recovers from the parent site the data that a site has sent upward and then lost.
 //
-// After a restore, it fetches the site's audit entries and directory filings since the backup. They are trusted only if
-// they are covered by a chain head that the site has signed with a key that it still knows. From the audit entries it
-// disables accounts and revokes sites, platforms, hosts and visitors again, and it lists the other changes. Whenever
-// the observation store's file is new, it fetches the site's own observations.
+// After a restore, the package fetches the audit entries and the directory filings (changes to units and assets) that
+// the site has made since the backup. They are trusted only if the site itself has signed the hash chain that contains
+// them, with a key that it still knows.
 //
-// Alerts stay at the sites above: a ledger accepts no records of its own origin from outside, and under new numbers the
-// parent would store them twice. Cases and triage decisions are recovered by cascade/acts.
+// The audit entries are then replayed in part. Accounts that were disabled after the backup are disabled again.
+// Revocations of sites, third-party platforms and hosts are repeated, as is the end of an admission that let another
+// site's users log in. The other changes are only listed, for an operator to review.
+//
+// Whenever the file of the observation store is new, the package also fetches the site's own observations.
+//
+// Alerts are not recovered, and remain available at the sites above. A ledger accepts no records of its own origin from
+// outside. If the alerts were added again under new sequence numbers, the parent would store them twice. Cases and
+// triage decisions are recovered by cascade/acts.
 //
 // Uplink runs on the leader. Check may be called from any goroutine.
 package handback
@@ -72,7 +78,7 @@ type dialFunc = func(context.Context) (net.Conn, error)
 
 // Uplink requests lost data from the parent until ctx ends.
 func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFunc) error {
-	if parent.String() != s.Parent() { // a backup parent has too little of the data
+	if parent.String() != s.Parent() { // this is a backup parent, which stands in only temporarily and has too little of the data
 		return nil
 	}
 	// Wait until this node has applied all committed changes.
@@ -82,8 +88,8 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFun
 	var pause time.Duration
 	for task.Sleep(ctx, pause) {
 		err := s.fetchRecords(ctx, open)
-		// Fetch the observations if the store is empty and the parent has not already answered that it has none, or if
-		// the store has content but its hand-back has not completed.
+		// Decide whether to fetch the observations. An empty store needs them, unless the parent has already answered
+		// that it has none. A store with content needs them until it has received them all (HandedBack).
 		empty := s.Observations.IsEmpty()
 		needsFetch := !parentHadNone
 		if !empty {
@@ -91,6 +97,8 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFun
 		}
 		if needsFetch {
 			fetchErr := s.fetchObservations(ctx, open)
+			// The parent's release cannot send observations back, and no records are outstanding, so there is nothing
+			// left to ask.
 			if errors.Is(fetchErr, backup.ErrNotOffered) && err == nil {
 				return nil
 			}
@@ -138,6 +146,8 @@ func (s *Service) pendingRestores() (list []*restores.Record, _ error) {
 	return list, err
 }
 
+// fetchRecords asks the parent for the records that were lost in the pending restores, and replays them. It stores the
+// outcome in the restores' records.
 func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 	pending, err := s.pendingRestores()
 	if len(pending) == 0 {
@@ -156,6 +166,7 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 	if err != nil {
 		return err
 	}
+	// Note the batches that this site still has, and so has not lost. Each is identified by the chain's hash after it.
 	c.localBatches = map[journal.Hash]bool{}
 	for _, class := range []wire.Class{wire.ClassAudit, wire.ClassAsset} {
 		if err := s.Ledger.Reader.BatchesOf(ctx, s.Site, class, c.since, func(e *journal.Entry) error {
@@ -207,7 +218,7 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 func (s *Service) TakeOver(ctx context.Context, move func(ctx context.Context, from, to string) error) error {
 	all, err := s.Restores.List()
 	for _, r := range all {
-		// From names the lost node. It is cleared once that node's work has been moved.
+		// LostNode is cleared once that node's work has been moved, so that the work is moved only once.
 		if err == nil && r.From != "" {
 			done := *r
 			done.From = ""
