@@ -95,16 +95,16 @@ func (m *Module) open(h *module.Host) error {
 // takeOver moves the lost node's work to the restored node, and retries until that succeeds. It then waits for ctx to
 // end.
 func (m *Module) takeOver(ctx context.Context) error {
-	retry := task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}
-	for m.svc.TakeOver(ctx, m.move) != nil && ctx.Err() == nil {
-		retry.Wait(ctx)
+	backoff := task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}
+	for m.svc.TakeOver(ctx, m.reassignWork) != nil && ctx.Err() == nil {
+		backoff.Wait(ctx)
 	}
 	<-ctx.Done()
 	return nil
 }
 
-// move calls every module's hook that reassigns work from one node to another.
-func (m *Module) move(ctx context.Context, from, to string) (err error) {
+// reassignWork calls every module's hook that reassigns work from one node to another.
+func (m *Module) reassignWork(ctx context.Context, from, to string) (err error) {
 	for _, move := range m.TakeOver {
 		err = errors.Join(err, move(ctx, from, to))
 	}
