@@ -1,5 +1,5 @@
-// Package handbackmod is the module that recovers this site's lost data from its parent, and serves the same requests
-// from its children.
+// Package handbackmod is the module that recovers this site's lost data from its parent, for example after a restore
+// from a backup. It also returns such data to this site's children when they ask for it.
 package handbackmod
 
 import (
@@ -61,13 +61,19 @@ func (m *Module) open(h *module.Host) error {
 		Observations: m.Observations,
 		Users:        m.Users,
 		Logger:       m.Log.With("part", "hand-back"),
-		// The assets module must take in the observations that were recovered.
-		OnObservations:   m.assets.Service.TakeBack,
+		// Observations are the items that this site has replicated upward, such as its list of machines. Once the
+		// parent has returned them, TakeBack updates the local list of machines from them.
+		OnObservations: m.assets.Service.TakeBack,
+		// Filings are the changes to the directory of units and assets that this site has reported to its parent.
 		RecoverDirectory: m.dispatch.Service.RecoverFilings,
-		RevokeSite:       m.revokeSite,
-		RevokePlatform:   m.revokePlatform,
-		RevokeHost:       m.revokeHost,
+		// A restore loses the revocations made since the backup. These functions repeat them, and report whether there
+		// was anything to revoke.
+		RevokeSite:     m.revokeSite,
+		RevokePlatform: m.revokePlatform,
+		RevokeHost:     m.revokeHost,
 	}
+	// Requests for lost data share the backup module's connections. Uplink sends this site's requests to the parent,
+	// and the two handlers answer those of children.
 	m.backups.Hooks.Uplink = m.svc.Uplink
 	m.backups.HandleRequest(handback.AskRecords,
 		func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
@@ -78,10 +84,12 @@ func (m *Module) open(h *module.Host) error {
 		func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
 			return m.Observations.ServeOwn(ctx, conn, child)
 		})
-	if last, _ := m.svc.Restores.Last(); !last.IsZero() { // an unreadable ledger is reported elsewhere
+	if last, _ := m.svc.Restores.Last(); !last.IsZero() { // the site has been restored; an error is reported elsewhere
 		m.Health.Add("restore", m.svc.Check)
 		m.Lifecycle.Add(lifecycle.Service{
-			Name:    "restore",
+			Name: "restore",
+			// Order is the position in the start sequence, and Why the reason for it: the service proposes commands to
+			// the replicated ledger. Budget is the timeout for stopping the service.
 			Order:   415,
 			Budget:  time.Second,
 			Run:     m.takeOver,
@@ -92,8 +100,8 @@ func (m *Module) open(h *module.Host) error {
 	return nil
 }
 
-// takeOver moves the lost node's work to the restored node, and retries until that succeeds. It then waits for ctx to
-// end.
+// takeOver moves the work of the node that was lost to the node that was restored in its place, and retries until that
+// succeeds. It then waits for ctx to end.
 func (m *Module) takeOver(ctx context.Context) error {
 	backoff := task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}
 	for m.svc.TakeOver(ctx, m.reassignWork) != nil && ctx.Err() == nil {
@@ -111,7 +119,7 @@ func (m *Module) reassignWork(ctx context.Context, from, to string) (err error) 
 	return err
 }
 
-// revokeSite revokes a site again, unless it has re-enrolled since the restore.
+// revokeSite revokes a site again, unless it has re-enrolled since the restore. It reports whether it tried to.
 func (m *Module) revokeSite(ctx context.Context, code, reason string, restored time.Time) (bool, error) {
 	sites, err := m.tree.Sites(ctx)
 	if err != nil || !slices.ContainsFunc(sites, func(s api.Site) bool {
