@@ -38,11 +38,11 @@ type Connection struct {
 // session is a Connection that is still being recorded.
 type session struct {
 	Connection
-	from, to        netip.AddrPort
-	transcriptBytes int
-	alertedAction   emulator.Action
-	tallied         bool
-	keepTranscript  bool
+	from, to          netip.AddrPort
+	transcriptBytes   int
+	lastAlertedAction emulator.Action
+	counted           bool
+	keepTranscript    bool
 }
 
 func newSession(honeypot *storedHoneypot, from, to netip.AddrPort) *session {

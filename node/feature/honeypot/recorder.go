@@ -47,7 +47,7 @@ func (r *recorder) update(se *session, change func()) {
 	if r.pending == nil {
 		r.pending = map[*session]bool{}
 	}
-	if len(r.pending) < pendingMax || se.tallied || r.pending[se] {
+	if len(r.pending) < pendingMax || se.counted || r.pending[se] {
 		r.pending[se] = true
 	} else if !se.Ended.IsZero() {
 		r.DroppedCount.Add(1)
@@ -95,15 +95,15 @@ func (r *recorder) takePending() (connections map[string]Connection, tallies map
 			se.Action.Rank() > tally.Action.Rank()
 		if se.keepTranscript {
 			connections[se.ID] = se.Connection
-		} else if !se.tallied {
+		} else if !se.counted {
 			r.DroppedCount.Add(1)
 		}
 		tally.merge(se.tally())
 		tallies[key] = tally
-		se.tallied = true
-		if se.alertedAction != se.Action {
+		se.counted = true
+		if se.lastAlertedAction != se.Action {
 			alerts = append(alerts, se.alert())
-			se.alertedAction = se.Action
+			se.lastAlertedAction = se.Action
 		}
 	}
 	clear(r.pending)
@@ -121,7 +121,7 @@ func (se *session) tally() Source {
 		Summary:   se.Summary,
 		Honeypots: []string{se.Honeypot},
 	}
-	if !se.tallied {
+	if !se.counted {
 		s.Connections = 1
 	}
 	for _, l := range se.Lines {

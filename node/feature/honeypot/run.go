@@ -92,8 +92,8 @@ type server struct {
 	process *child.Process
 	tasks   task.Group
 
-	mu      sync.Mutex
-	clients []netip.Addr
+	mu          sync.Mutex
+	clientAddrs []netip.Addr
 }
 
 // runProcess starts the honeypot process and serves the honeypots until it exits.
@@ -146,19 +146,19 @@ func (s *server) listen(ctx context.Context, honeypot *storedHoneypot) error {
 		if err != nil {
 			return err
 		}
-		se := newSession(honeypot, addrPortOf(conn.RemoteAddr()), addrPortOf(conn.LocalAddr()))
+		sess := newSession(honeypot, addrPortOf(conn.RemoteAddr()), addrPortOf(conn.LocalAddr()))
 		ignored := slices.ContainsFunc(honeypot.Ignore, func(text string) bool {
-			return parseNetwork(text).Contains(se.from.Addr())
+			return parseNetwork(text).Contains(sess.from.Addr())
 		})
 		switch {
 		case ignored:
 			_ = conn.Close()
-		case s.admit(se.from.Addr()):
-			s.tasks.Go(func() { s.serveConn(ctx, conn, honeypot, se) })
+		case s.admit(sess.from.Addr()):
+			s.tasks.Go(func() { s.serveConn(ctx, conn, honeypot, sess) })
 		default:
 			s.DroppedCount.Add(1)
 			// The connection is over the limit, so record it without serving it.
-			s.end(se)
+			s.end(sess)
 			_ = conn.Close()
 		}
 	}
@@ -174,38 +174,38 @@ func (s *server) admit(from netip.Addr) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	same := 0
-	for _, client := range s.clients {
+	for _, client := range s.clientAddrs {
 		if client == from {
 			same++
 		}
 	}
-	if len(s.clients) == sessionsMax || same == sessionsPerSourceMax {
+	if len(s.clientAddrs) == sessionsMax || same == sessionsPerSourceMax {
 		return false
 	}
-	s.clients = append(s.clients, from)
+	s.clientAddrs = append(s.clientAddrs, from)
 	return true
 }
 
 func (s *server) release(from netip.Addr) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	i := slices.Index(s.clients, from)
-	s.clients = slices.Delete(s.clients, i, i+1)
+	i := slices.Index(s.clientAddrs, from)
+	s.clientAddrs = slices.Delete(s.clientAddrs, i, i+1)
 }
 
-func (s *server) serveConn(ctx context.Context, conn *net.TCPConn, honeypot *storedHoneypot, se *session) {
+func (s *server) serveConn(ctx context.Context, conn *net.TCPConn, honeypot *storedHoneypot, sess *session) {
 	defer func() { _ = conn.Close() }()
-	defer s.release(se.from.Addr())
+	defer s.release(sess.from.Addr())
 	ctx, cancel := context.WithTimeout(ctx, maxSessionDuration)
 	defer cancel()
 	idle := time.AfterFunc(idleTimeout, cancel)
 	defer idle.Stop()
-	s.begin(se)
-	defer s.end(se)
+	s.begin(sess)
+	defer s.end(sess)
 	role := emulator.Role{Service: honeypot.Service, Host: honeypot.Host, Seed: honeypot.Seed}
 	recordLine := func(l emulator.Line) {
 		idle.Reset(idleTimeout)
-		s.add(se, l)
+		s.add(sess, l)
 	}
 	if err := s.process.Serve(ctx, conn, role, recordLine); err != nil {
 		s.DroppedCount.Add(1)
