@@ -15,7 +15,7 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Detector is the detector name in this package's alerts.
+// Detector is the detector name in this package's alerts. Alerts and the API call a honeypot a "decoy".
 const Detector = "decoy"
 
 // Connection is the record of one connection to a honeypot.
@@ -38,16 +38,19 @@ type Connection struct {
 // session is a Connection that is still being recorded.
 type session struct {
 	Connection
-	from, to          netip.AddrPort
-	transcriptBytes   int
+	from, to        netip.AddrPort
+	transcriptBytes int
+	// lastAlertedAction is the action for which the latest alert was raised.
 	lastAlertedAction emulator.Action
-	counted           bool
-	keepTranscript    bool
+	// counted is set once the connection has been added to the connection counts.
+	counted bool
+	// keepTranscript is set if the transcript is to be stored.
+	keepTranscript bool
 }
 
 func newSession(honeypot *storedHoneypot, from, to netip.AddrPort) *session {
 	now := time.Now()
-	// inverted time, so that the newest sorts first in the store
+	// The ID begins with the inverted time, so that the newest connection sorts first in the store.
 	id := fmt.Sprintf("%016x%s", math.MaxInt64-now.UnixNano(), docstore.NewID()[:4])
 	return &session{
 		Connection: Connection{
@@ -107,8 +110,8 @@ func infoForAction(action emulator.Action) actionInfo {
 	return actionInfo{alert.Medium, correlate.Reconnaissance, "连接探测", "somebody has connected"}
 }
 
-// alert returns the session's alert. It carries the start of the transcript to the sites above, and the ID under which
-// this site stores the full transcript.
+// alert returns the session's alert, which is also sent to the sites above. The alert holds the start of the
+// transcript. Its metadata key "touch" holds the connection ID, under which this site stores the full transcript.
 func (se *session) alert() *alert.Alert {
 	info := infoForAction(se.Action)
 	service := strings.ToUpper(se.Service)

@@ -14,12 +14,14 @@ import (
 const (
 	flushInterval = 500 * time.Millisecond
 	pendingMax    = 2000
-	// transcriptsMax limits the transcripts that are stored per source and day, so that a flood cannot evict other
-	// sources. A connection with a more severe action than the source's earlier ones is stored anyway.
+	// transcriptsMax limits the transcripts that are stored per source and day, so that a flood cannot evict those of
+	// other sources. A connection is stored anyway if the client attempted a more severe action (such as a command
+	// instead of a login) than in its earlier connections.
 	transcriptsMax = 100
 )
 
-// recorder collects updates of sessions and writes them in batches.
+// recorder collects updates of sessions and writes them in batches. It stores a transcript for each connection, and a
+// tally for each source address and day.
 type recorder struct {
 	*Service
 	failing bool
@@ -37,9 +39,10 @@ func (r *recorder) end(se *session) {
 	r.update(se, func() { se.Ended = time.Now() })
 }
 
-// update applies change to a session under the lock, and marks the session for the next flush. If too many sessions are
-// pending, one that is neither pending nor already counted in a tally is not stored; it only raises its alert when it
-// ends.
+// update applies change to a session under the lock, and marks the session for the next flush.
+//
+// Once pendingMax sessions are pending, new sessions are not stored, and only raise their alert when they end. A
+// session that is already pending, or was counted in a tally by an earlier flush, is still updated.
 func (r *recorder) update(se *session, change func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

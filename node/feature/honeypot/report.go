@@ -35,7 +35,8 @@ type Report struct {
 	Connections int   `json:"touches"`
 	Addresses   int   `json:"addresses"`
 	Inside      int   `json:"inside" doc:"addresses that are the site's own"`
-	// Sources lists the site's own addresses first. Each group is sorted by most severe action.
+	// Sources lists the site's own addresses first, and then the external ones. Within each group, the sources whose
+	// actions were the most severe come first.
 	Sources []Source `json:"sources,omitempty" doc:"the site's own first, then by how far they went"`
 }
 
@@ -143,7 +144,7 @@ func (svc *Service) writeReports(ctx context.Context) {
 // writeReport stores the next report once its period is over, and notifies the duty officer.
 func (svc *Service) writeReport(ctx context.Context) error {
 	r, written, err := svc.nextReport()
-	// Wait until the last connection of the period must have ended.
+	// A session that began just before the end of the period may last for maxSessionDuration, so wait that long.
 	if err != nil || svc.cfg.Docs.Clock.Age(r.To) < maxSessionDuration {
 		return err
 	}

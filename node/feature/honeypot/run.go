@@ -22,8 +22,8 @@ const (
 	retryDelay           = 5 * time.Second
 )
 
-// Run serves this node's honeypots, and writes reports while the node is the leader, until ctx ends. Any change to the
-// honeypots closes the open connections.
+// Run serves this node's honeypots until ctx ends. While the node is the site's leader, it also writes the weekly
+// honeypot reports. Any change to the honeypots closes the open connections.
 func (svc *Service) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		svc.runUntilChanged(ctx)
@@ -75,7 +75,8 @@ func (svc *Service) runUntilChanged(ctx context.Context) {
 // publishState stores a honeypot's state for the site, if it has changed.
 func (svc *Service) publishState(honeypot *storedHoneypot, s State) {
 	old, _, _ := svc.states.Get(svc.cfg.Site, honeypot.ID) // on an error, treat the state as changed
-	// ConfigChanged is a time, so compare it with Equal, and all other fields with ==.
+	// ConfigChanged is the time of the configuration that a state refers to. Times must be compared with Equal, so copy
+	// the old value to exclude this field from the == comparison.
 	s.ConfigChanged = old.ConfigChanged
 	if s == old && old.ConfigChanged.Equal(honeypot.Changed) {
 		return
@@ -86,7 +87,8 @@ func (svc *Service) publishState(honeypot *storedHoneypot, s State) {
 	}
 }
 
-// server is a honeypot process with its listeners and open connections.
+// server is a honeypot process with its listeners and open connections. The process is a sandboxed child that emulates
+// the services; this process accepts the connections and passes them to it.
 type server struct {
 	*recorder
 	process *child.Process
@@ -140,6 +142,7 @@ func (s *server) listen(ctx context.Context, honeypot *storedHoneypot) error {
 	}
 	defer func() { _ = listener.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = listener.SetDeadline(time.Now()) })()
+	// Namespaces reports whether the child process is confined by Linux namespaces in addition to seccomp.
 	s.publishState(honeypot, State{Address: listener.Addr().String(), Namespaces: s.process.Namespaces})
 	for {
 		conn, err := listener.AcceptTCP()

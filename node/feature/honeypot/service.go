@@ -56,7 +56,8 @@ type Service struct {
 	reports     *docstore.Collection[*Report]
 	states      *lwwstore.Collection[State]
 	connections *lwwstore.Collection[Connection]
-	tallies     *lwwstore.Collection[Source]
+	// A tally sums up the activity of one source address on one day.
+	tallies *lwwstore.Collection[Source]
 }
 
 // New returns a Service. Nothing listens before Run.
@@ -95,6 +96,8 @@ type Honeypot struct {
 	State  State     `json:"state,omitzero" readOnly:"true" doc:"absent until its node has answered"`
 }
 
+// storedHoneypot is a honeypot as it is stored. Its host keys are derived from Seed, which is kept when the
+// configuration changes.
 type storedHoneypot struct {
 	Honeypot
 	Seed []byte `json:"seed"`
@@ -111,7 +114,8 @@ type State struct {
 }
 
 var (
-	// honeypotNamePattern is compiled lazily, because it takes a megabyte that the host agent must not spend.
+	// honeypotNamePattern is compiled lazily, because it takes a megabyte of memory. The host agent also links this
+	// package, and must not spend that memory.
 	honeypotNamePattern = sync.OnceValue(func() *regexp.Regexp {
 		return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`)
 	})
@@ -146,6 +150,7 @@ func parseNetwork(text string) netip.Prefix {
 // Set adds or updates a honeypot.
 func (svc *Service) Set(ctx context.Context, honeypot Honeypot) error {
 	honeypot.Node = cmp.Or(honeypot.Node, svc.cfg.Node)
+	// By default, the honeypot presents the host name of an ordinary server.
 	honeypot.Host = cmp.Or(honeypot.Host, "app-02")
 	honeypot.State = State{}
 	honeypot.Since = time.Now()
