@@ -17,8 +17,8 @@ const (
 )
 
 var (
-	sqlExploit = regexp.MustCompile(`(?i)into\s+(out|dump)file|load_file|load\s+data|soname|general_log|sys_(eval|exec)|^\s*(drop|grant|create\s+user)\s`)
-	sqlBridge  = regexp.MustCompile(`(?i)change\s+master|federated`)
+	sqlExploitPattern = regexp.MustCompile(`(?i)into\s+(out|dump)file|load_file|load\s+data|soname|general_log|sys_(eval|exec)|^\s*(drop|grant|create\s+user)\s`)
+	sqlPivotPattern   = regexp.MustCompile(`(?i)change\s+master|federated`)
 )
 
 type mysql struct {
@@ -80,9 +80,9 @@ func (m *mysql) send(packets ...string) {
 
 func (m *mysql) query(text string) {
 	action := Command
-	if sqlBridge.MatchString(text) {
+	if sqlPivotPattern.MatchString(text) {
 		action = Bridge
-	} else if sqlExploit.MatchString(text) {
+	} else if sqlExploitPattern.MatchString(text) {
 		action = Exploit
 	}
 	column, rows := m.result(strings.ToLower(text))
