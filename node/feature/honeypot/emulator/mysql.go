@@ -9,9 +9,9 @@ import (
 
 const (
 	mysqlVersion    = "5.7.36-log"
-	mysqlOK         = "\x00\x00\x00\x02\x00\x00\x00" // no rows, autocommit, no warnings
+	mysqlOK         = "\x00\x00\x00\x02\x00\x00\x00" // OK packet: no rows affected, autocommit, no warnings
 	mysqlEOF        = "\xfe\x00\x00\x02\x00"
-	mysqlUserOffset = 32 // offset in the client's handshake response
+	mysqlUserOffset = 32 // offset of the user name in the client's handshake response
 
 	comQuit, comInitDB, comQuery, comPing = 1, 2, 3, 14
 )
@@ -27,10 +27,11 @@ type mysql struct {
 }
 
 func serveMySQL(s *session) {
-	// Parts of salt also serve as the random connection ID.
+	// salt is random text. Its first 20 bytes are the authentication salt, and the next two serve as the connection ID.
 	m, salt := &mysql{session: s}, rand.Text()
-	// The greeting has protocol version 10, a connection ID, the capabilities of 4.1 without TLS and compression, utf8,
-	// and a salt in two parts.
+	// The greeting consists of protocol version 10, the server version, the connection ID, the first 8 bytes of the
+	// salt, a block of flags, the rest of the salt, and the name of the authentication plugin. The flags announce
+	// protocol 4.1 and utf8, without TLS or compression.
 	m.send("\x0a" + mysqlVersion + "\x00" + salt[20:22] + "\x00\x00" + salt[:8] +
 		"\x00" + "\x0f\xa2\x21\x02\x00\x08\x00\x15" + strings.Repeat("\x00", 10) +
 		salt[8:20] + "\x00mysql_native_password\x00")
@@ -79,6 +80,7 @@ func (m *mysql) send(packets ...string) {
 }
 
 func (m *mysql) query(text string) {
+	// Classify the statement for the transcript. Bridge is an attempt to reach another machine through the honeypot.
 	action := Command
 	if sqlPivotPattern.MatchString(text) {
 		action = Bridge

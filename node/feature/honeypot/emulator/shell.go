@@ -35,6 +35,7 @@ func (s *shell) run(line string) string {
 			}
 		}
 	}
+	// Classify the line for the transcript. Bridge is an attempt to reach another machine through the honeypot.
 	action := Command
 	if outboundPattern.MatchString(line) {
 		action = Bridge

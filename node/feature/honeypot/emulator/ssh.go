@@ -20,6 +20,7 @@ const sshChannelsMax = 32
 var errDenied = errors.New("denied")
 
 func serveSSH(s *session) {
+	// Derive the host key from the honeypot's seed, so that every connection sees the same key.
 	seed := sha256.Sum256(s.Seed)
 	key, err := ssh.NewSignerFromKey(ed25519.NewKeyFromSeed(seed[:]))
 	if err != nil {
@@ -33,7 +34,8 @@ func serveSSH(s *session) {
 			s.record(Login, c.User()+" / "+ssh.FingerprintSHA256(key), "denied")
 			return nil, errDenied
 		},
-		// Accepting any password on the first try would reveal the honeypot.
+		// Accept a common password at once, and any password from the third try on. Accepting any password on the first
+		// try would reveal the honeypot.
 		PasswordCallback: func(c ssh.ConnMetadata, password []byte) (*ssh.Permissions, error) {
 			login := c.User() + " / " + maskPassword(string(password))
 			tries++
@@ -55,6 +57,7 @@ func serveSSH(s *session) {
 	tasks.Go(func() {
 		for r := range requests {
 			if r.Type == "tcpip-forward" {
+				// Bridge records an attempt to reach another machine through the honeypot.
 				s.record(Bridge, "listen on "+endpoint(r.Payload), "refused")
 			}
 			_ = r.Reply(false, nil)
@@ -78,6 +81,7 @@ func serveSSH(s *session) {
 	}
 }
 
+// endpoint returns the host:port at the start of the payload of a port-forwarding request.
 func endpoint(payload []byte) string {
 	var to struct {
 		Host string

@@ -54,6 +54,9 @@ func serveWeb(s *session) {
 	}
 }
 
+// route returns the classification of a request for the transcript, and the status and page of the response. Opening
+// the login page or its icon counts as Connect, and asking for any other path as Command. An empty page selects an
+// error page in the style of nginx.
 func route(r *http.Request, host string) (action Action, status int, page string) {
 	switch isLoginPage := r.URL.Path == "/" || r.URL.Path == "/login"; {
 	case r.Method == http.MethodConnect || r.URL.IsAbs():
