@@ -16,6 +16,8 @@ import (
 	"fengsui/node/module/command"
 )
 
+// honeypotSetCommand returns the command that adds or changes a honeypot. Here and below, the two numbers passed to
+// ForNode are the minimum and maximum number of arguments.
 func honeypotSetCommand() command.Command {
 	return command.ForNode("honeypot set",
 		"NAME [--service ssh|web|smb|redis|mysql] [--listen ADDRESS:PORT] [--on NODE] [--host NAME] [--ignore LIST] [--off]",
@@ -95,6 +97,8 @@ func honeypotNames(ctx context.Context, c *api.Client, _ []string) (names []stri
 	return names, err
 }
 
+// honeypotListCommand returns the command that lists the honeypots. In the output of this and the following commands,
+// "decoy" means a honeypot, "touch" a connection, "deed" the client's action, and "gist" its summary.
 func honeypotListCommand() command.Command {
 	return command.ForNode("honeypot list", "", 0, 0, "list the site's honeypots",
 		`A site has no honeypots until you add one.
@@ -172,6 +176,8 @@ func honeypotShowCommand() command.Command {
 		})
 }
 
+// honeypotReportCommand returns the command that lists the seven-day reports, shows one, or writes one to a file. In a
+// report, "inside" refers to source addresses that belong to the site itself.
 func honeypotReportCommand() command.Command {
 	return command.ForNode("honeypot report", "[current|FIRST-DAY] [--out FILE]", 0, 1,
 		"show or print the seven-day honeypot reports",
@@ -183,6 +189,7 @@ func honeypotReportCommand() command.Command {
 				// The argument is optional, so id may be empty.
 				id := cmp.Or(f.Args...)
 				if *out != "" {
+					// The extension of the output file selects the format.
 					file, err := PrintHoneypotReport(ctx, c, cmp.Or(id, honeypot.Current),
 						strings.TrimPrefix(filepath.Ext(*out), "."))
 					if err != nil {

@@ -34,7 +34,7 @@ var RemoveHoneypot = api.Endpoint[api.PathName, struct{}]{
 	Summary: "Take a decoy in",
 }
 
-// HoneypotConnections lists the newest connections that match f.
+// HoneypotConnections lists the newest connections to honeypots that match the filter.
 var HoneypotConnections = api.Endpoint[honeypot.Filter, []honeypot.Connection]{
 	Method:  "GET",
 	Path:    RouteHoneypotConnections,
@@ -52,7 +52,7 @@ var HoneypotConnection = api.Endpoint[api.PathName, honeypot.Connection]{
 	Summary: "A touch with its transcript",
 }
 
-// HoneypotReports lists the finished reports.
+// HoneypotReports lists the finished reports, each of which covers seven days.
 var HoneypotReports = api.Endpoint[api.NoInput, []honeypot.Report]{
 	Method:  "GET",
 	Path:    RouteHoneypotReports,
@@ -61,7 +61,7 @@ var HoneypotReports = api.Endpoint[api.NoInput, []honeypot.Report]{
 	Summary: "The reports of seven days",
 }
 
-// HoneypotReport returns one report.
+// HoneypotReport returns one report, selected by its first day or by the name "current".
 var HoneypotReport = api.Endpoint[api.PathName, *honeypot.Report]{
 	Method:  "GET",
 	Path:    RouteHoneypotReport,

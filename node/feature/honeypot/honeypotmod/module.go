@@ -32,6 +32,7 @@ func New(mesh *mesh.Mesh, dispatch *dispatchmod.Module, cases *casesmod.Module) 
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
+	// Enter is called at the start of every process, and takes over the process if it is the sandboxed child.
 	return module.Spec{Name: "honeypots", Routes: m.routes, Commands: commands, Enter: child.Enter, Open: m.open}
 }
 
@@ -58,10 +59,14 @@ func (m *Module) open(h *module.Host) error {
 			return alive
 		},
 	})
+	// In metric and log names, "decoy" means a honeypot and "touch" means a connection to one.
 	m.Counter("fengsui_decoy_touches_total", "Connections to decoys.", m.svc.ConnectionCount.Load)
 	m.Counter("fengsui_decoy_shed_total", "Touches that were not played, or whose transcript was not kept.",
 		m.svc.DroppedCount.Load)
+	// After a restore, Move reassigns the honeypots of the lost node to the restored node.
 	m.TakeOver = append(m.TakeOver, m.svc.Move)
+	// Services start in ascending Order and stop in reverse, and Why gives the reason for this Order. Budget is the
+	// time that Run has to return at shutdown.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "decoys",
 		Order:   410,
@@ -73,11 +78,14 @@ func (m *Module) open(h *module.Host) error {
 	return nil
 }
 
+// routes registers the API routes. cases.Port gives them access to the case engine on behalf of the calling user.
 func (m *Module) routes(r *api.Router) { honeypotRoutes(r, m.svc, m.cases.Port()) }
 
 func commands() []command.Command {
+	// 440 is the position of these commands in the help text.
 	return command.WithOrder(440, honeypotSetCommand(), honeypotListCommand(), honeypotRemoveCommand(),
 		honeypotConnectionsCommand(), honeypotShowCommand(), honeypotReportCommand())
 }
 
+// childMemoryBytes is the memory limit of the sandboxed child process.
 const childMemoryBytes = 512 << 20

@@ -58,6 +58,8 @@ func honeypotRoutes(router *api.Router, svc *honeypot.Service, engine casesmod.C
 	},
 		func(_ context.Context, caller cases.Caller, in *printInput) (string, []byte, error) {
 			r, err := svc.Report(in.ID)
+			// Only the staff of the site's security centre may print a report. Other callers are told that it does not
+			// exist.
 			if !caller.Staff || errors.Is(err, docstore.ErrUnknown) {
 				return "", nil, api.Problemf(api.CodeNotFound, "", "there is no report %q", in.ID)
 			} else if err != nil {
