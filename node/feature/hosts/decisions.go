@@ -28,7 +28,7 @@ func (svc *Service) SetBaseline(ctx context.Context, own OwnChecks) error {
 		return docstore.Invalidf("%v", err)
 	}
 	own.ID = ownChecksID
-	return svc.cfg.Docs.Commit(ctx, "baseline of hosts", "change", svc.baselines.Put(&own))
+	return svc.cfg.Docs.Commit(ctx, "baseline of hosts", "change", svc.ownChecks.Put(&own))
 }
 
 // policy is a snapshot of the desired state that users have set: the enrolled hosts, the announced updates and the
@@ -46,7 +46,7 @@ type policy struct {
 func (svc *Service) currentPolicy() (*policy, error) {
 	members, errMembers := svc.members.All()
 	updates, updatesRevision, errUpdates := svc.updates.Read()
-	own, errOwn := svc.baselines.All()
+	own, errOwn := svc.ownChecks.All()
 	if err := errors.Join(errMembers, errUpdates, errOwn); err != nil {
 		return nil, err
 	}

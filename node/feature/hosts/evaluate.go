@@ -20,24 +20,24 @@ import (
 const (
 	maxPorts           = 64
 	maxGapPrograms     = 4
-	productsMax        = 500   // products that one host may add to a survey
+	maxSurveyProducts  = 500   // products that one host may add to a survey
 	firstEphemeralPort = 32768 // ports from here on change with each start
 )
 
 // verdict is the result of evaluating a host's findings.
 type verdict struct {
-	OS             string   `json:"os,omitempty"`
-	ClaimedAddress string   `json:"claims,omitempty"` // the host's first address, as it reports it
-	Ports          []uint16 `json:"ports,omitempty"`
-	Gaps           []Gap    `json:"gaps,omitempty"`
-	Failed         []string `json:"failed,omitempty"`  // IDs of failed checks
-	NotRun         []string `json:"not_run,omitempty"` // checks that do not apply, or whose files cannot be read
+	OS             string          `json:"os,omitempty"`
+	ClaimedAddress string          `json:"claims,omitempty"` // the host's first address, as it reports it
+	Ports          []uint16        `json:"ports,omitempty"`
+	Gaps           []MissingUpdate `json:"gaps,omitempty"`
+	Failed         []string        `json:"failed,omitempty"`  // IDs of failed checks
+	NotRun         []string        `json:"not_run,omitempty"` // checks that do not apply, or whose files cannot be read
 	// Penalties holds the points that are deducted from the host's score.
 	Penalties Costs `json:"costs"`
 }
 
-// Gap is an update (a package patch or a signature library) that a host is missing.
-type Gap struct {
+// MissingUpdate is an update (a package patch or a signature library) that a host is missing.
+type MissingUpdate struct {
 	Update           string `json:"update"`
 	InstalledVersion string `json:"has,omitempty" doc:"the version on its disk"`
 	// Programs lists some running programs that still use the vulnerable code, and Ports the ports that they listen on.
@@ -56,33 +56,33 @@ func parseSeverity(word string) (s vuln.Severity) {
 // kinds of order that the host's owner permits.
 func (po *policy) evaluate(found *protocol.Findings, allowedActions []string) verdict {
 	inv := &found.Inventory
-	v := verdict{OS: inv.OS}
+	result := verdict{OS: inv.OS}
 	if len(inv.Addresses) > 0 {
-		v.ClaimedAddress = inv.Addresses[0]
+		result.ClaimedAddress = inv.Addresses[0]
 	}
 	for _, p := range inv.Programs {
 		for _, port := range p.Ports {
-			if port.Number < firstEphemeralPort && len(v.Ports) < maxPorts && !slices.Contains(v.Ports, port.Number) {
-				v.Ports = append(v.Ports, port.Number)
+			if port.Number < firstEphemeralPort && len(result.Ports) < maxPorts && !slices.Contains(result.Ports, port.Number) {
+				result.Ports = append(result.Ports, port.Number)
 			}
 		}
 	}
 	for _, c := range po.checks {
 		switch resultOf(found, c.ID).State {
 		case baseline.Failed:
-			v.Failed = append(v.Failed, c.ID)
-			v.Penalties.Baseline += severityWeight(c.Severity)
+			result.Failed = append(result.Failed, c.ID)
+			result.Penalties.Baseline += severityWeight(c.Severity)
 		case baseline.Absent, baseline.Unreadable:
-			v.NotRun = append(v.NotRun, c.ID)
+			result.NotRun = append(result.NotRun, c.ID)
 		}
 	}
 	for _, u := range po.updatesInOrder() {
 		if gap := u.gapIn(found, allowedActions); gap != nil {
-			v.Gaps = append(v.Gaps, *gap)
-			v.Penalties.Updates += severityWeight(u.Severity) * gap.exposure()
+			result.Gaps = append(result.Gaps, *gap)
+			result.Penalties.Updates += severityWeight(u.Severity) * gap.exposure()
 		}
 	}
-	return v
+	return result
 }
 
 // updatesInOrder returns the updates in the order of announcement, which is also the order of installation.
@@ -103,11 +103,11 @@ func resultOf(found *protocol.Findings, check string) baseline.Result {
 	return baseline.Result{Check: check, State: baseline.Absent}
 }
 
-// gapIn returns the host's Gap for this update, or nil if the host does not need it. It truncates strings from the
+// gapIn returns the host's MissingUpdate for this update, or nil if the host does not need it. It truncates strings from the
 // host, because statuses are written in one batch, and one that is too large for the store would block all the others.
-func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Gap {
+func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *MissingUpdate {
 	inv := &found.Inventory
-	gap := &Gap{Update: u.ID}
+	gap := &MissingUpdate{Update: u.ID}
 	// An update for "debian" also applies to "debian 12", and one for "debian 12" to "debian 12.4".
 	systemMatches := u.System == "" || inv.System == u.System ||
 		strings.HasPrefix(inv.System, u.System+" ") || strings.HasPrefix(inv.System, u.System+".")
@@ -215,7 +215,7 @@ func (po *policy) buildSurvey(name string, s *Status, found *protocol.Findings) 
 		}
 	}
 	for _, p := range found.Inventory.Packages {
-		if usedByListener[p.Name] && len(out.Products) < productsMax {
+		if usedByListener[p.Name] && len(out.Products) < maxSurveyProducts {
 			out.Products = append(out.Products, vuln.Product{Host: host, Name: p.Name, Version: p.Version})
 		}
 	}

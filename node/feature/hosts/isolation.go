@@ -39,7 +39,7 @@ func (svc *Service) Isolate(ctx context.Context, host string, i Isolation) error
 
 // isolate validates i and checks that the host accepts isolation orders. It then commits the change that set makes to
 // the member.
-func (svc *Service) isolate(ctx context.Context, host string, i Isolation, set func(*Member, *Isolation)) error {
+func (svc *Service) isolate(ctx context.Context, host string, i Isolation, apply func(*Member, *Isolation)) error {
 	i.Since = time.Now()
 	switch {
 	case !i.isActive() || i.Until.Sub(i.Since) > protocol.IsolationMax:
@@ -59,7 +59,7 @@ func (svc *Service) isolate(ctx context.Context, host string, i Isolation, set f
 			return docstore.Invalidf(
 				"the owner of %s does not allow that: its agent would have to run with --allow isolate", m.ID)
 		}
-		set(m, &i)
+		apply(m, &i)
 		return nil
 	})
 }
@@ -143,7 +143,7 @@ func stateOf(m *Member, s *Status) string {
 	switch shouldBeIsolated := m.Isolation.isActive(); {
 	case m.RevokeReason != "":
 		return Revoked
-	case s.Seen.IsZero():
+	case s.LastSeen.IsZero():
 		return Waiting
 	case s.isSilent():
 		return Silent

@@ -42,9 +42,9 @@ func rowOf(m *Member, s *Status) Row {
 		Name:              m.ID,
 		Group:             m.Group,
 		State:             stateOf(m, s),
-		Address:           cmp.Or(s.Address, s.ClaimedAddress, s.From),
+		Address:           cmp.Or(s.Address, s.ClaimedAddress, s.RemoteAddress),
 		OS:                s.OS,
-		Seen:              s.Seen,
+		Seen:              s.LastSeen,
 		Penalties:         s.costs(m),
 		Scored:            len(s.Trend) > 0 && m.RevokeReason == "",
 		MissingUpdates:    len(s.Gaps),
@@ -59,7 +59,7 @@ func rowOf(m *Member, s *Status) Row {
 	}
 	if r.State == Silent {
 		r.Penalties.Silence = silenceCost
-		r.Trend = extendTrend(r.Trend, s.Seen.Add(silentAfter), r.Penalties.score())
+		r.Trend = extendTrend(r.Trend, s.LastSeen.Add(silentAfter), r.Penalties.score())
 	}
 	if r.Scored {
 		r.Score = r.Penalties.score()
@@ -82,7 +82,7 @@ func (f *Filter) matches(r *Row, s *Status) bool {
 	if f.State != "" && f.State != r.State {
 		return false
 	}
-	if f.MissingUpdate != "" && s.gap(f.MissingUpdate) == nil {
+	if f.MissingUpdate != "" && s.missingUpdate(f.MissingUpdate) == nil {
 		return false
 	}
 	if f.FailedCheck != "" && !slices.Contains(s.Failed, f.FailedCheck) {
@@ -157,9 +157,9 @@ func (h *Host) SplitChanges() (open, accepted []integrity.Change) {
 	return open, accepted
 }
 
-// Missing is a Gap together with the description of its update.
+// Missing is a MissingUpdate together with the description of its update.
 type Missing struct {
-	Gap
+	MissingUpdate
 	Notice
 }
 
@@ -176,7 +176,7 @@ func (svc *Service) Host(host string) (*Host, error) {
 	if err != nil {
 		return nil, err
 	}
-	po, errPolicy := svc.currentPolicy()
+	hostPolicy, errPolicy := svc.currentPolicy()
 	found, _, errFindings := svc.findings.Get(svc.cfg.Site, m.ID)
 	changes, _, errChanges := svc.changes.Get(svc.cfg.Site, m.ID)
 	if err := errors.Join(errPolicy, errFindings, errChanges); err != nil {
@@ -186,7 +186,7 @@ func (svc *Service) Host(host string) (*Host, error) {
 	s := svc.statusOf(m)
 	h := &Host{
 		Row:          rowOf(m, s),
-		From:         s.From,
+		From:         s.RemoteAddress,
 		Enrolled:     m.Enrolled,
 		Key:          m.Key.String(),
 		KeyUntil:     m.KeySince.Add(keyExpiryAge),
@@ -202,14 +202,14 @@ func (svc *Service) Host(host string) (*Host, error) {
 		}
 	}
 	for _, gap := range s.Gaps {
-		if u := po.updates[gap.Update]; u != nil {
+		if u := hostPolicy.updates[gap.Update]; u != nil {
 			h.Missing = append(h.Missing, Missing{gap, u.Notice})
 		}
 	}
 	if found != nil {
 		h.Inventory = &found.Inventory
 		h.Libraries = found.Libraries
-		for _, c := range po.checks {
+		for _, c := range hostPolicy.checks {
 			r := resultOf(found, c.ID)
 			h.Checks = append(h.Checks, Checked{Check: c, State: r.State, Found: r.Found})
 		}
@@ -236,13 +236,13 @@ type Failure struct {
 
 // Updates lists the updates with their progress, newest first.
 func (svc *Service) Updates() ([]*Progress, error) {
-	po, err := svc.currentPolicy()
+	hostPolicy, err := svc.currentPolicy()
 	if err != nil {
 		return nil, err
 	}
 	list := []*Progress{}
-	progress := svc.progressByUpdate(po.members, po.updates)
-	for _, u := range slices.Backward(po.updatesInOrder()) {
+	progress := svc.progressByUpdate(hostPolicy.members, hostPolicy.updates)
+	for _, u := range slices.Backward(hostPolicy.updatesInOrder()) {
 		list = append(list, progress[u.ID])
 	}
 	return list, nil
@@ -289,12 +289,12 @@ type Baseline struct {
 
 // Baseline returns the checks, and how many hosts fail each.
 func (svc *Service) Baseline() (*Baseline, error) {
-	po, err := svc.currentPolicy()
+	hostPolicy, err := svc.currentPolicy()
 	if err != nil {
 		return nil, err
 	}
-	b := &Baseline{Own: *po.ownChecks, Checks: po.checks, Failing: map[string]int{}, Checked: map[string]int{}}
-	for _, m := range po.members {
+	b := &Baseline{Own: *hostPolicy.ownChecks, Checks: hostPolicy.checks, Failing: map[string]int{}, Checked: map[string]int{}}
+	for _, m := range hostPolicy.members {
 		if m.RevokeReason != "" {
 			continue
 		}
@@ -302,7 +302,7 @@ func (svc *Service) Baseline() (*Baseline, error) {
 		for _, id := range s.Failed {
 			b.Failing[id]++
 		}
-		for _, c := range po.checks {
+		for _, c := range hostPolicy.checks {
 			// A host has a score trend only once it has reported findings.
 			if len(s.Trend) > 0 && !slices.Contains(s.NotRun, c.ID) {
 				b.Checked[c.ID]++

@@ -50,8 +50,8 @@ type Invitation struct {
 func invitationID(secret string) string { return fmt.Sprintf("%.16x", gmcrypto.SM3([]byte(secret))) }
 
 // Invite creates an enrolment token for the given number of hosts.
-func (svc *Service) Invite(ctx context.Context, group string, hosts int, valid time.Duration) (*Invitation, error) {
-	if hosts < 1 || hosts > hostsMax || valid <= 0 || valid > 30*day {
+func (svc *Service) Invite(ctx context.Context, group string, hosts int, validFor time.Duration) (*Invitation, error) {
+	if hosts < 1 || hosts > hostsMax || validFor <= 0 || validFor > 30*day {
 		return nil, docstore.Invalidf("an invitation is for 1 to %d hosts and at most 30 days", hostsMax)
 	}
 	token := protocol.Token{
@@ -64,7 +64,7 @@ func (svc *Service) Invite(ctx context.Context, group string, hosts int, valid t
 		Head:     docstore.Head{ID: invitationID(token.Secret)},
 		Group:    group,
 		UsesLeft: hosts,
-		Until:    time.Now().Add(valid),
+		Until:    time.Now().Add(validFor),
 	}
 	err := docstore.Retry(func() error {
 		all, err := svc.invitations.All()
@@ -85,12 +85,12 @@ func (svc *Service) Invite(ctx context.Context, group string, hosts int, valid t
 	return in, err
 }
 
-func (in *Invitation) isUsedUp() bool { return in.UsesLeft <= 0 || time.Now().After(in.Until) }
+func (in *Invitation) isUsedUpOrExpired() bool { return in.UsesLeft <= 0 || time.Now().After(in.Until) }
 
 // Invitations lists the invitations that can still be used.
 func (svc *Service) Invitations() ([]*Invitation, error) {
 	all, err := svc.invitations.All()
-	list := slices.DeleteFunc(slices.AppendSeq([]*Invitation{}, maps.Values(all)), (*Invitation).isUsedUp)
+	list := slices.DeleteFunc(slices.AppendSeq([]*Invitation{}, maps.Values(all)), (*Invitation).isUsedUpOrExpired)
 	slices.SortFunc(list, func(a, b *Invitation) int { return a.Until.Compare(b.Until) })
 	return list, err
 }
@@ -129,9 +129,9 @@ func (svc *Service) enrol(ctx context.Context, hello protocol.Hello, key gmcrypt
 			return nil
 		}
 		in, err := svc.invitations.Get(invitationID(hello.Invitation))
-		usedUp := err == nil && in.isUsedUp()
+		unusable := err == nil && in.isUsedUpOrExpired()
 		switch {
-		case errors.Is(err, docstore.ErrUnknown) || usedUp:
+		case errors.Is(err, docstore.ErrUnknown) || unusable:
 			return refusal("the token is unknown, used up or too old: ask the site for another")
 		case err != nil:
 			return err

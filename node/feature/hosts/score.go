@@ -49,7 +49,7 @@ func severityWeight(word string) int {
 
 // exposure returns the multiplier for an update's weight: 1 if the old code is on disk, 2 if it is running, and 3 if it
 // is listening.
-func (g *Gap) exposure() int { return 1 + min(len(g.Programs), 1) + min(len(g.Ports), 1) }
+func (u *MissingUpdate) exposure() int { return 1 + min(len(u.Programs), 1) + min(len(u.Ports), 1) }
 
 // Point is a score and the time from which it applies.
 type Point struct {

@@ -73,7 +73,7 @@ func (svc *Service) serve(ctx context.Context, conn net.Conn, client Client) err
 		return err
 	}
 	if hello.Invitation != "" {
-		if in, err := svc.invitations.Get(invitationID(hello.Invitation)); err == nil && !in.isUsedUp() {
+		if invitation, err := svc.invitations.Get(invitationID(hello.Invitation)); err == nil && !invitation.isUsedUpOrExpired() {
 			client.MarkAuthenticated()
 		}
 		if err := svc.enrol(ctx, hello, client.Key); err != nil {
@@ -81,11 +81,11 @@ func (svc *Service) serve(ctx context.Context, conn net.Conn, client Client) err
 		}
 		return protocol.Write(conn, protocol.Welcome{})
 	}
-	m, err := svc.authenticate(ctx, hello.Host, client.Key)
+	member, err := svc.authenticate(ctx, hello.Host, client.Key)
 	if err != nil {
 		return err
 	}
-	limiter, ok := svc.admit(m.ID)
+	limiter, ok := svc.admit(member.ID)
 	if !ok {
 		return refusal("this host comes too often")
 	}
@@ -95,9 +95,9 @@ func (svc *Service) serve(ctx context.Context, conn net.Conn, client Client) err
 			client.MarkAuthenticated()
 			// Fetch is the ID of an order whose file the host wants to download.
 			if hello.Fetch != "" {
-				return withSlot(svc.downloads, func() error { return svc.sendFile(ctx, conn, m, hello) })
+				return withSlot(svc.downloadSlots, func() error { return svc.sendFile(ctx, conn, member, hello) })
 			}
-			return svc.exchange(ctx, conn, m, client.From)
+			return svc.exchange(ctx, conn, member, client.From)
 		})
 	})
 }
@@ -138,10 +138,10 @@ func CheckInInterval(hosts int) time.Duration {
 
 // exchange runs a regular check-in: it sends a welcome, reads the host's report, and answers with the next order. If
 // there is no order, the host may then upload events.
-func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from netip.Addr) error {
-	renewalDue := svc.cfg.Docs.Clock.Age(m.KeySince) > keyRenewalAge
+func (svc *Service) exchange(ctx context.Context, conn net.Conn, member *Member, from netip.Addr) error {
+	renewalDue := svc.cfg.Docs.Clock.Age(member.KeySince) > keyRenewalAge
 	if err := protocol.Write(conn, protocol.Welcome{
-		Findings: svc.statusOf(m).FindingsDigest,
+		Findings: svc.statusOf(member).FindingsDigest,
 		Renew:    renewalDue,
 		Events:   svc.acceptsEvents(),
 	}); err != nil {
@@ -152,37 +152,37 @@ func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from
 		return err
 	}
 	report.Sanitize()
-	po, err := svc.currentPolicy()
+	sitePolicy, err := svc.currentPolicy()
 	if err != nil {
 		return err
 	}
-	m = po.members[m.ID]
-	if m == nil || m.RevokeReason != "" {
+	member = sitePolicy.members[member.ID]
+	if member == nil || member.RevokeReason != "" {
 		return errors.New("the host was revoked during its session")
 	}
 	answer := protocol.Answer{
 		// The report is accepted only if the host's key has not expired.
-		Accepted: svc.cfg.Docs.Clock.Age(m.KeySince) <= keyExpiryAge,
-		Next:     CheckInInterval(len(po.members)),
+		Accepted: svc.cfg.Docs.Clock.Age(member.KeySince) <= keyExpiryAge,
+		Next:     CheckInInterval(len(sitePolicy.members)),
 		Root:     svc.cfg.Authority.Root().Fingerprint(),
 		Nodes:    svc.cfg.Nodes(),
 	}
-	if renewalDue && report.NextKey != (gmcrypto.Fingerprint{}) && report.NextKey != m.Key {
-		answer.Renewed = svc.setNextKey(ctx, *m, report.NextKey)
+	if renewalDue && report.NextKey != (gmcrypto.Fingerprint{}) && report.NextKey != member.Key {
+		answer.Renewed = svc.setNextKey(ctx, *member, report.NextKey)
 	}
 	if !answer.Accepted {
 		return protocol.Write(conn, answer)
 	}
-	s, err := svc.processReport(ctx, po, m, &report, from)
+	status, err := svc.processReport(ctx, sitePolicy, member, &report, from)
 	if err != nil {
 		return err
 	}
 	// Send the site's own checks if the host has a different version of them.
-	if report.Baseline != protocol.Digest(po.ownChecks.Text) {
-		answer.Baseline = &po.ownChecks.Text
+	if report.Baseline != protocol.Digest(sitePolicy.ownChecks.Text) {
+		answer.Baseline = &sitePolicy.ownChecks.Text
 	}
-	if o := po.orderFor(m, s); o != nil {
-		o.Host = m.ID
+	if o := sitePolicy.orderFor(member, status); o != nil {
+		o.Host = member.ID
 		o.Nonce = report.Nonce
 		answer.Order, err = o.Sign(svc.cfg.Authority.SiteKey(), svc.cfg.Authority.SiteChain())
 		if err != nil {
@@ -196,21 +196,21 @@ func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from
 	if !svc.acceptsEvents() || answer.Order != nil {
 		return nil
 	}
-	return svc.receiveEvents(ctx, conn, m.ID)
+	return svc.receiveEvents(ctx, conn, member.ID)
 }
 
 // setNextKey stores a host's next key, and reports whether it is stored. A failure is retried at the next check-in. A
 // pending key is replaced at most once an hour, so that a host cannot flood the ledger.
-func (svc *Service) setNextKey(ctx context.Context, m Member, next gmcrypto.Fingerprint) bool {
-	if m.NextKey == next {
+func (svc *Service) setNextKey(ctx context.Context, member Member, next gmcrypto.Fingerprint) bool {
+	if member.NextKey == next {
 		return true
 	}
-	hasPendingKey := m.NextKey != (gmcrypto.Fingerprint{})
-	if hasPendingKey && time.Since(m.Changed) < time.Hour {
+	hasPendingKey := member.NextKey != (gmcrypto.Fingerprint{})
+	if hasPendingKey && time.Since(member.Changed) < time.Hour {
 		return false
 	}
-	m.NextKey = next
-	return svc.cfg.Docs.Commit(ctx, "host "+m.ID, "name its next key", svc.members.Put(&m)) == nil
+	member.NextKey = next
+	return svc.cfg.Docs.Commit(ctx, "host "+member.ID, "name its next key", svc.members.Put(&member)) == nil
 }
 
 // receiveEvents reads frames of events until the host closes the stream, and acknowledges each with one byte.
@@ -233,12 +233,12 @@ func (svc *Service) receiveEvents(ctx context.Context, conn net.Conn, host strin
 }
 
 // sendFile sends a host the file of its current order. No other blob can be fetched.
-func (svc *Service) sendFile(ctx context.Context, conn net.Conn, m *Member, hello protocol.Hello) error {
-	po, err := svc.currentPolicy()
+func (svc *Service) sendFile(ctx context.Context, conn net.Conn, member *Member, hello protocol.Hello) error {
+	sitePolicy, err := svc.currentPolicy()
 	if err != nil {
 		return err
 	}
-	o := po.orderFor(m, svc.statusOf(m))
+	o := sitePolicy.orderFor(member, svc.statusOf(member))
 	if o == nil || o.ID != hello.Fetch || o.File.Size == 0 || hello.Offset < 0 {
 		return refusal("this host has no such order")
 	}

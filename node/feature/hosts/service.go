@@ -69,14 +69,14 @@ type Service struct {
 	members     *docstore.Collection[*Member]
 	invitations *docstore.Collection[*Invitation]
 	updates     *docstore.Collection[*Update]
-	baselines   *docstore.Collection[*OwnChecks]
+	ownChecks   *docstore.Collection[*OwnChecks]
 	statuses    *lwwstore.Collection[*Status]
 	findings    *lwwstore.Collection[*protocol.Findings]
 	changes     *lwwstore.Collection[[]integrity.Change]
 	stats       *lwwstore.Collection[SiteStats]
 
 	slots             slotPool
-	downloads         chan struct{}
+	downloadSlots     chan struct{}
 	wakeup            chan struct{}
 	enrolMu           sync.Mutex // avoids repeated write conflicts between hosts that share a token
 	checkIns, refused atomic.Uint64
@@ -96,7 +96,7 @@ func Open(cfg Config) (*Service, error) {
 		members:     docstore.Open[*Member](cfg.Docs, "hosts", hostsMax),
 		invitations: docstore.Open[*Invitation](cfg.Docs, "host-invitations", 1000),
 		updates:     docstore.Open[*Update](cfg.Docs, "host-updates", 200),
-		baselines:   docstore.Open[*OwnChecks](cfg.Docs, "host-baselines", 1),
+		ownChecks:   docstore.Open[*OwnChecks](cfg.Docs, "host-baselines", 1),
 		statuses: lwwstore.NewCollection[*Status](cfg.Observations, lwwstore.Options{
 			Name:             "hosts",
 			MaxKeysPerOrigin: hostsMax,
@@ -115,12 +115,12 @@ func Open(cfg Config) (*Service, error) {
 			MaxKeysPerOrigin: 1,
 			TTL:              trendDays * day,
 		}),
-		slots:       slotPool{semaphore: make(chan struct{}, maxCheckIns)},
-		downloads:   make(chan struct{}, downloadsMax),
-		wakeup:      make(chan struct{}, 1),
-		statusCache: map[string]*Status{},
-		unsaved:     map[string]*Status{},
-		limiters:    map[string]*hostLimiter{},
+		slots:         slotPool{semaphore: make(chan struct{}, maxCheckIns)},
+		downloadSlots: make(chan struct{}, downloadsMax),
+		wakeup:        make(chan struct{}, 1),
+		statusCache:   map[string]*Status{},
+		unsaved:       map[string]*Status{},
+		limiters:      map[string]*hostLimiter{},
 	}
 	return svc, svc.statuses.Watch(func(item lwwstore.Item[*Status]) {
 		svc.mu.Lock()
@@ -130,7 +130,7 @@ func Open(cfg Config) (*Service, error) {
 		case item.Origin != cfg.Site:
 		case item.Deleted:
 			delete(svc.statusCache, item.Key)
-		case known == nil || item.Value.Seen.After(known.Seen):
+		case known == nil || item.Value.LastSeen.After(known.LastSeen):
 			svc.statusCache[item.Key] = item.Value
 			svc.wake()
 		}
@@ -170,15 +170,15 @@ func (svc *Service) Run(ctx context.Context) error {
 	monitor := leaderMonitor{Service: svc, started: time.Now()}
 	for {
 		changed := svc.members.Watch()
-		var later <-chan time.Time
+		var periodic <-chan time.Time
 		if all, _ := svc.members.All(); len(all) > 0 { // an unreadable ledger signals a change when it recovers
-			later = time.After(time.Minute)
+			periodic = time.After(time.Minute)
 		}
 		select {
 		case <-ctx.Done():
 		case <-changed:
 		case <-svc.wakeup:
-		case <-later:
+		case <-periodic:
 		}
 		select {
 		case <-ctx.Done():

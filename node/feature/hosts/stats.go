@@ -18,12 +18,12 @@ type Tally struct {
 	Hosts    int `json:"hosts"`
 	Silent   int `json:"silent"`
 	Isolated int `json:"isolated"`
-	// InUse counts the hosts that run a program with a known vulnerability.
-	InUse int `json:"in_use" doc:"with a weakness in a running program"`
-	Good  int `json:"sound" doc:"with a score of 85 or more"`
-	Fair  int `json:"fair"`
-	Poor  int `json:"poor" doc:"below 60"`
-	Score int `json:"score" doc:"half the mean of all, half the mean of the worst tenth"`
+	// RunningVulnerable counts the hosts that run a program with a known vulnerability.
+	RunningVulnerable int `json:"in_use" doc:"with a weakness in a running program"`
+	Good              int `json:"sound" doc:"with a score of 85 or more"`
+	Fair              int `json:"fair"`
+	Poor              int `json:"poor" doc:"below 60"`
+	Score             int `json:"score" doc:"half the mean of all, half the mean of the worst tenth"`
 }
 
 // SiteStats holds the statistics of one site's hosts. It names no host, and is replicated to the sites above.
@@ -84,7 +84,7 @@ func (svc *Service) currentStats() (current, stored SiteStats, err error) {
 		}
 		current.Hosts++
 		if r.InUse > 0 {
-			current.InUse++
+			current.RunningVulnerable++
 		}
 		if r.Scored {
 			scores = append(scores, r.Score)
@@ -167,7 +167,7 @@ func (l *leaderMonitor) alertSilentHosts() error {
 	l.alerted = silent
 	for i, m := range newlySilent[:min(len(newlySilent), maxSilenceAlerts)] {
 		s := l.statusOf(m)
-		minutes := int(time.Since(s.Seen).Minutes())
+		minutes := int(time.Since(s.LastSeen).Minutes())
 		text := fmt.Sprintf("its agent has not reported for %d minutes", minutes)
 		chinese := fmt.Sprintf("代理已有 %d 分钟没有上报", minutes)
 		if i == maxSilenceAlerts-1 && len(newlySilent) > maxSilenceAlerts {

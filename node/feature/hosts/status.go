@@ -26,10 +26,10 @@ const (
 
 // Status is the summary of a host's state. Its times are by the site's clock.
 type Status struct {
-	Enrolled time.Time `json:"enrolled"`
-	Seen     time.Time `json:"seen"`
-	SavedAt  time.Time `json:"written"`
-	From     string    `json:"from"`
+	Enrolled      time.Time `json:"enrolled"`
+	LastSeen      time.Time `json:"seen"`
+	SavedAt       time.Time `json:"written"`
+	RemoteAddress string    `json:"from"`
 	// equals From if the host reports that address as its own
 	Address         string             `json:"address,omitempty"`
 	Condition       protocol.Condition `json:"condition"`
@@ -46,10 +46,10 @@ type Status struct {
 	verdict
 }
 
-func (s *Status) isSilent() bool { return time.Since(s.Seen) > silentAfter }
+func (s *Status) isSilent() bool { return time.Since(s.LastSeen) > silentAfter }
 
 func (s *Status) ignoresIsolation() bool {
-	return !s.UnansweredSince.IsZero() && s.Seen.Sub(s.UnansweredSince) > isolationAnswerTimeout
+	return !s.UnansweredSince.IsZero() && s.LastSeen.Sub(s.UnansweredSince) > isolationAnswerTimeout
 }
 
 func (s *Status) outcome(order string) *protocol.Outcome {
@@ -59,8 +59,8 @@ func (s *Status) outcome(order string) *protocol.Outcome {
 	return nil
 }
 
-func (s *Status) gap(update string) *Gap {
-	if i := slices.IndexFunc(s.Gaps, func(g Gap) bool { return g.Update == update }); i >= 0 {
+func (s *Status) missingUpdate(update string) *MissingUpdate {
+	if i := slices.IndexFunc(s.Gaps, func(g MissingUpdate) bool { return g.Update == update }); i >= 0 {
 		return &s.Gaps[i]
 	}
 	return nil
@@ -72,7 +72,7 @@ func (svc *Service) processReport(
 ) (*Status, error) {
 	old, now := svc.statusOf(m), time.Now()
 	s := new(*old)
-	s.From, s.Condition = from.String(), r.Condition
+	s.RemoteAddress, s.Condition = from.String(), r.Condition
 	// Record a new outcome, and drop the outcomes of orders that no longer apply.
 	if o := r.Outcome; o != nil && s.outcome(o.Order) == nil {
 		s.Outcomes = slices.Concat(s.Outcomes, []protocol.Outcome{{Order: o.Order, Error: o.Error, At: now}})
@@ -81,7 +81,7 @@ func (svc *Service) processReport(
 		})
 	}
 	// Evaluate again if the findings, the site's policy, the host's address or its permitted orders have changed.
-	if r.Findings != nil || s.EvaluatedRevision != po.revision || s.From != old.From ||
+	if r.Findings != nil || s.EvaluatedRevision != po.revision || s.RemoteAddress != old.RemoteAddress ||
 		!slices.Equal(s.Condition.Allows, old.Condition.Allows) {
 		if err := svc.processFindings(ctx, po, m, s, r, from); err != nil {
 			return nil, err
@@ -103,7 +103,7 @@ func (svc *Service) processReport(
 	// A trial host gets an update before the others. Its every check-in is stored, because the leader, which may be
 	// another node, waits for it.
 	needsSave := !reflect.DeepEqual(s, old) || now.Sub(s.SavedAt) >= idleWriteInterval || po.isTrialHost(m.ID)
-	s.Seen = now
+	s.LastSeen = now
 	svc.raiseAlerts(po, m, old, s)
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
@@ -129,7 +129,7 @@ func (svc *Service) raiseAlerts(po *policy, m *Member, old, s *Status) {
 			"should be isolated, and keeps reporting without an answer to that order", "应被隔离，但持续上报却不回应隔离指令")
 	}
 	for _, gap := range s.Gaps {
-		u, before := po.updates[gap.Update], old.gap(gap.Update)
+		u, before := po.updates[gap.Update], old.missingUpdate(gap.Update)
 		wasListening := before != nil && len(before.Ports) > 0
 		startedListening := len(gap.Ports) > 0 && !wasListening
 		if u != nil && startedListening && parseSeverity(u.Severity) >= vuln.High {
@@ -156,8 +156,8 @@ func (svc *Service) processFindings(
 		return err
 	}
 	s.Address = ""
-	if slices.Contains(found.Inventory.Addresses, s.From) {
-		s.Address = s.From
+	if slices.Contains(found.Inventory.Addresses, s.RemoteAddress) {
+		s.Address = s.RemoteAddress
 	}
 	s.verdict = po.evaluate(found, s.Condition.Allows)
 	s.EvaluatedRevision = po.revision

@@ -93,7 +93,7 @@ const (
 // stateOn returns the update's state on a host. It trusts the inventory over the reported outcome: a host that reports
 // success but still has the old version has failed.
 func (u *Update) stateOn(s *Status) updateState {
-	gap := s.gap(u.ID)
+	gap := s.missingUpdate(u.ID)
 	outcome := s.outcome(u.orderID())
 	lacks := gap != nil && !gap.NeedsRestart
 	switch {
@@ -295,7 +295,7 @@ func (svc *Service) checkTrial(u *Update, members map[string]*Member) (passed bo
 			return false, &Failure{host, u.failure(s)}
 		case s.isSilent():
 			return false, &Failure{host, "it has fallen silent"}
-		case state != done || s.Seen.Sub(s.outcome(u.orderID()).At) < u.Soak:
+		case state != done || s.LastSeen.Sub(s.outcome(u.orderID()).At) < u.Soak:
 			passed = false
 		default:
 			if i := slices.IndexFunc(ports, func(p uint16) bool { return !slices.Contains(s.Ports, p) }); i >= 0 {

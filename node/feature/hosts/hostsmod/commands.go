@@ -181,7 +181,7 @@ func scoreHosts(f *command.Flags) hostAction {
 				scoreCell(s.Score, s.Good+s.Fair+s.Poor > 0),
 				s.Hosts,
 				s.Poor,
-				s.InUse,
+				s.RunningVulnerable,
 				s.Silent,
 				s.Isolated,
 				command.FormatTime(s.At),
