@@ -21,13 +21,14 @@ type OwnChecks struct {
 	Text string `json:"text" maxLength:"65536" doc:"YAML with skip and checks"`
 }
 
-// SetBaseline replaces the site's own checks, provided that their stored version is the one in own. Hosts receive them
-// at their next check-in.
+// SetBaseline replaces the site's own checks. It fails unless own.Version is the version that is currently stored.
+// Hosts receive the new checks at their next check-in.
 func (svc *Service) SetBaseline(ctx context.Context, own OwnChecks) error {
 	if _, err := baseline.Compile(own.Text); err != nil {
 		return docstore.Invalidf("%v", err)
 	}
 	own.ID = ownChecksID
+	// The two strings are the object and the action for the audit trail.
 	return svc.cfg.Docs.Commit(ctx, "baseline of hosts", "change", svc.ownChecks.Put(&own))
 }
 
@@ -67,7 +68,8 @@ func (svc *Service) currentPolicy() (*policy, error) {
 	return po, nil
 }
 
-// orderFor returns the next order for a host, or nil if there is none.
+// orderFor returns the next order for a host, or nil if there is none. An order tells the host to isolate itself, to
+// end its isolation, or to install an update. m is the enrolled host, and s is the status that it last reported.
 func (po *policy) orderFor(m *Member, s *Status) *protocol.Order {
 	switch isolation := m.Isolation; stateOf(m, s) {
 	case Isolating:
@@ -100,8 +102,8 @@ func (po *policy) orderFor(m *Member, s *Status) *protocol.Order {
 	return nil
 }
 
-// isCurrentOrder reports whether the site currently gives this order to the host, or would if its update were not
-// halted.
+// isCurrentOrder reports whether order is the ID of the host's isolation, or of an update that has been released to any
+// hosts, even if that update is now halted. An update in the state Announced has not been released yet.
 func (po *policy) isCurrentOrder(m *Member, order string) bool {
 	for _, u := range po.updates {
 		if u.State != Announced && u.orderID() == order {

@@ -20,8 +20,8 @@ import (
 const (
 	maxPorts           = 64
 	maxGapPrograms     = 4
-	maxSurveyProducts  = 500   // products that one host may add to a survey
-	firstEphemeralPort = 32768 // ports from here on change with each start
+	maxSurveyProducts  = 500   // maximum number of products that buildSurvey reports for one host
+	firstEphemeralPort = 32768 // ports from this one up are not listed, because they change each time a program starts
 )
 
 // verdict is the result of evaluating a host's findings.
@@ -52,8 +52,9 @@ func parseSeverity(word string) (s vuln.Severity) {
 	return s
 }
 
-// evaluate compares a host's findings with the baseline checks and the announced updates. allowedActions lists the
-// kinds of order that the host's owner permits.
+// evaluate compares a host's findings with the baseline checks and the updates that the site has announced.
+// allowedActions lists the remote actions that the host's owner permits, such as protocol.DoPatch (install a patch) and
+// protocol.DoLibrary (install a signature library).
 func (po *policy) evaluate(found *protocol.Findings, allowedActions []string) verdict {
 	inv := &found.Inventory
 	result := verdict{OS: inv.OS}
@@ -79,6 +80,7 @@ func (po *policy) evaluate(found *protocol.Findings, allowedActions []string) ve
 	for _, u := range po.updatesInOrder() {
 		if gap := u.gapIn(found, allowedActions); gap != nil {
 			result.Gaps = append(result.Gaps, *gap)
+			// The exposure is 1 if the old code is only on disk, 2 if it is running, and 3 if it listens on a port.
 			result.Penalties.Updates += severityWeight(u.Severity) * gap.exposure()
 		}
 	}
@@ -103,8 +105,10 @@ func resultOf(found *protocol.Findings, check string) baseline.Result {
 	return baseline.Result{Check: check, State: baseline.Absent}
 }
 
-// gapIn returns the host's MissingUpdate for this update, or nil if the host does not need it. It truncates strings from the
-// host, because statuses are written in one batch, and one that is too large for the store would block all the others.
+// gapIn returns the host's MissingUpdate for this update, or nil if the host does not need the update.
+//
+// It truncates the strings that the host reported. The statuses of all hosts are written in one batch, so a status that
+// is too large for the store would block all the others.
 func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *MissingUpdate {
 	inv := &found.Inventory
 	gap := &MissingUpdate{Update: u.ID}
@@ -128,7 +132,7 @@ func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Missi
 		}
 		return nil
 	}
-	for _, p := range inv.Packages { // the newest comes last
+	for _, p := range inv.Packages { // if several versions are installed, the newest comes last and wins
 		archMatches := u.Arch == "" || u.Arch == p.Arch
 		formatMatches := u.Format == "" || u.Format == inv.Format
 		if p.Name == u.Name && archMatches && formatMatches {
@@ -163,9 +167,11 @@ func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Missi
 	return gap
 }
 
-// buildSurvey converts a host's findings for the site's list of vulnerabilities. It includes an address only if it is
-// verified, and its scope is this host alone, so no host can add to another's vulnerabilities or mark them fixed. Of
-// the packages, it includes those that listening programs use.
+// buildSurvey converts a host's findings to a survey, which is one source's report to the site's list of
+// vulnerabilities. The survey's products are the packages that listening programs use.
+//
+// The survey covers only this host, and includes its address only if the address is verified. A host therefore cannot
+// add to another host's vulnerabilities or mark them as fixed.
 func (po *policy) buildSurvey(name string, s *Status, found *protocol.Findings) vuln.Survey {
 	host := vuln.Host{Address: s.Address, Name: name, OS: s.OS}
 	out := vuln.Survey{Source: "agent", Scope: name, Covered: []vuln.Host{host}}

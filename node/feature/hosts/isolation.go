@@ -24,10 +24,11 @@ type Isolation struct {
 func (i *Isolation) isActive() bool  { return i != nil && time.Now().Before(i.Until) }
 func (i *Isolation) orderID() string { return "isolation/" + i.Since.UTC().Format(time.RFC3339Nano) }
 
-// Isolate orders a host to be isolated at its next check-in. It replaces any earlier isolation.
+// Isolate orders a host to be isolated at its next check-in, on behalf of a user. It replaces any earlier isolation.
 func (svc *Service) Isolate(ctx context.Context, host string, i Isolation) error {
 	return svc.isolate(ctx, host, i, func(m *Member, i *Isolation) {
-		// If a response action also holds the host isolated, the two now share the isolation.
+		// m.Hold records whether a response action, such as blocking from an alert, has asked for the isolation. If one
+		// has, the user and the action now share the isolation.
 		if m.Hold != holdNone && m.Isolation.isActive() {
 			m.Hold = holdShared
 		} else {
@@ -37,8 +38,8 @@ func (svc *Service) Isolate(ctx context.Context, host string, i Isolation) error
 	})
 }
 
-// isolate validates i and checks that the host accepts isolation orders. It then commits the change that set makes to
-// the member.
+// isolate validates i and checks that the host accepts isolation orders. It then calls apply to change the host's
+// record (Member), and commits the change.
 func (svc *Service) isolate(ctx context.Context, host string, i Isolation, apply func(*Member, *Isolation)) error {
 	i.Since = time.Now()
 	switch {
@@ -55,6 +56,7 @@ func (svc *Service) isolate(ctx context.Context, host string, i Isolation, apply
 		if m.RevokeReason != "" {
 			return docstore.Invalidf("%s is revoked and takes no orders", m.ID)
 		}
+		// Condition is the state that the host's agent last reported. Allows lists the orders that the agent accepts.
 		if !slices.Contains(svc.statusOf(m).Condition.Allows, protocol.DoIsolate) {
 			return docstore.Invalidf(
 				"the owner of %s does not allow that: its agent would have to run with --allow isolate", m.ID)
@@ -80,9 +82,9 @@ func (m *Member) release() {
 	}
 }
 
-// responseHold records whether a response action has requested a host's isolation, either exclusively or in addition to
-// a user's call of Isolate. Response actions need a lesser right than Isolate, so they neither replace nor end an
-// isolation that Isolate ordered.
+// responseHold records whether a response action has requested a host's isolation, either alone or in addition to a
+// user's call of Isolate. A response action requires a weaker permission than Isolate does. It therefore must neither
+// replace nor end an isolation that Isolate ordered.
 type responseHold string
 
 const (
@@ -106,6 +108,7 @@ func (svc *Service) Hold(ctx context.Context, host string, i Isolation) error {
 
 // ReleaseHold undoes Hold. An isolation ordered with Isolate stays in place.
 func (svc *Service) ReleaseHold(ctx context.Context, host string) error {
+	// The string describes the change. "Linkage" is the product's term for response actions.
 	return svc.updateMember(ctx, host, "let go by linkage", func(m *Member) error {
 		if m.Hold == holdExclusive {
 			m.release()
@@ -115,8 +118,8 @@ func (svc *Service) ReleaseHold(ctx context.Context, host string) error {
 	})
 }
 
-// IsHeld reports whether the host was isolated at its last check-in, unless that isolation was ordered with Isolate
-// only.
+// IsHeld reports whether the host was isolated at its last check-in. It returns false if the active isolation was
+// ordered only by Isolate, and not by a response action.
 func (svc *Service) IsHeld(host string) (bool, error) {
 	m, err := svc.findMember(host)
 	if err != nil {

@@ -14,7 +14,8 @@ import (
 	"fengsui/node/infra/paging"
 )
 
-// Row is the summary of a host in a list.
+// Row is the summary of a host in a list. The state "loose" means that the host should be isolated, but the isolation
+// failed or was ended on the host.
 type Row struct {
 	Name  string `json:"name"`
 	Group string `json:"group,omitempty"`
@@ -37,6 +38,8 @@ type Row struct {
 	Trend             []Point `json:"trend,omitempty"`
 }
 
+// rowOf summarizes a host from its enrolment record m and its reported status s. s.Gaps lists the updates that the host
+// is missing.
 func rowOf(m *Member, s *Status) Row {
 	r := Row{
 		Name:              m.ID,
@@ -57,6 +60,7 @@ func rowOf(m *Member, s *Status) Row {
 			r.InUse++
 		}
 	}
+	// A host that has stopped reporting loses points from the time at which it counts as silent.
 	if r.State == Silent {
 		r.Penalties.Silence = silenceCost
 		r.Trend = extendTrend(r.Trend, s.LastSeen.Add(silentAfter), r.Penalties.score())
@@ -139,8 +143,8 @@ type Host struct {
 	Missing        []Missing                `json:"missing,omitempty"`
 	Checks         []Checked                `json:"checks,omitempty"`
 	Changes        []integrity.Change       `json:"changes,omitempty" doc:"the newest first"`
-	// TotalChanges is the total number of unexplained file changes. A client passes it back to accept the changes that
-	// it has seen.
+	// TotalChanges counts all file changes on the host that no package explains, including those already accepted. To
+	// accept changes, a client sends this number back, so that changes that it has not seen yet stay open.
 	TotalChanges int `json:"counted" doc:"changes ever: who accepts them sends this back"`
 }
 
@@ -157,7 +161,7 @@ func (h *Host) SplitChanges() (open, accepted []integrity.Change) {
 	return open, accepted
 }
 
-// Missing is a MissingUpdate together with the description of its update.
+// Missing is an update that a host lacks. Gap says how the host is affected, and Notice describes the update.
 type Missing struct {
 	MissingUpdate
 	Notice
@@ -220,7 +224,8 @@ func (svc *Service) Host(host string) (*Host, error) {
 // Progress is an update together with its roll-out counts.
 type Progress struct {
 	Update
-	// Pending counts the hosts that need the update and allow it, and Declined those that need it but do not allow it.
+	// Pending counts the hosts that need the update and let the agent install it. Declined counts the hosts that need
+	// it, but whose owners install updates themselves.
 	Pending  int       `json:"pending" doc:"hosts that lack it and would take it"`
 	Declined int       `json:"declines" doc:"that lack it, and whose owners install by themselves"`
 	Done     int       `json:"done"`

@@ -16,7 +16,7 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// These ages mark the stages in the lifetime of a host's key.
+// These ages mark the stages in the lifetime of a host's key. A key is due for renewal at keyRenewalAge.
 const (
 	keyRenewalAge = 60 * day
 	keyExpiryAge  = 90 * day  // an older key is valid only for renewal
@@ -33,9 +33,10 @@ type Member struct {
 	NextKey      gmcrypto.Fingerprint `json:"next_key,omitzero"` // replaces Key when it is first used
 	RevokeReason string               `json:"revoked,omitempty"` // the reason for revocation; "": not revoked
 	Isolation    *Isolation           `json:"isolation,omitempty"`
-	// Hold records whether a response action has requested the isolation.
+	// Hold records whether the isolation (cutting the host off from the network) was requested by a response action,
+	// either alone or in addition to a user's request.
 	Hold     responseHold `json:"hold,omitempty"`
-	Reviewed int          `json:"reviewed,omitempty"` // how many of Status.Changes have been accepted
+	Reviewed int          `json:"reviewed,omitempty"` // number of the host's reported file changes that a user has accepted
 }
 
 // Invitation allows hosts to enrol. Its ID is the digest of its secret, which is not stored.
@@ -74,6 +75,7 @@ func (svc *Service) Invite(ctx context.Context, group string, hosts int, validFo
 		// Remove used-up and expired invitations in the same commit.
 		var changes []docstore.Change
 		for _, old := range all {
+			// A positive age means that Until is in the past.
 			if old.UsesLeft <= 0 || svc.cfg.Docs.Clock.Age(old.Until) > 0 {
 				changes = append(changes, svc.invitations.Remove(old))
 			}
@@ -171,7 +173,9 @@ func (svc *Service) authenticate(ctx context.Context, host string, key gmcrypto.
 	return &renewed, svc.cfg.Docs.Commit(ctx, "host "+host, "renew its key", svc.members.Put(&renewed))
 }
 
-// findMember finds a host by name, or by address if exactly one host both has that address and connects from it.
+// findMember finds a host by name or by IP address. An address must identify exactly one host that is not revoked and
+// has reported recently. Status.Address is set only if the host connects from that address and also lists it as its
+// own.
 func (svc *Service) findMember(host string) (*Member, error) {
 	addr, parseErr := netip.ParseAddr(host)
 	if parseErr != nil {

@@ -31,7 +31,9 @@ type Costs struct {
 
 func (c Costs) score() int { return max(0, 100-c.Updates-c.Baseline-c.Files-c.Silence) }
 
-// costs caps each cause, so that many small problems of one kind do not hide the others.
+// costs returns the deductions for the enrolled host m: for missing updates, failed baseline checks and unreviewed file
+// changes. Each cause is capped, so that many small problems of one kind do not hide the others. Silence is not set
+// here.
 func (s *Status) costs(m *Member) Costs {
 	return Costs{
 		Updates:  min(s.Penalties.Updates, maxUpdatesCost),
@@ -40,6 +42,7 @@ func (s *Status) costs(m *Member) Costs {
 	}
 }
 
+// unreviewed returns the number of the host's file changes that no user has accepted yet.
 func (s *Status) unreviewed(m *Member) int { return max(0, s.Changes-m.Reviewed) }
 
 // severityWeight returns the points that a failed check or a missing update of the named severity costs.
@@ -47,8 +50,8 @@ func severityWeight(word string) int {
 	return [...]int{vuln.Low: 1, vuln.Medium: 2, vuln.High: 7, vuln.Critical: 15}[parseSeverity(word)]
 }
 
-// exposure returns the multiplier for an update's weight: 1 if the old code is on disk, 2 if it is running, and 3 if it
-// is listening.
+// exposure returns the multiplier for the weight of a missing update. It is 1 if the vulnerable code is only on disk, 2
+// if a running program uses it, and 3 if that program also listens on a port.
 func (u *MissingUpdate) exposure() int { return 1 + min(len(u.Programs), 1) + min(len(u.Ports), 1) }
 
 // Point is a score and the time from which it applies.
@@ -68,8 +71,8 @@ func extendTrend(trend []Point, now time.Time, score int) []Point {
 	var kept []Point
 	for i, p := range trend {
 		next := all[i+1].At
-		// Keep today's most recent points. Of earlier points, keep a day's last one while its successor is inside the
-		// window.
+		// Keep today's most recent points. Of earlier points, keep only the last of each day. Such a point applies
+		// until the next one, so it is needed as long as the next one lies inside the window.
 		recentToday := date(p.At) == date(now) && len(all)-i <= maxPointsToday
 		lastOfItsDay := date(p.At) != date(next)
 		successorInWindow := now.Sub(next) < trendDays*day

@@ -16,8 +16,9 @@ import (
 )
 
 const (
-	// maxCheckIns limits concurrent check-ins. It is below the link's limit on non-node peers, so that hosts cannot
-	// displace an enrolling node.
+	// maxCheckIns limits concurrent check-ins, the periodic exchanges in which a host's agent reports to a node. The
+	// link (the node's listener) limits the connections of peers that are not yet nodes. maxCheckIns is below that
+	// limit, so that hosts cannot lock out a node that is enrolling.
 	maxCheckIns    = 48
 	downloadsMax   = 8
 	checkInTimeout = time.Minute
@@ -43,7 +44,8 @@ type hostLimiter struct {
 	active    chan struct{}
 	paidUntil time.Time // leaky bucket: each check-in advances it by one second
 
-	// slowUntil is the time, in Unix nanoseconds, until which the host is marked slow; see slowPenalty.
+	// slowUntil is set when a check-in is preempted for being slow. Until this time, in Unix nanoseconds, the host gets
+	// a check-in slot only if one is free.
 	slowUntil atomic.Int64
 }
 
@@ -72,6 +74,7 @@ func (svc *Service) serve(ctx context.Context, conn net.Conn, client Client) err
 	if err := protocol.Read(conn, protocol.HelloMax, &hello); err != nil {
 		return err
 	}
+	// A hello with an invitation is a request to enrol.
 	if hello.Invitation != "" {
 		if invitation, err := svc.invitations.Get(invitationID(hello.Invitation)); err == nil && !invitation.isUsedUpOrExpired() {
 			client.MarkAuthenticated()
@@ -136,8 +139,9 @@ func CheckInInterval(hosts int) time.Duration {
 	return max(2*time.Second, time.Duration(math.Sqrt(float64(hosts)/5000)*float64(time.Minute)))
 }
 
-// exchange runs a regular check-in: it sends a welcome, reads the host's report, and answers with the next order. If
-// there is no order, the host may then upload events.
+// exchange runs a regular check-in: it sends a welcome, reads the host's report, and answers with the next order. An
+// order is a signed instruction to the host, such as to isolate itself. If there is no order, the host may then upload
+// events.
 func (svc *Service) exchange(ctx context.Context, conn net.Conn, member *Member, from netip.Addr) error {
 	renewalDue := svc.cfg.Docs.Clock.Age(member.KeySince) > keyRenewalAge
 	if err := protocol.Write(conn, protocol.Welcome{
@@ -177,7 +181,7 @@ func (svc *Service) exchange(ctx context.Context, conn net.Conn, member *Member,
 	if err != nil {
 		return err
 	}
-	// Send the site's own checks if the host has a different version of them.
+	// Send the site's custom baseline checks if the host has a different version of them.
 	if report.Baseline != protocol.Digest(sitePolicy.ownChecks.Text) {
 		answer.Baseline = &sitePolicy.ownChecks.Text
 	}

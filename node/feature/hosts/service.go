@@ -42,7 +42,9 @@ type Config struct {
 	Raise        func(*alert.Alert)
 	Logger       *slog.Logger
 
-	// These callbacks receive the data that hosts report. Each may be nil.
+	// These callbacks receive the data that hosts report, and each may be nil. Events receives processes, connections
+	// and logs. AddSurvey receives a host's findings for vulnerability management, and AddSightings its details for the
+	// asset inventory. Sample receives a program that has appeared on a host, for analysis.
 	Events        func(ctx context.Context, host string, batches []byte) error
 	AcceptsEvents func() bool // reports whether Events currently accepts data; nil: always
 	AddSurvey     vuln.Intake
@@ -62,7 +64,8 @@ const (
 	batchDelay        = time.Second     // lets the changes of many hosts share one disk sync
 )
 
-// Service serves the hosts of a site on one node.
+// Service serves the hosts of a site on one node. A host is a machine that runs the agent, and a Member is its
+// enrolment record. In a check-in, a host connects to the node, reports its state and receives its orders.
 type Service struct {
 	cfg Config
 
@@ -171,7 +174,7 @@ func (svc *Service) Run(ctx context.Context) error {
 	for {
 		changed := svc.members.Watch()
 		var periodic <-chan time.Time
-		if all, _ := svc.members.All(); len(all) > 0 { // an unreadable ledger signals a change when it recovers
+		if all, _ := svc.members.All(); len(all) > 0 { // The error is ignored, because changed fires when an unreadable store recovers.
 			periodic = time.After(time.Minute)
 		}
 		select {

@@ -9,10 +9,11 @@ import (
 )
 
 const (
-	// the oldest check-ins are never preempted, so that a host on a slow link can finish
+	// protectedSlots is the number of oldest check-ins that are never preempted, so that a host on a slow link can
+	// finish. A check-in is one connection in which a host's agent reports to the node.
 	protectedSlots = maxCheckIns / 3
-	slowThreshold  = 2 * time.Second // total time spent waiting for a host in one check-in
-	slowPenalty    = time.Minute     // after being preempted, a host gets a slot only if one is free
+	slowThreshold  = 2 * time.Second // a check-in is slow once it has waited this long in total for its host
+	slowPenalty    = time.Minute     // for this long after being preempted, a host is marked slow and gets a slot only if one is free
 )
 
 // slotPool limits the number of concurrent check-ins. When all slots are in use, a slow host is preempted in favour of
@@ -109,7 +110,8 @@ func (p *slotPool) acquire(slow bool) bool {
 		}
 	}
 	p.preemptOneSlow()
-	// try again once recent check-ins could have become slow
+	// Preempt again after slowThreshold, when recent check-ins could have become slow. The deferred Stop cancels that
+	// timer on return.
 	defer time.AfterFunc(slowThreshold, p.preemptOneSlow).Stop()
 	select {
 	case p.semaphore <- struct{}{}:

@@ -10,10 +10,11 @@ import (
 
 const (
 	statsKey         = "figures"
-	maxSilenceAlerts = 10 // per round; the last alert also counts the remaining hosts
+	maxSilenceAlerts = 10 // per call of alertSilentHosts; the last alert also counts the remaining hosts
 )
 
-// Tally counts the hosts of a site that are not revoked.
+// Tally counts a site's hosts by state and by security score. Revoked hosts are left out. A host is silent if its agent
+// has stopped reporting.
 type Tally struct {
 	Hosts    int `json:"hosts"`
 	Silent   int `json:"silent"`
@@ -51,11 +52,12 @@ func (svc *Service) Overview() (o Overview, err error) {
 		return o, err
 	}
 	o.CheckInInterval, o.Events = CheckInInterval(o.Here.Hosts), svc.acceptsEvents()
+	// "" selects the stored statistics of all sites.
 	err = svc.stats.Each("", statsKey, func(it lwwstore.Item[SiteStats]) bool {
 		if v := it.Value; it.Origin != svc.cfg.Site && v.Hosts > 0 {
 			v.Site = it.Origin.String()
 			v.At = it.At
-			// Bound the length of another site's trend to that which this site would keep.
+			// Keep only as many of the newest trend points as this site would keep for itself.
 			v.Trend = v.Trend[max(0, len(v.Trend)-trendDays-maxPointsToday):]
 			o.Below = append(o.Below, v)
 		}
@@ -129,13 +131,14 @@ func (l *leaderMonitor) runOnce() error {
 	if err != nil {
 		return err
 	}
-	// After the site itself was down, hosts get time to reconnect.
+	// Hosts look silent after the site itself was down. So ignore a rise in silent hosts until they have had time to
+	// reconnect.
 	if current.Silent > stored.Silent && time.Since(l.started) < silentAfter {
 		return nil
 	}
-	// Store changed statistics at most once per check-in interval (less its 2 s minimum, so that small sites store at
-	// once), and unchanged ones hourly. With many hosts they change constantly, and they are replicated over slow
-	// links.
+	// Limit how often the statistics are stored. With many hosts they change constantly, and they are replicated over
+	// slow links. Unchanged statistics are stored hourly, and changed ones about once per check-in interval.
+	// CheckInInterval(0), the minimum of 2 s, is subtracted so that a small site stores changes at once.
 	age := current.At.Sub(stored.At).Abs()
 	minAge := CheckInInterval(current.Hosts) - CheckInInterval(0)
 	changeDue := current.Tally != stored.Tally && age >= minAge
@@ -148,7 +151,8 @@ func (l *leaderMonitor) runOnce() error {
 	return l.alertSilentHosts()
 }
 
-// alertSilentHosts raises alerts for hosts that have stopped reporting, once per outage and per start of the node.
+// alertSilentHosts raises alerts for hosts that have stopped reporting. Each outage raises one alert, and another if
+// this node restarts.
 func (l *leaderMonitor) alertSilentHosts() error {
 	members, err := l.members.All()
 	if err != nil {

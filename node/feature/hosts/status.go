@@ -24,13 +24,16 @@ const (
 	severityFileChanged    = 2
 )
 
-// Status is the summary of a host's state. Its times are by the site's clock.
+// Status is the summary of a host's state. Its times are by the site's clock. The host's agent checks in regularly with
+// a report, which may include findings: the results of its inventory and checks. In return it gets orders, such as to
+// isolate the host, and it reports the outcome of each.
 type Status struct {
 	Enrolled      time.Time `json:"enrolled"`
 	LastSeen      time.Time `json:"seen"`
 	SavedAt       time.Time `json:"written"`
 	RemoteAddress string    `json:"from"`
-	// equals From if the host reports that address as its own
+	// Address equals RemoteAddress if the host reports that address as its own. It is empty otherwise, as for a host
+	// behind NAT.
 	Address         string             `json:"address,omitempty"`
 	Condition       protocol.Condition `json:"condition"`
 	Outcomes        []protocol.Outcome `json:"outcomes,omitempty"`
@@ -39,9 +42,11 @@ type Status struct {
 	Trend           []Point            `json:"trend,omitempty"`
 
 	FindingsDigest string `json:"findings,omitempty"` // digest of the findings
-	// revision of the site's policy (checks and updates) that the findings were evaluated against
+	// EvaluatedRevision is the revision of the site's policy (checks and updates) that the findings were evaluated
+	// against.
 	EvaluatedRevision string `json:"judged,omitempty"`
-	// digest of the data last passed to Config.AddSurvey and Config.AddSightings
+	// SurveyDigest is the digest of the data that was last passed on to the vulnerability list (Config.AddSurvey) and
+	// the asset inventory (Config.AddSightings).
 	SurveyDigest string `json:"surveyed,omitempty"`
 	verdict
 }
@@ -59,6 +64,8 @@ func (s *Status) outcome(order string) *protocol.Outcome {
 	return nil
 }
 
+// missingUpdate returns the MissingUpdate that records that the host lacks the given update, or nil if it does not lack
+// it.
 func (s *Status) missingUpdate(update string) *MissingUpdate {
 	if i := slices.IndexFunc(s.Gaps, func(g MissingUpdate) bool { return g.Update == update }); i >= 0 {
 		return &s.Gaps[i]
@@ -66,7 +73,8 @@ func (s *Status) missingUpdate(update string) *MissingUpdate {
 	return nil
 }
 
-// processReport applies a host's report, and returns the host's new status.
+// processReport applies a report from the enrolled host m, and returns the host's new status. po is the site's policy
+// for hosts, and from is the address that the report came from.
 func (svc *Service) processReport(
 	ctx context.Context, po *policy, m *Member, r *protocol.Report, from netip.Addr,
 ) (*Status, error) {
@@ -80,7 +88,8 @@ func (svc *Service) processReport(
 			return !po.isCurrentOrder(m, o.Order)
 		})
 	}
-	// Evaluate again if the findings, the site's policy, the host's address or its permitted orders have changed.
+	// Evaluate the findings again if there are new ones, or if any of these has changed: the site's policy, the host's
+	// address, or the actions that the host's owner allows (Condition.Allows).
 	if r.Findings != nil || s.EvaluatedRevision != po.revision || s.RemoteAddress != old.RemoteAddress ||
 		!slices.Equal(s.Condition.Allows, old.Condition.Allows) {
 		if err := svc.processFindings(ctx, po, m, s, r, from); err != nil {
@@ -94,14 +103,15 @@ func (svc *Service) processReport(
 		svc.cfg.Sample(m.ID, r.Sample)
 	}
 	if s.FindingsDigest != "" {
+		// The host's score is 100 minus the penalties (costs) for its problems. Trend is the history of that score.
 		s.Trend = extendTrend(s.Trend, now, s.costs(m).score())
 	}
 	s.UnansweredSince = time.Time{}
 	if m.Isolation.isActive() && s.outcome(m.Isolation.orderID()) == nil {
 		s.UnansweredSince = cmp.Or(old.UnansweredSince, now)
 	}
-	// A trial host gets an update before the others. Its every check-in is stored, because the leader, which may be
-	// another node, waits for it.
+	// Save the status if it has changed, or has not been saved for a while. For a trial host, which gets an update
+	// before the others, save every check-in: the leader waits for that host's status, and may be another node.
 	needsSave := !reflect.DeepEqual(s, old) || now.Sub(s.SavedAt) >= idleWriteInterval || po.isTrialHost(m.ID)
 	s.LastSeen = now
 	svc.raiseAlerts(po, m, old, s)
@@ -222,6 +232,8 @@ func (svc *Service) processChanges(m *Member, s *Status, r *protocol.Report, now
 	if count > 1 {
 		text += fmt.Sprintf(", and %d more", count-1)
 	}
+	// m.Reviewed is how many changes a user has accepted. Count on from at least there, so that the new ones show as
+	// unreviewed.
 	s.Changes = max(s.Changes, m.Reviewed) + count
 	svc.raise(m.ID, s, "file-changed", "", severityFileChanged, text,
 		fmt.Sprintf("%d 处文件改动，如 %s", count, unexplained[0].Path))

@@ -30,7 +30,7 @@ const (
 
 const (
 	trialHostCount    = 2
-	minFailuresToHalt = 3 // halting also needs a tenth of all results, so one lying host cannot do it
+	minFailuresToHalt = 3 // minFailuresToHalt is the number of failed hosts that it takes to halt an update that is released to all hosts, so that one lying host cannot halt it. The failures must also be at least a tenth of all results.
 )
 
 // Notice is the description of an update that a user enters.
@@ -93,6 +93,8 @@ const (
 // stateOn returns the update's state on a host. It trusts the inventory over the reported outcome: a host that reports
 // success but still has the old version has failed.
 func (u *Update) stateOn(s *Status) updateState {
+	// gap is nil unless the host is missing the update. NeedsRestart means that the update is installed, but running
+	// programs still use the old code.
 	gap := s.missingUpdate(u.ID)
 	outcome := s.outcome(u.orderID())
 	lacks := gap != nil && !gap.NeedsRestart
@@ -109,6 +111,7 @@ func (u *Update) stateOn(s *Status) updateState {
 	return pending
 }
 
+// failure returns the reason why the update failed on a host.
 func (u *Update) failure(s *Status) string {
 	return cmp.Or(s.outcome(u.orderID()).Error, "it has answered that all went well, and does not have the new version")
 }
@@ -120,6 +123,7 @@ func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Up
 	switch {
 	case !knownKind || parseSeverity(n.Severity) < vuln.Low:
 		return nil, docstore.Invalidf("an update is a patch or a library, of low, medium, high or critical severity")
+	// The second argument of isSimpleName lists the punctuation that is allowed.
 	case !isSimpleName(n.Name, ".-_+") || !isSimpleName(n.TargetVersion, ".-_+:~^") ||
 		slices.ContainsFunc(n.Fixes, func(id string) bool { return !isSimpleName(id, "-:") }):
 		return nil, docstore.Invalidf(
@@ -207,8 +211,9 @@ func (svc *Service) Push(ctx context.Context, id string, namedTrialHosts []strin
 	return svc.cfg.Docs.Commit(ctx, u.auditObject(), "push "+u.File.String(), svc.updates.Put(&u))
 }
 
-// canBeTrialHost reports whether a host is online, allows the update and needs it. It checks the stored findings rather
-// than the status, because the host may not have checked in since the announcement.
+// canBeTrialHost reports whether a host is online, allows the update and needs it. It decides the need from the host's
+// last stored inventory. The host's status may not reflect the update yet, because the host may not have checked in
+// since the announcement.
 func (svc *Service) canBeTrialHost(u *Update, m *Member) bool {
 	s := svc.statusOf(m)
 	if m.RevokeReason != "" || s.isSilent() || !slices.Contains(s.Condition.Allows, u.Kind) {
@@ -295,6 +300,7 @@ func (svc *Service) checkTrial(u *Update, members map[string]*Member) (passed bo
 			return false, &Failure{host, u.failure(s)}
 		case s.isSilent():
 			return false, &Failure{host, "it has fallen silent"}
+		// Keep waiting until the host has installed the update and has checked in a full soak time later.
 		case state != done || s.LastSeen.Sub(s.outcome(u.orderID()).At) < u.Soak:
 			passed = false
 		default:
