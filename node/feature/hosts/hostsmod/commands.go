@@ -139,11 +139,11 @@ func inviteHosts(f *command.Flags) hostAction {
 	group := f.String("group", "", "")
 	f.Alias("duration", "valid")
 	return func(ctx context.Context, c *api.Client) error {
-		in, err := InviteHosts.Call(ctx, c, api.BodyOf(HostInvite{Group: *group, Hosts: *hosts, Valid: *valid}))
+		invitation, err := InviteHosts.Call(ctx, c, api.BodyOf(HostInvite{Group: *group, Hosts: *hosts, Valid: *valid}))
 		if err != nil {
 			return err
 		}
-		return printCreated(f, in, in.Token)
+		return printCreated(f, invitation, invitation.Token)
 	}
 }
 
@@ -284,19 +284,19 @@ const maxChangesShown = 10
 
 // changeLines returns name-value pairs for a host's file changes, with the unaccepted ones first.
 func changeLines(e command.Env, h *hosts.Host) (lines []any) {
-	open, accepted := h.SplitChanges()
-	all := slices.Concat(open, accepted)
+	unaccepted, accepted := h.SplitChanges()
+	all := slices.Concat(unaccepted, accepted)
 	for i, c := range all[:min(len(all), maxChangesShown)] {
-		what := strings.TrimSpace(e.T(c.What) + " " + c.Package)
-		if i >= len(open) && c.Package == "" {
-			what = e.Sprintf("%s (accepted)", what)
+		description := strings.TrimSpace(e.T(c.What) + " " + c.Package)
+		if i >= len(unaccepted) && c.Package == "" {
+			description = e.Sprintf("%s (accepted)", description)
 		}
-		lines = append(lines, "file", e.Sprintf("%s %s: %s", command.FormatTime(c.At), c.Path, what))
+		lines = append(lines, "file", e.Sprintf("%s %s: %s", command.FormatTime(c.At), c.Path, description))
 	}
 	// includes changes that the site no longer stores
-	unshownOpen := h.UnreviewedChanges - min(len(open), maxChangesShown)
+	unshownOpen := h.UnreviewedChanges - min(len(unaccepted), maxChangesShown)
 	storedButNotShown := max(0, len(all)-maxChangesShown)
-	noLongerStored := h.UnreviewedChanges - len(open)
+	noLongerStored := h.UnreviewedChanges - len(unaccepted)
 	if more := storedButNotShown + noLongerStored; more > 0 {
 		lines = append(lines,
 			"file", e.Sprintf("%d more changes, %d of them not accepted; --json lists the latest %d", more, unshownOpen,
