@@ -178,9 +178,11 @@ func scoreHosts(f *command.Flags) hostAction {
 		}, func(s hosts.SiteStats) []any {
 			return []any{
 				s.Site,
+				// A site has a score only if at least one of its hosts has been rated.
 				scoreCell(s.Score, s.Good+s.Fair+s.Poor > 0),
 				s.Hosts,
 				s.Poor,
+				// InUse counts the hosts that run a program with a known vulnerability.
 				s.RunningVulnerable,
 				s.Silent,
 				s.Isolated,
@@ -293,7 +295,8 @@ func changeLines(e command.Env, h *hosts.Host) (lines []any) {
 		}
 		lines = append(lines, "file", e.Sprintf("%s %s: %s", command.FormatTime(c.At), c.Path, description))
 	}
-	// includes changes that the site no longer stores
+	// UnreviewedChanges also counts the unaccepted changes that the site no longer stores, so it may exceed the length
+	// of the list.
 	unshownOpen := h.UnreviewedChanges - min(len(unaccepted), maxChangesShown)
 	storedButNotShown := max(0, len(all)-maxChangesShown)
 	noLongerStored := h.UnreviewedChanges - len(unaccepted)

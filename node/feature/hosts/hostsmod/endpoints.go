@@ -52,7 +52,8 @@ var ReleaseHost = api.Endpoint[HostInput, struct{}]{
 	Summary: "Let an isolated host back",
 }
 
-// AcceptHostChanges accepts the file changes of a host, up to the given total.
+// AcceptHostChanges accepts the file changes of a host that the user has reviewed. The request carries the number of
+// changes that the user saw, so that later changes are not accepted unseen.
 var AcceptHostChanges = api.Endpoint[hostBodyInput[HostAccept], struct{}]{
 	Method:  "POST",
 	Path:    routeHost + "/accept",
@@ -106,7 +107,7 @@ var UninviteHosts = api.Endpoint[idInput, struct{}]{
 	Summary: "Take a token for hosts back",
 }
 
-// HostBaseline returns the current baseline checks.
+// HostBaseline returns the current baseline: the configuration checks that hosts run.
 var HostBaseline = api.Endpoint[api.NoInput, *hosts.Baseline]{
 	Method:  "GET",
 	Path:    routeHostBaseline,
@@ -115,7 +116,8 @@ var HostBaseline = api.Endpoint[api.NoInput, *hosts.Baseline]{
 	Summary: "The checks that hosts are held against",
 }
 
-// SetHostBaseline replaces the site's own checks.
+// SetHostBaseline replaces the site's changes to the shipped baseline: the checks that it skips, and those that it
+// adds.
 var SetHostBaseline = api.Endpoint[api.Body[hosts.OwnChecks], struct{}]{
 	Method:  "PUT",
 	Path:    routeHostBaseline,
@@ -124,7 +126,8 @@ var SetHostBaseline = api.Endpoint[api.Body[hosts.OwnChecks], struct{}]{
 	Summary: "Skip shipped checks of hosts, and add the site's own",
 }
 
-// HostUpdates lists patches and libraries.
+// HostUpdates lists the announced updates and the progress of their roll-outs. An update is a patch, or a signature
+// library for the hosts' scanners.
 var HostUpdates = api.Endpoint[api.NoInput, []*hosts.Progress]{
 	Method:  "GET",
 	Path:    routeHostUpdates,

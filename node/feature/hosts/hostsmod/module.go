@@ -68,6 +68,8 @@ func (m *Module) open(h *module.Host) (err error) {
 		Authority:    m.Cred,
 		IsLeader:     m.Cluster.IsLeader,
 		Raise:        m.Alerts.Raise,
+		// A survey is the result of examining a host for vulnerabilities. A sighting is an observation of a machine,
+		// for the asset inventory.
 		AddSurvey:    m.vulns.Survey,
 		AddSightings: m.assets.Service.AddSightings,
 		Logger:       log,
@@ -78,6 +80,7 @@ func (m *Module) open(h *module.Host) (err error) {
 			slices.Sort(list) // so that every node returns the same list
 			return list
 		},
+		// Files that agents send are passed on to the file scanner.
 		Sample: func(host string, s *protocol.Sample) {
 			m.files.Service.Offer(filescan.Sample{Name: s.Path, Origin: "host", Where: host, Data: s.Content})
 		},
@@ -95,14 +98,15 @@ func (m *Module) open(h *module.Host) (err error) {
 	}
 	m.BackupFiles = append(m.BackupFiles, m.backupFiles)
 	m.mesh.Link.Handle(link.KindHost, func(ctx context.Context, s *link.Stream) {
-		// for an agent, this is the source address of its packets
+		// The stream's remote address is the source address of the agent's packets.
 		from, _ := netip.ParseAddrPort(s.RemoteAddr().String())
 		if err := m.Service.Serve(ctx, s, hosts.Client{
 			Key:               s.Peer().Key.Fingerprint(),
 			From:              from.Addr().Unmap(),
 			MarkAuthenticated: s.MarkInvitationVerified,
 		}); err != nil {
-			// debug only, because any client can cause it; it is counted, and the host logs it
+			// Any client can cause this error, so it is logged only at debug level. The failure is also counted, and
+			// the agent logs it on its own host.
 			log.Debug("a host session ended with an error", "error", err)
 		}
 	})
@@ -120,7 +124,8 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:  "hosts",
 		Order: 340,
-		// Budget is the time allowed for stopping.
+		// Services start in ascending Order and stop in reverse, and Budget is the time allowed for stopping. Why gives
+		// the reason for the order: this service proposes commands to the site's Raft ledger, and raises alerts.
 		Budget:  3 * time.Second,
 		Run:     m.Service.Run,
 		Restart: true,
@@ -131,4 +136,5 @@ func (m *Module) open(h *module.Host) (err error) {
 
 func (m *Module) routes(r *api.Router) { hostRoutes(r, m.Service) }
 
+// commands returns the module's CLI commands. The number is their position in the help text.
 func commands() []command.Command { return command.WithOrder(380, hostCommands()...) }
