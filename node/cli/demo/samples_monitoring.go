@@ -170,13 +170,13 @@ func (s *sampleLoader) response(ctx context.Context) error {
 	}
 	return errors.Join(
 		errorOnly(responsemod.SubmitOrders.Call(ctx, c, api.BodyOf(response.Request{
-			Act:      "block",
+			Action:   "block",
 			Target:   "198.51.100.88",
 			Duration: 24 * time.Hour,
 			Reason:   "批量利用政务网站漏洞，按橙色预警封禁",
 		}))),
 		errorOnly(responsemod.SubmitOrders.Call(ctx, c, api.BodyOf(response.Request{
-			Act:      "block",
+			Action:   "block",
 			Target:   "198.51.100.230",
 			Duration: 8 * time.Hour,
 			Reason:   "多次尝试通过 Redis 写入 SSH 公钥",

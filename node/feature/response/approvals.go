@@ -24,7 +24,7 @@ const operator = "(operator)"
 func (s *Service) manualRule(o *Order) *plan.Act {
 	rules := s.cfg.Plan().Linkage
 	for i := range rules {
-		if rule := &rules[i]; rule.ByHand && rule.Do == o.Act && rule.AppliesTo(o.Device) {
+		if rule := &rules[i]; rule.ByHand && rule.Do == o.Action && rule.AppliesTo(o.Device) {
 			return rule
 		}
 	}
@@ -46,11 +46,11 @@ func (s *Service) requireSecondApprover(o *Order) error {
 	if len(o.Approvals) > 0 || o.By.Name == operator || !s.cfg.NeedsTwoPersons() {
 		return nil
 	}
-	v, err := s.devices.Get(o.Device)
+	device, err := s.devices.Get(o.Device)
 	if err != nil {
 		return err
 	}
-	deviceDriver, err := s.driverOf(v)
+	deviceDriver, err := s.driverOf(device)
 	if err != nil {
 		return err
 	}
@@ -62,8 +62,8 @@ func (s *Service) requireSecondApprover(o *Order) error {
 
 // restrict adds approvals and limits to new orders, according to their cause: an alert that matched a rule, or a
 // completed step of an incident's procedure. A person completes a step, so its orders are restricted like manual ones.
-func (f *planFollower) restrict(ctx context.Context, act plan.Act, c cause, orders []*Order) error {
-	unconfirmed := f.needsConfirmation(ctx, act, c)
+func (f *planFollower) restrict(ctx context.Context, trigger plan.Act, c cause, orders []*Order) error {
+	unconfirmed := f.needsConfirmation(ctx, trigger, c)
 	for _, o := range orders {
 		if unconfirmed {
 			o.requireApproval(logConfirmer)
@@ -89,11 +89,11 @@ func (f *planFollower) restrict(ctx context.Context, act plan.Act, c cause, orde
 // needsConfirmation reports whether a person must confirm an alert before a rule without approvals acts on it. Anyone
 // who can send a log line can put any address in it. Unless the rule says otherwise, only the site's own addresses need
 // confirmation.
-func (f *planFollower) needsConfirmation(ctx context.Context, a plan.Act, c cause) bool {
-	if c.group == nil || len(a.Approve) > 0 || a.Logs == plan.TrustLogs {
+func (f *planFollower) needsConfirmation(ctx context.Context, rule plan.Act, c cause) bool {
+	if c.group == nil || len(rule.Approve) > 0 || rule.Logs == plan.TrustLogs {
 		return false
 	}
-	confirmIfFromLogs := a.Logs == plan.ConfirmLogs || f.cfg.Inside(parsePrefix(c.Target).Addr())
+	confirmIfFromLogs := rule.Logs == plan.ConfirmLogs || f.cfg.Inside(parsePrefix(c.Target).Addr())
 	return confirmIfFromLogs && f.cfg.FromLogs(ctx, c.group)
 }
 
@@ -105,19 +105,19 @@ func (o *Order) isUnconfirmed() bool {
 
 // hasOrder reports whether one of the existing orders already covers a cause. An unconfirmed order does not cover an
 // alert from packets, because a forged log line would then protect its address for a day.
-func (f *planFollower) hasOrder(ctx context.Context, a plan.Act, c cause, existing []*Order) bool {
+func (f *planFollower) hasOrder(ctx context.Context, rule plan.Act, c cause, existing []*Order) bool {
 	if slices.ContainsFunc(existing, func(o *Order) bool { return c.isCoveredBy(o) && !o.isUnconfirmed() }) {
 		return true
 	}
 	// Any covering order is an unconfirmed one. It suffices only if a new order would need confirmation too.
-	return slices.ContainsFunc(existing, c.isCoveredBy) && f.needsConfirmation(ctx, a, c)
+	return slices.ContainsFunc(existing, c.isCoveredBy) && f.needsConfirmation(ctx, rule, c)
 }
 
-// countHeld counts the new orders that wait for an approval that no plan names.
-func (s *Service) countHeld(orders []*Order) {
+// countExtraApprovals counts the new orders that wait for an approval that no plan names.
+func (s *Service) countExtraApprovals(orders []*Order) {
 	for _, o := range orders {
 		if next := o.nextApproval(); next != nil && (next.Role == logConfirmer || next.Role == secondApprover) {
-			s.Held.Add(1)
+			s.HeldOrders.Add(1)
 		}
 	}
 }

@@ -37,7 +37,7 @@ func (s *Service) unauthorisedCustomer(ctx context.Context, o *Order) (string, e
 	}
 	owner := s.cfg.UnitAt(o.Target)
 	// The registers name the actions in Chinese.
-	act := map[string]string{plan.Block: "封禁", plan.Isolate: "隔离"}[o.Act]
+	act := map[string]string{plan.Block: "封禁", plan.Isolate: "隔离"}[o.Action]
 	for _, c := range customers {
 		devices := strings.FieldsFunc(c.Fields[devicesField], func(r rune) bool {
 			return strings.ContainsRune(",，、;； \u3000\t\r\n", r)

@@ -15,7 +15,7 @@ func TestNothingIsDoneToACustomerWithoutItsAuthorisation(t *testing.T) {
 		}
 		ask := func(act, target string) error {
 			return second(s.Submit(t.Context(), officer, Request{
-				Act:      act,
+				Action:   act,
 				Target:   target,
 				Duration: time.Minute,
 				Reason:   "a test",

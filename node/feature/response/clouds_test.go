@@ -240,7 +240,7 @@ func TestAStoredHuaweiDeviceWithoutAVPCWorksAndCanBeGivenOne(t *testing.T) {
 		must(0, s.cfg.Docs.Commit(t.Context(), "device huawei", "set", s.devices.Put(&v)))
 
 		dry := must(s.Submit(t.Context(), officer, Request{
-			Act:      plan.Isolate,
+			Action:   plan.Isolate,
 			Target:   elsewhere,
 			Duration: time.Hour,
 			Reason:   "a test",

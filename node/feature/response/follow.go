@@ -73,7 +73,7 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 				})
 			}
 		}
-		err = errors.Join(err, f.fire(ctx, rule, causes))
+		err = errors.Join(err, f.issueOrders(ctx, rule, causes))
 	}
 	if err == nil {
 		f.lastAlert = last
@@ -166,7 +166,7 @@ func (f *planFollower) followIncident(ctx context.Context, number string) error 
 					at:    step.Done,
 				})
 			}
-			err = errors.Join(err, f.fire(ctx, *action, causes))
+			err = errors.Join(err, f.issueOrders(ctx, *action, causes))
 		}
 	}
 	return err
@@ -196,9 +196,9 @@ func (f *planFollower) liftAll(ctx context.Context, reason string, matches func(
 	return err
 }
 
-// fire gives a rule's orders. A step acts only once per address. An alert acts again only after the full duration of
+// issueOrders gives a rule's orders. A step acts only once per address. An alert acts again only after the full duration of
 // the last order, so that an order that a person lifted or declined does not return with the next packet.
-func (f *planFollower) fire(ctx context.Context, rule plan.Act, causes []cause) error {
+func (f *planFollower) issueOrders(ctx context.Context, rule plan.Act, causes []cause) error {
 	all, err := f.orders.All()
 	if err != nil {
 		return err

@@ -66,8 +66,8 @@ func TestAnAlertFromLogsWaitsForConfirmation(t *testing.T) {
 					s.wasTold(1, "notice to ")
 					must(s.Approve(t.Context(), officer, s.reaches("", Waiting).ID))
 				}
-				if s.after(2*time.Second, c.want); (s.Service.Held.Load() == 1) != c.waits {
-					t.Errorf("%d orders were held", s.Service.Held.Load())
+				if s.after(2*time.Second, c.want); (s.Service.HeldOrders.Load() == 1) != c.waits {
+					t.Errorf("%d orders were held", s.Service.HeldOrders.Load())
 				}
 			})
 		})
@@ -130,7 +130,7 @@ func TestAnAgentDeviceNeedsTwoPersonsWhereTheSiteDoes(t *testing.T) {
 		s.reaches("", Waiting)
 
 		must(s.Submit(ctx, cases.Caller{Person: cases.Person{Name: operator}}, Request{
-			Act:      plan.Isolate,
+			Action:   plan.Isolate,
 			Target:   server,
 			Duration: time.Hour,
 		}))
@@ -167,7 +167,7 @@ func TestADeviceEnteredByNameIsNotBlocked(t *testing.T) {
 		refused(t, errors.New(s.reaches(id, Failed).LastError), "within reach")
 
 		for range 2 { // also while the name does not resolve
-			refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Block, Target: attacker, Duration: time.Hour})),
+			refused(t, second(s.Submit(ctx, officer, Request{Action: plan.Block, Target: attacker, Duration: time.Hour})),
 				"within reach")
 			resolves()
 			s.after(2*resolveEvery, "")

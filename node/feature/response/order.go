@@ -39,7 +39,7 @@ const (
 // and Rule names the plan's rule that applies to it. The API and the audit trail call this feature "linkage".
 type Order struct {
 	docstore.Head
-	Act      string        `json:"act" enum:"block,isolate"`
+	Action   string        `json:"act" enum:"block,isolate"`
 	Target   string        `json:"target"`
 	Device   string        `json:"device"`
 	Duration time.Duration `json:"for_ns"`
@@ -104,10 +104,10 @@ func (o *Order) end(s State) {
 	o.Ended = time.Now()
 }
 
-func (o *Order) String() string { return fmt.Sprintf("%s %s on %s", o.Act, o.Target, o.Device) }
+func (o *Order) String() string { return fmt.Sprintf("%s %s on %s", o.Action, o.Target, o.Device) }
 
 func (o *Order) stringZH() string {
-	return fmt.Sprintf("在 %s 上%s %s", o.Device, map[string]string{plan.Block: "封禁", plan.Isolate: "隔离"}[o.Act],
+	return fmt.Sprintf("在 %s 上%s %s", o.Device, map[string]string{plan.Block: "封禁", plan.Isolate: "隔离"}[o.Action],
 		o.Target)
 }
 
@@ -135,7 +135,7 @@ func (o *Order) advance() {
 
 // Request is a person's request to block or isolate an address.
 type Request struct {
-	Act      string        `json:"act" enum:"block,isolate"`
+	Action   string        `json:"act" enum:"block,isolate"`
 	Target   string        `json:"target" maxLength:"64" doc:"one address"`
 	Devices  []string      `json:"devices,omitempty" maxItems:"64" doc:"default: all that can"`
 	Duration time.Duration `json:"for_ns"`
@@ -153,7 +153,7 @@ func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*O
 			return nil, err
 		}
 	}
-	orders, err := s.draftOrders(ctx, plan.Act{Do: r.Act, For: r.Duration, On: r.Devices},
+	orders, err := s.draftOrders(ctx, plan.Act{Do: r.Action, For: r.Duration, On: r.Devices},
 		Order{Target: r.Target, Reason: r.Reason, By: who.Person, DryRun: r.DryRun}, time.Now())
 	if err != nil {
 		return nil, err
@@ -217,7 +217,7 @@ func (s *Service) draftOrders(
 		if rule.Do == plan.Block || len(device.Networks) == 0 || containsAddr(device.Networks, target) {
 			o := template
 			o.ID = docstore.NewID()
-			o.Act = rule.Do
+			o.Action = rule.Do
 			o.Target = target.String()
 			o.Device = name
 			o.Duration = rule.For
@@ -253,7 +253,7 @@ func (s *Service) commitOrders(ctx context.Context, orders []*Order) error {
 		changes...); err != nil {
 		return err
 	}
-	s.countHeld(orders)
+	s.countExtraApprovals(orders)
 	for _, o := range orders {
 		s.notifyApprover(ctx, o)
 	}

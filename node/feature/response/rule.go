@@ -13,22 +13,22 @@ import (
 
 // Rule is a response rule of the plan, in readable form.
 type Rule struct {
-	ID      string        `json:"id"`
-	When    cases.Word    `json:"when"`
-	Act     string        `json:"act" enum:"block,isolate"`
-	For     time.Duration `json:"for_ns"`
-	Devices []string      `json:"devices,omitempty"`
-	Approve []cases.Word  `json:"approve,omitempty"`
-	Dry     bool          `json:"dry,omitempty"`
-	Clause  string        `json:"clause,omitempty"`
+	ID            string        `json:"id"`
+	Trigger       cases.Word    `json:"when"`
+	Action        string        `json:"act" enum:"block,isolate"`
+	Duration      time.Duration `json:"for_ns"`
+	Devices       []string      `json:"devices,omitempty"`
+	ApproverRoles []cases.Word  `json:"approve,omitempty"`
+	DryRun        bool          `json:"dry,omitempty"`
+	Clause        string        `json:"clause,omitempty"`
 }
 
 func rulesOf(p *plan.Plan) []Rule {
 	rules := []Rule{}
 	add := func(a plan.Act, when cases.Word) {
-		r := Rule{ID: a.ID, When: when, Act: a.Do, For: a.For, Devices: a.On, Dry: a.Dry, Clause: a.Clause}
+		r := Rule{ID: a.ID, Trigger: when, Action: a.Do, Duration: a.For, Devices: a.On, DryRun: a.Dry, Clause: a.Clause}
 		for _, role := range a.Approve {
-			r.Approve = append(r.Approve, cases.Word(role))
+			r.ApproverRoles = append(r.ApproverRoles, cases.Word(role))
 		}
 		rules = append(rules, r)
 	}

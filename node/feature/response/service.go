@@ -79,7 +79,7 @@ type Config struct {
 // Service manages the devices and orders of a site on one of its nodes.
 type Service struct {
 	// These count the confirmed actions, the alerts raised, and the orders held for an approval that no plan names.
-	Done, Failures, Held atomic.Uint64
+	Done, Failures, HeldOrders atomic.Uint64
 
 	cfg     Config
 	devices *docstore.Collection[*Device]

@@ -237,7 +237,7 @@ func (s *site) wasTold(times int, text string) {
 
 func (s *site) ask(act, target string, d time.Duration) string {
 	return must(s.Submit(s.t.Context(), officer, Request{
-		Act:      act,
+		Action:   act,
 		Target:   target,
 		Duration: d,
 		Reason:   "a test",

@@ -33,20 +33,20 @@ type worker struct {
 	name string
 	busy atomic.Bool
 
-	device    *Device
-	driver    *driver.Device
-	session   *driver.Session
-	loginErr  error    // error of the last failed login
-	redial    schedule // login backoff, because devices lock an account after too many attempts
-	schedules map[string]schedule
-	exchanges []driver.Exchange // since the current order was last saved
+	device       *Device
+	driver       *driver.Device
+	session      *driver.Session
+	loginErr     error    // error of the last failed login
+	loginBackoff schedule // login backoff, because devices lock an account after too many attempts
+	schedules    map[string]schedule
+	exchanges    []driver.Exchange // since the current order was last saved
 }
 
 // schedule holds the time of the next attempt, and the backoff state.
 type schedule struct {
-	next  time.Time
-	retry task.Backoff
-	due   bool // the order had expired at the last attempt
+	next   time.Time
+	retry  task.Backoff
+	wasDue bool // the order had expired at the last attempt
 }
 
 func (s schedule) afterFailure() schedule {
@@ -68,7 +68,7 @@ func (w *worker) work(ctx context.Context) {
 			w.disconnect(ctx)
 			w.device = device
 			w.driver = nil
-			w.redial = schedule{}
+			w.loginBackoff = schedule{}
 			clear(w.schedules)
 		}
 		o := w.mostUrgent()
@@ -76,7 +76,7 @@ func (w *worker) work(ctx context.Context) {
 			return
 		}
 		sched := w.schedules[o.ID]
-		sched.due = w.isDue(o)
+		sched.wasDue = w.isDue(o)
 		w.exchanges = nil
 		switch err := w.serve(ctx, o); {
 		case err != nil:
@@ -86,7 +86,7 @@ func (w *worker) work(ctx context.Context) {
 		case w.driver != nil:
 			// Check again after a third of the lease, and at least every checkInterval.
 			wait := checkInterval
-			if thirdOfLease := w.act(o).Lease / 3; thirdOfLease != 0 {
+			if thirdOfLease := w.actionSpec(o).Lease / 3; thirdOfLease != 0 {
 				wait = min(wait, thirdOfLease)
 			}
 			w.schedules[o.ID] = schedule{next: time.Now().Add(wait)}
@@ -106,7 +106,7 @@ func (w *worker) mostUrgent() *Order {
 		schedules[o.ID] = sched
 		switch {
 		// The order waits for its next attempt, unless it has expired or been lifted since the last one.
-		case sched.due == w.isDue(o) && time.Now().Before(sched.next):
+		case sched.wasDue == w.isDue(o) && time.Now().Before(sched.next):
 		case w.isDue(o) || o.State == Undoing:
 			ending = cmp.Or(ending, o)
 		case o.State == Active:
@@ -186,7 +186,7 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 	}
 	// Skip the action if it is already in force, unless the device must be told the new duration.
 	doneByOtherOrder := equivalentOrder != nil && equivalentOrder.State == Active
-	if !preexisting && (!doneByOtherOrder || w.act(o).TakesDuration()) {
+	if !preexisting && (!doneByOtherOrder || w.actionSpec(o).TakesDuration()) {
 		err = w.session.Do(ctx, job)
 	}
 	return w.confirm(ctx, o, job, err)
@@ -214,7 +214,7 @@ func (w *worker) resume(ctx context.Context, o *Order) error {
 func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err error) error {
 	if err == nil {
 		var second *driver.Session
-		second, err = w.driver.Open(ctx, w.record)
+		second, err = w.driver.Open(ctx, w.recordExchange)
 		if err == nil {
 			err = second.Await(ctx, job, wantInForce)
 			second.Close(ctx)
@@ -259,7 +259,7 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 		}
 	}
 	// Repeat the action if the device has lost it, or if it is our own and has a lease to renew.
-	hasLeaseToRenew := !o.Preexisting && w.act(o).Lease > 0
+	hasLeaseToRenew := !o.Preexisting && w.actionSpec(o).Lease > 0
 	if err == nil && (!inForce || hasLeaseToRenew) {
 		err = w.session.Do(ctx, job)
 	}
@@ -313,9 +313,9 @@ func (w *worker) undo(ctx context.Context, o *Order) error {
 // job returns the driver job for an order, and another order with the same effect on the device, if any. The job lasts
 // as long as the longest of these orders.
 func (w *worker) job(o *Order) (job driver.Job, equivalentOrder *Order) {
-	job = driver.Job{Act: o.Act, Target: parsePrefix(o.Target).Addr(), Until: o.Until, SavedValues: o.SavedValues}
+	job = driver.Job{Act: o.Action, Target: parsePrefix(o.Target).Addr(), Until: o.Until, SavedValues: o.SavedValues}
 	equivalent, _ := w.openOrders(func(order *Order) bool {
-		sameEffect := order.Device == o.Device && order.Act == o.Act && order.Target == o.Target
+		sameEffect := order.Device == o.Device && order.Action == o.Action && order.Target == o.Target
 		reachedDevice := order.State != Waiting && order.State != Ordered
 		return order.ID != o.ID && sameEffect && reachedDevice
 	})
@@ -331,7 +331,7 @@ func (w *worker) job(o *Order) (job driver.Job, equivalentOrder *Order) {
 	return job, equivalentOrder
 }
 
-func (w *worker) act(o *Order) driver.Act { return w.driver.Profile.Acts[o.Act] }
+func (w *worker) actionSpec(o *Order) driver.Act { return w.driver.Profile.Acts[o.Action] }
 
 func (w *worker) isInForce(ctx context.Context, job driver.Job) (bool, error) {
 	if err := w.connect(ctx); err != nil {
@@ -346,18 +346,18 @@ func (w *worker) connect(ctx context.Context) (err error) {
 		return nil
 	case w.device == nil:
 		return fmt.Errorf("%w: there is no device %s any more", driver.ErrRefused, w.name)
-	case time.Now().Before(w.redial.next):
+	case time.Now().Before(w.loginBackoff.next):
 		return w.loginErr
 	}
 	w.driver, err = w.driverOf(w.device)
 	if err == nil {
-		w.session, err = w.driver.Open(ctx, w.record)
+		w.session, err = w.driver.Open(ctx, w.recordExchange)
 	}
 	w.loginErr = err
 	if err != nil {
-		w.redial = w.redial.afterFailure()
+		w.loginBackoff = w.loginBackoff.afterFailure()
 	} else {
-		w.redial = schedule{}
+		w.loginBackoff = schedule{}
 	}
 	return err
 }
@@ -369,7 +369,7 @@ func (w *worker) disconnect(ctx context.Context) {
 	}
 }
 
-func (w *worker) record(e driver.Exchange) {
+func (w *worker) recordExchange(e driver.Exchange) {
 	// keep only the last of repeated polls
 	if n := len(w.exchanges); n > 0 && w.exchanges[n-1].Phase == e.Phase && w.exchanges[n-1].Sent == e.Sent {
 		w.exchanges = w.exchanges[:n-1]

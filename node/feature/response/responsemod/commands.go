@@ -176,7 +176,7 @@ func responseActCommand(act, summary string) command.Command {
 
     fengsui response `+act+` 203.0.113.9 --duration 24h --reason 'notice 2026-118'`,
 		func(f *command.Flags) command.Action {
-			r := response.Request{Act: act}
+			r := response.Request{Action: act}
 			f.StringVar(&r.Reason, "reason", "", "why")
 			f.DurationVar(&r.Duration, "for", time.Hour, "how long")
 			f.Alias("duration", "for")
@@ -204,7 +204,7 @@ func confirmAct(f *command.Flags, r response.Request) error {
 	switch {
 	case r.DryRun:
 		return nil
-	case r.Act == "isolate":
+	case r.Action == "isolate":
 		return f.Confirm("Host %s will be isolated from the network for %s, on %s. Its services will be unreachable.",
 			r.Target, r.Duration, devices)
 	}
@@ -260,7 +260,7 @@ func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err erro
 }
 
 func orderText(f *command.Flags, o *response.Order) string {
-	s := f.Sprintf("%s  %s %s on %s: %s", o.ID, command.Word(o.Act), o.Target, o.Device, command.Word(o.State))
+	s := f.Sprintf("%s  %s %s on %s: %s", o.ID, command.Word(o.Action), o.Target, o.Device, command.Word(o.State))
 	if o.Ended.IsZero() {
 		s += f.Sprintf(", until %s", command.FormatTime(o.Until))
 	}
@@ -298,7 +298,7 @@ func listCommand() command.Command {
 					func(o response.Order) []any {
 						return []any{
 							o.ID,
-							command.Word(o.Act),
+							command.Word(o.Action),
 							o.Target,
 							o.Device,
 							command.Word(o.State),
@@ -333,7 +333,7 @@ func approveCommand() command.Command {
 					o, err := GetOrder.Call(ctx, c, api.PathName{ID: f.Args[0]})
 					if err == nil {
 						err = confirmAct(f, response.Request{
-							Act:      o.Act,
+							Action:   o.Action,
 							Target:   o.Target,
 							Devices:  []string{o.Device},
 							Duration: o.Duration,

@@ -99,7 +99,7 @@ func (m *Module) open(h *module.Host) error {
 	m.Counter("fengsui_linkage_troubles_total", "Acts that failed, could not be undone, or were held back.",
 		m.svc.Failures.Load)
 	m.Counter("fengsui_linkage_orders_held_total",
-		"Orders that had to wait because their alert came from logs, or for two-person approval.", m.svc.Held.Load)
+		"Orders that had to wait because their alert came from logs, or for two-person approval.", m.svc.HeldOrders.Load)
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "linkage",
 		Order:   240,
