@@ -13,14 +13,18 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Hosts isolates and releases hosts through the site's own agents.
+// Hosts isolates hosts from the network through the site's own endpoint agents. Hold isolates a host on behalf of a
+// response action, ReleaseHold undoes that, and IsHeld reports whether such an isolation is in effect. An isolation
+// that a user has ordered directly is not affected.
 type Hosts interface {
 	Hold(ctx context.Context, host string, i hosts.Isolation) error
 	ReleaseHold(ctx context.Context, host string) error
 	IsHeld(host string) (bool, error)
 }
 
-// Agents makes the site's agents act as a device that accepts the commands of the "agent" profile.
+// Agents returns a function that executes response commands through the site's endpoint agents, so that the agents can
+// be driven like any other response device, such as a firewall. The commands are those of the "agent" device profile:
+// "isolate HOST DURATION", "release HOST" and "isolated HOST".
 func Agents(hosts Hosts) driver.Agents {
 	return func(ctx context.Context, words []string) (string, error) {
 		answer, err := runAgentCommand(ctx, hosts, words)
@@ -36,7 +40,8 @@ func runAgentCommand(ctx context.Context, agents Hosts, words []string) (string,
 	case len(words) == 3 && words[0] == "isolate":
 		duration, _ := time.ParseDuration(words[2]) // an invalid duration gives zero, which is refused
 		return "", agents.Hold(ctx, words[1], hosts.Isolation{
-			Until:  time.Now().Add(min(duration, protocol.IsolationMax)),
+			Until: time.Now().Add(min(duration, protocol.IsolationMax)),
+			// The reason means "automated response".
 			Reason: "联动处置",
 		})
 	case len(words) == 2 && words[0] == "release":

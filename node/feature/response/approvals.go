@@ -8,19 +8,19 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// These are the roles of approvals that no plan names. They have no holders, so any other staff member can give the
-// approval. The variables are read-only.
+// An order is a request to block or isolate an address on one device. It may have to wait for approvals, each from a
+// named role. Most of these roles come from the site's emergency plan, but the two below are built in. They are not
+// assigned to anyone, so any staff member other than the requester can give the approval. The variables are read-only.
 var (
 	secondApprover = cases.Word{ZH: "另一名工作人员（双人复核）", EN: "another staff member (two-person approval)"}
 	logConfirmer   = cases.Word{ZH: "工作人员（告警来自日志）", EN: "a staff member (the alert came from logs)"}
 )
 
-// operator is the account name of calls over the local socket. Two-person approval exempts them everywhere.
+// operator is the account name of calls over the node's local socket. Such calls never need two-person approval.
 const operator = "(operator)"
 
-// manualRule returns the emergency plan's rule for manual orders of this kind on this device, or nil. An order is a
-// request to block or isolate an address on one device. The plan's Linkage lists its response rules, and a rule's Do is
-// its action.
+// manualRule returns the emergency plan's rule that limits manual orders with o's action on o's device, or nil. The
+// plan's Linkage lists its response rules. A rule's Do and an order's Action both name the action: block or isolate.
 func (s *Service) manualRule(o *Order) *plan.Act {
 	rules := s.cfg.Plan().Linkage
 	for i := range rules {
@@ -31,7 +31,8 @@ func (s *Service) manualRule(o *Order) *plan.Act {
 	return nil
 }
 
-// requireApproval makes a new order also wait for the approval of a role.
+// requireApproval makes a new order also wait for the approval of a role, and updates the order's state. A dry run
+// needs no approval.
 func (o *Order) requireApproval(role cases.Word) {
 	if !o.DryRun && !slices.ContainsFunc(o.Approvals, func(a Approval) bool { return a.Role.EN == role.EN }) {
 		o.Approvals = append(o.Approvals, Approval{Role: role})
@@ -39,8 +40,9 @@ func (o *Order) requireApproval(role cases.Word) {
 	}
 }
 
-// requireSecondApprover prevents one person from bypassing the two-person approval of `host isolate` through an agent
-// device.
+// requireSecondApprover makes an order wait for a second person if its device acts through host agents and the site
+// requires two-person approval. The command `host isolate` needs that approval, and one person could otherwise bypass
+// it by ordering the same isolation through such a device.
 func (s *Service) requireSecondApprover(o *Order) error {
 	// An order cannot be approved by its requester, so any approval that it already needs is that of a second person.
 	if len(o.Approvals) > 0 || o.By.Name == operator || !s.cfg.NeedsTwoPersons() {
@@ -60,15 +62,17 @@ func (s *Service) requireSecondApprover(o *Order) error {
 	return nil
 }
 
-// restrict adds approvals and limits to new orders, according to their cause: an alert that matched a rule, or a
-// completed step of an incident's procedure. A person completes a step, so its orders are restricted like manual ones.
+// restrict adds approvals and duration limits to new orders. trigger is the rule of the emergency plan that created
+// them. Their cause is either an alert that matched that rule, or a completed step of an incident's procedure. A step
+// is completed by a person, so its orders get the same restrictions as manual orders.
 func (f *planFollower) restrict(ctx context.Context, trigger plan.Act, c cause, orders []*Order) error {
 	unconfirmed := f.needsConfirmation(ctx, trigger, c)
 	for _, o := range orders {
 		if unconfirmed {
 			o.requireApproval(logConfirmer)
 		}
-		// The cause is an alert if it names no case. The remaining restrictions apply only to steps.
+		// Only a step belongs to a case (an incident), so this cause is an alert. The remaining restrictions apply only
+		// to steps.
 		if c.Case == "" {
 			continue
 		}
@@ -86,9 +90,12 @@ func (f *planFollower) restrict(ctx context.Context, trigger plan.Act, c cause, 
 	return nil
 }
 
-// needsConfirmation reports whether a person must confirm an alert before a rule without approvals acts on it. Anyone
-// who can send a log line can put any address in it. Unless the rule says otherwise, only the site's own addresses need
-// confirmation.
+// needsConfirmation reports whether a person must confirm an alert before the rule acts on it. Alerts from logs are not
+// trusted, because anyone who can send a log line can put any address in it.
+//
+// By default, such an alert needs confirmation only if its target is one of the site's own addresses. The rule's Logs
+// setting can require confirmation always (ConfirmLogs) or never (TrustLogs). A rule that has approvers of its own
+// needs none, and neither does a step, whose cause has no alert group.
 func (f *planFollower) needsConfirmation(ctx context.Context, rule plan.Act, c cause) bool {
 	if c.group == nil || len(rule.Approve) > 0 || rule.Logs == plan.TrustLogs {
 		return false
@@ -97,23 +104,26 @@ func (f *planFollower) needsConfirmation(ctx context.Context, rule plan.Act, c c
 	return confirmIfFromLogs && f.cfg.FromLogs(ctx, c.group)
 }
 
-// isUnconfirmed reports whether an order is based on logs alone and still awaits a decision.
+// isUnconfirmed reports whether an order still waits for a person to confirm its alert from logs, and has not been
+// lifted (cancelled).
 func (o *Order) isUnconfirmed() bool {
 	next := o.nextApproval()
 	return next != nil && next.Role == logConfirmer && o.Lifted == nil
 }
 
-// hasOrder reports whether one of the existing orders already covers a cause. An unconfirmed order does not cover an
-// alert from packets, because a forged log line would then protect its address for a day.
+// hasOrder reports whether one of the existing orders makes a new order for the cause unnecessary.
+//
+// An unconfirmed order does not suffice for an alert from captured packets. Such an order blocks nothing and can wait
+// for a day, so an attacker could otherwise avoid being blocked by forging a log line with their own address.
 func (f *planFollower) hasOrder(ctx context.Context, rule plan.Act, c cause, existing []*Order) bool {
 	if slices.ContainsFunc(existing, func(o *Order) bool { return c.isCoveredBy(o) && !o.isUnconfirmed() }) {
 		return true
 	}
-	// Any covering order is an unconfirmed one. It suffices only if a new order would need confirmation too.
+	// Only unconfirmed orders can still cover the cause. They suffice only if a new order would need confirmation too.
 	return slices.ContainsFunc(existing, c.isCoveredBy) && f.needsConfirmation(ctx, rule, c)
 }
 
-// countExtraApprovals counts the new orders that wait for an approval that no plan names.
+// countExtraApprovals adds to the counter s.Held the new orders that wait for one of the two built-in roles.
 func (s *Service) countExtraApprovals(orders []*Order) {
 	for _, o := range orders {
 		if next := o.nextApproval(); next != nil && (next.Role == logConfirmer || next.Role == secondApprover) {

@@ -34,7 +34,9 @@ type Device struct {
 	Acts []string `json:"acts,omitempty" readOnly:"true"`
 	// Leased reports whether the device undoes its actions by itself when this site stops renewing them.
 	Leased bool `json:"leased,omitempty" readOnly:"true" doc:"it ends acts by itself when the line is lost"`
-	// Since is when the device was added, or Dry last changed. Earlier alerts and steps cause no orders on it.
+	// Since is when the device was added, or when Dry last changed. The emergency plan orders actions automatically in
+	// response to alerts and completed procedure steps. Those that happened before Since cause no orders on this
+	// device.
 	Since time.Time `json:"since,omitzero" readOnly:"true" doc:"the plan orders nothing for what happened before"`
 }
 
@@ -103,11 +105,13 @@ func (s *Service) SetDevice(ctx context.Context, device Device, isMachineOwner b
 	if err != nil {
 		return Device{}, docstore.Invalidf("%v", err)
 	}
+	// Privileged means that the device is controlled by a script or over plain HTTP.
 	if deviceDriver.Privileged() && !isMachineOwner {
 		return Device{}, fmt.Errorf("%w: scripts and plain HTTP are set up at the node's command line", ErrNotAllowed)
 	}
-	// Only the machine's owner may give agents a custom profile. A dry run needs no approval, yet it sends the
-	// profile's check step, which could then be any command.
+	// A device may act through the agents on hosts. Only the machine's owner may give such a device a custom profile.
+	// Otherwise a user could run any command on those hosts, because even a dry run, which needs no approval, sends
+	// them the profile's check step.
 	if deviceDriver.UsesAgents() && device.Profile == "" && !isMachineOwner {
 		return Device{}, fmt.Errorf(
 			"%w: use the profile agent; other agent profiles are set up at the node's command line",

@@ -32,7 +32,8 @@ type planFollower struct {
 
 func systemCaller() cases.Caller { return cases.Caller{Staff: true} }
 
-// cause is the alert or step that triggers a rule. Its Order is the template for the resulting orders.
+// cause is an alert, or a completed step of an incident's procedure, that triggers a response rule. Its Order is the
+// template for the resulting orders.
 type cause struct {
 	Order
 	at    time.Time
@@ -81,10 +82,12 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 	return err
 }
 
-// targetOf returns the address that a rule applies to, or "" if there is none. Normally a rule blocks the attacker or
-// isolates the victim. A rule that names the opposite side, such as "isolate the source" or "block the target", means
-// the source or the destination of the packets, whatever its role in the attack. A victim inside the site's own
-// networks is never blocked.
+// targetOf returns the address that a rule applies to, or "" if there is none.
+//
+// The usual rules, "block the attacker" and "isolate the target", select the attacker and the victim. The other two
+// combinations go by the direction of the packets, regardless of who attacks: "isolate the attacker" selects their
+// source (g.Source), and "block the target" their destination (g.Target). That destination is not blocked if it is a
+// victim inside the site's own networks.
 func targetOf(rule plan.Act, g *triage.Group) string {
 	attacker, victim := g.Parties()
 	switch {
@@ -100,8 +103,8 @@ func targetOf(rule plan.Act, g *triage.Group) string {
 	return g.Target
 }
 
-// isAllowedTarget reports whether a rule may act on an address. A block applies to the site's own addresses only if the
-// rule allows it, and an isolation applies only to them.
+// isAllowedTarget reports whether a rule may act on an address. An isolation applies only to the site's own addresses.
+// A block applies to all outside addresses, and to the site's own only if the rule sets Inside.
 func (f *planFollower) isAllowedTarget(a plan.Act, target string) bool {
 	inside := f.cfg.Inside(parsePrefix(target).Addr())
 	if a.Do == plan.Isolate {
@@ -196,8 +199,9 @@ func (f *planFollower) liftAll(ctx context.Context, reason string, matches func(
 	return err
 }
 
-// issueOrders gives a rule's orders. A step acts only once per address. An alert acts again only after the full duration of
-// the last order, so that an order that a person lifted or declined does not return with the next packet.
+// issueOrders issues a rule's orders for the given causes. A step acts only once per address. An alert acts again only
+// after the full duration of the last order, so that an order that a person lifted or declined does not return with the
+// next packet.
 func (f *planFollower) issueOrders(ctx context.Context, rule plan.Act, causes []cause) error {
 	all, err := f.orders.All()
 	if err != nil {
@@ -225,6 +229,7 @@ func (f *planFollower) issueOrders(ctx context.Context, rule plan.Act, causes []
 		case err == nil && len(targetsThisHour) >= rule.Most && !targetsThisHour[target]:
 			err = fmt.Errorf("%w: the rule has acted on %d addresses within an hour", docstore.ErrFull, rule.Most)
 		case err == nil:
+			// restrict adds the approvals and duration limits that the orders need.
 			if err = f.restrict(ctx, rule, c, orders); err == nil {
 				err = f.commitOrders(ctx, orders)
 			}

@@ -35,8 +35,9 @@ const (
 	Tried    State = "tried"
 )
 
-// Order is one action on one device: to block or isolate an address. By is empty if the emergency plan gave the order,
-// and Rule names the plan's rule that applies to it. The API and the audit trail call this feature "linkage".
+// Order is one action on one device, such as a firewall: to block or isolate an address. An order comes from a person,
+// named in By, or from the site's emergency plan, its rules for handling incidents. In the latter case By is empty.
+// Rule names the plan's rule that applies to the order. The API and the audit trail call this feature "linkage".
 type Order struct {
 	docstore.Head
 	Action   string        `json:"act" enum:"block,isolate"`
@@ -87,7 +88,8 @@ type Lifting struct {
 
 func (o *Order) isOpen() bool { return o.Ended.IsZero() }
 
-// isDue reports whether an order has expired or was lifted. A jump of the system clock does not end an earlier order.
+// isDue reports whether an order must end, because it has expired or was lifted. Clock.HasPassed needs the time at
+// which the deadline was set, so that a later jump of the system clock does not make the order expire.
 func (s *Service) isDue(o *Order) bool {
 	if o.Lifted != nil {
 		return true
@@ -165,6 +167,8 @@ func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*O
 				return nil, docstore.Invalidf("the plan's rule %s allows %v at most", o.Rule, rule.For)
 			}
 		}
+		// Refuse the order as invalid if a customer's authorisation is missing, and require a second person where the
+		// site demands one.
 		if err := cmp.Or(s.checkAuthorised(ctx, o, docstore.ErrInvalid), s.requireSecondApprover(o)); err != nil {
 			return nil, err
 		}
@@ -201,6 +205,7 @@ func (s *Service) draftOrders(
 	if err != nil {
 		return nil, err
 	}
+	// Never block one of the devices themselves. The empty argument means that no cached host name is resolved again.
 	if name := s.deviceAt(ctx, devices, target, ""); name != "" {
 		return nil, docstore.Invalidf("%s is the device %s, which must stay within reach", target, name)
 	}
@@ -253,6 +258,7 @@ func (s *Service) commitOrders(ctx context.Context, orders []*Order) error {
 		changes...); err != nil {
 		return err
 	}
+	// Count the orders that wait for an approval beyond those that the plan requires.
 	s.countExtraApprovals(orders)
 	for _, o := range orders {
 		s.notifyApprover(ctx, o)
@@ -379,7 +385,8 @@ func (s *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error
 	})
 }
 
-// prune deletes the oldest orders, except those that still keep their rule from firing again.
+// prune deletes the oldest ended orders once there are more than ordersRetained. It keeps recent automatic orders,
+// because their presence prevents the plan's rule from firing again.
 func (s *Service) prune(ctx context.Context) error {
 	const batchSize = 100
 	all, err := s.orders.All()

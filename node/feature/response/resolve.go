@@ -18,7 +18,8 @@ const (
 	resolveTimeout = 2 * time.Second
 )
 
-// hostAddresses caches the addresses of devices that were entered by name.
+// hostAddresses caches the addresses of the devices that are configured with a host name. Devices carry out orders to
+// block or isolate an address.
 type hostAddresses struct {
 	mu    sync.Mutex
 	hosts map[string]resolved
@@ -29,8 +30,8 @@ type resolved struct {
 	at    time.Time
 }
 
-// deviceAt returns the name of the device that has an address, or "". The host name refreshHost is resolved even if it
-// is cached.
+// deviceAt returns the name of the device whose address is target, or "" if there is none. refreshHost is a host name
+// that is resolved again even if its addresses are cached.
 func (s *Service) deviceAt(
 	ctx context.Context, devices map[string]*Device, target netip.Addr, refreshHost string,
 ) string {
@@ -89,8 +90,9 @@ func (s *Service) resolveHosts(
 	return known
 }
 
-// connectFor connects, and checks the order's target again. While the order waited, a device's name may have resolved
-// to the target, or a device may have been added.
+// connectFor connects to the worker's device for an order to block or isolate target. It refuses the order if target is
+// itself a device. This was checked before, but while the order waited, a device may have been added, or its name may
+// have begun to resolve to target.
 func (w *worker) connectFor(ctx context.Context, target netip.Addr) error {
 	if err := w.connect(ctx); err != nil {
 		return err

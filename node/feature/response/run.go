@@ -11,7 +11,8 @@ import (
 
 const pollInterval = 500 * time.Millisecond
 
-// Run follows the plan and carries out orders while the node leads its site, until ctx ends. Without devices it sleeps.
+// Run creates and carries out orders while this node is its site's leader, until ctx ends. An order is one action, such
+// as blocking an address, on one device, such as a firewall. If no device is configured, Run sleeps until one is added.
 func (s *Service) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		changed := s.devices.Watch()
@@ -31,19 +32,20 @@ func (s *Service) Run(ctx context.Context) error {
 	return nil
 }
 
+// hasDevices reports whether any device is configured. It returns true on a read error, so that polling continues.
 func (s *Service) hasDevices() bool {
 	devices, err := s.devices.All()
 	return err != nil || len(devices) > 0
 }
 
-// runAsLeader follows the plan, and runs a worker for each device that has open orders. It returns when this node stops
-// leading or no device is left.
+// runAsLeader creates the orders that the site's emergency plan requires for alerts and incidents. It also runs a
+// worker for each device that has open orders. It returns when this node stops leading or no device is left.
 func (s *Service) runAsLeader(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	group := task.Group{Stop: cancel}
 	defer group.Wait()
 	defer cancel()
-	s.cfg.Docs.WaitApplied(ctx) // see the orders that the previous leader started
+	s.cfg.Docs.WaitApplied(ctx) // wait until the previous leader's orders are visible here
 
 	follower := &planFollower{Service: s, lastLimitAlert: map[string]time.Time{}}
 	group.Go(func() {
@@ -58,6 +60,7 @@ func (s *Service) runAsLeader(ctx context.Context) {
 		for _, o := range open {
 			needed[o.Device] = true
 		}
+		// Drop the idle workers of devices without open orders. Start each needed worker, unless it is already running.
 		maps.DeleteFunc(workers, func(name string, w *worker) bool { return !needed[name] && !w.busy.Load() })
 		for name := range needed {
 			if workers[name] == nil {

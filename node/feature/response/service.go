@@ -21,13 +21,13 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// ErrNotAllowed means that the caller is not the one who may take an action. All other refusals are errors of package
+// ErrNotAllowed means that the caller lacks the authority for an action. All other refusals are errors of package
 // docstore.
 var ErrNotAllowed = errors.New("not allowed")
 
 const (
 	devicesMax     = 64
-	openMax        = 1000 // orders that have not ended
+	openMax        = 1000 // orders that have not ended; an order is one action on one device, such as a block
 	ordersRetained = 2000 // beyond this the oldest are deleted; the audit trail keeps them
 	ordersMax      = 5000
 )
@@ -60,14 +60,16 @@ type Config struct {
 	// HasHolder reports whether anyone holds a role of the emergency plan.
 	HasHolder func(role string) bool
 	Inside    func(netip.Addr) bool  // reports whether the address belongs to a network that the site protects
-	Blockable func(netip.Addr) error // refuses addresses that the site depends on
+	Blockable func(netip.Addr) error // returns an error for an address that the site depends on
 
+	// Records returns the records of a register, which is a list that the emergency plan requires the site to keep.
 	Records func(ctx context.Context, register string) ([]cases.Record, error)
 	UnitAt  func(address string) string // returns the ID of the unit that owns the address
 
-	// reports whether isolating a host needs two people
+	// NeedsTwoPersons reports whether isolating a host needs the approval of a second person.
 	NeedsTwoPersons func() bool
-	// reports whether the group's newest alert may come from a log line
+	// FromLogs reports whether the group's newest alert may come from a log line. An order for such an alert waits
+	// until a staff member confirms it.
 	FromLogs func(context.Context, *triage.Group) bool
 	Resolve  func(ctx context.Context, host string) ([]netip.Addr, error) // resolves a device's host name
 
@@ -78,7 +80,9 @@ type Config struct {
 
 // Service manages the devices and orders of a site on one of its nodes.
 type Service struct {
-	// These count the confirmed actions, the alerts raised, and the orders held for an approval that no plan names.
+	// Done counts the actions that a device has shown to be in force. Failures counts the alerts that this service has
+	// raised. HeldOrders counts the orders that had to wait for an approval beyond those of the emergency plan, because
+	// their alert came from logs or because they need a second person.
 	Done, Failures, HeldOrders atomic.Uint64
 
 	cfg     Config
@@ -162,7 +166,7 @@ func (s *Service) openOrders(matches func(*Order) bool) ([]*Order, error) {
 	return sortedByAge(found), err
 }
 
-// Detector is the detector name in the alerts of this package.
+// Detector is the detector name in the alerts of this package. The API and the audit trail call this feature "linkage".
 const Detector = "linkage"
 
 // raiseAlert raises an alert of high severity, so that the staff on duty are called.

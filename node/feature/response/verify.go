@@ -13,9 +13,12 @@ import (
 
 const verifyTimeout = 5 * time.Second
 
-// verifyNew refuses to set up a cloud whose quarantine group (the security group into which isolated machines are
-// moved) lets traffic pass. A cloud that does not answer is accepted, because every order checks again. Changes other
-// than to the profile or the settings are not checked, so that a key can always be replaced.
+// verifyNew checks a new or changed device that isolates cloud machines by moving them into a quarantine security
+// group. It refuses the device if that group lets traffic pass.
+//
+// A cloud that does not answer is accepted, because the group is checked again whenever a machine is to be isolated.
+// The check is skipped if neither the profile (d.Text) nor the settings have changed, so that the device's access key
+// can always be replaced.
 func (s *Service) verifyNew(ctx context.Context, d *Device, device *driver.Device) error {
 	old, _ := s.devices.Get(d.ID) // nil if the device is new
 	unchanged := old != nil && old.Text == d.Text && maps.Equal(old.Settings, d.Settings)
@@ -24,6 +27,7 @@ func (s *Service) verifyNew(ctx context.Context, d *Device, device *driver.Devic
 	}
 	ctx, cancel := context.WithTimeout(ctx, verifyTimeout)
 	defer cancel()
+	// The callback discards the transcript of the session.
 	session, err := device.Open(ctx, func(driver.Exchange) {})
 	if err == nil {
 		defer session.Close(ctx)

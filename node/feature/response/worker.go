@@ -24,7 +24,7 @@ const (
 	minRetryDelay = time.Second
 	maxRetryDelay = time.Minute
 	checkInterval = 5 * time.Minute // how often to check that an action is still in force
-	exchangesMax  = 24              // exchanges stored per order, the first and the last; the audit trail has the rest
+	exchangesMax  = 24              // exchanges (a request to the device and its answer) stored per order: the first and the last ones; the audit trail has the rest
 )
 
 // worker reconciles one device with its orders (requests to block or isolate an address), one order at a time.
@@ -46,11 +46,11 @@ type worker struct {
 type schedule struct {
 	next   time.Time
 	retry  task.Backoff
-	wasDue bool // the order had expired at the last attempt
+	wasDue bool // at the last attempt, the order was due: it had expired or been lifted
 }
 
 func (s schedule) afterFailure() schedule {
-	// schedules start as zero values
+	// Set the limits here, because a schedule starts as a zero value.
 	s.retry.First = minRetryDelay
 	s.retry.Max = maxRetryDelay
 	s.next = time.Now().Add(s.retry.Next())
@@ -84,7 +84,8 @@ func (w *worker) work(ctx context.Context) {
 			w.schedules[o.ID] = sched.afterFailure()
 			w.recordFailure(ctx, o.ID, err)
 		case w.driver != nil:
-			// Check again after a third of the lease, and at least every checkInterval.
+			// The step succeeded. Some devices keep an action only for a limited time, its lease. Check the order again
+			// after a third of the lease, and at least every checkInterval.
 			wait := checkInterval
 			if thirdOfLease := w.actionSpec(o).Lease / 3; thirdOfLease != 0 {
 				wait = min(wait, thirdOfLease)
@@ -97,7 +98,7 @@ func (w *worker) work(ctx context.Context) {
 // mostUrgent returns the next order to serve, or nil. Orders that end come first, then those that begin, and routine
 // checks last.
 func (w *worker) mostUrgent() *Order {
-	// runAsLeader reports an unreadable ledger
+	// The error is ignored, because runAsLeader reports an unreadable ledger.
 	open, _ := w.openOrders(func(o *Order) bool { return o.Device == w.name })
 	var ending, beginning, routine *Order
 	schedules := make(map[string]schedule, len(open))
@@ -119,7 +120,9 @@ func (w *worker) mostUrgent() *Order {
 	return cmp.Or(ending, beginning, routine)
 }
 
-// serve takes the next step for an order. An order is due when it has expired or was lifted.
+// serve takes the next step for an order. An order normally passes through the states Waiting (for approval), Ordered,
+// Doing, Active, Undoing and Ended. From Doing on, the device may have changed. An order is due when it has expired or
+// a user has lifted it, and must then be ended.
 func (w *worker) serve(ctx context.Context, o *Order) error {
 	switch {
 	// The order expired before the device carried it out.
@@ -142,8 +145,8 @@ func (w *worker) serve(ctx context.Context, o *Order) error {
 func (w *worker) begin(ctx context.Context, o *Order) error {
 	job, equivalentOrder := w.job(o)
 	preexisting, warning := false, ""
-	// The customer's authorisation is checked again here, because the plan also gives orders, and an authorisation may
-	// end while an order waits.
+	// Check that the customer has authorised the action. This is done here as well as when a user requests it, for two
+	// reasons: the emergency plan also gives orders automatically, and an authorisation may end while an order waits.
 	err := w.checkAuthorised(ctx, o, driver.ErrRefused)
 	if err == nil {
 		err = w.connectFor(ctx, job.Target)
@@ -151,12 +154,15 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 	switch {
 	case err != nil:
 	case equivalentOrder != nil && !o.DryRun:
-		// Reuse the other order's findings, because the device would now show our own change as preexisting.
+		// Another order has the same effect. Reuse the values that it saved, because the device would now show that
+		// order's change as a rule that existed before (preexisting).
 		job.SavedValues = equivalentOrder.SavedValues
 		preexisting = equivalentOrder.Preexisting
 	default:
 		job.SavedValues, err = w.session.Find(ctx, job)
 		if err == nil {
+			// Find has read the values that doing and undoing need. If the action is already in force, the rule is
+			// somebody else's (preexisting), and is neither made nor undone here.
 			preexisting, err = w.session.IsInForce(ctx, job)
 		}
 	}
@@ -172,6 +178,7 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 		w.session.DryRun(job)
 		return w.save(ctx, o, func(o *Order) {
 			o.Warning = warning
+			// Tried is the final state of a dry run.
 			o.end(Tried)
 		})
 	}
@@ -228,7 +235,7 @@ func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err erro
 			o.LastError = ""
 		})
 	}
-	if errors.Is(err, driver.ErrBusy) { // resume continues the action
+	if errors.Is(err, driver.ErrBusy) { // the order stays in the state Doing, so resume continues it at the next attempt
 		return err
 	}
 	if err := w.save(ctx, o, func(o *Order) { o.State, o.LastError = Undoing, err.Error() }); err != nil {
@@ -241,8 +248,8 @@ func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err erro
 	return w.undo(ctx, o)
 }
 
-// maintain renews a lease, repeats an action that the device has lost, and detects a quarantine group that has been
-// opened up.
+// maintain checks an active order. It renews the action's lease, and repeats the action if the device has lost it. For
+// an isolation, Session.Verify also checks that the quarantine security group still lets no traffic pass.
 func (w *worker) maintain(ctx context.Context, o *Order) error {
 	job, _ := w.job(o)
 	inForce, err := w.isInForce(ctx, job)
@@ -370,7 +377,7 @@ func (w *worker) disconnect(ctx context.Context) {
 }
 
 func (w *worker) recordExchange(e driver.Exchange) {
-	// keep only the last of repeated polls
+	// Of repeated identical requests, such as polls, keep only the last.
 	if n := len(w.exchanges); n > 0 && w.exchanges[n-1].Phase == e.Phase && w.exchanges[n-1].Sent == e.Sent {
 		w.exchanges = w.exchanges[:n-1]
 	}
@@ -381,7 +388,8 @@ func (w *worker) fail(ctx context.Context, o *Order, cause error) error {
 	return w.save(ctx, o, func(o *Order) { o.LastError = cause.Error(); o.end(Failed) })
 }
 
-// recordFailure records that an order is stuck. It does so once, and once more when the order should have ended.
+// recordFailure records that an order is stuck. It saves only the first failure, and one more if the order becomes due
+// while it is stuck. In that case it also moves the order to Undoing.
 func (w *worker) recordFailure(ctx context.Context, id string, cause error) {
 	o, err := w.orders.Get(id)
 	if err != nil || !o.isOpen() || ctx.Err() != nil {
@@ -408,6 +416,7 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 		return err
 	}
 	var before Order
+	// "carried on" is the action that the audit trail shows for this commit.
 	o, err := w.amend(ctx, o.ID, "carried on", func(o *Order) error {
 		before = *o
 		change(o)
@@ -417,12 +426,13 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 		}
 		return nil
 	})
-	w.cfg.Audit(ctx, "linkage "+o.Target, auditText(o, w.exchanges)) // audit the exchanges even if the commit failed
+	w.cfg.Audit(ctx, "linkage "+o.Target, auditText(o, w.exchanges)) // audit the exchanges even if the commit failed; "linkage" is the audit trail's name for this feature
 	w.exchanges = nil
 	if err != nil {
 		return err
 	}
-	// Raise an alert at a real order's first error, and again if the order enters Undoing with an error.
+	// Unless this is a dry run, raise an alert at the order's first error, and again if the order enters Undoing with
+	// an error.
 	isFirstError := before.LastError == ""
 	beganUndoing := o.State == Undoing && before.State != Undoing
 	if o.LastError != "" && !o.DryRun && (isFirstError || beganUndoing) {
@@ -434,12 +444,13 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 		}
 		w.raiseAlert(rule, "device:"+o.Device, title, o.LastError)
 	}
-	// Raise an alert when an order is first both active and has a warning.
+	// Raise an alert the first time that the order is active with a warning.
 	if o.State == Active && o.Warning != "" && (before.State != Active || before.Warning == "") {
 		w.raiseAlert("not-verified", "device:"+o.Device,
 			notify.Text{ZH: "联动效果未能核实：" + o.stringZH(), EN: "Not verified: " + o.String()}, o.Warning)
 	}
-	// Note the main changes of state in the incident that caused the order.
+	// Note the main changes of state in the incident that caused the order. The texts mean in force, lifted, failed and
+	// dry run completed.
 	stateText := map[State]string{Active: "已生效", Ended: "已解除", Failed: "失败", Tried: "已试运行"}[o.State]
 	if o.Case != "" && stateText != "" && o.State != before.State {
 		// The error is ignored, because the entry fails if the case is closed.
