@@ -33,7 +33,7 @@ func (s *Service) verifyNew(ctx context.Context, d *Device, device *driver.Devic
 		defer session.Close(ctx)
 		_, err = session.Verify(ctx, driver.Job{Act: plan.Isolate})
 	}
-	if errors.Is(err, driver.ErrLeaks) {
+	if errors.Is(err, driver.ErrNotIsolating) {
 		return docstore.Invalidf("%v", err)
 	}
 	return nil

@@ -16,10 +16,10 @@ import (
 var ErrBusy = errors.New("the device is throttling or busy")
 
 const (
-	maxBusyAttempts = 4 // per step; then other orders get their turn
-	minBusyDelay    = 500 * time.Millisecond
-	maxBusyDelay    = 2 * time.Second
-	cloudPause      = 100 * time.Millisecond // between two calls to a cloud
+	maxBusyAttempts      = 4 // per step; then other orders get their turn
+	minBusyDelay         = 500 * time.Millisecond
+	maxBusyDelay         = 2 * time.Second
+	minCloudCallInterval = 100 * time.Millisecond // between two calls to a cloud
 )
 
 // exchange sends a step, and repeats it while the device is busy.

@@ -56,9 +56,9 @@ func TestTencentsRulesAreAskedAtTheHostOfVPC(t *testing.T) {
 		"https://cvm.ap-shenzhen-fsi.tencentcloudapi.com",
 		"https://api.cloud.test",
 	} {
-		r := restTransport{device: &Device{Access: Access{Address: address}, Profile: &Profile{Sign: "tencent/cvm"}}}
-		if got := r.origin(Step{service: "vpc"}); got != strings.Replace(address, "cvm", "vpc", 1) ||
-			r.origin(Step{}) != address {
+		r := restTransport{device: &Device{Access: Access{Address: address}, Profile: &Profile{Signing: "tencent/cvm"}}}
+		if got := r.baseURL(Step{service: "vpc"}); got != strings.Replace(address, "cvm", "vpc", 1) ||
+			r.baseURL(Step{}) != address {
 			t.Errorf("%s: %s", address, got)
 		}
 	}

@@ -34,7 +34,7 @@ func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGr
 	// The group must exist and, if the machine's VPC is known, belong to that VPC.
 	machineVPC := values.scalar("vpc")
 	if len(found) != 1 || (machineVPC != "" && found[0].VPC != machineVPC) {
-		return g, fmt.Errorf("%w: there is no group %s in %s", ErrLeaks, values.scalar("quarantine"),
+		return g, fmt.Errorf("%w: there is no group %s in %s", ErrNotIsolating, values.scalar("quarantine"),
 			values.scalar("vpc"))
 	}
 	g.openOutbound = found[0].Type != "enterprise" // a basic group allows outbound traffic by default
@@ -56,7 +56,7 @@ func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGr
 		// "drop".
 		if g.openOutbound && !strings.EqualFold(page.InnerAccessPolicy, "drop") {
 			return g, fmt.Errorf("%w: %s is a basic group whose members reach each other: use an enterprise group, or set its inner access policy to Drop "+
-				"and drop all outbound traffic", ErrLeaks, values.scalar("quarantine"))
+				"and drop all outbound traffic", ErrNotIsolating, values.scalar("quarantine"))
 		}
 		for _, r := range page.Permissions.Permission {
 			g.rules = append(g.rules, r.rule())
@@ -144,7 +144,7 @@ func (s *Session) tencentGroup(ctx context.Context, values Values) (g securityGr
 
 // huaweiGroup reads the quarantine group through version 3 of the API, whose rules have an action and a priority.
 func (s *Session) huaweiGroup(ctx context.Context, values Values) (g securityGroup, err error) {
-	g.warning, err = s.huaweiPort(ctx, values)
+	g.warning, err = s.checkHuaweiPort(ctx, values)
 	if err != nil {
 		return g, err
 	}

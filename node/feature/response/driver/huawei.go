@@ -79,9 +79,9 @@ func (s *Session) findSteps(ctx context.Context, j Job, values Values) ([]Step, 
 	return steps, nil
 }
 
-// huaweiPort checks that security groups apply to the port that was found, and warns if the port may belong to another
+// checkHuaweiPort checks that security groups apply to the port that was found, and warns if the port may belong to another
 // VPC.
-func (s *Session) huaweiPort(ctx context.Context, values Values) (warning string, err error) {
+func (s *Session) checkHuaweiPort(ctx context.Context, values Values) (warning string, err error) {
 	if values.scalar("port") == "" {
 		return "", nil
 	}
@@ -94,7 +94,7 @@ func (s *Session) huaweiPort(ctx context.Context, values Values) (warning string
 		return "", err
 	}
 	if len(answer.Ports) == 1 && answer.Ports[0].Filtered != nil && !*answer.Ports[0].Filtered {
-		return "", fmt.Errorf("%w: port security is off for the port %s, so no group applies to it", ErrLeaks,
+		return "", fmt.Errorf("%w: port security is off for the port %s, so no group applies to it", ErrNotIsolating,
 			values.scalar("port"))
 	}
 	if values.namesVPC() {

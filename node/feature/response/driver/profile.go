@@ -29,17 +29,17 @@ const (
 
 // Profile describes a kind of device.
 type Profile struct {
-	Title    string            `yaml:"title"`
-	Via      string            `yaml:"via"`
-	Settings map[string]string `yaml:"settings"` // with their defaults; a setting without a default is required
-	Prompt   string            `yaml:"prompt"`   // pattern of the last line while a shell waits for input
-	Error    string            `yaml:"error"`    // pattern that marks a response as a refusal
-	Busy     string            `yaml:"busy"`     // pattern that marks a response as "try again later"
-	Sign     string            `yaml:"sign"`     // basic, alibaba, huawei, or tencent/SERVICE
-	Headers  map[string]string `yaml:"headers"`
-	Open     []Step            `yaml:"open"`  // steps that log in and turn off paging
-	Close    []Step            `yaml:"close"` // steps that log out
-	Acts     map[string]Act    `yaml:"acts"`
+	Title       string            `yaml:"title"`
+	Via         string            `yaml:"via"`
+	Settings    map[string]string `yaml:"settings"` // with their defaults; a setting without a default is required
+	Prompt      string            `yaml:"prompt"`   // pattern of the last line while a shell waits for input
+	Error       string            `yaml:"error"`    // pattern that marks a response as a refusal
+	BusyPattern string            `yaml:"busy"`     // pattern that marks a response as "try again later"
+	Signing     string            `yaml:"sign"`     // basic, alibaba, huawei, or tencent/SERVICE
+	Headers     map[string]string `yaml:"headers"`
+	Open        []Step            `yaml:"open"`  // steps that log in and turn off paging
+	Close       []Step            `yaml:"close"` // steps that log out
+	Acts        map[string]Act    `yaml:"acts"`
 
 	prompt, refusal, busy *regexp.Regexp
 }
@@ -48,12 +48,12 @@ type Profile struct {
 type Act struct {
 	// Find holds read-only steps. The values that they extract from responses (see Step.Keep) are available to all
 	// other steps, even after a restart.
-	Find   []Step        `yaml:"find"`
-	Do     []Step        `yaml:"do"`
-	Check  Check         `yaml:"check"`
-	Undo   []Step        `yaml:"undo"`
-	Lease  time.Duration `yaml:"lease"`  // upper bound of ${seconds}; Do is repeated before the lease expires
-	Settle time.Duration `yaml:"settle"` // how long a change may take to become visible
+	Find       []Step        `yaml:"find"`
+	Do         []Step        `yaml:"do"`
+	Check      Check         `yaml:"check"`
+	Undo       []Step        `yaml:"undo"`
+	Lease      time.Duration `yaml:"lease"`  // upper bound of ${seconds}; Do is repeated before the lease expires
+	SettleTime time.Duration `yaml:"settle"` // how long a change may take to become visible
 }
 
 // TakesDuration reports whether the device is given the action's duration, and so must be updated when it changes.
@@ -75,10 +75,10 @@ type Step struct {
 
 // Check is the step that tests whether an action is in force.
 type Check struct {
-	Step    `yaml:",inline"`
-	At      string `yaml:"at"` // selects the values that Present is matched against, joined by commas
-	Present string `yaml:"present"`
-	Absent  string `yaml:"absent"` // may also match a refusal; if empty, every response that does not match Present
+	Step     `yaml:",inline"`
+	Selector string `yaml:"at"` // selects the values that Present is matched against, joined by commas
+	Present  string `yaml:"present"`
+	Absent   string `yaml:"absent"` // may also match a refusal; if empty, every response that does not match Present
 }
 
 const (
@@ -127,8 +127,8 @@ func (p *Profile) check() (err error) {
 	switch {
 	case !slices.Contains([]string{ViaSSH, ViaShell, ViaHTTP, ViaScript, ViaAgent}, p.Via):
 		return fmt.Errorf("via is ssh, shell, http, script or agent, not %q", p.Via)
-	case !slices.Contains([]string{"", "basic", "alibaba", "huawei"}, p.Sign) && !strings.HasPrefix(p.Sign, "tencent/"):
-		return fmt.Errorf("sign is basic, alibaba, huawei or tencent/SERVICE, not %q", p.Sign)
+	case !slices.Contains([]string{"", "basic", "alibaba", "huawei"}, p.Signing) && !strings.HasPrefix(p.Signing, "tencent/"):
+		return fmt.Errorf("sign is basic, alibaba, huawei or tencent/SERVICE, not %q", p.Signing)
 	case p.Via == ViaShell && p.Prompt == "":
 		return errors.New("a shell profile requires prompt")
 	case len(p.Acts) == 0:
@@ -142,7 +142,7 @@ func (p *Profile) check() (err error) {
 	if err != nil {
 		return fmt.Errorf("error: %w", err)
 	}
-	p.busy, err = regexp.Compile("(?m)" + p.Busy)
+	p.busy, err = regexp.Compile("(?m)" + p.BusyPattern)
 	if err != nil {
 		return fmt.Errorf("busy: %w", err)
 	}
@@ -168,7 +168,7 @@ func (a Act) check(name string, known Values) error {
 		return errors.New("an action requires do, undo, and a check with present")
 	case a.Lease != 0 && !a.TakesDuration():
 		return errors.New("a lease wants ${seconds} in a step of do")
-	case a.Lease != 0 && a.Lease < minLease, a.Settle > maxSettle:
+	case a.Lease != 0 && a.Lease < minLease, a.SettleTime > maxSettle:
 		return fmt.Errorf("lease is at least %v, settle at most %v", minLease, maxSettle)
 	}
 	// Validate the steps with a dummy job, which defines ${address}, ${seconds} and the other job values.
@@ -178,26 +178,26 @@ func (a Act) check(name string, known Values) error {
 		_, patternErr := known.pattern(pattern)
 		err = errors.Join(err, patternErr)
 	}
-	if err == nil && a.Check.At != "" {
-		_, err = known.extract(a.Check.At, "{}")
+	if err == nil && a.Check.Selector != "" {
+		_, err = known.extract(a.Check.Selector, "{}")
 	}
 	return err
 }
 
 // validateSteps checks that the steps' placeholders can be filled. Only the first numKeeping steps may keep values, and
 // their names are added to known.
-func validateSteps(known Values, steps []Step, numKeeping int) error {
+func validateSteps(known Values, steps []Step, stepsAllowedToKeep int) error {
 	for i, step := range steps {
-		misplacedKeep := i >= numKeeping && len(step.Keep) > 0
+		misplacedKeep := i >= stepsAllowedToKeep && len(step.Keep) > 0
 		if strings.TrimSpace(step.Send) == "" || misplacedKeep {
 			return errors.New("each step requires send, and only steps of open and find may use keep")
 		}
 		if _, err := known.fillStep(step); err != nil {
 			return err
 		}
-		for name, where := range step.Keep {
+		for name, selector := range step.Keep {
 			// Extracting from an empty JSON object checks only the syntax of the selector.
-			if _, err := known.extract(where, "{}"); err != nil {
+			if _, err := known.extract(selector, "{}"); err != nil {
 				return fmt.Errorf("keep %s: %w", name, err)
 			}
 			known[name] = []string{name}

@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// ErrLeaks means that a cloud's quarantine group would not isolate a host. It wraps ErrRefused.
-var ErrLeaks = fmt.Errorf("%w: the quarantine group does not isolate", ErrRefused)
+// ErrNotIsolating means that a cloud's quarantine group would not isolate a host. It wraps ErrRefused.
+var ErrNotIsolating = fmt.Errorf("%w: the quarantine group does not isolate", ErrRefused)
 
 // securityGroupPaths holds the JSON path at which each cloud's profile finds a machine's security groups.
 var securityGroupPaths = map[string]string{
@@ -22,7 +22,7 @@ var securityGroupPaths = map[string]string{
 
 // cloud returns the name of the cloud that a profile signs requests for, or "".
 func (p *Profile) cloud() string {
-	if name, _, _ := strings.Cut(p.Sign, "/"); p.Via == ViaHTTP && securityGroupPaths[name] != "" {
+	if name, _, _ := strings.Cut(p.Signing, "/"); p.Via == ViaHTTP && securityGroupPaths[name] != "" {
 		return name
 	}
 	return ""
@@ -33,10 +33,10 @@ func (p *Profile) cloud() string {
 // and nodes of earlier releases refuse unknown keys.
 func (p *Profile) Quarantines(act string) bool {
 	_, has := p.Settings["quarantine"]
-	return has && p.cloud() != "" && p.Acts[act].Check.At == securityGroupPaths[p.cloud()]
+	return has && p.cloud() != "" && p.Acts[act].Check.Selector == securityGroupPaths[p.cloud()]
 }
 
-// Verify reads the quarantine group, and returns ErrLeaks if it lets traffic pass. A failure to read the group is only
+// Verify reads the quarantine group, and returns ErrNotIsolating if it lets traffic pass. A failure to read the group is only
 // a warning, because a key without that permission must still be able to isolate. Verify changes nothing, and returns
 // no result for other actions.
 func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error) {
@@ -51,14 +51,14 @@ func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error)
 	}
 	g, err := read[s.profile.cloud()](ctx, v)
 	switch {
-	case errors.Is(err, ErrLeaks), ctx.Err() != nil:
+	case errors.Is(err, ErrNotIsolating), ctx.Err() != nil:
 		return "", cmp.Or(err, ctx.Err())
 	case err != nil:
 		return fmt.Sprintf("the rules of %s cannot be read, so it may let traffic pass: %v", v.scalar("quarantine"),
 			err), nil
 	}
 	if leak := g.findLeak(); leak != "" {
-		return "", fmt.Errorf("%w: %s %s", ErrLeaks, v.scalar("quarantine"), leak)
+		return "", fmt.Errorf("%w: %s %s", ErrNotIsolating, v.scalar("quarantine"), leak)
 	}
 	// Open outbound IPv6 is only a warning, because the VPC may have no IPv6.
 	if g.openOutbound && !g.denies(rule{outbound: true, priority: defaultPriority}, allIPv6) {

@@ -57,13 +57,13 @@ func (r restTransport) close() { r.client.CloseIdleConnections() }
 
 func (r restTransport) send(ctx context.Context, s Step) (string, error) {
 	if r.device.Profile.cloud() != "" {
-		if !task.Sleep(ctx, time.Until(r.device.lastCloudCall.Add(cloudPause))) {
+		if !task.Sleep(ctx, time.Until(r.device.lastCloudCall.Add(minCloudCallInterval))) {
 			return "", ctx.Err()
 		}
 		r.device.lastCloudCall = time.Now()
 	}
 	method, path, _ := strings.Cut(s.Send, " ")
-	request, err := http.NewRequestWithContext(ctx, method, r.origin(s)+"/"+strings.TrimPrefix(path, "/"),
+	request, err := http.NewRequestWithContext(ctx, method, r.baseURL(s)+"/"+strings.TrimPrefix(path, "/"),
 		strings.NewReader(s.Body))
 	if err != nil {
 		return "", fmt.Errorf("%w: the step is not a method followed by a path", ErrRefused)
@@ -84,12 +84,12 @@ func (r restTransport) send(ctx context.Context, s Step) (string, error) {
 	return string(body), cmp.Or(r.device.Profile.statusError(response.StatusCode, body), err)
 }
 
-// origin returns the device's base URL. For another service of Tencent Cloud, that service's name replaces the
+// baseURL returns the device's base URL. For another service of Tencent Cloud, that service's name replaces the
 // profile's.
-func (r restTransport) origin(s Step) string {
+func (r restTransport) baseURL(s Step) string {
 	address := strings.TrimSuffix(r.device.Address, "/")
-	if _, own, _ := strings.Cut(r.device.Profile.Sign, "/"); s.service != "" {
-		return strings.Replace(address, "://"+own+".", "://"+s.service+".", 1)
+	if _, profileService, _ := strings.Cut(r.device.Profile.Signing, "/"); s.service != "" {
+		return strings.Replace(address, "://"+profileService+".", "://"+s.service+".", 1)
 	}
 	return address
 }
@@ -108,7 +108,7 @@ func (r restTransport) sanitizeError(err error) error {
 
 func (r restTransport) sign(request *http.Request, body []byte, otherService string) {
 	key := cloudsign.Key{ID: r.device.User, Secret: r.device.Secret}
-	switch scheme, service, _ := strings.Cut(r.device.Profile.Sign, "/"); scheme {
+	switch scheme, service, _ := strings.Cut(r.device.Profile.Signing, "/"); scheme {
 	case "basic":
 		request.SetBasicAuth(key.ID, key.Secret)
 	case "alibaba":

@@ -16,11 +16,11 @@ import (
 var ErrRefused = errors.New("refused")
 
 const (
-	stepTimeout      = 10 * time.Second
-	pollInterval     = 500 * time.Millisecond
-	answerBytesMax   = 1 << 20
-	recordedBytesMax = 1000
-	keptBytesMax     = 4096
+	stepTimeout       = 10 * time.Second
+	pollInterval      = 500 * time.Millisecond
+	answerBytesMax    = 1 << 20
+	recordedBytesMax  = 1000
+	maxExtractedBytes = 4096
 )
 
 // Job is an action of a profile, applied to one address.
@@ -98,14 +98,14 @@ func (s *Session) Find(ctx context.Context, j Job) (Values, error) {
 	if err != nil {
 		return nil, err
 	}
-	kept, err := s.runSteps(ctx, "find", steps, v)
+	extracted, err := s.runSteps(ctx, "find", steps, v)
 	if err != nil {
 		return nil, err
 	}
 	if err := validateSteps(v, slices.Concat(act.Do, act.Undo), 0); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
-	return kept, nil
+	return extracted, nil
 }
 
 // DryRun records the steps that Do and Undo would send after Find.
@@ -172,9 +172,9 @@ func (c Check) evaluate(v Values, answer string, err error) (bool, error) {
 		return false, nil
 	}
 	// At selects the part of the response that Present is matched against.
-	if err == nil && c.At != "" {
+	if err == nil && c.Selector != "" {
 		var found []string
-		found, err = v.extract(c.At, answer)
+		found, err = v.extract(c.Selector, answer)
 		answer = strings.Join(found, ",")
 	}
 	if err == nil && c.Absent != "" && !present.MatchString(answer) {
@@ -183,9 +183,9 @@ func (c Check) evaluate(v Values, answer string, err error) (bool, error) {
 	return err == nil && present.MatchString(answer), err
 }
 
-// Await polls until the device shows the wanted state, for at most the action's Settle time.
+// Await polls until the device shows the wanted state, for at most the action's SettleTime time.
 func (s *Session) Await(ctx context.Context, j Job, wantInForce bool) error {
-	deadline := time.Now().Add(s.profile.Acts[j.Act].Settle)
+	deadline := time.Now().Add(s.profile.Acts[j.Act].SettleTime)
 	for {
 		if inForce, err := s.IsInForce(ctx, j); err != nil || inForce == wantInForce {
 			return err
@@ -204,27 +204,27 @@ func (s *Session) Await(ctx context.Context, j Job, wantInForce bool) error {
 // runSteps sends steps and returns the values that they extract from the responses, as listed in Step.Keep. It also
 // adds those values to v.
 func (s *Session) runSteps(ctx context.Context, phase string, steps []Step, v Values) (Values, error) {
-	kept := Values{}
+	extracted := Values{}
 	for _, step := range steps {
 		answer, err := s.send(ctx, phase, step, v)
 		if err != nil {
 			return nil, err
 		}
-		for name, where := range step.Keep {
-			found, err := v.extract(where, answer)
+		for name, selector := range step.Keep {
+			found, err := v.extract(selector, answer)
 			switch all := strings.Join(found, ":"); {
 			case err != nil:
 				return nil, fmt.Errorf("%w: %w", ErrRefused, err)
 			case all == "":
 				return nil, fmt.Errorf("%w: the answer names no %s", ErrRefused, name)
-			case len(all) > keptBytesMax || !safeWord.MatchString(all):
+			case len(all) > maxExtractedBytes || !safeWord.MatchString(all):
 				return nil, fmt.Errorf("%w: the %s in the response is not safe to use in a command", ErrRefused, name)
 			}
-			kept[name] = found
+			extracted[name] = found
 			v[name] = found
 		}
 	}
-	return kept, nil
+	return extracted, nil
 }
 
 func (s *Session) send(ctx context.Context, phase string, step Step, v Values) (string, error) {
@@ -241,9 +241,9 @@ func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Va
 		e.Error = err.Error()
 		return "", err
 	}
-	common, _ := v.fillStep(Step{Headers: s.profile.Headers}) // the token is still missing during login
-	maps.Copy(common.Headers, step.Headers)
-	step.Headers = common.Headers
+	profileStep, _ := v.fillStep(Step{Headers: s.profile.Headers}) // the token is still missing during login
+	maps.Copy(profileStep.Headers, step.Headers)
+	step.Headers = profileStep.Headers
 
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
@@ -253,7 +253,7 @@ func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Va
 		err = fmt.Errorf("the answer is longer than %d bytes", answerBytesMax)
 	case err != nil && ctx.Err() != nil:
 		err = fmt.Errorf("no answer: %w", ctx.Err())
-	case s.profile.Busy != "" && s.profile.busy.MatchString(answer):
+	case s.profile.BusyPattern != "" && s.profile.busy.MatchString(answer):
 		err = ErrBusy
 	case err == nil && s.profile.Error != "" && s.profile.refusal.MatchString(answer):
 		err = ErrRefused

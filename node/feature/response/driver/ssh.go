@@ -138,7 +138,7 @@ func (s *shellTransport) send(ctx context.Context, step Step) (string, error) {
 }
 
 // read returns the output before the next prompt that follows at least minBytes bytes.
-func (s *shellTransport) read(minBytes int) (string, error) {
+func (s *shellTransport) read(minPromptOffset int) (string, error) {
 	var text []byte
 	piece := make([]byte, 4096)
 	for len(text) <= answerBytesMax {
@@ -147,7 +147,7 @@ func (s *shellTransport) read(minBytes int) (string, error) {
 		lastLineStart := bytes.LastIndexByte(text, '\n') + 1
 		// The prompt is the unfinished last line, which must be shorter than the terminal's width.
 		lastLine := text[lastLineStart:]
-		mayBePrompt := lastLineStart >= minBytes && len(lastLine) < terminalColumns
+		mayBePrompt := lastLineStart >= minPromptOffset && len(lastLine) < terminalColumns
 		if mayBePrompt && s.prompt.Match(terminalControls.ReplaceAll(lastLine, nil)) {
 			return string(terminalControls.ReplaceAll(text[:lastLineStart], nil)), nil
 		}
