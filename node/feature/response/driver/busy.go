@@ -12,14 +12,14 @@ import (
 	"fengsui/node/feature/cloud/throttle"
 )
 
-// ErrBusy means that the device asks for the step to be repeated later. It is not a refusal.
+// ErrBusy means that the device asks for a step (one command or request) to be repeated later. It is not a refusal.
 var ErrBusy = errors.New("the device is throttling or busy")
 
 const (
-	maxBusyAttempts      = 4 // per step; then other orders get their turn
+	maxBusyAttempts      = 4 // per step; after that, other actions on the device get their turn
 	minBusyDelay         = 500 * time.Millisecond
 	maxBusyDelay         = 2 * time.Second
-	minCloudCallInterval = 100 * time.Millisecond // between two calls to a cloud
+	minCloudCallInterval = 100 * time.Millisecond // between two calls to a cloud provider's API
 )
 
 // exchange sends a step, and repeats it while the device is busy.
@@ -34,8 +34,11 @@ func (s *Session) exchange(ctx context.Context, e *Exchange, step Step, v Values
 	}
 }
 
-// statusError converts an HTTP response to an error, or nil. A cloud's throttling is recognised by the profile's
-// signing scheme, so that it also works for stored profiles.
+// statusError converts an HTTP response to an error, or nil.
+//
+// A cloud provider may report throttling with an error code in the body. p.cloud identifies the provider from the way
+// that the profile signs its requests. A dedicated profile setting would not work, because each device keeps the copy
+// of the profile that it was set up with.
 func (p *Profile) statusError(status int, body []byte) error {
 	switch {
 	case status == http.StatusTooManyRequests, p.cloud() != "" && throttle.Temporary(status, cloudCode(body)):

@@ -21,7 +21,8 @@ type Access struct {
 	Settings    map[string]string `json:"settings,omitempty" maxProperties:"32" doc:"those that the profile names"`
 }
 
-// Device is a device with its profile.
+// Device is a device that carries out response actions, such as a firewall. Its Profile describes that kind of device:
+// how it is reached (Via), its settings, and the steps (commands or requests) to send to it.
 type Device struct {
 	Access
 	Profile *Profile
@@ -61,8 +62,9 @@ func (d *Device) Check() error {
 	return nil
 }
 
-// Privileged reports whether only the machine's owner may set up the device. A script runs as the node, and plain HTTP
-// can reach services that trust the node's address.
+// Privileged reports whether only the owner of the node's machine may set up the device. That applies to a script,
+// which runs with the node's privileges. It also applies to plain HTTP, which can reach services that trust the node's
+// address.
 func (d *Device) Privileged() bool {
 	isPlainHTTP := d.Profile.Via == ViaHTTP && !strings.HasPrefix(d.Address, "https://")
 	return d.Profile.Via == ViaScript || isPlainHTTP
@@ -125,6 +127,7 @@ func (d *Device) dial(ctx context.Context) (transport, error) {
 	case ViaScript:
 		return scriptTransport{d}, nil
 	}
+	// The remaining case is ViaAgent.
 	return d.Agents, nil
 }
 

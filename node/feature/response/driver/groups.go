@@ -13,7 +13,8 @@ import (
 var errNoRules = errors.New("the answer has no list of rules")
 
 // alibabaGroup reads the quarantine group, the security group into which isolated machines are moved. That takes two
-// calls, because its type is in the list of groups and its rules are in its attributes.
+// API calls: one lists the group with its type, and the other returns its rules. values holds the variables for the
+// ${name} placeholders in the requests.
 func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGroup, err error) {
 	var list struct {
 		SecurityGroups *struct {
@@ -92,13 +93,15 @@ func (a alibabaRule) rule() rule {
 		protocol: emptyIfAny(a.Protocol, "all"),
 	}
 	r.priority, _ = strconv.Atoi(a.Priority.String()) // a missing priority counts as the highest
+	// peer is the remote side of the rule, and own is the machine's side. They are the source and the destination of an
+	// inbound rule, and the reverse for an outbound rule.
 	peer := cmp.Or(a.Source, a.Source6, a.SourceGroup, a.SourceList)
 	own := cmp.Or(a.Dest, a.Dest6, a.DestGroup, a.DestList)
 	if r.outbound {
 		peer, own = own, peer
 	}
-	// Any restriction on the ports or on the machine's own address is recorded in ports, so that the rule does not
-	// count as applying to all traffic.
+	// A rule with empty ports counts as applying to all traffic with its peer. So set ports if the rule has any further
+	// restriction: on the destination ports, the source ports or the machine's own address. "-1/-1" means all ports.
 	r.peer = peer
 	r.ports = cmp.Or(emptyIfAny(a.PortRange, "-1/-1"), a.PortList, emptyIfAny(a.SourcePortRange, "-1/-1"),
 		emptyIfAny(own, allIPv4, allIPv6))

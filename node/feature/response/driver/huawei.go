@@ -9,7 +9,8 @@ import (
 	"strings"
 )
 
-// Huawei lists ports by subnet, not by VPC. A profile cannot express that lookup, so this file implements it.
+// Huawei Cloud lists ports (network interfaces) by subnet, not by VPC. A profile, the YAML description of the requests
+// for a kind of device, cannot express that lookup, so this file implements it. Here the device is a cloud account.
 
 const (
 	anyVPC          = "any"
@@ -27,7 +28,8 @@ type subnet struct {
 	VPC     string `json:"vpc_id"`
 }
 
-// subnets lists the subnets of the device's VPC, or of the whole project if the device names no VPC.
+// subnets lists the subnets of the device's VPC, or of the whole project if the device names no VPC. Each ${name} in a
+// request is replaced from values, and ${name|query} is also escaped for a URL query.
 func (s *Session) subnets(ctx context.Context, values Values) (all []subnet, err error) {
 	first := fmt.Sprint("GET /v1/${project}/subnets?limit=", subnetsPageSize)
 	if values.namesVPC() {
@@ -49,8 +51,9 @@ func (s *Session) subnets(ctx context.Context, values Values) (all []subnet, err
 	return nil, fmt.Errorf("%w: the list of subnets has too many pages", ErrRefused)
 }
 
-// findSteps returns an action's Find steps. For Huawei, the search for a port is narrowed to the subnet of the device's
-// VPC that contains the address.
+// findSteps returns the Find steps of the job's action (j.Act): the read-only requests that look up the values that the
+// action needs. For a quarantine on Huawei Cloud, the search for the port is narrowed to the subnet of the device's VPC
+// that contains the target address.
 func (s *Session) findSteps(ctx context.Context, j Job, values Values) ([]Step, error) {
 	steps := slices.Clone(s.profile.Acts[j.Act].Find)
 	portSearch := slices.IndexFunc(steps, func(step Step) bool {
@@ -79,8 +82,9 @@ func (s *Session) findSteps(ctx context.Context, j Job, values Values) ([]Step, 
 	return steps, nil
 }
 
-// checkHuaweiPort checks that security groups apply to the port that was found, and warns if the port may belong to another
-// VPC.
+// checkHuaweiPort checks that security groups apply to the port that the Find steps found. If they do not, the
+// quarantine would not isolate the host, and the error is ErrNotIsolating. It returns a warning if the port may belong
+// to another VPC.
 func (s *Session) checkHuaweiPort(ctx context.Context, values Values) (warning string, err error) {
 	if values.scalar("port") == "" {
 		return "", nil

@@ -18,16 +18,17 @@ import (
 	"fengsui/capture/yamltext"
 )
 
-// These are the values of Profile.Via.
+// These are the values of Profile.Via, which says how the steps of a profile reach the device.
 const (
 	ViaSSH    = "ssh"    // one command per step, each with an exit status
 	ViaShell  = "shell"  // SSH with a terminal and a prompt
-	ViaHTTP   = "http"   // Send is a method and a path
-	ViaScript = "script" // Send holds the arguments of a program on the node
+	ViaHTTP   = "http"   // Step.Send is a method and a path
+	ViaScript = "script" // Step.Send holds the arguments of a program on the node
 	ViaAgent  = "agent"  // the site's own agents
 )
 
-// Profile describes a kind of device.
+// Profile describes how to control a kind of device, such as a firewall. Its steps may contain placeholders, written as
+// ${name}.
 type Profile struct {
 	Title       string            `yaml:"title"`
 	Via         string            `yaml:"via"`
@@ -35,7 +36,7 @@ type Profile struct {
 	Prompt      string            `yaml:"prompt"`   // pattern of the last line while a shell waits for input
 	Error       string            `yaml:"error"`    // pattern that marks a response as a refusal
 	BusyPattern string            `yaml:"busy"`     // pattern that marks a response as "try again later"
-	Signing     string            `yaml:"sign"`     // basic, alibaba, huawei, or tencent/SERVICE
+	Signing     string            `yaml:"sign"`     // how requests are authenticated: basic, alibaba, huawei, or tencent/SERVICE
 	Headers     map[string]string `yaml:"headers"`
 	Open        []Step            `yaml:"open"`  // steps that log in and turn off paging
 	Close       []Step            `yaml:"close"` // steps that log out
@@ -52,7 +53,7 @@ type Act struct {
 	Do         []Step        `yaml:"do"`
 	Check      Check         `yaml:"check"`
 	Undo       []Step        `yaml:"undo"`
-	Lease      time.Duration `yaml:"lease"`  // upper bound of ${seconds}; Do is repeated before the lease expires
+	Lease      time.Duration `yaml:"lease"`  // upper bound of ${seconds}, the duration given to the device; Do is repeated before it ends
 	SettleTime time.Duration `yaml:"settle"` // how long a change may take to become visible
 }
 
@@ -73,10 +74,15 @@ type Step struct {
 	service string // the Tencent Cloud service, if it differs from the profile's
 }
 
-// Check is the step that tests whether an action is in force.
+// Check is the step that tests whether an action is in force. The action is in force if the response matches the
+// pattern Present.
+//
+// The optional pattern Absent recognizes that the action is not in force, even in a response that is a refusal. If
+// Absent is set, a response that matches neither pattern is an error. If it is empty, any response that does not match
+// Present means that the action is not in force.
 type Check struct {
 	Step     `yaml:",inline"`
-	Selector string `yaml:"at"` // selects the values that Present is matched against, joined by commas
+	Selector string `yaml:"at"` // optional; Present is matched only against the values that it selects, joined by commas
 	Present  string `yaml:"present"`
 	Absent   string `yaml:"absent"` // may also match a refusal; if empty, every response that does not match Present
 }
@@ -101,7 +107,8 @@ func BuiltinProfiles() map[string]string {
 	return texts
 }
 
-// Read parses a profile and validates all of it, so that no mistake first shows when an action must be undone.
+// Read parses a profile and validates all of it. A mistake in the Undo steps would otherwise show only when an action
+// must be undone.
 func Read(text []byte) (*Profile, error) {
 	if len(text) > profileBytesMax {
 		return nil, fmt.Errorf("a profile has at most %d bytes", profileBytesMax)
@@ -146,6 +153,7 @@ func (p *Profile) check() (err error) {
 	if err != nil {
 		return fmt.Errorf("busy: %w", err)
 	}
+	// known holds the placeholders that every step may use: the user, the secret and the profile's settings.
 	known := (&Device{Profile: p}).values()
 	// The profile's headers are validated as a pseudo-step. They may use the values that the Open steps keep.
 	steps := slices.Concat(p.Open, []Step{{Send: "headers", Headers: p.Headers}}, p.Close)
@@ -171,7 +179,8 @@ func (a Act) check(name string, known Values) error {
 	case a.Lease != 0 && a.Lease < minLease, a.SettleTime > maxSettle:
 		return fmt.Errorf("lease is at least %v, settle at most %v", minLease, maxSettle)
 	}
-	// Validate the steps with a dummy job, which defines ${address}, ${seconds} and the other job values.
+	// Validate the steps with a dummy job without a lease. The job defines ${address}, ${seconds} and the other
+	// placeholders that depend on the action.
 	known = known.withJob(Job{Target: netip.IPv4Unspecified()}, 0)
 	err := validateSteps(known, slices.Concat(a.Find, a.Do, a.Undo, []Step{a.Check.Step}), len(a.Find))
 	for _, pattern := range []string{a.Check.Present, a.Check.Absent} {
@@ -184,8 +193,8 @@ func (a Act) check(name string, known Values) error {
 	return err
 }
 
-// validateSteps checks that the steps' placeholders can be filled. Only the first numKeeping steps may keep values, and
-// their names are added to known.
+// validateSteps checks that the steps' placeholders can be filled from known. Only the first stepsAllowedToKeep steps
+// may extract values with Keep. The names of those values are added to known, for the later steps.
 func validateSteps(known Values, steps []Step, stepsAllowedToKeep int) error {
 	for i, step := range steps {
 		misplacedKeep := i >= stepsAllowedToKeep && len(step.Keep) > 0

@@ -13,14 +13,16 @@ import (
 // ErrNotIsolating means that a cloud's quarantine group would not isolate a host. It wraps ErrRefused.
 var ErrNotIsolating = fmt.Errorf("%w: the quarantine group does not isolate", ErrRefused)
 
-// securityGroupPaths holds the JSON path at which each cloud's profile finds a machine's security groups.
+// securityGroupPaths holds, for each cloud, the JSON path of a machine's security groups in the responses of the
+// cloud's API.
 var securityGroupPaths = map[string]string{
 	"alibaba": "$.Instances.Instance.SecurityGroupIds.SecurityGroupId",
 	"huawei":  "$.ports.security_groups",
 	"tencent": "$.Response.InstanceSet.SecurityGroupIds",
 }
 
-// cloud returns the name of the cloud that a profile signs requests for, or "".
+// cloud returns the name of the cloud whose API a profile drives, or "". A profile describes how to drive one kind of
+// device. Its Signing field names the scheme for signing requests, such as "alibaba" or "tencent/SERVICE".
 func (p *Profile) cloud() string {
 	if name, _, _ := strings.Cut(p.Signing, "/"); p.Via == ViaHTTP && securityGroupPaths[name] != "" {
 		return name
@@ -28,17 +30,22 @@ func (p *Profile) cloud() string {
 	return ""
 }
 
-// Quarantines reports whether an action moves a machine into a cloud's security group. Such a profile is recognised by
-// its content instead of a dedicated YAML key, because devices keep the copy of the profile that they were set up with,
-// and nodes of earlier releases refuse unknown keys.
+// Quarantines reports whether an action moves a machine into a cloud's quarantine security group. That is the case if
+// the profile has a "quarantine" setting, which names the group, and the action checks its result by reading the
+// machine's security groups.
+//
+// Profiles have no dedicated YAML key for this, for two reasons. Existing devices keep the copy of the profile that
+// they were set up with, which would lack the key. Nodes of earlier releases also refuse unknown keys.
 func (p *Profile) Quarantines(act string) bool {
 	_, has := p.Settings["quarantine"]
 	return has && p.cloud() != "" && p.Acts[act].Check.Selector == securityGroupPaths[p.cloud()]
 }
 
-// Verify reads the quarantine group, and returns ErrNotIsolating if it lets traffic pass. A failure to read the group is only
-// a warning, because a key without that permission must still be able to isolate. Verify changes nothing, and returns
-// no result for other actions.
+// Verify reads the rules of the quarantine group, and returns ErrNotIsolating if they let traffic pass. It changes
+// nothing, and does nothing for a job that does not quarantine.
+//
+// A failure to read the rules is only a warning, because an access key that lacks the permission to read them must
+// still be able to isolate a machine.
 func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error) {
 	if !s.profile.Quarantines(j.Act) {
 		return "", nil

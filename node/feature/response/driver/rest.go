@@ -29,13 +29,14 @@ type restTransport struct {
 
 func newREST(d *Device) restTransport {
 	trust := &tls.Config{MinVersion: tls.VersionTLS12}
-	if d.Fingerprint != "" { // appliances use self-signed certificates
+	if d.Fingerprint != "" { // appliances use self-signed certificates, so pin the fingerprint instead
 		trust.InsecureSkipVerify = true
 		trust.VerifyConnection = func(s tls.ConnectionState) error {
 			return d.checkFingerprint(fingerprint(s.PeerCertificates[0]))
 		}
 	}
 	jar, _ := cookiejar.New(nil) // never fails
+	// The guard egress.Service refuses connections to link-local and unspecified addresses.
 	return restTransport{
 		d,
 		egress.NewClient(egress.Options{
@@ -56,6 +57,7 @@ func fingerprint(c *x509.Certificate) string {
 func (r restTransport) close() { r.client.CloseIdleConnections() }
 
 func (r restTransport) send(ctx context.Context, s Step) (string, error) {
+	// Leave at least minCloudCallInterval between two calls to a cloud's API.
 	if r.device.Profile.cloud() != "" {
 		if !task.Sleep(ctx, time.Until(r.device.lastCloudCall.Add(minCloudCallInterval))) {
 			return "", ctx.Err()
@@ -84,8 +86,9 @@ func (r restTransport) send(ctx context.Context, s Step) (string, error) {
 	return string(body), cmp.Or(r.device.Profile.statusError(response.StatusCode, body), err)
 }
 
-// baseURL returns the device's base URL. For another service of Tencent Cloud, that service's name replaces the
-// profile's.
+// baseURL returns the base URL for a step, which is normally the device's address. Tencent Cloud has one host name for
+// each service, and the profile's Signing field names the default service as "tencent/SERVICE". If the step addresses
+// another service, that service's name replaces the default one in the host name.
 func (r restTransport) baseURL(s Step) string {
 	address := strings.TrimSuffix(r.device.Address, "/")
 	if _, profileService, _ := strings.Cut(r.device.Profile.Signing, "/"); s.service != "" {
@@ -95,7 +98,7 @@ func (r restTransport) baseURL(s Step) string {
 }
 
 // sanitizeError removes the URL from an error. For an untrusted certificate, it returns an error that shows the
-// fingerprint to enter.
+// certificate's fingerprint, so that the user can add it to the device's settings.
 func (r restTransport) sanitizeError(err error) error {
 	if unknown, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
 		return r.device.checkFingerprint(fingerprint(unknown.UnverifiedCertificates[0]))
@@ -106,6 +109,8 @@ func (r restTransport) sanitizeError(err error) error {
 	return err
 }
 
+// sign authenticates a request with the scheme that the profile names. otherService, if set, replaces the profile's
+// Tencent Cloud service.
 func (r restTransport) sign(request *http.Request, body []byte, otherService string) {
 	key := cloudsign.Key{ID: r.device.User, Secret: r.device.Secret}
 	switch scheme, service, _ := strings.Cut(r.device.Profile.Signing, "/"); scheme {

@@ -10,7 +10,9 @@ import (
 	"time"
 )
 
-// scriptTransport runs a program for each step, without a shell and without the node's environment.
+// scriptTransport controls a device by running a program for each step, without a shell and without the node's
+// environment. The device's Address is the program's path. A step's Send text holds the arguments, and its Body is the
+// standard input.
 type scriptTransport struct{ device *Device }
 
 func (scriptTransport) close() {}
@@ -29,7 +31,8 @@ func (t scriptTransport) send(ctx context.Context, s Step) (string, error) {
 	cmd.Stderr = &out
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.WaitDelay = time.Second
-	// kill the group, or the script's children could act after the undo
+	// Kill the whole process group. Otherwise, the script's children could still change the device after the cancelled
+	// action has been undone.
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	err := cmd.Run()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.Exited() {

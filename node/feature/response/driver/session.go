@@ -23,7 +23,8 @@ const (
 	maxExtractedBytes = 4096
 )
 
-// Job is an action of a profile, applied to one address.
+// Job is one action, such as a block, applied to one address. Act names the action in the device's profile. The profile
+// describes a kind of device, and lists the steps (commands or requests) that each action sends.
 type Job struct {
 	Act         string
 	Target      netip.Addr
@@ -86,6 +87,8 @@ func (s *Session) Close(ctx context.Context) {
 	s.transport.close()
 }
 
+// actAndValues returns the job's action, and the values for the ${name} placeholders in its steps. The action's Lease
+// caps the duration that is sent to the device.
 func (s *Session) actAndValues(j Job) (Act, Values) {
 	act := s.profile.Acts[j.Act]
 	return act, s.values.withJob(j, act.Lease)
@@ -102,6 +105,8 @@ func (s *Session) Find(ctx context.Context, j Job) (Values, error) {
 	if err != nil {
 		return nil, err
 	}
+	// Check that the placeholders of Do and Undo can be filled. The 0 means that none of these steps may extract
+	// values.
 	if err := validateSteps(v, slices.Concat(act.Do, act.Undo), 0); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
@@ -157,9 +162,11 @@ func (s *Session) IsInForce(ctx context.Context, j Job) (bool, error) {
 	return inForce, err
 }
 
-// evaluate reports whether the response to a check shows the action in force. err is the error of that exchange. If
-// Absent is set, a response that matches neither pattern is an error.
+// evaluate reports whether the response to a check shows that the action is in force. err is the error of that
+// exchange. c.Present is the pattern for an action that is in force, and c.Absent the optional pattern for one that is
+// not. If c.Absent is set, a response that matches neither pattern is an error.
 func (c Check) evaluate(v Values, answer string, err error) (bool, error) {
+	// Hide IPv6 addresses that contain the job's address as a substring, because the patterns would match them too.
 	answer = v.maskLongerIPv6(answer)
 	present, errPresent := v.pattern(c.Present)
 	absent, errAbsent := v.pattern(c.Absent)
@@ -183,7 +190,8 @@ func (c Check) evaluate(v Values, answer string, err error) (bool, error) {
 	return err == nil && present.MatchString(answer), err
 }
 
-// Await polls until the device shows the wanted state, for at most the action's SettleTime time.
+// Await polls until the device shows the wanted state. It gives up after the action's SettleTime time, which is how
+// long a change may take to become visible.
 func (s *Session) Await(ctx context.Context, j Job, wantInForce bool) error {
 	deadline := time.Now().Add(s.profile.Acts[j.Act].SettleTime)
 	for {
@@ -241,7 +249,7 @@ func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Va
 		e.Error = err.Error()
 		return "", err
 	}
-	profileStep, _ := v.fillStep(Step{Headers: s.profile.Headers}) // the token is still missing during login
+	profileStep, _ := v.fillStep(Step{Headers: s.profile.Headers}) // ignore the error: during login, the token for these headers is not known yet
 	maps.Copy(profileStep.Headers, step.Headers)
 	step.Headers = profileStep.Headers
 

@@ -38,6 +38,7 @@ func dialSSH(ctx context.Context, d *Device) (sshTransport, error) {
 	if err != nil {
 		return sshTransport{}, err
 	}
+	// The guard restricts the addresses that may be dialled.
 	conn, err := egress.Dialer{Guard: egress.Service}.DialContext(ctx, "tcp", d.Address)
 	if err != nil {
 		return sshTransport{}, err
@@ -132,12 +133,13 @@ func (s *shellTransport) send(ctx context.Context, step Step) (string, error) {
 		return "", err
 	}
 	text, err := s.read(1) // the next prompt must follow at least one line break
-	// The echoed command contains the address, and must not be mistaken for the device's confirmation that it is
-	// blocked.
+	// Remove the echo of the command. The echo contains the IP address to block, and could be mistaken for the device's
+	// confirmation that the address is blocked.
 	return strings.TrimPrefix(strings.TrimSpace(text), step.Send), err
 }
 
-// read returns the output before the next prompt that follows at least minBytes bytes.
+// read reads until the device shows its prompt, and returns the output before the prompt's line. It ignores a prompt on
+// a line that starts before the offset minPromptOffset.
 func (s *shellTransport) read(minPromptOffset int) (string, error) {
 	var text []byte
 	piece := make([]byte, 4096)
