@@ -73,16 +73,16 @@ fingerprint to compare.
 			profileFile := f.String("described", "", "a profile of your own")
 			secretFile := f.String("secret", "", "a file")
 			return func(ctx context.Context, c *api.Client) error {
-				overview, err := GetOverview.Call(ctx, c, response.Filter{Limit: 1})
+				deviceOverview, err := GetOverview.Call(ctx, c, response.Filter{Limit: 1})
 				if err != nil {
 					return err
 				}
 				var d response.Device
 				// Start from the stored device, if there is one, so that omitted settings are kept.
-				if i := slices.IndexFunc(overview.Devices, func(d response.Device) bool {
+				if i := slices.IndexFunc(deviceOverview.Devices, func(d response.Device) bool {
 					return d.ID == f.Args[0]
 				}); i >= 0 {
-					d = overview.Devices[i]
+					d = deviceOverview.Devices[i]
 				}
 				command.ApplyGivenFlags(f, map[string]any{
 					"profile":     &d.Profile,

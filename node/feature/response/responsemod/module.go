@@ -123,7 +123,7 @@ func (m *Module) fromLogs(ctx context.Context, g *triage.Group) bool {
 
 func (m *Module) routes(r *api.Router) {
 	registerRoutes(r, m.cases.Port(), m.svc)
-	coverageRoute(r, m.policy.Coverage)
+	registerCoverageRoute(r, m.policy.Coverage)
 }
 
 func commands() []command.Command {

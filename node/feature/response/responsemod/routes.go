@@ -75,7 +75,7 @@ func registerRoutes(router *api.Router, engine casesmod.CasesPort, svc *response
 		Need:    user.RightIssue,
 		Summary: "Give one device a dry order",
 	},
-		func(ctx context.Context, caller cases.Caller, in *trialInput) ([]*response.Order, error) {
+		func(ctx context.Context, caller cases.Caller, in *dryRunInput) ([]*response.Order, error) {
 			in.Body.DryRun = true
 			in.Body.Devices = []string{in.ID}
 			return svc.Submit(ctx, caller, in.Body)
@@ -114,7 +114,7 @@ type TargetCoverage struct {
 	Covers *api.Coverage `json:"covers,omitempty" doc:"absent: the address is not known as the site's own"`
 }
 
-func coverageRoute(router *api.Router, loadIndex func() (*coverage.Index, error)) {
+func registerCoverageRoute(router *api.Router, loadIndex func() (*coverage.Index, error)) {
 	api.Handle(router, "linkage", GetCoverage,
 		func(_ context.Context, in *GetCoverageInput) (out TargetCoverage, err error) {
 			a, err := netip.ParseAddr(in.Target)
@@ -130,7 +130,7 @@ func coverageRoute(router *api.Router, loadIndex func() (*coverage.Index, error)
 		})
 }
 
-type trialInput struct {
+type dryRunInput struct {
 	ID   string `path:"id" maxLength:"128"`
 	Body response.Request
 }
