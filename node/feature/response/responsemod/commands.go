@@ -52,6 +52,7 @@ func profilesCommand() command.Command {
 	}
 }
 
+// setCommand returns the command that adds or changes a response device, such as a firewall.
 func setCommand() command.Command {
 	return command.ForNode("response set",
 		"NAME [SETTING=VALUE…] [--profile NAME | --described FILE] [--at ADDRESS] [--login USER] [--secret "+
@@ -63,13 +64,14 @@ fingerprint to compare.
 
     fengsui response set border --profile nftables --at 10.0.0.1:22 --login root --secret id_ed25519`,
 		func(f *command.Flags) command.Action {
-			// --at is the device's address, --login its user name, and --spare lists the addresses that it never acts
-			// on.
+			// --at is the device's address, and --login is the user name on the device. --spare lists the addresses
+			// that the device must never block or isolate.
 			for _, name := range []string{"profile", "at", "login", "fingerprint", "networks", "spare"} {
 				f.String(name, "", "of the device")
 			}
-			// --dry makes every new order on the device a dry run.
+			// An order is one action on one device. --dry makes every new order on this device a dry run.
 			f.Bool("dry", false, "on trial")
+			// --described names a file with a custom profile, which replaces the built-in one.
 			profileFile := f.String("described", "", "a profile of your own")
 			secretFile := f.String("secret", "", "a file")
 			return func(ctx context.Context, c *api.Client) error {
@@ -127,6 +129,8 @@ fingerprint to compare.
 		})
 }
 
+// devicesCommand returns the command that lists the devices. It needs only the devices of the overview, so it limits
+// the overview's orders to one.
 func devicesCommand() command.Command {
 	return command.ForNode("response devices", "[--json]", 0, 0, "list this site's response devices",
 		`A device with a lease undoes its actions by itself when the connection to it is lost.
@@ -223,7 +227,8 @@ func actsText(e command.Env, acts []string) string {
 // followOrders prints orders once their devices have answered, waiting up to three minutes. err is the error of the
 // call that returned the orders.
 func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err error, orders ...*response.Order) error {
-	// An order is under way while the device has yet to carry it out, or to undo it after a lift.
+	// An order is under way while the device has yet to carry it out, or to undo it after the order was lifted (ended
+	// early). An order that has failed, or that waits for an approval, is not under way.
 	underWay := func(o *response.Order) bool {
 		if !o.Ended.IsZero() || o.LastError != "" || o.State == response.Waiting {
 			return false
@@ -271,6 +276,8 @@ func orderText(f *command.Flags, o *response.Order) string {
 		s += command.Labelled(f.T("approval"),
 			api.Wording{ZH: a.Role.ZH, EN: a.Role.EN}.In(f.Env.Lang())+": "+cmp.Or(a.Who.Name, f.T("awaited")))
 	}
+	// Print each request to the device and its response. For a request that checks the device, Shows says whether the
+	// response shows the action as present or absent.
 	for _, e := range o.Exchanges {
 		if e.Dry {
 			e.Phase = "would " + e.Phase
@@ -289,6 +296,7 @@ func listCommand() command.Command {
     fengsui response list 203.0.113.9`, func(f *command.Flags) command.Action {
 			limit := f.Int("limit", 50, "how many")
 			return func(ctx context.Context, c *api.Client) error {
+				// There is at most one argument, so cmp.Or yields that argument or "".
 				overview, err := GetOverview.Call(ctx, c, response.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
 				if err != nil {
 					return err

@@ -6,7 +6,8 @@ import (
 	"fengsui/node/feature/response"
 )
 
-// GetOverview returns the devices, rules and orders.
+// GetOverview returns the response devices, the emergency plan's rules for them, and their orders. An order tells one
+// device to block or isolate an address. Operation IDs call this feature "linkage".
 var GetOverview = api.Endpoint[response.Filter, response.Overview]{
 	Method:  "GET",
 	Path:    RouteResponse,
@@ -62,7 +63,8 @@ var ApproveOrder = api.Endpoint[api.PathName, *response.Order]{
 	Summary:         "Agree to an order",
 }
 
-// LiftInput is the input of [LiftOrder] and of similar endpoints.
+// LiftInput is the input of [LiftOrder] and of the endpoint that declines an order. It names the order and gives a
+// reason.
 type LiftInput struct {
 	ID   string `path:"id" maxLength:"64"`
 	Body response.Lifting

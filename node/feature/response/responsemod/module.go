@@ -95,11 +95,14 @@ func (m *Module) open(h *module.Host) error {
 		Raise:     m.Alerts.Raise,
 		Notify:    m.dispatch.Service.Notifier.Send,
 	})
+	// In metric and log names, "linkage" is this module, and an "act" is an action on a device.
 	m.Counter("fengsui_linkage_acts_total", "Acts that a device has shown to be in force.", m.svc.Done.Load)
 	m.Counter("fengsui_linkage_troubles_total", "Acts that failed, could not be undone, or were held back.",
 		m.svc.Failures.Load)
 	m.Counter("fengsui_linkage_orders_held_total",
 		"Orders that had to wait because their alert came from logs, or for two-person approval.", m.svc.HeldOrders.Load)
+	// Services start in ascending Order and stop in reverse, and Why gives the reason for the position. This service
+	// proposes ledger commands and writes to cases. Budget is its shutdown timeout.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "linkage",
 		Order:   240,
@@ -111,8 +114,11 @@ func (m *Module) open(h *module.Host) error {
 	return nil
 }
 
-// fromLogs reports whether a group's newest alert may come from a log line. Only the detectors that read events can
-// raise such an alert. Their alerts have a flow ID if they come from packets instead.
+// fromLogs reports whether the newest alert of a group may come from a log line rather than from packets. Orders for
+// such an alert are held back.
+//
+// Only the detectors that read events can raise an alert from a log line. An alert of theirs that comes from packets
+// has a flow ID. If the alert cannot be read, fromLogs assumes that it comes from a log line.
 func (m *Module) fromLogs(ctx context.Context, g *triage.Group) bool {
 	if !slices.Contains([]string{alert.Sigma, alert.Intel, scenario.Name, webattack.Name, business.Name}, g.Detector) {
 		return false
@@ -127,6 +133,7 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
+	// 430 is the position of these commands in the help text.
 	return command.WithOrder(430, profilesCommand(), setCommand(), devicesCommand(), removeCommand(),
 		responseActCommand("block", "have devices block an attacker"),
 		responseActCommand("isolate", "have devices cut a host off"),

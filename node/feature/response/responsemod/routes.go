@@ -13,7 +13,8 @@ import (
 	"fengsui/node/soc/cases/casesmod"
 )
 
-// These are the routes for response devices and their orders. The API calls this feature "linkage".
+// These are the routes for response devices, such as firewalls, and for the orders that instruct them, such as to block
+// an address. The API calls this feature "linkage".
 const (
 	RouteResponse = api.Prefix + "/linkage"
 	RouteProfiles = RouteResponse + "/profiles"
@@ -24,8 +25,8 @@ const (
 	RouteOrder    = RouteOrders + "/{id}"
 )
 
-// handleAsMember registers a route whose handler receives the caller's roles in the emergency plan. It converts
-// response.ErrNotAllowed into a problem.
+// handleAsMember registers a route whose handler receives a cases.Caller: the user with their roles in the site's
+// emergency plan. It converts response.ErrNotAllowed into the API error CodeNotAllowed.
 func handleAsMember[I, O any, D api.Declaration[I, O]](
 	router *api.Router,
 	engine casesmod.CasesPort,
@@ -102,6 +103,7 @@ func registerRoutes(router *api.Router, engine casesmod.CasesPort, svc *response
 		func(ctx context.Context, caller cases.Caller, in *LiftInput) (*response.Order, error) {
 			return svc.Decline(ctx, caller, in.ID, in.Body.Reason)
 		})
+	// Lifting an order ends it now, which undoes its effect.
 	handleAsMember(router, engine, tag, LiftOrder,
 		func(ctx context.Context, caller cases.Caller, in *LiftInput) (*response.Order, error) {
 			in.Body.Who = caller.Person
@@ -109,7 +111,7 @@ func registerRoutes(router *api.Router, engine casesmod.CasesPort, svc *response
 		})
 }
 
-// TargetCoverage lists the assets and home networks that an order would cut off.
+// TargetCoverage lists the site's own assets and networks that an order against the target address would cut off.
 type TargetCoverage struct {
 	Covers *api.Coverage `json:"covers,omitempty" doc:"absent: the address is not known as the site's own"`
 }
