@@ -29,12 +29,12 @@ type Service struct {
 	permits *docstore.Collection[*Permit]
 
 	mu         sync.Mutex
-	grants     []grant
+	grants     []parsedPermit
 	lastChange uint64
 }
 
-// grant is an authorisation with its targets parsed.
-type grant struct {
+// parsedPermit is an authorisation with its targets parsed.
+type parsedPermit struct {
 	*Permit
 	targets, exclude []target
 }
@@ -50,9 +50,9 @@ func (s *Service) Save(ctx context.Context, p Permit) (*Permit, error) {
 		return nil, err
 	}
 	p.ID = cmp.Or(p.ID, docstore.NewID())
-	what := fmt.Sprintf("filed for %s until %s: %.300s", strings.Join(p.Purposes, ", "),
+	auditText := fmt.Sprintf("filed for %s until %s: %.300s", strings.Join(p.Purposes, ", "),
 		beijing.Format(p.Until, time.DateOnly), strings.Join(p.Targets, " "))
-	if err := s.store.Commit(ctx, "authorisation "+p.ID, what, s.permits.Put(&p)); err != nil {
+	if err := s.store.Commit(ctx, "authorisation "+p.ID, auditText, s.permits.Put(&p)); err != nil {
 		return nil, err
 	}
 	return s.permits.Get(p.ID)
@@ -69,7 +69,7 @@ func (s *Service) Withdraw(ctx context.Context, id string) error {
 
 // List returns all authorisations, ordered by latest end first.
 func (s *Service) List() ([]*Permit, error) {
-	grants, err := s.read()
+	grants, err := s.loadGrants()
 	list := make([]*Permit, len(grants))
 	for i, g := range grants {
 		list[i] = g.Permit
@@ -77,7 +77,7 @@ func (s *Service) List() ([]*Permit, error) {
 	return list, err
 }
 
-func (s *Service) read() ([]grant, error) {
+func (s *Service) loadGrants() ([]parsedPermit, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	docs, change, err := s.permits.Read()
@@ -87,9 +87,9 @@ func (s *Service) read() ([]grant, error) {
 	s.grants = nil
 	s.lastChange = change
 	for _, p := range docs {
-		s.grants = append(s.grants, grant{p, parseTargets(p.Targets), parseTargets(p.Exclude)})
+		s.grants = append(s.grants, parsedPermit{p, parseTargets(p.Targets), parseTargets(p.Exclude)})
 	}
-	slices.SortFunc(s.grants, func(a, b grant) int { return cmp.Or(b.Until.Compare(a.Until), cmp.Compare(a.ID, b.ID)) })
+	slices.SortFunc(s.grants, func(a, b parsedPermit) int { return cmp.Or(b.Until.Compare(a.Until), cmp.Compare(a.ID, b.ID)) })
 	return s.grants, nil
 }
 
@@ -110,7 +110,7 @@ func (s *Service) Allows(purpose, targetText string, at time.Time) (*Permit, err
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
-	grants, err := s.read()
+	grants, err := s.loadGrants()
 	if err != nil {
 		return nil, err
 	}
