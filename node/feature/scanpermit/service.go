@@ -23,7 +23,8 @@ var (
 
 const permitsMax = 1000
 
-// Service manages a site's authorisations.
+// Service manages a site's authorisations. An authorisation (Permit) is an owner's permission to probe certain networks
+// or hosts.
 type Service struct {
 	store   *docstore.Store
 	permits *docstore.Collection[*Permit]
@@ -77,6 +78,7 @@ func (s *Service) List() ([]*Permit, error) {
 	return list, err
 }
 
+// loadGrants returns the parsed authorisations, latest end first. It parses them again only if the store has changed.
 func (s *Service) loadGrants() ([]parsedPermit, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -125,6 +127,7 @@ func (s *Service) Allows(purpose, targetText string, at time.Time) (*Permit, err
 		case !slices.Contains(g.Purposes, purpose) || !slices.ContainsFunc(g.targets, covers):
 		case !at.Before(g.Until):
 			ended = cmp.Or(ended, g.Permit)
+		// The authorisation has not begun yet, or the time is outside its daily hours.
 		case at.Before(g.From) || !g.inHours(at):
 			notYetValid = g.Permit
 		case allowed == nil || g.Rate < allowed.Rate:
