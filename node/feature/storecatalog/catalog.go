@@ -14,7 +14,8 @@ import (
 	"fengsui/node/config"
 )
 
-// countWindow is how far back events are counted. Counting half a year of them would take minutes at a province.
+// countWindow is how far back events are counted. Counting half a year of events would take minutes at a site that
+// serves a whole province.
 const countWindow = 24 * time.Hour
 
 var errNodeNotAnswering = errors.New("a node of the site does not answer")
@@ -36,7 +37,8 @@ type StoredClass struct {
 	Error   string `json:"error,omitempty"`
 }
 
-// NodeCount is the count at one node. In a cluster it counts the records that the node has written there.
+// NodeCount is the number of records at one node. With an external event store (placement "cluster"), it is the number
+// of records that the node has written to that store.
 type NodeCount struct {
 	Node  string `json:"node"`
 	Count uint64 `json:"count"`
@@ -45,11 +47,12 @@ type NodeCount struct {
 // Counter counts one class.
 type Counter func(context.Context) (int, error)
 
-// Catalog queries the stores. All fields are required.
+// Catalog queries the stores. All fields are required. Nodes returns the statistics of the site's nodes that answered,
+// and whether all of them did.
 type Catalog struct {
 	Config *config.Config
 	Nodes  func(context.Context) (answered []api.Vitals, all bool)
-	Events func(ctx context.Context, store, expr string, since time.Time) (api.QueryResult, error) // counted by node
+	Events func(ctx context.Context, store, expr string, since time.Time) (api.QueryResult, error) // counts matching events; the result's Top has one count for each node
 
 	Alerts, Incidents, Knowledge, Intel, Assets, Vulnerabilities Counter
 }
@@ -116,6 +119,7 @@ func (c *Catalog) countEvents(ctx context.Context, class StoredClass) StoredClas
 	}
 	r, err := c.Events(ctx, class.Store, class.Query, time.Now().Add(-countWindow))
 	for _, v := range r.Top {
+		// v.Value has the form "site/node".
 		class.Nodes = append(class.Nodes, NodeCount{path.Base(v.Value), v.Count})
 		class.Count = class.Count + v.Count
 	}
