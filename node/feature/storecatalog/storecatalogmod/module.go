@@ -31,8 +31,8 @@ type Module struct {
 	catalog storecatalog.Catalog
 }
 
-// New returns the module, not yet open. Most counters request a page of one item, because they need only the totals
-// that come with it.
+// New returns the module, not yet open. It gives the catalog a counting function for each class of data. Most of these
+// functions request a page of one item, because they need only the totals that come with the page.
 func New(
 	records *recordsmod.Module, search *searchmod.Module, incidents *casesmod.Module, intel *threatintelmod.Module,
 	inventory *assetsmod.Module, vulns *vulnmgmtmod.Module, doctor *doctormod.Module,
@@ -42,6 +42,7 @@ func New(
 		Alerts: func(ctx context.Context) (n int, err error) {
 			balance, err := records.Balance(ctx)
 			for _, l := range balance.Streams {
+				// The class "alarm" holds the alerts of the two most severe levels, and "alert" holds the others.
 				if l.Class == "alert" || l.Class == "alarm" {
 					n += int(l.Produced)
 				}
@@ -87,6 +88,7 @@ func (m *Module) open(h *module.Host) error {
 }
 
 func (m *Module) routes(r *api.Router) {
+	// "node" is the operation's API tag.
 	api.Handle(r, "node", ListStores,
 		func(ctx context.Context, _ *api.NoInput) ([]storecatalog.StoredClass, error) {
 			return m.catalog.List(ctx), nil
@@ -99,6 +101,7 @@ func Stores(ctx context.Context, c *api.Client) ([]storecatalog.StoredClass, err
 }
 
 func commands() []command.Command {
+	// 390 is the position of the command in help.
 	return command.WithOrder(390, command.Command{
 		Name: "store list", Args: "[--json]", Summary: "count each class of data, by store and node",
 		Help: `Traffic, logs, telemetry and devices' alerts are counted over the last 24 hours, incidents and vulnerabilities while they are open.
