@@ -106,10 +106,10 @@ func adoptedCatalogueSources(adopted []Adopted) (list []catalogueSource) {
 	return list
 }
 
-// weighUnconfirmed prevents the report of a single site from triggering a response. If such a report is all that makes
+// discountUnconfirmed prevents the report of a single site from triggering a response. If such a report is all that makes
 // the entry active, the entry is marked AlertOnly. Otherwise the report does not affect the entry's confidence or
 // severity. A WeightedClaim is one source's claim about the entry's value.
-func (e *Entry) weighUnconfirmed(now time.Time) {
+func (e *Entry) discountUnconfirmed(now time.Time) {
 	isUnconfirmed := func(v claim.WeightedClaim) bool { return v.Source == SourceUnconfirmed }
 	if !slices.ContainsFunc(e.WeightedClaims, isUnconfirmed) {
 		return

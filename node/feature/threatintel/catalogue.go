@@ -32,8 +32,8 @@ type catalogueSource struct {
 	Trust      int       `json:"trust"`
 	LastUpdate time.Time `json:"heard,omitzero"`
 	// Parts lists the files that hold the source's claims.
-	Parts []part   `json:"parts,omitempty"`
-	Own   []string `json:"own,omitempty"`
+	Parts           []part   `json:"parts,omitempty"`
+	ProtectedValues []string `json:"own,omitempty"`
 	// InlineClaims are the claims that are stored in the catalogue itself, such as manual entries, oldest first. A
 	// claim is one source's statement about one value.
 	InlineClaims []datedClaim `json:"notes,omitempty"`
@@ -67,13 +67,13 @@ func ownCatalogueSources(
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
 		s := sources[name]
 		list = append(list, catalogueSource{
-			Name:       name,
-			Kind:       s.Kind,
-			Trust:      s.Trust,
-			LastUpdate: s.LastUpdate,
-			Parts:      s.Parts,
-			Own:        s.Own,
-			private:    s.Private || s.isCloud(),
+			Name:            name,
+			Kind:            s.Kind,
+			Trust:           s.Trust,
+			LastUpdate:      s.LastUpdate,
+			Parts:           s.Parts,
+			ProtectedValues: s.Own,
+			private:         s.Private || s.isCloud(),
 		})
 	}
 	return list
@@ -91,13 +91,13 @@ func (svc *Service) policyText(d *wire.StoredDocument) (string, error) {
 func (svc *Service) policyStates(kind string) ([]issue.Standing, error) {
 	// A Place is the site and time for which policies are evaluated. Runs gives the version in force, which is not
 	// tracked here.
-	here := issue.Place{
+	thisSite := issue.Place{
 		Site: svc.cfg.Site,
 		Tree: svc.cfg.Tree,
 		Now:  svc.cfg.Docs.Clock.Now(),
 		Runs: func(issue.Key) uint64 { return 0 },
 	}
-	return svc.cfg.Documents.EvaluateTerms(here, func(other string) bool { return other == kind })
+	return svc.cfg.Documents.EvaluateTerms(thisSite, func(other string) bool { return other == kind })
 }
 
 func (svc *Service) parseCatalogue(d *wire.StoredDocument) (list []catalogueSource, err error) {
@@ -188,7 +188,7 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 func (svc *Service) newReportTask() backgroundTask {
 	reported := map[issue.Key]issue.Report{}
 	return func(ctx context.Context, v *view) (time.Duration, error) {
-		for _, r := range v.reports {
+		for _, r := range v.catalogueReports {
 			if reported[r.Key] == r {
 				continue
 			}

@@ -29,7 +29,9 @@ func (d detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 		d.recordingSightings(emit))
 }
 
-func (d detector) finder() finder { return finder{view: d.svc.view.Load, found: (*Entry).indicator} }
+func (d detector) finder() finder {
+	return finder{view: d.svc.view.Load, toIndicator: (*Entry).indicator}
+}
 
 // recordingSightings wraps emit. The wrapper records every hit as a sighting, and emits only the alerts of active
 // entries.

@@ -51,7 +51,7 @@ func (svc *Service) pullDueFeeds(ctx context.Context, _ *view) (time.Duration, e
 		_, loaded := svc.view.Load().source(svc.cfg.Site, name)
 		// A source's claims are stored in files called parts. Missing parts count as lost after pullRetryDelay, because
 		// by then they would have arrived if another node had them.
-		partsLost := loaded.waiting && time.Since(doc.LastUpdate) >= pullRetryDelay
+		partsLost := loaded.partsMissing && time.Since(doc.LastUpdate) >= pullRetryDelay
 		if doc.Error != "" || doc.More || partsLost {
 			interval = pullRetryDelay
 		}
@@ -117,7 +117,7 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 	}
 	doc := *old
 	// If parts are missing, as after a restore, pull everything again.
-	if _, s := svc.view.Load().source(svc.cfg.Site, name); s.waiting {
+	if _, s := svc.view.Load().source(svc.cfg.Site, name); s.partsMissing {
 		doc.Cursor = ""
 	}
 	// The delivery replaces the source's claims if it is a whole list, or a feed that is read again from the start.

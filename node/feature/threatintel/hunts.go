@@ -35,16 +35,16 @@ func (svc *Service) newHuntTask(manual bool) backgroundTask {
 	var lastFullScan time.Time
 	var recheck huntTargets
 	return func(ctx context.Context, v *view) (time.Duration, error) {
-		done, _, err := svc.hunts.Get(svc.cfg.Site, progressKey)
+		savedProgress, _, err := svc.hunts.Get(svc.cfg.Site, progressKey)
 		if err != nil || svc.cfg.Events == nil {
 			return 0, err
 		}
-		targets, err := svc.newHuntTargets(v, manual, done)
+		targets, err := svc.newHuntTargets(v, manual, savedProgress)
 		switch {
 		case err != nil:
 			return 0, err
 		// No claim is new. Search for the most recent ones a second time, once recheckDelay has passed.
-		case maps.EqualFunc(targets.progress, done, time.Time.Equal):
+		case maps.EqualFunc(targets.progress, savedProgress, time.Time.Equal):
 			if wait := recheckDelay - time.Since(recheck.knownAt); wait > 0 {
 				return wait, nil
 			}
@@ -78,14 +78,14 @@ type huntTargets struct {
 	progress huntProgress
 }
 
-func (svc *Service) newHuntTargets(v *view, manual bool, done huntProgress) (huntTargets, error) {
+func (svc *Service) newHuntTargets(v *view, manual bool, savedProgress huntProgress) (huntTargets, error) {
 	targets := huntTargets{knownAt: time.Now(), progress: huntProgress{}}
 	for i, s := range v.sources {
 		if (s.Kind == claim.ManualSource) != manual {
 			continue
 		}
 		targets.progress[s.id()] = s.newest()
-		if err := svc.reader(v).eachClaimSince(i, done[s.id()], func(d datedClaim) bool {
+		if err := svc.reader(v).eachClaimSince(i, savedProgress[s.id()], func(d datedClaim) bool {
 			if !d.Revoked && !d.Benign && d.Confidence > 0 && hunt.IsSearchable(d.Kind) {
 				targets.claims = append(targets.claims, d.Claim)
 			}

@@ -59,19 +59,19 @@ func isEntry(line string) bool {
 
 // includeVersionsForBelow fills in the versions of a policy that targets only sites below this one, and so has none in
 // force here.
-func (svc *Service) includeVersionsForBelow(standing issue.Standing) (issue.Standing, error) {
-	terms := issue.TermsOf(standing.Newest)
-	appliesHere := issue.AppliesTo(svc.cfg.Tree, standing.Newest, svc.cfg.Site)
+func (svc *Service) includeVersionsForBelow(state issue.Standing) (issue.Standing, error) {
+	terms := issue.TermsOf(state.Newest)
+	appliesHere := issue.AppliesTo(svc.cfg.Tree, state.Newest, svc.cfg.Site)
 	// NotAfter is the policy's expiry, and Next is the next time at which its state changes, or zero if none is left.
-	expired := terms.NotAfter != 0 && standing.Next.IsZero()
+	expired := terms.NotAfter != 0 && state.Next.IsZero()
 	if !appliesHere && !terms.Withdrawn && !expired {
-		below, err := svc.cfg.Documents.DocumentInfo(standing.Key)
+		below, err := svc.cfg.Documents.DocumentInfo(state.Key)
 		if err != nil {
-			return standing, err
+			return state, err
 		}
-		standing.Versions = below.Versions
+		state.Versions = below.Versions
 	}
-	return standing, nil
+	return state, nil
 }
 
 func (svc *Service) issuedLists() ([]issuedList, error) {

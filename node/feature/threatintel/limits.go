@@ -214,7 +214,7 @@ func (w *writer) alertIfSuppressed(source string) {
 // for the whole tree.
 func (svc *Service) ownedBelowGuard() *guard.Guard {
 	if svc.cfg.HostsBelow == nil {
-		return guardOf(nil)
+		return newHostGuard(nil)
 	}
-	return guardOf(svc.cfg.HostsBelow())
+	return newHostGuard(svc.cfg.HostsBelow())
 }

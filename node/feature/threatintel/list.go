@@ -48,7 +48,7 @@ func isExpiring(s claim.Standing, now time.Time) bool {
 // cachedCounts returns the counts of v. For a large store it returns the most recently computed counts.
 func (svc *Service) cachedCounts(v *view) *Census {
 	c := svc.census.Load()
-	if c == nil || v.rows < largeStoreClaims {
+	if c == nil || v.claimCount < largeStoreClaims {
 		c = v.computeCounts()
 		svc.census.Store(c)
 	}
@@ -57,7 +57,7 @@ func (svc *Service) cachedCounts(v *view) *Census {
 
 // recount keeps the cached counts of a large store current, once they have been requested.
 func (svc *Service) recount(_ context.Context, v *view) (time.Duration, error) {
-	if v.rows >= largeStoreClaims && svc.census.Load() != nil {
+	if v.claimCount >= largeStoreClaims && svc.census.Load() != nil {
 		svc.census.Store(v.computeCounts())
 	}
 	return time.Hour, nil
@@ -70,19 +70,19 @@ func (v *view) computeCounts() *Census {
 	if v.census != nil && now.Sub(v.census.at).Abs() < countsTTL {
 		return v.census
 	}
-	c, types := &Census{at: now, Unevaluated: v.unevaluated, bySource: map[string]int{}}, claim.Types()
+	c, types := &Census{at: now, Unevaluated: v.skippedPatterns, bySource: map[string]int{}}, claim.Types()
 	unexpired := make([]int, len(v.sources))
 	for _, name := range types {
 		c.Types = append(c.Types, TypeCount{Type: name})
 	}
 	var weighted []claim.WeightedClaim
-	for places := range v.index.All() {
-		for _, at := range places {
+	for locations := range v.index.All() {
+		for _, at := range locations {
 			if stored := v.sources[at.Source].claim(at); stored.Freshness(c.at) > 0 {
 				unexpired[at.Source]++
 			}
 		}
-		weighted = v.appendWeighted(weighted[:0], places)
+		weighted = v.appendWeighted(weighted[:0], locations)
 		_, standing := claim.Weigh(weighted, c.at)
 		if standing.Disputed {
 			c.Disputed++
@@ -227,18 +227,18 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	defer cancel()
 	r := svc.reader(v)
 	var weighted []claim.WeightedClaim
-	for places := range v.index.All() {
+	for locations := range v.index.All() {
 		p.Cut = ctx.Err() != nil
 		if p.Cut || p.More || r.err != nil {
 			break
 		}
-		weighted = v.appendWeighted(weighted[:0], places)
+		weighted = v.appendWeighted(weighted[:0], locations)
 		if !f.matchesMetadata(weighted, now) {
 			continue
 		}
-		c := claim.Claim{Value: r.value(places[0]), Profile: weighted[0].Profile}
+		c := claim.Claim{Value: r.value(locations[0]), Profile: weighted[0].Profile}
 		if f.matchesText(c.Value, weighted) && !listed[c.Key()] {
-			e := v.entry(c.Key(), places, now)
+			e := v.entry(c.Key(), locations, now)
 			p.add(&f, Row{Entry: *e, Blocked: blocked.matching(e) != nil})
 		}
 	}

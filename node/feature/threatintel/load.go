@@ -30,19 +30,19 @@ func (svc *Service) refresh() error {
 	sources, sourcesChange, sourcesErr := svc.sources.Read()
 	manualEntries, manualChange, entriesErr := svc.manualEntries.Read()
 	adopted, adoptedChange, adoptedErr := svc.adopted()
-	documents, err := svc.policyStates(DocumentKind)
+	catalogues, err := svc.policyStates(DocumentKind)
 	if err = errors.Join(err, sourcesErr, entriesErr, adoptedErr); err != nil {
 		return err
 	}
 	old := svc.view.Load()
 	v := &view{
-		versionKey:  fmt.Sprint(sourcesChange, manualChange, adoptedChange, versionKeyOf(documents)),
+		versionKey:  fmt.Sprint(sourcesChange, manualChange, adoptedChange, versionKeyOf(catalogues)),
 		replaced:    make(chan struct{}),
 		manualGuard: guard.Guard{Private: true},
 	}
 	v.clock = svc.cfg.Docs.Clock
 	// Keep the old view if the inputs are unchanged and no waiting source has received all its parts.
-	becameComplete := func(s *source) bool { return s.waiting && !slices.ContainsFunc(s.wanted, svc.parts.isMissing) }
+	becameComplete := func(s *source) bool { return s.partsMissing && !slices.ContainsFunc(s.wanted, svc.parts.isMissing) }
 	if v.versionKey == old.versionKey && !slices.ContainsFunc(old.sources, becameComplete) {
 		return nil
 	}
@@ -52,9 +52,9 @@ func (svc *Service) refresh() error {
 	for _, s := range sources {
 		v.undoParts = append(v.undoParts, s.PreviousParts...)
 	}
-	for _, d := range documents {
+	for _, d := range catalogues {
 		if issue.AppliesTo(svc.cfg.Tree, d.Newest, svc.cfg.Site) {
-			v.reports = append(v.reports, svc.loadCatalogue(old, v, d))
+			v.catalogueReports = append(v.catalogueReports, svc.loadCatalogue(old, v, d))
 		}
 	}
 	tables := make([][]*index.Table, len(v.sources))
@@ -66,17 +66,17 @@ func (svc *Service) refresh() error {
 		v.index = index.New(svc.seed, tables)
 	}
 	// WithTexts keeps the partial matches of the patterns that remain, and counts those beyond the limit.
-	v.patterns, v.unevaluated = old.patterns.WithTexts(v.patternsInForce())
-	if v.unevaluated > old.unevaluated {
-		svc.cfg.Logger.Warn("too many patterns: some are not evaluated", "left_out", v.unevaluated,
+	v.patterns, v.skippedPatterns = old.patterns.WithTexts(v.patternsInForce())
+	if v.skippedPatterns > old.skippedPatterns {
+		svc.cfg.Logger.Warn("too many patterns: some are not evaluated", "left_out", v.skippedPatterns,
 			"most", match.PatternsMax)
 	}
 	svc.view.Store(v)
 	close(old.replaced)
 	// The detector is installed only while the store has claims.
-	if v.rows > 0 && old.rows == 0 {
+	if v.claimCount > 0 && old.claimCount == 0 {
 		svc.cfg.SetDetector(detector{svc})
-	} else if v.rows == 0 && old.rows > 0 {
+	} else if v.claimCount == 0 && old.claimCount > 0 {
 		svc.cfg.SetDetector(nil)
 	}
 	return nil
@@ -92,14 +92,14 @@ func versionKeyOf(documents []issue.Standing) (key string) {
 
 // loadCatalogue adds to v the sources of the first readable version of a catalogue, and returns the report for its
 // issuer.
-func (svc *Service) loadCatalogue(old, v *view, standing issue.Standing) issue.Report {
+func (svc *Service) loadCatalogue(old, v *view, catalogue issue.Standing) issue.Report {
 	r := issue.Report{
-		Key:     standing.Key,
-		Version: standing.Newest.GetVersion(),
-		State:   cmp.Or(standing.State, wire.StateApplied),
-		Reason:  standing.Reason,
+		Key:     catalogue.Key,
+		Version: catalogue.Newest.GetVersion(),
+		State:   cmp.Or(catalogue.State, wire.StateApplied),
+		Reason:  catalogue.Reason,
 	}
-	for _, version := range standing.Versions {
+	for _, version := range catalogue.Versions {
 		list, err := svc.parseCatalogue(version)
 		if err != nil {
 			r.State = wire.StateRefused
@@ -107,18 +107,18 @@ func (svc *Service) loadCatalogue(old, v *view, standing issue.Standing) issue.R
 			continue
 		}
 		for _, s := range list {
-			if standing.Issuer != svc.cfg.Site { // this site's own documents have the same content, and have it sooner
-				v.add(svc.loadSource(old, v, standing.Issuer, s))
+			if catalogue.Issuer != svc.cfg.Site { // this site's own documents have the same content, and have it sooner
+				v.add(svc.loadSource(old, v, catalogue.Issuer, s))
 			}
 		}
 		r.InForce = version.GetHeader().GetVersion()
 		break
 	}
 	for _, s := range v.sources {
-		if s.site == standing.Issuer && s.loadError != "" {
+		if s.site == catalogue.Issuer && s.loadError != "" {
 			r.State = wire.StateRefused
 			r.Reason = s.Name + ": " + s.loadError
-			if s.waiting {
+			if s.partsMissing {
 				r.State = wire.StateReceived
 			}
 		}
@@ -138,8 +138,8 @@ func (svc *Service) loadSource(old, v *view, site identity.Site, next catalogueS
 		svc.overLimit.Add(1)
 	}
 	s.loadError = err.Error()
-	s.waiting = slices.ContainsFunc(s.wanted, svc.parts.isMissing)
-	if s.waiting {
+	s.partsMissing = slices.ContainsFunc(s.wanted, svc.parts.isMissing)
+	if s.partsMissing {
 		s.loadError = "its parts have not all come yet"
 	}
 	// Fall back to the previous content or, if that cannot be loaded either, to an empty source.
@@ -160,7 +160,7 @@ func (svc *Service) loadSource(old, v *view, site identity.Site, next catalogueS
 // loadTables loads the parts of s, reusing those that previous already has in memory.
 func (svc *Service) loadTables(s, previous *source, freeBytes int) error {
 	s.tables = nil
-	s.list = nil
+	s.warningList = nil
 	if slices.ContainsFunc(s.Parts, svc.parts.isMissing) && !sameParts(s.Parts, previous.Parts) {
 		return errors.New("a part is missing")
 	}
@@ -203,31 +203,31 @@ func (svc *Service) loadWarningList(s, previous *source) error {
 		return nil
 	}
 	if sameParts(s.Parts, previous.Parts) {
-		s.list = previous.list
+		s.warningList = previous.warningList
 		return nil
 	}
 	body, err := svc.parts.get(s.Parts[0].Ref)
 	if err != nil {
 		return err
 	}
-	s.list = &guard.Guard{}
-	return s.list.Read(s.Name, bytes.NewReader(body))
+	s.warningList = &guard.Guard{}
+	return s.warningList.Read(s.Name, bytes.NewReader(body))
 }
 
 func (v *view) add(s *source) {
 	v.sources = append(v.sources, s)
 	for _, t := range s.tables {
-		v.rows = v.rows + t.Len()
+		v.claimCount = v.claimCount + t.Len()
 		v.bytes = v.bytes + t.Bytes
 	}
-	for _, value := range s.Own {
+	for _, value := range s.ProtectedValues {
 		// Own lists names and networks that are never indicators. The errors are ignored, because the values were
 		// validated when they were entered.
 		_ = v.guard.Protect(value)
 		_ = v.manualGuard.Protect(value)
 	}
-	if s.list != nil {
-		v.guard.Join(s.list)
+	if s.warningList != nil {
+		v.guard.Join(s.warningList)
 	}
 }
 

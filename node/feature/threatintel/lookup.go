@@ -46,7 +46,7 @@ func (svc *Service) LookupAll(values []string) []Finding {
 		if c, err := parseValueOrKey("", value); err != nil {
 			f.Error = err.Error()
 		} else {
-			lookFor(seeker, &c)
+			seekMatches(seeker, &c)
 		}
 	}
 	return findings
@@ -55,8 +55,8 @@ func (svc *Service) LookupAll(values []string) []Finding {
 // sameFormatKinds lists the kinds whose values cannot be distinguished from another kind by their format.
 var sameFormatKinds = map[match.Kind][]match.Kind{match.MD5: {match.JA3, match.HASSH}, match.SHA256: {match.SM3}}
 
-// lookFor looks up a value as live matching would, so that the enclosing domains and networks of its host match too.
-func lookFor(seeker *match.Seeker, c *claim.Claim) {
+// seekMatches looks up a value as live matching would, so that the enclosing domains and networks of its host match too.
+func seekMatches(seeker *match.Seeker, c *claim.Claim) {
 	kind, _ := match.KindOf(c.Kind)
 	host := c.Observable().Host()
 	if host == "" || kind == match.CIDR {
@@ -85,10 +85,10 @@ func lookFor(seeker *match.Seeker, c *claim.Claim) {
 type Details struct {
 	Entry
 	// Sightings has one item per site, the earliest first.
-	Sightings []Sighting `json:"sightings,omitempty" doc:"by site, the first first"`
-	Hunted    []string   `json:"hunted,omitempty" doc:"the sites that have looked for it in their stored events"`
-	Blocks    []Block    `json:"blocks,omitempty"`
-	Search    string     `json:"search,omitempty" doc:"finds its events, in LogsQL"`
+	Sightings     []Sighting `json:"sightings,omitempty" doc:"by site, the first first"`
+	SearchedSites []string   `json:"hunted,omitempty" doc:"the sites that have looked for it in their stored events"`
+	Blocks        []Block    `json:"blocks,omitempty"`
+	Search        string     `json:"search,omitempty" doc:"finds its events, in LogsQL"`
 	// Related lists the keys of other sighted entries with the same malware family, actor or /24 network.
 	Related []string `json:"kin,omitempty" doc:"keys of others that the tree has met: of its family, its actor or its /24"`
 }
@@ -129,7 +129,7 @@ func (svc *Service) Details(key, scope string) (d Details, err error) {
 			d.Related = append(d.Related, other.Key)
 		}
 	}
-	d.Hunted, err = svc.huntedSites(v, &parsed, within)
+	d.SearchedSites, err = svc.huntedSites(v, &parsed, within)
 	return d, err
 }
 
@@ -173,9 +173,9 @@ func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.
 }
 
 // ownAssetsGuard returns a guard for the hosts that the site is known to have, even if no source lists them.
-func (svc *Service) ownAssetsGuard() *guard.Guard { return guardOf(svc.cfg.OwnHosts()) }
+func (svc *Service) ownAssetsGuard() *guard.Guard { return newHostGuard(svc.cfg.OwnHosts()) }
 
-func guardOf(hosts []string) *guard.Guard {
+func newHostGuard(hosts []string) *guard.Guard {
 	g := &guard.Guard{Private: true}
 	for _, value := range hosts {
 		if !parseNetwork(value).Addr().IsPrivate() { // private addresses, the majority, are held back anyway

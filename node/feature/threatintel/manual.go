@@ -103,38 +103,38 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 		if len(entries) == maxManualEntries && isNew && oldestExpired != nil {
 			changes = append(changes, svc.manualEntries.Remove(oldestExpired))
 		}
-		object := fmt.Sprintf("indicator %.200s", d.Key())
+		auditObject := fmt.Sprintf("indicator %.200s", d.Key())
 		// Name a sensitive value only by its hash, because the audit log is unencrypted and is replicated upward.
 		if entry.OwnClaim.EffectiveTLP() == claim.Red || d.Kind == "email" {
-			object = "indicator #" + entry.ID[:8]
+			auditObject = "indicator #" + entry.ID[:8]
 		}
-		action := map[string]string{
+		auditAction := map[string]string{
 			Add:      "added",
 			Tag:      "tagged",
 			Dismiss:  "dismissed as harmless",
 			Withdraw: "withdrawn",
 		}[d.Act]
 		if d.Share {
-			action = "added and shared"
+			auditAction = "added and shared"
 		}
-		return svc.commit(ctx, object, action, append(changes, svc.manualEntries.Put(&entry))...)
+		return svc.commit(ctx, auditObject, auditAction, append(changes, svc.manualEntries.Put(&entry))...)
 	})
 }
 
 // applyDecision validates a decision, and returns the site's resulting claim.
-func (svc *Service) applyDecision(d Decision, before claim.Claim) (none claim.Claim, err error) {
+func (svc *Service) applyDecision(d Decision, previous claim.Claim) (none claim.Claim, err error) {
 	v := svc.view.Load()
-	exists := before.Value != "" && !before.Revoked
+	exists := previous.Value != "" && !previous.Revoked
 	_, manual := v.source(svc.cfg.Site, claim.ManualSource)
 	// All manual entries, including the new one, must fit into one part (one file of claims).
 	_, fits := packClaims(append(slices.Clip(manual.InlineClaims), datedClaim{Claim: d.Claim}, datedClaim{}))
-	d.TLP = cmp.Or(d.TLP, before.TLP)
+	d.TLP = cmp.Or(d.TLP, previous.TLP)
 	switch guardReason := v.manualGuard.Check(d.Observable()); {
 	case d.Act == Withdraw && exists:
 		return claim.Claim{
 			Value:   d.Value,
-			Profile: claim.Profile{Kind: d.Kind, TLP: threat.Stricter(d.TLP, before.EffectiveTLP()), Revoked: true},
-			Seen:    before.Seen,
+			Profile: claim.Profile{Kind: d.Kind, TLP: threat.Stricter(d.TLP, previous.EffectiveTLP()), Revoked: true},
+			Seen:    previous.Seen,
 		}, nil
 	case d.Act == Withdraw:
 		return none, fmt.Errorf(
@@ -149,8 +149,8 @@ func (svc *Service) applyDecision(d Decision, before claim.Claim) (none claim.Cl
 	case !d.Until.IsZero() && !d.Until.After(d.Seen):
 		return none, docstore.Invalidf("the expiry time is in the past")
 	case d.Act == Tag && exists:
-		before.Tags = d.Tags
-		return before, nil
+		previous.Tags = d.Tags
+		return previous, nil
 	case d.Act == Tag && v.byKey(d.Key(), d.Seen) == nil:
 		return none, fmt.Errorf("%w: the intelligence store does not have %.200s", docstore.ErrUnknown, d.Key())
 	// The site has no entry of its own yet. The new one carries only the tags, so it adds no confidence.

@@ -31,16 +31,16 @@ func (svc *Service) notifyAffectedUnits(ctx context.Context, v *view) (time.Dura
 		return 0, err
 	}
 	type concern struct{ unit, product string }
-	assets := map[concern][]string{}
+	assetNames := map[concern][]string{}
 	for _, a := range dir.Assets {
 		assetText := strings.ToLower(strings.Join(append([]string{a.Name, a.Type, a.System}, a.Tags...), "\n"))
 		for product := range products {
 			if c := (concern{a.Unit, product}); a.Unit != "" && strings.Contains(assetText, product) {
-				assets[c] = append(assets[c], a.Name)
+				assetNames[c] = append(assetNames[c], a.Name)
 			}
 		}
 	}
-	for c, names := range assets {
+	for c, names := range assetNames {
 		slices.Sort(names)
 		assetList := fmt.Sprintf("%.500s", strings.Join(names, ", "))
 		if err := svc.cfg.Notify(ctx, notify.Message{

@@ -87,7 +87,7 @@ func (svc *Service) fetchMissingParts(ctx context.Context, v *view) (_ time.Dura
 	wanted := slices.Clone(v.undoParts)
 	for _, s := range v.sources {
 		wanted = slices.Concat(wanted, s.wanted, s.Parts)
-		if slices.ContainsFunc(s.wanted, svc.parts.isMissing) || s.waiting {
+		if slices.ContainsFunc(s.wanted, svc.parts.isMissing) || s.partsMissing {
 			errs = errors.Join(errs, svc.fetchAll(ctx, s.wanted))
 		}
 	}

@@ -129,7 +129,7 @@ func (svc *Service) Run(ctx context.Context) error {
 			svc.cfg.Logger.Warn("the intelligence store could not be refreshed and is unchanged", "error", err)
 			later = time.After(maxRetryDelay)
 		}
-		if v := svc.view.Load(); len(v.sources)+len(v.reports) > 0 {
+		if v := svc.view.Load(); len(v.sources)+len(v.catalogueReports) > 0 {
 			startWorkers()
 		}
 		select {
@@ -199,7 +199,7 @@ func (svc *Service) Memory() (used int64, overLimit uint64) {
 }
 
 // Claims returns the number of claims in memory, whether in force or not.
-func (svc *Service) Claims() uint64 { return uint64(svc.view.Load().rows) }
+func (svc *Service) Claims() uint64 { return uint64(svc.view.Load().claimCount) }
 
 // Unrecorded returns the number of sightings that could not be stored.
 func (svc *Service) Unrecorded() uint64 { return svc.sightings.lost.Load() }

@@ -39,22 +39,22 @@ func (svc *Service) Objects(
 ) error {
 	v := svc.view.Load()
 	now := svc.cfg.Docs.Clock.Now()
-	i := slices.IndexFunc(v.sources, func(s *source) bool { return s.collectionID() == collection })
-	return cmp.Or(svc.reader(v).eachClaimSince(i, after, func(d datedClaim) bool {
-		e := v.byKey(d.Key(), now)
+	sourceIndex := slices.IndexFunc(v.sources, func(s *source) bool { return s.collectionID() == collection })
+	return cmp.Or(svc.reader(v).eachClaimSince(sourceIndex, after, func(d datedClaim) bool {
+		entry := v.byKey(d.Key(), now)
 		tlp := d.EffectiveTLP()
-		if e != nil && !d.Revoked { // a stricter marking from a user or another source also applies
-			tlp = threat.Stricter(tlp, e.TLP)
+		if entry != nil && !d.Revoked { // a stricter marking from a user or another source also applies
+			tlp = threat.Stricter(tlp, entry.TLP)
 		}
 		restricted := tlp == claim.Red || tlp == claim.Strict
 		claimsMalicious := !d.Benign && !d.Revoked
-		rejectedHere := e != nil && (e.State == claim.Held || e.State == claim.Dismissed)
+		rejectedHere := entry != nil && (entry.State == claim.Held || entry.State == claim.Dismissed)
 		overruled := claimsMalicious && rejectedHere
-		if v.sources[i].Name == SourceUnconfirmed || restricted || overruled {
+		if v.sources[sourceIndex].Name == SourceUnconfirmed || restricted || overruled {
 			return ctx.Err() == nil // skip this claim
 		}
-		d.Seen = cmp.Or(d.Seen, v.sources[i].LastUpdate)
-		return ctx.Err() == nil && yield(d.Object(v.sources[i].id(), d.Added), d.Added)
+		d.Seen = cmp.Or(d.Seen, v.sources[sourceIndex].LastUpdate)
+		return ctx.Err() == nil && yield(d.Object(v.sources[sourceIndex].id(), d.Added), d.Added)
 	}), ctx.Err())
 }
 

@@ -183,7 +183,7 @@ func (svc *Service) Sources() ([]SourceState, error) {
 	v, list := svc.view.Load(), []SourceState{}
 	for _, s := range v.sources {
 		doc := &sourceDoc{
-			Source:     Source{Name: s.Name, Kind: s.Kind, Trust: s.Trust, Own: s.Own},
+			Source:     Source{Name: s.Name, Kind: s.Kind, Trust: s.Trust, Own: s.ProtectedValues},
 			LastUpdate: s.LastUpdate,
 			CreatedAt:  time.Now(),
 		}

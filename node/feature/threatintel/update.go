@@ -85,45 +85,45 @@ type delivery struct {
 
 // Import imports a file. Importing confirms its content as of today, so its claims age from now, regardless of their
 // own dates.
-func (svc *Service) Import(ctx context.Context, in Import) (Update, error) {
+func (svc *Service) Import(ctx context.Context, request Import) (Update, error) {
 	svc.writeMu.Lock()
 	defer svc.writeMu.Unlock()
-	doc, err := svc.sourceDocOrNew(in.Source)
+	doc, err := svc.sourceDocOrNew(request.Source)
 	if err != nil {
 		return Update{}, err
 	}
-	d := &delivery{format: in.As, replacesAll: in.Replace, dryRun: in.DryRun}
+	d := &delivery{format: request.As, replacesAll: request.Replace, dryRun: request.DryRun}
 	kind := KindFile
-	switch in.As {
+	switch request.As {
 	case KindWarnings:
-		d.warningList = in.Content
+		d.warningList = request.Content
 		kind = KindWarnings
 	case "":
 		err = d.read(func(all *threat.Collection) (feed.Reading, error) {
-			return feed.ReadFile(bytes.NewReader(in.Content), all, in.Columns)
+			return feed.ReadFile(bytes.NewReader(request.Content), all, request.Columns)
 		})
-		if err == nil && in.Replace && d.incomplete && !in.Feed {
+		if err == nil && request.Replace && d.incomplete && !request.Feed {
 			err = fmt.Errorf(
 				"it was not read completely, so it replaces nothing: %s; correct it, or import it without --replace",
 				d.reading.FirstFault())
 		}
 	default:
-		d.claims = claim.Extract(in.File, in.Content, &d.losses)
+		d.claims = claim.Extract(request.File, request.Content, &d.losses)
 	}
-	if err != nil && in.DryRun && d.reading.Table != nil { // a preview shows the columns, so that they can be mapped
+	if err != nil && request.DryRun && d.reading.Table != nil { // a preview shows the columns, so that they can be mapped
 		u := d.newUpdate()
 		u.Losses = d.losses.List()
 		u.Refusal = err.Error()
 		return u, nil
 	}
 	if err != nil {
-		return Update{}, docstore.Invalidf("%s: %v", cmp.Or(in.File, "the file"), err)
+		return Update{}, docstore.Invalidf("%s: %v", cmp.Or(request.File, "the file"), err)
 	}
 	doc.Kind = cmp.Or(doc.Kind, kind)
 	if doc.Kind != kind {
 		return Update{}, docstore.Invalidf("%s is a source of the kind %s: choose another name", doc.Name, doc.Kind)
 	}
-	if in.Share {
+	if request.Share {
 		if err := doc.markShared(len(d.claims)); err != nil {
 			return Update{}, err
 		}
@@ -199,14 +199,14 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 	if !sameParts(doc.Parts, w.written) {
 		doc.Parts, doc.PreviousParts = w.written, doc.Parts
 	}
-	brief := u
-	brief.Faults = nil
-	brief.Table = nil
-	brief.Losses = u.Losses[:min(len(u.Losses), maxStoredLosses)]
+	storedResult := u
+	storedResult.Faults = nil
+	storedResult.Table = nil
+	storedResult.Losses = u.Losses[:min(len(u.Losses), maxStoredLosses)]
 	doc.LastUpdate = w.now
 	doc.LastAttempt = w.now
 	doc.Error = ""
-	doc.LastResult = &brief
+	doc.LastResult = &storedResult
 	return u, svc.commit(ctx, "intelligence source "+doc.Name,
 		fmt.Sprintf("%d new, %d changed, %d removed", u.New, u.Changed, u.Removed), svc.sources.Put(&doc))
 }

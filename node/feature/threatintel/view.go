@@ -34,19 +34,19 @@ func (e *Entry) inForce() bool { return e != nil && e.InForce() }
 
 // view is an immutable snapshot of the intelligence store.
 type view struct {
-	clock      *clockguard.Guard
-	versionKey string        // identifies the inputs from which the view was built
-	replaced   chan struct{} // closed when there is a newer one
-	sources    []*source     // the site's own sources come first
-	undoParts  []part        // parts that Undo would need
-	reports    []issue.Report
+	clock            *clockguard.Guard
+	versionKey       string        // identifies the inputs from which the view was built
+	replaced         chan struct{} // closed when there is a newer one
+	sources          []*source     // the site's own sources come first
+	undoParts        []part        // parts that Undo would need
+	catalogueReports []issue.Report
 
-	index       *index.Index
-	rows, bytes int
-	patterns    *match.Patterns
-	unevaluated int
-	guard       guard.Guard
-	manualGuard guard.Guard // for manual entries, which may name a private address or a value on a warning list
+	index             *index.Index
+	claimCount, bytes int
+	patterns          *match.Patterns
+	skippedPatterns   int
+	guard             guard.Guard
+	manualGuard       guard.Guard // for manual entries, which may name a private address or a value on a warning list
 
 	countMu sync.Mutex
 	census  *Census
@@ -55,13 +55,13 @@ type view struct {
 // source is a catalogueSource that is loaded in memory.
 type source struct {
 	catalogueSource
-	site   identity.Site
-	tables []*index.Table // one for each of Parts
-	list   *guard.Guard
+	site        identity.Site
+	tables      []*index.Table // one for each of Parts
+	warningList *guard.Guard
 
-	wanted    []part // the parts that the source should have; differs from Parts after a loadError
-	loadError string
-	waiting   bool // some wanted parts have not arrived
+	wanted       []part // the parts that the source should have; differs from Parts after a loadError
+	loadError    string
+	partsMissing bool // some wanted parts have not arrived
 }
 
 func (s *source) id() string { return s.site.String() + "/" + s.Name }
@@ -143,7 +143,7 @@ func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
 		WeightedClaims: weighted,
 	}
 	e.Confidence = confidence
-	e.weighUnconfirmed(now)
+	e.discountUnconfirmed(now)
 	g := &v.guard
 	if slices.ContainsFunc(weighted, func(c claim.WeightedClaim) bool {
 		return c.Source == claim.ManualSource && c.Weight > 0
@@ -159,8 +159,8 @@ func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
 
 // finder implements match.Finder. It does not allocate for a value that is not found.
 type finder struct {
-	view  func() *view
-	found func(*Entry) *match.Indicator
+	view        func() *view
+	toIndicator func(*Entry) *match.Indicator
 }
 
 // Count implements match.Finder.
@@ -171,7 +171,7 @@ func (f finder) Find(k match.Kind, value []byte) *match.Indicator {
 	v := f.view()
 	if places := v.index.Find(nil, k, value); places != nil {
 		if e := v.entry(k.String()+":"+string(value), places, v.clock.Now()); e != nil {
-			return f.found(e)
+			return f.toIndicator(e)
 		}
 	}
 	return nil
@@ -212,7 +212,7 @@ func (v *view) seekerForAll(yield func(*Entry)) *match.Seeker {
 		yield(e)
 		return nil
 	}
-	return &match.Seeker{In: finder{view: func() *view { return v }, found: found}}
+	return &match.Seeker{In: finder{view: func() *view { return v }, toIndicator: found}}
 }
 
 // reader reads the values of claims from the parts on disk. It caches the part that it read last.

@@ -72,7 +72,7 @@ func TestIndicatorsDescendAreHuntedAndTheirSightingsClimb(t *testing.T) {
 		w.until("a sighting of "+value, func() error {
 			d, err := threatintelmod.IntelEntry.Call(ctx, province.Client, threatintelmod.IntelEntryInput{Key: value})
 			s := append(d.Sightings, threatintel.Sighting{})[0]
-			return sameText(fmt.Sprint(d.Hunted, s.First.Sub(then).Round(time.Minute), s.Stored > 0, s.Hits > 0,
+			return sameText(fmt.Sprint(d.SearchedSites, s.First.Sub(then).Round(time.Minute), s.Stored > 0, s.Hits > 0,
 				s.Site), fmt.Sprint("[440106] 0s true ", live, "440106"), err)
 		})
 	}
