@@ -16,7 +16,8 @@ const (
 	SourceUnconfirmed = "@unconfirmed" // reported by one trusted site
 )
 
-// Adopted is an indicator that this site has accepted from the sites below.
+// Adopted is an indicator that this site has accepted from the sites below. A claim is one source's statement about one
+// value. AlertOnly means that the indicator is unconfirmed: it raises alerts, but they trigger no automatic response.
 type Adopted struct {
 	claim.Claim
 	Added     time.Time
@@ -59,7 +60,8 @@ type Candidate struct {
 	Value string `json:"value"`
 	claim.Profile
 	State string `json:"state" enum:"new,adopted,rejected,held"`
-	// HoldReason says why a guard holds the candidate back as a likely false positive.
+	// HoldReason says why the candidate is held back as a likely false positive. The checks that do this, against
+	// warning lists and the site's own assets, are called guards.
 	HoldReason string `json:"why,omitempty" doc:"a guard holds it"`
 	By         string `json:"by,omitempty" doc:"the person who has adopted or rejected it"`
 	// Rule is the automatic rule that adopted the candidate, if any.
@@ -85,8 +87,9 @@ func (svc *Service) watchAdopted() <-chan struct{} {
 	return svc.cfg.Adoptions.Watch()
 }
 
-// adoptedCatalogueSources returns the adopted indicators as sources of kind claim.ManualSource, whose claims are stored
-// in the catalogue itself. Unlike manual entries, they are subject to all guards.
+// adoptedCatalogueSources returns the adopted indicators as sources for the catalogue, the signed list of sources that
+// is distributed to the sites below. The sources have the kind claim.ManualSource, so their claims are stored in the
+// catalogue itself. Unlike manual entries, they are subject to all guards.
 func adoptedCatalogueSources(adopted []Adopted) (list []catalogueSource) {
 	for _, name := range []string{SourceAdopted, SourceUnconfirmed} {
 		s := catalogueSource{Name: name, Kind: claim.ManualSource, Trust: 100}
@@ -106,16 +109,16 @@ func adoptedCatalogueSources(adopted []Adopted) (list []catalogueSource) {
 	return list
 }
 
-// discountUnconfirmed prevents the report of a single site from triggering a response. If such a report is all that makes
-// the entry active, the entry is marked AlertOnly. Otherwise the report does not affect the entry's confidence or
-// severity. A WeightedClaim is one source's claim about the entry's value.
+// discountUnconfirmed prevents the report of a single site from triggering a response. e combines the claims of all
+// sources about one value. If the unconfirmed claims are all that makes e active, e is marked AlertOnly. If the other
+// claims make it active too, its confidence and severity are recomputed from those alone.
 func (e *Entry) discountUnconfirmed(now time.Time) {
 	isUnconfirmed := func(v claim.WeightedClaim) bool { return v.Source == SourceUnconfirmed }
 	if !slices.ContainsFunc(e.WeightedClaims, isUnconfirmed) {
 		return
 	}
 	others := slices.DeleteFunc(slices.Clone(e.WeightedClaims), isUnconfirmed)
-	// Weigh combines the claims into one confidence and a standing, which holds the value's resulting state.
+	// Weigh combines the claims into one confidence and one state, such as Active. standing holds that state.
 	confidence, standing := claim.Weigh(others, now)
 	if standing.State != claim.Active {
 		e.AlertOnly = e.State == claim.Active

@@ -41,6 +41,8 @@ func parseNetwork(text string) netip.Prefix {
 	return p.Masked()
 }
 
+// loadBlockLines returns the lines of all block lists, indexed by network. Of each list it reads Versions[0], the
+// preferred version among those that may be in force.
 func (svc *Service) loadBlockLines() (blockLines, error) {
 	svc.blocks.mu.Lock()
 	defer svc.blocks.mu.Unlock()

@@ -24,22 +24,24 @@ const (
 	DocumentName = "intel"
 )
 
-// catalogueSource is a source as it is distributed to the sites below, without its URL and credentials. A catalogue is
-// a gzipped JSON list of these. Own lists the names and networks that are never indicators.
+// catalogueSource is a source of intelligence as it is distributed to the sites below, without its URL and credentials.
+// A catalogue is a gzipped JSON list of these. A source consists of claims, each of which is a statement about one
+// value, such as an address or a domain.
 type catalogueSource struct {
 	Name       string    `json:"name"`
 	Kind       string    `json:"kind"`
 	Trust      int       `json:"trust"`
 	LastUpdate time.Time `json:"heard,omitzero"`
 	// Parts lists the files that hold the source's claims.
-	Parts           []part   `json:"parts,omitempty"`
+	Parts []part `json:"parts,omitempty"`
+	// ProtectedValues lists the organization's own names and networks, which are never treated as indicators.
 	ProtectedValues []string `json:"own,omitempty"`
-	// InlineClaims are the claims that are stored in the catalogue itself, such as manual entries, oldest first. A
-	// claim is one source's statement about one value.
+	// InlineClaims are the claims that are stored in the catalogue itself, such as manual entries, oldest first.
 	InlineClaims []datedClaim `json:"notes,omitempty"`
 
-	// AlertOnly carries the InlineClaims of SourceUnconfirmed. Older releases, which would let those claims trigger a
-	// block, do not read this field.
+	// AlertOnly replaces InlineClaims in the serialized form of SourceUnconfirmed, the source for indicators that only
+	// one site has reported. Those claims must not trigger a block, but older releases would let them. Older releases
+	// do not read this field, so they never see the claims.
 	AlertOnly []datedClaim `json:"alert_only,omitempty"`
 
 	// A private source is left out of the catalogue.
@@ -89,8 +91,9 @@ func (svc *Service) policyText(d *wire.StoredDocument) (string, error) {
 
 // policyStates returns the state at this site of every policy of the given kind.
 func (svc *Service) policyStates(kind string) ([]issue.Standing, error) {
-	// A Place is the site and time for which policies are evaluated. Runs gives the version in force, which is not
-	// tracked here.
+	// An issue.Place is the site and time for which the conditions of policies are evaluated. Its Runs function returns
+	// the version of a policy that is in force. This service does not track those versions, so the function always
+	// returns 0.
 	thisSite := issue.Place{
 		Site: svc.cfg.Site,
 		Tree: svc.cfg.Tree,
@@ -108,7 +111,8 @@ func (svc *Service) parseCatalogue(d *wire.StoredDocument) (list []catalogueSour
 	if err != nil {
 		return nil, fmt.Errorf("read the catalogue: %w", err)
 	}
-	// The three extra sources are the manual entries, SourceAdopted and SourceUnconfirmed.
+	// In addition to the configured sources, a catalogue may have the manual entries and two sources for indicators
+	// reported by the sites below: SourceAdopted and SourceUnconfirmed.
 	const extraSources = 3
 	isInvalid := func(s catalogueSource) bool { return s.Trust < 0 || s.Trust > 100 || len(s.Parts) > partsMax }
 	if len(list) > sourcesMax+extraSources || slices.ContainsFunc(list, isInvalid) {
@@ -123,7 +127,8 @@ func (svc *Service) parseCatalogue(d *wire.StoredDocument) (list []catalogueSour
 	return list, nil
 }
 
-// publishCatalogue signs the catalogue if this node is the leader and the catalogue has changed.
+// publishCatalogue signs the catalogue if this node is the leader and the catalogue has changed. It is a
+// backgroundTask, and returns a delay of 0 because it needs no timed rerun.
 func (svc *Service) publishCatalogue(ctx context.Context, _ *view) (time.Duration, error) {
 	if !svc.cfg.IsLeader() {
 		return 0, nil
@@ -135,6 +140,8 @@ func (svc *Service) publishCatalogue(ctx context.Context, _ *view) (time.Duratio
 // site has forgotten.
 func (svc *Service) Republish(ctx context.Context) error { return svc.signCatalogue(ctx, true) }
 
+// signCatalogue builds the catalogue and issues it as a new version of the policy. Unless force is set, it does nothing
+// if the catalogue is unchanged.
 func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 	signed, err := svc.cfg.Documents.DocumentInfo(issue.Key{
 		Issuer: svc.cfg.Site,
@@ -144,6 +151,7 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 	if err != nil {
 		return err
 	}
+	// With First and Replaces, Issue fails if another version has been issued in the meantime.
 	draft := issue.Draft{Kind: DocumentKind, Name: DocumentName, First: len(signed.Versions) == 0}
 	previousText := "[]"
 	if !draft.First {
@@ -153,6 +161,7 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 	// Read the sources after the signed catalogue. Otherwise stale sources could replace a newer catalogue.
 	sources, sourcesErr := svc.sources.All()
 	manualEntries, entriesErr := svc.manualEntries.All()
+	// Adopted indicators are those that this site has accepted from the sites below.
 	adopted, _, adoptedErr := svc.adopted()
 	shared := []catalogueSource{}
 	for _, s := range append(ownCatalogueSources(sources, manualEntries), adoptedCatalogueSources(adopted)...) {
@@ -184,7 +193,8 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 	return err
 }
 
-// newReportTask returns a task that reports to the issuers the state of their catalogues on this node.
+// newReportTask returns a task that tells each higher site the state of its catalogue on this node. A report is sent
+// again only if it has changed.
 func (svc *Service) newReportTask() backgroundTask {
 	reported := map[issue.Key]issue.Report{}
 	return func(ctx context.Context, v *view) (time.Duration, error) {

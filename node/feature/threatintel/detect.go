@@ -11,8 +11,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// detector matches traffic and events against the current view. It stays installed in the engine when the view is
-// replaced.
+// detector matches traffic and events against the current view, an immutable snapshot of the threat intelligence store.
+// The detector stays installed in the engine when the view is replaced.
 type detector struct{ svc *Service }
 
 // Name implements engine.Detector.
@@ -33,8 +33,8 @@ func (d detector) finder() finder {
 	return finder{view: d.svc.view.Load, toIndicator: (*Entry).indicator}
 }
 
-// recordingSightings wraps emit. The wrapper records every hit as a sighting, and emits only the alerts of active
-// entries.
+// recordingSightings wraps emit. The wrapper records every match as a sighting of the indicator, but emits an alert
+// only if the entry is active. An entry that is merely watched is matched too, without raising alerts.
 func (d detector) recordingSightings(emit func(*alert.Alert)) func(*alert.Alert) {
 	return func(a *alert.Alert) {
 		if e := d.svc.view.Load().byKey(a.Indicator, d.svc.cfg.Docs.Clock.Now()); e != nil {
@@ -46,26 +46,29 @@ func (d detector) recordingSightings(emit func(*alert.Alert)) func(*alert.Alert)
 	}
 }
 
-// indicator converts the entry for matching. It returns nil if the entry is not in force.
+// indicator converts the entry for matching. It returns nil if the entry is neither active nor watched.
 func (e *Entry) indicator() *match.Indicator {
 	if !e.InForce() {
 		return nil
 	}
 	kind, _ := match.KindOf(e.Kind)
 	return &match.Indicator{
-		Kind:       kind,
-		Value:      e.Value,
-		Severity:   e.Severity,
-		Name:       cmp.Or(e.Name, e.Family),
+		Kind:     kind,
+		Value:    e.Value,
+		Severity: e.Severity,
+		Name:     cmp.Or(e.Name, e.Family),
+		// The claims are sorted by weight, so this is the source that counts most.
 		Source:     e.WeightedClaims[0].Source,
 		Confidence: strconv.Itoa(e.Confidence),
-		Weak:       e.State != claim.Active,
+		// After a weak match, the search continues for a wider indicator, such as the domain of a URL.
+		Weak: e.State != claim.Active,
 	}
 }
 
-// annotateAlert adds the entry's threat details to an alert. Alerts are replicated upward, so the alert of a private
-// entry reveals only that there was a match.
+// annotateAlert adds the entry's threat details to an alert. Alerts are replicated to the sites above, so the alert of
+// a private (TLP:RED) entry reveals only that there was a match.
 func (e *Entry) annotateAlert(a *alert.Alert) *alert.Alert {
+	// Only one other site has reported the indicator. Alerts with this rule trigger no automatic response.
 	if e.AlertOnly {
 		a.Rule = plan.RuleAlertOnly
 	}

@@ -30,7 +30,8 @@ const (
 var ErrFeed = errors.New("the feed returned no data")
 
 // isSilent reports whether a feed has delivered nothing for a day (T/DSAG 003 §6.6.2), or a file source has not been
-// updated for a month (LD/T 04 §10).
+// updated for a month (LD/T 04 §10). A feed is a source that is pulled from a URL, whereas a file source is imported by
+// a user.
 func (d *sourceDoc) isSilent(clock *clockguard.Guard) bool {
 	quiet := clock.Age(cmp.Or(d.LastUpdate, d.CreatedAt))
 	if d.isPulled() || slices.Contains([]string{KindURL, KindTAXII, KindMISP}, d.Kind) {
@@ -40,7 +41,7 @@ func (d *sourceDoc) isSilent(clock *clockguard.Guard) bool {
 }
 
 // pullDueFeeds pulls the feeds that are due, and raises alerts for silent sources: daily for a feed, and once for a
-// file.
+// file. It is a background task, and returns the delay until its next run.
 func (svc *Service) pullDueFeeds(ctx context.Context, _ *view) (time.Duration, error) {
 	sources, errs := svc.sources.All()
 	if len(sources) == 0 || !svc.cfg.IsLeader() {
@@ -49,9 +50,11 @@ func (svc *Service) pullDueFeeds(ctx context.Context, _ *view) (time.Duration, e
 	for name, doc := range sources {
 		interval := time.Duration(doc.Hours) * time.Hour
 		_, loaded := svc.view.Load().source(svc.cfg.Site, name)
-		// A source's claims are stored in files called parts. Missing parts count as lost after pullRetryDelay, because
-		// by then they would have arrived if another node had them.
+		// A source's claims (its statements about addresses, domains and other values) are stored in files called
+		// parts. Missing parts count as lost after pullRetryDelay, because by then they would have arrived if another
+		// node had them.
 		partsLost := loaded.partsMissing && time.Since(doc.LastUpdate) >= pullRetryDelay
+		// Pull sooner if the last pull failed, if it stopped before the end of the feed (More), or if parts are lost.
 		if doc.Error != "" || doc.More || partsLost {
 			interval = pullRetryDelay
 		}
@@ -120,7 +123,8 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 	if _, s := svc.view.Load().source(svc.cfg.Site, name); s.partsMissing {
 		doc.Cursor = ""
 	}
-	// The delivery replaces the source's claims if it is a whole list, or a feed that is read again from the start.
+	// A delivery collects the data of one pull. It replaces the source's claims if the feed is a plain list at a URL,
+	// which is always fetched whole, or if the feed is read again from the start. Otherwise it adds to them.
 	readsFromStartAgain := doc.Cursor == "" && len(doc.Parts) > 0
 	d := &delivery{format: doc.Kind, replacesAll: doc.Kind == KindURL || readsFromStartAgain}
 	if err = d.pull(ctx, &doc); err == nil {
@@ -145,6 +149,7 @@ func (d *delivery) pull(ctx context.Context, doc *sourceDoc) (err error) {
 	// Open a session with the byte limit for untrusted files.
 	client := doc.Open(document.UntrustedLimits().Bytes)
 	defer client.Close()
+	// A warning list names values that are likely false positives. It is fetched whole and is not parsed here.
 	if doc.Kind == KindWarnings {
 		d.warningList, _, err = client.Get(ctx, doc.URL, "")
 		return err

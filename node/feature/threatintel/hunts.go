@@ -22,11 +22,16 @@ const (
 	maxAlertsPerHunt    = 100
 )
 
-// huntProgress holds, for each source, the time of the newest claim that a node has searched its stored events for.
+// huntProgress records how far a node's hunts have come. A hunt is a search of stored events for newly added claims. A
+// claim is a source's statement that a value is an indicator. The map holds, for each source, the time of the newest
+// claim that has been searched for.
 type huntProgress map[string]time.Time
 
-// newHuntTask returns a task that searches stored events for new claims: for manual entries if manual is set, and
-// otherwise for those in parts. The two are separate tasks, so that a manual entry never waits for a full scan.
+// newHuntTask returns a background task that searches stored events for new claims. If manual is set, the task handles
+// the claims that users entered. Otherwise it handles the claims of all other sources, which are stored in files called
+// parts. There are two separate tasks so that a manual entry never waits for a full scan.
+//
+// Each run of the task returns the delay after which it should run again, or 0 to wait for the next change.
 func (svc *Service) newHuntTask(manual bool) backgroundTask {
 	progressKey := svc.cfg.Node + "/parts"
 	if manual {
@@ -43,18 +48,21 @@ func (svc *Service) newHuntTask(manual bool) backgroundTask {
 		switch {
 		case err != nil:
 			return 0, err
-		// No claim is new. Search for the most recent ones a second time, once recheckDelay has passed.
+		// No claim is new. Once recheckDelay has passed, repeat the search for the most recent claims, to catch events
+		// that were not yet stored during the first search.
 		case maps.EqualFunc(targets.progress, savedProgress, time.Time.Equal):
 			if wait := recheckDelay - time.Since(recheck.knownAt); wait > 0 {
 				return wait, nil
 			}
 			targets, recheck = recheck, huntTargets{}
 			return 0, svc.hunt(ctx, v, targets)
-		// The claims are few enough to name in a query. Keep the newest for the second search.
+		// The claims are few enough to be named in a query. Add them to recheck for the repeated search, dropping its
+		// oldest claims if it gets too long.
 		case len(targets.claims) <= hunt.MaxFilterValues:
 			excess := max(0, len(recheck.claims)+len(targets.claims)-hunt.MaxFilterValues)
 			recheck = huntTargets{claims: append(recheck.claims[excess:], targets.claims...), knownAt: targets.knownAt}
-		// So many claims need a full scan, and the last one was too recent.
+		// There are too many claims for a query, so a full scan is needed. Wait, because the last full scan was too
+		// recent.
 		case time.Since(lastFullScan) < minFullScanInterval:
 			return minFullScanInterval - time.Since(lastFullScan), nil
 		}
@@ -74,7 +82,7 @@ func (svc *Service) newHuntTask(manual bool) backgroundTask {
 // huntTargets holds the claims for one search. progress is stored once the search succeeds.
 type huntTargets struct {
 	claims   []claim.Claim // more than hunt.MaxFilterValues claims mean a full scan for all claims
-	knownAt  time.Time     // later events were matched against the claims on arrival
+	knownAt  time.Time     // events after this time were already matched against the claims on arrival
 	progress huntProgress
 }
 
@@ -97,8 +105,8 @@ func (svc *Service) newHuntTargets(v *view, manual bool, savedProgress huntProgr
 	return targets, nil
 }
 
-// hunt searches stored events for the targets and records the sightings. It raises an alert for each value that the
-// site saw before it was known as an indicator.
+// hunt searches stored events for the targets, and records a sighting (a summary of the occurrences) for each value
+// that it finds. It raises an alert for each value that the site saw before the value was known as an indicator.
 func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) error {
 	entries := map[string]*Entry{}
 	found := map[string]Sighting{}
@@ -107,7 +115,8 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 	if err := hunt.Search(ctx, svc.cfg.Events, svc.cfg.Site.String()+"/"+svc.cfg.Node, targets.claims, targets.knownAt,
 		func(g *hunt.Group) {
 			matched = matched[:0]
-			// Look up the group's value, which appends its entries to matched.
+			// g is a group of events with the same value in the field g.Place. seeker.At looks that value up, and the
+			// seeker's callback appends each intelligence entry for it to matched.
 			seeker.At(g.Place, &g.Event)
 			for _, e := range matched {
 				// Count only entries in force, and add no further values beyond sightingsMax.
@@ -131,7 +140,8 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 		before := svc.sightings.bySite(e.Key, onlyThisSite)
 		// The result is new unless this site had already recorded a sighting about as early.
 		isNew := len(before) == 0 || before[0].First.Sub(sighting.First) > time.Minute
-		// Do not record the events of a value that was already known, if they were counted as live hits.
+		// If the sighting is not new and the value already has live hits, the stored events were counted on arrival.
+		// Recording them would count them twice.
 		if isNew || before[0].Hits == 0 {
 			svc.sightings.record(e, sighting)
 		}

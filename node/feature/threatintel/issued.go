@@ -12,7 +12,8 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// IssuedFilter selects among the indicators of policies.
+// IssuedFilter selects among the indicators that were issued in policies, the signed documents that a site distributes
+// to itself and the sites below.
 type IssuedFilter struct {
 	Text string `query:"q" maxLength:"4096" doc:"a piece of the line"`
 	Skip int    `query:"skip" minimum:"0" maximum:"100000"`
@@ -57,8 +58,9 @@ func isEntry(line string) bool {
 	return line != "" && line[0] != '#'
 }
 
-// includeVersionsForBelow fills in the versions of a policy that targets only sites below this one, and so has none in
-// force here.
+// includeVersionsForBelow handles a policy that targets only sites below this one. state.Versions lists the versions
+// that may be enforced at this site, so it is empty for such a policy. Unless the policy is withdrawn or expired, the
+// result has its stored versions instead, so that its indicators are listed too.
 func (svc *Service) includeVersionsForBelow(state issue.Standing) (issue.Standing, error) {
 	terms := issue.TermsOf(state.Newest)
 	appliesHere := issue.AppliesTo(svc.cfg.Tree, state.Newest, svc.cfg.Site)
@@ -91,7 +93,7 @@ func (svc *Service) issuedLists() ([]issuedList, error) {
 			continue
 		}
 		list := issuedList{issuer: s.Issuer.String(), name: s.Name}
-		list.text, _ = svc.policyText(s.Versions[0]) // an unreadable policy matches nothing
+		list.text, _ = svc.policyText(s.Versions[0]) // an unreadable policy counts as empty
 		for line := range strings.Lines(list.text) {
 			if isEntry(line) {
 				list.total++

@@ -16,21 +16,24 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// These constants limit the harm that a hostile feed or warning list can do.
+// These constants limit the harm that a hostile feed or warning list can do. A warning list names harmless values, and
+// indicators that are on it are held back from detection.
 const (
-	coverBits4, coverBits6 = 4, 16  // all networks of one source may cover at most one prefix of this length
+	coverBits4, coverBits6 = 4, 16  // a source's networks together may cover as many addresses as one prefix of this length
 	wideBits4, wideBits6   = 20, 32 // a network with at most this many prefix bits is wide
 
 	maxPatternsChecked = 5 * match.PatternsMax // per update
 
-	minValuesForRatio = 100 // a smaller source may legitimately be entirely on a warning list
+	minValuesForRatio = 100 // the share on a warning list is not checked for a source with fewer values
 	sampleSize        = 1000
 )
 
 // dropExcessNetworks prevents a source from listing large parts of the internet piece by piece, in one update or over
 // many. If the source's networks exceed the coverage limit, it drops the new wide networks, and then all new ones if
-// that is not enough. latest maps each indicator's key to the delivered claim that will be stored for it; dropping a
-// claim deletes it from that map.
+// that is not enough.
+//
+// A claim is one source's statement about one indicator. latest maps each indicator's key to the claim of this update
+// that will be stored for it. Dropping a claim deletes it from latest.
 func (w *writer) dropExcessNetworks(latest map[string]*claim.Claim) {
 	var delivered []*claim.Claim
 	for i := range w.claims {
@@ -95,8 +98,8 @@ func coverageShare(p netip.Prefix) float64 {
 	return math.Ldexp(1, coverBits6-p.Bits())
 }
 
-// listedNetworks returns the networks that the source listed before and still lists. An error reading a part is left in
-// w.err.
+// listedNetworks returns the networks that the source listed before and still lists. The source's claims are stored in
+// files called parts. If a part cannot be read, the error is left in w.err.
 func (w *writer) listedNetworks(latest map[string]*claim.Claim) map[netip.Prefix]bool {
 	listed := map[netip.Prefix]bool{}
 	// A complete delivery replaces everything that the source listed before.
@@ -141,8 +144,9 @@ func (w *writer) dropBroadPatterns(latest map[string]*claim.Claim) {
 }
 
 // checkWarningList refuses a new or changed warning list that is too broad, or that covers more than half of a source's
-// indicators.
+// indicators. g holds the list.
 func (w *writer) checkWarningList(g *guard.Guard) error {
+	// The list is identical to the stored one.
 	if len(w.old.Parts) == 1 && w.old.Parts[0].Ref == refOf(w.warningList) {
 		return nil
 	}
@@ -209,9 +213,9 @@ func (w *writer) alertIfSuppressed(source string) {
 	})
 }
 
-// ownedBelowGuard returns a guard for the hosts that the sites below claim as their own. These claims are unverified,
-// so the guard only prevents lookups at cloud services. If it also held back indicators, a county could exempt any host
-// for the whole tree.
+// ownedBelowGuard returns a guard (a filter for indicators) for the hosts that the sites below declare as their own.
+// These declarations are unverified, so this guard is used only to keep the hosts from being looked up at cloud
+// services. If it also held back indicators, a county could exempt any host from detection in the whole tree.
 func (svc *Service) ownedBelowGuard() *guard.Guard {
 	if svc.cfg.HostsBelow == nil {
 		return newHostGuard(nil)

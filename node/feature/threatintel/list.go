@@ -21,8 +21,12 @@ const (
 	maxSightedRows   = 20_000 // the most recently seen are listed
 )
 
-// Census holds counts of the entries. Counting does not read the values, so entries that a guard has held back since
-// their import count as in force.
+// Census holds counts of the entries in the threat intelligence store. An entry is one value, such as an address, with
+// the claims that sources make about it.
+//
+// Counting does not read the values from disk, so it cannot check them against the warning lists and the site's own
+// assets. An entry that these have suppressed as a likely false positive since its import therefore still counts as in
+// force.
 type Census struct {
 	InForce     int         `json:"in_force"`
 	Expiring    int         `json:"expiring" doc:"within seven days"`
@@ -45,7 +49,8 @@ func isExpiring(s claim.Standing, now time.Time) bool {
 	return s.InForce() && !s.Expires.IsZero() && s.Expires.Sub(now) < expiringWindow
 }
 
-// cachedCounts returns the counts of v. For a large store it returns the most recently computed counts.
+// cachedCounts returns the counts of v, a snapshot of the store. For a large store it returns the most recently
+// computed counts, which may be those of an earlier snapshot.
 func (svc *Service) cachedCounts(v *view) *Census {
 	c := svc.census.Load()
 	if c == nil || v.claimCount < largeStoreClaims {
@@ -55,7 +60,8 @@ func (svc *Service) cachedCounts(v *view) *Census {
 	return c
 }
 
-// recount keeps the cached counts of a large store current, once they have been requested.
+// recount is a background task that keeps the cached counts of a large store current, once they have been requested. It
+// returns the delay until its next run.
 func (svc *Service) recount(_ context.Context, v *view) (time.Duration, error) {
 	if v.claimCount >= largeStoreClaims && svc.census.Load() != nil {
 		svc.census.Store(v.computeCounts())
@@ -77,12 +83,15 @@ func (v *view) computeCounts() *Census {
 	}
 	var weighted []claim.WeightedClaim
 	for locations := range v.index.All() {
+		// Each location holds one source's claim about the same value. A claim's freshness is 0 once it has expired or
+		// been revoked.
 		for _, at := range locations {
 			if stored := v.sources[at.Source].claim(at); stored.Freshness(c.at) > 0 {
 				unexpired[at.Source]++
 			}
 		}
 		weighted = v.appendWeighted(weighted[:0], locations)
+		// Weigh combines the claims into the value's standing: its state, its expiry and whether it is disputed.
 		_, standing := claim.Weigh(weighted, c.at)
 		if standing.Disputed {
 			c.Disputed++
@@ -145,7 +154,7 @@ type Page struct {
 	Blocked int   `json:"blocked" doc:"values that a block list names, or that were met and lie in a blocked network"`
 	Rows    []Row `json:"rows"`
 	More    bool  `json:"more,omitempty"`
-	// Cut is set if the search ran out of time before it covered the whole store.
+	// Cut is set if the search ran out of time before it covered the whole store, so that matching rows may be missing.
 	Cut bool `json:"cut,omitempty" doc:"the time was over before the whole library was searched"`
 
 	matched int // rows that passed the filter so far
@@ -173,8 +182,8 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	}
 	v := svc.view.Load()
 	now := svc.cfg.Docs.Clock.Now()
-	// First list the entries whose keys are known without a scan: those that are sighted, blocked or equal to the
-	// search text.
+	// First list the entries whose keys are known without a scan: those that are sighted (seen at a site), blocked or
+	// equal to the search text.
 	p := Page{Census: *svc.cachedCounts(v), Rows: []Row{}}
 	known := svc.sightedRows(v, f.Scope)
 	listed := map[string]bool{}
@@ -245,6 +254,7 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	return p, r.err
 }
 
+// add counts a matching row, and appends it if it falls on the requested page. A row beyond the page sets More.
 func (p *Page) add(f *Filter, r Row) {
 	if paging.Contains(p.matched, f.Skip, cmp.Or(f.Limit, paging.DefaultLimit)) {
 		p.Rows = append(p.Rows, r)

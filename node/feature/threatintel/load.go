@@ -18,12 +18,20 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// bytesMax is the default and the maximum memory limit for all claims. A claim takes at least 27 bytes, so this also
-// keeps their number within index.ClaimsMax.
+// bytesMax is the default and the maximum memory limit for all claims. A claim is one source's statement about one
+// value, such as an address. It takes at least 27 bytes, so this limit also keeps the number of claims within
+// index.ClaimsMax.
 const bytesMax = 800 << 20
 
-// refresh builds a new view (the in-memory snapshot of the store) if sources, manual entries, catalogues or parts have
-// changed. A catalogue is the policy that lists a site's sources, and a part is one file of a source's claims.
+// refresh builds a new view, which is the in-memory snapshot of the store, if one of its inputs has changed. The inputs
+// are:
+//
+// This site's sources and manual entries, and the adopted indicators, which this site has accepted from the sites
+// below.
+//
+// The catalogues. A catalogue is the policy in which a site lists its sources for the sites below it.
+//
+// The parts. A part is one file of a source's claims.
 func (svc *Service) refresh() error {
 	svc.loadMu.Lock()
 	defer svc.loadMu.Unlock()
@@ -35,6 +43,7 @@ func (svc *Service) refresh() error {
 		return err
 	}
 	old := svc.view.Load()
+	// A guard rejects values that must not be indicators. The guard for manual entries allows private addresses.
 	v := &view{
 		versionKey:  fmt.Sprint(sourcesChange, manualChange, adoptedChange, versionKeyOf(catalogues)),
 		replaced:    make(chan struct{}),
@@ -49,6 +58,7 @@ func (svc *Service) refresh() error {
 	for _, s := range append(ownCatalogueSources(sources, manualEntries), adoptedCatalogueSources(adopted)...) {
 		v.add(svc.loadSource(old, v, svc.cfg.Site, s))
 	}
+	// Remember the parts that each source had before its last update, because Undo needs them.
 	for _, s := range sources {
 		v.undoParts = append(v.undoParts, s.PreviousParts...)
 	}
@@ -65,7 +75,8 @@ func (svc *Service) refresh() error {
 	if !v.index.BuiltFrom(tables) {
 		v.index = index.New(svc.seed, tables)
 	}
-	// WithTexts keeps the partial matches of the patterns that remain, and counts those beyond the limit.
+	// WithTexts replaces the set of patterns. A pattern that was in the old set keeps its partial matches. The second
+	// result is the number of patterns that exceed the limit and are not evaluated.
 	v.patterns, v.skippedPatterns = old.patterns.WithTexts(v.patternsInForce())
 	if v.skippedPatterns > old.skippedPatterns {
 		svc.cfg.Logger.Warn("too many patterns: some are not evaluated", "left_out", v.skippedPatterns,
@@ -90,8 +101,8 @@ func versionKeyOf(documents []issue.Standing) (key string) {
 	return key
 }
 
-// loadCatalogue adds to v the sources of the first readable version of a catalogue, and returns the report for its
-// issuer.
+// loadCatalogue adds the sources of a catalogue to v. It uses the first of the catalogue's candidate versions that can
+// be parsed. It returns the status report for the site that issued the catalogue.
 func (svc *Service) loadCatalogue(old, v *view, catalogue issue.Standing) issue.Report {
 	r := issue.Report{
 		Key:     catalogue.Key,
@@ -99,6 +110,7 @@ func (svc *Service) loadCatalogue(old, v *view, catalogue issue.Standing) issue.
 		State:   cmp.Or(catalogue.State, wire.StateApplied),
 		Reason:  catalogue.Reason,
 	}
+	// InForce in the report is the version that was loaded. An unreadable version marks the report as refused.
 	for _, version := range catalogue.Versions {
 		list, err := svc.parseCatalogue(version)
 		if err != nil {
@@ -107,7 +119,7 @@ func (svc *Service) loadCatalogue(old, v *view, catalogue issue.Standing) issue.
 			continue
 		}
 		for _, s := range list {
-			if catalogue.Issuer != svc.cfg.Site { // this site's own documents have the same content, and have it sooner
+			if catalogue.Issuer != svc.cfg.Site { // refresh has already loaded this site's own sources, which are at least as new
 				v.add(svc.loadSource(old, v, catalogue.Issuer, s))
 			}
 		}
@@ -134,7 +146,7 @@ func (svc *Service) loadSource(old, v *view, site identity.Site, next catalogueS
 	if err == nil {
 		return s
 	}
-	if errors.Is(err, docstore.ErrFull) && previous.loadError != err.Error() { // count it once, not for every view
+	if errors.Is(err, docstore.ErrFull) && previous.loadError != err.Error() { // count the failure once, not for every view
 		svc.overLimit.Add(1)
 	}
 	s.loadError = err.Error()

@@ -21,7 +21,8 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Finding is the answer to one look-up.
+// Finding is the result of looking up one value. Entries are the matching indicators in the intelligence store.
+// Candidates are indicators for the value that the sites below have reported.
 type Finding struct {
 	Value   string  `json:"value" doc:"as it was asked"`
 	Entries []Entry `json:"entries" doc:"of the value, and of the networks and domains around it"`
@@ -55,10 +56,12 @@ func (svc *Service) LookupAll(values []string) []Finding {
 // sameFormatKinds lists the kinds whose values cannot be distinguished from another kind by their format.
 var sameFormatKinds = map[match.Kind][]match.Kind{match.MD5: {match.JA3, match.HASSH}, match.SHA256: {match.SM3}}
 
-// seekMatches looks up a value as live matching would, so that the enclosing domains and networks of its host match too.
+// seekMatches looks up the value of c in the same way as a value seen in live traffic, so that the domains and networks
+// that enclose its host match too. The seeker passes each match to its callback.
 func seekMatches(seeker *match.Seeker, c *claim.Claim) {
 	kind, _ := match.KindOf(c.Kind)
 	host := c.Observable().Host()
+	// A network, or a value without a host such as a hash, is looked up directly in the seeker's store (seeker.In).
 	if host == "" || kind == match.CIDR {
 		for _, k := range append([]match.Kind{kind}, sameFormatKinds[kind]...) {
 			seeker.In.Find(k, []byte(c.Value))
@@ -81,7 +84,7 @@ func seekMatches(seeker *match.Seeker, c *claim.Claim) {
 	}
 }
 
-// Details is an entry with its sightings, blocks and related entries.
+// Details is an entry with its sightings (matches in the sites' events), the blocks that cover it, and related entries.
 type Details struct {
 	Entry
 	// Sightings has one item per site, the earliest first.
@@ -95,7 +98,8 @@ type Details struct {
 
 const maxRelated = 12
 
-// Details returns the details of the entry for a key or a value, with the sightings in a scope.
+// Details returns the details of an entry. key is the entry's key or its value. scope selects the sites whose sightings
+// are included.
 func (svc *Service) Details(key, scope string) (d Details, err error) {
 	parsed, err := parseValueOrKey("", key)
 	if err != nil {
@@ -133,8 +137,8 @@ func (svc *Service) Details(key, scope string) (d Details, err error) {
 	return d, err
 }
 
-// QueryCloud looks up a value at the cloud services among the sources. This reveals what the site is investigating, so
-// the site's own assets are never sent.
+// QueryCloud looks up a value at every intelligence source that is a cloud reputation service. A query reveals the
+// value to that service, so the site's own assets are never sent.
 func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.Answer, error) {
 	parsed, err := parseValueOrKey("", value)
 	if err != nil {
@@ -145,7 +149,10 @@ func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.
 	if host := observable.Host(); host != "" {
 		observable, _ = threat.ParseObservable("", host)
 	}
-	// Each guard returns the reason why the value is protected, or "". Any reason prevents the lookup.
+	// Each guard returns the reason why the value is protected, or "". Any reason prevents the lookup. The guards
+	// protect, in order: this site's hosts, the hosts of the sites below, and the names and networks that users have
+	// declared as the site's own. The last, a zero Guard, rejects private addresses and other values that can never be
+	// indicators.
 	reason := cmp.Or(svc.ownAssetsGuard().Check(observable), svc.ownedBelowGuard().Check(observable),
 		v.manualGuard.Check(observable),
 		new(guard.Guard).Check(observable))
@@ -175,10 +182,11 @@ func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.
 // ownAssetsGuard returns a guard for the hosts that the site is known to have, even if no source lists them.
 func (svc *Service) ownAssetsGuard() *guard.Guard { return newHostGuard(svc.cfg.OwnHosts()) }
 
+// newHostGuard returns a guard that protects the given hosts, except for those with private addresses.
 func newHostGuard(hosts []string) *guard.Guard {
 	g := &guard.Guard{Private: true}
 	for _, value := range hosts {
-		if !parseNetwork(value).Addr().IsPrivate() { // private addresses, the majority, are held back anyway
+		if !parseNetwork(value).Addr().IsPrivate() { // Most hosts have private addresses. They need no entry, because another guard in QueryCloud rejects all private addresses.
 			g.ProtectHost(value)
 		}
 	}

@@ -20,8 +20,9 @@ const (
 	defaultManualConfidence = 90 // used when the user gives none
 )
 
-// manualEntry is the site's own claim about one value, entered by a user. A withdrawn entry stays as a tombstone until
-// its slot is needed, so that TAXII clients learn of the withdrawal.
+// manualEntry is a claim that a user of this site has entered. A claim is one source's statement about one value, such
+// as that an address is malicious. A withdrawn entry stays as a tombstone until its slot is needed, so that TAXII
+// clients learn of the withdrawal.
 type manualEntry struct {
 	docstore.Head
 	OwnClaim datedClaim `json:"said"`
@@ -46,7 +47,8 @@ type Decision struct {
 // hashKey returns a hash of an indicator's key, for use where names are stored unencrypted.
 func hashKey(key string) string { return fmt.Sprintf("%.16x", gmcrypto.SM3([]byte(key))) }
 
-// packClaims encodes claims as one part, and reports whether they all fit.
+// packClaims encodes claims as one part, which is a file of claims with a limited size. It reports whether they all
+// fit.
 func packClaims(dated []datedClaim) (body []byte, complete bool) {
 	claims := make([]claim.Claim, len(dated))
 	for i := range dated {
@@ -85,8 +87,8 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 			return err
 		}
 		entry.OwnClaim.Added = d.Seen
-		// Make Added later than that of every other entry, because it serves as a read cursor. Also find an expired
-		// entry to evict if the collection is full.
+		// Make Added later than that of every other entry, because readers use it as a cursor. Also find the oldest
+		// expired entry, which is evicted if the collection is full. Freshness is 0 for an expired or withdrawn claim.
 		var oldestExpired *manualEntry
 		for _, other := range entries {
 			if !other.OwnClaim.Added.Before(entry.OwnClaim.Added) {
@@ -121,15 +123,18 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 	})
 }
 
-// applyDecision validates a decision, and returns the site's resulting claim.
+// applyDecision validates a decision, and returns the site's resulting claim. previous is the site's earlier claim
+// about the value, or the zero value. The result none is the zero claim that accompanies an error.
 func (svc *Service) applyDecision(d Decision, previous claim.Claim) (none claim.Claim, err error) {
 	v := svc.view.Load()
 	exists := previous.Value != "" && !previous.Revoked
 	_, manual := v.source(svc.cfg.Site, claim.ManualSource)
-	// All manual entries, including the new one, must fit into one part (one file of claims).
+	// All manual entries, including the new one, must fit into one part. An empty claim is added last, so that the
+	// check passes only if the part still has space after the new entry.
 	_, fits := packClaims(append(slices.Clip(manual.InlineClaims), datedClaim{Claim: d.Claim}, datedClaim{}))
 	d.TLP = cmp.Or(d.TLP, previous.TLP)
 	switch guardReason := v.manualGuard.Check(d.Observable()); {
+	// The tombstone keeps only the value, its kind, its time and the stricter TLP marking.
 	case d.Act == Withdraw && exists:
 		return claim.Claim{
 			Value:   d.Value,
@@ -160,7 +165,8 @@ func (svc *Service) applyDecision(d Decision, previous claim.Claim) (none claim.
 		return none, docstore.Invalidf("say why it is harmless")
 	case d.Act == Dismiss:
 		d.Confidence = 100
-	// Only Add reaches this point. The guard protects the value, so it cannot become an indicator.
+	// Only Add reaches this point. The guard lists values that must never become indicators, and guardReason says why
+	// this value is one of them.
 	case guardReason != "":
 		return none, docstore.Invalidf("%.200s is %s", d.Value, guardReason)
 	default:

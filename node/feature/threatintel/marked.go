@@ -19,7 +19,8 @@ const (
 	sharedBytesMax = 1024 // maximum length of a shared value
 )
 
-// Marked is an indicator of this site that is marked for sharing with the sites above.
+// Marked is an indicator of this site that is marked for sharing with the sites above. Its Claim is the statement that
+// one source makes about one value.
 type Marked struct {
 	claim.Claim
 	Source string    // claim.ManualSource, or the name of an imported source
@@ -43,8 +44,9 @@ func Shareable(c *claim.Claim) error {
 	return nil
 }
 
-// updateSharing updates the sharing mark of a manual entry after a decision. An edit keeps the mark, as long as the
-// entry is still shareable.
+// updateSharing updates the sharing mark of a manual entry after a user has added or edited the entry. d is the user's
+// request, and d.Seen becomes the time of marking. An edit keeps an existing mark, as long as the entry is still
+// shareable.
 func (e *manualEntry) updateSharing(d Decision) error {
 	switch err := Shareable(&e.OwnClaim.Claim); {
 	case err != nil && d.Share:
@@ -158,16 +160,19 @@ func (svc *Service) Marked() (list []Marked, unreadable []string, err error) {
 			continue
 		}
 		i, s := v.source(svc.cfg.Site, name)
-		// A source is unreadable if this node has not loaded its current parts, or if reading them fails.
+		// Parts are the files that hold a source's claims. A source is unreadable if this node has not loaded the
+		// current files, or if reading them fails.
 		if !sameParts(s.Parts, doc.Parts) {
 			unreadable = append(unreadable, name)
 			continue
 		}
+		// The zero time selects all claims of the source.
 		readErr := svc.reader(v).eachClaimSince(i, time.Time{}, func(d datedClaim) bool {
 			if e := v.byKey(d.Key(), now); !e.inForce() || svc.isPrivateEntry(v, e) {
 				return true
 			}
 			d.Seen = cmp.Or(d.Seen, s.LastUpdate).Truncate(claim.Day)
+			// Trust is the source's reliability in percent.
 			d.Confidence = d.Confidence * s.Trust / 100
 			return add(Marked{Claim: d.Claim, Source: name})
 		})

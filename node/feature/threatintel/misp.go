@@ -17,12 +17,12 @@ import (
 )
 
 const (
-	mispEventsMax   = 20_000 // tracked individually; takes 210 KiB of the source's document
+	mispEventsMax   = 20_000 // events tracked individually; their digests take 210 KiB in the stored sourceDoc
 	mispDigestBytes = 8
 )
 
-// mispEvents records which events of a MISP feed have been read. A high-water mark is not enough, because publishing an
-// event does not change its timestamp.
+// mispEvents records which events of a MISP feed have been read. Remembering only the newest timestamp is not enough:
+// publishing an event does not change its timestamp, so an event may appear in the feed after newer ones.
 type mispEvents struct {
 	Digests []byte `json:"digests,omitempty"` // concatenated digests of each event's UUID and timestamp
 	// Floor is used in a feed of more than mispEventsMax events. All events up to this sortKey count as read.
@@ -32,7 +32,7 @@ type mispEvents struct {
 // mispEvent is an entry of a manifest.
 type mispEvent struct {
 	id      string
-	sortKey string // timestamp and id; the source's cursor is such a key
+	sortKey string // timestamp and id; sourceDoc.Cursor is the highest such key that has been tried
 	read    bool
 }
 
@@ -87,8 +87,8 @@ func (m mispEvents) updated(events []*mispEvent) mispEvents {
 	return next
 }
 
-// pollMISP fetches the events that are new or changed. A missing or broken event does not stop the others, and is
-// retried at the next pull.
+// pollMISP fetches the events that are new or changed, and passes each to handle. handle returns true when this pull
+// has fetched enough. A missing or broken event does not stop the others, and is retried at the next pull.
 func (d *delivery) pollMISP(
 	ctx context.Context, session *client.Client, doc *sourceDoc, handle func([]byte) (bool, error),
 ) error {
@@ -105,13 +105,13 @@ func (d *delivery) pollMISP(
 	cursor := doc.Cursor
 	// The "~" makes this key sort after that of every event up to the current second.
 	nowKey := fmt.Sprintf("%012d~", time.Now().Unix())
-	// Events after the cursor come first, so that broken ones cannot use up every pull. The appended zero byte makes
-	// the search skip the event at the cursor itself.
+	// Fetch the events after the cursor first. The unread events before it may be broken, and retrying them first could
+	// use up every pull. The appended zero byte makes the search skip the event at the cursor itself.
 	firstAfterCursor, _ := slices.BinarySearchFunc(unread, cursor, func(e *mispEvent, cursor string) int {
 		return cmp.Compare(e.sortKey, cursor+"\x00")
 	})
-	// An older release stored only the cursor. In that case read everything again in order, to get the events that it
-	// missed.
+	// Older releases of this program stored the cursor but no digests. With such a state, read everything again in
+	// order, to get the events that the older release missed.
 	if doc.Events.Digests == nil {
 		firstAfterCursor = 0
 	}
@@ -127,11 +127,12 @@ func (d *delivery) pollMISP(
 		if !e.read {
 			d.losses.Add("event", "is in the manifest and cannot be read", e.id+": "+err.Error())
 		}
-		// Record that an event was read after newer ones, so that its claims do not overwrite theirs.
+		// Record that an event was read after newer events, so that its indicators do not overwrite theirs.
 		if e.read && e.sortKey <= cursor {
 			d.outOfOrder = true
 		}
-		// Never move the cursor into the future, where it would hide all earlier events from an older release.
+		// Never move the cursor into the future. Older releases of this program go by the cursor alone, and would skip
+		// every event before it.
 		if e.sortKey < nowKey {
 			doc.Cursor = max(doc.Cursor, e.sortKey)
 		}

@@ -17,10 +17,12 @@ const (
 	productsMax       = 100 // per round of notifications
 )
 
-// genericPlatforms are too common to identify the affected units.
+// genericPlatforms are product names that are too common to identify the affected units.
 var genericPlatforms = strings.Fields("windows linux macos android ios unix all any network")
 
-// notifyAffectedUnits notifies only the units that run a product named in new intelligence, once per product and day.
+// notifyAffectedUnits notifies the units (supervised organizations) that run a product named in new intelligence, once
+// per product and day. It is a backgroundTask, and always returns a delay of 0, which means that it needs no timed
+// rerun.
 func (svc *Service) notifyAffectedUnits(ctx context.Context, v *view) (time.Duration, error) {
 	products := v.affectedProducts()
 	if len(products) == 0 || !svc.cfg.IsLeader() {
@@ -57,7 +59,7 @@ func (svc *Service) notifyAffectedUnits(ctx context.Context, v *view) (time.Dura
 }
 
 // affectedProducts returns the products named in recent claims, in lower case, each with the time of the latest such
-// claim.
+// claim. A claim is one source's statement about one indicator value. Only the productsMax newest products are kept.
 func (v *view) affectedProducts() map[string]time.Time {
 	products := map[string]time.Time{}
 	addProducts := func(platform string, at time.Time) {
@@ -71,6 +73,7 @@ func (v *view) affectedProducts() map[string]time.Time {
 			}
 		}
 	}
+	// A source holds claims inline, or in files (Parts). Each file has one entry in s.tables.
 	for _, s := range v.sources {
 		for _, d := range s.InlineClaims {
 			addProducts(d.Platform, d.Seen)

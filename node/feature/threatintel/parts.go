@@ -15,10 +15,12 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// part is one file of a source.
+// part is one file of an intelligence source. It holds some of the source's claims, which are its statements about
+// indicators.
 type part struct {
 	Ref blob.Ref `json:"ref"`
-	// when the first claim was added; each further claim counts as 1 µs later, so a time can serve as a read cursor
+	// Added is the time at which the part's first claim was added. Each further claim counts as added 1 µs after the
+	// previous one, so that a reader can use a time as its cursor.
 	Added time.Time `json:"added"`
 }
 
@@ -28,7 +30,8 @@ func sameParts(a, b []part) bool {
 	return slices.EqualFunc(a, b, func(x, y part) bool { return x.Ref == y.Ref })
 }
 
-// partStore is the directory of parts. The blob store is not used, because it is a cache and could drop the only copy.
+// partStore is the directory that holds the encrypted parts. The node's blob store is not used for them, because it is
+// a cache and could drop the only copy.
 type partStore struct {
 	dir    string
 	sealer *gmcrypto.Sealer
@@ -62,8 +65,8 @@ func (s partStore) get(ref blob.Ref) ([]byte, error) {
 	return body, nil
 }
 
-// sweep deletes the parts that are not wanted. It keeps recent files, because an import writes its parts before the
-// source's document refers to them.
+// sweep deletes the parts that are not wanted. It keeps files for their first hour, because an import writes its parts
+// before the stored source refers to them.
 func (s partStore) sweep(wanted []part) (err error) {
 	files, _ := os.ReadDir(s.dir) // the directory may not exist yet
 	for _, file := range files {
@@ -82,21 +85,29 @@ func (svc *Service) Part(ref blob.Ref) []byte {
 	return body
 }
 
-// fetchMissingParts fetches the parts that this node lacks, and deletes those that are no longer referenced.
+// fetchMissingParts fetches the parts that this node lacks, and deletes those that are no longer referenced. v is the
+// current in-memory snapshot of the intelligence store. fetchMissingParts is a background task, and returns the delay
+// after which it should run again, or 0 to wait for the next snapshot.
 func (svc *Service) fetchMissingParts(ctx context.Context, v *view) (_ time.Duration, errs error) {
+	// Keep the parts that an undo would need, the parts that each source should have (wanted), and the parts that it
+	// has loaded now (Parts).
 	wanted := slices.Clone(v.undoParts)
 	for _, s := range v.sources {
 		wanted = slices.Concat(wanted, s.wanted, s.Parts)
+		// A waiting source lacked parts when the snapshot was built. If they have arrived since, fetchAll only
+		// refreshes the snapshot.
 		if slices.ContainsFunc(s.wanted, svc.parts.isMissing) || s.partsMissing {
 			errs = errors.Join(errs, svc.fetchAll(ctx, s.wanted))
 		}
 	}
+	// Delete nothing after a failure, or if a newer snapshot may refer to other parts.
 	if errs != nil || v != svc.view.Load() {
 		return 0, errs
 	}
 	return time.Hour, svc.parts.sweep(wanted)
 }
 
+// fetchAll fetches those of parts that are missing, and then refreshes the snapshot.
 func (svc *Service) fetchAll(ctx context.Context, parts []part) error {
 	for _, p := range parts {
 		if p.Ref.Size > index.PartBytes {

@@ -30,12 +30,12 @@ type Config struct {
 	Site         identity.Site
 	Node         string
 	Tree         *topology.Lineage
-	Dir          string // directory of the parts (the files that hold claims); created for the first one
+	Dir          string // directory of the part files, which hold the claims; created on first use
 	Docs         *docstore.Store
 	Observations *lwwstore.Store
 	Documents    issue.Store
 	Events       hunt.Store // nil if this node stores no events
-	Adoptions    Adoptions  // may be nil
+	Adoptions    Adoptions  // supplies the indicators adopted from the sites below; may be nil
 	BytesMax     int        // memory limit for all claims; 0 means the maximum, 800 MiB
 	Logger       *slog.Logger
 
@@ -53,6 +53,11 @@ type Config struct {
 }
 
 // Service is the threat intelligence store of one node.
+//
+// The store holds claims, each of which is one source's statement about one value, such as an address. A view is an
+// immutable snapshot of all claims, against which traffic is matched. A sighting records a match, and a hunt searches
+// the stored events for new claims. The catalogue is the signed list of sources and manual entries that is sent to the
+// sites below.
 type Service struct {
 	cfg           Config
 	sources       *docstore.Collection[*sourceDoc]
@@ -64,12 +69,13 @@ type Service struct {
 	issued        issuedLists
 	seed          maphash.Seed
 
-	view      atomic.Pointer[view]
+	view atomic.Pointer[view]
+	// census holds the counts of entries, such as how many are in force.
 	census    atomic.Pointer[Census]
 	overLimit atomic.Uint64 // updates and sources that exceeded the memory limit
 	loadMu    sync.Mutex    // held while the next view is built
 	writeMu   sync.Mutex    // one import at a time: each may take a gigabyte
-	pullMu    sync.Mutex    // one pull at a time, for the same reason; locked before writeMu
+	pullMu    sync.Mutex    // one feed download at a time, also to save memory; locked before writeMu
 }
 
 // Open loads and activates the intelligence that this node already has, so that it applies from the first packet.
@@ -129,6 +135,8 @@ func (svc *Service) Run(ctx context.Context) error {
 			svc.cfg.Logger.Warn("the intelligence store could not be refreshed and is unchanged", "error", err)
 			later = time.After(maxRetryDelay)
 		}
+		// v.reports holds this node's status for the catalogues that it has, which a background task reports to their
+		// issuers.
 		if v := svc.view.Load(); len(v.sources)+len(v.catalogueReports) > 0 {
 			startWorkers()
 		}
@@ -152,7 +160,8 @@ type backgroundTask func(context.Context, *view) (again time.Duration, err error
 const maxRetryDelay = time.Minute
 
 func (svc *Service) runTask(ctx context.Context, name string, work backgroundTask) {
-	// A second is subtracted from each delay below, which gives 1, 3, 7 s and so on, up to maxRetryDelay.
+	// The backoff yields 2, 4, 8 s and so on. The loop subtracts one second from each, so retries wait 1, 3, 7 s and so
+	// on, up to maxRetryDelay.
 	retry := task.Backoff{First: 2 * time.Second, Max: maxRetryDelay + time.Second}
 	failing := false // only the first failure of a series is logged
 	for ctx.Err() == nil {
@@ -182,7 +191,8 @@ func (svc *Service) runTask(ctx context.Context, name string, work backgroundTas
 	}
 }
 
-// commit returns when the change is in force on this node.
+// commit stores changes in the document store and rebuilds the view, so that they are in force on this node when it
+// returns.
 func (svc *Service) commit(ctx context.Context, object, action string, changes ...docstore.Change) error {
 	if err := svc.cfg.Docs.Commit(ctx, object, action, changes...); err != nil {
 		return err

@@ -19,7 +19,9 @@ const exportMax = 100_000
 
 func (s *source) collectionID() string { return threat.UUID(threat.ID("collection", s.id())) }
 
-// Collections implements taxii.Store. Each source with claims is one collection.
+// Collections implements taxii.Store. Each source of intelligence that has claims is one collection. A claim is a
+// source's statement that a value, such as an address, is malicious or benign. Private sources are omitted, and so is
+// SourceUnconfirmed, which holds indicators that only one site has reported.
 func (svc *Service) Collections() (list []taxii.Collection) {
 	for _, s := range svc.view.Load().sources {
 		if !s.private && len(s.tables) > 0 && s.Name != SourceUnconfirmed {
@@ -29,8 +31,9 @@ func (svc *Service) Collections() (list []taxii.Collection) {
 	return list
 }
 
-// Objects implements taxii.Store. It omits the claims whose TLP marking forbids sharing outside the tree, and those
-// that the site holds back or has dismissed.
+// Objects implements taxii.Store. It omits the claims whose TLP marking forbids sharing outside the tree of sites. It
+// also omits claims that a value is malicious if this site suppresses the value as a likely false positive (Held) or
+// considers it harmless (Dismissed).
 func (svc *Service) Objects(
 	ctx context.Context,
 	collection string,
@@ -41,6 +44,7 @@ func (svc *Service) Objects(
 	now := svc.cfg.Docs.Clock.Now()
 	sourceIndex := slices.IndexFunc(v.sources, func(s *source) bool { return s.collectionID() == collection })
 	return cmp.Or(svc.reader(v).eachClaimSince(sourceIndex, after, func(d datedClaim) bool {
+		// The entry is this site's combined view of the claimed value. It may be nil.
 		entry := v.byKey(d.Key(), now)
 		tlp := d.EffectiveTLP()
 		if entry != nil && !d.Revoked { // a stricter marking from a user or another source also applies

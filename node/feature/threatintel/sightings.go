@@ -21,7 +21,8 @@ const (
 	flushInterval = 2 * time.Second
 )
 
-// Sighting summarises the occurrences of a value at one site.
+// Sighting summarises how often and when an indicator's value, such as an address or a domain, has occurred at one
+// site.
 type Sighting struct {
 	Site  string    `json:"site,omitempty"`
 	First time.Time `json:"first"`
@@ -46,7 +47,9 @@ func (s *Sighting) add(sighting Sighting) {
 	s.Stored = s.Stored + sighting.Stored
 }
 
-// nodeSighting is the stored sighting of one node. It does not record which hosts or users were involved.
+// nodeSighting is the stored sighting of one node. Key identifies the indicator. A private sighting is not replicated
+// to the sites above; this applies to TLP:RED indicators and to mail addresses. No sighting records which hosts or
+// users were involved.
 type nodeSighting struct {
 	Sighting
 	Key string `json:"key"`
@@ -74,11 +77,11 @@ type sightingKey struct {
 	private bool
 }
 
-// sightings buffers hits in memory and writes them to the observation store. It also indexes the sightings of the sites
-// below.
+// sightings buffers hits in memory and writes them to the observation store, a replicated last-write-wins store. It
+// also keeps an index of all stored sightings, including those that the sites below have replicated to this one.
 type sightings struct {
 	cfg         Config
-	collections map[bool]*lwwstore.Collection[nodeSighting] // the key is true for private sightings
+	collections map[bool]*lwwstore.Collection[nodeSighting] // by whether the sightings are private
 	lost        atomic.Uint64
 	wake        chan struct{}
 	flushMu     sync.Mutex
@@ -186,7 +189,7 @@ func (s *sightings) flush() {
 		name := hashKey(key) + "/" + s.cfg.Node
 		ownKey := sightingKey{origin: s.cfg.Site, name: name, private: sighting.private}
 		sum := s.byKey[key][ownKey].current()
-		stored := max(sum.Stored, sighting.Stored) // a second hunt finds the same events, so do not add them
+		stored := max(sum.Stored, sighting.Stored) // Take the maximum instead of the sum, because a repeated search of the event store finds the same events.
 		sum.add(sighting.Sighting)
 		sum.Stored = stored
 		batches[sighting.private][name] = nodeSighting{Sighting: sum, Key: key, Day: today()}
@@ -214,8 +217,8 @@ func (s *sightings) flush() {
 	}
 }
 
-// oldest returns the names of up to limit of this site's least recently seen sightings, for eviction. Internet scanners
-// would otherwise fill any collection.
+// oldest returns the names of up to limit of this site's least recently seen sightings, for eviction. Without eviction,
+// sightings of Internet scanners would fill the collection, however large it is.
 func (s *sightings) oldest(private bool, limit int) (names []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -229,7 +232,8 @@ func (s *sightings) oldest(private bool, limit int) (names []string) {
 	return names[:min(limit, len(names))]
 }
 
-// bySite lists the sites that have seen a value, ordered by first sighting.
+// bySite returns one sighting for each site that has seen the indicator with the given key, ordered by first sighting.
+// It includes only the sites for which within returns true.
 func (s *sightings) bySite(key string, within func(identity.Site) bool) []Sighting {
 	s.mu.Lock()
 	defer s.mu.Unlock()

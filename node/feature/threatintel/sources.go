@@ -32,7 +32,8 @@ const (
 	KindOwn      = "own"         // names and networks that are never indicators
 )
 
-// Source is the configuration of an intelligence source.
+// Source is the configuration of an intelligence source. A source supplies claims, which are statements about values
+// such as addresses and names. Own lists the names and networks of a source of KindOwn.
 type Source struct {
 	Name string `json:"name" maxLength:"48"`
 	Kind string `json:"kind,omitempty" enum:",file,url,taxii,misp-feed,warninglist,own,threatbook,virustotal,hand"`
@@ -61,7 +62,7 @@ type sourceDoc struct {
 	Error       string    `json:"error,omitempty"`
 	Cursor      string    `json:"cursor,omitempty"` // how far the feed was read
 	More        bool      `json:"more,omitempty"`   // the feed has more after Cursor
-	// events of a MISP feed that were read; ignored if Cursor is empty
+	// Events records which events of a MISP feed were read. It is ignored if Cursor is empty.
 	Events        mispEvents `json:"events,omitzero"`
 	Parts         []part     `json:"parts,omitempty"`
 	PreviousParts []part     `json:"before,omitempty"` // Parts before the last update that changed anything
@@ -69,7 +70,8 @@ type sourceDoc struct {
 	Shared        bool       `json:"shared,omitempty"` // shared with the sites above
 }
 
-// compiled lazily, so that an agent does not spend a megabyte on it
+// sourceName matches a valid name of a source. It is compiled lazily, because it takes a megabyte that the host agent,
+// which never uses it, must not allocate.
 var sourceName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN._-]{0,47}$`) })
 
 // sourceDocOrNew returns a copy of a source's document, or a new one without a kind.
@@ -87,8 +89,10 @@ func (svc *Service) sourceDocOrNew(name string) (sourceDoc, error) {
 	}), err
 }
 
-// SetSource creates or changes a source. Without a URL, the endpoint stays unchanged. A secret is only ever sent to the
-// endpoint that it was given for. Only the operator may point a source at the node's own machine.
+// SetSource creates or changes a source. If s has no URL, the stored endpoint is kept, and only its secret can be
+// replaced. If s has a URL, the whole endpoint is replaced, so a stored secret is never sent to a new address.
+//
+// operator is true for the node's operator, who alone may point a source at the node's own machine.
 func (svc *Service) SetSource(ctx context.Context, s Source, operator bool) error {
 	if s.Local && !operator {
 		return docstore.Invalidf("only the node's operator may point a source at the node's own machine")
@@ -98,6 +102,7 @@ func (svc *Service) SetSource(ctx context.Context, s Source, operator bool) erro
 		if err != nil {
 			return err
 		}
+		// Work on a copy, because Retry may call this function again.
 		s := s
 		s.Kind = cmp.Or(s.Kind, doc.Kind)
 		s.Trust = cmp.Or(s.Trust, doc.Trust)
@@ -135,6 +140,7 @@ func (s *Source) check() error {
 	case s.URL == "" && slices.Contains([]string{KindFile, KindWarnings, KindOwn}, s.Kind):
 		return nil
 	case s.isCloud() || slices.Contains([]string{KindURL, KindTAXII, KindMISP, KindWarnings}, s.Kind):
+		// Check belongs to the embedded Endpoint, and validates the connection settings.
 		return s.Check()
 	}
 	return fmt.Errorf("the kind is %q: want url, taxii, misp-feed, warninglist, threatbook or virustotal; without a URL also file or own",
@@ -182,6 +188,7 @@ func (svc *Service) Sources() ([]SourceState, error) {
 	docs, err := svc.sources.All()
 	v, list := svc.view.Load(), []SourceState{}
 	for _, s := range v.sources {
+		// Only this site's own sources have a stored document. Build a substitute for the others.
 		doc := &sourceDoc{
 			Source:     Source{Name: s.Name, Kind: s.Kind, Trust: s.Trust, Own: s.ProtectedValues},
 			LastUpdate: s.LastUpdate,
@@ -203,6 +210,7 @@ func (svc *Service) Sources() ([]SourceState, error) {
 			Shared:     doc.Shared && !doc.Private,
 		}
 		state.Endpoint = doc.Redacted()
+		// wanted lists all parts that the source should have, including those that could not be loaded.
 		for _, p := range s.wanted {
 			state.Bytes += p.Ref.Size
 		}

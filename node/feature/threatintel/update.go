@@ -21,9 +21,9 @@ import (
 )
 
 const (
-	partsMax        = 1024 // per source
-	maxSmallParts   = 64   // small parts at the end of a source before they are merged
-	maxStoredLosses = 20   // in the source's document
+	partsMax        = 1024 // the maximum number of parts (files of claims) per source
+	maxSmallParts   = 64   // the last parts of a source are merged once this many of them are small
+	maxStoredLosses = 20   // the maximum number of loss reports that the source's document keeps
 )
 
 func (svc *Service) storeFullError() error {
@@ -38,15 +38,15 @@ type Import struct {
 	File    string `json:"file,omitempty" maxLength:"255" doc:"its name"`
 	Content []byte `json:"body" doc:"in any format that is read, also packed with gzip"`
 	As      string `json:"as,omitempty" enum:",warninglist,sample" doc:"sample: a malicious file, of which indicators are made"`
-	// Replace revokes the source's claims that the file does not repeat.
+	// Replace revokes the source's earlier claims (statements about values) that the file does not repeat.
 	Replace bool `json:"replace,omitempty" doc:"what the source has said and the file does not is taken back"`
 	DryRun  bool `json:"trial,omitempty" doc:"only say what would become of it"`
 	Share   bool `json:"share,omitempty" doc:"from now on, report the source's indicators to the sites above"`
 
 	// Columns maps a table's headings to fields. An empty field skips the column.
 	Columns table.Mapping `json:"columns,omitempty" doc:"of a table: the field for a heading; an empty field leaves the column out"`
-	// Feed marks a file that users here cannot correct. If it cannot be read completely, Replace removes nothing
-	// instead of failing.
+	// Feed marks a file that comes from a third party, so that users here cannot correct it. If such a file cannot be
+	// read completely, an import with Replace succeeds but removes nothing. For any other file, that import fails.
 	Feed bool `json:"-"`
 }
 
@@ -72,7 +72,7 @@ type Update struct {
 type delivery struct {
 	format      string
 	claims      []claim.Claim
-	warningList []byte // the content of a warning list, instead of claims
+	warningList []byte // the content of a warning list (harmless values), instead of claims
 	replacesAll bool   // the source's full content, which replaces its earlier claims
 	outOfOrder  bool   // contains events older than some that were read before
 	dryRun      bool
@@ -83,8 +83,8 @@ type delivery struct {
 	withheld   []claim.Claim // values that are marked TLP:RED, as revoked claims
 }
 
-// Import imports a file. Importing confirms its content as of today, so its claims age from now, regardless of their
-// own dates.
+// Import imports a file. Importing confirms the file's content as of today, so its claims age from now, regardless of
+// their own dates.
 func (svc *Service) Import(ctx context.Context, request Import) (Update, error) {
 	svc.writeMu.Lock()
 	defer svc.writeMu.Unlock()
@@ -108,6 +108,7 @@ func (svc *Service) Import(ctx context.Context, request Import) (Update, error) 
 				d.reading.FirstFault())
 		}
 	default:
+		// The file is a malware sample. Derive claims from its digests and from the values that it contains.
 		d.claims = claim.Extract(request.File, request.Content, &d.losses)
 	}
 	if err != nil && request.DryRun && d.reading.Table != nil { // a preview shows the columns, so that they can be mapped
@@ -129,6 +130,7 @@ func (svc *Service) Import(ctx context.Context, request Import) (Update, error) 
 		}
 	}
 	for i := range d.claims {
+		// Discard the claim's own date, so that it ages from this import.
 		d.claims[i].Seen = time.Time{}
 	}
 	return svc.update(ctx, doc, d)
@@ -159,7 +161,7 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 	if err := svc.refresh(); err != nil {
 		return Update{}, err
 	}
-	d.incomplete = d.incomplete || doc.More // the rest comes with the next pull
+	d.incomplete = d.incomplete || doc.More // a feed with more to deliver sends the rest in the next pull
 	w := &writer{
 		svc:      svc,
 		reader:   svc.reader(svc.view.Load()),
@@ -168,6 +170,7 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 		now:      time.Now().UTC().Truncate(time.Microsecond),
 	}
 	w.sourceIndex, w.old = w.source(svc.cfg.Site, doc.Name)
+	// w.bytes is the memory that the intelligence store already uses.
 	w.freeBytes = svc.cfg.BytesMax - w.bytes
 	// New claims count as added now, or just after the source's newest claim if that is later.
 	w.nextAdded = w.now
@@ -271,7 +274,8 @@ func (w *writer) writeClaims() error {
 			case d.Revoked || latest[d.Key()] != nil:
 			case w.incomplete:
 				w.losses.Add("indicator", "is missing, and kept because the reading was incomplete", d.Value)
-				// Give an undated claim a time, or it would stay fresh as long as the feed has one bad line.
+				// An undated claim ages from the source's last update. Give the missing claim a fixed time. Otherwise
+				// every incomplete reading would refresh it, and it would never expire while the feed has one bad line.
 				if d.Seen.IsZero() {
 					d.Seen = cmp.Or(w.old.LastUpdate, w.now)
 					difference = append(difference, d.Claim)
@@ -326,8 +330,9 @@ func (w *writer) previousClaim(c *claim.Claim) claim.Claim {
 	return before
 }
 
-// filterClaims returns, by key, the claims that pass the guards. Of two claims about one value, the one with the higher
-// effective confidence is kept.
+// filterClaims returns, by key, the claims that pass the guards. A guard rejects indicators that would match harmless
+// traffic, such as the site's own hosts or the entries of a warning list. Of two claims about one value, the one with
+// the higher effective confidence is kept.
 func (w *writer) filterClaims() map[string]*claim.Claim {
 	own := w.svc.ownAssetsGuard()
 	latest := make(map[string]*claim.Claim, len(w.claims))
@@ -362,8 +367,8 @@ func guardReason(g *guard.Guard, c *claim.Claim) string {
 	return cmp.Or(g.Check(c.Observable()), g.CheckPattern(e))
 }
 
-// effectiveConfidence weights a claim's confidence by its freshness. Adding 1 keeps a fresh claim with no confidence
-// above 0.
+// effectiveConfidence weights a claim's confidence by its freshness. The result is 0 only for an expired or revoked
+// claim: 1 is added to the confidence, so that a valid claim with a confidence of 0 still has a positive result.
 func (w *writer) effectiveConfidence(c claim.Claim) float64 {
 	c.Seen = cmp.Or(c.Seen, w.now)
 	return float64(c.Confidence+1) * c.Freshness(w.svc.cfg.Docs.Clock.Now())
@@ -373,7 +378,8 @@ func (w *writer) effectiveConfidence(c claim.Claim) float64 {
 // sets Seen on a claim that needs it.
 func (w *writer) recordChange(c *claim.Claim) bool {
 	before := w.previousClaim(c)
-	// An undated claim keeps its stored time for up to a day, so that repeating it does not rewrite it every time.
+	// An undated claim keeps the time of its stored version, unless that time is more than a day old. A source that
+	// repeats the claim therefore causes at most one rewrite a day.
 	if c.Seen.IsZero() && !w.replacesAll {
 		c.Seen = before.Seen
 		if w.now.Sub(c.Seen) > claim.Day {

@@ -16,14 +16,16 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// Entry combines all claims about one value. A claim is one source's statement about the value, and WeightedClaims
-// holds that of each source.
+// Entry combines all claims about one value, such as an address or a domain. A claim is one source's statement about
+// the value. Profile holds the value's attributes, and Standing holds its state. WeightedClaims lists the individual
+// claims.
 type Entry struct {
 	Key   string `json:"key" doc:"as alerts name it"`
 	Value string `json:"value"`
 	claim.Profile
 	claim.Standing
-	// HoldReason says why a guard holds the entry back as a likely false positive.
+	// HoldReason is set if the entry would probably match harmless traffic, and says why. Such an entry is not in
+	// force.
 	HoldReason     string                `json:"why,omitempty" doc:"it is held"`
 	WeightedClaims []claim.WeightedClaim `json:"voices"`
 
@@ -32,31 +34,36 @@ type Entry struct {
 
 func (e *Entry) inForce() bool { return e != nil && e.InForce() }
 
-// view is an immutable snapshot of the intelligence store.
+// view is an immutable snapshot of the intelligence store. A guard.Guard recognizes values that would match harmless
+// traffic, such as the site's own addresses and the entries of warning lists (lists of known harmless values).
 type view struct {
-	clock            *clockguard.Guard
-	versionKey       string        // identifies the inputs from which the view was built
-	replaced         chan struct{} // closed when there is a newer one
-	sources          []*source     // the site's own sources come first
-	undoParts        []part        // parts that Undo would need
+	clock      *clockguard.Guard
+	versionKey string        // identifies the inputs from which the view was built
+	replaced   chan struct{} // closed when a newer view replaces this one
+	sources    []*source     // the site's own sources come first
+	undoParts  []part        // the files from before each source's last update, kept for Service.Undo
+	// catalogueReports holds the state of each received catalogue (a higher site's list of sources), to be reported to
+	// its issuer.
 	catalogueReports []issue.Report
 
 	index             *index.Index
 	claimCount, bytes int
 	patterns          *match.Patterns
-	skippedPatterns   int
-	guard             guard.Guard
-	manualGuard       guard.Guard // for manual entries, which may name a private address or a value on a warning list
+	// skippedPatterns is the number of patterns that are not evaluated because they exceed match.PatternsMax.
+	skippedPatterns int
+	guard           guard.Guard
+	manualGuard     guard.Guard // for manual entries, which may name a private address or a value on a warning list
 
+	// countMu guards census, the cached counts of the entries.
 	countMu sync.Mutex
 	census  *Census
 }
 
-// source is a catalogueSource that is loaded in memory.
+// source is a catalogueSource that is loaded in memory. Its claims are stored in files called parts.
 type source struct {
 	catalogueSource
 	site        identity.Site
-	tables      []*index.Table // one for each of Parts
+	tables      []*index.Table // the in-memory form of each of Parts
 	warningList *guard.Guard
 
 	wanted       []part // the parts that the source should have; differs from Parts after a loadError
@@ -66,15 +73,17 @@ type source struct {
 
 func (s *source) id() string { return s.site.String() + "/" + s.Name }
 
-// claim returns a claim without its Value, which is on disk. A claim without a time stays fresh as long as its source
-// keeps listing it.
+// claim returns the claim at a place (a source, a part and a row). The claim's Value is left out, because it is stored
+// only on disk. A claim without a time of its own gets the time of the source's last update, so it does not age while
+// the source keeps listing it.
 func (s *source) claim(at index.Place) claim.Claim {
 	c := s.tables[at.Part].Claim(at.Row)
 	c.Seen = cmp.Or(c.Seen, s.LastUpdate)
 	return c
 }
 
-// added returns when a claim was added. The rows of a part count as added one microsecond apart.
+// added returns when a claim was added. The rows of a part count as added one microsecond apart, so that a time can
+// serve as a read cursor.
 func (s *source) added(at index.Place) time.Time {
 	if s.Kind == claim.ManualSource {
 		return s.InlineClaims[at.Row].Added
@@ -143,7 +152,9 @@ func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
 		WeightedClaims: weighted,
 	}
 	e.Confidence = confidence
+	// An unconfirmed report from a single site must not trigger an automatic response.
 	e.discountUnconfirmed(now)
+	// An entry that a user has added by hand is checked with the more permissive guard.
 	g := &v.guard
 	if slices.ContainsFunc(weighted, func(c claim.WeightedClaim) bool {
 		return c.Source == claim.ManualSource && c.Weight > 0
@@ -186,8 +197,9 @@ func (f finder) FindAddr(a netip.Addr) *match.Indicator {
 	if idx.HasAddr(a) {
 		best = f.Find(match.IP, a.AppendTo(text[:0]))
 	}
-	// Try the enclosing networks until there is a match that is active and confirmed. Weak marks an entry that is not
-	// active, and such a network never replaces an active match.
+	// Try the enclosing networks until there is a match that is both active and confirmed. A Weak match is an entry
+	// that is not active, and it never replaces an active match. A match from SourceUnconfirmed rests on the report of
+	// a single site.
 	for _, bits := range idx.PrefixLengths(a) {
 		if best != nil && !best.Weak && best.Source != SourceUnconfirmed {
 			break
@@ -205,7 +217,8 @@ func (f finder) FindAddr(a netip.Addr) *match.Indicator {
 	return best
 }
 
-// seekerForAll returns a seeker that calls yield for every matching entry, in any state.
+// seekerForAll returns a seeker that calls yield for every matching entry, in any state. A seeker looks up an observed
+// value under each form in which it may be listed.
 func (v *view) seekerForAll(yield func(*Entry)) *match.Seeker {
 	// Returning no indicator makes the seeker go on to the other candidates.
 	found := func(e *Entry) *match.Indicator {
@@ -244,8 +257,9 @@ func (r *reader) value(at index.Place) string {
 	return r.values[at.Row]
 }
 
-// eachClaimSince calls yield for each claim of a source that was added after the given time and is not superseded.
-// Claims come oldest first and exactly as stored. It stops when yield returns false.
+// eachClaimSince calls yield for each claim of a source that was added after the given time, unless the source has a
+// later claim about the same value. source is an index into the view's sources, or -1 for none. Claims come oldest
+// first and exactly as stored. Iteration stops when yield returns false.
 func (r *reader) eachClaimSince(source int, after time.Time, yield func(datedClaim) bool) error {
 	if source < 0 {
 		return nil
