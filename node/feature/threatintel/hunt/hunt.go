@@ -17,7 +17,8 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// MaxFilterValues is the largest number of values that are named in a query. With more, Search scans all groups.
+// MaxFilterValues is the largest number of indicator values that Search lists in a query. With more values, Search
+// omits the filter and returns every value that the events have.
 const MaxFilterValues = 2000
 
 const (
@@ -41,14 +42,16 @@ type Group struct {
 	First, Last time.Time
 }
 
-// IsSearchable reports whether values of a kind can be found in stored events. Mail addresses are stored encrypted, and
-// a pattern needs complete events in order.
+// IsSearchable reports whether indicators of a kind can be found in stored events. Mail addresses cannot, because they
+// are stored encrypted. STIX patterns cannot either, because they must be evaluated on complete events in their order,
+// whereas Search returns only groups.
 func IsSearchable(kind string) bool {
 	return kind != claim.KindPattern && kind != "email" && kind != "sha512"
 }
 
-// Search calls yield for each group of a node's events, before the given time, that may match the claims. The Group is
-// reused between calls.
+// Search looks for indicators in the events that a node stored before the given time. Each claim is an intelligence
+// source's statement that one value is an indicator. Search calls yield for each group of events that may match a
+// claim, so the caller must check the group. The Group is reused between calls.
 func Search(
 	ctx context.Context,
 	store Store,
@@ -70,6 +73,7 @@ func Search(
 				End:          before,
 				ExtraFilters: []string{fmt.Sprintf("{%s=%q}", event.Node, node)},
 			}
+			// Normally one query covers the whole retention period, with a margin of a week.
 			span := store.Retention(class) + week
 			oldest := before.Add(-span)
 			// The values are too many to name, so read every group, a week at a time.
@@ -77,6 +81,7 @@ func Search(
 				q.Query = p.Field.String() + ":*"
 				span = week
 			}
+			// Go back in time by one span for each query. An empty filter means that no claim can occur in this field.
 			for ; q.Query != "" && q.End.After(oldest); q.End = q.Start {
 				q.Start = q.End.Add(-span)
 				if err := queryGroups(ctx, store, class, q, p, yield); err != nil {
@@ -88,6 +93,7 @@ func Search(
 	return nil
 }
 
+// queryGroups groups the events that match q by the field of p, and calls yield for each group.
 func queryGroups(
 	ctx context.Context,
 	store Store,
@@ -117,7 +123,8 @@ func queryGroups(
 		g.Last = last
 		g.Event.Reset("", last)
 		for _, name := range by {
-			// Set the field in the group's event.
+			// Name converts the name from text to the form that events use, and Str adds the field with the group's
+			// value.
 			g.Event.Str(g.Event.Name(name), r.Get(name))
 		}
 		yield(&g)
@@ -140,6 +147,7 @@ func filter(p intel.Place, claims []claim.Claim) string {
 			terms = append(terms, fmt.Sprintf("ipv4_range(%q)", c.Value))
 		case p.Kind == intel.IP && network.IsValid():
 			terms = append(terms, fmt.Sprintf("ipv6_range(%q)", c.Value))
+		// i(...) matches regardless of case. The prefix test accepts both kinds of domain, with and without a port.
 		case p.Kind == intel.URL && c.Kind == threat.URL,
 			(p.Kind == intel.URL || p.Kind == intel.Domain) && strings.HasPrefix(c.Kind, threat.Domain):
 			terms = append(terms, fmt.Sprintf("i(%q)", host))
