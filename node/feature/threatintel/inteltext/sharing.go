@@ -10,7 +10,7 @@ import (
 	"fengsui/node/module/command"
 )
 
-func evidence(e threatintel.Evidence, name string) string {
+func evidenceText(e threatintel.Evidence, name string) string {
 	return strings.Join(strings.Fields(cmp.Or(e.Title, name)+" "+e.Source+" "+e.Alert), " ")
 }
 
@@ -21,8 +21,8 @@ func (te Text) truncationNote(shown, total int) string {
 	return te.Line("… %d of %d: ask more narrowly, or with a higher --limit", shown, total)
 }
 
-// reports formats one line for each report on each candidate.
-func (te Text) reports(list []threatintel.Candidate) string {
+// reportTable formats one line for each report on each candidate.
+func (te Text) reportTable(list []threatintel.Candidate) string {
 	var rows [][]any
 	for _, c := range list {
 		state := te.T(c.State)
@@ -36,7 +36,7 @@ func (te Text) reports(list []threatintel.Candidate) string {
 					hits += s.Hits + s.Stored
 				}
 			}
-			note := evidence(r.Evidence, cmp.Or(r.Description, c.Name))
+			note := evidenceText(r.Evidence, cmp.Or(r.Description, c.Name))
 			if c.HoldReason != "" {
 				note = te.Message(c.HoldReason) + "; " + note
 			}
@@ -60,7 +60,7 @@ func (te Text) reports(list []threatintel.Candidate) string {
 
 // Candidates formats the indicators that sites below have reported, and the counts of refused reports.
 func (te Text) Candidates(p sharing.CandidatePage) string {
-	out := te.reports(p.Rows) + te.truncationNote(len(p.Rows), p.Total) +
+	out := te.reportTable(p.Rows) + te.truncationNote(len(p.Rows), p.Total) +
 		te.Line("%d new, %d adopted, %d rejected, %d held by a safeguard", p.States[sharing.StateNew],
 			p.States[sharing.StateAdopted], p.States[sharing.StateRejected], p.States[sharing.StateHeld])
 	for _, r := range p.Refused {
@@ -79,7 +79,7 @@ func (te Text) Shared(p sharing.SharedPage) string {
 				command.Word(indicator.Evidence.Basis),
 				indicator.Confidence,
 				te.formatTime(indicator.Evidence.Last, time.DateTime),
-				evidence(indicator.Evidence, indicator.Name),
+				evidenceText(indicator.Evidence, indicator.Name),
 			}
 		}) + te.truncationNote(len(p.Rows), p.Total)
 	if p.LeftOut > 0 {

@@ -119,7 +119,7 @@ func (te Text) Findings(all []threatintel.Finding, took time.Duration) (out stri
 	return table(te, rows, []string{
 		"asked", "indicator", "stage", "confidence", "type", "family", "actor", "platform", "state", "description…",
 	}, func(row []any) []any { return row }) +
-		te.reports(candidates) +
+		te.reportTable(candidates) +
 		te.Line("%d of %d known, in %v", known, len(all), took.Round(100*time.Microsecond))
 }
 
