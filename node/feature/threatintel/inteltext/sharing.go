@@ -10,6 +10,7 @@ import (
 	"fengsui/node/module/command"
 )
 
+// evidenceText returns the title, source and alert of e on one line. name is used if e has no title.
 func evidenceText(e threatintel.Evidence, name string) string {
 	return strings.Join(strings.Fields(cmp.Or(e.Title, name)+" "+e.Source+" "+e.Alert), " ")
 }
@@ -21,7 +22,8 @@ func (te Text) truncationNote(shown, total int) string {
 	return te.Line("… %d of %d: ask more narrowly, or with a higher --limit", shown, total)
 }
 
-// reportTable formats one line for each report on each candidate.
+// reportTable formats a table with one row for each report of each candidate. A candidate is an indicator that sites
+// below have reported, and that this site may adopt (put into force).
 func (te Text) reportTable(list []threatintel.Candidate) string {
 	var rows [][]any
 	for _, c := range list {
@@ -30,6 +32,8 @@ func (te Text) reportTable(list []threatintel.Candidate) string {
 			state += te.T(" (alert only)")
 		}
 		for _, r := range c.Reports {
+			// Add up the reporting site's live matches (Hits) and its matches in events that were stored earlier
+			// (Stored).
 			var hits uint32
 			for _, s := range c.Sightings {
 				if s.Site == r.Origin.String() {
@@ -37,6 +41,7 @@ func (te Text) reportTable(list []threatintel.Candidate) string {
 				}
 			}
 			note := evidenceText(r.Evidence, cmp.Or(r.Description, c.Name))
+			// HoldReason says why a safeguard holds the candidate back as a likely false positive.
 			if c.HoldReason != "" {
 				note = te.Message(c.HoldReason) + "; " + note
 			}
@@ -53,6 +58,7 @@ func (te Text) reportTable(list []threatintel.Candidate) string {
 			})
 		}
 	}
+	// The column "independent" counts how many of this site and its direct children have reported the candidate.
 	return table(te, rows, []string{
 		"candidate", "state", "independent", "origin", "basis", "confidence", "sightings", "last", "evidence…",
 	}, func(row []any) []any { return row })
@@ -82,6 +88,7 @@ func (te Text) Shared(p sharing.SharedPage) string {
 				evidenceText(indicator.Evidence, indicator.Name),
 			}
 		}) + te.truncationNote(len(p.Rows), p.Total)
+	// LeftOut counts the indicators that are marked for sharing but cannot be shared.
 	if p.LeftOut > 0 {
 		out += te.Line("at least %d are marked and not shared: over the limit of %d, or a URL with personal data",
 			p.LeftOut, threatintel.MarkedMax)

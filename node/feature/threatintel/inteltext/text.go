@@ -25,7 +25,7 @@ func (te Text) Line(format string, args ...any) string {
 	return terminal.Clean(te.Sprintf(format, args...)) + "\n"
 }
 
-// pair formats a line with a name and its value.
+// pair formats a line with a translated name, padded to width, and its value.
 func (te Text) pair(width int, name, value string) string {
 	return te.Line("%s %s", terminal.Pad(te.T(name), width), value)
 }
@@ -74,6 +74,7 @@ func (te Text) Page(p threatintel.Page) string {
 			command.Word(r.Type),
 			r.Confidence,
 			command.Word(r.State),
+			// This is the number of matches today, or 0 if the indicator has never been seen.
 			cmp.Or(r.Seen, &threatintel.Sighting{}).Today,
 			te.formatTime(r.Expires, time.DateOnly),
 			cmp.Or(r.Name, r.Family),
@@ -140,6 +141,7 @@ func (te Text) Details(d threatintel.Details) (out string) {
 		{"expires", te.formatTime(d.Expires, time.DateOnly)},
 		{"kin", strings.Join(d.Related, " ")},
 	} {
+		// 12 is the width of the column of names.
 		out += te.pair(12, field[0], cmp.Or(field[1], "-"))
 	}
 	if d.AlertOnly {
@@ -151,7 +153,7 @@ func (te Text) Details(d threatintel.Details) (out string) {
 			te.Sprintf("%s by %s/%s at %s", b.Network, b.Issuer, b.List, cmp.Or(b.Site, te.T("its targets"))))
 	}
 	out += "\n" +
-		// Voices lists the claim of each source about the indicator.
+		// WeightedClaims lists each source's statement about the indicator.
 		table(te, d.WeightedClaims, []string{"source", "says", "trust", "weight", "since"},
 			func(v claim.WeightedClaim) []any {
 				verdict := fmt.Sprint(v.Confidence)
@@ -193,11 +195,13 @@ func (te Text) Cloud(answers []reputation.Answer) (out string) {
 		te.T("no cloud service is among the sources: fengsui intel source set NAME threatbook --secret -\n"))
 }
 
-// Sources formats the list of sources.
+// Sources formats the list of sources. Parts is the number of files that hold a source's entries. A private source is
+// not passed on to other sites, a shared one is reported to the sites above, and a silent one is overdue for an update.
 func (te Text) Sources(list []threatintel.SourceState) string {
 	return cmp.Or(table(te, list, []string{
 		"source", "kind", "trust", "entries", "parts", "bytes", "updated", "note…",
 	}, func(s threatintel.SourceState) []any {
+		// Own lists the site's own names and networks, which are never treated as indicators.
 		note := cmp.Or(te.Message(s.Error), s.URL, strings.Join(s.Own, " "))
 		if s.Private {
 			note = te.T("private ") + note
