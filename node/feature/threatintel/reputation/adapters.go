@@ -1,6 +1,7 @@
 package reputation
 
-// topics lists the topics in display order.
+// topics lists the kinds of information that a lookup can return, in display order. "osint" names open-source
+// intelligence about the value, and "pivots" are related values to investigate next.
 var topics = []string{
 	"type", "detections", "popularity", "created", "updated", "expires",
 	"osint", "samples", "pivots", "addresses", "registration", "domains", "certificate",
@@ -18,11 +19,13 @@ type call struct {
 type adapter struct {
 	baseURL           string
 	header, parameter string // one of them carries the API key
-	// for services that report errors with HTTP 200; a negative status is a refusal
+	// statusPath and messagePath are the JSON paths of the status and its message, for services that report errors with
+	// HTTP 200. A negative status means that the request was refused.
 	statusPath, messagePath string
-	// statuses for an unknown value; any other positive status means an incomplete answer
+	// noData lists the statuses by which the service says that it knows nothing about the value. Any other positive
+	// status means an incomplete answer.
 	noData []string
-	calls  map[string][]call // for "ip", "domain" and "file"; the first must succeed
+	calls  map[string][]call // by type of value: "ip", "domain" or "file"; the first call must succeed
 }
 
 var adapters = map[string]adapter{

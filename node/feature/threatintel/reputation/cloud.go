@@ -21,7 +21,7 @@ import (
 const (
 	queryTimeout     = 20 * time.Second
 	maxResponseBytes = 8 << 20
-	valuesMax        = 20 // per topic
+	valuesMax        = 20 // values kept per topic of a Fact
 )
 
 // errIncomplete marks an answer whose facts are valid, although the service has omitted some or is still analysing.
@@ -35,7 +35,7 @@ type Answer struct {
 	Facts  []Fact `json:"facts,omitempty"`
 }
 
-// Fact holds a service's values for one topic.
+// Fact holds a service's values for one topic, which is a kind of information such as detections or popularity.
 type Fact struct {
 	Topic  string   `json:"topic" enum:"type,detections,popularity,created,updated,expires,osint,samples,pivots,addresses,registration,domains,certificate"`
 	Values []string `json:"values"`
@@ -48,6 +48,7 @@ func DefaultURL(service string) string { return adapters[service].baseURL }
 // answer is reported.
 func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, observable threat.Observable) Answer {
 	adapter := adapters[service]
+	// The adapter lists the API calls to make for each kind of observable. All file hashes share the calls for "file".
 	calls := adapter.calls[observable.Kind]
 	if slices.Contains([]string{"md5", "sha1", "sha256"}, observable.Kind) {
 		calls = adapter.calls["file"]
@@ -102,7 +103,7 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 	return answer
 }
 
-// read adds the values in the response to one call to facts, by topic.
+// read parses body, the response to the API call c, and adds the values in it to facts, by topic.
 func (a adapter) read(c call, body []byte, facts map[string][]string) error {
 	var tree any
 	if err := json.Unmarshal(body, &tree); err != nil {
@@ -160,7 +161,8 @@ func valuesAtPath(tree any, path string) (found []string) {
 			}
 		}
 	}
-	// A scalar counts only at the end of the path.
+	// Return a string or number only if the whole path has been consumed. Otherwise discard it and descend into the
+	// selected members.
 	if path == "" {
 		return found
 	}
