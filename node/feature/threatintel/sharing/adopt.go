@@ -159,7 +159,7 @@ func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 	ranked := func(metric func(*claim.Claim) int64) int64 {
 		best := map[identity.Site]int64{}
 		for _, r := range list {
-			branch, value := s.branch(r.Origin), metric(r.Item.Indicator)
+			branch, value := s.childOf(r.Origin), metric(r.Item.Indicator)
 			if old, known := best[branch]; !known || value > old {
 				best[branch] = value
 			}
@@ -231,14 +231,14 @@ func (s *snapshot) decideByRules(rules SharingRules, list []*report) *decision {
 	case list[trustedIndex].Item.Lesson != nil:
 		return &decision{
 			Rule:   RuleTrusted,
-			Via:    s.branch(list[trustedIndex].Origin),
+			Via:    s.childOf(list[trustedIndex].Origin),
 			Origin: list[trustedIndex].Origin,
 			Lesson: list[trustedIndex].Item.Lesson,
 		}
 	default:
 		d = &decision{
 			Rule:      RuleTrusted,
-			Via:       s.branch(list[trustedIndex].Origin),
+			Via:       s.childOf(list[trustedIndex].Origin),
 			Indicator: s.mergeReports(list[trustedIndex:trustedIndex+1], 1),
 		}
 	}
@@ -311,7 +311,7 @@ func (l *leader) applyRules(ctx context.Context) error {
 	}
 	return l.runIfChanged("rules", [...]any{
 		snap.changes, snap.decisionsChange, changed,
-		l.cfg.Tree.Document(), fmt.Sprint(rules, snap.children), currentPeriod(),
+		l.cfg.Tree.Document(), fmt.Sprint(rules, snap.children), expiryCheckTick(),
 	}, func() error {
 		return l.commit(ctx, "candidates", "decided by rule", snap.ruleChanges(rules))
 	})
@@ -320,7 +320,7 @@ func (l *leader) applyRules(ctx context.Context) error {
 // ruleChanges returns the changes that bring the decisions in line with the rules. It removes adoptions without support
 // and the oldest excess rejections, and then adds or updates adoptions by rule.
 func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
-	quotas, store := s.quota(), s.s.decisions
+	quotas, store := s.quota(), s.service.decisions
 	var rejected []*decision
 	for id, old := range s.decisions {
 		if old.Rejected {

@@ -74,19 +74,19 @@ func (s *Service) currentIndex() (*index, error) {
 // snapshot holds the candidates and decisions at one point in time. It is not safe for concurrent use.
 type snapshot struct {
 	*index
-	s               *Service
+	service         *Service
 	now             time.Time
 	decisions       map[string]*decision
 	decisionsChange uint64 // change number of the decisions
 	children        []identity.Site
-	// branch maps a site to the direct child that is responsible for it, or to "" if the site is not below this one.
+	// childOf maps a site to the direct child that is responsible for it, or to "" if the site is not below this one.
 	// guard returns the reason why an indicator must not be used, or "".
-	branch func(identity.Site) identity.Site
-	guard  func(*claim.Claim) string
+	childOf func(identity.Site) identity.Site
+	guard   func(*claim.Claim) string
 }
 
 func (s *Service) takeSnapshot() (snap *snapshot, err error) {
-	snap = &snapshot{s: s, now: s.cfg.Docs.Clock.Now().UTC(), guard: s.cfg.Intel.GuardFunc()}
+	snap = &snapshot{service: s, now: s.cfg.Docs.Clock.Now().UTC(), guard: s.cfg.Intel.GuardFunc()}
 	// Read the decisions before the reports. Otherwise a candidate that was just adopted could seem to have no reports.
 	snap.decisions, snap.decisionsChange, err = s.decisions.Read()
 	if err != nil {
@@ -94,7 +94,7 @@ func (s *Service) takeSnapshot() (snap *snapshot, err error) {
 	}
 	snap.index, err = s.currentIndex()
 	if err == nil && len(snap.byID) > 0 {
-		snap.branch, snap.children, err = s.branches()
+		snap.childOf, snap.children, err = s.branches()
 	}
 	return snap, err
 }
@@ -102,9 +102,9 @@ func (s *Service) takeSnapshot() (snap *snapshot, err error) {
 // activeReports returns the currently valid reports on an item, or nil if none of them is from a site below.
 func (s *snapshot) activeReports(id string) []*report {
 	list := slices.DeleteFunc(slices.Clone(s.byID[id]), func(r *report) bool {
-		return !r.Item.isLive(s.now) || s.branch(r.Origin) == ""
+		return !r.Item.isLive(s.now) || s.childOf(r.Origin) == ""
 	})
-	if len(list) == 0 || list[0].Origin == s.s.cfg.Site {
+	if len(list) == 0 || list[0].Origin == s.service.cfg.Site {
 		return nil
 	}
 	return list
@@ -114,7 +114,7 @@ func (s *snapshot) activeReports(id string) []*report {
 func (s *snapshot) countIndependent(list []*report) int {
 	branches := map[identity.Site]bool{}
 	for _, r := range list {
-		branches[s.branch(r.Origin)] = true
+		branches[s.childOf(r.Origin)] = true
 	}
 	return len(branches)
 }
@@ -133,7 +133,7 @@ func (s *snapshot) candidate(list []*report) threatintel.Candidate {
 		c.Confidence = max(c.Confidence, reported.Confidence)
 		c.Reports = append(c.Reports, threatintel.Report{
 			Origin:      r.Origin,
-			Via:         s.branch(r.Origin),
+			Via:         s.childOf(r.Origin),
 			Confidence:  reported.Confidence,
 			Description: reported.Description,
 			Received:    r.Received,

@@ -69,7 +69,7 @@ func (s *Service) branches() (func(identity.Site) identity.Site, []identity.Site
 func (l *leader) collect(ctx context.Context, k kind) error {
 	bookmarkID := "read " + k.class.Word() // Word returns the name of the record class
 	for {
-		mark, err := l.bookmark(bookmarkID)
+		progress, err := l.bookmark(bookmarkID)
 		if err != nil {
 			return err
 		}
@@ -79,7 +79,7 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 		}
 		var records []record
 		// The bookmark holds the committed position. l.positions may be ahead of it, if there was nothing to commit.
-		from := max(mark.Position, l.positions[bookmarkID], 1)
+		from := max(progress.Position, l.positions[bookmarkID], 1)
 		next, err := l.cfg.Ledger.Read(ctx, k.class, from, collectBatchSize, func(origin identity.Site, body []byte) {
 			if origin != l.cfg.Site {
 				records = append(records, record{origin, slices.Clone(body)})
@@ -89,18 +89,18 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 			return err
 		}
 		if len(records) > 0 {
-			in, err := l.newIntake(k, mark.Refused)
+			in, err := l.newIntake(k, progress.Refused)
 			if err != nil {
 				return err
 			}
 			for _, r := range records {
 				in.addRecord(r.origin, r.body)
 			}
-			mark.Position = next
-			mark.Refused = in.refused
+			progress.Position = next
+			progress.Refused = in.refused
 			in.raiseForgeryAlerts() // before the commit: a duplicate alert is better than a lost one
 			const auditObject, auditAction = "reports from below", "collected"
-			changes := append(in.changes(), l.bookmarks.Put(&mark))
+			changes := append(in.changes(), l.bookmarks.Put(&progress))
 			if err := l.commit(ctx, auditObject, auditAction, changes); err != nil {
 				return err
 			}

@@ -50,12 +50,12 @@ func (s *Service) beginEdit() (*outboxEdit, error) {
 		liveCounts: map[string]int{},
 	}
 	for _, o := range stored {
-		e.count(o, 1)
+		e.adjustLiveCounts(o, 1)
 	}
 	return e, err
 }
 
-func (e *outboxEdit) count(o *outgoing, n int) {
+func (e *outboxEdit) adjustLiveCounts(o *outgoing, n int) {
 	if o.Item.isLive(e.now) {
 		e.liveCounts[o.ID[:1]] += n
 		e.liveCounts[o.Item.Evidence.Basis] += n
@@ -72,8 +72,8 @@ func (e *outboxEdit) set(old *outgoing, o outgoing) {
 	o.Item.ID = old.ID
 	o.Item.Version = max(e.now.UnixNano(), old.Item.Version+1)
 	e.pending[o.ID] = &o
-	e.count(old, -1)
-	e.count(&o, 1)
+	e.adjustLiveCounts(old, -1)
+	e.adjustLiveCounts(&o, 1)
 }
 
 // put masks an item and stores it as the next version, unless nothing has changed.
@@ -115,7 +115,7 @@ func (l *leader) gatherMarked(ctx context.Context) error {
 		return err
 	}
 	// The last input changes once an hour, which forces a periodic run.
-	return l.runIfChanged("marked", [...]any{change, l.cfg.Intel.Changed(), currentPeriod() / 60}, func() error {
+	return l.runIfChanged("marked", [...]any{change, l.cfg.Intel.Changed(), expiryCheckTick() / 60}, func() error {
 		e, err := l.beginEdit() // read before the intelligence store, because writers change that store first
 		marked, unreadableSources, readErr := l.cfg.Intel.Marked()
 		if err = errors.Join(err, readErr); err != nil {
@@ -129,7 +129,7 @@ func (l *leader) gatherMarked(ctx context.Context) error {
 				_ = e.put(indicators, o) // on error, Shared counts it as left out
 			}
 		}
-		return l.commit(ctx, "shared intelligence", "updated", append(e.pruneDead(), e.changes()...))
+		return l.commit(ctx, "shared intelligence", "updated", append(e.pruneInactive(), e.changes()...))
 	})
 }
 
@@ -163,8 +163,8 @@ func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unreadableSou
 	}
 }
 
-// pruneDead returns the changes that remove the oldest withdrawn or expired items beyond withdrawnMax.
-func (e *outboxEdit) pruneDead() (list []docstore.Change) {
+// pruneInactive returns the changes that remove the oldest withdrawn or expired items beyond withdrawnMax.
+func (e *outboxEdit) pruneInactive() (list []docstore.Change) {
 	if len(e.stored) <= withdrawnMax {
 		return nil
 	}
@@ -190,10 +190,10 @@ func (l *leader) send(ctx context.Context) error {
 		return nil
 	}
 	route := fmt.Sprintf("%s %.8x", parent, gmcrypto.SM3(l.cfg.Signer.Chain()...))
-	if route != mark.Route || time.Since(mark.Began).Abs() > resendInterval {
+	if route != mark.Route || time.Since(mark.LastFullSend).Abs() > resendInterval {
 		mark.Position = 0
 		mark.Route = route
-		mark.Began = time.Now()
+		mark.LastFullSend = time.Now()
 	}
 	if change == mark.Position {
 		return nil

@@ -119,10 +119,10 @@ func New(cfg Config) *Service {
 // bookmark records how far the site has sent or read.
 type bookmark struct {
 	docstore.Head
-	Position uint64           `json:"position,omitempty"`
-	Route    string           `json:"route,omitempty"` // the parent and the certificate of the last full send
-	Began    time.Time        `json:"began,omitzero"`  // the time of the last full send
-	Refused  []RefusedReports `json:"refused,omitempty"`
+	Position     uint64           `json:"position,omitempty"`
+	Route        string           `json:"route,omitempty"` // the parent and the certificate of the last full send
+	LastFullSend time.Time        `json:"began,omitzero"`  // the time of the last full send
+	Refused      []RefusedReports `json:"refused,omitempty"`
 }
 
 func (s *Service) bookmark(id string) (bookmark, error) {
@@ -173,9 +173,9 @@ const (
 	expiryCheckInterval = time.Minute            // how soon expired items are noticed
 )
 
-// currentPeriod returns a number that changes once per expiryCheckInterval. As an input of runIfChanged, it forces a
+// expiryCheckTick returns a number that changes once per expiryCheckInterval. As an input of runIfChanged, it forces a
 // periodic run.
-func currentPeriod() int64 { return time.Now().UnixNano() / int64(expiryCheckInterval) }
+func expiryCheckTick() int64 { return time.Now().UnixNano() / int64(expiryCheckInterval) }
 
 // Run performs the sharing work until ctx ends.
 func (s *Service) Run(ctx context.Context) {
@@ -185,16 +185,16 @@ func (s *Service) Run(ctx context.Context) {
 	failing := false // whether the previous round failed; only the first failure in a row is logged
 	for ctx.Err() == nil {
 		leaderChanged := s.cfg.LeaderChanged()
-		issued := s.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
-		var records, docs, intel, verdicts, treeChanged, policyStates <-chan struct{}
-		err := l.runIfChanged("acknowledge", issued, func() error { return s.acknowledge(ctx, reported) })
+		documentsChanged := s.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
+		var recordsChanged, docStoreChanged, intelChanged, verdictsChanged, treeChanged, documentStateChanged <-chan struct{}
+		err := l.runIfChanged("acknowledge", documentsChanged, func() error { return s.acknowledge(ctx, reported) })
 		if s.cfg.IsLeader() {
-			records = s.cfg.Ledger.Watch()
-			docs = s.cfg.Docs.Ledger.Watch()
-			intel = s.cfg.Intel.Changed()
-			verdicts = s.cfg.Triage.Changed()
+			recordsChanged = s.cfg.Ledger.Watch()
+			docStoreChanged = s.cfg.Docs.Ledger.Watch()
+			intelChanged = s.cfg.Intel.Changed()
+			verdictsChanged = s.cfg.Triage.Changed()
 			treeChanged = s.cfg.Tree.Changed()
-			policyStates = s.cfg.Documents.Ledger.Watch()
+			documentStateChanged = s.cfg.Documents.Ledger.Watch()
 			err = errors.Join(err, l.work(ctx))
 		}
 		if err != nil && !failing && ctx.Err() == nil && !errors.Is(err, docstore.ErrChanged) {
@@ -210,13 +210,13 @@ func (s *Service) Run(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 		case <-leaderChanged:
-		case <-issued:
-		case <-records:
-		case <-docs:
-		case <-intel:
-		case <-verdicts:
+		case <-documentsChanged:
+		case <-recordsChanged:
+		case <-docStoreChanged:
+		case <-intelChanged:
+		case <-verdictsChanged:
 		case <-treeChanged:
-		case <-policyStates:
+		case <-documentStateChanged:
 		case <-time.After(pause):
 		}
 		task.Sleep(ctx, minRoundInterval)

@@ -9,12 +9,12 @@ import (
 // isBehind reports whether a site below holds a later version of a policy than this site, its issuer.
 func (s *Service) isBehind(key issue.Key) (behind bool, err error) {
 	err = s.cfg.Documents.Ledger.View(func(b *bbolt.Bucket) error {
-		highest, err := issue.Highest(b, key)
-		if err != nil || highest == 0 {
+		highestAnywhere, err := issue.Highest(b, key)
+		if err != nil || highestAnywhere == 0 {
 			return err
 		}
-		newest, err := issue.Newest(b, key)
-		behind = err == nil && highest > newest.GetHeader().GetVersion()
+		newestHere, err := issue.Newest(b, key)
+		behind = err == nil && highestAnywhere > newestHere.GetHeader().GetVersion()
 		return err
 	})
 	return behind, err
