@@ -25,8 +25,9 @@ const (
 
 const rejectedMax = 10_000 // beyond this, the oldest rejections are forgotten
 
-// adoptionLimits returns how many items of a kind a site may adopt in total, by rules, and from the trusted sites of
-// one child.
+// adoptionLimits returns the limits on a site's adoptions of one kind, indicators or lessons. total limits all
+// adoptions, and byRules limits the automatic ones. byOneChild limits those that come from trusted sites in the subtree
+// of one direct child.
 func (k kind) adoptionLimits() (total, byRules, byOneChild int) {
 	if k == lessons {
 		return 500, 400, 100 // total, by rules, by one child
@@ -98,8 +99,9 @@ type decision struct {
 	Origin    identity.Site `json:"origin,omitempty"` // set for a lesson
 	Indicator *claim.Claim  `json:"indicator,omitempty"`
 	Lesson    *Lesson       `json:"lesson,omitempty"`
-	// Added is strictly increasing, because nodes search their stored events only for indicators newer than those that
-	// they know.
+	// Added is the time of the decision, and is strictly increasing across decisions. A node searches its stored events
+	// only for indicators that were added after the newest one that it knows, so it would miss an indicator with an
+	// equal or earlier time.
 	Added time.Time `json:"added"`
 }
 
@@ -152,9 +154,11 @@ func oldestFirst(a, b *decision) int {
 	return cmp.Or(a.Added.Compare(b.Added), cmp.Compare(a.ID, b.ID))
 }
 
-// mergeReports merges reports into one claim. A branch is a direct child with all sites below it. For each value, such
-// as the confidence, it takes the highest of each branch, and then the rank-th highest of those. With rank 1 that is
-// the maximum; with rank 2, no single branch can raise the result.
+// mergeReports merges the reports about one indicator into one claim.
+//
+// Reports are grouped by branch, which is a direct child with all sites below it. For each metric, such as the
+// confidence, mergeReports first takes the highest value within each branch. rank then selects among the branches: 1
+// takes the highest value, and 2 the second highest. With rank 2, no single branch can raise the result.
 func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 	ranked := func(metric func(*claim.Claim) int64) int64 {
 		best := map[identity.Site]int64{}
@@ -171,7 +175,8 @@ func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 	c.Confidence = int(ranked(func(c *claim.Claim) int64 { return int64(c.Confidence) }))
 	// A smaller severity is more severe, so rank the negated values. An unset severity counts as 2.
 	c.Severity = int(-ranked(func(c *claim.Claim) int64 { return -int64(cmp.Or(c.Severity, 2)) }))
-	// Round to whole days, so that an ongoing finding does not change the catalogue every hour.
+	// Round to whole days. Otherwise an ongoing finding would change the catalogue, the policy that distributes this
+	// site's indicators, every hour.
 	c.Seen = time.Unix(ranked(func(c *claim.Claim) int64 { return c.Seen.Unix() }), 0).UTC().Truncate(claim.Day)
 	c.Until = time.Time{}
 	// MaxInt64 stands for a claim that never expires.
@@ -246,7 +251,7 @@ func (s *snapshot) decideByRules(rules SharingRules, list []*report) *decision {
 	if isWideNetwork(d.Indicator) || s.guard(d.Indicator) != "" {
 		return nil
 	}
-	d.Indicator.Platform = "" // it would notify every unit that runs the product
+	d.Indicator.Platform = "" // an affected product would trigger a notice to every organization that runs it
 	return d
 }
 
@@ -309,6 +314,8 @@ func (l *leader) applyRules(ctx context.Context) error {
 	if err != nil || len(snap.byID)+len(snap.decisions) == 0 {
 		return err
 	}
+	// The array lists all inputs of the rules, and the step is skipped if none has changed. The last element changes at
+	// regular intervals, so that expired reports are noticed.
 	return l.runIfChanged("rules", [...]any{
 		snap.changes, snap.decisionsChange, changed,
 		l.cfg.Tree.Document(), fmt.Sprint(rules, snap.children), expiryCheckTick(),
@@ -377,8 +384,8 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 	return changes
 }
 
-// Decide records a user's adoption or rejection of a candidate, and returns its key. No rule overrides it. An adoption
-// ends when all its reports do.
+// Decide records a user's adoption or rejection of a candidate, and returns the candidate's key. No rule overrides a
+// user's decision. An adoption ends once none of its reports is active any more.
 func (s *Service) Decide(ctx context.Context, value string, adopt bool, by string) (string, error) {
 	c, err := threatintel.ParseValue(value)
 	if err != nil {
@@ -411,6 +418,7 @@ func (s *Service) decide(ctx context.Context, k kind, noun, key string, adopt bo
 			d.Lesson = list[0].Item.Lesson
 		default:
 			action = "adopted"
+			// Rank 1 takes the highest reported values. A user's adoption also confirms the indicator as of now.
 			d.Indicator = snap.mergeReports(list, 1)
 			d.Indicator.Confidence = max(d.Indicator.Confidence, claim.High)
 			d.Indicator.Seen = snap.now

@@ -17,7 +17,7 @@ import (
 )
 
 // States of a candidate or a lesson. A candidate is an indicator or lesson that sites below have reported, and that
-// this site may adopt.
+// this site may adopt. A lesson is a write-up of the lessons learned from a closed incident.
 const (
 	StateNew      = "new"
 	StateAdopted  = "adopted"
@@ -29,9 +29,10 @@ const (
 	StateReceived = "received" // a lesson from above
 )
 
-// index groups the reports by the ID of their item, oldest first. The site's own report follows those from below.
+// index groups the reports by the ID of their item (an indicator or a lesson), oldest first. If this site also shares
+// the item, its own report comes last.
 type index struct {
-	changes       [2]uint64 // change numbers of the reports and of the outbox
+	changes       [2]uint64 // change counters of the reports and of the outbox (the items that this site shares) when the index was built
 	byID          map[string][]*report
 	prefixLengths []int // prefix lengths of the reported networks
 }
@@ -77,7 +78,7 @@ type snapshot struct {
 	service         *Service
 	now             time.Time
 	decisions       map[string]*decision
-	decisionsChange uint64 // change number of the decisions
+	decisionsChange uint64 // change counter of the decisions
 	children        []identity.Site
 	// childOf maps a site to the direct child that is responsible for it, or to "" if the site is not below this one.
 	// guard returns the reason why an indicator must not be used, or "".
@@ -104,6 +105,7 @@ func (s *snapshot) activeReports(id string) []*report {
 	list := slices.DeleteFunc(slices.Clone(s.byID[id]), func(r *report) bool {
 		return !r.Item.isLive(s.now) || s.childOf(r.Origin) == ""
 	})
+	// This site's own report comes last, so it is the first only if there is no other.
 	if len(list) == 0 || list[0].Origin == s.service.cfg.Site {
 		return nil
 	}
@@ -144,6 +146,7 @@ func (s *snapshot) candidate(list []*report) threatintel.Candidate {
 		c.State = d.state()
 		c.By = d.By
 		c.Rule = d.Rule
+		// RuleTrusted means that the candidate was adopted automatically because a trusted site reported it.
 		c.AlertOnly = d.Rule == RuleTrusted
 	}
 	if c.State != StateRejected {
@@ -193,6 +196,7 @@ func (s *Service) Candidates(f CandidateFilter) (CandidatePage, error) {
 	}
 	for id := range snap.byID {
 		list := snap.activeReports(id)
+		// The index also holds lessons. The prefix of an ID shows whether the item is an indicator.
 		if list == nil || !indicators.ownsID(id) {
 			continue
 		}
@@ -221,8 +225,9 @@ func sortFairly(list []threatintel.Candidate) {
 	slices.SortFunc(list, func(a, b threatintel.Candidate) int {
 		return cmp.Or(b.Reports[0].Received.Compare(a.Reports[0].Received), cmp.Compare(a.Key, b.Key))
 	})
-	// A candidate's turn is its position among those of the same group. Sort round-robin by origin first, and then by
-	// child.
+	// interleaveBy sorts the list round-robin by group, with more independent reports still coming first. A candidate's
+	// turn is its position among those of the same group. The list is interleaved first by the reporting site (Origin),
+	// and then by the direct child that passed the report on (Via).
 	turn := map[string]int{}
 	interleaveBy := func(groupOf func(threatintel.Report) identity.Site) {
 		taken := map[identity.Site]int{}

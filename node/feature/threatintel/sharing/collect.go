@@ -21,7 +21,8 @@ const RuleForged = "intel-report-forged"
 
 const collectBatchSize = 16 // records read at a time
 
-// report is the newest version of an item from a site below. Its ID is origin/item.
+// report is the newest version of an item that a site below has shared. An item is an indicator, or a lesson from an
+// incident. The report's ID is origin/item, where the origin is the site that shared the item.
 type report struct {
 	docstore.Head
 	Origin   identity.Site `json:"origin"`
@@ -37,10 +38,12 @@ type RefusedReports struct {
 	Full    int           `json:"full" doc:"items over the limit"`
 }
 
-// branches returns the direct children, and a function that maps a site to the child that is responsible for it. That
-// function maps this site to itself, and any other site that is not below this one to "". The responsible child is the
-// one whose code is a prefix of the site's code, which allows it to certify the site, even if the site has since moved
-// to another child. If no code matches, it is the child that has the site below it in the tree.
+// branches returns the direct children, and a function that maps a site to the child that is responsible for it. The
+// function maps this site to itself, and a site outside this site's subtree to "".
+//
+// A child can certify any site whose code begins with the child's own code. Such a child is therefore responsible for
+// the site, even if the site has since moved to another child. If no code matches, the responsible child is the one
+// that has the site below it in the tree.
 func (s *Service) branches() (func(identity.Site) identity.Site, []identity.Site, error) {
 	children, err := s.cfg.Children()
 	slices.SortFunc(children, func(a, b identity.Site) int {
@@ -65,7 +68,8 @@ func (s *Service) branches() (func(identity.Site) identity.Site, []identity.Site
 	}, children, err
 }
 
-// collect stores the reports in all new records from the sites below.
+// collect reads the new ledger records from the sites below, and stores the items in them as reports. k selects either
+// indicators or lessons.
 func (l *leader) collect(ctx context.Context, k kind) error {
 	bookmarkID := "read " + k.class.Word() // Word returns the name of the record class
 	for {
@@ -78,7 +82,8 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 			body   []byte
 		}
 		var records []record
-		// The bookmark holds the committed position. l.positions may be ahead of it, if there was nothing to commit.
+		// The bookmark holds the read position as of the last commit. l.positions is kept in memory, and is further
+		// ahead if the records since then needed no commit.
 		from := max(progress.Position, l.positions[bookmarkID], 1)
 		next, err := l.cfg.Ledger.Read(ctx, k.class, from, collectBatchSize, func(origin identity.Site, body []byte) {
 			if origin != l.cfg.Site {
@@ -145,8 +150,8 @@ func (s *Service) newIntake(k kind, refused []RefusedReports) (*intake, error) {
 func (in *intake) quotaKeys(origin identity.Site) (countyKey, childKey quotaKey) {
 	child := in.branch(origin)
 	if child == "" {
-		// A site that only relays through this one is counted under its city. A city's code is the first four digits of
-		// the site's code, padded with zeros.
+		// The site is outside this site's subtree, and only relays through it. Count it under its city, whose code is
+		// the first four digits of the site's code, padded with zeros.
 		const cityDigits = 4
 		child = origin[:min(len(origin), cityDigits)] + "00"
 	}

@@ -17,13 +17,14 @@ import (
 )
 
 const (
-	// findingsMax limits the shared findings from honeypots and file analysis, so that scanners leave space for
-	// findings that users confirm.
+	// findingsMax limits the shared findings from honeypots and file analysis. Without it, the addresses of scanners
+	// could fill the outbox (the items that this site shares with other sites), leaving no space for findings that
+	// users confirm.
 	findingsMax     = 1500
 	maxFindingAge   = 7 * claim.Day  // older alerts and triage actions are not shared
 	addressTTL      = 30 * claim.Day // counted from when an attacker was last seen
 	refreshInterval = time.Hour      // an ongoing finding is reported again after this
-	rereadMax       = 5000           // alerts or triage actions that a new leader reads again
+	rereadMax       = 5000           // maximum number of alerts or triage actions that a new leader reads again
 )
 
 // Finding is an alert from a honeypot or from file analysis, represented as a group of one alert.
@@ -32,8 +33,9 @@ type Finding struct {
 	Family string
 }
 
-// BasisOf returns the basis of a detector's findings, which records how the site obtained them, or "" if they are not
-// shared. Detectors are identified by name, so that a build may leave out either one.
+// BasisOf returns the basis of a detector's findings, or "" if its findings are not shared. The basis tells other sites
+// how a finding was obtained. The detector names are literals, so that a build may leave out either detector's package.
+// The first name is that of the honeypot detector.
 func BasisOf(detector string) string {
 	return map[string]string{"decoy": BasisHoneypot, "file": BasisFile}[detector]
 }
@@ -53,6 +55,7 @@ func (f *Finding) indicator() (claim.Claim, error) {
 }
 
 // outgoingFromFinding converts a finding to an outbox item. It returns an error if the finding must not leave the site.
+// guard returns the reason why an indicator (a Claim) must not be shared, or "" if it may be.
 func (s *Service) outgoingFromFinding(
 	f *Finding, basis string, guard func(*claim.Claim) string,
 ) (o outgoing, err error) {
@@ -86,7 +89,8 @@ func (s *Service) outgoingFromFinding(
 	return outgoing{Item: item{Indicator: &c, Evidence: evidence}, Since: f.Last}, nil
 }
 
-// addFinding adds an automatic finding. It never overrides a user's decision.
+// addFinding adds an automatic finding to the outbox. It never overrides a user's decision. An existing item for the
+// same indicator is live if it is neither withdrawn nor expired.
 func (e *outboxEdit) addFinding(o outgoing) {
 	old := e.get(indicators.id(o.Item.key()))
 	basis := o.Item.Evidence.Basis
@@ -97,10 +101,12 @@ func (e *outboxEdit) addFinding(o outgoing) {
 	reportedRecently := oldIsLive && o.Since.Sub(oldEvidence.Last) < refreshInterval
 	predatesWithdrawal := old.Item.Withdrawn && o.Since.UnixNano() <= old.Item.Version // Version is a timestamp
 	switch {
-	// Keep an item that a user has shared or withdrawn, and a live one that rests on a user's action.
+	// Keep the existing item if a user has shared or withdrawn it. Also keep a live item that a user entered, imported
+	// or caused by a block.
 	case decidedByUser, oldIsLive && restsOnUserAction:
 		return
-	// A blocked attacker replaces an automatic finding, and is not subject to findingsMax.
+	// BasisAlert marks an attacker that a user has blocked. Such an item replaces an automatic finding, and is not
+	// subject to findingsMax.
 	case basis == BasisAlert:
 	case reportedRecently, predatesWithdrawal:
 		return
@@ -116,9 +122,12 @@ func (e *outboxEdit) addFinding(o outgoing) {
 	}
 }
 
-// advanceBookmark calls read with the position of a bookmark, and commits the changes of read together with the new
-// position. read receives a function that begins an edit of the outbox on first use, and returns that edit. Without
-// changes, the position is committed only when it has advanced by more than rereadMax/2.
+// advanceBookmark continues reading from the named bookmark, which is a stored position in the alerts or the triage
+// actions. It calls read with that position, and read returns the next position. If read wants to change the outbox, it
+// calls its second argument, which begins an edit on first use.
+//
+// The changes are committed together with the new position. If there are no changes, the position is committed only
+// once it has advanced by more than rereadMax/2. Until then it is kept in memory.
 func (l *leader) advanceBookmark(
 	ctx context.Context,
 	name string,
@@ -163,11 +172,12 @@ func (l *leader) gatherFindings(ctx context.Context) error {
 		var editErr error
 		guard := l.cfg.Intel.GuardFunc()
 		limit := uint64(0)
-		if from == 0 { // a site that has just been upgraded does not read its whole history
+		if from == 0 { // on the first run, read only the newest alerts instead of the site's whole history
 			limit = rereadMax
 		}
 		next, err := l.cfg.Ledger.Findings(ctx, from, limit, func(f Finding) {
 			basis := BasisOf(f.Detector)
+			// Withhold lists the bases that the site has chosen not to share.
 			if editErr != nil || slices.Contains(rules.Withhold, basis) ||
 				l.cfg.Docs.Clock.Age(f.Last) > maxFindingAge {
 				return
@@ -211,9 +221,9 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 			sharedByGroup[triage.ID(o.Item.Evidence.Alert)] = o
 		}
 		for _, v := range verdicts {
-			// Withdraw an item if its alert group was marked as a false positive after it was shared, or if it was
-			// shared automatically for a block that has been lifted. Otherwise a false positive may concern an
-			// automatic finding from another group, and a block may be a new finding.
+			// First check the item that was shared for this alert group. Withdraw it if the group was marked as a false
+			// positive after the item was shared. Also withdraw it if it was shared automatically for a block that has
+			// now been lifted.
 			if o := sharedByGroup[v.Group]; o != nil {
 				refuted := v.FalsePositive && !v.At.Before(o.Since)
 				blockLifted := v.Blocked == "" && o.Item.Evidence.Basis == BasisAlert && !o.ByUser
@@ -223,6 +233,8 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 					continue
 				}
 			}
+			// A false positive may also refute an automatic finding that was shared for another group. A block may be a
+			// new finding. applyVerdict handles both.
 			mayWithdrawFinding := v.FalsePositive && e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] > 0
 			mayShareBlock := !v.FalsePositive && v.Blocked != "" && !slices.Contains(rules.Withhold, BasisAlert)
 			if mayWithdrawFinding || mayShareBlock {

@@ -38,8 +38,8 @@ type Lesson struct {
 
 // item is the wire format of one version of an indicator or a lesson. Fields may only be added.
 type item struct {
-	// ID is the prefix of the item's kind followed by a digest of its key, so that a withdrawal does not repeat the
-	// value.
+	// ID is the prefix of the item's kind followed by a digest of its key. A withdrawal can therefore identify an
+	// indicator without containing the indicator's value.
 	ID        string               `json:"id"`
 	Version   int64                `json:"version"` // the origin's clock in ns; always higher than the previous version
 	Withdrawn bool                 `json:"withdrawn,omitempty"`
@@ -48,8 +48,9 @@ type item struct {
 	Lesson    *Lesson              `json:"lesson,omitempty"`
 }
 
-// kind describes indicators or lessons, with the quotas that a site above applies. A county's quota covers all sites
-// below its code, and a child's covers its whole branch.
+// kind describes one of the two kinds of items, indicators or lessons, with its quotas. A receiving site applies
+// perCounty to the items of a county and all sites below that county together. It applies perChild to the items of a
+// direct child site and that child's whole subtree.
 type kind struct {
 	idPrefix            string
 	class               wire.Class
@@ -125,7 +126,8 @@ func (it *item) rewriteTexts(f func(string) string) {
 	}
 }
 
-// check validates an item and normalizes it for storage. Both sender and receiver use it.
+// check validates an item and normalizes it for storage. Both sender and receiver use it. It passes strings.Clone to
+// rewriteTexts in order to trim and truncate the texts without otherwise changing them.
 func (it *item) check(k kind, origin identity.Site) (err error) {
 	validID := len(it.ID) == idLength && k.ownsID(it.ID) && strings.Trim(it.ID[1:], "0123456789abcdef") == ""
 	if !validID || it.Version <= 0 {

@@ -21,7 +21,8 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Kind and name of the policy in which a site passes its own and its adopted lessons to the sites below.
+// Kind and name of the policy in which a site passes lessons to the sites below. A lesson records the lessons learned
+// from a closed incident. The policy holds the site's own lessons, and those that it has adopted from the sites below.
 const (
 	DocumentKind = "lessons"
 	DocumentName = "adopted"
@@ -63,6 +64,8 @@ func (s *Service) AddLesson(ctx context.Context, lesson Lesson) error {
 	return docstore.Retry(func() error {
 		e, err := s.beginEdit()
 		if err == nil {
+			// lessons is the kind of shared item; the other kind is indicators. put stages the item for the outbox,
+			// which holds the items that this site shares.
 			err = e.put(lessons, outgoing{Item: item{Lesson: &lesson}, Since: e.now, ByUser: true})
 		}
 		if err != nil {
@@ -135,6 +138,7 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 		if !lessons.ownsID(id) || snap.activeReports(id) == nil {
 			continue
 		}
+		// A report is a site's submission of the lesson.
 		r := snap.activeReports(id)[0]
 		l := LessonEntry{
 			Lesson: *r.Item.Lesson,
@@ -149,6 +153,7 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 			// A lesson is revised if its origin's text differs from the one that was adopted.
 			l.Revised = d.Lesson != nil && *d.Lesson != l.Lesson
 		} else if l.From != "" && all[l.Case].Lesson == l.Lesson {
+			// A site above already passes the same text down, so there is nothing to decide.
 			l.State = StateReceived
 		}
 		all[l.Case] = l
@@ -170,8 +175,9 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 // receivedDocuments returns the lessons policies that apply to this site, including its own, with the nearest issuer
 // last.
 func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
-	// here is the site and time for which the policies' terms are evaluated. Runs gives the version in force, and 0
-	// means none.
+	// A policy's terms are its issuer's conditions on where and when it is in force. here is the site and time for
+	// which they are evaluated. Terms may require another policy to be in force first. Runs answers 0 (not in force)
+	// for every policy, so such a requirement is never met.
 	here := issue.Place{
 		Site: s.cfg.Site,
 		Tree: s.cfg.Tree,
@@ -198,7 +204,7 @@ func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
 			if err != nil {
 				d.report.State, d.report.InForce, d.report.Reason = wire.StateRefused, 0, fmt.Sprintf("%.300s", err)
 			}
-			if st.Issuer == s.cfg.Site { // the document store has the same lessons, and has them sooner
+			if st.Issuer == s.cfg.Site { // this site's own policy: its lessons are read from the document store, which has them sooner
 				d.lessons = nil
 			}
 		}
@@ -233,6 +239,7 @@ func (s *Service) readLessons(d *wire.StoredDocument) (list []publishedLesson, e
 		return nil, fmt.Errorf("it has %d lessons, at most %d", len(list), maxLessons)
 	}
 	for i, l := range list {
+		// Validate the lesson like an item that was reported from below. Its time must also be encodable as JSON.
 		it := item{ID: lessons.id(l.Case), Version: 1, Lesson: &l.Lesson}
 		_, marshalErr := l.Added.MarshalJSON()
 		if err := errors.Join(it.check(lessons, l.Origin), marshalErr); err != nil {
@@ -243,7 +250,8 @@ func (s *Service) readLessons(d *wire.StoredDocument) (list []publishedLesson, e
 	return list, nil
 }
 
-// acknowledge reports to the issuers whether this node has applied their policies.
+// acknowledge reports to the issuers whether this node has applied their policies. reported holds the reports that were
+// already sent, so that only changes are sent.
 func (s *Service) acknowledge(ctx context.Context, reported map[issue.Key]issue.Report) error {
 	list, err := s.receivedDocuments()
 	for _, d := range list {
@@ -258,10 +266,14 @@ func (s *Service) acknowledge(ctx context.Context, reported map[issue.Key]issue.
 	return err
 }
 
-// publish issues the lessons when they have changed. After a restore, sites below may hold later versions of the
-// lessons and of the catalogue (the policy that lists this site's indicators), with adoptions that have since ended. In
-// that case both are issued again.
+// publish issues the lessons policy when the lessons have changed.
+//
+// It also repairs the effects of a restore from a backup. The sites below may then hold later versions of this site's
+// policies than this site does, and those versions may list adoptions that have since ended. Each such policy is issued
+// again. This applies to the lessons policy and to the catalogue, the policy that lists this site's indicators.
 func (l *leader) publish(ctx context.Context) error {
+	// ledgerChanged, decisionsChange and outboxChange serve as change markers. runIfChanged skips a step if its markers
+	// are the same as at its last successful run.
 	ledgerChanged := l.cfg.Documents.Ledger.Watch()
 	reports, _, reportsErr := l.reports.Read()
 	_, decisionsChange, decisionsErr := l.decisions.Read()
@@ -281,6 +293,7 @@ func (l *leader) publish(ctx context.Context) error {
 				Kind:   threatintel.DocumentKind,
 				Name:   threatintel.DocumentName,
 			})
+			// The catalogue can list adoptions only if sites below have reported something.
 			if needsReissue && len(reports) > 0 {
 				err = l.cfg.Intel.Republish(ctx)
 			}
@@ -312,7 +325,7 @@ func (s *Service) publishLessons(ctx context.Context, key issue.Key, force bool)
 		draft.Replaces = signed.Newest().GetVersion()
 		before, _ = s.documentText(signed.Versions[0]) // an unreadable version is replaced
 	}
-	own, outboxErr := s.outbox.All() // read after the policy, or an older list could replace a newer one
+	own, outboxErr := s.outbox.All() // read after the policy, so that an older list cannot replace a newer one
 	decisions, decisionsErr := s.decisions.All()
 	all := map[string]publishedLesson{}
 	for _, d := range decisions {

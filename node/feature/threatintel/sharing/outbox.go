@@ -24,7 +24,8 @@ const (
 	resendInterval = 30 * claim.Day
 )
 
-// outgoing is an item in this site's outbox.
+// outgoing is an item in this site's outbox, the collection of intelligence that it shares with the sites above. An
+// item is an indicator or a lesson. It is live until it is withdrawn or expires.
 type outgoing struct {
 	docstore.Head
 	Item   item      `json:"item"`
@@ -37,7 +38,7 @@ type outboxEdit struct {
 	s               *Service
 	now             time.Time
 	stored, pending map[string]*outgoing
-	liveCounts      map[string]int // live items, by ID prefix of the kind and by basis
+	liveCounts      map[string]int // live items, counted by kind (its ID prefix) and by basis (manual, import, ...)
 }
 
 func (s *Service) beginEdit() (*outboxEdit, error) {
@@ -55,6 +56,7 @@ func (s *Service) beginEdit() (*outboxEdit, error) {
 	return e, err
 }
 
+// adjustLiveCounts adds n to the counts that include o, if o is live. The first character of an ID identifies its kind.
 func (e *outboxEdit) adjustLiveCounts(o *outgoing, n int) {
 	if o.Item.isLive(e.now) {
 		e.liveCounts[o.ID[:1]] += n
@@ -67,6 +69,7 @@ func (e *outboxEdit) get(id string) *outgoing {
 	return cmp.Or(e.pending[id], e.stored[id], &outgoing{Head: docstore.Head{ID: id}})
 }
 
+// set queues o as the next version of old. Versions are timestamps, and always increase.
 func (e *outboxEdit) set(old *outgoing, o outgoing) {
 	o.Head = old.Head
 	o.Item.ID = old.ID
@@ -76,7 +79,8 @@ func (e *outboxEdit) set(old *outgoing, o outgoing) {
 	e.adjustLiveCounts(&o, 1)
 }
 
-// put masks an item and stores it as the next version, unless nothing has changed.
+// put masks the personal data and secrets in an item, and stores the item as its next version, unless nothing has
+// changed.
 func (e *outboxEdit) put(k kind, o outgoing) error {
 	old := e.get(k.id(o.Item.key()))
 	o.Item.ID = old.ID
@@ -114,7 +118,8 @@ func (l *leader) gatherMarked(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// The last input changes once an hour, which forces a periodic run.
+	// Run only if the outbox or the intelligence store has changed, or at least once an hour. expiryCheckTick counts
+	// minutes, so the last input changes hourly.
 	return l.runIfChanged("marked", [...]any{change, l.cfg.Intel.Changed(), expiryCheckTick() / 60}, func() error {
 		e, err := l.beginEdit() // read before the intelligence store, because writers change that store first
 		marked, unreadableSources, readErr := l.cfg.Intel.Marked()
@@ -126,7 +131,7 @@ func (l *leader) gatherMarked(ctx context.Context) error {
 		for _, m := range marked {
 			// A manual entry is always stored. An imported one does not override what a user has shared or withdrawn.
 			if o := outgoingOf(m); m.Source == claim.ManualSource || !e.get(indicators.id(m.Key())).ByUser {
-				_ = e.put(indicators, o) // on error, Shared counts it as left out
+				_ = e.put(indicators, o) // ignored: Service.Shared reports the indicator in LeftOut
 			}
 		}
 		return l.commit(ctx, "shared intelligence", "updated", append(e.pruneInactive(), e.changes()...))
@@ -141,8 +146,9 @@ func outgoingOf(m threatintel.Marked) outgoing {
 	return outgoing{Item: item{Indicator: &m.Claim, Evidence: evidence}, Since: evidence.Last}
 }
 
-// withdrawUnmarked withdraws the manual and imported indicators that are no longer marked for sharing, and other
-// unmarked ones that have become private or protected by a guard.
+// withdrawUnmarked withdraws the manual and imported indicators that are no longer marked for sharing. It withdraws
+// other unmarked indicators only if they have become private, or if the guard forbids sharing them. The guard returns
+// the reason why a value must not be shared, or "" if it may be.
 func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unreadableSources []string) {
 	wanted := map[string]bool{}
 	for _, m := range marked {
@@ -178,7 +184,9 @@ func (e *outboxEdit) pruneInactive() (list []docstore.Change) {
 	return list
 }
 
-// send appends the outbox's changes to the ledger. After a change of parent or key, it sends the whole outbox.
+// send appends the outbox's changes to the ledger, which delivers them to the sites above. A bookmark records the
+// number of the last change sent. The whole outbox is sent again after the parent or this site's key has changed, and
+// after resendInterval.
 func (l *leader) send(ctx context.Context) error {
 	mark, err := l.bookmark("sent")
 	_, change, readErr := l.outbox.Read()
@@ -189,6 +197,7 @@ func (l *leader) send(ctx context.Context) error {
 	if parent == "" {
 		return nil
 	}
+	// route identifies the current parent and this site's certificate chain, so that a change of either is noticed.
 	route := fmt.Sprintf("%s %.8x", parent, gmcrypto.SM3(l.cfg.Signer.Chain()...))
 	if route != mark.Route || time.Since(mark.LastFullSend).Abs() > resendInterval {
 		mark.Position = 0
@@ -235,7 +244,8 @@ func (s *Service) Share(ctx context.Context, value string) (string, error) {
 	return c.Key(), err
 }
 
-// Unshare withdraws an indicator from the sites above, and returns its key. Imports and findings do not bring it back.
+// Unshare withdraws an indicator from the sites above, and returns its key. Later imports and automatic findings do not
+// share the indicator again.
 func (s *Service) Unshare(ctx context.Context, value string) (string, error) {
 	c, err := threatintel.ParseValue(value)
 	if err != nil {
@@ -251,6 +261,7 @@ func (s *Service) Unshare(ctx context.Context, value string) (string, error) {
 }
 
 // withdraw withdraws an item on behalf of a user. With force, it does so even if the outbox does not have the item.
+// noun names the kind of item in the description of the commit.
 func (s *Service) withdraw(ctx context.Context, k kind, key, noun string, force bool) error {
 	return docstore.Retry(func() error {
 		e, err := s.beginEdit()

@@ -69,7 +69,8 @@ func (s *statement) sign(signer journal.Signer) ([]byte, error) {
 	for err == nil {
 		e := envelope{Body: body, Chain: signer.Chain()}
 		e.Signature, err = signer.Sign(signatureLabel, sum[:])
-		// otherwise the key has just changed, so retry
+		// The signature is used only if the certificate chain is still the same. Otherwise the key changed during
+		// signing, and the loop signs again.
 		if err == nil && slices.EqualFunc(e.Chain, signer.Chain(), bytes.Equal) {
 			return json.Marshal(e)
 		}
@@ -91,6 +92,8 @@ func unpack(origin identity.Site, trust journal.Verifier, record []byte) ([]json
 		return nil, fmt.Errorf("it has %d certificates and %d items", len(e.Chain), len(s.Items))
 	}
 	chain := make([]*identity.Certificate, len(e.Chain))
+	// Verify the chain as of the time of signing, but no earlier than the time from which all its certificates are
+	// valid.
 	at := s.At
 	for i, der := range e.Chain {
 		var err error
@@ -98,7 +101,7 @@ func unpack(origin identity.Site, trust journal.Verifier, record []byte) ([]json
 		if err != nil {
 			return nil, fmt.Errorf("certificate %d: %w", i+1, err)
 		}
-		if from := chain[i].NotBefore(); from.After(at) { // the origin's clock is behind its parent's
+		if from := chain[i].NotBefore(); from.After(at) { // possible if the origin's clock is behind its parent's
 			at = from
 		}
 	}

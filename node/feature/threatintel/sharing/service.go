@@ -49,8 +49,8 @@ type Ledger interface {
 		limit int,
 		visit func(origin identity.Site, record []byte),
 	) (uint64, error)
-	// Findings calls visit for the alerts of the site's honeypots and file analysis from a position on. If limit is not
-	// 0, it considers only that many of the latest alerts.
+	// Findings calls visit for the alerts of the site's honeypots and file analysis, starting at position from. If
+	// limit is not 0, it considers only that many of the latest alerts.
 	Findings(ctx context.Context, from, limit uint64, visit func(Finding)) (uint64, error)
 	Watch() <-chan struct{}
 }
@@ -62,7 +62,8 @@ type Triage interface {
 	Changed() <-chan struct{}
 }
 
-// Config holds the dependencies of a Service.
+// Config holds the dependencies of a Service. Docs is the site's document store, which holds this package's
+// collections. Documents holds the signed policies that sites issue to the sites below them.
 type Config struct {
 	Site      identity.Site
 	Tree      *topology.Lineage
@@ -86,10 +87,12 @@ type Config struct {
 	Report        func(context.Context, ...issue.Report) error
 }
 
-// Service implements sharing on one node.
+// Service implements sharing on one node. A site sends the items in its outbox, which are indicators and lessons
+// learned from incidents, to the sites above. It collects the reports of the sites below, and publishes the items that
+// it adopts.
 type Service struct {
-	// Counters since this node started: records with an invalid signature, signed items that were invalid or over
-	// quota, and this site's findings that were over quota.
+	// Counters since this node started. Forged counts records with an invalid signature. Refused counts signed items
+	// that were invalid or over quota. Unshared counts this site's own findings that were over quota.
 	Forged, Refused, Unshared atomic.Uint64
 
 	cfg       Config
@@ -116,12 +119,12 @@ func New(cfg Config) *Service {
 	}
 }
 
-// bookmark records how far the site has sent or read.
+// bookmark records how far the site has sent its outbox, or how far it has read one kind of record.
 type bookmark struct {
 	docstore.Head
 	Position     uint64           `json:"position,omitempty"`
-	Route        string           `json:"route,omitempty"` // the parent and the certificate of the last full send
-	LastFullSend time.Time        `json:"began,omitzero"`  // the time of the last full send
+	Route        string           `json:"route,omitempty"` // the parent and the certificate when the whole outbox was last sent
+	LastFullSend time.Time        `json:"began,omitzero"`  // when the whole outbox was last sent
 	Refused      []RefusedReports `json:"refused,omitempty"`
 }
 
@@ -145,7 +148,7 @@ func (s *Service) commit(ctx context.Context, object, action string, changes []d
 // from the bookmarks.
 type leader struct {
 	*Service
-	positions  map[string]uint64 // by bookmark: position reached without finding anything to commit
+	positions  map[string]uint64 // by bookmark ID: position reached without finding anything to commit
 	lastInputs map[string]any    // by step: the inputs of its last successful run
 }
 
@@ -161,6 +164,8 @@ func (l *leader) runIfChanged(step string, inputs any, run func() error) error {
 	return err
 }
 
+// work runs one round. It fills the outbox and sends it upward, collects the reports from below, adopts candidates
+// according to the rules, and publishes the result to the sites below.
 func (l *leader) work(ctx context.Context) error {
 	return errors.Join(
 		l.gatherMarked(ctx), l.gatherFindings(ctx), l.gatherVerdicts(ctx), l.send(ctx),
@@ -187,6 +192,8 @@ func (s *Service) Run(ctx context.Context) {
 		leaderChanged := s.cfg.LeaderChanged()
 		documentsChanged := s.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
 		var recordsChanged, docStoreChanged, intelChanged, verdictsChanged, treeChanged, documentStateChanged <-chan struct{}
+		// Every node tells the issuing sites whether it has applied their policies. The watch channel serves as the
+		// input, because it is replaced whenever the documents change.
 		err := l.runIfChanged("acknowledge", documentsChanged, func() error { return s.acknowledge(ctx, reported) })
 		if s.cfg.IsLeader() {
 			recordsChanged = s.cfg.Ledger.Watch()
