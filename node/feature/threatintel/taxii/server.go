@@ -76,6 +76,8 @@ func Handler(store Store, title string) http.Handler {
 	mux.HandleFunc(Discovery+"{$}", func(w http.ResponseWriter, _ *http.Request) {
 		writeJSON(w, http.StatusOK, resource{"title": title, "default": root, "api_roots": []string{root}})
 	})
+	// This is the API root. The standard requires a positive max_content_length, although this server accepts no
+	// uploads.
 	mux.HandleFunc(root+"{$}", func(w http.ResponseWriter, _ *http.Request) {
 		writeJSON(w, http.StatusOK, resource{"title": title, "versions": []string{mediaType}, "max_content_length": 1})
 	})
@@ -88,6 +90,7 @@ func Handler(store Store, title string) http.Handler {
 		}
 		writeJSON(w, http.StatusOK, listResource("collections", list))
 	})
+	// name is the JSON member that holds the list. The standard calls it "objects" in a manifest too.
 	objects := listing{store: store, name: "objects", render: func(o threat.Object, _ time.Time) any { return o }}
 	manifest := listing{store: store, name: "objects", render: manifestRecord}
 	versions := listing{
