@@ -110,9 +110,9 @@ func intelContent(e command.Env, name string, compress bool) (content []byte, re
 	return content, reading, err
 }
 
-// decideIntel returns the action that applies the decision d to each value, and prints doneWord for each. It calls
+// intelDecisionAction returns the action that applies the decision d to each value, and prints doneWord for each. It calls
 // values after the flags have been parsed, so that function may also complete d.
-func decideIntel(f *command.Flags, d *threatintel.Decision, doneWord string, values func() []string) command.Action {
+func intelDecisionAction(f *command.Flags, d *threatintel.Decision, doneWord string, values func() []string) command.Action {
 	return func(ctx context.Context, c *api.Client) error {
 		f.Rows("")
 		// Each iteration stores the next value in d.
@@ -167,7 +167,7 @@ Also: --family --actor --stage --platform --description TEXT, --severity 1…4, 
 			days := f.Int("days", 0, "")
 			duration := f.Duration("duration", 0, "")
 			f.Hide("days")
-			return decideIntel(f, d, "added", func() []string {
+			return intelDecisionAction(f, d, "added", func() []string {
 				if *duration != 0 {
 					d.Until = time.Now().Add(*duration)
 				} else if *days != 0 {
@@ -184,7 +184,7 @@ func intelRemoveCommand() command.Command {
 		`What sources report about the value is kept; "intel dismiss" overrides them.
 
     fengsui intel remove 203.0.113.150:3333`, func(f *command.Flags) command.Action {
-			withdraw := decideIntel(f, &threatintel.Decision{Act: threatintel.Withdraw}, "withdrawn", func() []string {
+			withdraw := intelDecisionAction(f, &threatintel.Decision{Act: threatintel.Withdraw}, "withdrawn", func() []string {
 				return f.Args
 			})
 			return func(ctx context.Context, c *api.Client) error {
@@ -207,7 +207,7 @@ func intelDismissCommand() command.Command {
 			d := &threatintel.Decision{Act: threatintel.Dismiss}
 			f.StringVar(&d.Description, "why", "", "")
 			f.Alias("reason", "why")
-			return decideIntel(f, d, "dismissed", func() []string { return f.Args })
+			return intelDecisionAction(f, d, "dismissed", func() []string { return f.Args })
 		})
 }
 
@@ -217,7 +217,7 @@ func intelTagCommand() command.Command {
 
     fengsui intel tag bad.example 护网 已通报`, func(f *command.Flags) command.Action {
 			d := &threatintel.Decision{Act: threatintel.Tag}
-			return decideIntel(f, d, "tagged", func() []string { d.Tags = f.Args[1:]; return f.Args[:1] })
+			return intelDecisionAction(f, d, "tagged", func() []string { d.Tags = f.Args[1:]; return f.Args[:1] })
 		})
 }
 

@@ -87,14 +87,14 @@ func (f *intelFlags) read(ctx context.Context) (*threat.Collection, []feed.Readi
 	return c, readings, nil
 }
 
-func (f *intelFlags) readWarningLists(ctx context.Context, top string) error {
-	names := []string{top}
-	if command.IsDir(top) {
-		here, _ := filepath.Glob(filepath.Join(top, "*.json")) // a bad pattern finds nothing
-		below, _ := filepath.Glob(filepath.Join(top, "*", "list.json"))
+func (f *intelFlags) readWarningLists(ctx context.Context, path string) error {
+	names := []string{path}
+	if command.IsDir(path) {
+		here, _ := filepath.Glob(filepath.Join(path, "*.json")) // a bad pattern finds nothing
+		below, _ := filepath.Glob(filepath.Join(path, "*", "list.json"))
 		names = slices.Concat(here, below)
 		if len(names) == 0 {
-			return fmt.Errorf("%s holds no warning list: want *.json or */list.json", top)
+			return fmt.Errorf("%s holds no warning list: want *.json or */list.json", path)
 		}
 	}
 	for _, name := range names {
@@ -145,25 +145,25 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	var omitted document.Losses
-	values, err := flat.WriteList(io.Discard, c, &f.guard, &omitted)
+	sensorValueCounts, err := flat.WriteList(io.Discard, c, &f.guard, &omitted)
 	if err != nil {
 		return err
 	}
-	objects := map[string]int{}
+	objectCounts := map[string]int{}
 	for _, o := range c.Objects {
-		objects[o.Type()]++
+		objectCounts[o.Type()]++
 	}
 	if *f.JSON {
 		return command.PrintJSON(e.Stdout, map[string]any{
 			"files":           readings,
-			"objects":         objects,
-			"for_sensors":     values,
+			"objects":         objectCounts,
+			"for_sensors":     sensorValueCounts,
 			"not_for_sensors": omitted.List(),
 			"stored":          false,
 		})
 	}
 	e.Printf("%sobjects: %s\nfor sensors: %s\n%sNothing was stored.\n",
-		readingLines(e, readings), CountsByName(e, objects), CountsByName(e, values), LossLines(e, omitted.List()))
+		readingLines(e, readings), CountsByName(e, objectCounts), CountsByName(e, sensorValueCounts), LossLines(e, omitted.List()))
 	return nil
 }
 
@@ -251,12 +251,12 @@ func readingLines(e command.Env, readings []feed.Reading) string {
 }
 
 // rowSummaryLines reports how many rows were read, from which columns, and which were skipped.
-func rowSummaryLines(e command.Env, a flat.Account, summary *table.Summary) string {
-	if a.Rows == 0 {
+func rowSummaryLines(e command.Env, rows flat.Account, summary *table.Summary) string {
+	if rows.Rows == 0 {
 		return ""
 	}
 	lines := []string{
-		e.Sprintf("rows: %d, read: %d, skipped in whole or in part: %d", a.Rows, a.Rows-a.Skipped, a.Skipped),
+		e.Sprintf("rows: %d, read: %d, skipped in whole or in part: %d", rows.Rows, rows.Rows-rows.Skipped, rows.Skipped),
 	}
 	if summary != nil {
 		var headings []string
@@ -270,7 +270,7 @@ func rowSummaryLines(e command.Env, a flat.Account, summary *table.Summary) stri
 			lines = append(lines, e.Message(note))
 		}
 	}
-	for _, f := range a.Faults {
+	for _, f := range rows.Faults {
 		lines = append(lines,
 			fmt.Sprintf("%s: %s: %s", e.Message(f.Place), terminal.Cut(f.Value, 100), e.Message(f.Text)))
 	}

@@ -35,14 +35,14 @@ func postEach[T any](
 	c *api.Client,
 	f *command.Flags,
 	endpoint api.Endpoint[api.Body[T], IntelKey],
-	done string,
+	statusWord string,
 	requests []T,
 ) error {
 	f.Rows("")
 	for _, r := range requests {
 		key, err := endpoint.Call(ctx, c, api.BodyOf(r))
 		if err := command.Present(f, key, err, func(k IntelKey) string {
-			return inteltext.For(f).Line("%s %s", command.Word(done), k.Key)
+			return inteltext.For(f).Line("%s %s", command.Word(statusWord), k.Key)
 		}); err != nil {
 			return err
 		}
@@ -52,7 +52,7 @@ func postEach[T any](
 
 // shareAction returns the action that shares the named indicators or, if withdraw is set, withdraws them. done is the
 // word printed for each.
-func shareAction(f *command.Flags, withdraw bool, done string) command.Action {
+func shareAction(f *command.Flags, withdraw bool, statusWord string) command.Action {
 	source := f.String("source", "", "")
 	group := new(string)
 	if !withdraw {
@@ -72,20 +72,20 @@ func shareAction(f *command.Flags, withdraw bool, done string) command.Action {
 		if requests == nil {
 			return command.Usagef("want a VALUE, or --source NAME")
 		}
-		return postEach(ctx, c, f, ShareIntel, done, requests)
+		return postEach(ctx, c, f, ShareIntel, statusWord, requests)
 	}
 }
 
 func decideAction(
-	endpoint api.Endpoint[api.Body[CandidateDecision], IntelKey], act string,
+	endpoint api.Endpoint[api.Body[CandidateDecision], IntelKey], verb string,
 ) func(*command.Flags) command.Action {
 	return func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			var requests []CandidateDecision
 			for _, key := range f.Args {
-				requests = append(requests, CandidateDecision{Key: key, Act: act})
+				requests = append(requests, CandidateDecision{Key: key, Act: verb})
 			}
-			return postEach(ctx, c, f, endpoint, act+"ed", requests)
+			return postEach(ctx, c, f, endpoint, verb+"ed", requests)
 		}
 	}
 }

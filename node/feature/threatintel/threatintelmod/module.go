@@ -43,7 +43,7 @@ type Module struct {
 	Service *threatintel.Service
 	Sharing *sharing.Service
 	// OwnValueSources list further addresses and names that belong to this organization. Modules that open later append
-	// to it. See registeredValues for the argument.
+	// to it. See registeredHosts for the argument.
 	OwnValueSources []func(below bool) []string
 }
 
@@ -99,12 +99,12 @@ func (m *Module) open(h *module.Host) (err error) {
 		// The detector matches events against the indicators. It is installed under the name "library".
 		SetDetector: func(d engine.Detector) { rules.Use("library", d) },
 		Raise:       m.Alerts.Raise,
-		OwnHosts:    m.ownValues,
+		OwnHosts:    m.protectedHosts,
 		Directory:   m.dispatch.Service.Directory.View,
 		Notify:      m.dispatch.Service.Notifier.Send,
 	}
 	// HostsBelow lists the addresses and names that the sites below claim as theirs.
-	cfg.HostsBelow = func() []string { return m.registeredValues(true) }
+	cfg.HostsBelow = func() []string { return m.registeredHosts(true) }
 	if m.events.Store != nil {
 		cfg.Events = m.events.Store
 	}
@@ -155,18 +155,18 @@ func (m *Module) fetchBlob(ctx context.Context, ref blob.Ref) ([]byte, error) {
 	return m.tree.Blobs.Bytes(ctx, ref)
 }
 
-// ownValues lists the values that no feed may mark as malicious: the neighbouring nodes, and the websites and assets
+// protectedHosts lists the values that no feed may mark as malicious: the neighbouring nodes, and the websites and assets
 // that were not registered by a site below.
-func (m *Module) ownValues() (values []string) {
+func (m *Module) protectedHosts() (values []string) {
 	for _, a := range m.tree.Protected() {
 		values = append(values, a.String())
 	}
-	return append(values, m.registeredValues(false)...)
+	return append(values, m.registeredHosts(false)...)
 }
 
-// registeredValues lists the websites and assets that the sites below have registered or, if below is false, all the
+// registeredHosts lists the websites and assets that the sites below have registered or, if below is false, all the
 // others.
-func (m *Module) registeredValues(below bool) (values []string) {
+func (m *Module) registeredHosts(below bool) (values []string) {
 	for _, source := range m.OwnValueSources {
 		values = append(values, source(below)...)
 	}

@@ -67,9 +67,9 @@ func sharingRoutes(r *api.Router, m *Module) {
 }
 
 func (m *Module) share(ctx context.Context, s IntelShare) (string, error) {
-	switch one := cmp.Or(s.Key, s.Source, s.Alert); {
+	switch subject := cmp.Or(s.Key, s.Source, s.Alert); {
 	// The first non-empty field equals the concatenation only if exactly one is set.
-	case one == "" || one != s.Key+s.Source+s.Alert:
+	case subject == "" || subject != s.Key+s.Source+s.Alert:
 		return "", docstore.Invalidf("name one of an indicator, a source and a group of alerts")
 	case s.Source != "":
 		return s.Source, m.Service.MarkSource(ctx, s.Source, !s.Withdraw)
@@ -108,12 +108,12 @@ func lessonRoutes(r *api.Router, m *Module) {
 }
 
 func (m *Module) addLesson(ctx context.Context, l sharing.Lesson) (none sharing.LessonEntry, err error) {
-	port := m.cases.Port()
-	who, err := port.Caller(ctx)
+	caseAccess := m.cases.Port()
+	caller, err := caseAccess.Caller(ctx)
 	if err != nil {
 		return none, err
 	}
-	incident, err := port.View(ctx, who, l.Case)
+	incident, err := caseAccess.View(ctx, caller, l.Case)
 	switch {
 	case err != nil:
 		return none, casesmod.CaseProblem(err)
