@@ -110,8 +110,11 @@ func intelContent(e command.Env, name string, compress bool) (content []byte, re
 	return content, reading, err
 }
 
-// intelDecisionAction returns the action that applies the decision d to each value, and prints doneWord for each. It calls
-// values after the flags have been parsed, so that function may also complete d.
+// intelDecisionAction returns the action of a command that adds, withdraws, dismisses or tags indicators; d holds that
+// decision. The action applies d to each indicator that values returns, and prints doneWord for each one.
+//
+// The action calls values after the flags have been parsed, so values may also fill in fields of d from the flags and
+// arguments.
 func intelDecisionAction(f *command.Flags, d *threatintel.Decision, doneWord string, values func() []string) command.Action {
 	return func(ctx context.Context, c *api.Client) error {
 		f.Rows("")
@@ -129,6 +132,7 @@ func intelDecisionAction(f *command.Flags, d *threatintel.Decision, doneWord str
 }
 
 func intelAddCommand() command.Command {
+	// The two numbers after the usage text are the minimum and maximum number of arguments. -1 means no maximum.
 	return command.ForNode("intel add",
 		"VALUE… [--name TEXT] [--type TYPE] [--tag TAG] [--confidence N] [--duration D] [--share] [--json]", 1, -1,
 		"add indicators by hand",
@@ -399,6 +403,8 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 		})
 }
 
+// setIntelSource implements "intel source set NAME [KIND [URL | VALUE…]]". A source of KindOwn takes values instead of
+// a URL.
 func setIntelSource(ctx context.Context, c *api.Client, f *command.Flags, s threatintel.Source) error {
 	if len(f.Args) > 2 {
 		s.Kind = f.Args[2]

@@ -53,8 +53,9 @@ func newIntelFlags(e command.Env) *intelFlags {
 	return f
 }
 
-// read loads the allowlists into the guard, which keeps the user's own and known benign values out of indicator lists.
-// It then reads every file into one collection.
+// read loads the allowlists into the guard, and then reads every file into one collection. The allowlists are the
+// user's own names and networks (--own), and lists of known benign values (--warninglist). The guard keeps these values
+// out of the indicator lists for sensors.
 func (f *intelFlags) read(ctx context.Context) (*threat.Collection, []feed.Reading, error) {
 	for _, value := range f.own {
 		if err := f.guard.Protect(value); err != nil {
@@ -87,6 +88,7 @@ func (f *intelFlags) read(ctx context.Context) (*threat.Collection, []feed.Readi
 	return c, readings, nil
 }
 
+// readWarningLists loads one warning list, or a folder of them, into the guard.
 func (f *intelFlags) readWarningLists(ctx context.Context, path string) error {
 	names := []string{path}
 	if command.IsDir(path) {
@@ -144,6 +146,7 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
+	// Build the list for sensors but discard its text, only to count the values that it includes and omits.
 	var omitted document.Losses
 	sensorValueCounts, err := flat.WriteList(io.Discard, c, &f.guard, &omitted)
 	if err != nil {
@@ -206,6 +209,7 @@ func runIntelConvert(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
+	// Without --out, the converted data has gone to standard output, so the summary goes to standard error.
 	w := e.Stdout
 	if *out == "" {
 		w = e.Stderr
@@ -223,7 +227,7 @@ func (f *intelFlags) write(c *threat.Collection, format, out string) ([]document
 		if err == nil {
 			err = os.MkdirAll(out, 0o750)
 		}
-		for _, name := range slices.Sorted(maps.Keys(files)) { // the manifest sorts after the events that it lists
+		for _, name := range slices.Sorted(maps.Keys(files)) { // in sorted order, the feed's manifest is written after the events that it lists
 			if err == nil {
 				err = os.WriteFile(filepath.Join(out, name), files[name], 0o640)
 			}

@@ -12,7 +12,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// listAction returns the action that searches a list for the command's arguments.
+// listAction returns an action that calls the list endpoint, with the command's arguments as the search text. text
+// formats the resulting page for the terminal. withStateFlag adds a --state flag that filters the list.
 func listAction[T any](
 	f *command.Flags, list api.Endpoint[sharing.CandidateFilter, T], withStateFlag bool, text func(T) string,
 ) command.Action {
@@ -22,6 +23,7 @@ func listAction[T any](
 		f.StringVar(state, "state", "", "")
 	}
 	return func(ctx context.Context, c *api.Client) error {
+		// In the JSON output, the list is the member "rows".
 		f.Rows("rows")
 		filter := sharing.CandidateFilter{Text: strings.Join(f.Args, " "), State: *state, Limit: *limit}
 		page, err := list.Call(ctx, c, filter)
@@ -29,7 +31,8 @@ func listAction[T any](
 	}
 }
 
-// postEach sends the requests in sequence, and prints the result of each.
+// postEach sends the requests in sequence. For each request, it prints statusWord and the key that the endpoint
+// returns.
 func postEach[T any](
 	ctx context.Context,
 	c *api.Client,
@@ -38,6 +41,7 @@ func postEach[T any](
 	statusWord string,
 	requests []T,
 ) error {
+	// The output is a list, with each printed object as one row.
 	f.Rows("")
 	for _, r := range requests {
 		key, err := endpoint.Call(ctx, c, api.BodyOf(r))
@@ -50,8 +54,8 @@ func postEach[T any](
 	return nil
 }
 
-// shareAction returns the action that shares the named indicators or, if withdraw is set, withdraws them. done is the
-// word printed for each.
+// shareAction returns the action that shares the named indicators with the sites above or, if withdraw is set,
+// withdraws them. statusWord is printed for each indicator. The flag --alert names an alert group.
 func shareAction(f *command.Flags, withdraw bool, statusWord string) command.Action {
 	source := f.String("source", "", "")
 	group := new(string)
@@ -76,6 +80,8 @@ func shareAction(f *command.Flags, withdraw bool, statusWord string) command.Act
 	}
 }
 
+// decideAction returns the action that adopts or rejects candidates, which are the indicators or lessons that sites
+// below have reported. verb is "adopt" or "reject".
 func decideAction(
 	endpoint api.Endpoint[api.Body[CandidateDecision], IntelKey], verb string,
 ) func(*command.Flags) command.Action {
@@ -91,6 +97,7 @@ func decideAction(
 }
 
 func intelShareCommand() command.Command {
+	// The two numbers given to ForNode are the minimum and maximum number of arguments; -1 means no limit.
 	return command.ForNode("intel share", "[VALUE…] [--source NAME] [--alert GROUP] [--json]", 0, -1,
 		"report indicators to the sites above",
 		`A VALUE must have been added by hand. --source shares an imported source, with its later imports. --alert confirms a group of "triage list", and shares its

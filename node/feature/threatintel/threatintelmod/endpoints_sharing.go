@@ -6,7 +6,8 @@ import (
 	"fengsui/node/feature/threatintel/sharing"
 )
 
-// LessonInput names a lesson by the number of its incident.
+// LessonInput identifies a lesson by the number of its incident. A lesson is a write-up of a closed incident (what
+// happened, why, and what was done) that is shared with other sites.
 type LessonInput struct {
 	Case string `path:"case" maxLength:"100"`
 }

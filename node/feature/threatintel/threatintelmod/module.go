@@ -42,8 +42,9 @@ type Module struct {
 
 	Service *threatintel.Service
 	Sharing *sharing.Service
-	// OwnValueSources list further addresses and names that belong to this organization. Modules that open later append
-	// to it. See registeredHosts for the argument.
+	// OwnValueSources are functions that list further addresses and names of this organization. Modules that open later
+	// append their own. If below is true, a function lists those that the sites below have registered, and otherwise
+	// all the others.
 	OwnValueSources []func(below bool) []string
 }
 
@@ -64,7 +65,8 @@ func New(
 		triage:    triage,
 		cases:     cases,
 	}
-	// Let other nodes fetch the pieces of the intelligence store that this node holds. They are transferred as blobs.
+	// Let other nodes fetch the files of the intelligence store, called parts, that this node holds. They are
+	// transferred as blobs.
 	m.tree.Hooks.KeptBlob = func(ref blob.Ref) []byte { return m.Service.Part(ref) }
 	return m
 }
@@ -79,6 +81,7 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.BackupFiles = append(m.BackupFiles, func() ([]string, error) {
 		return []string{filepath.Join(m.Config.Data, "intel")}, nil
 	})
+	// decisions records which of the indicators that other sites share this site has adopted or rejected.
 	rules, decisions := m.detection.Rules, sharing.OpenDecisions(m.Documents())
 	cfg := threatintel.Config{
 		Site:          m.Site,
@@ -96,7 +99,8 @@ func (m *Module) open(h *module.Host) (err error) {
 		Report:        m.policy.Reporter.Report,
 		Fetch:         m.fetchBlob,
 		Issue:         m.policy.IssueDraft,
-		// The detector matches events against the indicators. It is installed under the name "library".
+		// The detector matches events against the indicators. Its name is "library", which in this module's strings
+		// means the intelligence store.
 		SetDetector: func(d engine.Detector) { rules.Use("library", d) },
 		Raise:       m.Alerts.Raise,
 		OwnHosts:    m.protectedHosts,
@@ -114,13 +118,15 @@ func (m *Module) open(h *module.Host) (err error) {
 	}
 	m.openSharing(cfg, decisions)
 	m.Limits.Watch(limits.IntelMemory, m.Service.Memory)
+	// A claim is one source's statement about an indicator. A sighting is a match of an indicator in an event.
 	m.Gauge("fengsui_intel_claims", "Claims of the library that are in memory.", m.Service.Claims)
 	m.Gauge("fengsui_intel_bytes", "Memory that they take.", m.Service.Bytes)
 	m.Counter("fengsui_intel_sightings_lost_total", "Sightings of indicators that found no room.", m.Service.Unrecorded)
 	m.Counter("fengsui_intel_patterns_skipped_total", "Times that a costly pattern has sat an event out.",
 		m.Service.Skipped)
-	// Order places the service among the node's others, Budget is the time allowed for stopping it, and Why explains
-	// its place.
+	// Order is the service's position in the node's start order, and Budget is the time allowed for stopping it. Why
+	// gives the reason for that position: the service proposes writes to the cluster, and stores its last sightings
+	// when it stops.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "library",
 		Order:   300,
@@ -155,8 +161,8 @@ func (m *Module) fetchBlob(ctx context.Context, ref blob.Ref) ([]byte, error) {
 	return m.tree.Blobs.Bytes(ctx, ref)
 }
 
-// protectedHosts lists the values that no feed may mark as malicious: the neighbouring nodes, and the websites and assets
-// that were not registered by a site below.
+// protectedHosts lists the addresses and names that no feed may mark as malicious: those of the neighbouring nodes, and
+// those of the websites and assets that were not registered by a site below.
 func (m *Module) protectedHosts() (values []string) {
 	for _, a := range m.tree.Protected() {
 		values = append(values, a.String())
@@ -164,8 +170,8 @@ func (m *Module) protectedHosts() (values []string) {
 	return append(values, m.registeredHosts(false)...)
 }
 
-// registeredHosts lists the websites and assets that the sites below have registered or, if below is false, all the
-// others.
+// registeredHosts lists the addresses and names of registered websites and assets. If below is true, it lists those
+// that the sites below have registered. Otherwise it lists all the others.
 func (m *Module) registeredHosts(below bool) (values []string) {
 	for _, source := range m.OwnValueSources {
 		values = append(values, source(below)...)

@@ -36,7 +36,8 @@ type IntelKey struct {
 	Key string `json:"key" maxLength:"4200" doc:"or a bare value"`
 }
 
-// handleIntel is like api.HandleStored, but passes the service to f and converts feed errors.
+// handleIntel registers an API operation under the tag "intel". It passes svc to the handler f, and reports the failure
+// of a feed as a refusal. declared is either an api.Operation or a predefined endpoint, such as Intel or LookUp.
 func handleIntel[I, O any, D api.Declaration[I, O]](
 	r *api.Router,
 	svc *threatintel.Service,
@@ -76,6 +77,7 @@ func intelRoutes(r *api.Router, svc *threatintel.Service, shared *sharing.Servic
 	handleIntel(r, svc, LookUp,
 		func(_ context.Context, intel *threatintel.Service, in *api.Body[IntelValues]) ([]threatintel.Finding, error) {
 			findings := intel.LookupAll(in.Body.Values)
+			// Add to the findings the candidates: indicators that sites below have reported.
 			return findings, shared.AddCandidates(findings)
 		})
 	handleIntel(r, svc, AskCloud,
@@ -111,6 +113,7 @@ func intelSourceRoutes(r *api.Router, svc *threatintel.Service) {
 	handleIntel(r, svc,
 		SetIntelSource,
 		func(ctx context.Context, intel *threatintel.Service, in *api.Body[threatintel.Source]) (struct{}, error) {
+			// Local reports whether the caller is the node's operator, who connects over the local socket.
 			return struct{}{}, intel.SetSource(ctx, in.Body, api.CallerOf(ctx).Local())
 		})
 	handleIntel(r, svc,

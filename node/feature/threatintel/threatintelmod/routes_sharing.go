@@ -12,7 +12,8 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Routes of sharing between sites.
+// Routes for sharing between sites. A candidate is an indicator that sites below have reported, and that this site may
+// adopt. A lesson is a write-up of the lessons learned from a closed incident.
 const (
 	RouteIntelShared     = RouteIntel + "/shared"
 	RouteIntelCandidates = RouteIntel + "/candidates"
@@ -72,10 +73,12 @@ func (m *Module) share(ctx context.Context, s IntelShare) (string, error) {
 	case subject == "" || subject != s.Key+s.Source+s.Alert:
 		return "", docstore.Invalidf("name one of an indicator, a source and a group of alerts")
 	case s.Source != "":
+		// Share, or stop sharing, all present and future indicators of the source.
 		return s.Source, m.Service.MarkSource(ctx, s.Source, !s.Withdraw)
 	case s.Alert != "" && s.Withdraw:
 		return "", docstore.Invalidf("name the indicator that is to be withdrawn")
 	case s.Alert != "":
+		// Confirm the alert group's attacker or file as malicious, and share it.
 		return m.Sharing.Confirm(ctx, triage.ID(s.Alert))
 	case s.Withdraw:
 		return m.Sharing.Unshare(ctx, s.Key)
@@ -107,6 +110,7 @@ func lessonRoutes(r *api.Router, m *Module) {
 		})
 }
 
+// addLesson stores the lesson of a closed incident of this site. Its title and class default to those of the incident.
 func (m *Module) addLesson(ctx context.Context, l sharing.Lesson) (none sharing.LessonEntry, err error) {
 	caseAccess := m.cases.Port()
 	caller, err := caseAccess.Caller(ctx)

@@ -19,6 +19,7 @@ import (
 	"fengsui/node/storage/ingest"
 )
 
+// openSharing creates the service that exchanges indicators with the parent and child sites, and registers its metrics.
 func (m *Module) openSharing(intelCfg threatintel.Config, decisions *sharing.Decisions) {
 	m.Sharing = sharing.New(sharing.Config{
 		Site:          m.Site,
@@ -64,7 +65,7 @@ func (m *Module) run(ctx context.Context) error {
 	return m.Service.Run(ctx)
 }
 
-// sharingLedger implements sharing.Ledger.
+// sharingLedger implements sharing.Ledger on top of this site's ledger.
 type sharingLedger struct{ m *Module }
 
 func (l sharingLedger) Watch() <-chan struct{} { return l.m.records.Reader.Watch() }
@@ -75,6 +76,7 @@ func (l sharingLedger) Read(
 	return l.m.records.Reader.OfType(class, sharing.RecordType)(ctx, from, limit, emit)
 }
 
+// Append implements sharing.Ledger. It writes one record for each body, and waits until they are committed.
 func (l sharingLedger) Append(ctx context.Context, class wire.Class, bodies [][]byte) error {
 	var job ingest.Job
 	for _, body := range bodies {
@@ -101,6 +103,7 @@ func (l sharingLedger) Append(ctx context.Context, class wire.Class, bodies [][]
 // finding.
 func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, emit func(sharing.Finding)) (uint64, error) {
 	reader := l.m.records.Reader
+	// Alarms are the high and critical alerts. They have a journal of their own, and end is its current end position.
 	end := reader.AlarmSequence()
 	from = max(from, 1)
 	if limit > 0 && end > from+limit {
@@ -109,15 +112,18 @@ func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, emit fu
 	if from >= end {
 		return from, nil
 	}
+	// Own reads only the records that originate at this site, until the callback returns false.
 	next, err := reader.Own(ctx, wire.ClassAlarm, alertcodec.TypeAlert, from,
 		func(position uint64, payload []byte) bool {
 			decoded, err := alertcodec.DecodeAlert(alertcodec.TypeAlert, payload)
-			// The basis is the kind of evidence that the detector provides. It is empty if its alerts are not shared.
+			// The basis is the kind of evidence that a detector provides. It is empty for detectors whose alerts are
+			// not shared.
 			if basis := sharing.BasisOf(decoded.GetDetector()); err == nil && basis != "" {
 				a := alertcodec.ToAPI(decoded, l.m.Site.String(), nil)
 				// For a file, severity 1 means malicious, not just suspicious.
 				if basis != sharing.BasisFile || a.Severity == 1 {
 					f := sharing.Finding{
+						// A finding is described as an alert group, here one made from this single alert.
 						Group: *feed.PartialGroup(&a),
 						// Take the first value, or "" if there is none.
 						Family: append(a.Metadata["malware_family"], "")[0],
@@ -129,7 +135,7 @@ func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, emit fu
 			// Stop at the end that was read above, so that a flood of alerts does not keep the other work waiting.
 			return position < end
 		})
-	if errors.Is(err, records.ErrIncomplete) { // the reader has reported the damaged file
+	if errors.Is(err, records.ErrIncomplete) { // the reader has already reported the damaged file that made the read incomplete
 		err = nil
 	}
 	return next, err
