@@ -31,10 +31,10 @@ type UpdateSource struct {
 	OwnURL bool   `json:"own_url,omitempty"`
 	Proxy  string `json:"proxy,omitempty"`
 
-	Enabled bool             `json:"enabled" doc:"it is fetched on a schedule"`
-	Hours   int              `json:"hours"`
-	AtOnce  bool             `json:"at_once,omitempty" doc:"updates go everywhere without waves"`
-	Rollout *api.RolloutPlan `json:"rollout,omitempty" doc:"absent: a quarter of the sites, then all"`
+	Enabled       bool             `json:"enabled" doc:"it is fetched on a schedule"`
+	IntervalHours int              `json:"hours"`
+	SkipRollout   bool             `json:"at_once,omitempty" doc:"updates go everywhere without waves"`
+	Rollout       *api.RolloutPlan `json:"rollout,omitempty" doc:"absent: a quarter of the sites, then all"`
 
 	Entries int `json:"entries" doc:"of the last update that was taken"`
 	// Updated is when the last applied update was fetched, or when its package was created.
@@ -61,18 +61,18 @@ type UpdateResult struct {
 
 // UpdateSettings changes or adds a source. Omitted fields keep their values.
 type UpdateSettings struct {
-	Enabled    *bool            `json:"enabled,omitempty"`
-	Kind       string           `json:"kind,omitempty" enum:",ruleset,sigma,catalog,indicators" doc:"of a source that is added"`
-	Hours      int              `json:"hours,omitempty" minimum:"0" maximum:"720"`
-	AtOnce     *bool            `json:"at_once,omitempty"`
-	Rollout    *api.RolloutPlan `json:"rollout,omitempty"`
-	DefaultURL bool             `json:"default_url,omitempty" doc:"go back to the publisher's address, without a proxy"`
+	Enabled       *bool            `json:"enabled,omitempty"`
+	Kind          string           `json:"kind,omitempty" enum:",ruleset,sigma,catalog,indicators" doc:"of a source that is added"`
+	IntervalHours int              `json:"hours,omitempty" minimum:"0" maximum:"720"`
+	SkipRollout   *bool            `json:"at_once,omitempty"`
+	Rollout       *api.RolloutPlan `json:"rollout,omitempty"`
+	DefaultURL    bool             `json:"default_url,omitempty" doc:"go back to the publisher's address, without a proxy"`
 	client.Endpoint
 }
 
 // UpdatePull is a request to fetch a source immediately.
 type UpdatePull struct {
-	Shrink bool `json:"shrink,omitempty" doc:"take it though it is much smaller than before"`
+	AllowShrink bool `json:"shrink,omitempty" doc:"take it though it is much smaller than before"`
 }
 
 // UpdateKey is a key that may sign offline packages.
@@ -83,6 +83,6 @@ type UpdateKey struct {
 
 // UpdatePackage is an offline package.
 type UpdatePackage struct {
-	Content []byte `json:"body"`
-	Shrink  bool   `json:"shrink,omitempty" doc:"take its sources though they are much smaller than before"`
+	Content     []byte `json:"body"`
+	AllowShrink bool   `json:"shrink,omitempty" doc:"take its sources though they are much smaller than before"`
 }

@@ -153,7 +153,7 @@ func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates 
 			content:     f.Content,
 			fetchedAt:   opened.Created,
 			offline:     true,
-			allowShrink: in.Shrink,
+			allowShrink: in.AllowShrink,
 		})
 	}
 	return opened, updates, nil

@@ -197,21 +197,21 @@ func (s *Service) List() (out Updates, err error) {
 		src := cmp.Or(all[name], &source{Head: docstore.Head{ID: name}, Kind: k.Kind})
 		shown := src.Endpoint.Redacted()
 		row := UpdateSource{
-			Name:    name,
-			Kind:    src.Kind,
-			Title:   k.Title,
-			Licence: k.Licence,
-			Custom:  k.Name == "",
-			URL:     cmp.Or(shown.URL, k.URL),
-			OwnURL:  shown.URL != "",
-			Proxy:   shown.Proxy,
-			Enabled: src.Enabled,
-			Hours:   src.hours(),
-			AtOnce:  src.SkipRollout,
-			Rollout: src.Rollout,
-			Entries: src.Entries,
-			Updated: src.Updated,
-			Last:    src.LastResult,
+			Name:          name,
+			Kind:          src.Kind,
+			Title:         k.Title,
+			Licence:       k.Licence,
+			Custom:        k.Name == "",
+			URL:           cmp.Or(shown.URL, k.URL),
+			OwnURL:        shown.URL != "",
+			Proxy:         shown.Proxy,
+			Enabled:       src.Enabled,
+			IntervalHours: src.hours(),
+			SkipRollout:   src.SkipRollout,
+			Rollout:       src.Rollout,
+			Entries:       src.Entries,
+			Updated:       src.Updated,
+			Last:          src.LastResult,
 		}
 		_, row.Running = s.running.Load(name)
 		if src.Enabled {
@@ -266,12 +266,12 @@ func (s *Service) Set(ctx context.Context, name string, settings UpdateSettings,
 
 // apply merges the settings into the source. Fields that are not set keep their values.
 func (s *source) apply(settings UpdateSettings) {
-	s.IntervalHours = cmp.Or(settings.Hours, s.IntervalHours)
+	s.IntervalHours = cmp.Or(settings.IntervalHours, s.IntervalHours)
 	if settings.Enabled != nil {
 		s.Enabled = *settings.Enabled
 	}
-	if settings.AtOnce != nil {
-		s.SkipRollout = *settings.AtOnce
+	if settings.SkipRollout != nil {
+		s.SkipRollout = *settings.SkipRollout
 	}
 	if settings.Rollout != nil {
 		s.Rollout = settings.Rollout

@@ -36,7 +36,7 @@ func updatesListCommand() command.Command {
 					updated := ""
 					last := ""
 					if s.Enabled {
-						schedule = f.Sprintf("every %dh", s.Hours)
+						schedule = f.Sprintf("every %dh", s.IntervalHours)
 					}
 					if !s.Updated.IsZero() {
 						updated = command.FormatTime(s.Updated)
@@ -115,7 +115,7 @@ set other waves, as in "policy issue"; --at-once uses none. Omitted settings are
 				f.StringVar(to, name, "", "")
 			}
 			f.Func("secret", "", readFileInto(f, &s.Secret))
-			f.IntVar(&s.Hours, "hours", 0, "")
+			f.IntVar(&s.IntervalHours, "hours", 0, "")
 			f.BoolVar(&s.Local, "local", false, "")
 			f.BoolVar(&s.DefaultURL, "default-url", false, "")
 			atOnce := f.Bool("at-once", false, "")
@@ -123,7 +123,7 @@ set other waves, as in "policy issue"; --at-once uses none. Omitted settings are
 			return func(ctx context.Context, c *api.Client) error {
 				f.Visit(func(given *flag.Flag) {
 					if given.Name == "at-once" {
-						s.AtOnce = atOnce
+						s.SkipRollout = atOnce
 					} else if slices.Contains([]string{"canary", "share", "watch", "limit", "on-failure"}, given.Name) {
 						s.Rollout = plan
 					}
@@ -150,7 +150,7 @@ func setUpdateSource(ctx context.Context, c *api.Client, f *command.Flags, s upd
 			return f.Sprintf("%s is off; what it has brought stays in force\n", s.Name)
 		}
 		return f.Sprintf("%s is fetched from %s every %d hours; `fengsui updates list` shows the result\n", s.Name,
-			s.URL, s.Hours)
+			s.URL, s.IntervalHours)
 	})
 }
 
@@ -195,7 +195,7 @@ func updatesPullCommand() command.Command {
 					progress.Show("updating %s (%d/%d) …", name, i+1, len(f.Args))
 					r, err := PullUpdateSource.Call(ctx, c, PullSourceInput{
 						Name: name,
-						Body: updates.UpdatePull{Shrink: *shrink},
+						Body: updates.UpdatePull{AllowShrink: *shrink},
 					})
 					progress.Done()
 					if err != nil {
@@ -325,7 +325,7 @@ func updatesImportCommand() command.Command {
 				progress := terminal.NewProgress(f.Env.Stderr)
 				progress.Show("applying the package …")
 				results, err := ImportUpdatePackage.Call(ctx, c,
-					api.BodyOf(updates.UpdatePackage{Content: data, Shrink: *shrink}))
+					api.BodyOf(updates.UpdatePackage{Content: data, AllowShrink: *shrink}))
 				progress.Done()
 				if err != nil {
 					return err

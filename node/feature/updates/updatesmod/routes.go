@@ -32,7 +32,7 @@ func updateRoutes(router *api.Router, svc *updates.Service) {
 		})
 	api.Handle(router, tag, PullUpdateSource,
 		func(ctx context.Context, in *PullSourceInput) (updates.UpdateResult, error) {
-			out, err := svc.Pull(ctx, in.Name, in.Body.Shrink)
+			out, err := svc.Pull(ctx, in.Name, in.Body.AllowShrink)
 			return out, api.StoreProblem(err)
 		})
 	api.Handle(router, tag, TrustUpdateKey,
