@@ -34,10 +34,13 @@ func failf(kind, format string, args ...any) error { return failure{kind, fmt.Er
 
 // update is one file of a source while it is being applied. The embedded source describes the previous update, and
 // result describes this one.
+//
+// offline is set if the file came in an offline package, and scheduled if the schedule rather than a user started the
+// update. allowShrink accepts a file that has lost many entries.
 type update struct {
 	source
 	content                         []byte
-	fetchedAt                       time.Time // when it was downloaded, here or for a package
+	fetchedAt                       time.Time // when it was downloaded, or when its offline package was created
 	offline, scheduled, allowShrink bool
 	result                          UpdateResult
 }
@@ -119,8 +122,8 @@ func (s *Service) apply(ctx context.Context, u *update) error {
 	return s.issue(ctx, u, body)
 }
 
-// checkSize rejects an update that has lost more than a quarter of its entries. Indicator lists are more volatile, so
-// they may lose half, and short ones all but one.
+// checkSize rejects an update that has lost more than a quarter of its entries. An indicator list is more volatile, so
+// it may lose half of its entries. A short indicator list needs to keep only one.
 func (u *update) checkSize() error {
 	// u.Entries is the count of the previous update.
 	minEntries := u.Entries - u.Entries/4
@@ -169,7 +172,9 @@ func (s *Service) importIndicators(ctx context.Context, u *update, body []byte) 
 	return err
 }
 
-// issue issues body as the next version of the source's policy, with the targets and terms of the previous version.
+// issue publishes body as the next version of the source's policy, the signed document that distributes it to sites.
+// The new version keeps the previous version's target sites and terms (the conditions on where and when it is in
+// force).
 func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 	newest, err := s.cfg.Policies.Newest(ctx, u.Kind, u.ID)
 	if err != nil {
@@ -184,10 +189,10 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 	switch {
 	case rolloutState == "paused":
 		return failf(failPaused, "the roll-out of version %d is paused: resume it or roll it back", newest.Version)
-	// The content equals the newest version. For a scheduled update, it also counts as unchanged if it equals the
-	// version that this source issued last.
+	// The content is unchanged if it equals the newest version. In a scheduled update, it also counts as unchanged if
+	// it equals the version that this source issued last, so that content that was rolled back is not issued again.
 	case digest == newest.Digest, digest == u.Digest && u.scheduled:
-		// The second test keeps a scheduled update from reissuing content that was rolled back.
+		// Nothing is issued.
 		u.result.State = stateUnchanged
 		u.Digest = digest
 		return nil

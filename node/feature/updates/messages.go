@@ -10,7 +10,8 @@ import (
 // UpdatePackageBytesMax bounds an offline package.
 const UpdatePackageBytesMax = 64 << 20
 
-// Updates lists a site's update sources and the keys trusted for offline packages.
+// Updates lists the sources from which a site fetches rules and threat data. It also lists the keys that are trusted to
+// sign offline packages, which deliver the same content as a file.
 type Updates struct {
 	Sources []UpdateSource `json:"sources"`
 	Keys    []UpdateKey    `json:"keys" doc:"that may sign offline packages"`
@@ -50,11 +51,14 @@ type UpdateResult struct {
 	At      time.Time `json:"at"`
 	Offline bool      `json:"offline,omitempty" doc:"from a package"`
 	// The state "waiting" means that the previous update is still being rolled out.
-	State   string            `json:"state" enum:"updated,unchanged,waiting,failed" doc:"waiting: for the roll-out of the update before"`
-	Failure string            `json:"failure,omitempty" enum:",unreachable,empty,damaged,shrunk,refused,paused,older"`
-	Error   string            `json:"error,omitempty"`
-	Entries int               `json:"entries"`
-	Version uint64            `json:"version,omitempty" doc:"of the policy that was issued"`
+	State string `json:"state" enum:"updated,unchanged,waiting,failed" doc:"waiting: for the roll-out of the update before"`
+	// Failure classifies a failed update. "shrunk" means that the content is much smaller than before. "paused" means
+	// that the previous rollout is paused. "older" means that the package predates the content in force.
+	Failure string `json:"failure,omitempty" enum:",unreachable,empty,damaged,shrunk,refused,paused,older"`
+	Error   string `json:"error,omitempty"`
+	Entries int    `json:"entries"`
+	Version uint64 `json:"version,omitempty" doc:"of the policy that was issued"`
+	// Staged means that the update reaches the sites in several waves.
 	Staged  bool              `json:"staged,omitempty" doc:"it goes out in waves"`
 	Skipped *api.SkippedRules `json:"skipped,omitempty"`
 }

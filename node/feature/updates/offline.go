@@ -66,8 +66,9 @@ func (s *Service) Trust(ctx context.Context, k UpdateKey, trusted bool) error {
 	})
 }
 
-// Import applies an offline package one source at a time; a failed source does not stop the others. The sources need
-// not be enabled, and Import does not enable them.
+// Import applies an offline package. A package holds the content of several sources, which are the feeds of rules and
+// data that a connected site would download. Import applies one source at a time; a failed source does not stop the
+// others. The sources need not be enabled, and Import does not enable them.
 func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []UpdateResult, err error) {
 	unlock, err := s.lock(ctx)
 	if err != nil {
@@ -81,6 +82,8 @@ func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []Updat
 	for _, u := range updates {
 		s.running.Store(u.ID, true)
 		var applyErr error
+		// Updated is when the content now in force was fetched, and fetchedAt is when the package was made. Refuse to
+		// replace newer content with older.
 		if u.Updated.After(u.fetchedAt) {
 			applyErr = failf(failOlder, "what is in force was fetched at %s, after the package was made",
 				beijing.Stamp(u.Updated))
@@ -149,10 +152,11 @@ func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates 
 			return nil, nil, docstore.Invalidf("%v", err)
 		}
 		updates = append(updates, &update{
-			source:      src,
-			content:     f.Content,
-			fetchedAt:   opened.Created,
-			offline:     true,
+			source:    src,
+			content:   f.Content,
+			fetchedAt: opened.Created,
+			offline:   true,
+			// Shrink accepts content that is much smaller than the content it replaces.
 			allowShrink: in.AllowShrink,
 		})
 	}
@@ -181,6 +185,7 @@ func Pack(
 	var locations []string
 	for _, arg := range sources {
 		name, location, _ := strings.Cut(arg, "=")
+		// A source that the program knows by name has a default kind and URL.
 		kind := lookupKnown(name).Kind
 		if k, n, given := strings.Cut(name, ":"); given {
 			kind, name = k, n

@@ -41,11 +41,14 @@ const (
 	failOlder       = "older"
 )
 
-// Policies gives access to the policies that this site issues.
+// Policies gives access to the policies that this site issues. Fetched rules are issued as the next version of the
+// policy that has the source's name.
 type Policies interface {
 	// Newest returns the newest version of a policy, with Version 0 if there is none.
 	Newest(ctx context.Context, kind, name string) (api.Policy, error)
+	// SkipRefused returns body without the rules that this node rejects, and a list of those rules.
 	SkipRefused(ctx context.Context, kind, name string, body []byte) ([]byte, *api.SkippedRules, error)
+	// CheckPlan returns an error if the waves of the roll-out cannot currently be planned.
 	CheckPlan(ctx context.Context, kind, name string, plan *api.RolloutPlan) error
 	HasSitesBelow(ctx context.Context) (bool, error)
 	Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, error)
@@ -61,7 +64,7 @@ type Config struct {
 	Logger   *slog.Logger
 }
 
-// Service updates the sources of one site.
+// Service fetches updates for one site. A source is a named feed of rules, vulnerability catalogues or indicators.
 type Service struct {
 	cfg           Config
 	sources       *docstore.Collection[*source]
@@ -73,8 +76,9 @@ type Service struct {
 // New returns a Service. Nothing is fetched on a schedule before Run.
 func New(cfg Config) *Service {
 	return &Service{
-		cfg:           cfg,
-		updateLock:    make(chan struct{}, 1),
+		cfg:        cfg,
+		updateLock: make(chan struct{}, 1),
+		// The last argument of Open is the maximum number of documents.
 		sources:       docstore.Open[*source](cfg.Docs, "update sources", sourcesMax),
 		packageStates: docstore.Open[*packageState](cfg.Docs, "update packages", 1),
 	}
@@ -94,6 +98,7 @@ func (s *Service) Run(ctx context.Context) error {
 		}
 		if err != nil && ctx.Err() == nil {
 			s.cfg.Logger.Warn("rule updates wait for the ledger", "error", err)
+			// After an error, ignore changes to the sources and wait for the timer.
 			changed = nil
 			timer = time.After(retryAfter / 4)
 		}
@@ -129,8 +134,8 @@ func (s *Service) pullIfDue(ctx context.Context, name string) error {
 	return err
 }
 
-// Pull updates a source immediately. A failure of the source is reported in the result, and the error is for failures
-// of the site itself.
+// Pull updates a source immediately. shrink accepts an update that has far fewer entries than the previous one. A
+// failure of the source is reported in the result, and the error is for failures of the site itself.
 func (s *Service) Pull(ctx context.Context, name string, shrink bool) (zero UpdateResult, err error) {
 	unlock, err := s.lock(ctx)
 	if err != nil {
@@ -203,7 +208,8 @@ func (s *Service) record(ctx context.Context, u *update, updateErr error) (Updat
 		if shouldAlert {
 			src.LastAlerted = r.At
 		}
-		// If the address was changed during the fetch, the new one has not been tried yet.
+		// Offline packages do not count as a fetch. Nor does a fetch during which the source's address was changed,
+		// because the new address has not been tried yet.
 		if !u.offline && src.Endpoint == u.Endpoint {
 			src.LastFetched = r.At
 		}

@@ -21,7 +21,7 @@ const (
 	hoursDefault = 24
 )
 
-// KnownSource is a built-in source.
+// KnownSource is a built-in source of updates, such as a public feed of rules or indicators.
 type KnownSource struct {
 	Name, Kind, Title, Licence, URL string
 	Hours                           int // default interval between two fetches
@@ -138,7 +138,7 @@ type source struct {
 	Kind          string           `json:"kind"`
 	Enabled       bool             `json:"enabled,omitempty"`
 	IntervalHours int              `json:"hours,omitempty"`
-	Endpoint      client.Endpoint  `json:"endpoint"` // an empty URL means the publisher's
+	Endpoint      client.Endpoint  `json:"endpoint"` // an empty URL selects the built-in source's URL
 	SkipRollout   bool             `json:"at_once,omitempty"`
 	Rollout       *api.RolloutPlan `json:"rollout,omitempty"`
 
@@ -177,7 +177,8 @@ func (s *Service) loadSource(name string) (source, error) {
 	return *cmp.Or(all[name], &source{Head: docstore.Head{ID: name}, Kind: lookupKnown(name).Kind}), err
 }
 
-// List returns the built-in sources, followed by those that the site has added.
+// List returns the built-in sources, followed by those that the site has added. The result also has the keys that are
+// trusted to sign update packages, and the creation time of the last package applied.
 func (s *Service) List() (out Updates, err error) {
 	all, err := s.sources.All()
 	if err != nil {
