@@ -19,6 +19,7 @@ import (
 )
 
 func updatesListCommand() command.Command {
+	// The two numbers are the minimum and maximum number of arguments. A maximum of -1, as used below, means no limit.
 	return command.ForNode("updates list", "[--json]", 0, 0,
 		"list the sources of rules and data, and their last results",
 		`Nothing is fetched from a source until it is turned on. --json also has each source's address.
@@ -29,6 +30,8 @@ func updatesListCommand() command.Command {
 				if err != nil {
 					return err
 				}
+				// A heading that ends in ">" is right-aligned. One that ends in "…" may be truncated to fit the
+				// terminal.
 				return command.PrintAll(f, all.Sources, []string{
 					"source", "kind", "schedule", "entries>", "updated", "licence", "last result…",
 				}, func(s updates.UpdateSource) []any {
@@ -60,7 +63,7 @@ func updateText(f *command.Flags, r updates.UpdateResult) string {
 		return f.T("waiting for the roll-out of the last update")
 	}
 	out := f.Sprintf("%s, %d entries", command.Word(r.State), r.Entries)
-	if r.State == "updated" { // the bare word is translated as a column heading
+	if r.State == "updated" { // needs its own text: "updated" alone is translated as a column heading
 		out = f.Sprintf("updated, %d entries", r.Entries)
 	}
 	if r.Skipped != nil {
@@ -121,6 +124,8 @@ set other waves, as in "policy issue"; --at-once uses none. Omitted settings are
 			atOnce := f.Bool("at-once", false, "")
 			plan := policymod.WaveFlags(f)
 			return func(ctx context.Context, c *api.Client) error {
+				// Send only the roll-out settings whose flags were given. The five listed flags are those that fill
+				// plan.
 				f.Visit(func(given *flag.Flag) {
 					if given.Name == "at-once" {
 						s.SkipRollout = atOnce
@@ -160,6 +165,7 @@ func updatesDisableCommand() command.Command {
 
     fengsui updates disable et-open`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
+				// new(bool) points to false.
 				return setUpdateSource(ctx, c, f, updates.UpdateSettings{Enabled: new(bool)})
 			}
 		})
@@ -210,6 +216,7 @@ func updatesPullCommand() command.Command {
 
 // printUpdates prints the results, and returns an error if any update failed.
 func printUpdates(f *command.Flags, results []updates.UpdateResult) error {
+	// Declare that the output is a list, in which each printed JSON object is one row.
 	f.Rows("")
 	var failed []string
 	for _, r := range results {
@@ -242,7 +249,7 @@ KIND:NAME=FILE adds one of your own. If one cannot be read, no package is made.
     fengsui updates pack et-open sigmahq cisa-kev epss --key updates.key --out updates.tar.zst`,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
-			via := client.Endpoint{Local: true} // the command runs on the caller's own machine
+			via := client.Endpoint{Local: true} // allow sources on this machine, since it is the caller's own
 			endpointFlags(f, &via)
 			keyFile := f.String("key", "", "signing key")
 			passphrase := command.PassphraseFlag(f)

@@ -45,6 +45,8 @@ func (m *Module) open(h *module.Host) error {
 		Raise:    m.Alerts.Raise,
 		Logger:   m.Log.With("part", "updates"),
 	})
+	// Services start in ascending Order and stop in reverse, and Why gives the reason for this position. Budget is the
+	// time allowed for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "updates",
 		Order:   310,
@@ -59,6 +61,7 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) routes(r *api.Router) { updateRoutes(r, m.Service) }
 
 func commands() []command.Command {
+	// 160 is the position of these commands in the help.
 	return command.WithOrder(160, updatesListCommand(), updatesEnableCommand(), updatesDisableCommand(),
 		updatesRemoveCommand(), updatesPullCommand(),
 		updatesPackCommand(), updatesTrustCommand(), updatesImportCommand())
@@ -90,8 +93,10 @@ func (p policyAdapter) SkipRefused(
 	return p.m.policy.Editor.SkipRefused(ctx, kind, name, body)
 }
 
-// CheckPlan returns an error if the roll-out's waves cannot currently be planned.
+// CheckPlan returns an error if a roll-out in waves (successive groups of sites) cannot currently follow the given
+// plan.
 func (p policyAdapter) CheckPlan(ctx context.Context, kind, name string, plan *api.RolloutPlan) error {
+	// DroppedSites builds a draft of the policy, which validates the plan. Only its error is needed here.
 	_, err := p.m.policy.Rollouts().DroppedSites(ctx, api.PolicyRequest{Kind: kind, Name: name, Rollout: plan})
 	return err
 }

@@ -32,6 +32,7 @@ func updateRoutes(router *api.Router, svc *updates.Service) {
 		})
 	api.Handle(router, tag, PullUpdateSource,
 		func(ctx context.Context, in *PullSourceInput) (updates.UpdateResult, error) {
+			// Shrink accepts the update even if it has far fewer entries than the previous one.
 			out, err := svc.Pull(ctx, in.Name, in.Body.AllowShrink)
 			return out, api.StoreProblem(err)
 		})
