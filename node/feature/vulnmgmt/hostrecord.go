@@ -118,7 +118,7 @@ func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReport
 	}
 	merged := &mergedReports{sources: map[string]bool{}}
 	if addr, err := netip.ParseAddr(host); err == nil {
-		merged.Zone = svc.cfg.Zone(addr)
+		merged.Zone = svc.cfg.ZoneOf(addr)
 	}
 	for _, it := range reports {
 		report := it.Value
@@ -306,10 +306,10 @@ func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Out
 		}
 		merged.carryOver(old.Entries, cat, now, out)
 		for i := range merged.Entries {
-			c := &merged.Entries[i].tracking
-			decisions[c.ID].apply(c)
+			tracked := &merged.Entries[i].tracking
+			decisions[tracked.ID].apply(tracked)
 			if edit != nil {
-				edit(c)
+				edit(tracked)
 			}
 		}
 		out.Dropped += merged.trimToFit()
@@ -329,8 +329,8 @@ func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Out
 
 // rebuild takes the writing mutex and calls rebuildLocked, for callers that store no source reports.
 func (svc *Service) rebuild(edit func(*tracking), hosts ...string) error {
-	svc.writing.Lock()
-	defer svc.writing.Unlock()
+	svc.hostRecordMu.Lock()
+	defer svc.hostRecordMu.Unlock()
 	return svc.rebuildLocked(hosts, edit, &Outcome{})
 }
 

@@ -55,7 +55,7 @@ func (svc *Service) Import(ctx context.Context, u Upload) (Imported, error) {
 		if err != nil {
 			result.Refusal = err.Error()
 		}
-		if err := svc.load(); err != nil {
+		if err := svc.loadIndex(); err != nil {
 			return Imported{}, err
 		}
 		// Group the findings by host, as a real import would, only to count the hosts.

@@ -229,24 +229,24 @@ func (s *search) count(byFacetMask []int) map[string]int {
 
 // topRanked keeps the most urgent of the vulnerabilities offered to it. Equal priorities stay in the order offered.
 type topRanked struct {
-	want, held, minPriority int
-	byPriority              [vuln.PriorityMax + 1][]Ranked
+	want, count, minPriority int
+	byPriority               [vuln.PriorityMax + 1][]Ranked
 }
 
 func (r *topRanked) offer(ranked *Ranked) {
 	priority := ranked.Priority
-	if r.held >= r.want && priority <= r.minPriority {
+	if r.count >= r.want && priority <= r.minPriority {
 		return
 	}
 	r.byPriority[priority] = append(r.byPriority[priority], *ranked)
-	r.held++
+	r.count++
 	// Discard the lowest priority for as long as the higher ones alone hold enough vulnerabilities.
 	for r.minPriority < vuln.PriorityMax {
-		heldAbove := r.held - len(r.byPriority[r.minPriority])
+		heldAbove := r.count - len(r.byPriority[r.minPriority])
 		if heldAbove < r.want {
 			break
 		}
-		r.held = heldAbove
+		r.count = heldAbove
 		r.byPriority[r.minPriority] = nil
 		r.minPriority++
 	}

@@ -4,7 +4,7 @@ import "fengsui/gmcrypto/identity"
 
 // EachOpen calls each for every open or ticketed vulnerability at this site and below, with its site, the name of its
 // unit, and its level from 1 (critical).
-func (svc *Service) EachOpen(each func(site identity.Site, unit string, level int)) error {
+func (svc *Service) EachOpen(fn func(site identity.Site, unit string, level int)) error {
 	ranking, err := svc.Ranking("")
 	if err != nil {
 		return err
@@ -17,7 +17,7 @@ func (svc *Service) EachOpen(each func(site identity.Site, unit string, level in
 		unit := asset.Label().Unit
 		for ranked := range ranking.VulnerabilitiesOf(h, &asset) {
 			if ranked.facetMask()&needsFixMask != 0 {
-				each(h.Site, unit, int(ranked.level))
+				fn(h.Site, unit, int(ranked.level))
 			}
 		}
 	}

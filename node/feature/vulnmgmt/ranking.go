@@ -24,7 +24,7 @@ type Ranking struct {
 // Ranking returns a snapshot for querying a scope.
 func (svc *Service) Ranking(scope string) (*Ranking, error) {
 	view, err := svc.cfg.View()
-	if err := cmp.Or(err, svc.load()); err != nil {
+	if err := cmp.Or(err, svc.loadIndex()); err != nil {
 		return nil, err
 	}
 	return &Ranking{
@@ -50,11 +50,11 @@ type EnrichedDefinition struct {
 }
 
 func (d *EnrichedDefinition) points(exposed, important bool) vuln.Points {
-	w := vuln.Vulnerability{Severity: d.Severity, Exploit: d.Exploit}
+	v := vuln.Vulnerability{Severity: d.Severity, Exploit: d.Exploit}
 	if d.Potential {
-		w.Status = vuln.Potential
+		v.Status = vuln.Potential
 	}
-	return w.Points(vuln.Circumstances{Exploited: d.Exploited, EPSS: d.EPSS, Exposed: exposed, Important: important})
+	return v.Points(vuln.Circumstances{Exploited: d.Exploited, EPSS: d.EPSS, Exposed: exposed, Important: important})
 }
 
 // IsSevere reports whether the severity is high or critical.
@@ -115,8 +115,8 @@ type Ranked struct {
 // ID returns the vulnerability's ID, which is the same at every site.
 func (r *Ranked) ID() string { return r.tracking.ID }
 
-// Span returns when the vulnerability was first seen, and when it was fixed.
-func (r *Ranked) Span() (first, fixed time.Time) {
+// FirstSeenAndFixed returns when the vulnerability was first seen, and when it was fixed.
+func (r *Ranked) FirstSeenAndFixed() (first, fixed time.Time) {
 	return timeFromMillis(r.tracking.FirstSeen), timeFromMillis(r.tracking.Fixed)
 }
 

@@ -45,7 +45,7 @@ func (svc *Service) Cycle(ctx context.Context) (Cycle, error) {
 // Run stores the findings from traffic until ctx ends. On the leader it also follows changes to the catalogue and to
 // tickets. It sleeps while the site has no hosts.
 func (svc *Service) Run(ctx context.Context) error {
-	if err := svc.load(); err != nil {
+	if err := svc.loadIndex(); err != nil {
 		svc.cfg.Logger.Error("the vulnerabilities of this node cannot be read", "error", err)
 	}
 	tickets := map[string]*ticketState{}

@@ -30,11 +30,11 @@ const (
 // Config configures a Service.
 type Config struct {
 	*lookup.Context
-	Observations *lwwstore.Store
-	Docs         *docstore.Store
-	Cases        *cases.Engine
-	Inside       func(netip.Addr) bool
-	Zone         func(netip.Addr) string
+	Observations  *lwwstore.Store
+	Docs          *docstore.Store
+	Cases         *cases.Engine
+	IsSiteAddress func(netip.Addr) bool
+	ZoneOf        func(netip.Addr) string
 	// Mask masks personal data in text that is replicated upward.
 	Mask func(string) string
 	// Rescan scans ports of an address, and returns once the findings are stored. It is nil if the node has no scanner.
@@ -53,14 +53,14 @@ type Service struct {
 	rebuilds              *lwwstore.Collection[rebuildRecord]
 	decisions             *docstore.Collection[*Decision]
 	index                 index
-	load                  func() error
+	loadIndex             func() error
 	catalog               atomic.Pointer[activeCatalog]
 	writtenWithoutCatalog atomic.Bool // a host record was written before the catalogue was in force
 	dropped               atomic.Uint64
 	wake                  chan struct{}
 
-	writing   sync.Mutex // held from reading a host record to writing it
-	ticketing sync.Mutex // held from checking that a vulnerability has no ticket to recording its new one
+	hostRecordMu sync.Mutex // held from reading a host record to writing it
+	ticketMu     sync.Mutex // held from checking that a vulnerability has no ticket to recording its new one
 }
 
 // New returns a Service. It loads no data until Run or the first query.
@@ -83,9 +83,9 @@ func New(cfg Config) *Service {
 		decisions: docstore.Open[*Decision](cfg.Docs, "decisions on weaknesses", decisionsMax),
 	}
 	svc.enableEviction()
-	svc.Traffic = traffic.New(cfg.Inside, svc.wakeRun)
+	svc.Traffic = traffic.New(cfg.IsSiteAddress, svc.wakeRun)
 	svc.catalog.Store(&activeCatalog{Catalog: catalog.New()})
-	svc.load = sync.OnceValue(func() error {
+	svc.loadIndex = sync.OnceValue(func() error {
 		return svc.hostRecords.Watch(func(it lwwstore.Item[hostRecord]) {
 			svc.dropped.Add(uint64(svc.index.put(it)))
 			if it.Origin == cfg.Site {

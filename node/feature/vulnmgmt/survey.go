@@ -52,7 +52,7 @@ func (svc *Service) ingest(ctx context.Context, s vuln.Survey, partlyScanned []v
 	if !isValidName(s.Source) {
 		return out, docstore.Invalidf("a scan result requires the name of its source")
 	}
-	if err := svc.load(); err != nil {
+	if err := svc.loadIndex(); err != nil {
 		return out, err
 	}
 	defer func() { svc.dropped.Add(uint64(out.Dropped)) }()
@@ -184,8 +184,8 @@ func trimFinding(f vuln.Finding) vuln.Finding {
 
 // storeReports writes the source reports of hosts, and then rebuilds their host records.
 func (svc *Service) storeReports(hosts []string, reports map[string]map[string]*sourceReport, out *Outcome) error {
-	svc.writing.Lock()
-	defer svc.writing.Unlock()
+	svc.hostRecordMu.Lock()
+	defer svc.hostRecordMu.Unlock()
 	all := map[string]sourceReport{}
 	grows := false
 	for _, host := range hosts {
@@ -225,23 +225,23 @@ func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 		return
 	}
 	fullScan := !update.LastFullScan.IsZero()
-	repeated := map[string]bool{}
-	newer := map[string]bool{}
+	inUpdate := map[string]bool{}
+	storedIsNewer := map[string]bool{}
 	for i := range update.Findings {
-		repeated[findingKey(&update.Findings[i])] = true
+		inUpdate[findingKey(&update.Findings[i])] = true
 	}
 	// Keep the stored findings that are newer than the update. Of the others, a full scan replaces all, and a partial
 	// scan only those that it repeats.
 	st.Findings = slices.DeleteFunc(st.Findings, func(f vuln.Finding) bool {
 		if f.Seen.After(update.At) {
-			newer[findingKey(&f)] = true
+			storedIsNewer[findingKey(&f)] = true
 			return false
 		}
-		return fullScan || repeated[findingKey(&f)]
+		return fullScan || inUpdate[findingKey(&f)]
 	})
 	for _, f := range update.Findings {
 		// Add the findings that are still present, unless a newer one is already stored.
-		if f.Status.NeedsFix() && (len(newer) == 0 || !newer[findingKey(&f)]) {
+		if f.Status.NeedsFix() && (len(storedIsNewer) == 0 || !storedIsNewer[findingKey(&f)]) {
 			st.Findings = append(st.Findings, f)
 		}
 	}
@@ -249,10 +249,10 @@ func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 	// repeats.
 	if !update.At.Before(st.At) {
 		for _, p := range update.Products {
-			repeated[productKey(p)] = true
+			inUpdate[productKey(p)] = true
 		}
 		st.Products = append(slices.DeleteFunc(st.Products, func(p vuln.Product) bool {
-			return fullScan || repeated[productKey(p)]
+			return fullScan || inUpdate[productKey(p)]
 		}), update.Products...)
 		st.At = update.At
 	}
@@ -314,8 +314,8 @@ func later(a, b time.Time) time.Time {
 
 // Forget removes all data about a host of this site, such as one that was decommissioned.
 func (svc *Service) Forget(host string) error {
-	svc.writing.Lock()
-	defer svc.writing.Unlock()
+	svc.hostRecordMu.Lock()
+	defer svc.hostRecordMu.Unlock()
 	host = normalizeHost(host)
 	reports, err := svc.reportsOf(host)
 	if err != nil {

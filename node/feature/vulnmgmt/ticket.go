@@ -40,11 +40,11 @@ var taskVulnIDPattern = regexp.MustCompile(`\[([a-z]{16})\]$`)
 var systemCaller = cases.Caller{Staff: true}
 
 // CreateTicket creates a ticket for vulnerabilities, addressed to the unit that owns their host, at this site or below.
-func (svc *Service) CreateTicket(ctx context.Context, caller cases.Caller, o TicketRequest) (cases.Row, error) {
-	svc.ticketing.Lock()
-	defer svc.ticketing.Unlock()
+func (svc *Service) CreateTicket(ctx context.Context, caller cases.Caller, request TicketRequest) (cases.Row, error) {
+	svc.ticketMu.Lock()
+	defer svc.ticketMu.Unlock()
 	var list []Detail
-	for _, id := range slices.Compact(slices.Sorted(slices.Values(o.IDs))) {
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(request.IDs))) {
 		d, err := svc.Show(id, false /* withEvidence */)
 		list = append(list, d)
 		switch {
@@ -61,14 +61,14 @@ func (svc *Service) CreateTicket(ctx context.Context, caller cases.Caller, o Tic
 	if len(list) == 0 {
 		return cases.Row{}, docstore.Invalidf("a ticket requires a vulnerability")
 	}
-	in := svc.draftTicket(list)
-	in.Unit = cmp.Or(o.Unit, svc.cfg.Cases.Directory.Asset(in.Site, in.Address).Unit)
-	if in.Unit == "" {
-		return cases.Row{}, docstore.Invalidf("no unit owns %s: enter it in the directory, or name a unit", in.Address)
+	draft := svc.draftTicket(list)
+	draft.Unit = cmp.Or(request.Unit, svc.cfg.Cases.Directory.Asset(draft.Site, draft.Address).Unit)
+	if draft.Unit == "" {
+		return cases.Row{}, docstore.Invalidf("no unit owns %s: enter it in the directory, or name a unit", draft.Address)
 	}
-	v, err := svc.cfg.Cases.Open(ctx, caller, in)
+	v, err := svc.cfg.Cases.Open(ctx, caller, draft)
 	if err == nil && list[0].Here {
-		err = svc.linkTicket(v.Number, in.Address, o.IDs)
+		err = svc.linkTicket(v.Number, draft.Address, request.IDs)
 	}
 	return v.Row, err
 }
@@ -172,7 +172,7 @@ func (svc *Service) canRescan(h *Host, def Definition) bool {
 // ticketState is the leader's cached view of an open ticket.
 type ticketState struct {
 	row             cases.Row
-	ids             []string
+	vulnIDs         []string
 	retestRequested time.Time // when the pending retest was requested; zero if there is none
 	retestPassed    bool
 	scanned         bool
@@ -183,7 +183,7 @@ func newTicketState(v cases.View) *ticketState {
 	for _, task := range v.Tasks {
 		if n, err := strconv.Atoi(task.ID); err == nil && n <= len(v.Tasks) { // skip tasks that a user added later
 			if m := taskVulnIDPattern.FindStringSubmatch(task.Description.ZH); m != nil {
-				t.ids = append(t.ids, m[1])
+				t.vulnIDs = append(t.vulnIDs, m[1])
 			}
 		}
 	}
@@ -236,10 +236,10 @@ func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketS
 	closedTickets := map[string]string{}
 	for _, h := range svc.index.localHosts() {
 		for i := range h.items {
-			it := &h.items[i]
-			awaitsTicket := it.Ticket != "" && it.Fixed == 0
-			if awaitsTicket && open[it.Ticket].Number == "" {
-				closedTickets[it.Ticket] = h.Host
+			vulnerability := &h.items[i]
+			awaitsTicket := vulnerability.Ticket != "" && vulnerability.Fixed == 0
+			if awaitsTicket && open[vulnerability.Ticket].Number == "" {
+				closedTickets[vulnerability.Ticket] = h.Host
 			}
 		}
 	}
@@ -254,24 +254,24 @@ func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketS
 // once, where that is possible.
 func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 	h := svc.index.get(svc.cfg.Site, t.row.Address)
-	if h == nil || len(t.ids) == 0 {
+	if h == nil || len(t.vulnIDs) == 0 {
 		return nil
 	}
 	var fixed, unfixed []string
 	var ports []uint16
-	for _, it := range h.items {
-		if !slices.Contains(t.ids, it.ID) {
+	for _, vulnerability := range h.items {
+		if !slices.Contains(t.vulnIDs, vulnerability.ID) {
 			continue
 		}
-		def := it.definition.Value()
+		def := vulnerability.definition.Value()
 		switch name := cmp.Or(def.Number, truncate(cmp.Or(def.TitleZH, def.Title), 90)); {
-		case it.Ticket == "":
-			return svc.linkTicket(t.row.Number, h.Host, t.ids)
-		case it.Fixed != 0:
+		case vulnerability.Ticket == "":
+			return svc.linkTicket(t.row.Number, h.Host, t.vulnIDs)
+		case vulnerability.Fixed != 0:
 			fixed = append(fixed, name)
 		// There is nothing to retest if no retest is pending or the vulnerability needs no fix.
-		case t.retestRequested.IsZero() || !it.state(time.Now().UnixMilli()).NeedsFix():
-		case it.LastSeen > t.retestRequested.UnixMilli():
+		case t.retestRequested.IsZero() || !vulnerability.state(time.Now().UnixMilli()).NeedsFix():
+		case vulnerability.LastSeen > t.retestRequested.UnixMilli():
 			unfixed = append(unfixed, name)
 		case svc.canRescan(h, def):
 			ports = append(ports, def.Port)
@@ -285,9 +285,9 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 		}
 	}
 	switch {
-	case len(fixed) == len(t.ids) && t.retestPassed:
+	case len(fixed) == len(t.vulnIDs) && t.retestPassed:
 		return svc.addEntry(ctx, t, cases.Entry{What: "closed"})
-	case len(fixed) == len(t.ids):
+	case len(fixed) == len(t.vulnIDs):
 		return svc.addEntry(ctx, t, result("passed", "复测未再发现：", fixed))
 	case len(unfixed) > 0:
 		return svc.addEntry(ctx, t, result("failed", "复测仍然发现：", unfixed))
@@ -305,7 +305,7 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 func (svc *Service) addEntry(ctx context.Context, t *ticketState, e cases.Entry) error {
 	v, err := svc.cfg.Cases.Enter(ctx, systemCaller, t.row.Number, e)
 	if _, refused := errors.AsType[*cases.Refusal](err); refused {
-		t.ids = nil // the plan requires a user to do this; do not retry until the ticket changes
+		t.vulnIDs = nil // the plan requires a user to do this; do not retry until the ticket changes
 	}
 	if err != nil {
 		return fmt.Errorf("enter %q into ticket %s: %w", e.What, t.row.Number, err)

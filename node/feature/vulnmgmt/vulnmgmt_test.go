@@ -288,6 +288,6 @@ func TestAHostWithTooManyKeepsTheGravest(t *testing.T) {
 	s := vulnmgmttest.Scan("trivy", vulnmgmttest.Portal, numbers...)
 	s.Findings[5009].Severity = vuln.Critical
 	out := vulnmgmttest.Must(r.Ingest(t.Context(), s))
-	count, level := r.Worst(county, netip.MustParseAddr(vulnmgmttest.Portal))
+	count, level := r.CountAndWorstLevel(county, netip.MustParseAddr(vulnmgmttest.Portal))
 	vulnmgmttest.AssertPrints(t, "10 10 5000 1", out.Dropped, r.Dropped(), count, level)
 }

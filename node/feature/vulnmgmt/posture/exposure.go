@@ -178,7 +178,7 @@ func (sn *snapshot) timeline(s *assetState, target exposureTarget) (times Timeli
 		if w.State == vulnmgmt.FalsePositive || !containsAny(target.numbers, w.Number, w.Alias) {
 			continue
 		}
-		first, fixed := w.Span()
+		first, fixed := w.FirstSeenAndFixed()
 		times.Vulnerable = earlier(times.Vulnerable, earlier(first, sn.at))
 		if fixed.After(times.Fixed) {
 			times.Fixed = earlier(fixed, sn.at)

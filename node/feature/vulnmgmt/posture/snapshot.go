@@ -189,7 +189,7 @@ func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 			continue
 		}
 		s.levels[vulnmgmt.Level(vulnerability.Severity)-1]++
-		first, _ := vulnerability.Span()
+		first, _ := vulnerability.FirstSeenAndFixed()
 		// risk.Vulnerable marks a severe vulnerability. Set only adds marks, so one vulnerability is enough.
 		s.marks.Set(risk.Vulnerable, vulnerability.IsSevere())
 		s.marks.Set(risk.Exploitable, vulnerability.Exploited)

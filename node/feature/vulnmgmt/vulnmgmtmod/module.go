@@ -66,7 +66,7 @@ func New(
 	m.assets.Hooks.Survey = m.Survey
 	m.assets.Hooks.KeyPeriod = m.KeyPeriod
 	m.assets.Hooks.Vulnerabilities = func(site identity.Site, a netip.Addr) (count, level int) {
-		return m.svc.Worst(site, a)
+		return m.svc.CountAndWorstLevel(site, a)
 	}
 	return m
 }
@@ -87,16 +87,16 @@ func (m *Module) open(h *module.Host) error {
 	docs := m.Documents()
 	log := m.Log.With("part", "risk")
 	vulns := vulnmgmt.New(vulnmgmt.Config{
-		Context:      assets,
-		Observations: m.Observations,
-		Docs:         docs,
-		Cases:        m.cases.Engine,
-		Mask:         m.cases.Engine.Mask,
-		Rescan:       m.rescan,
-		IsLeader:     m.Cluster.IsLeader,
-		Logger:       log,
-		Inside:       m.enrich.BelongsToSite,
-		Zone: func(a netip.Addr) string {
+		Context:       assets,
+		Observations:  m.Observations,
+		Docs:          docs,
+		Cases:         m.cases.Engine,
+		Mask:          m.cases.Engine.Mask,
+		Rescan:        m.rescan,
+		IsLeader:      m.Cluster.IsLeader,
+		Logger:        log,
+		IsSiteAddress: m.enrich.BelongsToSite,
+		ZoneOf: func(a netip.Addr) string {
 			// The zone of an address is found as one end of a path from the address to itself.
 			name, _ := m.enrich.Zones.Path(a, a, 0, 0).Names()
 			return name

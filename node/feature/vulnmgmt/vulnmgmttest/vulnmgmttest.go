@@ -85,15 +85,15 @@ func Config(t testing.TB, site identity.Site) vulnmgmt.Config {
 	})
 	t.Cleanup(func() { _ = engine.Vault.Close() })
 	return vulnmgmt.Config{
-		Context:      &lookup.Context{Site: site, Directories: dir.Views},
-		Observations: lwwstoretest.New(t, site),
-		Docs:         docs,
-		Cases:        engine,
-		Inside:       netip.Addr.IsPrivate,
-		Zone:         func(a netip.Addr) string { return map[string]string{Portal: "dmz"}[a.String()] },
-		Mask:         mask,
-		IsLeader:     isLeader,
-		Logger:       log,
+		Context:       &lookup.Context{Site: site, Directories: dir.Views},
+		Observations:  lwwstoretest.New(t, site),
+		Docs:          docs,
+		Cases:         engine,
+		IsSiteAddress: netip.Addr.IsPrivate,
+		ZoneOf:        func(a netip.Addr) string { return map[string]string{Portal: "dmz"}[a.String()] },
+		Mask:          mask,
+		IsLeader:      isLeader,
+		Logger:        log,
 	}
 }
 
