@@ -17,8 +17,8 @@ type activeCatalog struct {
 	issuedPackages []Package
 }
 
-// Package is a set of catalogue entries distributed with a security warning, with the issuer and name of the policy
-// that carried it.
+// Package is a set of catalogue entries that was distributed with a security warning. Issuer and Name identify the
+// policy that carried it.
 type Package struct {
 	Issuer string `json:"issuer"`
 	Name   string `json:"name"`
@@ -28,8 +28,11 @@ type Package struct {
 // Packages lists the packages in force.
 func (svc *Service) Packages() []Package { return svc.catalog.Load().issuedPackages }
 
-// Build implements policy.Builder. It returns a function that activates the merged catalogue and returns its entry
-// count, and the reason for each policy that could not be read. Where policies disagree, that of the higher site wins.
+// Build implements policy.Builder. It merges the policies in docs into one catalogue. Where policies disagree, the
+// policy of the higher site wins.
+//
+// The first result is a function that activates the catalogue and returns its entry count. The second holds the error
+// text for each policy that could not be read.
 func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	next := &activeCatalog{Catalog: catalog.New()}
 	refused := map[policy.Key]string{}

@@ -79,8 +79,10 @@ func (svc *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row,
 	}); err != nil {
 		return row, err
 	}
+	// Recompute the state of the host's vulnerabilities, so that the decision takes effect.
 	if err := svc.rebuild(func(t *tracking) {
-		// If a source still reports a vulnerability that was marked as fixed, any verdict but Fixed reopens it.
+		// LastSeen is nonzero as long as a source reports the vulnerability. If such a vulnerability was marked as
+		// fixed, any verdict other than Fixed reopens it.
 		markedFixedButReported := t.Fixed != 0 && t.LastSeen != 0
 		if t.ID == id && v.State != Fixed && markedFixedButReported {
 			t.Fixed = 0

@@ -12,18 +12,19 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// passiveRetention is how long a dropped machine's vulnerabilities are kept, if only traffic and banners have shown
-// them.
+// passiveRetention is how long the vulnerabilities of a host are kept after the last report about it. It applies to
+// hosts that are no longer known assets, and whose vulnerabilities were seen only in traffic and service banners.
 const passiveRetention = 90 * 24 * time.Hour
 
 // isPassive reports whether a source notices vulnerabilities without scanning, on any address seen in traffic.
 func isPassive(source string) bool { return source == sourceAssets || source == traffic.Source }
 
-// enableEviction lets the store evict the reports of passive sources about machines that asset discovery has dropped.
-// Data from a scanner, an agent or a user is never evicted.
+// enableEviction lets the store evict the reports of passive sources about machines that asset discovery no longer
+// lists. Data from a scanner, an agent or a user is never evicted.
 //
 // The store evicts items of priority Transient first, then those that are Established, and never those that are
-// Referenced.
+// Referenced. Eviction starts at half of each collection's maximum size, because a peer that is catching up receives
+// new items before it learns of the evictions.
 func (svc *Service) enableEviction() {
 	svc.sourceReports.Evict(sourceReportsMax/2, func(it lwwstore.Item[sourceReport]) lwwstore.Priority {
 		// The key of a source report begins with its host.
@@ -32,7 +33,7 @@ func (svc *Service) enableEviction() {
 		if err != nil || !isPassive(it.Value.Source) {
 			return lwwstore.Referenced
 		}
-		if len(it.Value.Findings) > 0 { // its host record may not be written yet
+		if len(it.Value.Findings) > 0 { // at least Established, as the host record may not list them yet
 			return max(svc.evictionPriority(host, record), lwwstore.Established)
 		}
 		return svc.evictionPriority(host, record)
@@ -46,6 +47,7 @@ func (svc *Service) enableEviction() {
 // scanned, has a ticket or a user's decision, or is a known asset. Of the others, those without vulnerabilities go
 // first.
 func (svc *Service) evictionPriority(host string, record hostRecord) lwwstore.Priority {
+	// Parsing fails for a host that is known by name.
 	addr, err := netip.ParseAddr(host)
 	if err != nil || record.LastScanned != 0 ||
 		slices.ContainsFunc(record.Entries, func(e entry) bool {
@@ -94,12 +96,15 @@ func (svc *Service) expireVanished(now time.Time) error {
 	return nil
 }
 
-// wasEvicted reports whether a vulnerability is missing only because its source report was evicted, in which case it
-// must not count as fixed.
+// wasEvicted reports whether the vulnerability e is missing from the reports only because its source report was
+// evicted. In that case it must not count as fixed.
 func (r *mergedReports) wasEvicted(e entry) bool {
-	// An entry with a ProductDigest was inferred from a product version, which either a scan or a banner supplied.
+	// An entry with a ProductDigest was inferred from a product version, which either a scan or a service banner
+	// (sourceAssets) supplied. If the host has never been scanned, the version came from a banner, and the report of
+	// sourceAssets should still exist.
 	if e.ProductDigest != "" {
 		return r.LastScanned == 0 && !r.sources[sourceAssets]
 	}
+	// Tools lists the sources that found the entry. If only traffic found it, that source's report should still exist.
 	return e.Tools == traffic.Source && !r.sources[traffic.Source]
 }

@@ -63,15 +63,16 @@ type Definition struct {
 type tracking struct {
 	ID            string `json:"id"`
 	FirstSeen     int64  `json:"first"`
-	LastSeen      int64  `json:"seen"` // 0: no source reports it any more; any new report reopens it
+	LastSeen      int64  `json:"seen"` // 0 once no source reports it; any later report then reopens it
 	Fixed         int64  `json:"mended,omitempty"`
-	AcceptedUntil int64  `json:"accepted,omitempty"` // accepted until this time
+	AcceptedUntil int64  `json:"accepted,omitempty"` // the risk is accepted until this time
 	FalsePositive bool   `json:"false,omitempty"`
 	Ticket        string `json:"ticket,omitempty"`
 }
 
-// An ID has idPrefixLetters letters for the site, host and definition, and portLetters for the port. It has no digits,
-// which masking might mistake for personal data.
+// An entry's ID consists of idPrefixLetters letters that hash the site, host and vulnerability, followed by portLetters
+// letters that encode the port. It has no digits, because the masking of personal data might mistake them for a phone
+// or ID number.
 const (
 	idPrefixLetters = 12
 	portLetters     = 4
@@ -93,10 +94,12 @@ func portPart(port uint16, protocol string) string {
 	return string([]byte{'a' + byte(n%26), 'a' + byte(n/26%26), 'a' + byte(n/26/26%26), 'a' + byte(n/26/26/26)})
 }
 
-// sourceAssets is the source of findings from service banners. Like traffic, it is passive.
+// sourceAssets is the source name of findings that asset discovery derives from service banners. It is a passive
+// source: it observes traffic and does not scan.
 const sourceAssets = "assets"
 
-// mergedReports is all source reports about a host, matched against the catalogue.
+// mergedReports is the combination of all sources' reports about one host. Its findings include those that the
+// vulnerability catalogue lists for the host's products.
 type mergedReports struct {
 	hostRecord     // built without regard to the previous record
 	findings       []vuln.Finding
@@ -138,6 +141,7 @@ func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReport
 				f.Evidence = report.Source + ": " + f.Evidence
 				merged.findings = append(merged.findings, f)
 			}
+			// Bound the work for one host. The limit is generous, because several findings may merge into one entry.
 			if len(merged.findings) > 10*perHostMax {
 				svc.dropped.Add(1)
 				break
@@ -191,6 +195,7 @@ func entryOf(vulnerability vuln.Vulnerability, findings []vuln.Finding) entry {
 				e.Kind = kind
 			}
 		}
+		// Only the catalogue reports this vulnerability, so Check holds the product's digest (see mergeReports).
 		if e.Tools == catalog.Tool {
 			e.ProductDigest = f.Check
 		}
@@ -204,8 +209,8 @@ func givesNoFoothold(vector string) bool {
 		strings.Contains(vector, "/C:N/I:N") || strings.Contains(vector, "/VC:N/VI:N")
 }
 
-// reuseIDs gives each entry that continues an old entry the old ID, and returns the old entries by ID. A vulnerability
-// thus keeps its identity when a second tool adds its port.
+// reuseIDs gives each entry that continues an old entry the old ID, and returns the old entries by ID. An ID includes
+// the port, so it would otherwise change when a second tool reports a port that was unknown before.
 func (r *mergedReports) reuseIDs(old []entry) map[string]entry {
 	byID := make(map[string]entry, len(old))
 	orphans := map[string]entry{}
@@ -265,13 +270,16 @@ func (r *mergedReports) carryOver(old []entry, cat *activeCatalog, now time.Time
 			}
 		}
 		switch {
+		// A fixed entry is kept for fixedRetention, and then dropped.
 		case prev.Fixed != 0 && now.Sub(time.UnixMilli(prev.Fixed)) > fixedRetention:
 			continue
 		case prev.Fixed != 0:
 			prev.LastSeen = 0
+		// The store has evicted the report that the entry came from. Drop the entry without counting it as fixed.
 		case r.wasEvicted(prev):
 			continue
-		// The catalogue is not loaded yet and the product is still there, so the entry is kept unchanged.
+		// Edition 0 means that the catalogue is not loaded yet. The product is still installed, so keep the entry
+		// unchanged.
 		case cat.edition == 0 && installed[prev.ProductDigest]:
 		case installed[prev.ProductDigest], cat.Canonical(prev.Number) != prev.Number:
 			// the catalogue has dropped or renumbered it, so it does not count as fixed
@@ -307,6 +315,7 @@ func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Out
 		merged.carryOver(old.Entries, cat, now, out)
 		for i := range merged.Entries {
 			tracked := &merged.Entries[i].tracking
+			// Apply a user's decision about this entry, if there is one.
 			decisions[tracked.ID].apply(tracked)
 			if edit != nil {
 				edit(tracked)
@@ -319,6 +328,7 @@ func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Out
 		}
 	}
 	if cat.edition == 0 {
+		// The catalogue is not loaded yet, so these records must be rebuilt once it is.
 		svc.writtenWithoutCatalog.Store(true)
 	}
 	if len(changed) == 0 {

@@ -32,7 +32,8 @@ type Upload struct {
 	Trial bool `json:"trial,omitempty" doc:"read the file and store nothing; new, mended and stale are not counted"`
 }
 
-// Imported is the result of importing an Upload.
+// Imported is the result of importing an Upload. Losses lists the data that was not imported. Gaps lists the omissions
+// that disqualify the report as a retest, and Refusal says why a dry run would have been refused.
 type Imported struct {
 	Tool string `json:"tool"`
 	Outcome
@@ -70,8 +71,8 @@ func (svc *Service) Import(ctx context.Context, u Upload) (Imported, error) {
 	return result, err
 }
 
-// survey converts a report to a survey and the list of scanned hosts. An error means that the report must not be
-// stored.
+// survey converts a report to a survey, the findings of one tool about a set of hosts, and also returns the scanned
+// hosts. An error means that the report must not be stored. The other results are valid even then, for a dry run.
 func (u *Upload) survey(report *scan.Report) (s vuln.Survey, hosts []vuln.Host, err error) {
 	s = vuln.Survey{Source: cmp.Or(report.Tool, strings.ToLower(u.Tool)), Scope: "report", Findings: report.Findings}
 	hosts = report.Hosts
@@ -86,6 +87,7 @@ func (u *Upload) survey(report *scan.Report) (s vuln.Survey, hosts []vuln.Host, 
 	}
 	for _, text := range u.Hosts {
 		named := scan.ParseHosts(text)
+		// Trivy's targets are not network addresses, so the text is taken as a name without parsing.
 		if s.Source == scan.ToolTrivy {
 			named = []vuln.Host{{Name: text}}
 		}
@@ -98,6 +100,7 @@ func (u *Upload) survey(report *scan.Report) (s vuln.Survey, hosts []vuln.Host, 
 		}
 	}
 	if u.Retest {
+		// Earlier findings on covered hosts count as fixed unless the survey repeats them.
 		s.Covered = hosts
 		err = report.Complete()
 	}

@@ -105,7 +105,8 @@ func (i *index) search(site identity.Site, host string) (int, bool) {
 	})
 }
 
-// put applies a change in the observation store to the index, and returns the number of entries dropped.
+// put updates the index from a host record that has changed in the observation store, where the records are persisted.
+// It returns the number of the record's vulnerabilities that were dropped because they are invalid or exceed a limit.
 func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -126,7 +127,7 @@ func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 		return len(record.Entries)
 	}
 	limit := min(len(record.Entries), perHostMax, vulnerabilitiesMax-*count)
-	if it.Origin != i.site { // a site below may use no more capacity than it leaves free
+	if it.Origin != i.site { // the sites below share one limit; each may use only as much as it leaves free
 		limit = max(0, min(limit, (vulnerabilitiesMax-i.belowCount-i.countBySite[it.Origin])/2))
 	}
 	h := &Host{
@@ -175,7 +176,7 @@ func (i *index) hostsOf(wanted func(identity.Site) bool) (hosts []*Host) {
 	defer i.mu.RUnlock()
 	for from := 0; from < len(i.hosts); {
 		site := i.hosts[from].Site
-		// Appending a zero byte finds the first host of the next site.
+		// site+"\x00" sorts directly after site, so this search finds the first host of the next site.
 		to, _ := i.search(site+"\x00", "")
 		if wanted(site) {
 			hosts = append(hosts, i.hosts[from:to]...)
@@ -189,8 +190,8 @@ func (i *index) localHosts() []*Host {
 	return i.hostsOf(func(s identity.Site) bool { return s == i.site })
 }
 
-// resolver returns a function that maps a host name to the key of its host record. That is the name itself, unless it
-// has no record and exactly one address has that name.
+// resolver returns a function that maps a host name to the key of its host record. If the name has no record of its own
+// and exactly one local host has that name, the key is that host's address. Otherwise the key is the name itself.
 func (i *index) resolver() func(string) string {
 	addresses := sync.OnceValue(func() map[string][]string {
 		byName := map[string][]string{}

@@ -58,7 +58,7 @@ const groupsMax = 200
 
 var (
 	kinds = []string{KindSoftware, KindConfiguration, KindPassword}
-	// facets are the values of Filter.State and Filter.Only, in the order of their bits.
+	// facets are the values of Filter.State and Filter.Only. In a facet mask, bit i stands for facets[i].
 	facets = slices.Concat([]string{
 		"open", "ticketed", "accepted", "false", "mended", "critical",
 		"high", "medium", "low", "exploited", "exposed", "important",
@@ -98,8 +98,8 @@ func (r *Ranked) facetMask() uint16 {
 	return mask
 }
 
-// wordMask has a bit for each word of a search. A vulnerability matches if each word occurs in its definition or in its
-// host.
+// wordMask has a bit for each word of a search. A vulnerability matches if each word occurs in its definition or in the
+// names of its host. The definition is the description that all hosts with this vulnerability share.
 type wordMask uint32
 
 const (
@@ -160,6 +160,7 @@ func (svc *Service) List(f Filter) (Listing, error) {
 	out := Listing{Rows: []Row{}, Catalog: ranking.catalog.entryCount > 0}
 	s := newSearch(f)
 	top := topRanked{want: paging.End(f.Offset, f.Limit)}
+	// byFacetMask counts the vulnerabilities that have each combination of facets.
 	byFacetMask := make([]int, 1<<len(facets))
 	groups := grouper{by: f.By, indexByName: map[string]int{}}
 	var asset lookup.Asset
@@ -208,8 +209,9 @@ func (svc *Service) List(f Filter) (Listing, error) {
 	return out, nil
 }
 
-// count returns the total for each facet, given the number of vulnerabilities with each combination of facets. A state
-// is counted under the Only filter, and any other facet under the State filter.
+// count returns the total for each facet, given the number of vulnerabilities with each combination of facets. The
+// total of a state includes only the vulnerabilities that pass the Only filter. The total of any other facet includes
+// only those that pass the State filter.
 func (s *search) count(byFacetMask []int) map[string]int {
 	counts := map[string]int{}
 	for i, name := range facets {
@@ -227,7 +229,8 @@ func (s *search) count(byFacetMask []int) map[string]int {
 	return counts
 }
 
-// topRanked keeps the most urgent of the vulnerabilities offered to it. Equal priorities stay in the order offered.
+// topRanked keeps at least the want most urgent of the vulnerabilities offered to it. Equal priorities stay in the
+// order offered. count is the number that it holds, and priorities below minPriority have been discarded.
 type topRanked struct {
 	want, count, minPriority int
 	byPriority               [vuln.PriorityMax + 1][]Ranked

@@ -2,9 +2,11 @@ package vulnmgmt
 
 import "fengsui/gmcrypto/identity"
 
-// EachOpen calls each for every open or ticketed vulnerability at this site and below, with its site, the name of its
-// unit, and its level from 1 (critical).
+// EachOpen calls fn for every open or ticketed vulnerability at this site and the sites below it. fn receives the
+// vulnerability's site, the name of the unit (organization) that owns the asset, and the severity level, where 1 is
+// critical.
 func (svc *Service) EachOpen(fn func(site identity.Site, unit string, level int)) error {
+	// The empty scope selects this site and all sites below it.
 	ranking, err := svc.Ranking("")
 	if err != nil {
 		return err
@@ -16,6 +18,8 @@ func (svc *Service) EachOpen(fn func(site identity.Site, unit string, level int)
 		asset := ranking.Assets.At(h.Site, h.Addr)
 		unit := asset.Label().Unit
 		for ranked := range ranking.VulnerabilitiesOf(h, &asset) {
+			// facetMask includes a bit for the vulnerability's state. needsFixMask has the bits of "open" and
+			// "ticketed".
 			if ranked.facetMask()&needsFixMask != 0 {
 				fn(h.Site, unit, int(ranked.level))
 			}

@@ -11,7 +11,8 @@ import (
 	"fengsui/node/feature/assets/lookup"
 )
 
-// Ranking is a snapshot of the vulnerabilities of a scope. It is not safe for concurrent use.
+// Ranking is a snapshot of the vulnerabilities of a scope, which is a selection of sites. It is not safe for concurrent
+// use.
 type Ranking struct {
 	Hosts  []*Host // sorted by site
 	Assets lookup.View
@@ -36,7 +37,8 @@ func (svc *Service) Ranking(scope string) (*Ranking, error) {
 	}, nil
 }
 
-// EnrichedDefinition is a Definition with additional data from the catalogue.
+// EnrichedDefinition is a Definition, the part of a vulnerability that all affected hosts share, with additional data
+// from the catalogue of known vulnerabilities.
 type EnrichedDefinition struct {
 	Definition
 	Alias     string  `json:"alias,omitempty" doc:"the national number of a CVE"`
@@ -46,11 +48,13 @@ type EnrichedDefinition struct {
 	priorities   [2][2]uint8 // indexed by [exposed][on an important asset]
 	level        uint8
 	facets       uint16
-	missingWords wordMask // search words that the definition does not contain
+	missingWords wordMask // search words that the definition does not contain; unsearched until a search computes them
 }
 
+// points returns the terms whose sum is the priority. exposed and important describe the affected asset.
 func (d *EnrichedDefinition) points(exposed, important bool) vuln.Points {
 	v := vuln.Vulnerability{Severity: d.Severity, Exploit: d.Exploit}
+	// Potential means that the vulnerability was inferred from a product version, and not confirmed by a test.
 	if d.Potential {
 		v.Status = vuln.Potential
 	}
@@ -60,8 +64,9 @@ func (d *EnrichedDefinition) points(exposed, important bool) vuln.Points {
 // IsSevere reports whether the severity is high or critical.
 func (d *EnrichedDefinition) IsSevere() bool { return d.Severity >= vuln.High }
 
-// GivesRemoteAccess reports whether the vulnerability lets an attacker take over a machine over the network. For a
-// package not known to listen on a port, that is assumed only if it has been exploited in the wild.
+// GivesRemoteAccess reports whether the vulnerability lets an attacker take over a machine over the network. It must
+// not be limited to local access. It must also either be severe and affect a listening port, or have been exploited in
+// the wild.
 func (d *EnrichedDefinition) GivesRemoteAccess() bool {
 	severeOnOpenPort := d.IsSevere() && d.Port != 0
 	return !d.Local && (d.Exploited || severeOnOpenPort)
@@ -81,6 +86,7 @@ func (r *Ranking) enrich(handle unique.Handle[Definition]) *EnrichedDefinition {
 	def.TitleZH = cmp.Or(def.TitleZH, catalogEntry.TitleZH)
 	def.Severity = cmp.Or(def.Severity, catalogEntry.Severity)
 	def.Local = def.Local || givesNoFoothold(catalogEntry.Vector)
+	// Number is a CVE, CNVD or CNNVD identifier. Replace a title that only repeats it.
 	if def.Title == def.Number {
 		def.Title = cmp.Or(catalogEntry.Title, truncate(catalogEntry.Description, 120), def.Title)
 	}
@@ -90,8 +96,10 @@ func (r *Ranking) enrich(handle unique.Handle[Definition]) *EnrichedDefinition {
 			def.priorities[boolToInt(exposed)][boolToInt(important)] = uint8(def.points(exposed, important).Sum())
 		}
 	}
+	// level is the severity on the scale of alerts and tickets, from 1 (critical) to 4 (low).
 	def.level = uint8(Level(def.Severity))
-	// facets has a bit for each value of the Only filter that the definition matches.
+	// A listing can be filtered by a facet: a severity, a kind, or "exploited". facets has a bit for each facet that
+	// the definition matches.
 	def.facets = facetBit(max(def.Severity, vuln.Low).String()) | facetBit(def.Kind)
 	if def.Exploited {
 		def.facets |= facetBit("exploited")
@@ -100,8 +108,8 @@ func (r *Ranking) enrich(handle unique.Handle[Definition]) *EnrichedDefinition {
 	return def
 }
 
-// Ranked is one vulnerability with its priority in the context of its asset. A listing creates a million of them, so it
-// is small and stays off the heap.
+// Ranked is one vulnerability with its priority in the context of its asset. A listing may create a million Ranked
+// values, so the type is kept small and is passed by value to stay off the heap.
 type Ranked struct {
 	*EnrichedDefinition
 	State              State

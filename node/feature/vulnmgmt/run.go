@@ -18,7 +18,8 @@ const (
 	expireInterval = 6 * time.Hour
 )
 
-// Cycle is the interval at which host records are rebuilt and the posture is recorded.
+// Cycle is the interval at which host records are rebuilt and the site's security posture is recorded. A host record
+// merges the findings of all sources, such as scanners, for one host.
 type Cycle struct {
 	Every  time.Duration `json:"every_ns"`
 	Period string        `json:"period,omitempty" doc:"the number of the key period (重保) or exercise that is in force"`
@@ -37,19 +38,20 @@ func (svc *Service) Cycle(ctx context.Context) (Cycle, error) {
 		if row.Active {
 			c = Cycle{Every: time.Hour, Period: row.Number, Title: row.Title}
 		}
+		// Returning false ends the iteration at the first period that is in force.
 		return !row.Active
 	})
 	return c, err
 }
 
-// Run stores the findings from traffic until ctx ends. On the leader it also follows changes to the catalogue and to
-// tickets. It sleeps while the site has no hosts.
+// Run stores the findings from traffic until ctx ends. On the leader it also follows changes to tickets and to the
+// catalogue of known vulnerabilities. It sleeps while the site has no hosts.
 func (svc *Service) Run(ctx context.Context) error {
 	if err := svc.loadIndex(); err != nil {
 		svc.cfg.Logger.Error("the vulnerabilities of this node cannot be read", "error", err)
 	}
 	tickets := map[string]*ticketState{}
-	lastExpiry := time.Now() // delay the first expiry, because the machines may not be loaded yet
+	lastExpiry := time.Now() // delay the first expiry, because the site's list of machines may not be loaded yet
 	for {
 		var errs []error
 		if s := svc.Traffic.Collect(); len(s.Findings) > 0 {
@@ -93,8 +95,8 @@ type rebuildRecord struct {
 	Edition uint64    `json:"edition"`
 }
 
-// rebuildIfDue rebuilds all host records when the catalogue has changed. It also does so once per cycle, because two
-// nodes that wrote the same record concurrently may each have missed a source report.
+// rebuildIfDue rebuilds all host records when the catalogue has changed. It also rebuilds them once per cycle. That
+// repairs a record that two nodes wrote concurrently, each without the findings that the other had just stored.
 func (svc *Service) rebuildIfDue(ctx context.Context) error {
 	const key = "last"
 	current := rebuildRecord{At: time.Now(), Edition: svc.catalog.Load().edition}

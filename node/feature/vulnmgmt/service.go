@@ -21,15 +21,17 @@ import (
 const (
 	hostsMax           = 200_000   // per site
 	vulnerabilitiesMax = 2_000_000 // for this site; the sites below share a second limit of this size
-	sourceReportsMax   = 5 * hostsMax
-	perHostMax         = 5000
-	decisionsMax       = 50_000
-	fixedRetention     = 90 * 24 * time.Hour // how long fixed vulnerabilities stay listed
+	// A source report holds the findings of one source, such as a scanner, about one host.
+	sourceReportsMax = 5 * hostsMax
+	perHostMax       = 5000
+	decisionsMax     = 50_000
+	fixedRetention   = 90 * 24 * time.Hour // how long fixed vulnerabilities stay listed
 )
 
 // Config configures a Service.
 type Config struct {
 	*lookup.Context
+	// Observations stores the findings, and Docs stores the users' decisions about them.
 	Observations  *lwwstore.Store
 	Docs          *docstore.Store
 	Cases         *cases.Engine
@@ -45,17 +47,19 @@ type Config struct {
 
 // Service manages the vulnerabilities known to a node.
 type Service struct {
-	Traffic *traffic.Watch // must be given every event
+	Traffic *traffic.Watch // finds vulnerabilities in traffic; the caller must pass it every event
 
-	cfg                   Config
-	sourceReports         *lwwstore.Collection[sourceReport]
-	hostRecords           *lwwstore.Collection[hostRecord]
+	cfg           Config
+	sourceReports *lwwstore.Collection[sourceReport]
+	// hostRecords holds the vulnerabilities of each host, merged from its source reports.
+	hostRecords *lwwstore.Collection[hostRecord]
+	// rebuilds records when all host records were last rebuilt.
 	rebuilds              *lwwstore.Collection[rebuildRecord]
 	decisions             *docstore.Collection[*Decision]
 	index                 index
 	loadIndex             func() error
 	catalog               atomic.Pointer[activeCatalog]
-	writtenWithoutCatalog atomic.Bool // a host record was written before the catalogue was in force
+	writtenWithoutCatalog atomic.Bool // a host record was written before the vulnerability catalogue was in force
 	dropped               atomic.Uint64
 	wake                  chan struct{}
 
@@ -85,6 +89,7 @@ func New(cfg Config) *Service {
 	svc.enableEviction()
 	svc.Traffic = traffic.New(cfg.IsSiteAddress, svc.wakeRun)
 	svc.catalog.Store(&activeCatalog{Catalog: catalog.New()})
+	// The first call fills the index from the host records, and subscribes it to their later changes.
 	svc.loadIndex = sync.OnceValue(func() error {
 		return svc.hostRecords.Watch(func(it lwwstore.Item[hostRecord]) {
 			svc.dropped.Add(uint64(svc.index.put(it)))
@@ -96,8 +101,8 @@ func New(cfg Config) *Service {
 	return svc
 }
 
-// Dropped returns the number of findings and vulnerabilities dropped because of a limit, or because a site below sent
-// them malformed.
+// Dropped returns the number of findings and vulnerabilities that were dropped, either because of a limit or because a
+// site below sent them in a malformed record.
 func (svc *Service) Dropped() uint64 { return svc.dropped.Load() + svc.Traffic.Missed.Load() }
 
 func (svc *Service) wakeRun() {

@@ -64,6 +64,7 @@ func (svc *Service) Show(id string, withEvidence bool) (Detail, error) {
 		DescriptionZH: e.DescriptionZH,
 		Solution:      e.Solution,
 	}
+	// This is the error from find. For another site's vulnerability, no findings or decision are available here.
 	if err != nil || !d.Here {
 		return d, err
 	}
@@ -74,12 +75,15 @@ func (svc *Service) Show(id string, withEvidence bool) (Detail, error) {
 	}
 	d.Decision = decisions[id]
 	for i, merged := range all.Entries {
+		// The prefix of an ID stands for the site, the host and the vulnerability. The port is compared separately.
 		if merged.ID[:idPrefixLetters] != id[:idPrefixLetters] || merged.Port != row.Port {
 			continue
 		}
 		for _, member := range all.findingIndexes[i][:min(len(all.findingIndexes[i]), 20)] {
 			f := all.findings[member]
 			f.Evidence = svc.cfg.Mask(f.Evidence)
+			// Only a scanner's evidence is withheld. Findings that were inferred from a software version (catalog.Tool)
+			// or observed in traffic (traffic.Source) keep theirs.
 			if !withEvidence && f.Tool != catalog.Tool && f.Tool != traffic.Source {
 				f.Evidence = ""
 			}
@@ -103,6 +107,7 @@ var (
 func (svc *Service) Table(f Filter) (spreadsheet.Table, error) {
 	f.Offset = 0
 	f.Limit = exportMax
+	// The export needs no counts by asset, zone or system.
 	f.By = ""
 	list, err := svc.List(f)
 	t := spreadsheet.Table{

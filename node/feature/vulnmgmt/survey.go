@@ -17,7 +17,8 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// sourceReport holds one source's findings for one host. Its key is the host, source and scope, separated by newlines.
+// sourceReport holds the findings of one source, such as a scanner, for one host. Its key is the host, the source and a
+// hash of the scan's scope, separated by newlines.
 type sourceReport struct {
 	Source       string         `json:"source"`
 	Name         string         `json:"name,omitempty"` // the host's name
@@ -88,6 +89,7 @@ func (svc *Service) splitSurvey(
 ) map[string]map[string]*sourceReport {
 	reports := map[string]map[string]*sourceReport{}
 	at := clampTime(s.At, time.Now())
+	// resolve maps a host name to the key of its host record, which may be the host's address.
 	resolve := svc.index.resolver()
 	// reportFor returns the report for a host, and creates it if necessary. For an invalid host it returns a report
 	// that is not stored.
@@ -98,7 +100,8 @@ func (svc *Service) splitSurvey(
 			return &sourceReport{}
 		}
 		host := resolve(name)
-		// two websites on one machine get separate reports
+		// The key ends in a 12-letter hash of the scope and the host name, so that two websites on one machine get
+		// separate reports.
 		key := host + "\n" + s.Source + "\n" + hashLetters(12, s.Scope, name)
 		if reports[host] == nil {
 			reports[host] = map[string]*sourceReport{}
@@ -213,7 +216,7 @@ func (svc *Service) storeReports(hosts []string, reports map[string]map[string]*
 // merge merges a new report from the same source. Reports may arrive in any order, and an older one neither fixes nor
 // reopens a vulnerability.
 func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
-	if time.Until(st.At) > 0 { // written with a clock that was ahead, which must not block all later reports
+	if time.Until(st.At) > 0 { // the stored time came from a clock that was ahead; reset it, or all updates would look stale
 		st.At = update.At
 		st.LastFullScan = time.Time{}
 		for i := range st.Findings {
@@ -230,8 +233,8 @@ func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 	for i := range update.Findings {
 		inUpdate[findingKey(&update.Findings[i])] = true
 	}
-	// Keep the stored findings that are newer than the update. Of the others, a full scan replaces all, and a partial
-	// scan only those that it repeats.
+	// Keep the stored findings that are newer than the update. A full scan replaces all the other findings. A partial
+	// scan replaces only the findings that it reports again.
 	st.Findings = slices.DeleteFunc(st.Findings, func(f vuln.Finding) bool {
 		if f.Seen.After(update.At) {
 			storedIsNewer[findingKey(&f)] = true
@@ -245,8 +248,8 @@ func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 			st.Findings = append(st.Findings, f)
 		}
 	}
-	// Only an update that is not older replaces products: all of them in a full scan, and otherwise those that it
-	// repeats.
+	// An update that is older than the stored report leaves the products unchanged. Otherwise a full scan replaces all
+	// products, and a partial scan replaces only the products that it reports again.
 	if !update.At.Before(st.At) {
 		for _, p := range update.Products {
 			inUpdate[productKey(p)] = true
@@ -324,8 +327,8 @@ func (svc *Service) Forget(host string) error {
 	if !isValidName(host) {
 		return fmt.Errorf("%w: %.80q is not a host", docstore.ErrUnknown, host)
 	}
-	// The name is mistyped, or the host's reports were lost in a restore. Delete its record anyway, so that the sites
-	// above drop it.
+	// No source has reported the host. Either the name is mistyped, or the reports were lost when this site was
+	// restored from a backup. Delete the host record anyway, so that the sites above drop their copies.
 	if len(reports) == 0 {
 		if err := svc.hostRecords.ForceDelete(host); err != nil {
 			return err

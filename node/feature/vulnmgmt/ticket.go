@@ -17,13 +17,15 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// TicketRequest is a request to create a ticket.
+// TicketRequest is a request to create a ticket. A ticket asks a unit (the organization that owns a host) to fix
+// vulnerabilities.
 type TicketRequest struct {
 	IDs  []string `json:"ids" minItems:"1" maxItems:"20" doc:"weaknesses of one host"`
 	Unit string   `json:"unit,omitempty" maxLength:"100" doc:"default: the owner of the address"`
 }
 
-// These terms must match those of the emergency plan, which defines the forms and steps of tickets.
+// These names must match those in the site's emergency plan, which defines the forms and steps of tickets. ticketClass
+// means "network vulnerability incident", and impactField means "degree of impact".
 const (
 	ticketSource         = "weakness"
 	ticketClass          = "网络漏洞事件"
@@ -32,8 +34,9 @@ const (
 	retestedEvent        = "retested"
 )
 
-// A ticket names each of its vulnerabilities at the end of a task. The link is thus stored in the ledger with the
-// ticket, and reaches a county when a city creates the ticket.
+// taskVulnIDPattern matches the vulnerability ID in brackets at the end of a task's text. A ticket has one task for
+// each vulnerability. Because the IDs are part of the ticket's text, they are replicated with it, and reach a
+// subordinate site when its parent creates the ticket.
 var taskVulnIDPattern = regexp.MustCompile(`\[([a-z]{16})\]$`)
 
 // systemCaller is the caller for actions that the program takes on its own.
@@ -67,13 +70,16 @@ func (svc *Service) CreateTicket(ctx context.Context, caller cases.Caller, reque
 		return cases.Row{}, docstore.Invalidf("no unit owns %s: enter it in the directory, or name a unit", draft.Address)
 	}
 	v, err := svc.cfg.Cases.Open(ctx, caller, draft)
+	// Here means that the vulnerabilities belong to this site. Any other site links them to the ticket itself, in
+	// updateTicket.
 	if err == nil && list[0].Here {
 		err = svc.linkTicket(v.Number, draft.Address, request.IDs)
 	}
 	return v.Row, err
 }
 
-// draftTicket composes a ticket's text. Official documents are in Chinese.
+// draftTicket composes the request that opens a ticket. Its text is in Chinese, like all official documents. It takes
+// the severity of the most severe vulnerability, which is the lowest level number.
 func (svc *Service) draftTicket(list []Detail) cases.Opening {
 	slices.SortStableFunc(list, func(a, b Detail) int { return b.Priority - a.Priority })
 	worst := list[0]
@@ -134,6 +140,8 @@ func impact(row Row) string {
 	return text
 }
 
+// linkTicket records the ticket number in those of a host's vulnerabilities that ids lists, unless they already have a
+// ticket.
 func (svc *Service) linkTicket(number, host string, ids []string) error {
 	return svc.rebuild(func(t *tracking) {
 		if slices.Contains(ids, t.ID) {
@@ -165,11 +173,13 @@ func (svc *Service) Retest(ctx context.Context, id string) (Row, error) {
 	return svc.find(id)
 }
 
+// canRescan reports whether this node can retest a vulnerability. It must be on a TCP port, and must have been found
+// only by matching the service's banner against the catalog.
 func (svc *Service) canRescan(h *Host, def Definition) bool {
 	return svc.cfg.Rescan != nil && h != nil && h.Addr.IsValid() && def.Tools == catalog.Tool && def.Protocol == "tcp"
 }
 
-// ticketState is the leader's cached view of an open ticket.
+// ticketState is a cached view of an open ticket. It is kept on the site's leader node.
 type ticketState struct {
 	row             cases.Row
 	vulnIDs         []string
@@ -181,7 +191,7 @@ type ticketState struct {
 func newTicketState(v cases.View) *ticketState {
 	t := &ticketState{row: v.Row}
 	for _, task := range v.Tasks {
-		if n, err := strconv.Atoi(task.ID); err == nil && n <= len(v.Tasks) { // skip tasks that a user added later
+		if n, err := strconv.Atoi(task.ID); err == nil && n <= len(v.Tasks) { // only the ticket's original tasks have the IDs 1, 2, 3 …; skip tasks that a user added later
 			if m := taskVulnIDPattern.FindStringSubmatch(task.Description.ZH); m != nil {
 				t.vulnIDs = append(t.vulnIDs, m[1])
 			}
@@ -206,6 +216,7 @@ func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketS
 	if err := svc.cfg.Cases.Each(ctx, systemCaller, cases.Filter{
 		Kind:  cases.KindTicket,
 		State: "open",
+		// The suffix "!" excludes the sites below this one.
 		Scope: svc.cfg.Site.String() + "!",
 	}, func(row *cases.Row) bool {
 		if row.Source == ticketSource {
@@ -249,9 +260,9 @@ func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketS
 	return errors.Join(errs...)
 }
 
-// updateTicket records a passed retest and closes the ticket once all its vulnerabilities are fixed. It records a
-// failed retest if one of them was seen again after the unit requested the retest. Otherwise it rescans their ports
-// once, where that is possible.
+// updateTicket advances a ticket according to the state of its vulnerabilities. Once all are fixed, it records a passed
+// retest, and on the next call it closes the ticket. If one was seen again after the unit requested a retest, it
+// records a failed retest. Otherwise, while a retest is pending, it rescans their ports once where that is possible.
 func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 	h := svc.index.get(svc.cfg.Site, t.row.Address)
 	if h == nil || len(t.vulnIDs) == 0 {
@@ -305,7 +316,7 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 func (svc *Service) addEntry(ctx context.Context, t *ticketState, e cases.Entry) error {
 	v, err := svc.cfg.Cases.Enter(ctx, systemCaller, t.row.Number, e)
 	if _, refused := errors.AsType[*cases.Refusal](err); refused {
-		t.vulnIDs = nil // the plan requires a user to do this; do not retry until the ticket changes
+		t.vulnIDs = nil // the emergency plan reserves this entry for a user; without IDs, updateTicket skips the ticket until it changes
 	}
 	if err != nil {
 		return fmt.Errorf("enter %q into ticket %s: %w", e.What, t.row.Number, err)
@@ -326,7 +337,8 @@ func (svc *Service) unlinkTicket(ctx context.Context, number, host string) error
 	case v.Closed.IsZero():
 		return nil
 	}
-	// The vulnerabilities count as fixed only if the ticket was closed without a special outcome and its retest passed.
+	// Outcome is set if the ticket was dismissed, for example as a false alarm. The vulnerabilities count as fixed only
+	// if the ticket was closed normally and its retest passed.
 	passed := v.Outcome == "" && newTicketState(v).retestPassed
 	return svc.rebuild(func(t *tracking) {
 		if t.Ticket == number && passed {
