@@ -46,16 +46,16 @@ type Rated struct {
 	Stale  bool        `json:"stale,omitempty" doc:"nobody has rated it anew for 7 days"`
 }
 
-func (e *Entry) rated() Rated {
+func (e *Entry) withRating() Rated {
 	return Rated{Entry: e, Rating: e.Factors.Rate(), Stale: time.Since(e.Changed) > ratingValidity}
 }
 
 // Entries lists this site's entries, highest risk first.
 func (svc *Service) Entries() ([]Rated, error) {
-	all, err := svc.entries.All()
+	all, err := svc.manualRisks.All()
 	list := []Rated{}
 	for _, e := range all {
-		list = append(list, e.rated())
+		list = append(list, e.withRating())
 	}
 	slices.SortFunc(list, func(a, b Rated) int {
 		return cmp.Or(b.Rating.Risk.Value-a.Rating.Risk.Value, cmp.Compare(a.Entry.ID, b.Entry.ID))
@@ -70,26 +70,26 @@ func (svc *Service) Save(ctx context.Context, e Entry) (Rated, error) {
 	}
 	if e.Version == 0 {
 		e.ID = docstore.NewID()
-	} else if _, err := svc.entries.Get(e.ID); err != nil {
+	} else if _, err := svc.manualRisks.Get(e.ID); err != nil {
 		return Rated{}, err
 	}
-	if err := svc.cfg.Docs.Commit(ctx, "risk "+e.ID, "rated", svc.entries.Put(&e)); err != nil {
+	if err := svc.cfg.Docs.Commit(ctx, "risk "+e.ID, "rated", svc.manualRisks.Put(&e)); err != nil {
 		return Rated{}, err
 	}
-	saved, err := svc.entries.Get(e.ID)
+	saved, err := svc.manualRisks.Get(e.ID)
 	if err != nil {
 		return Rated{}, err
 	}
-	return saved.rated(), nil
+	return saved.withRating(), nil
 }
 
 // Remove deletes an entry.
 func (svc *Service) Remove(ctx context.Context, id string) error {
-	e, err := svc.entries.Get(id)
+	e, err := svc.manualRisks.Get(id)
 	if err != nil {
 		return err
 	}
-	return svc.cfg.Docs.Commit(ctx, "risk "+id, "removed", svc.entries.Remove(e))
+	return svc.cfg.Docs.Commit(ctx, "risk "+id, "removed", svc.manualRisks.Remove(e))
 }
 
 var (
@@ -139,7 +139,7 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 	}
 	for _, a := range assets.Rows {
 		if a.Rating.Risk.Grade > 0 {
-			description, treatment, measure := a.treatment()
+			description, treatment, measure := a.riskTreatment()
 			add(strings.TrimSpace(a.Name+" "+a.Host), "技术："+description, a.Rating, treatment, measure, a.Unit)
 		}
 	}
@@ -181,10 +181,10 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 	}, nil
 }
 
-// treatment returns, for the report, an asset's main risk and the measure to take, both in Chinese, and the kind of
+// riskTreatment returns, for the report, an asset's main risk and the measure to take, both in Chinese, and the kind of
 // treatment. The mark "fallen" means compromised. An asset without a vulnerability is listed because it lies on an
 // attack path.
-func (a *Asset) treatment() (description, treatment, measure string) {
+func (a *Asset) riskTreatment() (description, treatment, measure string) {
 	worst := a.Worst
 	switch {
 	case slices.Contains(a.Marks, "fallen"):

@@ -175,7 +175,7 @@ func (svc *Service) Paths(ctx context.Context, scope string) (Graph, error) {
 				// Opening is the ID of the vulnerability through which the attacker enters this machine.
 				if vulnerability.ID() == h.Opening {
 					steps[i].Vulnerability = new(snap.ranking.Row(vulnerability))
-					steps[i].OtherVulnerabilities = len(h.openings) - 1
+					steps[i].OtherVulnerabilities = len(h.remoteAccessVulns) - 1
 				}
 			}
 		}

@@ -67,16 +67,16 @@ const exposedMax = 500
 var publicNumber = regexp.MustCompile(`(CVE|CNVD|CNNVD)-\d{4,6}-\d{3,8}`)
 
 // exposureTarget holds vulnerability numbers, and the rules and indicators that detect attacks on them.
-type exposureTarget struct{ numbers, signatures []string }
+type exposureTarget struct{ numbers, detectors []string }
 
 // targetOf collects the vulnerability numbers and signatures that q refers to, each sorted.
-func (svc *Service) targetOf(ctx context.Context, q Query) (s exposureTarget, err error) {
+func (svc *Service) targetOf(ctx context.Context, q Query) (target exposureTarget, err error) {
 	texts := []string{q.Text}
-	found := q.Package == ""
+	packageFound := q.Package == ""
 	if q.Warning != "" {
 		v, err := svc.cfg.Cases.View(ctx, staffCaller, q.Warning)
 		if err != nil {
-			return s, err
+			return target, err
 		}
 		texts = append(texts, v.Title, v.Text)
 		for _, report := range v.Reports {
@@ -85,25 +85,25 @@ func (svc *Service) targetOf(ctx context.Context, q Query) (s exposureTarget, er
 			}
 		}
 	}
-	s.numbers = append([]string{}, publicNumber.FindAllString(strings.ToUpper(strings.Join(texts, " ")), 1000)...)
+	target.numbers = append([]string{}, publicNumber.FindAllString(strings.ToUpper(strings.Join(texts, " ")), 1000)...)
 	for _, p := range svc.cfg.Vulnerabilities.Packages() {
 		belongsToWarning := q.Warning != "" && p.Warning == q.Warning
 		if p.Name == q.Package || belongsToWarning {
-			found = true
-			s.signatures = slices.Concat(s.signatures, p.Rules, p.Indicators)
+			packageFound = true
+			target.detectors = slices.Concat(target.detectors, p.Rules, p.Indicators)
 			// Flaws lists the package's vulnerabilities.
 			for _, f := range p.Flaws {
-				s.numbers = append(s.numbers, f.ID)
+				target.numbers = append(target.numbers, f.ID)
 			}
 		}
 	}
-	if !found {
-		return s, fmt.Errorf("%w: no package %q is in force here", docstore.ErrUnknown, q.Package)
+	if !packageFound {
+		return target, fmt.Errorf("%w: no package %q is in force here", docstore.ErrUnknown, q.Package)
 	}
-	slices.Sort(s.numbers)
-	slices.Sort(s.signatures)
-	s.numbers = slices.Compact(s.numbers)
-	return s, nil
+	slices.Sort(target.numbers)
+	slices.Sort(target.detectors)
+	target.numbers = slices.Compact(target.numbers)
+	return target, nil
 }
 
 func containsAny(sorted []string, texts ...string) bool {
@@ -114,7 +114,7 @@ func containsAny(sorted []string, texts ...string) bool {
 }
 
 func (t exposureTarget) matchesAlert(g *triage.Group) bool {
-	return containsAny(t.signatures, g.Rule, g.Indicator, g.Source, g.Target) ||
+	return containsAny(t.detectors, g.Rule, g.Indicator, g.Source, g.Target) ||
 		containsAny(t.numbers, publicNumber.FindAllString(g.Msg, 8)...)
 }
 

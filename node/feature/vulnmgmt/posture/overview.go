@@ -74,14 +74,14 @@ func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error
 	}
 	slices.SortFunc(o.Sites, func(a, b Site) int { return cmp.Or(*a.Score-*b.Score, cmp.Compare(a.Site, b.Site)) })
 
-	before, known, err := svc.days.Get(svc.cfg.Site, dayOf(snap.at.Add(-day)))
+	before, known, err := svc.dailyCensuses.Get(svc.cfg.Site, dayOf(snap.at.Add(-day)))
 	if known {
 		o.Yesterday = new(sum(before).Posture())
 	}
-	history := svc.days
+	history := svc.dailyCensuses
 	// A key period is in force.
 	if cycle.Period != "" {
-		history = svc.hours
+		history = svc.hourlyCensuses
 	}
 	err = errors.Join(err, history.Each(svc.cfg.Site, "", func(it lwwstore.Item[censuses]) bool {
 		// Skip today's stored census, because the current one is added below.

@@ -35,12 +35,12 @@ type Config struct {
 
 // Service answers queries about risk.
 type Service struct {
-	cfg         Config
-	days, hours *lwwstore.Collection[censuses]
-	entries     *docstore.Collection[*Entry]
+	cfg                           Config
+	dailyCensuses, hourlyCensuses *lwwstore.Collection[censuses]
+	manualRisks                   *docstore.Collection[*Entry]
 
-	mu   sync.Mutex
-	last *snapshot
+	mu             sync.Mutex
+	cachedSnapshot *snapshot
 }
 
 // censuses holds, for each site, the number of assets with each combination of risk marks.
@@ -49,10 +49,10 @@ type censuses map[identity.Site]risk.Census
 // New returns a Service. It loads no data until the first query.
 func New(cfg Config) *Service {
 	return &Service{
-		cfg: cfg, entries: docstore.Open[*Entry](cfg.Docs, "risks", entriesMax),
-		days: lwwstore.NewCollection[censuses](cfg.Observations,
+		cfg: cfg, manualRisks: docstore.Open[*Entry](cfg.Docs, "risks", entriesMax),
+		dailyCensuses: lwwstore.NewCollection[censuses](cfg.Observations,
 			lwwstore.Options{Name: "posture-days", TTL: 30 * day}),
-		hours: lwwstore.NewCollection[censuses](cfg.Observations,
+		hourlyCensuses: lwwstore.NewCollection[censuses](cfg.Observations,
 			lwwstore.Options{Name: "posture-hours", TTL: 2 * day}),
 	}
 }
@@ -70,19 +70,19 @@ func (svc *Service) Run(ctx context.Context) error {
 		if !svc.cfg.IsLeader() {
 			continue
 		}
-		if err := svc.record(ctx); err != nil && ctx.Err() == nil {
+		if err := svc.recordCensus(ctx); err != nil && ctx.Err() == nil {
 			svc.cfg.Logger.Warn("the posture was not saved; will retry in an hour", "error", err)
 		}
 	}
 }
 
-func (svc *Service) record(ctx context.Context) error {
+func (svc *Service) recordCensus(ctx context.Context) error {
 	cycle, err := svc.cfg.Vulnerabilities.Cycle(ctx)
 	if err != nil {
 		return err
 	}
 	now := time.Now()
-	_, recordedToday, err := svc.days.Get(svc.cfg.Site, dayOf(now))
+	_, recordedToday, err := svc.dailyCensuses.Get(svc.cfg.Site, dayOf(now))
 	inKeyPeriod := cycle.Period != ""
 	if err != nil || (recordedToday && !inKeyPeriod) {
 		return err
@@ -92,11 +92,11 @@ func (svc *Service) record(ctx context.Context) error {
 		return err
 	}
 	if inKeyPeriod {
-		if err := svc.hours.Put(now.UTC().Format(time.RFC3339), snap.censuses); err != nil {
+		if err := svc.hourlyCensuses.Put(now.UTC().Format(time.RFC3339), snap.censuses); err != nil {
 			return err
 		}
 	}
-	return svc.days.Put(dayOf(now), snap.censuses)
+	return svc.dailyCensuses.Put(dayOf(now), snap.censuses)
 }
 
 func dayOf(t time.Time) string { return beijing.Format(t, time.DateOnly) }

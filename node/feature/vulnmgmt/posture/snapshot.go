@@ -23,11 +23,11 @@ import (
 // change in a key period (a time of heightened protection), so that scores stay comparable.
 const (
 	alertWindow     = 7 * day
-	surveyValidity  = 30 * day
+	scanValidity    = 30 * day
 	unticketedAfter = 7 * day
 )
 
-const groupsMax = 50_000
+const maxAlertGroups = 50_000
 
 // staffCaller reads cases on behalf of any user who may read vulnerabilities.
 var staffCaller = cases.Caller{Staff: true}
@@ -39,11 +39,11 @@ type assetState struct {
 	marks  risk.Marks
 	levels [4]int // vulnerability counts by level, critical first
 	worst  vulnmgmt.Ranked
-	// openings lists the vulnerabilities that give remote access.
-	openings []risk.Opening
-	hosts    []*vulnmgmt.Host
-	alerts   []*triage.Group
-	rating   risk.Rating // zero if no risk is known
+	// remoteAccessVulns lists the vulnerabilities that give remote access.
+	remoteAccessVulns []risk.Opening
+	hosts             []*vulnmgmt.Host
+	alerts            []*triage.Group
+	rating            risk.Rating // zero if no risk is known
 }
 
 // assetKey identifies an asset by its address, or by its name if it has no address.
@@ -85,13 +85,13 @@ const (
 func (svc *Service) getSnapshot(ctx context.Context, scope string) (*snapshot, error) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	if snap := svc.last; snap != nil && snap.scope == scope && time.Now().Before(snap.cachedUntil) {
+	if snap := svc.cachedSnapshot; snap != nil && snap.scope == scope && time.Now().Before(snap.cachedUntil) {
 		return snap, nil
 	}
 	built, err := svc.buildSnapshot(ctx, scope)
 	if err == nil && len(built.assets) >= cacheMinAssets {
 		built.cachedUntil = time.Now().Add(cacheTTL)
-		svc.last = built
+		svc.cachedSnapshot = built
 	}
 	return built, err
 }
@@ -183,7 +183,7 @@ func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 	}
 	s := sn.addAsset(key, a)
 	s.hosts = append(s.hosts, h)
-	s.marks.Set(risk.Scanned, sn.at.Sub(h.LastScanned) < surveyValidity)
+	s.marks.Set(risk.Scanned, sn.at.Sub(h.LastScanned) < scanValidity)
 	for vulnerability := range sn.ranking.VulnerabilitiesOf(h, &s.Asset) {
 		if !vulnerability.State.Exists() {
 			continue
@@ -196,13 +196,13 @@ func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 		s.marks.Set(risk.VulnUnticketed,
 			vulnerability.IsSevere() && vulnerability.State == vulnmgmt.Open && sn.at.Sub(first) > unticketedAfter)
 		// If this is the most urgent vulnerability so far, its opening goes to the front.
-		insertAt := len(s.openings)
+		insertAt := len(s.remoteAccessVulns)
 		if s.worst.EnrichedDefinition == nil || vulnerability.Priority > s.worst.Priority {
 			s.worst = vulnerability
 			insertAt = 0
 		}
 		if vulnerability.GivesRemoteAccess() {
-			s.openings = slices.Insert(s.openings, insertAt, risk.Opening{
+			s.remoteAccessVulns = slices.Insert(s.remoteAccessVulns, insertAt, risk.Opening{
 				ID:      vulnerability.ID(),
 				Port:    vulnerability.Port,
 				Exposed: vulnerability.Exposed,
@@ -219,31 +219,31 @@ func (svc *Service) addAlerts(ctx context.Context, snap *snapshot) error {
 		// The levels above are critical to medium. These states select the groups that are open, being handled or
 		// resolved.
 		States: []string{"open", "taken", "handed", "done"},
-		Limit:  groupsMax,
+		Limit:  maxAlertGroups,
 	})
 	snap.partial = list.Next != "" || !list.Partial.IsZero()
 	for i := range list.Groups {
 		g := &list.Groups[i]
 		attackerHost, victimHost := g.Parties()
-		s := snap.find(g.Origin, victimHost)
+		affected := snap.find(g.Origin, victimHost)
 		source := snap.find(g.Origin, g.Source)
 		// The alert belongs to its victim. It belongs to the attacker if the victim is not a known asset, or if the
 		// alert shows that the attacking asset is itself compromised.
 		attacker := snap.find(g.Origin, attackerHost)
 		attackerIsCompromised := attacker != nil && attacker == source && sourceIsCompromised(g)
-		if s == nil || attackerIsCompromised {
-			s = attacker
+		if affected == nil || attackerIsCompromised {
+			affected = attacker
 		}
 		// Skip alerts about no known asset, and those that do not describe an attack.
 		isAttack := g.Stage != "" || slices.Contains(attackDetectors, g.Detector)
-		if s == nil || !isAttack {
+		if affected == nil || !isAttack {
 			continue
 		}
-		s.alerts = append(s.alerts, g)
-		s.marks |= risk.Attacked
+		affected.alerts = append(affected.alerts, g)
+		affected.marks |= risk.Attacked
 		// Levels 1 and 2 are critical and high.
-		s.marks.Set(risk.AlertUnclaimed, g.State == triage.StateOpen && g.Level <= 2)
-		s.marks.Set(risk.Compromised, indicatesBreach(g, s == source) && g.State != triage.StateDone)
+		affected.marks.Set(risk.AlertUnclaimed, g.State == triage.StateOpen && g.Level <= 2)
+		affected.marks.Set(risk.Compromised, indicatesBreach(g, affected == source) && g.State != triage.StateDone)
 	}
 	return err
 }
@@ -259,14 +259,14 @@ func sourceIsCompromised(g *triage.Group) bool {
 
 // indicatesBreach reports whether an alert shows that one of its endpoints is compromised. source is true if that
 // endpoint is the alert's source. A resolver that is asked for a malicious name is not compromised.
-func indicatesBreach(g *triage.Group, source bool) bool {
+func indicatesBreach(g *triage.Group, isSource bool) bool {
 	if g.Level > int(alert.High) {
 		return false // larger levels are less severe
 	}
 	if g.Stage == correlate.Execution || g.Stage == correlate.Foothold {
 		return true
 	}
-	return source && sourceIsCompromised(g)
+	return isSource && sourceIsCompromised(g)
 }
 
 func (svc *Service) addTickets(ctx context.Context, snap *snapshot) error {
@@ -284,7 +284,7 @@ func (svc *Service) addTickets(ctx context.Context, snap *snapshot) error {
 func (sn *snapshot) evaluateSite(assets []*assetState) {
 	machines := make([]risk.Machine, len(assets))
 	for i, s := range assets {
-		machines[i] = risk.Machine{Address: s.addr, Marks: s.marks, Openings: s.openings}
+		machines[i] = risk.Machine{Address: s.addr, Marks: s.marks, Openings: s.remoteAccessVulns}
 		if s.Machine == nil {
 			continue
 		}

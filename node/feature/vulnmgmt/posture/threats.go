@@ -85,9 +85,9 @@ func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) 
 		if !s.marks.Has(risk.Exploitable) {
 			continue
 		}
-		for w := range snap.vulnerabilities(s) {
-			if isPotentialThreat(w, s, signatures[w.Number]) {
-				potential.add(s, Threat{Kind: "flaw", Value: w.Number, Title: w.Title, TitleZH: w.TitleZH})
+		for vulnerability := range snap.vulnerabilities(s) {
+			if isPotentialThreat(vulnerability, s, signatures[vulnerability.Number]) {
+				potential.add(s, Threat{Kind: "flaw", Value: vulnerability.Number, Title: vulnerability.Title, TitleZH: vulnerability.TitleZH})
 			}
 		}
 	}
@@ -95,10 +95,10 @@ func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) 
 }
 
 // isPotentialThreat reports whether an asset has a vulnerability that is known to be exploited, and no alert for it.
-func isPotentialThreat(w vulnmgmt.Ranked, s *assetState, signatures []string) bool {
-	if !w.Exploited || !w.State.Exists() {
+func isPotentialThreat(vulnerability vulnmgmt.Ranked, s *assetState, signatures []string) bool {
+	if !vulnerability.Exploited || !vulnerability.State.Exists() {
 		return false
 	}
-	target := exposureTarget{numbers: []string{w.Number}, signatures: signatures}
+	target := exposureTarget{numbers: []string{vulnerability.Number}, detectors: signatures}
 	return !slices.ContainsFunc(s.alerts, target.matchesAlert)
 }
