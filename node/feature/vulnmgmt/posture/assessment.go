@@ -65,6 +65,8 @@ func (svc *Service) Entries() ([]Rated, error) {
 
 // Save adds a risk, or re-rates an existing one if e has its ID and version.
 func (svc *Service) Save(ctx context.Context, e Entry) (Rated, error) {
+	// Factors.Controls is the number of grades by which the safeguards lower the vulnerability's severity. Such a
+	// reduction must be justified.
 	if e.Factors.Controls > 0 && strings.TrimSpace(e.Controls) == "" {
 		return Rated{}, docstore.Invalidf("name the controls that mitigate the vulnerability")
 	}
@@ -109,8 +111,8 @@ var (
 	}
 )
 
-// Report builds the risk assessment report (信息安全风险评估报告) for the assets that match f. It includes the entries whose
-// asset contains f.Text, if the scope covers this site.
+// Report builds the risk assessment report (信息安全风险评估报告) for the assets that match f. If f.Scope covers this site, the
+// report also includes the assessors' entries whose asset contains f.Text.
 func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, error) {
 	f.Offset = 0
 	f.Limit = reportAssetsMax
@@ -119,8 +121,8 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 	if err := errors.Join(errEntries, err); err != nil {
 		return nil, err
 	}
-	// The columns of risks are number, asset, vulnerability, value, threat, severity and risk. Those of plan are
-	// number, treatment, measure and owner.
+	// The columns of the table risks are number, asset, vulnerability, value, threat, severity and risk. The columns of
+	// the table plan are number, treatment, measure and owner.
 	risks := &printdoc.Table{Columns: []string{"序号", "资产", "脆弱性", "价值", "威胁", "严重", "风险"}}
 	plan := &printdoc.Table{Columns: []string{"序号", "方式", "措施", "责任"}}
 	add := func(asset, description string, r risk.Rating, treatment, measure, owner string) {
@@ -181,9 +183,11 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 	}, nil
 }
 
-// riskTreatment returns, for the report, an asset's main risk and the measure to take, both in Chinese, and the kind of
-// treatment. The mark "fallen" means compromised. An asset without a vulnerability is listed because it lies on an
-// attack path.
+// riskTreatment returns an asset's main risk, the kind of treatment, and the measure to take. The risk and the measure
+// are in Chinese, for the report.
+//
+// An asset's Marks are its risk flags, and "fallen" means that it is compromised. An asset that is neither compromised
+// nor vulnerable is in the report because it lies on an attack path.
 func (a *Asset) riskTreatment() (description, treatment, measure string) {
 	worst := a.Worst
 	switch {

@@ -19,7 +19,8 @@ import (
 type Filter struct {
 	Scope string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	Text  string `query:"q" maxLength:"256" doc:"in address, name, system or unit"`
-	// Only selects the assets with one risk mark, or those counted by one input of the posture score.
+	// Only selects the assets that have the named risk mark, or that the named input of the security posture score
+	// counts. A risk mark is a flag of an asset, such as "exposed" or "attacked".
 	Only   string `query:"only" maxLength:"32" doc:"a mark, or the name of an input of the posture"`
 	Offset int    `query:"offset" minimum:"0"`
 	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
@@ -122,6 +123,9 @@ func (sn *snapshot) asset(s *assetState) Asset {
 // Step is a machine on an attack path, and how the attacker gets there.
 type Step struct {
 	AssetRef
+	// How is the way in which the attacker reaches the machine: from "outside", as a "client" of a vulnerable service,
+	// as a "neighbour" in the same subnet, or with the "access" credentials of the previous machine. "fallen" means
+	// that the machine is already compromised.
 	How                  string        `json:"how" enum:"outside,fallen,client,neighbour,access"`
 	Port                 uint16        `json:"port,omitempty"`
 	Vulnerability        *vulnmgmt.Row `json:"weakness,omitempty"`
@@ -162,6 +166,7 @@ func (svc *Service) Paths(ctx context.Context, scope string) (Graph, error) {
 			pathsThrough[h.assetState]++
 		}
 	}
+	// Compare paths hop by hop. The machine that lies on more paths comes first.
 	paths := slices.SortedFunc(slices.Values(snap.paths), func(a, b []hop) int {
 		return slices.CompareFunc(a, b, func(x, y hop) int {
 			return cmp.Or(pathsThrough[y.assetState]-pathsThrough[x.assetState], x.compare(y.assetKey))
@@ -172,7 +177,8 @@ func (svc *Service) Paths(ctx context.Context, scope string) (Graph, error) {
 		for i, h := range path {
 			steps[i] = Step{AssetRef: h.ref(), How: h.How, Port: h.Port, Paths: pathsThrough[h.assetState]}
 			for vulnerability := range snap.vulnerabilities(h.assetState) {
-				// Opening is the ID of the vulnerability through which the attacker enters this machine.
+				// h.Opening is the ID of the vulnerability through which the attacker enters this machine. h.openings
+				// lists all of the machine's vulnerabilities that give remote access.
 				if vulnerability.ID() == h.Opening {
 					steps[i].Vulnerability = new(snap.ranking.Row(vulnerability))
 					steps[i].OtherVulnerabilities = len(h.remoteAccessVulns) - 1
@@ -184,6 +190,7 @@ func (svc *Service) Paths(ctx context.Context, scope string) (Graph, error) {
 	return g, nil
 }
 
+// count returns the number of assets that have the given risk marks. A census holds counts of assets by their marks.
 func (sn *snapshot) count(marks risk.Marks) (n int) {
 	for _, c := range sn.censuses {
 		n += c.Count(marks)

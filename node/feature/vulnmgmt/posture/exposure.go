@@ -14,7 +14,9 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Query selects the vulnerabilities for an exposure report. Those named by its fields are combined.
+// Query selects the vulnerabilities for an exposure report. The report covers every vulnerability that Package, Warning
+// or Text names. Scope is a site code, and selects the assets of that site and all sites below it. With a trailing "!",
+// it selects that site alone.
 type Query struct {
 	Scope string `query:"scope" pattern:"^[0-9]{6,12}!?$"`
 	// Package names a warning package that is in force: a policy that lists vulnerabilities, and the rules and
@@ -24,7 +26,9 @@ type Query struct {
 	Text    string `query:"q" maxLength:"2000" doc:"any text with numbers of CVE, CNVD or CNNVD"`
 }
 
-// Exposure lists the assets affected by some vulnerabilities, and the history of their states.
+// Exposure lists the assets affected by some vulnerabilities, and the history of their states. Numbers holds the
+// vulnerabilities' public IDs, such as CVE numbers. Total counts all affected assets, and Now counts them by their
+// current state.
 type Exposure struct {
 	Numbers []string  `json:"numbers"`
 	Assets  []Exposed `json:"assets" doc:"the first 500, the greatest risk first"`
@@ -66,10 +70,11 @@ const exposedMax = 500
 
 var publicNumber = regexp.MustCompile(`(CVE|CNVD|CNNVD)-\d{4,6}-\d{3,8}`)
 
-// exposureTarget holds vulnerability numbers, and the rules and indicators that detect attacks on them.
+// exposureTarget holds the public IDs of vulnerabilities (numbers), and the rule IDs and indicators that detect attacks
+// on them (detectors).
 type exposureTarget struct{ numbers, detectors []string }
 
-// targetOf collects the vulnerability numbers and signatures that q refers to, each sorted.
+// targetOf collects the vulnerability numbers, rules and indicators that q refers to. Both lists are sorted.
 func (svc *Service) targetOf(ctx context.Context, q Query) (target exposureTarget, err error) {
 	texts := []string{q.Text}
 	packageFound := q.Package == ""
@@ -113,6 +118,8 @@ func containsAny(sorted []string, texts ...string) bool {
 	})
 }
 
+// matchesAlert reports whether an alert group shows an attack on the vulnerabilities. Its rule, indicator or one of its
+// addresses must be among the detectors, or its message must name one of the numbers.
 func (t exposureTarget) matchesAlert(g *triage.Group) bool {
 	return containsAny(t.detectors, g.Rule, g.Indicator, g.Source, g.Target) ||
 		containsAny(t.numbers, publicNumber.FindAllString(g.Msg, 8)...)
@@ -171,8 +178,8 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 	return out, nil
 }
 
-// timeline returns an asset's Timeline and its most urgent matching vulnerability. Times are capped at the snapshot's
-// time, in case the clock of a site below is ahead.
+// timeline returns an asset's Timeline, and worst, its most urgent matching vulnerability. Times are capped at the
+// snapshot's time, in case the clock of a site below is ahead.
 func (sn *snapshot) timeline(s *assetState, target exposureTarget) (times Timeline, worst vulnmgmt.Ranked) {
 	for w := range sn.vulnerabilities(s) {
 		if w.State == vulnmgmt.FalsePositive || !containsAny(target.numbers, w.Number, w.Alias) {
@@ -189,7 +196,8 @@ func (sn *snapshot) timeline(s *assetState, target exposureTarget) (times Timeli
 			worst = w
 		}
 	}
-	// An unfixed vulnerability takes precedence as worst, so the asset is fixed only if worst is.
+	// If any vulnerability still exists, worst is such a one. The asset therefore counts as fixed only if worst is
+	// fixed.
 	if worst.State != vulnmgmt.Fixed {
 		times.Fixed = time.Time{}
 	}

@@ -13,7 +13,8 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Overview is the posture of a scope.
+// Overview is the security posture of a scope (a site and its subtree): its score, and how the score has developed.
+// Paths counts the attack paths. Cycle is the interval at which the posture is recorded.
 type Overview struct {
 	risk.Posture
 	At        time.Time     `json:"at"`
@@ -21,7 +22,8 @@ type Overview struct {
 	Yesterday *risk.Posture `json:"yesterday,omitempty"`
 	// Trend has one point a day, or one an hour during a key period (a time of heightened protection), and one for now.
 	Trend []Point `json:"trend" doc:"a point a cycle, and now"`
-	// Sites scores each site that has assets, without the sites below it, worst first.
+	// Sites lists the score of each site that has assets, worst first. A site's score does not include the sites below
+	// it.
 	Sites []Site         `json:"sites" doc:"each that has assets, by itself; the worst first"`
 	Paths int            `json:"paths"`
 	Cycle vulnmgmt.Cycle `json:"cycle"`
@@ -50,7 +52,8 @@ func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error
 	if err := errors.Join(errCycle, err); err != nil {
 		return Overview{}, err
 	}
-	// A census counts a site's assets by their risk marks. sum adds up the censuses of the sites in scope.
+	// A census counts a site's assets by their states, such as vulnerable or attacked. sum adds up the censuses of the
+	// sites in scope.
 	sum := func(all censuses) risk.Census {
 		total := risk.Census{}
 		for site, c := range all {
@@ -79,7 +82,7 @@ func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error
 		o.Yesterday = new(sum(before).Posture())
 	}
 	history := svc.dailyCensuses
-	// A key period is in force.
+	// Period names the key period that is in force, if any. The hourly history is then used instead of the daily one.
 	if cycle.Period != "" {
 		history = svc.hourlyCensuses
 	}

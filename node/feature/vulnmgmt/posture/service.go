@@ -43,7 +43,8 @@ type Service struct {
 	cachedSnapshot *snapshot
 }
 
-// censuses holds, for each site, the number of assets with each combination of risk marks.
+// censuses holds a census for each site. A census counts the site's assets by their combination of risk properties,
+// such as exposed, vulnerable or compromised.
 type censuses map[identity.Site]risk.Census
 
 // New returns a Service. It loads no data until the first query.
@@ -83,10 +84,12 @@ func (svc *Service) recordCensus(ctx context.Context) error {
 	}
 	now := time.Now()
 	_, recordedToday, err := svc.dailyCensuses.Get(svc.cfg.Site, dayOf(now))
+	// Period is the number of the key period that is in force, if any.
 	inKeyPeriod := cycle.Period != ""
 	if err != nil || (recordedToday && !inKeyPeriod) {
 		return err
 	}
+	// The empty scope selects this site and all sites below it.
 	snap, err := svc.getSnapshot(ctx, "")
 	if err != nil || len(snap.assets) == 0 {
 		return err

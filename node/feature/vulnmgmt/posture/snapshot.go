@@ -19,8 +19,8 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// These time windows define the risk marks, which are flags on an asset such as attacked or surveyed. They do not
-// change in a key period (a time of heightened protection), so that scores stay comparable.
+// These time windows are used to set the risk marks, which are flags on an asset such as Attacked or Scanned. The
+// windows stay the same even in times of heightened protection, so that risk scores remain comparable.
 const (
 	alertWindow     = 7 * day
 	scanValidity    = 30 * day
@@ -29,7 +29,8 @@ const (
 
 const maxAlertGroups = 50_000
 
-// staffCaller reads cases on behalf of any user who may read vulnerabilities.
+// staffCaller is the identity under which this package reads tickets. As staff of the site's centre, it sees the
+// tickets of all units. The results are for any user who may read vulnerabilities.
 var staffCaller = cases.Caller{Staff: true}
 
 // assetState is one asset with its vulnerabilities, alerts and risk.
@@ -60,16 +61,18 @@ func (k assetKey) host() string {
 	return k.name
 }
 
+// hop is one asset on an attack path, with the step by which an attacker reaches it.
 type hop struct {
 	*assetState
 	risk.Step
 }
 
+// snapshot holds the risk of all assets in a scope at one time.
 type snapshot struct {
 	scope           string
 	at, cachedUntil time.Time
-	partial         bool              // alerts are missing
-	ranking         *vulnmgmt.Ranking // its cache already holds every definition, so it is only read
+	partial         bool              // the list of alerts is incomplete
+	ranking         *vulnmgmt.Ranking // its cache already holds every vulnerability definition, so using it modifies nothing
 	assets          []*assetState     // highest risk first
 	byKey           map[assetKey]*assetState
 	paths           [][]hop
@@ -128,7 +131,7 @@ func (svc *Service) buildSnapshot(ctx context.Context, scope string) (*snapshot,
 		return nil, err
 	}
 	slices.SortFunc(snap.assets, func(a, b *assetState) int { return a.compare(b.assetKey) })
-	// The assets are sorted by site, so each site is evaluated as one run.
+	// The assets are now sorted by site. Evaluate the consecutive assets of each site together.
 	for rest := snap.assets; len(rest) > 0; {
 		n := slices.IndexFunc(rest, func(s *assetState) bool { return s.site != rest[0].site })
 		if n < 0 {
@@ -190,12 +193,13 @@ func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 		}
 		s.levels[vulnmgmt.Level(vulnerability.Severity)-1]++
 		first, _ := vulnerability.FirstSeenAndFixed()
-		// risk.Vulnerable marks a severe vulnerability. Set only adds marks, so one vulnerability is enough.
+		// risk.Vulnerable marks an asset with a severe vulnerability. Set never clears a mark, so one such
+		// vulnerability is enough.
 		s.marks.Set(risk.Vulnerable, vulnerability.IsSevere())
 		s.marks.Set(risk.Exploitable, vulnerability.Exploited)
 		s.marks.Set(risk.VulnUnticketed,
 			vulnerability.IsSevere() && vulnerability.State == vulnmgmt.Open && sn.at.Sub(first) > unticketedAfter)
-		// If this is the most urgent vulnerability so far, its opening goes to the front.
+		// If this is the most urgent vulnerability so far, it goes to the front of remoteAccessVulns.
 		insertAt := len(s.remoteAccessVulns)
 		if s.worst.EnrichedDefinition == nil || vulnerability.Priority > s.worst.Priority {
 			s.worst = vulnerability
@@ -257,8 +261,9 @@ func sourceIsCompromised(g *triage.Group) bool {
 	return g.Stage == correlate.Control || g.Stage == correlate.Movement || g.Stage == correlate.Exfiltration
 }
 
-// indicatesBreach reports whether an alert shows that one of its endpoints is compromised. source is true if that
-// endpoint is the alert's source. A resolver that is asked for a malicious name is not compromised.
+// indicatesBreach reports whether an alert shows that one of its endpoints is compromised. isSource is true if that
+// endpoint is the alert's source. The stages that sourceIsCompromised accepts count only against the source: for
+// example, a DNS resolver that is asked for a malicious name is not itself compromised.
 func indicatesBreach(g *triage.Group, isSource bool) bool {
 	if g.Level > int(alert.High) {
 		return false // larger levels are less severe

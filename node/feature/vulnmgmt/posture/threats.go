@@ -9,8 +9,8 @@ import (
 	"fengsui/node/feature/vulnmgmt"
 )
 
-// Threats lists the threats that hit a scope's assets in the last 7 days, and potential ones that have not yet (LD/T
-// 04-2022 §5.3 b).
+// Threats lists the threats to the assets of a scope (a site and its subtree), as LD/T 04-2022 §5.3 b requires.
+// Observed threats have hit an asset in the last 7 days. Potential threats have not hit it yet.
 type Threats struct {
 	Observed []Threat `json:"suffered" doc:"by the category of the alerts"`
 	// Potential lists vulnerabilities that are exploited elsewhere but have no alert on the asset, and threat
@@ -65,8 +65,9 @@ func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) 
 	if err != nil {
 		return Threats{}, err
 	}
-	// signatures maps a vulnerability's number to the sorted rules and indicators that detect attacks on it. A package
-	// lists its vulnerabilities in Flaws.
+	// signatures maps a vulnerability's public number, such as a CVE ID, to the sorted rules and indicators that detect
+	// attacks on it. Each vulnerability package names its vulnerabilities in Flaws, together with such rules and
+	// indicators.
 	signatures := map[string][]string{}
 	for _, pack := range svc.cfg.Vulnerabilities.Packages() {
 		for _, f := range pack.Flaws {
@@ -79,9 +80,11 @@ func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) 
 		for _, g := range s.alerts {
 			observed.add(s, Threat{Kind: "category", Value: g.Category})
 		}
+		// Listed looks up the asset's host in threat intelligence.
 		if name, listed := svc.cfg.Listed(s.host()); listed {
 			potential.add(s, Threat{Kind: "indicator", Value: s.host(), Title: name})
 		}
+		// Skip an asset that has no vulnerability that is known to be exploited.
 		if !s.marks.Has(risk.Exploitable) {
 			continue
 		}
