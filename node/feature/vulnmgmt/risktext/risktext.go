@@ -58,7 +58,8 @@ func (te Text) translateAll(list []string) string {
 	return joinWords(all...)
 }
 
-// Reasons lists the terms of a priority, each of the form "+15 exposed".
+// Reasons translates and joins the reasons that add up to a vulnerability's priority. Each reason consists of points
+// and a cause, such as "+15 exposed".
 func (te Text) Reasons(list []string) string {
 	var all []string
 	for _, reason := range list {
@@ -68,6 +69,8 @@ func (te Text) Reasons(list []string) string {
 	return joinWords(all...)
 }
 
+// title returns a vulnerability's public ID (its CVE, CNVD or CNNVD number) and its title. If the title only repeats
+// the ID, the Chinese title or the affected component replaces it.
 func title(row *vulnmgmt.Row) string {
 	switch {
 	case row == nil:
@@ -79,6 +82,9 @@ func title(row *vulnmgmt.Row) string {
 }
 
 // Vulnerabilities formats a listing, or its groups if it has any.
+//
+// In the table headers of this file, a trailing ">" aligns the column to the right, and a trailing "…" lets the column
+// be cut in a narrow terminal.
 func (te Text) Vulnerabilities(l vulnmgmt.Listing) string {
 	t := terminal.NewTable("priority>", "id", "site", "where…", "asset…", "what…", "tools", "state")
 	for _, w := range l.Rows {
@@ -149,12 +155,14 @@ func (te Text) Posture(o posture.Overview) string {
 		return te.T("No asset is known, so there is no score: fengsui directory import assets FILE\n")
 	}
 	head := te.Sprintf("posture %d of 100, assets: %d, attack paths: %d\n", *o.Score, o.Assets, o.Paths)
+	// A key period is a declared time of heightened protection.
 	if o.Cycle.Period != "" {
 		head += joinWords(te.Sprintf("key period %s %s: reviewed every hour", o.Cycle.Period, o.Cycle.Title)) + "\n"
 	}
 	if o.Partial {
 		head += te.T("Some of the week's alerts could not be counted.\n")
 	}
+	// Each input measures a proportion of the assets (Count out of Among), which costs Lost of the input's Points.
 	inputs := terminal.NewTable("area", "score>", "input", "assets>", "among>", "lost>", "of>")
 	for _, p := range o.Parts {
 		for _, in := range p.Inputs {
@@ -173,6 +181,7 @@ func (te Text) Posture(o posture.Overview) string {
 	return head + te.render(inputs) + "\n" + te.render(sites)
 }
 
+// formatRisk returns a risk value with the name of its grade, or "" if the grade is not between 1 and 5.
 func (te Text) formatRisk(c risk.Cell) string {
 	if c.Grade < 1 || c.Grade > 5 {
 		return ""
@@ -180,7 +189,8 @@ func (te Text) formatRisk(c risk.Cell) string {
 	return fmt.Sprint(c.Value, " ", te.T([]string{"very low", "low", "medium", "high", "very high"}[c.Grade-1]))
 }
 
-// Assets formats the assets ranked by risk.
+// Assets formats the assets ranked by risk. An asset's Rating.Weakness rates the severity of its vulnerabilities, and
+// its Marks are labels for its risk factors.
 func (te Text) Assets(assets posture.Assets) string {
 	t := terminal.NewTable("risk", "value>", "threat>", "vulnerability>", "site", "asset…", "marks")
 	for _, a := range assets.Rows {
