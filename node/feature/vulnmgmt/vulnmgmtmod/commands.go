@@ -64,8 +64,8 @@ func vulnShowCommand() command.Command {
 
     fengsui vulnerability show kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				d, err := Vulnerability.Call(ctx, c, api.PathID{ID: f.Args[0]})
-				return command.Present(f, d, err, risktext.For(f).Vulnerability)
+				details, err := Vulnerability.Call(ctx, c, api.PathID{ID: f.Args[0]})
+				return command.Present(f, details, err, risktext.For(f).Vulnerability)
 			}
 		})
 }
@@ -97,8 +97,8 @@ func vulnRetestCommand() command.Command {
 
     fengsui vulnerability retest kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				w, err := RetestVulnerability.Call(ctx, c, api.PathID{ID: f.Args[0]})
-				return command.Present(f, w, err, risktext.For(f).State)
+				updated, err := RetestVulnerability.Call(ctx, c, api.PathID{ID: f.Args[0]})
+				return command.Present(f, updated, err, risktext.For(f).State)
 			}
 		})
 }
@@ -116,15 +116,15 @@ func vulnDecideCommand() command.Command {
 			duration := f.Duration("duration", 0, "")
 			f.Hide("days")
 			return func(ctx context.Context, c *api.Client) error {
-				v := vulnmgmt.Verdict{State: vulnmgmt.State(f.Args[1]), Reason: *reason}
-				if v.State == vulnmgmt.Accepted {
-					v.Until = time.Now().AddDate(0, 0, *days)
+				verdict := vulnmgmt.Verdict{State: vulnmgmt.State(f.Args[1]), Reason: *reason}
+				if verdict.State == vulnmgmt.Accepted {
+					verdict.Until = time.Now().AddDate(0, 0, *days)
 					if *duration != 0 {
-						v.Until = time.Now().Add(*duration)
+						verdict.Until = time.Now().Add(*duration)
 					}
 				}
-				w, err := DecideVulnerability.Call(ctx, c, DecideVulnerabilityInput{ID: f.Args[0], Body: v})
-				return command.Present(f, w, err, risktext.For(f).State)
+				updated, err := DecideVulnerability.Call(ctx, c, DecideVulnerabilityInput{ID: f.Args[0], Body: verdict})
+				return command.Present(f, updated, err, risktext.For(f).State)
 			}
 		})
 }

@@ -43,12 +43,12 @@ type ForgottenHost struct {
 func handleRisk[I, O any, D api.Declaration[I, O]](
 	r *api.Router, declared D, f func(context.Context, *I) (O, error),
 ) {
-	o := api.Operation(declared)
-	if o.Method != http.MethodGet {
-		o.Need = user.RightTriage
+	op := api.Operation(declared)
+	if op.Method != http.MethodGet {
+		op.Need = user.RightTriage
 	}
-	o.Need = cmp.Or(o.Need, user.RightAlerts)
-	api.HandleStored(r, "risk", o, func(ctx context.Context, in *I) (O, error) {
+	op.Need = cmp.Or(op.Need, user.RightAlerts)
+	api.HandleStored(r, "risk", op, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, in)
 		return out, casesmod.CaseProblem(err)
 	})
