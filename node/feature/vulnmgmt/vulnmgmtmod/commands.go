@@ -13,6 +13,8 @@ import (
 	"fengsui/node/soc/cases"
 )
 
+// vulnListCommand returns the command "vulnerability list". Here and below, the two numbers passed to ForNode are the
+// minimum and the maximum number of positional arguments. A maximum of -1 means no limit.
 func vulnListCommand() command.Command {
 	return command.ForNode("vulnerability list",
 		"[WORD…] [--site SITE] [--host HOST] [--zone ZONE] [--system NAME] [--state STATE] [--only WHICH] [--by WHAT] [--limit N] [--offset N] [--out FILE] [--json]",
@@ -41,12 +43,14 @@ func vulnListCommand() command.Command {
 			out := f.String("out", "", "")
 			return func(ctx context.Context, c *api.Client) error {
 				q.Text = strings.Join(f.Args, " ")
+				// With --out, save the list as a file instead of printing it.
 				if *out != "" {
 					return fetchAs(*out, func(format string) ([]byte, error) {
 						return VulnerabilityTable(ctx, c, q, format)
 					})
 				}
-				// Rows names the member of the JSON output that holds the list.
+				// Rows names the member of the JSON output that holds the list. With --by, that list is the counts for
+				// each asset, zone or system.
 				f.Rows("rows")
 				if q.By != "" {
 					f.Rows("groups")
@@ -81,6 +85,8 @@ func vulnTicketCommand() command.Command {
 				ticket, err := TicketVulnerabilities.Call(ctx, c,
 					api.BodyOf(vulnmgmt.TicketRequest{IDs: f.Args, Unit: *unit}))
 				return command.Present(f, ticket, err, func(row cases.Row) string {
+					// The site's emergency plan may require further steps before a ticket is sent to its unit, the
+					// organization that owns the host.
 					if row.Sent.IsZero() {
 						return f.Sprintf("ticket %s is opened; the plan requires further steps before it is sent\n",
 							row.Number)
@@ -114,6 +120,7 @@ func vulnDecideCommand() command.Command {
 			reason := f.String("reason", "", "")
 			days := f.Int("days", 30, "")
 			duration := f.Duration("duration", 0, "")
+			// --days is an older flag that still works but is not suggested. --duration overrides it.
 			f.Hide("days")
 			return func(ctx context.Context, c *api.Client) error {
 				verdict := vulnmgmt.Verdict{State: vulnmgmt.State(f.Args[1]), Reason: *reason}

@@ -119,7 +119,8 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 			file.Error, readErrs = err.Error(), append(readErrs, err)
 		}
 	}
-	// Add the findings that follow from the catalog, merge duplicates into vulnerabilities, and rank those.
+	// Add a finding for each known vulnerability that the catalog lists for the detected products. Then merge duplicate
+	// findings into vulnerabilities, and rank those.
 	matches, err := catalog.Match(findings)
 	if err != nil {
 		return err
@@ -178,7 +179,8 @@ func tableSummary(e command.Env, s *table.Summary) string {
 		return ""
 	}
 	lines := e.Sprintf("%7d  rows read\n", s.Rows)
-	// List the ignored columns, unless the table has a scanner's own format: then they are already listed as losses.
+	// List the ignored columns only if the columns were mapped to fields. For a table in a scanner's own format, they
+	// are already listed as losses.
 	if ignored := s.Ignored(); len(s.Fields) > 0 && ignored != nil {
 		lines += e.Sprintf("         columns left out (see --column): %s\n",
 			terminal.Clean(strings.Join(ignored, ", ")))
@@ -229,8 +231,8 @@ func printVulnerabilities(
 	return nil
 }
 
-// compressReport returns a file gzipped for upload. The file is not parsed here, so that the node sees all of its
-// errors.
+// compressReport returns a file gzipped for upload. The file is not parsed here, because the node must read the
+// original to find any errors in it.
 func compressReport(r io.Reader) ([]byte, error) {
 	in := bufio.NewReader(r)
 	maxInputBytes := document.UntrustedLimits().Bytes
@@ -286,7 +288,8 @@ func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all
 			imported, err := ImportVulnerabilities.Call(ctx, c, api.BodyOf(u))
 			progress.Done()
 			if api.CodeOf(err) == api.CodeBadRequest {
-				// a plain error gets the file's name as a prefix; an API problem would not
+				// Convert the API error to a plain one, because WithInput prefixes only plain errors with the file's
+				// name.
 				return errors.New(err.Error())
 			}
 			return command.Present(f, imported, err, func(imported vulnmgmt.Imported) string {

@@ -14,6 +14,8 @@ import (
 	"fengsui/node/module/command"
 )
 
+// riskPostureCommand returns the "risk posture" command. In each call of command.ForNode in this file, the two numbers
+// are the minimum and maximum number of positional arguments, where -1 means no limit.
 func riskPostureCommand() command.Command {
 	return command.ForNode("risk posture", "[--site SITE] [--json]", 0, 0,
 		"score the security posture in five areas, and compare the sites",
@@ -84,6 +86,7 @@ func riskThreatsCommand() command.Command {
 			return func(ctx context.Context, c *api.Client) error {
 				all, err := RiskThreats.Call(ctx, c, ScopeInput{Scope: *scope})
 				if err == nil && f.Env.Format() != "" {
+					// The -o flag is set. Its formats need one flat list, and are converted from this JSON.
 					return command.PrintJSON(f.Env.Stdout, threatRows(all))
 				}
 				return command.Present(f, all, err, risktext.For(f).Threats)
@@ -91,7 +94,7 @@ func riskThreatsCommand() command.Command {
 		})
 }
 
-// threatRow is a row of the table of threats, for -o.
+// threatRow is one threat, flattened for the machine-readable formats of the -o flag.
 type threatRow struct {
 	Observed bool `json:"observed"`
 	posture.Threat
@@ -104,7 +107,7 @@ func threatRows(all posture.Threats) (rows []threatRow) {
 	return rows
 }
 
-// stepRow is a row of the table of attack paths, for -o.
+// stepRow is one step of an attack path, flattened for the machine-readable formats of the -o flag.
 type stepRow struct {
 	Path int `json:"path"`
 	posture.Step

@@ -97,7 +97,8 @@ func (m *Module) open(h *module.Host) error {
 		Logger:        log,
 		IsSiteAddress: m.enrich.BelongsToSite,
 		ZoneOf: func(a netip.Addr) string {
-			// The zone of an address is found as one end of a path from the address to itself.
+			// Zones are looked up for a network path, which has two addresses and two ports. To get the zone of one
+			// address, use it for both ends, with no ports.
 			name, _ := m.enrich.Zones.Path(a, a, 0, 0).Names()
 			return name
 		},
@@ -112,16 +113,24 @@ func (m *Module) open(h *module.Host) error {
 		IsLeader:        m.Cluster.IsLeader,
 		Logger:          log,
 		Listed:          m.listedByIntel,
+		// The zero Person lists the alerts on behalf of no particular user.
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
 			return m.triage.Service.List(ctx, triage.Person{}, f)
 		},
 	})
+	// "Weaknesses" is the name of vulnerabilities in metrics and service names. The counter covers entries that
+	// exceeded a limit, and invalid entries from child sites.
 	m.Counter("fengsui_weaknesses_dropped_total",
 		"Findings and weaknesses that found no room, or came from below and made no sense.", vulns.Dropped)
+	// The service receives the vulnerability catalogues that are distributed as policies.
 	m.policy.Handle(policy.KindCatalog, m.svc)
+	// Traffic finds vulnerabilities in observed traffic. Set its limit, register its current usage (Held) for
+	// monitoring, and pass every event to it.
 	m.svc.Traffic.Limit(m.Limits.Value(limits.TrafficVulnerabilities))
 	m.Limits.Watch(limits.TrafficVulnerabilities, m.svc.Traffic.Held)
 	m.detection.Rules.Use("weaknesses", engine.Tap(m.svc.Traffic.Event))
+	// Services start in ascending Order and stop in reverse. Why is the reason for the Order, and Budget is the time
+	// that a service is given to stop.
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name:    "weaknesses",
@@ -150,6 +159,7 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
+	// 190 is the position of these commands in the help.
 	return command.WithOrder(190, vulnImportCommand(), vulnListCommand(), vulnShowCommand(), vulnTicketCommand(),
 		vulnRetestCommand(),
 		vulnDecideCommand(), vulnForgetCommand(), riskPostureCommand(), riskAssetsCommand(), riskThreatsCommand(),
@@ -166,8 +176,9 @@ func (m *Module) rescan(ctx context.Context, a netip.Addr, ports []uint16) error
 	return err
 }
 
-// listedByIntel reports whether threat intelligence lists host. A suppressed indicator counts too, because indicators
-// that name the site's own assets are suppressed.
+// listedByIntel reports whether host is an indicator in threat intelligence, and returns the indicator's name. A
+// suppressed indicator, which has a HoldReason, counts too, because indicators that name the site's own assets are
+// suppressed.
 func (m *Module) listedByIntel(host string) (name string, listed bool) {
 	for _, e := range m.intel.Service.Lookup(host) {
 		if e.Value == host && (e.InForce() || e.HoldReason != "") {
@@ -177,15 +188,17 @@ func (m *Module) listedByIntel(host string) (name string, listed bool) {
 	return "", false
 }
 
-// Survey is the vuln.Intake for every module that finds vulnerabilities.
+// Survey stores a survey, which is the result of one source examining some hosts, such as a scanner's report. It is the
+// vuln.Intake for every module that finds vulnerabilities.
 func (m *Module) Survey(ctx context.Context, s vuln.Survey) error {
 	_, err := m.svc.Ingest(ctx, s)
 	return err
 }
 
-// KeyPeriod reports whether a key period, a time of heightened protection, is in force. On error it returns false, so
-// that the usual scan cycles apply.
+// KeyPeriod reports whether a key period, a declared time of heightened protection, is in force. On error it returns
+// false, so that the usual scan cycles apply.
 func (m *Module) KeyPeriod() bool {
 	cycle, err := m.svc.Cycle(context.Background())
+	// Period is the case number of the key period or exercise that is in force, if there is one.
 	return err == nil && cycle.Period != ""
 }

@@ -27,19 +27,23 @@ const (
 // ScanBytesMax is the size limit of an imported report, as uploaded.
 const ScanBytesMax = 32 << 20
 
-// RiskPort holds a node's vulnerability service and the posture service built on it.
+// RiskPort holds the services behind these routes. The posture service assesses risk from the data of the vulnerability
+// service.
 type RiskPort struct {
 	Vulnerabilities *vulnmgmt.Service
 	Posture         *posture.Service
 }
 
-// ForgottenHost names a host that is out of service.
+// ForgottenHost names a host whose vulnerability data is to be removed, for example because it was decommissioned.
 type ForgottenHost struct {
 	Host string `json:"host" minLength:"1" maxLength:"255"`
 }
 
-// handleRisk registers a route, and converts errors from the document store and from cases into problems. By default,
-// reading needs the right to read alerts. Changes need the triage right.
+// handleRisk registers a route whose handler is f. It converts errors from the document store and from cases into API
+// problems.
+//
+// It also sets Need, the right that a caller must have. A GET route needs the right to read alerts, unless it declares
+// another. All other routes need the triage right.
 func handleRisk[I, O any, D api.Declaration[I, O]](
 	r *api.Router, declared D, f func(context.Context, *I) (O, error),
 ) {
@@ -78,6 +82,7 @@ func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort
 		Summary: "An example table of vulnerabilities to fill in and import",
 	},
 		func(_ context.Context, _ cases.Caller, in *template) (string, []byte, error) {
+			// The second argument selects Chinese. The first row of the result holds the column names.
 			rows := table.Template(scan.TableFields(), in.Language == "zh")
 			t := spreadsheet.Table{
 				Name:    map[string]string{"zh": "漏洞导入模板", "en": "vulnerabilities"}[in.Language],
@@ -135,6 +140,8 @@ func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort
 		Summary: "The packages of warnings that are in force",
 	},
 		func(context.Context, *api.NoInput) ([]vulnmgmt.Package, error) {
+			// A package is a set of vulnerability definitions that was distributed with a security warning. The copy
+			// makes an empty result [] rather than null in JSON.
 			return append([]vulnmgmt.Package{}, vulns.Packages()...), nil
 		})
 }
