@@ -30,14 +30,14 @@ import (
 	"fengsui/node/storage/lwwstore/lwwstoretest"
 )
 
-// The assets of the site, all of the unit "school".
+// These are the addresses of the site's assets. All belong to the unit (organisation) whose ID is "school".
 const (
 	Portal   = "10.1.0.1" // on the Internet
 	Database = "10.1.0.2" // important, with data
 	Printer  = "10.1.9.3"
 )
 
-// Log4Shell is a catalog policy that describes the vulnerability of one warning.
+// Log4Shell is the body of a catalog policy that warns of the Log4Shell vulnerability.
 const Log4Shell = `{"title":"Log4Shell","rules":["9001"],"flaws":[{"id":"CVE-2021-44228","alias":"CNNVD-202112-799","title_zh":"Log4j 远程执行代码",
 "severity":"critical","exploited":true,"affects":[{"product":"log4j","from":"2.0","before":"2.15.0"}]}]}`
 
@@ -117,7 +117,7 @@ func AdvanceTime(d time.Duration) {
 	synctest.Wait()
 }
 
-// InstallCatalogs puts policies into force, named 0, 1 and so on.
+// InstallCatalogs puts one catalog policy into force for each of bodies. The policies are named "0", "1" and so on.
 func InstallCatalogs(t testing.TB, svc *vulnmgmt.Service, bodies ...string) {
 	t.Helper()
 	var docs []policy.Document
