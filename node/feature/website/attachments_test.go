@@ -66,7 +66,7 @@ func leakIsFoundAndClosed(t *testing.T, page, link, text, contentType, file stri
 	s.expect(link, "leak", (*monitor).checkSurroundings)
 	p.show(page, home(""))
 	if s.expect("unlinked", "", (*monitor).checkSurroundings); !s.post.has(webpage.Leak) || s.post.UnreadCount > 0 {
-		t.Errorf("%s, while it is still served: %v, unread %v", link, s.post.Findings, s.post.Unread)
+		t.Errorf("%s, while it is still served: %v, unread %v", link, s.post.Findings, s.post.UnreadAttachments)
 	}
 	p.handle(path, http.NotFound)
 	if s.expect("deleted", "", (*monitor).checkSurroundings); s.post.has(webpage.Leak) {
@@ -143,10 +143,10 @@ func TestUnreadAttachmentsAreListed(t *testing.T) {
 	for range 2 {
 		s.expect("unread files", "", (*monitor).checkSurroundings)
 		if row, err := s.Website(Key{ID: portalID}); err != nil || row.UnreadAttachments != len(why) {
-			t.Fatalf("%v, %v", s.post.Unread, err)
+			t.Fatalf("%v, %v", s.post.UnreadAttachments, err)
 		}
 		for link, want := range why {
-			for _, file := range s.post.Unread {
+			for _, file := range s.post.UnreadAttachments {
 				if strings.HasSuffix(file.URL, link) && !strings.Contains(file.Why, want) {
 					t.Errorf("%v, want %q", file, want)
 				}
@@ -155,7 +155,7 @@ func TestUnreadAttachmentsAreListed(t *testing.T) {
 	}
 	p.show("/open", home(""))
 	if s.expect("without them", "", (*monitor).checkSurroundings); s.post.UnreadCount != 0 {
-		t.Error(s.post.Unread)
+		t.Error(s.post.UnreadAttachments)
 	}
 }
 
@@ -169,10 +169,10 @@ func TestAttachmentsBeyondOnePassWaitInSight(t *testing.T) {
 	p.show("/29.csv", roster(t, "xlsx"))
 	s := watching(t, Entry{URL: p.url})
 	if s.expect("the first pass", "", (*monitor).checkSurroundings); s.post.UnreadCount != 6 {
-		t.Errorf("%v", s.post.Unread)
+		t.Errorf("%v", s.post.UnreadAttachments)
 	}
 	if s.expect("the second", "leak", (*monitor).checkSurroundings); s.post.UnreadCount != 0 {
-		t.Errorf("%v", s.post.Unread)
+		t.Errorf("%v", s.post.UnreadAttachments)
 	}
 }
 

@@ -103,7 +103,7 @@ func (mo *monitor) markExpensiveChecksUrgent() {
 func (mo *monitor) checker() checks.Checker {
 	site, _ := fetch.ParseURL(mo.Entry.URL) // the entry has been validated
 	return checks.Checker{
-		Client:  fetch.Client{Network: &mo.watcher.Network, Website: site, Inside: mo.Entry.Inside},
+		Client:  fetch.Client{Network: &mo.watcher.Network, Website: site, Inside: mo.Entry.Internal},
 		Lexicon: mo.policies.lexicon().With(webpage.Lexicon{Trusted: mo.Entry.Trusted}),
 		Listed:  mo.watcher.Listed,
 		Parsers: mo.watcher.Parsers,
@@ -193,7 +193,7 @@ func (mo *monitor) runRound(ctx context.Context) error {
 	mo.Status = response.Status
 	mo.Phases = response.Phases
 	mo.Certificate = response.Certificate
-	mo.Names = resolutions
+	mo.Resolutions = resolutions
 	if response.Address.IsValid() {
 		mo.Address = response.Address.String()
 	}
@@ -269,10 +269,10 @@ func (mo *monitor) evaluate(checkType CheckType, b *webpage.Baseline, v checks.V
 	})
 }
 
-// passDue returns when an expensive check is due: after its period or, if the page has changed or the check has open
+// expensiveCheckDue returns when an expensive check is due: after its period or, if the page has changed or the check has open
 // findings, sooner but at most every third round. It returns the zero time, which means not due, while no page has been
 // received or a basic round is pending.
-func (mo *monitor) passDue(checkType CheckType, last Pass, period time.Duration) time.Time {
+func (mo *monitor) expensiveCheckDue(checkType CheckType, last Pass, period time.Duration) time.Time {
 	switch {
 	case mo.digest == 0 || mo.urgent[checkPage]:
 		return time.Time{}
@@ -286,7 +286,7 @@ func (mo *monitor) passDue(checkType CheckType, last Pass, period time.Duration)
 }
 
 func (mo *monitor) surroundingsDue(time.Time) time.Time {
-	return mo.passDue(checkSurroundingsType, mo.SurroundingsPass, time.Hour)
+	return mo.expensiveCheckDue(checkSurroundingsType, mo.SurroundingsPass, time.Hour)
 }
 
 // checkSurroundings checks the page for cloaking, and checks its files and links.
@@ -325,8 +325,8 @@ func (mo *monitor) checkSurroundings(ctx context.Context) error {
 func (mo *monitor) recordUnreadAttachments(known *checks.Surroundings) {
 	const shown = 20
 	all := known.UnreadAttachments()
-	if list := all[:min(len(all), shown)]; len(all) != mo.UnreadCount || !slices.Equal(list, mo.Unread) {
-		mo.Unread = list
+	if list := all[:min(len(all), shown)]; len(all) != mo.UnreadCount || !slices.Equal(list, mo.UnreadAttachments) {
+		mo.UnreadAttachments = list
 		mo.UnreadCount = len(all)
 		mo.publishedAt = time.Time{}
 	}
@@ -337,9 +337,9 @@ func (mo *monitor) recordUnreadAttachments(known *checks.Surroundings) {
 
 func (mo *monitor) browserCheckDue(time.Time) time.Time {
 	if mo.Browser.Error != "" {
-		return mo.passDue(checkBrowser, mo.Browser, time.Hour)
+		return mo.expensiveCheckDue(checkBrowser, mo.Browser, time.Hour)
 	}
-	return mo.passDue(checkBrowser, mo.Browser, day)
+	return mo.expensiveCheckDue(checkBrowser, mo.Browser, day)
 }
 
 // runBrowserCheck loads the page in a browser, compares it with the browser's baseline, and saves the screenshot.

@@ -32,9 +32,9 @@ const (
 
 // ProbeSite is a site that checks a website, with its result.
 type ProbeSite struct {
-	Site     identity.Site `json:"site"`
-	Reach    Reachability  `json:"reach" enum:"up,down,unknown"`
-	Sighting *Sighting     `json:"sighting,omitempty" doc:"not in lists"`
+	Site        identity.Site `json:"site"`
+	Reach       Reachability  `json:"reach" enum:"up,down,unknown"`
+	Observation *Sighting     `json:"sighting,omitempty" doc:"not in lists"`
 }
 
 // Row is a website as all its probe sites see it.
@@ -59,7 +59,7 @@ type Row struct {
 // AcceptableFindings returns the IDs of the findings about the website's content, which a user can accept.
 func (r Row) AcceptableFindings() (ids []string) {
 	for _, probe := range r.ProbeSites {
-		for _, f := range cmp.Or(probe.Sighting, &Sighting{}).Findings {
+		for _, f := range cmp.Or(probe.Observation, &Sighting{}).Findings {
 			if f.isAboutContent() && !slices.Contains(ids, f.ID) {
 				ids = append(ids, f.ID)
 			}
@@ -103,7 +103,7 @@ func (w *Watcher) indexSighting(it lwwstore.Item[Sighting]) {
 	s := &it.Value
 	validEntry := s.Entry.check() == nil && s.Entry.ID == id
 	fromProbeSite := slices.Contains(s.Entry.ProbeFrom, it.Origin)
-	tooLarge := len(s.Findings)+len(s.Episodes)+len(s.Unread) > maxItems
+	tooLarge := len(s.Findings)+len(s.Episodes)+len(s.UnreadAttachments) > maxItems
 	if !validEntry || !fromProbeSite || tooLarge {
 		w.reportError(key, fmt.Errorf("%s sent an invalid monitoring result", it.Origin))
 		return
@@ -152,14 +152,14 @@ func (w *Watcher) probeSites(key Key, e *Entry, now time.Time) (list []ProbeSite
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, site := range e.ProbeFrom {
-		probe := ProbeSite{Site: site, Reach: Unknown, Sighting: w.sightingCache[key][site]}
+		probe := ProbeSite{Site: site, Reach: Unknown, Observation: w.sightingCache[key][site]}
 		// An unchanged sighting is stored only every republishInterval. Three rounds and five minutes are slack.
 		maxAge := republishInterval + 3*e.interval() + 5*time.Minute
-		switch s := probe.Sighting; {
+		switch s := probe.Observation; {
 		case !w.Tree.Contains(w.Site, site) && key.Owner != w.Site:
 			continue
 		case s == nil || s.Entry.URL != e.URL:
-			probe.Sighting = nil
+			probe.Observation = nil
 		// The result is paused or too old, so Reach stays Unknown.
 		case s.Entry.Paused || now.Sub(s.At) > maxAge:
 		case s.has(checks.Down):
@@ -178,7 +178,7 @@ func reachOf(probes []ProbeSite) Reachability {
 	anyIs := func(r Reachability) bool {
 		return slices.ContainsFunc(probes, func(site ProbeSite) bool { return site.Reach == r })
 	}
-	awaitingReport := slices.ContainsFunc(probes, func(site ProbeSite) bool { return site.Sighting == nil })
+	awaitingReport := slices.ContainsFunc(probes, func(site ProbeSite) bool { return site.Observation == nil })
 	switch {
 	case anyIs(Down) && (anyIs(Up) || awaitingReport):
 		return Partly
@@ -198,9 +198,9 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 		ProbeSites: w.probeSites(key, e, now),
 		Hours:      Series{}.shiftedTo(now, time.Hour, hoursKept),
 	}
-	found := map[webpage.Kind]bool{}
+	hasKind := map[webpage.Kind]bool{}
 	for _, probe := range r.ProbeSites {
-		s := cmp.Or(probe.Sighting, &Sighting{})
+		s := cmp.Or(probe.Observation, &Sighting{})
 		r.Hours.add(s.Hours.shiftedTo(now, time.Hour, hoursKept))
 		days := s.Days.shiftedTo(now, day, daysKept)
 		for i := range daysKept {
@@ -215,7 +215,7 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 			r.CertificateExpiry = s.Certificate.Until
 		}
 		for _, f := range s.Findings {
-			found[f.Kind] = true
+			hasKind[f.Kind] = true
 		}
 	}
 	r.Reach = reachOf(r.ProbeSites)
@@ -224,10 +224,10 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 	} else if r.Reach == Down && len(r.ProbeSites) < len(e.ProbeFrom) {
 		r.Reach = Partly // the results of some probe sites are not replicated here
 	}
-	found[checks.Down] = r.Reach == Down
-	found[kindDownHere] = r.Reach == Partly
+	hasKind[checks.Down] = r.Reach == Down
+	hasKind[kindDownHere] = r.Reach == Partly
 	for _, spec := range alertKinds() {
-		if !found[spec.kind] {
+		if !hasKind[spec.kind] {
 			continue
 		}
 		// The most severe kind comes first, so the first one found sets the level.
@@ -286,7 +286,7 @@ func (w *Watcher) Overview(f Filter) Overview {
 		overview.Failed += r.Failed
 		if f.matches(r) {
 			for i := range r.ProbeSites {
-				r.ProbeSites[i].Sighting = nil
+				r.ProbeSites[i].Observation = nil
 			}
 			overview.Rows = append(overview.Rows, r)
 		}

@@ -47,9 +47,9 @@ type Entry struct {
 	Resolvers []string `json:"resolvers,omitempty" doc:"asked beside the node's own"`
 	// Trusted lists other domains that belong with the website, and so are not suspicious.
 	Trusted []string `json:"trusted,omitempty" doc:"domains that are not foreign to it"`
-	// Inside means that the website is internal, and may have a private address.
-	Inside bool `json:"inside,omitempty" doc:"it lies in an inner network"`
-	Paused bool `json:"paused,omitempty"`
+	// Internal means that the website is internal, and may have a private address.
+	Internal bool `json:"inside,omitempty" doc:"it lies in an inner network"`
+	Paused   bool `json:"paused,omitempty"`
 
 	// RecheckCount counts the requests for an immediate recheck. A change makes the probe sites run all checks.
 	RecheckCount int `json:"asked,omitempty" doc:"counts the calls to look at once"`

@@ -10,8 +10,8 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Register is the name of the policy that new websites are added to.
-const Register = "register"
+// DefaultPolicyName is the name of the policy that new websites are added to.
+const DefaultPolicyName = "register"
 
 // Documents gives access to the policies of kind websites that this site has issued.
 type Documents interface {
@@ -30,10 +30,10 @@ func (w *Watcher) Save(ctx context.Context, entries []Entry) error {
 	if err != nil {
 		return err
 	}
-	name := w.policyOf(entries[0].ID)
+	policyName := w.policyOf(entries[0].ID)
 	for _, e := range entries {
-		if other := w.policyOf(e.ID); other != name {
-			return docstore.Invalidf("these websites belong to two documents, %s and %s: enter them separately", name,
+		if other := w.policyOf(e.ID); other != policyName {
+			return docstore.Invalidf("these websites belong to two documents, %s and %s: enter them separately", policyName,
 				other)
 		}
 		for _, from := range e.ProbeFrom {
@@ -43,7 +43,7 @@ func (w *Watcher) Save(ctx context.Context, entries []Entry) error {
 			}
 		}
 	}
-	return w.edit(ctx, name, func(d *document) error {
+	return w.edit(ctx, policyName, func(d *document) error {
 		for _, e := range entries {
 			if i := d.index(e.ID); i >= 0 {
 				e.RecheckCount = d.Websites[i].RecheckCount
@@ -76,23 +76,23 @@ func (w *Watcher) Accept(ctx context.Context, id string, findings []string) erro
 	if err != nil {
 		return err
 	}
-	open := slices.DeleteFunc(row.AcceptableFindings(), func(f string) bool { return !slices.Contains(findings, f) })
-	if len(open) == 0 {
+	acceptable := slices.DeleteFunc(row.AcceptableFindings(), func(f string) bool { return !slices.Contains(findings, f) })
+	if len(acceptable) == 0 {
 		return docstore.Invalidf("%s has no such finding about its content: there is nothing to accept", id)
 	}
-	return w.editEntry(ctx, id, func(d *document, i int) { d.Websites[i].Accepted = open })
+	return w.editEntry(ctx, id, func(d *document, i int) { d.Websites[i].Accepted = acceptable })
 }
 
 func (d document) index(id string) int {
 	return slices.IndexFunc(d.Websites, func(e Entry) bool { return e.ID == id })
 }
 
-// policyOf returns the name of the policy that holds a website of this site, or Register for a new website.
+// policyOf returns the name of the policy that holds a website of this site, or DefaultPolicyName for a new website.
 func (w *Watcher) policyOf(id string) string {
 	if e := w.policies.Load().entries[Key{w.Site, id}]; e != nil {
 		return e.policyName
 	}
-	return Register
+	return DefaultPolicyName
 }
 
 func (w *Watcher) editEntry(ctx context.Context, id string, change func(d *document, i int)) error {
@@ -138,9 +138,9 @@ func (w *Watcher) edit(ctx context.Context, name string, change func(*document) 
 
 // marshal writes one line per website, so that versions can be compared. JSON is valid YAML.
 func (d document) marshal() (out []byte) {
-	line := func(lead string, v any) {
+	line := func(prefix string, v any) {
 		text, _ := json.Marshal(v) // only strings and numbers, so it cannot fail
-		out = fmt.Appendf(out, "%s %s\n", lead, text)
+		out = fmt.Appendf(out, "%s %s\n", prefix, text)
 	}
 	line("lexicon:", d.Lexicon)
 	line("exposures:", d.Exposures)

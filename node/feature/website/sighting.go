@@ -54,17 +54,17 @@ type Sighting struct {
 	Address     string              `json:"address,omitempty"`
 	Phases      fetch.Phases        `json:"phases"`
 	Certificate *fetch.Certificate  `json:"certificate,omitempty"`
-	Names       []checks.Resolution `json:"names,omitempty"`
+	Resolutions []checks.Resolution `json:"names,omitempty"`
 	Findings    []Finding           `json:"findings,omitempty"`
 	Episodes    []Episode           `json:"episodes,omitempty" doc:"newest first"`
 	Hours       Series              `json:"hours"`
 	Days        Series              `json:"days"`
 
 	// SurroundingsPass is the last check of the page's surroundings: its files, its links and cloaking.
-	SurroundingsPass Pass                `json:"around,omitzero" doc:"the last look at files, links and guises"`
-	Unread           []checks.UnreadFile `json:"unread,omitempty" doc:"the first 20 attachments that were not read, or only in part"`
-	UnreadCount      int                 `json:"unread_count,omitempty" doc:"all of them"`
-	Browser          Pass                `json:"browser,omitzero"`
+	SurroundingsPass  Pass                `json:"around,omitzero" doc:"the last look at files, links and guises"`
+	UnreadAttachments []checks.UnreadFile `json:"unread,omitempty" doc:"the first 20 attachments that were not read, or only in part"`
+	UnreadCount       int                 `json:"unread_count,omitempty" doc:"all of them"`
+	Browser           Pass                `json:"browser,omitzero"`
 	// Scans holds the last two vulnerability scans, newest first.
 	Scans    []vulnscan.Result `json:"checkups,omitempty" doc:"the last two, newest first"`
 	NextScan time.Time         `json:"next_checkup,omitzero"`

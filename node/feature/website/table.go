@@ -187,7 +187,7 @@ func entryOf(row table.Row) (e Entry, err error) {
 	}
 	var errEvery, errInside, errPaused error
 	e.IntervalSeconds, errEvery = parseSeconds(cell("every"))
-	e.Inside, errInside = parseYesNo(cell("inside"))
+	e.Internal, errInside = parseYesNo(cell("inside"))
 	e.Paused, errPaused = parseYesNo(cell("paused"))
 	return e, cmp.Or(errEvery, errInside, errPaused)
 }

@@ -28,7 +28,7 @@ func imported(t testing.TB, texts ...string) (string, error) {
 	for _, e := range d.Websites {
 		list = append(list,
 			strings.Join(strings.Fields(fmt.Sprintln(e.ID, e.URL, e.Name, e.Unit, e.ProbeFrom, e.IntervalSeconds,
-				e.Inside)), " "))
+				e.Internal)), " "))
 	}
 	return strings.Join(list, "; "), err
 }

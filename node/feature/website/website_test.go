@@ -360,7 +360,7 @@ func TestBadEntriesAndDocuments(t *testing.T) {
 		"websites: [{id: a, url: 'http://a.example'}, {id: a, url: 'http://b.example'}]": "twice",
 		"websites: [{id: 0100000001, url: 'http://a.example'}]":                          "quotes",
 	} {
-		if err := s.Write(t.Context(), Register, []byte(text), 0); !strings.Contains(fmt.Sprint(err), want) {
+		if err := s.Write(t.Context(), DefaultPolicyName, []byte(text), 0); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: %v, want %q", text, err, want)
 		}
 	}
@@ -371,7 +371,7 @@ func TestKnowledgeDescends(t *testing.T) {
 	s := watching(t, Entry{URL: p.url})
 	p.show("/", home("<p>夜枭小队路过"))
 	s.expect("an unknown name", "")
-	check(t, s.Write(t.Context(), Register,
+	check(t, s.Write(t.Context(), DefaultPolicyName,
 		fmt.Appendf(nil, "lexicon: {boasts: [夜枭小队]}\nwebsites: [{id: %s, url: '%s?a&b', from: [440106]}]", portalID,
 			p.url),
 		0))

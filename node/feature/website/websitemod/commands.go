@@ -58,7 +58,7 @@ func websiteAddCommand() command.Command {
 				Addresses:       split(addresses),
 				Resolvers:       split(resolvers),
 				Trusted:         split(trusted),
-				Inside:          *inside,
+				Internal:        *inside,
 				Paused:          *paused,
 			}
 			for _, site := range split(from) {
@@ -223,7 +223,7 @@ func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 	}
 	add("from", "%s: %s", probe.Site, command.Word(probe.Reach))
 	// Print the probe site's latest observation, including its vulnerability scans.
-	observation := probe.Sighting
+	observation := probe.Observation
 	if observation == nil {
 		return lines
 	}
@@ -235,7 +235,7 @@ func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 	if c := observation.Certificate; c != nil {
 		add("certificate", "of %s, until %s", c.Issuer, command.FormatTime(c.Until))
 	}
-	for _, r := range observation.Names {
+	for _, r := range observation.Resolutions {
 		add("resolver", "%s: %s%s", cmp.Or(r.Resolver, e.T("local")), strings.Join(r.Addresses, " "),
 			e.Message(r.Error))
 	}
@@ -245,10 +245,10 @@ func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 		signs = append(signs, f.Sign)
 	}
 	lines = append(lines, signLines(e, webpage.MostSuspicious(signs, len(signs)))...)
-	for _, file := range observation.Unread {
+	for _, file := range observation.UnreadAttachments {
 		add("unread", "%s: %s", file.URL, e.Message(file.Why))
 	}
-	if more := observation.UnreadCount - len(observation.Unread); more > 0 {
+	if more := observation.UnreadCount - len(observation.UnreadAttachments); more > 0 {
 		add("unread", "%d more attachments", more)
 	}
 	for _, episode := range observation.Episodes {
