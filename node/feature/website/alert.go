@@ -16,7 +16,8 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Kinds of alert that this package derives itself, in addition to those that the checks return.
+// These kinds of alert are derived by this package itself, in addition to those that the checks return. A probe site is
+// a Fengsui site from which a website is checked.
 const (
 	kindVulnerability webpage.Kind = "weakness"
 	kindDownHere      webpage.Kind = "down-here" // down from one of several probe sites
@@ -52,8 +53,9 @@ func alertKinds() []alertKind {
 	}
 }
 
-// updateFindings replaces the findings of one check type with the given signs, the suspicious observations of that
-// check. It reports whether the findings changed. saveEvidence, if not nil, stores evidence and returns its ID.
+// updateFindings replaces the findings of one check type with the given signs. A sign is one suspicious observation by
+// a check, and a finding is a sign that is tracked with an ID and a start time. updateFindings reports whether it
+// raised an alert or changed the number of findings. saveEvidence, if not nil, stores evidence and returns its ID.
 func (mo *monitor) updateFindings(
 	checkType CheckType, signs []webpage.Sign, saveEvidence func([]webpage.Sign) string,
 ) (changed bool) {
@@ -80,15 +82,16 @@ func (mo *monitor) updateFindings(
 	alerted := mo.updateEpisodes(newSigns, evidence)
 	changed = alerted || len(before) != len(mo.Findings)
 	if changed || len(newSigns) > 0 {
-		// Clearing publishedAt makes runJob store the sighting, this site's view of the website, when the job ends.
+		// Make the monitor publish its state when the current job ends. runJob then stores the Sighting, which is this
+		// site's view of the website.
 		mo.publishedAt = time.Time{}
 	}
 	return changed
 }
 
-// updateEpisodes begins and ends episodes, the periods during which there are findings of one kind. Each episode begins
-// with an alert. Further signs of the same kind, such as spam that changes with every request, begin at most one new
-// episode an hour.
+// updateEpisodes begins and ends episodes. An episode is a span of time during which there are findings of one kind,
+// and it begins with an alert. New signs of a kind end its open episode and begin another, but only once the open one
+// is an hour old. That limits the alerts for spam that changes with every request.
 func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evidence func() string) (alerted bool) {
 	const maxEpisodes = 20
 	now := time.Now()
@@ -165,7 +168,7 @@ func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evid
 }
 
 // alertIfDownEverywhere raises an alert when none of a website's several probe sites can reach it. Only the site that
-// owns the entry can detect that.
+// has configured the website's monitoring (key.Owner) can detect that.
 func (s *schedule) alertIfDownEverywhere(policies *policySet, now time.Time) {
 	down := map[Key]bool{}
 	for key, e := range policies.entries {
@@ -181,6 +184,7 @@ func (s *schedule) alertIfDownEverywhere(policies *policySet, now time.Time) {
 					failingSites = append(failingSites, string(probe.Site))
 				}
 			}
+			// webpage.Sure marks the sign as conclusive.
 			sign := webpage.NewSign(checks.Down, webpage.Sure, "no vantage reaches it", "所有监测点均无法访问",
 				strings.Join(failingSites, ", "))
 			s.Raise(alertOf(key, &Sighting{Entry: *e}, checks.Down, []webpage.Sign{sign}, ""))

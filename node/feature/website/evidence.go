@@ -15,8 +15,11 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Evidence is a page as it was when a problem was first found, together with its earlier state. It is replicated
-// upward, so personal numbers are masked, and only the hash is kept of a page that leaks them.
+// Evidence records a web page as it was when a problem was first found, together with the changes from its previous
+// version. Signs are the indications that the page is compromised.
+//
+// Evidence is replicated to the sites above, so personal numbers, such as identity numbers, are masked. If the problem
+// is that the page leaks such numbers, its content is left out and only its hash is kept.
 type Evidence struct {
 	URL     string         `json:"url"`
 	At      time.Time      `json:"at"`
@@ -31,7 +34,8 @@ type Evidence struct {
 	After  []byte `json:"after,omitempty" doc:"JPEG, once the browser has been there"`
 }
 
-// Evidence returns evidence that a probe site has stored.
+// Evidence returns the evidence with the given ID. from is the probe site, that is, the site that checked the website
+// and stored the evidence.
 func (w *Watcher) Evidence(from identity.Site, id string) (Evidence, error) {
 	e, found, err := w.evidence.Get(from, id)
 	if err == nil && !found {
@@ -41,7 +45,8 @@ func (w *Watcher) Evidence(from identity.Site, id string) (Evidence, error) {
 	return e, err
 }
 
-// saveEvidence stores evidence and returns its ID, or "" on failure.
+// saveEvidence stores evidence for the page in v and returns its ID, or "" on failure. previous holds the text and
+// structure of the page's previous version, and may be nil.
 func (mo *monitor) saveEvidence(signs []webpage.Sign, previous *webpage.Outline, v checks.View) string {
 	const sourceMax, maxPerDay = 256 << 10, 10
 	mo.evidenceTimes = slices.DeleteFunc(mo.evidenceTimes, func(at time.Time) bool { return time.Since(at) > day })
@@ -85,8 +90,9 @@ func excerpt(lines, others []string) (out []string) {
 	return out
 }
 
-// saveScreenshot adds the browser's screenshot to the evidence of open episodes that lack one. The screenshot of a page
-// that is not defaced becomes the next "before" image.
+// saveScreenshot adds the browser's screenshot to the evidence of each ongoing episode that has no After image yet. An
+// episode is a period during which the website has one kind of problem. If the page is not defaced, the screenshot is
+// also kept as the Before image of future evidence.
 func (mo *monitor) saveScreenshot(v checks.View) (err error) {
 	if v.Screenshot == nil || v.Leaks() {
 		return nil
@@ -97,6 +103,7 @@ func (mo *monitor) saveScreenshot(v checks.View) (err error) {
 		}
 		if e, lookupErr := mo.watcher.Evidence(mo.watcher.Site, episode.Evidence); lookupErr == nil && e.After == nil {
 			e.After = v.Screenshot
+			// Reduce both screenshots to coarse grids of brightness, and record the percentage of squares that differ.
 			e.Change.Picture = webpage.GridOf(e.Before).Differs(webpage.GridOf(v.Screenshot))
 			err = errors.Join(err, mo.watcher.evidence.Put(episode.Evidence, e))
 		}

@@ -24,12 +24,13 @@ import (
 // replicated upward.
 const republishInterval = 30 * time.Minute
 
-// baselines describes a website in its healthy state. It is not replicated beyond the probe site, the site that runs
-// the checks.
+// baselines describes a website in its healthy state. It is not replicated beyond the probe site, which is the Fengsui
+// site that runs the checks.
 //
-// Page, SurroundingsPage and Browser hold the page as seen by the basic check, the surroundings check (cloaking, files
-// and links) and the browser check. Surroundings holds the state of the page's files and links, and Addresses holds the
-// addresses that the name is known to resolve to.
+// Page, SurroundingsPage and Browser hold the page as seen by three checks: the basic check, the surroundings check and
+// the browser check. The surroundings check covers the page's files and links, and cloaking (serving different content
+// to different clients). Surroundings holds the state of those files and links. Addresses holds the addresses that the
+// host name is known to resolve to.
 type baselines struct {
 	URL              string                `json:"url"`
 	Page             webpage.Baseline      `json:"page"`
@@ -39,9 +40,14 @@ type baselines struct {
 	Addresses        checks.KnownAddresses `json:"whereabouts"`
 }
 
-// monitor is this node's monitoring state for one website. A round is one run of the basic check; the expensive checks
-// (surroundings and browser) and the vulnerability scan run less often. The methods whose names end in Due return when
-// the corresponding job should run next, or the zero time if it should not run.
+// monitor is this node's monitoring state for one website.
+//
+// A round is one run of the basic check. The expensive checks (surroundings and browser) and the vulnerability scan run
+// less often. Each of these is a job. The methods whose names end in Due return when the corresponding job should run
+// next, or the zero time if it should not run.
+//
+// A check yields signs, each of which is one indication of a problem. A sign that raises an alarm becomes a finding,
+// which stays open for as long as the sign is seen.
 type monitor struct {
 	Sighting
 	watcher   *Watcher
@@ -67,13 +73,14 @@ func (w *Watcher) newMonitor(key Key) *monitor {
 	}
 }
 
-// applyPolicies updates the monitor's entry from the policies in force.
+// applyPolicies updates the monitor's Entry, the website's configuration, from the policies in force.
 func (mo *monitor) applyPolicies(policies *policySet) {
 	if mo.policies == policies {
 		return
 	}
 	e := *policies.entries[mo.key]
 	mo.policies = policies
+	// A change of the policy's name alone is not a change of the entry.
 	e.policyName = ""
 	if reflect.DeepEqual(e, mo.Entry) {
 		return
@@ -135,7 +142,8 @@ func (mo *monitor) runJob(ctx context.Context, job func(*monitor, context.Contex
 	return err
 }
 
-// applyAccepted adds the findings that a user has accepted as harmless to every baseline.
+// applyAccepted closes the findings that a user has accepted as harmless, and adds their signs to every baseline so
+// that they raise no further alarm.
 func (mo *monitor) applyAccepted() {
 	base := mo.baselines
 	mo.Findings = slices.DeleteFunc(slices.Clone(mo.Findings), func(f Finding) bool {
@@ -163,6 +171,7 @@ func dueImmediately() time.Time { return time.Time{}.Add(1) }
 // runRound runs the basic check, which uses plain HTTP and DNS.
 func (mo *monitor) runRound(ctx context.Context) error {
 	if !mo.publishedAt.IsZero() && time.Since(mo.At) > 2*mo.Entry.interval() {
+		// Count the round as late: it begins more than one interval after it was due.
 		mo.watcher.Late.Add(1)
 	}
 	mo.At = time.Now()
@@ -184,6 +193,8 @@ func (mo *monitor) runRound(ctx context.Context) error {
 	addresses := &mo.baselines.Addresses
 	original := view // kept as evidence, because detectPlaceholder may modify the view
 	notice, placeholder := mo.detectPlaceholder(checker, &mo.baselines.Page, &view)
+	// An outline holds the features by which versions of a page are compared. The DNS check uses it to recognise the
+	// website at a new address.
 	addresses.Page = cmp.Or(mo.baselines.Page.Outline, view.Outline)
 	addresses.Declared, _ = mo.Entry.networks() // the entry has been validated
 	resolutions, signs := checker.CheckDNS(ctx, mo.Entry.Resolvers, addresses)
@@ -197,8 +208,8 @@ func (mo *monitor) runRound(ctx context.Context) error {
 	if response.Address.IsValid() {
 		mo.Address = response.Address.String()
 	}
-	// A sign is one indication of a problem. The website counts as down if it shows a placeholder, or lacks the
-	// expected text.
+	// The website counts as down if it shows a placeholder, or lacks the expected text. Both signs have the highest
+	// weight, Sure.
 	var saveEvidence func([]webpage.Sign) string
 	if placeholder {
 		signs = append(signs,
@@ -211,13 +222,14 @@ func (mo *monitor) runRound(ctx context.Context) error {
 		signs = append(signs,
 			webpage.NewSign(checks.Down, webpage.Sure, "the page lacks the words", "页面缺少应有内容", mo.Entry.Expect))
 	}
+	// checks.ReachabilitySigns adds the signs about the response's connection, status, speed and certificate.
 	mo.updateFindings(checkReach, append(signs, checks.Reach(response, mo.At)...), saveEvidence)
 	mo.countRound(mo.has(checks.Down))
 	mo.watcher.Rounds.Add(1)
 	if mo.has(checks.Down) {
 		mo.watcher.Failed.Add(1)
 	}
-	if response.OK() || mo.has(checks.ProbeRefused) { // a browser may still be admitted
+	if response.OK() || mo.has(checks.ProbeRefused) { // a server that refuses this client may still admit a browser
 		// The low bit is set because 0 means that no page was received.
 		mo.digest = view.Page.Digest() | 1
 	}
@@ -251,12 +263,14 @@ func (mo *monitor) detectPlaceholder(
 // findings and does not update the baseline.
 func (mo *monitor) evaluate(checkType CheckType, b *webpage.Baseline, v checks.View, complete bool) bool {
 	if !complete {
-		// Work on a copy, so that the baseline stays unchanged.
+		// Work on a copy, so that the baseline stays unchanged. Marks holds the keys of the known signs.
 		b = &webpage.Baseline{Seen: b.Seen, Outline: b.Outline, Marks: slices.Clone(b.Marks)}
 		// Ignore unknown scripts, because error pages often come from third parties.
 		v.Signs = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool { return s.Kind == webpage.Injected })
 	}
 	previous := b.Outline
+	// Mask redacts personal numbers in the signs. Evaluate returns the signs that raise an alarm, and adds the others
+	// to the baseline.
 	alarms := b.Evaluate(v.Outline, checks.Mask(v.Signs))
 	for _, f := range mo.Findings {
 		// Repeat the signs of the open findings, so that an incomplete view does not close them.
@@ -269,9 +283,9 @@ func (mo *monitor) evaluate(checkType CheckType, b *webpage.Baseline, v checks.V
 	})
 }
 
-// expensiveCheckDue returns when an expensive check is due: after its period or, if the page has changed or the check has open
-// findings, sooner but at most every third round. It returns the zero time, which means not due, while no page has been
-// received or a basic round is pending.
+// expensiveCheckDue returns when an expensive check should run next, given its last run. That is normally one period
+// later. If the page has changed or the check has open findings, the period is shortened to at most three rounds. The
+// result is the zero time, which means not due, while no page has been received or a basic round is pending.
 func (mo *monitor) expensiveCheckDue(checkType CheckType, last Pass, period time.Duration) time.Time {
 	switch {
 	case mo.digest == 0 || mo.urgent[checkPage]:
@@ -293,7 +307,7 @@ func (mo *monitor) surroundingsDue(time.Time) time.Time {
 func (mo *monitor) checkSurroundings(ctx context.Context) error {
 	mo.SurroundingsPass = Pass{At: time.Now(), Digest: mo.digest}
 	mo.urgent[checkSurroundingsType] = false
-	attachmentCtx, stop := context.WithTimeout(ctx, 5*time.Minute) // leaves the first attachment its full time limit
+	attachmentCtx, stop := context.WithTimeout(ctx, 5*time.Minute) // longer than the timeout below, so that the first attachment gets its full time limit
 	defer stop()
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
@@ -310,7 +324,8 @@ func (mo *monitor) checkSurroundings(ctx context.Context) error {
 	complete := ctx.Err() == nil
 	v.Signs = append(v.Signs, checker.Attachments(attachmentCtx, known)...)
 	mo.recordUnreadAttachments(known)
-	// The page's files have changed, so schedule the browser check as if the page had.
+	// The page's files have changed. Clearing the digest makes the page count as changed, which brings the browser
+	// check forward.
 	if mo.baselines.SurroundingsPage.Seen && filesDigest != known.Digest {
 		mo.Browser.Digest = 0
 	}
@@ -320,8 +335,8 @@ func (mo *monitor) checkSurroundings(ctx context.Context) error {
 	return nil
 }
 
-// recordUnreadAttachments records the attachments that could not be read in the sighting. While some are still queued,
-// the next pass is scheduled as if the page had changed.
+// recordUnreadAttachments lists in the sighting the attachments that could not be read. While some attachments are
+// still queued, it brings the next surroundings check forward, as if the page had changed.
 func (mo *monitor) recordUnreadAttachments(known *checks.Surroundings) {
 	const shown = 20
 	all := known.UnreadAttachments()
@@ -359,7 +374,9 @@ func (mo *monitor) runBrowserCheck(ctx context.Context) error {
 	if checker.Browser == "" || ctx.Err() != nil {
 		return nil
 	}
-	// Content that the basic rounds consider bad must not become the browser's baseline.
+	// Work on a copy of the browser's baseline, and keep it only if the website is not defaced. Placeholders are
+	// detected with the help of the basic check's baseline too. Content that the basic check rejects thus never becomes
+	// the browser's baseline.
 	baseline := mo.baselines.Browser
 	mo.detectPlaceholder(checker, &webpage.Baseline{
 		Outline: cmp.Or(baseline.Outline, mo.baselines.Page.Outline),

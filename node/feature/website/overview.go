@@ -30,14 +30,16 @@ const (
 	Paused  Reachability = "paused"
 )
 
-// ProbeSite is a site that checks a website, with its result.
+// ProbeSite is a site (a Fengsui installation) that checks a website, with its result. Sighting is the site's latest
+// report about the website.
 type ProbeSite struct {
 	Site        identity.Site `json:"site"`
 	Reach       Reachability  `json:"reach" enum:"up,down,unknown"`
 	Observation *Sighting     `json:"sighting,omitempty" doc:"not in lists"`
 }
 
-// Row is a website as all its probe sites see it.
+// Row is a website as all its probe sites see it. Entry is the website's configuration. Rounds counts the runs of the
+// basic check in 30 days, and Failed counts those that failed. Hours holds the same two counts per hour.
 type Row struct {
 	Entry
 	Owner identity.Site `json:"owner" doc:"the site that has entered it"`
@@ -127,8 +129,8 @@ func (w *Watcher) setSighting(key Key, from identity.Site, s *Sighting) {
 	}
 }
 
-// entries returns the entries of the policies in force, plus entries owned by sites below, as reported by their probe
-// sites.
+// entries returns the configurations of all monitored websites. Most come from the policies in force at this site. The
+// entries that sites below own are taken from the sightings of their probe sites.
 func (w *Watcher) entries() map[Key]*Entry {
 	all := maps.Clone(w.policies.Load().entries)
 	w.mu.Lock()
@@ -153,7 +155,8 @@ func (w *Watcher) probeSites(key Key, e *Entry, now time.Time) (list []ProbeSite
 	defer w.mu.Unlock()
 	for _, site := range e.ProbeFrom {
 		probe := ProbeSite{Site: site, Reach: Unknown, Observation: w.sightingCache[key][site]}
-		// An unchanged sighting is stored only every republishInterval. Three rounds and five minutes are slack.
+		// A probe site stores an unchanged sighting only once per republishInterval. Allow three more check intervals
+		// and five minutes before the sighting counts as too old.
 		maxAge := republishInterval + 3*e.interval() + 5*time.Minute
 		switch s := probe.Observation; {
 		case !w.Tree.Contains(w.Site, site) && key.Owner != w.Site:
@@ -224,6 +227,7 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 	} else if r.Reach == Down && len(r.ProbeSites) < len(e.ProbeFrom) {
 		r.Reach = Partly // the results of some probe sites are not replicated here
 	}
+	// The kind of outage follows from the combined result. kindDownHere means down from only some probe sites.
 	hasKind[checks.Down] = r.Reach == Down
 	hasKind[kindDownHere] = r.Reach == Partly
 	for _, spec := range alertKinds() {
@@ -240,12 +244,13 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 }
 
 // Website returns one website with the sightings of all its probe sites. If key has no owner, it selects the website of
-// that ID that was entered here, or else at the highest site.
+// that ID that this site owns. Failing that, it selects the owner with the smallest site code, because a site's code
+// sorts before the codes of the sites below it.
 func (w *Watcher) Website(key Key) (Row, error) {
 	all := w.entries()
 	if key.Owner == "" {
 		for k := range all {
-			// This site's own entry wins. Otherwise the lowest site code does.
+			// This site's own entry wins. Otherwise the owner with the smallest site code wins.
 			preferred := key.Owner == "" || k.Owner < key.Owner || k.Owner == w.Site
 			foundOwn := key.Owner == w.Site
 			if k.ID == key.ID && preferred && !foundOwn {

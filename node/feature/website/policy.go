@@ -37,7 +37,8 @@ type Entry struct {
 	Name string `json:"name,omitempty"`
 	// Unit is the organisation that is responsible for the website.
 	Unit string `json:"unit,omitempty" doc:"who answers for it"`
-	// ProbeFrom lists the probe sites, which check the website. It defaults to the site that registered the website.
+	// ProbeFrom lists the probe sites, which are the installations of this platform that check the website. It defaults
+	// to the site that registered the website.
 	ProbeFrom []identity.Site `json:"from,omitempty" doc:"the sites that look; none: the one that has entered it"`
 	// IntervalSeconds is the time between checks; the default is 300.
 	IntervalSeconds int    `json:"every,omitempty" doc:"seconds between rounds; 300 without it"`
@@ -47,7 +48,7 @@ type Entry struct {
 	Resolvers []string `json:"resolvers,omitempty" doc:"asked beside the node's own"`
 	// Trusted lists other domains that belong with the website, and so are not suspicious.
 	Trusted []string `json:"trusted,omitempty" doc:"domains that are not foreign to it"`
-	// Internal means that the website is internal, and may have a private address.
+	// Internal means that the website is in an internal network, and may have a private address.
 	Internal bool `json:"inside,omitempty" doc:"it lies in an inner network"`
 	Paused   bool `json:"paused,omitempty"`
 
@@ -105,7 +106,8 @@ func (e Entry) check() error {
 	return cmp.Or(errURL, errNetworks, webpage.Lexicon{Trusted: e.Trusted}.Check())
 }
 
-// document is the body of a policy of kind websites.
+// document is the body of a policy of kind "websites". Lexicon adds words and trusted domains for the analysis of
+// pages. Each of Exposures is a vulnerability that is present if a path returns matching content.
 type document struct {
 	Websites  []Entry             `json:"websites"`
 	Lexicon   webpage.Lexicon     `json:"lexicon,omitzero"`
@@ -121,12 +123,14 @@ func readDocument(body []byte) (d document, err error) {
 		return d, errors.New("write one YAML document, without ---")
 	}
 	if len(file.Docs) == 1 && file.Docs[0].Body != nil {
+		// Reject unquoted numbers with a leading zero, which YAML would change, for example in an ID.
 		for _, number := range ast.Filter(ast.IntegerType, file.Docs[0].Body) {
 			if text := number.GetToken().Value; len(text) > 1 && text[0] == '0' {
 				return d, fmt.Errorf("put %s in quotes: YAML reads it as another number", text)
 			}
 		}
 		if err := yaml.NodeToValue(file.Docs[0].Body, &d, yaml.Strict()); err != nil {
+			// Format the error without colours and without an excerpt of the source.
 			return d, errors.New(yaml.FormatError(err, false, false))
 		}
 	}

@@ -10,14 +10,17 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// DefaultPolicyName is the name of the policy that new websites are added to.
+// DefaultPolicyName is the name of the policy that new websites are added to. A policy of the kind "websites" is a
+// versioned document that lists websites to monitor. In this package, a site is an installation of the product, and
+// never a website.
 const DefaultPolicyName = "register"
 
 // Documents gives access to the policies of kind websites that this site has issued.
 type Documents interface {
-	// Read returns the newest version of a policy. version is 0 if there is none.
+	// Read returns the newest version of a policy. version is 0 if the policy does not exist.
 	Read(name string) (body []byte, version uint64, err error)
-	// Write issues the next version, or returns docstore.ErrChanged.
+	// Write issues the next version of a policy. It returns docstore.ErrChanged if replaces is no longer the newest
+	// version.
 	Write(ctx context.Context, name string, body []byte, replaces uint64) error
 }
 
@@ -64,13 +67,14 @@ func (w *Watcher) Remove(ctx context.Context, id string) error {
 	return w.editEntry(ctx, id, func(d *document, i int) { d.Websites = slices.Delete(d.Websites, i, i+1) })
 }
 
-// Recheck makes every probe site run all checks at once.
+// Recheck makes every probe site (a site that monitors the website) run all checks at once. The probe sites notice that
+// RecheckCount has changed.
 func (w *Watcher) Recheck(ctx context.Context, id string) error {
 	return w.editEntry(ctx, id, func(d *document, i int) { d.Websites[i].RecheckCount++ })
 }
 
-// Accept marks findings as harmless, so that they become part of the baseline. The findings are named explicitly, so
-// that none that appeared after the user's review is accepted.
+// Accept marks findings as harmless, so that they become part of the baseline. The caller lists the findings by ID, so
+// that a finding that appeared after the user's review is not accepted unseen.
 func (w *Watcher) Accept(ctx context.Context, id string, findings []string) error {
 	row, err := w.Website(Key{w.Site, id})
 	if err != nil {
@@ -106,6 +110,8 @@ func (w *Watcher) editEntry(ctx context.Context, id string, change func(d *docum
 	})
 }
 
+// edit applies change to the newest version of the named policy and issues the result. It retries after a concurrent
+// change.
 func (w *Watcher) edit(ctx context.Context, name string, change func(*document) error) error {
 	before := w.policies.Load()
 	err := docstore.Retry(func() error {
@@ -126,7 +132,7 @@ func (w *Watcher) edit(ctx context.Context, name string, change func(*document) 
 		}
 		return w.Documents.Write(ctx, name, body, version)
 	})
-	if err == nil { // wait until the change is in force, so that the next read sees it
+	if err == nil { // wait briefly until the loaded policies have been replaced, so that the next read sees the change
 		select {
 		case <-before.replaced:
 		case <-ctx.Done():

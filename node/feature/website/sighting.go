@@ -32,7 +32,8 @@ type Finding struct {
 	Since time.Time `json:"since"`
 }
 
-// isAboutContent reports whether the finding has a baseline, and can therefore be accepted.
+// isAboutContent reports whether the finding comes from comparing the website's content with a baseline. A user can
+// accept only such a finding as harmless, which adds it to the baseline.
 func (f Finding) isAboutContent() bool {
 	return f.Check != checkReach && f.Check != checkVulnerabilities
 }
@@ -45,8 +46,11 @@ type Episode struct {
 	Evidence string       `json:"evidence,omitempty"`
 }
 
-// Sighting is one probe site's view of one website. Its slices are shared with readers, so they are replaced and never
-// modified.
+// Sighting is the state of one website as seen from one probe site, which is a Fengsui site that runs the checks. Entry
+// is the website's configuration. Status, Address, Phases (the timing of the request) and Certificate come from the
+// last round, which is one run of the basic check.
+//
+// The slices are shared with readers, so they are replaced and never modified.
 type Sighting struct {
 	Entry       Entry               `json:"entry"`
 	At          time.Time           `json:"at,omitzero" doc:"of the last round"`
@@ -72,7 +76,7 @@ type Sighting struct {
 	ScanBlockedReason string `json:"forbidden,omitempty" doc:"why there is no checkup now"`
 }
 
-// Pass is the last run of a check that is not part of every round.
+// Pass describes the last run of a check that is too expensive to run in every round.
 type Pass struct {
 	At     time.Time `json:"at"`
 	Digest uint32    `json:"digest" doc:"of the page at that time"`
@@ -83,7 +87,8 @@ func (s *Sighting) has(kind webpage.Kind) bool {
 	return slices.ContainsFunc(s.Findings, func(f Finding) bool { return f.Kind == kind })
 }
 
-// Series counts rounds per time step, newest first.
+// Series counts all rounds and the failed rounds in each time step, such as an hour. The newest step comes first, and
+// begins at Newest.
 type Series struct {
 	Newest time.Time `json:"newest,omitzero"`
 	Rounds []int     `json:"rounds,omitempty"`

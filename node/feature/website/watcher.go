@@ -50,12 +50,14 @@ type Watcher struct {
 	Rounds, Failed, Late, Faults atomic.Uint64
 	Parsers                      *checks.Parsers
 
-	policies      atomic.Pointer[policySet]
+	policies atomic.Pointer[policySet]
+	// sightings holds each site's view of each website. A site is an installation of this platform, not a website.
 	sightings     *lwwstore.Collection[Sighting]
 	baselineStore *lwwstore.Collection[baselines]
 	screenshots   *lwwstore.Collection[[]byte]
 	evidence      *lwwstore.Collection[Evidence]
-	urlCheckSlot  chan struct{}
+	// urlCheckSlot is a semaphore that allows one on-demand check of a URL at a time.
+	urlCheckSlot chan struct{}
 	// retryDelay is the wait before a failure is confirmed. A quarter of it is the minimum pause between the requests
 	// of a vulnerability scan.
 	retryDelay time.Duration
@@ -109,6 +111,7 @@ func jobKinds() []*jobKind {
 	return []*jobKind{
 		{freeWorkers: 64, due: (*monitor).roundDue, run: (*monitor).runRound},
 		{freeWorkers: 1, due: (*monitor).browserCheckDue, run: (*monitor).runBrowserCheck},
+		// The surroundings check looks for cloaking, and checks the page's files and links.
 		{freeWorkers: 8, due: (*monitor).surroundingsDue, run: (*monitor).checkSurroundings},
 		{freeWorkers: 2, due: (*monitor).scanDue, run: (*monitor).scanVulnerabilities},
 	}
@@ -154,7 +157,8 @@ func (w *Watcher) Run(ctx context.Context) error {
 // schedule is the state of Run, and is used only by its goroutine.
 type schedule struct {
 	*Watcher
-	kinds          []*jobKind
+	kinds []*jobKind
+	// monitors holds the checking state of each website that this site probes.
 	monitors       map[Key]*monitor
 	queues         map[*jobKind][]*monitor
 	busy           map[*monitor]*jobKind
@@ -228,6 +232,7 @@ func (s *schedule) dispatch(ctx context.Context) {
 func (w *Watcher) deleteUnmonitored(isProbedHere func(Key) bool) {
 	var deleted []string
 	w.mu.Lock()
+	// from holds a website's sightings, by the site that made them.
 	for key, from := range w.sightingCache {
 		if from[w.Site] != nil && !isProbedHere(key) {
 			deleted = append(deleted, key.String())
