@@ -99,7 +99,7 @@ func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, e
 	t.mainFrame = cdp.FrameID(chromedp.FromContext(window).Target.TargetID)
 	var servers task.Group
 	for range concurrentRequests {
-		servers.Go(func() { t.serve(window) })
+		servers.Go(func() { t.handleEvents(window) })
 	}
 	if err = t.load(window); err == nil {
 		err = t.capture(window)
@@ -142,9 +142,9 @@ func (t *tab) onEvent(event any) {
 	}
 }
 
-// serve handles the tab's events. It ignores errors from its replies, because the browser rejects replies to requests
+// handleEvents handles the tab's events. It ignores errors from its replies, because the browser rejects replies to requests
 // that the page no longer waits for.
-func (t *tab) serve(ctx context.Context) {
+func (t *tab) handleEvents(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
