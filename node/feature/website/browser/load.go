@@ -71,8 +71,8 @@ type PageLoad struct {
 	Dialogs    []string // the messages of its dialogs
 }
 
-// Open loads the client's website in a browser that Find returned. On error, the trace covers the events up to the
-// error.
+// Open loads client.Website in a headless browser. program is the browser's executable, as returned by Find. On error,
+// the trace covers the requests up to the error.
 func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -142,8 +142,8 @@ func (t *tab) onEvent(event any) {
 	}
 }
 
-// handleEvents handles the tab's events. It ignores errors from its replies, because the browser rejects replies to requests
-// that the page no longer waits for.
+// handleEvents handles the tab's events. It ignores errors from its replies, because the browser rejects replies to
+// requests that the page no longer waits for.
 func (t *tab) handleEvents(ctx context.Context) {
 	for {
 		select {
@@ -200,6 +200,7 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 	}
 	r := fetch.Request{Method: e.Request.Method, URL: to, Header: http.Header{}}
 	for name, value := range e.Request.Headers {
+		// Present the headless browser to the website as an ordinary Chrome.
 		r.Header.Set(name, strings.ReplaceAll(fmt.Sprint(value), "HeadlessChrome", "Google Chrome"))
 	}
 	for _, part := range e.Request.PostDataEntries {
@@ -235,7 +236,7 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 		Body:           response.Body,
 	}
 	if len(response.Body) == 0 {
-		reply.Body = []byte{'\n'} // an empty body would mean "ask the network"
+		reply.Body = []byte{'\n'} // the browser would treat an empty body as an instruction to fetch the URL itself
 	}
 	for name, values := range response.Header {
 		for _, value := range values {
