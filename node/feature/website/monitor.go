@@ -36,7 +36,7 @@ type baselines struct {
 	Page             webpage.Baseline      `json:"page"`
 	SurroundingsPage webpage.Baseline      `json:"around"`
 	Browser          webpage.Baseline      `json:"browser"`
-	Surroundings     checks.Surroundings   `json:"surroundings"`
+	Surroundings     checks.PageResources  `json:"surroundings"`
 	Addresses        checks.KnownAddresses `json:"whereabouts"`
 }
 
@@ -223,7 +223,7 @@ func (mo *monitor) runRound(ctx context.Context) error {
 			webpage.NewSign(checks.Down, webpage.Sure, "the page lacks the words", "页面缺少应有内容", mo.Entry.Expect))
 	}
 	// checks.ReachabilitySigns adds the signs about the response's connection, status, speed and certificate.
-	mo.updateFindings(checkReach, append(signs, checks.Reach(response, mo.At)...), saveEvidence)
+	mo.updateFindings(checkReach, append(signs, checks.ReachabilitySigns(response, mo.At)...), saveEvidence)
 	mo.countRound(mo.has(checks.Down))
 	mo.watcher.Rounds.Add(1)
 	if mo.has(checks.Down) {
@@ -320,7 +320,7 @@ func (mo *monitor) checkSurroundings(ctx context.Context) error {
 	}
 	v := checker.CheckCloaking(ctx, usual)
 	filesDigest := known.Digest
-	v.Signs = slices.Concat(v.Signs, checker.Files(ctx, usual.Page, known), checker.Links(ctx, usual.Page, known))
+	v.Signs = slices.Concat(v.Signs, checker.Files(ctx, usual.Page, known), checker.CheckLinks(ctx, usual.Page, known))
 	complete := ctx.Err() == nil
 	v.Signs = append(v.Signs, checker.Attachments(attachmentCtx, known)...)
 	mo.recordUnreadAttachments(known)
@@ -337,7 +337,7 @@ func (mo *monitor) checkSurroundings(ctx context.Context) error {
 
 // recordUnreadAttachments lists in the sighting the attachments that could not be read. While some attachments are
 // still queued, it brings the next surroundings check forward, as if the page had changed.
-func (mo *monitor) recordUnreadAttachments(known *checks.Surroundings) {
+func (mo *monitor) recordUnreadAttachments(known *checks.PageResources) {
 	const shown = 20
 	all := known.UnreadAttachments()
 	if list := all[:min(len(all), shown)]; len(all) != mo.UnreadCount || !slices.Equal(list, mo.UnreadAttachments) {

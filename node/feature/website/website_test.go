@@ -64,7 +64,7 @@ func TestCertificate(t *testing.T) {
 	if s.expect("a known one", ""); s.post.has(checks.Certificate) || s.post.Phases.TLS == 0 {
 		t.Errorf("%+v", s.post.Sighting)
 	}
-	if signs := checks.Reach(s.post.checker().Get(t.Context()),
+	if signs := checks.ReachabilitySigns(s.post.checker().Get(t.Context()),
 		secure.Certificate().NotAfter.Add(-day)); !strings.Contains(fmt.Sprint(signs), "ends soon") {
 		t.Errorf("a day before its end: %v", signs)
 	}
@@ -324,7 +324,7 @@ func TestJudgeInTheBrowser(t *testing.T) {
 		"trojan " + p.url[len("http://"):] + "update",
 	} {
 		if !slices.Contains(marks, want) {
-			t.Errorf("%q is not among %q; %s %v", want, marks, j.Partial, j.Trace)
+			t.Errorf("%q is not among %q; %s %v", want, marks, j.IncompleteReason, j.Trace)
 		}
 	}
 	if j.Verdict != "harmful" || reached.Load() > 0 || webpage.GridOf(j.Screenshot) == nil ||

@@ -58,11 +58,11 @@ type UnreadFile struct {
 }
 
 // UnreadAttachments lists the attachments that were not read completely, and so may leak more than was found.
-func (s *Surroundings) UnreadAttachments() (list []UnreadFile) {
-	if s.OverflowPage != "" {
-		list = append(list, UnreadFile{personal.Redact(webpage.Clip(s.OverflowPage)), errTooMany.Error()})
+func (r *PageResources) UnreadAttachments() (list []UnreadFile) {
+	if r.OverflowPage != "" {
+		list = append(list, UnreadFile{personal.Redact(webpage.Clip(r.OverflowPage)), errTooMany.Error()})
 	}
-	for _, a := range s.Attachments {
+	for _, a := range r.Attachments {
 		if a.UnreadReason != "" && !a.Unconfirmed {
 			list = append(list, UnreadFile{personal.Redact(webpage.Clip(a.URL)), a.UnreadReason})
 		}
@@ -71,8 +71,8 @@ func (s *Surroundings) UnreadAttachments() (list []UnreadFile) {
 }
 
 // HasQueuedAttachments reports whether an attachment is still queued to be read.
-func (s *Surroundings) HasQueuedAttachments() bool {
-	return slices.ContainsFunc(s.Attachments, func(a Attachment) bool { return a.UnreadReason == errQueued.Error() })
+func (r *PageResources) HasQueuedAttachments() bool {
+	return slices.ContainsFunc(r.Attachments, func(a Attachment) bool { return a.UnreadReason == errQueued.Error() })
 }
 
 var (
@@ -148,7 +148,7 @@ func collectRefs(p *webpage.Page) []webpage.Ref {
 //
 // If p is not the front page but a page linked from it, a few links of unknown type are recorded too, as guesses.
 // frontLinks holds the URLs that the front page links to.
-func (c Checker) discoverAttachments(address string, p *webpage.Page, frontLinks map[string]bool, known *Surroundings) {
+func (c Checker) discoverAttachments(address string, p *webpage.Page, frontLinks map[string]bool, known *PageResources) {
 	const guessesMax = 8
 	const maxURLBytes = 1000
 	linked := map[string]bool{}
@@ -204,35 +204,35 @@ func isOfferedFile(r webpage.Ref, sameOwner bool) bool {
 }
 
 // removeAttachments removes the matching attachments, except those that leak data.
-func (s *Surroundings) removeAttachments(shouldRemove func(Attachment) bool) {
-	s.Attachments = slices.DeleteFunc(s.Attachments, func(a Attachment) bool {
+func (r *PageResources) removeAttachments(shouldRemove func(Attachment) bool) {
+	r.Attachments = slices.DeleteFunc(r.Attachments, func(a Attachment) bool {
 		return a.LeakCounts == "" && shouldRemove(a)
 	})
 }
 
 // findOrAddAttachment finds or adds an attachment. If the list is full, it evicts one that leaks nothing and was either
 // read completely or is unconfirmed. If there is none, it returns nil.
-func (s *Surroundings) findOrAddAttachment(address, page string) *Attachment {
-	if i := slices.IndexFunc(s.Attachments, func(a Attachment) bool { return a.URL == address }); i >= 0 {
-		return &s.Attachments[i]
+func (r *PageResources) findOrAddAttachment(address, page string) *Attachment {
+	if i := slices.IndexFunc(r.Attachments, func(a Attachment) bool { return a.URL == address }); i >= 0 {
+		return &r.Attachments[i]
 	}
-	if len(s.Attachments) >= attachmentsMax {
-		i := slices.IndexFunc(s.Attachments, func(a Attachment) bool {
+	if len(r.Attachments) >= attachmentsMax {
+		i := slices.IndexFunc(r.Attachments, func(a Attachment) bool {
 			return a.LeakCounts == "" && (a.UnreadReason == "" || a.Unconfirmed)
 		})
 		if i < 0 {
-			s.OverflowPage = page
+			r.OverflowPage = page
 			return nil
 		}
-		s.Attachments = slices.Delete(s.Attachments, i, i+1)
+		r.Attachments = slices.Delete(r.Attachments, i, i+1)
 	}
-	s.Attachments = append(s.Attachments, Attachment{URL: address, Page: page, UnreadReason: errQueued.Error()})
-	return &s.Attachments[len(s.Attachments)-1]
+	r.Attachments = append(r.Attachments, Attachment{URL: address, Page: page, UnreadReason: errQueued.Error()})
+	return &r.Attachments[len(r.Attachments)-1]
 }
 
-// Attachments reads the attachments that Links has found, new ones first. It returns a sign, an indication of a
+// Attachments reads the attachments that CheckLinks has found, new ones first. It returns a sign, an indication of a
 // problem, for each attachment that is known to leak personal data.
-func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []webpage.Sign) {
+func (c Checker) Attachments(ctx context.Context, known *PageResources) (signs []webpage.Sign) {
 	var order []*Attachment
 	for i := range known.Attachments {
 		a := &known.Attachments[i]

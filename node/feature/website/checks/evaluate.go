@@ -13,13 +13,13 @@ import (
 
 // Evaluation is the result of checking a URL once, without a baseline.
 type Evaluation struct {
-	URL        string         `json:"url" doc:"where the redirects ended"`
-	Verdict    string         `json:"verdict" enum:"harmful,suspicious,clean,unknown"`
-	Title      string         `json:"title,omitempty"`
-	Signs      []webpage.Sign `json:"signs,omitempty"`
-	Trace      []browser.Step `json:"trace,omitempty"`
-	Screenshot []byte         `json:"picture,omitempty" doc:"JPEG"`
-	Partial    string         `json:"partial,omitempty" doc:"why no browser has finished the page"`
+	URL              string         `json:"url" doc:"where the redirects ended"`
+	Verdict          string         `json:"verdict" enum:"harmful,suspicious,clean,unknown"`
+	Title            string         `json:"title,omitempty"`
+	Signs            []webpage.Sign `json:"signs,omitempty"`
+	Trace            []browser.Step `json:"trace,omitempty"`
+	Screenshot       []byte         `json:"picture,omitempty" doc:"JPEG"`
+	IncompleteReason string         `json:"partial,omitempty" doc:"why no browser has finished the page"`
 }
 
 // Evaluate runs every check that needs no baseline.
@@ -36,16 +36,16 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 		view.Signs = slices.DeleteFunc(view.Signs, func(s webpage.Sign) bool {
 			return s.Kind == webpage.Leak
 		})
-		result.Partial = file.UnreadReason
+		result.IncompleteReason = file.UnreadReason
 		if file.LeakCounts != "" {
 			view.Signs = append(view.Signs, leakSign(answer.URL, file.LeakCounts))
 		}
 	} else if answer.Address.IsValid() {
 		view.Signs = slices.Concat(view.Signs, c.CheckCloaking(ctx, view).Signs,
-			c.Files(ctx, view.Page, &Surroundings{}))
+			c.Files(ctx, view.Page, &PageResources{}))
 		rendered, err := c.Render(ctx)
 		if err != nil {
-			result.Partial = err.Error()
+			result.IncompleteReason = err.Error()
 		}
 		view.Signs = append(view.Signs, rendered.Signs...)
 		result.Trace = rendered.Trace
@@ -61,10 +61,10 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 		result.Verdict = "harmful"
 	case len(result.Signs) > 0 && result.Signs[0].Weight == webpage.Odd:
 		result.Verdict = "suspicious"
-	case !answer.OK() || ctx.Err() != nil || result.Partial != "":
+	case !answer.OK() || ctx.Err() != nil || result.IncompleteReason != "":
 		result.Verdict = "unknown"
 	}
-	result.Signs = append(result.Signs, Reach(answer, time.Now())...)
+	result.Signs = append(result.Signs, ReachabilitySigns(answer, time.Now())...)
 	return result
 }
 

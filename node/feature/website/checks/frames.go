@@ -19,33 +19,33 @@ func (c Checker) withFrames(ctx context.Context, p *webpage.Page) (combined *web
 	combined.Code = slices.Clone(p.Code)
 	seen := map[string]bool{p.URL.RequestURI(): true}
 	for i := 0; i < len(combined.Refs) && len(seen) <= framesMax; i++ {
-		r := combined.Refs[i]
-		shown := r.Use == webpage.Frame || r.Use == webpage.Redirect
-		if !shown || r.URL.Host != p.URL.Host || seen[r.URL.RequestURI()] || !isSafeToFetch(r.URL) {
+		ref := combined.Refs[i]
+		shown := ref.Use == webpage.Frame || ref.Use == webpage.Redirect
+		if !shown || ref.URL.Host != p.URL.Host || seen[ref.URL.RequestURI()] || !isSafeToFetch(ref.URL) {
 			continue
 		}
 		// the text means "attachment", and makes mayBeFile accept the link
-		attachmentRef := webpage.Ref{Use: webpage.Link, URL: r.URL, Text: "附件"}
-		if documentExtension(r) != "" {
+		attachmentRef := webpage.Ref{Use: webpage.Link, URL: ref.URL, Text: "附件"}
+		if documentExtension(ref) != "" {
 			combined.Refs = append(combined.Refs, attachmentRef)
 			continue
 		}
-		seen[r.URL.RequestURI()] = true
-		switch a := c.Client.Get(ctx, r.URL, nil); {
-		case a.Status/100 == 2 && (!isPage(a) || a.Err != nil):
+		seen[ref.URL.RequestURI()] = true
+		switch response := c.Client.Get(ctx, ref.URL, nil); {
+		case response.Status/100 == 2 && (!isPage(response) || response.Err != nil):
 			combined.Refs = append(combined.Refs, attachmentRef)
-		case a.OK():
-			v := c.Read(ctx, a)
-			signs = append(signs, annotateLocation(r.URL, onlySure(v.Signs))...)
-			if v.Outline != nil {
-				combined.Refs = append(combined.Refs, v.Page.Refs...)
-				combined.Code = append(combined.Code, v.Page.Code...)
+		case response.OK():
+			view := c.Read(ctx, response)
+			signs = append(signs, annotateLocation(ref.URL, keepCertainSigns(view.Signs))...)
+			if view.Outline != nil {
+				combined.Refs = append(combined.Refs, view.Page.Refs...)
+				combined.Code = append(combined.Code, view.Page.Code...)
 			}
 		}
 	}
 	return combined, signs
 }
 
-func onlySure(signs []webpage.Sign) []webpage.Sign {
+func keepCertainSigns(signs []webpage.Sign) []webpage.Sign {
 	return slices.DeleteFunc(signs, func(s webpage.Sign) bool { return s.Weight < webpage.Sure })
 }

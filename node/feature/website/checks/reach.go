@@ -31,8 +31,8 @@ const (
 	certExpiryNotice = 14 * 24 * time.Hour // before a certificate expires
 )
 
-// Reach evaluates a response's connection, status, speed and certificate.
-func Reach(a *fetch.Answer, now time.Time) (signs []webpage.Sign) {
+// ReachabilitySigns evaluates a response's connection, status, speed and certificate.
+func ReachabilitySigns(a *fetch.Answer, now time.Time) (signs []webpage.Sign) {
 	add := func(kind webpage.Kind, why, whyZH string, subject any) {
 		signs = append(signs, webpage.NewSign(kind, webpage.Odd, why, whyZH, fmt.Sprint(subject)))
 	}

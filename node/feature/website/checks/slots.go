@@ -5,24 +5,24 @@ import (
 	"sync/atomic"
 )
 
-// parsesMax is how many pages are parsed at once. A hostile one may take 10 s of CPU and 512 MiB.
-const parsesMax = 4
+// maxConcurrentParses is how many pages are parsed at once. A hostile one may take 10 s of CPU and 512 MiB.
+const maxConcurrentParses = 4
 
-// readersMax is how many attachments are read at once. They have separate slots because OCR takes minutes, and no round
+// maxConcurrentReads is how many attachments are read at once. They have separate slots because OCR takes minutes, and no round
 // may wait that long.
-const readersMax = 2
+const maxConcurrentReads = 2
 
 // Parsers limits how many pages all Checkers of a node parse at once. It does not limit fetching, so a slow website
 // delays no other.
 type Parsers struct {
-	slots   chan struct{}
-	readers chan struct{}
-	waits   atomic.Uint64
+	parseSlots      chan struct{}
+	attachmentSlots chan struct{}
+	waits           atomic.Uint64
 }
 
 // NewParsers returns a Parsers with all slots free.
 func NewParsers() *Parsers {
-	return &Parsers{slots: make(chan struct{}, parsesMax), readers: make(chan struct{}, readersMax)}
+	return &Parsers{parseSlots: make(chan struct{}, maxConcurrentParses), attachmentSlots: make(chan struct{}, maxConcurrentReads)}
 }
 
 // Waits returns how many pages had to wait for a slot.
@@ -31,28 +31,28 @@ func (p *Parsers) Waits() uint64 { return p.waits.Load() }
 // acquire takes a parser slot. It returns false if ctx ends while all slots are busy.
 func (p *Parsers) acquire(ctx context.Context) bool {
 	select {
-	case p.slots <- struct{}{}:
+	case p.parseSlots <- struct{}{}:
 		return true
 	default:
 		p.waits.Add(1)
 	}
 	select {
-	case p.slots <- struct{}{}:
+	case p.parseSlots <- struct{}{}:
 		return true
 	case <-ctx.Done():
 		return false
 	}
 }
 
-func (p *Parsers) release() { <-p.slots }
+func (p *Parsers) release() { <-p.parseSlots }
 
 func (p *Parsers) acquireReader(ctx context.Context) bool {
 	select {
-	case p.readers <- struct{}{}:
+	case p.attachmentSlots <- struct{}{}:
 		return true
 	case <-ctx.Done():
 		return false
 	}
 }
 
-func (p *Parsers) releaseReader() { <-p.readers }
+func (p *Parsers) releaseReader() { <-p.attachmentSlots }

@@ -31,7 +31,7 @@ func TestFewPagesAreParsedAtOnce(t *testing.T) {
 				}
 			})
 		}
-		if synctest.Wait(); parsing.Load() != parsesMax || l.Parsers.Waits() != pages-parsesMax {
+		if synctest.Wait(); parsing.Load() != maxConcurrentParses || l.Parsers.Waits() != pages-maxConcurrentParses {
 			t.Errorf("%d pages are parsed, and %d wait", parsing.Load(), l.Parsers.Waits())
 		}
 		stopped, stop := context.WithCancel(t.Context())

@@ -16,7 +16,7 @@ import (
 
 // CheckCloaking requests the page as a search engine, and as a phone that comes from a search. It returns the signs
 // (indications of compromise) that only those clients are shown.
-func (c Checker) CheckCloaking(ctx context.Context, usual View) (v View) {
+func (c Checker) CheckCloaking(ctx context.Context, usual View) (cloaked View) {
 	shown := map[string]bool{}
 	for _, s := range usual.Signs {
 		shown[s.Key()] = true
@@ -41,12 +41,12 @@ func (c Checker) CheckCloaking(ctx context.Context, usual View) (v View) {
 			"Referer": {"https://www.baidu.com/s?wd=google.com"},
 		}},
 	} {
-		a := c.Client.Get(ctx, c.Client.Website, persona.header)
+		response := c.Client.Get(ctx, c.Client.Website, persona.header)
 		// Skip an error from the same host, because firewalls recognize and block a fake crawler.
-		if a.Status >= http.StatusBadRequest && a.URL.Host == usual.Page.URL.Host {
+		if response.Status >= http.StatusBadRequest && response.URL.Host == usual.Page.URL.Host {
 			continue
 		}
-		other := c.Read(ctx, a)
+		other := c.Read(ctx, response)
 		if other.Leaks() {
 			// The source of a page that leaks personal data must not be kept.
 			other.Source = ""
@@ -65,12 +65,12 @@ func (c Checker) CheckCloaking(ctx context.Context, usual View) (v View) {
 				s.Weight = min(s.Weight+1, webpage.Sure)
 				s.Why = s.Why + ", only for " + persona.who
 				s.WhyZH = s.WhyZH + "，仅对" + persona.whoZH + "显示"
-				v.Signs = append(v.Signs, s)
-				v.Source = other.Source
+				cloaked.Signs = append(cloaked.Signs, s)
+				cloaked.Source = other.Source
 			}
 		}
 	}
-	return v
+	return cloaked
 }
 
 // extraLinkHosts returns the foreign hosts that only the other page links to. It returns none if the links rotate
@@ -92,18 +92,18 @@ func (c Checker) extraLinkHosts(usual, other *webpage.Page) []string {
 	return webpage.Missing(hosts(other), hosts(usual))
 }
 
-// Banner identifies the accepted version of one of a page's images, by its checksum and a coarse grid of its
+// ImageBaseline identifies the accepted version of one of a page's images, by its checksum and a coarse grid of its
 // brightness.
-type Banner struct {
+type ImageBaseline struct {
 	Sum  uint32       `json:"sum"`
 	Grid webpage.Grid `json:"grid,omitempty"`
 }
 
-// Surroundings is the stored state of a page's files and links.
-type Surroundings struct {
-	Digest  uint32            `json:"digest"` // digest of its scripts, styles and images
-	Banners map[string]Banner `json:"banners,omitempty"`
-	Read    []uint32          `json:"read,omitempty"` // checksums of followed links, least recent first
+// PageResources is the stored state of a page's files and links.
+type PageResources struct {
+	Digest uint32                   `json:"digest"` // digest of its scripts, styles and images
+	Images map[string]ImageBaseline `json:"banners,omitempty"`
+	Read   []uint32                 `json:"read,omitempty"` // checksums of followed links, least recent first
 	// LinksWithFindings holds the links whose pages have findings. Links follows them every time, until they are fixed.
 	LinksWithFindings []string `json:"bad,omitempty"`
 
@@ -127,7 +127,7 @@ func sameHostURLs(p *webpage.Page, use webpage.Use, limit int) (list []*url.URL)
 }
 
 // Files checks a page's own scripts, styles and first images, which can change while the page does not.
-func (c Checker) Files(ctx context.Context, p *webpage.Page, known *Surroundings) (signs []webpage.Sign) {
+func (c Checker) Files(ctx context.Context, p *webpage.Page, known *PageResources) (signs []webpage.Sign) {
 	known.Digest = 0
 	getAndDigest := func(u *url.URL) []byte {
 		a := c.Client.Get(ctx, u, nil)
@@ -145,14 +145,14 @@ func (c Checker) Files(ctx context.Context, p *webpage.Page, known *Surroundings
 		script := &webpage.Page{Code: []string{string(getAndDigest(u))}}
 		signs = append(signs, annotateLocation(u, c.Lexicon.Signs(c.Client.Website, script))...)
 	}
-	banners := map[string]Banner{}
+	images := map[string]ImageBaseline{}
 	for _, u := range sameHostURLs(p, webpage.Image, maxImages) {
 		file := getAndDigest(u)
-		stored := known.Banners[u.RequestURI()]
+		stored := known.Images[u.RequestURI()]
 		if sum := crc32.ChecksumIEEE(file); file != nil && sum != stored.Sum {
 			// Editors upload a new image under a new name, whereas intruders overwrite it. Accept a change only if less
 			// than half of the picture differs.
-			current := Banner{Sum: sum, Grid: webpage.GridOf(file)}
+			current := ImageBaseline{Sum: sum, Grid: webpage.GridOf(file)}
 			if changedPercent := stored.Grid.Differs(current.Grid); changedPercent < 50 {
 				stored = current
 			} else {
@@ -160,9 +160,9 @@ func (c Checker) Files(ctx context.Context, p *webpage.Page, known *Surroundings
 					"图片被替换", fmt.Sprintf("%s (%08x)", u.Path, sum)))
 			}
 		}
-		banners[u.RequestURI()] = stored
+		images[u.RequestURI()] = stored
 	}
-	known.Banners = banners
+	known.Images = images
 	return signs
 }
 
@@ -177,26 +177,26 @@ func annotateLocation(u *url.URL, signs []webpage.Sign) []webpage.Sign {
 	return signs
 }
 
-// Links follows a few of a page's links, new ones first, and returns the conclusive signs (those of weight
+// CheckLinks follows a few of a page's links, new ones first, and returns the conclusive signs (those of weight
 // webpage.Sure) of the linked pages. It records the attachments of all these pages, for Attachments to read.
-func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings) (signs []webpage.Sign) {
+func (c Checker) CheckLinks(ctx context.Context, p *webpage.Page, known *PageResources) (signs []webpage.Sign) {
 	const linksPerPass, maxRemembered = 8, 500
 	key := func(u *url.URL) uint32 { return crc32.ChecksumIEEE([]byte(u.RequestURI())) }
 	p, signs = c.withFrames(ctx, p)
 	links := sameHostURLs(p, webpage.Link, maxRemembered)
-	pages := map[string]bool{c.Client.Website.String(): true}
+	frontLinks := map[string]bool{c.Client.Website.String(): true}
 	for _, u := range links {
-		pages[u.String()] = true
+		frontLinks[u.String()] = true
 	}
 	for _, link := range known.LinksWithFindings {
-		pages[link] = true
+		frontLinks[link] = true
 	}
 	// Forget the attachments of pages that are no longer linked, unless they are still queued.
-	known.removeAttachments(func(a Attachment) bool { return !pages[a.Page] && a.UnreadReason != errQueued.Error() })
+	known.removeAttachments(func(a Attachment) bool { return !frontLinks[a.Page] && a.UnreadReason != errQueued.Error() })
 	if len(known.Attachments) < attachmentsMax {
 		known.OverflowPage = ""
 	}
-	c.discoverAttachments(c.Client.Website.String(), p, pages, known)
+	c.discoverAttachments(c.Client.Website.String(), p, frontLinks, known)
 	links = slices.DeleteFunc(links, func(u *url.URL) bool {
 		return slices.Contains(known.LinksWithFindings, u.String()) || !isSafeToFetch(u) ||
 			textextract.IsDocumentName(u.Path)
@@ -217,7 +217,7 @@ func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings
 		recent := known.Read[max(0, len(known.Read)-maxRemembered):]
 		recent = slices.DeleteFunc(recent, func(k uint32) bool { return k == key(u) })
 		known.Read = append(recent, key(u))
-		found := onlySure(c.checkLinkedPage(ctx, u, pages, known))
+		found := keepCertainSigns(c.checkLinkedPage(ctx, u, frontLinks, known))
 		signs = append(signs, annotateLocation(u, found)...)
 		if len(found) > 0 && len(known.LinksWithFindings) < linksPerPass {
 			known.LinksWithFindings = append(known.LinksWithFindings, u.String())
@@ -236,22 +236,22 @@ func isSafeToFetch(u *url.URL) bool {
 // checkLinkedPage evaluates a linked page and records its attachments. A link that turns out to be a file is recorded
 // as an attachment itself.
 func (c Checker) checkLinkedPage(
-	ctx context.Context, u *url.URL, frontLinks map[string]bool, known *Surroundings,
+	ctx context.Context, u *url.URL, frontLinks map[string]bool, known *PageResources,
 ) []webpage.Sign {
-	a := c.Client.Get(ctx, u, nil)
+	response := c.Client.Get(ctx, u, nil)
 	// A successful response that is not a page, or that could not be received in full, is treated as a file.
-	if a.Status/100 == 2 && (!isPage(a) || a.Err != nil) {
+	if response.Status/100 == 2 && (!isPage(response) || response.Err != nil) {
 		known.findOrAddAttachment(u.String(), u.String())
 		return nil
 	}
-	if !a.OK() {
+	if !response.OK() {
 		return nil
 	}
-	v := c.Read(ctx, a)
-	if v.Outline == nil {
-		return v.Signs
+	view := c.Read(ctx, response)
+	if view.Outline == nil {
+		return view.Signs
 	}
-	combined, framed := c.withFrames(ctx, v.Page)
+	combined, frameSigns := c.withFrames(ctx, view.Page)
 	c.discoverAttachments(u.String(), combined, frontLinks, known)
-	return append(v.Signs, framed...)
+	return append(view.Signs, frameSigns...)
 }

@@ -347,8 +347,8 @@ func websiteEvaluateCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, result)
 			}
-			if result.Partial != "" {
-				f.Notef("analysed in part: %q\n", e.Message(result.Partial))
+			if result.IncompleteReason != "" {
+				f.Notef("analysed in part: %q\n", e.Message(result.IncompleteReason))
 			}
 			if err := command.PrintPairs(e.Stdout,
 				append([]any{"verdict", command.Word(result.Verdict), "url", result.URL},
