@@ -41,8 +41,8 @@ var (
 type Attachment struct {
 	URL         string    `json:"url"`
 	Page        string    `json:"page"`
-	Name        string    `json:"name,omitempty"`  // the extension that marks it as a document
-	Unconfirmed bool      `json:"guess,omitempty"` // not yet known to be a file
+	Name        string    `json:"name,omitempty"`  // not the file's name, but the extension that marks it as a document
+	Unconfirmed bool      `json:"guess,omitempty"` // the link is only a guess: no response has shown yet that it leads to a file
 	LastAttempt time.Time `json:"tried,omitzero"`
 	Sum         []byte    `json:"sum,omitempty"` // hash of content that need not be read again
 	// LeakCounts gives the counts of the personal data, such as ID numbers, in the file. It is "" if nothing leaks.
@@ -57,7 +57,8 @@ type UnreadFile struct {
 	Why string `json:"why"`
 }
 
-// UnreadAttachments lists the attachments that were not read completely, and so may leak more than was found.
+// UnreadAttachments lists the attachments that were not read completely, and so may leak more than was found. If a page
+// had more attachments than can be tracked (OverflowPage), that page is listed too.
 func (r *PageResources) UnreadAttachments() (list []UnreadFile) {
 	if r.OverflowPage != "" {
 		list = append(list, UnreadFile{personal.Redact(webpage.Clip(r.OverflowPage)), errTooMany.Error()})
@@ -143,8 +144,8 @@ func collectRefs(p *webpage.Page) []webpage.Ref {
 	return refs
 }
 
-// discoverAttachments records the attachments of the page p at address, and removes those that it no longer links to.
-// One that leaks data is kept until the server stops serving it.
+// discoverAttachments records in known the attachments of the page p at address, and removes those that the page no
+// longer links to. An attachment that leaks data is kept until the server stops serving it.
 //
 // If p is not the front page but a page linked from it, a few links of unknown type are recorded too, as guesses.
 // frontLinks holds the URLs that the front page links to.
@@ -168,8 +169,8 @@ func (c Checker) discoverAttachments(address string, p *webpage.Page, frontLinks
 		// would cost too much.
 		isScannedRoster := r.Use == webpage.Image && sameOwner && (isRosterPage || rosterPattern.MatchString(r.Text))
 		guess := !isOfferedFile(r, sameOwner) && !isScannedRoster
-		// Guess only at a few same-host links of a linked page, and not at obvious pages or at links that the front
-		// page has too.
+		// Record a guess only on a linked page, and only for a link to the same host. Skip URLs that are obviously
+		// pages, and links that the front page has too.
 		if guess {
 			isSameHostLink := r.Use == webpage.Link && r.URL.Host == p.URL.Host
 			worthGuessing := isLinkedPage && isSameHostLink && !isPageURL(r.URL) && !frontLinks[target]
@@ -197,7 +198,8 @@ func (c Checker) discoverAttachments(address string, p *webpage.Page, frontLinks
 	known.removeAttachments(func(a Attachment) bool { return a.Page == address && a.URL != address && !linked[a.URL] })
 }
 
-// isOfferedFile reports whether a link or frame seems to lead to a file. At another owner, it must name a document.
+// isOfferedFile reports whether a link or frame seems to lead to a file. sameOwner is true if the link is under the
+// website's registered domain. A link to another domain counts only if it has a document's extension.
 func isOfferedFile(r webpage.Ref, sameOwner bool) bool {
 	isLink := r.Use == webpage.Link || r.Use == webpage.Frame
 	return isLink && mayBeFile(r) && (sameOwner || documentExtension(r) != "")
@@ -210,8 +212,8 @@ func (r *PageResources) removeAttachments(shouldRemove func(Attachment) bool) {
 	})
 }
 
-// findOrAddAttachment finds or adds an attachment. If the list is full, it evicts one that leaks nothing and was either
-// read completely or is unconfirmed. If there is none, it returns nil.
+// findOrAddAttachment finds or adds an attachment. If the list is full, it first evicts an attachment that leaks
+// nothing and is either completely read or unconfirmed. If no attachment can be evicted, it returns nil.
 func (r *PageResources) findOrAddAttachment(address, page string) *Attachment {
 	if i := slices.IndexFunc(r.Attachments, func(a Attachment) bool { return a.URL == address }); i >= 0 {
 		return &r.Attachments[i]
@@ -230,8 +232,8 @@ func (r *PageResources) findOrAddAttachment(address, page string) *Attachment {
 	return &r.Attachments[len(r.Attachments)-1]
 }
 
-// Attachments reads the attachments that CheckLinks has found, new ones first. It returns a sign, an indication of a
-// problem, for each attachment that is known to leak personal data.
+// Attachments reads the attachments that Checker.Links has found, new ones first. It returns a sign (an indication of a
+// problem) for each attachment that is known to leak personal data.
 func (c Checker) Attachments(ctx context.Context, known *PageResources) (signs []webpage.Sign) {
 	var order []*Attachment
 	for i := range known.Attachments {
@@ -336,7 +338,8 @@ func fetchError(err error) error {
 
 var errPageInstead = errors.New("the server answers with a page, such as a login, instead of the file")
 
-// readFile counts the personal numbers in the received part of a file.
+// readFile counts the personal data, such as ID and phone numbers, in the received part of a file. leakCounts is "" if
+// the file has none, or only a few phone numbers.
 func (c Checker) readFile(ctx context.Context, extension string, answer *fetch.Answer) (leakCounts string, err error) {
 	if textextract.IsMedia(answer.Body) {
 		return "", nil

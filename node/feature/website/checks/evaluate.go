@@ -11,15 +11,17 @@ import (
 	"fengsui/node/infra/textextract"
 )
 
-// Evaluation is the result of checking a URL once, without a baseline.
+// Evaluation is the result of checking a URL once, without a baseline (a known-good version to compare with). Each of
+// its Signs is one indication of a problem.
 type Evaluation struct {
-	URL              string         `json:"url" doc:"where the redirects ended"`
-	Verdict          string         `json:"verdict" enum:"harmful,suspicious,clean,unknown"`
-	Title            string         `json:"title,omitempty"`
-	Signs            []webpage.Sign `json:"signs,omitempty"`
-	Trace            []browser.Step `json:"trace,omitempty"`
-	Screenshot       []byte         `json:"picture,omitempty" doc:"JPEG"`
-	IncompleteReason string         `json:"partial,omitempty" doc:"why no browser has finished the page"`
+	URL        string         `json:"url" doc:"where the redirects ended"`
+	Verdict    string         `json:"verdict" enum:"harmful,suspicious,clean,unknown"`
+	Title      string         `json:"title,omitempty"`
+	Signs      []webpage.Sign `json:"signs,omitempty"`
+	Trace      []browser.Step `json:"trace,omitempty"`
+	Screenshot []byte         `json:"picture,omitempty" doc:"JPEG"`
+	// IncompleteReason says why the page could not be rendered, or why the document could not be read.
+	IncompleteReason string `json:"partial,omitempty" doc:"why no browser has finished the page"`
 }
 
 // Evaluate runs every check that needs no baseline.
@@ -33,6 +35,8 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 	if isDocument {
 		var file Attachment
 		c.readAttachment(ctx, &file, c.getFile(ctx, answer.URL))
+		// Read searched the raw bytes for leaked personal data, as if they were a page. Replace that result with the
+		// one from the document's extracted text.
 		view.Signs = slices.DeleteFunc(view.Signs, func(s webpage.Sign) bool {
 			return s.Kind == webpage.Leak
 		})
@@ -41,6 +45,8 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 			view.Signs = append(view.Signs, leakSign(answer.URL, file.LeakCounts))
 		}
 	} else if answer.Address.IsValid() {
+		// c.Files checks the page's scripts, styles and images. Surroundings holds their state from earlier checks, and
+		// is empty because there were none.
 		view.Signs = slices.Concat(view.Signs, c.CheckCloaking(ctx, view).Signs,
 			c.Files(ctx, view.Page, &PageResources{}))
 		rendered, err := c.Render(ctx)
@@ -49,12 +55,13 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 		}
 		view.Signs = append(view.Signs, rendered.Signs...)
 		result.Trace = rendered.Trace
+		// A screenshot would copy any personal data that the page leaks.
 		if !view.Leaks() {
 			result.Screenshot = rendered.Screenshot
 		}
 	}
-	// Keep up to ten signs (indications of a problem) of each kind, the most serious first. The first decides the
-	// verdict.
+	// Keep up to ten signs of each kind, the most suspicious first. The first sign decides the verdict by its weight:
+	// Sure is conclusive, and Odd is suspicious but not conclusive.
 	result.Signs = Mask(webpage.MostSuspicious(view.Signs, 10))
 	switch {
 	case len(result.Signs) > 0 && result.Signs[0].Weight == webpage.Sure:
@@ -64,6 +71,8 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 	case !answer.OK() || ctx.Err() != nil || result.IncompleteReason != "":
 		result.Verdict = "unknown"
 	}
+	// Problems with the connection, status, speed or certificate are added last, so that they do not affect the
+	// verdict.
 	result.Signs = append(result.Signs, ReachabilitySigns(answer, time.Now())...)
 	return result
 }

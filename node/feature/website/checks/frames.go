@@ -10,9 +10,9 @@ import (
 // framesMax is how many frames and redirects of a page are read, including nested ones.
 const framesMax = 6
 
-// withFrames reads the pages of the same host that p shows in frames or redirects to, since a visitor sees them as part
-// of it. It returns p with their references and scripts added, and those of their signs (indications of a problem) that
-// have the weight webpage.Sure.
+// withFrames fetches the pages of the same host that p shows in frames or redirects to, since a visitor sees them as
+// part of p. combined is p with the references and scripts of those pages added. signs are the indications of a problem
+// that were found on those pages, limited to the certain ones (weight webpage.Sure).
 func (c Checker) withFrames(ctx context.Context, p *webpage.Page) (combined *webpage.Page, signs []webpage.Sign) {
 	combined = new(*p)
 	combined.Refs = slices.Clone(p.Refs)
@@ -24,7 +24,8 @@ func (c Checker) withFrames(ctx context.Context, p *webpage.Page) (combined *web
 		if !shown || ref.URL.Host != p.URL.Host || seen[ref.URL.RequestURI()] || !isSafeToFetch(ref.URL) {
 			continue
 		}
-		// the text means "attachment", and makes mayBeFile accept the link
+		// A frame that shows a file instead of a page is added as a link, so that it is later checked as an attachment.
+		// The link text is Chinese for "attachment", which makes mayBeFile accept the link.
 		attachmentRef := webpage.Ref{Use: webpage.Link, URL: ref.URL, Text: "附件"}
 		if documentExtension(ref) != "" {
 			combined.Refs = append(combined.Refs, attachmentRef)
@@ -32,11 +33,13 @@ func (c Checker) withFrames(ctx context.Context, p *webpage.Page) (combined *web
 		}
 		seen[ref.URL.RequestURI()] = true
 		switch response := c.Client.Get(ctx, ref.URL, nil); {
+		// The request succeeded, but the response is a download or could not be read completely.
 		case response.Status/100 == 2 && (!isPage(response) || response.Err != nil):
 			combined.Refs = append(combined.Refs, attachmentRef)
 		case response.OK():
 			view := c.Read(ctx, response)
 			signs = append(signs, annotateLocation(ref.URL, keepCertainSigns(view.Signs))...)
+			// Outline is set only if a complete page was received.
 			if view.Outline != nil {
 				combined.Refs = append(combined.Refs, view.Page.Refs...)
 				combined.Code = append(combined.Code, view.Page.Code...)

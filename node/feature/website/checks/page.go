@@ -23,11 +23,12 @@ type Checker struct {
 	Parsers *Parsers              // limits how many pages are parsed at once
 }
 
-// View is the result of one check. Its Signs are the indications of a problem that were found.
+// View is the result of one check. Its Signs are the indications of a problem that were found. Each sign has a kind and
+// a weight: Sure is conclusive, and Odd is only suspicious.
 type View struct {
 	Signs      []webpage.Sign
 	Page       *webpage.Page    // never nil
-	Outline    *webpage.Outline // nil unless a complete page was received
+	Outline    *webpage.Outline // features for comparing versions; nil unless a complete page was received
 	Source     string
 	Screenshot []byte
 	Trace      []browser.Step
@@ -65,8 +66,8 @@ func (c Checker) Read(ctx context.Context, a *fetch.Answer) View {
 	return v
 }
 
-// findSigns returns the signs that the lexicon finds in a page, and one for each redirect or foreign address that
-// threat intelligence lists.
+// findSigns returns the signs that the lexicon finds in a page. It adds a sign for each redirect, and each reference to
+// another host, whose URL is listed by threat intelligence.
 func (c Checker) findSigns(p *webpage.Page) []webpage.Sign {
 	signs := c.Lexicon.Signs(c.Client.Website, p)
 	for _, r := range p.Refs {
@@ -114,6 +115,7 @@ func (c Checker) Render(ctx context.Context) (View, error) {
 	v.parse(load.HTML, webpage.ParseRendered)
 	v.Screenshot = load.Screenshot
 	v.Trace = load.Trace
+	// Include the scripts that the page loaded, and the texts of the dialogs that it opened.
 	v.Page.Code = append(v.Page.Code, load.Code...)
 	v.Page.Lines = append(v.Page.Lines, load.Dialogs...)
 	status := 0 // of the last navigation that received a response
@@ -130,8 +132,8 @@ func (c Checker) Render(ctx context.Context) (View, error) {
 			v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Redirect, URL: target})
 			status = cmp.Or(step.Status, status)
 		case step.RefusedNonPublic && (step.Type != "image" || target.RawQuery != ""):
-			// A plain image from an internal address is not reported, because editors paste images from their internal
-			// network.
+			// The browser blocked a request to an internal address. An image without a query string is not reported,
+			// because editors often paste images from their internal network.
 			v.Signs = append(v.Signs, webpage.NewSign(webpage.Trojan, webpage.Odd,
 				"the page reaches for the visitor's inner network", "页面试图访问内网", target.Host))
 		case !step.FromFrame && slices.Contains([]string{"script", "xhr", "fetch", "ping", browser.Socket}, step.Type):
@@ -141,6 +143,7 @@ func (c Checker) Render(ctx context.Context) (View, error) {
 	v.Signs = append(v.Signs, c.findSigns(v.Page)...)
 	if err == nil && status/100 == 2 {
 		v.Outline = v.Page.Outline()
+		// GridOf reduces the screenshot to a coarse grid of brightness values.
 		v.Outline.Picture = webpage.GridOf(v.Screenshot)
 	}
 	return v, err

@@ -28,17 +28,18 @@ const (
 
 const (
 	slowThreshold    = 10 * time.Second
-	certExpiryNotice = 14 * 24 * time.Hour // before a certificate expires
+	certExpiryNotice = 14 * 24 * time.Hour // how long before its expiry a certificate is reported
 )
 
-// ReachabilitySigns evaluates a response's connection, status, speed and certificate.
+// ReachabilitySigns returns the problems with a response's connection, status, speed and certificate. Each sign has the
+// weight webpage.Odd, which is suspicious but not conclusive.
 func ReachabilitySigns(a *fetch.Answer, now time.Time) (signs []webpage.Sign) {
 	add := func(kind webpage.Kind, why, whyZH string, subject any) {
 		signs = append(signs, webpage.NewSign(kind, webpage.Odd, why, whyZH, fmt.Sprint(subject)))
 	}
 	switch netErr, isNetErr := errors.AsType[*net.OpError](a.Err); {
 	case isNetErr:
-		add(Down, "the connection fails", "连接失败", netErr.Err) // omits the local port, which differs each time
+		add(Down, "the connection fails", "连接失败", netErr.Err) // The inner error omits the local port, which differs for each connection.
 	case a.Err != nil:
 		add(Down, "no whole page comes", "取不到完整页面", a.Err)
 	case slices.Contains([]int{401, 403, 412, 429, 521}, a.Status): // firewalls use the last three to challenge bots
@@ -137,11 +138,11 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, known 
 	// Accept the first addresses ever seen, and any server with a valid certificate.
 	case len(known.Learned) == 0, validCert:
 	case a.Status == 0:
-		// No answer is tolerated if a known address was found too, because the new one may be in an address family or
-		// network that this node cannot reach.
+		// The new addresses did not respond. That is tolerated if the resolver also returned a known address, because
+		// the new ones may be in an address family or network that this node cannot reach.
 		return len(c.Client.Addresses) < len(found)
-	// Reject a server that lacks the valid certificate seen before, serves no page, or differs in at least half of the
-	// text.
+	// The server has no valid certificate. Reject it if the website has had one before. Otherwise compare its page with
+	// the known page, and reject it if it serves no page or at least half of the text differs.
 	case known.HadValidCert:
 		return false
 	case known.Page != nil:

@@ -5,11 +5,11 @@ import (
 	"sync/atomic"
 )
 
-// maxConcurrentParses is how many pages are parsed at once. A hostile one may take 10 s of CPU and 512 MiB.
+// maxConcurrentParses is how many pages are parsed at once. A hostile page may take 10 s of CPU and 512 MiB.
 const maxConcurrentParses = 4
 
-// maxConcurrentReads is how many attachments are read at once. They have separate slots because OCR takes minutes, and no round
-// may wait that long.
+// maxConcurrentReads is how many attachments are read at once. Attachments have separate slots because OCR takes
+// minutes, and the regular checks of pages must not wait that long.
 const maxConcurrentReads = 2
 
 // Parsers limits how many pages all Checkers of a node parse at once. It does not limit fetching, so a slow website

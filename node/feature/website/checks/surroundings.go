@@ -15,7 +15,8 @@ import (
 )
 
 // CheckCloaking requests the page as a search engine, and as a phone that comes from a search. It returns the signs
-// (indications of compromise) that only those clients are shown.
+// (indications of compromise) that only those clients are shown. usual is the result of checking the page as an
+// ordinary browser.
 func (c Checker) CheckCloaking(ctx context.Context, usual View) (cloaked View) {
 	shown := map[string]bool{}
 	for _, s := range usual.Signs {
@@ -85,7 +86,8 @@ func (c Checker) extraLinkHosts(usual, other *webpage.Page) []string {
 		slices.Sort(list)
 		return slices.Compact(list)
 	}
-	// A page with almost no text is built by scripts. Hosts that only the usual page links to show that links rotate.
+	// A page with almost no text is built by scripts. If the usual page links to hosts that the other page lacks, the
+	// links rotate. webpage.Missing(a, b) returns the elements of a that are not in b.
 	if len(usual.Lines) < 2 || len(webpage.Missing(hosts(usual), hosts(other))) > 0 {
 		return nil
 	}
@@ -99,12 +101,14 @@ type ImageBaseline struct {
 	Grid webpage.Grid `json:"grid,omitempty"`
 }
 
-// PageResources is the stored state of a page's files and links.
+// PageResources is the state of a page's scripts, styles, images, links and attachments. It is kept from one check to
+// the next.
 type PageResources struct {
 	Digest uint32                   `json:"digest"` // digest of its scripts, styles and images
 	Images map[string]ImageBaseline `json:"banners,omitempty"`
 	Read   []uint32                 `json:"read,omitempty"` // checksums of followed links, least recent first
-	// LinksWithFindings holds the links whose pages have findings. Links follows them every time, until they are fixed.
+	// LinksWithFindings holds the links whose pages have findings. CheckLinks follows them every time, until they are
+	// fixed.
 	LinksWithFindings []string `json:"bad,omitempty"`
 
 	Attachments  []Attachment `json:"attachments,omitempty"`
@@ -126,7 +130,8 @@ func sameHostURLs(p *webpage.Page, use webpage.Use, limit int) (list []*url.URL)
 	return list
 }
 
-// Files checks a page's own scripts, styles and first images, which can change while the page does not.
+// Files checks a page's own scripts, styles and first images, which can change while the page does not. It updates the
+// digest and the images in known.
 func (c Checker) Files(ctx context.Context, p *webpage.Page, known *PageResources) (signs []webpage.Sign) {
 	known.Digest = 0
 	getAndDigest := func(u *url.URL) []byte {
@@ -178,12 +183,14 @@ func annotateLocation(u *url.URL, signs []webpage.Sign) []webpage.Sign {
 }
 
 // CheckLinks follows a few of a page's links, new ones first, and returns the conclusive signs (those of weight
-// webpage.Sure) of the linked pages. It records the attachments of all these pages, for Attachments to read.
+// webpage.Sure) of the linked pages. It also records the attachments of all these pages in known. Checker.Attachments
+// downloads and inspects them later.
 func (c Checker) CheckLinks(ctx context.Context, p *webpage.Page, known *PageResources) (signs []webpage.Sign) {
 	const linksPerPass, maxRemembered = 8, 500
 	key := func(u *url.URL) uint32 { return crc32.ChecksumIEEE([]byte(u.RequestURI())) }
 	p, signs = c.withFrames(ctx, p)
 	links := sameHostURLs(p, webpage.Link, maxRemembered)
+	// frontLinks holds the front page, the pages that it links to, and the pages that still have findings.
 	frontLinks := map[string]bool{c.Client.Website.String(): true}
 	for _, u := range links {
 		frontLinks[u.String()] = true
@@ -197,6 +204,8 @@ func (c Checker) CheckLinks(ctx context.Context, p *webpage.Page, known *PageRes
 		known.OverflowPage = ""
 	}
 	c.discoverAttachments(c.Client.Website.String(), p, frontLinks, known)
+	// Choose the links to follow. Those with findings are added back below, so that they do not count toward the limit.
+	// Documents are handled as attachments.
 	links = slices.DeleteFunc(links, func(u *url.URL) bool {
 		return slices.Contains(known.LinksWithFindings, u.String()) || !isSafeToFetch(u) ||
 			textextract.IsDocumentName(u.Path)
@@ -248,6 +257,7 @@ func (c Checker) checkLinkedPage(
 		return nil
 	}
 	view := c.Read(ctx, response)
+	// Without an outline, the page was not received completely.
 	if view.Outline == nil {
 		return view.Signs
 	}
