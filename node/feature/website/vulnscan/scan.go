@@ -68,7 +68,8 @@ var builtin string
 
 // Result is the result of one scan.
 type Result struct {
-	At              time.Time       `json:"at"`
+	At time.Time `json:"at"`
+	// Permit is the reference of the authorisation under which the scan ran. The caller of Run sets it.
 	Permit          string          `json:"permit" doc:"the authorisation under which it ran"`
 	Requests        int             `json:"requests"`
 	Vulnerabilities []Vulnerability `json:"weaknesses,omitempty"`
@@ -82,8 +83,9 @@ type scan struct {
 	err    error
 }
 
-// Run scans the client's website, with a pause before each request. It aborts if the server fails to answer or signals
-// overload.
+// Run scans the client's website, with a pause before each request. extra lists exposures to test in addition to the
+// built-in ones. Run aborts if the server fails to answer or signals overload. It returns the result, and the same
+// findings in the form that vulnerability management imports.
 func Run(ctx context.Context, client fetch.Client, extra []Exposure, pause time.Duration) (Result, vuln.Survey) {
 	sc := scan{Result: Result{At: time.Now(), Requests: 1}, client: client, pause: pause}
 	var exposures []Exposure
@@ -101,7 +103,7 @@ func Run(ctx context.Context, client fetch.Client, extra []Exposure, pause time.
 			URL:    home.URL.ResolveReference(&url.URL{Path: e.Path}),
 			Header: http.Header{"Range": {"bytes=0-16383"}},
 		})
-		// Check has validated the pattern
+		// The error is ignored, because Exposure.Check has validated the pattern.
 		if matched, _ := regexp.Match(e.Pattern, a.Body); matched && a.Status/100 == 2 {
 			sc.Vulnerabilities = append(sc.Vulnerabilities, e.Vulnerability)
 		}
@@ -232,6 +234,7 @@ func (sc *scan) survey(home *fetch.Answer) vuln.Survey {
 	}
 	s := vuln.Survey{Source: "websites", Scope: sc.client.Website.String(), At: sc.At}
 	if sc.err == nil {
+		// Covered lists the hosts that were scanned completely, so an aborted scan leaves it empty.
 		s.Covered = []vuln.Host{host}
 	}
 	for _, v := range sc.Vulnerabilities {
