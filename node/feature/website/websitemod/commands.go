@@ -31,8 +31,10 @@ func websiteAddCommand() command.Command {
 			command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			// --unit is the responsible organization, --from lists the sites that check the website, --every is the
-			// check interval, and --addresses lists the networks that its name may resolve to.
+			// --unit is the responsible organization. --from lists the sites that check the website, and --every is the
+			// check interval. --addresses lists the networks that its name may resolve to. --resolvers adds DNS servers
+			// to the node's own. --trusted lists other domains that belong with the website. --inside marks an internal
+			// website, which may have a private address.
 			name := f.String("name", "", "what people call it")
 			unit := f.String("unit", "", "who answers for it")
 			expect := f.String("expect", "", "words that it must show")
@@ -43,6 +45,8 @@ func websiteAddCommand() command.Command {
 			trusted := f.String("trusted", "", "domains that are not foreign to it")
 			inside := f.Bool("inside", false, "it lies in an inner network")
 			paused := f.Bool("paused", false, "do not look for now")
+			// The numbers are the minimum and maximum number of arguments, and the text describes them in a usage
+			// error.
 			c, err := f.ParseAndDial(args, 2, 2, "an ID and a URL")
 			if err != nil {
 				return err
@@ -77,8 +81,8 @@ func reportDone(f *command.Flags, status string, err error) error {
 	return err
 }
 
-// websiteActionCommand returns a command that acts on one website. If warning is not empty, it is a format for the
-// website's ID, and the command asks for confirmation with it.
+// websiteActionCommand returns a command that calls do for one website. If warning is not empty, the command first asks
+// for confirmation. warning is then the prompt, with a %s for the website's ID.
 func websiteActionCommand(
 	verb, summary, help, doneMessage, warning string, do func(context.Context, *api.Client, string) error,
 ) command.Command {
@@ -177,7 +181,7 @@ func websiteListCommand() command.Command {
 	}
 }
 
-// availability formats the share of checks that succeeded, rounded down to a hundredth of a percent.
+// availability formats the share of checks (rounds) that succeeded, rounded down to a hundredth of a percent.
 func availability(r website.Row) string {
 	if r.Rounds == 0 {
 		return ""
@@ -222,7 +226,8 @@ func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 		lines = append(lines, name, strings.TrimSpace(e.Sprintf(format, args...)))
 	}
 	add("from", "%s: %s", probe.Site, command.Word(probe.Reach))
-	// Print the probe site's latest observation, including its vulnerability scans.
+	// The remaining lines show the probe site's latest observation of the website. In the output, a "round" is a
+	// regular check and a "checkup" is a vulnerability scan.
 	observation := probe.Observation
 	if observation == nil {
 		return lines
@@ -251,6 +256,7 @@ func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 	if more := observation.UnreadCount - len(observation.UnreadAttachments); more > 0 {
 		add("unread", "%d more attachments", more)
 	}
+	// An episode is a period during which the website had findings of one kind.
 	for _, episode := range observation.Episodes {
 		if episode.Evidence != "" {
 			add("evidence", "%s %s (%s, %s)", probe.Site, episode.Evidence, command.Word(episode.Kind),

@@ -23,7 +23,8 @@ type WebsiteInput struct {
 	Owner string `query:"owner" maxLength:"12" doc:"the site that has entered it, where several use the ID"`
 }
 
-// Website returns one website. owner may be empty.
+// Website returns one website, with the results from each probe site. A probe site is an installation of this platform
+// that checks the website.
 var Website = api.Endpoint[WebsiteInput, website.Row]{
 	Method:  "GET",
 	Path:    RouteWebsite,

@@ -44,7 +44,7 @@ func New(
 	intel *threatintelmod.Module, vulns *vulnmgmtmod.Module,
 ) *Module {
 	m := &Module{tree: tree, policy: policy, enrich: enrich, intel: intel, vulns: vulns}
-	// Register the monitored URLs with threat intelligence as the site's own.
+	// Tell threat intelligence that the monitored URLs belong to this organization.
 	m.intel.OwnValueSources = append(m.intel.OwnValueSources, m.monitoredURLs)
 	return m
 }
@@ -69,14 +69,17 @@ func (m *Module) open(h *module.Host) (err error) {
 		Browser:      browser.Find,
 		Listed:       m.isKnownMalicious,
 		Allows:       permits.Allows,
-		KeyPeriod:    m.vulns.KeyPeriod,
-		Survey:       m.vulns.Survey,
-		Raise:        m.Alerts.Raise,
-		Logger:       m.Log.With("part", "websites"),
+		// KeyPeriod reports whether a period of heightened protection is in force. Survey receives the results of
+		// vulnerability scans.
+		KeyPeriod: m.vulns.KeyPeriod,
+		Survey:    m.vulns.Survey,
+		Raise:     m.Alerts.Raise,
+		Logger:    m.Log.With("part", "websites"),
 	})
 	if err != nil {
 		return err
 	}
+	// A round is one run of the basic HTTP and DNS check of a website. Faults counts internal errors.
 	m.Counter("fengsui_website_rounds_total", "Rounds over websites.", m.Service.Rounds.Load)
 	m.Counter("fengsui_website_rounds_failed_total", "Rounds in which a website gave no whole page.",
 		m.Service.Failed.Load)
@@ -85,6 +88,7 @@ func (m *Module) open(h *module.Host) (err error) {
 		m.Service.Faults.Load)
 	m.Counter("fengsui_website_parse_waits_total", "Pages that had to wait for one of the parsers.",
 		m.Service.Parsers.Waits)
+	// The monitored websites are configured by policies of this kind.
 	m.policy.Handle(policy.KindWebsites, m.Service)
 	m.policy.Convert(policy.KindWebsites, website.Format())
 	m.Lifecycle.Add(lifecycle.Service{
@@ -101,13 +105,14 @@ func (m *Module) open(h *module.Host) (err error) {
 func (m *Module) routes(r *api.Router) { websiteRoutes(r, m.Service) }
 
 func commands() []command.Command {
+	// 230 is the position of these commands in the help text.
 	return command.WithOrder(230, websiteAddCommand(), websiteListCommand(), websiteShowCommand(),
 		websiteEvidenceCommand(), websiteCheckCommand(),
 		websiteAcceptCommand(), websiteRemoveCommand(), websiteEvaluateCommand())
 }
 
-// monitoredURLs returns the URLs of the monitored websites that sites below this one own if below is set, and of all
-// the others if it is not.
+// monitoredURLs returns the URLs of monitored websites. If below is set, it returns those whose owner is a site below
+// this one. Otherwise it returns all the others.
 func (m *Module) monitoredURLs(below bool) (list []string) {
 	for _, site := range m.Service.Overview(website.Filter{Limit: math.MaxInt}).Rows {
 		if below == m.Lineage.Above(m.Site, site.Owner) {
