@@ -1,5 +1,5 @@
-// Package beijing formats times for display. They are shown in Beijing time regardless of the machine's time zone, like
-// the console, working hours, deadlines and reports.
+// Package beijing formats times for display. Times are shown in Beijing time regardless of the machine's time zone,
+// because the web console, working hours, deadlines and reports all use Beijing time.
 //
 // All functions are safe for concurrent use.
 package beijing
