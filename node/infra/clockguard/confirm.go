@@ -77,7 +77,7 @@ func (g *Guard) Confirm(shown time.Time) error {
 		g.mu.Unlock()
 		return &MismatchError{System: now.Time, Given: shown}
 	}
-	g.confirmJump(now, "an operator")
+	g.acceptJump(now, "an operator")
 	if !g.parent.Time.IsZero() {
 		g.state.AcceptedParentLead = now.Time.Sub(g.parent.advanceTo(now.Uptime))
 	}
@@ -101,7 +101,7 @@ func (g *Guard) CompareWithPeer(name string, peerTime time.Time) {
 	defer g.mu.Unlock()
 	now := g.observe()
 	if now.Time.Sub(peerTime).Abs() <= Tolerance {
-		g.confirmJump(now, name)
+		g.acceptJump(now, name)
 	}
 }
 
@@ -118,7 +118,7 @@ func (g *Guard) CompareWithParent(parentTime time.Time) {
 	}
 }
 
-func (g *Guard) confirmJump(now reading, by string) {
+func (g *Guard) acceptJump(now reading, by string) {
 	if g.state.Jump == nil {
 		return
 	}
