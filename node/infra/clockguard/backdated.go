@@ -9,18 +9,19 @@ const maxBackdatedPeriods = 16
 type backdatedPeriod struct {
 	First time.Time `json:"first"`
 	Last  time.Time `json:"last"`
-	// TrueTime is the expected time at the end of the period.
+	// TrueTime is the best estimate of the real time at the end of the period. It is derived from the monotonic clock.
 	TrueTime time.Time `json:"true_time"`
 }
 
-// noteBackdated extends the current period to the system time, or begins a new period there.
+// noteBackdated records that the system clock shows system, although the real time is estimated to be expected. It
+// extends the current period, or begins a new one if isNew is set because the clock has jumped again.
 func (s *state) noteBackdated(system, expected time.Time, isNew bool) {
 	if isNew || len(s.Backdated) == 0 {
 		s.Backdated = append(s.Backdated, backdatedPeriod{First: system, Last: system})
 	}
 	s.Backdated[len(s.Backdated)-1].extend(backdatedPeriod{First: system, Last: system, TrueTime: expected})
 	if len(s.Backdated) > maxBackdatedPeriods {
-		// Merging may keep some data longer than needed, but never expires any early.
+		// Merge the two oldest periods. That may keep some data longer than needed, but never expires any early.
 		s.Backdated[1].extend(s.Backdated[0])
 		s.Backdated = s.Backdated[1:]
 	}
@@ -40,7 +41,8 @@ func (p *backdatedPeriod) extend(other backdatedPeriod) {
 
 // latestTrueTime returns the latest time at which a timestamp between first and last may really have been written.
 func (s *state) latestTrueTime(first, last time.Time) time.Time {
-	// The margin covers timestamps written after the last save, in case the process was killed.
+	// The periods are updated and saved only at intervals. The margin covers timestamps written after the last save, in
+	// case the process was killed.
 	const margin = saveInterval + checkInterval
 	latest := last
 	for _, p := range s.Backdated {

@@ -7,7 +7,8 @@ import (
 	"fengsui/node/infra/beijing"
 )
 
-// Reasons for which a clock is not trusted.
+// Reasons for which a clock is not trusted. A jump is a difference between the system clock and the time that the
+// monotonic clock predicts. While the clock is not trusted, data is not deleted by its age on that clock.
 const (
 	ReasonJumpedAhead   = "jumped_ahead"
 	ReasonJumpedBack    = "jumped_back"
@@ -55,6 +56,7 @@ func (g *Guard) Status() ClockStatus {
 	switch jump := g.state.Jump; {
 	case jump != nil && jump.Offset < 0:
 		status.Reason = ReasonJumpedBack
+	// After a reboot, a clock that jumped ahead cannot be told apart from a machine that was off for a long time.
 	case jump != nil && g.state.DowntimeUnknown:
 		status.Reason = ReasonLongDowntime
 	case jump != nil:
@@ -95,7 +97,7 @@ func (e *MismatchError) Error() string {
 		beijing.Format(e.Given, time.DateTime))
 }
 
-// CompareWithPeer confirms a jump if another machine's trusted clock shows the same time.
+// CompareWithPeer accepts a jump of the system clock as correct if another machine's trusted clock shows the same time.
 func (g *Guard) CompareWithPeer(name string, peerTime time.Time) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -105,8 +107,8 @@ func (g *Guard) CompareWithPeer(name string, peerTime time.Time) {
 	}
 }
 
-// CompareWithParent is CompareWithPeer for the parent site. In addition, nothing is deleted earlier than the parent's
-// clock allows.
+// CompareWithParent is like CompareWithPeer, but for the parent site. It also remembers the parent's time, so that no
+// data is deleted before it has expired by the parent's clock too.
 func (g *Guard) CompareWithParent(parentTime time.Time) {
 	g.CompareWithPeer("the parent site", parentTime)
 	g.mu.Lock()

@@ -12,8 +12,9 @@ const (
 	// MaxDowntime is the longest gap after a reboot that is accepted without confirmation. The length of a shutdown
 	// cannot be measured.
 	MaxDowntime = 12 * time.Hour
-	// anchorLifetime is how long the anchor (the last trusted reading) is kept before it is renewed. That keeps many
-	// small steps of the clock from adding up to a jump unnoticed, and still follows its ordinary drift.
+	// anchorLifetime is how long the anchor (the last trusted reading) is kept before it is renewed. Keeping the anchor
+	// that long prevents many small steps of the clock from adding up to an unnoticed jump. Renewing it lets the guard
+	// follow the clock's ordinary drift.
 	anchorLifetime = 24 * time.Hour
 )
 
@@ -58,8 +59,9 @@ func (g *Guard) Now() time.Time {
 	return g.deadlineTime(g.observe())
 }
 
-// HasPassed reports whether a deadline that was set at the time created is over. A deadline that was set after a jump
-// follows the clock that set it.
+// HasPassed reports whether deadline is over. created is the time at which the deadline was set. A deadline that was
+// set after a jump of the system clock was computed from the jumped clock, so it is compared with that clock. Any other
+// deadline is compared with the time that Now returns.
 func (g *Guard) HasPassed(created, deadline time.Time) bool {
 	if g == nil {
 		return !time.Now().Before(deadline)
@@ -100,6 +102,7 @@ func (g *Guard) Trusted() bool {
 	return g == nil || g.Status().Trusted
 }
 
+// deadlineTime returns the system time or, if the system clock has jumped ahead, the time expected from the anchor.
 func (g *Guard) deadlineTime(now reading) time.Time {
 	if g.state.Jump != nil && g.state.Jump.Offset > 0 {
 		return g.state.Anchor.advanceTo(now.Uptime)
@@ -107,7 +110,8 @@ func (g *Guard) deadlineTime(now reading) time.Time {
 	return now.Time
 }
 
-// deletionTime returns the time by which data ages: deadlineTime, or the parent's time if this clock is ahead of it.
+// deletionTime returns the time from which the age of data is computed for deletion. It is deadlineTime, or the parent
+// site's time if this node's clock is ahead of the parent's.
 func (g *Guard) deletionTime(now reading) time.Time {
 	latest := g.deadlineTime(now)
 	if !g.isAheadOfParent(now) {
@@ -154,6 +158,7 @@ func (g *Guard) noteJump(system, expected time.Time) {
 		g.state.Jump = &jump{DetectedAt: system, Offset: offset}
 		g.unsaved = true
 	}
+	// The clock went backward, so new data gets timestamps that are too old. Record that for the computation of ages.
 	if offset < 0 {
 		g.state.noteBackdated(system, expected, isNew)
 	}

@@ -2,13 +2,15 @@ package clockguard
 
 import "time"
 
-// source reads the system clock together with a monotonic one.
+// source reads the system clock together with a monotonic clock, whose value is called the uptime.
 type source struct {
 	read func() reading
-	// bootID is equal for two sources whose uptimes can be compared. It is empty if the uptime begins with the process.
+	// bootID identifies the machine's current boot. Uptimes from different processes can be compared only if their boot
+	// IDs are equal. bootID is empty if the uptime counts from the start of this process.
 	bootID string
 }
 
+// newProcessSource returns a source whose uptime counts from this call.
 func newProcessSource() source {
 	started := time.Now()
 	return source{read: func() reading {

@@ -23,16 +23,18 @@ const (
 	saveInterval  = time.Hour
 )
 
-// state is the content of the file.
+// state is the content of the file. Jump is a step of the system clock that has been neither corrected nor confirmed.
+// Backdated lists the ranges of timestamps that were written while the clock was behind.
 type state struct {
-	// Anchor is the last time that was trusted. Its uptime is valid only within the boot BootID.
+	// Anchor is the last trusted time, with the machine's uptime at that time. Adding the uptime that has passed since
+	// gives the expected time. The uptime is valid only during the boot that BootID identifies.
 	Anchor reading `json:"anchor"`
 	BootID string  `json:"boot_id,omitempty"`
 	// DowntimeUnknown is set from a reboot until the clock is trusted again.
 	DowntimeUnknown bool              `json:"downtime_unknown,omitempty"`
 	Jump            *jump             `json:"jump,omitempty"`
 	Backdated       []backdatedPeriod `json:"backdated,omitempty"`
-	// AcceptedParentLead is how far the clock was ahead of the parent's when an operator confirmed it.
+	// AcceptedParentLead is how far the clock was ahead of the parent site's clock when an operator confirmed it.
 	AcceptedParentLead time.Duration `json:"accepted_parent_lead,omitempty"`
 }
 
@@ -68,6 +70,8 @@ func open(cfg Config, clocks source) *Guard {
 	}
 
 	now := clocks.read()
+	// Without any known time, the current time is trusted. After a reboot the saved uptime means nothing, so the
+	// expected time continues from the saved time, and the length of the downtime is unknown.
 	sameBoot := saved.BootID != "" && saved.BootID == clocks.bootID && saved.Anchor.Uptime <= now.Uptime
 	if saved.Anchor.Time.IsZero() {
 		saved.Anchor = now
@@ -87,7 +91,8 @@ func SetLastKnownTime(dir string, last time.Time) error {
 	return writeState(filepath.Join(dir, FileName), state{Anchor: reading{Time: last}})
 }
 
-// Run saves the state hourly and after every change, until ctx ends.
+// Run saves the state hourly and after every change, until ctx ends. Every checkInterval it calls observe, which
+// compares the system clock with the expected time and records any jump.
 func (g *Guard) Run(ctx context.Context) error {
 	var lastSave time.Time
 	for {
@@ -114,7 +119,8 @@ func (g *Guard) saveOrWarn() {
 	}
 }
 
-// Save writes the state to its file.
+// Save writes the state to its file. The saved anchor is the current time. During an unresolved jump it is the expected
+// time instead, so that a restart does not make a wrong clock trusted.
 func (g *Guard) Save() error {
 	g.saveMu.Lock()
 	defer g.saveMu.Unlock()
