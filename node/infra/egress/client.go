@@ -10,8 +10,9 @@ import (
 	"time"
 )
 
-// Options describe a client. The zero value has the guard Service, no proxy and no redirects, and only the request's
-// context limits its time.
+// Options describe a client. The zero value uses no proxy and follows no redirects, and only the request's context
+// limits its time. A nil Guard means the guard [Service], which allows public networks, private networks and this
+// machine.
 type Options struct {
 	Guard    Guard
 	TLS      *tls.Config
