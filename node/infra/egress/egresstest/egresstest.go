@@ -72,7 +72,7 @@ func (h Hosts) answer(conn net.Conn) {
 		}
 	}
 	if reply, err := m.Pack(); err == nil {
-		// the resolver reports a failure
+		// A write error can be ignored, because the resolver then reports the failed lookup.
 		_, _ = conn.Write(append(binary.BigEndian.AppendUint16(nil, uint16(len(reply))), reply...))
 	}
 }
