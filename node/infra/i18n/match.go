@@ -207,7 +207,7 @@ func (t *template) spansMessages(params []string) bool {
 
 // fill formats the translation with params. Parameters that it prints with %w or %v are passed through inner, and the
 // others are used unchanged.
-func (t *template) fill(params []string, inner func(letter byte, param string) string) string {
+func (t *template) fill(params []string, translateNested func(letter byte, param string) string) string {
 	fixed, verbs := splitFormat(t.translation)
 	var b strings.Builder
 	for i, v := range verbs {
@@ -216,7 +216,7 @@ func (t *template) fill(params []string, inner func(letter byte, param string) s
 			continue
 		}
 		if v.letter == 'w' || v.letter == 'v' {
-			b.WriteString(inner(v.letter, params[v.arg]))
+			b.WriteString(translateNested(v.letter, params[v.arg]))
 		} else {
 			b.WriteString(params[v.arg])
 		}
