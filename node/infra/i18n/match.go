@@ -34,8 +34,8 @@ func Match(text string) (Parsed, bool) {
 	return Parsed{}, false
 }
 
-// Identify returns the message that fmt.Sprintf makes from format and args, split as by [Match] but without guessing.
-// It reports false if the catalogue does not have the format.
+// Identify is like [Match], for a caller that has the format and its arguments. It formats each argument as fmt.Sprintf
+// would, so no pattern matching is needed. It reports false if the catalogue does not have the format.
 func Identify(format string, args ...any) (Parsed, bool) {
 	if _, ok := chinese().exact[key{id: format}]; !ok {
 		return Parsed{}, false
@@ -53,6 +53,7 @@ func Identify(format string, args ...any) (Parsed, bool) {
 	return parsed, true
 }
 
+// key identifies a catalogue entry by its gettext context, which may be empty, and its English text.
 type key struct{ context, id string }
 
 // index holds a catalogue's translations: by exact text, and as templates for messages with parameters.
@@ -113,7 +114,8 @@ func splitFormat(format string) (fixed []string, verbs []verb) {
 			continue
 		}
 		directive := format[m[0]:end]
-		// The verb has an explicit argument index, as in %[2]s.
+		// The verb has an explicit argument index, as in %[2]s. m[2] and m[3] delimit its digits. Remove them and their
+		// brackets from the directive.
 		if m[2] >= 0 {
 			directive = format[m[0]:m[2]-1] + format[m[3]+1:end]
 			n, _ := strconv.Atoi(format[m[2]:m[3]]) // at most two digits, so it cannot fail
@@ -199,14 +201,15 @@ func (in *index) match(context, text string) (*template, []string) {
 	return fallback, fallbackParams
 }
 
-// spansMessages reports whether the format begins with a verb whose parameter has absorbed preceding, joined messages.
-// Those must be split off and translated first.
+// spansMessages reports whether the match seems to cover several messages that were joined into one text. That happens
+// when the format begins with a verb, whose parameter then absorbs all the earlier messages. Those messages must be
+// split off and translated separately.
 func (t *template) spansMessages(params []string) bool {
 	return t.fixed[0] == "" && len(splitPoints(params[t.argIndexes[0]])) > 0
 }
 
-// fill formats the translation with params. Parameters that it prints with %w or %v are passed through inner, and the
-// others are used unchanged.
+// fill formats the translation with params. A parameter that is printed with %w or %v may itself be a message, so it is
+// passed through the callback. The other parameters are used unchanged.
 func (t *template) fill(params []string, translateNested func(letter byte, param string) string) string {
 	fixed, verbs := splitFormat(t.translation)
 	var b strings.Builder

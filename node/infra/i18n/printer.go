@@ -56,8 +56,8 @@ func (p Printer) Sprintf(format string, args ...any) string {
 	return fmt.Sprintf(p.T(format), p.Arguments(args)...)
 }
 
-// Arguments translates the arguments that are errors or durations, for a format that needs no translation. The
-// catalogue is loaded only if there is an error.
+// Arguments translates the arguments that are errors or durations, for a format that needs no translation. It loads the
+// translation catalogue only if one of the arguments is an error.
 func (p Printer) Arguments(args []any) []any {
 	if p.Language != Chinese {
 		return args
@@ -104,8 +104,8 @@ func (p Printer) Message(text string) string {
 	return chinese().translate(text, 0 /* depth */)
 }
 
-// Phrase translates an already formatted text using only the entries of the printer's context. Unlike Message it does
-// not split an unknown text, so the text may end in user input.
+// Phrase translates an already formatted text, using only the catalogue entries whose msgctxt is p.Context. Message
+// splits an unknown text and translates the pieces. Phrase does not, so its text may end in user input.
 func (p Printer) Phrase(text string) string {
 	if p.Language != Chinese {
 		return text

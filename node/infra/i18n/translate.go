@@ -8,7 +8,8 @@ import (
 
 const maxSplitPoints = 8 // per message
 
-// translate translates a message, those that it wraps, and those that are joined to it.
+// translate translates a message, together with the messages that it wraps or is joined to. It looks for an exact
+// catalogue entry first, and then for a template, which is an entry with format verbs. depth is the recursion depth.
 func (in *index) translate(text string, depth int) string {
 	if translated, ok := in.exact[key{id: text}]; ok {
 		return translated
@@ -16,6 +17,7 @@ func (in *index) translate(text string, depth int) string {
 	if depth > depthMax || len(text) > messageBytesMax {
 		return text
 	}
+	// Ordinary messages have the empty context; see phrase for the others.
 	t, params := in.match("", text)
 	// errors.Join separates messages with newlines, so translate line by line, unless the matching template has a
 	// newline itself.
@@ -43,9 +45,11 @@ func (in *index) translate(text string, depth int) string {
 // text, or nil, and params are its parameters.
 func (in *index) findSplit(text string, whole *template, params []string) (at int, ok bool) {
 	points := splitPoints(text)
+	// spansMessages reports whether a template begins with a parameter that has absorbed preceding messages. If not,
+	// the match is normally right, and the text is not split.
 	if whole != nil && !whole.spansMessages(params) {
-		// A parameter may have swallowed the next message of a list. Then the part before the semicolon fits the same
-		// template.
+		// The exception is a list of similar messages joined by semicolons, where a parameter may have absorbed the
+		// next message. In that case, the part before the semicolon matches the same template.
 		for _, at := range points {
 			if text[at] == ';' && !in.isInLastParam(params, text[at:]) {
 				if first, _ := in.match("", text[:at]); first == whole {
@@ -71,8 +75,9 @@ func (in *index) findSplit(text string, whole *template, params []string) (at in
 	return points[0], true
 }
 
-// isInLastParam reports whether the semicolon at the start of tail belongs to the fixed text of a known message that is
-// the last parameter.
+// isInLastParam reports whether the semicolon at the start of tail must not be split at, because it lies within a
+// nested message. That is the case if the last parameter is a known message, and the semicolon is part of its fixed
+// text.
 func (in *index) isInLastParam(params []string, tail string) bool {
 	last := params[len(params)-1]
 	if !strings.HasSuffix(last, tail) {
@@ -104,7 +109,7 @@ func (in *index) translateJoined(text string, at, depth int) string {
 	first := head
 	rest := in.translate(tail, depth)
 	// A single word before a colon is left untranslated, because it names a file, a key or a user. The exception is
-	// "invalid".
+	// "invalid", which is a message of its own.
 	if separator != "：" || strings.Contains(head, " ") || head == "invalid" {
 		first = in.translate(head, depth)
 	}
@@ -147,8 +152,8 @@ func splitPoints(text string) (at []int) {
 
 var listSeparator = regexp.MustCompile(`, | and `)
 
-// phrase translates text with the entries of one context. In those entries, %v is a phrase of the same context or a
-// list of such phrases, and %w is a message.
+// phrase translates text with the entries of one context, which is a named group of catalogue entries (msgctxt in
+// gettext). In those entries, %v is a phrase of the same context or a list of such phrases, and %w is a message.
 func (in *index) phrase(context, text string, depth int) string {
 	if translated, ok := in.exact[key{context, text}]; ok {
 		return translated
