@@ -21,7 +21,8 @@ type Service struct {
 	Name  string
 	Order int    // services start in ascending order and stop in reverse
 	Why   string // the reason for this Order
-	// timeout for Drain, and again for Run to return; Stop then reports it and continues
+	// Budget is the timeout for Drain. The same timeout then applies again while waiting for Run to return. If Run
+	// takes longer, Stop reports an error and continues with the next service.
 	Budget  time.Duration
 	Drain   func(ctx context.Context) error // finishes accepted work; optional
 	Run     func(ctx context.Context) error // blocks until ctx ends; optional
@@ -162,7 +163,7 @@ func (r *Runner) Stop() error {
 		r.log.Debug("stopped", "part", svc.Name, "because", svc.Why, "took", time.Since(began).Round(time.Millisecond))
 	}
 	if errors.Is(errors.Join(errs...), errStopTimeout) {
-		r.closers = nil // leave resources such as the data directory's lock to be freed at process exit
+		r.closers = nil // a service may still run, so leave shared resources to be freed at process exit
 	}
 	// Services that were added but never started still hold resources.
 	for _, s := range slices.Backward(r.added) {
