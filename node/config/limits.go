@@ -21,7 +21,7 @@ type limitValue struct {
 func limitKeys() (list []key[Config]) {
 	for id, l := range limits.Settable() {
 		doc := l.Description.EN + "; 0 = by the machine"
-		if l.Constant {
+		if l.FixedDefault {
 			doc = l.Description.EN + "; 0 = " + limitValue{limit: l}.format(l.Value)
 		}
 		list = append(list, key[Config]{

@@ -116,7 +116,7 @@ func limitsPage(l language) string {
 			if limit.VolumeDivisor > 0 {
 				value = fmt.Sprintf(text.byVolume, limit.VolumeDivisor,
 					formatAmount(limit, limit.Value/limits.VolumeFloorDivisor), formatAmount(limit, limit.Value))
-			} else if limit.Max > 0 && !limit.Constant {
+			} else if limit.Max > 0 && !limit.FixedDefault {
 				value = fmt.Sprintf(text.byMemory, formatAmount(limit, limit.Value/limits.MemoryFloorDivisor),
 					formatAmount(limit, limit.Value))
 			} else if value == "" {

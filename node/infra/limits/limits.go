@@ -34,7 +34,7 @@ type Limit struct {
 	// The remaining fields apply only to settable limits.
 	Min, Max      int64
 	VolumeDivisor int64 // the default is the data directory's volume divided by this; 0: it scales with memory
-	Constant      bool  // the default is Value on every machine, because a lower one would lose detections or data
+	FixedDefault  bool  // the default is Value on every machine, because a lower one would lose detections or data
 	Cache         bool  // normally full; neither that nor its evictions are reported as problems
 }
 
@@ -54,7 +54,7 @@ const (
 // DefaultFor returns the default of a settable limit on a machine.
 func (l Limit) DefaultFor(m Machine) int64 {
 	switch {
-	case l.Constant:
+	case l.FixedDefault:
 	case l.VolumeDivisor > 0 && m.Volume > 0:
 		// The share of the volume is rounded down to whole MiB.
 		share := (m.Volume / l.VolumeDivisor) >> 20 << 20

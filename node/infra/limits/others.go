@@ -194,9 +194,9 @@ func fixedTables() []Limit {
 
 // replicated returns the constant limits on data that the site's nodes share.
 func replicated() []Limit {
-	const rows = "fengsui_observation_items"
-	refused := Text{"Further ones are refused.", "拒绝新增。"}
-	oldest := Text{"The oldest are deleted.", "删除最旧的记录。"}
+	const observationsMetric = "fengsui_observation_items"
+	refusesNew := Text{"Further ones are refused.", "拒绝新增。"}
+	deletesOldest := Text{"The oldest are deleted.", "删除最旧的记录。"}
 	list := []Limit{{
 		Bytes:       true,
 		Value:       256 << 20,
@@ -205,7 +205,7 @@ func replicated() []Limit {
 		Description: Text{"observations of one site below", "一个下级站点的观测数据"},
 		WhenReached: Text{"Further ones are refused, and health warns.", "拒绝新增，健康检查告警。"},
 	}, {
-		Value: 200_000, Source: "node/feature/vulnmgmt.hostsMax", Metric: rows,
+		Value: 200_000, Source: "node/feature/vulnmgmt.hostsMax", Metric: observationsMetric,
 		Description: Text{"hosts with known software or vulnerabilities", "已知软件或漏洞的主机"},
 		WhenReached: Text{
 			"Further ones are refused. From half of it, or after 90 days, what only traffic and banners showed of a dropped machine is deleted. " +
@@ -217,30 +217,30 @@ func replicated() []Limit {
 		Source:      "node/feature/vulnmgmt.vulnerabilitiesMax",
 		Metric:      "fengsui_weaknesses_dropped_total",
 		Description: Text{"vulnerabilities", "漏洞"},
-		WhenReached: refused,
+		WhenReached: refusesNew,
 	}, {
-		Value: 50_000, Source: "node/feature/datasec.assetsMax", Metric: rows,
-		Description: Text{"data assets", "数据资产"}, WhenReached: refused,
+		Value: 50_000, Source: "node/feature/datasec.assetsMax", Metric: observationsMetric,
+		Description: Text{"data assets", "数据资产"}, WhenReached: refusesNew,
 	}, {
-		Value: 20_000, Source: "node/feature/hosts.hostsMax", Metric: rows,
-		Description: Text{"hosts with an agent", "装有代理的主机"}, WhenReached: refused,
+		Value: 20_000, Source: "node/feature/hosts.hostsMax", Metric: observationsMetric,
+		Description: Text{"hosts with an agent", "装有代理的主机"}, WhenReached: refusesNew,
 	}, {
-		Value: 10_000, Source: "node/feature/website.websitesMax", Metric: rows,
-		Description: Text{"monitored websites", "监测的网站"}, WhenReached: refused,
+		Value: 10_000, Source: "node/feature/website.websitesMax", Metric: observationsMetric,
+		Description: Text{"monitored websites", "监测的网站"}, WhenReached: refusesNew,
 	}, {
-		Value: 20_000, Source: "node/feature/threatintel.sightingsMax", Metric: rows,
+		Value: 20_000, Source: "node/feature/threatintel.sightingsMax", Metric: observationsMetric,
 		Description: Text{"indicators with hits in 180 days", "180 天内有命中的情报指标"},
 		WhenReached: Text{"Those without a hit for longest lose their count.", "最久没有命中的指标丢失计数。"},
 	}, {
-		Value: 10_000, Source: "node/feature/honeypot.storedConnectionsMax", Metric: rows,
-		Description: Text{"honeypot visits in 190 days", "190 天内的蜜罐访问记录"}, WhenReached: oldest,
+		Value: 10_000, Source: "node/feature/honeypot.storedConnectionsMax", Metric: observationsMetric,
+		Description: Text{"honeypot visits in 190 days", "190 天内的蜜罐访问记录"}, WhenReached: deletesOldest,
 	}, {
-		Value: 20_000, Source: "node/feature/filescan.filesMax", Metric: rows,
+		Value: 20_000, Source: "node/feature/filescan.filesMax", Metric: observationsMetric,
 		Description: Text{"reports on files in 180 days", "180 天内的文件分析报告"},
 		WhenReached: Text{"Those with the lowest score are deleted, oldest first.", "删除评分最低的报告，先删最旧的。"},
 	}, {
 		Value: 50_000, Source: "node/soc/directory.assetsMax", Metric: "fengsui_registered_assets",
-		Description: Text{"registered assets", "已登记的资产"}, WhenReached: refused,
+		Description: Text{"registered assets", "已登记的资产"}, WhenReached: refusesNew,
 	}, {
 		Value: 10_000, Source: "node/auth/user.accountsMax", Metric: "fengsui_account_numbers_used",
 		Description: Text{"user accounts", "用户账号"},
@@ -250,7 +250,7 @@ func replicated() []Limit {
 		},
 	}, {
 		Value: 20_000, Source: "node/soc/notify.noticesMax", Metric: "fengsui_notices",
-		Description: Text{"notifications", "通知"}, WhenReached: oldest,
+		Description: Text{"notifications", "通知"}, WhenReached: deletesOldest,
 	}}
 	for i := range list {
 		list[i].Shared = true
