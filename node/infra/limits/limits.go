@@ -1,9 +1,10 @@
 // Package limits lists the limits of a node's stores and tables, each with its default, configuration key and metric,
 // and the data that is lost when it is exceeded.
 //
-// [Settable] returns the limits that this package manages: each row yields a key under "limits", a default for the
-// machine, metrics and a line in the status. [Others] returns the limits that have their own configuration keys, and
-// the constants. docs/reference/limits.md is generated from both.
+// [Settable] returns the limits that this package manages. Each of them has a configuration key under "limits", a
+// default that suits the machine, metrics, and a line in the node's status. [Others] returns the remaining limits,
+// which either have a configuration key elsewhere or are constants in the code. docs/reference/limits.md is generated
+// from both lists.
 //
 // A Set is safe for concurrent use.
 package limits
@@ -19,7 +20,7 @@ type Text struct{ EN, ZH string }
 
 // Limit describes one limit.
 type Limit struct {
-	Key string // in the configuration; "" for a constant
+	Key string // the configuration key; "" if the limit cannot be configured
 	// Description describes the limited resource, and WhenReached describes the effect of exceeding the limit.
 	Description, WhenReached Text
 	Metric                   string   // "" if there is none
@@ -28,14 +29,14 @@ type Limit struct {
 	Value   int64  // the default; the largest one if it depends on the machine
 	Bytes   bool   // the unit is bytes rather than a count
 	Default Text   // describes the default if it is not a single number
-	Source  string // the constant that Value duplicates, as folder.name; a test compares them
+	Source  string // the Go constant that Value copies, as folder.name; a test compares them
 	Shared  bool   // part of replicated state, so the same on all nodes
 
 	// The remaining fields apply only to settable limits.
 	Min, Max      int64
-	VolumeDivisor int64 // the default is the data directory's volume divided by this; 0: it scales with memory
-	FixedDefault  bool  // the default is Value on every machine, because a lower one would lose detections or data
-	Cache         bool  // normally full; neither that nor its evictions are reported as problems
+	VolumeDivisor int64 // the default is the disk volume's size divided by this; 0: it scales with memory
+	FixedDefault  bool  // Value is the default everywhere; a lower one would lose detections or data
+	Cache         bool  // a cache is normally full, so fullness and evictions are not problems
 }
 
 // Name returns the limit's label value in metrics.

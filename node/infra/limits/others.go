@@ -2,7 +2,12 @@ package limits
 
 import "slices"
 
-// Others returns the limits that have keys of their own, and the constants.
+// Others returns the limits that are not part of a Set, the group of limits that a node configures together. Each of
+// them either has a configuration key of its own or is a constant.
+//
+// In these tables, Value is the default, in bytes if Bytes is set and otherwise as a count. Default describes a default
+// that is not a single number. Source names the Go constant that Value duplicates, and a test compares the two. Files
+// lists the files and folders of the data directory that the limit bounds.
 func Others() []Limit { return slices.Concat(withOwnKeys(), fixedFiles(), fixedTables(), replicated()) }
 
 // withOwnKeys returns the limits that are set by their own configuration key, rather than through a Set.

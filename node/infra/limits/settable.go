@@ -1,11 +1,13 @@
 package limits
 
-// ID identifies a settable limit. A new one needs a row here, lines in the two example configurations, and calls of
-// Set.Value and Set.Watch in its module.
+// ID identifies a limit that the configuration can set. A new limit needs an entry in settable, lines in the two
+// example configurations, and calls of Set.Value and Set.Watch in the module that enforces it.
 type ID int
 
 // The settable limits.
 const (
+	// Observations are data that a site has observed and could observe again, such as discovered machines.
+	// ObservationsBelow limits the copies of such data from the sites below.
 	Observations ID = iota
 	ObservationsBelow
 	Machines
@@ -35,6 +37,7 @@ const (
 // Settable returns the limits that a Set holds, by ID.
 func Settable() [Count]Limit { return settable }
 
+// settable defines the limits. Its less obvious fields are:
 var settable = [Count]Limit{
 	Observations: {
 		Key:           "limits.observations",
