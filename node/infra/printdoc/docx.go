@@ -48,20 +48,20 @@ func writeDOCX(d *Document) ([]byte, error) {
 		wordPart("document.xml", "document.main", "document", "<w:body>"+w.body.String()+"</w:body>"),
 		wordPart("settings.xml", "settings", "settings", "<w:evenAndOddHeaders/>"),
 	}
-	marks := ""
-	mark := style{size: 14, leading: 18, hei: true, align: right, colour: red}
+	headerText := ""
+	headerStyle := style{size: 14, leading: 18, hei: true, align: right, colour: red}
 	if d.Drill {
-		marks += drillMark
+		headerText += drillMark
 	}
 	if d.Draft {
-		marks += draftMark
+		headerText += draftMark
 	}
 	// Odd and even pages have their own header and footer, so that the page number is at the outer edge.
-	for i, outside := range []align{right, left} {
-		s := style{size: 14, leading: 18, align: outside}
+	for i, outerEdge := range []align{right, left} {
+		s := style{size: 14, leading: 18, align: outerEdge}
 		number := s.runXML("　— ") + `<w:fldSimple w:instr="PAGE">` + s.runXML("1") + "</w:fldSimple>" + s.runXML(" —　")
 		parts = append(parts,
-			wordPart(fmt.Sprintf("header%d.xml", i+1), "header", "hdr", mark.paragraphXML(mark.runXML(marks))),
+			wordPart(fmt.Sprintf("header%d.xml", i+1), "header", "hdr", headerStyle.paragraphXML(headerStyle.runXML(headerText))),
 			wordPart(fmt.Sprintf("footer%d.xml", i+1), "footer", "ftr", s.paragraphXML(number)))
 	}
 	var out bytes.Buffer
@@ -115,7 +115,7 @@ func (r *docxRenderer) grid(g *grid) {
 	frame := ""
 	if g.boxed {
 		frame = borders(0, 0.5, "top", "left", "bottom", "right", "insideH", "insideV")
-	} else if g.head != nil {
+	} else if g.headings != nil {
 		frame = borders(0, 1, "top", "bottom")
 	}
 	fmt.Fprintf(&r.body,
@@ -129,8 +129,8 @@ func (r *docxRenderer) grid(g *grid) {
 		fmt.Fprintf(&r.body, `<w:gridCol w:w="%d"/>`, twips(width))
 	}
 	r.body.WriteString("</w:tblGrid>")
-	if g.head != nil {
-		r.row(g, g.head, true)
+	if g.headings != nil {
+		r.row(g, g.headings, true)
 	}
 	for _, row := range g.rows {
 		r.row(g, row, false)

@@ -7,27 +7,27 @@ import (
 
 // grid is a table, a form or a spread line, with the layout that both formats share.
 type grid struct {
-	widths []float64
-	aligns []align
-	head   []string // if set, the grid has three horizontal rules
-	rows   [][]string
-	size   float64
-	boxed  bool // every cell has a frame
+	widths   []float64
+	aligns   []align
+	headings []string // if set, the grid has three horizontal rules
+	rows     [][]string
+	fontSize float64
+	boxed    bool // every cell has a frame
 }
 
 // padding is the space around a cell's text, in points.
 const padding = 4
 
 func (g *grid) style(column int, head bool) style {
-	return style{size: g.size, leading: g.size * 1.4, align: g.aligns[column], hei: head}
+	return style{size: g.fontSize, leading: g.fontSize * 1.4, align: g.aligns[column], hei: head}
 }
 
 // spreadGrid returns one line whose parts are spread from the left edge to the right.
 func spreadGrid(parts []string, size float64) *grid {
 	g := &grid{
-		rows:   [][]string{sanitizedCells(parts, len(parts))},
-		size:   size,
-		aligns: slices.Repeat([]align{centre}, len(parts)),
+		rows:     [][]string{sanitizedCells(parts, len(parts))},
+		fontSize: size,
+		aligns:   slices.Repeat([]align{centre}, len(parts)),
 	}
 	g.aligns[len(parts)-1] = right
 	g.aligns[0] = left
@@ -38,10 +38,10 @@ func spreadGrid(parts []string, size float64) *grid {
 func formGrid(fields []FormRow) *grid {
 	const nameColumnWidth = 118
 	g := &grid{
-		widths: []float64{nameColumnWidth, areaWidth - nameColumnWidth},
-		aligns: []align{centre, left},
-		size:   12,
-		boxed:  true,
+		widths:   []float64{nameColumnWidth, areaWidth - nameColumnWidth},
+		aligns:   []align{centre, left},
+		fontSize: 12,
+		boxed:    true,
 	}
 	for _, f := range fields {
 		g.rows = append(g.rows, []string{sanitize(f.Name), sanitize(f.Value)})
@@ -51,7 +51,7 @@ func formGrid(fields []FormRow) *grid {
 
 func (t *Table) grid() *grid {
 	n := len(t.Columns)
-	g := &grid{head: sanitizedCells(t.Columns, n), aligns: slices.Repeat([]align{right}, n), size: 10.5}
+	g := &grid{headings: sanitizedCells(t.Columns, n), aligns: slices.Repeat([]align{right}, n), fontSize: 10.5}
 	g.aligns[0] = left
 	for _, row := range t.Rows {
 		row = sanitizedCells(row, n)
@@ -64,7 +64,7 @@ func (t *Table) grid() *grid {
 		}
 	}
 	if !g.fitColumns() {
-		g.size = 9
+		g.fontSize = 9
 		g.fitColumns()
 	}
 	return g
@@ -82,9 +82,9 @@ func sanitizedCells(row []string, n int) []string {
 // the widest columns are narrowed.
 func (g *grid) fitColumns() bool {
 	g.widths = make([]float64, len(g.aligns))
-	for _, row := range append([][]string{g.head}, g.rows...) {
+	for _, row := range append([][]string{g.headings}, g.rows...) {
 		for i, cell := range row {
-			g.widths[i] = max(g.widths[i], widthInEms(cell)*g.size+2*padding+1)
+			g.widths[i] = max(g.widths[i], widthInEms(cell)*g.fontSize+2*padding+1)
 		}
 	}
 	// Serve the narrowest columns first. Once a column needs more than an equal share of the rest, it and all wider

@@ -146,8 +146,8 @@ func (g *grid) wrap(row []string, head bool) (cells [][]string, count int) {
 // tableHeader draws a table's header row between a thick and a thin black rule. It does nothing for a grid without a
 // header.
 func (p *pdfRenderer) tableHeader(g *grid) {
-	if g.head != nil {
-		cells, count := g.wrap(g.head, true)
+	if g.headings != nil {
+		cells, count := g.wrap(g.headings, true)
 		p.ensureSpace(2 * textLine)
 		p.rule(0, 1)
 		p.row(g, cells, 0, count, true)
@@ -156,7 +156,7 @@ func (p *pdfRenderer) tableHeader(g *grid) {
 }
 
 func (p *pdfRenderer) tableFooter(g *grid) {
-	if g.head != nil {
+	if g.headings != nil {
 		p.rule(0, 1)
 		p.y += padding
 	}

@@ -122,14 +122,14 @@ func (fs *fontSet) embed(f *pdfFile) (entries string) {
 func (s *subset) embed(f *pdfFile) string {
 	const descriptor = "<</Type/FontDescriptor/Flags 6/FontBBox[-200 -300 1200 1000]/ItalicAngle 0/Ascent 880/Descent -120/CapHeight 730/StemV 80"
 	if s.face == nil {
-		glyphs := f.add("<</Type/Font/Subtype/CIDFontType0/BaseFont/STSong-Light/CIDSystemInfo<</Registry(Adobe)/Ordering(GB1)/Supplement 5>>/FontDescriptor %s>>",
+		cidFont := f.add("<</Type/Font/Subtype/CIDFontType0/BaseFont/STSong-Light/CIDSystemInfo<</Registry(Adobe)/Ordering(GB1)/Supplement 5>>/FontDescriptor %s>>",
 			f.add(descriptor+"/FontName/STSong-Light>>"))
 		return f.add("<</Type/Font/Subtype/Type0/BaseFont/STSong-Light/Encoding/UniGB-UTF16-H/DescendantFonts[%s]>>",
-			glyphs)
+			cidFont)
 	}
-	file := s.face.Subset(s.used)
+	fontFile := s.face.Subset(s.used)
 	// different subsets need different names (§9.6.4), or merged documents mix up their glyphs
-	tag := gmcrypto.SM3(file)
+	tag := gmcrypto.SM3(fontFile)
 	for i := range tag {
 		tag[i] = 'A' + tag[i]%26
 	}
@@ -141,7 +141,7 @@ func (s *subset) embed(f *pdfFile) string {
 	glyphs := f.add("<</Type/Font/Subtype/CIDFontType2/BaseFont/%s/CIDSystemInfo<</Registry(Adobe)/Ordering(Identity)/Supplement 0>>"+
 		"/CIDToGIDMap/Identity/W[1[%s]]/FontDescriptor %s>>",
 		name, widths,
-		f.add(descriptor+"/FontName/%s/FontFile2 %s>>", name, f.stream(fmt.Sprint("/Length1 ", len(file)), file)))
+		f.add(descriptor+"/FontName/%s/FontFile2 %s>>", name, f.stream(fmt.Sprint("/Length1 ", len(fontFile)), fontFile)))
 	return f.add("<</Type/Font/Subtype/Type0/BaseFont/%s/Encoding/Identity-H/DescendantFonts[%s]/ToUnicode %s>>", name,
 		glyphs, f.stream("", s.toUnicodeCMap()))
 }
