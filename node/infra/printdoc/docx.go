@@ -14,8 +14,8 @@ import (
 	"fengsui/node/infra/ooxml"
 )
 
-// docxRenderer renders a document as WordprocessingML. The word processor breaks lines and pages, using the fonts that
-// the standard names.
+// docxRenderer renders a document as WordprocessingML. The word processor breaks lines and pages. The fonts are those
+// that GB/T 9704-2012, the layout standard for official documents, prescribes.
 type docxRenderer struct {
 	body   strings.Builder
 	images []ooxml.File
@@ -48,6 +48,8 @@ func writeDOCX(d *Document) ([]byte, error) {
 		wordPart("document.xml", "document.main", "document", "<w:body>"+w.body.String()+"</w:body>"),
 		wordPart("settings.xml", "settings", "settings", "<w:evenAndOddHeaders/>"),
 	}
+	// The page header labels the document in red if it belongs to a drill or is a draft. The style's hei field selects
+	// the Hei (sans-serif) face.
 	headerText := ""
 	headerStyle := style{size: 14, leading: 18, hei: true, align: right, colour: red}
 	if d.Drill {
@@ -113,6 +115,7 @@ func (r *docxRenderer) rule(colour uint32, weight float64) {
 
 func (r *docxRenderer) grid(g *grid) {
 	frame := ""
+	// A boxed grid has a frame around every cell. Any other grid with a header row has a line above and below it.
 	if g.boxed {
 		frame = borders(0, 0.5, "top", "left", "bottom", "right", "insideH", "insideV")
 	} else if g.headings != nil {
@@ -174,7 +177,8 @@ func (r *docxRenderer) chart(c *Chart) {
 		ooxml.Schemas+"drawingml/2006/picture")
 	r.body.WriteString(style{spaceBefore: 8, keepWithNext: true}.paragraphXML(drawingXML))
 	peak, _ := c.peak()
-	// Below the image, print the first label, the highest bar (最高) and the last label.
+	// Below the image, print the first label, the highest bar (最高) and the last label. They are spread over one line,
+	// in 9-point type.
 	r.grid(spreadGrid([]string{c.Bars[0].Label, "最高 " + c.Bars[peak].String(), c.Bars[len(c.Bars)-1].Label}, 9))
 }
 
@@ -191,6 +195,7 @@ func (c *Chart) image() image.Image {
 	fill := func(r image.Rectangle, c uint32) {
 		draw.Draw(out, r, image.NewUniform(rgba(c)), image.Point{}, draw.Src)
 	}
+	// peak is the index of the highest bar, and top is the value that fills the image's height.
 	peak, top := c.peak()
 	for i, b := range c.Bars {
 		colour := uint32(grey)

@@ -5,11 +5,12 @@ import (
 	"strings"
 )
 
-// grid is a table, a form or a spread line, with the layout that both formats share.
+// grid is the layout of a table, a form, or a single line of text spread across the page. The PDF and DOCX writers
+// share it.
 type grid struct {
 	widths   []float64
 	aligns   []align
-	headings []string // if set, the grid has three horizontal rules
+	headings []string // if set, rules are drawn above and below the headings, and at the bottom
 	rows     [][]string
 	fontSize float64
 	boxed    bool // every cell has a frame
@@ -18,6 +19,7 @@ type grid struct {
 // padding is the space around a cell's text, in points.
 const padding = 4
 
+// style returns the style of a cell. A heading uses the sans-serif Hei typeface.
 func (g *grid) style(column int, head bool) style {
 	return style{size: g.fontSize, leading: g.fontSize * 1.4, align: g.aligns[column], hei: head}
 }
@@ -63,6 +65,7 @@ func (t *Table) grid() *grid {
 			}
 		}
 	}
+	// If the table is too wide, use a smaller font.
 	if !g.fitColumns() {
 		g.fontSize = 9
 		g.fitColumns()

@@ -7,7 +7,9 @@ import (
 	"fengsui/node/infra/printdoc/font"
 )
 
-// faceOf returns the embedded face that has r, or nil if the viewer's own fonts must supply it.
+// faceOf returns the embedded font face that has a glyph for r, or nil if the viewer's own fonts must supply it. If hei
+// is true, it prefers Hei, the Chinese sans-serif face for headings. Otherwise it uses Song, the serif face for body
+// text.
 func faceOf(r rune, hei bool) *font.Face {
 	if hei && font.Hei().Has(r) {
 		return font.Hei()
@@ -69,6 +71,7 @@ func (s style) charsOnLine(text []rune, available float64) int {
 
 // canBreakBetween reports whether a line may break between two characters (GB/T 15834-2011 §5.1).
 func canBreakBetween(before, after rune) bool {
+	// Closing punctuation must not start a line, and opening punctuation must not end one.
 	if strings.ContainsRune(" ，。、；：？！）》〉】〕」』”’…%,.;:?!)]", after) || strings.ContainsRune("（《〈【〔「『“‘([", before) {
 		return false
 	}

@@ -6,7 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// pdfRenderer lays out a document for a PDF. Coordinates are in points from the top left corner of the type area.
+// pdfRenderer lays out a document for a PDF. Coordinates are in points from the top left corner of the type area, the
+// part of the page inside the margins. In a style, hei selects the Chinese sans-serif typeface Hei.
 type pdfRenderer struct {
 	doc   *Document
 	pages []*bytes.Buffer
@@ -26,11 +27,13 @@ func (p *pdfRenderer) newPage() {
 	// Move the origin to the top left corner of the type area.
 	p.draw("1 0 0 1 %.2f %.2f cm", areaLeft, pageHeight-areaTop)
 	if p.doc.Draft {
-		// Rotate the watermark. Q restores the coordinates.
+		// Draw the draft watermark diagonally. q saves the coordinate system, cm rotates and moves it, and Q restores
+		// it.
 		p.draw("q .8 .6 -.6 .8 60 -350 cm")
 		p.line(draftMark, 0, 0, 0, style{size: 150, leading: 150, hei: true, colour: 0xEDEDED})
 		p.draw("Q")
 	}
+	// A document from an exercise carries the word "drill" above the type area of every page.
 	if p.doc.Drill {
 		p.line(drillMark, 0, -40, areaWidth, style{size: 14, leading: 14, hei: true, align: right, colour: red})
 	}
@@ -115,6 +118,7 @@ func (p *pdfRenderer) rule(colour uint32, weight float64) {
 
 func (p *pdfRenderer) grid(g *grid) {
 	const maxUnsplitLines = 8 // a row with more lines may be split across pages
+	// This is the line height of a body cell. The last argument of style, wrap and row is true for the header row.
 	leading := g.style(0, false).leading
 	linesThatFit := func() int { return int((p.remainingHeight() - 2*padding) / leading) }
 	p.tableHeader(g)
@@ -174,6 +178,7 @@ func (p *pdfRenderer) row(g *grid, cells [][]string, from, to int, head bool) {
 			p.line(line, x+padding, y, g.widths[i]-2*padding, s)
 			y += s.leading
 		}
+		// Stroke a thin black border around the cell.
 		if g.boxed {
 			p.draw("0 G .5 w %.2f %.2f %.2f %.2f re S", x, -p.y-height, g.widths[i], height)
 		}
@@ -188,6 +193,7 @@ const chartHeight = 72
 func (p *pdfRenderer) chart(c *Chart) {
 	labelStyle := style{size: 9, leading: 16, hei: true}
 	p.ensureSpace(chartHeight + 2*labelStyle.leading + textLine)
+	// peak is the index of the highest bar, and top is the value that is drawn at full height.
 	peak, top := c.peak()
 	slotWidth := areaWidth / float64(len(c.Bars))
 	baseline := p.y + labelStyle.leading + chartHeight

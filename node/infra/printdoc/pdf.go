@@ -53,6 +53,7 @@ func writePDF(d *Document) ([]byte, error) {
 	root := f.add("<</Type/Catalog/Lang(zh-CN)/Pages %s>>", tree)
 	info := f.add("<</Title<FEFF%s>/Producer(Fengsui)>>", hex16([]rune(sanitize(d.title()))...))
 
+	// The second line is a comment with non-ASCII bytes, which marks the file as binary.
 	out := []byte("%PDF-1.7\n%\xe7\x83\xbd\xe7\x87\xa7\n")
 	xref := fmt.Appendf(nil, "xref\n0 %d\n0000000000 65535 f \n", len(f.objects)+1)
 	for i, object := range f.objects {
@@ -95,6 +96,7 @@ func (s *subset) code(r rune) []byte {
 // show returns the operators that print a text.
 func (fs *fontSet) show(text string, s style) (out []byte) {
 	for rest := []rune(text); len(rest) > 0; {
+		// Each iteration prints one run of characters that share a font. s.hei selects 黑体 (Hei), the sans-serif face.
 		face := faceOf(rest[0], s.hei)
 		i := slices.IndexFunc(*fs, func(s *subset) bool { return s.face == face })
 		if i < 0 {
@@ -128,7 +130,8 @@ func (s *subset) embed(f *pdfFile) string {
 			cidFont)
 	}
 	fontFile := s.face.Subset(s.used)
-	// different subsets need different names (§9.6.4), or merged documents mix up their glyphs
+	// Different subsets need different names (§9.6.4), or merged documents mix up their glyphs. The name therefore
+	// begins with six capital letters that are derived from a hash of the subset.
 	tag := gmcrypto.SM3(fontFile)
 	for i := range tag {
 		tag[i] = 'A' + tag[i]%26
@@ -150,6 +153,7 @@ func (s *subset) embed(f *pdfFile) string {
 func (s *subset) toUnicodeCMap() []byte {
 	out := []byte("/CIDInit /ProcSet findresource begin 12 dict begin begincmap /CMapName /Adobe-Identity-UCS def /CMapType 2 def\n" +
 		"1 begincodespacerange <0000> <FFFF> endcodespacerange\n")
+	// A CMap allows at most 100 entries in one beginbfchar section.
 	for part := range slices.Chunk(s.used, 100) {
 		out = fmt.Appendf(out, "%d beginbfchar\n", len(part))
 		for _, r := range part {
