@@ -36,20 +36,20 @@ func keepFirstChar(dst, value []byte) []byte {
 }
 
 // keepEnds masks all but some bytes at each end. If too few would be masked, it falls back to keepFirstChar.
-func keepEnds(before, after int) Transform {
+func keepEnds(prefixLen, suffixLen int) Transform {
 	return func(dst, value []byte) []byte {
 		// The masked part may be at most three bytes shorter than the visible part. An 11-digit phone number, with 7
 		// visible and 4 masked digits, just meets this limit.
-		visibleLen := before + after
+		visibleLen := prefixLen + suffixLen
 		maskedLen := len(value) - visibleLen
 		if maskedLen < visibleLen-3 {
 			return keepFirstChar(dst, value)
 		}
-		dst = append(dst, value[:before]...)
-		for range len(value) - before - after {
+		dst = append(dst, value[:prefixLen]...)
+		for range len(value) - prefixLen - suffixLen {
 			dst = append(dst, '*')
 		}
-		return append(dst, value[len(value)-after:]...)
+		return append(dst, value[len(value)-suffixLen:]...)
 	}
 }
 

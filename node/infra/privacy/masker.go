@@ -15,12 +15,12 @@ type Transform func(dst, value []byte) []byte
 // Transforms holds the Transform for each kind and field. A nil Transform leaves a value unchanged. active is false if
 // there is no Transform at all.
 type Transforms struct {
-	kinds     [numKinds]Transform
-	fields    map[event.Name]Transform // take precedence over kinds
-	drop      map[event.Name]bool      // fields that are omitted
-	dropKinds [numKinds]bool           // kinds whose fields are omitted
-	active    bool
-	forged    Transform // for input that imitates a sealed (encrypted) value
+	kinds        [numKinds]Transform
+	fields       map[event.Name]Transform // take precedence over kinds
+	drop         map[event.Name]bool      // fields that are omitted
+	dropKinds    [numKinds]bool           // kinds whose fields are omitted
+	active       bool
+	imitatedSeal Transform // for input that imitates a sealed (encrypted) value
 }
 
 // forField returns the transform for a whole field.
@@ -93,13 +93,13 @@ const (
 
 // Masker applies Transforms to the texts of one event at a time.
 type Masker struct {
-	transforms *Transforms
-	text       []byte       // the known values, each followed by its replacement
-	known      []knownValue // positions in text, longest value first
-	overflow   Transform    // transform of a value that did not fit into known
-	value      []byte
-	matches    []match
-	spans      []span
+	transforms        *Transforms
+	text              []byte       // the known values, each followed by its replacement
+	known             []knownValue // positions in text, longest value first
+	overflowTransform Transform    // transform of a value that did not fit into known
+	value             []byte
+	matches           []match
+	spans             []span
 }
 
 // span is a range of a text, with its replacement or the transform that computes it.
@@ -116,7 +116,7 @@ func NewMasker(transforms *Transforms) *Masker { return &Masker{transforms: tran
 func (m *Masker) reset() {
 	m.text = m.text[:0]
 	m.known = m.known[:0]
-	m.overflow = nil
+	m.overflowTransform = nil
 }
 
 // Start begins an event by collecting the values of its sensitive fields. Call it before passing the event's values to
@@ -170,7 +170,7 @@ func (m *Masker) addKnownValue(value []byte, transform Transform) {
 		}
 	}
 	if len(m.known) == knownMax {
-		m.overflow = transform
+		m.overflowTransform = transform
 		return
 	}
 	k := knownValue{from: len(m.text)}
@@ -190,8 +190,8 @@ func (m *Masker) Text(dst []byte, n event.Name, value []byte) []byte {
 	if transform := m.transforms.forField(n); transform != nil && len(value) > 0 {
 		return transform(dst, value)
 	}
-	if m.overflow != nil && len(value) > overflowTextMin {
-		return m.overflow(dst, value)
+	if m.overflowTransform != nil && len(value) > overflowTextMin {
+		return m.overflowTransform(dst, value)
 	}
 	m.spans = m.spans[:0]
 	for _, k := range m.known {
@@ -203,7 +203,7 @@ func (m *Masker) Text(dst []byte, n event.Name, value []byte) []byte {
 	for _, found := range m.matches {
 		transform := m.transforms.kinds[found.kind]
 		if found.kind == None {
-			transform = m.transforms.forged
+			transform = m.transforms.imitatedSeal
 		}
 		if transform != nil {
 			m.addSpan(span{from: found.from, to: found.to, transform: transform})

@@ -75,7 +75,7 @@ func (s *Seals) transformForKey(keyNumber int) func(Kind) Transform {
 
 // transforms returns Transforms that apply seal to every encrypted kind.
 func (s *Seals) transforms(seal func(Kind) Transform) *Transforms {
-	out := &Transforms{active: true, forged: seal(None)}
+	out := &Transforms{active: true, imitatedSeal: seal(None)}
 	for k, sealed := range s.kinds {
 		if sealed {
 			out.kinds[k] = seal(Kind(k))
