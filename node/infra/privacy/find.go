@@ -55,9 +55,10 @@ func findMatches(list []match, text []byte) []match {
 			list, end = matchAssignment(list, text, i)
 			i = max(i+1, end)
 		case '<':
-			// Input that imitates a sealed (encrypted) value is itself sealed, so that it decrypts to the original.
+			// The input imitates the prefix of a sealed (encrypted) value. Report it as a match, so that it is sealed
+			// too. Decryption then restores the original text instead of mistaking it for ciphertext.
 			if bytes.HasPrefix(text[i:], []byte(sealedPrefix)) {
-				list = append(list, match{kind: None, from: i, to: i + len(sealedPrefix)}) // see Transforms.forged
+				list = append(list, match{kind: None, from: i, to: i + len(sealedPrefix)}) // None marks an imitation
 			}
 			i++
 		}
@@ -96,7 +97,8 @@ func matchNumber(list []match, text []byte, from, to int) []match {
 	if followsWord || isFraction {
 		return list
 	}
-	// An identity card number may end in the check character X. end includes it, and to does not.
+	// An identity card number may end in the check character X. text[from:end] includes that character, whereas
+	// text[from:to] holds only the digits.
 	end := to
 	if end < len(text) && (text[end] == 'x' || text[end] == 'X') {
 		end++
@@ -214,8 +216,8 @@ func matchAssignment(list []match, text []byte, at int) ([]match, int) {
 		from--
 	}
 	key := strings.ToLower(string(text[from:end]))
-	// The name must denote a secret or end in "authorization". A quoted name may also be a secret field of a structured
-	// log.
+	// The name must denote a secret or end in "authorization". If the name is quoted, it may be a field of a structured
+	// log, so the names that isSecretField accepts count too.
 	quoted := end < at && text[end] != ' '
 	signIsColon := text[at] != '='
 	namesSecret := isSecretKey(key, signIsColon) || strings.HasSuffix(key, "authorization")

@@ -13,8 +13,8 @@ const placeholder = "***"
 
 func hide(dst, _ []byte) []byte { return append(dst, placeholder...) }
 
-// maskFor returns the transform that masks a kind. It leaves enough to distinguish a few people, but too little to
-// identify them.
+// maskFor returns the transform that masks a kind of personal data. The masked value still tells a few people apart,
+// but is too short to identify them.
 func maskFor(k Kind) Transform {
 	switch k {
 	case Phone:
@@ -35,7 +35,8 @@ func keepFirstChar(dst, value []byte) []byte {
 	return append(append(dst, value[:n]...), placeholder...)
 }
 
-// keepEnds masks all but some bytes at each end. If too few would be masked, it falls back to keepFirstChar.
+// keepEnds returns a transform that masks all but the first prefixLen and the last suffixLen bytes. If too few bytes
+// would be masked, it falls back to keepFirstChar.
 func keepEnds(prefixLen, suffixLen int) Transform {
 	return func(dst, value []byte) []byte {
 		// The masked part may be at most three bytes shorter than the visible part. An 11-digit phone number, with 7
@@ -53,7 +54,7 @@ func keepEnds(prefixLen, suffixLen int) Transform {
 	}
 }
 
-// parseList parses a list in the form that rows use, a JSON array of strings.
+// parseList parses a field value that holds a list. Stored event rows encode a list as a JSON array of strings.
 func parseList(text string) (list []string, ok bool) {
 	if !strings.HasPrefix(text, `["`) || !strings.HasSuffix(text, `"]`) {
 		return nil, false

@@ -12,15 +12,15 @@ import (
 // Transform appends to dst the replacement for a sensitive value.
 type Transform func(dst, value []byte) []byte
 
-// Transforms holds the Transform for each kind and field. A nil Transform leaves a value unchanged. active is false if
-// there is no Transform at all.
+// Transforms holds the Transform for each kind of sensitive data, such as credentials, and for individual fields. A nil
+// Transform leaves a value unchanged. active is false if there is no Transform at all.
 type Transforms struct {
 	kinds        [numKinds]Transform
 	fields       map[event.Name]Transform // take precedence over kinds
 	drop         map[event.Name]bool      // fields that are omitted
 	dropKinds    [numKinds]bool           // kinds whose fields are omitted
 	active       bool
-	imitatedSeal Transform // for input that imitates a sealed (encrypted) value
+	imitatedSeal Transform // for input text that imitates a value encrypted by the store
 }
 
 // forField returns the transform for a whole field.
@@ -52,7 +52,8 @@ func (t *Transforms) DropsAny(prefix string) bool {
 }
 
 // DropsPlain reports whether the site's rules omit a field that the store holds unencrypted. The log line from which
-// that field was parsed must then be omitted too.
+// that field was parsed must then be omitted too. s describes which fields the store encrypts, and may be nil. Raw
+// fields (credentials and excerpts of content) are not considered.
 func (t *Transforms) DropsPlain(s *Seals) bool {
 	for n := event.Name(1); int(n) < event.Names(); n++ {
 		if !t.Drops(n) || kindOf(n).isRaw() {
@@ -84,8 +85,9 @@ type knownValue struct{ from, to, end int }
 // minValueChars is how many characters a value must have to be replaced in other texts.
 const minValueChars = 2
 
-// Each known value is searched for in each text. If an event has more than knownMax values, its texts longer than
-// overflowTextMin are replaced entirely instead.
+// A known value is the value of one of an event's sensitive fields. Each known value is searched for in each text of
+// the event, so their number is limited to knownMax. If an event has more, its texts longer than overflowTextMin bytes
+// are replaced entirely instead.
 const (
 	knownMax        = 128
 	overflowTextMin = 64
@@ -202,6 +204,7 @@ func (m *Masker) Text(dst []byte, n event.Name, value []byte) []byte {
 	m.matches = findMatches(m.matches[:0], value)
 	for _, found := range m.matches {
 		transform := m.transforms.kinds[found.kind]
+		// A match without a kind is text that imitates an encrypted value.
 		if found.kind == None {
 			transform = m.transforms.imitatedSeal
 		}

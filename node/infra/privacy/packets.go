@@ -2,8 +2,8 @@ package privacy
 
 import "bytes"
 
-// MasksPackets reports whether Overwrite can apply these rules. It cannot if they cover single fields or account names,
-// which have no pattern to match.
+// MasksPackets reports whether Overwrite can apply all of t's masking rules to a packet. Overwrite finds data by
+// pattern, so it cannot apply a rule for a named event field or a rule for account names.
 func (t *Transforms) MasksPackets() bool {
 	for _, transform := range t.fields {
 		if transform != nil {
@@ -29,6 +29,7 @@ func (t *Transforms) Overwrite(payload []byte) {
 	if t.kinds[Credential] == nil {
 		return
 	}
+	// Blank the arguments of plaintext login commands (PASS and AUTH PLAIN), and the values of HTTP cookie headers.
 	for line := range bytes.Lines(payload) {
 		for _, start := range []string{"pass ", "auth plain ", "cookie:", "set-cookie:"} {
 			if len(line) > len(start) && bytes.EqualFold(line[:len(start)], []byte(start)) {

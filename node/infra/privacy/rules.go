@@ -48,7 +48,7 @@ var actionNames = [...]string{"keep", "mask", "hide", "seal"}
 
 // Rule is one line of the rules.
 type Rule struct {
-	Kind  Kind // None = the rule applies to Field
+	Kind  Kind // Kind is the kind of personal data, such as phone numbers. If it is None, the rule applies to Field instead.
 	Field event.Name
 	How   Action
 	// Where is true for each destination to which the rule applies.
@@ -132,8 +132,9 @@ func Parse(file, text string) (Rules, error) {
 	return out, nil
 }
 
-// OverriddenBy returns r followed by nearer, the rules of a site that is nearer in the tree. If nearer protects a kind,
-// no rule in r can expose a field of that kind.
+// OverriddenBy returns r followed by nearer, so that the rules of nearer win. r holds the defaults or the rules of
+// sites higher in the tree, and nearer those of this site or of a site closer to it. If nearer protects a kind, no rule
+// in r can expose a field of that kind.
 func (r Rules) OverriddenBy(nearer Rules) Rules {
 	var nearerAction [numKinds][numDestinations]Action
 	for _, n := range nearer {

@@ -38,11 +38,14 @@ func NewSeals(s *gmcrypto.Sealer, which []Kind) *Seals {
 	return out
 }
 
-// Sealed reports whether the store encrypts a field as a whole.
+// Sealed reports whether the event store encrypts the whole value of field n.
 func (s *Seals) Sealed(n event.Name) bool { return s.kinds[kindOf(n)] }
 
-// The first byte of the encrypted plaintext is the value's access class. So a password cannot be decrypted or guessed
-// as if it were a name, whichever field it appears in.
+// These are the access classes. classRaw is for passwords and excerpts of transferred content, which only users with
+// the right to see raw data may read. classPersonal is for all other kinds.
+//
+// The class is prepended to a value before it is encrypted. Whichever field a password appears in, a user who may only
+// see names can therefore neither decrypt it nor confirm a guess of it.
 const (
 	classPersonal byte = iota
 	classRaw
@@ -73,7 +76,8 @@ func (s *Seals) transformForKey(keyNumber int) func(Kind) Transform {
 	}
 }
 
-// transforms returns Transforms that apply seal to every encrypted kind.
+// transforms returns Transforms that apply seal to every encrypted kind. They also encrypt input that imitates a sealed
+// value, so that it decrypts to the original text.
 func (s *Seals) transforms(seal func(Kind) Transform) *Transforms {
 	out := &Transforms{active: true, imitatedSeal: seal(None)}
 	for k, sealed := range s.kinds {
@@ -92,7 +96,8 @@ func (s *Seals) SealText(text []byte) []byte {
 	return masker.Text(nil, noField, text)
 }
 
-// Limits of a Sealing's cache. An organisation has a few thousand names.
+// These constants limit the cache of a Sealing. The cache is sized for the few thousand personal and account names of
+// an organisation.
 const (
 	maxCacheEntries     = 4096
 	maxCachedValueBytes = 64
@@ -113,8 +118,8 @@ func (s *Seals) Sealing() *Sealing {
 	return out
 }
 
-// cachedTransform returns the encrypting transform for k with a cache of short values, because the same few thousand
-// recur.
+// cachedTransform returns the encrypting transform for k. The transform caches the ciphertexts of short values, because
+// the same few thousand values recur.
 func (s *Sealing) cachedTransform(k Kind) Transform {
 	seal := s.seals.transformForKey(newestKey)(k)
 	cache := s.cache[accessClass(k)]
@@ -189,7 +194,8 @@ func (s *Seals) Open(text string) string {
 	return out.String()
 }
 
-// OpenValue is like Open for a value of a row, in which lists are JSON. The result for a list is valid JSON again.
+// OpenValue is like Open, for a field value in a search result. Such a value may be a JSON list, in which case the
+// result is a valid JSON list too.
 func (s *Seals) OpenValue(text string) string {
 	if !strings.Contains(text, sealedPrefix) {
 		return text
