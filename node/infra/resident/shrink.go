@@ -27,7 +27,8 @@ func Shrink() {
 		case len(f) == 6 && f[5] == self && !strings.Contains(f[1], "w"):
 			_, _ = fmt.Sscanf(f[0], "%x-%x", &from, &to)
 		case len(f) == 3 && f[0] == "Anonymous:":
-			// anonymous pages were written by the loader before it made them read-only, so keep those mappings
+			// This line gives the size of the mapping's anonymous pages. The loader wrote such pages before it made
+			// them read-only, so they cannot be read back from the file. Release only a mapping that has none.
 			if f[1] == "0" && to > from {
 				_, _, _ = unix.Syscall(unix.SYS_MADVISE, from, to-from, unix.MADV_DONTNEED)
 			}
