@@ -51,8 +51,8 @@ func installFilter(code []unix.SockFilter) error {
 	return nil
 }
 
-// denyListFilter is the seccomp filter of Command, for programs with unknown needs. It denies the usual attack surface
-// of the kernel, and the calls that no namespace isolates.
+// denyListFilter returns the seccomp filter that Command installs for external programs, whose needs are unknown. It
+// denies the system calls that are commonly used to attack the kernel, and those that no namespace isolates.
 func denyListFilter() []unix.SockFilter {
 	const x32 = 1 << 30 // the x32 ABI has the same calls under other numbers
 	code, allow, deny := filterPrologue()
@@ -67,13 +67,13 @@ func denyListFilter() []unix.SockFilter {
 	return append(code,
 		// Deny x32 calls, and clone if it creates a user namespace.
 		jumpIf(unix.BPF_JSET, x32, 0, 1), deny,
-		jumpIf(unix.BPF_JEQ, unix.SYS_CLONE, 0, 4), // another call skips the next four instructions
+		jumpIf(unix.BPF_JEQ, unix.SYS_CLONE, 0, 4), // any other system call skips the next four instructions
 		load(offsetArg0),
 		jumpIf(unix.BPF_JSET, unix.CLONE_NEWUSER, 0, 1),
 		deny,
 		allow,
-		// Allow sockets of four families only. AF_VSOCK, for example, reaches the hypervisor from any namespace.
-		// another call jumps to the final allow, as does each of the families
+		// Allow sockets of four families only. AF_VSOCK, for example, reaches the hypervisor from any namespace. A call
+		// other than socket jumps to the final allow, and so does a socket call with one of the four families.
 		jumpIf(unix.BPF_JEQ, unix.SYS_SOCKET, 0, 6),
 		load(offsetArg0),
 		jumpIf(unix.BPF_JEQ, unix.AF_UNIX, 4, 0),
@@ -112,7 +112,7 @@ func allowListFilter() []unix.SockFilter {
 		jumpIf(unix.BPF_JEQ, unix.SYS_TGKILL, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JEQ, uint32(os.Getpid()), 0, 1),
 		allow, deny,
 		// Allow fcntl only for flags and duplicates, by its second argument. F_SETOWN could signal other processes.
-		jumpIf(unix.BPF_JEQ, unix.SYS_FCNTL, 0, 4), // another call jumps to the final deny
+		jumpIf(unix.BPF_JEQ, unix.SYS_FCNTL, 0, 4), // any other system call jumps to the final deny
 		load(offsetArg0+8),
 		jumpIf(unix.BPF_JEQ, unix.F_DUPFD_CLOEXEC, 1, 0),
 		jumpIf(unix.BPF_JGT, unix.F_SETFL, 1, 0), // the commands up to F_SETFL only duplicate or handle flags

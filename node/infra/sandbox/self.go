@@ -11,13 +11,14 @@ import (
 )
 
 // Self confines the calling process permanently. The process can still compute, and use and receive descriptors, but
-// cannot open files, start processes, connect or send signals. Only the limits Memory and CPU apply. Memory is in
-// addition to the process's current size.
+// cannot open files, start processes, connect or send signals. Of the fields of l, only Memory and CPU apply. Memory is
+// in addition to the process's current size.
 func Self(l Limits) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	err := setRlimit(unix.RLIMIT_CPU, ceilSeconds(l.CPU))
 	if l.Memory > 0 {
+		// Make the garbage collector work harder well before the hard limit is reached.
 		debug.SetMemoryLimit(l.Memory / 2)
 		err = errors.Join(err, limitAddressSpace(l.Memory))
 	}
@@ -28,12 +29,12 @@ func Self(l Limits) error {
 	return installFilter(allowListFilter())
 }
 
-// limitAddressSpace limits the growth of the address space. Go reserves memory before it uses it, so a data limit would
-// take effect one allocation too late.
+// limitAddressSpace lets the address space grow by at most extraBytes. It prefers RLIMIT_AS to RLIMIT_DATA: Go reserves
+// memory before it uses it, so RLIMIT_DATA would take effect one allocation too late.
 func limitAddressSpace(extraBytes int64) error {
 	var pages int64
 	text, _ := os.ReadFile("/proc/self/statm")
-	if _, err := fmt.Sscan(string(text), &pages); err != nil { // a sandbox without /proc
+	if _, err := fmt.Sscan(string(text), &pages); err != nil { // without /proc, the current size is unknown
 		return setRlimit(unix.RLIMIT_DATA, extraBytes)
 	}
 	return setRlimit(unix.RLIMIT_AS, pages*int64(os.Getpagesize())+extraBytes)
