@@ -121,11 +121,11 @@ func (h *Health) report(ctx context.Context) Report {
 	defer cancel()
 	h.mu.Lock()
 	checks := append([]*registeredCheck(nil), h.checks...)
-	answers := make([]chan Finding, len(checks))
+	results := make([]chan Finding, len(checks))
 	for i, c := range checks {
-		answers[i] = make(chan Finding, 1)
+		results[i] = make(chan Finding, 1)
 		if c.busy {
-			answers[i] <- Finding{c.name, Failing, "the previous check has not returned"}
+			results[i] <- Finding{c.name, Failing, "the previous check has not returned"}
 			continue
 		}
 		c.busy = true
@@ -134,7 +134,7 @@ func (h *Health) report(ctx context.Context) Report {
 			h.mu.Lock()
 			c.busy = false
 			h.mu.Unlock()
-			answers[i] <- f
+			results[i] <- f
 		}()
 	}
 	h.mu.Unlock()
@@ -142,10 +142,10 @@ func (h *Health) report(ctx context.Context) Report {
 	for i, c := range checks {
 		f := Finding{c.name, Failing, fmt.Sprintf("no answer in %s", h.timeout)}
 		select {
-		case f = <-answers[i]:
+		case f = <-results[i]:
 		case <-ctx.Done():
 			select { // prefer an answer that has already arrived
-			case f = <-answers[i]:
+			case f = <-results[i]:
 			default:
 			}
 		}
