@@ -69,8 +69,8 @@ func (h *Health) Add(name string, c Check) {
 	slices.SortStableFunc(h.checks, func(a, b *registeredCheck) int { return cmp.Compare(rank(a), rank(b)) })
 }
 
-// SetBlindSpots registers the function that lists the blind spots shown on the health page. They do not affect the
-// page's status.
+// SetBlindSpots registers the function that lists the blind spots, which are the reasons why the node may miss attacks.
+// They are shown on the health page, but do not affect its status.
 func (h *Health) SetBlindSpots(list func(context.Context) any) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
