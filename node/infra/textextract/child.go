@@ -74,7 +74,7 @@ func childErrorText(err error) string {
 
 // runInChild runs a job in a sandboxed copy of this program, and passes its results to each until each returns an
 // error.
-func runInChild(ctx context.Context, job string, data []byte, each func(childResult) error) error {
+func runInChild(ctx context.Context, job string, data []byte, onResult func(childResult) error) error {
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 	cmd := sandbox.SelfCommand(running, childArg, job)
@@ -96,7 +96,7 @@ func runInChild(ctx context.Context, job string, data []byte, each func(childRes
 		if answers.Decode(&result) != nil {
 			break
 		}
-		err = each(result)
+		err = onResult(result)
 	}
 	if err != nil {
 		stop()

@@ -16,7 +16,7 @@ type format int
 const (
 	unknown     format = iota
 	nonDocument        // a program, a font, sound or video
-	unsupported
+	unreadable
 	encrypted
 	plainText
 	utf16Text
@@ -97,7 +97,7 @@ func formatOf(head []byte) format {
 		"\x00\x00\x00\x0cjP  ", "\x97JB2", "AT&TFORM"),
 		hasPrefix(sliceFrom(head, 40), " EMF") && head[0] == 1,
 		hasPrefix(sliceFrom(head, 4), "ftyphei", "ftypmif1", "ftypavif"):
-		return unsupported
+		return unreadable
 	// These are byte order marks.
 	case hasPrefix(head, "\xff\xfe", "\xfe\xff"):
 		return utf16Text
@@ -117,7 +117,7 @@ func formatOf(head []byte) format {
 	case isUTF16(head):
 		return utf16Text
 	case isRandom(head):
-		return unsupported
+		return unreadable
 	}
 	return unknown
 }

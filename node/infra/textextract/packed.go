@@ -115,15 +115,15 @@ func (e *extraction) readZip(ctx context.Context, data []byte, depth int) (first
 		if err := e.charge(ctx, 0); err != nil {
 			return cmp.Or(firstErr, err)
 		}
-		if !skip(f.Name) && (readXML == nil || !isLayout(f.Name)) {
+		if !skip(f.Name) && (readXML == nil || !isNonContentPart(f.Name)) {
 			firstErr = cmp.Or(firstErr, e.readZipMember(ctx, f, readXML, depth))
 		}
 	}
 	return firstErr
 }
 
-// isLayout reports whether a part of a document has no content of its own.
-func isLayout(name string) bool {
+// isNonContentPart reports whether a part of a document has no content of its own.
+func isNonContentPart(name string) bool {
 	return strings.HasSuffix(name, ".rels") || strings.HasSuffix(name, "/") ||
 		hasPrefix([]byte(name), "docProps/thumbnail.", "Thumbnails/", "ObjectReplacements/") ||
 		path.Base(name) == "vbaProject.bin"

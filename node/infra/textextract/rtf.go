@@ -23,8 +23,8 @@ type rtfGroup struct {
 type rtfReader struct {
 	rtfGroup
 	text         textBuilder
-	pending      []byte // text in the file's code page
-	binary       []byte
+	undecoded    []byte // text in the file's code page
+	hexDigits    []byte
 	fallbackLeft int
 	inCell       bool
 	utf8         bool
@@ -52,9 +52,9 @@ func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (first
 		case '}':
 			if r.binaryKind != "" {
 				if !r.fallbackImage {
-					firstErr = cmp.Or(firstErr, e.readRTFBinary(ctx, r.binaryKind, r.binary, depth))
+					firstErr = cmp.Or(firstErr, e.readRTFBinary(ctx, r.binaryKind, r.hexDigits, depth))
 				}
-				r.binary = nil
+				r.hexDigits = nil
 			}
 			if len(outer) > 0 {
 				r.rtfGroup = outer[len(outer)-1]
@@ -62,10 +62,10 @@ func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (first
 				r.fallbackLeft = 0
 			}
 		case '\\':
-			data = r.control(data)
+			data = r.readControl(data)
 		case '\r', '\n':
 		default:
-			r.character(c)
+			r.addByte(c)
 		}
 	}
 	r.flush()
@@ -90,36 +90,36 @@ func (e *extraction) readRTFBinary(ctx context.Context, kind string, digits []by
 	return e.readMember(ctx, "", bytes.NewReader(data), depth)
 }
 
-func (r *rtfReader) character(c byte) {
+func (r *rtfReader) addByte(c byte) {
 	switch {
 	case r.binaryKind != "":
-		r.binary = append(r.binary, c)
+		r.hexDigits = append(r.hexDigits, c)
 	case r.fallbackLeft > 0:
 		r.fallbackLeft--
 	case !r.ignored:
-		r.pending = append(r.pending, c)
+		r.undecoded = append(r.undecoded, c)
 	}
 }
 
 func (r *rtfReader) flush() {
-	if len(r.pending) > 0 {
-		text, _ := simplifiedchinese.GB18030.NewDecoder().Bytes(r.pending) // the decoder replaces invalid bytes
+	if len(r.undecoded) > 0 {
+		text, _ := simplifiedchinese.GB18030.NewDecoder().Bytes(r.undecoded) // the decoder replaces invalid bytes
 		if r.utf8 {
-			text = r.pending
+			text = r.undecoded
 		}
 		r.text.add(string(text))
-		r.pending = r.pending[:0]
+		r.undecoded = r.undecoded[:0]
 	}
 }
 
-// control parses the control word or symbol after a backslash, and returns the remaining data.
-func (r *rtfReader) control(data []byte) []byte {
+// readControl parses the control word or symbol after a backslash, and returns the remaining data.
+func (r *rtfReader) readControl(data []byte) []byte {
 	// A control word is ASCII letters, then an optional signed number, then an optional space.
 	isLetter := func(c rune) bool { return ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') }
 	rest := bytes.TrimLeftFunc(data, isLetter)
 	word := string(data[:len(data)-len(rest)])
 	if word == "" {
-		return r.symbol(data)
+		return r.readSymbol(data)
 	}
 	data = bytes.TrimLeft(bytes.TrimPrefix(rest, []byte("-")), "0123456789")
 	n, _ := strconv.Atoi(string(rest[:len(rest)-len(data)])) // most control words have no parameter
@@ -137,7 +137,7 @@ func (r *rtfReader) control(data []byte) []byte {
 		r.fallbackImage = true
 	case "bin":
 		raw, _ := sliceAt(data, 0, n)
-		r.binary = hex.AppendEncode(r.binary, raw)
+		r.hexDigits = hex.AppendEncode(r.hexDigits, raw)
 		data = data[len(raw):]
 	case "intbl", "pard":
 		r.inCell = word == "intbl"
@@ -168,18 +168,18 @@ func (r *rtfReader) addControlText(word string, n int) {
 	}
 }
 
-// symbol handles a backslash that is followed by a non-letter, such as the hexadecimal escape \'hh, and returns the
+// readSymbol handles a backslash that is followed by a non-letter, such as the hexadecimal escape \'hh, and returns the
 // remaining data.
-func (r *rtfReader) symbol(data []byte) []byte {
+func (r *rtfReader) readSymbol(data []byte) []byte {
 	switch {
 	case hasPrefix(data, "'") && len(data) >= 3:
 		c, _ := strconv.ParseUint(string(data[1:3]), 16, 8) // invalid digits give zero
-		r.character(byte(c))
+		r.addByte(byte(c))
 		return data[3:]
 	case hasPrefix(data, `\`, "{", "}"):
-		r.character(data[0])
+		r.addByte(data[0])
 	case hasPrefix(data, "~", "\r", "\n"):
-		r.character(' ')
+		r.addByte(' ')
 	}
 	return sliceFrom(data, 1)
 }

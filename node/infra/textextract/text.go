@@ -145,7 +145,7 @@ func (e *extraction) readFile(ctx context.Context, name string, r io.Reader, dep
 		return e.readHTML(ctx, in, depth)
 	case encrypted:
 		return ErrEncrypted
-	case unsupported:
+	case unreadable:
 		return ErrFormat
 	case unknown, nonDocument:
 		if IsDocumentName(name) {
@@ -174,12 +174,12 @@ func (e *extraction) readFile(ctx context.Context, name string, r io.Reader, dep
 func (e *extraction) readText(ctx context.Context, r io.Reader) error {
 	pieces := bufio.NewScanner(r)
 	pieces.Buffer(nil, chunkSize)
-	pieces.Split(func(data []byte, last bool) (int, []byte, error) {
-		if len(data) == 0 || len(data) < chunkSize && !last {
+	pieces.Split(func(data []byte, atEOF bool) (int, []byte, error) {
+		if len(data) == 0 || len(data) < chunkSize && !atEOF {
 			return 0, nil, nil
 		}
-		for _, mark := range []string{"<tr", "\n", ",", " "} { // none of these can begin inside a GB 18030 character
-			if i := bytes.LastIndex(data, []byte(mark)); i > chunkSize/2 && !last {
+		for _, separator := range []string{"<tr", "\n", ",", " "} { // none of these can begin inside a GB 18030 character
+			if i := bytes.LastIndex(data, []byte(separator)); i > chunkSize/2 && !atEOF {
 				return i, data[:i], nil
 			}
 		}

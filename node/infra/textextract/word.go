@@ -9,10 +9,10 @@ import (
 
 // Offsets in the header of a Word file ([MS-DOC] 2.5.1).
 const (
-	docFlags      = 0x0a
-	docCharacters = 0x4c
-	docParagraphs = 0x102
-	docPieces     = 0x1a2
+	docFlagsAt          = 0x0a
+	docCharCountAt      = 0x4c
+	docParagraphTableAt = 0x102
+	docPieceTableAt     = 0x1a2
 )
 
 // readDOC reads the text through the piece table, which also covers headers, notes and text boxes.
@@ -20,17 +20,17 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	const encryptedFlag, secondTable, oneByteFlag = 0x100, 0x200, 1 << 30
 	document := s["worddocument"]
 	table := s["0table"]
-	if u16(document, docFlags)&secondTable != 0 {
+	if u16(document, docFlagsAt)&secondTable != 0 {
 		table = s["1table"]
 	}
 	switch {
-	case u16(document, docFlags)&encryptedFlag != 0:
+	case u16(document, docFlagsAt)&encryptedFlag != 0:
 		return ErrEncrypted
 		// The file begins with a signature and a version. Versions before Word 97 are not supported.
 	case u16(document, 0) != 0xa5ec || u16(document, 2) < 0xc0:
 		return ErrFormat
 	}
-	pieceTable, _ := sliceAt(table, u32(document, docPieces), u32(document, docPieces+4))
+	pieceTable, _ := sliceAt(table, u32(document, docPieceTableAt), u32(document, docPieceTableAt+4))
 	for hasPrefix(pieceTable, "\x01") { // skip formatting data
 		pieceTable = sliceFrom(pieceTable, 3+u16(pieceTable, 1))
 	}
@@ -40,7 +40,7 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	// has the piece's file offset at byte 2.
 	count := (len(pieceTable) - 4) / 12
 	marks := paragraphMarks(document, table)
-	coversAllText := count > 0 && u32(pieceTable, 4*count) >= u32(document, docCharacters)
+	coversAllText := count > 0 && u32(pieceTable, 4*count) >= u32(document, docCharCountAt)
 	complete = complete && coversAllText
 	var text textBuilder
 	for i := range max(count, 0) {
@@ -107,7 +107,7 @@ const (
 // the same character as an empty cell.
 func paragraphMarks(document, table []byte) map[int]paragraphMark {
 	const pageSize, entrySize = 512, 13
-	pageTable, _ := sliceAt(table, u32(document, docParagraphs), u32(document, docParagraphs+4))
+	pageTable, _ := sliceAt(table, u32(document, docParagraphTableAt), u32(document, docParagraphTableAt+4))
 	marks := map[int]paragraphMark{}
 	// The table holds pages+1 file offsets, and then the numbers of the pages with paragraph properties, all of 4
 	// bytes.
