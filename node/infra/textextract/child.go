@@ -72,8 +72,8 @@ func childErrorText(err error) string {
 	return errDamaged.Error()
 }
 
-// runInChild runs a job in a sandboxed copy of this program, and passes its results to each until each returns an
-// error.
+// runInChild runs a job in a sandboxed copy of this program, and calls onResult for every result. It stops at the first
+// error that onResult returns.
 func runInChild(ctx context.Context, job string, data []byte, onResult func(childResult) error) error {
 	running, stop := context.WithCancel(ctx)
 	defer stop()
@@ -174,8 +174,8 @@ func unpack(data []byte, member func(name string, r io.Reader, err error)) error
 			return err
 		}
 		// Look for the ID of the AES coder in the 7z header. The header is at the end of the file, at 32 plus the
-		// 64-bit offset that is stored at byte 12. If the header is compressed, the library detects the encryption
-		// itself.
+		// 64-bit offset that is stored at byte 12. Only the low half of that offset is used, so its high half, at byte
+		// 16, must be zero. If the header is compressed, the library detects the encryption itself.
 		const aes = "\x24\x06\xf1\x07\x01"
 		encrypted := containsAny(sliceFrom(data, 32+u32(data, 12)), aes) && u32(data, 16) == 0
 		for _, f := range z.File {

@@ -18,7 +18,7 @@ import (
 type storage map[string][]byte
 
 // readCompound reads an OLE compound file, the container of DOC, XLS, PPT and the WPS formats. Each embedded object is
-// a separate storage.
+// a separate storage. The container is unpacked in a sandboxed child process.
 func (e *extraction) readCompound(ctx context.Context, data []byte, depth int) (firstErr error) {
 	storages := map[string]storage{".": {}}
 	err := runInChild(ctx, unpackJob, trimStart(data), func(stream childResult) error {
@@ -28,8 +28,8 @@ func (e *extraction) readCompound(ctx context.Context, data []byte, depth int) (
 			storages[dir] = storage{}
 		}
 		storages[dir][strings.ToLower(path.Base(stream.Name))] = stream.Data
-		// charge deducts bytes from the budget for unpacked data, and fails when that is exhausted. A stream has a
-		// sixteenth of the fixed cost of an archive member.
+		// charge deducts bytes from the budget for unpacked data, and fails when the budget is exhausted. memberCost is
+		// the fixed overhead charged for a file in an archive; a stream is charged a sixteenth of it.
 		return e.charge(ctx, len(stream.Data)+len(stream.Name)+memberCost/16)
 	})
 	firstErr = cmp.Or(firstErr, err)
@@ -93,7 +93,7 @@ func unwrapNativeFile(stream []byte) (name string, file []byte) {
 			return string(fields[0]), file
 		}
 	}
-	return "object.doc", sliceFrom(stream, 4) // with a document's name, unknown content is reported as an error
+	return "object.doc", sliceFrom(stream, 4) // unknown layout: the .doc name makes unrecognized content an error
 }
 
 // readPPT reads the text atoms of a presentation ([MS-PPT] 2.3.1). Containers hold their records inline, so it steps

@@ -91,7 +91,8 @@ func formatOf(head []byte) format {
 		return imageFile
 	case hasPrefix(head, "Salted__", "age-encryption.org/", "-----BEGIN PGP MESSAGE", "LUKS\xba\xbe"):
 		return encrypted
-	// Databases, mailboxes, archives and images that may hold personal data but cannot be read.
+	// Databases, mailboxes, archives and images that may hold personal data, but whose text this package cannot
+	// extract.
 	case hasPrefix(head, "SQLite format", "PGDMP", "\x00\x01\x00\x00Standard ", "!BDN", "PAR1", "MSCF\x00",
 		"PK\x07\x08", "\x04\x22\x4d\x18", "\x1f\x9d", "\xd7\xcd\xc6\x9a",
 		"\x00\x00\x00\x0cjP  ", "\x97JB2", "AT&TFORM"),
@@ -108,14 +109,15 @@ func formatOf(head []byte) format {
 		"wOF", "OTTO", "ttcf", "\x00\x01\x00\x00", "\x00\x00\x01\x00"),
 		hasPrefix(sliceFrom(head, 4), "ftyp"):
 		return nonDocument
-		// More sound and video formats, and also CAD, Office's second copy of a photo, and git packs. A "G" every 188
-		// bytes is an MPEG transport stream.
+		// More sound and video formats, and also CAD drawings, JPEG XR (in which Office stores a second copy of a
+		// photo) and git packs. A "G" every 188 bytes is an MPEG transport stream.
 	case hasPrefix(head, "\xff\xfb", "\xff\xf3", "\xff\xf1", "\x00\x00\x01\xba", ".RMF", "CWS", "#!AMR", "AC10",
 		"II\xbc", "PACK\x00"),
 		hasPrefix(head, "G") && hasPrefix(sliceFrom(head, 188), "G") && hasPrefix(sliceFrom(head, 376), "G"):
 		return nonDocument
 	case isUTF16(head):
 		return utf16Text
+	// Compressed or encrypted data may hold anything, so it is reported as unreadable instead of unknown.
 	case isRandom(head):
 		return unreadable
 	}
@@ -160,7 +162,7 @@ func isBinary(head []byte) bool {
 // archive. Such a file could contain anything.
 func isRandom(head []byte) bool {
 	var counts [256]int
-	equalPairs := 0 // pairs of equal bytes: one in 256 for random data
+	equalPairs := 0 // number of pairs of positions with equal bytes; in random data, one pair in 256 is equal
 	for _, c := range head {
 		equalPairs += counts[c]
 		counts[c]++
@@ -183,7 +185,8 @@ func isUTF16(head []byte) bool {
 			other++
 		}
 	}
-	// Require at least 11 ASCII characters, and allow 2 % of other characters.
+	// Require at least 11 ASCII characters, and allow 2 % of other characters. Each character has two bytes, so that is
+	// 1 % of len(head).
 	return ascii >= 11 && other*100 <= len(head)
 }
 

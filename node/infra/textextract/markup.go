@@ -26,6 +26,7 @@ func eachToken(ctx context.Context, data []byte, visit func(xml.Token)) error {
 	var bytesLeft int64
 	data = trimStart(data)
 	isUTF8 := sync.OnceValue(func() bool { return utf8.Valid(data) })
+	// The reader fails with ErrTooLarge once bytesLeft is used up. The loop below refills it for each token.
 	in := xml.NewDecoder(budgetReader{bytes.NewReader(data), &bytesLeft})
 	in.Strict = false
 	in.CharsetReader = func(label string, r io.Reader) (io.Reader, error) {
@@ -79,8 +80,9 @@ func attribute(e xml.StartElement, name string) string {
 	return ""
 }
 
-// readXML reads an XML document or a part of one. The formats differ only in their element names for paragraphs, rows
-// and cells.
+// readXML extracts the text of an office document in XML, or of one part of such a document. It handles all these
+// formats at once, because they differ only in their element names for paragraphs, rows and cells. depth is the nesting
+// level of embedded files.
 func (e *extraction) readXML(ctx context.Context, data []byte, depth int) error {
 	var text textBuilder
 	var embeddedErr error
@@ -101,7 +103,7 @@ func (e *extraction) readXML(ctx context.Context, data []byte, depth int) error 
 			switch t.Name.Local {
 			case "tc", "table-cell", "Cell":
 				openCells++
-			case "s": // a pivot table keeps a copy of its source
+			case "s": // a string in a pivot table's copy of its source data
 				if value := attribute(t, "v"); value != "" {
 					text.add(value + "\n")
 				}
@@ -116,6 +118,7 @@ func (e *extraction) readXML(ctx context.Context, data []byte, depth int) error 
 				text.endRow()
 			case "p", "h", "br", "line-break", "comment", "row":
 				text.endParagraph(openCells > 0)
+			// These elements are white space, or hold values that must not run into the next word.
 			case "tab", "s", "v", "instrText", "delText", "posOffset":
 				text.add(" ")
 			}
@@ -129,11 +132,12 @@ func (e *extraction) readBase64(ctx context.Context, text []byte, depth int) err
 	return e.readMember(ctx, "", base64.NewDecoder(base64.RawStdEncoding, bytes.NewReader(text)), depth)
 }
 
-// readHTML reads HTML and other XML, and the images embedded as data: URLs.
+// readHTML reads HTML, and XML that is not an office document. It first reads all of r as text, and then reads the
+// images that are embedded as data: URLs in the first inMemoryMax bytes.
 func (e *extraction) readHTML(ctx context.Context, r io.Reader, depth int) error {
 	data, err := io.ReadAll(io.LimitReader(r, inMemoryMax))
 	firstErr := cmp.Or(err, e.readText(ctx, io.MultiReader(bytes.NewReader(data), r)))
-	// A charge of zero bytes only checks that budget and time remain.
+	// e.charge deducts bytes from the extraction's budget. A charge of zero only checks that budget and time remain.
 	for e.charge(ctx, 0) == nil {
 		_, rest, found := bytes.Cut(data, []byte("data:image/"))
 		if !found {

@@ -17,7 +17,7 @@ const wordCost = 128
 // readOFD reads a part of an OFD file (GB/T 33190). Pages, templates and annotations have positioned text, and other
 // parts are plain XML.
 func (e *extraction) readOFD(ctx context.Context, data []byte, depth int) error {
-	const outlinesMin = 300 // this many curves on a page without text are taken to be its characters
+	const outlinesMin = 300 // a page with this many curves and hardly any text has its characters drawn as outlines
 	if !containsAny(data, "TextCode", "AbbreviatedData") {
 		return e.readXML(ctx, data, depth)
 	}
@@ -64,6 +64,7 @@ func (e *extraction) readOFD(ctx context.Context, data []byte, depth int) error 
 		err = cmp.Or(err, fmt.Errorf("%w: its text is drawn as outlines", ErrFormat))
 	}
 	page, _ := pageText(words)
+	// Charging zero bytes returns an error if the budget was exhausted above, or if ctx has ended.
 	return cmp.Or(e.write(page), err, e.charge(ctx, 0))
 }
 
@@ -92,9 +93,12 @@ func parseNumberList(list string, limit int) (out []float64) {
 	return out
 }
 
-// placeCharacters splits a TextCode into words wherever its character positions jump. One TextCode may hold a whole
-// row, or all lines of a cell. object is the enclosing TextObject, whose CTM attribute is the transformation matrix. If
-// it has no Boundary, serial gives the text a line of its own.
+// placeCharacters splits a TextCode element into words wherever its character positions jump. One TextCode may hold a
+// whole row, or all lines of a cell. object is the enclosing TextObject, whose CTM attribute is the transformation
+// matrix.
+//
+// serial is the number of words found on the page so far. If object has no Boundary attribute, and thus no position,
+// serial is used to place the text on a line of its own.
 func placeCharacters(object, code xml.StartElement, text string, serial int) (words []word) {
 	numberAttr := func(e xml.StartElement, name string) float64 {
 		if numbers := parseNumberList(attribute(e, name), 1); len(numbers) > 0 {

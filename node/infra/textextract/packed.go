@@ -18,10 +18,10 @@ import (
 	"fengsui/node/infra/spreadsheet"
 )
 
-const memberCost = 16 << 10 // bytes charged for each member of an archive, even an empty one
+const memberCost = 16 << 10 // bytes deducted from the extraction's budget for each member of an archive, even an empty one
 
 // memberError adds the name of an archive member to an error. The name is redacted, because files are often named after
-// a personal number.
+// a person's ID or phone number. An io.ErrUnexpectedEOF that nothing has wrapped becomes errDamaged.
 func memberError(name string, err error) error {
 	if errors.Is(err, io.ErrUnexpectedEOF) && errors.Unwrap(err) == nil {
 		err = errDamaged
@@ -65,7 +65,8 @@ func (e *extraction) readTar(ctx context.Context, r io.Reader, depth int) (first
 	return e.charge(ctx, 0)
 }
 
-// readArchive reads the archive formats that the child unpacks.
+// readArchive reads an archive that is unpacked by a child process, a sandboxed copy of this program. It continues
+// after a member fails, and returns the first error.
 func (e *extraction) readArchive(ctx context.Context, data []byte, depth int) (firstErr error) {
 	err := runInChild(ctx, unpackJob, data, func(member childResult) error {
 		if member.Fault != "" {
@@ -73,7 +74,7 @@ func (e *extraction) readArchive(ctx context.Context, data []byte, depth int) (f
 		}
 		before := e.bytesLeft
 		firstErr = cmp.Or(firstErr, e.readMember(ctx, member.Name, bytes.NewReader(member.Data), depth))
-		// Charge for the whole member even if it was not read, because the child has unpacked it.
+		// The child process has unpacked the whole member, so deduct its full size even if readMember read less.
 		e.bytesLeft = min(e.bytesLeft, before-int64(len(member.Data)))
 		return e.charge(ctx, 0)
 	})
@@ -160,6 +161,8 @@ func (e *extraction) readZipMember(ctx context.Context, f *zip.File, readXML for
 	return memberError(f.Name, cmp.Or(err, readXML(ctx, data, depth)))
 }
 
+// readXLSX reads the cells of a workbook. It first deducts the declared sizes of the XML parts from the budget, because
+// package spreadsheet reads them directly from the archive.
 func (e *extraction) readXLSX(ctx context.Context, archive *zip.Reader) error {
 	for _, f := range archive.File {
 		if strings.HasSuffix(f.Name, ".xml") {

@@ -16,14 +16,15 @@ import (
 	"fengsui/node/infra/textextract/scanpage"
 )
 
-// pageTextMin is the minimum bytes of text on a page that is more than a scan with a page number and a scanner's
-// watermark.
+// pageTextMin is the number of bytes of text below which a page is treated as a scan. It is not zero, because a scanned
+// page may have a page number and a scanner's watermark as text.
 const pageTextMin = 40
 
 // readPDF extracts the text of all pages. It then runs OCR on the pages that have hardly any text, unreadable
-// characters or an image.
+// characters or an image. depth is how deeply the PDF is nested in other files.
 func (e *extraction) readPDF(ctx context.Context, data []byte, depth int) error {
 	boxes, firstErr := runTool(ctx, data, "pdftotext", "-bbox", "-enc", "UTF-8", inputPath, "-")
+	// A complete PDF has an end-of-file marker within its last headSize bytes.
 	if !containsAny(sliceFrom(data, max(0, len(data)-headSize)), "%%EOF") {
 		firstErr = cmp.Or(firstErr, errDamaged)
 	}
@@ -55,6 +56,7 @@ func (e *extraction) readPDF(ctx context.Context, data []byte, depth int) error 
 		if err != nil {
 			firstErr = cmp.Or(firstErr, fmt.Errorf("on page %d: %w", i+1, err))
 		}
+		// scansLeft is the number of images on which OCR may still be run for this file.
 		if e.scansLeft < 0 || ctx.Err() != nil || errors.Is(err, ErrNoTool) {
 			return cmp.Or(firstErr, context.Cause(ctx), errTooManyScans)
 		}
@@ -75,6 +77,7 @@ func pdfWords(page []byte) (words []word) {
 		for i, edge := range []*float64{&w.left, &w.top, &w.right, &w.bottom} {
 			*edge, _ = strconv.ParseFloat(fields[2*i+1], 64) // poppler prints valid numbers
 		}
+		// Give every word a positive height.
 		w.bottom = max(w.bottom, w.top+0.1)
 		words = append(words, w)
 	}
@@ -145,8 +148,9 @@ func markPictures(ctx context.Context, data []byte, needsOCR []bool) error {
 		inches := max(width/xPPI, height/yPPI)
 		object := columns[10]
 		inline := len(columns) == 15
-		// Mark the page if the image is larger than a stamp, has enough pixels to show a number, and is new or inline.
-		// The negated comparison also accepts a size that is NaN.
+		// Mark the page if the image is larger than a stamp, has enough pixels to show a legible number, and has not
+		// been seen before. Inline images cannot be told apart, so they always count. The negated comparison also
+		// accepts a size that is NaN.
 		largerThanStamp := !(inches <= stampInches)
 		enoughPixels := max(width, height) >= scanpage.SideMin
 		validPage := 1 <= page && page <= len(needsOCR)

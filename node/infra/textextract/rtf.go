@@ -16,7 +16,7 @@ type rtfGroup struct {
 	ignored       bool   // the group holds settings, not text
 	fallbackImage bool   // a second form of an image, for old readers
 	binaryKind    string // "pict" or "objdata"
-	fallbackCount int    // number of fallback characters that follow \u
+	fallbackCount int    // number of substitute characters, for old readers, that follow each Unicode escape \u
 }
 
 // rtfReader is the state of the reader of one file.
@@ -30,6 +30,8 @@ type rtfReader struct {
 	utf8         bool
 }
 
+// ignoredDestinations lists the control words that begin a group without document text. Each word has a space on both
+// sides.
 const ignoredDestinations = " fonttbl colortbl stylesheet info listtable listoverridetable rsidtbl generator themedata colorschememapping datastore latentstyles xmlnstbl" +
 	" sp fldinst bkmkstart bkmkend blipuid objclass pntext pntxta pntxtb pgdsctbl "
 
@@ -79,6 +81,7 @@ func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (first
 // format is ignored.
 func (e *extraction) readRTFBinary(ctx context.Context, kind string, digits []byte, depth int) error {
 	data, _ := hex.AppendDecode(nil, bytes.ReplaceAll(digits, []byte(" "), nil)) // truncated data fails below
+	// An object is read from the start of the OLE compound file inside it. Anything else must be a supported image.
 	if i := bytes.Index(data, []byte(compoundMagic)); kind == "objdata" && i >= 0 {
 		data = data[i:]
 	} else if formatOf(data[:min(len(data), headSize)]) != imageFile {
@@ -101,6 +104,7 @@ func (r *rtfReader) addByte(c byte) {
 	}
 }
 
+// flush decodes the buffered bytes and adds them to the text. They are read as GB18030 unless the file declares UTF-8.
 func (r *rtfReader) flush() {
 	if len(r.undecoded) > 0 {
 		text, _ := simplifiedchinese.GB18030.NewDecoder().Bytes(r.undecoded) // the decoder replaces invalid bytes
@@ -155,6 +159,7 @@ func (r *rtfReader) readControl(data []byte) []byte {
 func (r *rtfReader) addControlText(word string, n int) {
 	switch word {
 	case "u":
+		// RTF writes the code unit as a signed 16-bit number.
 		r.text.add(string(rune(uint16(n))))
 		r.fallbackLeft = r.fallbackCount
 	case "tab":

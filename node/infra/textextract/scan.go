@@ -36,6 +36,7 @@ const minTextCharacters = 30
 // readImage runs OCR on an image. An illegible page is retried sideways and upside down. The last parameter is the
 // nesting depth that every formatReader receives; an image has no nested files, so it is unused.
 func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstErr error) {
+	// An image that occurs more than once is read only the first time.
 	sum := sha256.Sum256(data)
 	if e.scanned[sum] {
 		return nil
@@ -45,8 +46,8 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 	for _, turns := range []int{0, 1, 3, 2} {
 		isRetry := turns > 0
 		page := -1
-		// The child decodes the image, rotates it by this many quarter turns, and sends back each page prepared for
-		// OCR.
+		// A sandboxed child process decodes the image, rotates it by this many quarter turns, and sends back each page
+		// prepared for OCR.
 		err := runInChild(ctx, strconv.Itoa(turns), data, func(result childResult) error {
 			if result.Fault != "" {
 				return result.knownError()
@@ -75,7 +76,7 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 			}
 			return err
 		})
-		if errors.Is(err, ErrFormat) && len(best) == 0 { // the child cannot decode it, but tesseract may
+		if errors.Is(err, ErrFormat) && len(best) == 0 { // the child process cannot decode the image, but tesseract may
 			e.scansLeft--
 			if e.scansLeft < 0 {
 				return errTooManyScans
@@ -104,6 +105,9 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 }
 
 // recognise runs tesseract on one page, and assembles the words that it finds into text.
+//
+// A page with a ruled table has already been cut into lines of text, which are stacked in a single column in page.Image
+// and listed in page.Lines. For any other page, page.Lines is empty, and page.Rows counts the rows that look like text.
 func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 	const minConfidence = 70
 	mode := "3" // automatic layout analysis
@@ -160,9 +164,9 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 	return r, err
 }
 
-// appendOnSameLine adds w, which is on the same line as the last of words. If the page was cut into lines, it always
-// joins the two words, and keeps a space between them across a wide gap or within a cell. Otherwise it joins them only
-// if they are close.
+// appendOnSameLine adds w, which is on the same line as the last of words. If the page was cut into lines, the two
+// words are always joined. Otherwise they are joined only if they are close. Joined words are separated by a space if
+// the gap is wide, or if the line holds the content of a table cell.
 func appendOnSameLine(words []word, w word, lines []scanpage.Line) []word {
 	const closeGap, wideGap = 0.4, 0.6 // in word heights
 	previous := &words[len(words)-1]
@@ -210,7 +214,7 @@ func mapToPage(words []word, lines []scanpage.Line) (placed []word) {
 		onPage := wordAt(w.text, lines[i].Place)
 		if scale := onPage.height() / inColumn.height(); lines[i].Cell {
 			onPage.text = cellText(onPage.text)
-		} else if w.height()*2 < inColumn.height() { // the line is really several that touch
+		} else if w.height()*2 < inColumn.height() { // several touching lines were cut out as one, so keep the word's own height
 			onPage.top, onPage.bottom = onPage.top+scale*(w.top-inColumn.top), onPage.top+scale*(w.bottom-inColumn.top)
 		}
 		placed = append(placed, onPage)

@@ -12,8 +12,8 @@ import (
 // wrapLinesMax is the number of lines of a cell over which a number may wrap.
 const wrapLinesMax = 5
 
-// cellText puts a cell's text on one line. A number that a line break has split is joined, but two separate numbers are
-// not.
+// cellText puts a cell's text on one line. A personal number, such as an identity card number, is joined again if line
+// breaks have split it. Two separate numbers stay separate.
 func cellText(text string) string {
 	if !strings.ContainsAny(text, " \t\r\n\v") {
 		return text
@@ -21,8 +21,8 @@ func cellText(text string) string {
 	words := strings.Fields(text)
 	var out strings.Builder
 	for i := 0; i < len(words); i++ {
-		// Keep a space between ASCII words, and between all words of a long text.
-		// Chinese wraps without a space, as in the heading 身份/证号.
+		// Keep a space between ASCII words, and between all words of a long text. Join other words without a space,
+		// because Chinese wraps without one: the heading 身份证号 (identity card number) may wrap after 身份.
 		if i > 0 {
 			previous := words[i-1]
 			betweenASCII := isASCII(previous[len(previous)-1]) && isASCII(words[i][0])
@@ -66,8 +66,9 @@ func leadingDigits(s string) string {
 	return s[:n]
 }
 
-// isPersonalNumber reports whether digits have the form of a personal number. It includes forms that count only under a
-// matching heading, such as old identity card numbers, because that is decided after they are joined.
+// isPersonalNumber reports whether digits have the form of a personal number. Some forms, such as old identity card
+// numbers, count as personal data only under a matching column heading. They are accepted here too, because the heading
+// is checked later, after the digits are joined.
 func isPersonalNumber(digits string) bool {
 	kind, _ := personal.Form(digits)
 	return kind != ""
@@ -124,7 +125,7 @@ func (s *sheetWriter) writeRow(ctx context.Context, cells []string) error {
 	s.width = max(s.width, len(cells))
 	var row strings.Builder
 	for i, cell := range cells {
-		if err := s.charge(ctx, len(cell)); err != nil { // one shared string may appear in every cell
+		if err := s.charge(ctx, len(cell)); err != nil { // count each use, since a shared string may fill every cell
 			return err
 		}
 		if i > 0 {
@@ -132,6 +133,7 @@ func (s *sheetWriter) writeRow(ctx context.Context, cells []string) error {
 		}
 		row.WriteString(cellText(cell))
 	}
+	// The tabs also count against the extraction's budget of bytes.
 	if err := s.charge(ctx, s.width); err != nil {
 		return err
 	}

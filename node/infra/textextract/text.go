@@ -170,7 +170,8 @@ func (e *extraction) readFile(ctx context.Context, name string, r io.Reader, dep
 	}[kind](ctx, data, depth)
 }
 
-// readText decodes text in chunks, because a dump may have its first Chinese word after megabytes.
+// readText decodes text in chunks, and detects the encoding of each chunk separately. One detection at the start would
+// not do, because a data dump may have its first Chinese word only after megabytes of ASCII.
 func (e *extraction) readText(ctx context.Context, r io.Reader) error {
 	pieces := bufio.NewScanner(r)
 	pieces.Buffer(nil, chunkSize)
@@ -201,8 +202,9 @@ func Plain(body []byte) []byte {
 	return personal.Plain(body)
 }
 
-// write outputs text that a parser has decoded, folding full-width digits. The added dot keeps Plain from treating a
-// leading "<" as markup.
+// write outputs text that a parser has decoded. It passes the text through personal.Plain, which converts full-width
+// digits to ASCII. A dot is prepended for that call and removed again, because personal.Plain would treat a leading "<"
+// as markup.
 func (e *extraction) write(text string) error {
 	if len(text) > 1 {
 		text = string(personal.Plain([]byte("." + text))[1:])

@@ -56,7 +56,7 @@ func runTool(ctx context.Context, data []byte, program string, args ...string) (
 		return nil, cmp.Or(context.Cause(ctx),
 			fmt.Errorf("%w: %w (under systemd it requires the drop-in cells.conf)", ErrNoTool, err))
 	}
-	_, _ = io.Copy(&out, stdout) // the copy ends with the child, whose exit status says more
+	_, _ = io.Copy(&out, stdout) // the copy ends when the child exits, and Wait reports any failure
 	err = cmd.Wait()
 	switch message := strings.ToLower(string(stderr.data)); { // the tools' exit codes do not identify the error
 	case strings.Contains(message, "incorrect password") || strings.Contains(message, "is encrypted"):

@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// Offsets in the header of a Word file ([MS-DOC] 2.5.1).
+// Offsets in the header of a Word file ([MS-DOC] 2.5.1). Each of the two tables is given by its 4-byte offset in the
+// table stream, followed by its 4-byte length.
 const (
 	docFlagsAt          = 0x0a
 	docCharCountAt      = 0x4c
@@ -15,7 +16,9 @@ const (
 	docPieceTableAt     = 0x1a2
 )
 
-// readDOC reads the text through the piece table, which also covers headers, notes and text boxes.
+// readDOC extracts the text of a binary Word file, whose streams are in s. It reads the text through the piece table,
+// which maps the text to ranges of the file and also covers headers, notes and text boxes. depth is the nesting depth
+// of the document.
 func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	const encryptedFlag, secondTable, oneByteFlag = 0x100, 0x200, 1 << 30
 	document := s["worddocument"]
@@ -31,10 +34,10 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 		return ErrFormat
 	}
 	pieceTable, _ := sliceAt(table, u32(document, docPieceTableAt), u32(document, docPieceTableAt+4))
-	for hasPrefix(pieceTable, "\x01") { // skip formatting data
+	for hasPrefix(pieceTable, "\x01") { // Skip the blocks of formatting data. Each has the type byte 1, a 2-byte length and the data.
 		pieceTable = sliceFrom(pieceTable, 3+u16(pieceTable, 1))
 	}
-	// A type byte and a 4-byte length precede the piece table, which maps the document's text to ranges of the file.
+	// A type byte and a 4-byte length precede the piece table itself.
 	pieceTable, complete := sliceAt(pieceTable, 5, u32(pieceTable, 1))
 	// The piece table holds count+1 character positions of 4 bytes, and then count descriptors of 8 bytes. A descriptor
 	// has the piece's file offset at byte 2.
@@ -54,7 +57,7 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 		}
 		characters := u32(pieceTable, 4*(i+1)) - u32(pieceTable, 4*i)
 		data, ok := sliceAt(document, offset, charBytes*characters)
-		if err := e.charge(ctx, len(data)); err != nil { // every piece may refer to the same text
+		if err := e.charge(ctx, len(data)); err != nil { // Count each piece against the extraction limit, because many pieces may refer to the same bytes.
 			return cmp.Or(e.write(text.String()), err)
 		}
 		complete = complete && ok
@@ -103,8 +106,8 @@ const (
 	endsRow
 )
 
-// paragraphMarks maps the end offset of each paragraph in a table to its kind. It is needed because the end of a row is
-// the same character as an empty cell.
+// paragraphMarks maps the end offset of each paragraph in a table to its kind. It is needed because the end of a row
+// and the end of an empty cell are written as the same character.
 func paragraphMarks(document, table []byte) map[int]paragraphMark {
 	const pageSize, entrySize = 512, 13
 	pageTable, _ := sliceAt(table, u32(document, docParagraphTableAt), u32(document, docParagraphTableAt+4))
