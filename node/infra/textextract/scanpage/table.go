@@ -54,8 +54,8 @@ func cutTable(page *image.Gray) (*image.Gray, []Line) {
 		}
 	}
 	if cells >= 4 && len(vertical) > 0 {
-		if column, shown := g.stackLines(lines); column != nil {
-			return column, shown
+		if column, columnLines := g.stackLines(lines); column != nil {
+			return column, columnLines
 		}
 	}
 	for i, a := range g.area {
@@ -143,7 +143,7 @@ type textLine struct {
 // floodFill numbers the area around a pixel, and returns its text as the bands of rows that have ink.
 func (g grid) floodFill(start int) (lines []textLine) {
 	const cellLinesMax = 5
-	const textMax = 160 // darker than the remains of a ruling line
+	const maxInkGrey = 160 // darker than the remains of a ruling line
 	type row struct{ ink, left, right int }
 	// This is a scanline fill. For each row from top down, rows records the amount and the extent of the ink.
 	id, top := int32(start+1), start/g.w
@@ -163,7 +163,7 @@ func (g grid) floodFill(start int) (lines []textLine) {
 		}
 		for first := at; at < (y+1)*g.w && g.area[at] == 0; at++ {
 			g.area[at] = id
-			if g.Pix[at] <= textMax {
+			if g.Pix[at] <= maxInkGrey {
 				r := &rows[y-top]
 				x := at - y*g.w
 				*r = row{ink: r.ink + 1, left: min(r.left, x), right: max(r.right, x+1)}
@@ -247,7 +247,7 @@ func (g grid) stackLines(textLines []textLine) (*image.Gray, []Line) {
 
 // joinBands copies the bands of a line side by side. place is one line high and, for a cell, centred in its row.
 func (g grid) joinBands(line textLine, gap int) (text *image.Gray, place image.Rectangle) {
-	const blur = 2
+	const padding = 2
 	width, height := -gap, 0
 	for _, b := range line.bands {
 		width = width + gap + b.Dx()
@@ -258,10 +258,10 @@ func (g grid) joinBands(line textLine, gap int) (text *image.Gray, place image.R
 		place.Min.Y = line.middle - gap*3/4
 		place.Max.Y = line.middle + gap*3/4 + 1
 	}
-	text = newWhiteImage(width+2*blur, height+2*blur)
+	text = newWhiteImage(width+2*padding, height+2*padding)
 	left := 0
 	for _, b := range line.bands {
-		padded := b.Inset(-blur)
+		padded := b.Inset(-padding)
 		shift := image.Pt(left, (height-b.Dy())/2).Sub(padded.Min)
 		from := padded.Intersect(g.Rect)
 		for y := from.Min.Y; y < from.Max.Y; y++ {
