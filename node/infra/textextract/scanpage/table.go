@@ -15,16 +15,22 @@ type grid struct {
 	area []int32
 }
 
-// cutTable rearranges a page with a ruled table as one column of lines. It returns nil if there is no such table, and
-// then erases any ruling lines, such as purely horizontal ones, from the page.
+// cutTable prepares a page with a ruled table for OCR. It cuts out the text and returns it as an image with a single
+// column of lines, together with the positions of those lines.
+//
+// If the page has no such table, cutTable returns nil. It then erases any ruling lines that it found from the page, for
+// example those of a table with only horizontal lines.
 func cutTable(page *image.Gray) (*image.Gray, []Line) {
 	g := grid{Gray: page, w: page.Rect.Dx(), h: page.Rect.Dy(), area: make([]int32, len(page.Pix))}
-	// The same functions find horizontal and vertical lines, with rows and columns swapped in their arguments.
+	// The same functions find horizontal and vertical lines. Adjacent pixels are 1 apart within a row and g.w apart
+	// within a column, so these two offsets are swapped for vertical lines. The minimum lengths are in pixels, and grow
+	// with the page.
 	minHorizontalLength := max(70, g.w/12)
 	minVerticalLength := max(36, max(g.w, g.h)/40)
 	horizontal := g.findRuns(g.h, g.w, g.w, 1, minHorizontalLength)
 	g.markRules(horizontal, g.w, 1)
-	// A stroke of a large character can be as long as a short ruling line, but it meets no other one.
+	// Drop the vertical runs that cross no horizontal line. They are strokes of large characters, which can be as long
+	// as a short ruling line.
 	vertical := slices.DeleteFunc(g.findRuns(g.w, g.h, 1, g.w, minVerticalLength), func(r run) bool {
 		for i := range r.length {
 			if g.area[r.start+i*g.w] == ruleArea {
@@ -53,6 +59,7 @@ func cutTable(page *image.Gray) (*image.Gray, []Line) {
 			}
 		}
 	}
+	// A table needs at least four areas with text, and a vertical line.
 	if cells >= 4 && len(vertical) > 0 {
 		if column, columnLines := g.stackLines(lines); column != nil {
 			return column, columnLines
@@ -66,11 +73,12 @@ func cutTable(page *image.Gray) (*image.Gray, []Line) {
 	return nil, nil
 }
 
-// run is a straight stretch of ink.
+// run is a straight stretch of ink. start is the index of its first pixel.
 type run struct{ start, length int }
 
-// findRuns finds the runs of at least minLength in count lines of size pixels. pitch is the offset between lines, and
-// step the offset between their pixels. A run may deviate by a pixel and have small gaps.
+// findRuns finds the runs of at least minLength pixels. It scans count rows or columns, each of size pixels. pitch is
+// the offset from one row or column to the next, and step is the offset from one of its pixels to the next. A run may
+// deviate sideways by a pixel and have small gaps.
 func (g grid) findRuns(count, size, pitch, step, minLength int) (found []run) {
 	const hairlineGrey = 215 // a hairline is lighter than text
 	for line := 1; line < count-1; line++ {
@@ -133,17 +141,19 @@ func (g grid) markRules(runs []run, pitch, step int) {
 	}
 }
 
-// textLine is the content of one line for OCR: a line of text, or all lines of a cell.
+// textLine is the content of one line for OCR: a line of text, or all lines of a cell. Each of its bands is the
+// bounding box of consecutive pixel rows that have ink.
 type textLine struct {
 	bands  []image.Rectangle
 	area   int32
 	middle int // vertical middle of the cell; 0 for text outside a cell
 }
 
-// floodFill numbers the area around a pixel, and returns its text as the bands of rows that have ink.
+// floodFill assigns a new area number to all pixels that are connected to start without crossing a ruling line. It
+// returns the area's text: one textLine for a cell, and otherwise one for each band.
 func (g grid) floodFill(start int) (lines []textLine) {
 	const cellLinesMax = 5
-	const maxInkGrey = 160 // darker than the remains of a ruling line
+	const maxInkGrey = 160 // text is at least this dark, whereas the remains of a ruling line are lighter
 	type row struct{ ink, left, right int }
 	// This is a scanline fill. For each row from top down, rows records the amount and the extent of the ink.
 	id, top := int32(start+1), start/g.w
@@ -224,9 +234,11 @@ func (g grid) stackLines(textLines []textLine) (*image.Gray, []Line) {
 		if len(line.bands) == 0 { // it held only specks
 			continue
 		}
+		// The gap between bands is two thirds of a line's height.
 		text, place := g.joinBands(line, medianHeight*2/3)
 		inColumn := image.Rect(margin, size.Y, margin+int(scale*float64(text.Rect.Dx())),
 			size.Y+int(scale*float64(text.Rect.Dy())))
+		// Shown is the line's position in the new image, and Place its position on the original page.
 		lines = append(lines, Line{Shown: inColumn, Place: place, Cell: line.middle > 0})
 		texts = append(texts, text)
 		size = image.Pt(max(size.X, inColumn.Max.X+margin), inColumn.Max.Y+margin)
@@ -245,7 +257,9 @@ func (g grid) stackLines(textLines []textLine) (*image.Gray, []Line) {
 	return column, lines
 }
 
-// joinBands copies the bands of a line side by side. place is one line high and, for a cell, centred in its row.
+// joinBands copies the bands of a line side by side into one image, gap pixels apart. place is the line's position on
+// the original page. For a cell, place is reduced to the height of one line (1.5 times gap) and centred vertically in
+// the cell.
 func (g grid) joinBands(line textLine, gap int) (text *image.Gray, place image.Rectangle) {
 	const padding = 2
 	width, height := -gap, 0
