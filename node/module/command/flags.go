@@ -93,7 +93,7 @@ func (f *Flags) ParseArgs(args []string, minArgs, maxArgs int, want string) erro
 		}
 		return Usagef("want %s", want)
 	}
-	return f.checkStream()
+	return f.detectStreaming()
 }
 
 // DataDir returns the data directory of the target node. It tries --data, --config, the environment and DefaultDataDir,

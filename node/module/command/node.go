@@ -18,16 +18,16 @@ import (
 
 // AtNode completes cmd as a command that calls a node. declare adds its flags. want describes its single argument, or
 // is "" if it takes none.
-func AtNode(cmd Command, want string, declare func(f *Flags) Action) Command {
+func AtNode(cmd Command, argUsage string, declare func(f *Flags) Action) Command {
 	cmd.Help += NodeFlagsHelp
 	cmd.Run = func(ctx context.Context, e Env, args []string) error {
 		f := NewFlags(e).ForNode()
 		argCount := 0
-		if want != "" {
+		if argUsage != "" {
 			argCount = 1
 		}
 		do := declare(f)
-		c, err := f.ParseAndDial(args, argCount, argCount, want)
+		c, err := f.ParseAndDial(args, argCount, argCount, argUsage)
 		if err != nil {
 			return err
 		}
@@ -188,8 +188,8 @@ func ReadSecretFile(e Env, variable string) ([]byte, error) {
 }
 
 // ParseAndDial calls ParseArgs and then Client.
-func (f *Flags) ParseAndDial(args []string, minArgs, maxArgs int, want string) (*api.Client, error) {
-	if err := f.ParseArgs(args, minArgs, maxArgs, want); err != nil {
+func (f *Flags) ParseAndDial(args []string, minArgs, maxArgs int, argsUsage string) (*api.Client, error) {
+	if err := f.ParseArgs(args, minArgs, maxArgs, argsUsage); err != nil {
 		return nil, err
 	}
 	return f.Client()

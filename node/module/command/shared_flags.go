@@ -68,8 +68,8 @@ func (f *Flags) applyFormat() {
 	}
 }
 
-// checkStream marks the output as a stream if a flag named in Stream was given, and rejects CSV for a stream.
-func (f *Flags) checkStream() error {
+// detectStreaming marks the output as a stream if a flag named in Stream was given, and rejects CSV for a stream.
+func (f *Flags) detectStreaming() error {
 	shape := &f.Env.session.shape
 	f.Visit(func(given *flag.Flag) {
 		if slices.Contains(f.streamFlags, given.Name) && given.Value.String() != "false" {
