@@ -33,7 +33,7 @@ type Flags struct {
 	// streamFlags names the flags that make the command print until it is interrupted.
 	streamFlags []string
 	hidden      map[string]bool // older flags, omitted from suggestions and completion
-	skipInVisit map[string]bool // common flags and aliases
+	skipInVisit map[string]bool // common flags and aliases, which are left out when the given flags are visited
 	completers  map[string]Completer
 }
 

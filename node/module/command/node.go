@@ -16,8 +16,8 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// AtNode completes cmd as a command that calls a node. declare adds its flags. want describes its single argument, or
-// is "" if it takes none.
+// AtNode is like ForNode, but fills in an existing cmd that takes no argument or exactly one. argUsage describes that
+// argument, or is "" if there is none. declare adds the command's flags and returns its action.
 func AtNode(cmd Command, argUsage string, declare func(f *Flags) Action) Command {
 	cmd.Help += NodeFlagsHelp
 	cmd.Run = func(ctx context.Context, e Env, args []string) error {
@@ -81,12 +81,14 @@ func ConfigEnviron(e Env) []string {
 	return out
 }
 
-// ConfigPath returns the path of the target node's configuration file.
+// ConfigPath returns the path of the target node's configuration file. It uses --config or, if --data is not given
+// either, the path in the environment. Otherwise it uses the file in the data directory.
 func (f *Flags) ConfigPath() (string, error) {
 	path := *f.Config
 	if path == "" && *f.dataDir == "" {
 		path = f.Env.Getenv(config.EnvConfig)
 	}
+	// With --server there is no local file, so continue to DataDir, which returns the usage error.
 	if path != "" && *f.server == "" {
 		return path, nil
 	}
@@ -102,8 +104,8 @@ func (f *Flags) LoadConfig(flags ConfigFlags) (*config.Config, error) {
 	}
 	overrides := config.Overrides{Environ: ConfigEnviron(f.Env), Flags: flags.Values}
 	cfg, err := config.Load(path, overrides)
-	// The file may have keys of a newer release. If the data directory's format check fails too, its error is the more
-	// useful one.
+	// Loading may have failed because the file has keys of a newer release. In that case the format check of the data
+	// directory fails too, and gives the more useful error. Peek finds that directory despite the failure.
 	if err != nil {
 		if dir := config.Peek(path, overrides).Data; dir != "" {
 			return nil, cmp.Or(format.Check(dir), err)

@@ -47,7 +47,8 @@ func (f *Flags) setFormat(name string) error {
 	return nil
 }
 
-// applyFormat sets up the output format. -o takes precedence over --json.
+// applyFormat sets up the output format. -o takes precedence over --json. Commands print only tables or JSON, so a
+// converter turns their JSON into the format that -o names.
 func (f *Flags) applyFormat() {
 	s := f.Env.session
 	if f.format != "" {
@@ -68,7 +69,8 @@ func (f *Flags) applyFormat() {
 	}
 }
 
-// detectStreaming marks the output as a stream if a flag named in Stream was given, and rejects CSV for a stream.
+// detectStreaming marks the output as a stream, which continues until the command is interrupted, if the user gave one
+// of the flags that the command passed to [Flags.Stream]. It rejects CSV for a stream.
 func (f *Flags) detectStreaming() error {
 	shape := &f.Env.session.shape
 	f.Visit(func(given *flag.Flag) {
@@ -121,7 +123,7 @@ func (f *Flags) preprocessArgs(args []string) []string {
 			args[i+1] = daysInHours(value)
 		case name == "lang":
 			_ = f.Env.setLanguage(value)
-		// skipInVisit shows that this is the common flag, and not the command's own flag of that name.
+		// skipInVisit is set for the common flags, so a command's own flag of the same name is left alone.
 		case (name == "o" || name == "output") && f.skipInVisit[name]:
 			_ = f.setFormat(value)
 		}
@@ -205,8 +207,9 @@ func CommonFlags(e Env, args []string, streaming bool) ([]string, error) {
 	return rest, err
 }
 
-// Alias gives a flag a listed name and older names, which keep working but are hidden. One of the names must already be
-// declared. Visit and ApplyGivenFlags see the flag under that name, whichever name was typed.
+// Alias gives one flag several names: listed, which users are shown, and older names, which keep working but are
+// hidden. One of the names must already be declared. Visit and ApplyGivenFlags see the flag under the declared name,
+// whichever name was typed.
 func (f *Flags) Alias(listed string, older ...string) {
 	names := append([]string{listed}, older...)
 	// The target is the first of the names that is already declared.
