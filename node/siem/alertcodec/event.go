@@ -28,7 +28,7 @@ func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, i
 		e.Time = a.Detected
 	}
 	e.Str(event.Message, a.Signature)
-	e.Str(event.EventID, hexadecimal(id))
+	e.Str(event.EventID, hexString(id))
 	e.Str(event.Site, origin)
 	e.Str(event.ObserverName, a.Node)
 	e.Str(event.EventKind, class.Word())
@@ -106,7 +106,7 @@ func severity(a *wire.Alert) event.Severity {
 	return event.Severity(5 - min(max(level, 1), 4))
 }
 
-func hexadecimal(id []byte) string {
+func hexString(id []byte) string {
 	const digits = "0123456789abcdef"
 	b := make([]byte, 0, 32)
 	for _, c := range id {
