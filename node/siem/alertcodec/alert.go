@@ -18,8 +18,10 @@ import (
 const textBytesMax = 4096
 
 // AlertRecord converts a detector's alert to a journal record, and returns the record's class. origin and node identify
-// where the alert was seen, and detected is by this machine's clock. The detection and the parties involved are
-// separate parts of the record, which form one message when concatenated.
+// where the alert was seen. detected is the time of detection according to this machine's clock.
+//
+// The record has two parts: one describes the detection, and the other the parties involved. Each is an encoded
+// wire.Alert, so their concatenation decodes as the complete alert.
 func AlertRecord(
 	a *alert.Alert, origin identity.Site, node string, detected time.Time,
 ) (wire.Class, journal.Record, error) {
@@ -84,8 +86,8 @@ func AlertRecord(
 	return classOf(a.Level()), r, nil
 }
 
-// compareLabelKeys sorts first the labels that the origin site adds ("fengsui_..."), so that a rule with too many
-// labels does not displace them.
+// compareLabelKeys orders the labels that the origin site adds ("fengsui_...") before all others. They are then kept
+// when a rule has more labels than an alert can hold.
 func compareLabelKeys(a, b string) int {
 	switch x, y := strings.HasPrefix(a, "fengsui_"), strings.HasPrefix(b, "fengsui_"); {
 	case x == y:
@@ -96,8 +98,8 @@ func compareLabelKeys(a, b string) int {
 	return 1
 }
 
-// ledgerLevel converts a level of the standard, where 1 is the worst, to the ledger's scale, where 4 is the worst and 0
-// means none.
+// ledgerLevel converts an alert level, where 1 is the most severe as in GB/T 20986, to the ledger's scale, where 4 is
+// the most severe and 0 means none.
 func ledgerLevel(l alert.Level) uint8 {
 	if l < alert.Critical || l > alert.Low {
 		return 0

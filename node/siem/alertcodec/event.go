@@ -20,8 +20,8 @@ const KindAlert = "alert"
 func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, id []byte) {
 	e.Reset(KindAlert, timeFromNanos(a.Timestamp))
 	e.Class, e.Ingest, e.Severity = event.ClassAlert, a.Detected, severity(a)
-	// An alert from a replayed capture is stored at its detection time, and keeps the capture's time as the claimed
-	// time; see api.Alert.When.
+	// An alert from a replayed capture file is stored at the time of its detection. The packet's original time is kept
+	// in the field TimeClaimed; see api.Alert.When.
 	if a.Detected != 0 &&
 		slices.ContainsFunc(a.Metadata, func(l *wire.Alert_Label) bool { return l.Key == api.LabelReplay }) {
 		e.At(event.TimeClaimed, e.When())
@@ -76,6 +76,7 @@ func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, i
 	}
 	metadata := labels(a.Metadata)
 	src, dst := ends[0].of, ends[1].of
+	// Determine which end is the attacker and which is the victim, and the outcome of the attack.
 	roles, _ := readRoles(&alert.Alert{
 		Detector:  a.Detector,
 		Msg:       a.Signature,
@@ -96,8 +97,8 @@ func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, i
 	}
 }
 
-// severity converts a level of the standard, where 1 is the worst, to an event's severity, where 4 is the worst. If the
-// sender gave no level, the rule's priority is used.
+// severity converts an alert's GB/T 20986 level, where 1 is the worst, to an event's severity, where 4 is the worst. If
+// the sender gave no level, the level is the rule's priority (a.Severity) plus one, so priority 1 becomes level 2.
 func severity(a *wire.Alert) event.Severity {
 	level := a.Level
 	if level == 0 {

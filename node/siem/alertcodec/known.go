@@ -12,7 +12,8 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Keys of an alert's metadata that the origin adds to those of the rule.
+// These keys are added to an alert's metadata by its origin, the site that raised it. A unit is the organization that
+// owns an asset.
 const (
 	labelAsset = "fengsui_asset"
 	labelUnit  = "fengsui_unit"
@@ -26,12 +27,13 @@ type Known struct {
 	Home   func(netip.Addr) bool // nil means the private addresses
 }
 
-// Label returns a copy of the alert with its roles (which end is the attacker and which the victim), and with the
-// asset, unit and zone of its victim, or of the other end if only that is known. Only the origin site can do this,
-// because a private address means something different at every site.
+// Label returns a copy of the alert with added metadata. It adds the roles, which say which end is the attacker and
+// which the victim. It also adds the asset, unit and zone of the victim, or those of the other end if nothing is known
+// about the victim. Only the origin site can do this, because a private address means something different at every
+// site.
 func (k Known) Label(a *alert.Alert) *alert.Alert {
 	labelled := *a
-	labelled.Metadata = make(map[string][]string, len(a.Metadata)+8) // the rule's map is shared by all its alerts
+	labelled.Metadata = make(map[string][]string, len(a.Metadata)+8) // copy, because all alerts of a rule share its map; 8 leaves space for the labels
 	maps.Copy(labelled.Metadata, a.Metadata)
 	roles := correlate.RolesOf(a, k.isInside)
 	k.labelRoles(labelled.Metadata, a, roles)
@@ -40,7 +42,7 @@ func (k Known) Label(a *alert.Alert) *alert.Alert {
 		address := a.End(side).Addr().Unmap()
 		found, zoneName := k.lookup(address)
 		if found.Name == "" && found.Unit == "" && zoneName == "" {
-			if side == roles.Victim && k.isInside(address) { // an unregistered victim must not get its attacker's name
+			if side == roles.Victim && k.isInside(address) { // an unknown victim inside the site must not be labelled with its attacker's asset
 				break
 			}
 			continue
@@ -57,14 +59,16 @@ func (k Known) Label(a *alert.Alert) *alert.Alert {
 	}
 	src := a.Src.Addr().Unmap()
 	dst := a.Dst.Addr().Unmap()
-	// If no sensor has seen the alert's packets and labelled their path between zones, derive it from the addresses. A
-	// missing address is replaced by the other one.
+	// zone.LabelWay describes the alert's path between zones, and is set by a sensor that has seen the packets. If it
+	// is missing, derive the path from the addresses alone, with no VLAN and no VNI (0, 0). A missing address is
+	// replaced by the other one.
 	if a.Metadata[zone.LabelWay] == nil && (k.zoneOf(src) != "" || k.zoneOf(dst) != "") {
 		k.Zones.Path(cmp.Or(src, dst), cmp.Or(dst, src), 0, 0).Label(labelled.Metadata)
 	}
 	return &labelled
 }
 
+// zoneOf returns the name of the zone that contains an address, or "". It looks the address up with no VLAN and no VNI.
 func (k Known) zoneOf(a netip.Addr) string {
 	if !a.IsValid() {
 		return ""

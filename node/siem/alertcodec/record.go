@@ -89,7 +89,8 @@ func ToAPI(a *wire.Alert, origin string, id []byte) api.Alert {
 		Count: a.Count, First: timeFromNanos(a.First), Last: timeFromNanos(a.Last), Metadata: labels(a.Metadata),
 		Rule: a.Rule, Entity: a.Entity, Events: a.Events, Line: a.Line,
 	}
-	// Convert back to the scale on which 1 is the worst.
+	// severity uses the scale of events, from 1 to 4, on which 4 is the worst. The API's level is reversed: 1 is the
+	// worst.
 	out.Level = 5 - int(severity(a))
 	out.Asset, out.Unit, out.Zone = labelValue(a, labelAsset), labelValue(a, labelUnit), labelValue(a, labelZone)
 	if src.IsValid() {
@@ -98,6 +99,7 @@ func ToAPI(a *wire.Alert, origin string, id []byte) api.Alert {
 	if dst.IsValid() {
 		out.DestIP = dst.Addr().String()
 	}
+	// Derive the roles of the two endpoints, such as attacker and victim, from the other fields.
 	SetRoles(&out)
 	return out
 }

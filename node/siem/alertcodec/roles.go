@@ -11,13 +11,13 @@ import (
 	"fengsui/node/api"
 )
 
-// These are the metadata keys under which the origin site records an alert's roles: its attacker, victim and outcome.
-// Values name a side, src_ip or dest_ip, and never repeat an address, so omitting the addresses leaves none in the
-// metadata.
+// These are the metadata keys under which the origin, the site that raised an alert, records the alert's roles: its
+// attacker, victim and outcome. A value names a side, src_ip or dest_ip, and never repeats an address. If an alert's
+// addresses are removed, none therefore remains in its metadata.
 const (
 	labelVictim   = "fengsui_victim" // a side or "unknown"; older nodes omit it
 	labelAttacker = "fengsui_attacker"
-	labelInside   = "fengsui_inside" // the ends that belong to the origin
+	labelInside   = "fengsui_inside" // the sides whose addresses belong to the origin
 	labelStatus   = "fengsui_http_status"
 	// LabelOutcome holds the outcome.
 	LabelOutcome = "fengsui_outcome"
@@ -42,6 +42,8 @@ func (k Known) labelRoles(metadata map[string][]string, a *alert.Alert, r correl
 			metadata[key] = append(metadata[key], value)
 		}
 	}
+	// An unknown side has an empty name, which put skips. The victim is then recorded as "unknown", because readRoles
+	// takes a missing victim to mean an older node.
 	put(labelVictim, r.Victim.String())
 	if r.Victim == alert.SideUnknown {
 		put(labelVictim, unknownSide)
@@ -123,8 +125,9 @@ func SetRoles(out *api.Alert) {
 	if out.Victim != "" {
 		out.VictimInside = inside(r.Victim)
 	}
-	// An older node labelled the destination's asset, or else the source's. If both ends are inside, the name is
-	// therefore not certain to be the source's.
+	// out.Asset normally names the victim's asset. An older node instead named the destination's asset, or the source's
+	// if the destination had none. So if the victim is the source and the destination is inside too, the name may be
+	// that of the wrong end.
 	fromOlderNode := len(out.Metadata[labelVictim]) == 0
 	mayNameOtherEnd := fromOlderNode && r.Victim != alert.SideDestination && inside(alert.SideDestination)
 	if out.VictimInside && !mayNameOtherEnd {
