@@ -20,22 +20,23 @@ import (
 
 const (
 	batchAlerts = 1000
-	// overlapAlerts is how far before its newest alert a store may lack one. It covers the alerts that the engine
-	// accepted in the seconds before it exited.
+	// overlapAlerts is how many alerts before the store's newest one are checked again after a restart of the storage
+	// engine. The engine may have lost alerts that it accepted in the seconds before it exited.
 	overlapAlerts    = 20_000
 	livenessInterval = time.Second // how often to check for the exit of an idle engine
 	retryDelay       = 2 * time.Second
-	// batchDelay is how long new alerts wait to be batched. An insert for each commit would compete with the alert's
-	// upload, on every node.
+	// batchDelay is how long new alerts wait to be batched. Without it, every node would insert each alert as soon as
+	// it is committed, which would compete with the upload of that alert to the parent.
 	batchDelay = 200 * time.Millisecond
 	// catchUpTimeout is how long IsUpToDate waits for the mirror to catch up.
 	catchUpTimeout = 500 * time.Millisecond
 )
 
-// Ledger is the source of alerts: the site's replicated state. It keeps urgent and other alerts in two journals, so a
-// records.Position is a pair of positions, each starting at 1.
+// Ledger is the source of alerts: the site's replicated state. It keeps urgent alerts in one journal and all others in
+// a second. A records.Position therefore holds two positions, one for each journal, and both start at 1.
 type Ledger interface {
-	// Numbered fills b with up to limit alerts, starting at from. end reports whether it reached the end of the ledger.
+	// Numbered fills b with up to limit alerts, starting at from, and gives each a sequence number that encodes its
+	// position. end reports whether the end of the ledger was reached.
 	Numbered(
 		ctx context.Context, from records.Position, b *event.Batch, limit int,
 	) (next records.Position, end bool, err error)
@@ -62,14 +63,14 @@ type Mirror struct {
 	node      string        // the site/node whose rows belong to this mirror
 	retention time.Duration // older alerts are not sent, because the store would not keep them
 	log       *slog.Logger
-	flushNow  chan struct{} // IsUpToDate is waiting, so skip batchDelay
+	flushNow  chan struct{} // signalled by IsUpToDate to skip batchDelay
 
 	rechecks atomic.Uint64 // calls of Recheck
 	checked  atomic.Uint64 // how many of them have completed
 
 	mu         sync.Mutex
-	position   records.Position // everything before is in the store
-	generation uint64           // of the engine that holds them
+	position   records.Position // all alerts before this position are in the store
+	generation uint64           // the engine generation to which position applies
 	advanced   chan struct{}    // closed and replaced when position changes
 	lastError  string           // the last error that was logged
 }
@@ -147,8 +148,8 @@ func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 	return nil
 }
 
-// Recheck compares every alert of the ledger with a store that may have lost some, and returns once the missing ones
-// are inserted.
+// Recheck compares every alert of the ledger with the store, and returns once the missing alerts are inserted. Call it
+// when the store may have lost alerts.
 func (m *Mirror) Recheck(ctx context.Context) error {
 	wanted := m.rechecks.Add(1)
 	for m.checked.Load() < wanted {
@@ -184,8 +185,9 @@ func (m *Mirror) setPosition(at records.Position, generation uint64) {
 	}
 }
 
-// findStart returns where to begin, and up to where the store may already have alerts. A store that is ahead of the
-// ledger was filled from another ledger, and then every alert is checked.
+// findStart returns the position from which to copy, and the position up to which the store may already have alerts. If
+// the store is ahead of the ledger, it was filled from another ledger. In that case copying starts at the beginning, so
+// that every alert is checked.
 func (m *Mirror) findStart(ctx context.Context) (from, storedUpTo records.Position, err error) {
 	if err := m.store.Flush(ctx, event.ClassAlert); err != nil {
 		return from, storedUpTo, err
@@ -197,6 +199,7 @@ func (m *Mirror) findStart(ctx context.Context) (from, storedUpTo records.Positi
 	from = records.Position{1, 1}
 	storedUpTo = records.Position{1, 1}
 	q := victorialogs.Query{
+		// Ask for the highest sequence numbers stored for this node, in a column named m.
 		Query: fmt.Sprintf("{event.dataset=%q,%s=%q} | stats by (event.kind) max(event.sequence) m",
 			alertcodec.KindAlert, event.Node, m.node),
 	}
