@@ -79,11 +79,11 @@ func Read(
 	list []*scenario.Scenario, files []sigma.File, options rule.Options,
 ) (_ []*scenario.Scenario, refused []string) {
 	for _, f := range files {
-		read, errs := scenario.Read(f.Name, f.Text, options)
+		parsed, errs := scenario.Read(f.Name, f.Text, options)
 		for _, err := range errs {
 			refused = append(refused, err.Error())
 		}
-		for _, s := range read {
+		for _, s := range parsed {
 			switch {
 			case len(list) == scenario.Max:
 				return list, append(refused,
