@@ -2,7 +2,8 @@ package behavior
 
 import "fengsui/federation/durable"
 
-// BackupFiles saves the baselines now and returns their file.
+// BackupFiles saves the learned behaviour baselines to their encrypted file, and returns the path of that file for a
+// backup. It writes nothing if there are no baselines.
 func (svc *Service) BackupFiles() ([]string, error) {
 	text, err := svc.memory.Save()
 	if text != nil {

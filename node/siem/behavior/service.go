@@ -35,18 +35,19 @@ type Service struct {
 	Vars            map[string]string   // variables that HomeNet may refer to
 	Values          map[string][]string // values of placeholders
 	Places          *place.Table        // may be nil
-	File            string              // stores the baselines
+	File            string              // stores the baselines, the normal behaviour that scenarios have learnt
 	Sealer          *gmcrypto.Sealer
 	InstallDetector func(engine.Detector) // installs the detector; called with nil when no scenario is on
 
 	memory scenario.Memory
 
 	mu      sync.Mutex
-	issued  []*scenario.Scenario // includes those that are off, because they replace built-in ones of the same name
+	issued  []*scenario.Scenario // from policies; includes those that are off, because they replace built-in ones of the same name
 	builtin []*scenario.Scenario
 	model   *dnswatch.Model // nil means the built-in model
 	running []*scenario.Scenario
-	loaded  bool // the issued scenarios have been built; an earlier detector would discard their baselines
+	// No detector is built until loaded is set. A detector without the issued scenarios would discard their baselines.
+	loaded bool // the issued scenarios have been built
 }
 
 // SetHomeNet changes HomeNet for the scenarios that are built from now on.
@@ -99,7 +100,7 @@ func Read(
 	return list, refused
 }
 
-// Scenarios builds the documents of the kind "scenario".
+// Scenarios is the policy.Builder for policy documents of the kind "scenario".
 type Scenarios struct{ *Service }
 
 // Build implements policy.Builder. If two documents have a scenario of the same name, the higher site's wins.
@@ -149,7 +150,7 @@ func (svc *Service) Learning() (n int) {
 	return n
 }
 
-// Models builds the documents of the kind "model".
+// Models is the policy.Builder for policy documents of the kind "model", which hold domain name models.
 type Models struct{ *Service }
 
 // Build implements policy.Builder. A node uses only the model of the highest site.
@@ -177,7 +178,8 @@ func sortHighestFirst(docs []policy.Document) []policy.Document {
 	})
 }
 
-// rebuild calls set and then rebuilds the detector. Without scenarios, no model is unpacked and no event is examined.
+// rebuild calls set while holding the lock, and then rebuilds the detector. If no scenario is enabled, it removes the
+// detector instead, so that no model is unpacked and no event is examined.
 func (svc *Service) rebuild(set func()) (err error) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
@@ -213,10 +215,12 @@ func (svc *Service) rebuild(set func()) (err error) {
 	return nil
 }
 
-// EvictedKeys returns the number of keys that scenarios have dropped for lack of capacity.
+// EvictedKeys returns the number of keys (tracked entities, such as hosts) that scenarios have dropped for lack of
+// capacity.
 func (svc *Service) EvictedKeys() uint64 { return svc.memory.Evicted() }
 
-// Backdated returns the number of log events that scenarios counted separately because of their date.
+// Backdated returns how often scenarios counted a log event separately, because it was dated long before the newest
+// event of its key.
 func (svc *Service) Backdated() uint64 { return svc.memory.Backdated() }
 
 // Restore loads the baselines of an earlier run. Call it before the first document is built.

@@ -23,7 +23,7 @@ import (
 	files "fengsui/node/siem/offline/sigma"
 )
 
-// findingsMax bounds the findings of one trial run.
+// findingsMax bounds the findings of one trial run, which is a call of Try.
 const findingsMax = 100_000
 
 // Play sends the events of a capture, a log or a folder of logs to sink, and the packets of a capture to inspectors.
@@ -39,7 +39,8 @@ func Play(ctx context.Context, path string, sink pipeline.Sink, inspectors ...pi
 	return p.Run(ctx, source.PcapFile(path, source.FileOptions{}))
 }
 
-// PlayAsNode is like Play, but passes JSON lines of application logs through the mapping packs, as a node does.
+// PlayAsNode is like Play, but treats application logs as a node does. It passes their JSON lines through the mapping
+// packs, which convert a product's log fields to event fields.
 func PlayAsNode(ctx context.Context, path string, sink pipeline.Sink) error {
 	if source.CheckPcapFile(path) == nil || strings.Contains(filepath.Ext(path), "pcap") {
 		return Play(ctx, path, sink)
@@ -47,7 +48,8 @@ func PlayAsNode(ctx context.Context, path string, sink pipeline.Sink) error {
 	return files.ReadLogsAsNode(path, sink.Event)
 }
 
-// Load reads scenarios from files and folders. Without paths it returns the built-in ones.
+// Load reads scenarios, which are rules about behaviour over time, from files and folders. Without paths it returns the
+// built-in scenarios.
 func Load(paths []string, options rule.Options) (list []*scenario.Scenario, err error) {
 	texts := []sigma.File{{Name: "shipped", Text: []byte(scenario.Shipped)}}
 	if len(paths) > 0 {
@@ -63,7 +65,8 @@ func Load(paths []string, options rule.Options) (list []*scenario.Scenario, err 
 	return list, nil
 }
 
-// LoadModel reads a model from a file, or returns the built-in one if path is "".
+// LoadModel reads the model that recognises algorithmically generated domain names from a file. It returns the built-in
+// model if path is "".
 func LoadModel(path string) (*dnswatch.Model, error) {
 	if path == "" {
 		return dnswatch.Shipped()
@@ -97,7 +100,8 @@ func (c *countingSink) Event(e *event.Event) {
 	c.Sink.Event(e)
 }
 
-// Try runs files through scenarios, one after the other.
+// Try plays the files at paths one after the other, and evaluates the scenarios in list on their events. It returns the
+// findings and the number of events.
 func Try(
 	ctx context.Context, list []*scenario.Scenario, homeNet string, paths []string,
 ) (found []Finding, events int, err error) {
@@ -109,6 +113,7 @@ func Try(
 	if err != nil {
 		return nil, 0, err
 	}
+	// NewJudge returns an evaluator that receives the events, and calls the function for each alert.
 	sink := countingSink{
 		Sink: scenario.NewDetector(list, scenario.Site{Inside: inside}, model,
 			&scenario.Memory{}).NewJudge(func(a *alert.Alert) {
@@ -154,8 +159,9 @@ type Verdict struct {
 	Reasons   []string `json:"reasons,omitempty"`
 }
 
-// ScoreNames scores the domain name in the first column of each line. With batches, every dnswatch.Batch consecutive
-// names are scored together, like those of one host, and leftOver is the number of names in the incomplete last batch.
+// ScoreNames scores the domain name in the first column of each line, and passes each verdict to show. If batches is
+// true, every dnswatch.Batch consecutive names get one verdict with their mean score, as if one host had looked them
+// up. leftOver is then the number of names in the incomplete last batch, which gets no verdict.
 func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict) error) (leftOver int, err error) {
 	if !utf8.Valid(text) {
 		return 0, errors.New("names are text in UTF-8, one a line: unpack or convert the file")
