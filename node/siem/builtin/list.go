@@ -11,11 +11,11 @@ import (
 
 // List counts all detections by category, and describes those that f selects.
 func (s *Service) List(f api.BuiltinFilter) (api.Builtin, error) {
-	chosen, err := parseSelectors(true, strings.Fields(f.Select))
+	selection, err := parseSelectors(true, strings.Fields(f.Select))
 	if err != nil {
 		return api.Builtin{}, err
 	}
-	return s.list(chosen), nil
+	return s.list(selection), nil
 }
 
 // parseSelectors parses the selectors that a user typed.
@@ -26,17 +26,17 @@ func parseSelectors(on bool, selectors []string) (list builtin.Switches, err err
 	return list, badRequest(list.Check(catalog.Detections()))
 }
 
-func (s *Service) list(chosen builtin.Switches) api.Builtin {
-	docs, _ := s.inForce()
+func (s *Service) list(selection builtin.Switches) api.Builtin {
+	policies, _ := s.inForce()
 	out := api.Builtin{
-		State:      state(docs),
+		State:      state(policies),
 		Version:    s.cfg.Version,
 		Digest:     catalog.Digest(),
 		Detections: []api.BuiltinDetection{},
 	}
 	for _, d := range catalog.Detections() {
-		described := describe(docs, &d)
-		if _, selected := chosen.Lookup(&d); selected {
+		described := describe(policies, &d)
+		if _, selected := selection.Lookup(&d); selected {
 			out.Detections = append(out.Detections, described)
 		}
 		i := slices.IndexFunc(out.Groups, func(g api.BuiltinGroup) bool {
@@ -61,16 +61,16 @@ func (s *Service) Detection(id string) (api.BuiltinDetection, error) {
 		return api.BuiltinDetection{}, api.Problemf(api.CodeNotFound, "see: fengsui builtin list all",
 			"no built-in detection has the id %.60q", id)
 	}
-	docs, _ := s.inForce()
-	return describe(docs, &d), nil
+	policies, _ := s.inForce()
+	return describe(policies, &d), nil
 }
 
 // describe converts a detection to its API form, with its state under the policies in force.
-func describe(docs []document, d *builtin.Detection) api.BuiltinDetection {
+func describe(policies []activePolicy, d *builtin.Detection) api.BuiltinDetection {
 	out := api.BuiltinDetection{
 		ID: d.ID, Part: string(d.Part), Category: d.Category, Level: int(d.Level), Techniques: d.Techniques,
 		Title: api.BuiltinText(d.Title), Meaning: api.BuiltinText(d.Meaning), Advice: api.BuiltinText(d.Advice),
 	}
-	out.On, out.OffBy = decide(docs, d)
+	out.On, out.OffBy = decide(policies, d)
 	return out
 }

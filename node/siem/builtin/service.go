@@ -42,12 +42,12 @@ type Service struct {
 
 	mu        sync.Mutex
 	isNew     bool // the site is new, and its own policy is not in the ledger yet
-	documents []document
+	documents []activePolicy
 	installed chan struct{} // closed at the next change of documents
 }
 
-// document is a policy in force.
-type document struct {
+// activePolicy is a policy in force.
+type activePolicy struct {
 	policy.Key
 	version  uint64
 	switches builtin.Switches
@@ -85,7 +85,7 @@ func badRequest(err error) error {
 
 // Build implements policy.Builder.
 func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
-	var parsed []document
+	var parsed []activePolicy
 	refused := map[policy.Key]string{}
 	for _, d := range docs {
 		list, err := builtin.ParseSwitches(string(d.Body))
@@ -95,22 +95,22 @@ func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 		}
 		// The "site" policies of other issuers are ignored.
 		if d.Name != NameSite || d.Key == s.key(NameSite) {
-			parsed = append(parsed, document{Key: d.Key, version: d.Version, switches: list})
+			parsed = append(parsed, activePolicy{Key: d.Key, version: d.Version, switches: list})
 		}
 	}
 	return func(context.Context) (int, error) { return s.install(parsed) }, refused
 }
 
-func (s *Service) install(docs []document) (running int, err error) {
+func (s *Service) install(docs []activePolicy) (running int, err error) {
 	s.mu.Lock()
-	if hasOwnPolicy := slices.ContainsFunc(docs, func(d document) bool {
+	if hasOwnPolicy := slices.ContainsFunc(docs, func(d activePolicy) bool {
 		return d.Key == s.key(NameSite)
 	}); hasOwnPolicy {
 		s.isNew = false
 	}
 	// A new site acts as if it had already issued "on all", because the first packet must not wait for the ledger.
 	if s.isNew {
-		docs = append(docs, document{Key: s.key(NameSite), switches: allOn()})
+		docs = append(docs, activePolicy{Key: s.key(NameSite), switches: allOn()})
 	}
 	s.mu.Unlock()
 
@@ -139,7 +139,7 @@ func (s *Service) install(docs []document) (running int, err error) {
 func allOn() builtin.Switches { return builtin.Switches{{On: true, Selector: builtin.All}} }
 
 // decide reports whether a detection runs, and returns the policy that switches it off, if any.
-func decide(docs []document, d *builtin.Detection) (on bool, offBy string) {
+func decide(docs []activePolicy, d *builtin.Detection) (on bool, offBy string) {
 	for _, doc := range docs {
 		switch wanted, matched := doc.switches.Lookup(d); {
 		case matched && !wanted:
@@ -151,7 +151,7 @@ func decide(docs []document, d *builtin.Detection) (on bool, offBy string) {
 	return on, ""
 }
 
-func (s *Service) inForce() ([]document, <-chan struct{}) {
+func (s *Service) inForce() ([]activePolicy, <-chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.documents, s.installed
@@ -165,8 +165,8 @@ func (s *Service) State() string {
 
 // state returns api.BuiltinOffered until some policy has switched a detection on, or all of them off. After that it
 // reports whether any detection runs.
-func state(docs []document) string {
-	decided := slices.ContainsFunc(docs, func(d document) bool {
+func state(docs []activePolicy) string {
+	decided := slices.ContainsFunc(docs, func(d activePolicy) bool {
 		return slices.ContainsFunc(d.switches, func(s builtin.Switch) bool { return s.On || s.Selector == builtin.All })
 	})
 	if !decided {
