@@ -11,6 +11,7 @@ import (
 
 // List counts all detections by category, and describes those that f selects.
 func (s *Service) List(f api.BuiltinFilter) (api.Builtin, error) {
+	// The switches only select detections here, so it does not matter whether they are on or off.
 	selection, err := parseSelectors(true, strings.Fields(f.Select))
 	if err != nil {
 		return api.Builtin{}, err
@@ -18,7 +19,8 @@ func (s *Service) List(f api.BuiltinFilter) (api.Builtin, error) {
 	return s.list(selection), nil
 }
 
-// parseSelectors parses the selectors that a user typed.
+// parseSelectors parses the selectors that a user typed. It returns one switch per selector, which turns the selected
+// detections on if on is true, and otherwise off.
 func parseSelectors(on bool, selectors []string) (list builtin.Switches, err error) {
 	for _, word := range selectors {
 		list = append(list, builtin.Switch{On: on, Selector: builtin.Selector(strings.ToLower(word))})
@@ -39,6 +41,7 @@ func (s *Service) list(selection builtin.Switches) api.Builtin {
 		if _, selected := selection.Lookup(&d); selected {
 			out.Detections = append(out.Detections, described)
 		}
+		// Count the detection in the group for its category and its part, which identifies the engine that runs it.
 		i := slices.IndexFunc(out.Groups, func(g api.BuiltinGroup) bool {
 			return g.Part == described.Part && g.Category == described.Category
 		})
@@ -71,6 +74,7 @@ func describe(policies []activePolicy, d *builtin.Detection) api.BuiltinDetectio
 		ID: d.ID, Part: string(d.Part), Category: d.Category, Level: int(d.Level), Techniques: d.Techniques,
 		Title: api.BuiltinText(d.Title), Meaning: api.BuiltinText(d.Meaning), Advice: api.BuiltinText(d.Advice),
 	}
+	// OffBy names the policy that switches the detection off, if any.
 	out.On, out.OffBy = decide(policies, d)
 	return out
 }

@@ -1,8 +1,9 @@
 // Package builtin enables the program's built-in detections according to the policies of the kind "builtin".
 //
 // A detection runs if some policy switches it on and none switches it off, so a site and every site above it each have
-// a veto. A new site issues "on all" for itself at its first start. An upgraded site has no such policy, so built-in
-// detection is only offered there, and nothing runs.
+// a veto. At its first start, a new site issues itself the policy "on all", which switches every detection on. A site
+// that was upgraded from an earlier release has no such policy. No detection runs there, and the state is "offered"
+// until an operator decides.
 package builtin
 
 import (
@@ -19,7 +20,8 @@ import (
 	"fengsui/node/site/policy/rollout"
 )
 
-// These are the names of the policies that Switch writes. NameSite applies only at its issuer, wherever it is sent.
+// These are the names of the policies that Service.Switch writes. A policy named NameSite applies only at the site that
+// issued it. Other sites ignore it even if they receive it.
 const (
 	NameSite    = "site"
 	NameSubtree = "subtree"
@@ -46,7 +48,7 @@ type Service struct {
 	installed chan struct{} // closed at the next change of documents
 }
 
-// activePolicy is a policy in force.
+// activePolicy is a parsed policy document that is in force.
 type activePolicy struct {
 	policy.Key
 	version  uint64
@@ -163,8 +165,9 @@ func (s *Service) State() string {
 	return state(docs)
 }
 
-// state returns api.BuiltinOffered until some policy has switched a detection on, or all of them off. After that it
-// reports whether any detection runs.
+// state returns api.BuiltinOffered while no decision has been made. A policy makes the decision by switching some
+// detection on, or all detections off. After that, state returns api.BuiltinOn if any detection runs, and
+// api.BuiltinOff otherwise.
 func state(docs []activePolicy) string {
 	decided := slices.ContainsFunc(docs, func(d activePolicy) bool {
 		return slices.ContainsFunc(d.switches, func(s builtin.Switch) bool { return s.On || s.Selector == builtin.All })

@@ -27,7 +27,8 @@ const (
 	installWait = 20 * time.Second // a large rule set must be recompiled with the built-in signatures
 )
 
-// MarkNewSite makes the node of a data directory switch built-in detection on at its first start, if it founds a site.
+// MarkNewSite writes a marker file into a data directory. If the node of that directory founds a site, the marker makes
+// it switch built-in detection on at its first start.
 func MarkNewSite(dataDir string) error {
 	return durable.WriteFile(filepath.Join(dataDir, newSiteMarkerFile),
 		[]byte("Built-in detection is switched on at the first start.\n"), 0o600)
@@ -59,7 +60,9 @@ func (s *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-// Switch adds to the site's policy, waits until this node runs the new version, and returns the selected detections.
+// Switch turns the selected built-in detections on or off. It appends switches (lines of the form "on SELECTOR" or "off
+// SELECTOR") to one of two policies: NameSite applies only to this site, and NameSubtree also to the sites below. It
+// then waits until this node runs the new version, and returns the selected detections.
 func (s *Service) Switch(ctx context.Context, builtinSwitch api.BuiltinSwitch) (api.Builtin, error) {
 	chosen, err := parseSelectors(builtinSwitch.On, builtinSwitch.Select)
 	if err != nil {
@@ -89,8 +92,9 @@ func (s *Service) Switch(ctx context.Context, builtinSwitch api.BuiltinSwitch) (
 	}
 }
 
-// issueSwitches issues one of the site's policies with more switches, and returns its version. Without switches, it
-// only creates the initial policy of a new site.
+// issueSwitches issues a new version of the named policy with the added switches, and returns the version number. If
+// added is empty, it issues only the initial policy of a new site, which turns everything on. In any other case an
+// empty list changes nothing, and the current version is returned.
 func (s *Service) issueSwitches(ctx context.Context, name string, added builtin.Switches) (uint64, error) {
 	policies := s.cfg.Policies()
 	history, err := policies.Store.DocumentInfo(issue.Key{Issuer: s.cfg.Site, Kind: policy.KindBuiltin, Name: name})
@@ -137,5 +141,6 @@ func (s *Service) issueSwitches(ctx context.Context, name string, added builtin.
 		draft.Terms = &wire.Terms{Sites: []string{s.cfg.Site.String()}}
 	}
 	doc, err := policies.Publisher.Issue(ctx, draft)
+	// Committed waits until this node can read the new version, or converts err for an API caller.
 	return doc.GetVersion(), policies.Committed(ctx, err)
 }
