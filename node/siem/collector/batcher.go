@@ -23,14 +23,14 @@ type worker struct {
 	c        *Collector
 	blocking bool // wait while the journal is full; otherwise drop the batch
 
-	mu        sync.Mutex
-	event     event.Event
-	raw       []byte // the original line of a structured event
-	reader    *logread.Reader
-	held      bool // the last line is a fragment that waits for its remainder
-	evaluator Evaluator
+	mu              sync.Mutex
+	event           event.Event
+	raw             []byte // the original line of a structured event
+	reader          *logread.Reader
+	awaitsRemainder bool // the last line is a fragment that waits for its remainder
+	evaluator       Evaluator
 
-	tally       []tally // scratch space of keepLast, which remembers each input's newest logs for display
+	tally       []tally // scratch space of saveRecentLogs, which remembers each input's newest logs for display
 	batch       event.Batch
 	senders     []*logs.Sender // the sender of each event in the batch
 	batchStart  int64          // when the batch's first event arrived
@@ -39,7 +39,7 @@ type worker struct {
 }
 
 func newWorker(c *Collector, blocking bool) *worker {
-	w := &worker{c: c, blocking: blocking, reader: logread.New(c.cfg.Packs, &c.memory)}
+	w := &worker{c: c, blocking: blocking, reader: logread.New(c.cfg.Packs, &c.parserMemory)}
 	if c.cfg.NewEvaluator != nil {
 		w.evaluator = c.cfg.NewEvaluator()
 	}
@@ -90,9 +90,9 @@ func (w *worker) finish(from *logs.Sender, raw []byte, result logread.Result, pa
 		e.Class = event.ClassLog
 		e.Bytes(event.EventOriginal, raw)
 		w.c.recordPanic("a mapping pack", from, e, panicErr)
-		w.reader = logread.New(w.c.cfg.Packs, &w.c.memory)
+		w.reader = logread.New(w.c.cfg.Packs, &w.c.parserMemory)
 	}
-	w.held = result == logread.Held
+	w.awaitsRemainder = result == logread.Held
 	if !result.IsEvent() {
 		w.c.countLine(from, len(raw), now.UnixNano())
 		return nil
@@ -117,7 +117,7 @@ func (w *worker) addDelayed(produce func(now time.Time, emit func(*logs.Sender))
 		return nil
 	})
 	if err != nil {
-		w.reader = logread.New(w.c.cfg.Packs, &w.c.memory)
+		w.reader = logread.New(w.c.cfg.Packs, &w.c.parserMemory)
 	}
 	return errors.Join(append(errs, err)...)
 }
@@ -201,7 +201,7 @@ func (w *worker) flushBatch() error {
 		w.batchCount++
 	}()
 	// Remember the newest lines of each input for display.
-	w.keepLast()
+	w.saveRecentLogs()
 	err := w.appendToJournal()
 	if w.blocking {
 		// Until the journal recovers, each line is flushed alone, so that its caller gets the error.
@@ -253,7 +253,7 @@ func (w *worker) appendToJournal() error {
 	if j.Append(w.c.canceledCtx, &w.batch) == nil {
 		return nil
 	}
-	w.c.waiting.Add(1)
-	defer w.c.waiting.Add(-1)
+	w.c.blockedWorkers.Add(1)
+	defer w.c.blockedWorkers.Add(-1)
 	return j.Append(w.c.ctx, &w.batch)
 }

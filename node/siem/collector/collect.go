@@ -82,10 +82,10 @@ type Input struct {
 type Collector struct {
 	cfg                              Config
 	blockingWorkers, droppingWorkers []*worker
-	memory                           logread.Memory
+	parserMemory                     logread.Memory
 	layouts                          layoutSaver
 	owners                           owners
-	waiting                          atomic.Int32    // number of workers that are waiting for the journal
+	blockedWorkers                   atomic.Int32    // number of workers that are waiting for the journal
 	journalFailing                   atomic.Bool     // the last write of a blocking worker failed
 	lastPanicLog                     atomic.Int64    // when a panic was last logged
 	senderOverflows                  atomic.Uint64   // times that a sender was counted under "(others)"
@@ -106,7 +106,7 @@ func New(cfg Config) *Collector {
 	canceledCtx, cancel := context.WithCancel(context.Background())
 	cancel()
 	c := &Collector{cfg: cfg, ctx: context.Background(), canceledCtx: canceledCtx}
-	c.memory.SetMaxPending(cfg.MultilineMax)
+	c.parserMemory.SetMaxPending(cfg.MultilineMax)
 	c.loadLayouts()
 	c.loadOwners()
 	for range workersPerCore * runtime.GOMAXPROCS(0) {
@@ -277,4 +277,4 @@ func (c *Collector) Senders() (maxSenders int64, overflows uint64) {
 }
 
 // Multiline returns the number of records that are waiting for further lines, and the number that could not wait.
-func (c *Collector) Multiline() (waiting int64, unjoined uint64) { return c.memory.JoinStats() }
+func (c *Collector) Multiline() (waiting int64, unjoined uint64) { return c.parserMemory.JoinStats() }

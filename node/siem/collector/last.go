@@ -28,13 +28,13 @@ func (l *lastLines) add(e *event.Event) {
 
 // tally counts the events of one input in a batch.
 type tally struct {
-	name      string
-	input     *input // nil if the input was removed
-	remaining int
+	name       string
+	input      *input // nil if the input was removed
+	eventsLeft int
 }
 
-// keepLast copies the last events of each input out of the batch. That is much cheaper than copying every line.
-func (w *worker) keepLast() {
+// saveRecentLogs copies the last events of each input out of the batch. That is much cheaper than copying every line.
+func (w *worker) saveRecentLogs() {
 	w.tally = w.tally[:0]
 	tallyOf := func(name string) *tally {
 		for i := range w.tally {
@@ -46,13 +46,13 @@ func (w *worker) keepLast() {
 		return &w.tally[len(w.tally)-1]
 	}
 	for _, from := range w.senders {
-		tallyOf(from.Input).remaining++
+		tallyOf(from.Input).eventsLeft++
 	}
 	var e event.Event
 	for i, from := range w.senders {
 		t := tallyOf(from.Input)
-		t.remaining--
-		if t.remaining < recentLinesMax && t.input != nil {
+		t.eventsLeft--
+		if t.eventsLeft < recentLinesMax && t.input != nil {
 			w.batch.Event(i, &e)
 			t.input.last.add(&e)
 		}

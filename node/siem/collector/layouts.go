@@ -17,9 +17,9 @@ const layoutsFile = "w3c-layouts.json"
 
 // layoutSaver tracks how many changes of the layouts are on disk.
 type layoutSaver struct {
-	tried atomic.Uint64 // change count at the last write, whether or not it succeeded
-	mu    sync.Mutex
-	saved uint64
+	attemptedChanges atomic.Uint64 // change count at the last write, whether or not it succeeded
+	mu               sync.Mutex
+	savedChanges     uint64
 }
 
 func (c *Collector) loadLayouts() {
@@ -28,20 +28,20 @@ func (c *Collector) loadLayouts() {
 	}
 	text, err := os.ReadFile(filepath.Join(c.cfg.Dir, layoutsFile))
 	if err == nil {
-		err = c.memory.LoadLayouts(text)
+		err = c.parserMemory.LoadLayouts(text)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		c.cfg.Logger.Error("the columns of W3C logs are lost until their senders repeat #Fields", "file", layoutsFile,
 			"error", err)
 	}
-	c.layouts.saved = c.memory.LayoutChanges()
-	c.layouts.tried.Store(c.layouts.saved)
+	c.layouts.savedChanges = c.parserMemory.LayoutChanges()
+	c.layouts.attemptedChanges.Store(c.layouts.savedChanges)
 }
 
 // saveNewLayouts saves changed layouts before an acknowledgement. A failed write is retried by the housekeeping, and
 // does not stop logs from being accepted.
 func (c *Collector) saveNewLayouts() {
-	if c.memory.LayoutChanges() != c.layouts.tried.Load() {
+	if c.parserMemory.LayoutChanges() != c.layouts.attemptedChanges.Load() {
 		c.saveLayouts()
 	}
 }
@@ -50,12 +50,12 @@ func (c *Collector) saveLayouts() {
 	s := &c.layouts
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	changes := c.memory.LayoutChanges()
-	defer s.tried.Store(changes)
-	if changes == s.saved || c.cfg.Dir == "" {
+	changes := c.parserMemory.LayoutChanges()
+	defer s.attemptedChanges.Store(changes)
+	if changes == s.savedChanges || c.cfg.Dir == "" {
 		return
 	}
-	text, err := c.memory.Layouts()
+	text, err := c.parserMemory.Layouts()
 	if err == nil {
 		err = durable.EnsureDir(c.cfg.Dir, 0o700)
 	}
@@ -66,5 +66,5 @@ func (c *Collector) saveLayouts() {
 		c.cfg.Logger.Error("the columns of W3C logs cannot be saved", "error", err)
 		return
 	}
-	s.saved = changes
+	s.savedChanges = changes
 }

@@ -63,10 +63,10 @@ func (w *lineWriter) Event(from *logs.Sender, fill func(*event.Event) error) err
 // trackHeld remembers a sender whose line is held back, and returns err.
 func (w *lineWriter) trackHeld(wk *worker, from *logs.Sender, err error) error {
 	// a writer that sheds never commits, as for datagrams
-	if wk.held && w.onFull != logs.Shed && !slices.Contains(w.held, from) {
+	if wk.awaitsRemainder && w.onFull != logs.Shed && !slices.Contains(w.held, from) {
 		w.held = append(w.held, from)
 	}
-	wk.held = false
+	wk.awaitsRemainder = false
 	return err
 }
 
@@ -94,7 +94,7 @@ func (w *lineWriter) saveHeld() error {
 
 // flushFragments stores the fragments that have been waiting to be joined since before cutoff.
 func (c *Collector) flushFragments(cutoff time.Time) error {
-	if !c.memory.HasPending() {
+	if !c.parserMemory.HasPending() {
 		return nil
 	}
 	return c.open(logs.Wait, 0).withWorker(func(w *worker) error {
@@ -106,7 +106,7 @@ func (c *Collector) flushFragments(cutoff time.Time) error {
 
 // withWorker runs work with a locked worker, and records that worker's current batch so that Commit can flush it.
 func (w *lineWriter) withWorker(work func(*worker) error) error {
-	if w.onFull == logs.Refuse && w.c.waiting.Load() > 0 {
+	if w.onFull == logs.Refuse && w.c.blockedWorkers.Load() > 0 {
 		return logs.ErrFull
 	}
 	wk := w.lockWorker()
@@ -121,7 +121,7 @@ func (w *lineWriter) withWorker(work func(*worker) error) error {
 
 // Commit implements logs.Out.
 func (w *lineWriter) Commit(ctx context.Context) error {
-	if w.onFull == logs.Refuse && w.c.waiting.Load() > 0 {
+	if w.onFull == logs.Refuse && w.c.blockedWorkers.Load() > 0 {
 		return logs.ErrFull
 	}
 	if len(w.held) > 0 {
