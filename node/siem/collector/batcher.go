@@ -50,6 +50,7 @@ func newWorker(c *Collector, blocking bool) *worker {
 func (w *worker) processLine(from *logs.Sender, raw []byte) error {
 	now := time.Now()
 	if w.c.cfg.Forward {
+		// An agent does not parse lines. It forwards them to its node, which parses them.
 		w.reader.Forward(from, raw, now, &w.event)
 		return w.countAndAdd(from, len(raw), now)
 	}
@@ -89,6 +90,7 @@ func (w *worker) finish(from *logs.Sender, raw []byte, result logread.Result, pa
 		e.Reset(from.Kind, time.Time{})
 		e.Class = event.ClassLog
 		e.Bytes(event.EventOriginal, raw)
+		// A mapping pack is the definition of a log format. Its parser has panicked, so the reader is replaced too.
 		w.c.recordPanic("a mapping pack", from, e, panicErr)
 		w.reader = logread.New(w.c.cfg.Packs, &w.c.parserMemory)
 	}
@@ -128,8 +130,9 @@ func (w *worker) countAndAdd(from *logs.Sender, size int, now time.Time) error {
 	return w.add(from, now)
 }
 
-// isPlausible reports whether a log's own timestamp can be kept. It must be at least a day inside the retention period.
-// After a jump of this node's clock, it is also checked against the time that the node expected.
+// isPlausible reports whether a log's own timestamp can be kept. The timestamp must not lie in the future, and must
+// leave the log at least one day before its retention ends. If this node's clock has jumped, a timestamp is also
+// accepted if it passes that test at the time that the clock should show.
 func (c *Collector) isPlausible(logTime, now time.Time) bool {
 	if logs.Plausible(logTime, now.Add(day-c.cfg.Retention), now) {
 		return true
@@ -155,7 +158,8 @@ func (w *worker) add(from *logs.Sender, now time.Time) error {
 	}
 	e.Remove(event.Collector)
 	e.Str(event.Collector, from.Input)
-	// A line from a file gets a tag by which its input recognizes it after a crash.
+	// Tag a line that came from a file. After a crash, the input reads the tags back, so that it does not store those
+	// lines twice.
 	addTag(e, from)
 	if e.Find(event.Sender) == nil { // already set only by an agent, to name the source file
 		e.Str(event.Sender, from.Name)
@@ -249,7 +253,8 @@ func (w *worker) appendToJournal() error {
 		}
 		return nil
 	}
-	// Try once without waiting, so that the worker counts as waiting only if the journal is full.
+	// Try once with a canceled context, which does not wait. The worker then counts as waiting only if the journal is
+	// full.
 	if j.Append(w.c.canceledCtx, &w.batch) == nil {
 		return nil
 	}

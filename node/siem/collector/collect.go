@@ -70,7 +70,7 @@ type Input struct {
 	Name string
 	Kind string // its transport
 	Unit string // organization its senders belong to
-	Pack string // mapping pack of its lines; "" = found by the line
+	Pack string // mapping pack for its lines; "" = detected from each line
 	Zone *time.Location
 	// Run is the implementation that receives or fetches the logs.
 	Run logs.Input
@@ -80,17 +80,21 @@ type Input struct {
 
 // Collector runs inputs.
 type Collector struct {
-	cfg                              Config
+	cfg Config
+	// While the journal is full, a blocking worker waits and a dropping worker discards its batch.
 	blockingWorkers, droppingWorkers []*worker
-	parserMemory                     logread.Memory
-	layouts                          layoutSaver
-	owners                           owners
-	blockedWorkers                   atomic.Int32    // number of workers that are waiting for the journal
-	journalFailing                   atomic.Bool     // the last write of a blocking worker failed
-	lastPanicLog                     atomic.Int64    // when a panic was last logged
-	senderOverflows                  atomic.Uint64   // times that a sender was counted under "(others)"
-	ctx                              context.Context // canceled when workers must stop waiting for the journal
-	canceledCtx                      context.Context
+	// memory holds the parsing state that outlives a line, such as unfinished multi-line records.
+	parserMemory logread.Memory
+	layouts      layoutSaver
+	// owners records which input each saved read position belongs to.
+	owners          owners
+	blockedWorkers  atomic.Int32    // number of workers that are waiting for the journal
+	journalFailing  atomic.Bool     // the last write of a blocking worker failed
+	lastPanicLog    atomic.Int64    // when a panic was last logged
+	senderOverflows atomic.Uint64   // times that an input had too many senders, so that a new one was counted under the shared name "(others)"
+	ctx             context.Context // canceled when workers must stop waiting for the journal
+	// canceledCtx is always canceled. It makes Journal.Append try only once.
+	canceledCtx context.Context
 
 	mu      sync.Mutex
 	inputs  []*input  // copy-on-write
@@ -176,7 +180,8 @@ func (c *Collector) runHousekeeping(ctx context.Context) {
 			}
 		case now := <-silence.C:
 			c.checkSilentSenders(now)
-			// Save the column layouts of W3C logs, which otherwise happens only before an acknowledgement.
+			// Save the column layouts of W3C logs periodically. Otherwise they would be saved only before logs are
+			// acknowledged.
 			c.saveLayouts()
 			c.saveOwners()
 		case <-decay.C:
@@ -262,7 +267,8 @@ func (c *Collector) eachSender(f func(*logs.Sender)) {
 	}
 }
 
-// Senders returns the highest number of senders of any input, and how often a sender was counted under "(others)".
+// Senders returns the highest number of senders of any input. overflows is the number of times that an input had too
+// many senders, so that a new one was counted under the shared name "(others)".
 func (c *Collector) Senders() (maxSenders int64, overflows uint64) {
 	for _, in := range c.list() {
 		in.mu.Lock()

@@ -6,10 +6,11 @@
 // the number of connections, and nothing is passed between goroutines. A batch goes to the journal when it is full,
 // when an input commits, or after 100 ms.
 //
-// A full journal causes backpressure: inputs that can wait do so, and their senders with them; HTTP answers 429;
-// datagrams are dropped and counted. While the journal is failing, each caller gets an error for its line. An event on
-// which detection panics is not evaluated further.
+// A full journal causes backpressure. Inputs that can wait do so, which makes their senders wait too. HTTP inputs
+// answer 429, and datagrams are dropped and counted. While the journal is failing, each caller gets an error for its
+// line. An event on which detection panics is not evaluated further.
 //
-// The package runs the configured inputs, restarts them when they fail, stores their read positions, and reports
-// senders that have gone silent before it forgets them. It knows no particular transport, mapping pack or rule.
+// The package runs the configured inputs, restarts them when they fail, and stores their read positions. It reports a
+// sender that has gone silent, and only afterwards stops tracking that sender. It is independent of any particular
+// transport, detection rule or mapping pack (the rules for parsing one log format).
 package collector

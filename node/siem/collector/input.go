@@ -23,13 +23,15 @@ import (
 	"fengsui/federation/task"
 )
 
-// input runs one input and implements logs.Intake for it.
+// input runs one configured source of logs, such as a syslog port or a set of files, and implements logs.Intake for it.
+// A sender is one device or file that delivers lines to the input. A sender that goes silent is forgotten: it is
+// removed, and only its counters are kept, as part of a total.
 type input struct {
 	Input
 	c   *Collector
 	log *slog.Logger
 
-	openCount atomic.Uint32 // spreads goroutines over the workers
+	openCount atomic.Uint32 // counts the calls of Open, to spread their callers over the collector's workers
 	firstOpen chan error    // result of the first attempt to open
 	last      lastLines
 
@@ -73,9 +75,11 @@ func (in *input) run(ctx context.Context) {
 	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 	ctx = logs.WithUnreadable(ctx, in.setUnreadable)
 	in.setState(StateRunning, nil)
-	for { // after a failure the state stays until the input listens or has reached its source
+	for { // after a failure, the state stays StateFailed until the input listens or reaches its source
 		started := time.Now()
-		// a panic only pauses this input
+		// A panic is treated as a failure, so this input is retried and the others are unaffected. The embedded Input's
+		// field Run is the implementation of the input. Receipts let it find out which lines were stored before a
+		// crash.
 		err := task.Catch(func() error { return in.Run.Run(in.withReceipts(ctx), in) })
 		if ctx.Err() != nil {
 			return
@@ -84,6 +88,7 @@ func (in *input) run(ctx context.Context) {
 			in.setState(StateDone, nil)
 			return
 		}
+		// Explain adds a suggested remedy to an error from listening on a port.
 		err = Explain(err)
 		in.setState(StateFailed, err)
 		in.reportOpened(err)
@@ -210,8 +215,8 @@ func (in *input) forgetSilent(now time.Time) (silences []Silence) {
 	return silences
 }
 
-// restoreSender re-registers a forgotten sender that is sending again through a retained reference, such as that of a
-// connection.
+// restoreSender registers a forgotten sender again. It is needed when a connection has kept its pointer to the sender,
+// and delivers lines again after a silence.
 func (in *input) restoreSender(s *logs.Sender) {
 	in.mu.Lock()
 	defer in.mu.Unlock()

@@ -33,7 +33,8 @@ type tally struct {
 	eventsLeft int
 }
 
-// saveRecentLogs copies the last events of each input out of the batch. That is much cheaper than copying every line.
+// saveRecentLogs copies the last events of each input from the worker's batch to that input's ring buffer. That is much
+// cheaper than copying every line.
 func (w *worker) saveRecentLogs() {
 	w.tally = w.tally[:0]
 	tallyOf := func(name string) *tally {
@@ -46,6 +47,7 @@ func (w *worker) saveRecentLogs() {
 		return &w.tally[len(w.tally)-1]
 	}
 	for _, from := range w.senders {
+		// w.senders has one element for each event in the batch.
 		tallyOf(from.Input).eventsLeft++
 	}
 	var e event.Event
@@ -82,7 +84,7 @@ func (c *Collector) Last(name string) ([]*event.Event, bool) {
 		detached.Event(0, e)
 		out = append(out, e)
 	}
-	// workers flush in any order
+	// Workers flush their batches in any order, so sort the events by arrival time.
 	slices.SortStableFunc(out, func(a, b *event.Event) int { return cmp.Compare(a.Ingest, b.Ingest) })
 	slices.Reverse(out)
 	return out, true

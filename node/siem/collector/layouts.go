@@ -15,7 +15,8 @@ import (
 // which agents and shippers do not send a second time.
 const layoutsFile = "w3c-layouts.json"
 
-// layoutSaver tracks how many changes of the layouts are on disk.
+// layoutSaver tracks whether the layouts need saving. The log parser counts the changes to the layouts, and
+// savedChanges is the count that the file on disk reflects.
 type layoutSaver struct {
 	attemptedChanges atomic.Uint64 // change count at the last write, whether or not it succeeded
 	mu               sync.Mutex
@@ -38,8 +39,9 @@ func (c *Collector) loadLayouts() {
 	c.layouts.attemptedChanges.Store(c.layouts.savedChanges)
 }
 
-// saveNewLayouts saves changed layouts before an acknowledgement. A failed write is retried by the housekeeping, and
-// does not stop logs from being accepted.
+// saveNewLayouts saves the layouts if they have changed since the last attempt. It is called before received logs are
+// acknowledged to their sender. A failed write does not stop logs from being accepted; the collector's periodic
+// housekeeping retries it.
 func (c *Collector) saveNewLayouts() {
 	if c.parserMemory.LayoutChanges() != c.layouts.attemptedChanges.Load() {
 		c.saveLayouts()

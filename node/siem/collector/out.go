@@ -10,7 +10,9 @@ import (
 	"fengsui/capture/logs"
 )
 
-// lineWriter implements logs.Out for one goroutine.
+// lineWriter implements logs.Out for one goroutine. It passes each line to one of the collector's shared workers, which
+// parse lines and collect the events in batches for the journal. A line that is only a fragment of a record is held
+// back until the rest arrives.
 type lineWriter struct {
 	c *Collector
 	// onFull selects the behaviour when the journal is full: Wait blocks, Refuse returns ErrFull, and Shed drops the
@@ -22,8 +24,10 @@ type lineWriter struct {
 	held       []*logs.Sender // senders with line fragments held back since the last commit
 }
 
-// pendingBatch records which of a worker's batches received the last line, and how many batches the worker had lost
-// before the first line. batch counts from 1; 0 means that nothing was written.
+// pendingBatch tracks the lines that a writer has given to one worker since its last commit. batch is the number of the
+// worker's batch that received the last of these lines; it counts from 1, and 0 means that there were none. lost is the
+// worker's count of lost batches before the first of these lines. If that count has grown by the commit, some of the
+// lines may be lost.
 type pendingBatch struct{ batch, lost uint64 }
 
 func (c *Collector) open(onFull logs.Full, firstWorker int) *lineWriter {
@@ -60,9 +64,10 @@ func (w *lineWriter) Event(from *logs.Sender, fill func(*event.Event) error) err
 	return w.withWorker(func(wk *worker) error { return w.trackHeld(wk, from, wk.processFields(from, fill)) })
 }
 
-// trackHeld remembers a sender whose line is held back, and returns err.
+// trackHeld remembers the sender if wk has just held back its line, so that Commit can save the fragment. It returns
+// err unchanged.
 func (w *lineWriter) trackHeld(wk *worker, from *logs.Sender, err error) error {
-	// a writer that sheds never commits, as for datagrams
+	// A writer that sheds lines, such as one for datagrams, never commits, so it need not remember the sender.
 	if wk.awaitsRemainder && w.onFull != logs.Shed && !slices.Contains(w.held, from) {
 		w.held = append(w.held, from)
 	}
@@ -85,6 +90,7 @@ func (w *lineWriter) saveHeld() error {
 	w.held = nil
 	for _, wk := range w.workers { // another goroutine may have put a fragment into any worker's batch
 		wk.mu.Lock()
+		// The maximum cutoff time flushes the batch regardless of its age.
 		if err := wk.flushAndUnlock(math.MaxInt64); err != nil {
 			return err
 		}
@@ -144,6 +150,7 @@ func (w *lineWriter) Commit(ctx context.Context) error {
 	if !wrote {
 		return nil
 	}
+	// Changed log layouts are saved before the lines are acknowledged.
 	w.c.saveNewLayouts()
 	return w.c.cfg.Journal.Commit(ctx)
 }

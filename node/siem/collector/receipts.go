@@ -16,8 +16,9 @@ type History interface {
 	Since(first uint64, visit func(*event.Event)) error
 }
 
-// tagField holds the tag of a line from a file, in base 36. After a crash, an input reads the tags back to learn which
-// of its lines were stored after its last saved position, so that it does not store them twice.
+// tagField is the event field that holds a line's tag, in base 36. A tag is a number that a file input derives from the
+// line's position and content. After a crash, the input reads the tags back to learn which of its lines were stored
+// after its last saved position, so that it does not store them twice.
 const tagField = "fengsui.receipt"
 
 func addTag(e *event.Event, from *logs.Sender) {
@@ -43,7 +44,7 @@ func (r receipts) Next() uint64 { return r.in.c.cfg.History.Next() }
 // Since implements logs.Receipts. It returns the tags of this input's events from the sequence number point on.
 func (r receipts) Since(point uint64) (tags []uint64, err error) {
 	c := r.in.c
-	if err := c.flushBatches(0); err != nil { // an input that failed may have left lines in a batch
+	if err := c.flushBatches(0); err != nil { // flush batches of any age: a failed input may have left lines in one
 		return nil, err
 	}
 	err = c.cfg.History.Since(point, func(e *event.Event) {
