@@ -33,14 +33,14 @@ it with masking_file in the configuration, or for sites below: fengsui policy is
 
 func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
-	on := f.String("on", "answers", "which way out")
+	destinationName := f.String("on", "answers", "which way out")
 	f.Rows("")
 	if err := f.ParseArgs(args, 0, 1, "at most one file of rules"); err != nil {
 		return err
 	}
-	where, ok := privacy.ParseDestination(*on)
+	destination, ok := privacy.ParseDestination(*destinationName)
 	if !ok {
-		return command.Usagef("--on %s: want answers, sharing or exports", *on)
+		return command.Usagef("--on %s: want answers, sharing or exports", *destinationName)
 	}
 	rules, err := privacy.Parse("built in", privacy.Builtin)
 	if err != nil {
@@ -51,18 +51,18 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 		if err != nil {
 			return fmt.Errorf("read rules: %w", err)
 		}
-		more, err := privacy.Parse(f.Args[0], string(document.PlainText(content)))
+		fileRules, err := privacy.Parse(f.Args[0], string(document.PlainText(content)))
 		if err != nil {
 			return command.Usagef("%v", err)
 		}
-		rules = append(rules, more...)
+		rules = append(rules, fileRules...)
 	}
-	set, err := packSet("")
+	packs, err := compilePacks("")
 	if err != nil {
 		return err
 	}
-	reader := normalize.NewReader(normalize.NewPacks(set))
-	masker := privacy.NewMasker(rules.Transforms(where, nil))
+	reader := normalize.NewReader(normalize.NewPacks(packs))
+	masker := privacy.NewMasker(rules.Transforms(destination, nil))
 	in := bufio.NewScanner(e.Stdin)
 	in.Buffer(nil, logs.FrameMax)
 	for in.Scan() && ctx.Err() == nil {
@@ -70,18 +70,18 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 		if len(line) == 0 {
 			continue
 		}
-		var h logs.Header
-		h.Read(line, time.Now(), logs.China())
+		var header logs.Header
+		header.Read(line, time.Now(), logs.China())
 		var ev event.Event
 		ev.Reset("", time.Now())
 		ev.Bytes(event.EventOriginal, line)
-		reader.Line(line, &h, normalize.Hints{Received: time.Now()}, &ev)
-		out := ev.Clone()
-		masker.Event(out)
+		reader.Line(line, &header, normalize.Hints{Received: time.Now()}, &ev)
+		masked := ev.Clone()
+		masker.Event(masked)
 		if *f.JSON {
-			_, err = fmt.Fprintf(e.Stdout, "%s\n", out.AppendJSON(nil))
+			_, err = fmt.Fprintf(e.Stdout, "%s\n", masked.AppendJSON(nil))
 		} else {
-			err = showMasked(e, &ev, out)
+			err = showMasked(e, &ev, masked)
 		}
 		if err != nil {
 			return err
@@ -91,12 +91,12 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 }
 
 // showMasked prints the masked line, and the fields that masking has changed.
-func showMasked(e command.Env, in, out *event.Event) error {
-	rows := []any{"line", terminal.Clean(out.Text(event.EventOriginal))}
-	fields := in.Fields()
-	for i := 0; i < len(fields); i = in.End(i) {
-		name := in.NameOf(&fields[i])
-		if masked := out.TextOf(name); fields[i].Name() != event.EventOriginal && masked != in.TextOf(name) {
+func showMasked(e command.Env, original, maskedEvent *event.Event) error {
+	rows := []any{"line", terminal.Clean(maskedEvent.Text(event.EventOriginal))}
+	fields := original.Fields()
+	for i := 0; i < len(fields); i = original.End(i) {
+		name := original.NameOf(&fields[i])
+		if masked := maskedEvent.TextOf(name); fields[i].Name() != event.EventOriginal && masked != original.TextOf(name) {
 			if masked == "" {
 				masked = e.T("(left out)")
 			}

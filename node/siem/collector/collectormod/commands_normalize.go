@@ -66,7 +66,7 @@ func normalizePacksCommand() command.Command {
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
-			set, err := packSet(*dir)
+			set, err := compilePacks(*dir)
 			if err != nil {
 				return err
 			}
@@ -93,8 +93,8 @@ func joinFirstFew(list []string, sep string) string {
 	return s
 }
 
-// packSet compiles the built-in packs, and those of a directory.
-func packSet(dir string) (*normalize.Set, error) {
+// compilePacks compiles the built-in packs, and those of a directory.
+func compilePacks(dir string) (*normalize.Set, error) {
 	sources := normalize.Builtin()
 	if dir != "" {
 		more, err := normalize.ReadDirectory(dir)
@@ -115,7 +115,7 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 1, 1, "the name of a pack, or auto"); err != nil {
 		return err
 	}
-	set, err := packSet(*dir)
+	set, err := compilePacks(*dir)
 	if err != nil {
 		return err
 	}
@@ -235,7 +235,7 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 	if err := f.ParseArgs(args, 1, 1000, "files or directories of samples"); err != nil {
 		return err
 	}
-	set, err := packSet(*dir)
+	set, err := compilePacks(*dir)
 	if err != nil {
 		return err
 	}

@@ -85,7 +85,7 @@ func (m *Module) open(h *module.Host) (err error) {
 		return err
 	}
 	m.policy.Handle(policy.KindPacks, m.Packs)
-	if err := m.openLogs(); err != nil {
+	if err := m.openCollector(); err != nil {
 		return err
 	}
 	m.openFailover()
@@ -108,7 +108,7 @@ func (m *Module) ready() error {
 	return m.attachSettings() // not earlier, because an input may name a pack that comes from a policy
 }
 
-func (m *Module) routes(r *api.Router) { settingsRoutes(r, settingsPort{m.settings.Manager, m}) }
+func (m *Module) routes(r *api.Router) { settingsRoutes(r, settingsHandler{m.settings.Manager, m}) }
 
 // commands returns the module's commands. The numbers set their order in the help.
 func commands() []command.Command {

@@ -71,16 +71,16 @@ type nameInput struct {
 	Name string `path:"name" maxLength:"256"`
 }
 
-func settingsRoutes(r *api.Router, settings settingsPort) {
+func settingsRoutes(r *api.Router, settings settingsHandler) {
 	const tag = "settings"
 	api.Handle(r, tag, Settings,
 		func(context.Context, *api.NoInput) (api.Settings, error) { return settings.Settings(), nil })
 	api.Handle(r, tag, Interfaces,
 		func(context.Context, *api.NoInput) ([]api.NetworkInterface, error) { return settings.Interfaces() })
-	collectRoutes(r, settings, tag, SourceEndpoints, settingsPort.PutSource,
-		settingsPort.RemoveSource)
-	collectRoutes(r, settings, tag, InputEndpoints, settingsPort.PutInput,
-		settingsPort.RemoveInput)
+	collectRoutes(r, settings, tag, SourceEndpoints, settingsHandler.PutSource,
+		settingsHandler.RemoveSource)
+	collectRoutes(r, settings, tag, InputEndpoints, settingsHandler.PutInput,
+		settingsHandler.RemoveInput)
 	api.Handle(r, tag, LastPackets,
 		func(_ context.Context, in *nameInput) ([]api.LastPacket, error) {
 			return settings.LastPackets(in.Name)
@@ -130,11 +130,11 @@ func settingsRoutes(r *api.Router, settings settingsPort) {
 // collectRoutes registers the routes that add, change and remove either capture sources or log inputs.
 func collectRoutes(
 	router *api.Router,
-	settings settingsPort,
+	settings settingsHandler,
 	tag string,
 	endpoints CollectionEndpoints,
-	put func(settingsPort, context.Context, api.CollectorChange) (api.CollectorItem, error),
-	remove func(settingsPort, context.Context, string) error,
+	put func(settingsHandler, context.Context, api.CollectorChange) (api.CollectorItem, error),
+	remove func(settingsHandler, context.Context, string) error,
 ) {
 	save := func(ctx context.Context, call, name string, r api.CollectRequest) (api.CollectorItem, error) {
 		out, err := put(settings, ctx, api.CollectorChange{

@@ -37,8 +37,8 @@ func inputZone(s string) (*time.Location, error) {
 	return config.ParseZone(s)
 }
 
-// openLogs connects the inputs to the mapping packs, the event journal and the ledger.
-func (m *Module) openLogs() error {
+// openCollector connects the inputs to the mapping packs, the event journal and the ledger.
+func (m *Module) openCollector() error {
 	cfg := collector.Config{
 		Clock:        m.Clock,
 		Journal:      m.events.Logs(),

@@ -32,24 +32,24 @@ func (m *Module) attachSettings() error {
 }
 
 // setHomeNet updates every component that depends on the home networks. Rules are recompiled in the background.
-func (m *Module) setHomeNet(rule string) {
-	if err := m.enrich.SetHome(rule, m.Config.Vars); err != nil { // it was validated before
+func (m *Module) setHomeNet(homeNet string) {
+	if err := m.enrich.SetHome(homeNet, m.Config.Vars); err != nil { // it was validated before
 		m.Log.Error("the home network could not be updated and is unchanged", "error", err)
 		return
 	}
-	m.detection.Rules.HomeNet.Store(&rule)
-	m.detection.Watch.SetHomeNet(rule)
+	m.detection.Rules.HomeNet.Store(&homeNet)
+	m.detection.Watch.SetHomeNet(homeNet)
 	m.policy.Reconciler.Rebuild(policy.KindRuleset, policy.KindScenario)
 }
 
-type settingsPort struct {
+type settingsHandler struct {
 	*settings.Manager
 	m *Module
 }
 
 // LastPackets returns the headers of a source's newest packets, to show that it works.
-func (p settingsPort) LastPackets(name string) ([]api.LastPacket, error) {
-	list, ok := p.m.sensor.Service.Last(name)
+func (h settingsHandler) LastPackets(name string) ([]api.LastPacket, error) {
+	list, ok := h.m.sensor.Service.Last(name)
 	if !ok {
 		return nil, api.Problemf(api.CodeNotFound, "", "this node has no source %q", name)
 	}
@@ -61,18 +61,18 @@ const lineRunesMax = 2000
 
 // LastLines returns the newest logs of an input, to show that it works. They are masked as in alerts, personal data is
 // encrypted as in search results, and the call is audited like a search.
-func (p settingsPort) LastLines(ctx context.Context, name string) ([]LastLine, error) {
-	events, ok := p.m.svc.Last(name)
+func (h settingsHandler) LastLines(ctx context.Context, name string) ([]LastLine, error) {
+	events, ok := h.m.svc.Last(name)
 	if !ok {
 		return nil, api.Problemf(api.CodeNotFound, "", "this node has no input %q", name)
 	}
-	p.m.Recorder.RecordSearch(ctx, audit.Search{
+	h.m.Recorder.RecordSearch(ctx, audit.Search{
 		Where: search.Logs,
 		What:  "read the last lines of",
-		Query: p.m.masking.Quote(name),
+		Query: h.m.masking.Quote(name),
 	})
-	masks := privacy.NewMasker(p.m.masking.Answers())
-	seals := p.m.masking.Seals.Sealing()
+	masks := privacy.NewMasker(h.m.masking.Answers())
+	seals := h.m.masking.Seals.Sealing()
 	out := []LastLine{}
 	for _, e := range events {
 		masks.Start(e)
@@ -106,8 +106,8 @@ func flowText(e *event.Event) string {
 }
 
 // Setup returns the progress of the initial setup.
-func (p settingsPort) Setup() (api.Setup, error) {
-	accounts, err := p.m.Users.Accounts()
+func (h settingsHandler) Setup() (api.Setup, error) {
+	accounts, err := h.m.Users.Accounts()
 	if err != nil {
 		return api.Setup{}, err
 	}
@@ -117,9 +117,9 @@ func (p settingsPort) Setup() (api.Setup, error) {
 		staffed = staffed &&
 			slices.ContainsFunc(accounts, func(a user.Account) bool { return a.Stopped == "" && a.HasRight(right) })
 	}
-	notifies, err := p.m.Hooks.Notifies()
+	canNotify, err := h.m.Hooks.Notifies()
 	if err != nil {
 		return api.Setup{}, err
 	}
-	return p.Manager.Setup(staffed, notifies), nil
+	return h.Manager.Setup(staffed, canNotify), nil
 }
