@@ -40,6 +40,7 @@ func collectCommands() []command.Command {
 		func(s api.Settings) []api.CollectorItem { return s.Inputs },
 	}
 	const persistenceNote = "It takes effect at once and is kept over a restart."
+	// The two numbers after each help text are the minimum and maximum number of arguments, where -1 means no limit.
 	return []command.Command{
 		nodeCommand("capture interfaces", "[--json]", "list the network interfaces of a node's machine",
 			`A mirror port usually has no address, and receives many packets.
@@ -118,6 +119,7 @@ func nodeCommand(
 		Help:    help + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, rest []string) error {
 			f := command.NewFlags(e).ForNode()
+			// The usage error names only the positional arguments.
 			want := strings.TrimSpace(strings.TrimSuffix(strings.TrimSuffix(args, "[--json]"), "[--yes]"))
 			c, err := f.ParseAndDial(rest, minArgs, maxArgs, want)
 			if err != nil {
@@ -133,6 +135,7 @@ func listInterfaces(ctx context.Context, f *command.Flags, c *api.Client) error 
 	if err != nil {
 		return err
 	}
+	// A heading that ends in ">" aligns its column to the right.
 	return command.PrintAll(f, list, []string{"interface", "state", "addresses", "packets>", "captured as"},
 		func(i api.NetworkInterface) []any {
 			state := "up"
@@ -165,9 +168,11 @@ func (k collectionKind) table(f *command.Flags, list ...api.CollectorItem) error
 			var settings []string
 			for _, key := range slices.Sorted(maps.Keys(c.Settings)) {
 				value := fmt.Sprint(c.Settings[key])
+				// Join the items of a list with commas.
 				if items, ok := c.Settings[key].([]any); ok {
 					value = strings.ReplaceAll(strings.TrimSpace(fmt.Sprintln(items...)), " ", ",")
 				}
+				// The name has its own column. Numbers and sizes of zero are left out.
 				if key != "name" && !slices.Contains([]string{"0", "0B"}, value) {
 					settings = append(settings, key+"="+value)
 				}
@@ -192,7 +197,7 @@ func (k collectionKind) change(ctx context.Context, f *command.Flags, c *api.Cli
 		return err
 	}
 	var found *api.CollectorItem
-	// if it comes from the configuration file, the node explains why it cannot be changed
+	// An item from the configuration file is not rejected here, because the node explains why it cannot be changed.
 	for _, one := range k.list(s) {
 		if one.Name == f.Args[0] {
 			found = &one

@@ -33,7 +33,9 @@ it with masking_file in the configuration, or for sites below: fengsui policy is
 
 func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
+	// --on selects the way in which the data leaves the site. Each way has its own masking.
 	destinationName := f.String("on", "answers", "which way out")
+	// Declare that the output is a list, in which each printed JSON object is one row.
 	f.Rows("")
 	if err := f.ParseArgs(args, 0, 1, "at most one file of rules"); err != nil {
 		return err
@@ -57,11 +59,14 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 		}
 		rules = append(rules, fileRules...)
 	}
+	// A pack holds the rules that parse the logs of one kind of device. With no directory given, only the built-in
+	// packs are compiled.
 	packs, err := compilePacks("")
 	if err != nil {
 		return err
 	}
 	reader := normalize.NewReader(normalize.NewPacks(packs))
+	// This command passes no encryption keys (nil), so values that a node would encrypt are hidden instead.
 	masker := privacy.NewMasker(rules.Transforms(destination, nil))
 	in := bufio.NewScanner(e.Stdin)
 	in.Buffer(nil, logs.FrameMax)
@@ -71,6 +76,7 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 			continue
 		}
 		var header logs.Header
+		// A timestamp without a time zone is taken to be in China Standard Time.
 		header.Read(line, time.Now(), logs.China())
 		var ev event.Event
 		ev.Reset("", time.Now())
@@ -94,6 +100,7 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 func showMasked(e command.Env, original, maskedEvent *event.Event) error {
 	rows := []any{"line", terminal.Clean(maskedEvent.Text(event.EventOriginal))}
 	fields := original.Fields()
+	// A list occupies several entries of fields. End returns the index after the whole value.
 	for i := 0; i < len(fields); i = original.End(i) {
 		name := original.NameOf(&fields[i])
 		if masked := maskedEvent.TextOf(name); fields[i].Name() != event.EventOriginal && masked != original.TextOf(name) {

@@ -22,6 +22,8 @@ import (
 	"fengsui/node/module/command"
 )
 
+// normalizeTestCommand returns the command that traces how log lines are parsed by mapping packs. A mapping pack maps
+// one product's log format to event fields.
 func normalizeTestCommand() command.Command {
 	return command.Command{
 		Name:    "normalize test",
@@ -73,7 +75,7 @@ func normalizePacksCommand() command.Command {
 			return command.PrintAll(f, set.Describe(), []string{"pack", "programs", "markers"},
 				func(about normalize.About) []any {
 					markers := joinFirstFew(about.Markers, "  ")
-					// Such a pack is tried when no other pack matches.
+					// A pack with Guesses set is tried when no other pack matches.
 					if markers == "" && about.Guesses {
 						markers = e.T("(guesses)")
 					}
@@ -93,7 +95,7 @@ func joinFirstFew(list []string, sep string) string {
 	return s
 }
 
-// compilePacks compiles the built-in packs, and those of a directory.
+// compilePacks compiles the built-in packs, and those in dir unless dir is empty.
 func compilePacks(dir string) (*normalize.Set, error) {
 	sources := normalize.Builtin()
 	if dir != "" {
@@ -148,7 +150,8 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 		cutoff := time.Time{}
 		line, err = in.Next()
 		if err != nil {
-			// At the end of the input, flush all incomplete entries. Before that, the zero cutoff flushes none.
+			// Flush emits the incomplete entries that have been pending since before cutoff. At the end of the input,
+			// that is all of them. Until then, the zero cutoff flushes none.
 			cutoff = time.Now()
 		} else if r.Line(from, line, time.Now(), &ev).IsEvent() || r.Trace().Packs.Fate == normalize.Dropped {
 			// The line has completed an event, or a pack has deliberately dropped it.
@@ -290,7 +293,7 @@ type sampleCount struct {
 	Lines            int `json:"lines"`
 	AllFieldsCorrect int `json:"whole"`    // lines with all fields correct
 	SeverityCorrect  int `json:"graded"`   // lines with the correct severity
-	ExpectedFields   int `json:"expected"` // fields
+	ExpectedFields   int `json:"expected"` // fields for which the samples give an expected value
 	CorrectFields    int `json:"right"`
 }
 

@@ -8,6 +8,8 @@ import (
 	"fengsui/node/siem/collector/failover"
 )
 
+// openFailover creates the service that runs an input on only one of the nodes that have it. The document store records
+// which node that is, and the observation store holds the input's read positions.
 func (m *Module) openFailover() {
 	m.failover = failover.New(failover.Config{
 		Site:      m.Site,
@@ -18,7 +20,7 @@ func (m *Module) openFailover() {
 		Grace:     failover.Grace,
 		Logger:    m.Log.With("part", "logs"),
 		WaitCurrent: func(ctx context.Context) error {
-			if n := len(m.mesh.Voters()); n == 1 || n == 2 { // with one or two voters, every quorum included this node
+			if n := len(m.mesh.Voters()); n == 1 || n == 2 { // with one or two voters, every quorum includes this node, so it cannot have missed a commit
 				return nil
 			}
 			return m.Cluster.Catchup(ctx)
@@ -32,6 +34,7 @@ func (m *Module) openFailover() {
 	})
 }
 
+// run runs the collector, with the failover service in the background.
 func (m *Module) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	background := task.Group{Stop: cancel}

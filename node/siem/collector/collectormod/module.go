@@ -43,9 +43,9 @@ type Module struct {
 	failover *failover.Service // runs an input that several nodes have on only one of them at a time
 }
 
-// Hooks holds the dependencies that later modules provide.
+// Hooks holds the dependencies on modules that are created after this one.
 type Hooks struct {
-	// doctormod sets this.
+	// Notifies is set by package doctormod.
 	Notifies func() (bool, error) // reports whether an alert would notify any person
 }
 
@@ -89,8 +89,8 @@ func (m *Module) open(h *module.Host) (err error) {
 		return err
 	}
 	m.openFailover()
-	// Services start in ascending Order and stop in reverse. Why gives the reason for the order by describing what
-	// happens when this service stops, and Budget is the time allowed for stopping.
+	// Services start in ascending Order and stop in reverse. Budget is the time allowed for stopping. Why describes
+	// what happens when this service stops, which is the reason for its place in the order.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "logs",
 		Order:   370,

@@ -9,8 +9,9 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// MappingPacks holds the mapping packs in use: the built-in ones, then those in the configured directory, then those
-// from the site's policies. Of several packs with the same name, the last wins.
+// MappingPacks holds the mapping packs in use. A mapping pack is a set of rules that parse log lines into event fields.
+// The built-in packs come first, then those in the configured directory, then those from the site's policies. Of
+// several packs with the same name, the last wins.
 type MappingPacks struct {
 	Packs *normalize.Packs
 	local []normalize.Source // from the configured directory
@@ -38,8 +39,9 @@ func OpenPacks(cfg *config.Config) (*MappingPacks, error) {
 	return b, nil
 }
 
-// Build compiles each policy separately with the node's own packs, to identify an invalid one, and then compiles all
-// together.
+// Build implements policy.Builder. It first compiles each policy separately with the node's own packs. If any policy is
+// invalid, the returned map gives the reason for each invalid one. Otherwise Build compiles all packs together, and
+// returns a function that activates them and returns their number.
 func (p *MappingPacks) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	refused := map[policy.Key]string{}
 	sources := p.local
@@ -55,6 +57,7 @@ func (p *MappingPacks) Build(docs []policy.Document) (func(context.Context) (int
 	}
 	if len(sources) == 0 {
 		return func(context.Context) (int, error) {
+			// nil selects only the built-in packs.
 			p.Packs.Use(nil)
 			return 0, nil
 		}, nil

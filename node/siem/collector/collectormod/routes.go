@@ -31,7 +31,7 @@ type KeepEvidenceRequest struct {
 	Keep bool `json:"keep"`
 }
 
-// LastLine is a log, with personal data and passwords masked.
+// LastLine is one of the log lines that an input received most recently, with personal data and passwords masked.
 type LastLine struct {
 	Time   time.Time `json:"time" doc:"when it came"`
 	Sender string    `json:"sender"`
@@ -46,8 +46,9 @@ type SkipRequest struct {
 // auditTextMax is the maximum length of a change's description in the audit trail.
 const auditTextMax = 500
 
-// auditChange records a change of settings in the audit trail, with the request and any refusal, and returns the
-// change's error.
+// auditChange records a change of settings in the audit trail. call is the ID of the API operation, name is the changed
+// item (or ""), and err is the result of the change. The record includes the request and the code of any error.
+// auditChange returns err converted to an API problem, or nil.
 func auditChange(ctx context.Context, r *api.Router, call, name string, request any, err error) error {
 	object, refused := name, ""
 	if text, marshalErr := json.Marshal(request); request != nil && marshalErr == nil {
@@ -137,13 +138,14 @@ func collectRoutes(
 	remove func(settingsHandler, context.Context, string) error,
 ) {
 	save := func(ctx context.Context, call, name string, r api.CollectRequest) (api.CollectorItem, error) {
+		// Operator is set for a caller on the local socket, who may name any file on the machine.
 		out, err := put(settings, ctx, api.CollectorChange{
 			Name:           name,
 			Operator:       api.CallerOf(ctx).Local(),
 			CollectRequest: r,
 		})
 		var audited any = r.Settings
-		if api.CodeOf(err) == api.CodeBadRequest { // an unknown key may be a password
+		if api.CodeOf(err) == api.CodeBadRequest { // an unknown key may hold a password, so do not record the settings
 			audited = nil
 		}
 		return out, auditChange(ctx, router, call, name, audited, err)

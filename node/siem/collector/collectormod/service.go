@@ -26,7 +26,7 @@ import (
 const (
 	positionsDir       = "positions"
 	maxSendersInStatus = 100   // per input
-	positionDaysMax    = 36500 // more would overflow a duration
+	positionDaysMax    = 36500 // limit on the retention of read positions; more would overflow a duration
 )
 
 // inputZone parses the time zone of an input. It returns nil if none is set.
@@ -37,7 +37,8 @@ func inputZone(s string) (*time.Location, error) {
 	return config.ParseZone(s)
 }
 
-// openCollector connects the inputs to the mapping packs, the event journal and the ledger.
+// openCollector creates the log collector. It connects the inputs to the mapping packs, which parse log lines into
+// fields, and to the event journal, which stores the events. It also accepts connections from agents.
 func (m *Module) openCollector() error {
 	cfg := collector.Config{
 		Clock:        m.Clock,
@@ -50,13 +51,16 @@ func (m *Module) openCollector() error {
 		Logger:       m.Log.With("part", "logs"),
 		SendersMax:   m.Limits.Value(limits.InputSenders),
 		MultilineMax: m.Limits.Value(limits.MultilineLogs),
+		// Keep the file read positions of a removed input for the longer of the two configured retention periods.
 		PositionRetention: time.Duration(min(max(m.Config.History.Days, m.Config.Store.LogDays),
 			positionDaysMax)) * 24 * time.Hour,
 		Configured: m.settings.Manager.HasInput,
 		RemoveFile: m.Inventory.Remove,
 	}
+	// The collector reads the journal back after a crash, so that it does not collect the last lines of files twice.
 	cfg.History = m.events.Journal
-	cfg.TLS = func() (*tls.Config, error) { return m.CA.TLS() } // lazily: it needs the ledger, which has no leader yet
+	cfg.TLS = func() (*tls.Config, error) { return m.CA.TLS() } // deferred: it needs the ledger, which has no leader yet
+	// Tag each event with the network zones, locations, assets and threat indicators of its addresses.
 	cfg.Address = func(e *event.Event) {
 		m.enrich.Zones.Tag(e)
 		m.enrich.Places.Tag(e)
@@ -84,9 +88,11 @@ func (m *Module) checkInput(in config.Input) error {
 }
 
 func (m *Module) addInput(ctx context.Context, in config.Input) error {
+	// in.Run is the implementation of the input. An agent input gets its connections from this module.
 	if a, ok := in.Run.(*agent.Config); ok && a.Streams == nil {
 		a.Streams = m.agents.run
 	}
+	// An input with failover runs only on the node that currently owns it. Share wraps it accordingly.
 	if in.Failover {
 		in.Run = m.failover.Share(in.Name, in.Run)
 	}
@@ -169,8 +175,8 @@ func (m *Module) InputsStatus() []api.InputStatus {
 		for _, from := range in.Senders {
 			s.Lines = s.Lines + from.Lines
 			s.Bytes = s.Bytes + from.Bytes
-			// The next three counters are the lines dropped for lack of capacity, those that were too long, and those
-			// that no mapping pack matched.
+			// Shed counts the lines dropped for lack of capacity, and Cut those that were too long. A sender's Unread
+			// counts the lines that no mapping pack could parse.
 			s.Shed = s.Shed + from.Shed
 			s.Cut = s.Cut + from.Cut
 			s.Unparsed = s.Unparsed + from.Unread
@@ -181,6 +187,7 @@ func (m *Module) InputsStatus() []api.InputStatus {
 				Unparsed: from.Unread,
 				Last:     from.Last,
 			}
+			// List the senders whose timestamps are off by whole hours.
 			if from.Clock.Hours != 0 && len(s.ClockOffsets) < maxSendersInStatus {
 				s.ClockOffsets = append(s.ClockOffsets, api.SenderClockOffset{
 					Sender:   from.Name,
@@ -188,6 +195,7 @@ func (m *Module) InputsStatus() []api.InputStatus {
 					TimeZone: from.Clock.Zone,
 				})
 			}
+			// Faults counts, by kind, the received data that was not a valid log.
 			for _, f := range from.Faults {
 				s.Malformed += f.Count
 				senderStatus.Malformed = append(senderStatus.Malformed, api.Malformed{

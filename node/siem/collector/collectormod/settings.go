@@ -18,7 +18,8 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// attachSettings gives the sensor and the collector their sources and inputs.
+// attachSettings lets the settings manager add and remove the sensor's packet capture sources and the collector's log
+// inputs.
 func (m *Module) attachSettings() error {
 	return m.settings.Manager.Attach(settings.Hooks{
 		AddSource: func(ctx context.Context, c config.Capture) error {
@@ -31,7 +32,8 @@ func (m *Module) attachSettings() error {
 	})
 }
 
-// setHomeNet updates every component that depends on the home networks. Rules are recompiled in the background.
+// setHomeNet updates every component that depends on the home networks, which homeNet gives as the value of HOME_NET.
+// Rules are recompiled in the background.
 func (m *Module) setHomeNet(homeNet string) {
 	if err := m.enrich.SetHome(homeNet, m.Config.Vars); err != nil { // it was validated before
 		m.Log.Error("the home network could not be updated and is unchanged", "error", err)
@@ -42,6 +44,7 @@ func (m *Module) setHomeNet(homeNet string) {
 	m.policy.Reconciler.Rebuild(policy.KindRuleset, policy.KindScenario)
 }
 
+// settingsHandler serves the settings API. It adds to the manager the calls that need the running sensor and collector.
 type settingsHandler struct {
 	*settings.Manager
 	m *Module
@@ -71,6 +74,7 @@ func (h settingsHandler) LastLines(ctx context.Context, name string) ([]LastLine
 		What:  "read the last lines of",
 		Query: h.m.masking.Quote(name),
 	})
+	// Answers returns the masking rules for query results. seals then encrypts the personal data that remains.
 	masks := privacy.NewMasker(h.m.masking.Answers())
 	seals := h.m.masking.Seals.Sealing()
 	out := []LastLine{}
@@ -111,12 +115,14 @@ func (h settingsHandler) Setup() (api.Setup, error) {
 	if err != nil {
 		return api.Setup{}, err
 	}
-	// The site is staffed if each of these rights is held by some enabled account.
+	// The site is staffed if each of these rights is held by some enabled account. An account is enabled if Stopped is
+	// empty.
 	staffed := true
 	for _, right := range []user.Right{user.RightSystem, user.RightIssue, user.RightTriage} {
 		staffed = staffed &&
 			slices.ContainsFunc(accounts, func(a user.Account) bool { return a.Stopped == "" && a.HasRight(right) })
 	}
+	// Notifies reports whether an alert would notify any person.
 	canNotify, err := h.m.Hooks.Notifies()
 	if err != nil {
 		return api.Setup{}, err
