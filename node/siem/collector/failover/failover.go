@@ -1,12 +1,14 @@
 // Package failover runs a log input that is configured on several nodes of a site on only one of them at a time.
 //
-// The owner of an input is recorded in the site's document store, so a change needs a quorum and is audited. The first
-// node to have the input is its home. When the owner has been down for Config.Grace, another node takes over. When the
-// home is back, it requests the input, and the owner stops reading before it hands the input over.
+// The node that runs an input is its owner. The owner is recorded in the site's document store, so a change needs a
+// quorum and is audited. The first node to have the input is its home. When the owner has been down for Config.Grace,
+// another node takes over. When the home is back, it requests the input, and the owner stops reading before it hands
+// the input over.
 //
-// Read positions are kept in the observation store, and reach the other nodes shortly after the logs are on disk. A
-// takeover therefore loses nothing, but may read the last logs of a failed owner again. A handover names the last
-// position, so only a read that it interrupts is repeated.
+// Read positions are kept in the observation store, a replicated last-writer-wins store. They reach the other nodes
+// shortly after the logs are on disk. A takeover therefore loses nothing, but may read the last logs of a failed owner
+// again. In a planned handover, the new owner waits for the old owner's last position, so only a read that the handover
+// interrupted is repeated.
 package failover
 
 import (
@@ -140,7 +142,8 @@ type sharedInput struct {
 	name, id string
 }
 
-// Standby is implemented by intakes that can show whether their input is on standby.
+// Standby is an optional interface of a logs.Intake, the receiver of an input's lines. Its method is called with true
+// while the input waits for ownership, and with false when the input starts to run on this node.
 type Standby interface{ Standby(waits bool) }
 
 // Run implements logs.Input.
@@ -259,7 +262,8 @@ func (in *sharedInput) runAsOwner(ctx context.Context, to logs.Intake) error {
 	return nil
 }
 
-// intake stores positions where all nodes can read them. Its input reads and writes them from one goroutine.
+// intake wraps a logs.Intake to store read positions where all nodes can read them. It needs no lock, because its input
+// reads and writes positions from one goroutine.
 type intake struct {
 	logs.Intake
 	in            *sharedInput
@@ -301,7 +305,9 @@ func (i *intake) Keep(key string, position []byte) error {
 	return i.Intake.Keep(key, position) // also stored locally, in case the input stops being shared
 }
 
-// receipts wraps logs.Receipts to ignore positions in another node's journal, which are meaningless here.
+// receipts wraps logs.Receipts, which tells an input which of its lines were stored after a given point in this node's
+// journal. If another node wrote the input's position, the point in it refers to that node's journal, so the wrapper
+// reports no lines.
 type receipts struct {
 	logs.Receipts
 	positions *intake
