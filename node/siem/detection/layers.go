@@ -20,7 +20,7 @@ type layeredSet[File, Set any] struct {
 	mu              sync.Mutex
 	issued, builtin []File
 	Overrides       []override.Change
-	changes         int // counts changes of builtin and Overrides
+	layersVersion   int // counts changes of builtin and Overrides
 }
 
 // ruleRefusal is a rule that was left out of a set.
@@ -29,12 +29,12 @@ type ruleRefusal struct{ file, reason string }
 // build implements the Build method of policy.Builder. A built-in rule that is refused because an issued rule has its
 // ID does not cause any policy to be refused.
 func (l *layeredSet[File, Set]) build(
-	issued []File, documents map[string]policy.Key,
+	issued []File, policyByFile map[string]policy.Key,
 ) (func(context.Context) (int, error), map[policy.Key]string) {
 	l.mu.Lock()
 	builtin := l.builtin
 	overrides := l.Overrides
-	changes := l.changes
+	versionAtCompile := l.layersVersion
 	l.mu.Unlock()
 
 	set, refusals := l.compile(slices.Concat(issued, builtin), overrides)
@@ -43,7 +43,7 @@ func (l *layeredSet[File, Set]) build(
 	}
 	reasons := map[policy.Key][]string{}
 	for _, r := range refusals {
-		if key, ok := documents[r.file]; ok {
+		if key, ok := policyByFile[r.file]; ok {
 			reasons[key] = append(reasons[key], r.reason)
 		}
 	}
@@ -51,7 +51,7 @@ func (l *layeredSet[File, Set]) build(
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		l.issued = issued
-		if l.changes != changes {
+		if l.layersVersion != versionAtCompile {
 			return l.recompile(), nil
 		}
 		return l.install(set), nil
@@ -64,7 +64,7 @@ func (l *layeredSet[File, Set]) SetBuiltin(files []File) {
 	defer l.mu.Unlock()
 	if !reflect.DeepEqual(files, l.builtin) {
 		l.builtin = files
-		l.changes = l.changes + 1
+		l.layersVersion = l.layersVersion + 1
 		l.recompile()
 	}
 }
@@ -75,7 +75,7 @@ func (l *layeredSet[File, Set]) SetOverrides(list []override.Change) {
 	defer l.mu.Unlock()
 	if !slices.EqualFunc(list, l.Overrides, func(a, b override.Change) bool { return a.String() == b.String() }) {
 		l.Overrides = list
-		l.changes = l.changes + 1
+		l.layersVersion = l.layersVersion + 1
 		l.recompile()
 	}
 }
