@@ -10,24 +10,29 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// layeredSet is a rule set that is compiled from issued policies, built-in rules and local overrides. Each of the three
-// layers changes independently.
+// layeredSet is a rule set that is compiled from three layers: the rules in policies that sites have issued, the
+// built-in rules, and local overrides. Each layer changes independently.
 type layeredSet[File, Set any] struct {
 	compile func([]File, []override.Change) (Set, []ruleRefusal)
 	install func(Set) (size int)
 
-	// held from compiling to installing, so that the last set installed has the newest version of every layer
+	// mu is held from compiling to installing, so that the last set installed has the newest version of every layer.
+	// Only build compiles without it, and checks layersVersion before it installs.
 	mu              sync.Mutex
 	issued, builtin []File
 	Overrides       []override.Change
-	layersVersion   int // counts changes of builtin and Overrides
+	layersVersion   int // incremented at each change of builtin or Overrides
 }
 
 // ruleRefusal is a rule that was left out of a set.
 type ruleRefusal struct{ file, reason string }
 
-// build implements the Build method of policy.Builder. A built-in rule that is refused because an issued rule has its
-// ID does not cause any policy to be refused.
+// build implements the Build method of policy.Builder. It compiles the issued files without activating them. It returns
+// a function that installs the set, and the reasons for which policies are refused. policyByFile gives the policy that
+// each issued file came from.
+//
+// Only refusals in issued files count against a policy. A built-in rule that is refused because an issued rule has its
+// ID does not.
 func (l *layeredSet[File, Set]) build(
 	issued []File, policyByFile map[string]policy.Key,
 ) (func(context.Context) (int, error), map[policy.Key]string) {
@@ -38,7 +43,7 @@ func (l *layeredSet[File, Set]) build(
 	l.mu.Unlock()
 
 	set, refusals := l.compile(slices.Concat(issued, builtin), overrides)
-	if len(overrides) > 0 { // a policy is validated without overrides, which may be reverted and differ between sites
+	if len(overrides) > 0 { // validate without the overrides, which may be reverted and differ between sites
 		_, refusals = l.compile(slices.Concat(issued, builtin), nil)
 	}
 	reasons := map[policy.Key][]string{}
@@ -51,6 +56,7 @@ func (l *layeredSet[File, Set]) build(
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		l.issued = issued
+		// Another layer has changed since the compilation above, so set is stale.
 		if l.layersVersion != versionAtCompile {
 			return l.recompile(), nil
 		}
@@ -89,6 +95,6 @@ func (l *layeredSet[File, Set]) Layers() ([]File, []override.Change) {
 
 // recompile compiles and installs the set. The caller must hold mu.
 func (l *layeredSet[File, Set]) recompile() (size int) {
-	set, _ := l.compile(slices.Concat(l.issued, l.builtin), l.Overrides) // the policies in force were accepted before
+	set, _ := l.compile(slices.Concat(l.issued, l.builtin), l.Overrides) // refusals are ignored, because these policies were already accepted
 	return l.install(set)
 }

@@ -34,8 +34,8 @@ type Rules struct {
 	Shared *signature.Shared   // per-host state of signatures; survives swaps
 	Values map[string][]string // values of placeholders in Sigma rules
 
-	SigmaGroupsMax int // per correlation; 0 = the default. Set it before rules are installed
-	WebAttacksMax  int // attacks per worker that wait for their response; likewise
+	SigmaGroupsMax int // limit on the groups of each Sigma correlation; 0 = the default. Set it before rules are installed
+	WebAttacksMax  int // limit on the attacks per worker that wait for their HTTP response; default and timing as for SigmaGroupsMax
 
 	indicators atomic.Pointer[intel.Set] // the indicators in force, for MarkIndicator
 	HomeNet    atomic.Pointer[string]    // HOME_NET, once it has been changed at run time
@@ -43,7 +43,7 @@ type Rules struct {
 	Mu    sync.Mutex
 	Rules *signature.Set
 	intel *intel.Set
-	sigma *sigma.Detector // reused when other sets are swapped, because it counts over time
+	sigma *sigma.Detector // reused when other sets are swapped, so that its correlations keep their counts
 
 	sigmaRuleCount   int
 	sigmaEvicted     uint64 // groups that earlier detectors evicted
@@ -122,6 +122,7 @@ func (r *Rules) WebAttacks() (waiting int64, reportedEarly uint64) {
 	return waiting, r.webReportedEarly + reportedEarly
 }
 
+// Worker returns an inspector for one packet worker, which passes its alerts to emit.
 func (r *Rules) Worker(emit func(*alert.Alert)) pipeline.Inspector {
 	return r.Engine.NewWorker(emit)
 }
@@ -135,6 +136,7 @@ func (r *Rules) Options() signature.Options {
 	return opt
 }
 
+// Generation returns the number of times that the engine's rule sets have been swapped.
 func (r *Rules) Generation() uint64 { return r.Engine.Swaps() }
 
 // SigmaOverflows returns the number of events that the current Sigma detector had to test against every rule, because
@@ -183,13 +185,14 @@ func (r *Rules) Use(name string, d engine.Detector) {
 	r.swapLocked()
 }
 
-// Signatures returns the policy builder for signature rule sets.
+// Signatures returns the policy builder for signature rule sets. A policy is a signed document that distributes rules
+// to sites, and its builder compiles the documents of one kind.
 func (r *Rules) Signatures() policy.Builder { return signatureBuilder{r} }
 
 type signatureBuilder struct{ *Rules }
 
-// Build compiles all rule sets together, so a rule that is in two of them counts once. A refused rule causes its policy
-// to be refused.
+// Build compiles all rule sets together, so a rule that is in two of them counts once. It returns a function that
+// installs the result, and the reasons for refusing policies. A policy is refused if one of its rules is refused.
 func (b signatureBuilder) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	if refused := policy.RefuseExcessRules(docs); len(refused) > 0 {
 		return nil, refused
@@ -255,7 +258,7 @@ func (r *Rules) compileSigma(files []sigma.File, overrides []override.Change) (*
 	override.ApplySigma(set, overrides)
 	var list []ruleRefusal
 	for _, e := range refused {
-		_, reason, _ := strings.Cut(e.Error(), ": ") // drop the policy's name, which the verdict already has
+		_, reason, _ := strings.Cut(e.Error(), ": ") // drop the policy's name, which is already reported with the refusal
 		list = append(list, ruleRefusal{e.File, reason})
 	}
 	return set, list
@@ -291,8 +294,8 @@ func (r *Rules) sigmaGroupsLocked() (int64, uint64) {
 	return int64(maxGroups), r.sigmaEvicted + evicted
 }
 
-// CheckSigma returns an error if a policy of Sigma rules should not be signed. It may refer to rules of other policies,
-// so only errors in its own rules count.
+// CheckSigma returns an error if a policy of Sigma rules should not be signed. The policy may refer to rules of other
+// policies, so only errors in its own rules count.
 func CheckSigma(name string, body []byte) error {
 	var reasons []string
 	for _, f := range sigma.Unbundle(name, body) {
@@ -308,8 +311,9 @@ func CheckSigma(name string, body []byte) error {
 		"refused: %s", policy.JoinReasons(reasons))
 }
 
-// CheckIndicators refuses to sign a list with a value that can never match. Lines that cannot be parsed are left to the
-// builder, which --force overrides.
+// CheckIndicators returns an error if an indicator list should not be signed, because one of its values can never
+// match. It ignores lines that cannot be parsed. intelBuilder.Build reports those, and the user can override that
+// refusal with --force.
 func CheckIndicators(name string, body []byte) error {
 	var reasons []string
 	for _, p := range intel.Unmatchable(name, string(body)) {
