@@ -23,6 +23,7 @@ func builtinListCommand() command.Command {
     fengsui builtin list signatures/mining` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
+			// The numbers are the minimum and maximum count of arguments, and -1 means no limit.
 			c, err := f.ParseAndDial(args, 0, -1, "")
 			if err != nil {
 				return err
@@ -43,6 +44,7 @@ func builtinListCommand() command.Command {
 						}
 					})
 			case *f.JSON:
+				// Output formats that print one row at a time take the rows from the JSON member "groups".
 				f.Rows("groups")
 				return command.PrintJSON(e.Stdout, b)
 			}
@@ -61,7 +63,8 @@ func onOff(on bool) string {
 	return "off"
 }
 
-// BuiltinState describes whether built-in detection is on.
+// BuiltinState returns the text for a state of built-in detection. The state "offered" means that detection is
+// available but has not been switched on yet, so its text says how to do that.
 func BuiltinState(state string) string {
 	if state == api.BuiltinOffered {
 		return "not switched on yet; to do so: fengsui builtin on"
@@ -169,6 +172,7 @@ A detection runs when some policy switches it on and none switches it off.
 				return d.On == on
 			})
 			e.Printf("detections switched %s: %d\n", command.Word(onOff(on)), len(b.Detections)-len(unchanged))
+			// A detection stays off if another policy switches it off.
 			if len(unchanged) > 0 {
 				e.Printf("still off: %d, such as %s by the policy %s\n", len(unchanged), unchanged[0].ID,
 					unchanged[0].OffBy)

@@ -87,6 +87,7 @@ Each rule that matched is one line: level, events, files, id, title.
 			f.BoolVar(&cfg.Events, "events", false, "")
 			f.BoolVar(&cfg.Coverage, "coverage", false, "")
 			f.BoolVar(&cfg.Profile, "profile", false, "")
+			// The bounds 0 and -1 allow any number of positional arguments.
 			if err := f.ParseArgs(repeatListFlags(args), 0, -1, ""); err != nil {
 				return err
 			}
@@ -102,6 +103,7 @@ Each rule that matched is one line: level, events, files, id, title.
 			if len(cfg.Rules) == 0 {
 				return command.Usagef("want --rules DIR")
 			}
+			// With --in, the rules run over the data that a node has stored, instead of over files.
 			if len(stores) > 0 {
 				stored := &sigma.Stored{Stores: stores, Scope: *scope, Deadline: *deadline}
 				var err error

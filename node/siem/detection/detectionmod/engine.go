@@ -20,14 +20,16 @@ import (
 	"fengsui/node/site/policy/dryrun"
 )
 
-// openEngine creates the engine, the behaviour detectors and the firewall.
+// openEngine creates the detection engine, the behaviour detectors and the firewall (enforcer) that applies the block
+// lists.
 func (m *Module) openEngine() error {
 	m.Rules = detection.NewRules(m.Config)
 	m.Suppressions = &policy.Suppressions{Site: m.Config.Site}
 	m.dryRunner = &dryrun.Runner{Options: m.Rules.Opt, HomeNet: m.settings.Manager.HomeNet}
+	// Names holds the flowbit numbers and datasets of the live rules, which a dry run of draft rules must not share.
 	m.dryRunner.Options.Names = nil
-	// The node's own socket is exempt from the blocks. If it is not a UDP socket, the address stays zero and nothing is
-	// exempt.
+	// The socket on which this node talks to other nodes is exempt from the blocks. If it is not a UDP socket, the
+	// address stays zero and nothing is exempt.
 	meshAddr, _ := netip.ParseAddrPort(m.mesh.Link.Addr().String())
 	var err error
 	if file := m.Config.SigmaValuesFile; file != "" {
@@ -36,7 +38,8 @@ func (m *Module) openEngine() error {
 			return err
 		}
 	}
-	// Watch is the service that runs the behaviour scenarios.
+	// Watch is the service that runs the behaviour scenarios, which compare activity with learnt baselines. Places maps
+	// addresses to geographic locations.
 	m.Watch = &behavior.Service{
 		HomeNet:         m.Config.HomeNet,
 		Vars:            m.Config.Vars,
@@ -47,10 +50,13 @@ func (m *Module) openEngine() error {
 		InstallDetector: func(scenarios engine.Detector) { m.Rules.Use("scenarios", scenarios) },
 	}
 	m.applyLimits()
+	// If the saved baselines cannot be read, quarantine their file and start without them.
 	if err := m.Watch.Restore(); err != nil {
 		m.Log.Warn("baselines have to be learnt again", "error", errors.Join(err, m.Inventory.Quarantine("baselines")))
 	}
 	m.BackupFiles = append(m.BackupFiles, m.Watch.BackupFiles)
+	// Blocks expire by ExpiryClock. OnGap reports a period in which the kernel did not hold the blocks, and Reapply is
+	// called when the block lists must be applied again.
 	m.enforcer, err = enforce.New(enforce.Config{
 		Mode:      m.Config.Enforce.Mode,
 		Namespace: m.Config.Enforce.Namespace,
@@ -69,7 +75,7 @@ func (m *Module) openEngine() error {
 	return nil
 }
 
-// Worker returns the inspector for one packet pipeline.
+// Worker returns the inspector for one packet pipeline. It passes alerts to emit unless they are suppressed.
 func (m *Module) Worker(emit func(*alert.Alert)) pipeline.Inspector {
 	return m.Rules.Worker(m.Suppressions.Gate(emit))
 }
@@ -94,6 +100,7 @@ func (m *Module) Status() api.Detection {
 		Blocked:    summary.Sizes[policy.KindBlocklist], Documents: []api.AppliedDocument{},
 	}
 	out.Signatures, out.Sigma, out.Web = m.Rules.InForce()
+	// Each verdict says whether one policy document was applied or refused.
 	for _, v := range summary.Verdicts {
 		state := "refused"
 		if v.Applied {
@@ -139,9 +146,10 @@ func (m *Module) Enforcement(context.Context) (api.Enforcement, error) {
 
 func (m *Module) openBuiltin() *builtin.Service {
 	return builtin.New(builtin.Config{
-		Site:     m.Site,
-		Version:  m.Version,
-		Data:     m.Config.Data,
+		Site:    m.Site,
+		Version: m.Version,
+		Data:    m.Config.Data,
+		// Founder is set on the first node of the site.
 		Founder:  m.Cred.Member.First,
 		Policies: m.policy.Rollouts,
 		Logger:   m.Log.With("part", "built-in detection"),

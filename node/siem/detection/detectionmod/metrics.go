@@ -17,11 +17,12 @@ func (m *Module) checkEnforcement(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-// checkBlockLists reports a degraded state while a block list is refused. It makes an exception if the refusal is the
-// firewall's own, such as enforcement being off, and no address needs to be blocked.
+// checkBlockLists reports a degraded state while a block list is refused. It ignores a harmless refusal: the firewall
+// itself cannot enforce, for example because enforcement is off, but no address needs to be blocked.
 func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
 	for _, verdict := range m.policy.Applier.Summary().Verdicts {
-		// Wanted counts the entries to be blocked. The refusal is the firewall's own if the two reasons are equal.
+		// Wanted counts the entries to be blocked. The refusal comes from the firewall if its reason equals the
+		// enforcer's.
 		if verdict.Kind == policy.KindBlocklist && !verdict.Applied &&
 			(m.blocklists.Wanted() > 0 || verdict.Reason != m.enforcer.Status().Reason) {
 			return telemetry.Degraded, fmt.Sprintf("block list %s of %s is refused: %s", verdict.Name, verdict.Issuer,
@@ -32,6 +33,9 @@ func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
 }
 
 // applyLimits sets the memory limits of the detectors. It must run before any detector is built.
+//
+// m.Watch is the service that runs the behaviour scenarios. m.Limits.Watch is unrelated: it registers the function that
+// reports the usage of a limit.
 func (m *Module) applyLimits() {
 	m.Watch.SetMaxKeys(m.Limits.Value(limits.ScenarioKeys))
 	m.Limits.Watch(limits.ScenarioKeys, m.Watch.Keys)
@@ -39,6 +43,7 @@ func (m *Module) applyLimits() {
 	m.Limits.Watch(limits.SigmaGroups, m.Rules.SigmaGroups)
 	m.Rules.WebAttacksMax = m.Limits.Value(limits.PendingWebAttacks)
 	m.Limits.Watch(limits.PendingWebAttacks, m.Rules.WebAttacks)
+	// Shared holds the thresholds, rate filters and host bits that all signature workers have in common.
 	shared := m.Rules.Shared
 	shared.SetLimit(m.Limits.Value(limits.RuleCounters))
 	m.Limits.Watch(limits.RuleCounters, func() (int64, uint64) { return int64(shared.Held()), shared.Evicted() })
@@ -53,8 +58,10 @@ func (m *Module) registerMetrics() {
 	m.Counter("fengsui_scenario_backdated_total",
 		"Times that a scenario counted a log event apart, because it was dated long before the newest of its key.",
 		m.Watch.Backdated)
+	// Partly counts the requests that were only partly scanned.
 	m.Counter("fengsui_web_requests_cut_total", "HTTP requests too large for the web attack detector to read whole.",
 		func() uint64 { return m.Rules.WebStats().Partly })
+	// Hurried counts the attacks that were reported without waiting for the response.
 	m.Counter("fengsui_web_attacks_unawaited_total",
 		"Web attacks reported without their response, since too many were waiting.", func() uint64 {
 			return m.Rules.WebStats().Hurried

@@ -1,5 +1,5 @@
-// Package detectionmod is the module that runs the detection engine and the firewall, and builds the policies that feed
-// them.
+// Package detectionmod is the module that runs the detection engine and the firewall. It also compiles the policies,
+// such as rule sets and block lists, that configure them.
 package detectionmod
 
 import (
@@ -76,6 +76,7 @@ func (m *Module) open(h *module.Host) error {
 		Protected: m.tree.Protected,
 		Logger:    m.Log,
 	}
+	// Register the builder that puts each kind of policy into force on this node.
 	for kind, builder := range map[string]policy.Builder{
 		policy.KindBuiltin:    m.Builtin,
 		policy.KindOverrides:  overridesBuilder{m},
@@ -89,12 +90,16 @@ func (m *Module) open(h *module.Host) error {
 	} {
 		m.policy.Handle(kind, builder)
 	}
+	// Register the functions that validate a policy before it is signed.
 	m.policy.Check(policy.KindIndicators, detection.CheckIndicators)
 	m.policy.Check(policy.KindSigma, detection.CheckSigma)
 	m.policy.Check(policy.KindBuiltin, func(_ string, body []byte) error { return builtin.Check(body) })
 	m.policy.Hooks.Trials = m.dryRunner
 	m.policy.Hooks.BuiltinRules = m.Rules.BuiltinRules
 	m.policy.Hooks.SigmaValues = m.Rules.Values
+	// Services start in ascending Order and stop in reverse. Why gives the reason for the Order, and Budget is the time
+	// allowed for stopping. The firewall starts early because policies write to it. The baselines start late, so that
+	// learning stops early in a shutdown.
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name:    "firewall",
@@ -133,6 +138,8 @@ func (m *Module) routes(r *api.Router) {
 	EnforcementRoutes(r, m.Enforcement)
 }
 
+// commands returns the module's commands. The numbers set their positions in the help output. builtinSwitchCommand
+// returns `builtin on` for true and `builtin off` for false.
 func commands() []command.Command {
 	return slices.Concat(
 		command.WithOrder(420, enforceShowCommand(), enforceRemoveCommand()),

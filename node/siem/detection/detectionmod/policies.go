@@ -16,8 +16,8 @@ import (
 // overridesBuilder builds the local changes to signatures and Sigma rules.
 type overridesBuilder struct{ m *Module }
 
-// Build parses all override lists in the order in which they apply. A line that cannot be parsed causes its list to be
-// refused.
+// Build parses all override lists in the order in which they apply. It returns a function that installs the overrides
+// and reports their number. It also returns the reason for refusing each list that has a line that cannot be parsed.
 func (b overridesBuilder) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	docs = slices.Clone(docs)
 	edit.SortOverrides(docs, b.m.PolicyStore(), &b.m.Lineage)
@@ -43,12 +43,13 @@ func (b overridesBuilder) Build(docs []policy.Document) (func(context.Context) (
 	}, detection.JoinReasons(reasons)
 }
 
-// enforcementProblem returns the reason why policies of a kind are not in effect, or "". Only the kernel's firewall can
-// be changed without the node's knowledge, so only block lists are checked.
+// enforcementProblem returns the reason why policies of a kind are not in effect, or "". It checks only block lists.
+// They are installed in the kernel's firewall, which can change without the node's knowledge. All other policies are
+// under the node's own control.
 func (m *Module) enforcementProblem(kind string) string {
 	if kind == policy.KindBlocklist {
-		// If the latest list was refused while an earlier one still blocks something, enforcement itself has no
-		// problem.
+		// Report the enforcer's reason, with one exception. If the latest list was refused and an earlier list still
+		// blocks something, enforcement itself works, so there is no problem.
 		if st := m.enforcer.Status(); st.State != enforce.StateRefused || len(st.Entries) == 0 {
 			return st.Reason
 		}
@@ -56,14 +57,16 @@ func (m *Module) enforcementProblem(kind string) string {
 	return ""
 }
 
-// dryRunnerFor returns the runner for dry runs of a policy kind. The kinds that evaluate packets get a separate engine
-// or firewall.
+// dryRunnerFor returns the runner for dry runs of a policy kind. Rule sets, indicators and block lists are installed in
+// a separate engine or firewall, so that a dry run does not affect live traffic. For other kinds the runner has no
+// Worker, so nothing is installed and the live builder can be used.
 func (m *Module) dryRunnerFor(kind string) reconciler.Runner {
 	rules := detection.NewRules(m.Config)
 	firewall := &dryrun.Firewall{}
 	rules.HomeNet.Store(m.Rules.HomeNet.Load())
 	switch kind {
 	case policy.KindRuleset:
+		// Copy the overrides that are in force. The first result of Layers, the built-in rules, is not needed.
 		_, rules.SignatureSet.Overrides = m.Rules.SignatureSet.Layers()
 		return reconciler.Runner{
 			Builder: rules.Signatures(),
