@@ -113,14 +113,14 @@ type Enforcer struct {
 	cfg  Config
 	open func(namespace string) (kernel, error)
 
-	mu      sync.Mutex
-	kernel  kernel // nil until it could be opened
-	layout  layout
-	written *tableWrite     // nil before the first list
-	pending *[]policy.Block // a newer list that could not be written; Run retries it
-	refusal error           // error of the last Apply
-	since   time.Time
-	closed  bool
+	mu           sync.Mutex
+	kernel       kernel // nil until it could be opened
+	layout       layout
+	written      *tableWrite     // nil before the first list
+	pending      *[]policy.Block // a newer list that could not be written; Run retries it
+	lastApplyErr error           // error of the last Apply
+	stateSince   time.Time
+	closed       bool
 
 	generation uint32 // the firewall's generation when the table was last found intact
 	lastIntact time.Time
@@ -158,9 +158,9 @@ func newEnforcer(cfg Config, open func(string) (kernel, error)) (*Enforcer, erro
 	if cfg.Reapply == nil {
 		cfg.Reapply = func() {}
 	}
-	e := &Enforcer{cfg: cfg, open: open, layout: layout{mesh: cfg.Mesh, timeouts: true}, since: cfg.Now()}
+	e := &Enforcer{cfg: cfg, open: open, layout: layout{mesh: cfg.Mesh, timeouts: true}, stateSince: cfg.Now()}
 	if err := e.ensureOpenLocked(); err != nil {
-		e.refusal = err
+		e.lastApplyErr = err
 		if cfg.Mode != config.EnforceOff {
 			cfg.Logger.Warn("block lists cannot be enforced here", "err", err)
 		}
@@ -225,10 +225,10 @@ func (e *Enforcer) Apply(ctx context.Context, blocks []policy.Block) error {
 	defer e.mu.Unlock()
 	err := e.applyLocked(blocks)
 	// since marks a newly applied list, or the first refusal in a row. An outage keeps its own start time.
-	if e.outage == nil && (err == nil || e.refusal == nil) {
-		e.since = e.cfg.Now()
+	if e.outage == nil && (err == nil || e.lastApplyErr == nil) {
+		e.stateSince = e.cfg.Now()
 	}
-	e.refusal = err
+	e.lastApplyErr = err
 	return err
 }
 
@@ -274,15 +274,15 @@ func (e *Enforcer) Status() Status {
 	switch {
 	case e.cfg.Mode == config.EnforceOff:
 		s.State = StateOff
-		s.Reason = e.refusal.Error()
+		s.Reason = e.lastApplyErr.Error()
 	case e.outage != nil:
 		s.State = StateFailed
 		s.Reason = e.outage.cause().Error()
-	case e.refusal != nil:
+	case e.lastApplyErr != nil:
 		s.State = StateRefused
-		s.Reason = e.refusal.Error()
+		s.Reason = e.lastApplyErr.Error()
 	}
-	s.Since, s.Packets, s.Bytes, s.Gaps = e.since, e.packets, e.bytes, e.gapsLocked()
+	s.Since, s.Packets, s.Bytes, s.Gaps = e.stateSince, e.packets, e.bytes, e.gapsLocked()
 	return s
 }
 
@@ -320,8 +320,8 @@ func (e *Enforcer) Remove(ctx context.Context) error {
 	e.written = nil
 	e.pending = nil
 	e.outage = nil
-	e.refusal = nil
-	e.since = e.cfg.Now()
+	e.lastApplyErr = nil
+	e.stateSince = e.cfg.Now()
 	return nil
 }
 

@@ -112,7 +112,7 @@ type addrRange struct {
 
 // rangesAt converts the blocks that are still active at now to the fewest ranges, ascending and with IPv4 first.
 // Interval sets do not allow overlaps, so each address gets the longest timeout of the blocks that contain it.
-func rangesAt(blocks []policy.Block, now time.Time, timeouts bool) []addrRange {
+func rangesAt(blocks []policy.Block, now time.Time, useTimeouts bool) []addrRange {
 	all := make([]addrRange, 0, len(blocks))
 	for _, b := range blocks {
 		timeout := forever
@@ -122,7 +122,7 @@ func rangesAt(blocks []policy.Block, now time.Time, timeouts bool) []addrRange {
 		if timeout <= 0 {
 			continue
 		}
-		if !timeouts || timeout > maxTimeout {
+		if !useTimeouts || timeout > maxTimeout {
 			timeout = forever
 		}
 		p := netip.PrefixFrom(b.Prefix.Addr().Unmap(), unmappedBits(b.Prefix)).Masked()

@@ -53,20 +53,20 @@ func (e *Enforcer) Run(ctx context.Context) error {
 // check repairs the table if necessary, and then calls the callbacks without the lock.
 func (e *Enforcer) check() {
 	e.mu.Lock()
-	stale := e.repairLocked()
+	needsReapply := e.repairLocked()
 	gaps := e.unreported
 	e.unreported = nil
 	e.mu.Unlock()
 	for _, gap := range gaps {
 		e.cfg.OnGap(gap)
 	}
-	if stale {
+	if needsReapply {
 		e.cfg.Reapply()
 	}
 }
 
 // repairLocked rewrites the table if necessary. It reports whether the result of the last Apply is out of date.
-func (e *Enforcer) repairLocked() (stale bool) {
+func (e *Enforcer) repairLocked() (needsReapply bool) {
 	if e.kernel == nil {
 		return false
 	}
@@ -77,8 +77,8 @@ func (e *Enforcer) repairLocked() (stale bool) {
 	if e.pending != nil {
 		if err := e.writeLocked(*e.pending); err == nil {
 			e.pending = nil
-			e.refusal = nil
-			e.since = e.cfg.Now()
+			e.lastApplyErr = nil
+			e.stateSince = e.cfg.Now()
 			return true
 		}
 	}
@@ -126,7 +126,7 @@ func (e *Enforcer) inspectLocked() tableState {
 		damage:    damage,
 		hadBlocks: e.written.hasBlocks(),
 	}
-	e.since = e.cfg.Now()
+	e.stateSince = e.cfg.Now()
 	if e.outage.hadBlocks {
 		e.cfg.Logger.Warn("the blocks in the kernel were changed from outside", "error", damage)
 	}
@@ -157,7 +157,7 @@ func (e *Enforcer) endOutageLocked() {
 	hadBlocks := e.outage.hadBlocks
 	gap.Until = e.cfg.Now()
 	e.outage = nil
-	e.since = gap.Until
+	e.stateSince = gap.Until
 	if !hadBlocks {
 		return
 	}
