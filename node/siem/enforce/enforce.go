@@ -124,9 +124,9 @@ type Enforcer struct {
 
 	generation uint32 // the firewall's generation when the table was last found intact
 	lastIntact time.Time
-	outage     *outage // nil while the table is intact
+	outage     *outage // the current loss of the blocks; nil while the table is intact
 	gaps       []Gap
-	unreported []Gap // for OnGap
+	unreported []Gap // gaps that have not been passed to OnGap yet
 
 	packets, bytes           uint64 // dropped by all tables so far
 	tablePackets, tableBytes uint64 // the counters of the present table when it was last read
@@ -224,7 +224,8 @@ func (e *Enforcer) Apply(ctx context.Context, blocks []policy.Block) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	err := e.applyLocked(blocks)
-	// since marks a newly applied list, or the first refusal in a row. An outage keeps its own start time.
+	// Restart e.since when a list was applied, or at the first of consecutive refusals. During an outage, it stays at
+	// the time at which the outage began.
 	if e.outage == nil && (err == nil || e.lastApplyErr == nil) {
 		e.stateSince = e.cfg.Now()
 	}
@@ -245,12 +246,13 @@ func (e *Enforcer) applyLocked(blocks []policy.Block) error {
 		return err
 	}
 	if e.written != nil && e.firewallChangedLocked() {
-		e.inspectLocked() // record a gap even if the new list ends it
+		e.inspectLocked() // Check the table before it is overwritten, so that a gap is recorded even if the new list ends it.
 	}
 	err := e.writeLocked(blocks)
 	if err == nil {
 		return nil
 	}
+	// The write has failed. Keep the list for Run to retry, and check whether the previous list is still in force.
 	e.pending = &blocks
 	if e.written != nil {
 		e.inspectLocked()
@@ -291,6 +293,7 @@ func (e *Enforcer) entriesLocked(got tableState) (entries []netip.Prefix) {
 	if e.compareRules(got) != nil {
 		return nil
 	}
+	// appendRange merges adjoining ranges only if their timeouts are equal, so give them all the same timeout.
 	var joined []addrRange
 	for _, r := range got.ranges {
 		joined = appendRange(joined, addrRange{r.from, r.to, forever})

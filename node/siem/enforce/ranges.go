@@ -13,7 +13,8 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// These limits refuse lists that are too long, or that would block large parts of the internet.
+// These limits apply to a list of addresses to block. A list is refused if it is too long, or if it would block large
+// parts of the internet.
 const (
 	entriesMax      = 1 << 16 // a kernel transaction of about 5 MB
 	minPrefixBitsV4 = 8       // shorter prefixes are refused
@@ -21,8 +22,8 @@ const (
 	refusalSuffix   = "; nothing of the list was applied"
 )
 
-// checkSafe refuses lists that would harm the node itself. checkOwnAddrs is set for the host's namespace, where this
-// machine's own addresses must not be blocked.
+// checkSafe refuses lists that would harm the node itself. checkOwnAddrs is set if the list is enforced in the host's
+// network namespace, where this machine's own addresses must not be blocked.
 func checkSafe(prefixes []netip.Prefix, checkOwnAddrs bool) error {
 	if len(prefixes) > entriesMax {
 		return &Refusal{
@@ -71,6 +72,7 @@ func unsafeReason(p netip.Prefix, ownAddrs []netip.Addr) string {
 	return ""
 }
 
+// unmappedBits returns the length of p, without the 96 leading bits of an IPv4-mapped IPv6 address.
 func unmappedBits(p netip.Prefix) int {
 	if p.Addr().Is4In6() {
 		return p.Bits() - 96
@@ -110,8 +112,9 @@ type addrRange struct {
 	timeout  time.Duration
 }
 
-// rangesAt converts the blocks that are still active at now to the fewest ranges, ascending and with IPv4 first.
-// Interval sets do not allow overlaps, so each address gets the longest timeout of the blocks that contain it.
+// rangesAt converts the blocks that are still active at now to the fewest ranges, ascending and with IPv4 first. The
+// kernel's nftables interval sets do not allow overlaps, so each address gets the longest timeout of the blocks that
+// contain it. If useTimeouts is false, every range gets the timeout forever.
 func rangesAt(blocks []policy.Block, now time.Time, useTimeouts bool) []addrRange {
 	all := make([]addrRange, 0, len(blocks))
 	for _, b := range blocks {

@@ -17,19 +17,19 @@ const (
 	maxGaps       = 20              // gaps kept in memory
 )
 
-// Gap is a period in which the kernel did not hold the blocks as they were applied.
+// Gap is a period in which the kernel did not enforce the blocks (the blocked addresses) that Apply had written.
 type Gap struct {
 	From   time.Time // when the blocks were last seen in force
 	Until  time.Time // when they were restored; zero until then
 	Reason string
 }
 
-// outage is damage to the table that has not been repaired yet.
+// outage is damage to the enforcer's nftables table that has not been repaired yet.
 type outage struct {
 	Gap
 	damage    error
 	repairErr error // why the last attempt failed; nil before the first
-	hadBlocks bool  // losing a table without blocks is not a gap
+	hadBlocks bool  // the table held blocks; if it was empty, the outage is not reported as a gap
 }
 
 func (o *outage) cause() error {
@@ -50,7 +50,7 @@ func (e *Enforcer) Run(ctx context.Context) error {
 	return nil
 }
 
-// check repairs the table if necessary, and then calls the callbacks without the lock.
+// check repairs the table if necessary. It then calls OnGap and Reapply, after releasing the lock.
 func (e *Enforcer) check() {
 	e.mu.Lock()
 	needsReapply := e.repairLocked()
@@ -65,7 +65,8 @@ func (e *Enforcer) check() {
 	}
 }
 
-// repairLocked rewrites the table if necessary. It reports whether the result of the last Apply is out of date.
+// repairLocked rewrites the table if necessary. It reports whether the result that the last Apply returned is out of
+// date, so that the owner has to call Apply again.
 func (e *Enforcer) repairLocked() (needsReapply bool) {
 	if e.kernel == nil {
 		return false
@@ -102,8 +103,9 @@ func (e *Enforcer) repairLocked() (needsReapply bool) {
 	return true // lists that had expired by the wrong clock may be valid again
 }
 
-// firewallChangedLocked reports whether any table has changed since ours was last found intact. This costs one netlink
-// message, however long the list is.
+// firewallChangedLocked reports whether any nftables table has changed since the enforcer's table was last found
+// intact. It compares only the kernel's generation counter, which costs one netlink message however many blocks there
+// are.
 func (e *Enforcer) firewallChangedLocked() bool {
 	now := e.cfg.Now()
 	generation, err := e.kernel.generation()
@@ -186,6 +188,8 @@ func (e *Enforcer) writeLocked(blocks []policy.Block) error {
 	if err == nil {
 		e.addCountersLocked(before)
 	}
+	// Recreate the whole table if it cannot be read or its rules were changed. Otherwise only its address sets are
+	// replaced.
 	rebuild := err != nil || e.compareRules(before) != nil
 	err = e.replaceLocked(blocks, rebuild)
 	if err != nil && !rebuild {

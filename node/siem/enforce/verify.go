@@ -16,12 +16,12 @@ const (
 	readAttempts = 3
 )
 
-// tableWrite records the last write to the kernel's table.
+// tableWrite records the last write to the kernel's nftables table.
 type tableWrite struct {
 	blocks       []policy.Block
 	ranges       []addrRange
 	clock        time.Time // the wall-clock time from which the timeouts were computed
-	began, ended time.Time // monotonic, like the kernel's timeouts, which started between the two
+	began, ended time.Time // monotonic times around the write; the kernel started its timeouts between them
 }
 
 func newTableWrite(blocks []policy.Block, now time.Time, timeouts bool) *tableWrite {
@@ -30,7 +30,8 @@ func newTableWrite(blocks []policy.Block, now time.Time, timeouts bool) *tableWr
 	return w
 }
 
-// clockDrift returns by how much the clock has been set since the write.
+// clockDrift returns by how much the wall clock has been adjusted since the write. Round(0) strips the monotonic
+// reading, so that wall-clock times are compared.
 func (w *tableWrite) clockDrift(now time.Time) time.Duration {
 	return now.Round(0).Sub(w.clock.Add(time.Since(w.began)))
 }
@@ -41,7 +42,9 @@ func (w *tableWrite) hasBlocks() bool {
 	return slices.ContainsFunc(w.ranges, func(r addrRange) bool { return r.timeout > age })
 }
 
-// matches reports whether got equals the written ranges after they have aged by a time between minAge and maxAge.
+// matches reports whether got, the ranges read from the kernel, equals the written ranges. Both lists are in the same
+// order. The timeout of each range must have decreased by between minAge and maxAge, and a range that may have timed
+// out may be missing.
 func (w *tableWrite) matches(got []addrRange, minAge, maxAge time.Duration) bool {
 	for _, want := range w.ranges {
 		if len(got) == 0 || got[0].from != want.from || got[0].to != want.to {
@@ -67,8 +70,9 @@ func (w *tableWrite) matches(got []addrRange, minAge, maxAge time.Duration) bool
 func (e *Enforcer) verifyLocked() (got tableState, err error) {
 	for range readAttempts {
 		now := e.cfg.Now()
-		// Read the generation first, so that the next check sees a change made during the comparison. If this fails,
-		// every check reads the table.
+		// The generation is the kernel's counter of changes to its firewall rules. Read it first, so that the next
+		// check sees a change made during the comparison. An error is ignored: without a generation, every check reads
+		// the whole table.
 		generation, _ := e.kernel.generation()
 		got, err = e.compareLocked()
 		if err == nil {
