@@ -147,8 +147,8 @@ func (ad *Addresses) save() error {
 }
 
 // SetHome changes which addresses are the site's own.
-func (ad *Addresses) SetHome(rule string, vars map[string]string) error {
-	inside, err := behavior.HomeNetMatcher(rule, vars)
+func (ad *Addresses) SetHome(homeNet string, vars map[string]string) error {
+	inside, err := behavior.HomeNetMatcher(homeNet, vars)
 	if err != nil {
 		return err
 	}
