@@ -39,7 +39,8 @@ func ReadZones(c *config.Config) ([]zone.Zone, error) {
 	return zones, nil
 }
 
-// OpenZones builds the table of zones. The zones of clouds are added later.
+// OpenZones builds the table of the configured network zones. Package cloud extends it later with the zones of cloud
+// networks.
 func OpenZones(c *config.Config) (*zone.Table, error) {
 	zones, err := ReadZones(c)
 	if err != nil {
@@ -52,7 +53,8 @@ func OpenZones(c *config.Config) (*zone.Table, error) {
 	return t, nil
 }
 
-// Addresses holds the site's information about IP addresses. Zones are added to events where packets are read.
+// Addresses holds the site's information about IP addresses. Its methods do not add zones to events: the sensor and the
+// log collector do that themselves.
 type Addresses struct {
 	// Places maps addresses to geographic locations.
 	Places *place.Table
@@ -122,7 +124,7 @@ func (ad *Addresses) Seen() *asset.Seen { return ad.seen }
 // Tag adds the asset and first-seen information of an event's addresses.
 func (ad *Addresses) Tag(e *event.Event) { asset.Tag(e, ad.Assets, ad.seen) }
 
-// Run saves the first-seen times periodically, and when ctx ends.
+// Run saves the first-seen times periodically, and when ctx ends. It returns if a save fails.
 func (ad *Addresses) Run(ctx context.Context) error {
 	tick := time.NewTicker(firstSeenSaveInterval)
 	defer tick.Stop()
@@ -131,7 +133,7 @@ func (ad *Addresses) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return ad.save()
 		case <-tick.C:
-			if err := ad.save(); err != nil { // the next tick or the shutdown tries again
+			if err := ad.save(); err != nil { // the node then restarts Run, which tries again
 				return err
 			}
 		}
@@ -146,13 +148,14 @@ func (ad *Addresses) save() error {
 	return nil
 }
 
-// SetHome changes which addresses are the site's own.
+// SetHome sets the home network, the site's own addresses. homeNet is an address expression like HOME_NET in signature
+// rules, and vars holds the variables that it may use.
 func (ad *Addresses) SetHome(homeNet string, vars map[string]string) error {
 	inside, err := behavior.HomeNetMatcher(homeNet, vars)
 	if err != nil {
 		return err
 	}
-	if inside(netip.IPv4Unspecified()) { // "any" is fine for rules, but does not identify the site's addresses
+	if inside(netip.IPv4Unspecified()) { // "any" does not identify the site's addresses, so use private ones
 		inside = netip.Addr.IsPrivate
 	}
 	ad.homeNet.Store(&inside)
