@@ -1,4 +1,4 @@
-// Package enrichmod is the module that loads the site's zones, locations and assets of addresses.
+// Package enrichmod is the module that loads the tables that map addresses to network zones, locations and assets.
 package enrichmod
 
 import (
@@ -28,12 +28,15 @@ func (m *Module) open(h *module.Host) (err error) {
 	if err != nil {
 		return err
 	}
+	// Seen is the table of the times at which addresses were first seen. Limit its size, and report its usage.
 	m.Seen().Limit(m.Limits.Value(limits.FirstSeen))
 	m.Limits.Watch(limits.FirstSeen, func() (int64, uint64) {
 		known, full := m.Seen().Stats()
 		return int64(known), full
 	})
 	h.BackupFiles = append(h.BackupFiles, m.Addresses.BackupFiles)
+	// Services start in ascending Order and stop in reverse. Why is the reason for the Order: this service stops once
+	// no more addresses are seen. Budget limits how long the shutdown waits for it.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "addresses",
 		Order:   450,
