@@ -16,13 +16,13 @@ import (
 // repairStore quarantines and reports the damaged parts of one storage before its engine starts. A storage that is lost
 // entirely is refilled from the copies of logs.
 func (m *Module) repairStore(ctx context.Context, dir, lastEngineOutput string) {
-	done, err := maintenance.Repair(ctx, dir, lastEngineOutput, func(text, signature []byte) error {
+	repairs, err := maintenance.Repair(ctx, dir, lastEngineOutput, func(text, signature []byte) error {
 		return m.Cred.NodeKey.Public().Verify(maintenance.Label, text, signature)
 	})
 	if err != nil {
 		m.Log.Error("the event store could not be repaired", "dir", dir, "error", err)
 	}
-	for _, r := range done {
+	for _, r := range repairs {
 		m.Log.Error("the event store is damaged", "path", r.Path, "why", r.Why)
 		loss := datadir.Loss{Kind: "store", Problem: datadir.Unreadable, Aside: r.QuarantinePath}
 		loss.File, _ = filepath.Rel(m.Config.Data, r.Path) // cannot fail: the path is inside the data directory
@@ -48,9 +48,9 @@ func (m *Module) logsLost(dir string) bool {
 		if _, err := os.Stat(filepath.Join(dir, "data")); errors.Is(err, fs.ErrNotExist) {
 			return true
 		}
-		days, err := maintenance.Days(dir)
-		_, stored := m.Pump.Settled(class)
-		return err == nil && len(days) == 0 && stored > 0
+		storedDays, err := maintenance.Days(dir)
+		_, acknowledged := m.Pump.Settled(class)
+		return err == nil && len(storedDays) == 0 && acknowledged > 0
 	}
 	return false
 }

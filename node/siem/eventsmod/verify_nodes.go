@@ -93,7 +93,7 @@ func verifyExternal(ctx context.Context, e command.Env, dir string, accept bool)
 		if check.Error != "" {
 			skip(fmt.Sprintf("the stored %s could not be counted: %v", check.Class, check.Error))
 		}
-		if err := found.addRecord(e, dir, check, accept); err != nil {
+		if err := found.addClassCounts(e, dir, check, accept); err != nil {
 			return found, err
 		}
 	}
@@ -123,8 +123,8 @@ func runStorageCheck(ctx context.Context, dir string) (checks []StorageCheck, er
 	return checks, err
 }
 
-// addRecord reads the counts of a class as the node has just written them.
-func (f *externalFindings) addRecord(e command.Env, data string, check StorageCheck, accept bool) error {
+// addClassCounts reads the counts of a class as the node has just written them.
+func (f *externalFindings) addClassCounts(e command.Env, data string, check StorageCheck, accept bool) error {
 	dir := victorialogs.ClusterDir(filepath.Join(data, format.StoreDir), check.Class)
 	record, err := counts.Load(dir)
 	if err != nil {
