@@ -60,8 +60,9 @@ func (m *Module) storageNodes() []StorageNode {
 	return list
 }
 
-// isCopyComplete reports whether, for every event class, a copy's storage nodes are all reachable and the copy is not
-// known to lack events.
+// isCopyComplete reports whether one copy of the events can answer every query in full. For every event class, all of
+// the copy's storage nodes must be reachable, and the copy must not be known to lack events. copyIndex is 0 for
+// store.nodes and 1 for store.mirror_nodes.
 func (m *Module) isCopyComplete(copyIndex int) bool {
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 		if m.nodes.Pool(copyIndex, class).Unreachable() != nil || m.nodes.Router(class).Lacking(copyIndex) != nil {
@@ -86,7 +87,8 @@ func (m *Module) checkStorageNodes(context.Context) (telemetry.State, string) {
 	problems = append(problems, m.copyProblems()...)
 	problems = append(problems, m.listClockProblems()...)
 	for _, check := range m.storageChecks() {
-		// a storage node that is down also fails the count, and is already reported
+		// Report a failed count only if there is no other problem. A storage node that is down also makes the count
+		// fail, and is already listed.
 		if check.Error != "" && len(problems) == 0 {
 			problems = append(problems, fmt.Sprintf("the stored %s could not be counted: %v", check.Class, check.Error))
 		}
@@ -121,10 +123,12 @@ func (m *Module) clusterRoutes(r *api.Router) {
 }
 
 func clusterCommands() []command.Command {
+	// 391 is the position of these commands in the help listing.
 	return command.WithOrder(391, storeNodesCommand(), storeKeyCommand(), storeServeCommand())
 }
 
 func storeNodesCommand() command.Command {
+	// The command takes no arguments: its argument usage is empty, and the minimum and maximum counts are 0.
 	return command.ForNode("store nodes", "", 0, 0, "list the storage nodes",
 		`Shows each address of store.nodes (copy 1) and store.mirror_nodes (copy 2) as this node sees it. A copy is complete when all its storage nodes are up
 and it has no events to catch up on.
@@ -219,6 +223,7 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	}
 	cfg.Dir = *dir
 	cfg.Command = []string{self, EngineSubcommand}
+	// The guard detects an untrustworthy system clock, in which case deletion by age is paused.
 	cfg.Clock = clockguard.Open(clockguard.Config{
 		Dir:       *dir,
 		DataFiles: []string{"*/data/partitions/*/datadb"},

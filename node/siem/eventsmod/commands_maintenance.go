@@ -82,7 +82,9 @@ func loadNodeIdentity(f *command.Flags) (dir string, cfg *config.Config, cred *e
 	return dir, cfg, cred, err
 }
 
-// verifyStore checks the storages, and quarantines damaged parts if repair is set. It also returns lines for display.
+// verifyStore checks the storages against the signatures that the node has made of their parts. A part is one of the
+// pieces in which the engine stores a day's events. If repair is set, damaged parts are quarantined. lines holds
+// alternating labels and values for display.
 func verifyStore(
 	ctx context.Context, e command.Env, dir string, key *gmcrypto.PublicKey, repair bool,
 ) (all map[string]maintenance.Findings, lines []any, err error) {
@@ -171,6 +173,7 @@ func copyStore(
 ) error {
 	flags := command.NewFlags(e).ForNode()
 	backupRoot := flags.String(flagName, "", "directory of the backup")
+	// The command takes no positional arguments.
 	if err := flags.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
@@ -201,8 +204,8 @@ func copyStore(
 		for _, what := range copied.Damaged {
 			damage = errors.Join(damage, fmt.Errorf("%s: the backup has lost %s", s.class, what))
 		}
-		// Archived lists earlier backups of days that were kept, because they may hold events that the store no longer
-		// has.
+		// If the earlier backup of a day may hold events that the store no longer has, that backup is kept. Archived
+		// lists these backups.
 		for _, day := range copied.Archived {
 			e.Notef("%s: the earlier copy %s holds what the store has no more, and is kept: fengsui store restore brings it back\n",
 				command.Word(s.class), day)
@@ -279,8 +282,9 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		clusterConfig.Command = nil
 		clusterConfig.URL = cfg.Store.URL
 	} else {
-		// With storage nodes, the move runs alongside the node, so it needs its own engines and outboxes (the queues of
-		// events for each storage node).
+		// The cluster consists of storage nodes (store.nodes). This command writes to them while the running node does
+		// too, so it needs its own directory for its engines and outboxes (the queues of events for each storage node).
+		// Purpose lets the storage nodes distinguish the two senders.
 		clusterConfig.Dir = filepath.Join(localConfig.Dir, "move")
 		clusterConfig.Purpose = " move"
 		clusterConfig.KeyFile = cfg.Store.KeyFile
@@ -306,8 +310,8 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	if err := errors.Join(clusterStore.CheckCluster(ctx), localStore.Ready(ctx), clusterStore.Ready(ctx)); err != nil {
 		return err
 	}
-	// The events go to the first copy only. Mark the second as possibly incomplete, before and after the move, so that
-	// the node fills it from the first.
+	// Mirror nodes keep a second copy of all events, but the move writes only to the primary copy. Mark the mirror as
+	// possibly incomplete, before and after the move, so that the node fills it from the primary copy.
 	if len(cfg.Store.MirrorNodes) > 0 {
 		if err := victorialogs.MarkMirrorSuspect(localConfig.Dir); err != nil {
 			return err
@@ -332,8 +336,8 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	if err != nil {
 		return err
 	}
-	// Name only the subdirectories to remove, because the directory also holds the outboxes for the storage nodes,
-	// which must stay.
+	// From here on, localConfig.Dir is only the path that the user is told to remove. With storage nodes, it must name
+	// only the subdirectories, because the directory also holds the node's outboxes, which must stay.
 	if cfg.Store.URL == "" {
 		localConfig.Dir = filepath.Join(localConfig.Dir, "{events,logs,alerts,move}")
 	}

@@ -17,11 +17,12 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// externalStoreCopyTTL is how long copies of logs are kept when the store is an external cluster. In that case only the
-// logs still waiting in the journal depend on this node's disk.
+// externalStoreCopyTTL is how long copies of logs are kept when the event store is an external cluster. It replaces the
+// store's own retention, because a log depends on this node's disk only while it waits in the journal.
 const externalStoreCopyTTL = 8 * 24 * time.Hour
 
-// LogJournal is the journal for inputs that acknowledge logs to their senders.
+// LogJournal is the journal (write-ahead log) for inputs that acknowledge logs to their senders. Its Commit also waits
+// for the logs to be copied to a second node, so that an acknowledged log survives the loss of one disk.
 type LogJournal struct {
 	*wal.Journal
 	copies *logcopy.Service // nil if this node stores no events
@@ -38,7 +39,8 @@ func (j LogJournal) Commit(ctx context.Context) error {
 // Logs returns the journal for inputs that acknowledge logs to their senders.
 func (m *Module) Logs() LogJournal { return LogJournal{m.Journal, m.copies} }
 
-// MissingLogs returns the reason why searches lack logs that exist as copies, or "" if none are missing.
+// MissingLogs returns the reason why searches are incomplete: some logs exist as copies but are not in the event store.
+// It returns "" if no logs are missing.
 func (m *Module) MissingLogs() string {
 	if m.copies == nil {
 		return ""
@@ -66,7 +68,8 @@ func (m *Module) openCopies() (err error) {
 			return m.Store.ForNode(m.Site.String() + "/" + origin)
 		},
 		IsRejected: isRefusal,
-		// Stored counts the journal's logs and alerts that have been handed to the store or skipped.
+		// Stored counts the journal's logs and alerts that have been handed to the store or skipped. That is the number
+		// written to the journal (Taken) minus the number that still wait there.
 		Stored: func() uint64 {
 			accounts := m.Pump.Accounts()
 			logs := accounts[event.ClassLog]
@@ -92,7 +95,9 @@ func (m *Module) openCopies() (err error) {
 		m.copies.Serve(ctx, s.Peer().Node, s)
 	})
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "log copies",
+		Name: "log copies",
+		// Services stop in descending Order. Why gives the reason for this position: the service stops after the
+		// inputs, so that their last logs are copied. Budget is the timeout for stopping it.
 		Order:   175,
 		Budget:  3 * time.Second,
 		Run:     m.copies.Run,
@@ -132,6 +137,7 @@ func (m *Module) otherNodes() (names []string) {
 	return names
 }
 
+// copyStatus returns the status of the log copies, or nil if there is nothing to show.
 func (m *Module) copyStatus() *api.LogCopyStatus {
 	if m.copies == nil {
 		return nil

@@ -41,7 +41,8 @@ type classCounts struct {
 	err       error
 }
 
-// openCounts loads the count records of the embedded storages. It runs before the pump starts.
+// openCounts loads the count records of the embedded storages. It runs before the start of the pump, which moves events
+// from the journal into the store.
 func (m *Module) openCounts() {
 	if m.Store == nil || m.Config.Store.IsExternal() {
 		return
@@ -91,6 +92,7 @@ func (m *Module) watchStore(ctx context.Context) error {
 	defer all.Wait()
 	defer cancel()
 	all.Go(func() { m.watchCounts(ctx, m.Store.States, m.currentMark) })
+	// refill resends the events that storage nodes have lost. It is nil if the site has no storage nodes.
 	if m.refill != nil {
 		all.Go(func() { m.refill.Run(ctx) })
 	}
@@ -177,8 +179,8 @@ func (c *classCounts) count(ctx context.Context, to counts.Mark) (missing uint64
 	return missing, errors.Join(err, r.Save(c.dir))
 }
 
-// raiseLoss raises an alert for n lost events. Each of hours, if known, is the start of an hour and the number of
-// events lost in it.
+// raiseLoss raises an alert for n lost events. hours optionally gives the details: each string is the start time of an
+// hour, a space, and the number of events lost in that hour.
 func (m *Module) raiseLoss(c *classCounts, rule string, n uint64, hours ...string) {
 	m.Log.Error("the event store has lost events: run fengsui store verify", "class", c.name, "events", n)
 	if m.Alerts == nil {
@@ -227,8 +229,8 @@ func (m *Module) checkCounts() (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-// verifyCounts compares each storage with its count record. With accept, the missing events are not reported again. It
-// also returns lines for display.
+// verifyCounts compares each storage with its count record. If accept is set (by the flag --mend), the missing events
+// are not reported again. lines holds alternating labels and texts for display.
 func verifyCounts(
 	ctx context.Context, e command.Env, dataDir string, accept bool,
 ) (missing map[string][]counts.Gap, lines []any, err error) {
@@ -246,7 +248,7 @@ func verifyCounts(
 		// s.engine is nil unless the node is running.
 		if engine, running := s.engine.(counts.Counter); running {
 			if err := r.Recount(ctx, engine, time.Now()); err != nil {
-				// a damaged part can fail the query, and must still be listed
+				// A damaged data file can make the query fail. Continue, so that the damage is still listed.
 				lines = append(lines, "not counted", e.Message(err.Error()))
 				countSource = "as last counted by the node"
 			} else {

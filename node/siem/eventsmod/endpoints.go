@@ -14,7 +14,8 @@ var ListStorageNodes = api.Endpoint[api.NoInput, []StorageNode]{
 	Summary: "The storage nodes, as this node sees them",
 }
 
-// GetStorageCheck returns the last count of this node's events on the storage nodes.
+// GetStorageCheck returns the result of the last storage check. A check counts this node's events on the storage nodes,
+// to find events that are missing there.
 var GetStorageCheck = api.Endpoint[api.NoInput, []StorageCheck]{
 	Method:  "GET",
 	Path:    RouteStorageCheck,
@@ -23,7 +24,8 @@ var GetStorageCheck = api.Endpoint[api.NoInput, []StorageCheck]{
 	Summary: "The last count of this node's events on the storage nodes",
 }
 
-// StartStorageCheck starts such a count.
+// StartStorageCheck starts a storage check, which also sends missing events again. The endpoint is marked ReadOnly, so
+// it takes no Idempotency-Key although it is a POST.
 var StartStorageCheck = api.Endpoint[api.NoInput, []StorageCheck]{
 	Method:   "POST",
 	Path:     RouteStorageCheck,

@@ -23,7 +23,7 @@ import (
 type Module struct {
 	*module.Host
 	mesh    *mesh.Mesh
-	copies  *logcopy.Service // nil without a store
+	copies  *logcopy.Service // replicates logs to a second node; nil without a store
 	masking *maskingmod.Module
 	records *recordsmod.Module
 
@@ -33,8 +33,8 @@ type Module struct {
 	Pump  *eventstore.Pump
 	Index *AlertIndex
 
-	nodes  *victorialogs.Replicated // nil without storage nodes
-	refill *refill.Service          // nil without storage nodes
+	nodes  *victorialogs.Replicated // the store's remote storage nodes; nil if there are none
+	refill *refill.Service          // resends events that storage nodes have lost; nil without them
 
 	eventCounts []*classCounts
 }
@@ -52,6 +52,9 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	// Register the journal even if opening the store fails, so that it is closed.
+	//
+	// Services start in ascending Order and stop in reverse, and Why gives the reason for a service's Order. Budget is
+	// the time that a service may take to stop. Restart means that Run may be called again after a panic.
 	err := m.openEvents()
 	if m.Journal != nil {
 		m.Lifecycle.Add(lifecycle.Service{
@@ -63,6 +66,7 @@ func (m *Module) open(h *module.Host) error {
 		return err
 	}
 	m.registerEventMetrics()
+	// Load the event counts by which lost events are detected.
 	m.openCounts()
 	m.Health.Add("events", m.checkEvents)
 	if m.Store != nil {
@@ -83,6 +87,7 @@ func (m *Module) open(h *module.Host) error {
 				Why:    "the ledger has them all",
 			},
 			lifecycle.Service{
+				// watchStore signs and counts the store's content.
 				Name: "manifests of the store", Order: 160, Budget: 3 * time.Second, Run: m.watchStore, Restart: true,
 				Why: "what is not signed today is signed tomorrow",
 			},
@@ -103,6 +108,7 @@ func (m *Module) open(h *module.Host) error {
 
 func commands() []command.Command {
 	return slices.Concat(
+		// 390 is the position of these commands in help.
 		command.WithOrder(390, storeTailCommand(), storeVerifyCommand(), storeBackupCommand(), storeRestoreCommand(),
 			storeMoveCommand()),
 		clusterCommands(),

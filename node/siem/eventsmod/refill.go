@@ -22,8 +22,9 @@ import (
 // maxAlertHours is the maximum number of hours listed in an alert about lost events. `store verify` lists all of them.
 const maxAlertHours = 48
 
-// AlertIndex keeps the ledger's alerts in every copy of the store. A copy is a complete replica: with storage nodes,
-// store.nodes holds the first and store.mirror_nodes the second.
+// AlertIndex copies the alerts in the ledger (the site's Raft state) into every copy of the event store, where they can
+// be searched. A copy is a complete replica of the store. If the store runs on separate storage nodes, the nodes in
+// store.nodes hold the first copy, and those in store.mirror_nodes hold the second.
 type AlertIndex struct {
 	mirrors []*alertindex.Mirror     // one for each copy
 	nodes   *victorialogs.Replicated // nil without storage nodes
@@ -78,8 +79,9 @@ func (m *Module) openStore(cfg victorialogs.Config) (copies []*victorialogs.Stor
 	return m.nodes.Copies, nil
 }
 
-// forgetStorageNodeCounts deletes the counts kept for storage nodes. Otherwise, events that go to another store would
-// be reported as missing if the node later returned to storage nodes.
+// forgetStorageNodeCounts deletes the counts of the events that were sent to storage nodes. It is called when the node
+// is configured without storage nodes. If storage nodes were configured again later, the old counts would make the
+// events of the meantime appear to be missing from them.
 func (m *Module) forgetStorageNodeCounts() error {
 	for _, class := range storeClasses() {
 		dir := victorialogs.ClusterDir(filepath.Join(m.Config.Data, format.StoreDir), class)
@@ -93,8 +95,8 @@ func (m *Module) forgetStorageNodeCounts() error {
 // pumpToStorageNodes configures the pump, which moves events from the journal into the store, for one or two copies on
 // storage nodes.
 func (m *Module) pumpToStorageNodes(cfg *eventstore.Config) {
-	// Shared means that the storage nodes may have received events in another way, so the pump checks its whole backlog
-	// against them.
+	// The storage nodes may have received events in another way, for example while they held the second copy. Shared
+	// makes the pump check its whole backlog against them.
 	cfg.Shared = true
 	// Before one copy skips events that the other has, mark it as possibly incomplete.
 	cfg.Skipping = func(copyIndex int, c event.Class) error { return m.nodes.Pool(copyIndex, c).Suspect() }
@@ -139,7 +141,8 @@ func (m *Module) raiseLostHours(node string, class event.Class, gaps []counts.Ga
 	m.raiseLoss(lost, "store-lost-events", sumMissing(gaps), hours...)
 }
 
-// startOfHour returns the start of a gap. Events on storage nodes are counted by the hour, so Gap.Day holds an hour.
+// startOfHour returns the start of a gap, which is a period for which the store has fewer events than it acknowledged.
+// Events on storage nodes are counted by the hour, so Gap.Day holds an hour.
 func startOfHour(g counts.Gap) time.Time {
 	start, _ := time.Parse(victorialogs.HourLayout, g.Day) // cannot fail, because the node formatted it
 	return start
@@ -184,6 +187,7 @@ func (m *Module) lostEvents(class event.Class) (lost uint64, problem string) {
 
 // copyProblems lists the copies that would give incomplete results although their storage nodes are up.
 func (m *Module) copyProblems() (problems []string) {
+	// Each copy is named by the configuration key that lists its storage nodes.
 	for i, key := range []string{"store.nodes", "store.mirror_nodes"}[:len(m.nodes.Copies)] {
 		var classes []string
 		var cause error

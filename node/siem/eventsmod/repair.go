@@ -13,9 +13,11 @@ import (
 	"fengsui/node/storage/eventstore/maintenance"
 )
 
-// repairStore quarantines and reports the damaged parts of one storage before its engine starts. A storage that is lost
-// entirely is refilled from the copies of logs.
+// repairStore quarantines and reports the damaged parts of one storage before its engine starts. A storage is the
+// directory that holds one class of events. If the whole storage is lost, it is refilled from the separate copies of
+// logs (package logcopy).
 func (m *Module) repairStore(ctx context.Context, dir, lastEngineOutput string) {
+	// The callback verifies this node's signature on the manifest of a day's data.
 	repairs, err := maintenance.Repair(ctx, dir, lastEngineOutput, func(text, signature []byte) error {
 		return m.Cred.NodeKey.Public().Verify(maintenance.Label, text, signature)
 	})
@@ -26,7 +28,7 @@ func (m *Module) repairStore(ctx context.Context, dir, lastEngineOutput string) 
 		m.Log.Error("the event store is damaged", "path", r.Path, "why", r.Why)
 		loss := datadir.Loss{Kind: "store", Problem: datadir.Unreadable, Aside: r.QuarantinePath}
 		loss.File, _ = filepath.Rel(m.Config.Data, r.Path) // cannot fail: the path is inside the data directory
-		// QuarantinePath is the path to which the damaged part was moved. If nothing was moved, the damage counts as
+		// An empty QuarantinePath means that nothing was moved to quarantine. The loss is then reported as already
 		// recovered.
 		if r.QuarantinePath == "" {
 			loss.Restored = time.Now()
@@ -38,8 +40,8 @@ func (m *Module) repairStore(ctx context.Context, dir, lastEngineOutput string) 
 	}
 }
 
-// logsLost reports whether dir is the storage of logs or alerts, which may have copies, and is either new or has lost
-// all its days.
+// logsLost reports whether a storage that may have copies must be refilled. Only the storages of logs and alerts have
+// copies. Such a storage is lost if it is new, or if it has no daily partitions although it once acknowledged events.
 func (m *Module) logsLost(dir string) bool {
 	for _, class := range []event.Class{event.ClassLog, event.ClassAlert} {
 		if filepath.Base(dir) != storeClasses()[class] {
@@ -49,6 +51,7 @@ func (m *Module) logsLost(dir string) bool {
 			return true
 		}
 		storedDays, err := maintenance.Days(dir)
+		// The pump moves events from the journal to the store, and counts those that the store has acknowledged.
 		_, acknowledged := m.Pump.Settled(class)
 		return err == nil && len(storedDays) == 0 && acknowledged > 0
 	}

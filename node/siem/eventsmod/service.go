@@ -54,17 +54,21 @@ func (m *Module) openEvents() (err error) {
 		cfg.Repair = m.repairStore
 		cfg.Clock = m.Clock
 	}
+	// A copy is a complete replica of the store. There is one copy, or two if the store is mirrored.
 	copies, err := m.openStore(cfg)
 	if err != nil {
 		return err
 	}
+	// The alert index keeps the ledger's alerts in every copy. m.nodes is nil unless the store runs on separate storage
+	// nodes.
 	m.Index = &AlertIndex{nodes: m.nodes}
 	for _, store := range copies {
 		mirror := alertindex.New(m.records.Reader, store, cfg.Node, m.Store.Retention(event.ClassAlert), log)
 		mirror.Clock = m.Clock
 		m.Index.mirrors = append(m.Index.mirrors, mirror)
 	}
-	// The pump moves events from the journal into the store.
+	// The pump moves events from the journal into the store. A batch counts as being on disk only after the engine has
+	// had it for the duration Hold.
 	pump := eventstore.Config{
 		Journal:   m.Journal,
 		Engine:    &victorialogs.Ordered{Store: copies[0]},
@@ -79,9 +83,11 @@ func (m *Module) openEvents() (err error) {
 	if err != nil || m.nodes == nil {
 		return err
 	}
+	// The refill service counts this node's events on the storage nodes, and sends missing ones again.
 	return m.openRefill(cfg.Node)
 }
 
+// isRefusal reports whether the engine will never accept the batch, so that a retry is pointless.
 func isRefusal(err error) bool {
 	var refusal *victorialogs.QueryError
 	return errors.As(err, &refusal)
@@ -125,7 +131,8 @@ func (m *Module) attestStore(ctx context.Context) error {
 func (m *Module) EventsStatus() api.EventsStatus {
 	j := m.Journal.Stats()
 	out := api.EventsStatus{
-		Taken:    j.Accepted.Sum(),
+		Taken: j.Accepted.Sum(),
+		// PinnedBytes is the size of the journal segments that the store still needs.
 		Bytes:    j.PinnedBytes,
 		BytesMax: j.BytesMax,
 		Shed:     j.Dropped,
@@ -149,6 +156,8 @@ func (m *Module) EventsStatus() api.EventsStatus {
 			Missed:   a.Missed,
 			Balanced: a.Balanced(),
 		}
+		// Lost counts the events that the store lost after it had accepted them. Loss describes the losses that no
+		// operator has acknowledged.
 		row.Lost, row.Loss = m.lostEvents(event.Class(class))
 		row.Lost = min(row.Lost, row.Stored) // the store may have had events that did not come through this journal
 		row.Stored -= row.Lost

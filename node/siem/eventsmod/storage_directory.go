@@ -13,7 +13,7 @@ import (
 )
 
 // watchStorageDirectory returns an error once the files of a running storage node are deleted or replaced, and nil when
-// ctx ends. Without it, the engines would keep serving from deleted files.
+// ctx ends. Without this check, the storage engines would keep serving from deleted files.
 func watchStorageDirectory(ctx context.Context, dir string) error {
 	known := map[string]fs.FileInfo{}
 	for {

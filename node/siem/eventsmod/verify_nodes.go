@@ -17,7 +17,8 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// RouteStorageCheck starts and shows a count of this node's events on the storage nodes.
+// RouteStorageCheck starts a storage check, or shows its state. The check counts this node's events on the storage
+// nodes, and compares the result with the number of events that they acknowledged.
 const RouteStorageCheck = RouteStorageNodes + "/check"
 
 // StorageCheck is the state of the count of one class of events on the storage nodes.
@@ -28,6 +29,8 @@ type StorageCheck struct {
 	Error   string `json:"error,omitempty" doc:"why the last count was not complete"`
 }
 
+// storageChecks returns the state of the check for each event class. m.refill is the service that counts the events and
+// resends lost ones. It is nil if the site has no storage nodes.
 func (m *Module) storageChecks() []StorageCheck {
 	list := []StorageCheck{}
 	if m.refill == nil {
@@ -66,11 +69,11 @@ func storeSettings(dir string) config.Store {
 type externalFindings struct {
 	missing   map[string][]counts.Gap // by class; each gap is an hour
 	unchecked []string                // why some events could not be checked
-	lines     []any                   // lines for display
+	lines     []any                   // alternating labels and texts, for display
 }
 
-// verifyExternal makes the running node count its events on the storage nodes. With accept, the missing events are not
-// reported again.
+// verifyExternal makes the running node count its events on the storage nodes. If accept is set, the missing events are
+// accepted as lost, and later checks do not report them.
 func verifyExternal(ctx context.Context, e command.Env, dir string, accept bool) (externalFindings, error) {
 	found := externalFindings{missing: map[string][]counts.Gap{}}
 	skip := func(reason string) {
@@ -123,7 +126,8 @@ func runStorageCheck(ctx context.Context, dir string) (checks []StorageCheck, er
 	return checks, err
 }
 
-// addClassCounts reads the counts of a class as the node has just written them.
+// addClassCounts adds the findings for one event class to f. It reads them from the counts that the node has just saved
+// in its data directory.
 func (f *externalFindings) addClassCounts(e command.Env, data string, check StorageCheck, accept bool) error {
 	dir := victorialogs.ClusterDir(filepath.Join(data, format.StoreDir), check.Class)
 	record, err := counts.Load(dir)
