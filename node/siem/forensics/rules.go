@@ -45,9 +45,9 @@ const maxCachedRules = 1024
 
 // Rules finds rules in the policies of a site.
 type Rules struct {
-	// Heads lists the site's policies, each with its versions.
-	Heads   func() ([]policy.Head, error)
-	Options func() signature.Options // the options with which the node compiles rules; nil = the defaults
+	// ListPolicies lists the site's policies, each with its versions.
+	ListPolicies func() ([]policy.Head, error)
+	Options      func() signature.Options // the options with which the node compiles rules; nil = the defaults
 
 	mu       sync.Mutex
 	versions string // versions of the policies that texts came from
@@ -56,7 +56,7 @@ type Rules struct {
 
 // Text returns the source text of a rule, or "" if no policy has it.
 func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
-	heads, err := r.Heads()
+	heads, err := r.ListPolicies()
 	if err != nil {
 		return "", err
 	}
@@ -96,7 +96,7 @@ func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 
 // eachBody calls each with the text of every policy of a kind, and then with the built-in rules of that kind.
 func (r *Rules) eachBody(ctx context.Context, kind string, each func(string)) error {
-	heads, err := r.Heads()
+	heads, err := r.ListPolicies()
 	for _, h := range heads {
 		if h.Kind != kind || len(h.Versions) == 0 {
 			continue

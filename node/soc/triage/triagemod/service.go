@@ -52,8 +52,8 @@ func (m *Module) openTriage() error {
 	adapter := &Adapter{
 		m: m,
 		rules: &forensics.Rules{
-			Heads:   func() ([]policy.Head, error) { return m.policy.Reconciler.Heads() },
-			Options: m.detection.Rules.Options,
+			ListPolicies: func() ([]policy.Head, error) { return m.policy.Reconciler.Heads() },
+			Options:      m.detection.Rules.Options,
 		},
 	}
 	adapter.acts = &acts.Log{
