@@ -13,8 +13,8 @@ import (
 	"fengsui/node/siem/forensics/transcript"
 )
 
-// Evidence is the data that the origin stored for an alert, with the digest and transcript that the requesting site
-// derives from it.
+// Evidence is the data that was stored for an alert by the site that raised it. The site that requests the evidence
+// adds a digest and a transcript of the captured packets.
 type Evidence struct {
 	api.AlertEvidence
 	SM3        string                 `json:"sm3,omitempty" doc:"of the capture"`
@@ -39,6 +39,8 @@ func Read(ctx context.Context, a *api.Alert, stored api.AlertEvidence) (e Eviden
 	for _, h := range stored.Hits {
 		raised.Hits = append(raised.Hits, transcript.Hit{Buffer: h.Buffer, Data: h.Data, From: h.From, To: h.To})
 	}
+	// A hit is data that a rule matched. The buffer name "url_decode" makes the transcript also search for the payload
+	// in the percent-decoded traffic.
 	if payload := quotedPayload(a); payload != "" {
 		raised.Hits = append(raised.Hits, transcript.Hit{Buffer: "url_decode", Data: []byte(payload), To: len(payload)})
 	}
@@ -47,12 +49,14 @@ func Read(ctx context.Context, a *api.Alert, stored api.AlertEvidence) (e Eviden
 	return e, err
 }
 
-// quotedPayload returns the payload that the web attack detector quotes instead of a match position, up to the first
-// point where it may have been masked or truncated.
+// quotedPayload returns the attack payload that is quoted in an alert of the web attack detector, which reports no
+// match positions. It returns only the part before the first alteration, so that the result can be found in the
+// capture.
 func quotedPayload(a *api.Alert) string {
 	for _, explanation := range a.Metadata["why"] {
 		if payload, found := strings.CutPrefix(explanation,
 			alert.PayloadPrefix); found && a.Detector == webattack.Name {
+			// These markers stand for truncation, masked digits and an unprintable character.
 			for _, marker := range [...]string{"…", "**", "·"} {
 				payload, _, _ = strings.Cut(payload, marker)
 			}

@@ -45,12 +45,12 @@ const maxCachedRules = 1024
 
 // Rules finds rules in the policies of a site.
 type Rules struct {
-	// ListPolicies lists the site's policies, each with its versions.
+	// ListPolicies lists the site's policies. Each Head has the versions of one policy, the newest first.
 	ListPolicies func() ([]policy.Head, error)
 	Options      func() signature.Options // the options with which the node compiles rules; nil = the defaults
 
 	mu       sync.Mutex
-	versions string // versions of the policies that texts came from
+	versions string // all policy versions at the time that texts was filled; a change empties the cache
 	texts    map[RuleID]string
 }
 
@@ -84,6 +84,7 @@ func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 			}
 		})
 	case scenario.Name:
+		// Here and in the other cases, cmp.Or keeps the first text that is found.
 		err = r.eachBody(ctx, policy.KindScenario, func(body string) { text = cmp.Or(text, sigmaText(body, id.Key)) })
 	case alert.Sigma:
 		err = r.eachBody(ctx, policy.KindSigma, func(body string) { text = cmp.Or(text, sigmaText(body, id.Key)) })
@@ -172,7 +173,8 @@ func (r *Rules) withSetters(ctx context.Context, text string) (string, error) {
 	return strings.Join(all, "\n"), err
 }
 
-// replayCapture runs the capture through a pipeline, to count the packets and find where a signature matches them.
+// replayCapture runs the packets of an alert's capture through a pipeline. It stores the packet counts in e and, for a
+// signature, the positions at which the rule matches.
 func (r *Rules) replayCapture(ctx context.Context, req *request, e *api.AlertEvidence) error {
 	inspectors := []pipeline.Inspector{captureCounter{e}}
 	var explainer *signature.Explainer
@@ -185,7 +187,7 @@ func (r *Rules) replayCapture(ctx context.Context, req *request, e *api.AlertEvi
 		if r.Options != nil {
 			options = r.Options()
 		}
-		options.Names = &signature.Names{} // a fresh registry, because the running engine's holds its data sets
+		options.Names = &signature.Names{} // use a fresh registry of names, so as not to share the data sets that the running engine's registry holds
 		// If the rule no longer exists, the packets are returned without match positions.
 		explainer, err = signature.NewExplainer([]signature.Source{{Name: "rule", Text: text}}, options, req.Rule.GID,
 			req.Rule.SID)

@@ -22,15 +22,18 @@ import (
 )
 
 const (
-	captureBytesMax = 8 << 20 // fits into one answer as base64, together with the events
+	captureBytesMax = 8 << 20 // the limit for a packet capture, which must fit into one response as base64, together with the events
 	// rowBytes is the size of the chunks into which an answer is split.
 	rowBytes = 128 << 10
 	// eventSearchWindow is how far before its alert an event is searched for. It is longer than any rule's window.
 	eventSearchWindow = 31 * 24 * time.Hour
 )
 
-// Searcher answers queries for the evidence that one node stores, and passes all other queries to Next. Every node of
-// the site searches, because a restored store may be on a node with a different name.
+// Searcher answers queries for the evidence of an alert, that is, its packets, events and rule. It passes all other
+// queries to Next.
+//
+// Every node of the site searches for the evidence, not only the node that raised the alert. After a restore, the
+// evidence may be on a node with a different name.
 type Searcher struct {
 	Site    string
 	Next    query.Searcher
@@ -61,8 +64,9 @@ func (s *Searcher) Search(
 	if err != nil {
 		return 0, nil, fmt.Errorf("write evidence: %w", err)
 	}
-	// r.Packets names the capture file. If that name does not begin with the alert's ID, add it to the audit entry, so
-	// that the entry shows what was actually read.
+	// r.Alert is passed to the audit entry below, and r.Packets is the name of the capture file. That name normally
+	// begins with the alert's ID. If it does not, append it to r.Alert, so that the audit entry shows which file was
+	// actually read.
 	if e.Capture != nil && !strings.HasPrefix(r.Packets, r.Alert) {
 		r.Alert += " " + r.Packets
 	}
@@ -87,8 +91,8 @@ func (s *Searcher) Search(
 	return n, nil, nil
 }
 
-// isLocalCaller reports whether the query comes directly from an API caller of this node. In that case the caller of
-// Fetch writes the audit entry.
+// isLocalCaller reports whether the query comes directly from an API request to this node. Search then writes no audit
+// entry, because the code that serves the request and calls Fetch writes it.
 func isLocalCaller(ctx context.Context) bool { return api.CallerOf(ctx) != nil }
 
 func (s *Searcher) collect(ctx context.Context, q *wire.Query, r *request) (e api.AlertEvidence, err error) {
@@ -129,8 +133,8 @@ func (s *Searcher) readCapture(name string) ([]byte, error) {
 	return data, errors.Join(err, f.Close())
 }
 
-// findEvents queries the event store on behalf of the requesting site, so that data that must not leave this site is
-// masked as usual.
+// findEvents returns the events whose sequence numbers are in r.Events. It queries the event store on behalf of the
+// requesting site, so that data that must not leave this site is masked as usual.
 func (s *Searcher) findEvents(ctx context.Context, q *wire.Query, r *request) (list []api.Event, err error) {
 	var numbers []string
 	for _, n := range r.Events[:min(len(r.Events), wire.AlertEventsMax)] {
