@@ -14,8 +14,9 @@ type field struct {
 	marks [][2]int
 }
 
-// location is the position of a hit in a field. Its score is the number of bytes that agree, in the match and around
-// it.
+// location is the position of a hit in a field. A [Hit] is the match of a rule option: Data is an excerpt of the buffer
+// that the rule inspected, and Data[From:To] is the match. score is the number of bytes, in the match and around it, on
+// which the field agrees with the excerpt.
 type location struct {
 	field    *field
 	from, to int
@@ -83,7 +84,7 @@ func views(data []byte, buffer string) []view {
 	case strings.HasPrefix(buffer, "dns"): // on the wire a name has lengths in place of its dots
 		dotted := lowerASCII(data)
 		for i, c := range dotted {
-			if c < '-' { // no character of a host name is that low, so this may be a length
+			if c < '-' { // All characters of a host name are '-' or above, so a lower byte may be a label length.
 				dotted[i] = '.'
 			}
 		}

@@ -26,7 +26,8 @@ type session struct {
 	matchScore     int
 }
 
-// finder chooses the alert's flow. There can be several, because tunnelled packets belong to two flows.
+// finder inspects a capture to choose the flow that an alert belongs to. There can be several candidates, because a
+// tunnelled packet belongs to both the outer and the inner flow. finder also counts the bytes of decoded HTTP bodies.
 type finder struct {
 	alert      Alert
 	best       session
@@ -39,7 +40,9 @@ func newFinder(a Alert) *finder { return &finder{alert: a, openBodies: map[*http
 func (*finder) frame(*source.Frame)                                              {}
 func (*finder) Packet(*packet.Packet, *flow.Flow, flow.Direction)                {}
 func (*finder) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk) {}
-func (fi *finder) unpacked() uint64                                              { return fi.bodyBytes }
+
+// unpacked returns the bytes of all decoded HTTP bodies so far. The caller stops reading when they exceed a limit.
+func (fi *finder) unpacked() uint64 { return fi.bodyBytes }
 
 // Transaction implements pipeline.Inspector. Bodies are counted as they grow, because HTTP/2 can keep hundreds open
 // without finishing any.
@@ -88,7 +91,8 @@ func (fi *finder) FlowEnd(f *flow.Flow) {
 
 func (s *session) packets() uint64 { return s.count[0].Packets + s.count[1].Packets }
 
-// reader collects the packets, transactions and stream of one session.
+// reader collects the packets, transactions and stream of the session that a finder has chosen. It embeds a finder of
+// its own only to hold the alert and to count body bytes.
 type reader struct {
 	finder
 	session         session
@@ -131,7 +135,8 @@ func (r *reader) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 	if p.Pseudo {
 		return
 	}
-	// The current frame has a row only if it is within packetsMax.
+	// r.packets has a row for each of the first packetsMax frames. If the two counts differ, the current frame has no
+	// row.
 	if r.frames == len(r.packets) && p.IPVersion != 0 {
 		row := &r.packets[r.frames-1]
 		row.Source, row.Destination = endpoint(p.Src, p.SrcPort), endpoint(p.Dst, p.DstPort)
@@ -160,7 +165,7 @@ func (r *reader) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 	}
 }
 
-// FlowEnd implements pipeline.Inspector.
+// FlowEnd implements pipeline.Inspector. It overrides finder.FlowEnd, because the session is already chosen.
 func (*reader) FlowEnd(*flow.Flow) {}
 
 // describe fills in the session's endpoints and protocol, and adds notes on the parts missing from the capture.

@@ -10,7 +10,8 @@ import (
 	"fengsui/capture/stream"
 )
 
-// chunk is a run of data in one direction. missing is the number of bytes before it that the capture lacks.
+// chunk is a run of data in one direction. The embedded field holds the data and the ranges of it that are marked as
+// matches. missing is the number of bytes before the chunk that the capture lacks.
 type chunk struct {
 	field
 	dir     flow.Direction
@@ -18,14 +19,15 @@ type chunk struct {
 	missing int64
 }
 
-// chunks reassembles a session itself, because the pipeline's stream ends where encryption begins and does not
-// interleave the two directions in order.
+// chunks turns the packets of a session into a list of chunks, in the order of the conversation. It does its own TCP
+// reassembly, because the stream of the detection pipeline ends where encryption begins, and does not keep the order
+// between the two directions.
 type chunks struct {
 	assembler    *stream.Assembler
 	tcp          *stream.Session
 	list         []*chunk
 	segments     []*chunk     // raw payloads in arrival order, for a session that cannot be reassembled
-	pendingSince [2]time.Time // per direction, the time of the first packet with pending bytes
+	pendingSince [2]time.Time // per direction, when the first bytes arrived that are not in list yet
 	missing      [2]int64
 }
 
@@ -38,7 +40,8 @@ func (c *chunks) packet(p *packet.Packet, dir flow.Direction) {
 		return
 	}
 	if c.tcp == nil {
-		// Reassemble the whole stream, and tolerate captures that begin midstream or have only one direction.
+		// Reassemble the whole stream (a Depth of -1 means no limit), and tolerate captures that begin midstream or
+		// have only one direction.
 		c.assembler = stream.NewAssembler(stream.Config{
 			Depth:       -1,
 			DirBytesMax: 8 << 20,
@@ -105,12 +108,14 @@ func (c *chunks) finish(t *Transcript, now time.Time) {
 	if len(c.list) == 0 {
 		c.list = c.segments
 		if c.tcp != nil && len(c.list) > 0 {
+			// Tell the reader that these are raw TCP segments. This note has no count.
 			t.note("not_reassembled", 0)
 		}
 	}
 }
 
-// write adds the chunks around the alert to t, and reports whether it marked a match.
+// write adds the chunks around the alert to t. hits are the byte sequences that the rule matched, and side is the
+// direction in which to look for them. write reports whether it found and marked any hit.
 func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, hits []Hit) (marked bool) {
 	c.finish(t, alertTime)
 	if len(c.list) == 0 {
@@ -133,6 +138,7 @@ func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, 
 	}
 	slices.Reverse(before)
 	fields := append(before, after...)
+	// The alert's chunk is the one with the best match. Without a match, it is the first of the collected chunks.
 	alertIndex := 0
 	bestScore := 0
 	if len(fields) > 0 {
@@ -154,7 +160,7 @@ func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, 
 	t.Stream = make([]Chunk, len(shown))
 	remaining := budget(shownMax)
 	for n := range shown {
-		i := (alertIndex - from + n) % len(shown) // the alert's chunk and those after it use the budget first
+		i := (alertIndex - from + n) % len(shown) // Render the alert's chunk and those after it first, because the budget of shown bytes may run out.
 		ch := shown[i]
 		t.Stream[i] = Chunk{
 			FromClient: ch.dir == flow.ToServer,
