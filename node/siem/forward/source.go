@@ -37,8 +37,8 @@ func (s *journalSource) Ack(delivered, refused uint64) error {
 }
 
 func (s *journalSource) Missed() uint64 {
-	_, b := s.from.Reconcile()
-	return b.Missed
+	_, outcomes := s.from.Reconcile()
+	return outcomes.Missed
 }
 
 // Alerts reads the alerts in the site's ledger.
