@@ -35,6 +35,8 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openTargets(); err != nil {
 		return err
 	}
+	// "share" is the name of forwarding in the configuration and in health checks. Services start in ascending Order
+	// and stop in reverse. Why gives the reason for the order, and Budget is the time allowed for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:   "share",
 		Order:  270,
