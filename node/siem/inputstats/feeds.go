@@ -92,7 +92,7 @@ func (w *Watch) currentFeeds() (list []api.Feed, omitted int) {
 			Error: in.Error,
 		}
 		input.Total.At = now
-		listed := len(list)
+		lenBeforeSenders := len(list)
 		for _, s := range in.Senders {
 			// Skip the pseudo-sender that holds the totals of the senders that the input has forgotten.
 			if s.Name != collector.Gone {
@@ -108,7 +108,7 @@ func (w *Watch) currentFeeds() (list []api.Feed, omitted int) {
 		if input.State == "well" {
 			input.State = "waiting"
 		}
-		if len(list) == listed {
+		if len(list) == lenBeforeSenders {
 			list = append(list, input)
 		}
 	}
@@ -143,12 +143,12 @@ func (w *Watch) senderFeed(f api.Feed, s api.SenderStatus) api.Feed {
 
 // Feeds returns the current state of all feeds. The feed with the given id includes its samples.
 func (w *Watch) Feeds(id string) api.Feeds {
-	list, more := w.currentFeeds()
+	list, omitted := w.currentFeeds()
 	out := api.Feeds{
 		Zones:           append([]string{}, w.ZoneNames...),
 		Step:            sampleInterval,
 		Feeds:           []api.Feed{},
-		UnlistedSenders: more,
+		UnlistedSenders: omitted,
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
