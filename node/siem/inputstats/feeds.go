@@ -17,7 +17,7 @@ import (
 const (
 	sampleInterval = 10 * time.Second
 	samplesMax     = 60              // per feed; an input lists a bounded number of senders
-	silentAfter    = 5 * time.Minute // for capture sources; for senders, the collector knows the usual interval
+	silentAfter    = 5 * time.Minute // silentAfter is how long a capture source may go without packets before it counts as silent. For a sender of logs, the collector decides that from the sender's usual interval.
 )
 
 // Watch keeps the recent history of a node's feeds. A feed is a capture source, a sender of logs, or a log input that
@@ -182,6 +182,7 @@ func (h history) evaluate(f *api.Feed) {
 	case f.State != "well":
 	case recent.Lost > 0:
 		f.State = "losing"
+	// Only capture sources have no Input.
 	case f.Input == "" && totalItems(recent) == 0 && time.Since(f.Last) > silentAfter:
 		f.State = "silent"
 	}
