@@ -143,7 +143,7 @@ func (s *Service) Sealing() func() victorialogs.ValueEncryptor {
 	return func() victorialogs.ValueEncryptor { return s.Seals.Sealing() }
 }
 
-// Quote formats a query for the audit trail, so that personal data in it is readable only at this site.
-func (s *Service) Quote(expr string) string {
+// QuoteForAudit formats a query for the audit trail, so that personal data in it is readable only at this site.
+func (s *Service) QuoteForAudit(expr string) string {
 	return "“" + string(s.Seals.SealText([]byte(strings.TrimSpace(expr)))) + "”"
 }

@@ -72,7 +72,7 @@ func (h settingsHandler) LastLines(ctx context.Context, name string) ([]LastLine
 	h.m.Recorder.RecordSearch(ctx, audit.Search{
 		Where: search.Logs,
 		What:  "read the last lines of",
-		Query: h.m.masking.Quote(name),
+		Query: h.m.masking.QuoteForAudit(name),
 	})
 	// Answers returns the masking rules for query results. seals then encrypts the personal data that remains.
 	masks := privacy.NewMasker(h.m.masking.Answers())

@@ -27,7 +27,7 @@ func (m *Module) AuditSearch(ctx context.Context, action string, r *api.QueryReq
 	m.Recorder.RecordSearch(ctx, audit.Search{
 		Where: where,
 		What:  action,
-		Query: m.masking.Quote(r.Expr),
+		Query: m.masking.QuoteForAudit(r.Expr),
 		Why:   r.Reason,
 	})
 }
@@ -107,7 +107,7 @@ func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(
 	r.Store = cmp.Or(r.Store, search.Alerts)
 	action := "taken as " + r.Format + ":"
 	if r.Clear {
-		if err := m.AuditDisclosure(ctx, r.Store, "events in clear, "+action+" "+m.masking.Quote(r.Expr),
+		if err := m.AuditDisclosure(ctx, r.Store, "events in clear, "+action+" "+m.masking.QuoteForAudit(r.Expr),
 			r.Reason); err != nil {
 			return nil, err
 		}
