@@ -36,7 +36,7 @@ type Service struct {
 	localRules     privacy.Rules // from the configured masking_file
 	rules          atomic.Pointer[privacy.Rules]
 
-	// Answers and Exports return the current masking for query results and for exported files.
+	// Answers and Exports return the current masking transforms for query results and for exported files, respectively.
 	Answers, Exports func() *privacy.Transforms
 }
 
@@ -75,9 +75,12 @@ func ReadMasking(file string) (privacy.Rules, error) {
 	return privacy.Parse(file, string(document.PlainText(text)))
 }
 
-// Build implements policy.Builder. It combines the built-in rules with the masking policies. The policies of the sites
-// above are applied first, so that the nearer site's rules take precedence for its own users' data. The returned
-// function installs the result, and reports how many rules the policies have added.
+// Build implements policy.Builder. It combines the masking rules in three layers, each of which overrides the previous
+// one: the built-in rules, the policies of the sites above, and this site's own rules. This site thus has the last word
+// on its own users' data.
+//
+// The returned function installs the result, and returns the number of rules that the policies have added. The map
+// gives the reason for each refused policy.
 func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	refused := map[policy.Key]string{}
 	above, own := s.Builtin, s.localRules
@@ -112,7 +115,7 @@ func (s *Service) TransformsFor(output privacy.Destination, extra ...privacy.Rul
 		if cached := last.Load(); cached != nil && cached.rules == rules {
 			return cached.transforms
 		}
-		// Clip makes append copy the shared rules instead of writing behind them.
+		// Clip forces append to copy the rules, which are shared and must not be modified.
 		combined := append(slices.Clip(*rules), extra...)
 		entry := &cacheEntry{rules: rules, transforms: combined.Transforms(output, s.Seals)}
 		last.Store(entry)
@@ -120,8 +123,9 @@ func (s *Service) TransformsFor(output privacy.Destination, extra ...privacy.Rul
 	}
 }
 
-// MaskAlert masks the event data that an alert quotes, in the same way as query answers. This is needed because alerts
-// are replicated upward, and a site above chooses the rules that raise them.
+// MaskAlert masks the event data that an alert quotes, in the same way as query results. Alerts are replicated to the
+// sites above, and those sites choose the detection rules. Without masking, they could write a rule in order to read
+// personal data through its alerts.
 func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
 	masker := privacy.NewMasker(s.Answers())
 	masker.Start(e)
@@ -143,7 +147,8 @@ func (s *Service) Sealing() func() victorialogs.ValueEncryptor {
 	return func() victorialogs.ValueEncryptor { return s.Seals.Sealing() }
 }
 
-// QuoteForAudit formats a query for the audit trail, so that personal data in it is readable only at this site.
+// QuoteForAudit formats a query for the audit trail. It encrypts the personal data in the query, so that this data is
+// readable only at this site.
 func (s *Service) QuoteForAudit(expr string) string {
 	return "“" + string(s.Seals.SealText([]byte(strings.TrimSpace(expr)))) + "”"
 }

@@ -8,19 +8,22 @@ import (
 	"fengsui/capture/source"
 )
 
-// Traffic returns a copy of sampled traffic for a dry run by a site above, masked like query answers. The result is
-// empty if the rules cannot be applied to packets.
+// Traffic returns a masked copy of a sample of recent traffic, on which a site above wants to test detection rules. It
+// applies the same masking rules as for the answers to that site's queries. The result is empty if those masking rules
+// cannot be applied to packets.
 func (s *Service) Traffic(t recent.Traffic) recent.Traffic {
 	transforms := s.Answers()
 	if !transforms.MasksPackets() {
 		return recent.Traffic{}
 	}
+	// Runs holds one sequence of frames for each capture worker.
 	runs := t.Runs
 	t.Runs = make([][]source.Frame, len(runs))
 	for i, run := range runs {
 		for _, f := range run {
 			var p packet.Packet
 			f.Data = bytes.Clone(f.Data)
+			// The decoded payload points into the cloned data, so overwriting the payload masks the frame.
 			p.Decode(f.Time, f.Data, f.OrigLen, f.Link)
 			if len(p.Payload) > 0 {
 				transforms.Overwrite(p.Payload)
