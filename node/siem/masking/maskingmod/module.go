@@ -1,5 +1,5 @@
-// Package maskingmod puts the site's rules for personal data into force. It opens before anything that stores or shows
-// events.
+// Package maskingmod enforces the site's rules for masking personal data. Its module is opened before any module that
+// stores or shows events.
 package maskingmod
 
 import (
@@ -18,9 +18,11 @@ type Module struct {
 	policy    *policymod.Module
 }
 
-// New returns the module, not yet open.
+// New returns the module, not yet open. platforms is the module that connects third-party platforms.
 func New(platforms *thirdpartymod.Module, policy *policymod.Module) *Module {
 	m := &Module{platforms: platforms, policy: policy}
+	// Mask events before a third-party platform sees them. Answers returns the current masking for query results. It is
+	// looked up at each call, because m.Service is nil until the module is open.
 	m.platforms.Hooks.Mask = func(e map[string]string) map[string]string { return m.Answers().MaskMap(e) }
 	return m
 }
@@ -34,7 +36,9 @@ func (m *Module) open(h *module.Host) (err error) {
 	if err != nil {
 		return err
 	}
+	// The service receives the masking policies that are issued to this site.
 	m.policy.Handle(policy.KindMasking, m.Service)
+	// Traffic masks the sampled packets on which a site above tests draft rules.
 	m.policy.Hooks.MaskTraffic = m.Traffic
 	return nil
 }
