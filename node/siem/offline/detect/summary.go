@@ -19,20 +19,20 @@ import (
 // Summary holds the totals of a run.
 type Summary struct {
 	Packets, Bytes, Flows, Alerts uint64
-	Loaded, Refused               int
+	RulesLoaded, RulesRefused     int
 	Elapsed                       time.Duration
 	Invalid, BadChecksum          uint64
 	Truncated                     []string // captures that end inside a packet
 
 	kernelDrops, filtered         uint64
-	evicted, txLost               uint64
+	flowsEvicted, txLost          uint64
 	searchesCut, hostStateEvicted uint64 // rule searches cut short; hosts' counters and bits evicted early
-	budget                        budget.Stats
+	memoryBudget                  budget.Stats
 	faults                        []pipeline.Fault
-	records                       uint64 // EVE records written
+	eveRecords                    uint64 // EVE records written
 	eveFile                       string
-	rules                         []ruleCount
-	ruleCount                     int
+	topRules                      []ruleCount
+	alertingRules                 int
 	protocols                     []string
 	malformed                     map[string]uint64
 	store                         *file.StoreStats
@@ -49,9 +49,9 @@ func (s *Summary) addPipelineStats(cfg pipeline.Config, st pipeline.Stats, elaps
 	s.Elapsed = elapsed
 	s.Invalid = st.Invalid
 	s.BadChecksum = st.BadChecksum
-	s.evicted = st.Flows.Evicted
+	s.flowsEvicted = st.Flows.Evicted
 	s.txLost = st.TxLost
-	s.malformed, s.budget = st.InvalidBy(), st.Shed.Budget
+	s.malformed, s.memoryBudget = st.InvalidBy(), st.Shed.Budget
 	type count struct {
 		name                string
 		flows, transactions uint64
@@ -81,8 +81,8 @@ func (j *job) summary() Summary {
 	var s Summary
 	s.addPipelineStats(j.opts.pipeline(), t.Pipeline, j.elapsed)
 	s.Alerts = t.Alerts
-	s.Loaded = t.RulesLoaded
-	s.Refused = t.RulesRefused
+	s.RulesLoaded = t.RulesLoaded
+	s.RulesRefused = t.RulesRefused
 	s.Truncated = j.truncatedCaptures
 	s.kernelDrops = t.KernelDrops
 	for _, src := range j.sources {
@@ -90,10 +90,10 @@ func (j *job) summary() Summary {
 	}
 	s.searchesCut, s.hostStateEvicted = j.shared.Cut(), j.shared.Evicted()
 	if j.eveOut != nil {
-		s.records = j.eveOut.Lines()
+		s.eveRecords = j.eveOut.Lines()
 		s.eveFile = j.opts.eve
 	}
-	s.rules, s.ruleCount = j.topRules()
+	s.topRules, s.alertingRules = j.topRules()
 	if j.fileStore != nil {
 		st := j.fileStore.Stats()
 		s.store = &st
@@ -117,14 +117,14 @@ func (s *Summary) print(w io.Writer) {
 	var text strings.Builder
 	out := localize.WithLanguageOf(w, &text)
 	localize.Fprintf(out, "packets %d, bytes %d, flows %d, alerts %d, rules %d loaded %d refused, %s, %.0f packets/s\n",
-		s.Packets, s.Bytes, s.Flows, s.Alerts, s.Loaded, s.Refused, formatElapsed(s.Elapsed), rate)
-	if len(s.rules) > 0 {
-		localize.Fprintf(out, "rules that alerted: %d", s.ruleCount)
-		if len(s.rules) < s.ruleCount {
-			localize.Fprintf(out, ", the first %d", len(s.rules))
+		s.Packets, s.Bytes, s.Flows, s.Alerts, s.RulesLoaded, s.RulesRefused, formatElapsed(s.Elapsed), rate)
+	if len(s.topRules) > 0 {
+		localize.Fprintf(out, "rules that alerted: %d", s.alertingRules)
+		if len(s.topRules) < s.alertingRules {
+			localize.Fprintf(out, ", the first %d", len(s.topRules))
 		}
 		text.WriteString("\n")
-		for _, r := range s.rules {
+		for _, r := range s.topRules {
 			localize.Fprintf(out, "%8d  [%s] %s\n", r.alerts, r.id, r.msg)
 		}
 	}
@@ -133,7 +133,7 @@ func (s *Summary) print(w io.Writer) {
 			strings.ReplaceAll(strings.Join(s.protocols, ", "), " transactions)", localize.T(out, " transactions)")))
 	}
 	if s.eveFile != "" && s.eveFile != "-" {
-		localize.Fprintf(out, "%d EVE records in %s\n", s.records, s.eveFile)
+		localize.Fprintf(out, "%d EVE records in %s\n", s.eveRecords, s.eveFile)
 	}
 	if s.store != nil {
 		localize.Fprintf(out,
@@ -178,8 +178,8 @@ func (s *Summary) printLosses(out io.Writer) {
 		}
 		localize.Fprintf(out, "anomalies in packets: %s\n", strings.Join(names, ", "))
 	}
-	if s.evicted > 0 {
-		localize.Fprintf(out, "%d flows were evicted early because the flow table was full\n", s.evicted)
+	if s.flowsEvicted > 0 {
+		localize.Fprintf(out, "%d flows were evicted early because the flow table was full\n", s.flowsEvicted)
 	}
 	if s.txLost > 0 {
 		localize.Fprintf(out,
@@ -195,9 +195,9 @@ func (s *Summary) printLosses(out io.Writer) {
 			s.hostStateEvicted)
 	}
 	// Times counts how often flows had to release memory, and Most is the memory limit.
-	if s.budget.Times > 0 {
+	if s.memoryBudget.Times > 0 {
 		localize.Fprintf(out, "memory for traffic was full (%d MB): flows gave way %d times, with %d MB in all\n",
-			s.budget.Most>>20, s.budget.Times, s.budget.Bytes>>20)
+			s.memoryBudget.Most>>20, s.memoryBudget.Times, s.memoryBudget.Bytes>>20)
 	}
 	if s.BadChecksum > 0 {
 		localize.Fprintf(out,
