@@ -40,7 +40,7 @@ type job struct {
 	evidence          *evidence.Store
 	extraDetectors    []engine.Detector // in addition to the signature rules, such as indicators and YARA
 	digests           []file.Digest
-	budget            *budget.Budget // shared by all workers
+	budget            *budget.Budget // memory limit shared by all workers
 	workersMu         sync.Mutex
 	workers           []*worker
 	sources           []source.Source
@@ -68,7 +68,8 @@ type worker struct {
 	now      atomic.Int64 // packet time reached, Unix nanoseconds
 }
 
-// newJob loads the detectors and opens the outputs. It starts nothing.
+// newJob loads the detectors and opens the outputs. It starts nothing. The memory budget is created with size 0, which
+// selects the default.
 func newJob(opts *settings, set *signature.Set, names *signature.Names, stdout, stderr io.Writer) (*job, error) {
 	j := &job{opts: opts, names: names, shared: &signature.Shared{}, stderr: stderr, budget: budget.New(0)}
 	j.set.Store(set)
@@ -226,6 +227,7 @@ func (j *job) run(ctx context.Context) error {
 			}
 		})
 	}
+	// Wait until the handler for the reload signal is installed before any traffic is processed.
 	ready := make(chan struct{})
 	background.Go(func() { j.reloadOnSignal(ctx, ready) })
 	<-ready

@@ -115,7 +115,8 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 	s.reputation = raw.reputation
 	s.indicators = raw.indicators
 	s.yara = raw.yara
-	s.repairs.ZeroLength = s.repairs.ZeroLength || !s.checksums // both result from capturing on the sending host
+	// Turning off checksum validation also enables the repair of IP headers whose length is zero.
+	s.repairs.ZeroLength = s.repairs.ZeroLength || !s.checksums // both faults come from capturing on the sender
 	s.statsInterval = time.Duration(raw.statsSeconds) * time.Second
 	if set.NArg() > 0 {
 		return nil, fmt.Errorf("argument %q is not understood; files are given by --rules and --pcap", set.Arg(0))

@@ -25,8 +25,9 @@ const (
 	exitUsage  = 2
 )
 
-// gcPace keeps memory below 400 MB for the large capture with 23 000 rules. Collecting less often would be slightly
-// faster.
+// gcPace returns the garbage collector's setting: garbage may grow to 60% of the live heap, or to 128 MiB if that is
+// more. This kept memory below 400 MB when measured on a large capture with 23 000 rules. Collecting less often would
+// be only slightly faster.
 func gcPace() gctune.Pace { return gctune.Pace{Percent: 60, Bytes: 128 << 20} }
 
 // Run runs the command and returns its exit code. Alerts go to stdout, and everything else to stderr.
@@ -58,6 +59,8 @@ func run(ctx context.Context, s *settings, stdout, stderr io.Writer) error {
 	if err := checkTraffic(s); err != nil { // report a bad file before minutes of work
 		return err
 	}
+	// names numbers the flowbits and similar names that rules define. The job keeps it, so that the numbers stay valid
+	// when the rules are reloaded.
 	names := &signature.Names{}
 	set, refusals, err := loadNamed(s, names)
 	if err != nil {
@@ -79,6 +82,8 @@ func run(ctx context.Context, s *settings, stdout, stderr io.Writer) error {
 	return err
 }
 
+// checkTraffic validates the packet filter, and the interface or capture files. It skips directories and "-", which is
+// standard input.
 func checkTraffic(s *settings) error {
 	if err := checkFilter(s.filter); err != nil {
 		return err

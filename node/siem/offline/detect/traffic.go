@@ -40,9 +40,9 @@ func (j *job) processTraffic(ctx context.Context) error {
 	return err
 }
 
-// runParallel distributes the captures' packets over several workers. Shared host state (thresholds, marks) is updated
-// in packet order, so the alerts are the same as with one worker, unless --unordered lets the workers run
-// independently.
+// runParallel distributes the captures' packets over several workers. The workers share per-host state, such as
+// thresholds and the bits that rules set. That state is updated in packet order, so the alerts are the same as with one
+// worker. With --unordered, the workers run independently instead.
 func (j *job) runParallel(ctx context.Context, src source.Source) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -73,7 +73,8 @@ func (j *job) runParallel(ctx context.Context, src source.Source) error {
 	return j.outputError()
 }
 
-// workerCount returns the number of workers to use for the given number of threads.
+// workerCount returns the number of workers to use for the given number of threads. In ordered mode, workers must
+// sometimes wait for their turn, so extra workers keep the threads busy.
 func workerCount(threads int, unordered bool) int {
 	if unordered || threads == 1 {
 		return threads
@@ -201,6 +202,7 @@ func (j *job) reload() {
 	if err := j.saveState(); err != nil {
 		localize.Fprintf(j.stderr, "fengsui detect: %v\n", err)
 	}
+	// Load the rules again, reusing the flowbit names of the current rule set.
 	set, refusals, err := loadNamed(j.opts, j.names)
 	if err != nil {
 		localize.Fprintf(j.stderr, "fengsui detect: rules not reloaded, the old ones stay in force: %v\n", err)
