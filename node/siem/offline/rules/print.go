@@ -71,7 +71,8 @@ func (p *printer) verdict(explanation *signature.Explanation) string {
 			p.noAlertReason(explanation))
 	case explanation.Packets == 0:
 		return localize.T(p.w, "NO PACKETS: the capture is empty")
-	// The rule inspects transactions, but was never given one, and its header rejected no packet.
+	// The rule inspects transactions (TxRule), but the capture had none of its protocol (Looked), and the rule's header
+	// rejected no packet.
 	case len(explanation.Attempts) == 0 && explanation.TxRule && explanation.Looked == 0 &&
 		len(explanation.Misfits) == 0:
 		return p.sprintf("MISSED: %s looks at transactions, and none of its protocol was seen in %d packets", id,

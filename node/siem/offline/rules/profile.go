@@ -79,10 +79,12 @@ func profile(ctx context.Context, f *flags, top int, order string, stdout io.Wri
 	if err != nil {
 		return err
 	}
+	// nil means that there is no earlier rule set whose flowbit names must be preserved.
 	sources, opt, err := files.Read(nil)
 	if err != nil {
 		return err
 	}
+	// Rules that the compiler refuses are left out of the profile.
 	set, _ := signature.Compile(sources, opt)
 	var t profileTotals
 	w := signature.NewWorker(set, &signature.Shared{}, func(*alert.Alert) { t.Alerts++ })
@@ -110,7 +112,8 @@ func profile(ctx context.Context, f *flags, top int, order string, stdout io.Wri
 	return nil
 }
 
-// collectCosts returns the cost of each rule. The two directions of a <> rule count as one.
+// collectCosts returns the cost of each rule that was evaluated, and adds the costs to t. The two directions of a
+// bidirectional (<>) rule count as one rule.
 func collectCosts(w *signature.Worker, t *profileTotals) []cost {
 	var list []cost
 	indexByRule := map[[2]uint32]int{}
