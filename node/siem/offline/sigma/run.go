@@ -112,7 +112,7 @@ func Run(ctx context.Context, c Config) error {
 	if err != nil {
 		return err
 	}
-	r.replay()
+	r.correlateBuffered()
 	r.counter.End(r.set, r.recordFinding)
 	if err := r.report(time.Since(start)); err != nil || r.unreadableFiles == 0 {
 		return err
@@ -172,13 +172,13 @@ func (r *run) evaluateEvent(e *event.Event) {
 		e.Sequence = r.events
 		r.buffered.Add(e)
 		if r.buffered.Size() > maxBufferedBytes {
-			r.replay()
+			r.correlateBuffered()
 		}
 	}
 }
 
-// replay feeds the buffered events to the correlations in time order, records their findings, and empties the buffer.
-func (r *run) replay() {
+// correlateBuffered feeds the buffered events to the correlations in time order, records their findings, and empties the buffer.
+func (r *run) correlateBuffered() {
 	order := make([]int, r.buffered.Len())
 	times := make([]int64, r.buffered.Len())
 	var e event.Event

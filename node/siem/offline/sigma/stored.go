@@ -102,7 +102,7 @@ func (r *run) evaluateRow(rule *sigma.Rule, store string, row api.Event) {
 			r.bufferedIDs[id] = true
 			r.buffered.Add(e)
 			if r.buffered.Size() > maxBufferedBytes {
-				r.replay()
+				r.correlateBuffered()
 			}
 		}
 	})
