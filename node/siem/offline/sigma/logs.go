@@ -69,8 +69,9 @@ func logFiles(paths []string) ([]string, error) {
 // ReadLogs calls do for each event of a log, or of the logs in a folder. The event is valid only until do returns.
 func ReadLogs(path string, do func(*event.Event)) error { return readLogs(path, false, do) }
 
-// ReadLogsAsNode is like ReadLogs, but treats a JSON object as an already parsed event only if it names the node that
-// stored it. It returns a DamageError if some records could not be read.
+// ReadLogsAsNode is like ReadLogs, but reads logs as a running node would ("node mode"). It treats a JSON object as an
+// already parsed event only if the object has the field fengsui.node. It returns a DamageError if some records could
+// not be read.
 func ReadLogsAsNode(path string, do func(*event.Event)) error { return readLogs(path, true, do) }
 
 func readLogs(path string, asNode bool, do func(*event.Event)) error {
@@ -130,7 +131,7 @@ type reader struct {
 	zeek       func(path string, line []byte, e *event.Event) error
 	eve        func(line []byte, e *event.Event) error
 	path       string // path of the file being read
-	asNode     bool   // asNode selects node mode, in which logs are read as a node would read them; see ReadLogsAsNode.
+	asNode     bool   // selects node mode; see ReadLogsAsNode
 	isZeekTSV  bool   // the file has a Zeek #separator header
 	parser     fastjson.Parser
 	object     event.Reader
@@ -265,7 +266,8 @@ func (r *reader) parseObject(text []byte, do func(*event.Event)) error {
 		if v.Exists("fengsui.node") {
 			return true
 		}
-		// Outside node mode, a data set is enough, unless the object comes from another ECS producer.
+		// Outside node mode, the field event.dataset is enough. An object with ecs.version is excluded, because it
+		// comes from another program that uses the Elastic Common Schema.
 		return !r.asNode && v.Exists("event.dataset") && !v.Exists("ecs.version")
 	}
 	switch {
@@ -288,7 +290,8 @@ func (r *reader) parseObject(text []byte, do func(*event.Event)) error {
 	return err
 }
 
-// setLogSource sets the log source of an event that is not a Windows event.
+// setLogSource applies --logsource to an event that is not a Windows event. If no log source is known, it classifies an
+// event from the sensor as traffic.
 func (r *reader) setLogSource(e *event.Event) {
 	switch {
 	case r.source != logSource{}: // --logsource overrides the event's own fields

@@ -71,6 +71,8 @@ func (r *run) report(took time.Duration) error {
 		return cmp.Or(cmp.Compare(slices.Index(levels, a.Level), slices.Index(levels, b.Level)),
 			cmp.Compare(b.Events, a.Events))
 	})
+	// In a header, a trailing ">" aligns the column to the right, and a trailing "…" lets it be cut to fit the
+	// terminal.
 	table := terminal.NewTable("level", "events>", "files>", "id", "rule…")
 	for _, m := range all {
 		if r.JSON {
@@ -95,6 +97,7 @@ func (r *run) report(took time.Duration) error {
 		}
 	}
 	where := localize.Sprintf(r.Stderr, "in %d files", r.files)
+	// With Stored, the events were fetched from a node instead of being read from files.
 	if r.Stored != nil {
 		where = localize.T(r.Stderr, "fetched")
 	}
@@ -105,6 +108,7 @@ func (r *run) report(took time.Duration) error {
 	if r.undated > 0 {
 		localize.Fprintf(r.Stderr, "; %d events name no time and were not counted", r.undated)
 	}
+	// The counter holds the state of the correlation rules, for a limited number of groups.
 	if n := r.counter.Evicted(); n > 0 {
 		localize.Fprintf(r.Stderr, "; %d groups of correlations made room for others", n)
 	}

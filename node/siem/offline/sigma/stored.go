@@ -22,9 +22,9 @@ type Querier interface {
 // Stored selects the stored events to evaluate.
 type Stored struct {
 	Querier      Querier
-	Stores       []string // logs, events
+	Stores       []string // names of the stores to query: "logs", "events" or both
 	Since, Until time.Time
-	Scope        string // site, subtree, or a site
+	Scope        string // "site" for this site, "subtree" to include those below, or a site code
 	Deadline     time.Duration
 }
 
@@ -38,6 +38,7 @@ const pageRows = 1000
 func (r *run) evaluateStored(ctx context.Context) error {
 	for _, rule := range r.set.Rules() {
 		for _, store := range r.Stored.Stores {
+			// Filter translates the rule into a query for the events that it could match.
 			filter, ok := rule.Filter(classes[store])
 			if !ok {
 				continue
@@ -72,6 +73,7 @@ func (r *run) queryRule(ctx context.Context, rule *sigma.Rule, store, filter str
 		}
 		for _, row := range answer.Events {
 			r.events++
+			// Hits are counted by r.file. A stored event has no file, so the node that stored it is used instead.
 			r.file = row[event.Node.String()]
 			r.evaluateRow(rule, store, row)
 		}
@@ -92,7 +94,8 @@ func (r *run) evaluateRow(rule *sigma.Rule, store string, row api.Event) {
 		if hit != rule {
 			return
 		}
-		// Report plain rules at once. A rule with a Window is a correlation, and a Silent rule only feeds correlations.
+		// Report ordinary rules at once. A rule with a Window is a correlation over time, and a Silent rule only
+		// provides input for correlations. Their findings come later, from the buffered events.
 		if !rule.Silent && rule.Window == nil {
 			r.recordFinding(sigma.Finding{Rule: rule, Event: e})
 		}
