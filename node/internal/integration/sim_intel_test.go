@@ -160,7 +160,7 @@ func TestIntelGoesUpIsAdoptedAndGoesDown(t *testing.T) {
 		far.intelKnows(x, "")
 
 		// A relay passes a county's record off as its own.
-		sure(city.node.records.Reader.OfType(wire.ClassIntel, sharing.RecordType)(ctx, 1, 1,
+		sure(city.node.records.Reader.TypeReader(wire.ClassIntel, sharing.RecordType)(ctx, 1, 1,
 			func(_ identity.Site, body []byte) {
 				r := journal.Record{
 					ID:    city.node.Intake.NewID(),

@@ -37,7 +37,7 @@ func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(
 		at := f.Before
 		end := at == 1 // positions start at 1, so nothing precedes it
 		for !end {
-			list, next, reachedEnd, err := r.page(ctx, wire.ClassAudit, at, true /* back */)
+			list, next, reachedEnd, err := r.readPage(ctx, wire.ClassAudit, at, true /* back */)
 			if err = errors.Join(err, ctx.Err()); err != nil {
 				return err
 			}

@@ -23,10 +23,10 @@ func Expand(expr string) logsql.Expansion {
 	// Normalized is the input with full-width punctuation replaced by ASCII. That form may be in the older language
 	// too, or fail in both languages, and is then returned without further expansion.
 	_, err := logsql.Parse(expansion.Normalized, now, nil)
-	fields, fieldErr := fieldquery.Choose(expansion.Normalized, now, err == nil)
+	parsedNormalized, fieldErr := fieldquery.Choose(expansion.Normalized, now, err == nil)
 	expansionFailed := expansion.Err != nil || len(expansion.UnknownFields) > 0
 	failsInBoth := fieldErr != nil && expansionFailed
-	if fields != nil || failsInBoth {
+	if parsedNormalized != nil || failsInBoth {
 		return logsql.Expansion{Text: expansion.Normalized}
 	}
 	return expansion

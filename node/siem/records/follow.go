@@ -66,14 +66,14 @@ func (r *Reader) AlarmSequence() uint64 {
 	return c[0] // the position in the first alert journal, which holds the high and critical alerts
 }
 
-// OfType returns a function that reads the records of one class and type. That function scans at most limit records
+// TypeReader returns a function that reads the records of one class and type. That function scans at most limit records
 // from a position, yields the origin and payload of those of the type, and returns the position to continue from.
-func (r *Reader) OfType(
+func (r *Reader) TypeReader(
 	class wire.Class, recordType string,
 ) func(context.Context, uint64, int, func(identity.Site, []byte)) (uint64, error) {
 	return func(ctx context.Context, from uint64, limit int, yield func(identity.Site, []byte)) (uint64, error) {
 		// A walk merges two journals. Marking the second as ended reads only this class.
-		w := &walk{r: r, journals: [...]journalCursor{{class: class, at: from, nextPage: from}, {end: true}}}
+		w := &walk{r: r, journals: [...]journalCursor{{class: class, position: from, nextPage: from}, {exhausted: true}}}
 		_, err := w.each(ctx, func(*journal.Entry) bool { return true },
 			func(e *journal.Entry, _ uint64, rec *journal.Record) error {
 				if rec.Type == recordType {
@@ -85,6 +85,6 @@ func (r *Reader) OfType(
 				}
 				return nil
 			})
-		return w.journals[0].at, err
+		return w.journals[0].position, err
 	}
 }

@@ -13,12 +13,12 @@ import (
 // StreamsOf returns the streams of one origin that this site holds, and their chain heads signed by the origin.
 func (r *Reader) StreamsOf(origin identity.Site) (streams []*journal.StreamState, heads []*journal.Signed, err error) {
 	all, err := r.streams()
-	for _, l := range all {
-		if l.Origin != origin {
+	for _, stream := range all {
+		if stream.Origin != origin {
 			continue
 		}
-		streams = append(streams, l.LaneState)
-		for _, s := range l.signed {
+		streams = append(streams, stream.LaneState)
+		for _, s := range stream.signed {
 			if s.Kind == journal.StatementHead {
 				heads = append(heads, s)
 			}
@@ -36,8 +36,8 @@ func (r *Reader) BatchesOf(
 	since time.Time,
 	each func(*journal.Entry) error,
 ) error {
-	for at, end := uint64(0), false; !end; {
-		list, next, last, err := r.page(ctx, class, at, true)
+	for position, done := uint64(0), false; !done; {
+		list, next, isLastPage, err := r.readPage(ctx, class, position, true)
 		if err = errors.Join(err, ctx.Err()); err != nil {
 			return err
 		}
@@ -52,7 +52,7 @@ func (r *Reader) BatchesOf(
 				return err
 			}
 		}
-		at, end = next, last
+		position, done = next, isLastPage
 	}
 	return nil
 }

@@ -14,14 +14,14 @@ func (r *Reader) Own(
 	class wire.Class,
 	recordType string,
 	from uint64,
-	each func(position uint64, payload []byte) bool,
+	handle func(position uint64, payload []byte) bool,
 ) (uint64, error) {
 	// A walk merges two journals. Marking the second as ended reads only this class.
-	w := &walk{r: r, journals: [...]journalCursor{{class: class, at: from, nextPage: from}, {end: true}}}
+	w := &walk{r: r, journals: [...]journalCursor{{class: class, position: from, nextPage: from}, {exhausted: true}}}
 	_, err := w.each(ctx, func(e *journal.Entry) bool { return e.Origin == r.cfg.Site },
 		func(_ *journal.Entry, _ uint64, rec *journal.Record) error {
 			// The walk's position is already past the current record.
-			if rec.Type == recordType && !each(w.journals[0].at-1, rec.Payload()) {
+			if rec.Type == recordType && !handle(w.journals[0].position-1, rec.Payload()) {
 				return errStopWalk
 			}
 			return nil
@@ -29,5 +29,5 @@ func (r *Reader) Own(
 	if err == nil && w.unreadable > 0 { // continuing would skip the unreadable records permanently
 		err = ErrIncomplete
 	}
-	return w.journals[0].at, err
+	return w.journals[0].position, err
 }

@@ -15,7 +15,7 @@ func (r *Reader) Each(
 	ctx context.Context,
 	from Position,
 	wanted func(*journal.Entry) bool,
-	yield func(a *wire.Alert, in *journal.Entry, number uint64),
+	yield func(a *wire.Alert, batch *journal.Entry, number uint64),
 ) (Position, error) {
 	w := r.walk(cursor(from), false /* back */)
 	_, err := w.each(ctx, wanted, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
@@ -31,7 +31,7 @@ func (r *Reader) Each(
 // and the other bits are its position there.
 func (w *walk) alertNumber(e *journal.Entry) uint64 {
 	i := slices.Index(alertClasses[:], e.Class)
-	position := w.journals[i].at - 1 // the walk is already past the current record
+	position := w.journals[i].position - 1 // the walk is already past the current record
 	return position<<1 | uint64(i)
 }
 
@@ -40,7 +40,7 @@ func (r *Reader) ByNumber(ctx context.Context, number uint64) (found *api.Placed
 	journalIndex, position := number&1, number>>1
 	w := r.walk(cursor{position, position}, false /* back */)
 	// There are two alert journals. Mark the other one as ended, so that it is not read.
-	w.journals[1-journalIndex].end = true
+	w.journals[1-journalIndex].exhausted = true
 	_, err = w.each(ctx, func(*journal.Entry) bool { return true },
 		func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 			if w.alertNumber(e) == number {

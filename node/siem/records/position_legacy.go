@@ -16,7 +16,7 @@ const maxLegacyPositionBytes = 96 << 10
 // and the matcher skips the records already seen.
 func (m *matcher) startOf(after string) (cursor, error) {
 	var isLegacy bool
-	m.seen, isLegacy = parseLegacyPosition(after)
+	m.skipThrough, isLegacy = parseLegacyPosition(after)
 	if isLegacy {
 		after = ""
 	}

@@ -59,7 +59,7 @@ func New(cfg Config) (*Reader, error) {
 type matcher struct {
 	filter       *logsql.Filter
 	fields       *fieldquery.Expr          // used instead of filter if set
-	seen         map[journal.Stream]uint64 // records up to these sequence numbers are skipped
+	skipThrough  map[journal.Stream]uint64 // records up to these sequence numbers are skipped
 	event        *event.Event
 	row          *logsql.Row
 	since, until time.Time
@@ -107,7 +107,7 @@ func (m matcher) fillRow(a *wire.Alert, e *journal.Entry, rec *journal.Record) {
 // times.
 func (m matcher) mayMatchBatch(e *journal.Entry) bool {
 	switch {
-	case e.First <= m.seen[e.Lane]:
+	case e.First <= m.skipThrough[e.Lane]:
 		return false
 	case m.origin != "" && m.origin != e.Origin:
 		return false
@@ -189,7 +189,7 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 		}
 	}
 	w := r.walk(from, f.Newest)
-	end, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+	reachedEnd, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 		if a := r.decodeMatching(m, e, rec); a != nil {
 			out := apiAlert(a, e, seq, rec)
 			if !f.Newest {
@@ -203,7 +203,7 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 		return nil
 	})
 	page.Unreadable = w.unreadable
-	if err == nil && !end && !f.Newest {
+	if err == nil && !reachedEnd && !f.Newest {
 		page.Next = w.cursor().String()
 	}
 	return page, err
@@ -221,7 +221,7 @@ func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPa
 		return page, err
 	}
 	w := r.walk(from, false /* back */)
-	end, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+	reachedEnd, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 		matchesWithoutDecoding := m.matchesAll() && m.inTimeRange(rec)
 		if matchesWithoutDecoding || r.decodeMatching(m, e, rec) != nil {
 			page.IDs = append(page.IDs, api.AlertID{
@@ -238,7 +238,7 @@ func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPa
 		return nil
 	})
 	page.Unreadable = w.unreadable
-	if err == nil && !end {
+	if err == nil && !reachedEnd {
 		page.Next = w.cursor().String()
 	}
 	return page, err
@@ -273,7 +273,7 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 		changed := r.cfg.Ledger.Watch()
 		var out []api.Alert
 		w := r.walk(from, false /* back */)
-		end, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+		reachedEnd, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 			if a := r.decodeMatching(m, e, rec); a != nil {
 				row := apiAlert(a, e, seq, rec)
 				row.Position = w.cursor().String()
@@ -296,7 +296,7 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 				return err
 			}
 		}
-		if end {
+		if reachedEnd {
 			select {
 			case <-ctx.Done():
 			case <-changed:
@@ -356,12 +356,12 @@ func (r *Reader) search(
 	}
 	m.since = q.Since
 	m.until = q.Until
-	seen := 0
+	recordsRead := 0
 	w := r.walk(cursor{}, true /* back */)
 	_, err = w.each(ctx, func(e *journal.Entry) bool { return wanted(e) && m.mayMatchBatch(e) },
 		func(e *journal.Entry, _ uint64, rec *journal.Record) error {
-			seen++
-			if seen > searchRecordsMax {
+			recordsRead++
+			if recordsRead > searchRecordsMax {
 				return ErrIncomplete
 			}
 			if a := r.decodeMatching(m, e, rec); a != nil {

@@ -159,7 +159,7 @@ func (r *Reader) exportClass(
 		}
 		var list []*journal.Entry
 		var err error
-		list, at, end, err = r.page(ctx, class, at, false /* back */)
+		list, at, end, err = r.readPage(ctx, class, at, false /* back */)
 		if err != nil {
 			return err
 		}

@@ -18,7 +18,7 @@ type Sweep struct {
 
 	ownOnly    bool   // alerts of other sites are skipped
 	oldBatches int    // batches in a row that were received too long ago
-	unread     uint64 // records in damaged files
+	unreadable uint64 // records in damaged files
 }
 
 // maxOldBatches is how many batches in a row must be too old for a sweep to end. A few may have been received while the
@@ -32,7 +32,7 @@ func (r *Reader) Sweep() *Sweep { return &Sweep{r: r} }
 func (r *Reader) SweepOwn() *Sweep { return &Sweep{r: r, ownOnly: true} }
 
 // Unread is the number of records that the sweep has skipped because their files are damaged.
-func (s *Sweep) Unread() uint64 { return s.unread }
+func (s *Sweep) Unread() uint64 { return s.unreadable }
 
 // Next yields about limit alerts, and does not go back to alerts received before since. done reports whether there are
 // currently no more.
@@ -63,7 +63,7 @@ func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func
 		}
 		return nil
 	})
-	s.unread += w.unreadable
+	s.unreadable += w.unreadable
 	s.forward = w.cursor()
 	if !done || s.past == nil {
 		return done, err
@@ -91,7 +91,7 @@ func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func
 		}
 		return nil
 	})
-	s.unread += s.past.unreadable
+	s.unreadable += s.past.unreadable
 	s.past.unreadable = 0
 	if done || tooOld {
 		s.past = nil

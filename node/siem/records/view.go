@@ -15,9 +15,9 @@ import (
 // pageBytes is the amount read from a journal at once.
 const pageBytes = 256 << 10
 
-// page reads entries of a class from a position on or, if back is set, before it. next is the position to continue
+// readPage reads entries of a class from a position on or, if back is set, before it. next is the position to continue
 // from, and end reports whether the end of the journal was reached.
-func (r *Reader) page(
+func (r *Reader) readPage(
 	ctx context.Context, class wire.Class, at uint64, back bool,
 ) (list []*journal.Entry, next uint64, end bool, err error) {
 	read := journal.Read

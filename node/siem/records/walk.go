@@ -10,26 +10,26 @@ import (
 
 // journalCursor is the state of a walk in one journal.
 type journalCursor struct {
-	class    wire.Class
-	at       uint64 // forward: position of the next record; backward: position before which to continue
-	buffered []*journal.Entry
-	nextPage uint64
-	end      bool
+	class     wire.Class
+	position  uint64 // forward: position of the next record; backward: position before which to continue
+	buffered  []*journal.Entry
+	nextPage  uint64
+	exhausted bool
 }
 
 // walk iterates over the alert journals, merged by the time of receipt, either forward from a cursor or backward.
 type walk struct {
 	r        *Reader
-	back     bool
+	backward bool
 	journals [len(alertClasses)]journalCursor
 
 	unreadable uint64 // records skipped because their file is damaged
 }
 
-func (r *Reader) walk(c cursor, back bool) *walk {
-	w := &walk{r: r, back: back}
+func (r *Reader) walk(c cursor, backward bool) *walk {
+	w := &walk{r: r, backward: backward}
 	for i, class := range alertClasses {
-		w.journals[i] = journalCursor{class: class, at: c[i], nextPage: c[i]}
+		w.journals[i] = journalCursor{class: class, position: c[i], nextPage: c[i]}
 	}
 	return w
 }
@@ -37,7 +37,7 @@ func (r *Reader) walk(c cursor, back bool) *walk {
 // cursor returns the position to continue from.
 func (w *walk) cursor() (c cursor) {
 	for i := range w.journals {
-		c[i] = w.journals[i].at
+		c[i] = w.journals[i].position
 	}
 	return c
 }
@@ -51,8 +51,8 @@ func (w *walk) next(ctx context.Context) (*journalCursor, *journal.Entry, error)
 		var first *journalCursor
 		for i := range w.journals {
 			source := &w.journals[i]
-			for len(source.buffered) == 0 && !source.end {
-				list, next, end, err := w.r.page(ctx, source.class, source.nextPage, w.back)
+			for len(source.buffered) == 0 && !source.exhausted {
+				list, next, end, err := w.r.readPage(ctx, source.class, source.nextPage, w.backward)
 				if w.skipUnreadable(source, err) {
 					continue
 				}
@@ -61,7 +61,7 @@ func (w *walk) next(ctx context.Context) (*journalCursor, *journal.Entry, error)
 				}
 				source.buffered = list
 				source.nextPage = next
-				source.end = end
+				source.exhausted = end
 			}
 			if len(source.buffered) > 0 && (first == nil || w.before(source.buffered[0], first.buffered[0])) {
 				first = source
@@ -75,7 +75,7 @@ func (w *walk) next(ctx context.Context) (*journalCursor, *journal.Entry, error)
 		if e.Gap == nil {
 			return first, e, nil
 		}
-		first.advancePast(e, w.back)
+		first.advancePast(e, w.backward)
 	}
 }
 
@@ -87,11 +87,11 @@ func (w *walk) skipUnreadable(source *journalCursor, err error) bool {
 		return false
 	}
 	source.nextPage = unreadable.End
-	if w.back {
+	if w.backward {
 		source.nextPage = unreadable.First
-		source.end = source.nextPage <= 1
+		source.exhausted = source.nextPage <= 1
 	}
-	source.at = source.nextPage
+	source.position = source.nextPage
 	w.unreadable += unreadable.End - unreadable.First
 	w.r.unreadable.Add(unreadable.End - unreadable.First)
 	w.r.cfg.Logger.Error("records cannot be read and are left out of an answer", "class", source.class.Word(),
@@ -100,7 +100,7 @@ func (w *walk) skipUnreadable(source *journalCursor, err error) bool {
 }
 
 func (w *walk) before(a, b *journal.Entry) bool {
-	if w.back {
+	if w.backward {
 		return a.Received > b.Received
 	}
 	return a.Received < b.Received
@@ -108,9 +108,9 @@ func (w *walk) before(a, b *journal.Entry) bool {
 
 // advancePast moves the position past an entry.
 func (c *journalCursor) advancePast(e *journal.Entry, back bool) {
-	c.at = e.Position + uint64(e.Records)
+	c.position = e.Position + uint64(e.Records)
 	if back {
-		c.at = e.Position
+		c.position = e.Position
 	}
 }
 
@@ -131,7 +131,7 @@ func (w *walk) each(
 			return e == nil && err == nil, err
 		}
 		if !wanted(e) {
-			source.advancePast(e, w.back)
+			source.advancePast(e, w.backward)
 			continue
 		}
 		records, err := w.r.cfg.Codec.Records(e, w.r.cfg.Sealer)
@@ -139,20 +139,20 @@ func (w *walk) each(
 			// One batch that cannot be read must not hide the rest.
 			w.r.cfg.Logger.Error("a batch cannot be read", "lane", e.Lane.String(), "first", e.First,
 				"records", e.Records, "error", err)
-			source.advancePast(e, w.back)
+			source.advancePast(e, w.backward)
 			continue
 		}
 		for i := range records {
-			if w.back {
+			if w.backward {
 				i = len(records) - 1 - i
 			}
 			at := e.Position + uint64(i)
-			if !w.back && at < source.at {
+			if !w.backward && at < source.position {
 				continue // seen before
 			}
-			source.at = at
-			if !w.back {
-				source.at++
+			source.position = at
+			if !w.backward {
+				source.position++
 			}
 			if err := f(e, e.First+uint64(i), &records[i]); err != nil {
 				if errors.Is(err, errStopWalk) {

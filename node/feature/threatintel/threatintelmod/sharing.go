@@ -73,7 +73,7 @@ func (l sharingLedger) Watch() <-chan struct{} { return l.m.records.Reader.Watch
 func (l sharingLedger) Read(
 	ctx context.Context, class wire.Class, from uint64, limit int, emit func(identity.Site, []byte),
 ) (uint64, error) {
-	return l.m.records.Reader.OfType(class, sharing.RecordType)(ctx, from, limit, emit)
+	return l.m.records.Reader.TypeReader(class, sharing.RecordType)(ctx, from, limit, emit)
 }
 
 // Append implements sharing.Ledger. It writes one record for each body, and waits until they are committed.

@@ -86,7 +86,7 @@ func (m *Module) open(h *module.Host) error {
 		},
 		// Filings are records of directory entries, which a site sends to the sites above it.
 		SendFilings: m.commitDirectory,
-		ReadFilings: m.records.Reader.OfType(wire.ClassAsset, directory.RecordType),
+		ReadFilings: m.records.Reader.TypeReader(wire.ClassAsset, directory.RecordType),
 	})
 	notifier := m.Service.Notifier
 	m.Counter("fengsui_deliveries_accepted_total", "Messages to people that a gateway has taken.",
