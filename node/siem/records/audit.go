@@ -26,11 +26,12 @@ func (r *Reader) SealActor(name string) []byte {
 	return r.cfg.Sealer.Seal(nil, []byte(name), []byte(auditContext))
 }
 
-// maxClockSkew is how far the clock of a site below may be ahead without its records being missed by a search by time.
+// maxClockSkew is how far the clock of a site below may be ahead of this site's. A search by time reads this much
+// further back in the order of arrival, so that it does not miss that site's records.
 const maxClockSkew = 24 * time.Hour
 
-// AuditLines returns the audit entries in order of arrival, newest first. reveal adds details that only this site knows
-// to each entry, before the filter is applied.
+// AuditLines returns the audit entries in reverse order of arrival. It calls reveal for each entry before it applies
+// the filter, so that reveal can add details that only this site knows.
 func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(*api.AuditLine)) AuditLines {
 	return func(yield func(*api.AuditLine) error) error {
 		// Page backward from the position f.Before, where 0 means the newest entry.
@@ -92,7 +93,7 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 	}
 	decoded, err := audit.Decode(rec.Parts[0].Data)
 	if err != nil { // one bad entry, from any site, must not hide the rest
-		// What is the entry's description of the action.
+		// List the entry with a placeholder for its action, and mark it as notable for auditors.
 		out.Action = "unreadable"
 		out.Topics = []string{audit.TopicNotable}
 		return out
@@ -105,7 +106,7 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 	out.Topics = decoded.Topics()
 	out.Roles = decoded.ActorRoles()
 	out.Actor = decoded.Actor.String()
-	// A user without an account number was not logged in.
+	// A user without an account number was not logged in. The API has a fixed actor name for such a caller.
 	if decoded.Actor == ledger.ActorUser && decoded.Number == 0 {
 		out.Actor = "stranger"
 	} else if decoded.Number != 0 || len(rec.Parts) > 1 {
@@ -132,6 +133,8 @@ func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 	}()
 	report, err := proof.Verify(pipeReader, nil)
 	_ = pipeReader.Close() // never fails; ends the writer if the reader gave up
+	// If the export failed on damaged data, report that as a mismatch. Any other export error is a failure of this
+	// call, unless the verifier caused it by closing the pipe.
 	var fault *proof.Fault
 	var damaged *journal.UnreadableError
 	if writeErr := <-written; errors.As(writeErr, &fault) || errors.As(writeErr, &damaged) {
@@ -143,7 +146,8 @@ func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 		return api.AuditProof{Mismatch: err.Error()}, nil
 	}
 	p := api.AuditProof{Valid: true, Lines: report.Records, Root: report.Root.String()}
-	// Lanes has one report for each stream, and GivenUp counts its discarded records.
+	// report.Lanes has one element for each stream of records. GivenUp counts the stream's records that were discarded
+	// and left a gap.
 	for _, l := range report.Lanes {
 		p.InGaps += l.GivenUp
 	}
@@ -162,7 +166,8 @@ func (r *Reader) ProveAudit(ctx context.Context, w io.Writer, site string, since
 func (r *Reader) AuditChains(isTopSite bool) ([]api.AuditChain, error) {
 	balances, balanceErr := r.Balance(isTopSite)
 	receipts, receiptsErr := r.Receipts()
-	// A balance holds the record counts of one stream. Keep that of each site's newest audit stream.
+	// A balance holds the record counts of one stream. A site has one audit stream per epoch (a continuous numbering of
+	// its records). Keep the balance of each site's newest epoch.
 	latest := map[string]api.Balance{r.cfg.Site.String(): {}}
 	for _, balance := range balances.Streams {
 		if balance.Class == wire.ClassAudit.Word() && balance.Epoch >= latest[balance.Origin].Epoch {
@@ -180,6 +185,8 @@ func (r *Reader) AuditChains(isTopSite bool) ([]api.AuditChain, error) {
 			Disputed: balance.Disputed > 0,
 			Top:      isTopSite && site == r.cfg.Site.String(),
 		}
+		// A receipt is a higher site's signed statement that it holds the stream up to some record. Keep the receipt
+		// that covers the most records.
 		for _, receipt := range receipts {
 			isForStream := receipt.Origin == site && receipt.Class == balance.Class && receipt.Epoch == balance.Epoch
 			reachesFurther := c.Receipt == nil || receipt.Through > c.Receipt.Through

@@ -33,7 +33,7 @@ func (lines AuditLines) First(n int) ([]api.AuditLine, error) {
 	return out, err
 }
 
-// Count counts the entries by topic.
+// Count counts the entries, in total and by topic, and the distinct accounts that were locked.
 func (lines AuditLines) Count() (api.AuditSummary, error) {
 	summary := api.AuditSummary{Topics: map[string]int{}}
 	locked := map[string]bool{}
@@ -73,6 +73,7 @@ func (lines AuditLines) WriteCSV(w io.Writer) error {
 		"at site seq actor name roles from kind object whom what refused chain")); err != nil {
 		return err
 	}
+	// The last column, "chain", is l.After: the head of the audit hash chain after the entry's batch.
 	err = lines(func(l *api.AuditLine) error {
 		return out.Write([]string{
 			spreadsheet.Timestamp(l.At.Truncate(time.Second)),

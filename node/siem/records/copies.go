@@ -9,8 +9,11 @@ import (
 )
 
 // Holdings describes which of its own earlier alerts this site still has, or returns nil if that cannot be determined.
-// For each stream (a Lane in the wire types) of an earlier epoch, it gives the last sequence number held. A site above
-// uses this to search only the alerts that this site has lost.
+// A site that was restored from a backup may have lost alerts that the sites above still hold. A site above uses the
+// result to search its copies of only those alerts.
+//
+// A restore begins a new epoch. A stream (a Lane in the wire and journal types) holds a site's records of one class in
+// one epoch. For each stream of an earlier epoch, the result gives the last sequence number that this site holds.
 func (r *Reader) Holdings() *wire.Holdings {
 	epoch, streams, err := r.alertStreams()
 	h := &wire.Holdings{Epoch: epoch}
@@ -29,9 +32,11 @@ func (r *Reader) Holdings() *wire.Holdings {
 	return h
 }
 
-// SearchCopies is like Search, but searches the alerts that other sites have delivered. For a site with nil holdings it
-// searches all of them, and otherwise only those beyond the site's holdings. The returned counts include only sites
-// that have anything to search.
+// SearchCopies is like Search, but searches this site's copies of the alerts that other sites have delivered. sites
+// maps each site to be searched to its [Reader.Holdings]. If a site's holdings are nil, all of its alerts are searched.
+// Otherwise only the alerts that the site no longer has are searched.
+//
+// It returns the number of matches for each site. A site with no alerts to search is absent from the result.
 func (r *Reader) SearchCopies(
 	ctx context.Context, q Query, sites map[identity.Site]*wire.Holdings, found func(*Found),
 ) (map[identity.Site]uint64, error) {
@@ -40,7 +45,7 @@ func (r *Reader) SearchCopies(
 	_, streams, err := r.alertStreams()
 	for _, stream := range streams {
 		held, wanted := sites[stream.Origin]
-		isCurrentEpoch := held != nil && held.GetEpoch() == stream.Epoch // the origin searches that one itself
+		isCurrentEpoch := held != nil && held.GetEpoch() == stream.Epoch // the site has all of that epoch
 		if !wanted || isCurrentEpoch {
 			continue
 		}
@@ -62,7 +67,7 @@ func (r *Reader) SearchCopies(
 	return matched, err
 }
 
-// heldThrough returns the last sequence number of a stream that h includes, or 0.
+// heldThrough returns the last sequence number that h lists for a stream, or 0 if h does not list the stream.
 func heldThrough(h *wire.Holdings, stream journal.Stream) uint64 {
 	for _, l := range h.GetLanes() {
 		if l.GetEpoch() == stream.Epoch && l.GetClass() == uint32(stream.Class) {

@@ -1,15 +1,17 @@
-// Package records reads the records of a site's ledger: pages and tails of alerts for the local API, answers to
-// queries, and the reconciliation counts.
+// Package records reads the records of a site's ledger. It provides pages and live tails of alerts for the local API,
+// answers to queries, and the counts used to reconcile records between sites.
 //
 // It decrypts batches with the site's key, converts their records to the caller's types, and selects them with a filter
 // of node/storage/eventstore/logsql.
 //
 // # Positions
 //
-// A site keeps one journal per record class, with its own records and those from below in order of arrival. Alerts are
-// in two journals, one for alarms and one for the rest. A position has one number for each, so a reader never misses a
-// record or sees one twice, even if the clock steps or a county catches up after an outage. The two journals are merged
-// by the time of receipt.
+// A site keeps one journal per record class. A journal holds the site's own records and those from the sites below, in
+// order of arrival. Alerts are in two journals: one for alarms, which are the alerts of the two most severe levels, and
+// one for the rest. The two journals are merged by the time of receipt.
+//
+// A reader's position has one sequence number for each of the two journals. The reader therefore never misses a record
+// or sees one twice, even if the clock jumps or a site below catches up after an outage.
 //
 // # Scope
 //

@@ -13,12 +13,15 @@ import (
 
 // parseMatcher parses an expression in either language: LogsQL, or field=value.
 func parseMatcher(expr string) (matcher, error) {
+	// Expand normalizes the expression as the user typed it, for example by replacing full-width punctuation.
 	now, expansion := time.Now(), Expand(expr)
 	if expansion.Err != nil {
 		return matcher{}, expansion.Err
 	}
 	expr = expansion.Text
 	filter, err := logsql.ParseFilter(expr, now)
+	// Choose returns the parsed expression if it is in the field=value language, and nil if it should be read as
+	// LogsQL. Its last argument says whether LogsQL accepts the expression.
 	fields, fieldErr := fieldquery.Choose(expr, now, err == nil)
 	switch {
 	case fieldErr != nil:

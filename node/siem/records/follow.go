@@ -25,6 +25,7 @@ func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next
 	if err != nil {
 		return after, err
 	}
+	// The filter "*" matches every alert.
 	all, err := logsql.ParseFilter("*", time.Time{})
 	if err != nil {
 		return after, err
@@ -32,6 +33,8 @@ func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next
 	m := matcherOf(all)
 	for {
 		changed := r.cfg.Ledger.Watch()
+		// A walk reads the two alert journals in merged order. One holds the high and critical alerts, and the other
+		// holds the rest.
 		w := r.walk(from, false /* back */)
 		_, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
 			if a := r.decodeMatching(m, e, rec); a != nil {
@@ -66,13 +69,14 @@ func (r *Reader) AlarmSequence() uint64 {
 	return c[0] // the position in the first alert journal, which holds the high and critical alerts
 }
 
-// TypeReader returns a function that reads the records of one class and type. That function scans at most limit records
-// from a position, yields the origin and payload of those of the type, and returns the position to continue from.
+// TypeReader returns a function that reads the records of one class and type. The function scans at most limit records
+// of the class, beginning at the position from. It calls yield with the origin and payload of each record of the type.
+// It returns the position at which to continue.
 func (r *Reader) TypeReader(
 	class wire.Class, recordType string,
 ) func(context.Context, uint64, int, func(identity.Site, []byte)) (uint64, error) {
 	return func(ctx context.Context, from uint64, limit int, yield func(identity.Site, []byte)) (uint64, error) {
-		// A walk merges two journals. Marking the second as ended reads only this class.
+		// A walk always merges two journals. To read only this class, mark the second journal as ended.
 		w := &walk{r: r, journals: [...]journalCursor{{class: class, position: from, nextPage: from}, {exhausted: true}}}
 		_, err := w.each(ctx, func(*journal.Entry) bool { return true },
 			func(e *journal.Entry, _ uint64, rec *journal.Record) error {

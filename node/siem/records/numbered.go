@@ -8,8 +8,8 @@ import (
 	"fengsui/node/siem/alertcodec"
 )
 
-// Position is a reader's position in each of the alert journals: the position of the next record to read, starting at
-// 1.
+// Position is a reader's position in the two alert journals. Index 0 is the journal of urgent alerts, and index 1 is
+// that of the other alerts. Each element is the position of the next record to read, starting at 1.
 type Position cursor
 
 // EndPosition returns the position of the current end of the alert journals.
@@ -32,6 +32,7 @@ func (r *Reader) Numbered(
 	var e event.Event
 	acceptAll := func(*journal.Entry) bool { return true }
 	end, err = w.each(ctx, acceptAll, func(entry *journal.Entry, _ uint64, rec *journal.Record) error {
+		// An empty matcher accepts every alert.
 		if a := r.decodeMatching(matcher{}, entry, rec); a != nil {
 			alertcodec.FillEvent(&e, a, entry.Origin.String(), entry.Class, rec.ID[:])
 			e.Sequence = w.alertNumber(entry)

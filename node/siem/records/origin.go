@@ -10,7 +10,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// StreamsOf returns the streams of one origin that this site holds, and their chain heads signed by the origin.
+// StreamsOf returns the journal streams that this site holds from one origin, which is the site that produced their
+// records. It also returns the heads that the origin has signed. A head is the hash of a stream's chain up to some
+// sequence number.
 func (r *Reader) StreamsOf(origin identity.Site) (streams []*journal.StreamState, heads []*journal.Signed, err error) {
 	all, err := r.streams()
 	for _, stream := range all {
@@ -27,8 +29,8 @@ func (r *Reader) StreamsOf(origin identity.Site) (streams []*journal.StreamState
 	return streams, heads, err
 }
 
-// BatchesOf calls each for the batches and gaps of one class that an origin has committed since a time, in reverse
-// order of arrival.
+// BatchesOf calls each for the journal entries of one class that an origin has committed since the given time, in
+// reverse order of arrival. An entry is either a batch of records, or a gap that stands for discarded records.
 func (r *Reader) BatchesOf(
 	ctx context.Context,
 	origin identity.Site,
@@ -37,11 +39,14 @@ func (r *Reader) BatchesOf(
 	each func(*journal.Entry) error,
 ) error {
 	for position, done := uint64(0), false; !done; {
+		// The argument true makes page read backwards.
 		list, next, isLastPage, err := r.readPage(ctx, class, position, true)
 		if err = errors.Join(err, ctx.Err()); err != nil {
 			return err
 		}
 		for _, e := range list {
+			// All remaining entries arrived earlier than this one. Stop once they are too old even if the origin's
+			// clock is ahead.
 			if e.ReceivedTime().Add(maxClockSkew).Before(since) {
 				return nil
 			}

@@ -7,8 +7,8 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Own calls each for this site's own records of a class and type, starting at from, until each returns false. It
-// returns the position to continue from.
+// Own calls handle for each record of recordType that this site itself has produced, until handle returns false. It
+// reads the journal of the given class, starting at the position from. It returns the position to continue from.
 func (r *Reader) Own(
 	ctx context.Context,
 	class wire.Class,
@@ -16,11 +16,12 @@ func (r *Reader) Own(
 	from uint64,
 	handle func(position uint64, payload []byte) bool,
 ) (uint64, error) {
-	// A walk merges two journals. Marking the second as ended reads only this class.
+	// A walk normally merges the journals of two classes. The second is marked as ended here, so that only the given
+	// class is read. A cursor's field at is the position of its next record.
 	w := &walk{r: r, journals: [...]journalCursor{{class: class, position: from, nextPage: from}, {exhausted: true}}}
 	_, err := w.each(ctx, func(e *journal.Entry) bool { return e.Origin == r.cfg.Site },
 		func(_ *journal.Entry, _ uint64, rec *journal.Record) error {
-			// The walk's position is already past the current record.
+			// The cursor has already moved past rec, so the position of rec is one less.
 			if rec.Type == recordType && !handle(w.journals[0].position-1, rec.Payload()) {
 				return errStopWalk
 			}

@@ -9,8 +9,8 @@ import (
 	"fengsui/node/api"
 )
 
-// Each calls yield for every alert from a position on, with its number (see alertNumber). It reads only the batches for
-// which wanted returns true. It returns the position to continue from, even after an error.
+// Each calls yield for every alert from a position on, with the alert's batch and number (see alertNumber). It reads
+// only the batches for which wanted returns true. It returns the position to continue from, even after an error.
 func (r *Reader) Each(
 	ctx context.Context,
 	from Position,
@@ -19,6 +19,7 @@ func (r *Reader) Each(
 ) (Position, error) {
 	w := r.walk(cursor(from), false /* back */)
 	_, err := w.each(ctx, wanted, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
+		// An empty matcher accepts every alert.
 		if a := r.decodeMatching(matcher{}, e, rec); a != nil {
 			yield(a, e, w.alertNumber(e))
 		}
@@ -27,22 +28,25 @@ func (r *Reader) Each(
 	return Position(w.cursor()), err
 }
 
-// alertNumber returns the number of the current record of a forward walk. The lowest bit is the index of its journal,
-// and the other bits are its position there.
+// alertNumber returns a number that identifies the current record of a forward walk. Alerts are stored in two journals,
+// one for each of alertClasses. The lowest bit of the number is the index of the record's journal, and the other bits
+// are the record's position in that journal.
 func (w *walk) alertNumber(e *journal.Entry) uint64 {
 	i := slices.Index(alertClasses[:], e.Class)
 	position := w.journals[i].position - 1 // the walk is already past the current record
 	return position<<1 | uint64(i)
 }
 
-// ByNumber returns an alert with its delivery state, or nil if the ledger no longer has it.
+// ByNumber returns the alert with the given number (see alertNumber), or nil if the ledger no longer has it. The result
+// includes when the alert was committed, and whether the parent site has received it.
 func (r *Reader) ByNumber(ctx context.Context, number uint64) (found *api.PlacedAlert, err error) {
 	journalIndex, position := number&1, number>>1
 	w := r.walk(cursor{position, position}, false /* back */)
-	// There are two alert journals. Mark the other one as ended, so that it is not read.
+	// Mark the other of the two journals as ended, so that it is not read.
 	w.journals[1-journalIndex].exhausted = true
 	_, err = w.each(ctx, func(*journal.Entry) bool { return true },
 		func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+			// Only the first record is examined. If it has another number, the requested alert is no longer stored.
 			if w.alertNumber(e) == number {
 				found = r.placedAlert(e, seq, rec)
 			}

@@ -15,7 +15,7 @@ var alertClasses = [...]wire.Class{wire.ClassAlarm, wire.ClassAlert}
 // cursor is the position to continue from in each alert journal.
 type cursor [len(alertClasses)]uint64
 
-// errPosition means that a text is not a position created by this program.
+// errPosition means that a text is not in the format of cursor.String.
 var errPosition = errors.New("not a position of this site's ledger")
 
 // String encodes the cursor for the API.
@@ -28,6 +28,7 @@ func parseCursor(s string) (c cursor, err error) {
 		return c, errPosition
 	}
 	for i, p := range parts {
+		// A position starts at 1, and must fit in 62 bits.
 		c[i], err = strconv.ParseUint(p, 10, 62)
 		if err != nil || c[i] == 0 {
 			return cursor{}, errPosition

@@ -23,11 +23,11 @@ import (
 // Config configures a Reader. Signer, Archive and Logger may be nil.
 type Config struct {
 	Site    identity.Site
-	Ledger  *ledger.Handle // the journal's table
+	Ledger  *ledger.Handle // the replicated table that holds the journal, the site's log of records
 	Codec   *journal.Codec
 	Sealer  journal.Sealer
 	Signer  journal.Signer   // signs exports; nil: exports are not possible
-	Trust   journal.Verifier // exports omit signatures made under another root; nil: omit none
+	Trust   journal.Verifier // exports omit signatures made under another root certificate; nil: omit none
 	Archive journal.Archive  // holds the records that have moved out of the Raft state
 	Logger  *slog.Logger
 }
@@ -59,7 +59,7 @@ func New(cfg Config) (*Reader, error) {
 type matcher struct {
 	filter       *logsql.Filter
 	fields       *fieldquery.Expr          // used instead of filter if set
-	skipThrough  map[journal.Stream]uint64 // records up to these sequence numbers are skipped
+	skipThrough  map[journal.Stream]uint64 // per stream, the last sequence number to skip; set by matcher.startOf
 	event        *event.Event
 	row          *logsql.Row
 	since, until time.Time
@@ -102,9 +102,9 @@ func (m matcher) fillRow(a *wire.Alert, e *journal.Entry, rec *journal.Record) {
 	m.row.Set(m.event, e.Origin.String()+"/"+a.GetNode())
 }
 
-// mayMatchBatch reports whether any record of a batch can match. The batch must not have been seen in its stream
-// (e.Lane), and must fit the origin, the ID and the time range. e.From and e.To are its earliest and latest event
-// times.
+// mayMatchBatch reports whether any record of a batch can match. A batch is ruled out if the client has already
+// received it, or if it does not fit the origin, the ID or the time range. e.Lane is the batch's stream, and e.First
+// the sequence number of its first record. e.From and e.To are its earliest and latest event times.
 func (m matcher) mayMatchBatch(e *journal.Entry) bool {
 	switch {
 	case e.First <= m.skipThrough[e.Lane]:
@@ -150,7 +150,7 @@ func (r *Reader) decodeMatching(m matcher, e *journal.Entry, rec *journal.Record
 	return a
 }
 
-// apiAlert converts a decoded alert to the form of the local API, without its position.
+// apiAlert converts a decoded alert to the form of the local API. It leaves Position, the cursor for resuming, empty.
 func apiAlert(a *wire.Alert, e *journal.Entry, seq uint64, rec *journal.Record) api.Alert {
 	out := alertcodec.ToAPI(a, e.Origin.String(), rec.ID[:])
 	out.Epoch, out.Class, out.Seq = e.Epoch, e.Class.Word(), seq
@@ -161,8 +161,9 @@ func apiAlert(a *wire.Alert, e *journal.Entry, seq uint64, rec *journal.Record) 
 	return out
 }
 
-// startOf returns the cursor at which a page or a tail begins. A cursor holds one position for each of the two alert
-// journals, and positions start at 1.
+// startOf returns the cursor at which a page or a tail begins. Alerts are kept in two journals, one for each class of
+// alert, and a cursor holds a position in each. Positions start at 1. The method matcher.startOf wraps this function,
+// and also accepts the legacy format of positions.
 func startOf(after string) (cursor, error) {
 	if after == "" {
 		return cursor{1, 1}, nil

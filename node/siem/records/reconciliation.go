@@ -17,6 +17,10 @@ import (
 )
 
 // Receipts returns the newest receipts from the sites above, for every stream.
+//
+// A stream is the hash chain of the records that one site (the origin) has produced in one class and one epoch. A site
+// begins a new epoch when it is restored, for example. A receipt is a parent's signed statement that it holds a stream
+// up to a sequence number. Head is the hash of the chain up to that number.
 func (r *Reader) Receipts() ([]api.Receipt, error) {
 	out := []api.Receipt{}
 	streams, err := r.streams()
@@ -63,11 +67,11 @@ func (r *Reader) Export(ctx context.Context, request api.ExportRequest) (api.Exp
 	return out, nil
 }
 
-// export writes the wanted streams with their epoch records and signatures, and then their batches. It leaves out
-// batches that arrived after it signed the streams.
+// export writes the wanted streams with their epoch records and signatures, and then their batches of records. It
+// leaves out batches that arrived after it signed the streams.
 //
-// A stream holds one origin's records of one class and epoch. In the journal's types, a field named Lane identifies a
-// stream, and Ends lists the ends of its branches, which are the unbroken ranges of records held here.
+// In the journal's types, a field named Lane identifies a stream. A branch is an unbroken range of a stream's records
+// that this site holds, and Ends lists the end of each branch.
 func (r *Reader) export(
 	ctx context.Context,
 	dst io.Writer,
@@ -87,18 +91,21 @@ func (r *Reader) export(
 		}
 		exported := proof.Stream{Lane: stream.Lane, Signed: stream.signed}
 		for _, epoch := range stream.epochs {
-			// Life is the epoch's ID, and Grant is the parent's signed recognition of the epoch.
+			// Life is the epoch's ID, which the export lists in Lives. Grant is the parent's signed recognition of the
+			// epoch.
 			exported.Lives = append(exported.Lives, epoch.Life)
 			if epoch.Grant != nil {
 				exported.Signed = append(exported.Signed, epoch.Grant)
 			}
 		}
-		// A file is verified under one root, so signatures from before the site joined its tree are omitted.
+		// An export is verified against a single root certificate. Signatures from before the site joined its present
+		// tree do not lead to that root, so they are omitted.
 		exported.Signed = slices.DeleteFunc(exported.Signed, func(s *journal.Signed) bool {
 			return r.cfg.Trust != nil && errors.Is(s.Verify(r.cfg.Trust), identity.ErrUntrusted)
 		})
-		// This site signs the end of each branch, which the origin may not have signed yet: with a head for its own
-		// records, and with a receipt for those of other sites.
+		// The origin may not have signed the newest records yet, so this site signs the end of each branch itself. The
+		// statement is a StatementHead for this site's own records, and a receipt for those of other sites. e.After is
+		// the hash of the chain after the last record of the branch.
 		for _, e := range stream.Ends {
 			s := journal.Statement{
 				Kind: journal.StatementReceipt,
@@ -141,8 +148,8 @@ func (r *Reader) export(
 	return w.Close()
 }
 
-// exportClass writes the wanted batches and gaps of one class, oldest first, and adds their records to the count in
-// out.
+// exportClass writes the wanted batches and gaps (placeholders for discarded records) of one class, oldest first. It
+// adds the number of written records to out.Records.
 func (r *Reader) exportClass(
 	ctx context.Context,
 	w *proof.Writer,
@@ -177,7 +184,8 @@ func (r *Reader) exportClass(
 			if err != nil {
 				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: "it cannot be read: " + err.Error()}
 			}
-			// Check the batch against its hash here. In the exported file, a change would show only at the next batch.
+			// Check the batch against its stored hash now. Otherwise a verifier of the exported file would notice a
+			// changed record only at the following batch.
 			if journal.RootOf(journal.Leaves(records)) != e.Root {
 				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: changedText(len(records))}
 			}
@@ -195,7 +203,8 @@ func (r *Reader) exportClass(
 	return nil
 }
 
-// changedText describes a batch with this many records whose hash does not match. The text refers to its first record.
+// changedText returns the error text for a batch whose hash does not match. records is the size of the batch. In the
+// text, "it" is the batch's first record, which the error names.
 func changedText(records int) string {
 	if records == 1 {
 		return "it was changed"
@@ -206,6 +215,6 @@ func changedText(records int) string {
 // streamInfo is the state of a stream, with its signed statements and epoch records.
 type streamInfo struct {
 	*journal.LaneState                   // the stream's state
-	signed             []*journal.Signed // heads and receipts
+	signed             []*journal.Signed // signed chain hashes (heads) and receipts
 	epochs             []journal.EpochInfo
 }

@@ -46,6 +46,8 @@ func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func
 		s.past = s.r.walk(end, true /* back */)
 	}
 	wanted := func(e *journal.Entry) bool { return !s.ownOnly || e.Origin == s.r.cfg.Site }
+	// e is a batch of records in the journal, and rec is the record with sequence number seq in it. The empty matcher
+	// accepts every alert.
 	emit := func(e *journal.Entry, seq uint64, rec *journal.Record) {
 		if a := s.r.decodeMatching(matcher{}, e, rec); a != nil {
 			out := apiAlert(a, e, seq, rec)
@@ -86,7 +88,7 @@ func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func
 			return errStopWalk
 		}
 		emit(e, seq, rec)
-		if limit <= 0 && seq == e.First { // a backward walk can pause only between batches
+		if limit <= 0 && seq == e.First { // a backward walk can pause only between batches, and reaches a batch's first record last
 			return errStopWalk
 		}
 		return nil

@@ -15,8 +15,9 @@ import (
 // pageBytes is the amount read from a journal at once.
 const pageBytes = 256 << 10
 
-// readPage reads entries of a class from a position on or, if back is set, before it. next is the position to continue
-// from, and end reports whether the end of the journal was reached.
+// readPage reads one page of entries from the journal of a record class. It reads forward from position at or, if back
+// is set, backward from the entry before that position. next is the position to continue from, and end reports whether
+// the end of the journal was reached.
 func (r *Reader) readPage(
 	ctx context.Context, class wire.Class, at uint64, back bool,
 ) (list []*journal.Entry, next uint64, end bool, err error) {
@@ -59,7 +60,7 @@ func (r *Reader) readPage(
 }
 
 // readArchived reads the entries around a position from an archive segment, and returns those that keep accepts. Its
-// results are like those of page.
+// results are like those of readPage.
 func (r *Reader) readArchived(
 	ctx context.Context, run *journal.Run, position uint64, keep func(*journal.Entry) bool, back bool,
 ) (list []*journal.Entry, next uint64, end bool, err error) {
@@ -100,8 +101,8 @@ func (r *Reader) endCursor() (c cursor, err error) {
 	return c, err
 }
 
-// isDelivered reports whether the parent is known to hold a batch. e.Lane identifies the batch's stream, and Above
-// lists the ranges of it that the parent holds.
+// isDelivered reports whether the parent site is known to hold the batch of records in e. e.Lane identifies the batch's
+// stream, and e.Link is the batch's range in that stream. stream.Above lists the ranges that the parent holds.
 func (r *Reader) isDelivered(e *journal.Entry) (delivered bool) {
 	_ = r.cfg.Ledger.View(func(b *bbolt.Bucket) error { // on a read error, delivery is not known
 		stream, err := journal.StreamOf(b, e.Lane)
@@ -111,7 +112,12 @@ func (r *Reader) isDelivered(e *journal.Entry) (delivered bool) {
 	return delivered
 }
 
-// streams reads every stream with its signed statements.
+// streams reads the state of every stream. A stream is the hash chain of the records of one class that one site, the
+// origin, produced in one epoch. A site begins a new epoch when it cannot continue its chains, for example because
+// another copy of the site has written to them.
+//
+// Each stream comes with two kinds of signed statement. In a head, the origin signs the hash of the chain up to some
+// record. In a receipt, the parent confirms that it holds the stream up to some record.
 func (r *Reader) streams() (list []streamInfo, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
 		states, err := journal.Streams(b, 0 /* all classes */)
@@ -154,9 +160,10 @@ func (r *Reader) Balance(isTopSite bool) (api.Balances, error) {
 			Delivered: stream.Delivered(),
 			Shed:      stream.Shed,
 			Pending:   stream.Pending(),
-			Branches:  len(stream.Ends),
-			Disputed:  stream.Disputed,
-			Halted:    stream.Halted(),
+			// Ends has one element for each branch, which is an unbroken range of the stream that is held here.
+			Branches: len(stream.Ends),
+			Disputed: stream.Disputed,
+			Halted:   stream.Halted(),
 		}
 		if isTopSite { // the top site has no parent to deliver to
 			balance.Delivered = stream.Produced() - stream.Shed
@@ -168,7 +175,7 @@ func (r *Reader) Balance(isTopSite bool) (api.Balances, error) {
 			}
 		}
 		if stream.Origin == r.cfg.Site {
-			balance.Signed = stream.Ends.Last() // this site signs its own head on demand
+			balance.Signed = stream.Ends.Last() // This site can sign its own stream at any time, so all of its records count as signed.
 		}
 		out.Streams = append(out.Streams, balance)
 		out.Alerts.Add(balance)

@@ -8,7 +8,8 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// journalCursor is the state of a walk in one journal.
+// journalCursor is the state of a walk in one journal. A journal entry is a batch of records, and a position counts
+// records from 1.
 type journalCursor struct {
 	class     wire.Class
 	position  uint64 // forward: position of the next record; backward: position before which to continue
@@ -17,7 +18,8 @@ type journalCursor struct {
 	exhausted bool
 }
 
-// walk iterates over the alert journals, merged by the time of receipt, either forward from a cursor or backward.
+// walk iterates over the journals that hold alerts, one for each class of urgency. It merges them by the time of
+// receipt, either forward from a cursor or backward.
 type walk struct {
 	r        *Reader
 	backward bool
@@ -42,7 +44,8 @@ func (w *walk) cursor() (c cursor) {
 	return c
 }
 
-// next returns the next batch of any journal, or nil at the end. Gaps are skipped.
+// next returns the next batch of any journal, with that journal's cursor. It returns nil at the end. It skips gaps,
+// which are placeholders for discarded records.
 func (w *walk) next(ctx context.Context) (*journalCursor, *journal.Entry, error) {
 	for {
 		if err := ctx.Err(); err != nil {
@@ -148,7 +151,7 @@ func (w *walk) each(
 			}
 			at := e.Position + uint64(i)
 			if !w.backward && at < source.position {
-				continue // seen before
+				continue // an earlier walk stopped inside this batch, and has already passed this record
 			}
 			source.position = at
 			if !w.backward {
