@@ -22,7 +22,7 @@ func LedgerRoutes(
 	r *api.Router,
 	balance func(context.Context) (api.Balances, error),
 	svc LedgerService,
-	trail *Module,
+	auditModule *Module,
 ) {
 	const tag = "books"
 	api.Handle(r, tag, api.Operation{
@@ -59,7 +59,7 @@ func LedgerRoutes(
 	api.Handle(r, tag, Resume, func(ctx context.Context, in *api.Body[ResumeRequest]) (api.Balance, error) {
 		return svc.Resume(ctx, in.Body)
 	})
-	auditRoutes(r, svc, trail)
+	auditRoutes(r, svc, auditModule)
 }
 
 // LedgerService provides the ledger's receipts, exports and audit trail.
@@ -84,7 +84,7 @@ type AuditExport struct {
 	Reason string    `json:"why"` // written into the audit
 }
 
-func auditRoutes(r *api.Router, svc LedgerService, trail *Module) {
+func auditRoutes(r *api.Router, svc LedgerService, auditModule *Module) {
 	const tag = "audit"
 	api.Handle(r, tag, Audit, func(ctx context.Context, in *api.AuditFilter) ([]api.AuditLine, error) {
 		return svc.Audit(ctx, *in)
@@ -96,7 +96,7 @@ func auditRoutes(r *api.Router, svc LedgerService, trail *Module) {
 		Need:    user.RightAudit,
 		Summary: "Lines counted by topic, and how far each chain is signed for",
 	}, func(ctx context.Context, in *api.AuditFilter) (api.AuditSummary, error) {
-		return trail.AuditSummary(ctx, *in)
+		return auditModule.AuditSummary(ctx, *in)
 	})
 	api.Handle(r, tag, VerifyAudit, func(ctx context.Context, _ *api.NoInput) (api.AuditProof, error) {
 		return svc.VerifyAudit(ctx)
@@ -111,7 +111,7 @@ func auditRoutes(r *api.Router, svc LedgerService, trail *Module) {
 	}
 	huma.Register(r.Huma, o.Describe(tag),
 		func(ctx context.Context, in *api.Body[AuditExport]) (*huma.StreamResponse, error) {
-			write, err := trail.ExportAudit(ctx, in.Body)
+			write, err := auditModule.ExportAudit(ctx, in.Body)
 			if err != nil {
 				return nil, r.Problem(ctx, o.ID, err)
 			}

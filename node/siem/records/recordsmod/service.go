@@ -107,9 +107,9 @@ func (m *Module) Resume(ctx context.Context, r ResumeRequest) (out api.Balance, 
 	m.WaitApplied(ctx)
 	isTopSite := m.Parent() == nil
 	all, err := m.Reader.Balance(isTopSite)
-	for _, l := range all.Streams {
-		if l.Origin == stream.Origin.String() && l.Epoch == stream.Epoch && l.Class == stream.Class.Word() {
-			out = l
+	for _, balance := range all.Streams {
+		if balance.Origin == stream.Origin.String() && balance.Epoch == stream.Epoch && balance.Class == stream.Class.Word() {
+			out = balance
 		}
 	}
 	return out, err
@@ -117,11 +117,11 @@ func (m *Module) Resume(ctx context.Context, r ResumeRequest) (out api.Balance, 
 
 // Export writes records with their proofs.
 func (m *Module) Export(ctx context.Context, r api.ExportRequest) (api.Export, error) {
-	what := "records with their payloads, written to " + r.To
+	description := "records with their payloads, written to " + r.To
 	if r.Withhold {
-		what = "records without whom they are about, written to " + r.To
+		description = "records without whom they are about, written to " + r.To
 	}
-	if err := m.AuditDisclosure(ctx, cmp.Or(r.Origin, "all sites"), what, r.Reason); err != nil {
+	if err := m.AuditDisclosure(ctx, cmp.Or(r.Origin, "all sites"), description, r.Reason); err != nil {
 		return api.Export{}, err
 	}
 	return m.Reader.Export(ctx, r)
