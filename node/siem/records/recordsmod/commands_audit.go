@@ -37,6 +37,7 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 			f.StringVar(&filter.Actor, "actor", "", "only by these: a kind, a number or a name")
 			kind := f.String("kind", "", "only commands of this kind")
 			f.IntVar(&filter.Limit, "limit", defaultAuditLimit, "lines at most")
+			// The command takes no positional arguments.
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
@@ -66,6 +67,7 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 						kind = action
 						l.Action = detail
 					}
+					// An actor is written as its kind and, optionally, a number. Only the kind is translated.
 					who, number, _ := strings.Cut(l.Actor, " ")
 					l.Actor = strings.TrimSpace(e.T(who) + " " + number)
 				}
@@ -85,7 +87,8 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 	}
 }
 
-// parseKind finds a ledger command kind by its number or by a part of its name.
+// parseKind finds a ledger command kind by its number or by a part of its name. The text must match exactly one kind.
+// An empty text gives 0, which selects all kinds.
 func parseKind(text string) (uint16, error) {
 	var found []string
 	var number uint16
@@ -121,6 +124,7 @@ export it: fengsui audit export --format fsx --reason TEXT.
     fengsui audit verify` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
+			// The command takes no positional arguments.
 			c, err := f.ParseAndDial(args, 0, 0, "")
 			if err != nil {
 				return err
@@ -132,6 +136,7 @@ export it: fengsui audit export --format fsx --reason TEXT.
 			if *f.JSON {
 				err = command.PrintJSON(e.Stdout, p)
 			} else if p.Valid {
+				// Print the number of verified entries, and the number of entries that lie in gaps of the log.
 				e.Printf("%d lines hold, %d were given up\nroot of trust: %s\n", p.Lines, p.InGaps, p.Root)
 			}
 			if !p.Valid {
@@ -159,6 +164,7 @@ func addAuditRangeFlags(f *command.Flags, since, until *time.Time, site *string)
 }
 
 func auditExportCommand() command.Command {
+	// AtNode builds a command that calls a node. The empty string means that it takes no positional argument.
 	return command.AtNode(command.Command{
 		Name:    "audit export",
 		Args:    "--reason TEXT [--format csv|jsonl|fsx] [--since TIME] [--until TIME] [--site CODE]",
@@ -172,6 +178,7 @@ is itself audited.
 		addAuditRangeFlags(f, &r.Since, &r.Until, &r.Site)
 		f.StringVar(&r.Format, "format", "csv", "csv, jsonl or fsx")
 		f.StringVar(&r.Reason, "why", "", "written into the audit")
+		// --reason is another name for --why.
 		f.Alias("reason", "why")
 		return func(ctx context.Context, c *api.Client) error {
 			if r.Reason == "" {

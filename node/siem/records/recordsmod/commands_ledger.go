@@ -16,6 +16,9 @@ import (
 	"fengsui/node/module/command"
 )
 
+// ledgerBalanceCommand returns the command that accounts for the records of each stream. A stream is the sequence of
+// records of one class that one site, the origin, produced in one epoch. A new epoch begins, for example, when a site
+// starts with an empty ledger. Shed records were dropped because of the quota.
 func ledgerBalanceCommand() command.Command {
 	return command.Command{
 		Name:    "ledger reconcile",
@@ -34,6 +37,7 @@ standard error, and is "alerts" with --json.
 			if err != nil {
 				return err
 			}
+			// In the JSON output, the list of streams is the member "lanes".
 			f.Rows("lanes")
 			b, err := c.Balance(ctx)
 			if err != nil {
@@ -52,11 +56,14 @@ standard error, and is "alerts" with --json.
 			e.Notef("total of alerts (classes alert and alarm): %d produced, %d delivered, %d shed, %d pending\n",
 				total.Produced, total.Delivered, total.Shed, total.Pending)
 			for _, stream := range b.Streams {
+				// The "head" in the message is the latest hash of the stream's hash chain.
 				if stream.Halted {
 					e.Notef("%s/%d/%s is halted: its origin signed another head at record %d than the one here (see: fengsui help ledger resume)\n",
 						stream.Origin, stream.Epoch, stream.Class, stream.Disputed)
 				}
 			}
+			// The column "life" is the epoch. "strands" counts the unbroken parts of the stream that this site holds. A
+			// trailing ">" aligns a column to the right.
 			return command.PrintAll(f, b.Streams, []string{
 				"origin", "class", "life", "signed>", "produced>", "delivered>", "shed>", "pending>", "strands>",
 			}, func(stream api.Balance) []any {
@@ -71,7 +78,7 @@ standard error, and is "alerts" with --json.
 
 // formatEpoch formats an epoch for display. An epoch's number is the Unix time at which it began.
 func formatEpoch(e command.Env, epoch uint32) string {
-	if epoch < 1<<16 { // in format 1, epochs were numbered consecutively
+	if epoch < 1<<16 { // too small for a time: storage format 1 numbered epochs consecutively
 		return e.Sprintf("epoch %d", epoch)
 	}
 	return beijing.Format(time.Unix(int64(epoch), 0), time.DateTime)
@@ -89,6 +96,7 @@ investigate the site that altered them, and resume the stream. The altered recor
     fengsui ledger resume 440106/1797498479/alert --reason "the disk of 440100 was broken"` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
+			// --reason is the documented name of the flag, and --why is accepted too.
 			reason := f.String("why", "", "the reason, for the audit")
 			f.Alias("reason", "why")
 			c, err := f.ParseAndDial(args, 1, 1, "a record stream")
@@ -129,6 +137,8 @@ sixteen of each stream are kept.
 			if err != nil {
 				return err
 			}
+			// "through" is the last record that a receipt covers, and "head" is the start of the chain's hash at that
+			// record.
 			return command.PrintAll(f, list, []string{"origin", "class", "life", "through>", "by", "at", "head"},
 				func(r api.Receipt) []any {
 					return []any{
@@ -159,6 +169,7 @@ audit log records who exported what, and why.
 			f.StringVar(&r.Reason, "why", "", "the reason, for the audit")
 			f.Alias("reason", "why")
 			since := f.String("since", "", "only what was received here since then")
+			// "--withhold who" omits identifying data from the export: addresses, accounts and excerpts.
 			withhold := f.String("withhold", "", "who: keep back whom it happened to")
 			if err := f.ParseArgs(args, 1, 1, "a file to write"); err != nil {
 				return err

@@ -15,7 +15,9 @@ var Audit = api.Endpoint[api.AuditFilter, []api.AuditLine]{
 	Summary: "Who asked for what, the newest first",
 }
 
-// Resume resumes a halted stream.
+// Resume resumes a halted stream of records, and returns the stream's record counts. A stream is halted when its origin
+// has signed a hash that differs from the one computed here. The operation's ID and summary call such a stream a
+// "disputed lane".
 var Resume = api.Endpoint[api.Body[ResumeRequest], api.Balance]{
 	Method:  "POST",
 	Path:    api.RouteResume,

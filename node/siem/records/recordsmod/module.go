@@ -24,7 +24,8 @@ type Module struct {
 	Reader *records.Reader
 }
 
-// New returns the module, not yet open.
+// New returns the module, not yet open. It also gives platforms, the module for third-party platforms, the function
+// that encodes their alerts as ledger records.
 func New(tree *tree.Tree, masking *maskingmod.Module, platforms *thirdpartymod.Module) *Module {
 	platforms.Hooks.Record = alertcodec.AlertRecord
 	return &Module{tree: tree, masking: masking}

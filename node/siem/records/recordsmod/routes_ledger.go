@@ -11,13 +11,15 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// ResumeRequest is a request to resume a halted stream.
+// ResumeRequest is a request to resume a halted stream. A stream is the hash chain of the records of one class that one
+// site, its origin, has produced.
 type ResumeRequest struct {
 	Stream string `json:"lane"` // origin/epoch/class, as given in the reason for the halt
 	Reason string `json:"why"`  // written into the audit
 }
 
-// LedgerRoutes declares the routes of balances, receipts, exports and the audit.
+// LedgerRoutes declares the routes of balances, receipts, exports and the audit log. A balance accounts for all records
+// of a stream. A receipt is the signed confirmation that a site above has received records.
 func LedgerRoutes(
 	r *api.Router,
 	balance func(context.Context) (api.Balances, error),
@@ -66,8 +68,8 @@ func LedgerRoutes(
 type LedgerService interface {
 	Receipts(ctx context.Context) ([]api.Receipt, error)
 	Export(ctx context.Context, r api.ExportRequest) (api.Export, error)
-	// Resume resumes a stream that was halted because its origin signed a chain head that differs from the one stored
-	// here.
+	// Resume resumes a halted stream. A stream is halted when its origin has signed a hash of the chain that differs
+	// from the hash stored here.
 	Resume(ctx context.Context, r ResumeRequest) (api.Balance, error)
 	Audit(ctx context.Context, f api.AuditFilter) ([]api.AuditLine, error)
 	VerifyAudit(ctx context.Context) (api.AuditProof, error)

@@ -22,13 +22,15 @@ func (m *Module) openReaders() (err error) {
 		Sealer:  m.Cred.Sealer,
 		Archive: m.History,
 		Signer:  m.Signer(),
-		Trust:   m.Cred.Trust.Present(),
-		Logger:  m.Log,
+		// Present accepts only the current roots of trust, not former ones.
+		Trust:  m.Cred.Trust.Present(),
+		Logger: m.Log,
 	})
 	return err
 }
 
-// Balance returns the reconciliation counts of all streams.
+// Balance returns the reconciliation counts of all streams: how many records each origin has signed, how many this site
+// holds, and how many the parent has. A stream is the sequence of one class of records from one origin site.
 func (m *Module) Balance(context.Context) (api.Balances, error) {
 	isTopSite := m.Parent() == nil
 	return m.Reader.Balance(isTopSite)
@@ -80,6 +82,7 @@ func (m *Module) ExportAudit(ctx context.Context, r AuditExport) (func(io.Writer
 	case "jsonl":
 		return lines.WriteJSON, nil
 	}
+	// Any other format exports the audit records together with their proofs.
 	return func(w io.Writer) error { return m.Reader.ProveAudit(ctx, w, r.Site, r.Since) }, nil
 }
 
