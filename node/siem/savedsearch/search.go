@@ -39,9 +39,9 @@ var (
 
 // Service stores saved searches.
 type Service struct {
-	Ledger *ledger.Handle
-	Sealer *gmcrypto.Sealer
-	Settle func(ctx context.Context) // waits until this node has applied committed writes; nil: no wait is needed
+	Ledger      *ledger.Handle
+	Sealer      *gmcrypto.Sealer
+	WaitApplied func(ctx context.Context) // waits until this node has applied committed writes; nil: no wait is needed
 }
 
 const sealContext = "fengsui saved search v1"
@@ -101,8 +101,8 @@ func (svc *Service) propose(ctx context.Context, c command) error {
 			return ErrFull
 		}
 	}
-	if err == nil && svc.Settle != nil {
-		svc.Settle(ctx)
+	if err == nil && svc.WaitApplied != nil {
+		svc.WaitApplied(ctx)
 	}
 	return err
 }
