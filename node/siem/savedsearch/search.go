@@ -17,11 +17,11 @@ import (
 
 // Search is a saved search.
 type Search struct {
-	ID      string // 32 hex digits; "" = a new one
+	ID      string // 32 hex digits; "" makes Save create a new search
 	Name    string
 	Body    []byte // the query, in a form that the owner's client defines
 	Shared  bool   // visible to every user of the site who may search
-	Owner   uint32 // number of the account; 0: the command line
+	Owner   uint32 // number of the owner's account; 0 if it was saved from the command line
 	Changed time.Time
 }
 
@@ -31,7 +31,8 @@ const (
 	bodyMax = 24 << 10
 )
 
-// Errors of a Service. Other errors mean that the ledger is currently unavailable.
+// These errors are returned by a Service. Other errors from the ledger (the site's replicated store) mean that it is
+// currently unavailable.
 var (
 	ErrUnknown = errors.New("there is no such saved search of yours")
 	ErrFull    = fmt.Errorf("the limit of %d saved searches is reached: remove one", maxPerOwner)
@@ -52,7 +53,7 @@ type content struct {
 	Body []byte `json:"body"`
 }
 
-// Save creates or updates a search on behalf of the actor of ctx, and returns its ID.
+// Save creates or updates a search on behalf of the user that ctx identifies, and returns the search's ID.
 func (svc *Service) Save(ctx context.Context, s Search) (string, error) {
 	s.Name = strings.TrimSpace(s.Name)
 	if s.Name == "" || utf8.RuneCountInString(s.Name) > nameMax || len(s.Body) > bodyMax {
@@ -81,12 +82,13 @@ func (svc *Service) Save(ctx context.Context, s Search) (string, error) {
 	return hex.EncodeToString(id), err
 }
 
-// Remove deletes a search that belongs to the actor of ctx.
+// Remove deletes a search that belongs to the user that ctx identifies.
 func (svc *Service) Remove(ctx context.Context, id string) error {
 	known, err := hex.DecodeString(id)
 	if err != nil || len(known) != idBytes {
 		return ErrUnknown
 	}
+	// A command without encrypted content deletes the search.
 	return svc.propose(ctx, command{ID: known})
 }
 
