@@ -38,7 +38,7 @@ func (s *Site) searchEvents(
 		return 0, nil, expansion.Err
 	}
 	now := time.Now()
-	sealed := s.sealedValues(q, masking)
+	sealed := s.encryptedSearchTerms(q, masking)
 	parsed, err := logsql.Parse(expansion.Text, now, sealed)
 	if err == nil {
 		err = s.checkAllowedFields(q, parsed, masking)

@@ -18,10 +18,10 @@ func (p Partial) Search(
 	if store := q.GetStore(); store != Events && store != Logs { // the ledger has all alerts
 		return p.Site.Search(ctx, q, found)
 	}
-	ctx, gap := cluster.AllowPartial(ctx)
+	ctx, describeMissing := cluster.AllowPartial(ctx)
 	n, stats, err := p.Site.Search(ctx, q, found)
-	if gap() != "" && err == nil {
-		err = missingError(gap())
+	if describeMissing() != "" && err == nil {
+		err = missingError(describeMissing())
 	}
 	return n, stats, err
 }

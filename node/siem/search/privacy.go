@@ -20,9 +20,9 @@ func (s *Site) maskingFor(q *wire.Query) *privacy.Transforms {
 	return s.Masking()
 }
 
-// sealedValues returns the mapping from searched values to their encrypted form in the store, or nil if values are
+// encryptedSearchTerms returns the mapping from searched values to their encrypted form in the store, or nil if values are
 // stored in clear. Hidden kinds are excluded, so that a caller who may not read a value cannot confirm a guess either.
-func (s *Site) sealedValues(q *wire.Query, masking *privacy.Transforms) logsql.Sealed {
+func (s *Site) encryptedSearchTerms(q *wire.Query, masking *privacy.Transforms) logsql.Sealed {
 	if s.Seals == nil {
 		return nil
 	}
