@@ -24,8 +24,9 @@ const (
 	TypeGroup = "group" // the same form, for a row that a query computed
 )
 
-// searchEvents queries the event store, restricted by extraFilters. It returns the number of matches and, if q asks for
-// one, an aggregation: a histogram or a top list. The query calls the aggregation its Figure.
+// searchEvents queries the event store, restricted by extraFilters. It calls found for each row of the requested page,
+// until found returns false. It returns the number of matches and, if q.Figure asks for one, an aggregation: a
+// histogram or a top list.
 func (s *Site) searchEvents(
 	ctx context.Context, c event.Class, q *wire.Query, found func(*wire.Row) bool, extraFilters ...string,
 ) (n uint64, stats *wire.Aggregates, err error) {
@@ -38,6 +39,7 @@ func (s *Site) searchEvents(
 		return 0, nil, expansion.Err
 	}
 	now := time.Now()
+	// Some values are stored encrypted. sealed converts searched values to that form, so that they can be found.
 	sealed := s.encryptedSearchTerms(q, masking)
 	parsed, err := logsql.Parse(expansion.Text, now, sealed)
 	if err == nil {
@@ -57,7 +59,8 @@ func (s *Site) searchEvents(
 		storeQuery.Query = indexedQuery
 		storeQuery.Indexed = true
 	}
-	// For a query from another site, the hidden fields are read, so that their values can be masked in other fields.
+	// Hidden fields are those that the caller may not see, and the store normally leaves them out. For a query from
+	// another site they are read anyway, so that their values can be masked where they occur in other fields.
 	if masking == nil {
 		storeQuery.HiddenFields = columns(q.GetHidden())
 	}
@@ -132,8 +135,9 @@ func (s *eventSearch) runPiped() (n uint64, _ *wire.Aggregates, err error) {
 	return n, nil, err
 }
 
-// withoutStream removes the _stream field, which is not shown. The engine indexes a new stream's name shortly after its
-// rows, and if asked for that field it drops the rows whose stream it cannot name yet.
+// withoutStream is a pipe that removes the _stream field, which is never shown. Requesting that field could lose rows.
+// VictoriaLogs, the store's engine, indexes a new stream's name shortly after its rows, and drops the rows whose stream
+// it cannot name yet.
 const withoutStream = "\n| delete _stream"
 
 // newest returns the requested page. The engine applies its limit arbitrarily among rows with equal timestamps, so the
@@ -230,8 +234,8 @@ func (s *eventSearch) row(r victorialogs.Row) (*wire.Row, error) {
 	}, nil
 }
 
-// encodeRow encodes a row as a flat JSON object with this program's field names. If the result is too large for a link,
-// the longest values are truncated.
+// encodeRow encodes a row as a flat JSON object with this program's field names. If the result is too large to send to
+// another site, the longest values are truncated.
 func encodeRow(r victorialogs.Row) []byte {
 	b := []byte{'{'}
 	for limit := wire.RecordPayloadBytesMax; ; limit /= 2 {
@@ -277,6 +281,7 @@ func (s *eventSearch) histogram(aggregation *wire.Figure) (n uint64, _ *wire.Agg
 		n += b.Count
 		stats.Steps = append(stats.Steps, &wire.Step{At: b.At.UnixNano(), Count: b.Count})
 	}
+	// Keep only as many of the newest histogram buckets (steps) as fit in a message.
 	return n, newestSteps(stats), err
 }
 

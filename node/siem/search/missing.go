@@ -2,14 +2,16 @@ package search
 
 import "fengsui/cascade/query"
 
-// missingError marks an answer as partial. Its text is the reason.
+// missingError says why some logs could not be searched. It matches query.ErrBehind, so the search result is returned
+// but marked as partial.
 type missingError string
 
 func (e missingError) Error() string { return string(e) }
 
 func (missingError) Is(target error) bool { return target == query.ErrBehind }
 
-// checkMissing returns an error if the answer lacks logs, because they exist only as copies that are not searched.
+// checkMissing returns an error if a search cannot see all logs. Nodes keep backup copies of each other's logs, and
+// searches do not read those copies. A log that exists only as such a copy is therefore missing from the result.
 func (s *Site) checkMissing() error {
 	if s.MissingLogsReason == nil {
 		return nil

@@ -8,14 +8,15 @@ import (
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
-// Partial answers from the storage nodes that are up, and marks the answer as partial when any is not.
+// Partial is a searcher that tolerates storage nodes that are down. It answers from the other nodes, and then returns a
+// missingError to mark the answer as partial.
 type Partial struct{ *Site }
 
 // Search implements query.Searcher.
 func (p Partial) Search(
 	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
 ) (uint64, *wire.Aggregates, error) {
-	if store := q.GetStore(); store != Events && store != Logs { // the ledger has all alerts
+	if store := q.GetStore(); store != Events && store != Logs { // only events and logs are spread over storage nodes
 		return p.Site.Search(ctx, q, found)
 	}
 	ctx, describeMissing := cluster.AllowPartial(ctx)
@@ -26,4 +27,5 @@ func (p Partial) Search(
 	return n, stats, err
 }
 
+// The embedded Site provides the search of the alerts that the sites below have delivered.
 var _ query.Copies = Partial{}

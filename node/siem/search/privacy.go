@@ -20,8 +20,10 @@ func (s *Site) maskingFor(q *wire.Query) *privacy.Transforms {
 	return s.Masking()
 }
 
-// encryptedSearchTerms returns the mapping from searched values to their encrypted form in the store, or nil if values are
-// stored in clear. Hidden kinds are excluded, so that a caller who may not read a value cannot confirm a guess either.
+// encryptedSearchTerms returns the mapping from searched values to their encrypted form in the store, or nil if values
+// are stored in clear. The mapping excludes the kinds of personal or secret data that the caller may not read: those of
+// the query's hidden fields, and those that masking omits. Otherwise the caller could confirm a guessed value by
+// searching for it.
 func (s *Site) encryptedSearchTerms(q *wire.Query, masking *privacy.Transforms) logsql.Sealed {
 	if s.Seals == nil {
 		return nil
@@ -33,8 +35,9 @@ func (s *Site) encryptedSearchTerms(q *wire.Query, masking *privacy.Transforms) 
 	return privacy.SearchExpander{Seals: s.Seals, ForbiddenKinds: forbidden}
 }
 
-// needsLedgerSearch reports whether an alert query must go to the ledger because it matches parts of values. The event
-// store cannot find a part of an encrypted value.
+// needsLedgerSearch reports whether an alert query must search the ledger instead of the event store. That is so if
+// values are stored encrypted and the query matches substrings, because the event store cannot find a substring of an
+// encrypted value.
 func (s *Site) needsLedgerSearch(q *wire.Query) bool {
 	if s.Seals == nil {
 		return false
@@ -43,8 +46,8 @@ func (s *Site) needsLedgerSearch(q *wire.Query) bool {
 	return err == nil && parsed.MatchesSubstring
 }
 
-// checkAllowedFields refuses queries from other sites about fields that may not leave this site, because a count
-// reveals as much as a row.
+// checkAllowedFields refuses a query from another site that filters or aggregates on fields that may not leave this
+// site. Masking the returned rows is not enough, because the number of matches would still reveal the values.
 func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *privacy.Transforms) error {
 	if masking == nil {
 		return nil
@@ -69,7 +72,8 @@ func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *
 		return wire.Refuse(wire.CodeForbidden,
 			"lines of this site hold fields that do not leave it: name the field to look in, or ask there")
 	}
-	// The Figure is the query's aggregation. A top list would reveal the values of its field.
+	// GetFigure returns the query's aggregation. A list of the most frequent values of a field would reveal those
+	// values unmasked.
 	topField := q.GetFigure().GetField()
 	field, known := event.Lookup(topField)
 	isMaskedField := known && masking.Changes(field)

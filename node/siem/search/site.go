@@ -32,7 +32,7 @@ const (
 type Site struct {
 	Records *records.Reader
 	Store   *victorialogs.Store        // nil: this node stores no events
-	Mirror  Mirror                     // nil: the store has no alerts of the ledger
+	Mirror  Mirror                     // nil: alerts are not copied to the event store
 	Node    string                     // site/node, as the store names this node
 	Seals   *privacy.Seals             // encrypts values in the store; nil: none are encrypted
 	Masking func() *privacy.Transforms // masking rules for queries from other sites; nil: no masking
@@ -41,7 +41,7 @@ type Site struct {
 	MissingLogsReason func() string
 }
 
-// Mirror reports whether the event store has all alerts of the ledger.
+// Mirror reports whether the event store has a copy of every alert in the ledger, the site's replicated primary store.
 type Mirror interface {
 	IsUpToDate(ctx context.Context) bool
 }
@@ -55,12 +55,14 @@ func (s *Site) Search(
 	var err error
 	switch q.GetStore() {
 	case "", Alerts:
-		// A query for a count or an aggregation alone is faster in the event store than as a scan of the ledger,
-		// provided that the store has all alerts.
+		// A query for only a count or an aggregation is faster in the event store than as a scan of the ledger. The
+		// event store must have all alerts, and cannot answer a field=value query or search for part of an encrypted
+		// value.
 		wantsNoRows := q.GetLimit() == 0
 		storeCanAnswer := wantsNoRows && s.Mirror != nil && !s.needsLedgerSearch(q) &&
 			!records.IsFieldQuery(q.GetExpr())
 		if storeCanAnswer && s.Mirror.IsUpToDate(ctx) {
+			// This LogsQL filter selects the alerts that this site raised, as stored by this node.
 			ownFilter := fmt.Sprintf("{%s=%q} %s:=%q", event.Node, s.Node, event.Site, s.Records.Site())
 			n, stats, err = s.searchEvents(ctx, event.ClassAlert, q, found, ownFilter)
 		} else {
@@ -150,7 +152,8 @@ func (p *page) sortAndTrim() {
 	}
 }
 
-// SearchCopies implements query.Copies.
+// SearchCopies implements query.Copies. It searches this site's copies of the alerts of other sites. If a site's
+// Holdings are given, they describe the alerts that the site still has itself, and those alerts are skipped.
 func (s *Site) SearchCopies(
 	ctx context.Context, q *wire.Query, sites map[identity.Site]*wire.Holdings, found func(*wire.Row) bool,
 ) (matched map[identity.Site]uint64, stats *wire.Aggregates, err error) {
@@ -166,7 +169,8 @@ func searchAlerts(
 	q *wire.Query, found func(*wire.Row) bool, search func(records.Query, func(*records.Found)) error,
 ) (*wire.Aggregates, error) {
 	p := page{after: q.GetAfter(), limit: int(q.GetLimit())}
-	// The Figure is the query's aggregation: a histogram if it has a step, and otherwise a top list.
+	// GetFigure returns the query's aggregation. That is a histogram if it has a time step, and otherwise a list of a
+	// field's most frequent values.
 	aggregation := q.GetFigure()
 	counts := map[string]uint64{}
 	steps := map[int64]uint64{}
