@@ -49,16 +49,16 @@ With --defer 24h the query stays open that long for offline sites, and their ans
 // queryFlags holds the command-line flags of a query.
 type queryFlags struct {
 	*command.Flags
-	store, scope, since, until, top, zone, format *string
-	reason, saved                                 *string
-	deadline, step, deferFor                      *time.Duration
-	limit                                         *int
-	count, all, decrypt, strict, excel            *bool
+	storeName, scope, since, until, top, zone, format *string
+	reason, saved                                     *string
+	deadline, step, deferFor                          *time.Duration
+	limit                                             *int
+	count, all, decrypt, strict, excel                *bool
 }
 
 func newQueryFlags(e command.Env) *queryFlags {
 	f := &queryFlags{Flags: command.NewFlags(e).ForNode()}
-	f.store = f.String("in", "alerts", "alerts, events or logs")
+	f.storeName = f.String("in", "alerts", "alerts, events or logs")
 	f.scope = f.String("scope", "site", "site, subtree, or the code of a site below")
 	f.since = f.String("since", "", "not older than this: a time, or an age such as 15m")
 	f.until = f.String("until", "", "older than this")
@@ -85,7 +85,7 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 	r = api.QueryRequest{
 		Reason:   *f.reason,
 		Expr:     strings.Join(f.Args, " "),
-		Store:    *f.store,
+		Store:    *f.storeName,
 		Scope:    *f.scope,
 		Deadline: *f.deadline,
 		Limit:    *f.limit,
@@ -303,7 +303,7 @@ func (f *queryFlags) export(ctx context.Context, c *api.Client, request api.Quer
 		QueryRequest: request,
 		Format:       *f.format,
 		All:          *f.all,
-		Clear:        *f.decrypt,
+		Unmasked:     *f.decrypt,
 		Excel:        *f.excel,
 		Warn:         warn,
 	}, f.Env.Stdout)

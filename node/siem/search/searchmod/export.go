@@ -100,13 +100,13 @@ func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(
 	switch {
 	case r.Count || r.Top != "" || r.Step > 0:
 		return nil, api.Problemf(api.CodeBadRequest, "", "only rows can be exported to a file, not counts")
-	case r.Clear && !api.CallerOf(ctx).HasRight(user.RightRaw):
+	case r.Unmasked && !api.CallerOf(ctx).HasRight(user.RightRaw):
 		return nil, api.Problemf(api.CodeNotAllowed,
 			"", "unmasked events require the permission %q, which none of your roles has", user.RightRaw)
 	}
 	r.Store = cmp.Or(r.Store, search.Alerts)
 	action := "taken as " + r.Format + ":"
-	if r.Clear {
+	if r.Unmasked {
 		if err := m.AuditDisclosure(ctx, r.Store, "events in clear, "+action+" "+m.masking.QuoteForAudit(r.Expr),
 			r.Reason); err != nil {
 			return nil, err
@@ -117,16 +117,16 @@ func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(
 	if r.All {
 		r.Limit = min(exportPageRows, limits.Rows)
 	}
-	first, err := m.runQuery(ctx, r.QueryRequest) // an error is reported before the file begins
+	firstPage, err := m.runQuery(ctx, r.QueryRequest) // an error is reported before the file begins
 	if err != nil {
 		return nil, err
 	}
 	if r.Warn != nil {
-		for _, w := range m.warnings(ctx, &r.QueryRequest, &first) {
+		for _, w := range m.warnings(ctx, &r.QueryRequest, &firstPage) {
 			r.Warn(w.Text)
 		}
 	}
-	return func(w io.Writer) error { return m.writeExport(ctx, w, r, first) }, nil
+	return func(w io.Writer) error { return m.writeExport(ctx, w, r, firstPage) }, nil
 }
 
 func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsRequest, page api.QueryResult) error {
@@ -152,7 +152,7 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 		rows := make([]map[string]string, len(page.Events))
 		for i, e := range page.Events {
 			switch {
-			case r.Clear:
+			case r.Unmasked:
 				rows[i] = m.Unseal(e, seals)
 			case parsed.Piped:
 				// masking relies on field names and context, which a piped query controls, so values stay encrypted

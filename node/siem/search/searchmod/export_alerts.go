@@ -21,7 +21,7 @@ func (m *Module) writeAlerts(
 		rows := make([]map[string]string, len(page.Rows))
 		for i := range page.Rows {
 			rows[i] = alertFields(&page.Rows[i])
-			if !r.Clear {
+			if !r.Unmasked {
 				rows[i] = m.masking.Exports().MaskMap(rows[i])
 			}
 		}

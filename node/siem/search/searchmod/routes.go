@@ -32,9 +32,9 @@ type ExportEventsRequest struct {
 	api.QueryRequest
 	Format string `json:"format" enum:"csv,jsonl,parquet"`
 	All    bool   `json:"all,omitempty" doc:"everything that matches; else the newest rows up to limit"`
-	// Clear exports the values unmasked. It requires the permission "raw" and a reason.
-	Clear bool `json:"clear,omitempty" doc:"without masks: takes the right raw, and a reason"`
-	Excel bool `json:"excel,omitempty" doc:"csv only: with a byte order mark and Beijing time, for a spreadsheet"`
+	// Unmasked exports the values unmasked. It requires the permission "raw" and a reason.
+	Unmasked bool `json:"clear,omitempty" doc:"without masks: takes the right raw, and a reason"`
+	Excel    bool `json:"excel,omitempty" doc:"csv only: with a byte order mark and Beijing time, for a spreadsheet"`
 
 	Warn func(text string) `json:"-"` // gets each warning about the query before the file begins; optional
 }

@@ -48,15 +48,15 @@ func (m *Module) Save(ctx context.Context, s SavedSearch) (SavedSearch, error) {
 	}
 	s.ID, err = m.savedSearches().Save(ctx, savedsearch.Search{ID: s.ID, Name: s.Name, Shared: s.Shared, Body: body})
 	s.Mine = true
-	return s, savedProblem(err)
+	return s, toAPIProblem(err)
 }
 
 // Forget removes a search of the caller.
 func (m *Module) Forget(ctx context.Context, id string) error {
-	return savedProblem(m.savedSearches().Remove(ctx, id))
+	return toAPIProblem(m.savedSearches().Remove(ctx, id))
 }
 
-func savedProblem(err error) error {
+func toAPIProblem(err error) error {
 	switch {
 	case errors.Is(err, savedsearch.ErrUnknown):
 		return api.Problemf(api.CodeNotFound, "", "%v", err)
