@@ -116,7 +116,7 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 		return r, nil, command.Usagef("--until: %v", err)
 	}
 	_, utcOffset := time.Now().In(zone).Zone()
-	r.Offset = -time.Duration(utcOffset) * time.Second // shifts the steps so that days begin at midnight
+	r.Offset = -time.Duration(utcOffset) * time.Second // shifts the time buckets of --each, so that days begin at midnight in zone
 	switch {
 	case !slices.Contains([]string{"alerts", "events", "logs"}, r.Store):
 		return r, nil, command.Usagef("--in %s: want alerts, events or logs", r.Store)
@@ -190,7 +190,7 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 	} else if err = showAnswer(e, &request, &r, zone); err == nil {
 		err = showSites(e, &request, &r)
 	}
-	if err == nil && e.Format() != "" && !request.Count { // -o prints only the rows, so a partial answer must show here
+	if err == nil && e.Format() != "" && !request.Count { // -o FORMAT prints only the rows, so report the status of the sites separately
 		err = showSites(e, &request, &r)
 	}
 	if err == nil && *f.strict { // checked here rather than by the node, so that the results are still shown
@@ -214,7 +214,8 @@ func rowsMember(r *api.QueryRequest) string {
 	return "rows"
 }
 
-// showAnswer prints the requested data as a table.
+// showAnswer prints the requested data as a table. In a table's headings, a trailing ">" aligns the column to the
+// right, and "…" allows it to be truncated.
 func showAnswer(env command.Env, request *api.QueryRequest, r *api.QueryResult, zone *time.Location) error {
 	var t *terminal.Table
 	switch {
@@ -230,7 +231,7 @@ func showAnswer(env command.Env, request *api.QueryRequest, r *api.QueryResult, 
 		t = terminal.NewTable(request.Top, "count>")
 		for _, v := range r.Top {
 			count := fmt.Sprint(v.Count)
-			if v.More > 0 { // some site did not report its count
+			if v.More > 0 { // some sites could not report their count, so show a range
 				count = fmt.Sprintf("%d–%d", v.Count, v.Count+v.More)
 			}
 			t.Row(v.Value, count)
@@ -318,7 +319,8 @@ func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, r *ap
 	indexByID := map[string]int{}
 	var ids []string
 	for i, e := range r.Events {
-		// Select the events that were received at the site that returned them and that contain an encrypted value.
+		// Select the events that contain an encrypted value, and that were received by a node of the site that returned
+		// them. A node's name has the form SITE/NODE.
 		if strings.HasPrefix(e["fengsui.node"], e["fengsui.site"]+"/") &&
 			slices.ContainsFunc(slices.Collect(maps.Values(e)), func(s string) bool {
 				return strings.Contains(s, "<sealed_")

@@ -5,7 +5,9 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// Unmask returns events of this site with their encrypted values in clear.
+// Unmask returns events of this site with their encrypted values in clear. The site's rules may require an approver's
+// consent. Only the requester may see the response, so the requester repeats the call after the approval
+// (RequesterRepeats).
 var Unmask = api.Endpoint[api.Body[UnmaskRequest], Unmasked]{
 	Method:           "POST",
 	Path:             api.RouteUnmask,
@@ -68,7 +70,7 @@ var SavedSearches = api.Endpoint[api.NoInput, []SavedSearch]{
 	Summary: "Searches one has saved, and those shared with the site",
 }
 
-// SaveSearch saves a new search or, if s has an ID, updates one.
+// SaveSearch saves a new search or, if the request body has an ID, updates the search with that ID.
 var SaveSearch = api.Endpoint[api.Body[SavedSearch], SavedSearch]{
 	Method:  "POST",
 	Path:    api.RouteSavedSearches,

@@ -17,8 +17,8 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// AuditSearch records a search of raw logs, or an export of events, in the audit. It does not wait for a ledger that
-// accepts no commands.
+// AuditSearch records a search of raw logs, or an export of events, in the audit trail. If the site's ledger cannot
+// accept writes, the entry is written later, so that the search is not blocked.
 func (m *Module) AuditSearch(ctx context.Context, action string, r *api.QueryRequest) {
 	where := r.Store
 	if r.Scope != "" && r.Scope != "site" {
@@ -40,8 +40,8 @@ func hiddenFields(c *api.Caller) []string {
 	return privacy.RawFields()
 }
 
-// Unmask returns events of this site with their encrypted values in clear. It looks them up first, so that the audit
-// records only events that were shown.
+// Unmask returns events of this site with their encrypted values decrypted. It looks the events up before it writes the
+// audit entry, so that the entry counts only events that were actually found.
 func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) {
 	out := Unmasked{Events: []api.Event{}}
 	var filters []string
@@ -80,7 +80,8 @@ func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) 
 
 // Unseal decrypts the encrypted values in an event of this site.
 func (m *Module) Unseal(e api.Event, seals *privacy.Seals) api.Event {
-	// Never decrypt another site's event: any of this site's ciphertext in it was planted to get it decrypted.
+	// Never decrypt another site's event. If such an event contains this site's ciphertext, an attacker has copied it
+	// there to get it decrypted.
 	if site := e["fengsui.site"]; site != "" && site != m.Site.String() {
 		return e
 	}
@@ -117,7 +118,7 @@ func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(
 	if r.All {
 		r.Limit = min(exportPageRows, limits.Rows)
 	}
-	firstPage, err := m.runQuery(ctx, r.QueryRequest) // an error is reported before the file begins
+	firstPage, err := m.runQuery(ctx, r.QueryRequest) // Fetch the first page now, so that an error is reported before any of the file is written.
 	if err != nil {
 		return nil, err
 	}
@@ -155,7 +156,8 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 			case r.Unmasked:
 				rows[i] = m.Unseal(e, seals)
 			case parsed.Piped:
-				// masking relies on field names and context, which a piped query controls, so values stay encrypted
+				// Masking relies on field names and context, which a query with pipes can change. Masking could
+				// therefore miss decrypted values, so they stay encrypted.
 				rows[i] = m.masking.Exports().MaskMap(e)
 			default:
 				rows[i] = m.masking.Exports().MaskMap(m.Unseal(e, seals))

@@ -12,8 +12,9 @@ import (
 	"fengsui/node/infra/eventexport"
 )
 
-// writeAlerts writes the alerts that a query found. A subtree query has no next page, so a longer result is fetched
-// site by site.
+// writeAlerts writes the alerts that a query found. first is the first page of its result. A query over several sites
+// cannot be continued on a next page, so if more alerts are needed, writeAlerts discards first and queries each site
+// separately.
 func (m *Module) writeAlerts(
 	ctx context.Context, out eventexport.Writer, r ExportEventsRequest, first api.QueryResult,
 ) error {
@@ -27,8 +28,8 @@ func (m *Module) writeAlerts(
 		}
 		return cmp.Or(out.Write(rows), checkComplete(&page))
 	}
-	// The first page is all that gets written if only the newest rows are wanted, if it holds every match, or if a site
-	// did not answer in full, in which case write returns an error.
+	// Write only the first page in three cases: only the newest rows are wanted, the page holds every match, or a site
+	// did not answer in full. In the last case, write returns an error.
 	if !r.All || !first.Truncated || checkComplete(&first) != nil {
 		if err := write(first); err != nil {
 			return err
@@ -67,11 +68,11 @@ func checkComplete(page *api.QueryResult) error {
 // alertFields converts an alert to the field names used in searches. Every field is always present, because the first
 // page determines a table's columns.
 func alertFields(a *api.Alert) map[string]string {
-	number := func(n uint64) string { return strings.TrimPrefix(strconv.FormatUint(n, 10), "0") } // 0 becomes ""
+	number := func(n uint64) string { return strings.TrimPrefix(strconv.FormatUint(n, 10), "0") } // 0 becomes ""; no other number starts with 0
 	return map[string]string{
 		"@timestamp": a.When().UTC().Format(time.RFC3339Nano),
 		"event.id":   a.ID,
-		// Level 1 is the most severe, whereas a higher event.severity is more severe.
+		// Reverse the scale of 1 to 4: Level 1 is the most severe, whereas a higher event.severity is more severe.
 		"event.severity":         strconv.Itoa(5 - a.Level),
 		"event.count":            number(a.Count),
 		"event.original":         a.Line,

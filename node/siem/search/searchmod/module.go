@@ -60,14 +60,17 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
+	// Let the tree of sites query this site. search.Partial answers from the storage nodes that are up, and marks the
+	// answer as partial if any is down. Holdings reports how much of its own alerts this site holds.
 	m.tree.Hooks.Searcher = search.Partial{Site: m.localSearcher()}
 	m.tree.Hooks.Holdings = m.records.Reader.Holdings
 	return nil
 }
 
 func (m *Module) ready() error {
-	// This service runs the deferred queries. Services stop in descending Order, and Why gives the reason for this
-	// one's.
+	// This service runs the deferred queries, which stay open for sites that were offline when first queried. Services
+	// start in ascending Order and stop in reverse. As Why records, this one queries other sites and proposes ledger
+	// commands, so it must stop before the services that it uses for that. Budget is its timeout for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "questions",
 		Order:   260,
@@ -79,9 +82,12 @@ func (m *Module) ready() error {
 	return nil
 }
 
+// routes registers the API routes. The module serves as all three backends: for deferred queries, for ordinary queries
+// and for saved searches.
 func (m *Module) routes(r *api.Router) { QueryRoutes(r, m, m, m) }
 
 func commands() []command.Command {
+	// The number is the position of these commands in the help listing.
 	return command.WithOrder(260, queryCommand(), deferredListCommand(), deferredShowCommand(),
 		deferredCancelCommand(), searchSaveCommand(), searchListCommand(),
 		searchRemoveCommand())

@@ -30,13 +30,14 @@ func (m *Module) localSearcher() *search.Site {
 		Seals:   m.masking.Seals,
 		Masking: m.masking.Answers,
 	}
-	// The pump moves events from the journal into the store. It counts the events that the store has not accepted yet,
-	// and MissingLogs says why some logs cannot be searched.
+	// The pump moves events from the journal into the store. Its Stuck method counts the events that the store has not
+	// accepted yet. MissingLogs explains why some logs cannot be searched.
 	if m.events.Pump != nil {
 		s.Backlog = m.events.Pump.Stuck
 		s.MissingLogsReason = m.events.MissingLogs
 	}
-	// Mirror reports whether the event store has all alerts of the ledger.
+	// The alert index copies the ledger's alerts into the event store. The searcher uses it, as Mirror, to find out
+	// whether that copy is complete.
 	if m.events.Index != nil {
 		s.Mirror = m.events.Index
 	}
@@ -196,6 +197,7 @@ func aggregateOf(r api.QueryRequest) *wire.Figure {
 	case r.Step > 0:
 		return &wire.Figure{Step: int64(r.Step), Offset: int64(r.Offset)}
 	case r.Top != "":
+		// Each site reports ten times as many values as Top asks for, and those must fit within AggregateValuesMax.
 		return &wire.Figure{Field: r.Top, Top: uint32(min(r.Limit, wire.AggregateValuesMax/10))}
 	}
 	return nil
@@ -245,7 +247,7 @@ func resultOf(answer *query.Answer, q *wire.Query) api.QueryResult {
 	for _, r := range answer.Rows {
 		if r.GetType() == search.TypeEvent || r.GetType() == search.TypeGroup {
 			var e api.Event
-			// a newer site may send a payload that is not an event
+			// Skip a payload that is not an event, which a site with a newer release may send.
 			if json.Unmarshal(r.GetPayload(), &e) == nil && e != nil {
 				if r.GetType() == search.TypeEvent {
 					e["fengsui.site"] = r.GetOrigin()

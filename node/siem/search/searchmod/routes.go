@@ -65,8 +65,11 @@ type QueryService interface {
 	ExportEvents(ctx context.Context, r ExportEventsRequest) (func(io.Writer) error, error)
 }
 
-// QueryRoutes declares the routes of queries, exports and saved searches. Unmasking and exporting may need a second
-// person's approval. RequesterRepeats means that the requester then repeats the call to get the response.
+// QueryRoutes declares the routes of queries, exports and saved searches. The module in deferred serves the deferred
+// queries, which stay open for sites that are offline.
+//
+// Unmasking and exporting may need a second person's approval. If an operation sets RequesterRepeats, the requester
+// repeats the call after the approval to get the response.
 func QueryRoutes(router *api.Router, deferred *Module, queries QueryService, saved SavedService) {
 	const tag = "search"
 	api.Handle(router, tag, api.Operation{
@@ -192,6 +195,7 @@ type SavedService interface {
 	Saved(ctx context.Context) ([]SavedSearch, error)
 	// Save saves a new search or, if s has an ID, updates one. It returns the saved search.
 	Save(ctx context.Context, s SavedSearch) (SavedSearch, error)
+	// Forget deletes a saved search.
 	Forget(ctx context.Context, id string) error
 }
 

@@ -51,7 +51,7 @@ func (m *Module) Save(ctx context.Context, s SavedSearch) (SavedSearch, error) {
 	return s, toAPIProblem(err)
 }
 
-// Forget removes a search of the caller.
+// Forget removes one of the caller's saved searches.
 func (m *Module) Forget(ctx context.Context, id string) error {
 	return toAPIProblem(m.savedSearches().Remove(ctx, id))
 }

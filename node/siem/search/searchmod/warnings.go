@@ -13,8 +13,9 @@ import (
 
 const fieldProbeTimeout = time.Second // to find out whether the fields of a query exist
 
-// expandedExpr returns the expanded query that is sent to all sites, so that older releases find the same rows. A query
-// that has an error, or would grow too long, is sent as typed, and each site parses it itself.
+// expandedExpr returns the query text that is sent to all sites. search.Expand rewrites the typed query here, so that
+// sites with older releases find the same rows. A query that has an error, or would grow too long, is sent as typed,
+// and each site parses it itself.
 func expandedExpr(r *api.QueryRequest) string {
 	if expanded := search.Expand(r.Store, r.Expr); len(expanded.Text) <= wire.QueryExprBytesMax {
 		return expanded.Text
@@ -32,7 +33,8 @@ func (m *Module) warnings(ctx context.Context, r *api.QueryRequest, result *api.
 	}
 	var list []api.QueryWarning
 	expanded := search.Expand(r.Store, r.Expr)
-	// An empty top list may mean that its field does not exist, so check that field like those in the query.
+	// r.Top names a field whose most frequent values were requested. If there are none, the field may not exist, so
+	// check it like the fields in the query.
 	if r.Top != "" && len(result.Top) == 0 && !slices.Contains(expanded.UnknownFields, r.Top) {
 		expanded.UnknownFields = append(expanded.UnknownFields,
 			search.Expand(r.Store, logsql.HasField(r.Top)).UnknownFields...)
@@ -56,6 +58,7 @@ func (m *Module) lacksField(ctx context.Context, r *api.QueryRequest, name strin
 		Count:    true,
 		Deadline: within,
 	}
+	// When only this site's events or logs are searched, stop at the first match.
 	if (r.Scope == "" || r.Scope == "site") && (r.Store == search.Events || r.Store == search.Logs) {
 		probe.Expr += " | limit 1"
 	}
