@@ -64,8 +64,8 @@ func newAlertSink(ctx context.Context, s *Sensor, job *ingest.Job) *alertSink {
 		groupOf: s.cfg.GroupOf,
 	}
 	sink.addressInfo = alertcodec.Known{Assets: s.cfg.Assets, Zones: s.cfg.Zones, Home: s.cfg.Home}
-	sink.fold = alert.NewFold(s.cfg.FoldWindow, func() [16]byte { return s.cfg.Intake.NewID() }, sink.emit)
-	sink.fold.Limit(s.cfg.FoldsMax)
+	sink.fold = alert.NewFold(s.cfg.AggregationWindow, func() [16]byte { return s.cfg.Intake.NewID() }, sink.emit)
+	sink.fold.Limit(s.cfg.AggregatesMax)
 	return sink
 }
 

@@ -32,12 +32,12 @@ type Loss struct {
 	Evictions     uint64 // times a flow released memory because the traffic memory limit was reached
 }
 
-func (l Loss) since(then Loss) Loss {
+func (l Loss) since(earlier Loss) Loss {
 	return Loss{
-		Read:      l.Read - then.Read,
-		Dropped:   l.Dropped - then.Dropped,
-		DropSteps: l.DropSteps - then.DropSteps,
-		Evictions: l.Evictions - then.Evictions,
+		Read:      l.Read - earlier.Read,
+		Dropped:   l.Dropped - earlier.Dropped,
+		DropSteps: l.DropSteps - earlier.DropSteps,
+		Evictions: l.Evictions - earlier.Evictions,
 	}
 }
 

@@ -27,7 +27,7 @@ func TestFlowsBeyondTheLimitAreEndedAndCounted(t *testing.T) {
 }
 
 func TestAlertsBeyondTheLimitAreNotFolded(t *testing.T) {
-	s := startWith(t, time.Hour, nil, nil, func(c *Config) { c.FoldsMax = 1 }).sensor
+	s := startWith(t, time.Hour, nil, nil, func(c *Config) { c.AggregatesMax = 1 }).sensor
 	now := time.Now()
 	for range 2 { // the intake of these tests queues four records
 		for sid := range uint32(2) {
@@ -40,11 +40,11 @@ func TestAlertsBeyondTheLimitAreNotFolded(t *testing.T) {
 			})
 		}
 	}
-	if most, unfolded := s.Folds(); most != 1 || unfolded != 2 || s.total.emitted.Load() != 1+2 {
+	if most, unfolded := s.AggregationUsage(); most != 1 || unfolded != 2 || s.total.emitted.Load() != 1+2 {
 		t.Errorf("%d are folded, %d were not, %d came out", most, unfolded, s.total.emitted.Load())
 	}
 	s.eventAlerts.advance(now.Add(time.Hour))
-	if most, _ := s.Folds(); most != 0 {
+	if most, _ := s.AggregationUsage(); most != 0 {
 		t.Errorf("%d are folded after their window", most)
 	}
 }

@@ -135,7 +135,7 @@ func (s *Sensor) runReplay(ctx context.Context, r *replay) {
 	src := &timingSource{Source: r.src}
 	work := r.worker
 	out := r.sink
-	err := s.pump(ctx, src, work, out)
+	err := s.processFrames(ctx, src, work, out)
 	out.flush()
 	state := "done"
 	switch {
@@ -149,8 +149,8 @@ func (s *Sensor) runReplay(ctx context.Context, r *replay) {
 		state = "cancelled"
 	}
 	var hints []api.BlindSpot
-	if stats := work.pipe.Stats(); s.cfg.Hints != nil {
-		hints = s.cfg.Hints(s.cfg.Pipeline.Faults(&stats))
+	if stats := work.pipe.Stats(); s.cfg.DescribeFaults != nil {
+		hints = s.cfg.DescribeFaults(s.cfg.Pipeline.Faults(&stats))
 	}
 	r.mu.Lock()
 	r.state = state

@@ -52,17 +52,17 @@ type Task func(ctx context.Context) error
 
 // Config configures a Sensor.
 type Config struct {
-	Site       identity.Site
-	Node       string
-	Intake     *ingest.Intake
-	FoldWindow time.Duration
-	FoldsMax   int // alerts per source whose repeats are aggregated at once; 0: the default
-	Pipeline   pipeline.Config
-	Sources    []Source
+	Site              identity.Site
+	Node              string
+	Intake            *ingest.Intake
+	AggregationWindow time.Duration
+	AggregatesMax     int // alerts per source whose repeats are aggregated at once; 0: the default
+	Pipeline          pipeline.Config
+	Sources           []Source
 	// Inspector creates the detector of one pipeline. The detector calls emit from the pipeline's goroutine.
 	Inspector func(emit func(*alert.Alert)) pipeline.Inspector
-	// Hints describes the faults of a replayed capture. If it is nil, they are not reported.
-	Hints func([]pipeline.Fault) []api.BlindSpot
+	// DescribeFaults describes the faults of a replayed capture. If it is nil, they are not reported.
+	DescribeFaults func([]pipeline.Fault) []api.BlindSpot
 	// NewEvaluator creates the detector for events. If it is nil, events are not evaluated.
 	NewEvaluator func(emit func(*alert.Alert)) Evaluator
 	// OpenFile and OpenInterface open sources; an interface may give several, each of which gets a pipeline of its own.
@@ -226,23 +226,23 @@ type supervisedSource struct {
 	mu            sync.Mutex
 	state         string
 	err           error
-	runs          []source.Source // currently being read
+	readers       []source.Source // currently being read
 	endedCounters source.Counters // counters of runs that have ended
 	out           *alertSink
 }
 
 // setState changes the source's state, error, alert sink and current runs, and keeps the counters of the previous runs.
 // A source that is not running has neither a sink nor runs.
-func (s *supervisedSource) setState(state string, err error, out *alertSink, runs []source.Source) {
+func (s *supervisedSource) setState(state string, err error, out *alertSink, readers []source.Source) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, r := range s.runs {
+	for _, r := range s.readers {
 		s.endedCounters = addCounters(s.endedCounters, r.Counters())
 	}
 	s.state = state
 	s.err = err
 	s.out = out
-	s.runs = runs
+	s.readers = readers
 }
 
 func addCounters(a, b source.Counters) source.Counters {
@@ -289,7 +289,7 @@ func (s *Sensor) supervise(ctx context.Context, src *supervisedSource) {
 }
 
 func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) error {
-	var runs []source.Source
+	var readers []source.Source
 	var job *ingest.Job
 	if supervised.Path != "" {
 		// A file that is played at a set speed has its packet times shifted to the present.
@@ -297,11 +297,11 @@ func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) er
 		if err != nil {
 			return err
 		}
-		runs = []source.Source{src}
+		readers = []source.Source{src}
 		job = &ingest.Job{}
 	} else {
 		var err error
-		runs, err = s.cfg.OpenInterface(supervised.Source, func(cause error) { s.onInterfaceChange(supervised, cause) })
+		readers, err = s.cfg.OpenInterface(supervised.Source, func(cause error) { s.onInterfaceChange(supervised, cause) })
 		if err != nil {
 			return err
 		}
@@ -311,20 +311,20 @@ func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) er
 		out.replayName = supervised.Name
 		out.batching = true
 	}
-	supervised.setState("running", nil, out, runs)
+	supervised.setState("running", nil, out, readers)
 	defer out.flush()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	errs := make(chan error, len(runs))
-	for _, src := range runs {
+	errs := make(chan error, len(readers))
+	for _, src := range readers {
 		go func() { // waited for below
-			err := s.pump(ctx, samplingSource{src, supervised}, s.newWorker(supervised.Name, out), out)
+			err := s.processFrames(ctx, samplingSource{src, supervised}, s.newWorker(supervised.Name, out), out)
 			cancel() // the workers of an interface share its traffic, so they end together
 			errs <- err
 		}()
 	}
 	var runErrs []error
-	for range runs {
+	for range readers {
 		runErrs = append(runErrs, <-errs)
 	}
 	return errors.Join(runErrs...)
@@ -345,8 +345,8 @@ func (s *Sensor) onInterfaceChange(src *supervisedSource, cause error) {
 	s.cfg.Logger.Info("the interface is captured again", "source", src.Name)
 }
 
-// pump feeds frames from src to w until the source or ctx ends, and then ends all flows.
-func (s *Sensor) pump(ctx context.Context, src source.Source, w *worker, out *alertSink) (err error) {
+// processFrames feeds frames from src to w until the source or ctx ends, and then ends all flows.
+func (s *Sensor) processFrames(ctx context.Context, src source.Source, w *worker, out *alertSink) (err error) {
 	defer func() {
 		// A packet that causes a panic must stop only its source, not the node. The panic is logged.
 		if r := recover(); r != nil {
@@ -378,7 +378,7 @@ func (s *Sensor) Sources() []api.CaptureStatus {
 	for _, src := range s.currentSources() {
 		src.mu.Lock()
 		c := src.endedCounters
-		for _, r := range src.runs {
+		for _, r := range src.readers {
 			c = addCounters(c, r.Counters())
 		}
 		st := api.CaptureStatus{

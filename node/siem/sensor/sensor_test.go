@@ -139,7 +139,7 @@ func startWith(
 		return f(), nil
 	}
 	cfg := Config{
-		Site: "440106", Node: "n1", Intake: b.in, FoldWindow: window, Sources: sources,
+		Site: "440106", Node: "n1", Intake: b.in, AggregationWindow: window, Sources: sources,
 		Inspector: func(emit func(*alert.Alert)) pipeline.Inspector { return every{emit} },
 		OpenFile:  func(c Source, _ bool) (source.Source, error) { return open(c.Path) },
 		OpenInterface: func(c Source, _ func(error)) ([]source.Source, error) {

@@ -90,12 +90,12 @@ func (s *Sensor) retire(w *worker) {
 		w.pipe.Close()
 		s.health.addEndedWorker(w)
 		s.evicted += w.pipe.Stats().Flows.Evicted
-		st := w.pipe.Stats().Shed
+		shed := w.pipe.Stats().Shed
 		// Keep only the cumulative counters. The level and the memory in use no longer apply.
-		st.Level = 0
-		st.Budget.Most = 0
-		st.Budget.Held = [budget.Uses]int64{}
-		s.shed = addShed(s.shed, st)
+		shed.Level = 0
+		shed.Budget.Most = 0
+		shed.Budget.Held = [budget.Uses]int64{}
+		s.shed = addShed(s.shed, shed)
 	}
 }
 
@@ -112,9 +112,9 @@ func (s *Sensor) Flows() (open int64, evicted uint64) {
 	return open, evicted
 }
 
-// Folds returns the largest number of alerts that one source is aggregating, and how many alerts bypassed aggregation
+// AggregationUsage returns the largest number of alerts that one source is aggregating, and how many alerts bypassed aggregation
 // for lack of capacity since the start.
-func (s *Sensor) Folds() (largest int64, unfolded uint64) {
+func (s *Sensor) AggregationUsage() (largest int64, bypassed uint64) {
 	s.workersMu.Lock()
 	defer s.workersMu.Unlock()
 	largest = s.eventAlerts.folding.Load()

@@ -132,7 +132,7 @@ func (m *Module) open(h *module.Host) error {
 	m.registerAlertMetrics()
 	m.registerLoadMetrics()
 	m.Limits.Watch(limits.Flows, m.Service.Flows)
-	m.Limits.Watch(limits.FoldedAlerts, m.Service.Folds)
+	m.Limits.Watch(limits.FoldedAlerts, m.Service.AggregationUsage)
 	m.Gauge("fengsui_file_store_bytes", "Disk that the files extracted from traffic take.", func() uint64 {
 		if m.FileStore == nil {
 			return 0

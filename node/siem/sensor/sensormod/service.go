@@ -80,12 +80,12 @@ func (m *Module) openSensor() error {
 		Alarm:  m.raiseOverloadAlert,
 	})
 	cfg := sensor.Config{
-		Site:       m.Site,
-		Node:       m.Config.Node,
-		Intake:     m.Intake,
-		FoldWindow: m.Config.FoldWindow,
-		FoldsMax:   m.Limits.Value(limits.FoldedAlerts),
-		Logger:     log,
+		Site:              m.Site,
+		Node:              m.Config.Node,
+		Intake:            m.Intake,
+		AggregationWindow: m.Config.FoldWindow,
+		AggregatesMax:     m.Limits.Value(limits.FoldedAlerts),
+		Logger:            log,
 		Pipeline: pipeline.Config{
 			IgnoreChecksums: !m.Config.ChecksumValidation,
 			Repairs:         mirrorRepairs(m.Config.Mirror),
@@ -101,16 +101,16 @@ func (m *Module) openSensor() error {
 			evaluator.Cover = m.masking.MaskAlert
 			return evaluator
 		},
-		Hints:         m.Hooks.Hints,
-		OpenFile:      openFile,
-		OpenInterface: openInterface(m.Config.Limits.Workers),
-		Events:        m.events.Journal,
-		Zones:         m.enrich.Zones,
-		Assets:        m.enrich.Assets,
-		Home:          m.enrich.BelongsToSite,
-		Enrich:        m.enrich.TagTraffic,
-		Governor:      m.Governor,
-		Background:    tasks,
+		DescribeFaults: m.Hooks.Hints,
+		OpenFile:       openFile,
+		OpenInterface:  openInterface(m.Config.Limits.Workers),
+		Events:         m.events.Journal,
+		Zones:          m.enrich.Zones,
+		Assets:         m.enrich.Assets,
+		Home:           m.enrich.BelongsToSite,
+		Enrich:         m.enrich.TagTraffic,
+		Governor:       m.Governor,
+		Background:     tasks,
 	}
 	if err := m.openEvidence(); err != nil {
 		return err
