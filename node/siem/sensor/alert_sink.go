@@ -15,8 +15,8 @@ import (
 	"fengsui/node/storage/ingest"
 )
 
-// The records of a file that is read at full speed go to the intake in batches, because each single record would cost a
-// commit with its disk flushes.
+// When a capture file is read at full speed, its records go to the intake (the ledger's input queue) in batches.
+// Otherwise each record would cost a commit with its disk flushes.
 const (
 	batchAgeMax     = 200 * time.Millisecond
 	batchRecordsMax = 1024
@@ -87,6 +87,7 @@ func (s *alertSink) addAlert(a raisedAlert) {
 	}
 	s.raised.Add(1)
 	s.total.raised.Add(1)
+	// Passed counts the alerts that bypassed aggregation because its table was full.
 	bypassedBefore := s.fold.Passed
 	s.fold.Add(a.Alert)
 	if s.fold.Passed > bypassedBefore {
@@ -133,14 +134,15 @@ func (s *alertSink) emit(a *alert.Alert) {
 		return
 	}
 	if s.replayName != "" {
-		r.At = now.UnixNano() // a replayed alert is filed under the time of its detection; see api.Alert.When
+		r.At = now.UnixNano() // store a replayed alert under the time of its detection, not of its packet; see api.Alert.When
 	}
 	s.emitted.Add(1)
 	s.total.emitted.Add(1)
 	s.enqueue(ingest.Record{Class: class, Record: r})
 }
 
-// enqueue passes a record on at once or, if another was just sent, adds it to the batch. The caller holds mu.
+// enqueue passes a record to the intake at once. In batching mode this starts a timer, and records that arrive while
+// the timer runs are added to the batch. The caller holds mu.
 func (s *alertSink) enqueue(r ingest.Record) {
 	if s.timer != nil {
 		s.batch = append(s.batch, r)

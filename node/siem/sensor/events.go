@@ -7,7 +7,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// Limits of a page. Small ones stay in the processor's cache while they are filled and written.
+// These are the limits of a page, which is a batch of events on its way to the store. Small pages stay in the
+// processor's cache while they are filled and written.
 const (
 	pageEventsMax  = 4096
 	pageBytesMax   = 1 << 20
@@ -42,7 +43,7 @@ type observer struct {
 	evaluator Evaluator // sees stored events, on the writer's goroutine; may be nil
 	source    string    // name of the packet source
 	blocking  bool      // wait for a free page; set for files, since live traffic cannot wait
-	arrived   int64     // for a file: when the current page's events were read
+	arrived   int64     // when the open page was begun; 0 for live traffic
 	replayed  bool      // events are stored under the arrival time, with their own time as a field
 	enrich    func(e *event.Event)
 
@@ -105,13 +106,14 @@ func (o *observer) acquirePage() bool {
 		o.open = <-o.free
 	}
 	o.open.lost, o.lost = o.lost, o.open.lost
+	// Only the observer of a file blocks, and only its events need an arrival time.
 	if o.blocking {
 		o.arrived = time.Now().UnixNano()
 	}
 	return true
 }
 
-// tick is called between two frames.
+// tick hands off the open page if the writer has marked it as due. The worker calls it between two frames.
 func (o *observer) tick() {
 	if o.due.Load() {
 		o.due.Store(false)

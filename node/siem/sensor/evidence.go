@@ -12,19 +12,20 @@ import (
 	"fengsui/node/api"
 )
 
-// pendingEvidence refers to the packets of an alert that has not been aggregated yet. Its methods are called on the
-// worker's goroutine.
+// pendingEvidence refers to the packets of an alert that has not yet been aggregated with its repeats. Its methods are
+// called on the goroutine of the packet worker that raised the alert.
 type pendingEvidence struct {
 	rec    *evidence.Recorder
 	sink   *alertSink
 	flowID uint64
-	// draft is a copy of the packets. It is set for an alert that waits for a response, because the recorder's ring
-	// buffer may lose the packets meanwhile.
+	// draft is a copy of the packets. It is set for an alert that is delayed until the server's response is seen,
+	// because the recorder's ring buffer may overwrite the packets in the meantime.
 	draft *evidence.Draft
 }
 
-// attach stores the packets and names their file in the alert's metadata. A repeat reuses the previous alert's file,
-// unless that alert has none or is less severe.
+// attach stores the packets of alert a, and puts the name of their file into the alert's metadata. previous is the
+// earlier alert that a repeats, or nil. A repeat reuses the file of previous, unless previous has no file or is less
+// severe.
 func (e *pendingEvidence) attach(a, previous *alert.Alert) {
 	name := ""
 	previousHasFile := previous != nil && len(previous.Metadata[api.LabelEvidence]) > 0
@@ -37,6 +38,7 @@ func (e *pendingEvidence) attach(a, previous *alert.Alert) {
 	case e.draft != nil:
 		name = e.draft.Keep()
 	default:
+		// Cut starts a new file from the packets in the recorder's ring buffer.
 		name = e.rec.Cut(e.request(a))
 	}
 	delete(a.Metadata, api.LabelEvidence) // the rule itself may have a label of that name
@@ -45,6 +47,8 @@ func (e *pendingEvidence) attach(a, previous *alert.Alert) {
 	}
 }
 
+// request describes an alert to the recorder. The recorder uses Level, Kind (the rule), Source and Group to divide its
+// disk space among alerts.
 func (e *pendingEvidence) request(a *alert.Alert) evidence.Request {
 	q := evidence.Request{
 		ID:      a.ID,
@@ -52,12 +56,13 @@ func (e *pendingEvidence) request(a *alert.Alert) evidence.Request {
 		FlowID:  e.flowID,
 		Time:    a.Time,
 		Comment: captureComment(a),
-		Early:   !e.sink.batching,
-		Level:   evidence.Level(a.Level()),
-		Kind:    fmt.Sprintf("%s %d:%d %s", a.Detector, a.GID, a.SID, a.Rule),
+		// Write the file early for a user who may be waiting, unless a capture file is being read at full speed.
+		Early: !e.sink.batching,
+		Level: evidence.Level(a.Level()),
+		Kind:  fmt.Sprintf("%s %d:%d %s", a.Detector, a.GID, a.SID, a.Rule),
 	}
 	sender := a.Src
-	if a.Client == alert.SideDestination { // replies to a scan are attributed to the scanner
+	if a.Client == alert.SideDestination { // the packet is a reply, so attribute it to the client, such as a scanner
 		sender = a.Dst
 	}
 	if sender.IsValid() {

@@ -8,7 +8,8 @@ import (
 	"fengsui/capture/pipeline"
 )
 
-// Faults are evaluated over the last healthSamples steps, so that a repaired mirror port stops being reported.
+// A fault is a sign that traffic is captured incompletely. The counters are sampled once per healthStep, and faults are
+// evaluated over the last healthSamples samples, so that a repaired mirror port stops being reported.
 const (
 	healthStep    = 10 * time.Second
 	healthSamples = 60
@@ -116,6 +117,7 @@ func (s *Sensor) sampleHealth(now time.Time) map[string]Health {
 		}
 		sum := pipeline.Sum(stats...)
 		entry.update(now, sum.Packets, sum.TCP, s.cfg.Pipeline.Faults(&sum), due)
+		// Shed.Budget.Times counts the evictions at the traffic memory limit.
 		entry.updateLoss(Loss{Read: src.Packets, Dropped: src.Dropped, Evictions: sum.Shed.Budget.Times}, due)
 		out[src.Name] = entry.Health
 		current[src.Name] = entry

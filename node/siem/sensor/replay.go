@@ -23,7 +23,7 @@ const (
 	repeatMax            = 1_000_000
 )
 
-// replay is one replay job.
+// replay is one job that runs a capture file through the node's detection.
 type replay struct {
 	id      string
 	path    string
@@ -99,9 +99,10 @@ func (s *Sensor) startReplay(ctx context.Context, r api.ReplayRequest, src sourc
 		state:   "running",
 	}
 	j.sink = newAlertSink(ctx, s, j.job)
+	// Speed 0 means as fast as possible, in which case alerts are sent in batches.
 	j.sink.batching = r.Speed <= 0
-	// Unless the request says how to treat the capture's times, its alerts are labelled as replayed and filed under the
-	// current time.
+	// By default, the alerts are labelled as replayed and listed under the current time. Rebase instead shifts the
+	// packet times to the present, and OwnTime lists the alerts under the capture's own times.
 	if !r.Rebase && !r.OwnTime {
 		j.sink.replayName = filepath.Base(r.Path)
 	}

@@ -19,8 +19,8 @@ const (
 	waitingMax = 256
 )
 
-// forwardOrHold forwards an alert, or holds it until the server has responded. The status distinguishes a failed attack
-// from one that may have worked.
+// forwardOrHold forwards an alert, or holds it until the server has responded. The HTTP status of the response
+// distinguishes a failed attack from one that may have worked.
 func (an *annotator) forwardOrHold(a raisedAlert) {
 	if an.flow != nil && len(an.waiting) < waitingMax && correlate.AwaitsResponse(a.Alert) {
 		// Start collecting the packets now. As a draft, they can still be discarded when the alert is forwarded.
@@ -45,7 +45,7 @@ func (an *annotator) release(done func(*alert.Alert) bool) {
 }
 
 // applyResponse sets a response's status on the alerts about its request, and forwards them. An alert that matched the
-// raw stream takes the next response.
+// raw stream is not tied to a request, so it gets the status of the next response in its flow.
 func (an *annotator) applyResponse(f *flow.Flow, tx proto.Transaction) {
 	t, ok := tx.(*http.Transaction)
 	if !ok || t.Response.Status < 200 { // no final status yet

@@ -61,14 +61,16 @@ type Config struct {
 	Sources           []Source
 	// Inspector creates the detector of one pipeline. The detector calls emit from the pipeline's goroutine.
 	Inspector func(emit func(*alert.Alert)) pipeline.Inspector
-	// DescribeFaults describes the faults of a replayed capture. If it is nil, they are not reported.
+	// DescribeFaults turns the faults found in a replayed capture into hints for the user. If it is nil, the faults are
+	// not reported.
 	DescribeFaults func([]pipeline.Fault) []api.BlindSpot
 	// NewEvaluator creates the detector for events. If it is nil, events are not evaluated.
 	NewEvaluator func(emit func(*alert.Alert)) Evaluator
-	// OpenFile and OpenInterface open sources; an interface may give several, each of which gets a pipeline of its own.
-	// Repeat counts passes; rebase moves packet times so that the first packet happens now.
+	// OpenFile opens a capture file. If rebase is set, packet times are shifted so that the first packet happens now.
 	OpenFile func(s Source, rebase bool) (source.Source, error)
-	// The notice function is called with the cause when the interface goes away, and with nil when it returns.
+	// OpenInterface opens a network interface. It may return several readers, each of which gets a pipeline of its own.
+	// The notice function is called with the cause when the interface goes away, and with nil when the interface
+	// returns.
 	OpenInterface func(s Source, notice func(cause error)) ([]source.Source, error)
 	Zones         *zone.Table // nil: alerts get no zone labels
 	// Assets is the asset directory. If it is nil, alerts do not name the affected asset.
@@ -81,7 +83,8 @@ type Config struct {
 	Evidence *evidence.Store
 	// EvidenceOff means that no packets are kept until KeepEvidence turns that on.
 	EvidenceOff bool
-	// GroupOf names an alert's group, which protects its evidence. If it is nil, the group is not known.
+	// GroupOf returns the ID of an alert's group. The evidence store uses the group to protect the alert's packets from
+	// eviction. If GroupOf is nil, the group is not known.
 	GroupOf func(*api.Alert) string
 	// Events stores flows, transactions, files and anomalies. If it is nil, they are not kept.
 	Events   Events
@@ -91,7 +94,7 @@ type Config struct {
 	Logger     *slog.Logger
 }
 
-// Sensor runs sources and replays.
+// Sensor runs detection on the configured capture sources, and on replays: capture files that a user submits.
 type Sensor struct {
 	cfg         Config
 	total       totals
@@ -109,13 +112,13 @@ type Sensor struct {
 
 	workersMu sync.Mutex
 	workers   map[*worker]bool   // running workers
-	shed      pipeline.ShedStats // by workers that have ended
+	shed      pipeline.ShedStats // load shed by workers that have ended
 	evicted   uint64             // flows evicted by workers that have ended
 
 	mu                sync.Mutex
 	runCtx            context.Context // of Run; nil before it and after it has ended
-	replaysRunning    sync.WaitGroup  // replays
-	jobs              []*replay       // newest first
+	replaysRunning    sync.WaitGroup  // counts the replays in progress
+	jobs              []*replay       // running and recent replays, newest first
 	lastReplayNumber  uint64
 	droppedJobPackets uint64 // packets of replays that are no longer in jobs
 }
@@ -170,6 +173,7 @@ func (s *Sensor) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 		case now := <-tick.C:
+			// Close the aggregation windows that have expired.
 			s.eventAlerts.advance(now)
 			s.watchHealth(now)
 		}
@@ -226,13 +230,13 @@ type supervisedSource struct {
 	mu            sync.Mutex
 	state         string
 	err           error
-	readers       []source.Source // currently being read
-	endedCounters source.Counters // counters of runs that have ended
+	readers       []source.Source // the readers that are open; an interface may have several
+	endedCounters source.Counters // counters of the readers that have ended
 	out           *alertSink
 }
 
-// setState changes the source's state, error, alert sink and current runs, and keeps the counters of the previous runs.
-// A source that is not running has neither a sink nor runs.
+// setState changes the source's state, error, alert sink and readers. It adds the counters of the previous readers to
+// endedCounters. A source that is not running has neither a sink nor readers.
 func (s *supervisedSource) setState(state string, err error, out *alertSink, readers []source.Source) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -307,6 +311,7 @@ func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) er
 		}
 	}
 	out := newAlertSink(ctx, s, job)
+	// A file that is read at full speed keeps its own packet times, and its alerts are sent in batches.
 	if supervised.Path != "" && supervised.Speed <= 0 {
 		out.replayName = supervised.Name
 		out.batching = true

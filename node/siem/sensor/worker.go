@@ -28,8 +28,10 @@ type worker struct {
 	observer  *observer          // nil: no events are kept
 }
 
-// newWorker creates a worker for the named source or replay. retire ends it.
+// newWorker creates a worker for the named capture source or replay. The caller must pass the worker to retire when it
+// has ended.
 func (s *Sensor) newWorker(name string, out *alertSink) *worker {
+	// The tap contributes this worker's frames to the sample that Recent returns.
 	w := &worker{tap: s.sample.NewTap()}
 	var inspectors []pipeline.Inspector
 	if s.recording.Load() {
@@ -46,6 +48,7 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 	}
 	var sink pipeline.Sink
 	if s.cfg.Events != nil {
+		// Live traffic has no ingest job.
 		fromFile := out.job != nil
 		w.observer = newObserver(s.cfg.Events, s.newEvaluator(out), name, fromFile)
 		w.observer.enrich = s.cfg.Enrich
@@ -74,7 +77,7 @@ func (w *worker) frame(f *source.Frame) {
 
 // retire unregisters a worker that has ended, and keeps its counters.
 func (s *Sensor) retire(w *worker) {
-	// Forward all alerts that are still waiting for a response.
+	// Forward all alerts that the annotator still holds while it waits for a server's response.
 	w.annotator.release(func(*alert.Alert) bool { return true })
 	w.tap.Flush()
 	if w.observer != nil {
@@ -91,7 +94,8 @@ func (s *Sensor) retire(w *worker) {
 		s.health.addEndedWorker(w)
 		s.evicted += w.pipe.Stats().Flows.Evicted
 		shed := w.pipe.Stats().Shed
-		// Keep only the cumulative counters. The level and the memory in use no longer apply.
+		// Keep only the cumulative counters of shed traffic. The load level, the memory limit (Most) and the memory in
+		// use (Held) no longer apply.
 		shed.Level = 0
 		shed.Budget.Most = 0
 		shed.Budget.Held = [budget.Uses]int64{}
@@ -112,8 +116,8 @@ func (s *Sensor) Flows() (open int64, evicted uint64) {
 	return open, evicted
 }
 
-// AggregationUsage returns the largest number of alerts that one source is aggregating, and how many alerts bypassed aggregation
-// for lack of capacity since the start.
+// AggregationUsage returns the largest number of alert aggregation windows that any one source has open. It also
+// returns how many alerts bypassed aggregation for lack of capacity since the start.
 func (s *Sensor) AggregationUsage() (largest int64, bypassed uint64) {
 	s.workersMu.Lock()
 	defer s.workersMu.Unlock()
@@ -169,8 +173,9 @@ func (s *Sensor) Evidence() (evidence.Stats, bool) {
 	return s.cfg.Evidence.Stats(), true
 }
 
-// annotator wraps a pipeline's detector, and adds the flow's zones and the name of the evidence to its alerts. It is
-// used only by the worker's goroutine.
+// annotator wraps a pipeline's detector, and adds the flow's network zones and the name of the evidence to its alerts.
+// It holds an alert about an HTTP request until the server responds, because the status shows whether the attack may
+// have worked. It is used only by the worker's goroutine.
 type annotator struct {
 	detector pipeline.Inspector
 	zones    *zone.Table
