@@ -71,11 +71,11 @@ type Config struct {
 const (
 	sampleInterval   = time.Second
 	riseAfterSamples = 2  // samples above the limit
-	fallAfterSamples = 10 // samples below fallShare of the limit
-	fallShare        = 0.8
-	// softShare is the share of the memory limit that is set as the runtime's soft limit, so that GC runs before the
+	fallAfterSamples = 10 // samples below fallBelowShare of the limit
+	fallBelowShare   = 0.8
+	// softLimitShare is the share of the memory limit that is set as the runtime's soft limit, so that GC runs before the
 	// limit is reached.
-	softShare        = 0.9
+	softLimitShare   = 0.9
 	freeEverySamples = 10 // samples between two requests to release memory
 )
 
@@ -165,7 +165,7 @@ func (g *Governor) measure() {
 	}
 	if lim := g.cfg.Limits.Memory; lim > 0 && !g.softLimited && r.Memory > 0 {
 		g.softLimited = true
-		g.cfg.SetMemoryLimit(int64(float64(r.Memory) * lim / 100 * softShare))
+		g.cfg.SetMemoryLimit(int64(float64(r.Memory) * lim / 100 * softLimitShare))
 	}
 	var cpu, memory float64
 	if elapsed := now.Sub(g.lastAt); !g.lastAt.IsZero() && elapsed > 0 && r.Processors > 0 {
@@ -193,7 +193,7 @@ func (g *Governor) adjustLevel(cpu, memory float64) {
 	cpuOver := l.CPU > 0 && cpu > l.CPU
 	memoryOver := l.Memory > 0 && memory > l.Memory
 	over := cpuOver || memoryOver
-	cpuWellUnder := l.CPU == 0 || cpu < l.CPU*fallShare
+	cpuWellUnder := l.CPU == 0 || cpu < l.CPU*fallBelowShare
 	memoryUnder := l.Memory == 0 || memory <= l.Memory
 	under := cpuWellUnder && memoryUnder
 	g.samplesSinceFree++
