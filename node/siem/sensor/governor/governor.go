@@ -9,19 +9,19 @@ import (
 	"time"
 )
 
-// LevelMax is the highest load level. It equals the pipeline's. The higher the level, the more traffic the pipeline
-// sheds.
+// LevelMax is the highest load level, and must equal that of the packet inspection pipeline. The higher the level, the
+// more traffic the pipeline sheds.
 const LevelMax = 6
 
 // Limits holds the resource limits of the process. A zero field is no limit.
 type Limits struct {
 	CPU           float64 // percent of all processors
 	Memory        float64 // percent of the machine's memory, or of the cgroup's limit
-	Link          int     // bandwidth of the link upward, Mbit/s
+	Link          int     // bandwidth of the link to the parent site, Mbit/s
 	UploadPercent float64 // percent of Link that uploads may use
 }
 
-// Rate returns how many bytes a second may be sent upward, or 0 for no limit.
+// Rate returns how many bytes a second may be sent to the parent site, or 0 for no limit.
 func (l Limits) Rate() int64 {
 	if l.Link <= 0 || l.UploadPercent <= 0 {
 		return 0
@@ -48,17 +48,17 @@ type Status struct {
 	Raised          uint64  `json:"raised"`  // times the level rose
 	Lowered         uint64  `json:"lowered"` // times it fell
 	Failures        uint64  `json:"failures,omitempty"`
-	UploadedBytes   uint64  `json:"upward_bytes"` // sent upward
+	UploadedBytes   uint64  `json:"upward_bytes"` // sent to the parent site
 	UploadRateLimit int64   `json:"upward_bytes_per_second,omitempty"`
-	Waited          float64 `json:"upward_waited_seconds"` // time that uploads waited for the bucket
+	Waited          float64 `json:"upward_waited_seconds"` // time that uploads waited for the rate limit
 }
 
 // Config configures a Governor.
 type Config struct {
 	Limits Limits
-	Read   func() (Reading, error) // nil: Self()
-	// SetMemoryLimit is called with the soft limit at the start, and FreeMemory to release memory. Both default to the
-	// Go runtime.
+	Read   func() (Reading, error) // measures resource usage; nil means this process's usage (Self)
+	// SetMemoryLimit is called once, with the garbage collector's soft memory limit. FreeMemory is called to release
+	// memory while usage is over the limit. Both default to the Go runtime's functions.
 	SetMemoryLimit func(bytes int64)
 	FreeMemory     func()
 	Clock          Clock
@@ -67,14 +67,14 @@ type Config struct {
 	Alarm func(Status)
 }
 
-// Times and thresholds of the level.
+// These constants control when the load level changes and when memory is released.
 const (
 	sampleInterval   = time.Second
-	riseAfterSamples = 2  // samples above the limit
-	fallAfterSamples = 10 // samples below fallBelowShare of the limit
+	riseAfterSamples = 2  // consecutive samples above a limit that raise the level
+	fallAfterSamples = 10 // consecutive samples that lower the level, with CPU below fallBelowShare of its limit and memory within its limit
 	fallBelowShare   = 0.8
-	// softLimitShare is the share of the memory limit that is set as the runtime's soft limit, so that GC runs before the
-	// limit is reached.
+	// softLimitShare is the share of the memory limit that is set as the runtime's soft limit, so that GC runs before
+	// the limit is reached.
 	softLimitShare   = 0.9
 	freeEverySamples = 10 // samples between two requests to release memory
 )
@@ -97,7 +97,7 @@ type Governor struct {
 	lastAlarm        time.Time
 }
 
-// New returns a Governor; nothing runs before Run. The bucket works at once.
+// New returns a Governor. It takes no measurements until Run is called, but its Bucket limits uploads at once.
 func New(cfg Config) *Governor {
 	if cfg.Read == nil {
 		cfg.Read = Self()
