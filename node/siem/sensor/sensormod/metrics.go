@@ -8,15 +8,15 @@ import (
 )
 
 func (m *Module) LoadStatus() api.LoadStatus {
-	st, shed := m.Service.Load()
+	usage, shed := m.Service.Load()
 	return api.LoadStatus{
-		Level:             st.Level,
-		CPU:               st.CPU,
-		CPULimit:          st.CPULimit,
-		Memory:            st.Memory,
-		MemoryLimit:       st.MemLimit,
-		UploadedBytes:     st.UploadedBytes,
-		UploadWaitSeconds: st.Waited,
+		Level:             usage.Level,
+		CPU:               usage.CPU,
+		CPULimit:          usage.CPULimit,
+		Memory:            usage.Memory,
+		MemoryLimit:       usage.MemLimit,
+		UploadedBytes:     usage.UploadedBytes,
+		UploadWaitSeconds: usage.Waited,
 		ShedPayloadBytes:  shed.CutBytes,
 		ShedFlows:         shed.Flows,
 		ShedFlowBytes:     shed.FlowBytes,
@@ -79,20 +79,20 @@ func (m *Module) checkCapture(context.Context) (telemetry.State, string) {
 			return telemetry.Degraded, s.Name + ": " + s.Error
 		}
 	}
-	if spots := m.Hooks.Impaired(); len(spots) > 0 {
-		return telemetry.Degraded, spots[0].Title.EN
+	if blindSpots := m.Hooks.Impaired(); len(blindSpots) > 0 {
+		return telemetry.Degraded, blindSpots[0].Title.EN
 	}
 	return telemetry.OK, ""
 }
 
 func (m *Module) registerAlertMetrics() {
 	m.Counter("fengsui_alerts_raised_total", "Alerts raised by detectors, before folding.", func() uint64 {
-		r, _ := m.Service.Counts()
-		return r
+		raised, _ := m.Service.Counts()
+		return raised
 	})
 	m.Counter("fengsui_alert_records_total", "Alert records made by folding.", func() uint64 {
-		_, e := m.Service.Counts()
-		return e
+		_, records := m.Service.Counts()
+		return records
 	})
 	m.AddFamily(telemetry.Family{
 		Name:   "fengsui_capture_packets_total",
