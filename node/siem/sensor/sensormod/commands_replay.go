@@ -26,6 +26,7 @@ func awaitReplay(ctx context.Context, e command.Env, watcher replayWatcher, id s
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
+		// With wait set to true, the call blocks until the replay ends.
 		ended, err = watcher.Replay(ctx, id, true)
 	}()
 	progress := e.Progress()

@@ -134,9 +134,12 @@ func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api
 		return api.Problemf(api.CodeNotFound, "fetch them with `fengsui triage evidence ID`",
 			"alert %s was raised on %s/%s, and its packets stay there", id, a.Origin, a.Sensor)
 	case hasEvidenceName:
-		// removedUpTo is the time up to which files of the alert's level (1 to 4) have been evicted. A file is created
-		// shortly before its first alert is recorded, and one aggregation window (FoldWindow) before the alert that
-		// counts the repeats, so the comparison allows for both.
+		// The store evicts files separately for each alert level (1 to 4), and removedUpTo is the time up to which it
+		// has evicted those of this alert's level.
+		//
+		// A file is older than the alerts that refer to it. It is created shortly before its first alert is recorded,
+		// for which the comparison allows a minute. The alert that counts the repeats follows one aggregation window
+		// (FoldWindow) later.
 		removedUpTo := m.Evidence.Stats().Levels[min(max(a.Level, 1), 4)-1].RemovedUpTo
 		if !a.Detected.After(removedUpTo.Add(m.Config.FoldWindow + time.Minute)) {
 			return api.Problemf(api.CodeNotFound, hintFull,

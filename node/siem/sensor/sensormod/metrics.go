@@ -7,6 +7,7 @@ import (
 	"fengsui/node/infra/telemetry"
 )
 
+// LoadStatus returns the process's resource usage, and the traffic that was shed (not inspected) because of load.
 func (m *Module) LoadStatus() api.LoadStatus {
 	usage, shed := m.Service.Load()
 	return api.LoadStatus{
@@ -21,9 +22,11 @@ func (m *Module) LoadStatus() api.LoadStatus {
 		ShedFlows:         shed.Flows,
 		ShedFlowBytes:     shed.FlowBytes,
 		TrafficMemory:     shed.Budget.Total(),
-		TrafficMemoryMax:  shed.Budget.Most,
-		Evictions:         shed.Budget.Times,
-		EvictedBytes:      shed.Budget.Bytes,
+		// Budget describes the memory for buffered traffic. Most is its limit. Times counts how often a flow had to
+		// release memory, and Bytes is the total that was released.
+		TrafficMemoryMax: shed.Budget.Most,
+		Evictions:        shed.Budget.Times,
+		EvictedBytes:     shed.Budget.Bytes,
 	}
 }
 
@@ -79,12 +82,15 @@ func (m *Module) checkCapture(context.Context) (telemetry.State, string) {
 			return telemetry.Degraded, s.Name + ": " + s.Error
 		}
 	}
+	// Impaired lists the reasons why the configured sources miss packets.
 	if blindSpots := m.Hooks.Impaired(); len(blindSpots) > 0 {
 		return telemetry.Degraded, blindSpots[0].Title.EN
 	}
 	return telemetry.OK, ""
 }
 
+// registerAlertMetrics registers the counters of alerts and of captured packets. In their help texts, "folding" is the
+// aggregation of alerts into records.
 func (m *Module) registerAlertMetrics() {
 	m.Counter("fengsui_alerts_raised_total", "Alerts raised by detectors, before folding.", func() uint64 {
 		raised, _ := m.Service.Counts()

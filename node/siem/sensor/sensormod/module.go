@@ -77,6 +77,7 @@ func New(
 		events:    events,
 		detection: detection,
 	}
+	// The governor's token bucket limits the bandwidth of the link to the parent site.
 	m.tree.Hooks.Throttle = func(ctx context.Context, c net.Conn) net.Conn { return m.Governor.Bucket().Conn(ctx, c) }
 	m.policy.Hooks.Counters = m.counters
 	m.policy.Hooks.Traffic = func() recent.Traffic { return m.Service.Recent() }
@@ -132,6 +133,7 @@ func (m *Module) open(h *module.Host) error {
 	m.registerAlertMetrics()
 	m.registerLoadMetrics()
 	m.Limits.Watch(limits.Flows, m.Service.Flows)
+	// Folded alerts are repeats that are being aggregated into one alert.
 	m.Limits.Watch(limits.FoldedAlerts, m.Service.AggregationUsage)
 	m.Gauge("fengsui_file_store_bytes", "Disk that the files extracted from traffic take.", func() uint64 {
 		if m.FileStore == nil {
@@ -146,10 +148,12 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) routes(r *api.Router) {
 	ReplayRoutes(r, m.Service.Upload, m.Service)
 	EvidenceRoutes(r, m)
+	// This route sets the bandwidth limit of the link to the parent site.
 	upwardRoutes(r, m.SetUpward)
 }
 
 func commands() []command.Command {
+	// The numbers are the positions of the commands in the help.
 	return slices.Concat(
 		command.WithOrder(220, alertPacketsCommand(), alertFileCommand()),
 		command.WithOrder(330, captureReplayCommand()),

@@ -16,13 +16,13 @@ import (
 	"fengsui/node/infra/telemetry"
 )
 
-// EvidenceDir holds the packets behind alerts unless the configuration names another directory.
+// EvidenceDir is the default directory for evidence, which is the captured packets around each alert.
 const EvidenceDir = "evidence"
 
 const (
-	reviewInterval      = time.Minute      // for looking up incidents and logging losses
+	reviewInterval      = time.Minute      // how often incidents are looked up and losses are logged
 	decisionsTimeout    = 3 * time.Second  // how long the evidence writer waits for triage and cases
-	lossWarningDuration = 20 * time.Minute // longer than monitoring waits before it reports a degraded check
+	lossWarningDuration = 20 * time.Minute // how long a loss keeps the health check degraded; longer than monitoring waits before it reports such a check
 )
 
 const noSpaceMessage = "evidence has no room: close alert groups, or raise evidence.bytes"
@@ -45,7 +45,8 @@ func (m *Module) openEvidence() (err error) {
 			RingBytes: int(cfg.RingBytes),
 			Before:    cfg.Before,
 			After:     cfg.After,
-			Bytes:     int(cfg.CutBytes),
+			// CutBytes limits the size of one alert's packets.
+			Bytes: int(cfg.CutBytes),
 		},
 	})
 	return err
@@ -95,9 +96,18 @@ func (m *Module) watchEvidence(ctx context.Context) error {
 	}
 }
 
-// logLosses logs the evidence lost between two readings. NoRoom counts the files for which protected files left no
-// space, Refused those skipped in a flood of alerts, Lost those that a slow disk missed, and Failed those with a disk
-// error. Displaced counts protected files that were evicted.
+// logLosses logs the evidence that was lost between two readings of the statistics. Files of open alert groups and of
+// incidents are protected from eviction. The counters mean:
+//
+// NoRoom: not stored, because protected files took up all the space.
+//
+// Refused: skipped in a flood of alerts.
+//
+// Lost: not stored, because the disk was too slow.
+//
+// Failed: not stored, because of a disk error.
+//
+// Displaced: evicted although protected.
 func (m *Module) logLosses(previous, st evidence.Stats) {
 	if st.NoRoom > previous.NoRoom {
 		m.Log.Warn(noSpaceMessage, "alerts", st.NoRoom-previous.NoRoom, "bytes_max", st.BytesMax,
@@ -121,8 +131,8 @@ func (m *Module) checkEvidence(context.Context) (telemetry.State, string) {
 	return evidenceHealth(m.Evidence.Stats(), time.Now())
 }
 
-// evidenceHealth reports a degraded state if evidence was recently lost. Lack of space is reported unless another kind
-// of failure to store is more recent.
+// evidenceHealth reports a degraded state if evidence was recently lost. If evidence was lost both for lack of space
+// (LastNoRoom) and to a flood or the disk (LastNotKept), it reports the more recent cause.
 func evidenceHealth(st evidence.Stats, now time.Time) (telemetry.State, string) {
 	switch {
 	case now.Sub(st.LastNoRoom) < lossWarningDuration && !st.LastNotKept.After(st.LastNoRoom):
@@ -159,6 +169,7 @@ func (m *Module) EvidenceStatus() *api.EvidenceStatus {
 	if out.Error == "" && time.Since(st.LastNoRoom) < lossWarningDuration {
 		out.Error = noSpaceMessage
 	}
+	// Report how far back the evidence goes for each alert level. Levels are numbered from 1.
 	for i, l := range st.Levels {
 		out.Levels = append(out.Levels, api.EvidenceReach{
 			Level:       alert.Level(i + 1).String(),

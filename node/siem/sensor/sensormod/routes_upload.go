@@ -39,7 +39,8 @@ func (u *upload) Read(p []byte) (int, error) {
 	if _, over := errors.AsType[*http.MaxBytesError](err); over {
 		err = uploadTooLarge()
 	} else if err != nil && !errors.Is(err, io.EOF) {
-		// not wrapped, or an unexpected EOF would look like a file that was truncated before the upload
+		// The error is deliberately not wrapped. Otherwise io.ErrUnexpectedEOF from a broken connection would be taken
+		// to mean that the capture file itself is truncated.
 		err = fmt.Errorf("the upload broke off: %s", err.Error())
 	}
 	return n, err
@@ -63,6 +64,7 @@ func uploadRoutes(r *api.Router, replay func(ctx context.Context, name string, c
 		Description: "The body is a pcap or pcapng file of at most 1 GiB, plain or compressed with gzip, zstd or lz4. " +
 			"It is read while it arrives and is not kept. The answer comes when its alerts are in the ledger.",
 	}
+	// "replays" is the tag under which the OpenAPI document lists the operation.
 	described := o.Describe("replays")
 	described.RequestBody = &huma.RequestBody{
 		Content: map[string]*huma.MediaType{
@@ -71,6 +73,7 @@ func uploadRoutes(r *api.Router, replay func(ctx context.Context, name string, c
 	}
 	huma.Register(r.Huma, described, func(ctx context.Context, in *upload) (*api.Response[api.Replay], error) {
 		job, p := replayUpload(ctx, r, replay, o.ID, in)
+		// Record the call in the audit log, with the error code if it was refused.
 		if r.Core.Recorder != nil {
 			refused := ""
 			if p != nil {

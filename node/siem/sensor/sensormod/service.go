@@ -29,7 +29,7 @@ import (
 	"fengsui/node/site/policy/reconciler"
 )
 
-// flushRepeats emits the repeats that aggregation still holds for alerts from Raise.
+// flushRepeats emits the alerts that were passed to Raise and are still waiting to be aggregated with their repeats.
 func (m *Module) flushRepeats() error {
 	m.Service.Flush()
 	return nil
@@ -54,9 +54,11 @@ func (m *Module) SetUpward(_ context.Context, u api.Upward) (api.Upward, error) 
 	return u, nil
 }
 
-// tuneGC sets the garbage collector's pace, once per process. It lets garbage accumulate up to 60% of the live heap
-// and, on a busy node, to at least 48 MiB. A busy node with a small heap would otherwise collect ten times a second. A
-// share above 60% saves 4% of the CPU in the packet benchmark, but lets the heap grow by hundreds of MB.
+// tuneGC sets the garbage collector's pace, once per process. Garbage may accumulate up to 60% of the live heap. A
+// higher percentage would save 4% of the CPU in the packet benchmark, but let the heap grow by hundreds of MB.
+//
+// A busy node may accumulate 48 MiB of garbage even if that is more than 60%. With a small heap, it would otherwise
+// collect ten times a second.
 var tuneGC = sync.OnceFunc(gctune.Adaptive{
 	Quiet: gctune.Pace{Percent: 60},
 	Busy:  gctune.Pace{Percent: 60, Bytes: 48 << 20},
@@ -74,6 +76,7 @@ func (m *Module) openSensor() error {
 	if g.Memory == 0 && os.Getenv("GOGC") == "" {
 		tuneGC()
 	}
+	// The governor keeps the node within its limits on CPU, memory and bandwidth.
 	m.Governor = governor.New(governor.Config{
 		Limits: governor.Limits{CPU: g.CPU, Memory: g.Memory, Link: g.Link, UploadPercent: g.Upward},
 		Logger: m.Log.With("part", "governor"),
@@ -182,7 +185,7 @@ func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 		BytesMax: c.StoreBytes,
 		FilesMax: c.StoreFiles,
 	}
-	// c.Judge is the setting that enables the scanning of extracted files.
+	// The setting files.judge enables the analysis of extracted files.
 	if c.Judge && m.Hooks.ScanFiles != nil {
 		m.Hooks.ScanFiles(out, &storeConfig)
 	}
@@ -195,13 +198,13 @@ func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 	return out, []sensor.Task{store.Run}, nil
 }
 
-// blockTimeout is how long packets may wait for a worker. The kernel closes a block after this time however empty it
-// is, so the 32 blocks of a ring cover a stall of 1.6 s. With the default timeout they would cover 0.3 s, regardless of
-// the packet rate.
+// blockTimeout is how long the kernel fills one block of a capture ring before it hands the block over, even if the
+// block is almost empty. A ring has 32 blocks, so it can buffer packets while a worker stalls for 1.6 s. With the
+// default timeout, the ring would be full after 0.3 s, however low the packet rate.
 const blockTimeout = 50 * time.Millisecond
 
-// openInterface returns a function that opens the rings of an interface. Their number is the source's own setting, or
-// else limits.workers, or else one per CPU.
+// openInterface returns a function that opens the capture rings of an interface. The number of rings is the source's
+// Workers setting if that is set, or else workers (the setting limits.workers), or else one per CPU.
 func openInterface(workers int) func(s sensor.Source, notice func(error)) ([]source.Source, error) {
 	return func(s sensor.Source, notice func(error)) ([]source.Source, error) {
 		if err := source.CheckInterface(s.Interface); err != nil {
@@ -255,9 +258,9 @@ func (m *Module) raiseOverloadAlert(s governor.Status) {
 // priorityCheckInterval is how often the event store's CPU priority is reconsidered.
 const priorityCheckInterval = 2 * time.Second
 
-// prioritizeCapture lowers the event store's CPU priority while packets are being read, because packets cannot wait and
-// events can, in the journal. When the journal is half full, the store has normal priority again until the journal is
-// only a quarter full.
+// prioritizeCapture lowers the event store's CPU priority while packets are being read. Packets cannot wait, whereas
+// events can wait in the journal, a buffer on disk. If the journal becomes half full, the store gets normal priority
+// until the journal is only a quarter full.
 func (m *Module) prioritizeCapture(ctx context.Context) error {
 	tick := time.NewTicker(priorityCheckInterval)
 	defer tick.Stop()
