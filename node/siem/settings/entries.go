@@ -77,8 +77,8 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectorChange) (api.Coll
 				return "", err
 			}
 		}
-		confined := !c.Operator
-		if err := checkReadable(current.file, in, confined); err != nil {
+		isRemoteChange := !c.Operator
+		if err := checkReadable(current.file, in, isRemoteChange); err != nil {
 			return "", api.Problemf(api.CodeRefused, "", "input %s: %v", in.Name, err)
 		}
 		// ParseInput has made all paths absolute. Keep those of uploaded files relative, so that the data directory can
@@ -97,7 +97,7 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectorChange) (api.Coll
 				return "", err
 			}
 		}
-		s.Inputs = upsertEntry(s.Inputs, c.Name, entry{Name: in.Name, Settings: values, Confined: confined})
+		s.Inputs = upsertEntry(s.Inputs, c.Name, entry{Name: in.Name, Settings: values, Confined: isRemoteChange})
 		return kindInput + " " + in.Name, nil
 	})
 	return findAPIItem(m.Settings().Inputs, in.Name), err

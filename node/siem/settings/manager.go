@@ -107,7 +107,7 @@ func (m *Manager) Reload(ctx context.Context, file *config.Config) (failed []str
 
 // apply makes next the current state, and restarts only the sources and inputs that changed. It returns the errors of
 // those that could not be opened, by label. The input whose label is exclusive must not share its port.
-func (m *Manager) apply(ctx context.Context, next *state, exclusive string) map[string]error {
+func (m *Manager) apply(ctx context.Context, next *state, exclusiveLabel string) map[string]error {
 	previous := m.current.Swap(next)
 	before := previous.running()
 	after := next.running()
@@ -136,7 +136,7 @@ func (m *Manager) apply(ctx context.Context, next *state, exclusive string) map[
 		if it.isSource() {
 			err = m.hooks.AddSource(ctx, it.source)
 		} else {
-			if it.label() == exclusive {
+			if it.label() == exclusiveLabel {
 				err = checkPortFree(it.input)
 			}
 			if err == nil {
@@ -157,13 +157,13 @@ func (m *Manager) change(ctx context.Context, edit func(previous *state, s *stor
 	defer m.changeMu.Unlock()
 	defer func() { m.current.Load().stored.removeUnusedFiles(m.dir) }()
 	ctx = context.WithoutCancel(ctx) // a change is always completed or rolled back; each wait has its own timeout
-	was := m.current.Load()
-	s := was.stored
-	label, err := edit(was, &s)
+	original := m.current.Load()
+	s := original.stored
+	label, err := edit(original, &s)
 	if err != nil {
 		return err
 	}
-	next := m.buildState(was.file, s)
+	next := m.buildState(original.file, s)
 	for _, it := range slices.Concat(next.sources, next.inputs) {
 		if it.label() == label && it.origin == api.OriginAPI && it.disabledErr != nil {
 			return api.Problemf(api.CodeRefused, "", "%s: %v", label, it.disabledErr)
@@ -175,7 +175,7 @@ func (m *Manager) change(ctx context.Context, edit func(previous *state, s *stor
 		err = s.write(m.dir)
 	}
 	if err != nil {
-		m.apply(ctx, was, "")
+		m.apply(ctx, original, "")
 	}
 	return err
 }

@@ -105,7 +105,7 @@ func (m *Manager) buildState(file *config.Config, s stored) *state {
 
 // storedInput builds the item for an input that was set through the API. The item is disabled if it is invalid or
 // conflicts with one in before.
-func (m *Manager) storedInput(file *config.Config, e entry, before []item) item {
+func (m *Manager) storedInput(file *config.Config, e entry, earlier []item) item {
 	in, err := config.ParseInput(e.Settings, m.dir)
 	if err != nil {
 		return item{kind: kindInput, name: e.Name, origin: api.OriginAPI, values: e.Settings, disabledErr: err}
@@ -115,7 +115,7 @@ func (m *Manager) storedInput(file *config.Config, e entry, before []item) item 
 		files.Confine(remoteScope(file))
 		it.fingerprint += fmt.Sprint(remoteScope(file))
 	}
-	it.disabledErr = checkConflict(before, it)
+	it.disabledErr = checkConflict(earlier, it)
 	switch {
 	case it.disabledErr != nil:
 	case file.Store.Off:
@@ -127,8 +127,8 @@ func (m *Manager) storedInput(file *config.Config, e entry, before []item) item 
 }
 
 // checkConflict returns an error if an item conflicts with one of those before it.
-func checkConflict(before []item, it item) error {
-	for _, other := range before {
+func checkConflict(earlier []item, it item) error {
+	for _, other := range earlier {
 		where := other.label()
 		if other.origin == api.OriginFile {
 			where += " of the configuration file"
