@@ -18,7 +18,8 @@ const (
 	fileBytesMax = 256 << 10
 )
 
-// PutSource adds a capture interface, or replaces the settings of one.
+// PutSource adds a capture interface, or replaces the settings of one. c.Name is the source to replace, and is empty
+// for a new one.
 func (m *Manager) PutSource(ctx context.Context, c api.CollectorChange) (api.CollectorItem, error) {
 	values := settingsWithName(c)
 	source, err := config.ParseInterface(values)
@@ -39,6 +40,7 @@ func (m *Manager) PutSource(ctx context.Context, c api.CollectorChange) (api.Col
 			return "", api.Problemf(api.CodeConflict, "", "%v", err)
 		}
 		s.Sources = upsertEntry(s.Sources, c.Name, entry{Name: source.Name, Settings: values})
+		// The returned label names the source that must open successfully for the change to be kept.
 		return kindSource + " " + source.Name, nil
 	})
 	return findAPIItem(m.Settings().Sources, source.Name), err
@@ -53,8 +55,8 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectorChange) (api.Coll
 				key,
 				fileBytesMax>>10)
 		}
-		// The request carries this file's text. Use a placeholder for its path, because it is stored only after
-		// validation.
+		// The request carries this file's text instead of a path. The file is stored only after validation, so use a
+		// placeholder for its path until then.
 		values[key] = filesDir
 	}
 	in, err := config.ParseInput(values, m.dir)
@@ -71,7 +73,8 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectorChange) (api.Coll
 		if err := checkConflict(others, inputItem(api.OriginAPI, in)); err != nil {
 			return "", api.Problemf(api.CodeConflict, "", "%v", err)
 		}
-		// Operator is true for the node's local operator, and false for a change made over the network.
+		// Operator is true for a request on the node's local socket, which may name any file on the machine. An input
+		// that is set over the network is confined: it may read only a restricted set of paths.
 		if !c.Operator {
 			if err := checkRemoteInput(current, c, in); err != nil {
 				return "", err
@@ -142,7 +145,7 @@ func checkName(list []item, kind, old, name string, maxItems int) error {
 		}
 	}
 	isPathElement := !strings.Contains(name, "/") && strings.Trim(name, ".") != "" && name == strings.TrimSpace(name)
-	isReserved := kind == kindSource && name == "replays" // the source that stands for all replays
+	isReserved := kind == kindSource && name == "replays" // this name is taken by the source that stands for all replays of capture files
 	switch {
 	case !isPathElement || isReserved:
 		return api.Problemf(api.CodeBadRequest,

@@ -32,8 +32,8 @@ func remoteScope(file *config.Config) tail.Scope {
 	}
 }
 
-// remoteTypes lists the input types that may be created over the network. The others connect to an address of the
-// caller's choice, and send it the content of a file.
+// remoteTypes lists the input types that may be created over the network. The other types make outgoing connections. A
+// caller could use them to send the content of a local file to an address of the caller's choice.
 func remoteTypes() []string {
 	return []string{"syslog", "http", "file", "journald", "suricata", "zeek", "netflow", "snmptrap", "wef", "agent"}
 }
@@ -100,7 +100,8 @@ func existingPrefix(pattern string) string {
 }
 
 // checkReadable detects mistakes that would let a file input run without reading anything. A file that does not exist
-// yet is not an error.
+// yet is not an error. confined means that the input is created over the network, so files outside remoteScope are
+// ignored.
 func checkReadable(file *config.Config, in config.Input, confined bool) error {
 	if _, local := in.Run.(confinable); !local {
 		return nil

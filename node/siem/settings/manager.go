@@ -13,8 +13,9 @@ import (
 	"fengsui/node/config"
 )
 
-// Hooks apply settings to the sensor and the log collector. A source or input whose Add fails is still added, and is
-// retried until its Remove.
+// Hooks apply settings to the sensor and the log collector. A source captures packets, and an input receives logs. If
+// AddSource or AddInput returns an error, the item is added nevertheless, and opening it is retried until it is
+// removed.
 type Hooks struct {
 	AddSource    func(context.Context, config.Capture) error
 	RemoveSource func(config.Capture)
@@ -25,7 +26,7 @@ type Hooks struct {
 	RemoveInput func(name string)
 	Inputs      func() []api.InputStatus
 
-	SetHomeNet   func(rule string) // in the syntax of signature rules
+	SetHomeNet   func(rule string) // rule is the value of HOME_NET, in the syntax of signature rules
 	KeepEvidence func(keep bool)
 }
 
@@ -39,7 +40,8 @@ type Manager struct {
 	changeMu sync.Mutex
 }
 
-// Open reads the settings in the data directory of a configuration.
+// Open reads the stored settings, those made through the API, from the data directory that the configuration file
+// names.
 func Open(file *config.Config, log *slog.Logger) (*Manager, error) {
 	s, err := readStored(file.Data)
 	if err != nil {
@@ -51,7 +53,8 @@ func Open(file *config.Config, log *slog.Logger) (*Manager, error) {
 }
 
 // Attach passes all sources and inputs to the hooks. The components behind the hooks must not be running yet, and must
-// have been created with the values of HomeNet and Evidence. An error concerns only the configuration file.
+// have been created with the values of HomeNet and Evidence. Attach fails only if an input in the configuration file is
+// invalid. An invalid stored source or input is logged and not used.
 func (m *Manager) Attach(hooks Hooks) error {
 	m.hooks = hooks
 	previous := m.current.Load()
@@ -106,7 +109,10 @@ func (m *Manager) Reload(ctx context.Context, file *config.Config) (failed []str
 }
 
 // apply makes next the current state, and restarts only the sources and inputs that changed. It returns the errors of
-// those that could not be opened, by label. The input whose label is exclusive must not share its port.
+// those that could not be opened, keyed by label (an item's kind and name).
+//
+// The input that exclusiveLabel names, if any, fails if its UDP port is already in use. Other inputs are not checked,
+// and may share a port.
 func (m *Manager) apply(ctx context.Context, next *state, exclusiveLabel string) map[string]error {
 	previous := m.current.Swap(next)
 	before := previous.running()

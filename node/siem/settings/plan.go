@@ -11,8 +11,8 @@ import (
 	"fengsui/node/config"
 )
 
-// state holds the configuration file, the stored settings, and the sources and inputs derived from both. It is
-// immutable.
+// state holds the configuration file, the settings that were stored through the API, and the sources and inputs derived
+// from both. It is immutable.
 type state struct {
 	file            *config.Config
 	stored          stored
@@ -25,7 +25,8 @@ const (
 	kindInput  = "input"
 )
 
-// item is a source or an input.
+// item is a source, which captures packets, or an input, which receives logs. origin says whether it was defined in the
+// configuration file or through the API.
 type item struct {
 	kind, name, origin string
 	values             config.Values
@@ -68,7 +69,7 @@ func sourceItem(origin string, c config.Capture) item {
 
 func inputItem(origin string, in config.Input) item {
 	it := item{kind: kindInput, name: in.Name, origin: origin, values: in.Values(), input: in}
-	modTimes := map[string]int64{} // new tokens or certificates are a change too
+	modTimes := map[string]int64{} // The fingerprint includes modification times, so that a new token or certificate file reopens the input.
 	for key, path := range in.Files() {
 		if info, err := os.Stat(path); err == nil {
 			modTimes[key] = info.ModTime().UnixNano()
@@ -104,13 +105,15 @@ func (m *Manager) buildState(file *config.Config, s stored) *state {
 }
 
 // storedInput builds the item for an input that was set through the API. The item is disabled if it is invalid or
-// conflicts with one in before.
+// conflicts with an item in earlier.
 func (m *Manager) storedInput(file *config.Config, e entry, earlier []item) item {
 	in, err := config.ParseInput(e.Settings, m.dir)
 	if err != nil {
 		return item{kind: kindInput, name: e.Name, origin: api.OriginAPI, values: e.Settings, disabledErr: err}
 	}
 	it := inputItem(api.OriginAPI, in)
+	// An input that was created over the network is Confined. If it reads local files, restrict it to the paths that
+	// remoteScope allows.
 	if files, ok := in.Run.(confinable); ok && e.Confined {
 		files.Confine(remoteScope(file))
 		it.fingerprint += fmt.Sprint(remoteScope(file))
@@ -126,7 +129,7 @@ func (m *Manager) storedInput(file *config.Config, e entry, earlier []item) item
 	return it
 }
 
-// checkConflict returns an error if an item conflicts with one of those before it.
+// checkConflict returns an error if the item conflicts with an enabled item in earlier.
 func checkConflict(earlier []item, it item) error {
 	for _, other := range earlier {
 		where := other.label()
@@ -146,6 +149,7 @@ func checkConflict(earlier []item, it item) error {
 	return nil
 }
 
+// homeNet returns the home networks in the syntax of the rule variable HOME_NET.
 func (s *state) homeNet() string {
 	if s.homeNetworks().Origin == api.OriginAPI {
 		return "[" + strings.Join(s.stored.HomeNetworks, ",") + "]"
@@ -174,6 +178,8 @@ func (s *state) homeNetworks() api.HomeNetworks {
 	return out
 }
 
+// evidence returns whether the packets around alerts are kept, and the origin of that setting. The configuration file
+// takes precedence over the API.
 func (s *state) evidence() api.EvidenceSetting {
 	switch {
 	case s.file.Evidence.Dir != "":
