@@ -1,5 +1,5 @@
-// Package settingsmod loads the settings that were made through the API, so that later modules open with the home
-// networks that are in force.
+// Package settingsmod loads the settings that users have changed through the API. It copies the home networks (the
+// site's own address ranges) into the configuration, so that modules that open later use the current ones.
 package settingsmod
 
 import (
@@ -22,6 +22,7 @@ func (m *Module) Spec() module.Spec { return module.Spec{Name: "settings", Open:
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
+	// Live holds the current configuration, including reloads, whereas Config is the configuration at startup.
 	m.Manager, err = settings.Open(m.Live.Load(), m.Log.With("part", "settings"))
 	if err != nil {
 		return err
