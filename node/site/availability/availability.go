@@ -137,7 +137,8 @@ func (s *Service) currentSpan() span {
 	return s.current
 }
 
-// save writes a span into the month of its end and the month before. Earlier months already have their part.
+// save stores a span in this node's lists for two months: the month in which the span ends, and the month before. Each
+// list gets the part of the span that lies in its month. Any parts in earlier months were stored by earlier calls.
 func (s *Service) save(up span) {
 	if up == (span{}) {
 		return
