@@ -12,10 +12,12 @@ import (
 )
 
 func commands() []command.Command {
+	// The number is the position of these commands in the help text.
 	return command.WithOrder(395, reportCommand(), announceCommand(), cancelCommand())
 }
 
 func reportCommand() command.Command {
+	// The two numbers are the minimum and maximum count of arguments.
 	return command.ForNode("availability show", "", 0, 0, "show the site's availability by month",
 		`The site is in service while a node runs and reaches a leader with a quorum. The target is 99.9 %, and planned downtime counts against it too.
 
@@ -25,6 +27,7 @@ func reportCommand() command.Command {
 				if err != nil || *f.JSON {
 					return command.Present(f, r, err, nil)
 				}
+				// The total for the year becomes the last row, with a label in place of a month.
 				r.Year.Month = f.T("12 months")
 				if len(r.Months) > 0 {
 					r.Months = append(r.Months, r.Year)
