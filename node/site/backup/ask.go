@@ -14,10 +14,10 @@ import (
 // request is the first message of a session in which a child asks for data back instead of offering a backup. After the
 // parent's answer, the rest of the stream belongs to that request's handler and its caller.
 type request struct {
-	Ask string `json:"ask"`
+	Kind string `json:"ask"`
 }
 
-const requestStart = `{"ask":`
+const requestPrefix = `{"ask":`
 
 // ErrNotOffered means that the parent's release does not support a request.
 var ErrNotOffered = errors.New("the peer's release does not support sending data back")
@@ -41,7 +41,7 @@ func Ask(ctx context.Context, conn net.Conn, kind string, exchange func(io.ReadW
 	switch err := s.readMessage(&a); {
 	case err != nil:
 		return err
-	case strings.HasSuffix(a.Refusal, notInBackupText):
+	case strings.HasSuffix(a.Refusal, unknownRequestSuffix):
 		// an older parent (release e345e9c0) also answers with this text
 		return ErrNotOffered
 	case a.Refusal != "":
@@ -50,16 +50,16 @@ func Ask(ctx context.Context, conn net.Conn, kind string, exchange func(io.ReadW
 	return exchange(stream{s.in, s.out})
 }
 
-const notInBackupText = "is no part of a backup"
+const unknownRequestSuffix = "is no part of a backup"
 
 func (st *Store) answerRequest(ctx context.Context, s session, child identity.Site) error {
 	var r request
 	if err := s.readMessage(&r); err != nil {
 		return err
 	}
-	handler := st.Handlers[r.Ask]
+	handler := st.Handlers[r.Kind]
 	if handler == nil {
-		return s.writeMessage(answer{Refusal: fmt.Sprintf("%.80q %s", r.Ask, notInBackupText)})
+		return s.writeMessage(answer{Refusal: fmt.Sprintf("%.80q %s", r.Kind, unknownRequestSuffix)})
 	}
 	// one at a time, because each request reads much of this site's data
 	if _, busy := st.activeRequests.LoadOrStore(child, true); busy {

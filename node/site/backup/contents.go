@@ -56,14 +56,14 @@ func (w *Writer) Add(name string, write func(io.Writer) error) error {
 func (s *Site) writeContents(
 	ctx context.Context, dir string, manifest *Manifest,
 ) (names []string, newChunks int, err error) {
-	if s.Contents == nil {
+	if s.AddContents == nil {
 		return nil, 0, nil
 	}
 	w := &Writer{
 		ctx:      ctx,
 		contents: Contents{Items: map[string][]string{}, store: chunkStore{dir, s.Credentials.Sealer}},
 	}
-	metadata, err := s.Contents(w)
+	metadata, err := s.AddContents(w)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -79,24 +79,24 @@ func (s *Site) writeContents(
 		return nil, 0, fmt.Errorf("the list of the backup's files has %d MiB, at most %d", len(list)>>20,
 			listBytesMax>>20)
 	}
-	manifest.Contents, _, err = w.contents.store.put(list)
+	manifest.ContentsChunk, _, err = w.contents.store.put(list)
 	if err != nil {
 		return nil, 0, err
 	}
 	for _, item := range w.contents.Items {
 		names = append(names, item...)
 	}
-	return append(names, manifest.Contents), w.newChunks, nil
+	return append(names, manifest.ContentsChunk), w.newChunks, nil
 }
 
 // OpenContents reads the list of contents of a backup that Verify has checked. It returns nil for a backup of release
 // e345e9c0, which holds only the ledger.
 func (c *Copy) OpenContents(sealer *gmcrypto.Sealer) (*Contents, error) {
-	if c.Contents == "" {
+	if c.ContentsChunk == "" {
 		return nil, nil
 	}
 	out := &Contents{store: chunkStore{c.dir, sealer}}
-	list, err := out.store.get(c.Contents)
+	list, err := out.store.get(c.ContentsChunk)
 	if err == nil {
 		err = json.Unmarshal(list, out)
 	}
@@ -165,7 +165,7 @@ func addReferencedChunks(referenced map[string]bool, manifestPath string, sealer
 	if contents == nil {
 		return err == nil
 	}
-	referenced[c.Contents] = true
+	referenced[c.ContentsChunk] = true
 	for _, item := range contents.Items {
 		for _, chunk := range item {
 			referenced[chunk] = true

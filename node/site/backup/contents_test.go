@@ -14,7 +14,7 @@ func TestContentsAreIncrementalAndDamageIsNamed(t *testing.T) {
 	site, _, key := running(t)
 	body, to := make([]byte, 4<<20), t.TempDir()
 	_, _ = rand.NewChaCha8([32]byte{}).Read(body)
-	site.Contents = func(w *Writer) (any, error) {
+	site.AddContents = func(w *Writer) (any, error) {
 		return nil, w.Add("item", func(w io.Writer) error { _, err := w.Write(body); return err })
 	}
 	first, err := Take(t.Context(), site, to)

@@ -35,18 +35,18 @@ const (
 
 // Manifest describes one backup.
 type Manifest struct {
-	Format   int                `json:"format"`
-	Data     int                `json:"data_format,omitempty"` // format of the state and segments; 2 if absent
-	At       time.Time          `json:"at"`
-	Node     string             `json:"node"` // the node that made the backup
-	Version  string             `json:"version"`
-	Index    uint64             `json:"index"` // index of the last entry in the state
-	State    string             `json:"state"` // name of the state's file
-	Bytes    int64              `json:"bytes"` // size of the state
-	Digest   []byte             `json:"digest"`
-	Segments int                `json:"segments"`
-	Contents string             `json:"contents,omitempty"` // the chunk that lists the data outside the ledger
-	Keys     *enrol.Recoverable `json:"keys"`
+	Format        int                `json:"format"`
+	Data          int                `json:"data_format,omitempty"` // format of the state and segments; 2 if absent
+	At            time.Time          `json:"at"`
+	Node          string             `json:"node"` // the node that made the backup
+	Version       string             `json:"version"`
+	Index         uint64             `json:"index"` // index of the last entry in the state
+	State         string             `json:"state"` // name of the state's file
+	Bytes         int64              `json:"bytes"` // size of the state
+	Digest        []byte             `json:"digest"`
+	Segments      int                `json:"segments"`
+	ContentsChunk string             `json:"contents,omitempty"` // the chunk that lists the data outside the ledger
+	Keys          *enrol.Recoverable `json:"keys"`
 }
 
 // Copy is one backup in a directory. It consists of a signed manifest, a snapshot of the ledger (the "state"), and the

@@ -20,9 +20,9 @@ func chooseNameTime(dir, previous string, now time.Time) (time.Time, error) {
 	}
 	chosen := now
 	for _, name := range append(names, previous) {
-		taken, err := time.Parse(nameLayout+manifestSuffix, name)
-		if err == nil && taken.After(now) && !taken.Before(chosen) {
-			chosen = taken.Add(time.Second)
+		existingTime, err := time.Parse(nameLayout+manifestSuffix, name)
+		if err == nil && existingTime.After(now) && !existingTime.Before(chosen) {
+			chosen = existingTime.Add(time.Second)
 		}
 	}
 	return chosen, nil

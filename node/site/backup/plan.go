@@ -87,7 +87,7 @@ func (m *Manager) keyFingerprint() string {
 // take makes a backup in dir, and also returns the names of its chunks.
 func (m *Manager) take(ctx context.Context, s Site, dir string) (api.Backup, []string, error) {
 	key := m.keyFingerprint()
-	s.Scratch = filepath.Join(m.Data, trialDir)
+	s.ScratchDir = filepath.Join(m.Data, trialDir)
 	t, err := Take(ctx, s, dir)
 	if err != nil {
 		return api.Backup{}, nil, err

@@ -28,9 +28,9 @@ type (
 		Chunk bool   `json:"chunk,omitempty"` // release e345e9c0 stores a chunk as a segment
 	}
 	answer struct {
-		Have     int64  `json:"have,omitempty"`
-		Location string `json:"kept,omitempty"` // where the file is stored; "" = not stored yet
-		Refusal  string `json:"refusal,omitempty"`
+		BytesStored int64  `json:"have,omitempty"`
+		Location    string `json:"kept,omitempty"` // where the file is stored; "" = not stored yet
+		Refusal     string `json:"refusal,omitempty"`
 	}
 )
 
@@ -113,7 +113,7 @@ func (s session) sendFile(path string) (location string, sent bool, err error) {
 		return a.Location, false, err
 	}
 	sum := gmcrypto.NewSM3()
-	if _, err := io.CopyN(sum, f, a.Have); err != nil {
+	if _, err := io.CopyN(sum, f, a.BytesStored); err != nil {
 		return "", false, err
 	}
 	if _, err := io.Copy(io.MultiWriter(s.out, sum), f); err != nil {

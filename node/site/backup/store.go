@@ -90,7 +90,7 @@ func (st *Store) Serve(ctx context.Context, conn net.Conn, child identity.Peer) 
 	s, end := newSession(ctx, conn)
 	defer end()
 	// the next read returns any error again
-	if start, _ := s.in.Peek(len(requestStart)); string(start) == requestStart {
+	if start, _ := s.in.Peek(len(requestPrefix)); string(start) == requestPrefix {
 		return st.answerRequest(ctx, s, child.Site)
 	}
 	err := st.serve(s, filepath.Join(st.Dir, child.Site.String()))
@@ -129,7 +129,7 @@ func (st *Store) serve(s session, dir string) error {
 		isSegmentOrChunk := segmentName.MatchString(o.Name)
 		validName := isSegmentOrChunk || datedName.MatchString(o.Name)
 		if o.Bytes < 0 || !validName {
-			return fmt.Errorf("%.80q %s", o.Name, notInBackupText)
+			return fmt.Errorf("%.80q %s", o.Name, unknownRequestSuffix)
 		}
 		if isSegmentOrChunk && o.Chunk {
 			path = chunkStore{dir: dir}.path(o.Name)
@@ -186,7 +186,7 @@ func (s session) receive(path string, size int64, arrival time.Time) error {
 	if err != nil {
 		return err
 	}
-	if err := s.writeMessage(answer{Have: resumeAt}); err != nil {
+	if err := s.writeMessage(answer{BytesStored: resumeAt}); err != nil {
 		return err
 	}
 	if _, err := io.CopyN(io.MultiWriter(f, sum), s.in, size-resumeAt); err != nil {

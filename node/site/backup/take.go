@@ -30,13 +30,13 @@ type Site struct {
 	// SegmentSource provides the segments, from this node or another. If it is nil, the segments are only counted, and
 	// the caller copies them.
 	SegmentSource archive.Source
-	// Contents adds the data outside the ledger, and returns metadata about it that is stored as JSON. Nil means that
+	// AddContents adds the data outside the ledger, and returns metadata about it that is stored as JSON. Nil means that
 	// there is no such data.
-	Contents func(*Writer) (facts any, err error)
-	// Scratch is the directory for the trial restore of the state, with Tables as its tables. If it is empty, there is
+	AddContents func(*Writer) (facts any, err error)
+	// ScratchDir is the directory for the trial restore of the state, with Tables as its tables. If it is empty, there is
 	// no trial.
-	Scratch string
-	Tables  func() []fsm.Spec
+	ScratchDir string
+	Tables     func() []fsm.Spec
 
 	previous string // name of the previous backup, if that is in another directory
 }
@@ -102,7 +102,7 @@ func Take(ctx context.Context, s Site, dir string) (*Result, error) {
 	if err := s.writeManifest(path, &manifest); err != nil {
 		return nil, err
 	}
-	t := &Result{
+	result := &Result{
 		ManifestPath: path,
 		At:           at,
 		Index:        manifest.Index,
@@ -115,13 +115,13 @@ func Take(ctx context.Context, s Site, dir string) (*Result, error) {
 	// If there is no space for a trial restore, keep the backup anyway. It matters all the more when a disk is filling
 	// up.
 	if err := s.prepareTrial(manifest.Bytes); err != nil {
-		t.UnverifiedReason = err.Error()
+		result.UnverifiedReason = err.Error()
 	} else if err := s.trialRestore(ctx, path); err != nil {
 		// remove the failed backup, so that it does not displace good ones
 		return nil, fmt.Errorf("its trial restore failed: %w",
 			errors.Join(err, durable.Remove(path), durable.Remove(stateFileOf(path))))
 	}
-	return t, errors.Join(removeOldBackups(dir), sweepChunks(dir, s.Credentials.Sealer))
+	return result, errors.Join(removeOldBackups(dir), sweepChunks(dir, s.Credentials.Sealer))
 }
 
 // checkSameSite keeps two sites from sharing a directory, where the second would delete the first one's states.

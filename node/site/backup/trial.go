@@ -23,11 +23,11 @@ const sampleMax = 16
 // prepareTrial clears the scratch directory, and checks that its disk has space for a trial restore. It fails if no
 // scratch directory is configured.
 func (s *Site) prepareTrial(stateBytes int64) error {
-	if s.Scratch == "" {
+	if s.ScratchDir == "" {
 		return errors.New("there is no directory for it")
 	}
-	return errors.Join(os.RemoveAll(s.Scratch),
-		durable.CheckFreeSpace(filepath.Dir(s.Scratch), 2*uint64(stateBytes)+minFreeBytes))
+	return errors.Join(os.RemoveAll(s.ScratchDir),
+		durable.CheckFreeSpace(filepath.Dir(s.ScratchDir), 2*uint64(stateBytes)+minFreeBytes))
 }
 
 // trialRestore restores a backup's state into a temporary directory, and reads a sample of its segments. It cannot
@@ -40,11 +40,11 @@ func (s *Site) trialRestore(ctx context.Context, manifestPath string) (err error
 	if err := backup.verify(s.Credentials.SiteKey().Public()); err != nil {
 		return err
 	}
-	state, err := fsm.Open(s.Scratch, s.Tables())
+	state, err := fsm.Open(s.ScratchDir, s.Tables())
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, state.Close(), os.RemoveAll(s.Scratch)) }()
+	defer func() { err = errors.Join(err, state.Close(), os.RemoveAll(s.ScratchDir)) }()
 	snapshot, err := backup.OpenState()
 	if err != nil {
 		return err

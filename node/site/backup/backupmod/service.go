@@ -71,7 +71,7 @@ func (m *Module) openBackups() error {
 			ListSegments:  m.segments,
 			SegmentSource: segmentSource{m},
 			Tables:        func() []fsm.Spec { return m.mesh.Tables(m.Site) },
-			Contents:      m.contents,
+			AddContents:   m.contents,
 		},
 		Data:          m.Config.Data,
 		ArchiveDir:    filepath.Join(m.Config.Data, format.ArchiveDir),
