@@ -11,12 +11,14 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// request is the first message of a session in which a child asks for data back instead of offering a backup. After the
-// parent's answer, the rest of the stream belongs to that request's handler and its caller.
+// request is the first message of a session in which a child site asks its parent to send data back, instead of
+// offering a backup. Once the parent has accepted the request, the stream is handed to the parent's Handler and to the
+// child's exchange function.
 type request struct {
 	Kind string `json:"ask"`
 }
 
+// requestPrefix is how an encoded request begins. The parent uses it to tell a request from the offer of a backup.
 const requestPrefix = `{"ask":`
 
 // ErrNotOffered means that the parent's release does not support a request.
@@ -42,7 +44,8 @@ func Ask(ctx context.Context, conn net.Conn, kind string, exchange func(io.ReadW
 	case err != nil:
 		return err
 	case strings.HasSuffix(a.Refusal, unknownRequestSuffix):
-		// an older parent (release e345e9c0) also answers with this text
+		// The parent has no handler for this kind of request. A parent whose release predates requests mistakes the
+		// message for an invalid backup file, and its refusal ends with the same text.
 		return ErrNotOffered
 	case a.Refusal != "":
 		return errors.New(a.Refusal)
@@ -50,6 +53,7 @@ func Ask(ctx context.Context, conn net.Conn, kind string, exchange func(io.ReadW
 	return exchange(stream{s.in, s.out})
 }
 
+// unknownRequestSuffix ends the refusal of an unknown kind of request, or of a file that does not belong in a backup.
 const unknownRequestSuffix = "is no part of a backup"
 
 func (st *Store) answerRequest(ctx context.Context, s session, child identity.Site) error {
@@ -61,7 +65,7 @@ func (st *Store) answerRequest(ctx context.Context, s session, child identity.Si
 	if handler == nil {
 		return s.writeMessage(answer{Refusal: fmt.Sprintf("%.80q %s", r.Kind, unknownRequestSuffix)})
 	}
-	// one at a time, because each request reads much of this site's data
+	// Serve only one request per child at a time, because each request reads much of this site's data.
 	if _, busy := st.activeRequests.LoadOrStore(child, true); busy {
 		return s.writeMessage(answer{Refusal: "another request of this site is being answered"})
 	}

@@ -17,13 +17,13 @@ import (
 )
 
 // Data outside the ledger is split by content-defined chunking, and the chunks are encrypted deterministically. So a
-// change makes few new chunks, even if it shifts the data after it. A chunk is named by the SM3 of its file.
+// change makes few new chunks, even if it shifts the data after it. A chunk is named by the SM3 digest of its file.
 const (
 	chunksDir     = "chunks"
 	chunkMagic    = "fengsui chunk v1\n"
 	chunkBytesMin = 128 << 10
 	chunkBytesMax = 2 << 20
-	chunkCutBits  = 18       // on average, a cut 256 KiB after chunkBytesMin
+	chunkCutBits  = 18       // on average, a chunk ends 256 KiB after chunkBytesMin
 	listBytesMax  = 64 << 20 // size limit of the chunk that lists the others
 )
 
@@ -56,7 +56,7 @@ func (c chunkStore) get(name string) ([]byte, error) {
 		return nil, fmt.Errorf("%.80q is not a valid chunk name", name)
 	}
 	ciphertext, err := os.ReadFile(c.path(name))
-	if errors.Is(err, fs.ErrNotExist) { // a parent of release e345e9c0 stores chunks among the segments
+	if errors.Is(err, fs.ErrNotExist) { // a parent site that runs 0.2.0 stores chunks among the segments
 		ciphertext, err = os.ReadFile(segmentPath(filepath.Join(c.dir, segmentsDir), name))
 	}
 	if errors.Is(err, fs.ErrNotExist) {

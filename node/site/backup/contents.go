@@ -13,8 +13,9 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Contents lists the data in a backup other than the ledger. It is stored as JSON in one chunk, which the manifest
-// names. Fields may only be added.
+// Contents lists the data in a backup other than the ledger (the site's replicated database). The data consists of
+// named items, and each item is split into chunks that backups share. Contents is itself stored as JSON in one chunk,
+// which the manifest names. Fields may only be added.
 type Contents struct {
 	Items    map[string][]string `json:"items"` // the chunks of each item, by the item's name
 	Metadata json.RawMessage     `json:"facts"` // metadata from the writer of the items
@@ -89,8 +90,8 @@ func (s *Site) writeContents(
 	return append(names, manifest.ContentsChunk), w.newChunks, nil
 }
 
-// OpenContents reads the list of contents of a backup that Verify has checked. It returns nil for a backup of release
-// e345e9c0, which holds only the ledger.
+// OpenContents reads the list of contents of a backup that Verify has checked. It returns nil if the backup holds only
+// the ledger, as those written by the early release at commit e345e9c0 do.
 func (c *Copy) OpenContents(sealer *gmcrypto.Sealer) (*Contents, error) {
 	if c.ContentsChunk == "" {
 		return nil, nil

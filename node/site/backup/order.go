@@ -8,11 +8,13 @@ import (
 	"fengsui/node/api"
 )
 
-// Backups are deleted and restored in the order of their names, and at the parent in the order of their arrival. Both
-// are times, so this file keeps them increasing. Otherwise, after the clock was set back, a new backup would count as
-// the oldest and be deleted first.
+// Backups are ordered by time when they are deleted or restored. A site uses the time in a backup's name. The parent
+// site, which holds copies, uses the time at which a copy arrived. The functions in this file keep both times
+// increasing. Otherwise, after the clock was set back, a new backup would count as the oldest and be deleted first.
 
-// chooseNameTime returns the time in a new backup's name: now, unless previous or a backup in dir has a later name.
+// chooseNameTime returns the time to put in a new backup's name. That is now, unless an existing backup's name has a
+// later time, in which case it is one second after the latest such name. The existing backups are those in dir and
+// previous, which names the last backup if that is in another directory.
 func chooseNameTime(dir, previous string, now time.Time) (time.Time, error) {
 	names, err := listManifests(dir)
 	if err != nil {

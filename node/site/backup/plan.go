@@ -104,12 +104,13 @@ func (m *Manager) take(ctx context.Context, s Site, dir string) (api.Backup, []s
 	}, t.chunks, nil
 }
 
-// sendToParent makes a backup and sends it to the parent. Segments are sent straight from the archive, because the
-// machine may have no space for a second copy.
+// sendToParent makes a backup and sends it to the parent. Segments (archive files of old ledger records) are sent
+// straight from the archive, because the machine may have no space for a second copy.
 func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Backup, err error) {
 	dir := filepath.Join(m.Data, outgoingDir)
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	site := m.Site
+	// Without a source, take only counts the segments and does not copy them.
 	site.SegmentSource = nil
 	site.previous = lastBackupName(History(m.Data))
 	made, chunks, err := m.take(ctx, site, dir)

@@ -15,17 +15,22 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// A backup is sent to the parent file by file: the state, the segments, the chunks, and the manifest. For each file:
+// A child site sends a backup to its parent site file by file. The files are the state snapshot, the segments (archive
+// files of old ledger records), the chunks (pieces of the data outside the ledger), and the manifest. For each file,
+// the two sides exchange these messages:
 //
-//	child    offer
-//	parent   answer: the file is already stored, or how many bytes of it are
-//	child    the remaining bytes, and the SM3 of the whole file
-//	parent   answer: the file is stored
+// 1. The child sends an offer.
+//
+// 2. The parent sends an answer: either the file is already stored, or it has a number of the file's bytes.
+//
+// 3. The child sends the remaining bytes, and the SM3 of the whole file.
+//
+// 4. The parent sends an answer that says where the file is stored.
 type (
 	offer struct {
 		Name  string `json:"name"`
 		Bytes int64  `json:"bytes"`
-		Chunk bool   `json:"chunk,omitempty"` // release e345e9c0 stores a chunk as a segment
+		Chunk bool   `json:"chunk,omitempty"` // a parent of an older release (e345e9c0) stores a chunk as a segment
 	}
 	answer struct {
 		BytesStored int64  `json:"have,omitempty"`
@@ -88,6 +93,7 @@ func send(ctx context.Context, conn net.Conn, paths []string) (location string, 
 		if err != nil {
 			return "", copied, fmt.Errorf("%s: %w", filepath.Base(path), err)
 		}
+		// Segments and chunks are both named by their digest, so the name alone does not identify a segment.
 		if sent && segmentName.MatchString(filepath.Base(path)) && !isChunk(path) {
 			copied++
 		}
@@ -112,6 +118,7 @@ func (s session) sendFile(path string) (location string, sent bool, err error) {
 	if err != nil || a.Location != "" {
 		return a.Location, false, err
 	}
+	// Hash the bytes that the parent already has, without sending them. Then hash and send the rest.
 	sum := gmcrypto.NewSM3()
 	if _, err := io.CopyN(sum, f, a.BytesStored); err != nil {
 		return "", false, err

@@ -29,9 +29,10 @@ const (
 )
 
 var (
-	// segmentName matches the file name of an archive segment or of a chunk, which is its digest.
+	// segmentName matches the file name of an archive segment or of a chunk (a piece of the data that is kept outside
+	// the ledger). That name is the file's digest.
 	segmentName = regexp.MustCompile(`^[0-9a-f]{64}$`)
-	// datedName matches the file name of a backup's state or manifest.
+	// datedName matches the file name of a backup's manifest or of its state, which is a snapshot of the ledger.
 	datedName = regexp.MustCompile(`^\d{8}T\d{6}Z\.(state|backup)$`)
 )
 
@@ -73,7 +74,7 @@ func (st *Store) Used() map[string]int64 {
 
 // quotaUsage counts the used bytes as pruneBackups does, but removes nothing.
 func quotaUsage(dir string) (used int64) {
-	// the next backup reports unreadable files
+	// Errors are ignored here, because the next backup reports unreadable files.
 	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error {
 		if err == nil && !e.IsDir() {
 			if info, err := e.Info(); err == nil {
@@ -89,7 +90,8 @@ func quotaUsage(dir string) (used int64) {
 func (st *Store) Serve(ctx context.Context, conn net.Conn, child identity.Peer) error {
 	s, end := newSession(ctx, conn)
 	defer end()
-	// the next read returns any error again
+	// A request, unlike a backup, begins with requestPrefix. An error from Peek is ignored, because the next read
+	// returns it again.
 	if start, _ := s.in.Peek(len(requestPrefix)); string(start) == requestPrefix {
 		return st.answerRequest(ctx, s, child.Site)
 	}
@@ -116,6 +118,8 @@ func (st *Store) serve(s session, dir string) error {
 	if err != nil {
 		return err
 	}
+	// Every file of this backup gets arrival as its modification time. pruneBackups uses that time to tell which files
+	// are still needed.
 	arrival, err := chooseArrivalTime(dir)
 	if err != nil {
 		return err
@@ -168,7 +172,8 @@ func (st *Store) serve(s session, dir string) error {
 // touch marks a file as needed by the incoming backup.
 func touch(path string, arrival time.Time) error { return os.Chtimes(path, time.Time{}, arrival) }
 
-// receive receives one file, resuming where an earlier session was interrupted.
+// receive receives one file, followed by its digest. It first tells the child how many bytes an interrupted session has
+// already delivered, so that the child sends only the rest.
 func (s session) receive(path string, size int64, arrival time.Time) error {
 	if err := durable.EnsureDir(filepath.Dir(path), 0o700); err != nil {
 		return err
@@ -205,8 +210,8 @@ func (s session) receive(path string, size int64, arrival time.Time) error {
 	return durable.Replace(f.Name(), path)
 }
 
-// pruneBackups keeps only the most recently received backups and the segments offered since the oldest of those. It
-// returns the quota that they use.
+// pruneBackups deletes all but the most recently received backups. It keeps a segment or chunk only if the child has
+// offered it since the oldest retained backup arrived. It returns the quota that the remaining files use.
 func pruneBackups(dir string) (used int64, err error) {
 	names, err := listManifests(dir)
 	if err != nil {

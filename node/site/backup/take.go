@@ -23,18 +23,19 @@ import (
 type Site struct {
 	Node, Version string
 	Credentials   *enrol.Credentials
-	// State writes a snapshot of the ledger's state and returns the index of its last entry.
+	// State writes a snapshot of the site's replicated ledger (the state), and returns the index of its last entry.
 	State func(w io.Writer) (index uint64, err error)
-	// ListSegments lists the segments that the state currently refers to, newest first. Nil means that there are none.
+	// ListSegments lists the segments (archive files of older records) that the state currently refers to, newest
+	// first. If the function is nil, there are none.
 	ListSegments func() ([]archive.Digest, error)
 	// SegmentSource provides the segments, from this node or another. If it is nil, the segments are only counted, and
 	// the caller copies them.
 	SegmentSource archive.Source
-	// AddContents adds the data outside the ledger, and returns metadata about it that is stored as JSON. Nil means that
-	// there is no such data.
+	// AddContents adds the data outside the ledger, which is stored in files called chunks. It returns metadata about
+	// that data, to be stored as JSON. If the function is nil, there is no such data.
 	AddContents func(*Writer) (facts any, err error)
-	// ScratchDir is the directory for the trial restore of the state, with Tables as its tables. If it is empty, there is
-	// no trial.
+	// ScratchDir is the directory in which the state is restored as a test, and Tables returns the tables for that
+	// restore. If ScratchDir is empty, there is no trial restore.
 	ScratchDir string
 	Tables     func() []fsm.Spec
 
@@ -51,13 +52,14 @@ type Result struct {
 	Copied           int       `json:"copied"`            // segments copied by this backup
 	UnverifiedReason string    `json:"untried,omitempty"` // why there was no trial restore
 
-	chunks    []string // the chunks of its contents
+	chunks    []string // the chunks that hold the data outside the ledger
 	newChunks int      // chunks that were not there before
 }
 
 // Take writes a backup into dir, which it creates if needed. It does not copy again the data that earlier backups have
 // copied.
 func Take(ctx context.Context, s Site, dir string) (*Result, error) {
+	// These are the site's certificates, and its secrets encrypted to the recovery key.
 	keys, err := s.Credentials.Recoverable()
 	if err != nil {
 		return nil, err
@@ -74,6 +76,7 @@ func Take(ctx context.Context, s Site, dir string) (*Result, error) {
 		return nil, err
 	}
 	at := time.Now().UTC().Truncate(time.Second)
+	// Backups are ordered by the time in their names, so that time must increase even if the clock was set back.
 	nameTime, err := chooseNameTime(dir, s.previous, at)
 	if err != nil {
 		return nil, err
@@ -112,8 +115,8 @@ func Take(ctx context.Context, s Site, dir string) (*Result, error) {
 		chunks:       chunks,
 		newChunks:    newChunks,
 	}
-	// If there is no space for a trial restore, keep the backup anyway. It matters all the more when a disk is filling
-	// up.
+	// If the trial restore has no directory or no space, keep the backup unverified. A backup matters all the more when
+	// a disk is filling up.
 	if err := s.prepareTrial(manifest.Bytes); err != nil {
 		result.UnverifiedReason = err.Error()
 	} else if err := s.trialRestore(ctx, path); err != nil {
@@ -216,14 +219,14 @@ func (s *Site) writeManifest(path string, manifest *Manifest) error {
 	return durable.WriteFile(path, []byte(text), 0o600)
 }
 
-// sweepSegments removes the segments that no retained state refers to. It goes by modification time, because each
-// backup touches the segments of its state.
+// sweepSegments removes the segments that no retained backup needs. Each backup sets the modification time of its
+// segments to the time in its name, so a segment that is older than the oldest retained backup is unused.
 func sweepSegments(dir string, target *archive.Archive) error {
 	names, err := listManifests(dir)
 	if err != nil || len(names) < maxRetainedBackups {
 		return err
 	}
-	// The backup that is being written has no manifest yet, and takes one of the retained places.
+	// The backup that is being written has no manifest yet, so one fewer of the listed backups is retained.
 	oldestRetained := names[len(names)-(maxRetainedBackups-1)]
 	oldest, err := time.Parse(nameLayout+manifestSuffix, oldestRetained)
 	if err != nil {

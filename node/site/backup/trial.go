@@ -16,8 +16,8 @@ import (
 	"fengsui/node/auth/enrol"
 )
 
-// sampleMax is how many segments a trial restore reads. Each was checked when it was copied, and reading a year of them
-// every night would cost too much.
+// sampleMax is how many segments (files of the site's archive) a trial restore reads. Each segment was checked when it
+// was copied, and reading a year of them every night would cost too much.
 const sampleMax = 16
 
 // prepareTrial clears the scratch directory, and checks that its disk has space for a trial restore. It fails if no
@@ -30,8 +30,8 @@ func (s *Site) prepareTrial(stateBytes int64) error {
 		durable.CheckFreeSpace(filepath.Dir(s.ScratchDir), 2*uint64(stateBytes)+minFreeBytes))
 }
 
-// trialRestore restores a backup's state into a temporary directory, and reads a sample of its segments. It cannot
-// check the secrets, because that needs the recovery key.
+// trialRestore tests a backup. It restores the backup's state, a snapshot of the ledger, into the scratch directory,
+// and reads a sample of its segments. It cannot check the secrets, because that needs the recovery key.
 func (s *Site) trialRestore(ctx context.Context, manifestPath string) (err error) {
 	backup, err := Open(manifestPath)
 	if err != nil {
@@ -74,6 +74,7 @@ func (s *Site) verifySegmentSample(ctx context.Context, dir string) error {
 	// verifyContents checks them.
 	all = slices.DeleteFunc(all, func(d archive.Digest) bool { return isChunk(segmentPath(dir, d.String())) })
 	for _, i := range rand.Perm(len(all))[:min(len(all), sampleMax)] {
+		// The 0 means that Check does not pause between blocks.
 		if err := segments.Check(ctx, all[i], 0); errors.Is(err, archive.ErrDamaged) {
 			return errors.Join(err, segments.Remove(all[i])) // removed so that the next backup copies it again
 		} else if err != nil {
@@ -84,8 +85,8 @@ func (s *Site) verifySegmentSample(ctx context.Context, dir string) error {
 }
 
 // NewestKeys returns the site's keys from the newest valid manifest in this backup's directory. A restore needs them if
-// the site changed its key after this backup was made, because the other sites accept only the latest key. That key
-// also decrypts all older records.
+// the site changed its key after this backup was made, because the other sites accept only the latest key. The newest
+// keys also decrypt all older records.
 func (c *Copy) NewestKeys(recoveryKey *gmcrypto.PrivateKey) *enrol.Recoverable {
 	newest := c
 	names, _ := listManifests(c.dir) // on error, this backup's own keys are used
@@ -103,11 +104,13 @@ func (c *Copy) NewestKeys(recoveryKey *gmcrypto.PrivateKey) *enrol.Recoverable {
 	return newest.Keys
 }
 
-// isDecryptableBy reports whether the sealer from a later manifest can decrypt this backup's data. That distinguishes a
-// manifest of the same site from a forged one, since anyone can encrypt to the recovery key.
+// isDecryptableBy reports whether the sealer from a later manifest can decrypt this backup's data. Anyone can encrypt
+// keys to the public recovery key, and so forge a manifest. Only the genuine site's later sealer can decrypt its
+// earlier data.
 func (c *Copy) isDecryptableBy(recoveryKey *gmcrypto.PrivateKey, later *gmcrypto.Sealer) bool {
 	_, own, err := c.Keys.Open(recoveryKey)
 	if err == nil {
+		// Encrypt a test value with this backup's sealer, and decrypt it with the later one.
 		_, err = later.Open(nil, own.Seal(nil, c.Digest, nil), nil)
 	}
 	return err == nil
