@@ -40,13 +40,13 @@ func runNodeBackup(ctx context.Context, e command.Env, args []string) error {
 	if *f.JSON {
 		return command.PrintJSON(e.Stdout, b)
 	}
-	trial := e.T("restored on trial")
+	verification := e.T("restored on trial")
 	if b.UnverifiedReason != "" {
-		trial = e.Sprintf("not tried: %s", e.Message(b.UnverifiedReason))
+		verification = e.Sprintf("not tried: %s", e.Message(b.UnverifiedReason))
 	}
 	// b.ManifestPath is the path of the backup's manifest.
 	e.Printf("%s: state of %d bytes through entry %d, %d segments, %d of them new; %s\n",
 		terminal.Clean(b.ManifestPath),
-		b.StateBytes, b.Index, b.Segments, b.Copied, trial)
+		b.StateBytes, b.Index, b.Segments, b.Copied, verification)
 	return nil
 }
