@@ -26,6 +26,7 @@ func runNodeBackup(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	var dir string
 	f.Func("to", "directory of backups", func(v string) (err error) { dir, err = filepath.Abs(v); return err })
+	// The command takes no positional arguments.
 	c, err := f.ParseAndDial(args, 0, 0, "")
 	if err != nil {
 		return err
@@ -44,7 +45,8 @@ func runNodeBackup(ctx context.Context, e command.Env, args []string) error {
 	if b.UnverifiedReason != "" {
 		verification = e.Sprintf("not tried: %s", e.Message(b.UnverifiedReason))
 	}
-	// b.ManifestPath is the path of the backup's manifest.
+	// b.Index is the Raft index of the last entry in the copied state. b.Segments counts the archive files of the
+	// site's history, and b.Copied those that no earlier backup had copied.
 	e.Printf("%s: state of %d bytes through entry %d, %d segments, %d of them new; %s\n",
 		terminal.Clean(b.ManifestPath),
 		b.StateBytes, b.Index, b.Segments, b.Copied, verification)

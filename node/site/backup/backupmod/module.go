@@ -27,9 +27,10 @@ type Module struct {
 	store *backup.Store
 }
 
-// Hooks holds the dependencies that later modules provide.
+// Hooks holds the dependencies that are provided by modules created after this one.
 type Hooks struct {
-	// handbackmod sets this. It runs on the leader, with streams for requests to the parent (backup.Ask).
+	// Uplink runs on the site's leader and sends requests to the parent site, each over its own stream (see
+	// backup.Ask). Package handbackmod sets it, to get back from the parent the data that this site has lost.
 	Uplink tree.Uplink
 }
 
@@ -50,7 +51,10 @@ func (m *Module) open(h *module.Host) error {
 	}
 	m.registerMetrics()
 	m.Health.Add("backup", m.svc.Check)
+	// The backup service runs only on a Standalone node, which is a node that has its process to itself.
 	if m.Standalone {
+		// Services start in ascending Order and stop in reverse. Why gives the reason for the Order, and Budget is the
+		// time allowed for stopping.
 		m.Lifecycle.Add(lifecycle.Service{
 			Name:    "backup",
 			Order:   460,
@@ -65,4 +69,5 @@ func (m *Module) open(h *module.Host) error {
 
 func (m *Module) routes(r *api.Router) { backupRoutes(r, m) }
 
+// commands returns the module's commands. The number sets their position in the help output.
 func commands() []command.Command { return command.WithOrder(60, nodeBackupCommand()) }

@@ -8,6 +8,7 @@ import (
 )
 
 func backupRoutes(r *api.Router, backups *Module) {
+	// "node" is the tag under which the OpenAPI document lists the operation.
 	api.Handle(r, "node", api.Operation{
 		Method:      "POST",
 		Path:        api.RouteBackups,
@@ -17,6 +18,7 @@ func backupRoutes(r *api.Router, backups *Module) {
 		LongRunning: true,
 		Summary:     "Copy the site to a directory on the node's machine",
 	}, func(ctx context.Context, in *api.Body[api.BackupRequest]) (api.Backup, error) {
+		// An empty path is allowed, and selects the destination of scheduled backups.
 		if err := r.CheckPath(ctx, in.Body.To); err != nil && in.Body.To != "" {
 			return api.Backup{}, err
 		}

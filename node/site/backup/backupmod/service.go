@@ -19,7 +19,8 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// segments lists the archive segments that the state refers to, newest first.
+// segments lists the archive segments (files of archived ledger records) that the site's replicated state refers to,
+// newest first.
 func (m *Module) segments() (list []archive.Digest, err error) {
 	runs, err := m.mesh.Runs()
 	// The difference is clamped to -1, 0 or 1, so that it fits an int.
@@ -36,7 +37,8 @@ func (m *Module) segments() (list []archive.Digest, err error) {
 // segmentSource reads segments from this node's archive, which fetches missing ones from other nodes.
 type segmentSource struct{ m *Module }
 
-// Pieces ensures that the whole segment is on this node, and then passes the requested pieces to take.
+// Pieces ensures that the whole segment is on this node. It then passes count consecutive pieces of the segment to
+// take, beginning with piece number first.
 func (s segmentSource) Pieces(ctx context.Context, d archive.Digest, first, count int, take func([]byte) error) error {
 	if err := s.m.storage.Archive.Ensure(ctx, d); err != nil {
 		return err
@@ -52,7 +54,8 @@ func (m *Module) Backup(ctx context.Context, r api.BackupRequest) (api.Backup, e
 	}
 	made, err := m.svc.Take(ctx, r.To)
 	if err != nil {
-		// the caller can fix these: no recovery key, another site's directory, a full disk
+		// The caller can fix the likely causes, such as a missing recovery key, a directory that belongs to another
+		// site, or a full disk. The error is therefore reported as a refusal.
 		return api.Backup{}, api.Problemf(api.CodeRefused, "", "no backup was made: %v", err)
 	}
 	return made, nil
@@ -78,6 +81,7 @@ func (m *Module) openBackups() error {
 		EnsureSegment: m.storage.Archive.Ensure,
 		Plan:          m.backupPlan,
 		Logger:        m.Log.With("part", "backup"),
+		// Open opens a rate-limited stream to the parent site.
 		Open: func(ctx context.Context) (net.Conn, error) {
 			conn, err := m.tree.Up.Open(ctx, link.KindBackup)
 			if err != nil {
@@ -92,6 +96,8 @@ func (m *Module) openBackups() error {
 		Quota: func() int64 { return m.Live.Load().Backup.Quota },
 	}
 	m.store.Handlers = map[string]backup.Handler{}
+	// The store serves the backup streams of child sites. On the leader, Hooks.Uplink makes this site's requests to its
+	// parent. A later module sets that hook, so it is looked up at each call.
 	m.tree.Replicate(link.KindBackup, m.store.Serve,
 		func(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error {
 			return m.Hooks.Uplink(ctx, parent, open)
@@ -102,6 +108,8 @@ func (m *Module) openBackups() error {
 // HandleRequest registers a module's handler for one kind of request from children. Call it from Open.
 func (m *Module) HandleRequest(kind string, h backup.Handler) { m.store.Handlers[kind] = h }
 
+// contents adds to a backup the node's data outside the ledger: its configuration, observations and files, and the
+// backups of child sites.
 func (m *Module) contents(w *backup.Writer) (any, error) {
 	return nodefiles.Node{
 		Config:       m.Live.Load(),
