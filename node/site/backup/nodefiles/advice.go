@@ -32,8 +32,8 @@ func (r *Result) AddMissingSinceBackup(p TreePosition, cfg *config.Config) {
 			"the configuration and learnt baselines of %s: a backup holds those of the node that made it",
 			strings.Join(p.Others, ", "))
 	}
-	if now := reachableAddr(cfg.Listen, cfg.Advertise); len(p.Children) > 0 && now != p.Address {
+	if newAddress := reachableAddr(cfg.Listen, cfg.Advertise); len(p.Children) > 0 && newAddress != p.Address {
 		r.AddMissing("children", "%s look for this site where it was: set parent.via to %s there, and reload",
-			strings.Join(p.Children, ", "), now)
+			strings.Join(p.Children, ", "), newAddress)
 	}
 }

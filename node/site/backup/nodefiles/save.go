@@ -97,8 +97,8 @@ func (n Node) Save(w *backup.Writer) (any, error) {
 	}
 	files := map[string]string{} // paths by item
 	for _, path := range filesIn(paths...) {
-		if within, err := filepath.Rel(cfg.Data, path); err == nil && filepath.IsLocal(within) {
-			files[prefixData+filepath.ToSlash(within)] = path
+		if relativePath, err := filepath.Rel(cfg.Data, path); err == nil && filepath.IsLocal(relativePath) {
+			files[prefixData+filepath.ToSlash(relativePath)] = path
 		}
 	}
 	if cfg.Path != "" {
