@@ -14,8 +14,9 @@ type TreePosition struct {
 	Address  string   // of the node that made the backup; "" if unknown
 }
 
-// AddMissingSinceBackup adds notes about the changes made after a backup, which are not restored, and about the
-// children that will not find the restored node.
+// AddMissingSinceBackup adds notes for the operator to the result of a restore. They list the changes made after the
+// backup, which are not restored, and the child sites that will not find the node at its new address. Each note has a
+// heading, followed by a format string and its arguments.
 func (r *Result) AddMissingSinceBackup(p TreePosition, cfg *config.Config) {
 	if p.Parent == "" {
 		r.AddMissing("later changes",

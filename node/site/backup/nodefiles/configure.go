@@ -32,8 +32,8 @@ func settingIndex(list []config.Setting, key string) int {
 
 func reachableAddr(listen, advertise string) string { return cmp.Or(advertise, listen) }
 
-// configure writes the configuration file. It takes the backup's settings that suit this machine, and the file's
-// existing settings take precedence.
+// configure writes the configuration file of the restored node. The file gets those settings of the backup (r.Config)
+// that suit this machine. Settings that the file already has take precedence.
 func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	path := cmp.Or(cfg.Path, filepath.Join(r.dir, config.FileName))
 	// Portable returns the settings as a list of keys and values that can be merged and written as YAML.
@@ -65,6 +65,7 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	if err != nil {
 		return nil, err
 	}
+	// A setting with File set names a file or a directory.
 	for i, s := range existing.Keys {
 		if s.File {
 			existing.Keys[i].Value = r.quotePath(path, s.Text())
@@ -99,7 +100,8 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	if err := durable.WriteFile(path, []byte(text), 0o600); err != nil {
 		return nil, err
 	}
-	// Of the new file's settings, only the passphrase file is added to the configuration that is returned.
+	// Return the caller's configuration, and not that of the new file. Only the passphrase file is taken from the new
+	// file, if cfg names none.
 	merged := *cfg
 	merged.PassphraseFile = cmp.Or(cfg.PassphraseFile, config.Peek(path, config.Overrides{}).PassphraseFile)
 	return &merged, nil
@@ -247,7 +249,7 @@ func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string,
 		if host != oldHost || !hasSpecificIP {
 			return oldValue + " is no address of this machine", nil
 		}
-		if newHost != host { // if they are equal, keep the setting: the machine has yet to be given that address
+		if newHost != host { // if the hosts are equal, keep the setting: the machine has yet to be given that address
 			s.Value = strconv.Quote(net.JoinHostPort(newHost, port))
 			r.Changed = append(r.Changed, Note{What: label, Text: fmt.Sprintf("%s is now %s", oldValue, s.Text())})
 		}

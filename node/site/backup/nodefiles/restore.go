@@ -27,11 +27,12 @@ type Note struct {
 
 // Result lists the items that were restored and those that were not.
 type Result struct {
-	Observations int    `json:"observations"` // of this site
-	Files        int    `json:"files"`
-	Settings     int    `json:"settings"`
-	Changed      []Note `json:"changed,omitempty"` // restored with a different value
-	Missing      []Note `json:"missing,omitempty"`
+	Observations int `json:"observations"` // number of this site's observations, such as discovered assets and vulnerabilities
+	// Files and Settings are the numbers of restored files and configuration settings.
+	Files    int    `json:"files"`
+	Settings int    `json:"settings"`
+	Changed  []Note `json:"changed,omitempty"` // restored with a different value
+	Missing  []Note `json:"missing,omitempty"`
 }
 
 // AddMissing adds a note about an item that was not restored.
@@ -44,7 +45,7 @@ type restorer struct {
 	nodeInfo
 	contents *backup.Contents
 	dir      string // the new data directory
-	listen   string // of the new node
+	listen   string // listen address of the new node
 }
 
 // openBackup opens the files of a backup. It returns nil without an error if the backup is from a release that stored
@@ -72,9 +73,9 @@ func Addresses(c *backup.Copy, sealer *gmcrypto.Sealer) map[string]string {
 	return known
 }
 
-// Restore writes a backup's files into cfg.Data, and adds its settings to the configuration file there, whose existing
-// values take precedence. It returns that configuration. Damage in the backup is noted in out. A returned error
-// concerns the data directory.
+// Restore writes a backup's files into the data directory cfg.Data. It adds the backup's settings to the configuration
+// file there, without overriding existing values, and returns the resulting configuration. Damage in the backup does
+// not fail the restore, and is noted in out. An error means that the data directory could not be written.
 func Restore(c *backup.Copy, sealer *gmcrypto.Sealer, cfg *config.Config, out *Result) (*config.Config, error) {
 	const lost = "vulnerabilities, found assets, host data, website baselines, intelligence files, learnt baselines and the configuration"
 	r, err := openBackup(c, sealer)
@@ -201,8 +202,9 @@ func (r *restorer) noteExcluded() {
 	}
 }
 
-// checkSettingsFile adds notes about the sources and inputs, set in the console, that do not suit this machine. They
-// are kept, and the node retries them.
+// checkSettingsFile checks the capture sources and log inputs that were set up in the console. It adds a note for each
+// one whose interface or address this machine lacks. Such sources and inputs stay configured, and the node keeps trying
+// to start them.
 func (r *restorer) checkSettingsFile() {
 	var stored struct {
 		Sources, Inputs []struct {
@@ -212,7 +214,7 @@ func (r *restorer) checkSettingsFile() {
 	}
 	text, err := os.ReadFile(filepath.Join(r.dir, settingsFile))
 	if err != nil || json.Unmarshal(text, &stored) != nil {
-		return // most nodes have none
+		return // most nodes have no settings file
 	}
 	for _, s := range stored.Sources {
 		if name := s.Settings.Text("interface"); !hasInterface(name) {

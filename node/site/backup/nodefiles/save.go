@@ -54,9 +54,10 @@ type nodeInfo struct {
 type Node struct {
 	Config       *config.Config
 	Observations *lwwstore.Store
-	// Files holds functions that list further files and directories in the data directory. Missing ones are skipped.
+	// Files holds functions that list further files and directories to back up from the data directory. Listed paths
+	// that do not exist are skipped.
 	Files        []func() ([]string, error)
-	ChildBackups string // directory
+	ChildBackups string // directory with the backups that this node keeps for child sites
 }
 
 // Save adds a node's files to a backup and returns metadata about the node. An unreadable file is recorded there, and
@@ -95,7 +96,7 @@ func (n Node) Save(w *backup.Writer) (any, error) {
 			info.ReadErrors = append(info.ReadErrors, err.Error())
 		}
 	}
-	files := map[string]string{} // paths by item
+	files := map[string]string{} // maps the name of each backup item to the path of its file
 	for _, path := range filesIn(paths...) {
 		if relativePath, err := filepath.Rel(cfg.Data, path); err == nil && filepath.IsLocal(relativePath) {
 			files[prefixData+filepath.ToSlash(relativePath)] = path
@@ -123,15 +124,19 @@ func isOutput(key string) bool {
 
 // addReferencedFiles adds the files that the configuration refers to.
 func (i *nodeInfo) addReferencedFiles(files map[string]string) {
+	// Collect the top-level settings and those of each list entry, such as an input.
 	all := slices.Clone(i.Config.Keys)
 	for _, list := range i.Config.Lists {
 		all = append(all, slices.Concat(list...)...)
 	}
 	for _, s := range all {
+		// File is set if the setting's value is a path. The setting "pcap" names a capture file to replay, which is not
+		// backed up.
 		if !s.File || isSecret(s.Key) || isOutput(s.Key) || s.Key == "pcap" {
 			continue
 		}
 		paths := []string{s.Text()}
+		// The setting "packs" names a directory of log mapping packs, so each file in it is added.
 		if s.Key == "packs" {
 			paths = filesIn(s.Text())
 		}
@@ -146,7 +151,7 @@ func (i *nodeInfo) addReferencedFiles(files map[string]string) {
 func (i *nodeInfo) addFile(w *backup.Writer, item, path string) error {
 	file, err := os.Open(path)
 	if err != nil {
-		if !errors.Is(err, fs.ErrNotExist) { // a missing file has just been replaced by a newer one
+		if !errors.Is(err, fs.ErrNotExist) { // a listed file may not exist, for example because a newer file has just replaced it
 			i.ReadErrors = append(i.ReadErrors, err.Error())
 		}
 		return nil
@@ -163,7 +168,7 @@ func (i *nodeInfo) addFile(w *backup.Writer, item, path string) error {
 // filesIn lists the regular files at and below the roots, except those still being written.
 func filesIn(roots ...string) (list []string) {
 	for _, root := range roots {
-		_ = filepath.WalkDir(root, func(path string, e fs.DirEntry, err error) error { // the function returns no error
+		_ = filepath.WalkDir(root, func(path string, e fs.DirEntry, err error) error { // the callback always returns nil
 			if err == nil && !e.IsDir() && !strings.HasSuffix(path, ".tmp") {
 				list = append(list, path)
 			}
