@@ -9,6 +9,7 @@ import (
 )
 
 func listCommands() []command.Command {
+	// 66 is the position of these commands in the help.
 	return command.WithOrder(66, newShowCommand(), newConfirmCommand())
 }
 
@@ -16,6 +17,7 @@ func newShowCommand() command.Command {
 	const help = `After a jump of the clock, or a shutdown of more than 12 hours, a node deletes nothing because of the new time until it is confirmed.
 
     fengsui clock show`
+	// The command takes no arguments: their usage text is empty, and their minimum and maximum number are 0.
 	return command.ForNode("clock show", "", 0, 0, "show whether the node trusts its clock", help,
 		func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {

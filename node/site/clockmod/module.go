@@ -45,6 +45,8 @@ func (m *Module) open(h *module.Host) error {
 			}
 			return 1
 		})
+	// Order is the service's position in the start-up sequence, and Why is the reason for that position. Budget is the
+	// time that the service may take to stop.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "clock",
 		Order:   65,
@@ -73,8 +75,11 @@ func (m *Module) run(ctx context.Context) error {
 	return m.Clock.Run(ctx)
 }
 
-// compareWithPeers propagates a clock confirmation through the site. It also helps a node that was off while the others
-// ran.
+// compareWithPeers runs until ctx ends. While this node's clock is not trusted, it compares the clock with those of the
+// other nodes. If a trusted clock shows the same time, the jump counts as confirmed.
+//
+// An operator therefore has to confirm a jump on only one node. A node that was switched off for a long time, which
+// looks like a jump, also regains trust this way.
 func (m *Module) compareWithPeers(ctx context.Context) {
 	for task.Sleep(ctx, peerInterval) {
 		if m.Clock.Trusted() {
@@ -89,6 +94,7 @@ func (m *Module) compareWithPeers(ctx context.Context) {
 	}
 }
 
+// askVitals fetches another node's status, which includes its time and whether its clock is trusted.
 func (m *Module) askVitals(ctx context.Context, node string) (api.Vitals, error) {
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
