@@ -33,7 +33,7 @@ type Module struct {
 	storage *storagemod.Module
 
 	// Owned by run.
-	unreadable         uint64               // ledger states that were moved aside and reported
+	reportedUnreadable uint64               // ledger states that were moved aside and reported
 	lastPeerChange     uint64               // how far observations had been copied at the last scan
 	segmentRequestedAt map[string]time.Time // when each archive segment was last requested
 }
@@ -74,7 +74,7 @@ func (m *Module) open(h *module.Host) error {
 
 func (m *Module) ready() error {
 	m.Inventory.Begin()
-	m.watchState()
+	m.reportUnreadableState()
 	return nil
 }
 
@@ -82,16 +82,16 @@ func (m *Module) run(ctx context.Context) error {
 	for i := 0; task.Sleep(ctx, scanInterval); i++ {
 		m.mesh.SaveNodeKeys(ctx)
 		m.Inventory.Scan(ctx, i%scansPerBulkScan == 1)
-		m.watchState()
-		m.refill(ctx)
+		m.reportUnreadableState()
+		m.markRestoredLosses(ctx)
 	}
 	return nil
 }
 
-// watchState reports a state file that the ledger has moved aside by itself.
-func (m *Module) watchState() {
-	if n := m.mesh.State.Stats().Unreadable; n > m.unreadable {
-		m.unreadable = n
+// reportUnreadableState reports a state file that the ledger has moved aside by itself.
+func (m *Module) reportUnreadableState() {
+	if n := m.mesh.State.Stats().Unreadable; n > m.reportedUnreadable {
+		m.reportedUnreadable = n
 		m.Inventory.Report(datadir.Loss{
 			File:    stateFile,
 			Kind:    kindLedger,

@@ -18,9 +18,9 @@ import (
 
 const segmentRetryDelay = 30 * time.Second // after no source had the segment
 
-// refill marks the losses whose content has been restored. It fetches only archive segments itself; the other files are
+// markRestoredLosses marks the losses whose content has been restored. It fetches only archive segments itself; the other files are
 // fetched by the components that own them.
-func (m *Module) refill(ctx context.Context) {
+func (m *Module) markRestoredLosses(ctx context.Context) {
 	maps.DeleteFunc(m.segmentRequestedAt, func(_ string, at time.Time) bool {
 		return time.Since(at) > segmentRetryDelay
 	})
@@ -47,7 +47,7 @@ func (m *Module) refill(ctx context.Context) {
 			changesStopped := m.lastPeerChange > 0 && m.lastPeerChange == previousChange
 			restored = receivedUpToLoss || (changesStopped && len(m.mesh.LivePeers()) > 0)
 		case kindArchive:
-			restored = m.refillSegment(ctx, l.File)
+			restored = m.restoreSegment(ctx, l.File)
 		case kindBackups:
 			restored = m.backedUpSince(l)
 		case kindIntel, kindKeys, kindCache, kindRelease:
@@ -60,8 +60,8 @@ func (m *Module) refill(ctx context.Context) {
 	}
 }
 
-// refillSegment repairs an archive segment from the other nodes, or else from the site's backup.
-func (m *Module) refillSegment(ctx context.Context, name string) bool {
+// restoreSegment repairs an archive segment from the other nodes, or else from the site's backup.
+func (m *Module) restoreSegment(ctx context.Context, name string) bool {
 	digest, err := archive.ParseDigest(path.Base(name))
 	if _, triedRecently := m.segmentRequestedAt[name]; err != nil || triedRecently {
 		return false
