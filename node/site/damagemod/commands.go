@@ -10,7 +10,8 @@ import (
 	"fengsui/node/storage/datadir"
 )
 
-// RouteAcknowledge removes losses from the node's status.
+// RouteAcknowledge is the API route that acknowledges losses (damaged files of the data directory), which removes them
+// from the node's status.
 const RouteAcknowledge = api.Prefix + "/damage/acknowledge"
 
 func (m *Module) routes(r *api.Router) {
@@ -34,6 +35,7 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
+	// 65 is the command's position in the help listing.
 	return command.WithOrder(65, command.Command{
 		Name:    "node acknowledge",
 		Args:    "FILE… | --all [--json]",
@@ -50,6 +52,7 @@ for files that cannot be restored. FILE is the name that the status shows. It re
 func runAcknowledge(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	all := f.Bool("all", false, "every reported file")
+	// Accept any number of file names: at least 0, with no maximum.
 	c, err := f.ParseAndDial(args, 0, -1, "")
 	if err != nil {
 		return err
@@ -61,6 +64,7 @@ func runAcknowledge(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
+	// Declare the output as a list in which each printed JSON object is one row.
 	f.Rows("")
 	if len(acknowledged) == 0 && !*f.JSON {
 		e.Printf("no damaged file is reported\n")
@@ -75,7 +79,7 @@ func runAcknowledge(ctx context.Context, e command.Env, args []string) error {
 	return err
 }
 
-// StatusLines returns the names and values that `node status` shows for losses.
+// StatusLines returns the lines that `node status` shows for losses, as alternating names and values.
 func StatusLines(e command.Env, list []api.FileLoss) (lines []any) {
 	for _, l := range list {
 		text := e.Sprintf("%s (%s), found %s", l.File, command.Word(l.Problem), command.FormatTime(l.Found))
@@ -85,6 +89,7 @@ func StatusLines(e command.Env, list []api.FileLoss) (lines []any) {
 		if l.MovedTo != "" {
 			text += e.Sprintf(", kept as %s", l.MovedTo)
 		}
+		// Refilled is the time at which the file's content was restored, or zero if it is still lost.
 		if l.Refilled.IsZero() {
 			lines = append(lines, "damaged", text, "  lost", l.Lost.In(e.Lang()),
 				"  remedy",

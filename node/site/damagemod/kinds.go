@@ -21,7 +21,8 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// These are the names of the kinds of loss. lossTexts describes the cost of each.
+// These are the names of the kinds of file whose loss or damage is reported. lossTexts describes the consequences of
+// losing each kind.
 const (
 	kindKeys          = "keys"
 	kindSettings      = "settings"
@@ -55,9 +56,13 @@ func configKind() datadir.Kind {
 // damages each file fails.
 //
 // In each entry, Form says how the files change in normal use; for example, a Copied file is replaced as a whole and
-// has a spare copy. Permanent files are not expected to disappear, and Essential ones are needed to start. Bulk files
-// are checked only once a minute. A damaged file is moved aside, but only at the next start if it is InUse, and not at
-// all if it is KeepInPlace. datadir.Kind documents the other fields.
+// has a spare copy. Permanent files are not expected to disappear, and the files of a Queue are removed in name order.
+// Essential files are needed to start, and Harmless ones can be lost without losing data. Bulk files are checked only
+// once a minute. WrittenUnlocked files are also written while the node is stopped.
+//
+// Valid checks a file's content. DetectsDamage means that Valid notices every truncation or, for a database, that its
+// owner moves an unreadable file aside. A damaged file is moved aside, but only at the next start if it is InUse, and
+// not at all if it is KeepInPlace. MoveAside replaces the default way of moving it.
 func kinds(cfg *config.Config) []datadir.Kind {
 	raft := filepath.Join(cfg.Data, format.RaftDir)
 	dropLog := func(string) (string, error) { return cluster.DropLog(raft) }
@@ -222,7 +227,7 @@ func eventKinds(cfg *config.Config) []datadir.Kind {
 	}
 }
 
-// cacheKinds lists the files whose loss loses no data.
+// cacheKinds lists the files that can be lost without losing any data.
 func cacheKinds() []datadir.Kind {
 	return []datadir.Kind{
 		{Name: kindCache, Patterns: globs("cases.db"), Form: datadir.Database, Harmless: true, InUse: true},
@@ -251,7 +256,8 @@ func isValidPosition(b []byte) bool {
 	if bytes.HasPrefix(b, []byte(`{"`)) {
 		return json.Valid(b)
 	}
-	// Any other content is accepted, except for a file of more than eight bytes that are all zero.
+	// Other formats cannot be validated, so only a file that has been overwritten with zeros is rejected. Up to eight
+	// zero bytes are accepted as a position.
 	return len(b) <= 8 || bytes.Count(b, []byte{0}) < len(b)
 }
 
@@ -274,7 +280,7 @@ func dayExpired(cfg *config.Config, name string) bool {
 	class, day := parts[1], parts[len(parts)-1]
 	began, err := time.Parse("20060102", day)
 	_, quarantineErr := os.Stat(filepath.Join(cfg.Data, format.StoreDir, class, "quarantine", day))
-	const legalDays = 184 // retained regardless of the configuration
+	const legalDays = 184 // the legally required retention, which applies regardless of the configuration
 	days := max(legalDays,
 		map[string]int{"events": cfg.Store.EventDays, "logs": cfg.Store.LogDays, "alerts": cfg.Store.AlertDays}[class])
 	// The day may be missing if its name is not a date, it is in quarantine, this node stores no events, or it is

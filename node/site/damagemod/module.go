@@ -1,6 +1,7 @@
-// Package damagemod watches the files of the data directory. It lists their kinds, reports each loss with its remedy in
-// the status and health checks, and tracks the loss until the content is restored or the loss is acknowledged. start.go
-// has the code that runs before any module opens.
+// Package damagemod watches the data directory for lost and damaged files. It defines the kinds of file that the
+// directory holds. It reports each loss with its remedy in the status and health checks, and tracks the loss until the
+// content is restored ("refilled") or the operator acknowledges the loss. start.go has the code that runs before any
+// module opens.
 package damagemod
 
 import (
@@ -22,7 +23,7 @@ import (
 
 const (
 	scanInterval     = 2 * time.Second
-	scansPerBulkScan = 30 // files of a kind marked Bulk are included once in this many scans
+	scansPerBulkScan = 30 // numerous or busy files (the Bulk kinds) are checked only once in this many scans
 	reportedFilesMax = 10 // files of one kind in a health report
 )
 
@@ -33,8 +34,8 @@ type Module struct {
 	storage *storagemod.Module
 
 	// Owned by run.
-	reportedUnreadable uint64               // ledger states that were moved aside and reported
-	lastPeerChange     uint64               // how far observations had been copied at the last scan
+	reportedUnreadable uint64               // number of unreadable ledger state files reported so far
+	lastPeerChange     uint64               // newest change that other nodes had sent to the observation store at the last scan
 	segmentRequestedAt map[string]time.Time // when each archive segment was last requested
 }
 
@@ -61,6 +62,8 @@ func (m *Module) open(h *module.Host) error {
 			}
 			return n
 		})
+	// Services start in ascending Order, and Why gives the reason for this position. Budget limits the wait for the
+	// service to stop.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "inventory",
 		Order:   55,
@@ -73,6 +76,7 @@ func (m *Module) open(h *module.Host) error {
 }
 
 func (m *Module) ready() error {
+	// The inventory records the files of the data directory. Take the baseline with which later scans are compared.
 	m.Inventory.Begin()
 	m.reportUnreadableState()
 	return nil
@@ -80,15 +84,19 @@ func (m *Module) ready() error {
 
 func (m *Module) run(ctx context.Context) error {
 	for i := 0; task.Sleep(ctx, scanInterval); i++ {
+		// Keep a copy of the other nodes' keys outside the ledger, so that those nodes can be admitted if its state is
+		// lost.
 		m.mesh.SaveNodeKeys(ctx)
+		// The second argument says whether the scan includes the Bulk files.
 		m.Inventory.Scan(ctx, i%scansPerBulkScan == 1)
 		m.reportUnreadableState()
+		// refill marks the losses whose content has been restored.
 		m.markRestoredLosses(ctx)
 	}
 	return nil
 }
 
-// reportUnreadableState reports a state file that the ledger has moved aside by itself.
+// reportUnreadableState reports a loss if the ledger has found its state file unreadable and has moved it aside.
 func (m *Module) reportUnreadableState() {
 	if n := m.mesh.State.Stats().Unreadable; n > m.reportedUnreadable {
 		m.reportedUnreadable = n

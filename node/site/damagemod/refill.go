@@ -18,8 +18,9 @@ import (
 
 const segmentRetryDelay = 30 * time.Second // after no source had the segment
 
-// markRestoredLosses marks the losses whose content has been restored. It fetches only archive segments itself; the other files are
-// fetched by the components that own them.
+// markRestoredLosses goes through the losses, which are the records of damaged data files, and marks those whose
+// content is back. It fetches only archive segments itself; the other files are fetched by the components that own
+// them.
 func (m *Module) markRestoredLosses(ctx context.Context) {
 	maps.DeleteFunc(m.segmentRequestedAt, func(_ string, at time.Time) bool {
 		return time.Since(at) > segmentRetryDelay
@@ -30,7 +31,8 @@ func (m *Module) markRestoredLosses(ctx context.Context) {
 		return m.Cluster.Catchup(ctx) == nil
 	})
 	for _, l := range m.Inventory.Losses() {
-		// Skip losses that are already restored, that need a restart, or that stand for several files.
+		// Skip losses that are already restored, that only a restart can repair, or that stand for several files
+		// (More).
 		if !l.Restored.IsZero() || l.Restart || l.More > 0 || ctx.Err() != nil {
 			continue
 		}
@@ -60,7 +62,8 @@ func (m *Module) markRestoredLosses(ctx context.Context) {
 	}
 }
 
-// restoreSegment repairs an archive segment from the other nodes, or else from the site's backup.
+// restoreSegment repairs an archive segment from the other nodes, or else from the site's backup. It reports whether
+// the segment is now intact.
 func (m *Module) restoreSegment(ctx context.Context, name string) bool {
 	digest, err := archive.ParseDigest(path.Base(name))
 	if _, triedRecently := m.segmentRequestedAt[name]; err != nil || triedRecently {
@@ -68,7 +71,7 @@ func (m *Module) restoreSegment(ctx context.Context, name string) bool {
 	}
 	m.segmentRequestedAt[name] = time.Now()
 	repair := func() bool {
-		_ = m.storage.Archive.Check(ctx, digest, 0) // marks the file as damaged; 0 means no pause
+		_ = m.storage.Archive.Check(ctx, digest, 0) // marks a damaged file so that Ensure repairs it; 0 means no pause between blocks
 		return m.storage.Archive.Ensure(ctx, digest) == nil && m.storage.Archive.Check(ctx, digest, 0) == nil
 	}
 	if repair() {
@@ -78,7 +81,8 @@ func (m *Module) restoreSegment(ctx context.Context, name string) bool {
 	if backupDir == "" || ctx.Err() != nil {
 		return false
 	}
-	// Copy the segment from the backup, where it is stored under the first two characters of its digest, and verify it.
+	// Copy the segment from the backup, and then verify it. In the backup, its directory is named after the first two
+	// characters of its digest.
 	segmentPath := filepath.Join(m.Config.Data, name)
 	b, err := os.ReadFile(filepath.Join(backupDir, "segments", digest.String()[:2], digest.String()))
 	if err == nil {
@@ -87,8 +91,8 @@ func (m *Module) restoreSegment(ctx context.Context, name string) bool {
 	return err == nil && durable.WriteFile(segmentPath, b, 0o600) == nil && repair()
 }
 
-// backedUpSince reports whether the child has sent a complete backup since a file of an earlier one, backups/SITE/…,
-// was lost.
+// backedUpSince reports whether a child site has sent a complete backup since the loss l was found. The lost file
+// belongs to an earlier backup of that child, and its path has the form backups/SITE/….
 func (m *Module) backedUpSince(l datadir.Loss) bool {
 	// List the directory backups/SITE. If it cannot be read, there is no backup.
 	entries, _ := os.ReadDir(filepath.Join(m.Config.Data, filepath.Join(strings.Split(l.File, "/")[:2]...)))

@@ -32,8 +32,9 @@ func RestoreConfig(path string) error {
 	return nil
 }
 
-// CheckRelease falls back to the installed program if the program from an upgrade bundle, or the file that names it, is
-// damaged.
+// CheckRelease checks the program that an upgrade bundle has placed in the data directory, and the state file that
+// names this program. If either is damaged, CheckRelease discards the upgrade, so that the originally installed program
+// runs instead.
 func CheckRelease(data string) error {
 	state, err := upgrade.In(data).State()
 	if errors.As(err, new(*json.SyntaxError)) {
@@ -52,8 +53,9 @@ func CheckRelease(data string) error {
 	return nil
 }
 
-// CheckFormat refuses the directory of a newer release, and writes nothing. A damaged format file is left to Inspect if
-// it has a spare copy.
+// CheckFormat returns an error if the data directory was written by a newer release, or if its format file is damaged.
+// It accepts a damaged file whose spare copy declares the current format, because Inspect handles that damage later. It
+// writes nothing.
 func CheckFormat(data string) error {
 	err := format.Check(data)
 	if err != nil && !errors.As(err, new(*format.NewerError)) {
@@ -77,8 +79,10 @@ func Lock(cfg *config.Config, log *slog.Logger) (*datadir.Inventory, error) {
 			n, _ := strconv.ParseUint(strings.TrimSpace(string(read(mesh.StartsFile))), 10, 64)
 			return n
 		},
-		// The directory counts as replaced if it awaits migration under the same node key, or if it has a different key
-		// that loads.
+		// IsReplaced reports whether another program has replaced the directory's contents, which makes the spare
+		// copies obsolete. If the node key equals its spare copy, that is the case when the directory is in an earlier
+		// format. If the key differs, that is the case when the keys load, because they then belong to another node and
+		// are not just damaged.
 		IsReplaced: func() bool {
 			if spare := read(datadir.SpareDir, "node.key"); !isCompletePEM(spare) {
 				return false
@@ -112,6 +116,7 @@ func Inspect(inv *datadir.Inventory) error {
 // restored from its spare copy.
 func Credentials(inv *datadir.Inventory, cfg *config.Config, passphrase []byte) (*enrol.Credentials, error) {
 	cred, err := enrol.Load(cfg.Data, passphrase)
+	// If the spare copies load, Revert restores the one file that differs from its copy, and reports whether it did.
 	if err != nil && canLoadKeys(cfg, filepath.Join(cfg.Data, datadir.SpareDir)) && inv.Revert() {
 		cred, err = enrol.Load(cfg.Data, passphrase)
 	}

@@ -9,7 +9,8 @@ import (
 const lostKeysRemedy = "put the file back from a copy of this directory; or set the node up anew in an empty directory: " +
 	"in a site of several nodes with `fengsui node replace` at another node, in a site of one with `fengsui node restore`"
 
-// lossTexts describes the data that a kind of file held, and how to get it back.
+// lossTexts describes the data that a kind of file held, and how to get it back. For an unlisted kind, such as
+// datadir.KindIntact, it says that no data was lost and advises checking the disk.
 func lossTexts(kind string) (lost, remedy api.Wording) {
 	// Each entry has the lost data in Chinese and English, and then the remedy in Chinese and English.
 	w, ok := map[string][4]string{
@@ -113,8 +114,10 @@ func describe(list []datadir.Loss) []api.FileLoss {
 		}
 		f.Lost, f.Remedy = lossTexts(l.Kind)
 		switch {
+		// The content has been restored, so the only remaining advice is to check the disk.
 		case !l.Restored.IsZero():
 			_, f.Remedy = lossTexts(datadir.KindIntact)
+		// The file is in use, and can be repaired only at the next start.
 		case l.Restart:
 			f.Remedy = api.Wording{
 				ZH: "文件正在使用，请重启节点；" + f.Remedy.ZH,
