@@ -115,7 +115,9 @@ func (m *Manager) Run(ctx context.Context) error {
 	return nil
 }
 
-// step adopts the current keys and takes the next required step. more reports whether it did anything.
+// step adopts the site's current keys and, on the leader, performs the first maintenance task that is due. more reports
+// whether it performed one. The keys come from the register, which records the site's nodes and their shared keys in
+// the ledger.
 func (m *Manager) step(ctx context.Context) (more bool, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -140,7 +142,8 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 	}
 	isTop, now := cred.IsTop(), time.Now()
 	switch {
-	// A node was revoked after the current keys were generated.
+	// Left means that a node was revoked after the current keys were generated. That node knows the keys, so they must
+	// be replaced.
 	case shared.Left:
 		m.cfg.Logger.Info("a node has left: generating new keys for the others")
 		nodeKeys, err := m.cfg.NodeKeys()
@@ -187,7 +190,8 @@ func (m *Manager) needsNewCertificate(now time.Time) bool {
 }
 
 // hasNewerIssuer reports whether the parent has a newer certificate than the one that issued the site's own, with
-// another key or another root. A change at the top of the tree thus reaches its leaves one tier at a time.
+// another key or another root. A change at the top of the tree thus reaches its leaves one tier at a time. chain[0] is
+// the site's certificate, and chain[1] is that of its issuer.
 func (m *Manager) hasNewerIssuer(chain []*identity.Certificate) bool {
 	for _, cert := range m.cfg.ParentChain() { // after a move, the issuer is further up in the new parent's chain
 		if cert.Site() == chain[1].Site() {
@@ -275,6 +279,7 @@ func renewAt(c *identity.Certificate) time.Time {
 // currentSecrets returns the secrets that the site's nodes share now, including a site key that may still await its
 // certificate.
 func (m *Manager) currentSecrets() enrol.Secrets {
+	// The nil argument leaves out the list of the site's nodes and their keys.
 	s := m.cfg.Credentials.Secrets(nil)
 	s.SiteKey = m.siteKey
 	return s
