@@ -9,22 +9,22 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// agentsMax bounds how many agents with a failed handshake are remembered. Beyond it all are forgotten, and each needs
+// unfinishedHandshakesMax bounds how many agents with a failed handshake are remembered. Beyond it all are forgotten, and each needs
 // one more attempt.
-const agentsMax = 16384
+const unfinishedHandshakesMax = 16384
 
-// formerAgents keeps agents connected that pin the root which the site had before it joined a parent. A handshake does
+// formerRootFallback keeps agents connected that pin the root which the site had before it joined a parent. A handshake does
 // not reveal which root the client pins, so an agent that aborted its last handshake is presented with the node's chain
 // under the former root.
-type formerAgents struct {
+type formerRootFallback struct {
 	chain []*identity.Certificate
 
-	mu         sync.Mutex
-	unfinished map[gmcrypto.Fingerprint]bool
+	mu                   sync.Mutex
+	unfinishedHandshakes map[gmcrypto.Fingerprint]bool
 }
 
-// withFormerAgents adds formerAgents to a link's checks, if the site has a former root.
-func (m *Mesh) withFormerAgents(cfg link.Config) link.Config {
+// withFormerRootFallback adds formerRootFallback to a link's checks, if the site has a former root.
+func (m *Mesh) withFormerRootFallback(cfg link.Config) link.Config {
 	joined := m.Cred.Member.Joined
 	if joined == nil || joined.Chain == "" {
 		return cfg
@@ -34,7 +34,7 @@ func (m *Mesh) withFormerAgents(cfg link.Config) link.Config {
 		m.Log.Warn("agents that pin the site's former root cannot connect", "error", err)
 		return cfg
 	}
-	a := &formerAgents{chain: chain, unfinished: map[gmcrypto.Fingerprint]bool{}}
+	a := &formerRootFallback{chain: chain, unfinishedHandshakes: map[gmcrypto.Fingerprint]bool{}}
 	verify, admit := cfg.Verify, cfg.Admit
 	cfg.Verify = func(chain []*identity.Certificate) (identity.Peer, error) {
 		p, err := verify(chain)
@@ -54,22 +54,22 @@ func (m *Mesh) withFormerAgents(cfg link.Config) link.Config {
 }
 
 // beginHandshake records the start of an agent's handshake, and reports whether to present the former chain.
-func (a *formerAgents) beginHandshake(key gmcrypto.Fingerprint) bool {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.unfinished[key] {
-		delete(a.unfinished, key)
-		return time.Now().Before(a.chain[0].NotAfter())
+func (f *formerRootFallback) beginHandshake(key gmcrypto.Fingerprint) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.unfinishedHandshakes[key] {
+		delete(f.unfinishedHandshakes, key)
+		return time.Now().Before(f.chain[0].NotAfter())
 	}
-	if len(a.unfinished) >= agentsMax {
-		clear(a.unfinished)
+	if len(f.unfinishedHandshakes) >= unfinishedHandshakesMax {
+		clear(f.unfinishedHandshakes)
 	}
-	a.unfinished[key] = true
+	f.unfinishedHandshakes[key] = true
 	return false
 }
 
-func (a *formerAgents) finishHandshake(key gmcrypto.Fingerprint) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	delete(a.unfinished, key)
+func (f *formerRootFallback) finishHandshake(key gmcrypto.Fingerprint) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	delete(f.unfinishedHandshakes, key)
 }

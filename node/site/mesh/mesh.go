@@ -31,8 +31,8 @@ import (
 // knownAddressesFile holds the addresses from which nodes connected recently.
 const knownAddressesFile = "known-addresses"
 
-// connect binds the port and opens the files. No connection is accepted until the services run.
-func (m *Mesh) connect() error {
+// openComponents binds the port and opens the files. No connection is accepted until the services run.
+func (m *Mesh) openComponents() error {
 	var err error
 	m.State, err = fsm.Open(filepath.Join(m.Config.Data, format.StateDir), m.Tables(m.Site))
 	if err != nil {
@@ -60,7 +60,7 @@ func (m *Mesh) connect() error {
 	}
 	m.Auth = peerauth.New(m.Site, m.Ledger.Table(schema.TableRegister), &m.Lineage, m.Cred.Member.NodeKeys)
 	m.restoreNodeKeys()
-	m.Link, err = link.Open(m.withFormerAgents(link.Config{
+	m.Link, err = link.Open(m.withFormerRootFallback(link.Config{
 		Listen:     m.Config.Listen,
 		Advertise:  m.Config.Advertise,
 		Key:        m.Cred.NodeKey,

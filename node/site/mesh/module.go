@@ -62,7 +62,7 @@ func (m *Mesh) Spec() module.Spec {
 
 func (m *Mesh) open(h *module.Host) error {
 	m.Host = h
-	if err := m.connect(); err != nil {
+	if err := m.openComponents(); err != nil {
 		return errors.Join(err, m.leaveGossip(), m.closeCluster(), m.closeLink())
 	}
 	m.Lifecycle.Add(

@@ -46,10 +46,10 @@ func (m *Mesh) SaveNodeKeys(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	// catch up and compare again: a state that is being rebuilt lacks nodes
-	if _, due := changed(); !due || m.Cluster.Catchup(ctx) != nil {
+	if _, needsSave := changed(); !needsSave || m.Cluster.Catchup(ctx) != nil {
 		return
 	}
-	if nodeKeys, due := changed(); due {
+	if nodeKeys, needsSave := changed(); needsSave {
 		b, err := json.Marshal(nodeKeys)
 		if err == nil {
 			err = durable.WriteFile(filepath.Join(m.Config.Data, NodesFile), b, 0o600)
