@@ -9,13 +9,15 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// unfinishedHandshakesMax bounds how many agents with a failed handshake are remembered. Beyond it all are forgotten, and each needs
-// one more attempt.
+// unfinishedHandshakesMax limits how many agents with an unfinished handshake are remembered. At the limit all are
+// forgotten, so each of them needs one more attempt to connect.
 const unfinishedHandshakesMax = 16384
 
-// formerRootFallback keeps agents connected that pin the root which the site had before it joined a parent. A handshake does
-// not reveal which root the client pins, so an agent that aborted its last handshake is presented with the node's chain
-// under the former root.
+// formerRootFallback lets agents connect that still trust only the site's former root certificate. A site's root
+// changes when the site joins a parent.
+//
+// A handshake does not reveal which root an agent has pinned. The node therefore presents its current chain first. If
+// the agent aborts that handshake, the node presents its chain under the former root at the agent's next attempt.
 type formerRootFallback struct {
 	chain []*identity.Certificate
 
@@ -23,7 +25,8 @@ type formerRootFallback struct {
 	unfinishedHandshakes map[gmcrypto.Fingerprint]bool
 }
 
-// withFormerRootFallback adds formerRootFallback to a link's checks, if the site has a former root.
+// withFormerRootFallback wraps the Verify and Admit callbacks of cfg with a formerRootFallback, if the site has a
+// former root.
 func (m *Mesh) withFormerRootFallback(cfg link.Config) link.Config {
 	joined := m.Cred.Member.Joined
 	if joined == nil || joined.Chain == "" {
@@ -38,13 +41,16 @@ func (m *Mesh) withFormerRootFallback(cfg link.Config) link.Config {
 	verify, admit := cfg.Verify, cfg.Admit
 	cfg.Verify = func(chain []*identity.Certificate) (identity.Peer, error) {
 		p, err := verify(chain)
+		// An agent connects with an enrolment certificate whose node name is "agent".
 		if err == nil && p.Role == identity.RoleEnrolling && p.Node == "agent" &&
 			a.beginHandshake(p.Key.Fingerprint()) {
+			// Show is the chain that the server presents to this peer instead of its usual one.
 			p.Show = a.chain
 		}
 		return p, err
 	}
 	cfg.Admit = func(p identity.Peer, k link.Kind) error {
+		// Admit is called with KindLink to accept the connection itself, so the handshake has succeeded.
 		if k == link.KindLink && p.Role == identity.RoleEnrolling {
 			a.finishHandshake(p.Key.Fingerprint())
 		}
@@ -53,7 +59,9 @@ func (m *Mesh) withFormerRootFallback(cfg link.Config) link.Config {
 	return cfg
 }
 
-// beginHandshake records the start of an agent's handshake, and reports whether to present the former chain.
+// beginHandshake records the start of an agent's handshake, and reports whether to present the former chain. It returns
+// true if the agent's previous handshake did not finish and the former chain has not expired. Failed attempts thus
+// alternate between the two chains.
 func (f *formerRootFallback) beginHandshake(key gmcrypto.Fingerprint) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -17,7 +17,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Names that the inventory of the data directory shares with the mesh.
+// These names are used both here and in the inventory, which watches the files of the data directory and records each
+// missing or damaged one as a loss.
 const (
 	KindLedger = "ledger" // the kind of loss for the Raft log, snapshots and state
 	StartsFile = "starts" // the file that counts this node's starts
@@ -41,8 +42,9 @@ func (m *Mesh) offlineClusterConfig() cluster.Config {
 	return cfg
 }
 
-// openRepaired opens the cluster. A damaged log is moved aside. If this is the site's only node, it then continues from
-// its own state at once. Any other node returns the error, and must fetch the state through Mesh.refetchState.
+// openRepaired opens the Raft cluster. A damaged log is moved aside. If files are damaged or missing and this is the
+// site's only node, the cluster is rebuilt from the node's own state and opened again. If the site has other nodes,
+// openRepaired returns the error, and the caller must use Mesh.refetchState.
 func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 	c, err := m.openCluster()
 	switch {
@@ -81,8 +83,9 @@ func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 	return m.openCluster()
 }
 
-// otherNodes lists the site's other nodes according to this node's state, in which each is enrolled before it gets a
-// vote. known is false if the state is insufficient.
+// otherNodes lists the site's other nodes according to this node's replicated state. The list includes every voter,
+// because a node is enrolled before it gets a vote. known is false if the state is empty, unreadable or too old for the
+// list to be reliable.
 func (m *Mesh) otherNodes() (others []string, known bool) {
 	nodeKeys, err := register.NodeKeys(m.Table(schema.TableRegister))
 	for node := range nodeKeys {
@@ -128,8 +131,9 @@ func (m *Mesh) refetchState(ctx context.Context) error {
 		cluster.ErrLogLost)
 }
 
-// repairStartCount raises the count of this node's starts, if its file was lost or restored from an older copy, to the
-// value in this disk's state. With too low a count, the node would conclude that its disk is an old copy, and stop.
+// repairStartCount repairs the count of this node's starts if StartsFile was lost or restored from an older copy. It
+// raises the count to the value that is recorded in this node's replicated state. If the count stayed below that value,
+// the node would conclude that its whole disk is an old copy, and stop.
 func (m *Mesh) repairStartCount() error {
 	// Repair the count only if this process has found its file damaged.
 	if !slices.ContainsFunc(m.Inventory.Losses(), func(l datadir.Loss) bool {

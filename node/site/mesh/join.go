@@ -45,10 +45,13 @@ func (m *Mesh) IsMember() bool {
 // ErrOldCopy stops a node whose disk is older than the state that its site has seen from it.
 var ErrOldCopy = errors.New("this data directory is an old copy of the node's disk")
 
-// confirmDisk asks the site's other voters how often they have seen this node start, until they form a majority
-// together with this node. An old copy of a disk has forgotten its votes and acknowledgements, and must not vote again.
+// confirmDisk returns ErrOldCopy if this node runs on an old copy of its disk. Such a copy has forgotten its Raft votes
+// and acknowledgements, and must not vote again.
+//
+// confirmDisk asks the site's other voters how often they have seen this node start, and compares that with the count
+// on disk. It keeps asking until the voters that have answered form a majority together with this node.
 func (m *Mesh) confirmDisk(ctx context.Context, others []cluster.Server) error {
-	if m.diskConfirmed { // the log is being reopened after a failure, so no other process can have used this disk
+	if m.diskConfirmed { // The Raft log is being reopened after a failure. This process has run since the last check, so no other process can have used the disk.
 		return nil
 	}
 	ownStarts := m.starts
@@ -84,8 +87,8 @@ func (m *Mesh) confirmDisk(ctx context.Context, others []cluster.Server) error {
 	}
 }
 
-// askSite requests a node's information about the site, and learns the node keys from it. Other nodes may have joined
-// while this one was away, and it would otherwise refuse them.
+// askSite requests a node's information about the site, and learns the keys of the site's nodes from it. Other nodes
+// may have joined while this node was away. Without their keys, this node would refuse them.
 func (m *Mesh) askSite(ctx context.Context, at link.Target) (membership.Site, error) {
 	at.Site = m.Cred.Member.Site
 	conn, err := m.Link.OpenStream(ctx, at, link.KindMember)
@@ -97,8 +100,8 @@ func (m *Mesh) askSite(ctx context.Context, at link.Target) (membership.Site, er
 	return site, err
 }
 
-// learnNodeKeys asks the peers from this node's enrolment for the node keys, until one answers. A node that already
-// knows its cluster has asked in confirmDisk.
+// learnNodeKeys asks peers for the keys of the site's nodes, until one answers. It does nothing if this node was
+// enrolled without peers. A node that already knows its cluster has also requested the keys in confirmDisk.
 func (m *Mesh) learnNodeKeys(ctx context.Context) {
 	retry := task.Backoff{First: MinJoinRetryDelay, Max: MaxJoinRetryDelay}
 	for ctx.Err() == nil && len(m.Cred.Member.Peers) > 0 {
@@ -161,7 +164,8 @@ func (m *Mesh) runGossip(ctx context.Context) error {
 			if ctx.Err() != nil {
 				break
 			}
-			// one at a time, because each may block for two seconds and cannot be cancelled
+			// Join one address at a time, and check ctx in between, because each attempt may block for two seconds and
+			// cannot be cancelled.
 			if _, err := m.Gossip.Join([]string{addr}); err != nil {
 				m.Log.Debug("gossip found no peers", "at", addr, "error", err)
 			}

@@ -31,13 +31,16 @@ import (
 // knownAddressesFile holds the addresses from which nodes connected recently.
 const knownAddressesFile = "known-addresses"
 
-// openComponents binds the port and opens the files. No connection is accepted until the services run.
+// openComponents opens the node's replicated state, its link to other nodes, and gossip. It binds the port, but no
+// connection is accepted until the services run.
 func (m *Mesh) openComponents() error {
 	var err error
 	m.State, err = fsm.Open(filepath.Join(m.Config.Data, format.StateDir), m.Tables(m.Site))
 	if err != nil {
 		return err
 	}
+	// The node counts its starts. A count lower than the one that the site has recorded reveals an old copy of the
+	// node's disk.
 	m.starts, err = m.Cred.Starts()
 	if err != nil {
 		return err
@@ -47,6 +50,8 @@ func (m *Mesh) openComponents() error {
 		// Final is the error after which the cluster is not reopened.
 		Logger: m.Log.With("part", "raft"), Final: ErrOldCopy, RetryFirst: m.opt.Retry,
 	})
+	// The ledger's commands pass through two wrappers. The first marks them while this node's clock is not trusted, and
+	// the second makes retried changes idempotent.
 	m.Ledger = ledger.New(m.State, clockCheckingProposer{
 		next:  idempotency.Proposer{Next: m.Cluster, PreparatoryKinds: preparatoryKinds()},
 		clock: m.Clock,
@@ -55,11 +60,13 @@ func (m *Mesh) openComponents() error {
 	if err := m.repairStartCount(); err != nil {
 		return err
 	}
+	// The register is the ledger's table of sites. Load the tree of sites from it into m.Lineage.
 	if err := register.ActivateTopology(m.Ledger.Table(schema.TableRegister), &m.Lineage); err != nil {
 		return err
 	}
 	m.Auth = peerauth.New(m.Site, m.Ledger.Table(schema.TableRegister), &m.Lineage, m.Cred.Member.NodeKeys)
 	m.restoreNodeKeys()
+	// withFormerRootFallback extends the checks to agents that enrolled under a former root certificate of the site.
 	m.Link, err = link.Open(m.withFormerRootFallback(link.Config{
 		Listen:     m.Config.Listen,
 		Advertise:  m.Config.Advertise,
@@ -232,8 +239,8 @@ func (m *Mesh) Addrs() []*wire.NodeAddress {
 	return list
 }
 
-// Protected lists the addresses that no block list may contain: those of this site's nodes, and extra, which holds the
-// parent's.
+// Protected lists the addresses that must never be blocked: those of this site's nodes, and those in extra. The caller
+// passes the parent site's addresses as extra.
 func (m *Mesh) Protected(extra []string) []netip.Addr {
 	var list []netip.Addr
 	for _, a := range append(m.peers(), append(extra, m.Link.Advertise())...) {
@@ -244,7 +251,8 @@ func (m *Mesh) Protected(extra []string) []netip.Addr {
 	return list
 }
 
-// runAuthorizer closes the connections and streams that the register no longer allows.
+// runAuthorizer closes connections and streams when the register no longer allows them. Link.Readmit does that by
+// checking every connected peer again.
 func (m *Mesh) runAuthorizer(ctx context.Context) error { return m.Auth.Run(ctx, m.Link.Readmit) }
 
 // NodeKeys returns the key fingerprints of this site's nodes, including this one.
@@ -304,8 +312,9 @@ type Options struct {
 	Socket net.PacketConn        // instead of a UDP socket
 }
 
-// AppendOwn proposes this site's own batches of records to its ledger, in order. They must be of one class. It may
-// first wait for that class's backlog to shrink; see backlog.Limiter.
+// AppendOwn proposes batches of this site's own records to its ledger, in order. All batches must hold the same class
+// of records. It may first wait for that class's backlog to shrink; see backlog.Limiter. If a batch fails after others
+// have succeeded, it returns the answers for those, without an error.
 func (m *Mesh) AppendOwn(ctx context.Context, batches [][]byte) ([]journal.Answer, error) {
 	if len(batches) > 0 {
 		if first, err := journal.DecodeFormed(batches[0]); err == nil { // on error the ledger refuses the batch

@@ -35,8 +35,8 @@ type Mesh struct {
 	opt           Options
 	backlog       *backlog.Limiter
 	Auth          *peerauth.Authorizer
-	starts        uint64 // this node's start count on disk, before this start
-	diskConfirmed bool   // the disk is known not to be an old copy; owned by the service that runs the cluster
+	starts        uint64 // how often this node had started before this start, according to its own disk
+	diskConfirmed bool   // diskConfirmed is set once other nodes have confirmed that this node's disk is not an old copy, which would have forgotten its Raft votes. Only the service that runs the cluster uses this field.
 
 	leaveGossipOnce, closeClusterOnce, closeLinkOnce sync.Once
 }
@@ -65,6 +65,9 @@ func (m *Mesh) open(h *module.Host) error {
 	if err := m.openComponents(); err != nil {
 		return errors.Join(err, m.leaveGossip(), m.closeCluster(), m.closeLink())
 	}
+	// Services start in ascending Order and stop in reverse, and Why gives the reason for each position. The service
+	// named "door" authorizes peers. It stops late, so that it can end the sessions of revoked peers during most of the
+	// shutdown.
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name:   "link",
@@ -101,10 +104,12 @@ func (m *Mesh) open(h *module.Host) error {
 	)
 	m.registerMetrics()
 	m.Health.Add("state machine", m.checkState)
+	// "lanes" is the health check's public name for the journal's streams.
 	m.Health.Add("lanes", m.checkHaltedStreams)
 	return nil
 }
 
-// preparatoryKinds lists the commands that precede a user's change but are not changes themselves. See
-// idempotency.Proposer.
+// preparatoryKinds lists the kinds of ledger commands that only prepare for the main command of an API call. When a
+// call is retried, idempotency.Proposer deduplicates the main command, but lets each attempt run its own preparatory
+// commands.
 func preparatoryKinds() []uint16 { return append(audit.Kinds(), issue.KindStage, approval.KindStep) }

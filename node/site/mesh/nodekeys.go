@@ -14,8 +14,9 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// NodesFile holds the names and key fingerprints of the site's nodes. Without it, a node that has lost its state would
-// refuse all of them, and could not fetch the state again.
+// NodesFile holds the names and key fingerprints of the site's nodes, as a copy of the list in the replicated state.
+// Without the file, a node that has lost that state would refuse all other nodes, and could not fetch the state from
+// them again.
 const NodesFile = "nodes.json"
 
 func (m *Mesh) loadNodeKeys() (nodeKeys enrol.NodeKeys) {
@@ -26,8 +27,8 @@ func (m *Mesh) loadNodeKeys() (nodeKeys enrol.NodeKeys) {
 	return nodeKeys
 }
 
-// restoreNodeKeys admits the nodes that were known before the state was lost. The state takes precedence as soon as it
-// is back.
+// restoreNodeKeys admits the nodes in NodesFile if the replicated state is empty. The list in the state takes
+// precedence as soon as the state is back.
 func (m *Mesh) restoreNodeKeys() {
 	if applied, _ := m.State.Applied(); applied == 0 {
 		m.Auth.Learn(m.loadNodeKeys())
@@ -45,7 +46,8 @@ func (m *Mesh) SaveNodeKeys(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	// catch up and compare again: a state that is being rebuilt lacks nodes
+	// A state that is still being rebuilt lacks nodes. If the list seems to have changed, catch up with the leader
+	// first, and then compare again.
 	if _, needsSave := changed(); !needsSave || m.Cluster.Catchup(ctx) != nil {
 		return
 	}

@@ -8,8 +8,9 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// clockCheckingProposer marks commands while this node's clock is not trusted. Tables expire entries by the time of the
-// command that they apply, so one node with a wrong clock would otherwise delete them on every node.
+// clockCheckingProposer sets FlagKeepExpired on the commands that this node proposes while its clock is not trusted.
+// The flag stops the ledger's tables from deleting expired entries. Tables decide expiry by the timestamp of the
+// command that they apply, so without the flag, one node with an incorrect clock could delete entries on every node.
 type clockCheckingProposer struct {
 	next  ledger.Proposer
 	clock *clockguard.Guard

@@ -9,9 +9,11 @@ import (
 // stale.
 const leaderlessTimeout = 30 * time.Second
 
-// keepReady admits children once this node has caught up with its leader, and refuses them while there has been no
-// leader for long. A child that was revoked in the meantime would otherwise be admitted, and the other children can
-// find a better node.
+// keepReady decides whether this node accepts connections from child sites. It accepts them once it has caught up with
+// its leader, and refuses them after leaderlessTimeout without a leader.
+//
+// A node without a leader does not learn of revocations, so it might admit a child that has been revoked. Refusing also
+// lets the legitimate children find a better node of this site.
 func (m *Mesh) keepReady(ctx context.Context) {
 	for ctx.Err() == nil {
 		if err := m.Cluster.Catchup(ctx); err != nil {
@@ -25,6 +27,7 @@ func (m *Mesh) keepReady(ctx context.Context) {
 		m.waitForLeaderLoss(ctx)
 		if ctx.Err() == nil {
 			m.Auth.SetReady(false)
+			// Readmit repeats the admission check for the established connections, and ends those that are now refused.
 			m.Link.Readmit()
 		}
 	}
