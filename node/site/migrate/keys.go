@@ -17,9 +17,9 @@ import (
 // oldKeys is the decrypted file of the site's key. Its content identifies the format: format 1 holds one PEM block, and
 // format 2 a JSON list of them.
 type oldKeys struct {
-	sealer  *gmcrypto.Sealer
-	context []byte
-	siteKey []byte
+	sealer         *gmcrypto.Sealer
+	associatedData []byte
+	siteKey        []byte
 }
 
 func (k *oldKeys) isFormat1() bool { return bytes.HasPrefix(k.siteKey, []byte("-----BEGIN ")) }
@@ -37,19 +37,19 @@ func readKeys(dir string, site identity.Site, passphrase []byte) (*oldKeys, erro
 	if b, err := os.ReadFile(filepath.Join(dir, memberFile)); err == nil && json.Unmarshal(b, &member) == nil {
 		site = member.Site
 	}
-	node, err := gmcrypto.LoadKey(filepath.Join(dir, nodeKeyFile), passphrase)
+	nodeKey, err := gmcrypto.LoadKey(filepath.Join(dir, nodeKeyFile), passphrase)
 	if err != nil {
 		return nil, err
 	}
-	k := &oldKeys{context: []byte("fengsui site key v1|" + site.String())}
-	ring, err := node.Decrypt(files[dataKeyFile])
+	k := &oldKeys{associatedData: []byte("fengsui site key v1|" + site.String())}
+	dataKeys, err := nodeKey.Decrypt(files[dataKeyFile])
 	if err == nil {
-		k.sealer, err = gmcrypto.NewSealer(slices.Collect(slices.Chunk(ring, gmcrypto.DataKeySize))...)
+		k.sealer, err = gmcrypto.NewSealer(slices.Collect(slices.Chunk(dataKeys, gmcrypto.DataKeySize))...)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("open %s with the node's key: %w", filepath.Join(dir, dataKeyFile), err)
 	}
-	k.siteKey, err = k.sealer.Open(nil, files[siteKeyFile], k.context)
+	k.siteKey, err = k.sealer.Open(nil, files[siteKeyFile], k.associatedData)
 	if err != nil {
 		return nil, fmt.Errorf("open %s with the site's data key: %w", filepath.Join(dir, siteKeyFile), err)
 	}
@@ -61,7 +61,7 @@ func (k *oldKeys) writeSiteKey(path string) error {
 	if err != nil {
 		return fmt.Errorf("encode the site's key: %w", err)
 	}
-	return durable.WriteFile(path, k.sealer.Seal(nil, list, k.context), 0o600)
+	return durable.WriteFile(path, k.sealer.Seal(nil, list, k.associatedData), 0o600)
 }
 
 // signer signs with the site's key.

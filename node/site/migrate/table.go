@@ -36,8 +36,8 @@ const (
 // oldStream is the progress of a stream in format 1.
 type oldStream struct {
 	journal.Lane // the stream's identity; Lane is another name for journal.Stream
-	// high is the last sequence number stored, and delivered the last one that the parent acknowledged.
-	high, delivered uint64
+	// lastStored is the last sequence number stored, and delivered the last one that the parent acknowledged.
+	lastStored, lastAcked uint64
 }
 
 func streamKey(stream journal.Stream) []byte {
@@ -54,11 +54,11 @@ func getStream(b *bbolt.Bucket, stream journal.Stream) oldStream {
 	r := reader{b: b.Get(streamKey(stream))}
 	high := r.readBigEndian(8)
 	delivered := r.readBigEndian(8)
-	return oldStream{Lane: stream, high: high, delivered: delivered}
+	return oldStream{Lane: stream, lastStored: high, lastAcked: delivered}
 }
 
 func putStream(b *bbolt.Bucket, stream oldStream) error {
-	v := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, stream.high), stream.delivered)
+	v := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, stream.lastStored), stream.lastAcked)
 	// The conversion does not use the last three fields, so they are written as zeros.
 	return b.Put(streamKey(stream.Lane), append(v, make([]byte, 24)...))
 }
@@ -134,8 +134,8 @@ func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		for n := r.readBigEndian(2); n > 0 && r.err == nil && err == nil; n-- {
 			stream := getStream(b, r.stream())
 			seq := r.readBigEndian(8)
-			stream.delivered = max(stream.delivered, min(seq, stream.high))
-			if stream.high > 0 {
+			stream.lastAcked = max(stream.lastAcked, min(seq, stream.lastStored))
+			if stream.lastStored > 0 {
 				err = putStream(b, stream)
 			}
 		}
@@ -180,7 +180,7 @@ func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 			return err
 		}
 		position := append(binary.BigEndian.AppendUint32(nil, epoch), byte(stream.Class))
-		if err := b.Put(id, binary.BigEndian.AppendUint64(position, stream.high)); err != nil {
+		if err := b.Put(id, binary.BigEndian.AppendUint64(position, stream.lastStored)); err != nil {
 			return err
 		}
 	}
@@ -197,7 +197,7 @@ func applyAccept(b *bbolt.Bucket, r *reader, at uint64) error {
 		seq := r.readBigEndian(8)
 		for n := r.readBigEndian(2); n > 0; n, seq = n-1, seq+1 {
 			stored, err := readStored(r, at)
-			if err == nil && seq == stream.high+1 { // other records are duplicates, or follow a gap
+			if err == nil && seq == stream.lastStored+1 { // other records are duplicates, or follow a gap
 				err = addRecord(b, &stream, stored)
 			}
 			if err != nil {
@@ -209,8 +209,8 @@ func applyAccept(b *bbolt.Bucket, r *reader, at uint64) error {
 }
 
 func addRecord(b *bbolt.Bucket, stream *oldStream, stored []byte) error {
-	stream.high++
-	if err := b.Put(recordKey(stream.Lane, stream.high), stored); err != nil {
+	stream.lastStored++
+	if err := b.Put(recordKey(stream.Lane, stream.lastStored), stored); err != nil {
 		return err
 	}
 	return putStream(b, *stream)

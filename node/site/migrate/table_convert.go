@@ -148,7 +148,7 @@ func (c *converter) write(dir string) (err error) {
 			return err
 		}
 	}
-	for len(merged.heads) > 0 {
+	for len(merged.next) > 0 {
 		if err := db.Update(func(tx *bbolt.Tx) error { return c.addRecords(tx, &merged) }); err != nil {
 			return err
 		}
@@ -221,7 +221,7 @@ func (c *converter) addEpoch(to journal.Importer, stream journal.Stream) (err er
 // addRecords converts the next recordsPerTx records, each into a batch of its own.
 func (c *converter) addRecords(tx *bbolt.Tx, merged *streamMerger) error {
 	to := journal.NewImporter(tx.Bucket([]byte(schema.TableJournal)))
-	for n := 0; n < recordsPerTx && len(merged.heads) > 0; n++ {
+	for n := 0; n < recordsPerTx && len(merged.next) > 0; n++ {
 		next, err := merged.pop()
 		if err != nil {
 			return err
@@ -240,7 +240,7 @@ func (c *converter) addRecords(tx *bbolt.Tx, merged *streamMerger) error {
 			Ingest:    next.ingest,
 			Received:  next.received,
 			Batch:     batch,
-			Delivered: next.seq <= next.stream.delivered,
+			Delivered: next.seq <= next.stream.lastAcked,
 		}, c.cred.Sealer)
 		if err != nil {
 			return err
@@ -278,11 +278,11 @@ func (c *converter) check(tx *bbolt.Tx) error {
 			return err
 		}
 		// high is the old stream's last sequence number, and thus its number of records.
-		if found[stream.Lane] != stream.high || converted.Produced() != stream.high ||
-			converted.Delivered() != stream.delivered {
+		if found[stream.Lane] != stream.lastStored || converted.Produced() != stream.lastStored ||
+			converted.Delivered() != stream.lastAcked {
 			return fmt.Errorf(
 				"stream %s had %d records, %d of them delivered; after the conversion %d can be read, %d are delivered",
-				stream.Lane, stream.high, stream.delivered, found[stream.Lane], converted.Delivered())
+				stream.Lane, stream.lastStored, stream.lastAcked, found[stream.Lane], converted.Delivered())
 		}
 	}
 	return nil

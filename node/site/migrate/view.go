@@ -23,31 +23,31 @@ func wasMigrated(l *ledger.Handle, id journal.ID) (migrated bool, err error) {
 // streamMerger reads the records of all streams in the order in which the site received them, preserving the order
 // within each stream.
 type streamMerger struct {
-	from  *bbolt.Bucket
-	heads []head // the next record of each stream, the earliest first
+	from *bbolt.Bucket
+	next []streamRecord // the next record of each stream, the earliest first
 }
 
-type head struct {
+type streamRecord struct {
 	oldRecord
 	stream oldStream
 	seq    uint64
 }
 
 func (m *streamMerger) push(stream oldStream, seq uint64) error {
-	if seq > stream.high {
+	if seq > stream.lastStored {
 		return nil
 	}
 	r, err := parseStored(m.from.Get(recordKey(stream.Lane, seq)))
 	if err != nil {
 		return fmt.Errorf("record %d of stream %s: %w", seq, stream.Lane, err)
 	}
-	at := sort.Search(len(m.heads), func(i int) bool { return m.heads[i].received >= r.received })
-	m.heads = slices.Insert(m.heads, at, head{r, stream, seq})
+	at := sort.Search(len(m.next), func(i int) bool { return m.next[i].received >= r.received })
+	m.next = slices.Insert(m.next, at, streamRecord{r, stream, seq})
 	return nil
 }
 
-func (m *streamMerger) pop() (head, error) {
-	h := m.heads[0]
-	m.heads = slices.Delete(m.heads, 0, 1)
+func (m *streamMerger) pop() (streamRecord, error) {
+	h := m.next[0]
+	m.next = slices.Delete(m.next, 0, 1)
 	return h, m.push(h.stream, h.seq+1)
 }
