@@ -14,8 +14,9 @@ import (
 	"fengsui/node/auth/enrol"
 )
 
-// oldKeys is the decrypted file of the site's key. Its content identifies the format: format 1 holds one PEM block, and
-// format 2 a JSON list of them.
+// oldKeys holds the keys of the data directory that is being migrated. siteKey is the decrypted content of the site key
+// file, and sealer encrypts that file with the site's data keys. The content of siteKey identifies the directory's
+// format: format 1 holds one PEM block, and format 2 a JSON list of them.
 type oldKeys struct {
 	sealer         *gmcrypto.Sealer
 	associatedData []byte
@@ -24,6 +25,8 @@ type oldKeys struct {
 
 func (k *oldKeys) isFormat1() bool { return bytes.HasPrefix(k.siteKey, []byte("-----BEGIN ")) }
 
+// readKeys decrypts the keys in a data directory. The passphrase opens the node's key, the node's key opens the site's
+// data keys, and the data keys open the site key. site is used only if the directory has no readable membership file.
 func readKeys(dir string, site identity.Site, passphrase []byte) (*oldKeys, error) {
 	files := map[string][]byte{}
 	for _, name := range []string{dataKeyFile, siteKeyFile} {
@@ -44,6 +47,7 @@ func readKeys(dir string, site identity.Site, passphrase []byte) (*oldKeys, erro
 	k := &oldKeys{associatedData: []byte("fengsui site key v1|" + site.String())}
 	dataKeys, err := nodeKey.Decrypt(files[dataKeyFile])
 	if err == nil {
+		// The file holds the data keys one after another, the oldest first.
 		k.sealer, err = gmcrypto.NewSealer(slices.Collect(slices.Chunk(dataKeys, gmcrypto.DataKeySize))...)
 	}
 	if err != nil {
@@ -56,6 +60,7 @@ func readKeys(dir string, site identity.Site, passphrase []byte) (*oldKeys, erro
 	return k, nil
 }
 
+// writeSiteKey writes a site key of format 1 to path in format 2.
 func (k *oldKeys) writeSiteKey(path string) error {
 	list, err := json.Marshal([]string{string(k.siteKey)})
 	if err != nil {

@@ -99,8 +99,9 @@ func run(cfg Config, afterStep func(string)) error {
 	case err != nil:
 		return err
 	case !keys.isFormat1():
+		// The files are in the current format already. Only record that in the directory.
 		return format.Mark(cfg.Dir)
-	case !enrolled: // it has only its keys, with which it may be waiting for approval
+	case !enrolled: // the directory holds only keys, and the node may be waiting for approval
 		return keys.writeSiteKey(filepath.Join(cfg.Dir, siteKeyFile))
 	}
 	began := time.Now()
@@ -172,13 +173,16 @@ func (m *migration) build(keys *oldKeys) error {
 	return nil
 }
 
-// writeMemberFile writes the membership file. Format 1 did not record the key of a site's first node, so until that
-// node has registered itself, the others identify it by its name and certificate.
+// writeMemberFile writes the membership file and the start count. Format 1 did not record the key of a site's first
+// node, so every node is listed with a zero fingerprint, which means "key not recorded". Until such a node has
+// registered its key, the other nodes identify it by its name and certificate.
 func (m *migration) writeMemberFile(member enrol.Member, h cluster.History) error {
 	member.NodeKeys = enrol.NodeKeys{}
 	for _, s := range h.Servers {
 		member.NodeKeys[s.Node] = gmcrypto.Fingerprint{}
 	}
+	// This node joined an existing site, but does not know the names of the other nodes yet. AnyNode is a wildcard for
+	// them.
 	if len(h.Servers) == 0 && !member.First {
 		member.NodeKeys[enrol.AnyNode] = gmcrypto.Fingerprint{}
 	}
@@ -186,7 +190,8 @@ func (m *migration) writeMemberFile(member enrol.Member, h cluster.History) erro
 	if err != nil {
 		return fmt.Errorf("encode %s: %w", memberFile, err)
 	}
-	// The node's start count begins at 1, to match the converted register.
+	// The starts file counts how often the node has started. The converted register, which is the site's table of
+	// members, records one start for each node, so the file must hold 1 too.
 	if err := durable.WriteFile(filepath.Join(m.work, startsFile), []byte("1"), 0o600); err != nil {
 		return err
 	}

@@ -11,8 +11,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The results of this file must never change, because sites that migrate with different releases must compute the same
-// hashes.
+// This file converts records from format 1, the old storage format. Its output must never change, because sites that
+// migrate with different releases must compute the same hashes.
 
 // reader reads big-endian fields from a byte slice. After the first read past the end, all fields read as zero.
 type reader struct {
@@ -125,8 +125,8 @@ func parseSpooled(b []byte) (o oldRecord, class wire.Class, err error) {
 	return o, class, err
 }
 
-// convert returns the record in the current format. An alert is split into the detection and the parties involved, so
-// that an export can omit the addresses.
+// convert returns the record in the current format. An alert is split into two parts, the detection and the parties
+// involved, so that an export can omit the addresses.
 func (o *oldRecord) convert() journal.Record {
 	// The part tagged TagEvent holds the content. For an alert, a second part tagged TagParties holds the parties.
 	r := journal.Record{
@@ -145,7 +145,7 @@ func (o *oldRecord) convert() journal.Record {
 		case 4, 7, 8, 9, 10, 35: // the protobuf fields for the flow, addresses, ports and indicator
 			parties = append(parties, f.raw...)
 			return
-		case 36: // the level: 1 is the most severe in an alert, but the least severe in a record
+		case 36: // Field 36 is the severity. An alert counts from 1 (most severe) to 4, and a record counts in reverse.
 			if f.value >= 1 && f.value <= 4 {
 				level = uint8(5 - f.value)
 			}
@@ -155,6 +155,7 @@ func (o *oldRecord) convert() journal.Record {
 	if err != nil { // format 1 did not validate payloads; a malformed one stays in one part
 		return r
 	}
+	// The salt is derived from the payload instead of being random, so that every site computes the same hash.
 	salt := gmcrypto.SM3([]byte("fengsui format 1 salt"), o.payload)
 	r.Level = level
 	r.Parts = []journal.Part{
@@ -164,7 +165,8 @@ func (o *oldRecord) convert() journal.Record {
 	return r
 }
 
-// epochID derives an ID for an epoch of format 1, which had only numbers.
+// epochID derives an ID for the epoch of a stream. The current format identifies each epoch by a hash, whereas format 1
+// only numbered them.
 func epochID(stream journal.Stream) journal.Hash {
 	input := appendText([]byte("fengsui format 1 life"), string(stream.Origin))
 	input = binary.BigEndian.AppendUint32(input, stream.Epoch)

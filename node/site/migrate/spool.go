@@ -25,11 +25,12 @@ import (
 )
 
 const (
-	termFile   = "term" // in oldSpoolDir; holds the last Raft term of format 1
+	termFile   = "term" // in oldSpoolDir; holds the last Raft term before the migration
 	spoolAAD   = "fengsui intake spool v1"
 	retryAfter = 500 * time.Millisecond
 
-	// A batch number must refer to the same records at every attempt, so this must never change.
+	// spoolBatchRecords is the maximum number of records in a batch. It must never change, because a batch number must
+	// refer to the same records at every attempt.
 	spoolBatchRecords = 256
 )
 
@@ -47,7 +48,8 @@ func segments(dir string) (names []string, err error) {
 	return names, err
 }
 
-// copySpool copies the old spool to where Spool finds it.
+// copySpool copies the segments of the old spool to the directory in which [Spool] looks for them, and records the last
+// Raft term there.
 func copySpool(from, to string, term uint64) error {
 	names, err := segments(from)
 	if err != nil || len(names) == 0 {
@@ -97,15 +99,16 @@ func eachFrame(b []byte, f func(sealed []byte) error) (damage int, err error) {
 
 // Spool delivers the spool of a migrated data directory to the ledger.
 //
-// Format 1 spooled records whose commit was uncertain, and the ledger deduplicated them by id. Whether they were
-// committed is known only after the site has agreed on one node's migrated state, so the spool waits for that.
+// The earlier release (data format 1) wrote a record to its spool if it could not tell whether the record had been
+// committed, and the ledger deduplicated records by id. Each node migrates its own state, and the site then agrees on
+// the state of one node. Only that state shows which records were committed, so delivery waits for the agreement.
 type Spool struct {
 	Dir     string // the data directory
 	Site    identity.Site
 	Sealer  *gmcrypto.Sealer
 	Codec   *journal.Codec
 	Journal *ledger.Handle
-	Applied func() (index, term uint64) // of this node's state
+	Applied func() (index, term uint64) // the last Raft entry applied on this node
 	Append  func(ctx context.Context, batches [][]byte) ([]journal.Answer, error)
 	Logger  *slog.Logger
 
@@ -171,8 +174,8 @@ func (s *Spool) deliver(ctx context.Context) error {
 	return errors.Join(durable.Remove(filepath.Join(dir, termFile)), os.RemoveAll(dir))
 }
 
-// waitForNewTerm waits until this node has applied an entry of a later term. From then on its state is the site's, not
-// the one that it migrated itself.
+// waitForNewTerm waits until this node has applied an entry of a term later than term. From then on, the node has the
+// state that the site has agreed on, instead of the state that it migrated itself.
 func (s *Spool) waitForNewTerm(ctx context.Context, term uint64) error {
 	tick := time.NewTicker(retryAfter / 5)
 	defer tick.Stop()
@@ -267,7 +270,8 @@ func (d *delivery) flush(ctx context.Context) error {
 	if len(d.batch) == 0 {
 		return nil
 	}
-	// Form encodes the records as one batch. The ledger deduplicates batches by Process and Number.
+	// Form encodes the records as one batch. journal.Formed adds the sender's Process and the batch's Number, by which
+	// the ledger deduplicates batches.
 	b, err := d.Codec.Form(d.batch)
 	if err != nil {
 		return err

@@ -18,12 +18,16 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The table of records in format 1 has these keys, all big endian:
+// In format 1, the old storage format, records are kept in one table. A stream is the sequence of records of one class
+// that one site, the origin, produced in one epoch. Each line below shows a key, and then its value. The sizes in
+// parentheses are in bytes, n is the length of the field that follows it, and numbers are big endian.
 //
-//	'l' class(1) n(1) origin(n) epoch(4)          stream: high(8) delivered(8) shed(8) bytes(8) at(8)
+//	'l' class(1) n(1) origin(n) epoch(4)          stream: lastStored(8) lastAcked(8) shed(8) bytes(8) at(8)
 //	'r' n(1) origin(n) epoch(4) class(1) seq(8)   stored record
-//	'i' id(16)                                    own record: epoch(4) class(1) seq(8)
-//	'o'                                           own site: epoch(4) n(1) origin(n)
+//	'i' id(16)                                    position of this site's record: epoch(4) class(1) seq(8)
+//	'o'                                           this site: epoch(4) n(1) origin(n)
+//
+// The kind constants are the commands that change the table.
 const (
 	oldTableName = "upload"
 
@@ -36,7 +40,7 @@ const (
 // oldStream is the progress of a stream in format 1.
 type oldStream struct {
 	journal.Lane // the stream's identity; Lane is another name for journal.Stream
-	// lastStored is the last sequence number stored, and delivered the last one that the parent acknowledged.
+	// lastStored is the last sequence number stored, and lastAcked is the last one that the parent acknowledged.
 	lastStored, lastAcked uint64
 }
 
@@ -59,7 +63,7 @@ func getStream(b *bbolt.Bucket, stream journal.Stream) oldStream {
 
 func putStream(b *bbolt.Bucket, stream oldStream) error {
 	v := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, stream.lastStored), stream.lastAcked)
-	// The conversion does not use the last three fields, so they are written as zeros.
+	// The migration does not use the last three fields (shed, bytes and at), so their 24 bytes are zeros.
 	return b.Put(streamKey(stream.Lane), append(v, make([]byte, 24)...))
 }
 

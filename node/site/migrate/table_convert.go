@@ -24,11 +24,13 @@ import (
 // recordsPerTx is the number of records written in one transaction, which bounds the memory of a conversion.
 const recordsPerTx = 4096
 
-// ownIDsBucket is a bucket inside the journal's that holds the ids of this site's format 1 records. A node's spool is
-// compared with it, however late that node returns.
+// ownIDsBucket is a bucket nested in the journal's bucket. It holds the IDs of this site's records from format 1, the
+// old format of the data directory. A node may return at any later time with an old spool, its queue of records for the
+// ledger. These IDs show which of those records the ledger already has.
 var ownIDsBucket = []byte("format1")
 
-// copiedTables lists the tables whose rows are the same in both formats, except for convertRow.
+// copiedTables lists the tables whose rows are copied to the new format. The rows are unchanged, except as convertRow
+// describes.
 var copiedTables = []string{schema.TableRegister, schema.TableIssue}
 
 // convertLedger converts the state and the Raft log. It works on copies of the old files: it applies the rest of the
@@ -40,6 +42,7 @@ func (m *migration) convertLedger(cred *enrol.Credentials) (h cluster.History, e
 			return h, err
 		}
 	}
+	// afterStep lets tests inspect the directory after each step.
 	m.afterStep("copies")
 	oldState, err := fsm.Open(filepath.Join(copies, stateDir), []fsm.Spec{
 		{Name: schema.TableRegister, Kinds: register.Kinds(), Table: register.NewTable()},
@@ -82,7 +85,8 @@ func (m *migration) convertLedger(cred *enrol.Credentials) (h cluster.History, e
 }
 
 func (m *migration) raftConfig(cred *enrol.Credentials, dir string, f *fsm.FSM) cluster.Config {
-	// The address is required but unused. The disk reserve is created when the node runs.
+	// The configuration requires an address, but it is not used here. FreeBytesMin is only nominal, because the real
+	// disk reserve is created when the node runs.
 	return cluster.Config{
 		Node:         cred.Member.Node,
 		Dir:          filepath.Join(dir, raftDir),
@@ -93,8 +97,8 @@ func (m *migration) raftConfig(cred *enrol.Credentials, dir string, f *fsm.FSM) 
 	}
 }
 
-// converter builds the new state from the old one. In the types that it uses, a field named Lane holds a stream, that
-// is, the records of one origin, epoch and class.
+// converter builds the new state from the old one. In the types that it uses, a field named Lane identifies a stream,
+// which is the records of one origin site, epoch and class. An epoch is a generation of a site's journal.
 type converter struct {
 	oldState *bbolt.Tx
 	cred     *enrol.Credentials
@@ -103,12 +107,16 @@ type converter struct {
 	servers []cluster.Server
 }
 
-// convertRow returns the new value of a row of a copied table. Format 1 did not count the starts of nodes, and a voter
-// that has never started is treated as an empty machine and loses its vote. The register, like the starts file,
-// therefore gets one start for each voter.
+// convertRow returns the new value of a row of a copied table. Only the rows of this site's Raft voters in the register
+// table change.
+//
+// The new format counts the starts of each node. It treats a voter that has never started as an empty machine, and
+// takes away its vote. Format 1 did not count starts, so each voter gets a count of one here, as it does in the node's
+// own starts file.
 func (c *converter) convertRow(table string, key, value []byte) []byte {
 	const oneStart = "\x80\x01\x01" // field 16 (starts) of wire.Member with the value 1, in protobuf encoding
-	// The register's key for a node is 'm', the purpose (2), the site, a zero byte and the node's name.
+	// The register's key for a node consists of 'm', the byte 2 (the purpose code of a node), the site, a zero byte and
+	// the node's name.
 	node, isNode := strings.CutPrefix(string(key), "m\x02"+c.cred.Member.Site.String()+"\x00")
 	if table == schema.TableRegister && isNode &&
 		slices.ContainsFunc(c.servers, func(s cluster.Server) bool { return s.Node == node && s.Voter }) {
@@ -148,6 +156,7 @@ func (c *converter) write(dir string) (err error) {
 			return err
 		}
 	}
+	// heads holds the next record of each stream that has records left.
 	for len(merged.next) > 0 {
 		if err := db.Update(func(tx *bbolt.Tx) error { return c.addRecords(tx, &merged) }); err != nil {
 			return err

@@ -11,7 +11,8 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// wasMigrated reports whether one of this site's records was in the ledger when the site migrated.
+// wasMigrated reports whether the record with this ID, which this site produced, was already in the ledger when the
+// site was migrated from the old data format.
 func wasMigrated(l *ledger.Handle, id journal.ID) (migrated bool, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		migrated = b != nil && b.Bucket(ownIDsBucket) != nil && b.Bucket(ownIDsBucket).Get(id[:]) != nil
@@ -20,19 +21,21 @@ func wasMigrated(l *ledger.Handle, id journal.ID) (migrated bool, err error) {
 	return migrated, err
 }
 
-// streamMerger reads the records of all streams in the order in which the site received them, preserving the order
-// within each stream.
+// streamMerger reads the records of all streams of the old ledger in the order in which the site received them,
+// preserving the order within each stream. A stream is one site's sequence of records of one class.
 type streamMerger struct {
 	from *bbolt.Bucket
 	next []streamRecord // the next record of each stream, the earliest first
 }
 
+// streamRecord is a record with its stream and its sequence number in that stream.
 type streamRecord struct {
 	oldRecord
 	stream oldStream
 	seq    uint64
 }
 
+// push queues the record of stream with sequence number seq. It does nothing if seq is past the end of the stream.
 func (m *streamMerger) push(stream oldStream, seq uint64) error {
 	if seq > stream.lastStored {
 		return nil
@@ -46,6 +49,7 @@ func (m *streamMerger) push(stream oldStream, seq uint64) error {
 	return nil
 }
 
+// pop removes and returns the earliest record, and queues the next record of the same stream.
 func (m *streamMerger) pop() (streamRecord, error) {
 	h := m.next[0]
 	m.next = slices.Delete(m.next, 0, 1)
