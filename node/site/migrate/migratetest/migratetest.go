@@ -1,21 +1,29 @@
 // Package migratetest unpacks data directories that earlier releases wrote, for tests.
 //
-// `make compat-fixtures` made the archives by running those releases (deploy/compat). Their keys and passphrase protect
-// nothing. The certificates of their nodes last 90 days and are renewed at startup. Those of their sites last until
-// 2036, after which the sites still open but no longer connect. Their policies do not expire.
+// `make compat-fixtures` made the archives by running those releases (deploy/compat). The keys and the passphrase in
+// the archives protect nothing. The node certificates last 90 days and are renewed at startup. The site certificates
+// last until 2036, after which the sites still open but no longer connect. The policies do not expire.
 //
-// 0.1.0.tar.zst, from commit 7c67176, has the stopped nodes of a tree with six bursts of [Burst] alerts:
+// A burst is the [Burst] alerts that one replay of traffic raised. Six-digit numbers are site codes.
 //
-//	province          440000: one burst
-//	city1, city3      two of the three nodes of 440100, both killed: four bursts and three; a revoked and a pending child
-//	county1, county2  440106: four bursts in the ledger, three of them delivered, and one in the spool of county1, whose key has a passphrase
-//	waiting           440113, which has keys and waits for approval
+// 0.1.0.tar.zst, from commit 7c67176, has the stopped nodes of a tree of sites with six bursts in all.
 //
-// 0.2.0.tar.zst, from commit e345e9c0, has site (440100, one burst), backup with recovery.txt, and ledger.export.
+// The directory province is the node of site 440000, with one burst.
 //
-// 0.3.0.tar.zst, from commit 251b8763, has the same. Its node was killed.
+// The directories city1 and city3 are two of the three nodes of site 440100. Both were killed, city1 with four bursts
+// and city3 with three. The site has a revoked child and a pending child.
 //
-// NAME.alerts.json is the output of `alert list --json` at a node before it was stopped.
+// The directories county1 and county2 are the nodes of site 440106. Its ledger has four bursts, of which three were
+// delivered to the parent. One more burst is in the spool of county1. The key of county1 has a passphrase.
+//
+// The directory waiting is site 440113, which has keys and waits for approval.
+//
+// 0.2.0.tar.zst, from commit e345e9c0, has the data directory "site" (site 440100, one burst), the directory "backup"
+// with recovery.txt, and the file ledger.export.
+//
+// 0.3.0.tar.zst, from commit 251b8763, has the same contents. Its node was killed.
+//
+// For a node NAME, NAME.alerts.json is the output of `alert list --json` before the node was stopped.
 package migratetest
 
 import (
@@ -33,13 +41,14 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// Burst is how many alerts one replay raised; half of them are severe.
+// Burst is the number of alerts that one replay of traffic raised. Half of them are severe.
 const Burst = 10
 
 //go:embed *.tar.zst
 var archives embed.FS
 
-// Unpack writes the named files and directories of a release's archive into a new directory, and returns that.
+// Unpack writes the named files and directories of a release's archive into a new directory, and returns the path of
+// that directory.
 func Unpack(t testing.TB, release string, names ...string) string {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "fs-old") // a short name, because socket paths have a length limit
