@@ -210,24 +210,24 @@ func (a *Authorizer) NodeKeys() (NodeKeys, error) {
 // The pause between two rounds of re-authorization grows with the duration of the last round. Otherwise rounds would
 // run back to back while many children enrol.
 const (
-	readmitPause       = 100 * time.Millisecond
-	readmitPauseMax    = 2 * time.Second
-	readmitPauseFactor = 10 // multiple of the last round's duration
+	reauthorizePause       = 100 * time.Millisecond
+	reauthorizePauseMax    = 2 * time.Second
+	reauthorizePauseFactor = 10 // multiple of the last round's duration
 )
 
 // Run applies the topology and calls readmit after each change of the register. It returns nil when ctx ends.
-func (a *Authorizer) Run(ctx context.Context, readmit func()) error {
+func (a *Authorizer) Run(ctx context.Context, reauthorize func()) error {
 	for {
 		changed := a.register.WatchTopic(register.TopicTrust)
 		if err := register.ActivateTopology(a.register, a.tree); err != nil {
 			return err
 		}
 		began := time.Now()
-		readmit()
+		reauthorize()
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(min(max(readmitPause, readmitPauseFactor*time.Since(began)), readmitPauseMax)):
+		case <-time.After(min(max(reauthorizePause, reauthorizePauseFactor*time.Since(began)), reauthorizePauseMax)):
 		}
 		select {
 		case <-ctx.Done():
