@@ -57,8 +57,9 @@ func (a *Authorizer) Learn(nodeKeys NodeKeys) {
 	maps.Copy(a.learnedKeys, nodeKeys)
 }
 
-// SetReady sets whether the local register holds all decisions that the site had made when this node last found its
-// leader.
+// SetReady sets whether the local register is up to date. That is the case once it contains everything that the site
+// had committed when this node last found its leader. Until then, Admit refuses the streams for which needsReadyNode is
+// true.
 func (a *Authorizer) SetReady(ready bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -87,8 +88,8 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 		return fmt.Errorf("%s: %w", p, link.ErrNotReady)
 	}
 	switch k {
-	// KindLink asks whether the peer may connect at all. In every case, a peer that is not admitted reaches the error
-	// at the end.
+	// KindLink stands for the connection itself rather than a stream on it. For this kind and all others, a peer that
+	// matches no branch falls through to the error after the switch.
 	case link.KindLink:
 		switch {
 		case below:
@@ -178,8 +179,8 @@ func (a *Authorizer) admitNode(p identity.Peer) error {
 	if key, ok := a.learnedKeys[p.Node]; ok && (key == p.Key.Fingerprint() || key == gmcrypto.Fingerprint{}) {
 		return nil
 	}
-	// The wildcard means that this node has never heard from its site. It then admits any node of the site, as long as
-	// the register lists none.
+	// The entry enrol.AnyNode means that this node has never received the list of its site's nodes. It then admits any
+	// node of the site, as long as the register lists no nodes.
 	if _, ok := a.learnedKeys[enrol.AnyNode]; ok {
 		if listed, readErr := register.NodeKeys(a.register); readErr == nil && len(listed) == 0 {
 			return nil
@@ -215,7 +216,8 @@ const (
 	reauthorizePauseFactor = 10 // multiple of the last round's duration
 )
 
-// Run applies the topology and calls readmit after each change of the register. It returns nil when ctx ends.
+// Run activates the stored topology and calls reauthorize, at the start and after each change of the register.
+// reauthorize must check the connected peers again. Run returns nil when ctx ends.
 func (a *Authorizer) Run(ctx context.Context, reauthorize func()) error {
 	for {
 		changed := a.register.WatchTopic(register.TopicTrust)

@@ -1,17 +1,21 @@
-// Package peerauth authorizes peers. The link calls [Authorizer.Admit] for every connection, stream and datagram of a
-// peer.
+// Package peerauth authorizes peers. The transport (federation/link) calls [Authorizer.Admit] for every connection,
+// stream and datagram of a peer. The rules depend on the kind of traffic.
 //
-//	kind                                  allowed peers                  further conditions
-//	link                                  peers not yet enrolled         –
-//	                                      sites above                    not with a key that the parent has replaced
-//	                                      nodes of this site, children   at least one of the kinds below is allowed
-//	enrol                                 any                            the invitation, proved inside the stream
-//	agent                                 any                            the token, presented inside the stream
-//	renew, topology                       nodes of a child, also moved   its recorded site key, or the previous one; may be expired
-//	raft, gossip, forward, segment,       nodes of this site             listed under this name with this key
-//	member
-//	heartbeat, upload, issue              nodes of an approved child     with the enrolled site key
-//	query                                 both
+// The kind "link" is the connection itself. It is open to peers that are not yet enrolled, and to the sites above,
+// unless they present a key that has been replaced. It is open to the nodes of this site and of its children if they
+// may use at least one of the kinds below.
+//
+// "enrol" and "agent" are open to any peer. The peer proves its invitation, or presents its token, inside the stream.
+//
+// "renew" and "topology" are open to the nodes of a child, including a child that was moved to another parent. They
+// must present the child's recorded site key or the previous one. Their certificates may have expired.
+//
+// "raft", "gossip", "forward", "segment" and "member" are open to the nodes of this site that are listed under the name
+// and key that they present.
+//
+// "heartbeat", "upload" and "issue" are open to the nodes of an approved child that present its enrolled site key.
+//
+// "query" is open both to the nodes of this site and to those of an approved child, under the same conditions.
 //
 // From outside the site, an expired certificate is allowed only to renew. Inside the site the list of nodes decides,
 // not the expiry, because a site that was switched off for years must elect a leader before it can ask for renewal.
@@ -23,10 +27,12 @@
 // Decisions use the current state of this node's replica of the register, the replicated table of the site's nodes and
 // children. Run re-authorizes all open connections whenever the register changes, so a revocation closes them.
 //
-// A certificate alone opens nothing inside the site, because one minted with a stolen site key is not on the list. The
-// list of a node that has just enrolled, or was away, may be stale, and the node must hear from its leader to update
-// it. It therefore also trusts the node keys that a listed node gives it (Learn), except for nodes that its own
-// register names.
+// Inside the site, a valid certificate is not enough: the node must also be on the list of nodes. A certificate that
+// was made with a stolen site key is therefore refused.
+//
+// A node that has just enrolled, or was away, may have a stale list, and must hear from its leader to update it. Such a
+// node therefore also trusts the node keys that it receives from a listed node (Learn). For a node that its own
+// register names, the register takes precedence.
 //
 // The package does not verify certificates (gmcrypto/identity), enforce budgets (federation/link) or decide on
 // enrolments (cascade/register).
