@@ -46,7 +46,7 @@ const maxCachedRules = 1024
 // Rules finds rules in the policies of a site.
 type Rules struct {
 	// ListPolicies lists the site's policies. Each Head has the versions of one policy, the newest first.
-	ListPolicies func() ([]policy.Head, error)
+	ListPolicies func() ([]policy.DocumentVersions, error)
 	Options      func() signature.Options // the options with which the node compiles rules; nil = the defaults
 
 	mu       sync.Mutex

@@ -42,11 +42,11 @@ type Blocklists struct {
 	Protected func() []netip.Addr // addresses that must never be blocked
 	Logger    *slog.Logger
 
-	wanted atomic.Int64
+	requestedCount atomic.Int64
 }
 
 // Wanted returns the number of entries last passed to the enforcer, whether or not it accepted them.
-func (b *Blocklists) Wanted() int { return int(b.wanted.Load()) }
+func (b *Blocklists) Wanted() int { return int(b.requestedCount.Load()) }
 
 // Build merges all block lists.
 func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error), map[Key]string) {
@@ -71,9 +71,9 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 			all = append(all, block)
 		}
 	}
-	all = keepLongest(all)
+	all = keepLatestExpiry(all)
 	return func(ctx context.Context) (int, error) {
-		b.wanted.Store(int64(len(all)))
+		b.requestedCount.Store(int64(len(all)))
 		if len(docs) == 0 && len(all) == 0 {
 			// No list was ever issued, or all were withdrawn. Clearing the firewall may fail for lack of privileges,
 			// which is not an error when there is nothing to block.
@@ -89,10 +89,10 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 	}, refused
 }
 
-// keepLongest sorts blocks by prefix, and for each prefix keeps the block that ends last.
-func keepLongest(blocks []Block) []Block {
+// keepLatestExpiry sorts blocks by prefix, and for each prefix keeps the block that ends last.
+func keepLatestExpiry(blocks []Block) []Block {
 	slices.SortFunc(blocks, func(a, b Block) int {
-		return cmp.Or(a.Prefix.Compare(b.Prefix), compareEnds(b.Until, a.Until))
+		return cmp.Or(a.Prefix.Compare(b.Prefix), compareExpiries(b.Until, a.Until))
 	})
 	return slices.CompactFunc(blocks, func(a, b Block) bool { return a.Prefix == b.Prefix })
 }

@@ -10,17 +10,17 @@ import (
 // names.
 const TriagePrefix = "triage-"
 
-// untilMark precedes the expiry time of a block in the comment of its line. Older releases skip the comment, and block
+// untilPrefix precedes the expiry time of a block in the comment of its line. Older releases skip the comment, and block
 // until the line is withdrawn.
-const untilMark = " until="
+const untilPrefix = " until="
 
 // Until returns the suffix for the comment of a line in a triage block list that makes nodes lift the block at end.
-func Until(end time.Time) string { return untilMark + end.UTC().Format(time.RFC3339) }
+func Until(end time.Time) string { return untilPrefix + end.UTC().Format(time.RFC3339) }
 
 // lineExpiry returns the time that [Until] wrote into a line, or zero.
 func lineExpiry(line []byte) time.Time {
 	_, comment, _ := bytes.Cut(line, []byte("#"))
-	_, stamp, found := bytes.Cut(comment, []byte(untilMark))
+	_, stamp, found := bytes.Cut(comment, []byte(untilPrefix))
 	if !found {
 		return time.Time{}
 	}
@@ -31,8 +31,8 @@ func lineExpiry(line []byte) time.Time {
 	return end
 }
 
-// compareEnds compares two expiry times. The zero time means never, so it sorts last.
-func compareEnds(a, b time.Time) int {
+// compareExpiries compares two expiry times. The zero time means never, so it sorts last.
+func compareExpiries(a, b time.Time) int {
 	if a.IsZero() || b.IsZero() {
 		return b.Compare(a)
 	}
@@ -41,7 +41,7 @@ func compareEnds(a, b time.Time) int {
 
 // EarlierEnd returns the earlier of two expiry times. The zero time means never.
 func EarlierEnd(a, b time.Time) time.Time {
-	if compareEnds(a, b) <= 0 {
+	if compareExpiries(a, b) <= 0 {
 		return a
 	}
 	return b

@@ -31,7 +31,7 @@ func TestTriageBlocksEndByTheNodesOwnClock(t *testing.T) {
 	}
 	triage := line("192.0.2.1", 1) + line("192.0.2.2", 1) + line("192.0.2.2", 3) +
 		"192.0.2.3 at 440106 # of an older release\n"
-	heads := []Head{head(KindBlocklist, "triage-440106", triage), head(KindBlocklist, "by-hand", line("192.0.2.4", 1))}
+	heads := []DocumentVersions{head(KindBlocklist, "triage-440106", triage), head(KindBlocklist, "by-hand", line("192.0.2.4", 1))}
 	var held heldPrefixes
 	var now time.Time
 	a := New(map[string]Builder{
@@ -86,7 +86,7 @@ func TestBlocksCarryTheirEnds(t *testing.T) {
 		return nil
 	})
 	a.Now = func() time.Time { return start }
-	if _, err := a.ApplyKind(t.Context(), KindBlocklist, []Head{triage, timed, permanent}); err != nil {
+	if _, err := a.ApplyKind(t.Context(), KindBlocklist, []DocumentVersions{triage, timed, permanent}); err != nil {
 		t.Fatal(err)
 	}
 	want := []Block{
@@ -103,7 +103,7 @@ func TestBlocksCarryTheirEnds(t *testing.T) {
 func TestNoVersionIsInForceWhileTheFirewallHasLostIt(t *testing.T) {
 	var failure error
 	a := applierWith(func([]Block) error { return failure })
-	heads := []Head{head(KindBlocklist, "scanners", "192.0.2.1\n")}
+	heads := []DocumentVersions{head(KindBlocklist, "scanners", "192.0.2.1\n")}
 	for _, step := range []struct {
 		failure error
 		inForce bool

@@ -71,8 +71,8 @@ type Document struct {
 	Until   time.Time // when it expires; zero: never
 }
 
-// Head lists the available versions of a document, newest first. Load returns the body of a version.
-type Head struct {
+// DocumentVersions lists the available versions of a document, newest first. Load returns the body of a version.
+type DocumentVersions struct {
 	Key
 	Versions []uint64
 	Until    map[uint64]time.Time // when each version expires; zero: never
@@ -157,7 +157,7 @@ func (a *Applier) Summary() Summary {
 }
 
 // Apply applies the documents, one kind after the other, and returns a verdict on each document of a known kind.
-func (a *Applier) Apply(ctx context.Context, heads []Head) ([]Verdict, error) {
+func (a *Applier) Apply(ctx context.Context, heads []DocumentVersions) ([]Verdict, error) {
 	var all []Verdict
 	var errs []error
 	for _, kind := range Kinds() {
@@ -173,14 +173,14 @@ func (a *Applier) Apply(ctx context.Context, heads []Head) ([]Verdict, error) {
 // ApplyKind applies the documents of one kind, and ignores the other heads. Different kinds may be applied
 // concurrently, so that a block list need not wait until rules are compiled. A kind whose documents have not changed
 // since the last call is skipped. An error means that a body could not be loaded; everything else has been applied.
-func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []Head) ([]Verdict, error) {
-	var ofKind []Head
+func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []DocumentVersions) ([]Verdict, error) {
+	var ofKind []DocumentVersions
 	for _, h := range heads {
 		if h.Kind == kind && len(h.Versions) > 0 {
 			ofKind = append(ofKind, h)
 		}
 	}
-	slices.SortFunc(ofKind, func(x, y Head) int { return strings.Compare(x.Key.String(), y.Key.String()) })
+	slices.SortFunc(ofKind, func(x, y DocumentVersions) int { return strings.Compare(x.Key.String(), y.Key.String()) })
 	newFingerprint := fingerprint(ofKind)
 	a.mu.Lock()
 	res, known := a.last[kind]
@@ -189,17 +189,17 @@ func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []Head) ([]V
 	if known && res.fingerprint == newFingerprint && !res.mustReapply && res.window.contains(a.Now()) {
 		return res.verdicts, nil
 	}
-	fresh, err := a.applyKind(ctx, kind, ofKind)
+	applied, err := a.applyKind(ctx, kind, ofKind)
 	if err != nil {
 		return res.verdicts, fmt.Errorf("apply %s documents: %w", kind, err)
 	}
-	fresh.fingerprint = newFingerprint
+	applied.fingerprint = newFingerprint
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	// Invalidate was called meanwhile, so the result may be stale
-	fresh.mustReapply = fresh.mustReapply || invalidations != a.invalidations
-	a.last[kind] = fresh
-	return fresh.verdicts, nil
+	applied.mustReapply = applied.mustReapply || invalidations != a.invalidations
+	a.last[kind] = applied
+	return applied.verdicts, nil
 }
 
 // Invalidate makes the next call apply the documents of these kinds, or of all kinds if none is given, even if they
@@ -218,7 +218,7 @@ func (a *Applier) Invalidate(kinds ...string) {
 func (a *Applier) Builder(kind string) Builder { return a.builders[kind] }
 
 // fingerprint returns a string that changes whenever the set of documents or the newest version of one changes.
-func fingerprint(heads []Head) string {
+func fingerprint(heads []DocumentVersions) string {
 	var b strings.Builder
 	for _, h := range heads {
 		fmt.Fprintf(&b, "%s@%d\n", h.Key, h.Versions[0])
@@ -228,7 +228,7 @@ func fingerprint(heads []Head) string {
 
 // applyKind tries the newest version of each document, and falls back to older versions of the refused ones until a set
 // can be built.
-func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (result, error) {
+func (a *Applier) applyKind(ctx context.Context, kind string, heads []DocumentVersions) (result, error) {
 	reasons := map[Key]string{}   // why the newest version is not in force
 	versionIndex := map[Key]int{} // index of the version being tried
 	builder := a.builders[kind]
@@ -300,7 +300,7 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 // reason, unless it already has one.
 func (a *Applier) install(
 	ctx context.Context,
-	heads []Head,
+	heads []DocumentVersions,
 	reasons map[Key]string,
 	install func(context.Context) (int, error),
 ) (result, error) {
@@ -324,7 +324,7 @@ func (a *Applier) install(
 	return result{verdicts: verdicts(heads, reasons), size: size}, nil
 }
 
-func verdicts(heads []Head, reasons map[Key]string) []Verdict {
+func verdicts(heads []DocumentVersions, reasons map[Key]string) []Verdict {
 	list := make([]Verdict, 0, len(heads))
 	for _, h := range heads {
 		reason, refused := reasons[h.Key]

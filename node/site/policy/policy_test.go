@@ -45,8 +45,8 @@ func (l *lines) Build(docs []Document) (func(context.Context) (int, error), map[
 }
 
 // head makes a head of bodies, oldest first.
-func head(kind, name string, bodies ...string) Head {
-	h := Head{Key: Key{"440000", kind, name}}
+func head(kind, name string, bodies ...string) DocumentVersions {
+	h := DocumentVersions{Key: Key{"440000", kind, name}}
 	for v := len(bodies); v > 0; v-- {
 		h.Versions = append(h.Versions, uint64(v))
 	}
@@ -62,7 +62,7 @@ func head(kind, name string, bodies ...string) Head {
 func TestARefusedVersionLeavesTheOlderOneInForce(t *testing.T) {
 	b := &lines{}
 	a := New(map[string]Builder{KindRuleset: b}, nil)
-	v, err := a.Apply(t.Context(), []Head{
+	v, err := a.Apply(t.Context(), []DocumentVersions{
 		head(KindRuleset, "x", "a1", "a2 bad bad bad bad", "a3 bad"),
 		head(KindRuleset, "y", "b1"),
 		head(KindRuleset, "z", "bad"),
@@ -89,7 +89,7 @@ func TestARefusedVersionLeavesTheOlderOneInForce(t *testing.T) {
 func TestOnlyWhatChangedIsBuilt(t *testing.T) {
 	rules, intel := &lines{}, &lines{}
 	a := New(map[string]Builder{KindRuleset: rules, KindIndicators: intel}, nil)
-	heads := []Head{head(KindRuleset, "x", "a"), head(KindIndicators, "i", "1")}
+	heads := []DocumentVersions{head(KindRuleset, "x", "a"), head(KindIndicators, "i", "1")}
 	for range 3 {
 		if _, err := a.Apply(t.Context(), heads); err != nil {
 			t.Fatal(err)
@@ -111,7 +111,7 @@ func TestOnlyWhatChangedIsBuilt(t *testing.T) {
 func TestFailuresAreVerdictsOrErrorsAndAreTriedAgain(t *testing.T) {
 	b := &lines{fail: errors.New("operation not permitted: run with CAP_NET_ADMIN")}
 	a := New(map[string]Builder{KindBlocklist: b}, nil)
-	heads := []Head{head(KindBlocklist, "x", "10.1.1.1"), head(KindRuleset, "r", "a")}
+	heads := []DocumentVersions{head(KindBlocklist, "x", "10.1.1.1"), head(KindRuleset, "r", "a")}
 	v, err := a.Apply(t.Context(), heads)
 	if err != nil || len(v) != 2 || v[0].Applied || !strings.Contains(v[0].Reason, "CAP_NET_ADMIN") ||
 		!strings.Contains(v[1].Reason, "does not apply") {
@@ -144,7 +144,7 @@ func TestGzip(t *testing.T) {
 	}
 	b := &lines{}
 	a := New(map[string]Builder{KindRuleset: b}, nil)
-	v, err := a.Apply(t.Context(), []Head{
+	v, err := a.Apply(t.Context(), []DocumentVersions{
 		head(KindRuleset, "x", z.String()), head(KindRuleset, "y", z.String()[:z.Len()-9]),
 	})
 	if err != nil || !v[0].Applied || v[1].Applied || !slices.Equal(b.installed, []string{"a", "b"}) {
@@ -281,7 +281,7 @@ func (s slow) Build([]Document) (func(context.Context) (int, error), map[Key]str
 func TestKindsDoNotWaitForEachOther(t *testing.T) {
 	s := slow{make(chan struct{}), make(chan struct{})}
 	a := New(map[string]Builder{KindRuleset: s, KindBlocklist: &lines{}}, nil)
-	heads := []Head{head(KindRuleset, "x", "a"), head(KindBlocklist, "y", "b")}
+	heads := []DocumentVersions{head(KindRuleset, "x", "a"), head(KindBlocklist, "y", "b")}
 	done := make(chan error, 1)
 	go func() {
 		_, err := a.ApplyKind(t.Context(), KindRuleset, heads)

@@ -25,13 +25,13 @@ type Suppression struct {
 	Until                           time.Time
 }
 
-type setting struct {
+type namedField struct {
 	name  string
 	value *string
 }
 
-func (s *Suppression) settings(until *string) []setting {
-	return []setting{
+func (s *Suppression) fields(until *string) []namedField {
+	return []namedField{
 		{"site", &s.Site},
 		{"detector", &s.Detector},
 		{"rule", &s.Rule},
@@ -50,7 +50,7 @@ func (s Suppression) String() string {
 		until = s.Until.Format(time.RFC3339)
 	}
 	var words []string
-	for _, f := range s.settings(&until) {
+	for _, f := range s.fields(&until) {
 		value := *f.value
 		// Quote a value that needs escaping or contains a space.
 		if quoted := strconv.Quote(value); len(quoted) > len(value)+2 || strings.Contains(value, " ") {
@@ -66,10 +66,10 @@ func (s Suppression) String() string {
 // parseSuppression parses a line of name=value pairs, whose values may be quoted. A # begins a comment.
 func parseSuppression(line string) (s Suppression, err error) {
 	var until string
-	known := s.settings(&until)
+	known := s.fields(&until)
 	for line = strings.TrimSpace(line); line != "" && line[0] != '#'; line = strings.TrimSpace(line) {
 		name, rest, _ := strings.Cut(line, "=")
-		i := slices.IndexFunc(known, func(s setting) bool { return s.name == name })
+		i := slices.IndexFunc(known, func(s namedField) bool { return s.name == name })
 		if i < 0 {
 			return s, fmt.Errorf("%q is none of site, detector, rule, indicator, entity, source, target, until", name)
 		}

@@ -230,15 +230,15 @@ func (mgr *Manager) policyStates(wanted func(kind string) bool) ([]issue.Standin
 }
 
 // Heads lists the policies that should be in force, each with the versions that may be used.
-func (mgr *Manager) Heads() ([]policy.Head, error) {
+func (mgr *Manager) Heads() ([]policy.DocumentVersions, error) {
 	all, err := mgr.policyStates(policy.Known)
 	return mgr.heads(all), err
 }
 
-func (mgr *Manager) heads(all []issue.Standing) (heads []policy.Head) {
+func (mgr *Manager) heads(all []issue.Standing) (heads []policy.DocumentVersions) {
 	for _, s := range all {
 		history := issue.DocumentInfo{Versions: s.Versions}
-		h := policy.Head{Key: keyOf(s.Key), Load: func(_ context.Context, version uint64) ([]byte, error) {
+		h := policy.DocumentVersions{Key: keyOf(s.Key), Load: func(_ context.Context, version uint64) ([]byte, error) {
 			return mgr.cfg.Store.Body(history.Version(version))
 		}}
 		h.Until = map[uint64]time.Time{}

@@ -52,7 +52,7 @@ func (m *Module) openTriage() error {
 	adapter := &Adapter{
 		m: m,
 		rules: &forensics.Rules{
-			ListPolicies: func() ([]policy.Head, error) { return m.policy.Reconciler.Heads() },
+			ListPolicies: func() ([]policy.DocumentVersions, error) { return m.policy.Reconciler.Heads() },
 			Options:      m.detection.Rules.Options,
 		},
 	}
