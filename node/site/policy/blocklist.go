@@ -48,7 +48,8 @@ type Blocklists struct {
 // Wanted returns the number of entries last passed to the enforcer, whether or not it accepted them.
 func (b *Blocklists) Wanted() int { return int(b.requestedCount.Load()) }
 
-// Build merges all block lists.
+// Build merges all block lists. It returns a function that installs the merged list and returns its size, and the
+// reason for each document that it refuses.
 func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error), map[Key]string) {
 	refused := map[Key]string{}
 	var all []Block
@@ -65,7 +66,7 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 		}
 		for _, block := range list {
 			if !d.hasExpiringLines() {
-				block.Until = time.Time{} // in a list that a user wrote, a comment never sets an expiry
+				block.Until = time.Time{} // Only lists generated from triage decisions have expiry times in their comments. In a list that a user wrote, a comment never sets an expiry.
 			}
 			block.Until = EarlierEnd(block.Until, d.Until)
 			all = append(all, block)
@@ -136,8 +137,9 @@ func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Bl
 	return list, spared, problems
 }
 
-// ClassifyBlocklistLine reports whether a line has an entry, and whether it is canonical. A site refuses a canonical
-// line only if it covers one of its protected addresses.
+// ClassifyBlocklistLine reports whether a line has an entry, and whether the line is canonical, which means that it is
+// valid at every site. The only remaining reason for a site to refuse a canonical line is that it covers one of the
+// site's protected addresses.
 func ClassifyBlocklistLine(line string) (entry, canonical bool) {
 	text, _, _ := strings.Cut(line, "#")
 	text = strings.TrimSpace(text)

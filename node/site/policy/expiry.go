@@ -10,11 +10,12 @@ import (
 // names.
 const TriagePrefix = "triage-"
 
-// untilPrefix precedes the expiry time of a block in the comment of its line. Older releases skip the comment, and block
-// until the line is withdrawn.
+// untilPrefix precedes a block's expiry time, which is written in the # comment of the block's line in the list. Older
+// releases ignore the comment, so they keep blocking until the line is withdrawn.
 const untilPrefix = " until="
 
-// Until returns the suffix for the comment of a line in a triage block list that makes nodes lift the block at end.
+// Until returns the text to append to the comment of a line in a triage block list. It makes nodes lift the block at
+// the time end.
 func Until(end time.Time) string { return untilPrefix + end.UTC().Format(time.RFC3339) }
 
 // lineExpiry returns the time that [Until] wrote into a line, or zero.
@@ -33,6 +34,7 @@ func lineExpiry(line []byte) time.Time {
 
 // compareExpiries compares two expiry times. The zero time means never, so it sorts last.
 func compareExpiries(a, b time.Time) int {
+	// The zero time is earlier than any other, so reversing the comparison puts it last.
 	if a.IsZero() || b.IsZero() {
 		return b.Compare(a)
 	}
@@ -54,7 +56,8 @@ func (w window) contains(now time.Time) bool {
 	return !now.Before(w.from) && (w.until.IsZero() || now.Before(w.until))
 }
 
-// dropExpired blanks the expired lines, which preserves the numbers of the others, and narrows w.
+// dropExpired returns body with its expired lines blanked, so that the other lines keep their numbers. It also narrows
+// w to the period around now in which no further line expires.
 func (w *window) dropExpired(body []byte, now time.Time) []byte {
 	kept := make([]byte, 0, len(body))
 	for line := range bytes.Lines(body) {
@@ -88,18 +91,20 @@ func Unexpired(key Key, text []byte, now time.Time) []byte {
 	return new(window).dropExpired(text, now)
 }
 
-// NextExpiry returns the longest time to wait before calling ApplyKind again for a kind's expiring lines. It returns
-// false if the kind has none.
+// NextExpiry returns the longest time that the caller may wait before calling ApplyKind again, so that lines of this
+// kind of policy are dropped when they expire. It returns false if no line has an expiry time.
 func (a *Applier) NextExpiry(kind string) (time.Duration, bool) {
 	a.mu.Lock()
 	w := a.last[kind].window
 	a.mu.Unlock()
 	if w.until.IsZero() {
-		// lines have expired; check again, because a clock that was ahead may be corrected
+		// No line expires in the future. If some have already expired, check again in a minute: the system clock may
+		// have been ahead, and correcting it would bring those lines back.
 		return time.Minute, !w.from.IsZero()
 	}
 	if wait := w.until.Sub(a.Now()); wait > 0 {
 		return wait, true
 	}
+	// The next expiry has already passed, so apply the kind again shortly.
 	return time.Second, true
 }

@@ -15,7 +15,8 @@ import (
 	"unicode/utf8"
 )
 
-// Kinds of documents that a node applies.
+// Kinds of documents that a node applies. A document is a versioned policy that a site issues, such as a rule set or a
+// block list.
 const (
 	KindRuleset    = "ruleset"
 	KindOverrides  = "overrides"
@@ -72,6 +73,7 @@ type Document struct {
 }
 
 // DocumentVersions lists the available versions of a document, newest first. Load returns the body of a version.
+// Variables of this type are called heads.
 type DocumentVersions struct {
 	Key
 	Versions []uint64
@@ -96,7 +98,8 @@ func VerdictOn(list []Verdict, key Key) Verdict {
 	return Verdict{}
 }
 
-// ErrNoneInForce marks an error from install after which the previously installed set is not in force either.
+// ErrNoneInForce is wrapped by an install function (see Builder) that has failed and has also lost the previously
+// installed set. After any other error, the previous set remains in force.
 var ErrNoneInForce = errors.New("no version is in force")
 
 // Builder compiles all documents of one kind into one set.
@@ -108,7 +111,8 @@ type Builder interface {
 
 // Applier decides which versions are in force.
 type Applier struct {
-	// Now is the clock by which documents and their lines expire. It may be replaced before the first use.
+	// Now returns the time against which expiry is checked. Whole documents can expire, and so can single lines of some
+	// block lists. Now may be replaced before the first use.
 	Now func() time.Time
 
 	builders map[string]Builder
@@ -125,7 +129,8 @@ type result struct {
 	size        int
 	mustReapply bool // install failed, or Invalidate was called
 	noneInForce bool // see ErrNoneInForce
-	// window is the period in which the result stays valid, given the expiry times of the documents' lines.
+	// window is the period in which no further line of the documents expires. Outside it, the documents must be applied
+	// again.
 	window window
 }
 
@@ -170,9 +175,12 @@ func (a *Applier) Apply(ctx context.Context, heads []DocumentVersions) ([]Verdic
 	return all, errors.Join(errs...)
 }
 
-// ApplyKind applies the documents of one kind, and ignores the other heads. Different kinds may be applied
+// ApplyKind applies the documents of one kind, and ignores those of other kinds. Different kinds may be applied
 // concurrently, so that a block list need not wait until rules are compiled. A kind whose documents have not changed
-// since the last call is skipped. An error means that a body could not be loaded; everything else has been applied.
+// since the last call is skipped.
+//
+// It returns an error if a body could not be loaded, and the previous versions then remain in force. A refused document
+// is not an error, and is reported in its verdict.
 func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []DocumentVersions) ([]Verdict, error) {
 	var ofKind []DocumentVersions
 	for _, h := range heads {
@@ -196,7 +204,7 @@ func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []DocumentVe
 	applied.fingerprint = newFingerprint
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	// Invalidate was called meanwhile, so the result may be stale
+	// If Invalidate was called while the lock was released, the result may already be stale.
 	applied.mustReapply = applied.mustReapply || invalidations != a.invalidations
 	a.last[kind] = applied
 	return applied.verdicts, nil
@@ -324,6 +332,8 @@ func (a *Applier) install(
 	return result{verdicts: verdicts(heads, reasons), size: size}, nil
 }
 
+// verdicts returns a verdict on the newest version of each document. A document counts as applied unless reasons has an
+// entry for it.
 func verdicts(heads []DocumentVersions, reasons map[Key]string) []Verdict {
 	list := make([]Verdict, 0, len(heads))
 	for _, h := range heads {

@@ -30,6 +30,7 @@ type namedField struct {
 	value *string
 }
 
+// fields returns the name and a pointer for each field of a suppression line. until stands in for s.Until, as text.
 func (s *Suppression) fields(until *string) []namedField {
 	return []namedField{
 		{"site", &s.Site},
@@ -119,7 +120,8 @@ func (s Suppression) key() (k suppressionKey, err error) {
 	return k, err
 }
 
-// Suppressions is the Builder for a site's suppressions, and drops the alerts that they match.
+// Suppressions compiles the suppression documents that a site holds, as a Builder, and drops the alerts that they
+// match.
 type Suppressions struct {
 	Site string
 
@@ -161,6 +163,8 @@ func (su *Suppressions) read(body string, into map[suppressionKey]time.Time) err
 		if err != nil {
 			return fmt.Errorf("line %d: %w", number, err)
 		}
+		// Keep only the suppressions that apply to this site. Of several with the same key, the one that expires last
+		// wins.
 		if until := cmp.Or(s.Until, never); (s.Site == "" || s.Site == su.Site) && until.After(into[k]) {
 			into[k] = until
 		}
