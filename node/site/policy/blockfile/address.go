@@ -13,8 +13,8 @@ import (
 // The widest ranges that are accepted without being exactly one prefix. Two addresses further apart are more likely two
 // machines, such as an attacker and its victim.
 const (
-	rangeBits4 = 16
-	rangeBits6 = 64
+	widestRangeBits4 = 16
+	widestRangeBits6 = 64
 )
 
 var (
@@ -138,9 +138,9 @@ func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix, err error) {
 		}
 		list = append(list, p)
 	}
-	minBits := rangeBits4
+	minBits := widestRangeBits4
 	if first.Is6() {
-		minBits = rangeBits6
+		minBits = widestRangeBits6
 	}
 	// A range from x.x.0.0 (or .1) to x.x.255.255 (or .254) is clearly intended, however wide it is.
 	wholeSlash16s := first.Is4() && first.As4()[2] == 0 && first.As4()[3] <= 1 && last.As4()[2] == 255 &&

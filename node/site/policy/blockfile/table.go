@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	chooseColumn = "name the column to block with --column HEADING=address"
-	roleBytesMax = 24 // a longer cell is a description, which may well mention the victim
+	chooseColumn     = "name the column to block with --column HEADING=address"
+	roleCellBytesMax = 24 // a longer cell is a description, which may well mention the victim
 )
 
 // Patterns for the words in a status column.
@@ -216,7 +216,7 @@ func checkRole(row table.Row, field string) error {
 			chooseColumn)
 	}
 	for _, cell := range row.Cells {
-		if len(cell) <= roleBytesMax &&
+		if len(cell) <= roleCellBytesMax &&
 			(victimWords.MatchString(cell) || destinationWords.MatchString(cell) || doNotBlockWords.MatchString(cell)) {
 			return fmt.Errorf("%.40q is marked %q: remove the row, or %s", listfile.Cell(row, field), cell,
 				chooseColumn)
@@ -250,7 +250,7 @@ func checkNotRetracted(row table.Row, field string, unknown map[string]bool) err
 		if slices.Contains([]string{"是", "√", "y", "yes", "true", "1"}, strings.ToLower(cell)) {
 			text = heading
 		}
-		if len(text) <= 2*roleBytesMax && retractionWords.MatchString(text) && unknown[document.Heading(heading)] {
+		if len(text) <= 2*roleCellBytesMax && retractionWords.MatchString(text) && unknown[document.Heading(heading)] {
 			return fmt.Errorf(
 				"%.40q has %q in the column %.40q: remove the row, or leave that column out with --column HEADING=",
 				listfile.Cell(row, field), cell, heading)
