@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// The widest ranges that are accepted without being exactly one prefix. Two addresses further apart are more likely two
-// machines, such as an attacker and its victim.
+// In general, a range that is not exactly one prefix must lie within one /16 (IPv4) or /64 (IPv6). Two addresses that
+// are further apart are more likely two separate machines, such as an attacker and its victim.
 const (
 	widestRangeBits4 = 16
 	widestRangeBits6 = 64
@@ -47,8 +47,9 @@ func countLeading(s, set string) (n int) {
 	return n
 }
 
-// parseSuffix parses the text after an address that belongs to it: a prefix length, a mask, the end of a range or a
-// port.
+// parseSuffix parses the part of s that belongs to the preceding address a: a prefix length, a mask, the end of a range
+// or a port. It returns the prefixes that the entry covers and the remaining text. port reports whether a port was
+// skipped.
 func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, port bool, err error) {
 	alone := []netip.Prefix{netip.PrefixFrom(a, a.BitLen())}
 	if s == "" || s[0] == ',' {
@@ -76,8 +77,9 @@ func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, port
 		if n == 0 {
 			return alone, " " + rest, false, nil // a dash before a remark
 		}
-		// The range gives only the last octet of its end, as in 192.0.2.1-20. If other text follows, the number may
-		// belong to a remark, so it is accepted only if a space follows it and none precedes the dash.
+		// The range gives only the last octet of its end, as in 192.0.2.1-20. If other text follows the number, the
+		// number may instead begin a remark. In that case it counts as an octet only if there is a space after the
+		// number and no space before the dash.
 		octet, err := strconv.ParseUint(rest[:n], 10, 8)
 		after := strings.TrimLeft(rest[n:], " ")
 		textFollows := after != "" && !endsEntry(after)

@@ -65,6 +65,7 @@ func normalizeLine(line string) string {
 		line = chineseDots.ReplaceAllStringFunc(line, func(s string) string { return strings.ReplaceAll(s, "。", ".") })
 	}
 	if strings.Contains(line, "[") {
+		// Remove the brackets around an IPv6 address, which would otherwise be read as a remark.
 		line = bracketed6.ReplaceAllStringFunc(line, func(s string) string {
 			if _, n := addressAt(s[1:]); n == len(s)-2 {
 				return s[1:len(s)-1] + " "
@@ -96,7 +97,7 @@ func parseLine(s string) (e parsedLine, err error) {
 	if isComment(s) {
 		return e, nil
 	}
-	if strings.HasPrefix(s, "ip ") || strings.HasPrefix(s, "cidr ") { // watching an address is not blocking it
+	if strings.HasPrefix(s, "ip ") || strings.HasPrefix(s, "cidr ") { // an indicator list names addresses to watch, which must not be blocked by mistake
 		return e, fmt.Errorf("%.60q is a line of an indicator list: to block it, write only the address", s)
 	}
 	s = s[len(numbering.FindString(s)):]
@@ -108,6 +109,8 @@ func parseLine(s string) (e parsedLine, err error) {
 		}
 		gap := before[:len(before)-len(s)]
 		first, size := utf8.DecodeRuneInString(s)
+		// addressAt returns the address at the start of s and its length in bytes. The length is 0 if there is no
+		// address.
 		switch a, n := addressAt(s); {
 		case n > 0:
 			s, err = e.readAddress(a, s[n:])
@@ -213,8 +216,8 @@ func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 	// Skip a known label before the first address and, in the next case, a conjunction between addresses.
 	case !afterAddress && isFirstWord && labelPattern.MatchString(word):
 	case afterAddress && isFirstWord && strings.Contains(" 和 及 与 以及 and & ", " "+word+" "):
-	// A bare number after an address may be an abbreviated address or a prefix length, and "at" may restrict the entry
-	// to a site. Neither is guessed.
+	// A bare number after an address may be an abbreviated address, as in "192.0.2.7、8", or a prefix length, as in
+	// "192.0.2.0 24". The word "at" may be meant to restrict the entry to a site. Refuse the line rather than guess.
 	case afterAddress && isNumber && isFirstWord && (strings.Contains(gap, "、") || l.endsInZero()),
 		afterAddress && word == "at":
 		return "", fmt.Errorf(
@@ -249,7 +252,7 @@ func (l *parsedLine) check() error {
 			"table headings, and name one with --column HEADING=address")
 	}
 	word := doNotBlockWords.FindString(remark)
-	if !addressLike.MatchString(remark) { // otherwise the word refers to the address in the remark
+	if !addressLike.MatchString(remark) { // if the remark has its own address, a word for "victim" refers to that address
 		word = cmp.Or(word, victimWords.FindString(remark))
 	}
 	if word != "" {

@@ -18,13 +18,14 @@ import (
 
 const (
 	chooseColumn     = "name the column to block with --column HEADING=address"
-	roleCellBytesMax = 24 // a longer cell is a description, which may well mention the victim
+	roleCellBytesMax = 24 // longest cell that checkRole reads as a label, such as "victim"; longer ones are prose
 )
 
 // Patterns for the words in a status column.
 var (
 	liftedStatusWords = regexp.MustCompile(`(?i)解[封禁除]|白名单|加白|放行|误报|[勿不][要予需用]?[封阻拦]|无需|暂不|忽略|^(?:持续|继续)?(?:观察|监控|关注)$|失效|过期|撤销|取消|unblock|allow|permit|whitelist|expired|lifted`)
-	// retractionWords applies to any column, so it omits words for a device's reaction to the attack, such as 放行.
+	// retractionWords matches words that withdraw a block. It is applied to columns other than the status too, so it
+	// omits words that may describe how a device reacted to the attack, such as 放行 ("allowed").
 	retractionWords = regexp.MustCompile(
 		`(?i)(?:^|[^未非不])(?:解[封禁除]|白名单|加白|误报)|(?:勿|不[要予需用]?|无需)(?:封|阻断|拦截)|unblock|whitelist|false positive`)
 	enforcedStatusWords = regexp.MustCompile(`(?i)封|阻断|拦截|屏蔽|拉黑|黑名单|生效|有效|启用|block|deny|drop|active`)
@@ -96,7 +97,8 @@ func fields() []table.Field {
 	}
 }
 
-// blockedField returns the field of a row that is to be blocked: the one whose heading says so most clearly.
+// blockedField returns the field of a row that holds the addresses to block, or "" if there is none. The fields are
+// tried from the most explicit heading to the vaguest.
 func blockedField(row table.Row) string {
 	for _, field := range []string{"address", "attacker", "source", "first", "ip"} {
 		if _, has := row.Cell(field); has {
@@ -111,6 +113,8 @@ func hasAddress(text string) bool {
 	return e.count > 0
 }
 
+// convertTable adds the addresses of a table to the block list. It reports an error for each row that might block an
+// address by mistake.
 func (l *listBuilder) convertTable(t *table.Table) {
 	rows := l.ValidRows(t)
 	victims := victimsOf(t)
@@ -192,10 +196,12 @@ func (l *listBuilder) checkUnambiguous(t *table.Table) error {
 	// Check the rows that are not part of the table, such as titles above the headings.
 	for _, skip := range t.Summary.Skipped {
 		text := normalizeLine(skip.Text)
+		// A row that holds only addresses is data, not a title, and must not be skipped silently.
 		if e, err := parseLine(text); err == nil && e.count > 0 && len(e.words) == 0 {
 			return fmt.Errorf("%s has an address, but no known heading above it",
 				strings.TrimSuffix(table.Place(skip.Sheet, skip.Row), ", row 0"))
 		}
+		// A title that mentions victims or exemptions casts doubt on a column that is headed only "IP".
 		word := cmp.Or(doNotBlockWords.FindString(text), victimWords.FindString(text))
 		if word != "" && blockedFields["ip"] && skip.Row > 0 {
 			return fmt.Errorf("row %d speaks of %q, and the heading does not say whose addresses these are: %s",
@@ -238,8 +244,8 @@ func (l *listBuilder) unknownColumns(t *table.Table) map[string]bool {
 	return unknown
 }
 
-// checkNotRetracted refuses a row whose block is retracted in an unrecognized column: by a word in the cell, or by a
-// yes under a heading such as 是否解封.
+// checkNotRetracted refuses a row if an unrecognized column withdraws its block. The cell may say so itself, or may
+// answer yes to a heading such as 是否解封 ("unblocked?").
 func checkNotRetracted(row table.Row, field string, unknown map[string]bool) error {
 	if len(unknown) == 0 {
 		return nil
@@ -342,7 +348,9 @@ func addressesIn(text string) (list []netip.Addr) {
 	return list
 }
 
-// checkNoVictim refuses a row that would block a victim.
+// checkNoVictim refuses a row that might block a victim. That is the case if its remark or reason advises against a
+// block, or if its addresses include one of the sorted victims. It is also the case if an internal address, under a
+// vague heading, connected to a public one.
 func checkNoVictim(row table.Row, field string, line parsedLine, victims []netip.Addr) error {
 	word := cmp.Or(
 		doNotBlockWords.FindString(listfile.Cell(row, "remark")),
