@@ -45,7 +45,7 @@ type Index struct {
 
 // New indexes a Config.
 func New(cfg Config) *Index {
-	x := &Index{cfg: cfg, home: readHome(cfg.HomeNet, cfg.Vars), byPrefix: map[netip.Prefix]Registered{}}
+	x := &Index{cfg: cfg, home: parseHomeNet(cfg.HomeNet, cfg.Vars), byPrefix: map[netip.Prefix]Registered{}}
 	for _, r := range slices.SortedFunc(slices.Values(cfg.Registered), func(a, b Registered) int {
 		return cmp.Or(a.Prefix.Addr().Compare(b.Prefix.Addr()), a.Prefix.Bits()-b.Prefix.Bits(),
 			cmp.Compare(a.Site, b.Site), cmp.Compare(a.Unit, b.Unit))

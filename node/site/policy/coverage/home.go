@@ -20,28 +20,28 @@ type member struct {
 	set   *address.Set
 }
 
-// readHome parses HOME_NET. It returns no members for "any", which is useful in rules but does not say who owns an
+// parseHomeNet parses HOME_NET. It returns no members for "any", which is useful in rules but does not say who owns an
 // address.
-func readHome(rule string, vars map[string]string) (h homeNet) {
-	rule = cmp.Or(vars["HOME_NET"], rule)
-	set, err := address.Parse(rule, func(name string) (string, bool) { value, ok := vars[name]; return value, ok })
+func parseHomeNet(definition string, vars map[string]string) (h homeNet) {
+	definition = cmp.Or(vars["HOME_NET"], definition)
+	set, err := address.Parse(definition, func(name string) (string, bool) { value, ok := vars[name]; return value, ok })
 	if err != nil || set.Contains(netip.IPv4Unspecified()) {
 		return h
 	}
 	h.set = set
-	h.read(rule, vars, map[string]bool{})
+	h.collectMembers(definition, vars, map[string]bool{})
 	return h
 }
 
-// read collects the members that a definition lists, following its variables. seen prevents duplicates and cycles.
-func (h *homeNet) read(rule string, vars map[string]string, seen map[string]bool) {
-	for text := range strings.FieldsFuncSeq(rule, func(r rune) bool { return strings.ContainsRune("[],! \t\r\n", r) }) {
+// collectMembers collects the members that a definition lists, following its variables. seen prevents duplicates and cycles.
+func (h *homeNet) collectMembers(definition string, vars map[string]string, seen map[string]bool) {
+	for text := range strings.FieldsFuncSeq(definition, func(r rune) bool { return strings.ContainsRune("[],! \t\r\n", r) }) {
 		if seen[text] {
 			continue
 		}
 		seen[text] = true
 		if name, isVar := strings.CutPrefix(text, "$"); isVar {
-			h.read(vars[name], vars, seen)
+			h.collectMembers(vars[name], vars, seen)
 			continue
 		}
 		// A member is an address, a prefix or a range. Its first address ends at a slash or a dash, if there is one.
