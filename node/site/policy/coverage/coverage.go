@@ -1,4 +1,5 @@
-// Package coverage reports which of a site's own networks and registered assets a block would cut off.
+// Package coverage reports which of a site's own networks and registered assets would be cut off by blocking a list of
+// addresses and networks.
 //
 // Concurrency: an Index is immutable after New.
 package coverage
@@ -14,10 +15,11 @@ import (
 // Size limits of a report.
 const (
 	entriesMax       = 100
-	maxNamedPerEntry = 10 // assets, and separately networks
+	maxNamedPerEntry = 10 // maximum number of assets, and also of networks, that are listed for one entry
 )
 
-// Registered is a registered asset or, if Asset is empty, a network of a unit.
+// Registered is a registered asset or, if Asset is empty, the network of a unit (an organisation that the site looks
+// after).
 type Registered struct {
 	Prefix            netip.Prefix
 	Site, Asset, Unit string
@@ -80,14 +82,15 @@ func indexRangeWithin(list []Registered, p netip.Prefix) (from, to int) {
 	return from, from + n
 }
 
-// networksOf lists the networks of units that p contains, or else the narrowest one that contains p, followed by the
-// home network.
+// networksOf lists the networks that blocking p affects. These are the units' networks that lie within p or, if there
+// are none, the narrowest unit network that contains p. If p overlaps the home network, that is listed last.
 func (in *Index) networksOf(p netip.Prefix) (list []api.CoveredNetwork) {
 	add := func(r Registered) {
 		list = append(list, api.CoveredNetwork{Kind: "unit", Network: r.Prefix.String(), Site: r.Site, Unit: r.Unit})
 	}
 	from, to := indexRangeWithin(in.networks, p)
 	for _, r := range in.networks[from:to] {
+		// Leave one place for the home network.
 		if len(list) == maxNamedPerEntry-1 {
 			break
 		}
@@ -160,6 +163,7 @@ func (in *Index) Check(entries []Entry) *api.Coverage {
 		seen[e.Prefix] = true
 		out.EntryCount = out.EntryCount + 1
 		out.Entries = append(out.Entries, c)
+		// Trim the list from time to time, to bound its memory.
 		if len(out.Entries) == 2*entriesMax {
 			out.Entries = mostAffected(out.Entries)
 		}

@@ -8,7 +8,8 @@ import (
 	"fengsui/analyze/signature/address"
 )
 
-// homeNet is the parsed HOME_NET, with the members that its definition lists.
+// homeNet is the parsed HOME_NET, the rule variable that lists the site's own addresses. set is the resulting address
+// set, and members are the addresses, prefixes and ranges that the definition lists.
 type homeNet struct {
 	set     *address.Set
 	members []member
@@ -20,8 +21,9 @@ type member struct {
 	set   *address.Set
 }
 
-// parseHomeNet parses HOME_NET. It returns no members for "any", which is useful in rules but does not say who owns an
-// address.
+// parseHomeNet parses the definition of HOME_NET, which an entry in vars overrides. It returns an empty homeNet if the
+// definition is invalid or is "any", which is recognized by containing 0.0.0.0. "any" is useful in rules, but does not
+// say who owns an address.
 func parseHomeNet(definition string, vars map[string]string) (h homeNet) {
 	definition = cmp.Or(vars["HOME_NET"], definition)
 	set, err := address.Parse(definition, func(name string) (string, bool) { value, ok := vars[name]; return value, ok })
@@ -33,7 +35,8 @@ func parseHomeNet(definition string, vars map[string]string) (h homeNet) {
 	return h
 }
 
-// collectMembers collects the members that a definition lists, following its variables. seen prevents duplicates and cycles.
+// collectMembers collects the members that a definition lists, following its variables. It includes negated members.
+// seen prevents duplicates and cycles.
 func (h *homeNet) collectMembers(definition string, vars map[string]string, seen map[string]bool) {
 	for text := range strings.FieldsFuncSeq(definition, func(r rune) bool { return strings.ContainsRune("[],! \t\r\n", r) }) {
 		if seen[text] {
@@ -56,8 +59,8 @@ func (h *homeNet) collectMembers(definition string, vars map[string]string, seen
 // overlappingMember returns a member of the home network that shares an address with p, or "" if there is none.
 func (h *homeNet) overlappingMember(p netip.Prefix) string {
 	for _, m := range h.members {
-		// If two ranges overlap, one of these addresses lies in both. The test of h.set honours the exclusions in
-		// HOME_NET.
+		// If p and the member overlap, then an end of p or the member's first address lies in both. The test of h.set
+		// honours the exclusions in HOME_NET.
 		for _, a := range [...]netip.Addr{p.Addr(), lastAddress(p), m.first} {
 			if p.Contains(a) && m.set.Contains(a) && h.set.Contains(a) {
 				return m.text
