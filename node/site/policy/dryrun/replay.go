@@ -57,13 +57,13 @@ func Replay(
 	emit func(frame int, a *alert.Alert),
 ) error {
 	frame := 0
-	for _, run := range t.Runs {
+	for _, frames := range t.Runs {
 		p := newExcerptPipeline(newInspector(func(a *alert.Alert) { emit(frame, a) }))
-		for i := range run {
+		for i := range frames {
 			if err := ctx.Err(); err != nil {
 				return err
 			}
-			p.Frame(&run[i])
+			p.Frame(&frames[i])
 			frame++
 		}
 		p.Flush()
@@ -74,20 +74,20 @@ func Replay(
 
 // Firewall accepts a block list as an enforcer does, but only reports the packets that it would drop.
 type Firewall struct {
-	blocked map[netip.Prefix]bool
-	lengths []int
-	emit    func(*alert.Alert)
+	blocked       map[netip.Prefix]bool
+	prefixLengths []int
+	emit          func(*alert.Alert)
 }
 
 // Apply implements policy.Enforcer.
 func (f *Firewall) Apply(_ context.Context, blocks []policy.Block) error {
 	f.blocked = map[netip.Prefix]bool{}
-	f.lengths = nil
+	f.prefixLengths = nil
 	for _, block := range blocks {
 		p := block.Prefix
 		f.blocked[p] = true
-		if !slices.Contains(f.lengths, p.Bits()) {
-			f.lengths = append(f.lengths, p.Bits())
+		if !slices.Contains(f.prefixLengths, p.Bits()) {
+			f.prefixLengths = append(f.prefixLengths, p.Bits())
 		}
 	}
 	return nil
@@ -96,12 +96,12 @@ func (f *Firewall) Apply(_ context.Context, blocks []policy.Block) error {
 // Worker returns an inspector that emits an alert, named after the matching entry, for each packet that would be
 // dropped.
 func (f *Firewall) Worker(emit func(*alert.Alert)) pipeline.Inspector {
-	return &Firewall{f.blocked, f.lengths, emit}
+	return &Firewall{f.blocked, f.prefixLengths, emit}
 }
 
 // Packet implements pipeline.Inspector.
 func (f *Firewall) Packet(p *packet.Packet, _ *flow.Flow, _ flow.Direction) {
-	for _, bits := range f.lengths {
+	for _, bits := range f.prefixLengths {
 		for _, a := range []netip.Addr{p.Src, p.Dst} {
 			if prefix, err := a.Prefix(bits); err == nil && f.blocked[prefix] {
 				f.emit(&alert.Alert{Indicator: prefix.String()})
