@@ -33,14 +33,14 @@ func newExcerptPipeline(inspector pipeline.Inspector) *pipeline.Pipeline {
 	}, []pipeline.Inspector{inspector}, nil)
 }
 
-// Cost returns the number of steps that a set takes per packet of a fixed capture. Unlike a time, it is the same on
-// every machine.
+// Cost returns the number of matching steps that a rule set takes per packet of a fixed reference capture. Unlike a
+// time, it is the same on every machine.
 func Cost(ctx context.Context, set *signature.Set) (uint64, error) {
 	capture, err := decompressCapture(sampledata.Capture())
 	if err != nil {
 		return 0, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, timeMax) // if a set needs longer, the partial result shows its cost
+	ctx, cancel := context.WithTimeout(ctx, timeMax) // after a timeout, the packets so far still give the cost
 	defer cancel()
 	w := signature.NewWorker(set, &signature.Shared{}, func(*alert.Alert) {})
 	err = newExcerptPipeline(w).Run(ctx, source.PcapBytes("the reference capture", capture))
@@ -48,8 +48,9 @@ func Cost(ctx context.Context, set *signature.Set) (uint64, error) {
 	return (st.Candidates + st.Steps) / max(st.Packets, 1), err
 }
 
-// Replay passes sampled traffic to inspectors, creating a new one for each run. emit receives each alert with the
-// number of the frame that raised it.
+// Replay passes sampled traffic through inspectors. t.Runs holds one sequence of frames for each capture worker, and
+// each sequence gets a new inspector. emit receives each alert with the number of the frame that raised it. The numbers
+// continue across the sequences.
 func Replay(
 	ctx context.Context,
 	t recent.Traffic,
@@ -66,13 +67,15 @@ func Replay(
 			p.Frame(&frames[i])
 			frame++
 		}
+		// Flush ends the open flows, which may raise alerts. Those alerts get a frame number of their own.
 		p.Flush()
 		frame++
 	}
 	return nil
 }
 
-// Firewall accepts a block list as an enforcer does, but only reports the packets that it would drop.
+// Firewall simulates a block list. Like a real enforcer, it receives the list through Apply, but it only reports the
+// packets that it would drop.
 type Firewall struct {
 	blocked       map[netip.Prefix]bool
 	prefixLengths []int
@@ -93,8 +96,8 @@ func (f *Firewall) Apply(_ context.Context, blocks []policy.Block) error {
 	return nil
 }
 
-// Worker returns an inspector that emits an alert, named after the matching entry, for each packet that would be
-// dropped.
+// Worker returns an inspector that emits an alert for each packet that would be dropped. The alert's Indicator is the
+// matching entry of the block list.
 func (f *Firewall) Worker(emit func(*alert.Alert)) pipeline.Inspector {
 	return &Firewall{f.blocked, f.prefixLengths, emit}
 }

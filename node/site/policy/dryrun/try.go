@@ -26,7 +26,8 @@ const (
 	hitsMax         = 200
 )
 
-// Try runs the draft, and the previous version of the rule, over a capture.
+// Try runs a draft of a rule, and the previous version of that rule, over a capture. It returns the packets that each
+// version matched, and the cost of evaluating the draft.
 func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, err error) {
 	if !ru.running.TryLock() {
 		return out, api.Problemf(api.CodeBusy, "try again in a few seconds",
@@ -88,6 +89,8 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 	return out, nil
 }
 
+// compileWithExplainer compiles the text of one rule. It also returns an explainer for the rule, an inspector that
+// records where the rule matches and why it fails elsewhere.
 func (ru *Runner) compileWithExplainer(draft string) (*signature.Set, *signature.Explainer, error) {
 	var gid, sid uint32
 	set, _ := signature.Compile(sources(draft), ru.CurrentOptions()) // the explainer reports the same errors
@@ -140,8 +143,9 @@ func addHits(t *api.Trial, e *signature.Explainer, mark func(*api.TrialHit)) {
 	}
 }
 
-// missReason explains why a rule did not match. It returns the last step of the first attempt that has any, or else the
-// first reason why the rule did not apply.
+// missReason explains why a rule did not match. An attempt is one evaluation of the rule on a packet, and the attempts
+// that got furthest come first. missReason returns the step at which the best attempt stopped. If no attempt has steps,
+// it returns the most frequent reason why the rule's header did not match (Misfits).
 func missReason(explanation *signature.Explanation) string {
 	for _, a := range explanation.Attempts {
 		if n := len(a.Steps); n > 0 {
