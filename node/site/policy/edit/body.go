@@ -17,9 +17,9 @@ import (
 
 // Unpacked describes how the body of a request was produced.
 type Unpacked struct {
-	Skipped *api.SkippedRules
-	Account *api.PolicyImportReport
-	Table   *table.Summary
+	Skipped      *api.SkippedRules
+	ImportReport *api.PolicyImportReport
+	Table        *table.Summary
 	// Refusal says why a table or list could not be converted. The request then has no body.
 	Refusal string
 }
@@ -102,9 +102,9 @@ func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err er
 	if err != nil {
 		return out, err
 	}
-	read, err := format.Read(files, r.Columns)
-	out.Account = read.Report
-	out.Table = read.Table
+	converted, err := format.Read(files, r.Columns)
+	out.ImportReport = converted.Report
+	out.Table = converted.Table
 	isOfficeDocument := func(f rulefile.File) bool { return rulefile.IsOOXMLOrODF(f.Content) }
 	switch {
 	case err != nil && r.Force && !slices.ContainsFunc(files, isOfficeDocument):
@@ -117,8 +117,8 @@ func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err er
 		return Unpacked{}, err
 	case err != nil:
 		r.Body, out.Refusal = nil, err.Error()
-	case len(r.Files) > 0 || !bytes.Equal(read.Body, files[0].Content):
-		r.Body = read.Body
+	case len(r.Files) > 0 || !bytes.Equal(converted.Body, files[0].Content):
+		r.Body = converted.Body
 	}
 	return out, nil
 }

@@ -22,7 +22,7 @@ type line struct {
 	start, end int // byte offsets in the document, including the line break
 }
 
-func (l line) isEntry() bool {
+func (l line) isActive() bool {
 	text := strings.TrimSpace(l.text)
 	return text != "" && text[0] != '#'
 }
@@ -41,7 +41,7 @@ func lines(kind, text string) iter.Seq[line] {
 			head, hasBackslash := strings.CutSuffix(l.text, `\`)
 			isLastLine := l.end == len(text)
 			canContinue := kind == policy.KindRuleset && hasBackslash && !isLastLine
-			if canContinue && (parts != nil || l.isEntry()) {
+			if canContinue && (parts != nil || l.isActive()) {
 				parts = append(parts, head)
 				continue
 			}
@@ -64,7 +64,7 @@ func countEntries(kind, text string) (n int) {
 		policy.KindPacks:    "pack:",
 	}[kind]
 	for l := range lines(kind, text) {
-		if l.isEntry() && strings.HasPrefix(l.text, entryPrefix) {
+		if l.isActive() && strings.HasPrefix(l.text, entryPrefix) {
 			n++
 		}
 	}
@@ -93,7 +93,7 @@ func linesOnlyIn(kind, a, b string) iter.Seq2[line, uint32] {
 	}
 	return func(yield func(line, uint32) bool) {
 		for l := range lines(kind, a) {
-			if countInB[l.text] > 0 || !l.isEntry() {
+			if countInB[l.text] > 0 || !l.isActive() {
 				countInB[l.text]--
 				continue
 			}

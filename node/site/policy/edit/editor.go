@@ -35,8 +35,8 @@ type Editor struct {
 	// Coverage returns the index of the site's own addresses.
 	Coverage func() (*coverage.Index, error)
 
-	mu    sync.Mutex
-	layer *layer // the most recently computed effect of the overrides
+	mu              sync.Mutex
+	cachedOverrides *layer // the most recently computed effect of the overrides
 }
 
 // versionText returns the text of a version. It is empty for a body that no node can read, so that such a document has
@@ -103,7 +103,7 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	if r.Kind == policy.KindRuleset {
 		out.Mistakes = e.ruleErrors(out.Changes)
 	}
-	out.Covers, err = e.covers(r.Kind, text)
+	out.Covers, err = e.ownAddressesBlocked(r.Kind, text)
 	if err == nil {
 		// Mark the changes that have no effect, because another list covers the same entry.
 		err = e.markCoveredElsewhere(ctx, r, text, out.Changes)
@@ -192,7 +192,7 @@ func (e *Editor) Changes(
 	out = compare(kind, before, after)
 	out.From = older.GetHeader().GetVersion()
 	out.To = newer.GetHeader().GetVersion()
-	out.Covers, err = e.covers(kind, after)
+	out.Covers, err = e.ownAddressesBlocked(kind, after)
 	return out, err
 }
 

@@ -45,8 +45,8 @@ func parseListEntry(kind, line string) (e listEntry, ok bool) {
 	return listEntry{text: strings.Join(words, " ")}, len(words) > 0
 }
 
-// covers reports which of the site's own addresses a block list would cut off.
-func (e *Editor) covers(kind, text string) (*api.Coverage, error) {
+// ownAddressesBlocked reports which of the site's own addresses a block list would cut off.
+func (e *Editor) ownAddressesBlocked(kind, text string) (*api.Coverage, error) {
 	if kind != policy.KindBlocklist {
 		return nil, nil
 	}

@@ -142,8 +142,8 @@ func (e *Editor) overrideLayer(ctx context.Context, sets []ruleSet) (*layer, err
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.layer != nil && e.layer.cacheKey == l.cacheKey {
-		return e.layer, nil
+	if e.cachedOverrides != nil && e.cachedOverrides.cacheKey == l.cacheKey {
+		return e.cachedOverrides, nil
 	}
 	for _, d := range docs {
 		changes, _ := override.Parse(string(d.Body)) // the nodes report its errors
@@ -158,7 +158,7 @@ func (e *Editor) overrideLayer(ctx context.Context, sets []ruleSet) (*layer, err
 	}
 	l.effects = res.Effects
 	l.options = res.Options
-	e.layer = l
+	e.cachedOverrides = l
 	return l, nil
 }
 

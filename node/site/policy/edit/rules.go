@@ -39,12 +39,12 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 	if err != nil {
 		return out, err
 	}
-	layer, err := e.overrideLayer(ctx, sets)
+	overrides, err := e.overrideLayer(ctx, sets)
 	if err != nil {
 		return out, err
 	}
 	words := strings.Fields(strings.ToLower(f.Words))
-	wanted := func(text string) bool {
+	matchesFilter := func(text string) bool {
 		if f.SID != 0 && !hasSID(text, f.SID) {
 			return false
 		}
@@ -58,18 +58,18 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 			if file, ok := override.FileOf(l.text); ok {
 				r.Group = strings.TrimSuffix(path.Base(file), ".rules")
 			}
-			effect, overridden := layer.effects[override.Place{Source: i, Line: l.number}]
+			effect, overridden := overrides.effects[override.Place{Source: i, Line: l.number}]
 			// An override decides whether the rule is on. Without one, a commented-out rule is off.
 			if overridden {
 				r.Off = !effect.On
 			} else {
-				r.Off = !l.isEntry()
+				r.Off = !l.isActive()
 			}
 			if !r.Off {
 				out.Total++
 			}
 			text, ok := l.rule()
-			if !ok || !wanted(text) {
+			if !ok || !matchesFilter(text) {
 				continue
 			}
 			state, count := "on", &out.On
@@ -81,11 +81,11 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 			if len(out.Rules) < maxRulesListed && (f.State == "" || f.State == state) {
 				r.SID = sidOf(text)
 				r.Text = text
-				r.Commented = !l.isEntry()
+				r.Commented = !l.isActive()
 				r.Silent = effect.Silent
 				r.Overrides = nil
 				for _, n := range effect.Changes {
-					r.Overrides = append(r.Overrides, layer.list[n])
+					r.Overrides = append(r.Overrides, overrides.list[n])
 				}
 				out.Rules = append(out.Rules, r)
 				// Each listed rule is its own source, named after its index in out.Rules.
@@ -96,7 +96,7 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 			}
 		}
 	}
-	set, _ := signature.Compile(toCompile, layer.options) // a refused rule is listed without a level
+	set, _ := signature.Compile(toCompile, overrides.options) // a refused rule is listed without a level
 	set.Rules(func(m *signature.Meta) {
 		i, _ := strconv.Atoi(m.File)
 		r := &out.Rules[i]
@@ -175,11 +175,11 @@ func replaceRule(set string, sid uint32, text string) (string, bool) {
 		}
 		return set + text + "\n", true
 	}
-	var at line
+	var target line
 	for l := range lines(policy.KindRuleset, set) {
-		if old, ok := l.rule(); ok && !at.isEntry() && hasSID(old, sid) {
-			at = l
+		if old, ok := l.rule(); ok && !target.isActive() && hasSID(old, sid) {
+			target = l
 		}
 	}
-	return set[:at.start] + text + "\n" + set[at.end:], at.number != 0
+	return set[:target.start] + text + "\n" + set[target.end:], target.number != 0
 }

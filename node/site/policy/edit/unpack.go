@@ -95,24 +95,24 @@ func (e *Editor) SkipRefused(
 
 // skipSignatures comments the refused rules out.
 func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte, skip func(string)) ([]byte, error) {
-	if refused := policy.RefuseExcessRules([]policy.Document{{Key: key, Body: body}}); len(refused) > 0 {
-		return nil, api.Problemf(api.CodeBadRequest, "", "%s", refused[key])
+	if overLimit := policy.RefuseExcessRules([]policy.Document{{Key: key, Body: body}}); len(overLimit) > 0 {
+		return nil, api.Problemf(api.CodeBadRequest, "", "%s", overLimit[key])
 	}
 	docs, err := e.inForce(ctx, policy.KindRuleset)
 	if err != nil {
 		return nil, err
 	}
-	others, _ := e.Builtin()
-	others = slices.Clone(others)
+	otherSources, _ := e.Builtin()
+	otherSources = slices.Clone(otherSources)
 	for _, d := range docs {
 		if d.Key != key {
-			others = append(others, signature.Source{Name: d.Key.String(), Text: string(d.Body)})
+			otherSources = append(otherSources, signature.Source{Name: d.Key.String(), Text: string(d.Body)})
 		}
 	}
 	sourceBySID := map[uint32]string{}
-	for _, s := range others {
+	for _, s := range otherSources {
 		for l := range lines(policy.KindRuleset, s.Text) {
-			if l.isEntry() {
+			if l.isActive() {
 				sourceBySID[sidOf(l.text)] = s.Name
 			}
 		}
@@ -129,7 +129,7 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 			reason = strings.TrimPrefix(refusals[0].Keyword+": "+refusals[0].Reason, ": ")
 			refusals = refusals[1:]
 		}
-		if !l.isEntry() {
+		if !l.isActive() {
 			out.WriteString(strings.ToValidUTF8(raw, "?"))
 			continue
 		}

@@ -238,7 +238,7 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 	}
 	issued, err := m.rollouts.Issue(ctx, r)
 	issued.Skipped = unpacked.Skipped
-	issued.ImportReport = unpacked.Account
+	issued.ImportReport = unpacked.ImportReport
 	issued.Table = unpacked.Table
 	return issued, err
 }

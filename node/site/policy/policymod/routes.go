@@ -81,7 +81,7 @@ func preview(
 		out, err = editor.Preview(ctx, *r)
 	}
 	out.Skipped = unpacked.Skipped
-	out.ImportReport = unpacked.Account
+	out.ImportReport = unpacked.ImportReport
 	out.Table = unpacked.Table
 	return out, err
 }
