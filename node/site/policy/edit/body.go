@@ -15,7 +15,8 @@ import (
 	"fengsui/node/site/policy/rulefile"
 )
 
-// Unpacked describes how the body of a request was produced.
+// Unpacked describes what Unpack did to the body of a request: which rules it left out, and how it imported a table or
+// a list.
 type Unpacked struct {
 	Skipped      *api.SkippedRules
 	ImportReport *api.PolicyImportReport
@@ -24,10 +25,11 @@ type Unpacked struct {
 	Refusal string
 }
 
-// Unpack converts the body of a request to its canonical form. It opens archives, decodes text, converts tables and
-// loose lists, and leaves out refused rules if the request says so. Every policy that is previewed, checked or issued
-// passes through it.
+// Unpack converts the body of a request to its canonical form, in place. It opens archives, decodes text, and converts
+// tables and loosely formatted lists. If r.SkipRefused is set, it also leaves out the rules that would be refused.
+// Every policy that is previewed, checked or issued passes through Unpack.
 func (e *Editor) Unpack(ctx context.Context, r *api.PolicyRequest) (out Unpacked, err error) {
+	// Only the kinds of policy that are lists, such as block lists, have an entry in Formats.
 	format, isList := e.Formats[r.Kind]
 	switch {
 	case len(r.Files) > 0 && len(r.Body) > 0:
@@ -59,7 +61,7 @@ func (e *Editor) Unpack(ctx context.Context, r *api.PolicyRequest) (out Unpacked
 	return out, err
 }
 
-// bodyFile returns a body as a file, decompressed.
+// bodyFile decompresses a request body and returns it as one file. It fails if the body does not hold exactly one file.
 func bodyFile(body []byte) (rulefile.File, error) {
 	files, _, err := rulefile.Unpack(rulefile.File{Name: "the file", Content: body})
 	if err != nil || len(files) != 1 {
@@ -90,8 +92,8 @@ func decodeBody(kind string, body []byte) ([]byte, error) {
 	return text, nil
 }
 
-// convert replaces the request's body with the canonical list that its tables or loose lists describe. If they cannot
-// be converted, the reason is in out.Refusal.
+// convert replaces the request's body with the canonical list that its tables or loosely formatted lists describe. If
+// they cannot be converted, the reason is in out.Refusal.
 func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err error) {
 	files := make([]rulefile.File, 1)
 	if len(r.Files) > 0 {
@@ -108,7 +110,8 @@ func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err er
 	isOfficeDocument := func(f rulefile.File) bool { return rulefile.IsOOXMLOrODF(f.Content) }
 	switch {
 	case err != nil && r.Force && !slices.ContainsFunc(files, isOfficeDocument):
-		// The request is forced, so sign the text unconverted, and let the sites accept or refuse it.
+		// Conversion failed, but the request is forced. Pass the text on unconverted, and let the receiving sites
+		// accept or refuse it.
 		inputs := make([]rulefile.Input, len(files))
 		for i, f := range files {
 			inputs[i].File = f
@@ -117,6 +120,7 @@ func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err er
 		return Unpacked{}, err
 	case err != nil:
 		r.Body, out.Refusal = nil, err.Error()
+	// A body that is already canonical is kept as it was sent, including any compression.
 	case len(r.Files) > 0 || !bytes.Equal(converted.Body, files[0].Content):
 		r.Body = converted.Body
 	}

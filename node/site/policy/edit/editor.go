@@ -21,7 +21,8 @@ import (
 	"fengsui/node/site/policy/rollout"
 )
 
-// Editor works on the documents of one site. All fields are required.
+// Editor previews, compares and rolls back the policy documents of one site, such as rule sets and block lists. All
+// exported fields are required.
 type Editor struct {
 	Rollouts *rollout.Service
 	Runner   *dryrun.Runner
@@ -29,18 +30,19 @@ type Editor struct {
 	// Builtin returns the built-in rules that are in force.
 	Builtin func() ([]signature.Source, []sigma.File)
 	Values  map[string][]string        // values of placeholders in Sigma rules
-	Formats map[string]listfile.Format // for the kinds that may be given as tables
-	// by kind: checks before signing, which force does not override
+	Formats map[string]listfile.Format // Formats holds the table format of each kind of policy that may be imported from a table.
+	// Checks holds the validation of each kind of policy, which runs before signing. A request's force option does not
+	// skip it.
 	Checks map[string]func(name string, body []byte) error
 	// Coverage returns the index of the site's own addresses.
 	Coverage func() (*coverage.Index, error)
 
 	mu              sync.Mutex
-	cachedOverrides *layer // the most recently computed effect of the overrides
+	cachedOverrides *layer // cachedOverrides holds the site's overrides (local changes to individual rules) with their most recently computed effects.
 }
 
-// versionText returns the text of a version. It is empty for a body that no node can read, so that such a document has
-// no entries and does not block its replacement.
+// versionText returns the text of a version. If the body cannot be decoded, the text is empty and there is no error.
+// Such a version thus counts as having no entries, and CheckShrink lets it be replaced.
 func (e *Editor) versionText(d *wire.StoredDocument) (string, error) {
 	body, err := e.Rollouts.Store.Body(d)
 	text, _ := policy.Text(body)
@@ -66,8 +68,8 @@ func (e *Editor) newestOwn(kind, name string) (*wire.Document, string, error) {
 	return list[0].GetHeader(), text, err
 }
 
-// CheckShrink refuses a request that would remove half or more of a document's entries, unless it confirms that.
-// Usually the file was truncated, or is the wrong one.
+// CheckShrink refuses a request that would remove half or more of a document's entries, unless the request confirms the
+// removal. Such a request usually comes from a truncated file or the wrong file.
 func (e *Editor) CheckShrink(r api.PolicyRequest) error {
 	confirmedEmpty := func() bool { return r.Empty && policy.Empty(r.Body) }
 	if r.Shrink || confirmedEmpty() {
@@ -103,6 +105,7 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	if r.Kind == policy.KindRuleset {
 		out.Mistakes = e.ruleErrors(out.Changes)
 	}
+	// For a block list, report which of the site's own addresses it would block.
 	out.Covers, err = e.ownAddressesBlocked(r.Kind, text)
 	if err == nil {
 		// Mark the changes that have no effect, because another list covers the same entry.
@@ -115,6 +118,7 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 func (e *Editor) ruleErrors(changes []api.PolicyChange) (list []api.RuleMistake) {
 	var text strings.Builder
 	for _, c := range changes {
+		// Remove any trailing backslash, which would join the next line. Line n of the text is then changes[n-1].
 		text.WriteString(strings.TrimRight(c.New, "\\ \t\f\v\r") + "\n")
 	}
 	_, refusals := signature.Compile([]signature.Source{{Text: text.String()}}, e.Runner.CurrentOptions())
@@ -169,6 +173,7 @@ func (e *Editor) Changes(
 		return out, err
 	}
 	key := issue.Key{Issuer: e.Rollouts.Site, Kind: kind, Name: name}
+	// The documents are sorted by the issuer's site code, so the last match is that of the nearest site.
 	for _, d := range all {
 		if k := issue.KeyOf(d.GetHeader()); k.Kind == kind && k.Name == name {
 			key = k
@@ -196,17 +201,21 @@ func (e *Editor) Changes(
 	return out, err
 }
 
-// differ reports whether two versions differ in content, targets or terms. The waves of the roll-out are ignored.
+// differ reports whether two versions differ in content, targets or terms (roll-out conditions). It ignores how the
+// roll-out is divided into waves of sites.
 func differ(a, b *wire.Document) bool {
 	x := rollout.PolicyOf(a)
 	y := rollout.PolicyOf(b)
 	return x.Digest != y.Digest || !slices.Equal(x.Targets, y.Targets) || !reflect.DeepEqual(x.Terms, y.Terms)
 }
 
-// Rollback issues the content, targets and terms of an earlier version as the next one, because version numbers never
-// decrease. A roll-out in progress is rolled back to the version that the other sites still have. An abandoned version
-// is restored only if the request names it.
+// Rollback issues the content, targets and terms of an earlier version as a new version, because version numbers never
+// decrease. r.To names the earlier version.
+//
+// If r.To is 0 and a roll-out is in progress, Rollback restores the roll-out's base, which is the version that the
+// remaining sites still have. A version whose roll-out never finished is restored only if r.To names it.
 func (e *Editor) Rollback(ctx context.Context, kind, name string, r api.RollbackRequest) (none api.Policy, err error) {
+	// OwnPolicy fails if r.Replaces is set and is no longer the newest version.
 	d, err := e.Rollouts.OwnPolicy(kind, name, r.Replaces)
 	if err != nil {
 		return none, err

@@ -22,7 +22,8 @@ type listEntry struct {
 	site   string       // the site that the line is restricted to
 }
 
-// isList reports whether the documents of a kind are merged, so that they may have entries in common.
+// isList reports whether a kind of policy is a list. A site enforces the union of all lists of one kind, so several
+// lists may have the same entry.
 func isList(kind string) bool {
 	return kind == policy.KindBlocklist || kind == policy.KindIndicators || kind == policy.KindSuppress
 }
@@ -45,7 +46,8 @@ func parseListEntry(kind, line string) (e listEntry, ok bool) {
 	return listEntry{text: strings.Join(words, " ")}, len(words) > 0
 }
 
-// ownAddressesBlocked reports which of the site's own addresses a block list would cut off.
+// ownAddressesBlocked reports which of the site's own addresses a block list would cut off. It returns nil for other
+// kinds of policy.
 func (e *Editor) ownAddressesBlocked(kind, text string) (*api.Coverage, error) {
 	if kind != policy.KindBlocklist {
 		return nil, nil
@@ -69,7 +71,8 @@ type changeIndex map[listEntry][]int
 func newChangeIndex(kind string, changes []api.PolicyChange) changeIndex {
 	index := changeIndex{}
 	for i, c := range changes {
-		// Only a changed rule has both Old and New, so in a list the sum is whichever one is set.
+		// A change to a list is an addition (New) or a removal (Old), so the concatenation is whichever of the two is
+		// set.
 		entry, ok := parseListEntry(kind, c.Old+c.New)
 		entry.site = ""
 		if ok {
@@ -101,20 +104,25 @@ func (i changeIndex) findIn(kind, text string) map[string][]int {
 }
 
 // markCoveredElsewhere marks the changes that have no effect at some sites, because another list there covers the same
-// entry. It considers the lists of this site and of the sites above. It sets HeldBy to the covering lists, and HeldAt
-// to the affected sites, or to nil if all sites are affected.
+// entry. r describes the list that is being edited, and text is its draft. The lists of this site and of the sites
+// above are considered.
+//
+// In each such change, HeldBy is set to the covering lists. HeldAt is set to the sites at which the change has no
+// effect, or to nil if that is true at all target sites.
 func (e *Editor) markCoveredElsewhere(
 	ctx context.Context, r api.PolicyRequest, text string, changes []api.PolicyChange,
 ) error {
 	if !isList(r.Kind) || len(changes) == 0 {
 		return nil
 	}
-	// An error in the request's terms is ignored here, because checking and issuing report it.
+	// Sites returns the request's target sites. Its error is ignored here, because it is reported when the policy is
+	// checked or issued.
 	sites, _ := e.Rollouts.Sites(ctx, r)
 	own := issue.Key{Issuer: e.Rollouts.Site, Kind: r.Kind, Name: r.Name}
 	now := time.Now()
 	index := newChangeIndex(r.Kind, changes)
-	// recordCovered notes in each change that a list, by, covers it at the site.
+	// recordCovered adds the list by and the site to each change that the list covers there. found is the result of
+	// findIn for that list.
 	recordCovered := func(site string, by issue.Key, found map[string][]int) {
 		for _, i := range slices.Concat(found[""], found[site]) {
 			c := &changes[i]
@@ -171,7 +179,8 @@ func (e *Editor) markCoveredElsewhere(
 	return nil
 }
 
-// replacesDefault reports whether this site's document replaces a default from a site above.
+// replacesDefault reports whether this site's document, own, replaces the document s. That is the case if s has the
+// same name, and a site above issued it as a default, which lower sites may override.
 func (e *Editor) replacesDefault(own issue.Key, s issue.Standing) bool {
 	return s.Name == own.Name && e.Rollouts.Tree.Above(s.Issuer, own.Issuer) &&
 		issue.TermsOf(s.Versions[0].GetHeader()).Default

@@ -23,8 +23,10 @@ import (
 // overridesName is the policy that holds a site's overrides, unless another is named.
 const overridesName = "local"
 
-// SortOverrides sorts override policies into the order in which they apply, so that the last wins. A nearer site comes
-// after the sites above it. Mandatory policies come after all others, that of the highest site last.
+// SortOverrides sorts override policies into the order in which they apply. In a conflict, the last one wins.
+//
+// The policies of a site come after those of the sites above it, so the nearest site wins. Mandatory policies come
+// after all others and in the reverse order, so among them the highest site wins.
 func SortOverrides(docs []policy.Document, store issue.Store, tree *topology.Lineage) {
 	rank := map[policy.Key]int{}
 	for _, d := range docs {
@@ -36,7 +38,7 @@ func SortOverrides(docs []policy.Document, store issue.Store, tree *topology.Lin
 			}
 		}
 		history, err := store.DocumentInfo(issue.Key{Issuer: issuer, Kind: d.Kind, Name: d.Name})
-		if err == nil && issue.TermsOf(history.Version(d.Version).GetHeader()).Mandatory { // a draft has no terms yet
+		if err == nil && issue.TermsOf(history.Version(d.Version).GetHeader()).Mandatory { // a draft is not stored, so it is not mandatory
 			// This moves mandatory policies after all others, and reverses their order.
 			rank[d.Key] = 2*len(docs) - rank[d.Key]
 		}
@@ -81,6 +83,7 @@ func (e *Editor) ruleSets() (sets []ruleSet, err error) {
 
 // inForce loads the documents of a kind that apply to this site.
 func (e *Editor) inForce(ctx context.Context, kind string) (docs []policy.Document, err error) {
+	// A head lists the usable versions of one policy, the newest first.
 	heads, err := e.Rollouts.Reconciler.Heads()
 	if err != nil {
 		return nil, err
@@ -146,7 +149,7 @@ func (e *Editor) overrideLayer(ctx context.Context, sets []ruleSet) (*layer, err
 		return e.cachedOverrides, nil
 	}
 	for _, d := range docs {
-		changes, _ := override.Parse(string(d.Body)) // the nodes report its errors
+		changes, _ := override.Parse(string(d.Body)) // the nodes report parse errors when they apply the policy
 		for _, c := range changes {
 			l.changes = append(l.changes, c)
 			l.list = append(l.list, toRuleOverride(d.Key, c))
@@ -224,7 +227,8 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 	if history, err := e.Rollouts.Store.DocumentInfo(issue.KeyOf(d)); err != nil {
 		return out, err
 	} else if issue.Unfinished(d, history.Progress) {
-		// a new version would send the unfinished one's changes to all sites at once
+		// Refuse while the current version is still rolling out. A new version would contain its changes, and would
+		// send them to all sites at once.
 		return out, api.Problemf(api.CodeConflict, "let it finish, or roll it back",
 			"version %d of the overrides %s is rolling out", d.GetVersion(), r.Name)
 	}
@@ -266,7 +270,8 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 	return out, err
 }
 
-// parseAdded parses the overrides that a request adds. Of several with the same subject, the last is kept.
+// parseAdded parses the overrides that a request adds. Two overrides have the same subject if the later one completely
+// replaces the earlier one. Only the last override of each subject is kept.
 func parseAdded(r api.OverrideRequest) ([]override.Change, error) {
 	changes, err := rulefile.Overrides(inputsOf(r.Files))
 	if err != nil {

@@ -20,8 +20,8 @@ import (
 
 const maxRulesListed = 200
 
-// rule returns the rule on a line, even if it is commented out. The test is superficial, because sets have tens of
-// thousands of lines.
+// rule returns the rule on a line, even if it is commented out. It only checks that the text looks like a rule, because
+// parsing the tens of thousands of lines of a set would be slow.
 func (l line) rule() (text string, ok bool) {
 	text = strings.TrimLeft(l.text, "# \t")
 	return text, strings.HasSuffix(text, ")") && strings.Contains(text, "sid:")
@@ -55,6 +55,7 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 	for i, set := range sets {
 		r := api.TrafficRule{Issuer: set.issuer, Name: set.name, Version: set.version, Builtin: set.issuer == ""}
 		for l := range lines(policy.KindRuleset, set.Text) {
+			// A special comment line names the file that the following rules came from. That file is their group.
 			if file, ok := override.FileOf(l.text); ok {
 				r.Group = strings.TrimSuffix(path.Base(file), ".rules")
 			}
@@ -82,13 +83,15 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 				r.SID = sidOf(text)
 				r.Text = text
 				r.Commented = !l.isActive()
+				// A silent rule is disabled, but still runs because of the bits that it sets.
 				r.Silent = effect.Silent
 				r.Overrides = nil
 				for _, n := range effect.Changes {
 					r.Overrides = append(r.Overrides, overrides.list[n])
 				}
 				out.Rules = append(out.Rules, r)
-				// Each listed rule is its own source, named after its index in out.Rules.
+				// The listed rules are compiled below to obtain their metadata. Each is its own source, named after its
+				// index in out.Rules, so that the compiled rule can be matched to its row.
 				toCompile = append(toCompile, signature.Source{
 					Name: strconv.Itoa(len(toCompile)),
 					Text: cmp.Or(effect.Text, text),
@@ -96,7 +99,7 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 			}
 		}
 	}
-	set, _ := signature.Compile(toCompile, overrides.options) // a refused rule is listed without a level
+	set, _ := signature.Compile(toCompile, overrides.options) // a rule that does not compile is still listed, without a level
 	set.Rules(func(m *signature.Meta) {
 		i, _ := strconv.Atoi(m.File)
 		r := &out.Rules[i]
@@ -113,7 +116,7 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, err error) {
 	text := dryrun.OneLine(r.Text)
 	sid := sidOf(text)
-	if !r.Off || sid == 0 { // a rule that is refused can still be switched off
+	if !r.Off || sid == 0 { // check the syntax, except when switching a rule off: that must work for an invalid rule too
 		if err := e.Runner.Refusal(r.Text); err != nil {
 			return none, err
 		}
@@ -135,7 +138,7 @@ func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, 
 	if history, err := e.Rollouts.Store.DocumentInfo(issue.KeyOf(d)); err != nil {
 		return none, err
 	} else if issue.Unfinished(d, history.Progress) {
-		// a new version would send the unfinished one's changes to all sites at once
+		// A new version would include the changes of the unfinished rollout, and send them to all sites at once.
 		return none, api.Problemf(api.CodeConflict, "let it finish, or roll it back",
 			"version %d of the rule set %s is rolling out", d.GetVersion(), r.Name)
 	}
@@ -177,6 +180,7 @@ func replaceRule(set string, sid uint32, text string) (string, bool) {
 	}
 	var target line
 	for l := range lines(policy.KindRuleset, set) {
+		// Once an active rule has been found, no later line replaces it as the target.
 		if old, ok := l.rule(); ok && !target.isActive() && hasSID(old, sid) {
 			target = l
 		}

@@ -27,8 +27,8 @@ func inputsOf(files []api.PolicyFile) (inputs []rulefile.Input) {
 	return inputs
 }
 
-// Refusal returns the reason why a request would not be signed. It returns "" if it would be, or if its sender only has
-// to confirm that the document shrinks.
+// Refusal returns the reason why this site would refuse to sign and issue the policy in r, or "" if it would accept the
+// policy. It does not check whether the policy has shrunk, because that only needs the user's confirmation.
 func (e *Editor) Refusal(ctx context.Context, r api.PolicyRequest) (string, error) {
 	err := e.Rollouts.CheckEditable(r.Kind, r.Name)
 	if err == nil && !r.Force {
@@ -42,7 +42,8 @@ func (e *Editor) Refusal(ctx context.Context, r api.PolicyRequest) (string, erro
 	return e.CheckBody(r), nil
 }
 
-// CheckBody runs the check of the request's kind, and returns its error message, or "" if the body passes.
+// CheckBody runs the validator for the kind of policy in r. It returns the validator's error message, or "" if the body
+// passes.
 func (e *Editor) CheckBody(r api.PolicyRequest) string {
 	if check := e.Checks[r.Kind]; check != nil {
 		if err := check(r.Name, r.Body); err != nil {
@@ -54,12 +55,13 @@ func (e *Editor) CheckBody(r api.PolicyRequest) string {
 
 // CountEntries counts the rules or other entries of a body.
 func CountEntries(kind string, body []byte) int {
-	text, _ := policy.Text(body) // An unreadable body counts as empty; see Editor.versionText.
+	text, _ := policy.Text(body) // an unreadable body counts as having no entries
 	return countEntries(kind, text)
 }
 
-// SkipRefused removes from a draft the rules for which this node would refuse it, including those whose ID another
-// policy uses. skipped is nil if there are none.
+// SkipRefused removes the rules that this node would refuse from the body of a draft policy, so that the rest can be
+// issued. That includes rules whose ID another policy uses. skipped describes the removed rules, and is nil if there
+// are none.
 func (e *Editor) SkipRefused(
 	ctx context.Context, kind, name string, body []byte,
 ) (kept []byte, skipped *api.SkippedRules, err error) {
@@ -67,7 +69,7 @@ func (e *Editor) SkipRefused(
 		return nil, nil, api.Problemf(api.CodeBadRequest,
 			"", "rules are skipped in the kinds ruleset and sigma, not in %s", kind)
 	}
-	if !utf8.Valid(body) { // the body is gzip, or has invalid lines that are left out below
+	if !utf8.Valid(body) { // decompress the body if it is gzip; any invalid UTF-8 that remains is handled below
 		file, err := bodyFile(body)
 		if err != nil {
 			return nil, nil, api.Problemf(api.CodeBadRequest, "", "%v", err)
@@ -102,6 +104,7 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 	if err != nil {
 		return nil, err
 	}
+	// Collect the SIDs that the built-in rules and the other policies already use.
 	otherSources, _ := e.Builtin()
 	otherSources = slices.Clone(otherSources)
 	for _, d := range docs {
@@ -123,7 +126,7 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 	var out bytes.Buffer
 	for l := range lines(policy.KindRuleset, text) {
 		raw, reason := text[l.start:l.end], ""
-		// Consume the refusals for all physical lines of this logical line.
+		// A rule may continue over several lines of text. Consume the refusals for all of those lines.
 		lastLine := l.number + strings.Count(strings.TrimSuffix(raw, "\n"), "\n")
 		for len(refusals) > 0 && refusals[0].Line <= lastLine {
 			reason = strings.TrimPrefix(refusals[0].Keyword+": "+refusals[0].Reason, ": ")
