@@ -1,6 +1,6 @@
-// Package listfile converts tables and loosely formatted lists into the canonical text of a policy, which sites of
-// every release can apply. It holds the logic that the kinds share: the choice between canonical text and conversion,
-// the conversion report, and the limits. Each kind supplies a Format.
+// Package listfile converts tables and loosely formatted lists into the body of a policy. The body is canonical text,
+// which sites of every release can apply. Each kind of policy supplies a Format. This package holds the logic that all
+// kinds share: deciding whether a file needs conversion, reporting on the conversion, and enforcing the limits.
 //
 // A policy replaces its previous version completely, so the files are refused if even one row is not understood.
 //
@@ -62,7 +62,7 @@ type Reading struct {
 	current string // name of the current file, which prefixes messages if there are several
 	report  api.PolicyImportReport
 	summary *table.Summary
-	guessed *table.Summary // the likeliest headings of a file without known ones
+	guessed *table.Summary // for the first file that has no known headings: a guess at its headings
 	errs    []string
 }
 
@@ -79,6 +79,7 @@ func (f Format) Read(files []rulefile.File, columns table.Mapping) (Result, erro
 			if len(files) == 1 && f.Canonical(text) {
 				return Result{Body: text}, nil
 			}
+			// Text must not be nil even for an empty file, because nil denotes a workbook.
 			s.Text = append([]byte{}, text...)
 		}
 		r.files = append(r.files, s)
@@ -153,7 +154,7 @@ func (r *Reading) onlySheet(content []byte) ([]byte, error) {
 	if sheets > 1 {
 		return nil, errors.New("the workbook has several sheets, and none has a known heading: begin with the template, or name the columns with --column HEADING=FIELD")
 	}
-	// Whole is false if a sheet with rows was left out.
+	// The scan leaves out hidden sheets. Whole is false if one of them has rows.
 	if !summary.Whole() {
 		r.Skip("", "a hidden sheet")
 	}
@@ -188,6 +189,7 @@ func Lines(text []byte) func(yield func(number int, line string) bool) {
 		for line := range strings.Lines(string(text)) {
 			number++
 			line = strings.TrimSpace(line)
+			// A line of nothing but separators and quotation marks, such as an empty CSV row, is blank too.
 			if strings.Trim(line, ",\t \"") != "" && !yield(number, line) {
 				return
 			}
