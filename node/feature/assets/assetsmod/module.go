@@ -67,7 +67,7 @@ func New(
 		cases:     cases,
 	}
 	// The policy module gets the registered assets and the networks of units from this module.
-	policy.Hooks.Registered = m.registered
+	policy.Hooks.RegisteredAssets = m.registered
 	return m
 }
 

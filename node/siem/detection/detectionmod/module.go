@@ -55,8 +55,8 @@ func New(
 	enrich *enrichmod.Module,
 ) *Module {
 	m := &Module{mesh: mesh, tree: tree, policy: policy, settings: settings, enrich: enrich}
-	m.policy.Hooks.Fault = m.enforcementProblem
-	m.policy.Hooks.Runner = m.dryRunnerFor
+	m.policy.Hooks.EnforcementProblem = m.enforcementProblem
+	m.policy.Hooks.NewRunner = m.dryRunnerFor
 	return m
 }
 

@@ -51,11 +51,11 @@ type Module struct {
 // Hooks holds the dependencies that later modules provide.
 type Hooks struct {
 	// detectionmod sets these.
-	Fault        func(kind string) string            // why this node does not enforce policies of a kind, or ""
-	Runner       func(kind string) reconciler.Runner // for dry runs of a kind of policy
-	Trials       *dryrun.Runner                      // tests drafts of rules
-	BuiltinRules func() ([]signature.Source, []sigma.File)
-	SigmaValues  map[string][]string // may be nil
+	EnforcementProblem func(kind string) string            // why this node does not enforce policies of a kind, or ""
+	NewRunner          func(kind string) reconciler.Runner // for dry runs of a kind of policy
+	Trials             *dryrun.Runner                      // tests drafts of rules
+	BuiltinRules       func() ([]signature.Source, []sigma.File)
+	SigmaValues        map[string][]string // may be nil
 
 	// sensormod sets these.
 	Counters func() reconciler.Counters
@@ -65,10 +65,10 @@ type Hooks struct {
 	MaskTraffic func(recent.Traffic) recent.Traffic
 
 	// triagemod sets this.
-	Reserved func(name string) bool // names that users may not issue manually
+	IsReservedName func(name string) bool // names that users may not issue manually
 
 	// assetsmod sets this.
-	Registered func() (coverage.Config, error) // the assets and networks of the directory
+	RegisteredAssets func() (coverage.Config, error) // the assets and networks of the directory
 }
 
 // New returns the module, not yet open.
@@ -118,8 +118,8 @@ func (m *Module) ready() error {
 		Reporter:  m.Reporter,
 		Logger:    log,
 		Counters:  m.Hooks.Counters,
-		Fault:     m.Hooks.Fault,
-		NewRunner: m.Hooks.Runner,
+		Fault:     m.Hooks.EnforcementProblem,
+		NewRunner: m.Hooks.NewRunner,
 		Traffic:   m.Hooks.Traffic,
 		Blob:      m.tree.Blobs.Bytes,
 		Mask:      m.Hooks.MaskTraffic,
@@ -160,7 +160,7 @@ func (m *Module) ready() error {
 
 // Coverage returns an index of the addresses that currently belong to the site.
 func (m *Module) Coverage() (*coverage.Index, error) {
-	cfg, err := m.Hooks.Registered()
+	cfg, err := m.Hooks.RegisteredAssets()
 	if err != nil {
 		return nil, err
 	}
@@ -245,7 +245,7 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 
 // checkEditable returns an error for a policy that users may not issue manually.
 func (m *Module) checkEditable(kind, name string) error {
-	if m.Hooks.Reserved(name) {
+	if m.Hooks.IsReservedName(name) {
 		return api.Problemf(api.CodeRefused, "undo the decision at its alert, or choose another name",
 			"%s is generated from alert triage decisions", name)
 	}

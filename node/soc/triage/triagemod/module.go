@@ -62,7 +62,7 @@ func New(
 		sensor:    sensor,
 		dispatch:  dispatch,
 	}
-	m.policy.Hooks.Reserved = triage.IsReservedName
+	m.policy.Hooks.IsReservedName = triage.IsReservedName
 	m.sensor.Hooks.GroupOf = func(a *api.Alert) string { return string(feed.PartialGroup(a).ComputeID()) }
 	m.dispatch.Hooks.Alerts = func() *triage.Service { return m.Service.Service }
 	return m
