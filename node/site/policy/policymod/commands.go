@@ -24,8 +24,8 @@ import (
 	"fengsui/node/site/policy/rulefile"
 )
 
-// compressAboveBytes is the size above which a policy's content is compressed before it is sent. The node enforces the
-// actual limit.
+// compressAboveBytes is the size above which a policy's content is compressed before it is sent. It is not a size
+// limit; the node enforces that itself.
 const compressAboveBytes = 32 << 20
 
 func policyIssueCommand() command.Command {
@@ -85,8 +85,8 @@ func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 	}
 	files, err := rulefile.Files(r.Kind, inputs) // the node converts them, as it does for the console
 	for _, file := range files {
-		// Compress a file that exceeds its share of the limit, unless it is an office document, which is already
-		// compressed.
+		// Each file may use an equal share of compressAboveBytes. Compress a larger file, unless it is an office
+		// document, which is already compressed.
 		if len(file.Content) > compressAboveBytes/len(files) && !rulefile.IsOOXMLOrODF(file.Content) {
 			file.Content = Gzip(file.Content)
 		}
@@ -197,6 +197,7 @@ A roll-out in progress reverts at once to the version that the other sites still
     fengsui policy rollback ruleset base` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
+			// Without --to, the node chooses the last version that differs from the newest.
 			to := f.Uint64("to", 0, "version whose content is wanted")
 			shrink := f.Bool("shrink", false, "losing half of the entries or more is meant")
 			c, err := f.ParseAndDial(args, 2, 2, "a kind and a name")
@@ -252,6 +253,7 @@ func policyDiffCommand() command.Command {
 				return err
 			}
 			if *f.JSON {
+				// Declare that the output is a list, whose rows are in the JSON member "changes".
 				f.Rows("changes")
 				return command.PrintJSON(e.Stdout, d)
 			}
@@ -384,6 +386,8 @@ func compactCatalogBody(e command.Env, names []string) ([]byte, error) {
 	switch {
 	case err != nil:
 		return nil, err
+	// A package accompanies a warning. It lists vulnerabilities, with the rules and indicators that detect attacks on
+	// them.
 	case len(merged.Packages) > 0 && len(names) > 1:
 		return nil, command.Usagef("a warning's package must be issued as a separate document")
 	case len(merged.Packages) > 0:

@@ -14,6 +14,7 @@ import (
 )
 
 func overrideAddCommand() command.Command {
+	// The numbers are the minimum and maximum count of arguments, where -1 means no limit.
 	return command.ForNode("override add", "ACTION SELECTOR [VALUE…] [--reason TEXT] [--name NAME] [--json]", 2, -1,
 		"disable or change rules in a way that survives their updates",
 		`The override applies at this site and below, to built-in rules too. In a conflict the later one wins, and a site's own wins over one from above.
@@ -97,7 +98,8 @@ func changeOverrides(ctx context.Context, c *api.Client, f *command.Flags, r api
 	})
 }
 
-// overrideEffect describes how many rules an override matches, and how many it could not fully apply to.
+// overrideEffect describes how many rules an override matches. It also counts the matched rules that stay active
+// without alerting because other rules depend on them (Kept), and those that could not be changed (Failed).
 func overrideEffect(f *command.Flags, o api.RuleOverride) string {
 	effect := f.Sprintf("%d rules", o.Matched)
 	switch o.Matched {

@@ -32,11 +32,14 @@ func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, e
 	f.Var((*command.List)(&r.Terms.Needs), "needs", "KIND/NAME that must be in force first")
 	f.Func("from", "in force from this time", timeFlagParser(&r.Terms.From))
 	f.Func("until", "in force until this time", timeFlagParser(&r.Terms.Until))
+	// --empty and --shrink confirm that an empty or much smaller policy is intended.
 	f.BoolVar(&r.Empty, "empty", false, "a document without any entry is meant")
 	f.BoolVar(&r.Shrink, "shrink", false, "losing half of the entries or more, or sites, is meant")
 	f.BoolVar(&r.Force, "force", false, "sign what this node would refuse")
 	f.BoolVar(&r.SkipRefused, "skip-refused", false, "leave out the rules that the engine refuses")
 	f.Var(&r.Columns, "column", "HEADING=FIELD: what a column of a table holds")
+	// A site cannot hold a mandatory policy, that is, stay on an earlier version of it. A default policy gives way to
+	// one of the same name from a lower issuer.
 	mandatory := f.Bool("mandatory", false, "no site may hold it")
 	isDefault := f.Bool("default", false, "a nearer site's own replaces it")
 	plan := WaveFlags(f)
@@ -66,7 +69,8 @@ func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, e
 	return r, err
 }
 
-// WaveFlags declares the flags of a roll-out in waves.
+// WaveFlags declares the flags of a roll-out in waves, which puts a policy in force at one group of sites after
+// another. Each wave must pass a health check (the gate) before the next one starts.
 func WaveFlags(f *command.Flags) *api.RolloutPlan {
 	plan := &api.RolloutPlan{Limits: map[string]float64{}}
 	f.Var((*command.List)(&plan.Canaries), "canary", "site or label that gets it first")
@@ -138,6 +142,7 @@ site also tries it on a sample of its own recent traffic, beside what it runs no
 			PrintSkipped(e, out.Changes.Skipped)
 			if *f.JSON {
 				f.Rows("sites")
+				// The call of Rows names the member of the JSON output that holds the list of rows.
 				return errors.Join(command.PrintJSON(e.Stdout, out), rollouttext.CheckError(out))
 			}
 			err = rollouttext.Check(e.Stdout, out, *dryRun)
@@ -167,6 +172,7 @@ roll-out was stopped, a site has refused, or no site is targeted.
 				return err
 			}
 			var s api.PolicyStatus
+			// With --wait, Poll repeats the request for as long as it returns a description of pending work.
 			if err := command.Poll(ctx, e, *wait, func() (_ string, err error) {
 				s, err = c.PolicyStatus(ctx, *issuer, f.Args[0], f.Args[1])
 				return rollouttext.Pending(s), err
@@ -259,6 +265,7 @@ func policyActionCommand(verb, pastTense, summary, help string) command.Command 
 				return err
 			case *f.JSON:
 				return command.PrintJSON(e.Stdout, p)
+			// For a held policy, print the version on which the site stays.
 			case p.Hold != nil:
 				p.Version = p.Hold.Version
 			}
@@ -306,6 +313,7 @@ without it the command fails when anything is untrue or stray.
 				if !*repair && (finding.Finding == "untrue" || finding.Finding == "stray") {
 					return errors.New("not everything is as it was reported: try --repair")
 				}
+				// "unknown" means that the node did not answer.
 				if *repair && finding.Finding != "unknown" {
 					sites = append(sites, finding.Site)
 				}

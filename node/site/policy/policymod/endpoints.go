@@ -41,7 +41,7 @@ var RollbackPolicy = api.Endpoint[RollbackPolicyInput, api.Policy]{
 	Summary:  "Issue earlier content as the next version",
 }
 
-// Overrides lists the overrides that are in force at the site.
+// Overrides lists the overrides that are in force at the site. An override is a local change to a detection rule.
 var Overrides = api.Endpoint[api.NoInput, []api.RuleOverride]{
 	Method:  "GET",
 	Path:    RouteOverrides,
@@ -129,7 +129,10 @@ type ActionInput struct {
 	Body api.PolicyAction
 }
 
-// actionEndpoint returns the endpoint of an action on a policy. verb is pause, resume, withdraw, hold or release.
+// actionEndpoint returns the endpoint of an action on a policy, which the summaries call a document. verb is one of:
+//
+// "pause" and "resume", which stop and continue a staged roll-out; "withdraw", which revokes the policy at all sites;
+// "hold" and "release", which pin this site to one version and unpin it.
 func actionEndpoint(verb string) api.Endpoint[ActionInput, api.Policy] {
 	endpoint := api.Endpoint[ActionInput, api.Policy]{
 		Method: "POST",

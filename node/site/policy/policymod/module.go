@@ -48,7 +48,7 @@ type Module struct {
 	checks   map[string]func(name string, body []byte) error
 }
 
-// Hooks holds the dependencies that later modules provide.
+// Hooks holds the dependencies that other modules provide after this one was created.
 type Hooks struct {
 	// detectionmod sets these.
 	EnforcementProblem func(kind string) string            // why this node does not enforce policies of a kind, or ""
@@ -108,7 +108,8 @@ func (m *Module) ready() error {
 	log := m.Log.With("part", "documents")
 	m.Applier = policy.New(m.builders, log)
 	m.Applier.Now = m.ExpiryClock
-	// applies the policies in the ledger before the first packet is read
+	// New applies the policies that are already in the ledger, so that they are in force before the first packet is
+	// read.
 	m.Reconciler = reconciler.New(context.Background(), reconciler.Config{
 		Site:      m.Site,
 		Node:      m.Config.Node,
@@ -123,9 +124,10 @@ func (m *Module) ready() error {
 		Traffic:   m.Hooks.Traffic,
 		Blob:      m.tree.Blobs.Bytes,
 		Mask:      m.Hooks.MaskTraffic,
-		Disclose:  m.AuditDisclosure,
-		Clock:     m.Clock,
-		Failing:   func(ctx context.Context) bool { return m.Health.Report(ctx).State == telemetry.Failing },
+		// Disclose writes an audit entry.
+		Disclose: m.AuditDisclosure,
+		Clock:    m.Clock,
+		Failing:  func(ctx context.Context) bool { return m.Health.Report(ctx).State == telemetry.Failing },
 	})
 	// Answer other sites' queries about this node's policies, and pass the remaining queries to the previous searcher.
 	m.tree.Hooks.Searcher = reconciler.Searcher{Manager: m.Reconciler, Next: m.tree.Hooks.Searcher}
@@ -140,7 +142,8 @@ func (m *Module) ready() error {
 		Coverage: m.Coverage,
 	}
 	m.rollouts.Reconciler = m.Reconciler
-	// Why gives the reason for each service's position in the start and stop order.
+	// Services start in ascending Order and stop in reverse, and Why gives the reason for that position. Budget is the
+	// time that a service gets to stop.
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name: "roll-outs", Order: 250, Budget: 3 * time.Second, Run: m.rollouts.Run, Restart: true,
@@ -171,8 +174,9 @@ func (m *Module) Coverage() (*coverage.Index, error) {
 	return coverage.New(cfg), nil
 }
 
-// ExpiryClock returns the time by which blocks expire: the earlier of this node's guarded clock and its parent's clock,
-// as last measured. A local clock that is hours ahead must not expire new blocks.
+// ExpiryClock returns the time against which the entries of block lists expire. That is normally this node's clock. If
+// the parent's clock, as last measured, is more than reparent.OffsetMax behind and gives an earlier time, that time is
+// used instead. Otherwise a local clock that is hours ahead would expire new entries at once.
 func (m *Module) ExpiryClock() time.Time {
 	offset, _ := m.tree.Up.Offset() // while the link is down, this is the last measurement
 	now := m.Clock.Now()
@@ -190,6 +194,7 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
+	// 150 is the position of these commands in the help text.
 	return command.WithOrder(150, policyIssueCommand(), policyListCommand(), policyStatusCommand(),
 		policyShowCommand(), policyDiffCommand(), policyRollbackCommand(),
 		policyCheckCommand(), policyPauseCommand(), policyResumeCommand(), policyWithdrawCommand(),
@@ -215,6 +220,7 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 	if err := m.checkEditable(r.Kind, r.Name); err != nil {
 		return api.Policy{}, err
 	}
+	// Unpack produces the request's body, converting any tables and lists.
 	unpacked, err := m.Editor.Unpack(ctx, &r)
 	if err != nil {
 		return api.Policy{}, err
@@ -237,6 +243,7 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 		return api.Policy{}, err
 	}
 	issued, err := m.rollouts.Issue(ctx, r)
+	// Tell the caller how the body was produced. Account is the report on the conversion.
 	issued.Skipped = unpacked.Skipped
 	issued.ImportReport = unpacked.ImportReport
 	issued.Table = unpacked.Table

@@ -70,8 +70,9 @@ type PolicyService interface {
 // RouteOverrides is the route that lists and changes rule overrides.
 const RouteOverrides = api.Prefix + "/rule-overrides"
 
-// preview builds the policy body of a request, and compares it with the version that it would replace. Files that
-// cannot be converted are not an error here. Instead, the result describes their columns.
+// preview builds the policy body of a request, and compares it with the version that it would replace. Uploaded files
+// that cannot be converted to a policy are not an error here. Instead, the result holds the reason in Refusal and
+// describes the files' columns in Table.
 func preview(
 	ctx context.Context, router *api.Router, editor *edit.Editor, r *api.PolicyRequest,
 ) (api.PolicyChanges, error) {

@@ -28,6 +28,8 @@ func editingRoutes(r *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 	api.Handle(r, tag, PreviewPolicy,
 		func(ctx context.Context, in *api.Body[api.PolicyRequest]) (api.PolicyChanges, error) {
 			out, err := preview(ctx, r, editor, &in.Body)
+			// Unless the preview has already found a reason to refuse the policy, check whether issuing it would be
+			// refused.
 			if err == nil && out.Refusal == "" {
 				out.Refusal, err = editor.Refusal(ctx, in.Body)
 			}

@@ -9,7 +9,9 @@ import (
 	"fengsui/node/site/policy/rollout"
 )
 
-// Routes of roll-outs.
+// These are the routes for roll-outs, which deliver a policy to the sites in waves. Check tries a draft at its target
+// sites. Drift lists the nodes whose policies differ from the issued ones, and Repair makes nodes apply them again.
+// Labels name groups of sites.
 const (
 	RoutePolicyCheck  = api.Prefix + "/policy-check"
 	RoutePolicyDrift  = api.Prefix + "/policy-drift"
@@ -24,6 +26,8 @@ func rolloutRoutes(r *api.Router, editor *edit.Editor, rollouts *rollout.Service
 			return rollouts.Act(ctx, verb, in.Kind, in.Name, in.Body)
 		})
 	}
+	// The next route reads the gate of a roll-out that this site issued. The gate is the set of health measurements
+	// that a wave must pass.
 	type policyParams struct {
 		Kind string `path:"kind"`
 		Name string `path:"name"`
@@ -44,6 +48,8 @@ func rolloutRoutes(r *api.Router, editor *edit.Editor, rollouts *rollout.Service
 			if err != nil {
 				return api.PolicyCheck{}, err
 			}
+			// Refusal is the reason why the draft is invalid. An invalid draft is not sent to the sites for checking;
+			// each of them is reported as refusing it.
 			if changes.Refusal == "" {
 				changes.Refusal = editor.CheckBody(in.Body.PolicyRequest)
 			}
