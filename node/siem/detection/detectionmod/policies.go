@@ -69,16 +69,16 @@ func (m *Module) dryRunnerFor(kind string) reconciler.Runner {
 		// Copy the overrides that are in force. The first result of Layers, the built-in rules, is not needed.
 		_, rules.SignatureSet.Overrides = m.Rules.SignatureSet.Layers()
 		return reconciler.Runner{
-			Builder: rules.Signatures(),
-			Worker:  rules.Worker,
-			Cost:    func(ctx context.Context) (uint64, error) { return dryrun.Cost(ctx, rules.Rules) },
+			Builder:      rules.Signatures(),
+			NewInspector: rules.Worker,
+			Cost:         func(ctx context.Context) (uint64, error) { return dryrun.Cost(ctx, rules.Rules) },
 		}
 	case policy.KindIndicators:
-		return reconciler.Runner{Builder: rules.Indicators(), Worker: rules.Worker}
+		return reconciler.Runner{Builder: rules.Indicators(), NewInspector: rules.Worker}
 	case policy.KindBlocklist:
 		return reconciler.Runner{
-			Builder: &policy.Blocklists{Site: m.Config.Site, Enforcer: firewall, Protected: m.tree.Protected},
-			Worker:  firewall.Worker,
+			Builder:      &policy.Blocklists{Site: m.Config.Site, Enforcer: firewall, Protected: m.tree.Protected},
+			NewInspector: firewall.Worker,
 		}
 	}
 	return reconciler.Runner{Builder: m.policy.Applier.Builder(kind)}

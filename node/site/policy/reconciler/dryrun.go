@@ -22,10 +22,10 @@ const maxHitsListed = 10
 // Runner builds policies of one kind separately from those in force.
 type Runner struct {
 	Builder policy.Builder
-	// Worker inspects traffic with the policies that Builder has installed. If it is nil, nothing is installed, so
+	// NewInspector inspects traffic with the policies that Builder has installed. If it is nil, nothing is installed, so
 	// Builder may be the node's live builder.
-	Worker func(emit func(*alert.Alert)) pipeline.Inspector
-	Cost   func(context.Context) (uint64, error) // cost of the installed policies; nil if negligible
+	NewInspector func(emit func(*alert.Alert)) pipeline.Inspector
+	Cost         func(context.Context) (uint64, error) // cost of the installed policies; nil if negligible
 }
 
 // CheckDraft builds a draft together with the other policies in force, as if it had been issued. It changes nothing on
@@ -58,7 +58,7 @@ func (mgr *Manager) CheckDraft(
 		}
 	}
 	out.State = "accepts"
-	if runner.Worker == nil {
+	if runner.NewInspector == nil {
 		return out, nil
 	}
 	if _, err = install(ctx); err == nil && runner.Cost != nil {
@@ -143,7 +143,7 @@ func (mgr *Manager) dryRun(
 				fmt.Sprintf("%.100s", cmp.Or(a.Indicator, fmt.Sprintf("sid %d %s", a.SID, a.Msg))))
 			frames[frame] = raised
 		}
-		if err := dryrun.Replay(ctx, traffic, runner.Worker, record); err != nil {
+		if err := dryrun.Replay(ctx, traffic, runner.NewInspector, record); err != nil {
 			return nil, err
 		}
 	}

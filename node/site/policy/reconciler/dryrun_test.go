@@ -29,8 +29,8 @@ func TestADryRunShowsOnlyEntriesThatChangeWhatIsDropped(t *testing.T) {
 	bench := func(string) Runner {
 		wall := &dryrun.Firewall{}
 		return Runner{
-			Builder: &policy.Blocklists{Enforcer: wall, Protected: func() []netip.Addr { return nil }},
-			Worker:  wall.Worker,
+			Builder:      &policy.Blocklists{Enforcer: wall, Protected: func() []netip.Addr { return nil }},
+			NewInspector: wall.Worker,
 		}
 	}
 	k := &Manager{

@@ -50,33 +50,33 @@ type Config struct {
 type Manager struct {
 	cfg   Config
 	wakes wakeChannels
-	// repairs wakes a loop like wakes does, and also makes it read its stored reports again.
-	repairs wakeChannels
-	jobs    chan func() // checks of drafts, run one at a time
+	// repairRequests wakes a loop like wakes does, and also makes it read its stored reports again.
+	repairRequests wakeChannels
+	jobs           chan func() // checks of drafts, run one at a time
 
 	mu sync.Mutex
 	// satisfiedVersions holds, for each policy, the version that satisfies other policies' dependencies on it. It does
 	// not decrease when a later policy makes the node refuse that version. Otherwise the two policies would put each
 	// other in and out of force forever.
 	satisfiedVersions map[issue.Key]uint64
-	// marks records, for each policy, the last change of the version in force.
-	marks           map[issue.Key]versionMark
-	countersAtStart Counters
+	// lastVersionChanges records, for each policy, the last change of the version in force.
+	lastVersionChanges map[issue.Key]versionStart
+	countersAtStart    Counters
 }
 
 // New returns a Manager that has applied the policies in the ledger, so that they are in force from the first packet.
 func New(ctx context.Context, cfg Config) *Manager {
 	mgr := &Manager{
-		cfg:               cfg,
-		wakes:             wakeChannels{},
-		repairs:           wakeChannels{},
-		jobs:              make(chan func()),
-		satisfiedVersions: map[issue.Key]uint64{},
-		marks:             map[issue.Key]versionMark{},
+		cfg:                cfg,
+		wakes:              wakeChannels{},
+		repairRequests:     wakeChannels{},
+		jobs:               make(chan func()),
+		satisfiedVersions:  map[issue.Key]uint64{},
+		lastVersionChanges: map[issue.Key]versionStart{},
 	}
 	for _, kind := range policy.Kinds() {
 		mgr.wakes[kind] = make(chan struct{}, 1)
-		mgr.repairs[kind] = make(chan struct{}, 1)
+		mgr.repairRequests[kind] = make(chan struct{}, 1)
 	}
 	mgr.wakes.signalAll()
 	for again := true; again; { // repeat until no more dependencies become satisfied
@@ -159,7 +159,7 @@ func (mgr *Manager) reconcileLoop(ctx context.Context, kind string) {
 		case <-changed:
 		case <-treeChanged:
 		case <-mgr.wakes[kind]:
-		case <-mgr.repairs[kind]:
+		case <-mgr.repairRequests[kind]:
 			clear(reported) // the stored report itself may be wrong
 		case <-recheck:
 		}
@@ -178,7 +178,7 @@ func (mgr *Manager) apply(ctx context.Context, kind string) (list []outcome) {
 	all, err := mgr.policyStates(func(other string) bool { return other == kind })
 	var verdicts []policy.Verdict
 	if err == nil {
-		verdicts, err = mgr.cfg.Applier.ApplyKind(ctx, kind, mgr.heads(all))
+		verdicts, err = mgr.cfg.Applier.ApplyKind(ctx, kind, mgr.candidateVersions(all))
 	}
 	if err != nil {
 		if ctx.Err() == nil {
@@ -232,10 +232,10 @@ func (mgr *Manager) policyStates(wanted func(kind string) bool) ([]issue.Standin
 // Heads lists the policies that should be in force, each with the versions that may be used.
 func (mgr *Manager) Heads() ([]policy.DocumentVersions, error) {
 	all, err := mgr.policyStates(policy.Known)
-	return mgr.heads(all), err
+	return mgr.candidateVersions(all), err
 }
 
-func (mgr *Manager) heads(all []issue.Standing) (heads []policy.DocumentVersions) {
+func (mgr *Manager) candidateVersions(all []issue.Standing) (heads []policy.DocumentVersions) {
 	for _, s := range all {
 		history := issue.DocumentInfo{Versions: s.Versions}
 		h := policy.DocumentVersions{Key: keyOf(s.Key), Load: func(_ context.Context, version uint64) ([]byte, error) {
@@ -289,7 +289,7 @@ func (mgr *Manager) report(ctx context.Context, reported map[issue.Key]issue.Rep
 			At:      time.Now().Round(0),
 		}
 		// Usual holds the node's baseline rates from before a roll-out.
-		r.Usual = mgr.markVersion(ctx, o, last)
+		r.Usual = mgr.recordVersionChange(ctx, o, last)
 		if r.Version == last.Version && r.State == last.State && r.Reason == last.Reason && r.InForce == last.InForce {
 			continue
 		}

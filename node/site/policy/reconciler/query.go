@@ -47,8 +47,8 @@ type Running struct {
 	Document string `json:"document"`
 	Version  uint64 `json:"version"`
 	Digest   []byte `json:"digest"`
-	// Fault is the reason why policies of this kind have no effect on the node, or "".
-	Fault string `json:"fault,omitempty"`
+	// IneffectiveReason is the reason why policies of this kind have no effect on the node, or "".
+	IneffectiveReason string `json:"fault,omitempty"`
 }
 
 // Searcher answers queries about this node's policies, and passes all other queries to Next.
@@ -93,7 +93,7 @@ func (mgr *Manager) answer(ctx context.Context, asker identity.Site, q Query) (r
 		r.Check, err = mgr.check(ctx, key, q)
 	case AskRepair:
 		mgr.cfg.Applier.Invalidate()
-		mgr.repairs.signalAll()
+		mgr.repairRequests.signalAll()
 	default:
 		err = wire.Refuse(wire.CodeVersion, "it does not know the question %.40q: upgrade it", q.Ask)
 	}
@@ -102,9 +102,9 @@ func (mgr *Manager) answer(ctx context.Context, asker identity.Site, q Query) (r
 
 // running lists the policies in force that the querying site also has: those issued by it or by a site above it.
 func (mgr *Manager) running(asker identity.Site) (list []Running, err error) {
-	faults := map[string]string{}
+	ineffectiveReasons := map[string]string{}
 	for _, kind := range policy.Kinds() {
-		faults[kind] = mgr.cfg.Fault(kind)
+		ineffectiveReasons[kind] = mgr.cfg.Fault(kind)
 	}
 	for _, v := range mgr.cfg.Applier.Summary().Verdicts {
 		key := issue.Key{Issuer: identity.Site(v.Issuer), Kind: v.Kind, Name: v.Name}
@@ -116,10 +116,10 @@ func (mgr *Manager) running(asker identity.Site) (list []Running, err error) {
 			return nil, err
 		}
 		list = append(list, Running{
-			Document: key.String(),
-			Version:  v.InForce,
-			Digest:   d.Version(v.InForce).GetHeader().GetBodyDigest(),
-			Fault:    faults[v.Kind],
+			Document:          key.String(),
+			Version:           v.InForce,
+			Digest:            d.Version(v.InForce).GetHeader().GetBodyDigest(),
+			IneffectiveReason: ineffectiveReasons[v.Kind],
 		})
 	}
 	return list, nil
@@ -127,23 +127,23 @@ func (mgr *Manager) running(asker identity.Site) (list []Running, err error) {
 
 // check evaluates a draft. The work runs in Run's goroutine, because compiling cannot be interrupted and the answer
 // must not miss its deadline.
-func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (none api.SiteCheck, err error) {
+func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (zero api.SiteCheck, err error) {
 	if q.Draft.Size > wire.DocumentBodyBytesMax {
-		return none, wire.Refuse(wire.CodeTooLarge, "a draft of %d bytes", q.Draft.Size)
+		return zero, wire.Refuse(wire.CodeTooLarge, "a draft of %d bytes", q.Draft.Size)
 	}
 	body, err := mgr.cfg.Blob(ctx, q.Draft)
 	if err != nil {
-		return none, wire.Refuse(wire.CodeUnavailable, "the draft did not reach it: %w", err)
+		return zero, wire.Refuse(wire.CodeUnavailable, "the draft did not reach it: %w", err)
 	}
 	d, err := mgr.cfg.Store.DocumentInfo(key)
 	if err != nil {
-		return none, err
+		return zero, err
 	}
 	if q.DryRun {
 		reason := fmt.Sprintf("asked by %s for a draft with the SM3 digest %x", key.Issuer, gmcrypto.SM3(body))
 		if err := mgr.cfg.Disclose(ctx, fmt.Sprintf("%.120s", key), "dry run on the recent packets of "+mgr.cfg.Node,
 			reason); err != nil {
-			return none, wire.Refuse(wire.CodeUnavailable, "the dry run cannot be written to its audit: %w", err)
+			return zero, wire.Refuse(wire.CodeUnavailable, "the dry run cannot be written to its audit: %w", err)
 		}
 	}
 	var out api.SiteCheck
@@ -164,12 +164,12 @@ func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (none api
 	select {
 	case mgr.jobs <- job:
 	case <-ctx.Done():
-		return none, ctx.Err()
+		return zero, ctx.Err()
 	}
 	select {
 	case err := <-done:
 		return out, err
 	case <-ctx.Done():
-		return none, ctx.Err()
+		return zero, ctx.Err()
 	}
 }

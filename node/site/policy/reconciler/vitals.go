@@ -39,23 +39,23 @@ func (c Counters) ratesSince(from Counters) *wire.Usual {
 	return rates
 }
 
-// versionMark holds the counters at the time when a version came into force.
-type versionMark struct {
+// versionStart holds the counters at the time when a version came into force.
+type versionStart struct {
 	Counters
 	version  uint64
 	baseline *wire.Usual // the rates before the latest roll-out
 }
 
-// markVersion records a change of the version in force. For a version that is being rolled out, it returns the baseline
+// recordVersionChange records a change of the version in force. For a version that is being rolled out, it returns the baseline
 // rates from before the roll-out, which the ledger keeps across restarts.
-func (mgr *Manager) markVersion(ctx context.Context, o outcome, last issue.Report) *wire.Usual {
+func (mgr *Manager) recordVersionChange(ctx context.Context, o outcome, last issue.Report) *wire.Usual {
 	terms := issue.TermsOf(o.Newest)
 	isRollout := terms.Rollout != nil && o.State == wire.StateApplied
 	mgr.mu.Lock()
-	m, known := mgr.marks[o.Key]
+	m, known := mgr.lastVersionChanges[o.Key]
 	mgr.mu.Unlock()
 	if !known {
-		m = versionMark{Counters: mgr.countersAtStart, version: last.InForce, baseline: last.Usual}
+		m = versionStart{Counters: mgr.countersAtStart, version: last.InForce, baseline: last.Usual}
 	}
 	if m.version != o.inForce {
 		now := mgr.cfg.Counters()
@@ -72,7 +72,7 @@ func (mgr *Manager) markVersion(ctx context.Context, o outcome, last issue.Repor
 	}
 	mgr.mu.Lock()
 	defer mgr.mu.Unlock()
-	mgr.marks[o.Key] = m
+	mgr.lastVersionChanges[o.Key] = m
 	if !isRollout {
 		return nil
 	}
@@ -89,7 +89,7 @@ type Vitals struct {
 
 func (mgr *Manager) vitals(ctx context.Context, key issue.Key) Vitals {
 	mgr.mu.Lock()
-	m := mgr.marks[key]
+	m := mgr.lastVersionChanges[key]
 	mgr.mu.Unlock()
 	now := mgr.cfg.Counters()
 	v := Vitals{Version: m.version, For: now.At.Sub(m.At), Now: now.ratesSince(m.Counters), Usual: m.baseline}

@@ -87,8 +87,8 @@ func findDrift(
 	issued := history.Version(running.Version)
 	contentDiffers := issued != nil && !bytes.Equal(issued.Header.BodyDigest, running.Digest)
 	switch {
-	case running.Fault != "":
-		return "untrue", fmt.Sprintf("version %d has no effect: %s", running.Version, wire.Clip(running.Fault))
+	case running.IneffectiveReason != "":
+		return "untrue", fmt.Sprintf("version %d has no effect: %s", running.Version, wire.Clip(running.IneffectiveReason))
 	case running.Version > newest || contentDiffers:
 		return "stray", runsText + ", which is not one that this site knows"
 	// A site that is no longer a target may still run the base version, which stays in force while the newest one is
