@@ -19,13 +19,13 @@ import (
 
 const maxHitsListed = 10
 
-// Runner builds policies of one kind separately from those in force.
+// Runner builds policies of one kind for checks and dry runs, separately from the policies in force.
 type Runner struct {
 	Builder policy.Builder
-	// NewInspector inspects traffic with the policies that Builder has installed. If it is nil, nothing is installed, so
-	// Builder may be the node's live builder.
+	// NewInspector returns an inspector that applies the policies that Builder has installed. If NewInspector is nil, a
+	// check only builds the draft and never installs it. In that case Builder can safely be the node's live builder.
 	NewInspector func(emit func(*alert.Alert)) pipeline.Inspector
-	Cost         func(context.Context) (uint64, error) // cost of the installed policies; nil if negligible
+	Cost         func(context.Context) (uint64, error) // Cost returns the matching steps per packet of the installed policies. It is nil if their cost is negligible.
 }
 
 // CheckDraft builds a draft together with the other policies in force, as if it had been issued. It changes nothing on
@@ -121,6 +121,7 @@ func (mgr *Manager) dryRun(
 	ctx context.Context, key issue.Key, inForce []policy.Document, draft Runner,
 ) (*api.DryRun, error) {
 	traffic := mgr.cfg.Traffic()
+	// A site above has requested this dry run, so mask the personal data in the traffic.
 	if key.Issuer != mgr.cfg.Site {
 		traffic = mgr.cfg.Mask(traffic)
 	}
@@ -150,6 +151,7 @@ func (mgr *Manager) dryRun(
 	// counts holds the hits of each rule or list entry: [0] currently, [1] with the draft.
 	counts := map[string][2]uint64{}
 	for _, raised := range frames {
+		// The other kinds are lists, which report only their first matching entry.
 		if key.Kind != policy.KindRuleset {
 			attributeToExisting(raised[0], raised[1])
 		}

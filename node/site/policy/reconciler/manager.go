@@ -21,7 +21,7 @@ import (
 
 const (
 	reportRetryDelay   = 500 * time.Millisecond
-	clockCheckInterval = time.Minute // while waiting for a validity period, because the clock may be set meanwhile
+	clockCheckInterval = time.Minute // longest wait for a policy's next timed change, in case the clock is set
 )
 
 // Config configures a Manager. Its functions are not called before Run.
@@ -35,31 +35,38 @@ type Config struct {
 	Reporter *issue.Reporter
 	Logger   *slog.Logger
 
-	Counters  func() Counters
-	Failing   func(context.Context) bool // reports whether a service of the node is failing
-	Fault     func(kind string) string   // why applied policies of a kind have no effect on this node; "" if they do
+	Counters func() Counters
+	Failing  func(context.Context) bool // reports whether a service of the node is failing
+	Fault    func(kind string) string   // why applied policies of a kind have no effect on this node; "" if they do
+	// NewRunner returns a Runner, which builds drafts separately from the policies in force.
 	NewRunner func(kind string) Runner
-	Traffic   func() recent.Traffic
-	// Mask masks personal data, for a dry run requested by a site above.
+	// Traffic returns the recent packets on which dry runs test a draft.
+	Traffic func() recent.Traffic
+	// Mask masks the personal data in traffic before a dry run (a test of a draft policy on recent packets) that a site
+	// above has requested.
 	Mask     func(recent.Traffic) recent.Traffic
-	Disclose func(ctx context.Context, object, what, why string) error // writes an audit entry
-	Blob     func(context.Context, blob.Ref) ([]byte, error)
+	Disclose func(ctx context.Context, object, what, why string) error // records a dry run in the audit log
+	// Blob fetches the body of a draft that is to be checked.
+	Blob func(context.Context, blob.Ref) ([]byte, error)
 }
 
 // Manager keeps a site's policies in force on one node.
 type Manager struct {
 	cfg   Config
 	wakes wakeChannels
-	// repairRequests wakes a loop like wakes does, and also makes it read its stored reports again.
+	// repairRequests is signalled when a repair of the policies is requested. Like wakes, it wakes the loop of each
+	// kind. The loop then also reads this node's reports from the ledger again.
 	repairRequests wakeChannels
 	jobs           chan func() // checks of drafts, run one at a time
 
 	mu sync.Mutex
-	// satisfiedVersions holds, for each policy, the version that satisfies other policies' dependencies on it. It does
-	// not decrease when a later policy makes the node refuse that version. Otherwise the two policies would put each
-	// other in and out of force forever.
+	// satisfiedVersions holds, for each policy, the version that counts as in force when another policy depends on it.
+	//
+	// Suppose that policy B depends on A, and that applying B makes the node refuse A. The entry for A then does not
+	// decrease. Otherwise the two policies would put each other in and out of force forever.
 	satisfiedVersions map[issue.Key]uint64
-	// lastVersionChanges records, for each policy, the last change of the version in force.
+	// lastVersionChanges holds, for each policy, the node's counters at the time when the current version came into
+	// force.
 	lastVersionChanges map[issue.Key]versionStart
 	countersAtStart    Counters
 }
@@ -167,7 +174,7 @@ func (mgr *Manager) reconcileLoop(ctx context.Context, kind string) {
 }
 
 // outcome is the result of applying a policy on this node. The embedded Standing holds the policy's state at this site
-// and the versions that may be in force.
+// and the versions that may be in force. inForce is the version that the node runs, or 0.
 type outcome struct {
 	issue.Standing
 	inForce uint64
@@ -190,15 +197,16 @@ func (mgr *Manager) apply(ctx context.Context, kind string) (list []outcome) {
 	defer mgr.mu.Unlock()
 	for _, s := range all {
 		v := policy.VerdictOn(verdicts, keyOf(s.Key))
-		// A zero State means that the policy's terms allow it here, so the outcome depends on whether it could be
-		// built.
+		// A zero State means that the policy's terms (targets, validity period and dependencies) allow its newest
+		// version here. The outcome then depends on v, which says whether the Applier could build that version.
 		if s.State == 0 && !v.Applied {
 			s.State = wire.StateRefused
 			s.Reason = v.Reason
 		}
 		s.State = cmp.Or(s.State, wire.StateApplied)
 		list = append(list, outcome{Standing: s, inForce: v.InForce})
-		// Raise the version to the one in force, but never above the version that the verdict is about.
+		// Raise the satisfied version to the one in force, but never above v.Version, the newest version that the
+		// Applier was given.
 		satisfied := max(mgr.satisfiedVersions[s.Key], v.InForce)
 		satisfied = min(satisfied, v.Version)
 		if satisfied != mgr.satisfiedVersions[s.Key] { // policies that depend on this one must be evaluated again
@@ -229,7 +237,8 @@ func (mgr *Manager) policyStates(wanted func(kind string) bool) ([]issue.Standin
 	}, wanted)
 }
 
-// Heads lists the policies that should be in force, each with the versions that may be used.
+// Heads lists the policies that should be in force. Each policy.DocumentVersions names one policy and the versions of
+// it that may be used, newest first.
 func (mgr *Manager) Heads() ([]policy.DocumentVersions, error) {
 	all, err := mgr.policyStates(policy.Known)
 	return mgr.candidateVersions(all), err
@@ -247,7 +256,7 @@ func (mgr *Manager) candidateVersions(all []issue.Standing) (heads []policy.Docu
 			version := v.GetHeader().GetVersion()
 			notAfter := issue.TermsOf(v.GetHeader()).NotAfter
 			if notAfter != 0 {
-				// the expiry of a version also ends all earlier versions
+				// Versions are listed newest first. The expiry of a version also ends all earlier versions.
 				until = policy.EarlierEnd(until, time.Unix(0, notAfter))
 			}
 			h.Versions = append(h.Versions, version)
@@ -288,12 +297,15 @@ func (mgr *Manager) report(ctx context.Context, reported map[issue.Key]issue.Rep
 			InForce: o.inForce,
 			At:      time.Now().Round(0),
 		}
-		// Usual holds the node's baseline rates from before a roll-out.
+		// recordVersionChange updates lastVersionChanges. For a version that is being rolled out, it returns the node's
+		// rates (of alerts, drops and so on) from before the roll-out. The report carries these baseline rates in
+		// Usual.
 		r.Usual = mgr.recordVersionChange(ctx, o, last)
 		if r.Version == last.Version && r.State == last.State && r.Reason == last.Reason && r.InForce == last.InForce {
 			continue
 		}
-		// the later report wins, so keep the order even if the clock was set back
+		// The ledger keeps the report with the later time. Date the new report after the last one, even if the clock
+		// was set back.
 		if !r.At.After(last.At) && r.Version == last.Version {
 			r.At = last.At.Add(time.Nanosecond)
 		}

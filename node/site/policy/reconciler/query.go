@@ -15,8 +15,8 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// These are the values of Query.Ask. They request a node's health under a policy's version, the policies that it runs,
-// a check of a draft, and a repair.
+// These are the values of Query.Ask. AskVitals requests the node's health under the current version of a policy.
+// AskRunning requests the policies in force on the node. AskCheck requests a check of a draft.
 const (
 	AskVitals  = "vitals"
 	AskRunning = "runs"
@@ -24,8 +24,9 @@ const (
 	AskRepair  = "repair" // apply all policies again
 )
 
-// Query is the expression of a query to query.StoreNodes. Query and Reply are sent between sites, so fields may only be
-// added.
+// Query is a request about a node's policies. It is sent as JSON in the expression of a query to the pseudo-store
+// query.StoreNodes, which every live node answers. Query and Reply are sent between sites that may run different
+// releases, so fields may only be added.
 type Query struct {
 	Ask    string   `json:"ask"`
 	Kind   string   `json:"kind,omitempty"` // with Name, identifies a policy
@@ -106,6 +107,8 @@ func (mgr *Manager) running(asker identity.Site) (list []Running, err error) {
 	for _, kind := range policy.Kinds() {
 		ineffectiveReasons[kind] = mgr.cfg.Fault(kind)
 	}
+	// A verdict is the result of applying one policy on this node. Its InForce is the version in force, or 0 if there
+	// is none.
 	for _, v := range mgr.cfg.Applier.Summary().Verdicts {
 		key := issue.Key{Issuer: identity.Site(v.Issuer), Kind: v.Kind, Name: v.Name}
 		if v.InForce == 0 || !mgr.cfg.Tree.Contains(key.Issuer, asker) {
@@ -125,8 +128,8 @@ func (mgr *Manager) running(asker identity.Site) (list []Running, err error) {
 	return list, nil
 }
 
-// check evaluates a draft. The work runs in Run's goroutine, because compiling cannot be interrupted and the answer
-// must not miss its deadline.
+// check evaluates a draft. Compiling a draft cannot be interrupted, so check hands that work to the goroutine of Run.
+// check itself can then return when ctx ends, and the answer does not miss its deadline.
 func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (zero api.SiteCheck, err error) {
 	if q.Draft.Size > wire.DocumentBodyBytesMax {
 		return zero, wire.Refuse(wire.CodeTooLarge, "a draft of %d bytes", q.Draft.Size)
@@ -140,6 +143,8 @@ func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (zero api
 		return zero, err
 	}
 	if q.DryRun {
+		// A dry run tests the draft on this node's recent packets, and so reveals data to the querying site. Disclose
+		// records that in the audit trail first.
 		reason := fmt.Sprintf("asked by %s for a draft with the SM3 digest %x", key.Issuer, gmcrypto.SM3(body))
 		if err := mgr.cfg.Disclose(ctx, fmt.Sprintf("%.120s", key), "dry run on the recent packets of "+mgr.cfg.Node,
 			reason); err != nil {

@@ -15,15 +15,16 @@ const (
 	minPackets      = 1000
 )
 
-// Counters holds totals since the node started. They are read when a policy changes and on a query, never on a timer.
+// Counters holds totals since the node started. They are read only when a policy changes and when the node's Vitals are
+// queried, never on a timer.
 type Counters struct {
 	At                       time.Time
 	Alerts, Packets, Dropped uint64
 	Busy                     time.Duration // processor time, divided by the number of processors
 }
 
-// ratesSince returns the rates between an earlier reading and this one. wire.Usual holds any set of rates, not only the
-// baseline.
+// ratesSince returns the rates between an earlier reading and this one: alerts per second, and the percentages of
+// dropped packets and of processor time. Despite its name, wire.Usual can hold any such rates, not only the baseline.
 func (c Counters) ratesSince(from Counters) *wire.Usual {
 	// A reopened source restarts its counters, so a decrease counts as zero.
 	increase := func(now, then uint64) float64 { return float64(now - min(now, then)) }
@@ -39,15 +40,18 @@ func (c Counters) ratesSince(from Counters) *wire.Usual {
 	return rates
 }
 
-// versionStart holds the counters at the time when a version came into force.
+// versionStart holds the counters at the time when a version of a policy came into force.
 type versionStart struct {
 	Counters
 	version  uint64
 	baseline *wire.Usual // the rates before the latest roll-out
 }
 
-// recordVersionChange records a change of the version in force. For a version that is being rolled out, it returns the baseline
-// rates from before the roll-out, which the ledger keeps across restarts.
+// recordVersionChange records the counters if the policy's version in force has changed. last is this node's previous
+// report on the policy.
+//
+// If the version is part of a roll-out, a staged release to the sites, the result is the baseline: the rates from
+// before the roll-out. Otherwise it is nil. The baseline is stored with the report, so it survives a restart.
 func (mgr *Manager) recordVersionChange(ctx context.Context, o outcome, last issue.Report) *wire.Usual {
 	terms := issue.TermsOf(o.Newest)
 	isRollout := terms.Rollout != nil && o.State == wire.StateApplied
@@ -59,12 +63,13 @@ func (mgr *Manager) recordVersionChange(ctx context.Context, o outcome, last iss
 	}
 	if m.version != o.inForce {
 		now := mgr.cfg.Counters()
-		// Replace the baseline only with rates that were measured for long enough under the roll-out's base version.
-		// The rates under an abandoned version, or in the few minutes after it, are not a valid baseline for its
-		// successor.
+		// The base version is the one that stays in force at the sites that the roll-out has not reached. Replace an
+		// existing baseline only with rates that were measured under that version for long enough. Rates under an
+		// abandoned version, or in the few minutes after it, would be a misleading baseline for the next version.
 		ranBaseLongEnough := m.version == terms.Base && now.At.Sub(m.At) >= minBaselineSpan
 		if isRollout && (m.baseline == nil || ranBaseLongEnough) {
 			m.baseline = now.ratesSince(m.Counters)
+			// Failing reports whether a service of the node is failing.
 			m.baseline.Failing = mgr.cfg.Failing(ctx)
 		}
 		m.Counters = now
