@@ -147,7 +147,7 @@ func (svc *Service) readGate(
 	if err != nil {
 		return nil, false, err
 	}
-	reader = reader.withSites(slices.DeleteFunc(reader.all, func(site api.TopologySite) bool {
+	reader = reader.withSites(slices.DeleteFunc(reader.sites, func(site api.TopologySite) bool {
 		return site.ThirdParty
 	}))
 	st, err := reader.status(history)

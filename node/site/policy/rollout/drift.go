@@ -32,7 +32,7 @@ func (svc *Service) Drift(ctx context.Context) (out api.PolicyDrift, err error) 
 	}); err != nil {
 		return out, err
 	}
-	replies, missing, err := svc.querySites(ctx, reconciler.Query{Ask: reconciler.AskRunning}, reader.all, queryTimeout)
+	replies, missing, err := svc.querySites(ctx, reconciler.Query{Ask: reconciler.AskRunning}, reader.sites, queryTimeout)
 	out.Findings = []api.DriftFinding{}
 	for site, reason := range missing {
 		out.Findings = append(out.Findings, api.DriftFinding{Site: site, Finding: "unknown", Detail: reason})

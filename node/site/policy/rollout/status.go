@@ -155,7 +155,7 @@ func (svc *Service) Policies(ctx context.Context) ([]api.Policy, error) {
 // statusReader computes the status of policies from a snapshot of the tree of sites.
 type statusReader struct {
 	*Service
-	all        []api.TopologySite
+	sites      []api.TopologySite
 	isDeparted func(site, node string) bool
 
 	// These indexes avoid scanning all sites for each policy, because there may be one policy per site.
@@ -166,20 +166,20 @@ type statusReader struct {
 
 func (svc *Service) statusReader(ctx context.Context) (s statusReader, err error) {
 	s.Service = svc
-	all, err := svc.subtreeSites(ctx)
+	sites, err := svc.subtreeSites(ctx)
 	if err == nil {
 		s.isDeparted, err = svc.Departed()
 	}
-	return s.withSites(all), err
+	return s.withSites(sites), err
 }
 
 // withSites returns a copy of s that covers only the given sites.
 func (s statusReader) withSites(sites []api.TopologySite) statusReader {
-	s.all = sites
+	s.sites = sites
 	s.nonReporting = map[string]bool{}
 	s.below = map[identity.Site][]int{}
 	topo := s.Tree.Document()
-	for i, site := range s.all {
+	for i, site := range s.sites {
 		s.nonReporting[site.Site] = !canReportPolicies(site)
 		for _, above := range topo.Ancestors(identity.Site(site.Site)) {
 			s.below[above] = append(s.below[above], i)
@@ -191,18 +191,18 @@ func (s statusReader) withSites(sites []api.TopologySite) statusReader {
 // candidates lists the sites that a policy's targets may include, in the order of s.all.
 func (s statusReader) candidates(doc *wire.Document) (list []api.TopologySite) {
 	if len(doc.GetTargets()) == 0 {
-		return s.all
+		return s.sites
 	}
 	var positions []int
 	for _, target := range doc.GetTargets() {
 		if identity.Site(target).Prefix() == "" { // the whole country
-			return s.all
+			return s.sites
 		}
 		positions = append(positions, s.below[identity.Site(target)]...)
 	}
 	slices.Sort(positions)
 	for _, i := range slices.Compact(positions) {
-		list = append(list, s.all[i])
+		list = append(list, s.sites[i])
 	}
 	return list
 }
