@@ -15,7 +15,7 @@ const (
 	minPollInterval      = 500 * time.Millisecond
 	maxPollInterval      = 10 * time.Second
 	unhealthyGracePeriod = time.Minute // how long a site may be unhealthy; a restart or an election takes less
-	maxFinishedIDs       = 16          // more than the number of versions that are kept
+	maxFinishedIDs       = 16          // finished roll-outs to remember; more than the number of versions that are kept
 )
 
 func (svc *Service) publishProgress(ctx context.Context, history *issue.DocumentInfo, p *wire.Progress) error {
@@ -27,8 +27,11 @@ func (svc *Service) publishProgress(ctx context.Context, history *issue.Document
 	return err
 }
 
-// controller holds the leader's in-memory state between polls. A new leader starts without it, which only restarts the
-// grace periods.
+// controller drives roll-outs. A roll-out delivers a new version of a policy in waves, each of which is a group of
+// sites. A wave must pass a health check, called the gate, before the next wave opens.
+//
+// The controller holds the leader's in-memory state between polls. A new leader starts without that state, which only
+// restarts the grace periods.
 type controller struct {
 	*Service
 	unhealthySince map[issue.Key]time.Time // when each roll-out's gate began to fail
@@ -76,15 +79,15 @@ func (c controller) stepAll(ctx context.Context) (waits []time.Duration) {
 				"error", err)
 		}
 		if running || err != nil {
-			// Poll about five times in the period for which a wave is watched.
+			// Watch is how long a wave is observed before it may pass. Poll about five times in that interval.
 			waits = append(waits, min(max(time.Duration(plan.Watch)/5, minPollInterval), maxPollInterval))
 		}
 	}
 	return waits
 }
 
-// step advances one roll-out. It reads the gate, which is the health check that a wave of sites must pass, and then
-// opens the next wave, pauses, or keeps waiting. It reports whether the roll-out needs further steps.
+// step advances one roll-out. It evaluates the gate, and then opens the next wave, pauses the roll-out, or keeps
+// waiting. It reports whether the roll-out needs further steps.
 func (c controller) step(ctx context.Context, key issue.Key) (running bool, err error) {
 	history, err := c.Store.DocumentInfo(key)
 	if err != nil || !issue.Unfinished(history.Newest(), history.Progress) {
@@ -95,8 +98,9 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 	log := c.Logger.With("document", key.String(), "version", history.Newest().Version, "wave", len(progress.Passed)+1)
 	if progress.Paused { // a failure is first stored as a pause, so that its reason survives a change of leader
 		delete(c.unhealthySince, key)
-		// If the plan asks for it, roll back when any measure other than measureStalled has failed. Base is the version
-		// from before the roll-out.
+		// Each reading is the value of one health measure, with its limit. If the roll-out is configured to roll back,
+		// do so when any measure has failed, unless the only failure is that sites took too long (measureStalled). Base
+		// is the version from before the roll-out.
 		if terms.Rollout.RollBack && len(failuresExcept(progress.Readings, measureStalled)) > 0 {
 			log.Warn("a roll-out is rolled back", "to", terms.Base)
 			_, err = c.Restore(ctx, history, history.Version(terms.Base))
@@ -110,6 +114,7 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 	if err != nil {
 		return true, err
 	}
+	// The empty name excludes no measure, so failed holds all readings that are over their limits.
 	failed := failuresExcept(readings, "")
 	if len(failed) == 0 {
 		delete(c.unhealthySince, key)
@@ -139,7 +144,8 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 	return true, c.publishProgress(ctx, history, progress)
 }
 
-// readGate queries the health of the sites in the open waves, and evaluates the gate.
+// readGate queries the health of the sites in the open waves, and evaluates the gate. Third-party platforms are left
+// out. While ready is false, the wave may not pass yet, even if no reading has failed.
 func (svc *Service) readGate(
 	ctx context.Context, history *issue.DocumentInfo,
 ) (readings []*wire.Reading, ready bool, err error) {
@@ -181,6 +187,7 @@ func (svc *Service) readGate(
 
 // Gate returns the current gate readings of one of this site's roll-outs.
 func (svc *Service) Gate(ctx context.Context, kind, name string) ([]api.GateReading, error) {
+	// Version 0 accepts whichever version is the newest.
 	history, err := svc.OwnPolicy(kind, name, 0)
 	if err != nil || !issue.Unfinished(history.Newest(), history.Progress) {
 		return []api.GateReading{}, err

@@ -26,7 +26,8 @@ const (
 // tiers returns the names of the tiers, which issue.Tier numbers from 1.
 func tiers() []string { return []string{"province", "city", "county"} }
 
-// buildDraft converts a request to the draft that is signed, and lists its target sites.
+// buildDraft converts a request to the draft that is signed, and lists its target sites. The draft's terms say where
+// and when the policy applies, and which other policies it needs.
 func (svc *Service) buildDraft(
 	ctx context.Context, r api.PolicyRequest,
 ) (draft issue.Draft, sites []api.TopologySite, err error) {
@@ -117,8 +118,9 @@ func (svc *Service) droppedSites(ctx context.Context, draft issue.Draft) (droppe
 	return dropped, err
 }
 
-// baseFor returns the version that stays in force while a version with these terms is waiting: the newest one that had
-// been released to all its targets. It returns 0 if the terms involve no waiting.
+// baseFor returns the base version for a new version with the terms t. The base stays in force at a site while the new
+// version waits for its wave, its start time or its dependencies. It is the newest version that has been released to
+// all its targets and whose start time has come. baseFor returns 0 if the terms involve no waiting.
 func baseFor(t *wire.Terms, history *issue.DocumentInfo, now time.Time) uint64 {
 	if t.Rollout == nil && t.NotBefore <= now.UnixNano() && len(t.Needs) == 0 {
 		return 0
@@ -131,8 +133,8 @@ func baseFor(t *wire.Terms, history *issue.DocumentInfo, now time.Time) uint64 {
 	return 0
 }
 
-// buildTerms converts the requested terms, which say where and when a policy applies and which other policies it needs,
-// to their signed form.
+// buildTerms validates the requested terms and converts them to their signed form. labels maps each label to the sites
+// that have it.
 func (svc *Service) buildTerms(key issue.Key, terms api.PolicyTerms, labels map[string][]string) (*wire.Terms, error) {
 	t := &wire.Terms{Labels: terms.Labels, Mandatory: terms.Binding == "mandatory", Default: terms.Binding == "default"}
 	for _, name := range terms.Tiers {
@@ -221,7 +223,9 @@ func (svc *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
 	return walk(key, key.Kind+"/"+key.Name)
 }
 
-// planWaves distributes the sites among the waves of a roll-out.
+// planWaves distributes the sites among the waves of a roll-out. A wave is a group of sites that get the new version
+// together, and are then watched for a period before the next wave starts. The canary sites, if there are any, form the
+// first wave.
 func (svc *Service) planWaves(
 	r *api.RolloutPlan, sites []api.TopologySite, labels map[string][]string,
 ) (*wire.Rollout, error) {
@@ -282,9 +286,12 @@ func (svc *Service) planWaves(
 	return plan, nil
 }
 
-// waveOrder returns the order in which sites are assigned to waves. Sorting by a hash of the code spreads each wave
-// across the tree, and gives the same order every time. Sites that cannot be monitored are left for the last wave. So
-// is the issuer, which must remain able to roll the version back.
+// waveOrder returns the order in which sites are assigned to waves. Sorting by a hash of the site code spreads each
+// wave across the tree, and gives the same order every time.
+//
+// The result omits the canaries, and the sites that are left for the last wave. These are unreachable sites and
+// third-party platforms, which cannot be monitored, and the issuing site, which must remain able to roll the version
+// back.
 func (svc *Service) waveOrder(sites []api.TopologySite, canaries []string) (queue []string) {
 	for _, s := range sites {
 		if isReachable(s) && !s.ThirdParty && s.Site != svc.Site.String() && !slices.Contains(canaries, s.Site) {

@@ -22,8 +22,8 @@ func (svc *Service) Drift(ctx context.Context) (out api.PolicyDrift, err error) 
 	if err != nil {
 		return out, err
 	}
-	// Read the reports first, so that a node that applies a version in the meantime does not appear to have
-	// misreported.
+	// Read the nodes' status reports before asking what they run. A node that applies a version in between then does
+	// not appear to have sent a false report.
 	statuses := map[*issue.DocumentInfo]api.PolicyStatus{}
 	if err := reader.eachPolicy(func(history *issue.DocumentInfo, st api.PolicyStatus) {
 		if policy.Known(st.Policy.Kind) {
@@ -91,8 +91,8 @@ func findDrift(
 		return "untrue", fmt.Sprintf("version %d has no effect: %s", running.Version, wire.Clip(running.IneffectiveReason))
 	case running.Version > newest || contentDiffers:
 		return "stray", runsText + ", which is not one that this site knows"
-	// A site that is no longer a target may still run the base version, which stays in force while the newest one is
-	// waiting.
+	// A site that the newest version does not target must run no version. The exception is the newest version's Base:
+	// the earlier version that stays in force wherever the newest one has to wait.
 	case !targeted && running.Version > 0 && running.Version != issue.TermsOf(history.Newest()).Base:
 		return "stray", runsText + ", and is no longer meant"
 	case !targeted:

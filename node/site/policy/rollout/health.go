@@ -15,13 +15,14 @@ func isExpired(d *wire.Document) bool {
 	return end != 0 && end <= time.Now().UnixNano()
 }
 
-// canReportPolicies reports whether a site can currently report the state of a policy, which needs a link and the
-// ability to commit.
+// canReportPolicies reports whether a site can currently report the state of a policy. The site must be reachable, and
+// must not be stuck. A site is stuck if its records do not reach its ledger or are not accepted by its parent.
 func canReportPolicies(s api.TopologySite) bool {
 	return isReachable(s) && s.Health.State != api.SiteStuck
 }
 
-// addHealth adds a site's health to its state for a policy, and uses it to explain that state.
+// addHealth copies a site's health into out, which is that site's state for the policy document d. If the health
+// explains the state, it also sets out.Reason.
 func addHealth(out *api.PolicySite, site api.TopologySite, d *wire.Document) {
 	h := site.Health
 	out.Health = h.State

@@ -117,14 +117,16 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 	}, sites, checkTimeout)
 	out = api.PolicyCheck{CostMax: dryrun.CostMax, Sites: []api.SiteCheck{}}
 	for _, s := range sites {
+		// Each site's state starts as "accepts". It becomes "unknown", "holds" or "refuses" below.
 		siteCheck := api.SiteCheck{Site: s.Site, State: "accepts"}
 		if reason := missing[s.Site]; reason != "" {
 			siteCheck.State = "unknown"
 			siteCheck.Reason = reason
 		}
 		for _, reply := range replies[s.Site] {
-			// A refusal by any node decides. The state "holds" means that the site is pinned to an earlier version. It
-			// counts only if the site would otherwise accept, and the policy is not mandatory.
+			// If any node refuses the draft, the site refuses it. A node answers "holds" if the site is pinned to an
+			// earlier version. That answer becomes the site's state only if the site would otherwise accept, and the
+			// policy is not mandatory.
 			c := reply.Check
 			holdCounts := c.State == "holds" && siteCheck.State == "accepts" && !draft.Terms.Mandatory
 			if c.State == "refuses" || holdCounts {
@@ -134,6 +136,7 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 			siteCheck.Cost = max(siteCheck.Cost, reply.Check.Cost)
 			siteCheck.DryRun = addDryRuns(siteCheck.DryRun, reply.Check.DryRun)
 		}
+		// A staged roll-out reaches the sites in groups called waves. The API numbers them from 1.
 		if plan := draft.Terms.Rollout; plan != nil {
 			siteCheck.Wave = issue.WaveOf(plan, identity.Site(s.Site)) + 1
 		}
@@ -142,7 +145,8 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 	return out, err
 }
 
-// RefusedByAll returns the check result for a draft that no site could read.
+// RefusedByAll returns a check result in which every target site refuses the draft for the given reason. It is for a
+// draft that no site could read, and asks none of them.
 func (svc *Service) RefusedByAll(ctx context.Context, r api.PolicyRequest, reason string) (api.PolicyCheck, error) {
 	_, sites, err := svc.buildDraft(ctx, r)
 	out := api.PolicyCheck{CostMax: dryrun.CostMax, Sites: []api.SiteCheck{}}

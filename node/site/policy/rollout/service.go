@@ -44,8 +44,8 @@ type Service struct {
 	CheckEditable func(kind, name string) error // returns an error for policies that only the program itself may issue
 	IsLeader      func() bool
 	LeaderChanged func() <-chan struct{}
-	// Committed is called with the result of every proposal. It waits until this node can read the write, or converts
-	// the error for an API caller.
+	// Committed is called with the error of every write to the ledger. If the write succeeded, it waits until this node
+	// can read the result. Otherwise it converts the error for an API caller.
 	Committed func(context.Context, error) error
 }
 
@@ -53,8 +53,9 @@ func badRequestf(format string, args ...any) error {
 	return api.Problemf(api.CodeBadRequest, "", format, args...)
 }
 
-// Issue signs and commits a policy. Unless the request overrides these checks, it fails if the policy would go out of
-// force at some sites, if this node would refuse it, or if it is too expensive.
+// Issue signs and commits a policy. Unless r.Shrink is set, it fails if the policy would stop applying at some of its
+// current sites. Unless r.Force is set, it fails if this node would refuse the policy or find it too expensive to
+// evaluate.
 func (svc *Service) Issue(ctx context.Context, r api.PolicyRequest) (none api.Policy, err error) {
 	draft, _, err := svc.buildDraft(ctx, r)
 	if err != nil {
@@ -170,8 +171,8 @@ func (svc *Service) OwnPolicy(kind, name string, version uint64) (*issue.Documen
 	return history, nil
 }
 
-// isKnownOnlyBelow reports whether sites below hold a policy of this site that this site itself has no version of, as
-// after a restore.
+// isKnownOnlyBelow reports whether this site issued a policy that only the sites below still hold. This can happen
+// after this site was restored from a backup.
 func (svc *Service) isKnownOnlyBelow(kind, name string) bool {
 	history, err := svc.Store.DocumentInfo(svc.key(kind, name))
 	if err != nil || history.Newest() != nil {
@@ -187,7 +188,8 @@ func (svc *Service) Act(ctx context.Context, verb, kind, name string, act api.Po
 	if verb == "hold" || verb == "release" {
 		return svc.setHold(ctx, verb == "hold", kind, name, act)
 	}
-	// After a restore, only the sites below may have the policy. It can still be withdrawn.
+	// After this site was restored from a backup, only the sites below may still have the policy. It can be withdrawn
+	// nevertheless.
 	if verb == "withdraw" && act.Version == 0 && svc.CheckEditable(kind, name) == nil &&
 		svc.isKnownOnlyBelow(kind, name) {
 		return svc.publish(ctx, issue.Draft{Kind: kind, Name: name, Terms: &wire.Terms{Withdrawn: true}})
@@ -208,6 +210,7 @@ func (svc *Service) Act(ctx context.Context, verb, kind, name string, act api.Po
 	if progress.Paused != pause {
 		progress.Paused = pause
 		if !pause {
+			// Ignore the failures that stopped the roll-out, so that they do not stop it again.
 			excuseFailures(progress)
 		}
 		err = svc.publishProgress(ctx, history, progress)
@@ -228,6 +231,7 @@ func (svc *Service) Restore(
 	var draft issue.Draft
 	if earlier == nil {
 		draft = issue.ReissueDraft(newest, nil)
+		// Terms say where and when a policy applies. A withdrawal keeps only the target sites.
 		draft.Terms = &wire.Terms{
 			Withdrawn: true,
 			Tiers:     draft.Terms.Tiers,
@@ -237,9 +241,11 @@ func (svc *Service) Restore(
 	} else {
 		draft = issue.ReissueDraft(earlier.GetHeader(), body)
 		draft.Terms.Rollout = nil
+		// Base is the version that stays in force while this one waits for its start time or its dependencies.
 		draft.Terms.Base = baseFor(draft.Terms, history, time.Now())
 	}
-	// Check the dependencies between policies, except that an unfinished roll-out may always be rolled back.
+	// Refuse terms that would leave some policy waiting forever for a dependency. An unfinished roll-out is exempt, so
+	// that it can always be rolled back.
 	err = svc.checkNeeds(issue.KeyOf(newest), draft.Terms)
 	if err != nil && !issue.Unfinished(newest, history.Progress) {
 		return none, err
@@ -248,6 +254,8 @@ func (svc *Service) Restore(
 	return svc.publish(ctx, draft)
 }
 
+// setHold pins this site to one version of a policy or, if on is false, ends the pin. Version 0 means the version that
+// is now in force.
 func (svc *Service) setHold(
 	ctx context.Context, on bool, kind, name string, act api.PolicyAction,
 ) (none api.Policy, err error) {

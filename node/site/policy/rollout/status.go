@@ -17,6 +17,7 @@ import (
 	"fengsui/node/site/thirdparty"
 )
 
+// timeOf converts Unix nanoseconds to a time. It returns the zero time for 0.
 func timeOf(ns int64) time.Time {
 	if ns == 0 {
 		return time.Time{}
@@ -26,7 +27,8 @@ func timeOf(ns int64) time.Time {
 
 func stateName(s wire.State) string { return strings.ToLower(strings.TrimPrefix(s.String(), "STATE_")) }
 
-// PolicyOf converts a version of a policy to its API form.
+// PolicyOf converts a version of a policy to its API form. A policy is a document that a site issues to itself and the
+// sites below it. Its terms say where and when it applies.
 func PolicyOf(d *wire.Document) api.Policy {
 	t := issue.TermsOf(d)
 	out := api.Policy{
@@ -41,6 +43,7 @@ func PolicyOf(d *wire.Document) api.Policy {
 		Withdrawn: t.Withdrawn,
 		Terms:     api.PolicyTerms{Labels: t.Labels, From: timeOf(t.NotBefore), Until: timeOf(t.NotAfter)},
 	}
+	// The terms number the tiers (province, city, county) from 1.
 	for i, name := range tiers() {
 		if slices.Contains(t.Tiers, uint32(i+1)) {
 			out.Terms.Tiers = append(out.Terms.Tiers, name)
@@ -160,7 +163,7 @@ type statusReader struct {
 
 	// These indexes avoid scanning all sites for each policy, because there may be one policy per site.
 	nonReporting map[string]bool // sites that cannot currently report policy states
-	// for each site, the indexes (into the field all) of the sites that may be below it
+	// for each site, the indexes (into sites) of the sites that may be below it
 	below map[identity.Site][]int
 }
 
@@ -188,7 +191,7 @@ func (s statusReader) withSites(sites []api.TopologySite) statusReader {
 	return s
 }
 
-// candidates lists the sites that a policy's targets may include, in the order of s.all.
+// candidates lists the sites that a policy's targets may include, in the order of s.sites.
 func (s statusReader) candidates(doc *wire.Document) (list []api.TopologySite) {
 	if len(doc.GetTargets()) == 0 {
 		return s.sites
@@ -210,6 +213,7 @@ func (s statusReader) candidates(doc *wire.Document) (list []api.TopologySite) {
 func (s statusReader) eachPolicy(yield func(*issue.DocumentInfo, api.PolicyStatus)) error {
 	docs, err := s.Store.Documents()
 	for _, doc := range docs {
+		// Skip the documents that only record the progress of a roll-out.
 		if strings.HasPrefix(doc.GetHeader().GetKind(), issue.ProgressPrefix) {
 			continue
 		}
@@ -232,6 +236,7 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 	out.Policy.States = map[string]int{}
 	out.Policy.Sites = map[string]int{}
 	out.Policy.Rollout = rolloutOf(history)
+	// A hold pins this site to one version of the policy.
 	if h := history.Hold; h != nil {
 		out.Policy.Hold = &api.PolicyAction{Version: h.Version, Why: h.Why}
 	}
@@ -264,7 +269,8 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 			Reason:  st.Reason,
 			At:      timeOf(st.At),
 		})
-		// the site has moved since, and no longer reports on this policy
+		// A site that has moved in the tree may no longer be subject to this policy. It then stops reporting, so count
+		// its last report as ended.
 		if !issue.AppliesTo(s.Tree, newest, identity.Site(st.Site)) {
 			state = stateName(wire.StateEnded)
 		}
@@ -286,6 +292,7 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 			}))
 		addHealth(&siteStatus, site, newest)
 		if plan != nil {
+			// The API numbers the waves of a roll-out from 1.
 			siteStatus.Wave = issue.WaveOf(plan, identity.Site(site.Site)) + 1
 		}
 		out.Sites = append(out.Sites, siteStatus)
@@ -298,6 +305,7 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 // siteState combines the reports of a site's nodes into one state: that of the live node that is furthest behind.
 func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentState) api.PolicySite {
 	out := api.PolicySite{Site: site.Site, Name: site.Name, State: "issued"}
+	// order lists the states from the furthest behind to the furthest ahead.
 	order := []wire.State{
 		wire.StateRefused, wire.StateHeld, wire.StateWaiting, wire.StateReceived, wire.StateEnded, wire.StateApplied,
 	}
@@ -315,7 +323,8 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 		if isReachable(site) && slices.ContainsFunc(site.Nodes, isDeadReporter) {
 			continue
 		}
-		// The version in force at the site starts as the highest that a node reports.
+		// Find the highest version that any node has in force. It is the site's version in force, unless the worst
+		// report names one (see below).
 		out.VersionInForce = max(out.VersionInForce, s.InForce)
 		if s.State == wire.StateApplied { // third-party platforms and older releases do not report InForce
 			out.VersionInForce = max(out.VersionInForce, s.Version)
@@ -360,8 +369,8 @@ func isPending(state string) bool {
 	return state == "issued" || state == "received" || state == "waiting"
 }
 
-// aheadNotice returns a notice if other nodes hold versions that this site does not know, or "". They keep those
-// versions until a newer one arrives.
+// aheadNotice returns a notice if other nodes hold newer versions than this site knows, and "" otherwise. Those nodes
+// keep their versions until a still newer one arrives.
 func aheadNotice(s api.PolicyStatus, site string) string {
 	n := s.Policy.States["ahead"]
 	if n == 0 {
@@ -380,7 +389,8 @@ func aheadNotice(s api.PolicyStatus, site string) string {
 }
 
 // rolloutOf returns the roll-out of the newest version, or the roll-out that the newest version interrupted. It returns
-// nil if there is neither.
+// nil if there is neither. A roll-out delivers a version in waves of sites, and each wave must pass a health check,
+// called the gate.
 func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
 	rolledOut := d
 	if issue.TermsOf(d.Newest()).Rollout == nil {
@@ -402,7 +412,8 @@ func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
 	if terms.Rollout.RollBack {
 		out.OnFailure = "rollback"
 	}
-	// Each wave opens when the previous one passes. The zeros pad the times of waves that have not passed.
+	// Each wave opens when the previous one passes, so wave i opens at times[i] and passes at times[i+1]. The trailing
+	// zeros stand for the waves that have not passed.
 	times := slices.Concat([]int64{terms.Rollout.Begins}, progress.Passed, make([]int64, len(terms.Rollout.Waves)))
 	for i, w := range terms.Rollout.Waves {
 		out.Waves = append(out.Waves, api.RolloutWave{
