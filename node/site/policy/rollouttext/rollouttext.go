@@ -69,6 +69,8 @@ func Heading(w io.Writer, s api.PolicyStatus) {
 	}
 }
 
+// describeStage describes the state of a roll-out. A roll-out applies a version to the sites in successive groups,
+// called waves. The current wave is the first one that has not passed its health check.
 func describeStage(r *api.Rollout) string {
 	currentWave := slices.IndexFunc(r.Waves, func(w api.RolloutWave) bool { return w.Passed.IsZero() })
 	if currentWave < 0 {
@@ -90,7 +92,8 @@ func gateFailures(printer i18n.Printer, r *api.Rollout) (list []string) {
 	return list
 }
 
-// triggersRollback reports whether the gate has failed in a way that rolls the version back automatically.
+// triggersRollback reports whether the gate has failed in a way that rolls the version back automatically. The measure
+// "stalled", which counts the sites for which a wave has waited too long, never causes a rollback.
 func triggersRollback(r *api.Rollout) bool {
 	return r.OnFailure == "rollback" &&
 		slices.ContainsFunc(r.Gate, func(g api.GateReading) bool { return g.Value > g.Limit && g.Measure != "stalled" })
@@ -99,6 +102,7 @@ func triggersRollback(r *api.Rollout) bool {
 // Status prints one line per site or, if nodes is set, per node.
 func Status(w io.Writer, s api.PolicyStatus, nodes bool) error {
 	if nodes {
+		// In a header, ">" aligns the column to the right, and "…" allows it to be truncated.
 		t := terminal.NewTable("site", "node", "version>", "state", "at", "reason…")
 		for _, n := range s.Nodes {
 			t.Row(n.Site, n.Node, n.Version, command.Word(n.State), command.FormatTime(n.At),
@@ -115,7 +119,8 @@ func Status(w io.Writer, s api.PolicyStatus, nodes bool) error {
 	return t.Print(w)
 }
 
-// reason translates a reason reported by a node. The reason for a hold is a user's text, and is not translated.
+// reason translates a reason reported by a node. The states "held" and "holds" mean that a user has pinned the site to
+// an earlier version. The reason is then that user's text, and is not translated.
 func reason(w io.Writer, state, text string) string {
 	if state == "held" || state == "holds" {
 		return text
@@ -123,7 +128,8 @@ func reason(w io.Writer, state, text string) string {
 	return translator(w).Message(text)
 }
 
-// Pending describes the work that is still in progress, or returns "" if there is none.
+// Pending describes the work that is still in progress, or returns "" if there is none. Policy.Sites counts the sites
+// by state.
 func Pending(s api.PolicyStatus) string {
 	r := s.Policy.Rollout
 	aboutToRollBack := r != nil && r.State == "paused" && triggersRollback(r)
@@ -154,7 +160,8 @@ func Failure(s api.PolicyStatus) error {
 	return nil
 }
 
-// Check prints the result of checking a draft.
+// Check prints the result of checking a draft policy. With dryRun, it also compares the hits on sampled traffic under
+// the policy in force ("now") and under the draft ("then").
 func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 	changes, printer := c.Changes, translator(w)
 	if changes.Refusal == "" {
