@@ -20,7 +20,8 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// ErrEmpty means that an archive or a folder has no file of the wanted kind.
+// ErrEmpty means that an archive or a folder has no file of the wanted kind. Its text is the middle of a sentence, such
+// as "rules.zip holds no *.rules file".
 var ErrEmpty = errors.New("holds no")
 
 // Input is a file or an archive, or a folder with its files.
@@ -43,8 +44,8 @@ func IsWanted(kind, name string) bool {
 	ext := strings.ToLower(path.Ext(name))
 	switch kind {
 	case policy.KindRuleset:
-		// ConfKind recognizes configuration files by name, and returns "" for other files. Class stands for
-		// classification.config.
+		// override.ConfKind returns the kind of a Suricata configuration file from its name, or "" for any other file.
+		// A rule set includes only the kind override.Class, which is classification.config.
 		return ext == ".rules" || override.ConfKind(name) == override.Class
 	case policy.KindOverrides:
 		return ext == ".overrides" || override.ConfKind(name) != ""
@@ -55,7 +56,10 @@ func IsWanted(kind, name string) bool {
 	return !strings.HasPrefix(path.Base(name), ".") && !strings.HasPrefix(path.Base(name), "~$")
 }
 
+// collectParts expands the inputs into a list of files. From archives and folders it takes only the files that the kind
+// of policy wants. A file that is given directly is always included.
 func collectParts(kind string, inputs []Input) (all []part, err error) {
+	// All inputs share one limit on the unpacked size.
 	b := &unpackBudget{}
 	for _, in := range inputs {
 		files := in.Folder
@@ -88,7 +92,8 @@ func collectParts(kind string, inputs []Input) (all []part, err error) {
 	return all, nil
 }
 
-// Join builds the body of a policy. A single plain file of rules is left unchanged.
+// Join combines input files into the body of a policy of the given kind. A single plain file of rules is left
+// unchanged.
 func Join(kind string, inputs []Input) ([]byte, error) {
 	all, err := collectParts(kind, inputs)
 	if err != nil {
@@ -117,11 +122,13 @@ func Join(kind string, inputs []Input) ([]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", p.fullName(), err)
 		}
+		// These three kinds use the bundle format of Sigma rules, which keeps the files' names.
 		if kind == policy.KindSigma || kind == policy.KindScenario || kind == policy.KindBusiness {
 			files = append(files, sigma.File{Name: p.Name, Text: []byte(text)})
 			continue
 		}
 		body = endLine(body)
+		// Log mapping packs are YAML documents, which need a separator.
 		if len(body) > 0 && kind == policy.KindPacks {
 			body = append(body, "---\n"...)
 		}
@@ -283,7 +290,8 @@ func RuleText(content []byte) []byte {
 var textOptions = regexp.MustCompile(
 	`(?:^|[(;])\s*(?:msg|metadata|reference|classtype|iprep|dataset|datarep)\s*:(?:\\;|[^;])*`)
 
-// Overrides reads lists of overrides, suricata-update's files and classification.config, in the order in which
+// Overrides reads changes to rules from three kinds of files: lists of overrides in this program's format,
+// suricata-update's configuration files, and classification.config. It returns the changes in the order in which
 // suricata-update applies them.
 func Overrides(inputs []Input) ([]override.Change, error) {
 	all, err := collectParts(policy.KindOverrides, inputs)
@@ -331,6 +339,9 @@ func joinOverrides(all []part) (body []byte, err error) {
 	return body, err
 }
 
+// joinCatalog merges vulnerability catalogues into one compressed catalogue. A warning package, which lists
+// vulnerabilities with the rules and indicators that detect attacks on them, is not merged. It must be the only input,
+// and is returned as JSON.
 func joinCatalog(all []part) ([]byte, error) {
 	merged := catalog.New()
 	for _, p := range all {
