@@ -32,8 +32,8 @@ type Planner struct {
 	WaitApplied      func(ctx context.Context) // waits until this node has applied committed writes
 	Logger           *slog.Logger
 
-	mu              sync.Mutex // one draft at a time; conflicts between nodes are resolved by version
-	budgetUsedUntil time.Time  // leaky bucket for documents that only refresh keys and addresses
+	mu               sync.Mutex // one draft at a time; conflicts between nodes are resolved by version
+	refreshDebtUntil time.Time  // leaky bucket for documents that only refresh keys and addresses
 }
 
 // Every topology document costs every site a commit and a restart of its sessions. Documents that only refresh keys or
@@ -156,11 +156,11 @@ func (p *Planner) step(ctx context.Context) error {
 	next := d.finish()
 	// The document advances no move, so it counts against the rate limit.
 	if next != nil && !progressed {
-		debt := max(time.Until(p.budgetUsedUntil), 0)
+		debt := max(time.Until(p.refreshDebtUntil), 0)
 		if debt > refreshBurst*refreshInterval {
 			return errors.New("sites tell of other keys or addresses all the time: " + next.Note)
 		}
-		p.budgetUsedUntil = time.Now().Add(debt + refreshInterval)
+		p.refreshDebtUntil = time.Now().Add(debt + refreshInterval)
 	}
 	return p.publish(ctx, next)
 }
