@@ -19,9 +19,11 @@ import (
 // addrsMax is the maximum number of addresses listed for one site. A site has at most seven nodes.
 const addrsMax = 7
 
-// draft is the next topology document under construction, together with the reports of the sites. In the document, a
-// Place is the position in the tree that an operator has assigned to a site: its parent, and during a move its next or
-// former parent. A Station holds the addresses and key by which a site is reached.
+// draft is the next topology document under construction, together with the reports of the sites. A report is the state
+// of a site as one parent has it on record. It is Live if the site is connected to that parent.
+//
+// In the document, a Place is the position in the tree that an operator has assigned to a site: its parent, and during
+// a move its next or former parent. A Station holds the addresses and key by which a site is reached.
 type draft struct {
 	topology.Document
 	baseVersion uint64 // version of the current document
@@ -102,13 +104,13 @@ func (d *draft) checkNoneAhead() error {
 	return nil
 }
 
-// advance performs the steps of moves that the reports allow, and updates site keys to those that their parents have on
-// record. It reports whether any move progressed.
+// advance takes each move of a site to a new parent one step further, if the reports allow it. It also updates site
+// keys to those that their parents have on record. It reports whether any move progressed.
 func (d *draft) advance() (progressed bool) {
 	for _, site := range d.Sites() {
 		p := d.Places[site]
-		// Adopt the key that the parent reports, unless an operator has pinned one. A retired site returns only if its
-		// parent reports a new key.
+		// Adopt the key that the parent reports, unless an operator has pinned one. A retired site, whose key is no
+		// longer accepted, returns only if its parent reports a new key.
 		key := d.reportFrom(site, p.Parent).GetKey()
 		keyChanged := d.hasCurrentTopology(p.Parent) && !bytes.Equal(key, p.Key)
 		staysRetired := p.Retired && len(key) == 0
@@ -141,8 +143,8 @@ func (d *draft) setParent(p *topology.Place, parent identity.Site) {
 	p.Parent = parent
 	p.Next = ""
 	p.Pinned = false
-	// Direct lets urgent data fall back to the top site. Like a backup parent, it is pointless once that site is the
-	// parent.
+	// Direct lets the site send urgent data to the top site if no parent answers, so it is pointless if the top site is
+	// the parent. Likewise, the backup parent must differ from the parent.
 	p.Direct = p.Direct && parent != d.Top
 	if p.Backup == parent {
 		p.Backup = ""

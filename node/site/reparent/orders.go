@@ -10,8 +10,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// applyOrder applies an order, an operator's request to change the tree, to the draft. After an error the draft is
-// discarded, so an order about many sites is atomic.
+// applyOrder applies an order to the draft. An order is an operator's request to change the tree of sites, and the
+// draft is the next version of the topology document. After an error the draft is discarded, so an order about many
+// sites is atomic.
 func (d *draft) applyOrder(o topology.Order) error {
 	// BackUp sets a backup parent. With Children, it applies to each child of the site instead of the site itself.
 	if o.Verb == topology.BackUp && o.Children {
@@ -42,7 +43,8 @@ func (d *draft) applyOrder(o topology.Order) error {
 	default:
 		err = wire.Refuse(wire.CodeMalformed, "%.20q is no order", o.Verb)
 	}
-	// Past accumulates every site that has been a carrier, meaning one through which this site's records may travel.
+	// A carrier is a site through which this site's records may travel. Past accumulates all carriers that the site has
+	// ever had, sorted and without duplicates.
 	p.Past = slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.Past, oldCarriers, p.Carriers()))))
 	p.Since = d.now
 	d.Places[o.Site] = p
@@ -59,8 +61,9 @@ func (d *draft) applyToEach(sites []identity.Site, o topology.Order) error {
 	return nil
 }
 
-// placeFor returns the Place (the assigned position in the tree) of the site that an order concerns, or a new one if
-// the document has none.
+// placeFor returns the Place (the assigned position in the tree) of the site that an order concerns. If the document
+// has none, it builds one from the site's status report. A report whose SiteState is nil means that the site is
+// unknown.
 func (d *draft) placeFor(o topology.Order) (topology.Place, error) {
 	p, r := d.Places[o.Site], d.bestReport(o.Site)
 	switch {
@@ -87,19 +90,20 @@ func (d *draft) checkCanBeParent(to, site identity.Site, p *topology.Place) erro
 		return wire.Refuse(wire.CodeMalformed, "say where %s is to go: --to SITE", site)
 	case parentReport.SiteState == nil || d.Places[to].Retired:
 		return wire.Refuse(wire.CodeNotFound, "no site %s is known here: see fengsui topology show", to)
-	// The data of the proposed parent may already pass through site.
+	// Carries reports whether the data of the proposed parent may pass through site.
 	case d.Carries(site, to):
 		return wire.Refuse(wire.CodeForbidden, "%s is %s or below it: that would be a loop", to, site)
 	case !topology.Outranks(to, site):
 		return wire.Refuse(wire.CodeForbidden, "%s is not of a higher tier than %s", to, site)
 	case d.Places[to].Drained:
 		return wire.Refuse(wire.CodeForbidden, "%s refuses %s: it is drained", to, site)
-	// Refuses is the reason why that site accepts no children from other parents.
+	// Refuses is set if the proposed parent accepts no children from other parents, and gives the reason.
 	case parentReport.Refuses != "":
 		return wire.Refuse(wire.CodeForbidden, "%s refuses %s: %s", to, site, parentReport.Refuses)
 	case !parentReport.Live:
 		return wire.Refuse(wire.CodeConflict, "%s cannot be reached now, and would not hear of %s", to, site)
-	// Certified is zero for a site that has not reported support for topology documents.
+	// Certified is zero for a site that has not reported support for topology documents. Both sites need that support,
+	// except that site is exempt if the operator has supplied its key (Pinned).
 	case parentReport.Certified == 0:
 		return noTopologySupportError(to)
 	case !p.Pinned && siteReport.SiteState != nil && siteReport.Certified == 0:
@@ -118,8 +122,11 @@ func noTopologySupportError(site identity.Site) error {
 }
 
 // move starts moving a site to the parent o.To, or completes the move at once if it is forced. An order that names the
-// current parent cancels a pending move. A key in the order is pinned, and overrides the one that the old parent
-// reports.
+// current parent cancels a pending move. A key in the order is pinned: it overrides the key that the old parent reports
+// for the site.
+//
+// During a move, p.Next is the future parent, until the site has connected to it. Afterwards p.Former is the previous
+// parent, for as long as it still forwards the site's data.
 func (d *draft) move(p *topology.Place, o topology.Order) error {
 	if o.Key != "" {
 		key, err := hex.DecodeString(o.Key)
@@ -145,7 +152,7 @@ func (d *draft) move(p *topology.Place, o topology.Order) error {
 		p.Next = ""
 		p.Pinned = false
 	case o.To == p.Parent:
-	// The site is already there.
+	// The site is already below that parent.
 	case o.To == p.Next && o.Key == "":
 		// The same move has already been ordered.
 	case p.Former != "" && p.Former != o.To:

@@ -14,16 +14,18 @@ import (
 )
 
 const (
-	// unreachableAfter is how long the parent may leave heartbeats unanswered. It is longer than a leader election
-	// there.
+	// unreachableAfter is how long the parent may leave heartbeats unanswered before it counts as unreachable. It is
+	// longer than a leader election among the parent's nodes.
 	unreachableAfter = wire.HeartbeatLost + time.Second
 	probeTimeout     = 4 * time.Second
-	// minBackupStay is how long the uplink stays with a less preferred site before it switches back. Every switch costs
-	// a pass through the journal, and a recovered parent may fail again.
+	// minBackupStay is how long the uplink stays with a less preferred site before it switches back. The delay avoids
+	// needless switches: each one requires a scan of this site's journal of records, and a parent that has just
+	// recovered may fail again.
 	minBackupStay = 30 * time.Second
 )
 
-// ParentSelector chooses the site that the uplink connects to. All fields are required.
+// ParentSelector chooses the site that the uplink, this site's connection to a site above, connects to. All exported
+// fields are required.
 type ParentSelector struct {
 	Site           identity.Site
 	Tree           *topology.Lineage
@@ -64,7 +66,8 @@ func (p *ParentSelector) Current() (parent topology.UplinkTarget) {
 	return parent
 }
 
-// MoveError explains why the site has not switched to its next parent. It is empty if there is no problem.
+// MoveError explains why a planned move has not happened. In a move, the topology document assigns the site a new
+// parent, in the role topology.Next. The result is empty if there is no problem.
 func (p *ParentSelector) MoveError() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -101,8 +104,9 @@ func (p *ParentSelector) Watch(ctx context.Context, current topology.UplinkTarge
 	}
 }
 
-// candidates returns the targets worth probing: all others if the current one is unreachable. Otherwise it returns the
-// more preferred ones once stayedLongEnough is set, and the next parent of a move at any time.
+// candidates returns the targets worth probing. If the current target is unreachable, these are all the others.
+// Otherwise they are the more preferred targets, but only once stayedLongEnough is set. The new parent of a move
+// (topology.Next) is exempt from that wait.
 func candidates(
 	targets []topology.UplinkTarget, current identity.Site, unreachable, stayedLongEnough bool,
 ) (list []topology.UplinkTarget) {

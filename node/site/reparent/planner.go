@@ -17,14 +17,16 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Planner creates the topology documents of a tree. Every node has one, but only those at the top site accept orders.
-// All fields are required.
+// Planner creates the topology documents of a tree of sites. A topology document lists where the tree differs from the
+// hierarchy of site codes. An operator changes it by giving an order, such as moving a site to another parent.
+//
+// Every node has a Planner, but only those at the top site accept orders. All exported fields are required.
 type Planner struct {
 	Site, Top identity.Site
-	Ledger    *ledger.Handle // the register's table
+	Ledger    *ledger.Handle // the table of the register, which holds the enrolled sites, their reports and the topology document
 	Register  *register.Server
 	Signer    register.Signer
-	Roots     register.Trust // also trusts earlier roots
+	Roots     register.Trust // the trusted root certificates, including earlier ones
 	Self      func() *wire.SiteState
 	IsLeader  func() bool
 	// ChildrenReported reports whether the children have had time to report since this node started.
@@ -32,18 +34,20 @@ type Planner struct {
 	WaitApplied      func(ctx context.Context) // waits until this node has applied committed writes
 	Logger           *slog.Logger
 
-	mu               sync.Mutex // one draft at a time; conflicts between nodes are resolved by version
-	refreshDebtUntil time.Time  // leaky bucket for documents that only refresh keys and addresses
+	mu               sync.Mutex // allows one draft of a document at a time; conflicts between nodes are resolved by version
+	refreshDebtUntil time.Time  // rate limit: each refresh-only document moves this time forward by refreshInterval
 }
 
 // Every topology document costs every site a commit and a restart of its sessions. Documents that only refresh keys or
-// addresses are therefore rate-limited, in case a city keeps reporting new ones.
+// addresses are therefore rate-limited, in case a lower site keeps reporting new ones. After a burst of about
+// refreshBurst such documents, one is allowed per refreshInterval.
 const (
 	refreshBurst    = 10
 	refreshInterval = time.Minute
 )
 
-// pollInterval is how often the Planner reads the reports, and the ParentSelector checks the uplink.
+// pollInterval is how often the Planner reads the reports of the sites below. It is also how often the ParentSelector
+// checks the link to the parent.
 const pollInterval = time.Second
 
 // Document returns this site's topology document, or one of version 0 if there is none yet.
@@ -83,7 +87,8 @@ func (p *Planner) publish(ctx context.Context, doc *topology.Document) error {
 	return err
 }
 
-// ApplyOrder commits an order and returns the resulting topology document. A move has only started at that point.
+// ApplyOrder commits an operator's order and returns the resulting topology document. If the order moves a site, the
+// move has only started at that point, and Run completes it.
 func (p *Planner) ApplyOrder(ctx context.Context, o topology.Order) (topology.Document, error) {
 	if p.Site != p.Top {
 		return topology.Document{}, wire.Refuse(wire.CodeForbidden,
@@ -93,6 +98,7 @@ func (p *Planner) ApplyOrder(ctx context.Context, o topology.Order) (topology.Do
 	defer p.mu.Unlock()
 	p.WaitApplied(ctx)
 	d, signedByCurrentRoot, err := p.beginDraft()
+	// checkNoneAhead fails if a child uses a later version of the document than this site.
 	if err == nil && !signedByCurrentRoot && !o.Force {
 		err = d.checkNoneAhead()
 	}
@@ -108,7 +114,8 @@ func (p *Planner) ApplyOrder(ctx context.Context, o topology.Order) (topology.Do
 	return p.Document()
 }
 
-// Check returns an error if the top site cannot continue from the topology document that it holds.
+// Check returns an error if the top site's topology document is out of date: it was signed under an earlier root
+// certificate, and a child uses a later version. This happens after the top site is restored from a backup.
 func (p *Planner) Check() error {
 	if p.Site != p.Top {
 		return nil
@@ -144,8 +151,9 @@ func (p *Planner) step(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// A document signed under the new root overrides all others, so it must be the newest. Wait until the children have
-	// reported, and none of them has a later version.
+	// The root certificate has changed, so the document must be signed again. A document signed under the new root
+	// overrides all others, so it must be based on the latest version. Wait until the children have reported, and none
+	// of them has a later version.
 	if !signedByCurrentRoot {
 		if reported, err := p.ChildrenReported(); !reported || d.checkNoneAhead() != nil {
 			return err
@@ -154,7 +162,7 @@ func (p *Planner) step(ctx context.Context) error {
 	}
 	progressed := d.advance()
 	next := d.finish()
-	// The document advances no move, so it counts against the rate limit.
+	// next is nil if nothing has changed. A changed document that advances no move counts against the rate limit.
 	if next != nil && !progressed {
 		debt := max(time.Until(p.refreshDebtUntil), 0)
 		if debt > refreshBurst*refreshInterval {
@@ -177,8 +185,9 @@ func (p *Planner) Export() (string, error) {
 	return register.FormatTopology(signed)
 }
 
-// Import installs a document that Export produced at another site. Because an operator requests it, the top site also
-// accepts a document signed under its earlier root, and signs it again.
+// Import installs a document that Export produced at another site. If this is the top site and the document is newer
+// than its own, it publishes the document again as the next version. It does so even if the document was signed under
+// an earlier root certificate, because an operator has requested the import.
 func (p *Planner) Import(ctx context.Context, text string) (topology.Document, error) {
 	signed, err := register.ParseTopology(text)
 	if err != nil {

@@ -38,7 +38,7 @@ func View(root string, sites []*wire.SiteState, doc *topology.Document) api.Topo
 		switch {
 		case above == nil:
 			out.Link = "self"
-		case !above.IsReachable(): // its state is unknown since the link to a site above it was lost
+		case !above.IsReachable(): // a link above this site is down, so its state has been unknown since then
 			out.Link = "unknown"
 			out.Since = above.Since
 		case s.GetSince() == 0:
@@ -61,8 +61,11 @@ func View(root string, sites []*wire.SiteState, doc *topology.Document) api.Topo
 
 func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 	site := identity.Site(s.GetSite())
+	// A site's Place is its entry in the topology document. The entry's Parent is empty if the document does not list
+	// the site.
 	p := doc.Place(site)
-	// The wire field Chart is the version of the topology document, and Trouble is why a move has not happened.
+	// The wire field Chart is the version of the topology document. Trouble is the reason why the site has not moved to
+	// the parent that the document assigns to it.
 	out := api.TopologySite{
 		Site:            s.GetSite(),
 		Name:            s.GetName(),
@@ -95,6 +98,8 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 			Version: cmp.Or(n.GetVersion(), s.GetVersion()),
 		})
 	}
+	// Counts holds the number of records that the site has produced, by class. The two classes of alerts are always
+	// present.
 	out.Counts = map[string]uint64{wire.ClassAlert.Word(): 0, wire.ClassAlarm.Word(): 0}
 	for _, c := range s.GetCounts() {
 		out.Counts[c.GetClass().Word()] = c.GetProduced()
@@ -103,8 +108,8 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 	return out
 }
 
-// ClocksOff describes the first few links below a site whose clocks differ too much, and returns the number of all such
-// links.
+// ClocksOff finds the sites below the root of tree whose clock differs from their parent's by more than OffsetMax. It
+// returns a description of the first few, and the number of all such sites.
 func ClocksOff(tree api.TopologySite) (text string, count int) {
 	const namedMax = 5
 	var named []string
