@@ -8,12 +8,12 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// checkDirection refuses an order without AllowOlder that would, or might, downgrade a node.
+// checkDowngrade refuses an order without AllowOlder that would, or might, downgrade a node.
 //
 // Each node also checks this itself, but releases that are named by a commit cannot. A node that can, and that runs a
 // newer version, is skipped as long as there is another node to upgrade, so that a pilot site does not hold up the
 // tree.
-func (svc *Service) checkDirection(o Order, targets []string, subtree []Progress) error {
+func (svc *Service) checkDowngrade(o Order, targets []string, subtree []Progress) error {
 	if o.AllowOlder {
 		return nil
 	}
@@ -23,11 +23,11 @@ func (svc *Service) checkDirection(o Order, targets []string, subtree []Progress
 			return refusef("%s is older than %s, which runs here; to go back on purpose add --older",
 				release.Describe(o.Version), release.Describe(svc.Version))
 		case release.Unknown:
-			return refusef("%w", unknownOrderError(o.Version, svc.Version, svc.Site.String()+"/"+svc.Node))
+			return refusef("%w", incomparableVersionsError(o.Version, svc.Version, svc.Site.String()+"/"+svc.Node))
 		}
 	}
-	var firstNewer error
-	hasOtherNodes := false
+	var firstDowngradeErr error
+	hasUpgradableNode := false
 	for _, p := range subtree {
 		if p.Version == "" || !svc.isAddressed(o, targets, identity.Site(p.Site)) {
 			continue
@@ -35,24 +35,24 @@ func (svc *Service) checkDirection(o Order, targets []string, subtree []Progress
 		node := p.Site + "/" + p.Node
 		switch release.Compare(o.Version, p.Version) {
 		case release.Unknown:
-			return refusef("%w", unknownOrderError(o.Version, p.Version, node))
+			return refusef("%w", incomparableVersionsError(o.Version, p.Version, node))
 		case release.Older:
 			err := refusef("%s is older than %s, which runs on %s; to go back on purpose add --older",
 				release.Describe(o.Version), release.Describe(p.Version), node)
 			if !release.IsNumber(o.Version) || !release.IsNumber(p.Version) {
 				return err
 			}
-			if firstNewer == nil {
-				firstNewer = err
+			if firstDowngradeErr == nil {
+				firstDowngradeErr = err
 			}
 		default:
-			hasOtherNodes = true
+			hasUpgradableNode = true
 		}
 	}
-	if hasOtherNodes {
+	if hasUpgradableNode {
 		return nil
 	}
-	return firstNewer
+	return firstDowngradeErr
 }
 
 // isAddressed reports whether an order that is about to be issued concerns a site at or below this one.
@@ -65,7 +65,7 @@ func (svc *Service) isAddressed(o Order, targets []string, site identity.Site) b
 	})
 }
 
-func unknownOrderError(ordered, running, node string) error {
+func incomparableVersionsError(ordered, running, node string) error {
 	return fmt.Errorf("cannot tell whether %s is newer than %s, which runs on %s; to install it anyway add --older",
 		release.Describe(ordered), release.Describe(running), node)
 }

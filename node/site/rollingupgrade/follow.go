@@ -175,12 +175,12 @@ func (f *Follower) finalStage(o *StoredOrder, state upgrade.State) (stage, detai
 		return Failed, fmt.Sprintf("back on %s: %s", f.Version, state.Failure)
 	// A later order has been carried out. It does not count if this order overrides it (outranked is the highest ID
 	// that it overrides), or if it is dated implausibly far ahead. An order's ID is its time of issue.
-	case o.ID < state.Order && state.Order > o.outranked && time.Until(time.Unix(0, state.Order)) < maxClockSkew:
+	case o.ID < state.Order && state.Order > o.maxOverriddenID && time.Until(time.Unix(0, state.Order)) < maxClockSkew:
 		return Failed, "a later order has been carried out here"
 	case !o.AllowOlder && direction == release.Older:
 		return Done, runsPrefix + f.Version + newerSuffix
 	case !o.AllowOlder && direction == release.Unknown:
-		return Failed, unknownOrderError(o.Version, f.Version, f.Node).Error()
+		return Failed, incomparableVersionsError(o.Version, f.Version, f.Node).Error()
 	case !o.own && release.Compare(o.Version, installed) == release.Older:
 		// Without this check, a compromised site above could reinstall any vulnerable release that was ever signed.
 		return Failed, fmt.Sprintf("%s is older than the installed %s: only this site itself can order that",

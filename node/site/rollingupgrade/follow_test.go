@@ -140,7 +140,7 @@ func TestASiteIsUpgradedOneNodeAtATime(t *testing.T) {
 		"an unknown commit": {
 			func(s *site) { s.order.Version = "9a456dfa" },
 			"",
-			unknownOrderError("9a456dfa", "1.0.0", "n2").Error(),
+			incomparableVersionsError("9a456dfa", "1.0.0", "n2").Error(),
 		},
 		"the order lies": {func(s *site) { s.order.Version = "3.0.0" }, "", "the bundle holds 2.0.0, not 3.0.0"},
 		"another processor": {

@@ -20,8 +20,8 @@ const (
 )
 
 const (
-	withinMax  = time.Hour
-	bundlesMax = 4
+	maxTrialDuration = time.Hour
+	bundlesMax       = 4
 )
 
 // ErrRequest marks errors that the caller must fix in the request.
@@ -41,8 +41,8 @@ type Terms struct {
 }
 
 func (t Terms) check() error {
-	if t.HealthyFor < time.Second || t.Within <= t.HealthyFor || t.Within > withinMax {
-		return refusef("settle is %s and within %s, want 1s ≤ settle < within ≤ %s", t.HealthyFor, t.Within, withinMax)
+	if t.HealthyFor < time.Second || t.Within <= t.HealthyFor || t.Within > maxTrialDuration {
+		return refusef("settle is %s and within %s, want 1s ≤ settle < within ≤ %s", t.HealthyFor, t.Within, maxTrialDuration)
 	}
 	return nil
 }
@@ -71,11 +71,11 @@ type Progress struct {
 
 // waitReason returns why a node must wait for the others of its site, or "" if it is its turn. No node starts before
 // all have reported on this order, which ensures that none is still in the trial of an earlier one.
-func waitReason(self string, site []Progress) string {
-	if i := slices.IndexFunc(site, func(p Progress) bool { return p.Stage == Failed && p.Node != self }); i >= 0 {
-		return "stays as it is, since " + site[i].Node + " has failed"
+func waitReason(self string, nodes []Progress) string {
+	if i := slices.IndexFunc(nodes, func(p Progress) bool { return p.Stage == Failed && p.Node != self }); i >= 0 {
+		return "stays as it is, since " + nodes[i].Node + " has failed"
 	}
-	for _, p := range site {
+	for _, p := range nodes {
 		switch {
 		case p.Node == self:
 		case !p.Alive && p.Stage != Trying:

@@ -116,13 +116,13 @@ func TestDowngradeNeedsOlder(t *testing.T) {
 			{Site: "440100", Node: "n1", Version: c.here}, {Site: "440106", Node: "n1", Version: c.below},
 		}
 		order := Order{Terms: Terms{IncludeSubtree: true}, Version: c.ordered}
-		err := service.checkDirection(order, nil, nodes)
+		err := service.checkDowngrade(order, nil, nodes)
 		refused := errors.Is(err, ErrRequest) && strings.Contains(err.Error(), c.want)
 		if c.want == "" && err != nil || c.want != "" && !refused {
 			t.Errorf("%+v: %v", c, err)
 		}
 		order.AllowOlder = true
-		if err := service.checkDirection(order, nil, nodes); err != nil {
+		if err := service.checkDowngrade(order, nil, nodes); err != nil {
 			t.Errorf("%+v with --older: %v", c, err)
 		}
 	}

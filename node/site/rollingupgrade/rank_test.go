@@ -33,7 +33,7 @@ func TestADateDoesNotOutrankTheProvince(t *testing.T) {
 			},
 		}
 		got := selectOrder([]*StoredOrder{
-			{Issuer: "440100", Order: Order{ID: c.id}, received: c.received, after: c.after}, province,
+			{Issuer: "440100", Order: Order{ID: c.id}, received: c.received, knownHigherOrders: c.after}, province,
 		})
 		if got.Issuer != c.want {
 			t.Errorf("%s: the order of %s counts", name, got.Issuer)

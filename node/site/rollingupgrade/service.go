@@ -158,7 +158,7 @@ func (svc *Service) Order(ctx context.Context, r Request) (Status, error) {
 	if err != nil {
 		return Status{}, err
 	}
-	if err := svc.checkDirection(o, r.Targets, subtree); err != nil {
+	if err := svc.checkDowngrade(o, r.Targets, subtree); err != nil {
 		return Status{}, err
 	}
 	return svc.publish(ctx, o, r.Targets)
@@ -202,14 +202,14 @@ func (svc *Service) publish(ctx context.Context, o Order, targets []string) (Sta
 	// The ID is the current time, raised above all known IDs. after records the orders of higher sites that this site
 	// knows, by issuer.
 	o.ID = time.Now().UnixNano()
-	after := map[string]int64{}
+	knownOrderIDs := map[string]int64{}
 	for _, k := range known {
 		o.ID = max(o.ID, k.ID+1)
 		if !k.own {
-			after[k.Issuer] = k.ID
+			knownOrderIDs[k.Issuer] = k.ID
 		}
 	}
-	draft.Body, err = json.Marshal(document{o, after})
+	draft.Body, err = json.Marshal(orderDocument{o, knownOrderIDs})
 	if err != nil {
 		return Status{}, err
 	}

@@ -29,25 +29,25 @@ type StoredOrder struct {
 	header *wire.Document
 
 	// IDs of the higher sites' orders that the issuer knew, by issuer; nil: issued by an earlier release
-	after     map[string]int64
-	received  int64 // when this site received it
-	outranked int64 // highest ID among the lower sites' orders that it overrides
+	knownHigherOrders map[string]int64
+	received          int64 // when this site received it
+	maxOverriddenID   int64 // highest ID among the lower sites' orders that it overrides
 }
 
-// concerns reports whether an order applies to site: the document must be addressed to it, and the order must either
+// appliesTo reports whether an order applies to site: the document must be addressed to it, and the order must either
 // include the subtree or be the site's own.
-func (svc *Service) concerns(o *StoredOrder, site identity.Site) bool {
+func (svc *Service) appliesTo(o *StoredOrder, site identity.Site) bool {
 	return issue.AppliesTo(svc.Tree, o.header, site) && (o.IncludeSubtree || o.Issuer == site.String())
 }
 
 // effectiveOrder returns the order that applies among those that wanted accepts, or nil if there is none.
-func (svc *Service) effectiveOrder(wanted func(*StoredOrder) bool) (*StoredOrder, error) {
-	list, err := svc.orders(wanted)
+func (svc *Service) effectiveOrder(filter func(*StoredOrder) bool) (*StoredOrder, error) {
+	list, err := svc.orders(filter)
 	return selectOrder(list), err
 }
 
 // orders lists the orders that wanted accepts. An order of a former parent is ignored entirely, including its date.
-func (svc *Service) orders(wanted func(*StoredOrder) bool) (found []*StoredOrder, err error) {
+func (svc *Service) orders(filter func(*StoredOrder) bool) (found []*StoredOrder, err error) {
 	err = svc.Ledger.View(func(b *bbolt.Bucket) error {
 		docs, err := issue.Documents(b)
 		for _, doc := range docs {
@@ -66,13 +66,13 @@ func (svc *Service) orders(wanted func(*StoredOrder) bool) (found []*StoredOrder
 				header:   h,
 				received: doc.GetReceived(),
 			}
-			var decoded document
+			var decoded orderDocument
 			if json.Unmarshal(body, &decoded) != nil {
 				continue
 			}
 			o.Order = decoded.Order
-			o.after = decoded.After
-			if wanted(o) {
+			o.knownHigherOrders = decoded.After
+			if filter(o) {
 				found = append(found, o)
 			}
 		}
@@ -83,7 +83,7 @@ func (svc *Service) orders(wanted func(*StoredOrder) bool) (found []*StoredOrder
 
 // StoredOrder returns the order that applies to this site, or nil if there is none.
 func (svc *Service) StoredOrder() (*StoredOrder, error) {
-	return svc.effectiveOrder(func(o *StoredOrder) bool { return svc.concerns(o, svc.Site) })
+	return svc.effectiveOrder(func(o *StoredOrder) bool { return svc.appliesTo(o, svc.Site) })
 }
 
 // OrderIDs returns the ID of each order in the ledger, by issuer.
@@ -181,7 +181,7 @@ func (svc *Service) Status(ctx context.Context) (Status, error) {
 	if err != nil {
 		return Status{}, err
 	}
-	nodes = slices.DeleteFunc(nodes, func(p Progress) bool { return !svc.concerns(o, identity.Site(p.Site)) })
+	nodes = slices.DeleteFunc(nodes, func(p Progress) bool { return !svc.appliesTo(o, identity.Site(p.Site)) })
 	return Status{
 		Version: o.Version,
 		Issuer:  o.Issuer,
