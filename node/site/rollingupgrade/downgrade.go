@@ -8,11 +8,14 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// checkDowngrade refuses an order without AllowOlder that would, or might, downgrade a node.
+// checkDowngrade refuses an upgrade order that would, or might, downgrade a node, unless the order sets AllowOlder.
+// targets lists the sites that the order names, if any, and subtree holds the version of each node at or below this
+// site.
 //
-// Each node also checks this itself, but releases that are named by a commit cannot. A node that can, and that runs a
-// newer version, is skipped as long as there is another node to upgrade, so that a pilot site does not hold up the
-// tree.
+// If both versions are semantic version numbers, a node detects a downgrade by itself and skips the order. Such a node
+// causes a refusal only if the order applies to no other node. A pilot site that already runs a newer version therefore
+// does not block the upgrade of the other sites. A node cannot make this check if either release is named by a commit,
+// so such a downgrade is always refused here.
 func (svc *Service) checkDowngrade(o Order, targets []string, subtree []Progress) error {
 	if o.AllowOlder {
 		return nil

@@ -20,12 +20,13 @@ const (
 	pollInterval    = 500 * time.Millisecond
 	maxPollInterval = time.Minute // a site may wait for a dead node for days
 	fetchRetryDelay = 2 * time.Second
-	// maxClockSkew is how far ahead an order may be dated. One dated further ahead comes from a wrong clock, or is
-	// meant to block all others.
+	// maxClockSkew is how far in the future an upgrade order may be dated. An order dated later than that comes from a
+	// wrong clock, or is meant to block all other orders.
 	maxClockSkew = 48 * time.Hour
 )
 
-// Site is the interface to the site that a Follower needs. [Service] implements it.
+// Site is the interface to the site that a Follower needs. [Service] implements it. An order is a request to upgrade,
+// issued by this site or by a site above it.
 type Site interface {
 	// StoredOrder returns the order that applies, or nil if there is none.
 	StoredOrder() (*StoredOrder, error)
@@ -131,6 +132,7 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	}
 	// It is not this node's turn. The polling interval grows with the time already spent waiting.
 	if reason := waitReason(f.Node, nodes); reason != "" {
+		// Pause for a fiftieth of the time waited so far, within the two bounds.
 		const waitedPerPause = 50
 		pause := min(max(time.Since(f.stagedAt)/waitedPerPause, pollInterval), maxPollInterval)
 		return pause, f.Site.ReportStage(ctx, o, Ready, reason)
@@ -139,8 +141,9 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if err != nil {
 		return fetchRetryDelay, f.Site.ReportStage(ctx, o, Ready, "tries again after: "+err.Error())
 	}
-	// The node must stay healthy for at least MinSettle, which gives the supervisor time to compare the two programs'
-	// coverage. Within, the deadline of the trial, is extended by the same amount.
+	// The node must stay healthy for at least MinSettle. That gives the supervising process time to compare the
+	// coverage (sources and rules) of the old and new programs. If the order asks for less, extend both the healthy
+	// time and Within, the deadline of the trial.
 	extension := max(upgrade.MinHealthyFor-o.HealthyFor, 0)
 	trial := upgrade.Trial{
 		Release: f.staged, Order: o.ID, HealthyFor: o.HealthyFor + extension, HealthyDeadline: o.Within + extension,
@@ -173,8 +176,8 @@ func (f *Follower) finalStage(o *StoredOrder, state upgrade.State) (stage, detai
 		return Done, overtakenDetail(f.Version)
 	case o.ID == state.Order:
 		return Failed, fmt.Sprintf("back on %s: %s", f.Version, state.Failure)
-	// A later order has been carried out. It does not count if this order overrides it (outranked is the highest ID
-	// that it overrides), or if it is dated implausibly far ahead. An order's ID is its time of issue.
+	// An order's ID is its time of issue, so a later order has been carried out here. That order is disregarded if this
+	// one overrides it, as a higher site's order does, or if it is dated implausibly far ahead.
 	case o.ID < state.Order && state.Order > o.maxOverriddenID && time.Until(time.Unix(0, state.Order)) < maxClockSkew:
 		return Failed, "a later order has been carried out here"
 	case !o.AllowOlder && direction == release.Older:
@@ -194,8 +197,8 @@ func (f *Follower) finalStage(o *StoredOrder, state upgrade.State) (stage, detai
 	return "", ""
 }
 
-// stageBundle fetches, verifies and unpacks the program. A failure is final until the next order, so that a node does
-// not restart days later, when a disk has space again.
+// stageBundle fetches, verifies and unpacks the program. A failed fetch is retried. Any other failure is final until
+// the next order. Otherwise a node could unexpectedly restart days later, for example when its disk has space again.
 func (f *Follower) stageBundle(ctx context.Context, o *StoredOrder) (time.Duration, error) {
 	nodes, err := f.Site.Nodes(ctx, o)
 	i := slices.IndexFunc(nodes, func(p Progress) bool { return p.Node == f.Node })

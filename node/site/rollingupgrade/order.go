@@ -9,7 +9,8 @@ import (
 	"fengsui/cascade/blob"
 )
 
-// Stages of a node.
+// Stages of a node's upgrade. The node downloads the new version (Fetching), and waits for its turn (Ready). It then
+// runs the new version on trial (Trying), and rolls back if that version does not become healthy.
 const (
 	Unknown  = "unknown" // the node has not reported yet
 	Fetching = "fetching"
@@ -47,11 +48,13 @@ func (t Terms) check() error {
 	return nil
 }
 
-// Order is the body of an upgrade document. An order without bundles cancels the earlier ones.
+// Order is the body of an upgrade document, which instructs nodes to install a version. Each bundle holds that version
+// for one processor architecture. An order without bundles cancels the earlier orders.
 type Order struct {
 	Terms
-	// ID is the time of issue, raised above the IDs of all orders known at that time. The document's version cannot
-	// serve as the ID, because it increases when the document is signed again.
+	// ID is the time of issue in Unix nanoseconds, increased if necessary to exceed the IDs of all known orders. The
+	// version number of the enclosing document cannot serve as the ID, because it increases whenever the document is
+	// signed again.
 	ID      int64               `json:"id"`
 	Version string              `json:"version"`
 	Bundles map[string]blob.Ref `json:"bundles"` // by processor architecture
@@ -69,8 +72,9 @@ type Progress struct {
 	Overtaken bool   `json:"overtaken,omitempty" doc:"with the stage done: the node keeps a program that was installed after the order"`
 }
 
-// waitReason returns why a node must wait for the others of its site, or "" if it is its turn. No node starts before
-// all have reported on this order, which ensures that none is still in the trial of an earlier one.
+// waitReason returns why the node self must wait for the other nodes of its site, or "" if it may upgrade now. No node
+// starts before all nodes have reported on this order. That ensures that no node is still in the trial of an earlier
+// order.
 func waitReason(self string, nodes []Progress) string {
 	if i := slices.IndexFunc(nodes, func(p Progress) bool { return p.Stage == Failed && p.Node != self }); i >= 0 {
 		return "stays as it is, since " + nodes[i].Node + " has failed"

@@ -9,9 +9,12 @@ import (
 	"fengsui/deploy/upgrade"
 )
 
-// An order is overtaken on a node whose program was installed after the order was issued. The node reports such an
-// order as done, because earlier releases would wait forever on a stage that they do not know. Its detail begins with
-// the running version, as in every release.
+// An upgrade order tells nodes to run a certain version. The order is overtaken on a node whose program was installed
+// after the order was issued, and that node ignores it.
+//
+// The node reports an overtaken order with the stage Done. A new stage cannot be used, because earlier releases would
+// wait forever on a stage that they do not know. In every release, the report's Detail begins with runsPrefix and the
+// running version. It ends with newerSuffix if the node skipped the order because it already runs a newer version.
 const (
 	runsPrefix  = "runs "
 	newerSuffix = ", which is newer"
@@ -21,8 +24,9 @@ func overtakenDetail(version string) string {
 	return runsPrefix + version + ", installed after this order was given"
 }
 
-// isOvertaken reports whether a node has finished with an order and yet runs another version than the ordered one.
-// It also reads the reports of earlier releases.
+// isOvertaken reports whether a node's report shows that the order was overtaken there: the node is done, yet runs a
+// version other than the ordered one. It also understands the reports of earlier releases. It returns false for an
+// order without bundles, which is a cancellation, and for a node that skipped the order because its version is newer.
 func isOvertaken(o *StoredOrder, p Progress) bool {
 	running, ok := strings.CutPrefix(p.Detail, runsPrefix)
 	if !ok || p.Stage != Done || len(o.Bundles) == 0 || strings.HasSuffix(running, newerSuffix) {
@@ -32,8 +36,8 @@ func isOvertaken(o *StoredOrder, p Progress) bool {
 	return release.Compare(running, o.Version) != release.Same
 }
 
-// installedVersion returns the version of the program installed on the machine, which may be the supervisor of this
-// one.
+// installedVersion returns the version of the program installed on the machine. If this process runs a release from an
+// upgrade bundle (s.Running is not nil), the installed program is its supervisor. Otherwise it is this program.
 func (f *Follower) installedVersion(s upgrade.State) string {
 	if s.Running() != nil {
 		return s.Installed
@@ -63,9 +67,11 @@ func (f *Follower) loadInstallation(s upgrade.State) error {
 		f.installation = &record
 		return nil
 	case record.Program == "" && s.Running() != nil:
-		// A bundle has brought the first release that keeps a record, so the machine was not reinstalled.
+		// There is no record, and this process came from an upgrade bundle: it is the first release here that keeps a
+		// record. The machine was not reinstalled, so the installation time stays zero and overtakes no order.
 		return f.saveInstallation(upgrade.Installation{Program: installed})
 	}
+	// The program is newly installed, so all orders that are already in the ledger predate it.
 	known, err := f.Site.OrderIDs()
 	if err != nil {
 		return err
@@ -113,8 +119,9 @@ func (f *Follower) correctInstallationTime() error {
 	return f.saveInstallation(record)
 }
 
-// givenAt returns the earliest known timestamp of an order. Its ID alone is unreliable, because it may have been raised
-// above that of a misdated order.
+// givenAt returns the earliest of an order's three timestamps: its ID, its creation time and its arrival time. The ID
+// is the time of issue, but it is raised above the IDs of all earlier orders. It is therefore too late if an earlier
+// order was dated in the future.
 func (o *StoredOrder) givenAt() time.Time {
 	given := o.ID
 	for _, other := range []int64{o.header.GetCreated(), o.received} {

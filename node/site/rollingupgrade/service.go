@@ -31,7 +31,8 @@ type Blobs interface {
 	Open(ref blob.Ref) (*blob.File, error)
 }
 
-// Service accepts bundles and orders from operators, and reports the progress of upgrades. All fields are required.
+// Service accepts bundles and orders from operators, and reports the progress of upgrades. A bundle is a signed release
+// archive, and an order instructs nodes to install one. All fields are required.
 type Service struct {
 	Blobs
 	Site          identity.Site
@@ -44,9 +45,10 @@ type Service struct {
 	Sealer    issue.Sealer
 	Publisher *issue.Publisher
 	Reporter  *issue.Reporter
-	Catchup   func(context.Context) error
-	Members   func() []Progress                         // the nodes of this site, without a stage
-	Subtree   func(context.Context) ([]Progress, error) // the nodes of this site and of the sites below
+	// Catchup waits until this node has applied everything that the site has committed.
+	Catchup func(context.Context) error
+	Members func() []Progress                         // lists the nodes of this site, without their upgrade stage
+	Subtree func(context.Context) ([]Progress, error) // the nodes of this site and of the sites below
 
 	receiving sync.Mutex
 }
@@ -178,7 +180,8 @@ func (svc *Service) addBundle(o *Order, name string) error {
 	})
 }
 
-// Cancel cancels the upgrades ordered for this site and those below. A node that has begun its trial finishes it.
+// Cancel cancels the upgrades ordered for this site and those below, by issuing an order without a version. A node that
+// has begun its trial run of the new version finishes that trial.
 func (svc *Service) Cancel(ctx context.Context) (Status, error) {
 	return svc.publish(ctx, Order{Terms: Terms{IncludeSubtree: true}}, nil)
 }
@@ -199,8 +202,8 @@ func (svc *Service) publish(ctx context.Context, o Order, targets []string) (Sta
 	if err != nil {
 		return Status{}, err
 	}
-	// The ID is the current time, raised above all known IDs. after records the orders of higher sites that this site
-	// knows, by issuer.
+	// The ID is the current time, raised above the IDs of all known orders. The document also lists, by issuer, the
+	// orders of higher sites that this site knows. The new order supersedes exactly those.
 	o.ID = time.Now().UnixNano()
 	knownOrderIDs := map[string]int64{}
 	for _, k := range known {

@@ -14,39 +14,44 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// These constants identify and limit the document that carries a site's order.
+// An order is a site's instruction to upgrade the program to a given version. It is distributed to the sites below as a
+// signed document. These constants identify that document and limit its size.
 const (
 	documentKind  = "upgrade"
 	documentName  = "program"
 	orderBytesMax = 4 << 10
 )
 
-// StoredOrder is an order as stored in the ledger.
+// StoredOrder is an order as stored in the ledger, the site's replicated state store. An order's ID is its time of
+// issue in Unix nanoseconds, raised if necessary above the IDs of earlier orders.
 type StoredOrder struct {
 	Order
 	Issuer string
 	own    bool // issued by this site
 	header *wire.Document
 
-	// IDs of the higher sites' orders that the issuer knew, by issuer; nil: issued by an earlier release
+	// knownHigherOrders holds, by issuer, the IDs of the higher sites' orders that this order's issuer knew of. A lower
+	// site's order overrides a higher site's only if it was issued in that knowledge. The map is nil in orders of
+	// earlier releases, which did not record it.
 	knownHigherOrders map[string]int64
 	received          int64 // when this site received it
 	maxOverriddenID   int64 // highest ID among the lower sites' orders that it overrides
 }
 
-// appliesTo reports whether an order applies to site: the document must be addressed to it, and the order must either
-// include the subtree or be the site's own.
+// appliesTo reports whether an order applies to site. The document must be addressed to the site. In addition, the
+// order must either include the issuer's whole subtree or have been issued by that site itself.
 func (svc *Service) appliesTo(o *StoredOrder, site identity.Site) bool {
 	return issue.AppliesTo(svc.Tree, o.header, site) && (o.IncludeSubtree || o.Issuer == site.String())
 }
 
-// effectiveOrder returns the order that applies among those that wanted accepts, or nil if there is none.
+// effectiveOrder returns the order that takes precedence among those that filter accepts, or nil if there is none.
 func (svc *Service) effectiveOrder(filter func(*StoredOrder) bool) (*StoredOrder, error) {
 	list, err := svc.orders(filter)
 	return selectOrder(list), err
 }
 
-// orders lists the orders that wanted accepts. An order of a former parent is ignored entirely, including its date.
+// orders lists the orders that filter accepts. It skips the orders of sites that are no longer above this one, such as
+// a former parent, so their IDs have no effect on later orders either.
 func (svc *Service) orders(filter func(*StoredOrder) bool) (found []*StoredOrder, err error) {
 	err = svc.Ledger.View(func(b *bbolt.Bucket) error {
 		docs, err := issue.Documents(b)
@@ -99,8 +104,9 @@ func (svc *Service) OrderIDs() (map[string]int64, error) {
 // Changed returns a channel that is closed when the next document is committed.
 func (svc *Service) Changed() <-chan struct{} { return svc.Ledger.WatchTopic(issue.TopicDocuments) }
 
-// fillProgress fills in the stages that nodes have reported for an order. A document's state has only three values, so
-// the upgrade stage is stored as a prefix of its reason.
+// fillProgress fills in the stages that nodes have reported for an order. A node's report on a document has a state and
+// a free-text reason. The state can only be received, applied or refused, so the finer upgrade stage is stored in the
+// reason, as "stage: detail".
 func (svc *Service) fillProgress(o *StoredOrder, nodes []Progress) error {
 	return svc.Ledger.View(func(b *bbolt.Bucket) error {
 		states, err := issue.States(b, svc.Sealer, issue.KeyOf(o.header))
@@ -116,6 +122,7 @@ func (svc *Service) fillProgress(o *StoredOrder, nodes []Progress) error {
 			if !slices.Contains([]string{Fetching, Ready, Trying, Done, Failed}, p.Stage) {
 				p.Stage = Unknown
 			}
+			// A node is overtaken if it is done with the order, yet runs a version other than the ordered one.
 			p.Overtaken = isOvertaken(o, *p)
 		}
 		return err
@@ -124,6 +131,7 @@ func (svc *Service) fillProgress(o *StoredOrder, nodes []Progress) error {
 
 // Nodes returns the progress of this site's nodes.
 func (svc *Service) Nodes(ctx context.Context, o *StoredOrder) ([]Progress, error) {
+	// Wait until this node's copy of the ledger is up to date.
 	if err := svc.Catchup(ctx); err != nil {
 		return nil, err
 	}
@@ -171,7 +179,7 @@ func (s Status) Ended() bool {
 	return !slices.ContainsFunc(s.Nodes, func(p Progress) bool { return p.Stage != Done && !halted[p.Site] })
 }
 
-// Status lists every node at and below this site that the newest order concerns.
+// Status returns the progress of every node, at this site and below, to which the effective order applies.
 func (svc *Service) Status(ctx context.Context) (Status, error) {
 	o, err := svc.effectiveOrder(func(o *StoredOrder) bool { return o.IncludeSubtree || o.own })
 	if err != nil || o == nil {
