@@ -39,7 +39,7 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	if err := m.openReleases(); err != nil {
+	if err := m.openService(); err != nil {
 		return err
 	}
 	// Only a node that is alone in its process (Standalone) carries out upgrades.
@@ -85,7 +85,7 @@ func commands() []command.Command {
 		bundleMakeCommand(), bundleVerifyCommand())
 }
 
-func (m *Module) openReleases() error {
+func (m *Module) openService() error {
 	reporter, err := issue.NewReporter(issue.ReporterConfig{
 		Site:   m.Site,
 		Node:   m.Config.Node,
