@@ -50,6 +50,7 @@ func runUpgrade(ctx context.Context, e command.Env, args []string) error {
 	f.DurationVar(&r.HealthyFor, "settle", 30*time.Second, "how long a node must be healthy")
 	f.DurationVar(&r.Within, "within", 5*time.Minute, "after this it goes back")
 	f.BoolVar(&r.AllowOlder, "older", false, "allow an earlier version, or one whose order is unknown")
+	// The numbers are the minimum and maximum count of arguments, where -1 means no limit.
 	if err := f.ParseArgs(args, 1, -1, "a bundle, or status, or cancel"); err != nil {
 		return err
 	}
@@ -139,9 +140,11 @@ func runUpgradeCall(
 	}
 }
 
-// upgradePrinter adds the flags for waiting, and returns a function that waits accordingly and prints the outcome. A
-// node is overtaken if its program was installed after the order. For a new order that is an error, because the
-// requested upgrade did not happen.
+// upgradePrinter adds the flags for waiting, and returns a function that waits accordingly and prints the outcome.
+//
+// An order is a request to upgrade. A node is "overtaken" if its program was installed after the order was issued, so
+// that it runs another version than the ordered one. If isNewOrder is set, this command has just issued the order. An
+// overtaken node is then an error, because the requested upgrade did not happen.
 func upgradePrinter(f *command.Flags, isNewOrder bool) func(context.Context, *api.Client, rollingupgrade.Status) error {
 	wait := f.Bool("wait", false, "follow it to its end")
 	timeout := f.Duration("timeout", time.Hour, "of waiting")
@@ -192,11 +195,13 @@ func followUpgrade(ctx context.Context, e command.Env, c *api.Client, s rollingu
 func printUpgrade(f *command.Flags, s rollingupgrade.Status) error {
 	switch {
 	case *f.JSON:
+		// Declare that the rows of the output are in the member "nodes" of the JSON object.
 		f.Rows("nodes")
 		return command.PrintJSON(f.Env.Stdout, s)
 	case s.Issuer == "":
 		f.Printf("no upgrade has been ordered\n")
 		return nil
+	// An order without a version is a cancellation.
 	case s.Version == "":
 		f.Printf("called off by %s at %s\n", s.Issuer, command.FormatTime(s.Ordered))
 	default:

@@ -47,14 +47,17 @@ func (m *Module) open(h *module.Host) error {
 		return nil
 	}
 	releases, err := m.svc.Dir.State()
-	// The redo file is disabled during a trial, because a rollback may start an earlier release that cannot read it.
-	// The follower reports any error.
+	// A new release first runs on trial, and is rolled back if it is not healthy. The earlier release may be unable to
+	// read the state machine's redo file, so that file is disabled during a trial. It is also disabled if the release
+	// state cannot be read; the follower below reports that error.
 	m.mesh.State.AvoidRedo(err != nil || releases.Trial != nil)
-	// Starts does not include this start yet. It is counted when the node has joined its cluster.
+	// Starts returns the number of earlier starts of this node. The current start is counted only once the node has
+	// joined its cluster.
 	starts, err := m.Cred.Starts()
 	if err != nil {
 		return err
 	}
+	// The follower carries out upgrade orders on this node.
 	follower := &rollingupgrade.Follower{
 		Node:       m.Config.Node,
 		Version:    m.Version,
@@ -68,7 +71,9 @@ func (m *Module) open(h *module.Host) error {
 		FirstStart: starts == 0,
 	}
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "upgrade",
+		Name: "upgrade",
+		// Services stop in descending Order, and Budget limits the time for stopping. Why gives the reason for this
+		// Order: the follower must stop early, or it would take the node's shutdown for a failed trial.
 		Order:   470,
 		Budget:  10 * time.Second,
 		Run:     follower.Run,
@@ -81,6 +86,7 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) routes(r *api.Router) { upgradeRoutes(r, m.svc) }
 
 func commands() []command.Command {
+	// The number is the position of these commands in the help.
 	return command.WithOrder(50, upgradeCommand(), upgradeStatusCommand(), upgradeCancelCommand(), bundleKeyCommand(),
 		bundleMakeCommand(), bundleVerifyCommand())
 }
@@ -132,7 +138,7 @@ func nodesToUpgrade(s api.TopologySite) (list []rollingupgrade.Progress) {
 		return nil
 	}
 	for _, m := range s.Nodes {
-		version, _, _ := strings.Cut(m.Version, " ") // the first release is shown with a remark
+		version, _, _ := strings.Cut(m.Version, " ") // a node of the product's first release has a remark after its version number
 		list = append(list, rollingupgrade.Progress{
 			Site:    s.Site,
 			Node:    m.Name,
@@ -147,8 +153,8 @@ func nodesToUpgrade(s api.TopologySite) (list []rollingupgrade.Progress) {
 	return list
 }
 
-// trialHealth returns the checks that decide the trial of a new version: it must keep up with its site, and pass the
-// health checks that depend on the program.
+// trialHealth returns the results of the health checks that decide whether a release on trial is kept. The node must
+// keep up with its site's ledger, and must pass the checks that depend on the program.
 func (m *Module) trialHealth(ctx context.Context) []telemetry.Finding {
 	// Leave out the checks that depend on circumstances rather than on the program.
 	checks := slices.DeleteFunc(m.Health.Report(ctx).Findings, func(f telemetry.Finding) bool {
