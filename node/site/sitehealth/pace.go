@@ -10,16 +10,17 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Every change of a report costs each site above a commit, and a parent of an older release does not rate-limit changes
-// itself.
+// These limits pace the health reports that a site sends to its parent. Every changed report causes a ledger commit at
+// each site above. The sender must limit the rate, because a parent that runs an older release does not.
 const (
 	problemLinger  = 10 * time.Second // a problem stays in the report this long after it was last seen
 	statsInterval  = 10 * time.Second
-	changeInterval = 20 * time.Second // between changes of the set of problems, after a burst of changesBurst
+	changeInterval = 20 * time.Second // changeInterval is the minimum average time between reports that are sent early because the set of problems has changed. Up to changesBurst such reports may be sent in quick succession.
 	changesBurst   = 3
 )
 
-// Pacer decides which report is sent. The zero value is ready to use. It is not safe for concurrent use.
+// Pacer limits how often a site's health report changes. The zero value is ready to use. It is not safe for concurrent
+// use.
 type Pacer struct {
 	seen    map[string]seenProblem
 	changes *rate.Limiter
@@ -32,14 +33,15 @@ type seenProblem struct {
 	at      time.Time
 }
 
-// Next takes the current report and returns the one to send. A new problem is sent immediately, and a flapping one
-// stays reported.
+// Next takes the current report and returns the one to send. That is the previous report again until statsInterval has
+// passed, unless the set of problems has changed and the rate limit allows an early update. A problem that comes and
+// goes stays in the report.
 func (p *Pacer) Next(now time.Time, current *wire.SiteHealth) *wire.SiteHealth {
 	if p.seen == nil {
 		p.seen = map[string]seenProblem{}
 		p.changes = rate.NewLimiter(rate.Every(changeInterval), changesBurst)
 	}
-	next := Merge(current) // a copy
+	next := Merge(current) // merging a single report makes a copy of it
 	for _, problem := range next.Problems {
 		p.seen[keyOf(problem)] = seenProblem{problem, now}
 	}
@@ -47,6 +49,7 @@ func (p *Pacer) Next(now time.Time, current *wire.SiteHealth) *wire.SiteHealth {
 	for _, s := range p.seen {
 		next.Problems = append(next.Problems, s.problem)
 	}
+	// The current problems are now listed twice, and worstProblems removes the duplicates.
 	next.Problems = worstProblems(next.Problems)
 	sameProblems := slices.EqualFunc(next.Problems, p.sent.GetProblems(), func(a, b *wire.SiteProblem) bool {
 		return keyOf(a) == keyOf(b)

@@ -9,8 +9,8 @@ import (
 	"fengsui/node/api"
 )
 
-// These problem IDs are checked for or created by this package. Other IDs are the names of health checks and blind
-// spots.
+// These are the IDs of the health problems that this package creates or looks for. Any other problem ID is the name of
+// a health check or of a blind spot (a gap in what is monitored).
 const (
 	Ledger     = "ledger"
 	BlockLists = "block lists"
@@ -21,14 +21,14 @@ const (
 	NodeSilent = "node_silent"
 )
 
-// States of enforcement.
+// These states show whether a site enforces its block lists.
 const (
 	EnforcementOn      = "on"
 	EnforcementOff     = "off"
 	EnforcementFailing = "failing"
 )
 
-// rank orders levels, worst first. An unknown level from a later release counts as degraded.
+// rank orders the levels of problems, worst first. A level that this release does not recognise counts as degraded.
 func rank(level string) int {
 	return slices.Index([]string{
 		api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown, api.SiteWarning,
@@ -63,8 +63,9 @@ func worstProblems(list []*wire.SiteProblem) []*wire.SiteProblem {
 	return list[:min(len(list), wire.HealthProblemsMax)]
 }
 
-// Merge combines the reports of several nodes into a new one. A site enforces block lists if any of its nodes does and
-// none fails to.
+// Merge combines the health reports of several nodes into a new one. It adds up the records that wait to enter the
+// ledger, the capture sources and the log inputs. For rules, indicators and blocked addresses it takes the largest
+// count. Enforcement is failing if it fails on any node, and otherwise on if it is on at any node.
 func Merge(nodes ...*wire.SiteHealth) *wire.SiteHealth {
 	order := []string{EnforcementOff, EnforcementOn, EnforcementFailing}
 	out := &wire.SiteHealth{}

@@ -59,9 +59,11 @@ var titles = map[string]api.Wording{
 // Title returns the display name of a problem or a health check.
 func Title(id string) api.Wording { return cmp.Or(titles[id], api.Wording{ZH: id, EN: id}) }
 
-// View converts a report, which may be nil, to its API form. An unreachable site is unknown, unless its last report
-// said that it is stuck (cannot deliver its alerts). A site that has sent no full report is also unknown, unless it has
-// a problem worse than a warning.
+// View converts a site's health report, which may be nil, to its API form. reached is false if the site is unreachable.
+//
+// The state of an unreachable site is unknown, unless its last report said that it is stuck (cannot deliver its
+// alerts). The state is also unknown if the site has sent no full report, unless it has a problem worse than a warning.
+// A full report is recognized by its enforcement state, which says whether block lists are enforced.
 func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 	out := api.SiteHealth{
 		State:       api.SiteOK,
@@ -88,6 +90,7 @@ func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 			Detail: p.Detail,
 		})
 	}
+	// The worst problem comes first, and determines the state. A mere warning leaves the state OK.
 	if len(out.Problems) > 0 && out.Problems[0].Level != api.SiteWarning {
 		out.State = out.Problems[0].Level
 	}
@@ -105,8 +108,8 @@ func HasProblem(h api.SiteHealth, ids ...string) bool {
 		slices.ContainsFunc(h.Problems, func(p api.SiteProblem) bool { return slices.Contains(ids, p.ID) })
 }
 
-// Describe returns one line with the problems of a site that wanted accepts, and the number of alerts waiting for its
-// ledger.
+// Describe returns one line that lists a site's problems, limited to those for which wanted returns true. After a
+// problem of the ledger, it adds the number of alerts that are waiting to be committed.
 func Describe(h api.SiteHealth, wanted func(api.SiteProblem) bool) api.Wording {
 	var zh, en []string
 	for _, p := range h.Problems {
@@ -179,8 +182,8 @@ func SummarizeSubtree(tree api.TopologySite) (summary SubtreeHealth) {
 	return summary
 }
 
-// ListSites lists the first few sites, each with the problems that wanted accepts. If wanted is nil, no problems are
-// listed.
+// ListSites returns one line that names the first few sites. Each name is followed by the site's problems for which
+// wanted returns true. If wanted is nil, no problems are listed.
 func ListSites(sites []api.TopologySite, wanted func(api.SiteProblem) bool) api.Wording {
 	const namedMax = 5
 	var zh, en []string
