@@ -17,9 +17,9 @@ import (
 // discarded for lack of space.
 func (m *Module) HistoryStatus() api.HistoryStatus {
 	s := m.History.Stats()
-	parts := make([]api.HistoryShare, 0, len(s.Usage.Shares))
+	shares := make([]api.HistoryShare, 0, len(s.Usage.Shares))
 	for _, p := range s.Usage.Shares {
-		parts = append(parts, api.HistoryShare{
+		shares = append(shares, api.HistoryShare{
 			Site:  p.Site.String(),
 			Bytes: p.Bytes,
 			Share: p.FairShare,
@@ -37,7 +37,7 @@ func (m *Module) HistoryStatus() api.HistoryStatus {
 		Shed:     s.Usage.EvictedRecords,
 		Alarm:    s.Usage.Alarm,
 		Error:    s.LastError,
-		Parts:    parts,
+		Parts:    shares,
 	}
 }
 

@@ -19,9 +19,9 @@ import (
 const (
 	// segmentBlockPause is the pause after writing each block of a segment, which leaves disk and CPU time for commits.
 	segmentBlockPause = 10 * time.Millisecond
-	// maxRunsBeforeNoPause is the number of waiting runs above which there is no pause, because freeing space in the
+	// maxWaitingRunsForPause is the number of waiting runs above which there is no pause, because freeing space in the
 	// state then takes priority.
-	maxRunsBeforeNoPause = 2
+	maxWaitingRunsForPause = 2
 	// fetchBytesPerSecond limits the bandwidth for fetching whole segments from another node.
 	fetchBytesPerSecond = 50 << 20
 	// defaultQuotaPercent is the part of its volume that the archive may use, unless history.quota is set.
@@ -85,7 +85,7 @@ func (m *Module) openHistory() (err error) {
 }
 
 func (m *Module) blockPause() time.Duration {
-	if m.History.Stats().Waiting > maxRunsBeforeNoPause {
+	if m.History.Stats().Waiting > maxWaitingRunsForPause {
 		return 0
 	}
 	return segmentBlockPause
