@@ -13,8 +13,9 @@ import (
 	"fengsui/node/storage/ingest"
 )
 
-// HistoryStatus returns the state of the archive, with each site's share of it. Shed counts the records that were
-// discarded for lack of space.
+// HistoryStatus returns the state of the history, the archive of old ledger records. In the result, Shed counts the
+// records that were discarded for lack of space. Parts lists each site's usage: Share is the bytes that the site may
+// use when the archive is full, and Waits means that its uploads are paused.
 func (m *Module) HistoryStatus() api.HistoryStatus {
 	s := m.History.Stats()
 	shares := make([]api.HistoryShare, 0, len(s.Usage.Shares))
@@ -64,8 +65,9 @@ func diskFull(since time.Time) *ledger.ReadOnly {
 	}
 }
 
-// orLeaderDiskFull returns ro or, if that is nil, a low-disk error that waiting records have encountered. This is how a
-// follower learns that its leader's disk is full.
+// orLeaderDiskFull returns ro if it is not nil. Otherwise it returns a disk-full reason if the intake is stalled
+// because the ledger is low on space. This is how a follower learns that its leader's disk is full. The intake is the
+// queue that delivers this node's records to the ledger.
 func orLeaderDiskFull(ro *ledger.ReadOnly, in ingest.Stats) *ledger.ReadOnly {
 	if ro == nil && in.Waiting && in.Stall != nil && errors.Is(in.Stall.Err, cluster.ErrLowSpace) {
 		return diskFull(in.Stall.Since)
@@ -91,6 +93,7 @@ func DescribeReadOnly(ro *ledger.ReadOnly, in ingest.Stats) string {
 	if errors.Is(ro.Err, cluster.ErrNoLeader) {
 		ro = &ledger.ReadOnly{Why: ro.Why + " (" + api.QuorumAdvice + ")", Since: ro.Since}
 	}
+	// Unspooled counts the records that are only in memory, because this node's disk is full or failing.
 	if in.Unspooled > 0 {
 		return fmt.Sprintf(
 			"%v; this node's disk takes nothing either: %d records are in memory alone and lost if it stops", ro,

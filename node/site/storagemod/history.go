@@ -17,10 +17,12 @@ import (
 )
 
 const (
-	// segmentBlockPause is the pause after writing each block of a segment, which leaves disk and CPU time for commits.
+	// segmentBlockPause is the pause after writing each block of a segment (an archive file). It leaves disk and CPU
+	// time for commits.
 	segmentBlockPause = 10 * time.Millisecond
-	// maxWaitingRunsForPause is the number of waiting runs above which there is no pause, because freeing space in the
-	// state then takes priority.
+	// maxWaitingRunsForPause is the largest backlog at which the archiver still pauses. The backlog is counted in runs,
+	// the sequences of records that each become one segment. With a larger backlog, freeing space in the ledger takes
+	// priority.
 	maxWaitingRunsForPause = 2
 	// fetchBytesPerSecond limits the bandwidth for fetching whole segments from another node.
 	fetchBytesPerSecond = 50 << 20
@@ -29,7 +31,7 @@ const (
 )
 
 // openHistory opens the archive, serves it to the site's other nodes, and creates the archiver. The archiver moves
-// closed runs, which are finished sequences of records, from the ledger's state into archive segments.
+// finished runs from the ledger's database into archive segments.
 func (m *Module) openHistory() (err error) {
 	m.Codec, err = journal.NewCodec()
 	if err != nil {

@@ -17,6 +17,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
+// openIntake opens the intake, which commits this site's own records to the ledger. It also opens the spool, the disk
+// queue in which records wait while the ledger has no quorum.
 func (m *Module) openIntake() (err error) {
 	log := m.Log.With("part", "intake")
 	m.spool, err = ingest.OpenSpool(filepath.Join(m.Config.Data, format.SpoolDir), m.Config.Limits.SpoolBytes, m.Clock,
@@ -48,6 +50,7 @@ func isPermanent(err error) bool {
 		errors.As(err, &code) && code.Code != wire.CodeUnavailable
 }
 
+// openOldSpool prepares the migration of records that are still in a spool of data format 1.
 func (m *Module) openOldSpool() error {
 	m.OldSpool = &migrate.Spool{
 		Dir:     m.Config.Data,
@@ -62,7 +65,9 @@ func (m *Module) openOldSpool() error {
 	return nil
 }
 
-// openObservations opens the observation store. Its file, metrics and health check use the name "shelves".
+// openObservations opens the observation store, a key-value store in which the last write wins. It holds the items of
+// this site and of the sites below, each with its own size limit. Its file, metrics and health check call the store
+// "shelves".
 func (m *Module) openObservations() (err error) {
 	m.Observations, err = lwwstore.Open(lwwstore.Config{
 		Site:       m.Site,

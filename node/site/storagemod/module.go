@@ -1,5 +1,7 @@
-// Package storagemod opens the storage around the ledger: the archive of its history, its ingest queue, and the
-// observation store.
+// Package storagemod opens the storage that accompanies the ledger, which is the site's replicated state. That storage
+// has three parts. The history is the archive of the ledger's older records. The intake is the queue that submits new
+// records to the ledger. The observation store holds observed data, such as discovered assets, and is written without a
+// quorum.
 package storagemod
 
 import (
@@ -19,7 +21,7 @@ type Module struct {
 	mesh *mesh.Mesh
 
 	Archive  *archive.Archive
-	spool    *ingest.Spool  // records that wait for a quorum
+	spool    *ingest.Spool  // the intake's disk queue, for records that wait for a quorum
 	OldSpool *migrate.Spool // a spool left by an earlier release
 }
 
@@ -36,6 +38,8 @@ func (m *Module) open(h *module.Host) error {
 			return err
 		}
 	}
+	// Services start in ascending Order and stop in reverse. Why gives the reason for the Order: a service that
+	// proposes commands to the ledger must stop before the ledger does. Budget is the time that a service gets to stop.
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name:    "history",
