@@ -12,7 +12,7 @@ import (
 
 // localBlob returns a blob that a module or the ledger holds, or nil.
 func (t *Tree) localBlob(ref blob.Ref) []byte {
-	if body := t.Hooks.KeptBlob(ref); body != nil {
+	if body := t.Hooks.ModuleBlob(ref); body != nil {
 		return body
 	}
 	return t.PolicyStore().FindBody(ref)

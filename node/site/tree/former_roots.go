@@ -41,13 +41,13 @@ type formerDocument struct {
 
 func (t *Tree) openFormerRoots() {
 	docs := t.Documents()
-	t.former = &formerRoots{
+	t.formerRoots = &formerRoots{
 		t:          t,
 		docs:       docs,
 		collection: docstore.Open[*formerDocument](docs, "former roots", formerRootsMax),
 	}
-	t.Replicate(link.KindFormer, t.former.serve, t.former.uplink)
-	if err := t.former.load(); err != nil { // run retries
+	t.Replicate(link.KindFormer, t.formerRoots.serve, t.formerRoots.uplink)
+	if err := t.formerRoots.load(); err != nil { // run retries
 		t.Log.Warn("the former roots cannot be read", "error", err)
 	}
 }

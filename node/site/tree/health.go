@@ -56,7 +56,7 @@ func sampleOf(h *wire.SiteHealth) *healthSample {
 // watchHealth keeps the reports current until ctx ends. It needs no commit, so it continues while the ledger is
 // read-only.
 func (t *Tree) watchHealth(ctx context.Context) error {
-	var pacer sitehealth.Pacer
+	var flapDamper sitehealth.Pacer
 	var gatheredAt, reportedAt time.Time
 	pause := time.Second
 	for task.Sleep(ctx, pause) {
@@ -72,7 +72,7 @@ func (t *Tree) watchHealth(ctx context.Context) error {
 		}
 		gatheredAt = time.Now()
 		allNodes := append([]*wire.SiteHealth{own}, t.healthOfOtherNodes(ctx)...)
-		siteHealth := pacer.Next(gatheredAt, sitehealth.Merge(allNodes...))
+		siteHealth := flapDamper.Next(gatheredAt, sitehealth.Merge(allNodes...))
 		t.health.site.Store(sampleOf(siteHealth))
 		// Without a leader, the live node with the lowest name reports to the parent.
 		reportDue := leaderless && time.Since(reportedAt) >= leaderlessReportInterval
@@ -95,14 +95,14 @@ func (t *Tree) healthOfOtherNodes(ctx context.Context) []*wire.SiteHealth {
 	defer cancel()
 	nodes := t.otherNodes()
 	list := make([]*wire.SiteHealth, len(nodes))
-	var asking task.Group
+	var requests task.Group
 	for i, node := range nodes {
 		if !t.mesh.Alive(node) {
 			list[i] = sitehealth.SingleProblem(sitehealth.NodeDown, api.SiteDegraded, node)
 			continue
 		}
 		list[i] = sitehealth.SingleProblem(sitehealth.NodeSilent, api.SiteUnknown, node)
-		asking.Go(func() {
+		requests.Go(func() {
 			conn, err := t.mesh.OpenNode(ctx, node, link.KindMember)
 			if err != nil {
 				return
@@ -113,7 +113,7 @@ func (t *Tree) healthOfOtherNodes(ctx context.Context) []*wire.SiteHealth {
 			}
 		})
 	}
-	asking.Wait()
+	requests.Wait()
 	return list
 }
 

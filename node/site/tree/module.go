@@ -52,7 +52,7 @@ type Tree struct {
 	upload        *upload.Server
 	issue         *issue.Server
 	selector      *reparent.ParentSelector
-	former        *formerRoots
+	formerRoots   *formerRoots
 	moduleUplinks map[link.Kind]Uplink
 
 	mu      sync.Mutex
@@ -73,7 +73,7 @@ type Hooks struct {
 	Throttle func(context.Context, net.Conn) net.Conn // limits bulk transfers to the parent
 
 	// threatintelmod sets this.
-	KeptBlob func(blob.Ref) []byte // returns a blob that the module holds, or nil
+	ModuleBlob func(blob.Ref) []byte // returns a blob that the module holds, or nil
 
 	// doctormod sets these.
 	Role       func() string // returns the role that this node gossips to the others
@@ -85,7 +85,7 @@ type Hooks struct {
 func New(mesh *mesh.Mesh) *Tree {
 	t := &Tree{mesh: mesh}
 	t.moduleUplinks = map[link.Kind]Uplink{}
-	t.Hooks.KeptBlob = func(blob.Ref) []byte { return nil }
+	t.Hooks.ModuleBlob = func(blob.Ref) []byte { return nil }
 	return t
 }
 

@@ -124,7 +124,7 @@ func (t *Tree) RemoveNode(ctx context.Context, node, reason string) (api.NodeRem
 				"%d history segments are stored only on %s", soleCopies, node)
 		}
 	}
-	if err := t.listUnregistered(ctx, node); err != nil {
+	if err := t.registerIfUnknown(ctx, node); err != nil {
 		return out, api.LedgerProblem(err)
 	}
 	if err := t.Register.Revoke(ctx, register.Decision{
@@ -175,9 +175,9 @@ func (t *Tree) checkNoPlatformOverlap(site identity.Site) error {
 	return err
 }
 
-// listUnregistered registers a cluster member that the register does not know, so that it can be revoked. That is the
+// registerIfUnknown registers a cluster member that the register does not know, so that it can be revoked. That is the
 // first node of a migrated site, if it has not started since. It is registered under a throwaway key.
-func (t *Tree) listUnregistered(ctx context.Context, node string) error {
+func (t *Tree) registerIfUnknown(ctx context.Context, node string) error {
 	if known, err := register.NodeKnown(t.Table(schema.TableRegister), t.Site, node); err != nil || known {
 		return err
 	}

@@ -16,8 +16,8 @@ import (
 func (t *Tree) Protected() []netip.Addr {
 	addrs := slices.Clone(t.Live.Load().Parent.Via)
 	addrs = append(addrs, addresses(t.Enrolment())...)
-	for _, way := range t.Lineage.Document().UplinkTargets(t.Site) {
-		addrs = append(addrs, t.locateAncestor(way.Site).Addrs...)
+	for _, target := range t.Lineage.Document().UplinkTargets(t.Site) {
+		addrs = append(addrs, t.locateAncestor(target.Site).Addrs...)
 	}
 	return t.mesh.Protected(addrs)
 }
@@ -69,11 +69,11 @@ func (t *Tree) forwardQuery(ctx context.Context, node string) (net.Conn, error) 
 	return t.mesh.OpenNode(ctx, node, link.KindQuery)
 }
 
-// lateSearcher delegates to Tree.Searcher, which later modules set.
-type lateSearcher struct{ t *Tree }
+// delegatingSearcher delegates to Tree.Searcher, which later modules set.
+type delegatingSearcher struct{ t *Tree }
 
 // Search implements query.Searcher.
-func (s lateSearcher) Search(
+func (s delegatingSearcher) Search(
 	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
 ) (uint64, *wire.Aggregates, error) {
 	return s.t.Hooks.Searcher.Search(ctx, q, found)

@@ -20,8 +20,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// openSteering creates the planner, which changes the topology, and the selector, which follows it.
-func (t *Tree) openSteering() {
+// openTopologyControl creates the planner, which changes the topology, and the selector, which follows it.
+func (t *Tree) openTopologyControl() {
 	log := t.Log.With("part", "topology")
 	t.Planner = &reparent.Planner{
 		Site:             t.Site,
@@ -70,23 +70,23 @@ func (t *Tree) OpenRenewalStream(ctx context.Context) (net.Conn, error) {
 // locateAncestor returns the addresses of a site above: those in the configuration if there are any, and otherwise
 // those in the ledger.
 func (t *Tree) locateAncestor(site identity.Site) uplink.Parent {
-	configured := t.Live.Load().Parent.AddressesOf(site.String())
+	addrs := t.Live.Load().Parent.AddressesOf(site.String())
 	known := t.Lineage.Document().Station(site).Addrs
 	if enrolledParent := t.Enrolment(); enrolledParent.GetSite() == site.String() {
-		configured = slices.Concat(t.Live.Load().Parent.Via, configured)
+		addrs = slices.Concat(t.Live.Load().Parent.Via, addrs)
 		known = append(addresses(enrolledParent), known...)
 		if m := t.Cred.Member; m.Joined != nil { // a restored ledger may hold only outdated addresses
 			known = append(known, m.Parent.Addrs...)
 		}
 	}
-	if len(configured) == 0 {
+	if len(addrs) == 0 {
 		for _, addr := range known {
-			if !slices.Contains(configured, addr) {
-				configured = append(configured, addr)
+			if !slices.Contains(addrs, addr) {
+				addrs = append(addrs, addr)
 			}
 		}
 	}
-	return uplink.Parent{Site: site, Addrs: configured}
+	return uplink.Parent{Site: site, Addrs: addrs}
 }
 
 // restartOnTopologyChange restarts run whenever the topology document changes, because its sessions decide only once
@@ -118,13 +118,13 @@ func (t *Tree) adoptionRefusal() string {
 // addCounts adds to the site's state its backlog of undelivered records, and its own produced, delivered and discarded
 // records by class. Owes lists the former children whose records are still in that backlog.
 func (t *Tree) addCounts(s *wire.SiteState, topo *topology.Document, streams []*journal.StreamState) {
-	leaving := slices.DeleteFunc(topo.Sites(), func(site identity.Site) bool {
+	formerChildren := slices.DeleteFunc(topo.Sites(), func(site identity.Site) bool {
 		return topo.Place(site).Former != t.Site
 	})
 	for _, stream := range streams {
 		if s.Parent != "" && stream.Pending() > 0 {
 			s.Backlog += stream.Pending()
-			for _, site := range leaving {
+			for _, site := range formerChildren {
 				if topo.Carries(site, stream.Origin) && !slices.Contains(s.Owes, site.String()) {
 					s.Owes = append(s.Owes, site.String())
 				}

@@ -94,7 +94,7 @@ func (t *Tree) openServers() error {
 		Others:   t.otherEventNodes,
 		Logger:   log,
 		Holdings: func() *wire.Holdings { return t.Hooks.Holdings() },
-		Searcher: lateSearcher{t},
+		Searcher: delegatingSearcher{t},
 		// Living lists the other live nodes. Foreign returns the searcher for a child that is a third-party platform.
 		Living:  t.aliveNodes,
 		Foreign: func(child identity.Site) query.Searcher { return t.Hooks.Platforms.Searcher(child) },
@@ -116,7 +116,7 @@ func (t *Tree) openServers() error {
 		ReSign:        t.resignStalePolicy,
 		Logger:        log,
 	})
-	t.openSteering()
+	t.openTopologyControl()
 	t.openFormerRoots()
 	t.Serve(link.KindEnrol, func(ctx context.Context, c net.Conn, p identity.Peer) error {
 		return t.Register.ServeEnrol(ctx, c, p, c.(*link.Stream).MarkInvitationVerified)
@@ -182,7 +182,7 @@ func (t *Tree) run(ctx context.Context) error {
 	for loopName, run := range map[string]func(context.Context) error{
 		"uplink": func(ctx context.Context) error { t.runUplinkWhileLeader(ctx); return nil },
 		"keys":   t.Keys.Run,
-		"former": t.former.run,
+		"former": t.formerRoots.run,
 		"chart":  t.Planner.Run,
 		"roll":   func(ctx context.Context) error { t.removeRevokedNodes(ctx); return nil },
 

@@ -171,11 +171,11 @@ func (t *Tree) admitNode(ctx context.Context, peer identity.Peer, addr string) e
 		return err
 	}
 	// The first node of a migrated site is not in the register, but has its Raft log, so it keeps its vote.
-	listed, err := register.NodeKnown(t.Table(schema.TableRegister), t.Site, node)
+	isRegistered, err := register.NodeKnown(t.Table(schema.TableRegister), t.Site, node)
 	if err != nil {
 		return err
 	}
-	isNewMachine := listed && starts == 0
+	isNewMachine := isRegistered && starts == 0
 	hasVote := func(s cluster.Server) bool { return s.Node == node && s.Voter }
 	if isNewMachine && slices.ContainsFunc(c.Servers(), hasVote) {
 		if err := c.Remove(ctx, node); err != nil {

@@ -146,12 +146,12 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 		}
 		nodes[s.GetSite()] = nodeSet
 	}
-	platforms, err := t.Hooks.Platforms.Platforms()
+	thirdPartyPlatforms, err := t.Hooks.Platforms.Platforms()
 	if err != nil {
 		return nil, err
 	}
 	var departed []identity.Site
-	for _, p := range platforms { // include all platforms: the active ones are in nodes, which takes precedence
+	for _, p := range thirdPartyPlatforms { // include all platforms: the active ones are in nodes, which takes precedence
 		departed = append(departed, p.Site)
 	}
 	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {

@@ -67,7 +67,7 @@ func New(
 	}
 	// Let other nodes fetch the files of the intelligence store, called parts, that this node holds. They are
 	// transferred as blobs.
-	m.tree.Hooks.KeptBlob = func(ref blob.Ref) []byte { return m.Service.Part(ref) }
+	m.tree.Hooks.ModuleBlob = func(ref blob.Ref) []byte { return m.Service.Part(ref) }
 	return m
 }
 
