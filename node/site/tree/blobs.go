@@ -10,7 +10,8 @@ import (
 	"fengsui/node/infra/limits"
 )
 
-// localBlob returns a blob that a module or the ledger holds, or nil.
+// localBlob returns a blob that this node stores outside the blob cache, or nil. A blob is a piece of content that is
+// identified by its digest. It may be held by a module, or be the body of a policy in the ledger.
 func (t *Tree) localBlob(ref blob.Ref) []byte {
 	if body := t.Hooks.ModuleBlob(ref); body != nil {
 		return body
@@ -18,6 +19,7 @@ func (t *Tree) localBlob(ref blob.Ref) []byte {
 	return t.PolicyStore().FindBody(ref)
 }
 
+// openBlobs opens the blob cache, and serves it to other nodes.
 func (t *Tree) openBlobs() (err error) {
 	t.Blobs, err = blob.NewStore(blob.Config{
 		Site:     t.Site,
@@ -36,7 +38,9 @@ func (t *Tree) openBlobs() (err error) {
 	return err
 }
 
-// blobSources lists where to fetch a blob. Only the leader asks the parent, and only after the site's own nodes.
+// blobSources lists the nodes to ask for a blob, in order. Every node asks the other live nodes of its site. Only the
+// leader also asks the parent site, and it does so last. Relay asks the source to fetch a blob that it lacks, so the
+// other nodes reach the parent through the leader.
 func (t *Tree) blobSources() (list []blob.Source) {
 	leader, _ := t.Cluster.Leader()
 	for _, node := range t.aliveNodes() {

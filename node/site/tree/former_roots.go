@@ -26,8 +26,9 @@ const (
 )
 
 // formerRoots stores the root certificates under which sites signed before they joined this tree, so that those
-// signatures stay verifiable. Child and parent exchange them as one JSON list each way. Each side is trusted for its
-// own site code and those below, for which it could issue certificates anyway.
+// signatures stay verifiable. Child and parent exchange them as one JSON list each way. A peer may report former roots
+// for its own site and the sites below it. This gives the peer no new power, because it can issue certificates for
+// those sites anyway.
 type formerRoots struct {
 	t          *Tree
 	docs       *docstore.Store
@@ -47,7 +48,7 @@ func (t *Tree) openFormerRoots() {
 		collection: docstore.Open[*formerDocument](docs, "former roots", formerRootsMax),
 	}
 	t.Replicate(link.KindFormer, t.formerRoots.serve, t.formerRoots.uplink)
-	if err := t.formerRoots.load(); err != nil { // run retries
+	if err := t.formerRoots.load(); err != nil { // formerRoots.run loads them again
 		t.Log.Warn("the former roots cannot be read", "error", err)
 	}
 }
@@ -99,7 +100,8 @@ func (f *formerRoots) run(ctx context.Context) error {
 	}
 }
 
-// store commits the new former roots in list. It refuses any that do not belong to reporter or a site below it.
+// store commits those former roots in list that are not in the ledger yet. reporter is the site that the list came
+// from. It is an error if a root belongs neither to reporter nor to a site below it.
 func (f *formerRoots) store(ctx context.Context, reporter identity.Site, list []enrol.FormerRoots) error {
 	for _, r := range list {
 		if _, err := r.Parse(); err != nil {
@@ -174,6 +176,8 @@ func (f *formerRoots) uplink(
 	return nil
 }
 
+// exchange performs one exchange with the parent. It sends the former roots of this site and the sites below, and
+// stores those in the reply.
 func (f *formerRoots) exchange(
 	ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error),
 ) error {

@@ -23,14 +23,15 @@ import (
 
 const (
 	healthInterval           = 4 * time.Second
-	healthIntervalMax        = time.Minute // when a check is expensive, as with a very long block list
+	healthIntervalMax        = time.Minute // upper bound of the interval, which grows when checks are slow, as with a very long block list
 	healthAgeMax             = 3 * healthIntervalMax
-	healthTimeout            = 2 * time.Second  // for another node, or the parent
-	followerHealthInterval   = 10 * time.Second // a follower gathers the site's health only for its own views
+	healthTimeout            = 2 * time.Second  // for a request to another node; a report to the parent may take twice as long
+	followerHealthInterval   = 10 * time.Second // how often a node other than the leader gathers the site's health, which it needs only for display
 	leaderlessReportInterval = 10 * time.Second
 )
 
-// healthSample is an encoded health report with its time.
+// healthSample is an encoded health report with its time. ledgerStuck is set if the report says that the ledger (the
+// site's replicated database) cannot commit.
 type healthSample struct {
 	at          time.Time
 	encoded     []byte
@@ -72,6 +73,7 @@ func (t *Tree) watchHealth(ctx context.Context) error {
 		}
 		gatheredAt = time.Now()
 		allNodes := append([]*wire.SiteHealth{own}, t.healthOfOtherNodes(ctx)...)
+		// A new problem is reported at once, and a problem that comes and goes stays reported.
 		siteHealth := flapDamper.Next(gatheredAt, sitehealth.Merge(allNodes...))
 		t.health.site.Store(sampleOf(siteHealth))
 		// Without a leader, the live node with the lowest name reports to the parent.
@@ -101,6 +103,7 @@ func (t *Tree) healthOfOtherNodes(ctx context.Context) []*wire.SiteHealth {
 			list[i] = sitehealth.SingleProblem(sitehealth.NodeDown, api.SiteDegraded, node)
 			continue
 		}
+		// The node counts as silent until its answer replaces this entry.
 		list[i] = sitehealth.SingleProblem(sitehealth.NodeSilent, api.SiteUnknown, node)
 		requests.Go(func() {
 			conn, err := t.mesh.OpenNode(ctx, node, link.KindMember)
@@ -117,7 +120,8 @@ func (t *Tree) healthOfOtherNodes(ctx context.Context) []*wire.SiteHealth {
 	return list
 }
 
-// reportHealth sends the site's health to the parent in place of the heartbeat, which only a leader sends.
+// reportHealth sends the site's health to the parent site. The health normally travels in the leader's heartbeat, so
+// this is needed only while there is no leader.
 func (t *Tree) reportHealth(ctx context.Context) error {
 	parent := t.uplinkParent()
 	if parent.Site == "" {
@@ -147,8 +151,9 @@ func (t *Tree) addHealth(summary *wire.Summary) {
 	}
 }
 
-// isKeyRefused reports whether an offline child keeps connecting with a replaced key. In a normal key change, the old
-// key is refused only briefly.
+// isKeyRefused reports whether an offline child site keeps trying to connect with a key that has been replaced. since
+// is when the child went offline. Refusals shortly after that time are ignored, because they also occur in a normal key
+// change.
 func (t *Tree) isKeyRefused(child string, online bool, since time.Time) bool {
 	at := t.mesh.Auth.LastKeyRefusal(identity.Site(child))
 	refusedRecently := time.Since(at) < time.Minute
@@ -156,13 +161,15 @@ func (t *Tree) isKeyRefused(child string, online bool, since time.Time) bool {
 	return !online && refusedRecently && refusedLongAfterGoingOffline
 }
 
-// checkSites is the health check of the sites below. It is degraded if one cannot deliver alerts, enforce blocks or
-// change its key. Sites with gaps in their monitoring ("blind") or of unknown health are only listed.
+// checkSites is the health check of the sites below this one. It is degraded if one of them cannot deliver alerts
+// ("stuck"), cannot enforce blocks, or has not replaced its key. Sites with gaps in their monitoring ("blind") or of
+// unknown health are only listed.
 func (t *Tree) checkSites(context.Context) (telemetry.State, string) {
 	view, _ := t.View() // an unreadable ledger is reported elsewhere
 	below := sitehealth.SummarizeSubtree(view)
 	state := telemetry.OK
 	var parts []string
+	// add lists the sites under a label, each with the problems that wanted accepts. A nil wanted lists no problems.
 	add := func(label string, severity telemetry.State, sites []api.TopologySite, wanted func(api.SiteProblem) bool) {
 		if len(sites) > 0 {
 			parts = append(parts, label+": "+sitehealth.ListSites(sites, wanted).EN)

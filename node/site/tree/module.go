@@ -40,18 +40,20 @@ type Tree struct {
 	Hub       *query.Hub
 	Publisher *issue.Publisher
 	Keys      *keyrotation.Manager
-	Planner   *reparent.Planner
-	Up        UplinkState
+	// Planner creates the topology documents, which assign each site its parent.
+	Planner *reparent.Planner
+	Up      UplinkState
 
 	Signatures *attest.Service
-	SignsEarly atomic.Bool // for tests: skips signingDelay
+	SignsEarly atomic.Bool // for tests: other sites may rely on this node's signatures at once, without signingDelay
 
 	Hooks Hooks
 
-	health        healthReports
-	upload        *upload.Server
-	issue         *issue.Server
-	selector      *reparent.ParentSelector
+	health   healthReports
+	upload   *upload.Server
+	issue    *issue.Server
+	selector *reparent.ParentSelector
+	// formerRoots stores the root certificates under which sites signed before they joined this tree.
 	formerRoots   *formerRoots
 	moduleUplinks map[link.Kind]Uplink
 
@@ -60,14 +62,14 @@ type Tree struct {
 	serving sync.WaitGroup
 }
 
-// Hooks holds the dependencies that later modules provide.
+// Hooks holds the dependencies that are provided by modules that open after this one.
 type Hooks struct {
 	// thirdpartymod sets this.
 	Platforms *thirdparty.Gateway
 
 	// searchmod sets these.
 	Searcher query.Searcher        // answers queries; triagemod and policymod wrap it
-	Holdings func() *wire.Holdings // see query.HubConfig
+	Holdings func() *wire.Holdings // returns how much of its own alerts this site holds; see query.HubConfig
 
 	// sensormod sets this.
 	Throttle func(context.Context, net.Conn) net.Conn // limits bulk transfers to the parent
@@ -100,9 +102,14 @@ func (t *Tree) open(h *module.Host) error {
 	if err := t.openServers(); err != nil {
 		return err
 	}
+	// health returns this node's latest encoded health report for the site's other nodes, or nil if the report is
+	// stale.
 	health := func() []byte { return t.health.node.Load().ifFresh().encoded }
 	t.Serve(link.KindMember,
 		(&membership.Handler{Join: t.admitNode, Site: t.siteStateFor, Vitals: t.Hooks.Vitals, Health: health}).Serve)
+	// Services start in ascending Order and stop in reverse. Budget limits the time for stopping, and Why gives the
+	// reason for the Order. The service "cascade" runs the connections to the parent and the children, and "line"
+	// gossips their state to the site's other nodes.
 	t.Lifecycle.Add(
 		lifecycle.Service{
 			Name:   "cascade",
@@ -139,8 +146,8 @@ func (t *Tree) open(h *module.Host) error {
 // Uplink sends a module's data to the parent, over streams that open makes, until ctx ends.
 type Uplink func(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error
 
-// Replicate assigns a kind of stream to a module: serve handles it for children, and up runs on the leader. Call it
-// from Open.
+// Replicate assigns a kind of stream to a module. serve handles the streams of that kind that children open. up runs on
+// the leader, and sends the module's data to the parent. Call Replicate from the module's Open.
 func (t *Tree) Replicate(kind link.Kind, serve func(context.Context, net.Conn, identity.Peer) error, up Uplink) {
 	t.Serve(kind, serve)
 	t.moduleUplinks[kind] = up

@@ -16,13 +16,14 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// signingDelay is how long a node runs before other sites may rely on its signatures. Until then it can simply be
-// downgraded to an earlier release.
+// signingDelay is how long a node runs before other sites may require it to sign its data. Until then the node can be
+// downgraded to an earlier release that does not sign, without its data being refused.
 const signingDelay = 24 * time.Hour
 
 func (t *Tree) openSignatures() {
 	const recordsMax = 1 << 20
 	docs := t.Documents()
+	// Trust.Present accepts only the current root certificates, and no former ones.
 	t.Signatures = attest.New(attest.Config{
 		Site: t.Site, Signer: t.Signer(), Trust: t.Cred.Trust.Present(), Logger: t.Log.With("part", "signatures"),
 		Store:    signingStore{docs: docs, records: docstore.Open[*signingRecord](docs, "signing records", recordsMax)},
@@ -63,14 +64,18 @@ func (t *Tree) allNodesSign() bool {
 	return len(servers) > 0 && t.isSigning()
 }
 
-// isStandbyRelay reports whether the data of origin may pass through relay only because of a backup parent, while the
-// regular parent reports the site as online.
+// isStandbyRelay reports whether relay is on a backup path that the data of origin should not be taking now. A backup
+// parent is the site to which a site connects while its regular parent is down.
+//
+// It returns true if origin can reach relay only through a backup parent, although the regular parent reports its child
+// as online. Unsigned data that arrives on such a path is held back, and then refused.
 func (t *Tree) isStandbyRelay(relay, origin identity.Site) bool {
 	topo := t.Lineage.Document()
 	for _, site := range topo.Sites() {
 		place := topo.Place(site)
-		// Look for a site that contains origin, and whose backup parent is relay or lies below it, while origin itself
-		// does not. A backup that is also the site's next or former parent does not count.
+		// Look for a site whose subtree contains origin, and whose backup parent is in the subtree of relay. Origin
+		// itself must be outside the subtree of relay, or relay would be on its regular path. A backup parent does not
+		// count if the site is also moving to it (Next) or away from it (Former).
 		hasSeparateBackup := place.Backup != "" && place.Backup != place.Next && place.Backup != place.Former
 		if !hasSeparateBackup || !topo.Contains(relay, place.Backup) {
 			continue
@@ -78,7 +83,7 @@ func (t *Tree) isStandbyRelay(relay, origin identity.Site) bool {
 		if !topo.Contains(site, origin) || topo.Contains(relay, origin) {
 			continue
 		}
-		// a ledger that cannot be read is reported elsewhere
+		// The register holds the latest status report of each site below. An error in reading it is reported elsewhere.
 		reports, _ := register.Reports(t.Table(schema.TableRegister), t.Site)
 		return slices.ContainsFunc(reports, func(r register.Report) bool {
 			return r.Live && r.Site == site.String() && r.Parent == place.Parent.String()
@@ -87,6 +92,7 @@ func (t *Tree) isStandbyRelay(relay, origin identity.Site) bool {
 	return false
 }
 
+// signingRecord holds the data of an attest.Record in the document store.
 type signingRecord struct {
 	docstore.Head
 	Data []byte `json:"data,omitempty"`
@@ -127,7 +133,7 @@ func (s signingStore) Put(ctx context.Context, id, action string, data []byte) e
 	if old := all[id]; old != nil {
 		r.Version = old.Version
 	}
-	// ErrChanged means that another session has just stored it
+	// ErrChanged means that a concurrent session has just stored this record, which counts as success.
 	if err := s.docs.Commit(ctx, id, action, s.records.Put(r)); !errors.Is(err, docstore.ErrChanged) {
 		return err
 	}

@@ -66,6 +66,8 @@ func (t *Tree) Invite(ctx context.Context, r api.InviteRequest) (api.Invite, err
 	return out, nil
 }
 
+// siteOf converts a child site's entry in the register of enrolled members to its API form. Holder is the node that
+// holds the link to the child.
 func siteOf(m *wire.Member) api.Site {
 	stateNames := map[wire.EnrolState]string{
 		wire.EnrolPending:  "pending",
@@ -111,8 +113,8 @@ func (t *Tree) RemoveNode(ctx context.Context, node, reason string) (api.NodeRem
 	case !slices.ContainsFunc(servers, func(s cluster.Server) bool { return s.Node != node && s.Voter }):
 		return out, api.Problemf(api.CodeConflict, "", "%s is the last node of %s with a vote", node, t.Site)
 	}
-	// A node that removes itself must not take the only copy of any history with it. Another node, which may have been
-	// stolen, is removed regardless.
+	// A node that removes itself must not take the only copy of any archived records with it. When a different node is
+	// removed, this check is skipped, because that node may have been stolen.
 	if node == t.Config.Node {
 		runs, err := t.mesh.Runs()
 		if err != nil {
@@ -163,7 +165,8 @@ func (t *Tree) ChildCodes() (list []identity.Site, _ error) {
 	return list, errors.Join(sitesErr, invitesErr)
 }
 
-// checkNoPlatformOverlap refuses a child's site code under which the child could speak for a third-party platform.
+// checkNoPlatformOverlap refuses a child's site code that equals the code of a registered third-party platform, or is
+// above or below it. Such a child could send data in that platform's name.
 func (t *Tree) checkNoPlatformOverlap(site identity.Site) error {
 	all, err := t.Hooks.Platforms.Platforms()
 	for _, p := range all {
@@ -175,8 +178,9 @@ func (t *Tree) checkNoPlatformOverlap(site identity.Site) error {
 	return err
 }
 
-// registerIfUnknown registers a cluster member that the register does not know, so that it can be revoked. That is the
-// first node of a migrated site, if it has not started since. It is registered under a throwaway key.
+// registerIfUnknown adds a cluster member to the register of enrolled nodes if it is not listed there, because only a
+// listed node can be revoked. This applies to the first node of a site whose data was migrated from an older format, if
+// that node has not started since.
 func (t *Tree) registerIfUnknown(ctx context.Context, node string) error {
 	if known, err := register.NodeKnown(t.Table(schema.TableRegister), t.Site, node); err != nil || known {
 		return err
@@ -185,6 +189,7 @@ func (t *Tree) registerIfUnknown(ctx context.Context, node string) error {
 	if err != nil {
 		return err
 	}
+	// A site's first node is registered by its first start, so record such a start for it, under a throwaway key.
 	start := register.Start{Node: node, Key: key.Public(), Count: 1, First: true}
 	start.Request, err = identity.NewRequest(key, t.Site, node)
 	if err != nil {

@@ -14,7 +14,8 @@ import (
 	"fengsui/node/site/reparent"
 )
 
-// ParentStatus describes the link to the parent. It returns nil at the top site.
+// ParentStatus describes the link to the parent. It returns nil at the top site. The site's leader maintains that link,
+// and is reported as its Holder.
 func (t *Tree) ParentStatus() *api.ParentStatus {
 	p := t.uplinkParent()
 	if p.Site == "" {
@@ -34,11 +35,11 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 	if st.Err != nil {
 		out.Error = st.Err.Error()
 	}
-	if errors.Is(st.Err, link.ErrRefused) { // the parent gives no reason; an incorrect clock is a common one
+	if errors.Is(st.Err, link.ErrRefused) { // the parent gives no reason, but clock skew is a common cause
 		out.Error += " (this clock says " + time.Now().Format(time.DateTime+" MST") +
 			": a clock that is wrong, here or there, is a common reason)"
 	}
-	// a link on which the parent accepts nothing counts as down
+	// A link that is connected still counts as down while the parent does not accept the heartbeat stream.
 	if heartbeat := t.Up.heartbeat(); st.Connected && !heartbeat.Connected {
 		out.Connected = false
 		out.Since = heartbeat.Since
@@ -46,6 +47,7 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 		if out.Since.IsZero() {
 			out.Since = st.Since
 		}
+		// The parent has no handler for heartbeat streams, so it must run the first release.
 		if errors.Is(heartbeat.Err, link.ErrKindUnknown) {
 			out.Error += ": it runs release " + register.FirstRelease + ", which is too old for this one, " +
 				t.Version + ": upgrade it; alerts wait here"
@@ -57,7 +59,8 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 		t.addAdvice(out, st.Err)
 	}
 	if leader != t.Config.Node {
-		// The leader gossips, as Cut, the time at which it lost the link. It is "" while the link is up.
+		// Only the leader knows when the link went down. It gossips that time in the field Cut, which is "" while the
+		// link is up. Parsing "" yields the zero time.
 		out.DisconnectedSince, _ = time.Parse(time.RFC3339, t.mesh.MetaOf(leader).Cut)
 	} else if !out.Connected {
 		out.DisconnectedSince = out.Since
@@ -65,14 +68,15 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 	return out
 }
 
-// keyRefusalThreshold is how long a reachable parent must refuse heartbeats before the site's key is blamed. A key
-// change takes less time.
+// keyRefusalThreshold is how long a reachable parent must refuse heartbeats before the cause is assumed to be this
+// site's key. Refusals during a regular key change end sooner.
 const keyRefusalThreshold = 15 * time.Second
 
 // addAdvice explains why there is no link and how to fix it, if the network is not the cause.
 func (t *Tree) addAdvice(p *api.ParentStatus, err error) {
 	revoked := t.mesh.Link.Revoked()
-	// Heartbeats that are refused for long, although this site's certificate is still valid, point to a refused key.
+	// ErrKindRefused means that the parent does not allow this site to open a heartbeat stream. If that lasts long
+	// although the site's certificate is still valid, the parent must be refusing the site's key.
 	heartbeatRefused := errors.Is(t.Up.heartbeat().Err, link.ErrKindRefused) &&
 		t.Up.unansweredFor() > keyRefusalThreshold && time.Now().Before(t.Cred.SiteCertificate().NotAfter())
 	revokedByParent := revoked != nil && revoked.By.String() == p.Site

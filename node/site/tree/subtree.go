@@ -12,7 +12,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Protected lists the addresses no block list may name.
+// Protected lists the addresses that no block list may contain, because blocking them would disconnect this site. They
+// are the addresses of this site's nodes, of its parent (as configured and as recorded at enrolment), and of every
+// other site above to which it may connect.
 func (t *Tree) Protected() []netip.Addr {
 	addrs := slices.Clone(t.Live.Load().Parent.Via)
 	addrs = append(addrs, addresses(t.Enrolment())...)
@@ -22,8 +24,8 @@ func (t *Tree) Protected() []netip.Addr {
 	return t.mesh.Protected(addrs)
 }
 
-// otherEventNodes lists the site's other nodes that have their own event store. It is empty if the nodes share a store,
-// because any of them can then answer.
+// otherEventNodes lists the site's other nodes that have their own event store, and must therefore be searched too. It
+// is empty if the nodes share an external store, because one node can then answer for all.
 func (t *Tree) otherEventNodes() []string {
 	if t.Config.Store.IsExternal() {
 		return nil
@@ -69,7 +71,8 @@ func (t *Tree) forwardQuery(ctx context.Context, node string) (net.Conn, error) 
 	return t.mesh.OpenNode(ctx, node, link.KindQuery)
 }
 
-// delegatingSearcher delegates to Tree.Searcher, which later modules set.
+// delegatingSearcher delegates to Tree.Hooks.Searcher. It reads that field at each call, because modules that open
+// after this one set it.
 type delegatingSearcher struct{ t *Tree }
 
 // Search implements query.Searcher.
@@ -79,6 +82,8 @@ func (s delegatingSearcher) Search(
 	return s.t.Hooks.Searcher.Search(ctx, q, found)
 }
 
+// runObservationSync synchronizes the observation store, a last-writer-wins key-value store, with the site's other
+// nodes until ctx ends.
 func (t *Tree) runObservationSync(ctx context.Context) error {
 	return t.Observations.Run(ctx, t.otherNodes, func(ctx context.Context, node string) (net.Conn, error) {
 		return t.mesh.OpenNode(ctx, node, link.KindObservations)

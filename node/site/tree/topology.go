@@ -20,9 +20,12 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// openTopologyControl creates the planner, which changes the topology, and the selector, which follows it.
+// openTopologyControl creates the planner and the parent selector. The planner changes the topology document, which
+// says where each site belongs in the tree. The selector follows that document to choose the site that the uplink (this
+// site's connection upward) connects to.
 func (t *Tree) openTopologyControl() {
 	log := t.Log.With("part", "topology")
+	// Register is the service that enrols child sites and tracks their state.
 	t.Planner = &reparent.Planner{
 		Site:             t.Site,
 		Top:              t.Cred.Root().Site(),
@@ -71,11 +74,12 @@ func (t *Tree) OpenRenewalStream(ctx context.Context) (net.Conn, error) {
 // those in the ledger.
 func (t *Tree) locateAncestor(site identity.Site) uplink.Parent {
 	addrs := t.Live.Load().Parent.AddressesOf(site.String())
+	// Lineage holds the topology document. A Station is the document's record of a site's addresses and key.
 	known := t.Lineage.Document().Station(site).Addrs
 	if enrolledParent := t.Enrolment(); enrolledParent.GetSite() == site.String() {
 		addrs = slices.Concat(t.Live.Load().Parent.Via, addrs)
 		known = append(addresses(enrolledParent), known...)
-		if m := t.Cred.Member; m.Joined != nil { // a restored ledger may hold only outdated addresses
+		if m := t.Cred.Member; m.Joined != nil { // the site joined its parent later, and a restored ledger may hold only outdated addresses
 			known = append(known, m.Parent.Addrs...)
 		}
 	}
@@ -89,8 +93,8 @@ func (t *Tree) locateAncestor(site identity.Site) uplink.Parent {
 	return uplink.Parent{Site: site, Addrs: addrs}
 }
 
-// restartOnTopologyChange restarts run whenever the topology document changes, because its sessions decide only once
-// which policies apply to the peer.
+// restartOnTopologyChange returns a function that calls run, and restarts it whenever the topology document changes.
+// This is needed because each session that run opens decides only once which policies apply to its peer.
 func (t *Tree) restartOnTopologyChange(run func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) (err error) {
 		for ctx.Err() == nil && err == nil {
@@ -115,8 +119,9 @@ func (t *Tree) adoptionRefusal() string {
 	return ""
 }
 
-// addCounts adds to the site's state its backlog of undelivered records, and its own produced, delivered and discarded
-// records by class. Owes lists the former children whose records are still in that backlog.
+// addCounts adds record counts to the state that this site reports. Backlog counts the records that the parent has not
+// received yet. Counts has this site's own produced, delivered and discarded records, by class. Owes lists the former
+// children whose records this site has yet to forward.
 func (t *Tree) addCounts(s *wire.SiteState, topo *topology.Document, streams []*journal.StreamState) {
 	formerChildren := slices.DeleteFunc(topo.Sites(), func(site identity.Site) bool {
 		return topo.Place(site).Former != t.Site
@@ -125,6 +130,7 @@ func (t *Tree) addCounts(s *wire.SiteState, topo *topology.Document, streams []*
 		if s.Parent != "" && stream.Pending() > 0 {
 			s.Backlog += stream.Pending()
 			for _, site := range formerChildren {
+				// Carries reports whether the records of the stream's origin may pass through the former child.
 				if topo.Carries(site, stream.Origin) && !slices.Contains(s.Owes, site.String()) {
 					s.Owes = append(s.Owes, site.String())
 				}
@@ -133,6 +139,7 @@ func (t *Tree) addCounts(s *wire.SiteState, topo *topology.Document, streams []*
 		if stream.Origin != t.Site {
 			continue
 		}
+		// Consecutive streams of the same class share one entry.
 		if len(s.Counts) == 0 || s.Counts[len(s.Counts)-1].Class != stream.Class {
 			s.Counts = append(s.Counts, &wire.ClassCount{Class: stream.Class})
 		}
@@ -161,7 +168,8 @@ func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 	if err := t.Planner.Check(); err != nil {
 		return telemetry.Degraded, err.Error()
 	}
-	// Current returns the uplink's current route. These roles mean that it has failed over from the regular parent.
+	// Current returns the uplink's current route. The roles Backup and Direct mean that the regular parent is
+	// unreachable, and that the uplink has failed over to a backup parent or to the top site.
 	if route := t.selector.Current(); t.Cluster.IsLeader() &&
 		(route.Role == topology.Backup || route.Role == topology.Direct) {
 		return telemetry.Degraded, fmt.Sprintf("%s does not answer: the line is held at %s (%s)", t.Parent().GetSite(),
@@ -183,7 +191,8 @@ func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 // Steering changes the shape of the tree.
 type Steering struct{ *reparent.Planner }
 
-// Steer commits a topology order.
+// Steer commits an order, which is an operator's request to change the tree, such as to move a site below another
+// parent.
 func (s Steering) Steer(ctx context.Context, o topology.Order) (topology.Document, error) {
 	c, err := s.Planner.ApplyOrder(ctx, o)
 	return c, api.LedgerProblem(err)

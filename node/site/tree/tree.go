@@ -25,21 +25,23 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// openServers creates the servers of the four protocols between sites (register, upload, issue and query), and
-// registers their stream handlers.
+// openServers creates the servers of the four protocols between sites, and registers their stream handlers. The
+// protocols are register (enrolment and heartbeats), upload (records for the sites above), issue (policies for the
+// sites below) and query (searches of the sites below).
 func (t *Tree) openServers() error {
 	log := t.Log.With("part", "cascade")
 	sealer := t.Cred.Sealer
 	authority := enrol.Authority{Credentials: t.Cred, NodeKeys: t.mesh.NodeKeys, Clock: t.Clock}
 	var err error
 	t.Register, err = register.NewServer(register.ServerConfig{
-		Site:         t.Site,
-		Node:         t.Config.Node,
-		Ledger:       t.Table(schema.TableRegister),
-		Issuer:       authority,
-		Secrets:      authority,
-		Tree:         &t.Lineage,
-		Trust:        enrol.Signatures{Credentials: t.Cred},
+		Site:    t.Site,
+		Node:    t.Config.Node,
+		Ledger:  t.Table(schema.TableRegister),
+		Issuer:  authority,
+		Secrets: authority,
+		Tree:    &t.Lineage,
+		Trust:   enrol.Signatures{Credentials: t.Cred},
+		// Above opens a stream to the parent, for certificates that a higher site must issue.
 		Above:        t.OpenRenewalStream,
 		ClockTrusted: t.Clock.Trusted,
 		Root:         func() gmcrypto.Fingerprint { return t.Cred.Root().Fingerprint() },
@@ -59,11 +61,12 @@ func (t *Tree) openServers() error {
 		Ledger: t.Table(schema.TableJournal),
 		Sealer: sealer,
 		Codec:  t.Codec,
-		// Away holds the records that were archived out of the ledger. Waits gives the reason why a child must hold
-		// back its records for lack of space.
+		// Away holds the records that were archived out of the ledger. Waits returns the reason, if any, why a child
+		// must pause its uploads because this site lacks space.
 		Away:   t.History,
 		Waits:  t.History.ThrottleReason,
 		Signer: t.Signer(),
+		// Present accepts only the current root certificates, not the former ones.
 		Trust:  t.Cred.Trust.Present(),
 		Logger: log,
 	})
@@ -117,6 +120,7 @@ func (t *Tree) openServers() error {
 		Logger:        log,
 	})
 	t.openTopologyControl()
+	// Former roots are the root certificates under which sites signed before they joined this tree.
 	t.openFormerRoots()
 	t.Serve(link.KindEnrol, func(ctx context.Context, c net.Conn, p identity.Peer) error {
 		return t.Register.ServeEnrol(ctx, c, p, c.(*link.Stream).MarkInvitationVerified)
@@ -163,8 +167,8 @@ func (t *Tree) Serve(kind link.Kind, f func(context.Context, net.Conn, identity.
 	})
 }
 
-// run serves the children and, while this node is the leader, holds the uplink. It returns when ctx and all sessions
-// have ended.
+// run serves the child sites. While this node is the leader, it also maintains the uplink, the connection to the parent
+// site. It returns when ctx and all sessions have ended.
 func (t *Tree) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -177,8 +181,9 @@ func (t *Tree) run(ctx context.Context) error {
 			t.Log.Error("watching the children's links has ended", "error", err)
 		}
 	})
-	// The keys name the loops in the log: "chart" is the topology planner, "roll" maintains the cluster's membership,
-	// and "shelves" synchronizes observations.
+	// The map keys name the loops in the log. "former" maintains the former roots, "chart" is the topology planner,
+	// "roll" removes revoked nodes from the cluster, and "shelves" synchronizes observations with the site's other
+	// nodes.
 	for loopName, run := range map[string]func(context.Context) error{
 		"uplink": func(ctx context.Context) error { t.runUplinkWhileLeader(ctx); return nil },
 		"keys":   t.Keys.Run,
@@ -207,8 +212,9 @@ func (t *Tree) run(ctx context.Context) error {
 // ErrDiskCopy stops a node when another process has started on a copy of its disk.
 var ErrDiskCopy = errors.New("another process runs on a copy of this disk: empty the data directory of one of them and enrol it anew")
 
-// watchDiskCopy returns nil when ctx ends, or an error when the site records a later start of this node. That start was
-// another process, and one of the two must stop.
+// watchDiskCopy returns nil when ctx ends, or an error when the ledger records more starts of this node than count, the
+// number of the current start. The later start must be that of another process with a copy of this node's disk, and one
+// of the two must stop.
 func (t *Tree) watchDiskCopy(ctx context.Context, count uint64) error {
 	ledger := t.Table(schema.TableRegister)
 	self := identity.Peer{Site: t.Site, Node: t.Config.Node, Key: t.Cred.NodeKey.Public()}
@@ -251,11 +257,13 @@ func (t *Tree) announceStart(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("count this start: %w", err)
 	}
+	// First is set for the site's first node, which never enrols and is registered by its first start instead.
 	start := register.Start{Node: t.Config.Node, Key: t.Cred.NodeKey.Public(), Count: count, First: t.Cred.Member.First}
 	start.Request, err = identity.NewRequest(t.Cred.NodeKey, t.Site, t.Config.Node)
 	if err != nil {
 		return err
 	}
+	// Instance identifies this process, so that the ledger can tell a retry from another process's start.
 	start.Instance, err = module.NewID()
 	if err != nil {
 		return err

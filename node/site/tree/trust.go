@@ -17,7 +17,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// The policy with which the top site distributes its roots. Its body is their certificates, newest first.
+// kindRoots and nameRoots identify the policy with which the top site distributes its root certificates. The policy's
+// body holds the certificates, newest first.
 const (
 	kindRoots = "roots"
 	nameRoots = "tree"
@@ -41,8 +42,9 @@ func (r roots) Announce(ctx context.Context, rootCerts []*identity.Certificate) 
 	return err
 }
 
-// A site knows its children's policy versions childReportDelay after their links are up. It waits at most
-// childReportTimeout for a child that stays offline.
+// These durations decide when a site assumes that its children have reported their policy versions. A child has
+// childReportDelay to report after its link comes up. The site waits for an offline child until childReportTimeout
+// after this node's start.
 const (
 	childReportDelay   = 10 * time.Second
 	childReportTimeout = time.Hour
@@ -77,18 +79,23 @@ func (t *Tree) RenewRoot(ctx context.Context) ([]api.Root, error) {
 	return RootsStatus(rootCerts), nil
 }
 
-// watchParentCertificate tracks the parent's current certificate. Sessions last for months, on connections that were
-// made with the certificates of their time. It therefore opens one renewal stream on each new connection, and requests
-// nothing on it. A site whose own certificates have expired may open no other kind of stream.
+// watchParentCertificate tracks the parent's current certificate.
+//
+// A connection shows the certificates that were valid when it was made, and a session can stay on one connection for
+// months. To see newer certificates, this function opens one stream on each new connection, and closes it without a
+// request. It uses a certificate renewal stream, because a site whose own certificates have expired may open no other
+// kind.
 func (t *Tree) watchParentCertificate(ctx context.Context, up *uplink.Uplink) error {
 	tick := time.NewTicker(linkCheckInterval)
 	defer tick.Stop()
 	for {
+		// A stream is retired once its connection has ended or accepts no new streams.
 		if last := t.Up.parentCertStream.get(); last == nil || last.Retired() {
 			// An error means that the link is down, which is reported elsewhere.
 			if s, err := up.Open(ctx, link.KindRenew); err == nil {
 				_ = s.Close()
 				t.Up.parentCertStream.set(s)
+				// Save the parent's key. nil leaves the parent's stored node addresses unchanged.
 				t.recordParent(ctx, nil)
 			}
 		}
@@ -161,8 +168,11 @@ func (t *Tree) waitUntilRemoved(ctx context.Context, node string) error {
 	}
 }
 
-// admitNode adds a node of this site to the cluster, or updates its address. A new machine may reuse a name that still
-// has a vote. Its log is empty, so it starts as a non-voter, like any other new node.
+// admitNode adds a node of this site to the cluster, or updates its address.
+//
+// A new machine may reuse the name of a node that still has a vote. The new machine's Raft log is empty, so admitNode
+// removes the old member first. AddVoter then adds the machine as a non-voter, and gives it a vote once it has caught
+// up.
 func (t *Tree) admitNode(ctx context.Context, peer identity.Peer, addr string) error {
 	c := t.Cluster
 	node := peer.Node
@@ -170,7 +180,9 @@ func (t *Tree) admitNode(ctx context.Context, peer identity.Peer, addr string) e
 	if err != nil {
 		return err
 	}
-	// The first node of a migrated site is not in the register, but has its Raft log, so it keeps its vote.
+	// A node without a recorded start is a new machine, but only if the register lists it. The first node of a site
+	// that was migrated from an older data format is not listed. That node already has its Raft log, so it keeps its
+	// vote.
 	isRegistered, err := register.NodeKnown(t.Table(schema.TableRegister), t.Site, node)
 	if err != nil {
 		return err

@@ -30,7 +30,7 @@ type UplinkState struct {
 	heartbeatClient *register.Heartbeat
 	since           time.Time
 
-	parentCertStream lastStream // the latest renewal stream, whose peer presents the parent's current certificates
+	parentCertStream lastStream // latest certificate renewal stream; its peer shows the parent's current certificates
 }
 
 func (u *UplinkState) set(connection *uplink.Uplink, uploader *upload.Client, beat *register.Heartbeat) {
@@ -91,7 +91,8 @@ func (u *UplinkState) Open(ctx context.Context, kind link.Kind) (net.Conn, error
 	return s, nil
 }
 
-// openTimeout is how long Open waits for the link, after which a renewal checks again whether it is still needed.
+// openTimeout is how long Open waits for the link. The limit lets a certificate renewal check again whether it is still
+// needed.
 const openTimeout = 5 * time.Second
 
 // State returns the link's state. It is not connected if this node is not the leader.
@@ -231,7 +232,8 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 		// Fresh waits until everything committed so far is visible in this node's ledger.
 		Fresh: t.Cluster.Catchup,
 		Child: t.mesh.ChildOf,
-		// A connection that skips a tier carries only the urgent classes of records.
+		// The role Direct means that the connection bypasses the parent and goes to a higher site. Such a connection
+		// carries only the urgent classes of records.
 		Urgent: route.Role == topology.Direct,
 		Logger: log,
 	})
@@ -302,7 +304,8 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 	return loops, nil
 }
 
-// Intervals for switching from a parent's node that accepts no records to another.
+// These intervals control watchStuckLink, which switches to another node of the parent if the current node accepts no
+// records.
 const (
 	linkCheckInterval = time.Second
 	linkStuckTimeout  = 5 * time.Second
@@ -370,9 +373,11 @@ func addresses(p *wire.Parent) []string {
 	return list
 }
 
-// recordParent updates the ledger's record of the parent with its reported addresses and its presented key, so that the
-// site finds the parent after any restart and knows its newest key.
+// recordParent updates this site's record of its parent in the ledger. It stores the node addresses that the parent
+// reported, so that the site finds the parent after a restart. It also stores the newest site key that the parent has
+// presented.
 func (t *Tree) recordParent(ctx context.Context, nodes []*wire.NodeAddress) {
+	// Enrolment returns the stored record of the parent.
 	p := t.Enrolment()
 	if p == nil {
 		return
@@ -406,9 +411,9 @@ func (t *Tree) recordHeartbeatReplies(ctx context.Context, replies <-chan *wire.
 // gossipInterval is how often a node checks whether its gossiped state, such as that of the uplink, is up to date.
 const gossipInterval = 2 * time.Second
 
-// gossipNodeState keeps this node's gossiped metadata up to date: its role, whether other sites may rely on its
-// signatures, and, on the leader, since when the uplink is down. The other nodes need the last because only the leader
-// holds the uplink, and users may be logged in at any node.
+// gossipNodeState keeps this node's gossiped metadata up to date. The metadata holds the node's role, and whether other
+// sites may rely on its signatures. On the leader it also holds the time at which the uplink went down. Only the leader
+// holds the uplink, but users may view its status at any node.
 func (t *Tree) gossipNodeState(ctx context.Context) error {
 	tick := time.NewTicker(gossipInterval)
 	defer tick.Stop()

@@ -19,7 +19,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Invites lists the invites. Their secrets are not stored.
+// Invites lists the invitations with which sites and nodes can enrol here. It cannot return their secrets, which are
+// not stored.
 func (t *Tree) Invites(context.Context) ([]api.Invite, error) {
 	list := []api.Invite{}
 	err := t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
@@ -55,6 +56,7 @@ func (t *Tree) Sites(context.Context) ([]api.Site, error) {
 		members, err := register.Members(b, wire.PurposeSite)
 		for _, m := range members {
 			s := siteOf(m)
+			// KeyRefused marks an offline child that keeps trying to connect with a replaced key.
 			s.KeyRefused = s.State == "approved" && t.isKeyRefused(s.Site, s.Link == "online", s.Since)
 			list = append(list, s)
 		}
@@ -93,9 +95,11 @@ func (t *Tree) Decide(ctx context.Context, code, decision, reason string) (api.S
 	return out, err
 }
 
-// locateChild lists the other nodes of this site that an online child may be connected to, starting with the one that
-// receives its heartbeat. When a child's link moves, its open sessions stay at the old node.
+// locateChild lists the other nodes of this site that an online child may be connected to, starting with the node that
+// receives its heartbeat. The remaining nodes are included because a child's open sessions stay at the old node when
+// its link moves. It returns nil if the child is offline.
 func (t *Tree) locateChild(child identity.Site) []string {
+	// The child may be a third-party platform instead of an enrolled site.
 	node := t.Hooks.Platforms.ConnectedNode(child)
 	_ = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		m, err := register.MemberOf(b, wire.PurposeSite, child, "")
@@ -151,12 +155,13 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 		return nil, err
 	}
 	var departed []identity.Site
-	for _, p := range thirdPartyPlatforms { // include all platforms: the active ones are in nodes, which takes precedence
+	for _, p := range thirdPartyPlatforms { // Treat every third-party platform as departed. The active ones are also in nodes, which is checked first.
 		departed = append(departed, p.Site)
 	}
 	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		members, err := register.Members(b, wire.PurposeSite)
 		for _, m := range members {
+			// A standby member may connect here, but its parent is another site.
 			if m.GetState() == wire.EnrolRevoked || m.GetState() == wire.EnrolMoved || m.GetStandby() {
 				departed = append(departed, identity.Site(m.GetSite()))
 			}
@@ -165,6 +170,7 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 	})
 	return func(site, node string) bool {
 		if nodeSet, known := nodes[site]; known {
+			// The site is still in the tree. A node has left only if the site lists its nodes and this one is missing.
 			return node != "" && len(nodeSet) > 0 && !nodeSet[node]
 		}
 		return slices.ContainsFunc(departed, func(s identity.Site) bool { return s.Contains(identity.Site(site)) })
@@ -186,7 +192,8 @@ func (t *Tree) ownState() *wire.SiteState {
 		// Chart is the version of the topology document that this site follows.
 		Chart: topo.Number(),
 		Probe: t.Config.Probe,
-		// Refuses says why this site accepts no moved children, and Trouble why it has not moved to its own new parent.
+		// Refuses is the reason why this site does not accept children that are moved to it. Trouble is the reason why
+		// this site has not yet moved to its own new parent.
 		Refuses: t.adoptionRefusal(),
 		Trouble: t.selector.MoveError(),
 		Health:  t.health.site.Load().ifFresh().encoded,
@@ -203,6 +210,7 @@ func (t *Tree) ownState() *wire.SiteState {
 			Alive:   t.mesh.Alive(srv.Node),
 			Leader:  srv.Node == leader,
 		}
+		// A node's version is reported only if it differs from the site's.
 		if v := t.mesh.MetaOf(srv.Node).Version; v != s.Version {
 			node.Version = v
 		}
@@ -227,7 +235,8 @@ func (t *Tree) ownState() *wire.SiteState {
 	return s
 }
 
-// Announced returns the list of roots from the newest version of the policy that has arrived here.
+// Announced returns the root certificates that the top site has announced. They are distributed as a policy, and this
+// is the newest version of it that has arrived here.
 func (r roots) Announced() (rootCerts []*identity.Certificate, err error) {
 	t := r.t
 	err = t.Table(schema.TableIssue).View(func(b *bbolt.Bucket) error {
@@ -245,11 +254,12 @@ func (r roots) Announced() (rootCerts []*identity.Certificate, err error) {
 	return rootCerts, err
 }
 
-// resignStalePolicy reissues one policy of this site that is signed with a key that this site or a site above has
-// replaced, or under a former root. It returns false if there is none. Without this, sites that learn of the key change
-// would refuse the policy although it is still valid. If a site below holds a version that this site does not know, as
-// after restoring a backup, the policy is left to an operator, because reissuing the older text would undo the newer
-// one.
+// resignStalePolicy signs one stale policy of this site again, and returns false if there is none. A policy is stale if
+// this site or a site above has replaced a key in its signature chain, or if the root has changed. Sites that learn of
+// the key change would refuse such a policy although it is still in force.
+//
+// A policy is left to an operator if a site below holds a version that this site does not know, as happens after a
+// backup is restored. Reissuing the older text would undo the newer one.
 func (t *Tree) resignStalePolicy(ctx context.Context) (bool, error) {
 	docs, err := t.PolicyStore().Documents()
 	docs = slices.DeleteFunc(docs, func(d *wire.StoredDocument) bool {
@@ -305,7 +315,8 @@ func (t *Tree) childrenReported() (bool, error) {
 		children, err := register.Members(b, wire.PurposeSite)
 		for _, c := range children {
 			l := c.GetLink()
-			// A regular child has not reported yet if it is offline or has only just connected.
+			// A regular child is approved and has this site as its parent. It has not reported yet if it is offline or
+			// has only just connected.
 			isRegular := c.GetState() == wire.EnrolApproved && !c.GetStandby()
 			justConnected := now.Sub(time.Unix(0, l.GetSince())) < childReportDelay
 			if isRegular && (!l.GetOnline() || justConnected) {
