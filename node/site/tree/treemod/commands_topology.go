@@ -282,7 +282,7 @@ func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func
 	if err != nil {
 		return err
 	}
-	o.result, err = Steer.Call(ctx, c, api.BodyOf(o.Order))
+	o.result, err = IssueTopologyOrder.Call(ctx, c, api.BodyOf(o.Order))
 	if err != nil {
 		return err
 	}

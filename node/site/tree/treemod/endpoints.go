@@ -15,9 +15,9 @@ var GetTopologyDocument = api.Endpoint[api.NoInput, topology.Document]{
 	Summary: "Where the tree departs from its codes: moves, backup parents, retired sites",
 }
 
-// Steer issues a topology order at the top site. A move is complete when the site's place in the topology document is
+// IssueTopologyOrder issues a topology order at the top site. A move is complete when the site's place in the topology document is
 // settled.
-var Steer = api.Endpoint[api.Body[topology.Order], topology.Document]{
+var IssueTopologyOrder = api.Endpoint[api.Body[topology.Order], topology.Document]{
 	Method: "POST", Path: RouteTreeOrders, ID: "steer", Need: user.RightSites, Approval: user.ApproveSites,
 	Summary: "Move, drain or retire a site, or name its backup parent, at the topmost site",
 }
