@@ -43,6 +43,7 @@ func runTopologyShow(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	all := f.Bool("all", false, "fold nothing")
 	watch := f.Bool("watch", false, "go on until interrupted")
+	// Declare that with --watch the command prints until it is interrupted.
 	f.Stream("watch")
 	health := f.Bool("health", false, "every site's figures and problems")
 	c, err := f.ParseAndDial(args, 0, 1, "one SITE at most")

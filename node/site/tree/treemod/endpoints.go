@@ -6,7 +6,9 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// GetTopologyDocument returns the topology document, which records where the tree differs from its site codes.
+// GetTopologyDocument returns the topology document, which the API's strings call a chart. By default, a site's
+// position in the tree of sites follows from its numeric code. The document lists the exceptions, such as sites that
+// were moved.
 var GetTopologyDocument = api.Endpoint[api.NoInput, topology.Document]{
 	Method:  "GET",
 	Path:    RouteTopologyDocument,
@@ -15,8 +17,9 @@ var GetTopologyDocument = api.Endpoint[api.NoInput, topology.Document]{
 	Summary: "Where the tree departs from its codes: moves, backup parents, retired sites",
 }
 
-// IssueTopologyOrder issues a topology order at the top site. A move is complete when the site's place in the topology document is
-// settled.
+// IssueTopologyOrder requests a change to the tree of sites, such as moving a site below another parent. It is called
+// at the top site. A move takes time: it is complete when topology.Place.NotMoving reports true for the site's entry in
+// the topology document.
 var IssueTopologyOrder = api.Endpoint[api.Body[topology.Order], topology.Document]{
 	Method: "POST", Path: RouteTreeOrders, ID: "steer", Need: user.RightSites, Approval: user.ApproveSites,
 	Summary: "Move, drain or retire a site, or name its backup parent, at the topmost site",

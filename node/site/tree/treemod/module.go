@@ -30,6 +30,7 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
+	// The numbers are the positions of the commands in the help text.
 	return slices.Concat(
 		command.WithOrder(30, nodeInviteCommand()),
 		command.WithOrder(80, nodeRemoveCommand(), nodeReplaceCommand(), nodeLeaveCommand(), siteInviteCommand(),
