@@ -16,6 +16,8 @@ import (
 func PrintHealth(w io.Writer, root api.TopologySite) error {
 	sites := slices.Collect(root.All())
 	tr := translator(w)
+	// A heading that ends in ">" aligns its column to the right, and one that ends in "…" may be truncated. "waiting"
+	// counts the records that are not in the site's ledger yet. "blocks" is the state of block list enforcement.
 	t := terminal.NewTable("site", "name", "link", "health", "waiting>", "captures>", "inputs>", "rules>",
 		"indicators>", "blocks", "blocked>", "problems…")
 	for _, s := range sites {
@@ -40,11 +42,14 @@ func statOrDash(h api.SiteHealth, n any) any {
 	return n
 }
 
+// problems describes those health problems of a site that have one of the given levels.
 func problems(tr i18n.Printer, s api.TopologySite, levels ...string) string {
 	text := sitehealth.Describe(s.Health, sitehealth.AtLevel(levels...)).In(string(tr.Language))
 	switch {
+	// The site is not online, so the problems are those of its last report.
 	case text != "" && s.Health.Stale && s.Health.Reported:
 		return tr.Sprintf("last report: %s", text)
+	// An online site should report its health, unless it is a third-party platform or runs a release that is too old.
 	case text == "" && !s.Health.Reported && s.Link == "online" && !s.ThirdParty && !s.TooOld:
 		return tr.T("reports no health")
 	}

@@ -37,6 +37,7 @@ func translator(w io.Writer) i18n.Printer {
 func Print(w io.Writer, root api.TopologySite, all bool) error {
 	sites := slices.Collect(root.All())
 	p := printer{
+		// A ">" after a heading aligns the column to the right.
 		Table: terminal.NewTable("site", "name", "link", "since", "offset>", "backlog>", "alerts>", "version", "nodes",
 			"health", "sources>", "blocks", "notes"),
 		tr: translator(w), version: root.Version, collapse: !all && len(sites) > collapseAbove,
@@ -70,7 +71,7 @@ func (p *printer) addSite(s api.TopologySite, branch, stem string) {
 	if !s.Since.IsZero() {
 		since = beijing.Format(s.Since, "01-02 15:04:05")
 	}
-	alerts := s.Counts["alert"] + s.Counts["alarm"] // the most severe alerts have a separate class
+	alerts := s.Counts["alert"] + s.Counts["alarm"] // the most severe alerts are counted in the separate record class "alarm"
 	p.Row(branch+s.Site, s.Name, terminal.Word(s.Link), since, formatOffset(s.ClockOffset), s.Backlog, alerts,
 		s.Version,
 		formatNodes(p.tr, s),
@@ -85,14 +86,16 @@ func (p *printer) addSite(s api.TopologySite, branch, stem string) {
 	}
 }
 
-// isUnremarkable reports whether a site's row may be omitted. The site must have no children and must not be moving or
-// away from its parent. It must also be healthy, or unknown only because a site above it is offline.
+// isUnremarkable reports whether a site's row may be omitted. The site must have no children. It must be connected to
+// its regular parent, and not be moving to another one. It must also be healthy, or in an unknown state only because a
+// site above it is offline.
 func (p *printer) isUnremarkable(s api.TopologySite) bool {
 	isDownOrOtherVersion := func(n api.TopologyNode) bool { return !n.Alive || n.Version != p.version }
 	if len(s.Children) > 0 {
 		return false
 	}
-	// Place is the site's entry in the topology document, and Role is the role of the site that it is connected to.
+	// Place is the site's entry in the topology document. Role says what the site that it is connected to is for it:
+	// its parent, its backup parent, or the top site, to which it reports directly.
 	staysWithParent := s.Place == nil || (s.Place.NotMoving() && s.Role == topology.Parent)
 	if !staysWithParent {
 		return false
@@ -145,6 +148,8 @@ func notesOf(tr i18n.Printer, s api.TopologySite) (list []string) {
 	addIf(s.ClockSkewed, "clock is off")
 	addIf(s.Probe, "probe")
 	addIf(s.ThirdParty, "third-party")
+	// Next is the future parent, and Former the previous one, which still forwards the site's data. A drained site
+	// accepts no children, and the key of a retired site is no longer accepted.
 	if p := s.Place; p != nil {
 		addIf(s.Role == topology.Backup, "here while %s is offline", p.Parent)
 		addIf(s.Role == topology.Direct, "urgent only, while %s is offline", p.Parent)
@@ -156,6 +161,7 @@ func notesOf(tr i18n.Printer, s api.TopologySite) (list []string) {
 		addIf(p.Drained, "drained")
 		addIf(p.Retired, "retired")
 	}
+	// Add the site's health problems that have one of these states.
 	text := problems(tr, s, api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown)
 	addIf(text != "", "%s", text)
 	return list
