@@ -32,7 +32,7 @@ func (s *scenario) createCases(ctx context.Context, sites []trafficSite) error {
 
 // openCaseWithEntries opens a case and adds the entries to it.
 func openCaseWithEntries(
-	ctx context.Context, c *api.Client, o cases.Opening, entries ...cases.Entry,
+	ctx context.Context, c *api.Client, o cases.OpenRequest, entries ...cases.Entry,
 ) (cases.View, error) {
 	v, err := casesmod.OpenCase.Call(ctx, c, api.BodyOf(o))
 	for i := 0; err == nil && i < len(entries); i++ {
@@ -64,7 +64,7 @@ func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error
 	ago := func(minutes time.Duration) time.Time { return time.Now().Add(-minutes * time.Minute) }
 	reportForm := formFields{"form": "事件信息报告"}
 	return openCaseWithEntries(ctx, c,
-		cases.Opening{
+		cases.OpenRequest{
 			Kind:     cases.KindIncident,
 			Title:    "卫健局一台办公终端被植入挖矿程序",
 			Address:  "10.106.16.40",
@@ -114,7 +114,7 @@ func createBreachIncident(ctx context.Context, c *api.Client) error {
 	// The affected organization reports the incident, it is verified, and two offices report it by telephone. Then two
 	// people join the response team, the first step of the procedure is completed, and a task is added.
 	_, err := openCaseWithEntries(ctx, c,
-		cases.Opening{Kind: cases.KindIncident, Title: "政务服务网服务器被控制，向外反弹 Shell", Groups: []string{string(shell.ID)}},
+		cases.OpenRequest{Kind: cases.KindIncident, Title: "政务服务网服务器被控制，向外反弹 Shell", Groups: []string{string(shell.ID)}},
 		phoneReport("事发单位", "何俊杰", "陈志远", time.Time{}),
 		cases.Entry{What: "核实", Attrs: formFields{"class": "失陷主机事件", "影响对象": "其他重要网络和信息系统", "系统损失": "较大"}},
 		phoneReport("县委网信办", "许静", "周敏", time.Time{}), phoneReport("县政府", "刘建国", "周敏", time.Time{}),
@@ -128,8 +128,8 @@ func createBreachIncident(ctx context.Context, c *api.Client) error {
 // createTickets creates three tickets: one closed, one awaiting a retest, and one that failed its retest. A ticket's
 // severity ranges from 1 (critical) to 4 (low).
 func createTickets(ctx context.Context, c *api.Client) error {
-	ticket := func(address string, severity int, title, description, impact string, tasks ...string) cases.Opening {
-		return cases.Opening{
+	ticket := func(address string, severity int, title, description, impact string, tasks ...string) cases.OpenRequest {
+		return cases.OpenRequest{
 			Kind:     cases.KindTicket,
 			Source:   "check",
 			Class:    "网络漏洞事件",
@@ -163,7 +163,7 @@ func createTickets(ctx context.Context, c *api.Client) error {
 // it has received the warning (确认收到).
 func (s *scenario) issueWarning(ctx context.Context, sites []trafficSite) error {
 	v, err := openCaseWithEntries(ctx, s.lab.RunningNode(province).Client(),
-		cases.Opening{
+		cases.OpenRequest{
 			Kind:   cases.KindWarning,
 			Colour: "橙",
 			Class:  "漏洞利用事件",

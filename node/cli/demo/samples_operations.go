@@ -217,7 +217,7 @@ func (s *sampleLoader) registers(ctx context.Context) error {
 	} {
 		errs = append(errs, errorOnly(casesmod.AddRecord.Call(ctx, c, casesmod.AddRecordInput{ID: id, Body: entry})))
 	}
-	period := cases.Opening{
+	period := cases.OpenRequest{
 		Kind:  cases.KindPeriod,
 		Title: "重要会议期间网络安全保障",
 		From:  today.AddDate(0, 0, 14),

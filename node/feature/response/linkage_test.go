@@ -53,7 +53,7 @@ func TestAFloodOfSourcesStopsAtTheRulesLimit(t *testing.T) {
 
 func (s *site) incident(class string, drill bool) (number string, tick func(steps ...int) error) {
 	ctx := s.t.Context()
-	number = must(s.cases.Open(ctx, officer, cases.Opening{
+	number = must(s.cases.Open(ctx, officer, cases.OpenRequest{
 		Kind:   cases.KindIncident,
 		Groups: []string{"g"},
 		Class:  class,

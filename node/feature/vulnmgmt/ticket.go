@@ -80,10 +80,10 @@ func (svc *Service) CreateTicket(ctx context.Context, caller cases.Caller, reque
 
 // draftTicket composes the request that opens a ticket. Its text is in Chinese, like all official documents. It takes
 // the severity of the most severe vulnerability, which is the lowest level number.
-func (svc *Service) draftTicket(list []Detail) cases.Opening {
+func (svc *Service) draftTicket(list []Detail) cases.OpenRequest {
 	slices.SortStableFunc(list, func(a, b Detail) int { return b.Priority - a.Priority })
 	worst := list[0]
-	opening := cases.Opening{
+	opening := cases.OpenRequest{
 		Kind:     cases.KindTicket,
 		Source:   ticketSource,
 		Site:     worst.Site,

@@ -188,7 +188,7 @@ func TestCasesAreGradedAndAddressedByTheDirectory(t *testing.T) {
 		}
 		for _, want := range []string{"IV", "II"} {
 			server = *sure(o.Directory.Assets.Save(ctx, server))
-			v := sure(county.node.cases().Engine.Open(ctx, cases.Caller{Staff: true}, cases.Opening{
+			v := sure(county.node.cases().Engine.Open(ctx, cases.Caller{Staff: true}, cases.OpenRequest{
 				Kind:    cases.KindIncident,
 				Title:   "篡改",
 				Address: server.IP,
@@ -200,7 +200,7 @@ func TestCasesAreGradedAndAddressedByTheDirectory(t *testing.T) {
 			server.CII = true
 		}
 		v := sure(county.node.cases().Engine.Open(ctx, teacher,
-			cases.Opening{Kind: cases.KindIncident, Title: "首页被改了"}))
+			cases.OpenRequest{Kind: cases.KindIncident, Title: "首页被改了"}))
 		county.told(chen, func(i notify.Item) bool { return i.Awaited && i.Link == "/incidents/"+v.Number })
 		for group, want := range map[string]int{"teachers": 1, "others": 0} {
 			if own := sure(o.OwnAssets(&user.Account{

@@ -130,7 +130,7 @@ func TestAnIncidentKeepsItsPackets(t *testing.T) {
 	groups := sure(triagemod.AlertGroups.Call(ctx, n.Client, triage.Query{Filter: triage.Filter{Limit: 1000}})).Groups
 	least := slices.MaxFunc(groups, func(a, b triage.Group) int { return a.Level - b.Level })
 	sure(casesmod.OpenCase.Call(ctx, n.Client,
-		api.BodyOf(cases.Opening{Kind: cases.KindIncident, Groups: []string{string(least.ID)}})))
+		api.BodyOf(cases.OpenRequest{Kind: cases.KindIncident, Groups: []string{string(least.ID)}})))
 
 	n.stop()
 	n.cfg.Evidence.Files = 2

@@ -102,7 +102,7 @@ func TestBlocksNameTheAttackerAndIncidentsTheVictim(t *testing.T) {
 			block)); len(out.Done) != 1 || out.Done[0].Address != c.attacker {
 			t.Errorf("%s: %+v", c.words, out)
 		}
-		v := sure(casesmod.OpenCase.Call(ctx, county.Client, api.BodyOf(cases.Opening{
+		v := sure(casesmod.OpenCase.Call(ctx, county.Client, api.BodyOf(cases.OpenRequest{
 			Kind:   cases.KindIncident,
 			Groups: []string{string(g.ID)},
 		})))

@@ -110,7 +110,7 @@ func TestNumbersDoNotClashAfterTwoRestoresWhileCutOff(t *testing.T) {
 		var accounts []uint32
 		work := func(title string) {
 			numbers = append(numbers,
-				county.openCase(cases.Opening{Kind: cases.KindIncident, Title: title, Text: title}))
+				county.openCase(cases.OpenRequest{Kind: cases.KindIncident, Title: title, Text: title}))
 			accounts = append(accounts, add(title, user.RoleDuty).Number)
 			s.pass(15 * time.Second)
 		}

@@ -18,7 +18,7 @@ import (
 
 var onDuty = cases.Caller{Person: cases.Person{Name: "zhou"}, Staff: true}
 
-func (n *simNode) openCase(o cases.Opening) string {
+func (n *simNode) openCase(o cases.OpenRequest) string {
 	n.ready()
 	return sure(n.node.cases().Engine.Open(n.s.t.Context(), onDuty, o)).Number
 }
@@ -63,7 +63,7 @@ func TestCasesOverACutOfThreeDays(t *testing.T) {
 	bubble(t, func(s *sim) {
 		city := s.add("440100", "n1", "")
 		county := city.child("440106")
-		incident := county.openCase(cases.Opening{
+		incident := county.openCase(cases.OpenRequest{
 			Kind:  cases.KindIncident,
 			Title: "web shell",
 			Text:  "call 13812345678",
@@ -71,7 +71,7 @@ func TestCasesOverACutOfThreeDays(t *testing.T) {
 		county.enterCase(incident, "verified", "level", "III")
 		city.awaitCase(incident, "report.call-party running", "call 138****5678")
 
-		warning, form := city.openCase(cases.Opening{
+		warning, form := city.openCase(cases.OpenRequest{
 			Kind:   cases.KindWarning,
 			Title:  "Log4j",
 			Text:   "scans",
@@ -86,7 +86,7 @@ func TestCasesOverACutOfThreeDays(t *testing.T) {
 
 		city.off()
 		county.enterCase(incident, "reported", "via", "phone")
-		drill := county.openCase(cases.Opening{Kind: cases.KindIncident, Title: "drill", Drill: true})
+		drill := county.openCase(cases.OpenRequest{Kind: cases.KindIncident, Title: "drill", Drill: true})
 		county.off()
 		s.pass(73 * time.Hour)
 		city.on()
@@ -151,7 +151,7 @@ func TestAClockOutlivesTheLeader(t *testing.T) {
 		first := s.add("440106", "n1", "")
 		nodes := []*simNode{first, first.peer("n2"), first.peer("n3")}
 		s.until("three voters", func() error { return first.has(3) })
-		number := nodes[1].openCase(cases.Opening{
+		number := nodes[1].openCase(cases.OpenRequest{
 			Kind:     cases.KindIncident,
 			Title:    "web shell",
 			Occurred: time.Now().Add(15*time.Second - time.Hour),
@@ -173,14 +173,14 @@ func TestAClockOutlivesTheLeader(t *testing.T) {
 func TestAClosedCaseIsReadFromTheJournal(t *testing.T) {
 	bubble(t, func(s *sim) {
 		county := s.add("440106", "n1", "")
-		number, proof := county.openCase(cases.Opening{
+		number, proof := county.openCase(cases.OpenRequest{
 			Kind:  cases.KindIncident,
 			Title: "scan",
 		}), fmt.Appendf(nil, "%200000d", 1)
 		file := sure(county.node.cases().Engine.Attach(s.t.Context(), onDuty, number,
 			cases.Upload{Name: "log", Content: proof})).Files[0]
 		county.enterCase(number, cases.Dismissed, "outcome", "false alarm", "reason", "our own scanner")
-		county.openCase(cases.Opening{Kind: cases.KindIncident, Title: "another"})
+		county.openCase(cases.OpenRequest{Kind: cases.KindIncident, Title: "another"})
 		county.off()
 		s.pass(8 * 24 * time.Hour)
 		county.on()

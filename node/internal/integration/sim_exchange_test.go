@@ -57,7 +57,7 @@ func (p simPlatform) call(status int, route string, in, out any) {
 }
 
 // issueWarning fills every field of a warning's notice with one text, and issues it.
-func (n *simNode) issueWarning(o cases.Opening, text string) string {
+func (n *simNode) issueWarning(o cases.OpenRequest, text string) string {
 	o.Kind, o.Colour, o.Text = cases.KindWarning, "blue", "assessed"
 	number, form := n.openCase(o), map[string]string{}
 	for _, name := range n.enterCase(number, "warning proposed").Forms[0].Missing {
@@ -108,7 +108,7 @@ func TestPlatformsExchangeIncidentsAndWarnings(t *testing.T) {
 		operator.call("", "GET /triage/groups", nil, &groups)
 		worm := []string{string(groups.Groups[0].ID)}
 		for _, site := range []identity.Site{"", "440115"} {
-			if v := city.awaitCase(city.openCase(cases.Opening{
+			if v := city.awaitCase(city.openCase(cases.OpenRequest{
 				Kind:   cases.KindTicket,
 				Site:   site,
 				Unit:   "档案馆",
@@ -117,8 +117,8 @@ func TestPlatformsExchangeIncidentsAndWarnings(t *testing.T) {
 				t.Errorf("a ticket from a platform's alerts, with site %q, is of %s", site, v.Site)
 			}
 		}
-		city.openCase(cases.Opening{Kind: cases.KindIncident, Groups: worm})
-		city.openCase(cases.Opening{Kind: cases.KindIncident, Title: "none of its business"})
+		city.openCase(cases.OpenRequest{Kind: cases.KindIncident, Groups: worm})
+		city.openCase(cases.OpenRequest{Kind: cases.KindIncident, Title: "none of its business"})
 		city.enterCase(first.Number, "verified", "level", "III")
 		var incidents []exchange.SharedIncident
 		if nansha.call(200, "GET /incidents", nil, &incidents); len(incidents) != 2 || incidents[0].Title != "worm" ||
@@ -137,15 +137,15 @@ func TestPlatformsExchangeIncidentsAndWarnings(t *testing.T) {
 		s.until("the county in the tree", func() error {
 			return sameText(sure(city.node.tree.Topology(t.Context())).Find("440106").Link, "online", nil)
 		})
-		county.awaitCase(city.issueWarning(cases.Opening{Title: "for one county", Targets: []identity.Site{"440106"}},
+		county.awaitCase(city.issueWarning(cases.OpenRequest{Title: "for one county", Targets: []identity.Site{"440106"}},
 			"-"), "blue")
-		city.issueWarning(cases.Opening{Title: "a drill", Drill: true}, "-")
-		targeted := city.issueWarning(cases.Opening{Title: "for one platform", Targets: []identity.Site{"440115"}}, "-")
+		city.issueWarning(cases.OpenRequest{Title: "a drill", Drill: true}, "-")
+		targeted := city.issueWarning(cases.OpenRequest{Title: "for one platform", Targets: []identity.Site{"440115"}}, "-")
 		var warnings []exchange.SharedWarning
 		if nansha.call(200, "GET /warnings", nil, &warnings); len(warnings) != 1 || warnings[0].Number != targeted {
 			t.Errorf("the platform that a warning names is told %+v", warnings)
 		}
-		number := city.issueWarning(cases.Opening{Title: "for all"}, "call 13812345678")
+		number := city.issueWarning(cases.OpenRequest{Title: "for all"}, "call 13812345678")
 		other.call(200, "GET /warnings", nil, &warnings)
 		if told := fmt.Sprint(warnings); len(warnings) != 1 || warnings[0].Number != number ||
 			!strings.Contains(told, "138****5678") || strings.Contains(told, "13812345678") {
@@ -200,9 +200,9 @@ func TestTenKindsOfDataAreStoredAndShownAbove(t *testing.T) {
 		below.call("", "POST /weaknesses/import", vulnmgmt.Upload{Content: []byte(scanReport)}, nil)
 		below.hire("chen", user.RoleDuty)
 		sure(0, county.intelShare("203.0.113.150"))
-		warning := county.openCase(cases.Opening{Kind: cases.KindWarning, Title: "Log4j", Colour: "blue"})
-		ticket := county.openCase(cases.Opening{Kind: cases.KindTicket, Title: "patch it", Unit: "档案馆"})
-		incident := county.openCase(cases.Opening{Kind: cases.KindIncident, Title: "web shell"})
+		warning := county.openCase(cases.OpenRequest{Kind: cases.KindWarning, Title: "Log4j", Colour: "blue"})
+		ticket := county.openCase(cases.OpenRequest{Kind: cases.KindTicket, Title: "patch it", Unit: "档案馆"})
+		incident := county.openCase(cases.OpenRequest{Kind: cases.KindIncident, Title: "web shell"})
 		county.enterCase(incident, cases.Dismissed, "outcome", "false alarm", "reason", "a test")
 		below.call("", "POST /lessons", sharing.Lesson{Case: incident, Advice: "announce tests"}, nil)
 

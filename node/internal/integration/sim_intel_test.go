@@ -203,7 +203,7 @@ func intelLessons(province, county, far *simNode) {
 	above, here := province.operatorDesk(), county.operatorDesk()
 	above.call("", "PUT /intel/sharing", sharing.SharingRules{}, nil)
 	lesson := sharing.Lesson{
-		Case:   county.openCase(cases.Opening{Kind: cases.KindIncident, Title: "web shell"}),
+		Case:   county.openCase(cases.OpenRequest{Kind: cases.KindIncident, Title: "web shell"}),
 		Advice: "电话 13812345678",
 	}
 	here.call(api.CodeBadRequest, "POST /lessons", lesson, nil)

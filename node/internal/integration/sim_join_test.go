@@ -115,7 +115,7 @@ func TestJoinALoneCountyKeepsEverything(t *testing.T) {
 		province := s.add("440000", "n1", "")
 		city, county := province.child("440100"), s.joinLone("440106")
 		zhou := county.operatorDesk().hire("zhou", user.RoleAnalyst)
-		incident := county.openCase(cases.Opening{Kind: cases.KindIncident, Title: "web shell"})
+		incident := county.openCase(cases.OpenRequest{Kind: cases.KindIncident, Title: "web shell"})
 		county.detect(30)
 		signed, former, signer := county.joinSigns(), county.node.Cred.Root().Fingerprint(), county.node.Signer()
 		s.pass(48 * time.Second)

@@ -111,7 +111,7 @@ func TestSignedALyingRelayIsCaught(t *testing.T) {
 		ids, _ := d.county.courses()
 		d.notes(d.county, ids["1"], triage.Note)
 		d.agreeOn(ids["1"], "440106", d.province)
-		d.province.awaitCase(d.county.openCase(cases.Opening{Kind: cases.KindIncident, Title: "web shell"}))
+		d.province.awaitCase(d.county.openCase(cases.OpenRequest{Kind: cases.KindIncident, Title: "web shell"}))
 		observe := func(value string) {
 			sure(0, d.county.signedObserve("score", value))
 			s.until("the observation", func() error {

@@ -203,8 +203,8 @@ func TestAUnitsReportKeepsItsOwnAddressAndRefusesOthers(t *testing.T) {
 		operator := s.add("440106", "n1", "").operatorDesk()
 		member, _ := twoUnits(operator)
 		operator.importRows("assets", "name,ip,unit", "门户,192.168.10.50,第01局", "HOSTED,10.60.1.77,第02局")
-		report := func(address string) cases.Opening {
-			return cases.Opening{Kind: cases.KindIncident, Title: "网页被篡改", Address: address}
+		report := func(address string) cases.OpenRequest {
+			return cases.OpenRequest{Kind: cases.KindIncident, Title: "网页被篡改", Address: address}
 		}
 
 		for address, asset := range map[string]string{"192.168.10.50": "门户", "10.60.1.5": "", "": ""} {
@@ -220,9 +220,9 @@ func TestAUnitsReportKeepsItsOwnAddressAndRefusesOthers(t *testing.T) {
 			member.call(api.CodeRefused, "POST /cases", report(address), nil)
 		}
 		member.call(api.CodeBadRequest, "POST /cases", report("10.60.1"), nil)
-		member.call(api.CodeRefused, "POST /cases", cases.Opening{Kind: cases.KindIncident, Title: "t", Unit: "第02局"},
+		member.call(api.CodeRefused, "POST /cases", cases.OpenRequest{Kind: cases.KindIncident, Title: "t", Unit: "第02局"},
 			nil)
-		member.call(api.CodeRefused, "POST /cases", cases.Opening{Kind: cases.KindIncident, Title: "t", Drill: true},
+		member.call(api.CodeRefused, "POST /cases", cases.OpenRequest{Kind: cases.KindIncident, Title: "t", Drill: true},
 			nil)
 	})
 }

@@ -75,9 +75,9 @@ func (n *testNode) fillStores() {
 		Act:   threatintel.Add,
 		Claim: claim.Claim{Value: "c2.bad-mirror.example"},
 	})))
-	sure(casesmod.OpenCase.Call(ctx, n.Client, api.BodyOf(cases.Opening{Kind: cases.KindIncident, Title: "worm"})))
+	sure(casesmod.OpenCase.Call(ctx, n.Client, api.BodyOf(cases.OpenRequest{Kind: cases.KindIncident, Title: "worm"})))
 	closed := sure(casesmod.OpenCase.Call(ctx, n.Client,
-		api.BodyOf(cases.Opening{Kind: cases.KindIncident, Title: "web shell"}))).Number
+		api.BodyOf(cases.OpenRequest{Kind: cases.KindIncident, Title: "web shell"}))).Number
 	sure(casesmod.EnterCase.Call(ctx, n.Client, casesmod.ChangeInput[cases.Entry]{Number: closed, Body: cases.Entry{
 		What:  cases.Dismissed,
 		Attrs: map[string]string{"outcome": "false alarm", "reason": "a test"},

@@ -42,8 +42,8 @@ func (e *Engine) hopsOfGroups(
 // affectedAddress returns the site's own address in an attack. If the alerts do not identify it, it is the target,
 // unless only the source is a known asset.
 func (e *Engine) affectedAddress(site identity.Site, hop Hop) string {
-	if hop.Own != "" {
-		return hop.Own
+	if hop.OwnAddress != "" {
+		return hop.OwnAddress
 	}
 	isKnownAsset := func(address string) bool { return e.Directory.Asset(site, address) != Asset{} }
 	if isKnownAsset(hop.Source) && !isKnownAsset(hop.Target) {

@@ -16,15 +16,15 @@ import (
 // an incident's level.
 func (c *caseState) refuse(who Caller, e *event) *Refusal {
 	answersBroadcast := c.Kind.isBroadcast() && oneOf(e.What, confirmed, TaskDone, filed)
-	allowedAfterClose := oneOf(e.What, Signed, Receipted, Faulted) || answersBroadcast
+	allowedAfterClose := oneOf(e.What, Signed, ReceiptSigned, ReportFaultFound) || answersBroadcast
 	switch {
 	case !c.isPermitted(who, e):
 		return staffOnly()
 	case c.closingEvent() != nil && !allowedAfterClose:
 		return readOnly()
-	case !c.tree.Contains(c.here, c.Site) && !isAnswer(e.What):
+	case !c.tree.Contains(c.localSite, c.Site) && !isAnswer(e.What):
 		return refusal("只有发布单位及其上级可以这样做", "that is for the site that issued it, and those above")
-	case e.What == Faulted && !c.tree.Above(c.here, c.Site):
+	case e.What == ReportFaultFound && !c.tree.Above(c.localSite, c.Site):
 		return refusal("谎报、瞒报由上级认定", "a site above finds that")
 	}
 	// The built-in rules come first.
@@ -32,7 +32,7 @@ func (c *caseState) refuse(who Caller, e *event) *Refusal {
 		return r
 	}
 	// Events that the plan does not evaluate, and the records of a register, need no further checks.
-	if !c.isEvaluated(e) || e.What == Recorded {
+	if !c.isEvaluated(e) || e.What == RegisterEntryAdded {
 		return nil
 	}
 	if r := eval.Refuse(c.plan, c.calendar, c.evalCase, c.toEvalEvent(e)); r != nil {
@@ -76,7 +76,7 @@ func alreadyDone() *Refusal { return refusal("已经做过了", "that has been d
 // refuseOutOfOrder enforces the ordering rules that apply under every plan.
 func (c *caseState) refuseOutOfOrder(e *event) *Refusal {
 	responding := c.isResponding()
-	grading := c.grading() // the event that last decided the level, or nil
+	grading := c.lastLevelDecision() // the event that last decided the level, or nil
 	statedLevel := e.Attrs["level"]
 	switch {
 	// A repeat of these events would restart their deadlines.
@@ -116,7 +116,7 @@ func (c *caseState) refuseUnmetPrecondition(e *event) *Refusal {
 		return c.refuseUntil(noticeSent)
 	case e.What == extended && !c.isExtendable(e.Attrs["clock"]):
 		return c.fromPlanRefusal(&eval.Refusal{Reason: eval.NotExtendable})
-	case e.What == UsersWarned && (c.Unit.ID == "" || c.here != c.Site):
+	case e.What == UsersWarned && (c.Unit.ID == "" || c.localSite != c.Site):
 		return refusal("须在事发单位所属站点办理，且事件已指明单位", "that takes an incident of one of this site's units")
 	case e.What == UsersWarned && len(c.all(UsersWarned)) >= userWarningsMax:
 		return refusal("通知次数已到上限", "the users have been warned as often as a case takes")

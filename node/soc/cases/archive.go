@@ -82,7 +82,7 @@ func (e *Engine) archiveCases(ctx context.Context, list []*caseState) error {
 			// The newest case of a series stays, because the next number is derived from it. A register has no
 			// sequence number, so its n is 0.
 			series, n := splitNumber(c.number)
-			isNewest := n != 0 && i.highest[series] == n
+			isNewest := n != 0 && i.highestNumber[series] == n
 			if !isNewest {
 				eventsByNumber[c.number] = entry.events
 			}
@@ -120,7 +120,7 @@ func (e *Engine) archiveCase(
 		return nil, err
 	}
 	for _, added := range c.ownFiles() {
-		fileKey := c.fileKey(added.File.SM3)
+		fileKey := c.contentKey(added.File.SM3)
 		content, pieces, err := e.readFileContent(fileKey)
 		if err == nil && content != nil {
 			err = e.putVerified(ctx, archive.Item{Name: fileKey.Key, Content: content})
@@ -138,7 +138,7 @@ func (e *Engine) archiveCase(
 		return nil, err
 	}
 	// The act that reserved the case's number is released too. Log.Read returns one list of acts for each key.
-	claimActs, err := e.Log.Read(numberClaim(c.here, number))
+	claimActs, err := e.Log.Read(numberClaim(c.localSite, number))
 	return append(releasable, claimActs[0]...), err
 }
 
@@ -158,7 +158,7 @@ func (c *caseState) archiveItem() (item archive.Item, err error) {
 	}
 	item.Name = archiveKeyPrefix + c.number
 	item.Content, err = json.Marshal(stored)
-	if err != nil || !c.concerns(c.here) {
+	if err != nil || !c.isShownAt(c.localSite) {
 		return item, err
 	}
 	row := c.row(c.clocks())

@@ -41,7 +41,7 @@ func (c *caseState) refuseAuthor(e *event) *Refusal {
 func (c *caseState) authors(approval *event, alreadyGiven bool) (list []Person) {
 	// The approval of a public text refers to the event that drafted it.
 	draft := c.byID[approval.Attrs["event"]]
-	if approval.What == PublicCleared && draft != nil && draft.origin() == c.here {
+	if approval.What == PublicCleared && draft != nil && draft.origin() == c.localSite {
 		return []Person{draft.Who}
 	}
 	if approval.What != DocumentApproved {
@@ -50,7 +50,7 @@ func (c *caseState) authors(approval *event, alreadyGiven bool) (list []Person) 
 	for _, e := range c.all(drafted, opened) {
 		editedForm := e.What == drafted && e.Attrs["form"] == approval.Attrs["form"]
 		openedTicket := e.What == opened && c.Kind == KindTicket
-		byPersonHere := e.origin() == c.here && e.Who.Name != Operator
+		byPersonHere := e.origin() == c.localSite && e.Who.Name != Operator
 		inTime := !alreadyGiven || compareEvents(e, approval) < 0
 		if (editedForm || openedTicket) && byPersonHere && inTime {
 			list = append(list, e.Who)
@@ -70,17 +70,17 @@ func (c *caseState) needsApprover(site identity.Site, text map[string]string) bo
 	if len(withSameText) > 0 {
 		return withSameText[0].What == DocumentApproved
 	}
-	return site == c.here && c.directory.HasHolder(plan.NoticeApprover)
+	return site == c.localSite && c.directory.HasHolder(plan.NoticeApprover)
 }
 
 // addVerdict records who verified a ticket or warning when it was opened. The verdict is the analyst's text in the
 // opening. If the plan requires a verdict and there is none yet, a precondition in the plan holds the case back.
-func (ch *change) addVerdict(who Caller, in Opening) {
+func (ch *change) addVerdict(who Caller, in OpenRequest) {
 	hasVerdict := in.Text != "" && !in.Unverified
-	needsVerdict := slices.ContainsFunc(ch.plan.Events, func(w plan.Word) bool { return w.EN == verdictAsked })
+	needsVerdict := slices.ContainsFunc(ch.plan.Events, func(w plan.Word) bool { return w.EN == verificationRequested })
 	switch {
 	case needsVerdict && oneOf(ch.Kind, KindTicket, KindWarning):
-		ch.add(&event{What: verdictAsked})
+		ch.add(&event{What: verificationRequested})
 		if hasVerdict {
 			ch.add(&event{What: assessed, Who: who.Person, texts: texts{Attrs: map[string]string{"result": "passed"}}})
 		}

@@ -10,9 +10,9 @@ import (
 
 // GroupQuery selects alert groups of this site and the sites below it.
 type GroupQuery struct {
-	From, To   time.Time
-	Severities []int
-	Waiting    time.Duration // if set, only this site's groups that have been unclaimed for this long
+	From, To     time.Time
+	Severities   []int
+	UnclaimedFor time.Duration // if set, only this site's groups that have been unclaimed for this long
 }
 
 // systemCaller is the caller of actions that the program takes by itself.
@@ -30,21 +30,21 @@ func (e *Engine) draftTickets(ctx context.Context) (err error) {
 	}
 	for _, rule := range e.Plans.InForce().Notify.Rules {
 		if rule.Ticket > 0 {
-			err = errors.Join(err, e.draftTicketsBy(ctx, rule))
+			err = errors.Join(err, e.draftTicketsForRule(ctx, rule))
 		}
 	}
 	return err
 }
 
-func (e *Engine) draftTicketsBy(ctx context.Context, rule plan.NotifyRule) error {
+func (e *Engine) draftTicketsForRule(ctx context.Context, rule plan.NotifyRule) error {
 	site := e.Log.Site
 	since := time.Now().Add(-rule.Ticket - maxGroupAge)
-	waiting, err := e.Groups(ctx, GroupQuery{From: since, Severities: rule.Severities, Waiting: rule.Ticket})
-	if err != nil || len(waiting) == 0 {
+	unclaimed, err := e.Groups(ctx, GroupQuery{From: since, Severities: rule.Severities, UnclaimedFor: rule.Ticket})
+	if err != nil || len(unclaimed) == 0 {
 		return err
 	}
 	// drafts counts the unsent tickets. covered holds the alert groups and addresses that already have a case.
-	drafts, covered := 0, map[string]bool{}
+	drafts, hasCase := 0, map[string]bool{}
 	if err := e.withFreshIndex(ctx, func(i *index) {
 		for _, entry := range i.entries {
 			r := entry.row
@@ -52,10 +52,10 @@ func (e *Engine) draftTicketsBy(ctx context.Context, rule plan.NotifyRule) error
 				continue
 			}
 			for _, group := range r.Groups {
-				covered[group] = true
+				hasCase[group] = true
 			}
 			if r.Kind == KindTicket && r.Site == site && r.Source == "alert" && r.Closed.IsZero() {
-				covered[r.Address] = true
+				hasCase[r.Address] = true
 				if r.Sent.IsZero() {
 					drafts++
 				}
@@ -64,19 +64,19 @@ func (e *Engine) draftTicketsBy(ctx context.Context, rule plan.NotifyRule) error
 	}); err != nil {
 		return err
 	}
-	for _, hop := range waiting {
-		address := e.affectedAddress(site, hop)
-		if drafts >= draftsMax || covered[hop.Group] || covered[address] ||
+	for _, attack := range unclaimed {
+		address := e.affectedAddress(site, attack)
+		if drafts >= draftsMax || hasCase[attack.Group] || hasCase[address] ||
 			e.Directory.Asset(site, address).Unit == "" {
 			continue
 		}
-		_, openErr := e.Open(ctx, systemCaller, Opening{
+		_, openErr := e.Open(ctx, systemCaller, OpenRequest{
 			Kind:       KindTicket,
-			Groups:     []string{hop.Group},
+			Groups:     []string{attack.Group},
 			Unverified: true,
 		})
 		err = errors.Join(err, openErr)
-		covered[address] = true
+		hasCase[address] = true
 		drafts++
 	}
 	return err

@@ -18,12 +18,12 @@ import (
 )
 
 // fill opens many cases, a hundred to a command. then adds to each.
-func (s *site) fill(count int, in Opening, then func(*change)) {
+func (s *site) fill(count int, in OpenRequest, then func(*change)) {
 	var changes []*change
 	for i := range count {
 		edition := s.Plans.InForce()
 		ch := &change{
-			caseState: s.newCaseState(fmt.Sprintf("%s-2000-%d", county, i+1), must(s.headOf(edition, in)), edition,
+			caseState: s.newCaseState(fmt.Sprintf("%s-2000-%d", county, i+1), must(s.buildHead(edition, in)), edition,
 				nil),
 		}
 		must(0, ch.addOpeningEvents(officer, in, nil))
@@ -98,7 +98,7 @@ func processorTime() time.Duration {
 // BenchmarkClocks has 100 000 running, and measures what they cost while none is due, and how late one more fires.
 func BenchmarkClocks(b *testing.B) {
 	const incidents, wait = 14_286, 10 * time.Second
-	s, in := newSite(b, county, defaultPlans()), Opening{Kind: KindIncident, Title: "网页后门"}
+	s, in := newSite(b, county, defaultPlans()), OpenRequest{Kind: KindIncident, Title: "网页后门"}
 	s.fill(incidents, in, func(ch *change) {
 		ch.add(&event{What: verified, texts: texts{Attrs: map[string]string{"level": "III"}}})
 	})
@@ -131,7 +131,7 @@ func BenchmarkWarning(b *testing.B) {
 	}
 	for b.Loop() {
 		n, issue := must(issuer.Open(b.Context(), officer,
-			Opening{
+			OpenRequest{
 				Kind:   KindWarning,
 				Title:  "Log4j",
 				Colour: "黄",

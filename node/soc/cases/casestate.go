@@ -21,18 +21,18 @@ import (
 // records that a site must keep). Each event is stored as an act in the replicated log. Its What is its kind, and its
 // By is the role that acted.
 type caseState struct {
-	*head
+	*caseHeader
 	number string
-	// here is the local site. The embedded Site is the site that the case belongs to.
-	here             identity.Site
+	// localSite is the local site. The embedded Site is the site that the case belongs to.
+	localSite        identity.Site
 	tree             *topology.Lineage
 	now              time.Time
-	guard            *clockguard.Guard
+	clockGuard       *clockguard.Guard
 	edition          *activeplan.Edition
 	plan             *plan.Plan // the edition's plan, with only the registers that concern this case
 	calendar         *plan.Calendar
 	directory        Directory
-	mask             func(string) string
+	maskPersonalData func(string) string
 	verify           func(Document, *Signature) error
 	messenger        Messenger
 	noticeRecipients func(key string) ([]Addressee, error)
@@ -72,7 +72,7 @@ func findOpening(number string, events []*event) (first *event) {
 
 // voidBackdatedOpenings voids any opening that another site sent later but dated before the first one. Such an opening
 // could turn an incident into a drill, or select a more lenient plan. events must be in order of arrival.
-func voidBackdatedOpenings(number string, events []*event, here identity.Site) []*event {
+func voidBackdatedOpenings(number string, events []*event, localSite identity.Site) []*event {
 	events = slices.Clone(events)
 	var first *event
 	for i, e := range events {
@@ -82,7 +82,7 @@ func voidBackdatedOpenings(number string, events []*event, here identity.Site) [
 		switch {
 		case first == nil:
 			first = e
-		case e.origin() != here && compareEvents(e, first) < 0:
+		case e.origin() != localSite && compareEvents(e, first) < 0:
 			void := *e
 			void.Head = nil
 			if void.What == opened {
@@ -95,7 +95,7 @@ func voidBackdatedOpenings(number string, events []*event, here identity.Site) [
 }
 
 // planOf returns the edition's plan without the registers that do not concern the case.
-func (h *head) planOf(edition *activeplan.Edition) *plan.Plan {
+func (h *caseHeader) planOf(edition *activeplan.Edition) *plan.Plan {
 	p := *edition.Plan
 	p.Registers = nil
 	for _, r := range edition.Registers {
@@ -108,25 +108,25 @@ func (h *head) planOf(edition *activeplan.Edition) *plan.Plan {
 	return &p
 }
 
-func (e *Engine) newCaseState(number string, h *head, edition *activeplan.Edition, events []*event) *caseState {
+func (e *Engine) newCaseState(number string, h *caseHeader, edition *activeplan.Edition, events []*event) *caseState {
 	c := &caseState{
-		head:             h,
+		caseHeader:       h,
 		number:           number,
-		here:             e.Log.Site,
+		localSite:        e.Log.Site,
 		now:              time.Now().In(edition.Zone),
 		edition:          edition,
 		plan:             h.planOf(edition),
 		calendar:         e.Plans.Calendar(),
 		tree:             e.Lineage,
 		directory:        e.Directory,
-		mask:             e.Mask,
+		maskPersonalData: e.Mask,
 		verify:           e.Verify,
 		allEvents:        slices.Clone(events),
 		messenger:        e.Messenger,
 		noticeRecipients: e.NoticeRecipients,
 		siteName:         e.SiteName,
 		installed:        e.Installed,
-		guard:            e.Clock,
+		clockGuard:       e.Clock,
 	}
 	c.replay()
 	return c
@@ -201,16 +201,16 @@ func (c *caseState) isTrusted(e *event) bool {
 	}
 	switch {
 	// Voided and unreadable events have no kind. Drafts and records of sent notices count only at their own site.
-	case e.What == "", oneOf(e.What, drafted, notified) && e.origin() != c.here:
+	case e.What == "", oneOf(e.What, drafted, notified) && e.origin() != c.localSite:
 		return false
 	// A record needs a register, and built-in events take no form.
-	case e.What == Recorded && len(c.plan.Registers) == 0 && c.Kind != KindRegister,
+	case e.What == RegisterEntryAdded && len(c.plan.Registers) == 0 && c.Kind != KindRegister,
 		e.hasForm() && builtinEvents[e.What] != "":
 		return false
 	case e.Signature != nil && !e.isSignatureAllowed():
 		return false
 	// Only a site above may find that a report was false or withheld.
-	case e.What == Faulted:
+	case e.What == ReportFaultFound:
 		return c.wasAbove(e.origin(), c.Site)
 	case !c.hasValidSigner(e):
 		return false
@@ -232,14 +232,14 @@ func (c *caseState) wasAbove(a, b identity.Site) bool { return a != b && c.tree.
 
 // isAnswer reports whether the sites below may add this kind of event to a warning or period.
 func isAnswer(what string) bool {
-	return oneOf(what, confirmed, reported, Noted, Called, TaskDone, TaskReopened, Reminded, Recorded, Receipted,
+	return oneOf(what, confirmed, reported, Noted, Called, TaskDone, TaskReopened, Reminded, RegisterEntryAdded, ReceiptSigned,
 		FileWithdrawn, fileAdded, delivered, notified)
 }
 
 // actingSite returns the site whose duties are shown. In a warning or period, each site below has its own duties.
 func (c *caseState) actingSite() identity.Site {
-	if c.wasAbove(c.Site, c.here) {
-		return c.here
+	if c.wasAbove(c.Site, c.localSite) {
+		return c.localSite
 	}
 	return c.Site
 }
@@ -247,9 +247,9 @@ func (c *caseState) actingSite() identity.Site {
 // isEvaluated reports whether the plan's rules apply to an event.
 func (c *caseState) isEvaluated(e *event) bool {
 	switch {
-	case c.Kind.isBroadcast() && oneOf(e.What, reported, Recorded):
+	case c.Kind.isBroadcast() && oneOf(e.What, reported, RegisterEntryAdded):
 		return e.origin() == c.actingSite()
-	case e.What == Recorded:
+	case e.What == RegisterEntryAdded:
 		return e.Attrs["replaces"] == ""
 	}
 	return !oneOf(e.What, confirmed, opened, drafted, fileAdded, delivered, notified) && builtinEvents[e.What] == ""
@@ -267,7 +267,7 @@ func (c *caseState) toEvalEvent(e *event) eval.Event {
 		To:     e.To,
 		Attrs:  e.Attrs,
 	}
-	if r := registerOf(c.plan, e.Attrs["register"]); r != nil && e.What == Recorded {
+	if r := registerOf(c.plan, e.Attrs["register"]); r != nil && e.What == RegisterEntryAdded {
 		out.By = cmp.Or(e.Attrs["unit"], e.By)
 		if len(r.Done) > 0 {
 			out.Kind = r.Done[0].Event
@@ -349,8 +349,8 @@ func follows(a, b *event) bool { return a != nil && (b == nil || compareEvents(a
 // closingEvent returns the event that closed the case, or nil.
 func (c *caseState) closingEvent() *event { return c.first(closed, Dismissed, warningCleared) }
 
-// grading returns the event that last decided the level, or nil.
-func (c *caseState) grading() *event {
+// lastLevelDecision returns the event that last decided the level, or nil.
+func (c *caseState) lastLevelDecision() *event {
 	return c.lastMatching(func(e *event) bool {
 		return e.Attrs["level"] != "" && matchesEvent(c.plan.Levels.DecidedBy, e.What)
 	})

@@ -56,27 +56,27 @@ func (c *caseState) clocks() []clock {
 		if c.Kind == KindWarning && c.depthOf(derived.From) != depth(c.actingSite()) {
 			continue
 		}
-		k := c.newClock(derived)
+		deadline := c.newClock(derived)
 		// A clock that was still open when it or the case ended is kept as overdue if its deadline had passed, or if a
 		// required report was never made. Otherwise it is dropped. A case dismissed before grading misses nothing.
-		if ended := earliest(derived.Ended, closing.time()); k.isOpen() && !ended.IsZero() {
-			dismissedUngraded := closing != nil && closing.What == Dismissed && c.grading() == nil
-			missed := k.State == Overdue && k.Due.Before(ended) && !dismissedUngraded
+		if ended := earliest(derived.Ended, closing.time()); deadline.isOpen() && !ended.IsZero() {
+			dismissedUngraded := closing != nil && closing.What == Dismissed && c.lastLevelDecision() == nil
+			missed := deadline.State == Overdue && deadline.Due.Before(ended) && !dismissedUngraded
 			endedByClosing := derived.Ended.IsZero() && closing.What == closed
-			isRequiredReport := k.isReport() && !k.Optional && !k.Due.IsZero()
+			isRequiredReport := deadline.isReport() && !deadline.Optional && !deadline.Due.IsZero()
 			neverMade := endedByClosing && isRequiredReport
 			if !missed && !neverMade {
 				continue
 			}
-			k.State = Overdue
-			k.Past = true
+			deadline.State = Overdue
+			deadline.Past = true
 		}
-		list = append(list, k)
+		list = append(list, deadline)
 	}
 	for _, e := range c.events {
 		// An unsigned approval gets a deadline for its signature. Offices above the province (depth 1) are exempt,
 		// because they have no key.
-		if takesSignature(e.What) && e.Signature == nil && c.depthOf(e.By) > 0 && c.tree.Contains(c.here, c.Site) {
+		if takesSignature(e.What) && e.Signature == nil && c.depthOf(e.By) > 0 && c.tree.Contains(c.localSite, c.Site) {
 			list = append(list, c.signatureClock(e))
 		}
 	}
@@ -90,13 +90,13 @@ func (c *caseState) clocksOf(who Caller, all []clock) []clock {
 		return all
 	}
 	confirmation := c.confirmationClocks(c.unitOf(who))
-	ofUnitRoles := slices.DeleteFunc(slices.Clone(all), func(k clock) bool { return !c.isUnitRole(k.derived.From) })
+	ofUnitRoles := slices.DeleteFunc(slices.Clone(all), func(deadline clock) bool { return !c.isUnitRole(deadline.derived.From) })
 	return append(confirmation, ofUnitRoles...)
 }
 
 // newClock converts a deadline that the plan's evaluator derived to its displayed form, and sets its state.
 func (c *caseState) newClock(derived eval.Clock) clock {
-	k := clock{derived: derived, Clock: Clock{
+	result := clock{derived: derived, Clock: Clock{
 		ID:          derived.ID,
 		What:        Word(derived.Obligation),
 		From:        c.officeName(derived.From),
@@ -113,38 +113,38 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 	}}
 	var lastReport time.Time
 	if derived.Rule != nil {
-		k.Within = localizeSpan(c.plan, derived.Rule.Within)
+		result.Within = localizeSpan(c.plan, derived.Rule.Within)
 		// Rule.Again is the interval between progress reports.
 		if !derived.Rule.Again.IsZero() && derived.Ended.IsZero() && c.closingEvent() == nil {
 			lastReport = c.lastMatching(func(e *event) bool {
 				return e.What == reported && e.By == derived.From && c.isEvaluated(e)
 			}).time()
-			k.NextReportDue = c.after(latest(derived.Start, lastReport), derived.Rule.Again)
+			result.NextReportDue = c.after(latest(derived.Start, lastReport), derived.Rule.Again)
 		}
 	} else if u, ok := findUnit(c.directory.Units(c.actingSite()), derived.From); ok {
-		k.From.ZH = u.Name
+		result.From.ZH = u.Name
 	}
 	if derived.Due.Word == plan.AtOnce {
-		k.Alarm = c.after(derived.Start, c.plan.Alarm)
+		result.Alarm = c.after(derived.Start, c.plan.Alarm)
 	}
-	hasTimeLimit := !k.Due.IsZero() || !k.Alarm.IsZero()
-	nextReportIsDue := !k.NextReportDue.IsZero() && !k.NextReportDue.After(c.now)
+	hasTimeLimit := !result.Due.IsZero() || !result.Alarm.IsZero()
+	nextReportIsDue := !result.NextReportDue.IsZero() && !result.NextReportDue.After(c.now)
 	switch {
 	// The clock runs again for the next report. The first report had no time limit, so it has no verdict to preserve.
 	case derived.Done() && !hasTimeLimit && nextReportIsDue:
-		k.State = Running
-		k.Start = latest(derived.Start, lastReport)
+		result.State = Running
+		result.Start = latest(derived.Start, lastReport)
 	case derived.Done():
-		k.Done = derived.MetAt
-		c.evaluateMet(&k.Clock, c.byID[derived.MetBy])
+		result.Done = derived.MetAt
+		c.evaluateMet(&result.Clock, c.byID[derived.MetBy])
 	case derived.Paused:
-		k.State = Paused
+		result.State = Paused
 	case derived.Late(c.now):
-		k.State = Overdue
+		result.State = Overdue
 	default:
-		k.State = Running
+		result.State = Running
 	}
-	return k
+	return result
 }
 
 // after returns the last instant of a span that starts at t, according to the working calendar.
@@ -204,10 +204,10 @@ func (c *caseState) signatureClock(approval *event) clock {
 		// Open lists the receivers that are still outstanding. One unnamed receiver keeps the clock open.
 		derived.Open = []string{""}
 	}
-	k := c.newClock(derived)
-	k.Within = localizeSpan(c.plan, within)
-	k.approval = approval
-	return k
+	deadline := c.newClock(derived)
+	deadline.Within = localizeSpan(c.plan, within)
+	deadline.approval = approval
+	return deadline
 }
 
 // receiversOf returns the roles that the next report for a clock goes to: the first if any one suffices, all of them if
@@ -236,7 +236,7 @@ func (c *caseState) showClock(who Caller, deadline clock) Clock {
 		deadline.Offer = &Offer{
 			Name: deadline.What,
 			Entry: Entry{
-				What:   Recorded,
+				What:   RegisterEntryAdded,
 				Attrs:  attrs,
 				Fields: maps.Clone(deadline.record.Fields),
 				Text:   deadline.record.Text,
@@ -252,7 +252,7 @@ func (c *caseState) showClock(who Caller, deadline clock) Clock {
 		if oneOf(deadline.derived.From, c.evalCase.Units...) {
 			attrs["unit"] = deadline.derived.From
 		}
-		deadline.Offer = &Offer{Name: deadline.What, Entry: Entry{What: Recorded, Attrs: attrs}}
+		deadline.Offer = &Offer{Name: deadline.What, Entry: Entry{What: RegisterEntryAdded, Attrs: attrs}}
 	case deadline.isReport():
 		deadline.Offer = c.offer(who, Entry{
 			What:  reported,
@@ -298,22 +298,22 @@ func (c *caseState) reportingStats(clocks []clock) (list []ReportingStats) {
 		}
 		return &list[i]
 	}
-	for _, k := range clocks {
-		if !k.isReport() || k.Optional || k.Due.IsZero() {
+	for _, deadline := range clocks {
+		if !deadline.isReport() || deadline.Optional || deadline.Due.IsZero() {
 			continue
 		}
-		switch k.State {
+		switch deadline.State {
 		case OnTime, Unclear:
-			countsFor(k.derived.From).OnTime++
+			countsFor(deadline.derived.From).OnTime++
 		case Delayed:
-			countsFor(k.derived.From).Delayed++
+			countsFor(deadline.derived.From).Delayed++
 		case Late:
-			countsFor(k.derived.From).Late++
+			countsFor(deadline.derived.From).Late++
 		case Overdue:
-			countsFor(k.derived.From).Missing++
+			countsFor(deadline.derived.From).Missing++
 		}
 	}
-	for _, e := range c.all(Faulted) {
+	for _, e := range c.all(ReportFaultFound) {
 		// A site above has found that the first role in To made a false report or withheld one.
 		counts := countsFor(cmp.Or(e.To...))
 		if e.Attrs["finding"] == "false" {

@@ -18,7 +18,7 @@ type Vulnerability struct {
 
 func (c *caseState) vulnerabilities() (list []Vulnerability) {
 	for _, e := range c.all(VulnerabilityAdded, retested) {
-		name := c.mask(e.Attrs["vulnerability"]) // masked as at other sites, which may retest it too
+		name := c.maskPersonalData(e.Attrs["vulnerability"]) // masked as at other sites, which may retest it too
 		i := slices.IndexFunc(list, func(v Vulnerability) bool { return v.Name == name })
 		switch {
 		case name == "":
@@ -29,7 +29,7 @@ func (c *caseState) vulnerabilities() (list []Vulnerability) {
 				Name:     name,
 				Retested: e.At,
 				Passed:   e.Attrs["result"] == "passed",
-				Text:     c.mask(e.Text),
+				Text:     c.maskPersonalData(e.Text),
 			}
 		}
 	}

@@ -209,7 +209,7 @@ func (e *Engine) load(ctx context.Context, who Caller, number string) (*caseStat
 	if err != nil {
 		return c, err
 	}
-	if !c.concerns(c.here) {
+	if !c.isShownAt(c.localSite) {
 		return nil, unknownCase(number)
 	}
 	if !who.Staff && !e.canSee(who, new(c.row(nil /* clocks */))) {
@@ -240,7 +240,7 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 		}
 	}
 	v := c.show(who, tree.Sites)
-	if who.Staff && c.wasAbove(c.here, c.Site) {
+	if who.Staff && c.wasAbove(c.localSite, c.Site) {
 		if err := e.Plans.Check(c.edition); err != nil {
 			v.Plan.Conflict = fmt.Sprintf("%.500s", err)
 		}
@@ -284,7 +284,7 @@ func (e *Engine) Document(ctx context.Context, who Caller, number, formOrEventID
 		doc := c.document(Report{
 			Form:      f.Name,
 			At:        c.now,
-			Site:      c.here,
+			Site:      c.localSite,
 			Who:       who.Person,
 			Fields:    inFormOrder(c.form(formOrEventID), text),
 			Approvals: f.Approvals,
@@ -329,7 +329,7 @@ func (e *Engine) Advise(ctx context.Context, who Caller, number string, facts ma
 
 func (e *Engine) loadOrBlank(ctx context.Context, who Caller, number string) (*caseState, error) {
 	if number == "" {
-		return e.newCaseState("", &head{Kind: KindIncident, Site: e.Log.Site}, e.Plans.InForce(), nil), nil
+		return e.newCaseState("", &caseHeader{Kind: KindIncident, Site: e.Log.Site}, e.Plans.InForce(), nil), nil
 	}
 	return e.load(ctx, who, number)
 }

@@ -26,8 +26,8 @@ var requiredAttrs = map[string][]string{
 	MemberJoined: {"name"},
 	MemberLeft:   {"name"}, TaskAdded: {"text"}, TaskDone: {"task"},
 	TaskReopened: {"task"}, FileWithdrawn: {"sm3"}, DocumentApproved: {"form"}, Signed: {"event"},
-	Receipted: {"event"}, Corrected: {"event", "reason"},
-	Faulted: {"finding", "reason"}, PublicDrafted: {"text"}, Recorded: {"register"},
+	ReceiptSigned: {"event"}, Corrected: {"event", "reason"},
+	ReportFaultFound: {"finding", "reason"}, PublicDrafted: {"text"}, RegisterEntryAdded: {"register"},
 	reported: {"via"}, verified: {"level"}, graded: {"level"},
 	regraded: {"level"}, retested: {"result"}, extended: {"clock", "until"}, plan.StepDone: {"step"},
 	warningProposed: {"colour"}, warningIssued: {"colour"}, warningRaised: {"colour"}, warningLowered: {"colour"},
@@ -121,13 +121,13 @@ func (c *caseState) supportsEvent(what string) bool {
 	switch {
 	case !isKnown:
 		return false
-	case what == Recorded || c.Kind == KindRegister:
-		return what == Recorded && len(c.plan.Registers) > 0
+	case what == RegisterEntryAdded || c.Kind == KindRegister:
+		return what == RegisterEntryAdded && len(c.plan.Registers) > 0
 	case what == warningProposed || isAnnouncement(what):
 		return c.Kind == KindWarning
 	case oneOf(what, confirmed, Reminded):
 		return c.Kind.isBroadcast()
-	case what == verdictAsked:
+	case what == verificationRequested:
 		return false // only the program enters it
 	case oneOf(what, AttackersNamed, Summarised):
 		return c.Kind == KindPeriod
@@ -135,7 +135,7 @@ func (c *caseState) supportsEvent(what string) bool {
 		return c.Kind == KindTicket
 	case what == closed:
 		return c.Kind != KindWarning
-	case oneOf(what, occurred, verified, graded, regraded, responseStarted, responseEnded, Faulted, UsersWarned,
+	case oneOf(what, occurred, verified, graded, regraded, responseStarted, responseEnded, ReportFaultFound, UsersWarned,
 		VulnerabilityAdded):
 		return c.Kind == KindIncident
 	}
@@ -255,19 +255,19 @@ func (c *caseState) fillDefaults(who Caller, e *event) {
 		}
 	case reported:
 		c.fillReportParties(who, e)
-	case Receipted:
+	case ReceiptSigned:
 		e.At = c.eventTime(time.Time{})
 	case assessed:
-		if c.Kind == KindWarning && c.first(verdictAsked) != nil { // clients of earlier releases give no result
+		if c.Kind == KindWarning && c.first(verificationRequested) != nil { // clients of earlier releases give no result
 			setDefault("result", "passed")
 		}
-		if c.first(verdictAsked) != nil {
-			e.At = latest(e.At, c.last(assessed, verdictAsked).At)
+		if c.first(verificationRequested) != nil {
+			e.At = latest(e.At, c.last(assessed, verificationRequested).At)
 		}
 	case closed, Dismissed, retested: // the latest one counts, so it must not be backdated before other events
 		e.At = latest(e.At, c.evalCase.Events[len(c.evalCase.Events)-1].At)
 	}
-	if e.By == "" && c.isEvaluated(e) && !oneOf(e.What, reported, Recorded) {
+	if e.By == "" && c.isEvaluated(e) && !oneOf(e.What, reported, RegisterEntryAdded) {
 		e.By = c.roleFor(who, e)
 	}
 }
@@ -318,9 +318,9 @@ func (c *caseState) checkTargets(e *event) error {
 		ok = added != nil && (e.Unit == "" || added.Unit == e.Unit)
 	case Signed:
 		ok = target != nil && takesSignature(target.What) && c.signatureEvent(target) == nil
-	case Receipted:
-		wasNotReceiver := func(to string) bool { return !oneOf(to, target.To...) }
-		ok = target != nil && target.What == reported && !slices.ContainsFunc(e.To, wasNotReceiver)
+	case ReceiptSigned:
+		isNotReceiverOfReport := func(to string) bool { return !oneOf(to, target.To...) }
+		ok = target != nil && target.What == reported && !slices.ContainsFunc(e.To, isNotReceiverOfReport)
 	case retested:
 		ok = e.Attrs["vulnerability"] == "" ||
 			slices.ContainsFunc(c.vulnerabilities(), func(v Vulnerability) bool {
@@ -332,7 +332,7 @@ func (c *caseState) checkTargets(e *event) error {
 	case PublicCleared:
 		ok = target != nil && target == c.last(PublicDrafted)
 	case Corrected:
-		ok = target != nil && target.origin() == c.here
+		ok = target != nil && target.origin() == c.localSite
 		if err := c.checkCorrection(e, target, ok); err != nil {
 			return err
 		}

@@ -20,15 +20,15 @@ const (
 	topicShared = "case"                // held by the case's site and the sites above
 	topicDown   = acts.Down + "case"    // announcements of a warning or period, for all sites below
 	topicLocal  = acts.Local + "case"   // drafts, and the notices that this site has sent
-	topicFile   = acts.Local + "file"   // for the key, see fileKey
+	topicFile   = acts.Local + "file"   // for the key, see contentKey
 	topicNumber = acts.Local + "number" // see numberClaim
 	planSuffix  = ".plan"               // appended to an opening's topic; the key is the plan's digest
 )
 
 func isEventTopic(topic string) bool { return oneOf(topic, topicShared, topicDown, topicLocal) }
 
-// head holds the attributes that a case was opened with.
-type head struct {
+// caseHeader holds the attributes that a case was opened with.
+type caseHeader struct {
 	Kind       Kind              `json:"kind"`
 	Site       identity.Site     `json:"site"`
 	Plan       string            `json:"plan"` // the plan's digest
@@ -75,7 +75,7 @@ type event struct {
 	Unit  string        `json:"unit,omitempty"` // the unit whose user entered it
 	texts
 	Unmasked       []byte          `json:"unmasked,omitempty"` // the original texts, encrypted with its site's key
-	Head           *head           `json:"head,omitempty"`
+	Head           *caseHeader     `json:"head,omitempty"`
 	Hop            *Hop            `json:"hop,omitempty"`
 	File           *File           `json:"file,omitempty"`
 	Units          []Unit          `json:"units,omitempty"`  // the units to which a site has delivered

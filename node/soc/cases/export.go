@@ -33,7 +33,7 @@ func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export
 	if err != nil {
 		return nil, err
 	}
-	x := &Export{Number: number, Site: c.here, At: c.now, Calendar: c.calendar.Text(), Plan: c.edition.Pack()}
+	x := &Export{Number: number, Site: c.localSite, At: c.now, Calendar: c.calendar.Text(), Plan: c.edition.Pack()}
 	for _, ev := range c.allEvents {
 		// An event filed under another site is exported only if replay accepted it. Any site below can write under
 		// this case number, and a forged receipt would invalidate the whole file.
@@ -75,26 +75,26 @@ func (e *Export) Evaluate() (Row, []Clock, error) {
 	}) {
 		return Row{}, nil, invalidf("the export names a site that cannot be")
 	}
-	first := findOpening(e.Number, events)
-	if first == nil {
+	opening := findOpening(e.Number, events)
+	if opening == nil {
 		return Row{}, nil, invalidf("the export lacks the opening of its case")
 	}
-	edition, err := activeplan.Unpack(e.Plan, first.Head.Plan)
+	edition, err := activeplan.Unpack(e.Plan, opening.Head.Plan)
 	calendar, errCalendar := plan.ReadCalendar("its calendar", strings.NewReader(e.Calendar))
 	if err := errors.Join(err, errCalendar); err != nil {
 		return Row{}, nil, err
 	}
 	c := &caseState{
-		head:      first.Head,
-		number:    e.Number,
-		here:      e.Site,
-		now:       e.At.In(edition.Zone),
-		edition:   edition,
-		plan:      first.Head.planOf(edition),
-		calendar:  calendar,
-		directory: noDirectory{},
-		mask:      func(text string) string { return text },
-		allEvents: events,
+		caseHeader:       opening.Head,
+		number:           e.Number,
+		localSite:        e.Site,
+		now:              e.At.In(edition.Zone),
+		edition:          edition,
+		plan:             opening.Head.planOf(edition),
+		calendar:         calendar,
+		directory:        noDirectory{},
+		maskPersonalData: func(text string) string { return text },
+		allEvents:        events,
 	}
 	c.replay()
 	var list []Clock

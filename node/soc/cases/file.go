@@ -38,8 +38,8 @@ var magicNumbers = map[string]string{
 	".gz":   "\x1f\x8b",
 }
 
-func (c *caseState) fileKey(sm3 string) acts.Case {
-	return acts.Case{Topic: topicFile, Home: c.here, Key: fmt.Sprintf("%s/%.32s", c.number, sm3)}
+func (c *caseState) contentKey(sm3 string) acts.Case {
+	return acts.Case{Topic: topicFile, Home: c.localSite, Key: fmt.Sprintf("%s/%.32s", c.number, sm3)}
 }
 
 func sm3Of(content []byte) string { return fmt.Sprintf("%x", gmcrypto.SM3(content)) }
@@ -97,13 +97,13 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 				filesMax, unitFilesMax)
 		}
 		ch.add(ev)
-		alreadyStored, err := e.Log.Holds(ch.fileKey(f.SM3))
+		alreadyStored, err := e.Log.Holds(ch.contentKey(f.SM3))
 		// The content is stored in pieces, each prefixed with a one-byte sequence number.
 		for piece := range slices.Chunk(u.Content, pieceBytes) {
 			if !alreadyStored {
-				pieceNumber := byte(len(ch.extraActs))
-				ch.extraActs = append(ch.extraActs, acts.Draft{
-					Case: ch.fileKey(f.SM3),
+				pieceNumber := byte(len(ch.extraLogEntries))
+				ch.extraLogEntries = append(ch.extraLogEntries, acts.Draft{
+					Case: ch.contentKey(f.SM3),
 					Body: append([]byte{pieceNumber}, piece...),
 				})
 			}
@@ -114,12 +114,12 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 
 // ownFiles returns the events that attached files at this site.
 func (c *caseState) ownFiles() []*event {
-	return slices.DeleteFunc(c.all(fileAdded), func(e *event) bool { return e.origin() != c.here || e.File == nil })
+	return slices.DeleteFunc(c.all(fileAdded), func(e *event) bool { return e.origin() != c.localSite || e.File == nil })
 }
 
 func (c *caseState) fileEvent(sm3 string) *event {
 	return c.lastMatching(func(e *event) bool {
-		return e.What == fileAdded && e.origin() == c.here && e.Attrs["sm3"] == sm3
+		return e.What == fileAdded && e.origin() == c.localSite && e.Attrs["sm3"] == sm3
 	})
 }
 
@@ -141,7 +141,7 @@ func (c *caseState) files(who Caller) (list []File) {
 				At:         e.At,
 				Who:        e.Who,
 				Site:       e.origin(),
-				StoredHere: f.StoredHere && e.origin() == c.here,
+				StoredHere: f.StoredHere && e.origin() == c.localSite,
 			})
 		}
 	}
@@ -174,9 +174,9 @@ func (e *Engine) File(ctx context.Context, who Caller, number, sm3 string) (Uplo
 		if added.File.SM3 != sm3 || !added.File.StoredHere || !c.canRead(who, added) {
 			continue
 		}
-		content, _, err := e.readFileContent(c.fileKey(sm3))
+		content, _, err := e.readFileContent(c.contentKey(sm3))
 		if err == nil && content == nil {
-			content, err = e.Vault.Get(ctx, c.fileKey(sm3).Key)
+			content, err = e.Vault.Get(ctx, c.contentKey(sm3).Key)
 		}
 		if err == nil && sm3Of(content) != sm3 {
 			err = errors.New("its content does not match its digest")

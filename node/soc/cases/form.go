@@ -75,7 +75,7 @@ func (c *caseState) draft(f *plan.Form, sentWith *event) []FormItem {
 	var frozen map[string]string
 	fields := make([]FormItem, len(f.Fields))
 	for _, e := range c.events {
-		ours := e.origin() == c.here && e.Attrs["form"] == f.EN
+		ours := e.origin() == c.localSite && e.Attrs["form"] == f.EN
 		switch {
 		case oneOf(e.What, regraded, Corrected) || isAnnouncement(e.What):
 			frozen = nil
@@ -133,16 +133,16 @@ func (c *caseState) fieldValue(source string, sentWith *event) string {
 	case "资产.业务系统", "资产.受影响":
 		add(c.Asset.System)
 	case "事件.说明":
-		add(c.opening().Text)
+		add(c.openingEvent().Text)
 	case "事件.类别":
 		class, _ := c.plan.Class(c.evalCase.Facts["class"])
 		add(class.Group.ZH, class.ZH)
 		return strings.Join(parts, " / ")
 	case "事件.等级":
-		add(cmp.Or(c.level().printed(), severities[c.Severity]))
+		add(cmp.Or(c.level().officialName(), severities[c.Severity]))
 	case "预警.级别":
 		if colour, ok := c.plan.Colour(cmp.Or(sentWith.Attrs["colour"], c.nextColour().EN)); ok {
-			add(colour.ZH + "色，" + levelOf(c.plan, colour.Level).printed())
+			add(colour.ZH + "色，" + levelOf(c.plan, colour.Level).officialName())
 		}
 	case "预警.起始":
 		add(c.formatMinute(earliest(c.first(warningIssued).time(), c.now)))
@@ -179,8 +179,8 @@ func (c *caseState) fieldValue(source string, sentWith *event) string {
 	return strings.Join(parts, "；")
 }
 
-// printed returns the level as official documents write it, for example Ⅲ级（较大）.
-func (l Level) printed() string {
+// officialName returns the level as official documents write it, for example Ⅲ级（较大）.
+func (l Level) officialName() string {
 	if l.Rank == 0 {
 		return ""
 	}
@@ -201,7 +201,7 @@ func (c *caseState) finalText(
 ) (text map[string]string, missing []string) {
 	text = map[string]string{}
 	for _, f := range draft {
-		text[f.Name] = c.mask(strings.TrimSpace(cmp.Or(overrides[f.Name], f.Value)))
+		text[f.Name] = c.maskPersonalData(strings.TrimSpace(cmp.Or(overrides[f.Name], f.Value)))
 		if text[f.Name] == "" {
 			missing = append(missing, f.Name)
 		}
@@ -234,7 +234,7 @@ func checkFields(given map[string]string, known []string) error {
 
 // fillForm attaches the form's text to an event. It refuses a form with empty fields or a missing approval.
 func (c *caseState) fillForm(e *event, overrides map[string]string) error {
-	if e.What == Recorded {
+	if e.What == RegisterEntryAdded {
 		return c.fillRecord(e, overrides)
 	}
 	f := c.formOf(e)
@@ -259,15 +259,15 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 	if !oneOf(e.Attrs["digest"], "", digestOf(e.Fields)) {
 		return refusal("内容刚被改过，请再看一遍", "the text has changed: read it again")
 	}
-	steps, taken := c.approvals(f, c.here, e.Fields)
+	steps, approvals := c.approvals(f, c.localSite, e.Fields)
 	switch {
-	case len(taken) == len(steps) && e.What == DocumentApproved:
+	case len(approvals) == len(steps) && e.What == DocumentApproved:
 		return alreadyDone()
 	// The text has all its approvals, or it is a unit's report, which needs none.
-	case len(taken) == len(steps), e.What == reported && c.isUnitRole(e.By):
+	case len(approvals) == len(steps), e.What == reported && c.isUnitRole(e.By):
 		return nil
 	}
-	next := steps[len(taken)]
+	next := steps[len(approvals)]
 	if e.What == DocumentApproved && oneOf(e.By, "", next.Who) {
 		e.By = next.Who
 		// An approver who changes the text while approving it would be approving their own words.
@@ -326,7 +326,7 @@ func (c *caseState) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
 	text, missing := c.finalText(out.Fields, nil)
 	out.Missing = missing
 	out.Digest = digestOf(text)
-	out.Approvals = c.approvalSteps(who, f, c.here, text)
+	out.Approvals = c.approvalSteps(who, f, c.localSite, text)
 	if i := slices.IndexFunc(out.Approvals, func(s Step) bool { return s.At.IsZero() }); i >= 0 {
 		next := &out.Approvals[i]
 		next.Offer = c.offer(who, Entry{
@@ -354,13 +354,13 @@ func (c *caseState) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
 	}
 	written := map[string]string{"via": inWriting, "form": f.EN}
 	for _, k := range clocks {
-		if k.Offer != nil && k.Offer.Form == f.EN && c.isRoleAt(k.From.EN, c.here) {
+		if k.Offer != nil && k.Offer.Form == f.EN && c.isRoleAt(k.From.EN, c.localSite) {
 			offerToSend(k.Offer.Entry)
 		}
 	}
 	// Offer to send the new version to the receivers of earlier versions.
 	for _, e := range c.all(reported) {
-		if e.origin() == c.here && e.Attrs["form"] == f.EN && !c.wasSent(e.By, text) {
+		if e.origin() == c.localSite && e.Attrs["form"] == f.EN && !c.wasSent(e.By, text) {
 			offerToSend(Entry{What: reported, By: e.By, To: e.To, Attrs: written})
 		}
 	}
@@ -409,9 +409,9 @@ func (c *caseState) reports(who Caller) (list []Report) {
 		if e.What == reported {
 			r.Receipts = c.receipts(e)
 			// Offer to sign for a report from below until a person at this site has done so.
-			byPersonHere := func(receipt Receipt) bool { return receipt.Site == c.here && receipt.Who != Person{} }
-			if c.tree.Above(c.here, e.origin()) && !slices.ContainsFunc(r.Receipts, byPersonHere) {
-				r.Offer = c.offer(who, Entry{What: Receipted, Attrs: map[string]string{"event": e.id()}})
+			byPersonHere := func(receipt Receipt) bool { return receipt.Site == c.localSite && receipt.Who != Person{} }
+			if c.tree.Above(c.localSite, e.origin()) && !slices.ContainsFunc(r.Receipts, byPersonHere) {
+				r.Offer = c.offer(who, Entry{What: ReceiptSigned, Attrs: map[string]string{"event": e.id()}})
 			}
 		}
 		list = append(list, r)
@@ -454,7 +454,7 @@ type basis struct {
 }
 
 func (c *caseState) currentBasis() basis {
-	b := basis{Level: c.level().printed()}
+	b := basis{Level: c.level().officialName()}
 	if e := c.lastMatching(func(e *event) bool { return e.Signature != nil }); e != nil {
 		b.Signature = e.Signature.Digest
 	}
@@ -471,8 +471,8 @@ func (c *caseState) documentToSign(e *event) Document {
 		return c.document(r)
 	}
 	opinion := e.Text
-	if e.origin() == c.here { // events from other sites are already masked
-		opinion = c.mask(opinion)
+	if e.origin() == c.localSite { // events from other sites are already masked
+		opinion = c.maskPersonalData(opinion)
 	}
 	r.Form = Word{"审批单", "approval"}
 	for _, item := range []FormItem{

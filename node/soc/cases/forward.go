@@ -18,7 +18,7 @@ const userWarningsMax = 10
 func (c *caseState) shouldForward(who Caller, e *event) bool {
 	units := slices.DeleteFunc(slices.Clone(e.To), func(role string) bool { return !c.isUnitRole(role) })
 	switch {
-	case c.Kind != KindIncident || c.here != c.Site || len(units) == 0:
+	case c.Kind != KindIncident || c.localSite != c.Site || len(units) == 0:
 		return false
 	case e.What == released:
 		return who.Staff && e.Text != ""
@@ -41,7 +41,7 @@ func (c *caseState) shouldForward(who Caller, e *event) bool {
 func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 	for _, e := range c.events {
 		needsForwarding := e.ForwardToUnits || e.What == UsersWarned
-		if e.origin() != c.here || !needsForwarding || done["forward/"+e.id()] || c.Drill {
+		if e.origin() != c.localSite || !needsForwarding || done["forward/"+e.id()] || c.Drill {
 			continue
 		}
 		n := &Notice{Title: c.localize("event", e.What), Text: e.Text}
@@ -53,10 +53,10 @@ func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 			n.Urgent = true
 		case reported:
 			reporter := cmp.Or(c.Unit.Name, c.officeName(e.By).ZH)
-			n.Text = c.number + " " + reporter + "：" + c.Title + "\n" + c.mask(e.Text)
+			n.Text = c.number + " " + reporter + "：" + c.Title + "\n" + c.maskPersonalData(e.Text)
 			n.Units = c.unitsIn(e.To)
 		default:
-			n.Text = c.mask(e.Text)
+			n.Text = c.maskPersonalData(e.Text)
 			n.Units = c.unitsIn(e.To)
 		}
 		list = append(list, job{key: "forward/" + e.id(), notice: n})
@@ -73,7 +73,7 @@ func (c *caseState) unitsIn(roles []string) (ids []string) {
 	if oneOf(plan.AllUnits, roles...) {
 		roles = nil // without roles, the directory returns all units
 	}
-	for _, u := range c.directory.Units(c.here, roles...) {
+	for _, u := range c.directory.Units(c.localSite, roles...) {
 		ids = append(ids, u.ID)
 	}
 	return ids
@@ -97,14 +97,14 @@ func (c *caseState) acknowledgements(who Caller, clock *eval.Clock) (list []Ackn
 	for _, to := range report.To {
 		a := Acknowledgement{To: c.officeName(to)}
 		e := c.lastMatching(func(e *event) bool {
-			return e.What == Receipted && e.Attrs["event"] == report.id() && oneOf(to, e.To...)
+			return e.What == ReceiptSigned && e.Attrs["event"] == report.id() && oneOf(to, e.To...)
 		})
 		if e != nil {
 			a.At = e.At
 			a.Who = cmp.Or(e.Attrs["answered"], e.Who.FullName, e.Who.Name)
 		} else {
 			a.Offer = c.offer(who, Entry{
-				What:  Receipted,
+				What:  ReceiptSigned,
 				To:    []string{to},
 				Attrs: map[string]string{"event": report.id()},
 			}, "answered")

@@ -38,7 +38,7 @@ func copies(n int, e event) (bodies [][]byte) {
 func withSaid(pairs ...string) texts { return texts{Attrs: entry("", pairs...).Attrs} }
 
 func (s *site) warn() string {
-	number := s.open(Opening{Kind: KindWarning, Title: "Log4j", Text: "出现扫描", Colour: "蓝"})
+	number := s.open(OpenRequest{Kind: KindWarning, Title: "Log4j", Text: "出现扫描", Colour: "蓝"})
 	s.finish(number, "warning")
 	s.approve(number)
 	return number
@@ -46,7 +46,7 @@ func (s *site) warn() string {
 
 func TestALiarSpoilsNoList(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
-		h := &head{Kind: KindIncident, Site: county, Plan: home.Plans.InForce().Digest, Opened: time.Now().UTC()}
+		h := &caseHeader{Kind: KindIncident, Site: county, Plan: home.Plans.InForce().Digest, Opened: time.Now().UTC()}
 		home.lie(county+"-2000-1",
 			bytes.ReplaceAll(copies(1, event{What: opened, Head: h})[0], []byte(`Z"`), []byte(`+24:00"`)))
 		_, err := json.Marshal(must(above.List(t.Context(), officer, Filter{})))
@@ -57,7 +57,7 @@ func TestALiarSpoilsNoList(t *testing.T) {
 func TestALiarDoesNotTurnAnIncidentIntoADrill(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		n := home.incident()
-		h := &head{Kind: KindIncident, Site: county, Plan: home.Plans.InForce().Digest, Opened: time.Now(), Drill: true}
+		h := &caseHeader{Kind: KindIncident, Site: county, Plan: home.Plans.InForce().Digest, Opened: time.Now(), Drill: true}
 		home.lie(n, copies(1, event{What: opened, At: time.Now().Add(-day), Head: h})...)
 		exported, _, err := must(above.Export(t.Context(), officer, n)).Evaluate()
 		is(t, "["+n+"] 1 false <nil>", above.list(officer, Filter{}), above.IgnoredEvents(), exported.Drill, err)
@@ -96,7 +96,7 @@ func TestALiarsFloodIsNotPlayed(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		n := home.incident()
 		home.lie(n,
-			append(copies(costlyEventsMax+3, event{What: MemberJoined}), copies(1, event{What: Recorded})...)...)
+			append(copies(costlyEventsMax+3, event{What: MemberJoined}), copies(1, event{What: RegisterEntryAdded})...)...)
 		is(t, "4", above.IgnoredEvents())
 		home.refuses(officer, n, entry(MemberJoined, "name", "周"), "as many")
 	})
@@ -106,7 +106,7 @@ func TestALiarsReportsAreReceiptedAtAPace(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		other := newSite(t, sibling, defaultPlans(), above)
 		report := event{What: reported, By: government, To: []string{cityGovernment}, texts: withSaid("via", inWriting)}
-		flooded, next, honest := home.incident(), home.incident(), other.open(Opening{Kind: KindIncident, Title: "篡改"})
+		flooded, next, honest := home.incident(), home.incident(), other.open(OpenRequest{Kind: KindIncident, Title: "篡改"})
 		home.lie(flooded, copies(150, report)...)
 		home.lie(next, copies(1, report)...)
 		other.lie(honest, copies(1, report)...)
@@ -149,7 +149,7 @@ func TestAUnitLeavesRoomInTheLedger(t *testing.T) {
 
 func TestAUnitDoesNotCallTheOfficerWithoutEnd(t *testing.T) {
 	inTree(t, func(t *testing.T, _, home *site) {
-		in, last := Opening{Kind: KindIncident, Title: "狼来了"}, ""
+		in, last := OpenRequest{Kind: KindIncident, Title: "狼来了"}, ""
 		for range 10 {
 			last = must(home.Open(t.Context(), archives, in)).Number
 		}

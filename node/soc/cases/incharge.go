@@ -39,7 +39,7 @@ func (c *caseState) inCharge() InCharge {
 // handoverJobs notifies the standing and the emergency body when one takes over from the other. It also notifies the
 // handlers of the tasks that a new level adds.
 func (c *caseState) handoverJobs() (list []job) {
-	if c.Kind != KindIncident || c.here != c.Site || c.closingEvent() != nil {
+	if c.Kind != KindIncident || c.localSite != c.Site || c.closingEvent() != nil {
 		return nil
 	}
 	bodies := c.plan.Notify
@@ -54,7 +54,7 @@ func (c *caseState) handoverJobs() (list []job) {
 	}
 	// Notify the role that is responsible for each duty that began with the latest grading. The duty's Chinese text
 	// begins with that role.
-	grading := c.grading()
+	grading := c.lastLevelDecision()
 	for _, d := range c.evaluated.Duties {
 		if role := c.leadingRole(d.ZH); role != "" && grading != nil && d.Since.Equal(grading.At) {
 			n := c.noticeFor(c.renameLeadingOffice(Word{d.ZH, d.EN}), role)

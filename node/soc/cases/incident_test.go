@@ -65,7 +65,7 @@ func TestAnIncidentFromAlertToClosing(t *testing.T) {
 		home.enter(officer, n, entry(reviewFinished), entry(closed))
 		home.refuses(officer, n, entry(Noted).saying("later"), "read-only")
 
-		above.enter(officer, n, entry(Faulted, "finding", "withheld", "reason", "早已知情"))
+		above.enter(officer, n, entry(ReportFaultFound, "finding", "withheld", "reason", "早已知情"))
 		var conduct []string
 		for _, c := range must(above.ReportingStats(t.Context(), officer, Filter{})) {
 			conduct = append(conduct, fmt.Sprint(c.Who.ZH, c.OnTime, c.Late, c.Missing, c.Withheld))
@@ -130,7 +130,7 @@ func TestNobodyActsInARoleThatIsNotTheirs(t *testing.T) {
 		home.refuses(school, n, call, "no case")
 		other.refuses(holder, n, call, "no case")
 		home.refuses(officer, n, entry("proposed", "subject", "start response"), "not yours")
-		home.refuses(officer, n, entry(Faulted, "finding", "false", "reason", "-"), "above")
+		home.refuses(officer, n, entry(ReportFaultFound, "finding", "false", "reason", "-"), "above")
 		home.refuses(officer, n, entry(graded, "level", "IV"), regraded)
 		early := entry(responseStarted)
 		early.At = time.Now().Add(-day)
@@ -151,7 +151,7 @@ func TestNobodyActsInARoleThatIsNotTheirs(t *testing.T) {
 		forge(home, event{What: drafted})
 		forge(home, event{})
 		forge(other, event{What: reported, By: government, To: []string{cityGovernment}})
-		forge(other, event{What: opened, Head: &head{Kind: KindIncident, Site: sibling, Opened: time.Now()}})
+		forge(other, event{What: opened, Head: &caseHeader{Kind: KindIncident, Site: sibling, Opened: time.Now()}})
 		pass(time.Second)
 		is(t, "0 7", len(above.view(n).Timeline)-before, above.IgnoredEvents())
 		home.enter(holder, n, call)
@@ -212,7 +212,7 @@ func TestTwoPeopleWriteOneForm(t *testing.T) {
 func TestWhatLeavesTheSiteIsMasked(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		const phone = "13812345678"
-		n := home.open(Opening{
+		n := home.open(OpenRequest{
 			Kind:      KindIncident,
 			Title:     phone,
 			Source:    "public",
@@ -236,10 +236,10 @@ func TestWhatLeavesTheSiteIsMasked(t *testing.T) {
 
 func TestADrillBesideALiveIncident(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
-		drill := above.open(Opening{Kind: KindIncident, Title: "演练", Site: county, Drill: true})
+		drill := above.open(OpenRequest{Kind: KindIncident, Title: "演练", Site: county, Drill: true})
 		home.enter(officer, drill, entry(verified, "level", "III"))
 		pass(2 * time.Hour)
-		live := must(home.Open(t.Context(), archives, Opening{Kind: KindIncident, Title: "登录页异常"})).Number
+		live := must(home.Open(t.Context(), archives, OpenRequest{Kind: KindIncident, Title: "登录页异常"})).Number
 		pass(time.Second)
 		is(t, "["+live+"] ["+drill+"] above", above.list(officer, Filter{}), above.list(officer, Filter{Drill: true}),
 			home.view(drill).Source)
@@ -281,7 +281,7 @@ func TestOffersHold(t *testing.T) {
 	for _, id := range plan.Shipped() {
 		synctest.Test(t, func(t *testing.T) {
 			s := newSite(t, county, must(activeplan.Open(id)))
-			n := s.open(Opening{Kind: KindIncident, Title: id, Class: "拒绝服务事件"})
+			n := s.open(OpenRequest{Kind: KindIncident, Title: id, Class: "拒绝服务事件"})
 			s.enter(officer, n, entry(s.view(n).Offers[0].Entry.What, "level", "III"))
 			taken := map[string]bool{}
 			for {
@@ -337,7 +337,7 @@ func FuzzEvent(f *testing.F) {
 		if err != nil {
 			return
 		}
-		h := &head{Kind: []Kind{KindIncident, KindTicket, KindWarning, KindPeriod}[kind%4], Site: county}
+		h := &caseHeader{Kind: []Kind{KindIncident, KindTicket, KindWarning, KindPeriod}[kind%4], Site: county}
 		c := s.newCaseState("440106-1", cmp.Or(findOpening("440106-1", []*event{ev}), &event{Head: h}).Head,
 			s.Plans.InForce(), []*event{ev})
 		c.show(officer, nil)

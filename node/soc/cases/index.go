@@ -35,18 +35,18 @@ type index struct {
 	stale                       map[*indexEntry]bool // entries whose rows must be recomputed
 	pending                     map[*indexEntry]bool // entries with jobs for the leader
 	queue                       dueHeap
-	highest                     map[string]int          // this site's highest case number in each series
+	highestNumber               map[string]int          // this site's highest case number in each series
 	unitUsage                   map[string]storageUsage // by unit
 }
 
 func newIndex() index {
 	return index{
-		mu:        make(ctxMutex, 1),
-		entries:   map[string]*indexEntry{},
-		stale:     map[*indexEntry]bool{},
-		pending:   map[*indexEntry]bool{},
-		highest:   map[string]int{},
-		unitUsage: map[string]storageUsage{},
+		mu:            make(ctxMutex, 1),
+		entries:       map[string]*indexEntry{},
+		stale:         map[*indexEntry]bool{},
+		pending:       map[*indexEntry]bool{},
+		highestNumber: map[string]int{},
+		unitUsage:     map[string]storageUsage{},
 	}
 }
 
@@ -127,7 +127,7 @@ func (e *Engine) indexAct(a acts.Act) {
 	idx.stale[entry] = true
 	idx.addUsage(ev, 1)
 	if series, n := splitNumber(number); a.Origin == e.Log.Site && ev.What == opened {
-		idx.highest[series] = max(idx.highest[series], n)
+		idx.highestNumber[series] = max(idx.highestNumber[series], n)
 	}
 }
 
@@ -173,12 +173,12 @@ func (e *Engine) refresh(ctx context.Context, entry *indexEntry) {
 		e.ignored.Add(uint64(n - entry.ignoredEvents))
 		entry.ignoredEvents = n
 	}
-	clocks := c.clocks()
-	if c.concerns(c.here) {
-		entry.row = new(c.row(clocks))
+	deadlines := c.clocks()
+	if c.isShownAt(c.localSite) {
+		entry.row = new(c.row(deadlines))
 		entry.sortKey = entry.row.sortKey()
 	}
-	due, next := c.dueJobs(clocks)
+	due, next := c.dueJobs(deadlines)
 	if len(due) > 0 && entry.retryAt.After(c.now) {
 		next = earliest(next, entry.retryAt)
 	} else if len(due) > 0 {

@@ -32,7 +32,7 @@ func (c *caseState) isDue(at time.Time) bool {
 	for _, e := range c.allEvents {
 		changed = latest(changed, e.act.At)
 	}
-	return c.guard.HasPassed(changed, at)
+	return c.clockGuard.HasPassed(changed, at)
 }
 
 // dueJobs returns the jobs that are due, and the next time at which the case changes without a new event.
@@ -44,12 +44,12 @@ func (c *caseState) dueJobs(clocks []clock) (due []job, next time.Time) {
 	}
 	done := map[string]bool{}
 	for _, e := range c.events {
-		if e.JobKey != "" && e.origin() == c.here {
+		if e.JobKey != "" && e.origin() == c.localSite {
 			done[e.JobKey] = true
 		}
 	}
 	var all []job
-	if c.concerns(c.here) {
+	if c.isShownAt(c.localSite) {
 		all = slices.Concat(c.updateJobs(), c.handoverJobs(), c.forwardJobs(done), c.deliveryJobs(done),
 			c.deliveryCheckJobs(done), c.recordJobs(clocks))
 		for _, k := range clocks {
@@ -85,9 +85,9 @@ func (c *caseState) noticeFor(title Word, roles ...string) *Notice {
 		switch {
 		case oneOf(role, c.evalCase.Units...):
 			n.Units = append(n.Units, role)
-		case c.isUnitRole(role) && c.Unit.ID != "" && c.here == c.Site:
+		case c.isUnitRole(role) && c.Unit.ID != "" && c.localSite == c.Site:
 			n.Units = []string{c.Unit.ID}
-		case c.isOffice(role) && c.isRoleAt(role, c.here):
+		case c.isOffice(role) && c.isRoleAt(role, c.localSite):
 			n.Roles = append(n.Roles, role)
 			n.ToDutyOfficer = true
 		default:
@@ -118,7 +118,7 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 		})
 		return n
 	}
-	responsibleHere := responsibleDepth == depth(c.here)
+	responsibleHere := responsibleDepth == depth(c.localSite)
 	end := cmp.Or(k.Due, k.Alarm)
 	// NextReportDue is set if the rule asks for progress reports, at intervals of Rule.Again.
 	if responsibleHere && !k.NextReportDue.IsZero() {
@@ -154,7 +154,7 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 			n.Roles = append(n.Roles, c.noticeFor(n.Title, c.plan.Notify.Emergency...).Roles...)
 		}
 	}
-	responsibleOneTierBelow := responsibleDepth == depth(c.here)+1
+	responsibleOneTierBelow := responsibleDepth == depth(c.localSite)+1
 	if responsibleOneTierBelow && !k.Due.IsZero() && oneOf(c.Kind, KindIncident, KindTicket) {
 		n := add("below", end.Add(time.Nanosecond), "：下级超时，本级还没有收到",
 			"overdue below, for all that is known here")
@@ -170,16 +170,16 @@ func receiptFor(e *event, units []Unit) *event {
 // updateJobs returns the notices to people at this site about the actions of others, and the receipts for those
 // actions.
 func (c *caseState) updateJobs() (list []job) {
-	isOwnCase := c.here == c.Site
+	isOwnCase := c.localSite == c.Site
 	isOwnTicket := isOwnCase && c.Kind == KindTicket
 	open := c.closingEvent() == nil
-	isOfficeHere := func(role string) bool { return c.isOffice(role) && c.isRoleAt(role, c.here) }
+	isOfficeHere := func(role string) bool { return c.isOffice(role) && c.isRoleAt(role, c.localSite) }
 	for _, e := range c.events {
 		var n *Notice
 		byProgram := e.Who == Person{}
 		byStaff := e.Unit == ""
-		byOutsider := !byStaff || e.origin() != c.here // a unit or another site
-		reportedToHere := e.What == reported && c.tree.Above(c.here, e.origin()) &&
+		byOutsider := !byStaff || e.origin() != c.localSite // a unit or another site
+		reportedToHere := e.What == reported && c.tree.Above(c.localSite, e.origin()) &&
 			slices.ContainsFunc(e.To, isOfficeHere)
 		switch {
 		case reportedToHere && e.Attrs["via"] == inWriting:
@@ -203,7 +203,7 @@ func (c *caseState) updateJobs() (list []job) {
 			oneOf(e.What, opened, retestAsked, Noted, responseStarted, responseEnded, regraded):
 			n = c.noticeFor(c.localize("event", e.What))
 		// A site below has graded a case.
-		case c.tree.Above(c.here, e.origin()) && oneOf(e.What, verified, graded, regraded):
+		case c.tree.Above(c.localSite, e.origin()) && oneOf(e.What, verified, graded, regraded):
 			n = c.noticeFor(c.localize("event", e.What))
 		}
 		if n != nil {
@@ -211,7 +211,7 @@ func (c *caseState) updateJobs() (list []job) {
 			list = append(list, job{key: "news/" + e.id(), notice: n})
 		}
 	}
-	if !open || !c.tree.Contains(c.here, c.Site) {
+	if !open || !c.tree.Contains(c.localSite, c.Site) {
 		return list
 	}
 	return append(list, c.stepAndTaskJobs()...)
@@ -219,11 +219,11 @@ func (c *caseState) updateJobs() (list []job) {
 
 // stepAndTaskJobs returns the notifications for people at this site whose approval step is next, or whose task is due.
 func (c *caseState) stepAndTaskJobs() (list []job) {
-	isOwnCase := c.here == c.Site
+	isOwnCase := c.localSite == c.Site
 	for _, ch := range c.chains() {
 		i := ch.next()
 		isUnderWay := i > 0 && i < len(ch.steps) && ch.taken[0] != nil
-		if isUnderWay && c.isRoleAt(ch.steps[i].Who, c.here) {
+		if isUnderWay && c.isRoleAt(ch.steps[i].Who, c.localSite) {
 			s := ch.steps[i]
 			n := c.noticeFor(Word{ch.subject.ZH + "：等你" + s.Event.ZH, ch.subject.EN + ": it is your turn"}, s.Who)
 			n.Urgent = true
@@ -255,7 +255,7 @@ const maxClearingReminderDelay = 24 * time.Hour
 // deliveryJobs delivers an announcement to this site and its units, and reminds those who have not confirmed it.
 func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	announcement := c.announcement()
-	if announcement == nil || !c.isAddressedTo(c.here) {
+	if announcement == nil || !c.isAddressedTo(c.localSite) {
 		return nil
 	}
 	title := Word{"保障期通知", "a period is announced"}
@@ -268,9 +268,9 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	if key := "receipt/" + announcement.id(); !done[key] {
 		list = append(list, job{key: key, receipt: receiptFor(announcement, nil)})
 		// A site that only lies on the path to a target does not deliver to its units.
-		containsHere := func(target identity.Site) bool { return c.tree.Contains(target, c.here) }
+		containsHere := func(target identity.Site) bool { return c.tree.Contains(target, c.localSite) }
 		if len(c.Targets) == 0 || slices.ContainsFunc(c.Targets, containsHere) {
-			for units := range slices.Chunk(c.directory.Units(c.here), maxUnitsPerNotice) {
+			for units := range slices.Chunk(c.directory.Units(c.localSite), maxUnitsPerNotice) {
 				list = append(list, job{key: key, receipt: receiptFor(announcement, units)})
 			}
 		}
@@ -282,7 +282,7 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 		n := &Notice{Title: title, Urgent: c.Kind == KindWarning && c.closingEvent() == nil}
 		if !done[key] && !at.After(c.now) {
 			for _, r := range c.receivers(nil) {
-				if r.Site != c.here || !r.Confirmed.IsZero() || !include(r) {
+				if r.Site != c.localSite || !r.Confirmed.IsZero() || !include(r) {
 					continue
 				}
 				if r.Unit.ID == "" { // the receiver is the site itself
@@ -314,7 +314,7 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	}
 	// Pass on the reminders that people at this site or above have entered, each to the receivers that it applies to.
 	for _, e := range c.all(Reminded) {
-		if c.tree.EverCarried(e.origin(), c.here) {
+		if c.tree.EverCarried(e.origin(), c.localSite) {
 			addNotice("news/"+e.id(), time.Time{}, reminder, func(r Receiver) bool {
 				return slices.ContainsFunc(r.Reminded, e.At.Equal)
 			})

@@ -324,9 +324,9 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 		return nil, err
 	}
 	// stands in for an active warning or period without an open clock, which a unit may still have to confirm
-	none := &Clock{}
+	placeholder := &Clock{}
 	slices.SortFunc(rows, func(a, b *Row) int {
-		return cmp.Or(bySoonest(cmp.Or(a.NextDeadline, none), cmp.Or(b.NextDeadline, none)),
+		return cmp.Or(bySoonest(cmp.Or(a.NextDeadline, placeholder), cmp.Or(b.NextDeadline, placeholder)),
 			cmp.Compare(a.Number, b.Number))
 	})
 	list := []Due{}
@@ -336,9 +336,9 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 		if err != nil {
 			return nil, err
 		}
-		for _, k := range c.clocksOf(who, c.clocks()) {
-			if k.isOpen() && !k.Optional {
-				list = append(list, Due{Case: r.redactFor(who), Clock: k.Clock})
+		for _, clock := range c.clocksOf(who, c.clocks()) {
+			if clock.isOpen() && !clock.Optional {
+				list = append(list, Due{Case: r.redactFor(who), Clock: clock.Clock})
 			}
 		}
 	}

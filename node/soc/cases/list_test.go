@@ -12,23 +12,23 @@ func TestIncidentsAreFilteredByTypeSourceTargetAssetLevelAndState(t *testing.T) 
 	synctest.Test(t, func(t *testing.T) {
 		s, ctx := newSite(t, county, defaultPlans()), t.Context()
 		classes := must(s.Vocabulary(ctx, officer, "")).Classes[0].Values
-		open := func(o Opening, entries ...Entry) {
+		open := func(o OpenRequest, entries ...Entry) {
 			o.Kind = KindIncident
 			number := must(s.Open(ctx, officer, o)).Number
 			for _, e := range entries {
 				must(s.Enter(ctx, officer, number, e))
 			}
 		}
-		open(Opening{Title: "shell", Class: classes[0].EN, Groups: []string{"g1"}}, Entry{
+		open(OpenRequest{Title: "shell", Class: classes[0].EN, Groups: []string{"g1"}}, Entry{
 			What:  "verified",
 			Attrs: map[string]string{"level": "III"},
 		})
-		open(Opening{Title: "worm", Class: classes[1].EN, Address: "10.0.0.80"}, Entry{
+		open(OpenRequest{Title: "worm", Class: classes[1].EN, Address: "10.0.0.80"}, Entry{
 			What:  "verified",
 			Attrs: map[string]string{"level": "IV"},
 		},
 			Entry{What: HopAdded, Text: "SMB", Attrs: map[string]string{"source": "10.0.0.8", "target": "10.0.1.5"}})
-		open(Opening{Title: "rumour", Groups: []string{"g2"}}, Entry{
+		open(OpenRequest{Title: "rumour", Groups: []string{"g2"}}, Entry{
 			What:  Dismissed,
 			Attrs: map[string]string{"outcome": "false alarm", "reason": "a test"},
 		})

@@ -18,7 +18,7 @@ func TestEachPersonConfirmsAWarningAndItsClearing(t *testing.T) {
 		home.set(func() {
 			home.people = []Addressee{{"p1", "li", "李敏", "档案馆"}, {"p2", "he", "何俊杰", "档案馆"}, {"p3", "", "温国辉", "档案馆"}}
 		})
-		n := above.open(Opening{Kind: KindWarning, Title: "Log4j", Text: "出现扫描", Colour: "蓝"})
+		n := above.open(OpenRequest{Kind: KindWarning, Title: "Log4j", Text: "出现扫描", Colour: "蓝"})
 		above.finish(n, "warning")
 		silent := func() (names []string) {
 			for _, p := range home.view(n).Confirmations {
@@ -107,7 +107,7 @@ func TestNothingUnverifiedIsSent(t *testing.T) {
 		is(t, "黄伟 周晓雯", above.view(n).line(assessed).Who.FullName,
 			home.view(home.open(ticket())).line(assessed).Who.FullName)
 
-		n = above.open(Opening{Kind: KindWarning, Title: "Log4j", Colour: "蓝"})
+		n = above.open(OpenRequest{Kind: KindWarning, Title: "Log4j", Colour: "蓝"})
 		above.finish(n, "warning")
 		above.enter(officer, n, entry(warningProposed))
 		above.refuses(officer, n, entry(warningIssued), "not verified")
@@ -150,7 +150,7 @@ func TestASpecialCheckLeadsFromTheNoticeToItsSummary(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		above.set(func() { above.units = nil })
 		home.set(func() { home.units = nil })
-		in := Opening{Kind: KindPeriod, Mode: "专项检查", Title: "弱口令专项检查", Until: time.Now().Add(day)}
+		in := OpenRequest{Kind: KindPeriod, Mode: "专项检查", Title: "弱口令专项检查", Until: time.Now().Add(day)}
 		_, err := above.Open(t.Context(), officer, in)
 		is(t, "invalid: a special check wants the notice that has caused it as its text", err)
 		in.Text = "省公安厅通报〔2000〕3号"
@@ -170,7 +170,7 @@ func TestASpecialCheckLeadsFromTheNoticeToItsSummary(t *testing.T) {
 
 func TestAnExerciseMarksTheAttackingTeamAndEndsWithASummary(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
-		n := above.open(Opening{Kind: KindPeriod, Mode: exercise, Title: "攻防演习", Until: time.Now().Add(day)})
+		n := above.open(OpenRequest{Kind: KindPeriod, Mode: modeExercise, Title: "攻防演习", Until: time.Now().Add(day)})
 		above.refuses(officer, n, entry(AttackersNamed).saying("203.0.113.0/24 红队"), `"红队" is no address`)
 		above.enter(officer, n, entry(AttackersNamed).saying("203.0.113.0/24，2001:db8::7"))
 		above.mu.Lock()

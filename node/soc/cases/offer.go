@@ -39,13 +39,13 @@ func (c *caseState) offer(who Caller, in Entry, prompts ...string) *Offer {
 		o.Prompts = append(o.Prompts, "answered")
 	}
 	// The placeholder for the level is the next level, wrapping around, so that it differs from the current one.
-	otherLevel := plan.Level(c.level().Rank%len(c.plan.Levels.Names) + 1)
+	nextLevel := plan.Level(c.level().Rank%len(c.plan.Levels.Names) + 1)
 	placeholders := map[string]string{
 		"reason":  "-",
 		"result":  "passed",
 		"outcome": "withdrawn",
 		"until":   c.formatMinute(c.now),
-		"level":   c.plan.LevelKey(otherLevel),
+		"level":   c.plan.LevelKey(nextLevel),
 	}
 	maps.DeleteFunc(placeholders, func(key, _ string) bool { return !oneOf(key, o.Prompts...) })
 	maps.Copy(placeholders, in.Attrs)
@@ -109,12 +109,12 @@ func (c *caseState) offers(who Caller) (list []Offer) {
 			list = appendOffer(list, c.offer(who, Entry{What: what}))
 		}
 	}
-	if c.first(verdictAsked) != nil && c.first(noticeSent, warningIssued) == nil {
+	if c.first(verificationRequested) != nil && c.first(noticeSent, warningIssued) == nil {
 		list = appendOffer(list, c.offer(who, Entry{What: assessed}, "result", "text"))
 	}
 	switch c.Kind {
 	case KindIncident:
-		if c.grading() == nil {
+		if c.lastLevelDecision() == nil {
 			add(c.gradedBy(), Dismissed)
 		} else {
 			add(regraded, retested, closed)
@@ -184,11 +184,11 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 		}
 		patterns = append(patterns, g.For...)
 	}
-	for _, k := range c.plan.Clocks {
+	for _, deadline := range c.plan.Clocks {
 		// Add the events that start the deadline of a report or of a procedure.
-		isReport := len(k.Done) == 0 // no listed event completes a report
-		if applies(k.Procedure, k.Levels) && (isReport || k.Procedure != "") {
-			patterns = append(patterns, k.After...)
+		isReport := len(deadline.Done) == 0 // no listed event completes a report
+		if applies(deadline.Procedure, deadline.Levels) && (isReport || deadline.Procedure != "") {
+			patterns = append(patterns, deadline.After...)
 		}
 	}
 	for _, p := range patterns {
@@ -270,7 +270,7 @@ func (c *caseState) chains() (list []chain) {
 	}
 	for _, rule := range c.evaluated.Chains {
 		endsUnstartedResponse := rule.Event == responseEnded && c.first(responseStarted) == nil
-		if c.Kind != KindIncident || c.grading() == nil || endsUnstartedResponse {
+		if c.Kind != KindIncident || c.lastLevelDecision() == nil || endsUnstartedResponse {
 			continue
 		}
 		ch := chain{

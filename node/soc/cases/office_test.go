@@ -28,10 +28,10 @@ func TestOfficesAreNamedByTheTierAndTheNameOfTheSite(t *testing.T) {
 		province: "省委网信办 上级党委办公室(信息科) 上级政府办公室(政府总值班室) 上级政府分管领导 上级政府总值班室 事发单位",
 	} {
 		c := &caseState{
-			head:     &head{Kind: KindIncident, Site: site},
-			here:     site,
-			plan:     defaultPlans().InForce().Plan,
-			siteName: func(s identity.Site) string { return names[s] },
+			caseHeader: &caseHeader{Kind: KindIncident, Site: site},
+			localSite:  site,
+			plan:       defaultPlans().InForce().Plan,
+			siteName:   func(s identity.Site) string { return names[s] },
 		}
 		var got []any
 		for _, role := range []string{
@@ -51,7 +51,7 @@ func TestOfficesAreNamedByTheTierAndTheNameOfTheSite(t *testing.T) {
 func TestAnIncidentOfTheProvinceIsOwedToItsOffices(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, province, defaultPlans())
-		n := s.open(Opening{Kind: KindIncident, Title: "门户被篡改"})
+		n := s.open(OpenRequest{Kind: KindIncident, Title: "门户被篡改"})
 		is(t, "[{省委网信办 county cyberspace office} {省政府 county government}]", s.view(n).clock("report.first").To)
 		call := entry(reported, "via", byPhone, "answered", "周敏").by("事发单位")
 		call.To = []string{"省委网信办"}

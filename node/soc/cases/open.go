@@ -23,7 +23,7 @@ const (
 )
 
 // Open opens a case under the plan in force. A unit's user may only report an incident of that unit.
-func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error) {
+func (e *Engine) Open(ctx context.Context, who Caller, in OpenRequest) (View, error) {
 	if !who.Staff {
 		report, err := e.unitReport(who, in)
 		if err != nil {
@@ -51,7 +51,7 @@ func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error)
 		}
 	}
 	edition := e.Plans.InForce()
-	h, err := e.headOf(edition, in)
+	fixedAttrs, err := e.buildHead(edition, in)
 	if err != nil {
 		return View{}, err
 	}
@@ -62,11 +62,11 @@ func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error)
 			return nil, err
 		}
 		var claim acts.Draft
-		number, claim, err = e.nextNumber(ctx, h.Opened)
+		number, claim, err = e.nextNumber(ctx, fixedAttrs.Opened)
 		if err != nil {
 			return nil, err
 		}
-		ch := &change{caseState: e.newCaseState(number, h, edition, nil), extraActs: []acts.Draft{claim}}
+		ch := &change{caseState: e.newCaseState(number, fixedAttrs, edition, nil), extraLogEntries: []acts.Draft{claim}}
 		return ch, ch.addOpeningEvents(who, in, hops)
 	}); err != nil {
 		return View{}, err
@@ -97,12 +97,12 @@ func numberClaim(site identity.Site, number string) acts.Case {
 }
 
 func (e *Engine) nextNumber(ctx context.Context, opened time.Time) (number string, claim acts.Draft, err error) {
-	floor, err := e.numberFloor(opened)
+	numbersAbove, err := e.numberFloor(opened)
 	if err != nil {
 		return "", claim, err
 	}
 	series := fmt.Sprintf("%s-%d-", e.Log.Site, opened.Year())
-	err = e.withIndex(ctx, func(i *index) { number = fmt.Sprintf("%s%04d", series, max(i.highest[series], floor)+1) })
+	err = e.withIndex(ctx, func(i *index) { number = fmt.Sprintf("%s%04d", series, max(i.highestNumber[series], numbersAbove)+1) })
 	return number, acts.Draft{Case: numberClaim(e.Log.Site, number)}, err
 }
 
@@ -121,9 +121,9 @@ func findUnit(units []Unit, name string) (Unit, bool) {
 	return Unit{ID: name, Name: name}, false
 }
 
-// headOf validates an opening and returns the case's fixed attributes, with defaults filled in.
-func (e *Engine) headOf(edition *activeplan.Edition, in Opening) (*head, error) {
-	h := &head{
+// buildHead validates an opening and returns the case's fixed attributes, with defaults filled in.
+func (e *Engine) buildHead(edition *activeplan.Edition, in OpenRequest) (*caseHeader, error) {
+	h := &caseHeader{
 		Kind:       in.Kind,
 		Site:       cmp.Or(in.Site, e.Log.Site),
 		Plan:       edition.Digest,
@@ -183,7 +183,7 @@ func (e *Engine) headOf(edition *activeplan.Edition, in Opening) (*head, error) 
 		if !isPlausibleTime(h.From) || h.Until.Before(h.From) || h.Until.Sub(h.From) > periodMax {
 			return nil, invalidf("a period wants its last day, within a year of its first")
 		}
-		if h.Mode == specialCheck && strings.TrimSpace(in.Text) == "" {
+		if h.Mode == modeSpecialCheck && strings.TrimSpace(in.Text) == "" {
 			return nil, invalidf("a special check wants the notice that has caused it as its text")
 		}
 	default:
@@ -198,7 +198,7 @@ func (e *Engine) headOf(edition *activeplan.Edition, in Opening) (*head, error) 
 	return h, nil
 }
 
-func (e *Engine) checkSites(h *head) error {
+func (e *Engine) checkSites(h *caseHeader) error {
 	if h.Site == e.Log.Site && len(h.Targets) == 0 {
 		return nil
 	}
@@ -239,7 +239,7 @@ func assetFacts(p *plan.Plan, a Asset) map[string]string {
 }
 
 // addOpeningEvents adds the first events of a case.
-func (ch *change) addOpeningEvents(who Caller, in Opening, hops []Hop) error {
+func (ch *change) addOpeningEvents(who Caller, in OpenRequest, hops []Hop) error {
 	began := earliest(in.Occurred, ch.Opened)
 	unit := ch.unitOf(who)
 	if ch.Kind == KindIncident {

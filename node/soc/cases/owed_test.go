@@ -32,7 +32,7 @@ func TestAProgressReportIsOwedAgain(t *testing.T) {
 
 func TestAServerThatAnswersIsNotNamedAsTheAttacker(t *testing.T) {
 	inTree(t, func(t *testing.T, _, home *site) {
-		n := home.open(Opening{Kind: KindIncident, Title: "网页后门", Address: "10.0.0.8"})
+		n := home.open(OpenRequest{Kind: KindIncident, Title: "网页后门", Address: "10.0.0.8"})
 		home.enter(officer, n, entry(HopAdded, "source", "10.0.0.8", "target", "198.51.100.88").saying("应答命令"))
 		is(t, "198.51.100.88", must(home.load(t.Context(), officer, n)).fieldValue("告警.来源", nil))
 	})
@@ -41,7 +41,7 @@ func TestAServerThatAnswersIsNotNamedAsTheAttacker(t *testing.T) {
 func TestASuspicionReachesTheCityOnItsForm(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		const form = "suspected incident"
-		n := home.open(Opening{Kind: KindIncident, Title: "登录页异常"})
+		n := home.open(OpenRequest{Kind: KindIncident, Title: "登录页异常"})
 		report := entry(reported, "via", inWriting, "form", form).by("县应急指挥部办公室")
 		report.To = []string{"市应急指挥部办公室"}
 		home.refuses(officer, n, report, "field missing")

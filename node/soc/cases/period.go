@@ -14,8 +14,8 @@ import (
 
 // Modes of periods that end with a summary. A period is a case for a span of days with special duties.
 const (
-	exercise     = "exercise"
-	specialCheck = "special_check"
+	modeExercise     = "exercise"
+	modeSpecialCheck = "special_check"
 )
 
 const attackersMax = 200 // addresses and networks
@@ -46,39 +46,39 @@ func (c *caseState) attackers() []netip.Prefix {
 	return list
 }
 
-// markExercises adds the attacking team's alerts to each open exercise of this site, so that those alerts show the
+// linkExerciseAlerts adds the attacking team's alerts to each open exercise of this site, so that those alerts show the
 // exercise among their cases.
-func (e *Engine) markExercises(ctx context.Context) error {
+func (e *Engine) linkExerciseAlerts(ctx context.Context) error {
 	if e.Groups == nil {
 		return nil
 	}
 	var numbers []string
 	err := e.Each(ctx, systemCaller, Filter{Kind: KindPeriod, State: "open"}, func(r *Row) bool {
-		if r.Mode == exercise && r.Site == e.Log.Site && len(r.Groups) < hopsMax {
+		if r.Mode == modeExercise && r.Site == e.Log.Site && len(r.Groups) < hopsMax {
 			numbers = append(numbers, r.Number)
 		}
 		return true
 	})
 	for _, number := range numbers {
-		err = errors.Join(err, e.markExercise(ctx, number))
+		err = errors.Join(err, e.linkAlertsToExercise(ctx, number))
 	}
 	return err
 }
 
-// markExercise adds to one exercise the alert groups from the attacking team's networks that it does not have yet. It
+// linkAlertsToExercise adds to one exercise the alert groups from the attacking team's networks that it does not have yet. It
 // stops doing so maxGroupAge after both the end of the exercise and the last naming of the attackers.
-func (e *Engine) markExercise(ctx context.Context, number string) error {
+func (e *Engine) linkAlertsToExercise(ctx context.Context, number string) error {
 	c, err := e.load(ctx, systemCaller, number)
 	if err != nil {
 		return err
 	}
 	attackers := c.attackers()
-	until := c.Until.AddDate(0, 0, 1)
-	ended := c.now.After(until.Add(maxGroupAge)) && c.now.After(c.last(AttackersNamed).time().Add(maxGroupAge))
-	if attackers == nil || c.now.Before(c.From) || ended {
+	end := c.Until.AddDate(0, 0, 1)
+	pastCutoff := c.now.After(end.Add(maxGroupAge)) && c.now.After(c.last(AttackersNamed).time().Add(maxGroupAge))
+	if attackers == nil || c.now.Before(c.From) || pastCutoff {
 		return nil
 	}
-	groups, err := e.Groups(ctx, GroupQuery{From: c.From, To: until})
+	groups, err := e.Groups(ctx, GroupQuery{From: c.From, To: end})
 	if err != nil {
 		return err
 	}
@@ -101,33 +101,33 @@ func (e *Engine) markExercise(ctx context.Context, number string) error {
 // needsSummary reports whether the case is an exercise or special check that lacks a summary. A plan without tasks for
 // these modes, such as an older one, requires none.
 func (c *caseState) needsSummary() bool {
-	return c.Kind == KindPeriod && oneOf(c.Mode, exercise, specialCheck) && c.first(Summarised) == nil &&
+	return c.Kind == KindPeriod && oneOf(c.Mode, modeExercise, modeSpecialCheck) && c.first(Summarised) == nil &&
 		slices.ContainsFunc(c.plan.Tasks, func(t plan.Task) bool { return t.During == c.Mode })
 }
 
 // summaryOffer drafts a period's summary from its statistics. Documents are in Chinese.
 func (c *caseState) summaryOffer(who Caller) *Offer {
-	if c.Kind != KindPeriod || !who.Staff || !c.tree.Contains(c.here, c.Site) {
+	if c.Kind != KindPeriod || !who.Staff || !c.tree.Contains(c.localSite, c.Site) {
 		return nil
 	}
 	if last := c.last(Summarised); last != nil {
 		return c.offer(who, Entry{What: Summarised, Text: last.Text})
 	}
-	var answered, finished int
+	var confirmed, finished int
 	receivers := c.receivers(nil)
 	tasks := len(c.tasks(""))
 	for _, r := range receivers {
 		if !r.Confirmed.IsZero() {
-			answered++
+			confirmed++
 		}
 		if tasks > 0 && len(r.Done) >= tasks {
 			finished++
 		}
 	}
 	feedback := c.count(func(e *event) bool { return e.What == Noted && (e.origin() != c.Site || e.Unit != "") })
-	text := fmt.Sprintf("%s：送达 %d 家，确认 %d 家，完成全部任务 %d 家，收到反馈 %d 条。", c.Title, len(receivers), answered, finished,
+	text := fmt.Sprintf("%s：送达 %d 家，确认 %d 家，完成全部任务 %d 家，收到反馈 %d 条。", c.Title, len(receivers), confirmed, finished,
 		feedback)
-	if path := c.attackPath(); c.Mode == exercise {
+	if path := c.attackPath(); c.Mode == modeExercise {
 		targets := map[string]bool{}
 		for _, hop := range path {
 			targets[hop.Target] = true

@@ -38,7 +38,7 @@ func (c *caseState) quotaOf(origin identity.Site, e *event) (key quotaKey, limit
 	// The first six digits of a site code identify its county. The category "played" covers the events that the plan
 	// evaluates.
 	switch county := origin[:6]; {
-	case c.isEvaluated(e) && e.What != Recorded:
+	case c.isEvaluated(e) && e.What != RegisterEntryAdded:
 		return quotaKey{county: county, category: "played"}, costlyEventsMax
 	case oneOf(e.What, DocumentApproved, PublicCleared, Corrected, TaskAdded, MemberJoined, MemberLeft, Reminded,
 		VulnerabilityAdded, AttackersNamed):
@@ -53,14 +53,14 @@ func (c *caseState) quotaOf(origin identity.Site, e *event) (key quotaKey, limit
 func (c *caseState) refuseExcess(e *event) *Refusal {
 	// The event has no origin yet, and its quota depends on one, so check a copy that originates at this site.
 	withOrigin := *e
-	withOrigin.act.Origin = c.here
-	if key, limit := c.quotaOf(c.here, &withOrigin); c.quotaUsed[key] >= limit {
+	withOrigin.act.Origin = c.localSite
+	if key, limit := c.quotaOf(c.localSite, &withOrigin); c.quotaUsed[key] >= limit {
 		return refusal("本级在这件事里的记录已到上限", "this site has entered as many events as a case takes")
 	}
 	if e.Unit == "" || e.What == confirmed {
 		return nil
 	}
-	byAnyUnit := func(e *event) bool { return e.Unit != "" && e.origin() == c.here }
+	byAnyUnit := func(e *event) bool { return e.Unit != "" && e.origin() == c.localSite }
 	byThisUnit := func(o *event) bool { return byAnyUnit(o) && o.Unit == e.Unit }
 	countEvaluated := func(match func(*event) bool) int {
 		return c.count(func(e *event) bool { return match(e) && c.isEvaluated(e) })

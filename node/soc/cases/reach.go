@@ -47,7 +47,7 @@ type Outcome struct {
 	Next   time.Time // the next attempt; zero when all deliveries have ended
 }
 
-func (o *Outcome) state() string {
+func (o *Outcome) deliveryState() string {
 	some := func(routes func(Recipient) []string) bool {
 		return slices.ContainsFunc(o.People, func(r Recipient) bool { return len(routes(r)) > 0 })
 	}
@@ -125,7 +125,7 @@ func (c *caseState) deliveryStatus() Delivery {
 // holds the keys of completed jobs; "news/" is the job that sends the notice.
 func (c *caseState) deliveryCheckJobs(done map[string]bool) []job {
 	sent := c.last(noticeSent)
-	if sent == nil || c.messenger == nil || c.here != c.Site || c.closingEvent() != nil || !done["news/"+sent.id()] {
+	if sent == nil || c.messenger == nil || c.localSite != c.Site || c.closingEvent() != nil || !done["news/"+sent.id()] {
 		return nil
 	}
 	j := job{key: "reach/" + sent.id(), checkDeliveryOf: sent}
@@ -148,7 +148,7 @@ func (c *caseState) deliveryReceipt(sent *event) (*event, error) {
 	e := receiptFor(sent, nil)
 	e.Delivery = &deliveryReport{State: deliveryUnknown}
 	if o != nil {
-		e.Delivery = &deliveryReport{State: o.state(), Next: o.Next}
+		e.Delivery = &deliveryReport{State: o.deliveryState(), Next: o.Next}
 		e.People = o.People
 	}
 	before := c.lastDeliveryReport(sent)
@@ -162,7 +162,7 @@ func (c *caseState) deliveryReceipt(sent *event) (*event, error) {
 
 // previewDelivery computes which people an open ticket of this site would reach if it were sent now.
 func (c *caseState) previewDelivery() error {
-	if c.Kind != KindTicket || c.messenger == nil || c.here != c.Site || c.closingEvent() != nil {
+	if c.Kind != KindTicket || c.messenger == nil || c.localSite != c.Site || c.closingEvent() != nil {
 		return nil
 	}
 	o, err := c.messenger.Preview(Notice{Case: Row{Kind: c.Kind, Drill: c.Drill}, Units: []string{c.Unit.ID}})
@@ -170,7 +170,7 @@ func (c *caseState) previewDelivery() error {
 		return err
 	}
 	c.deliveryPreview = Delivery{State: DeliveryPending, People: o.People}
-	if o.state() == DeliveryNobody {
+	if o.deliveryState() == DeliveryNobody {
 		c.deliveryPreview.State = DeliveryNobody
 	}
 	return nil

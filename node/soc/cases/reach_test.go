@@ -36,7 +36,7 @@ func TestATicketFollowsItsDeliveriesToTheirEnd(t *testing.T) {
 	} {
 		inTree(t, func(t *testing.T, above, home *site) {
 			home.delivers(&Outcome{People: []Recipient{{Name: "李敏", Waiting: sms}}, Next: time.Now().Add(time.Hour)})
-			unsent := home.view(home.open(Opening{Kind: KindTicket, Title: "not sent yet", Unit: "档案馆"}))
+			unsent := home.view(home.open(OpenRequest{Kind: KindTicket, Title: "not sent yet", Unit: "档案馆"}))
 			is(t, "{ []} {pending [{李敏 [] [sms] []}]}", unsent.Delivery, unsent.DeliveryPreview)
 
 			n := home.open(ticket())

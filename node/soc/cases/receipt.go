@@ -7,11 +7,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-func isReceipt(what string) bool { return oneOf(what, delivered, Receipted) }
+func isReceipt(what string) bool { return oneOf(what, delivered, ReceiptSigned) }
 
 // receipts returns the receipts for a report. They carry the receiver's time, and a sender cannot write its own.
 func (c *caseState) receipts(report *event) (list []Receipt) {
-	for _, e := range c.all(delivered, Receipted) {
+	for _, e := range c.all(delivered, ReceiptSigned) {
 		if e.Attrs["event"] == report.id() && c.wasAbove(e.origin(), report.origin()) {
 			list = append(list, Receipt{e.origin(), e.At, e.Who})
 		}

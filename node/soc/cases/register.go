@@ -67,7 +67,7 @@ func (e *Engine) loadRegister(ctx context.Context, who Caller, site identity.Sit
 	// to the unit's own records.
 	c, err := e.load(ctx, Caller{Staff: true}, number)
 	if errors.Is(err, ErrUnknown) {
-		return e.newCaseState(number, &head{
+		return e.newCaseState(number, &caseHeader{
 			Kind:     KindRegister,
 			Site:     site,
 			Plan:     edition.Digest,
@@ -91,12 +91,12 @@ func (e *Engine) Registers(ctx context.Context, who Caller, site identity.Site) 
 		if err != nil {
 			return nil, err
 		}
-		list = append(list, c.showRegister(who, cmp.Or(site, c.here), r.ID))
+		list = append(list, c.showRegister(who, cmp.Or(site, c.localSite), r.ID))
 	}
 	return list, nil
 }
 
-var periods = map[plan.Period]Word{
+var cycleNames = map[plan.Period]Word{
 	plan.EachDay:   {"每日", "daily"},
 	plan.EachMonth: {"每月", "monthly"},
 	plan.EachYear:  {"每年", "yearly"},
@@ -109,7 +109,7 @@ func (c *caseState) showRegister(who Caller, site identity.Site, id string) Reco
 		ID:     id,
 		What:   Word(r.What),
 		Fields: r.Fields,
-		Cycle:  periods[r.Each],
+		Cycle:  cycleNames[r.Each],
 		Clause: r.Clause,
 		Count:  len(c.recordsFor(who, site, id)),
 	}
@@ -132,7 +132,7 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 	if err != nil {
 		return RecordList{}, err
 	}
-	site = cmp.Or(site, c.here)
+	site = cmp.Or(site, c.localSite)
 	r := cmp.Or(registerOf(c.plan, id), &plan.RecordList{ID: id})
 	units := c.directory.Units(site)
 	out := c.showRegister(who, site, id)
@@ -143,14 +143,14 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 			out.Sums = append(out.Sums, summarizeRecords(r, s, out.Records, units))
 		}
 	}
-	if site != c.here {
+	if site != c.localSite {
 		return out, nil
 	}
 	// This register records the filing of emergency plans. Unfiled means that the plan in force is not the newest one
 	// filed.
 	if r.FilesPlan {
 		newest := c.lastMatching(func(e *event) bool {
-			return e.What == Recorded && e.Head != nil && e.Attrs["replaces"] == ""
+			return e.What == RegisterEntryAdded && e.Head != nil && e.Attrs["replaces"] == ""
 		})
 		out.Unfiled = newest == nil || newest.Head.Plan != c.edition.Digest
 	}
@@ -178,7 +178,7 @@ func (c *caseState) showRecords(r *plan.RecordList, site identity.Site, who Call
 
 // records returns a site's records that have not been replaced.
 func (c *caseState) records(site identity.Site) []*event {
-	all := c.all(Recorded)
+	all := c.all(RegisterEntryAdded)
 	replaced := map[string]bool{}
 	for _, e := range all {
 		replaced[e.Attrs["replaces"]] = true
@@ -195,10 +195,10 @@ func (e *Engine) Record(ctx context.Context, who Caller, id string, in Entry) (R
 		attrs["unit"] = unit.ID
 		in.By = ""
 	}
-	in.What = Recorded
+	in.What = RegisterEntryAdded
 	in.Attrs = attrs
 	attrs["register"] = id
-	if err := e.write(ctx, Recorded, func() (*change, error) {
+	if err := e.write(ctx, RegisterEntryAdded, func() (*change, error) {
 		c, err := e.loadRegister(ctx, who, "", id)
 		if err != nil {
 			return nil, err
@@ -246,7 +246,7 @@ func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 		}
 	case e.hasForm():
 		return invalidf("a record takes no form")
-	case old != "" && (c.byID[old] == nil || c.byID[old].origin() != c.here):
+	case old != "" && (c.byID[old] == nil || c.byID[old].origin() != c.localSite):
 		return invalidf("this site has made no record %q", old)
 	}
 	// r.Expires names the field that holds the record's expiry date.
@@ -367,10 +367,10 @@ func (c *caseState) recordClocks() (list []clock) {
 // records.
 func (c *caseState) recordJobs(clocks []clock) (list []job) {
 	r := registerOf(c.plan, c.Register)
-	if c.Kind != KindRegister || c.Site != c.here || r == nil {
+	if c.Kind != KindRegister || c.Site != c.localSite || r == nil {
 		return nil
 	}
-	for _, e := range c.records(c.here) {
+	for _, e := range c.records(c.localSite) {
 		name := "（" + recordName(r, e) + "）"
 		awaitsApproval := r.Approval && e.Attrs[attrApproves] == "" && len(missingFields(r, e.Fields)) == 0
 		if awaitsApproval {

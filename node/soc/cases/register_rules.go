@@ -62,14 +62,14 @@ func emptyFields(fields map[string]string, names []string) []string {
 // each rule whose condition holds, the fields that it requires to be filled or to have a certain value.
 func missingFields(r *plan.RecordList, fields map[string]string) []string {
 	missing := emptyFields(fields, r.Checklist)
-	for _, need := range r.Needs {
-		if !need.If.Holds(fields) {
+	for _, requirement := range r.Needs {
+		if !requirement.If.Holds(fields) {
 			continue
 		}
-		missing = append(missing, emptyFields(fields, need.Filled)...)
-		for _, is := range need.Is {
-			if !is.Holds(fields[is.Key]) {
-				missing = append(missing, is.Key)
+		missing = append(missing, emptyFields(fields, requirement.Filled)...)
+		for _, cond := range requirement.Is {
+			if !cond.Holds(fields[cond.Key]) {
+				missing = append(missing, cond.Key)
 			}
 		}
 	}
@@ -78,7 +78,7 @@ func missingFields(r *plan.RecordList, fields map[string]string) []string {
 
 // currentRecord returns the first matching record of this site that has not been replaced, or nil.
 func (c *caseState) currentRecord(match func(*event) bool) *event {
-	all := c.records(c.here)
+	all := c.records(c.localSite)
 	if i := slices.IndexFunc(all, match); i >= 0 {
 		return all[i]
 	}
@@ -112,11 +112,11 @@ func (c *caseState) applyRules(r *plan.RecordList, e *event) error {
 		}
 	}
 	// A deadline without a Fill field is a renewal, which counts from the date in the field that After names.
-	for _, d := range r.Deadlines { // a mistyped year would postpone the renewal indefinitely
-		since, hasDate := parseDueTime(e.Fields[d.After], c.plan.Zone)
-		isRenewal := d.Fill == ""
+	for _, deadline := range r.Deadlines { // a mistyped year would postpone the renewal indefinitely
+		since, hasDate := parseDueTime(e.Fields[deadline.After], c.plan.Zone)
+		isRenewal := deadline.Fill == ""
 		if hasDate && isRenewal && since.At.After(c.now.Add(clockSlack)) {
-			return invalidf("%s cannot be in the future: %s", d.After, e.Fields[d.After])
+			return invalidf("%s cannot be in the future: %s", deadline.After, e.Fields[deadline.After])
 		}
 	}
 	if len(r.Key) == 0 {
@@ -181,7 +181,7 @@ func (c *caseState) storeColumn(column plan.Column, e *event) error {
 			v = network.Addr().String()
 		}
 	case plan.ColumnUnit:
-		units := c.directory.Units(c.here)
+		units := c.directory.Units(c.localSite)
 		unit, ok := findUnit(units, v)
 		if !ok && len(units) > 0 {
 			return invalidf("%s takes a unit of the directory, not %.60q", name, v)
@@ -264,7 +264,7 @@ func (c *caseState) admitUnitRecord(r *plan.RecordList, who Caller, in Entry) (*
 	}
 	fields[r.UnitField()] = unit
 	e, err := c.admit(Caller{Person: who.Person, Staff: true}, Entry{
-		What:   Recorded,
+		What:   RegisterEntryAdded,
 		Text:   in.Text,
 		Fields: fields,
 		Attrs:  map[string]string{"register": r.ID, "replaces": replaces},
@@ -287,7 +287,7 @@ func (e *Engine) referenceValues(ctx context.Context, column plan.Column) (value
 	} else if err != nil {
 		return nil, err
 	}
-	for _, record := range slices.Backward(c.records(c.here)) {
+	for _, record := range slices.Backward(c.records(c.localSite)) {
 		v := strings.TrimSpace(record.Fields[column.Other])
 		if v != "" && len(values) < choicesMax && !slices.Contains(values, v) {
 			values = append(values, v)
@@ -316,10 +316,10 @@ func (e *Engine) checkReferences(ctx context.Context, r *plan.RecordList, record
 // It only causes the plan to be replicated, as the head of an opening does.
 const kindFiling Kind = "filing"
 
-func (c *caseState) filingHead() *head {
-	return &head{
+func (c *caseState) filingHead() *caseHeader {
+	return &caseHeader{
 		Kind:  kindFiling,
-		Site:  c.here,
+		Site:  c.localSite,
 		Plan:  c.edition.Digest,
 		Title: fmt.Sprintf("%s（第 %d 版）", c.edition.Name.ZH, c.edition.Version),
 	}

@@ -70,7 +70,7 @@ func TestADeviceIsAssessedAndApprovedBySomebodyElse(t *testing.T) {
 		home.refusesRecord(officer, "admission", approvalOf(r), "cannot approve")
 		home.refusesRecord(archives, "admission", approvalOf(r), "staff")
 		home.refuses(officer, county+"-register-admission",
-			entry(Recorded, "register", "admission", "replaces", r.Records[0].ID, attrApproves, "true"),
+			entry(RegisterEntryAdded, "register", "admission", "replaces", r.Records[0].ID, attrApproves, "true"),
 			"cannot approve")
 		is(t, "1 false 1", r.Count, r.Records[0].InForce(), len(home.told("approve/")))
 

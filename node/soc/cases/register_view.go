@@ -226,7 +226,7 @@ func (e *Engine) KeyedRecords(ctx context.Context, id string) ([]Record, error) 
 	if err != nil {
 		return nil, err
 	}
-	return c.showRecords(r, c.here, Caller{Staff: true}, nil), nil
+	return c.showRecords(r, c.localSite, Caller{Staff: true}, nil), nil
 }
 
 // Attachment holds the records of a register that are attached to a periodic report.
@@ -263,7 +263,7 @@ func (e *Engine) Attachments(ctx context.Context, report string, from time.Time)
 			return nil, err
 		}
 		a := Attachment{Name: Word(r.What), Columns: r.Fields}
-		for _, record := range c.showRecords(r, c.here, staff, nil) {
+		for _, record := range c.showRecords(r, c.localSite, staff, nil) {
 			settledEarlier := record.Fields[r.Settled] != "" && record.At.Before(from)
 			selectsRecord := func(rule plan.Attachment) bool { return rule.If.Holds(record.Fields) }
 			if settledEarlier || !slices.ContainsFunc(rules, selectsRecord) {

@@ -52,8 +52,8 @@ type Unit struct {
 	Name string `json:"name"`
 }
 
-// Opening is a request for a new case.
-type Opening struct {
+// OpenRequest is a request for a new case.
+type OpenRequest struct {
 	Kind    Kind          `json:"kind" enum:"incident,ticket,warning,period"`
 	Title   string        `json:"title,omitempty" maxLength:"200" doc:"default: that of the first alert group"`
 	Text    string        `json:"text,omitempty" maxLength:"4000" doc:"what was found; of a warning, the assessment"`

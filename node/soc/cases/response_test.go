@@ -22,7 +22,7 @@ func (e Entry) to(roles ...string) Entry { e.To = roles; return e }
 
 func TestAnAnswerThatThePlanDoesNotListIsRefused(t *testing.T) {
 	inTree(t, func(t *testing.T, _, home *site) {
-		n := home.open(Opening{Kind: KindIncident, Title: "泄露", Address: "10.0.0.8"})
+		n := home.open(OpenRequest{Kind: KindIncident, Title: "泄露", Address: "10.0.0.8"})
 		home.refuses(officer, n, entry(verified, "系统损失", "很严重"), "it has: 特别严重 (especially_severe), 严重 (severe)")
 		home.refuses(officer, n, entry(verified, "系统损夫", "严重"), `asks no "系统损夫"`)
 		advice := must(home.Advise(t.Context(), officer, n, map[string]string{
@@ -63,7 +63,7 @@ func TestTheEmergencyBodyIsInChargeDuringAResponse(t *testing.T) {
 
 func TestARaisedLevelSwapsStepsClocksAndHandlers(t *testing.T) {
 	underPlan(t, "l", func(t *testing.T, s *site) {
-		n := s.open(Opening{Kind: KindIncident, Title: "查询系统异常", Unit: "档案馆"})
+		n := s.open(OpenRequest{Kind: KindIncident, Title: "查询系统异常", Unit: "档案馆"})
 		owners := func() (list []string) {
 			for _, task := range s.view(n).Tasks {
 				list = append(list, task.Owner)
@@ -83,7 +83,7 @@ func TestARaisedLevelSwapsStepsClocksAndHandlers(t *testing.T) {
 func TestOneReportReachesTheSuperiorAndTheCityOffice(t *testing.T) {
 	underPlan(t, "j1", func(t *testing.T, s *site) {
 		s.set(func() { s.roles = map[string][]Unit{"superior department": {{"school", "教育局"}}} })
-		n := s.open(Opening{Kind: KindIncident, Title: "网站被篡改", Unit: "档案馆"})
+		n := s.open(OpenRequest{Kind: KindIncident, Title: "网站被篡改", Unit: "档案馆"})
 		s.enter(archives, n, entry(reported, "via", inWriting).by("事发单位").to("重点单位"))
 		is(t, "0", len(s.told("forward/")))
 		s.enter(officer, n, s.view(n).clock("report.superior").Offer.Entry)
@@ -107,7 +107,7 @@ func TestOneReportReachesTheSuperiorAndTheCityOffice(t *testing.T) {
 func TestABulletinGoesToAllUnitsAndANoticeToKeyUnitsAfterApproval(t *testing.T) {
 	underPlan(t, "j1", func(t *testing.T, s *site) {
 		s.set(func() { s.roles = map[string][]Unit{"key units": {{"school", "教育局"}}} })
-		n := s.open(Opening{Kind: KindIncident, Title: "蠕虫"})
+		n := s.open(OpenRequest{Kind: KindIncident, Title: "蠕虫"})
 		offerTo := func(role string) Entry {
 			return find(s.view(n).Offers, func(o Offer) bool {
 				return o.Entry.What == released && slices.Equal(o.Entry.To, []string{role})
@@ -127,7 +127,7 @@ func TestABulletinGoesToAllUnitsAndANoticeToKeyUnitsAfterApproval(t *testing.T) 
 
 func TestAUnitWarnsItsOwnUsersAtOnce(t *testing.T) {
 	inTree(t, func(t *testing.T, _, home *site) {
-		n, warn := home.open(Opening{Kind: KindIncident, Title: "钓鱼邮件", Unit: "档案馆"}),
+		n, warn := home.open(OpenRequest{Kind: KindIncident, Title: "钓鱼邮件", Unit: "档案馆"}),
 			entry(UsersWarned).saying("请勿打开附件")
 		home.refuses(school, n, warn, "no case")
 		home.enter(archives, n, slices.Repeat([]Entry{warn}, userWarningsMax)...)
@@ -139,7 +139,7 @@ func TestAUnitWarnsItsOwnUsersAtOnce(t *testing.T) {
 
 func TestExpertsAndEquipmentComeFromTheRegisters(t *testing.T) {
 	underPlan(t, "j1", func(t *testing.T, s *site) {
-		n := s.open(Opening{Kind: KindIncident, Title: "蠕虫"})
+		n := s.open(OpenRequest{Kind: KindIncident, Title: "蠕虫"})
 		for _, r := range [][3]string{{"teams", "专长", "取证"}, {"equipment", "存放地点", "机房"}} {
 			list := must(s.Record(t.Context(), officer, r[0], Entry{Fields: map[string]string{"名称": r[0], r[1]: r[2]}}))
 			s.enter(officer, n, entry(MemberJoined, "register", r[0], "record", list.Records[0].ID))
@@ -206,11 +206,11 @@ func TestCasesUnderAnEarlierPlanGoOn(t *testing.T) {
 			{Key: policy.Key{Issuer: county}, Body: []byte(text + "notify: {anything: at all}\n")},
 		})
 		must(install(t.Context()))
-		n, period := s.open(Opening{
+		n, period := s.open(OpenRequest{
 			Kind:  KindTicket,
 			Title: "弱口令",
 			Unit:  "档案馆",
-		}), s.open(Opening{Kind: KindPeriod, Mode: exercise, Title: "演习", Until: time.Now()})
+		}), s.open(OpenRequest{Kind: KindPeriod, Mode: modeExercise, Title: "演习", Until: time.Now()})
 		install, _ = s.Plans.Plans().Build(nil)
 		must(install(t.Context()))
 		s.finish(n, "incident notice")

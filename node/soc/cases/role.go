@@ -64,23 +64,23 @@ func (c *caseState) holdsRole(who Caller, role string) bool {
 	case !who.Staff:
 		return c.isUnitRole(role)
 	}
-	if !c.isRoleAt(role, c.here) {
+	if !c.isRoleAt(role, c.localSite) {
 		return false
 	}
 	return !c.isOffice(role) || oneOf(role, who.Roles...) || !c.directory.HasHolder(role)
 }
 
 // signers returns the roles that may enter this kind of event as a step of some approval chain.
-func (c *caseState) signers(what string) (roles []string) {
-	if oneOf(what, informed, filed) || isAnswer(what) { // the role of such a step is its receiver
+func (c *caseState) signers(kind string) (roles []string) {
+	if oneOf(kind, informed, filed) || isAnswer(kind) { // the role of such a step is its receiver
 		return nil
 	}
-	if isAnnouncement(what) {
-		what = warningIssued
+	if isAnnouncement(kind) {
+		kind = warningIssued
 	}
 	add := func(steps []plan.ApprovalStep) {
 		for _, s := range steps {
-			if s.Event.EN == what {
+			if s.Event.EN == kind {
 				roles = append(roles, s.Who)
 			}
 		}
@@ -94,7 +94,7 @@ func (c *caseState) signers(what string) (roles []string) {
 	return roles
 }
 
-func (c *caseState) inChain(what string) bool { return len(c.signers(what)) > 0 }
+func (c *caseState) inChain(kind string) bool { return len(c.signers(kind)) > 0 }
 
 // hasValidSigner reports whether the event's role, e.By, may enter this kind of event. An event that decides something
 // needs one of its signers. An intermediate step of a chain may have any role, because it counts only for the step of

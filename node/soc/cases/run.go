@@ -54,7 +54,7 @@ func (e *Engine) runBackground(ctx context.Context, toArchive <-chan []*caseStat
 		if err == nil && len(list) > 0 {
 			err = e.archiveCases(ctx, list)
 		} else if e.IsLeader() {
-			err = errors.Join(err, e.followAlerts(ctx), e.draftTickets(ctx), e.markExercises(ctx))
+			err = errors.Join(err, e.followAlerts(ctx), e.draftTickets(ctx), e.linkExerciseAlerts(ctx))
 		}
 		if err != nil && ctx.Err() == nil {
 			e.Log.Logger.Warn("the archive or the alerts of cases are not up to date, and will be tried again",
@@ -104,7 +104,7 @@ func (e *Engine) runRound(ctx context.Context, toArchive chan<- []*caseState) (w
 		}
 		jobCount := batch.add(c)
 		// The rate limit applies to the counties below this site. A county is the first six digits of a site code.
-		if county := c.Site[:6]; c.wasAbove(c.here, county) {
+		if county := c.Site[:6]; c.wasAbove(c.localSite, county) {
 			e.limiter.charge(c.Site, jobCount)
 			if e.limiter.wait(c.Site) > 0 {
 				e.Log.Logger.Warn("a site below asks for too many receipts and notices: its next ones wait",

@@ -10,13 +10,13 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-func (c *caseState) opening() *event { return cmp.Or(c.first(opened), &event{}) }
+func (c *caseState) openingEvent() *event { return cmp.Or(c.first(opened), &event{}) }
 
 func (c *caseState) level() Level {
 	switch {
 	case c.Kind == KindWarning:
 		return levelOf(c.plan, c.colour().Level)
-	case c.grading() == nil:
+	case c.lastLevelDecision() == nil:
 		return Level{}
 	}
 	return levelOf(c.plan, c.evaluated.Level)
@@ -207,14 +207,14 @@ func (c *caseState) canRead(who Caller, e *event) bool {
 	if c.Kind == KindTicket && e.What != notified && e.Delivery == nil {
 		return true
 	}
-	return e.origin() == c.here && e.Unit != "" && oneOf(e.Unit, who.Units...)
+	return e.origin() == c.localSite && e.Unit != "" && oneOf(e.Unit, who.Units...)
 }
 
 // objections evaluates each event again against all earlier events, some of which its site may not have known, and
 // returns the refusals by event ID.
 func (c *caseState) objections() map[string]*Refusal {
 	// The sites below a warning's issuer do not know its proposals, so they cannot evaluate its events.
-	if c.Kind == KindRegister || !c.tree.Contains(c.here, c.Site) {
+	if c.Kind == KindRegister || !c.tree.Contains(c.localSite, c.Site) {
 		return nil
 	}
 	found := map[string]*Refusal{}
@@ -237,7 +237,7 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 	lastStatus := deliveryKey{}
 	for _, e := range c.events {
 		shownWithReceivers := c.Kind.isBroadcast() && oneOf(e.What, confirmed, delivered, TaskDone, TaskReopened)
-		isBookkeeping := oneOf(e.What, drafted, verdictAsked) || (e.What == notified && e.Text == "")
+		isBookkeeping := oneOf(e.What, drafted, verificationRequested) || (e.What == notified && e.Text == "")
 		if shownWithReceivers || isBookkeeping || !c.canRead(who, e) {
 			continue
 		}
@@ -289,7 +289,7 @@ func (c *caseState) show(who Caller, sites []identity.Site) View {
 		Row:        c.row(clocks).redactFor(who),
 		Now:        c.now,
 		Asset:      c.Asset,
-		Plan:       nameOf(c.edition),
+		Plan:       planNameOf(c.edition),
 		Stages:     c.stages(),
 		Timeline:   c.timeline(who, tasks),
 		Files:      c.files(who),
@@ -303,8 +303,8 @@ func (c *caseState) show(who Caller, sites []identity.Site) View {
 	if a := c.announcement(); a != nil {
 		v.ConfirmBy = c.after(a.At, c.plan.Warning.Remind)
 	}
-	if c.Kind == KindPeriod || c.canRead(who, c.opening()) {
-		v.Text = c.opening().Text
+	if c.Kind == KindPeriod || c.canRead(who, c.openingEvent()) {
+		v.Text = c.openingEvent().Text
 	}
 	if !who.Staff && c.Kind == KindIncident {
 		return v
@@ -327,7 +327,7 @@ func (c *caseState) show(who Caller, sites []identity.Site) View {
 }
 
 func (c *caseState) addStaffDetails(who Caller, v *View, sites []identity.Site) {
-	v.Informant = c.opening().Informant
+	v.Informant = c.openingEvent().Informant
 	v.Facts = c.facts()
 	v.Members = c.members()
 	v.Receivers = c.receivers(sites)
@@ -353,7 +353,7 @@ func (c *caseState) addStaffDetails(who Caller, v *View, sites []identity.Site) 
 		v.Public = Public{Text: draft.Text, Who: draft.Who, Approval: &step}
 	}
 	// Approval chains and draft forms are shown only at the case's site and above it.
-	if !c.tree.Contains(c.here, c.Site) {
+	if !c.tree.Contains(c.localSite, c.Site) {
 		return
 	}
 	for _, ch := range c.chains() {

@@ -152,7 +152,7 @@ func newSite(t testing.TB, code identity.Site, library *activeplan.Service, abov
 		Groups: func(_ context.Context, q GroupQuery) ([]Hop, error) {
 			defer s.locked()()
 			return slices.DeleteFunc(slices.Clone(s.groups), func(h Hop) bool {
-				return time.Since(h.At) < q.Waiting || q.Severities != nil && !oneOf(h.Level, q.Severities...)
+				return time.Since(h.At) < q.UnclaimedFor || q.Severities != nil && !oneOf(h.Level, q.Severities...)
 			}), nil
 		},
 		Notify: func(_ context.Context, list []Notice) error {
@@ -236,14 +236,14 @@ func (e Entry) by(role string) Entry     { e.By = role; return e }
 func (e Entry) saying(text string) Entry { e.Text = text; return e }
 func (e Entry) stated(name string) Entry { e.DecidedBy = name; return e }
 
-func (s *site) open(in Opening) string {
+func (s *site) open(in OpenRequest) string {
 	defer pass(time.Second)
 	return must(s.Open(s.t.Context(), officer, in)).Number
 }
 
 // incident opens one and grades it III.
 func (s *site) incident() string {
-	number := s.open(Opening{Kind: KindIncident, Groups: []string{"g"}, Class: "后门植入事件"})
+	number := s.open(OpenRequest{Kind: KindIncident, Groups: []string{"g"}, Class: "后门植入事件"})
 	s.enter(officer, number, entry("核实", "系统损失", "较大"))
 	return number
 }

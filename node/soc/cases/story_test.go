@@ -52,7 +52,7 @@ func (s stage) play(line string) {
 	case head == "mend":
 		s.sites["county"].mend()
 	case verb == "opens":
-		s.numbers[name] = at.open(decoded[Opening](rest))
+		s.numbers[name] = at.open(decoded[OpenRequest](rest))
 	case verb == "enters":
 		at.enter(officer, number, decoded[Entry](rest))
 	case verb == "finishes":

@@ -12,16 +12,16 @@ const stepPrefix = "step."
 // task is a Task with the entry that completes it.
 type task struct {
 	Task
-	entry Entry
-	needs string // prerequisite: an event or another task
+	entry        Entry
+	prerequisite string // prerequisite: an event or another task
 }
 
 // tasks returns the steps of the procedure, the plan's duties, and the tasks that users have added. In a warning or
 // period, each site and each unit completes them separately.
 func (c *caseState) tasks(unit string) (list []task) {
-	add := func(t Task, needs string) {
+	add := func(t Task, prerequisite string) {
 		entry := Entry{What: TaskDone, Attrs: map[string]string{"task": t.ID}}
-		list = append(list, task{Task: t, entry: entry, needs: needs})
+		list = append(list, task{Task: t, entry: entry, prerequisite: prerequisite})
 	}
 	if c.Kind == KindIncident && len(c.evaluated.Procedures) > 0 {
 		// only the first procedure is shown, because steps are identified by their number alone
@@ -93,11 +93,11 @@ func (c *caseState) task(id string) *task {
 
 // refuseBlockedTask returns a refusal that names a task's unmet prerequisite, or nil.
 func (c *caseState) refuseBlockedTask(t *task) *Refusal {
-	if t.needs == "" || c.first(t.needs) != nil {
+	if t.prerequisite == "" || c.first(t.prerequisite) != nil {
 		return nil
 	}
-	r := c.refuseUntil(t.needs)
-	if other := c.task(t.needs); other != nil {
+	r := c.refuseUntil(t.prerequisite)
+	if other := c.task(t.prerequisite); other != nil {
 		if !other.Done.IsZero() {
 			return nil
 		}

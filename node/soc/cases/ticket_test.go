@@ -16,8 +16,8 @@ import (
 	"fengsui/node/soc/cases/archive"
 )
 
-func ticket() Opening {
-	return Opening{
+func ticket() OpenRequest {
+	return OpenRequest{
 		Kind:    KindTicket,
 		Title:   "Log4j 漏洞",
 		Text:    "版本 2.14.1",
@@ -32,7 +32,7 @@ func ticket() Opening {
 func TestATicketClosesAfterAPassedRetest(t *testing.T) {
 	inTree(t, func(t *testing.T, _, home *site) {
 		n := home.open(ticket())
-		home.open(Opening{Kind: KindTicket, Title: "not sent yet", Unit: "档案馆"})
+		home.open(OpenRequest{Kind: KindTicket, Title: "not sent yet", Unit: "档案馆"})
 		is(t, "["+n+"] [] [archives]", home.list(archives, Filter{}), home.list(school, Filter{}),
 			home.told(n)[0].Units)
 		due := home.view(n).clock("ticket").Due

@@ -5,38 +5,38 @@ import (
 	"strings"
 )
 
-// unitReport validates an incident that a unit's user reports, and returns the Opening to use. Values that a unit may
+// unitReport validates an incident that a unit's user reports, and returns the OpenRequest to use. Values that a unit may
 // not set are refused.
-func (e *Engine) unitReport(who Caller, in Opening) (Opening, error) {
+func (e *Engine) unitReport(who Caller, in OpenRequest) (OpenRequest, error) {
 	if in.Kind != KindIncident || len(who.Units) == 0 {
-		return Opening{}, staffOnly()
+		return OpenRequest{}, staffOnly()
 	}
 	fields := e.staffOnlyFields(in)
 	if len(fields) > 0 {
 		r := refusal("单位上报事件时不能填写这些字段", "a unit's report cannot set these fields")
 		r.Missing = fields
-		return Opening{}, r
+		return OpenRequest{}, r
 	}
 	unit := who.Units[0]
 	if in.Unit != "" {
 		named, _ := findUnit(e.Directory.Units(e.Log.Site), in.Unit)
 		if !oneOf(named.ID, who.Units...) {
-			return Opening{}, refusal("只能上报本单位的事件", "a unit reports only its own incidents")
+			return OpenRequest{}, refusal("只能上报本单位的事件", "a unit reports only its own incidents")
 		}
 		unit = named.ID
 	}
 	address, err := parseOwnAddress(who, in.Address)
 	if err != nil {
-		return Opening{}, err
+		return OpenRequest{}, err
 	}
-	return Opening{
+	return OpenRequest{
 		Kind: in.Kind, Title: in.Title, Text: in.Text, Occurred: in.Occurred, Informant: in.Informant,
 		Unit: unit, Address: address, Source: "unit",
 	}, nil
 }
 
 // staffOnlyFields returns the JSON names of the fields that are set although only staff may set them.
-func (e *Engine) staffOnlyFields(in Opening) []string {
+func (e *Engine) staffOnlyFields(in OpenRequest) []string {
 	var names []string
 	for _, field := range []struct {
 		name  string

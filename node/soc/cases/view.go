@@ -231,8 +231,8 @@ type Hop struct {
 	Level  int       `json:"level,omitempty" doc:"of the alerts: 1 critical to 4 low"`
 	Group  string    `json:"group,omitempty"`
 
-	Outcome string `json:"outcome,omitempty" enum:"attempt,failed,likely_succeeded"`
-	Own     string `json:"-"` // the site's own address, if the alerts identify it
+	Outcome    string `json:"outcome,omitempty" enum:"attempt,failed,likely_succeeded"`
+	OwnAddress string `json:"-"` // the site's own address, if the alerts identify it
 }
 
 // Task is a step of a procedure, a duty from the plan, or a task that a user has added.

@@ -18,24 +18,24 @@ const (
 	Decided = "decided" // Text
 	Called  = "called"  // Text; attrs: answered. A call that is not a report
 	// attrs: outcome (false alarm, handed over, withdrawn), reason, receiver. Closes the case
-	Dismissed        = "dismissed"
-	AlertsAdded      = "alerts added"   // Groups
-	HopAdded         = "hop added"      // Text; attrs: source, target
-	MemberJoined     = "member joined"  // attrs: name, duty, office, phone; or register and record
-	MemberLeft       = "member left"    // attrs: name
-	TaskAdded        = "task added"     // Text; attrs: owner, until, needs (an event or another task's ID)
-	TaskDone         = "task done"      // attrs: task
-	TaskReopened     = "task reopened"  // attrs: task
-	FileWithdrawn    = "file withdrawn" // attrs: sm3
-	DocumentApproved = "paper approved" // attrs: form, digest
-	Signed           = "signed"         // attrs: event. Signs an approval afterwards
-	Receipted        = "receipted"      // attrs: event. A person signs for a report
-	Corrected        = "corrected"      // attrs: event, reason, and the corrected values (at, level …)
-	Faulted          = "faulted"        // attrs: finding (false, withheld), reason. Entered by a site above
-	Reminded         = "reminded"       // To; if empty, all who have not confirmed
-	PublicDrafted    = "public drafted" // Text
-	PublicCleared    = "public cleared" // must be entered by a person other than the author
-	Recorded         = "register entry" // Fields; attrs: register, day, month, year, replaces
+	Dismissed          = "dismissed"
+	AlertsAdded        = "alerts added"   // Groups
+	HopAdded           = "hop added"      // Text; attrs: source, target
+	MemberJoined       = "member joined"  // attrs: name, duty, office, phone; or register and record
+	MemberLeft         = "member left"    // attrs: name
+	TaskAdded          = "task added"     // Text; attrs: owner, until, needs (an event or another task's ID)
+	TaskDone           = "task done"      // attrs: task
+	TaskReopened       = "task reopened"  // attrs: task
+	FileWithdrawn      = "file withdrawn" // attrs: sm3
+	DocumentApproved   = "paper approved" // attrs: form, digest
+	Signed             = "signed"         // attrs: event. Signs an approval afterwards
+	ReceiptSigned      = "receipted"      // attrs: event. A person signs for a report
+	Corrected          = "corrected"      // attrs: event, reason, and the corrected values (at, level …)
+	ReportFaultFound   = "faulted"        // attrs: finding (false, withheld), reason. Entered by a site above
+	Reminded           = "reminded"       // To; if empty, all who have not confirmed
+	PublicDrafted      = "public drafted" // Text
+	PublicCleared      = "public cleared" // must be entered by a person other than the author
+	RegisterEntryAdded = "register entry" // Fields; attrs: register, day, month, year, replaces
 
 	UsersWarned = "users warned" // Text, for all people of the incident's unit
 	// attrs: vulnerability. It must pass its own retest before the incident can close
@@ -55,35 +55,35 @@ const (
 
 // Events of the plan to which the program gives a meaning.
 const (
-	occurred        = "occurred"
-	discovered      = "discovered"
-	reported        = "reported"
-	verified        = "verified"
-	graded          = "graded"
-	regraded        = "regraded"
-	assessed        = "assessed"
-	reviewed        = "reviewed"
-	approved        = "approved"
-	informed        = "told"
-	filed           = "filed"
-	extended        = "extended"
-	responseStarted = "response started"
-	disposed        = "disposal finished"
-	responseEnded   = "response ended"
-	reviewFinished  = "review finished"
-	noticeSent      = "notice sent"
-	fixed           = "fixed"
-	retestAsked     = "retest asked for"
-	retested        = "retested"
-	closed          = "closed"
-	warningProposed = "warning proposed"
-	warningIssued   = "warning issued"
-	warningRaised   = "warning raised"
-	warningLowered  = "warning lowered"
-	warningCleared  = "warning cleared"
-	confirmed       = "confirmed"
-	verdictAsked    = "verification asked for"
-	released        = "information released"
+	occurred              = "occurred"
+	discovered            = "discovered"
+	reported              = "reported"
+	verified              = "verified"
+	graded                = "graded"
+	regraded              = "regraded"
+	assessed              = "assessed"
+	reviewed              = "reviewed"
+	approved              = "approved"
+	informed              = "told"
+	filed                 = "filed"
+	extended              = "extended"
+	responseStarted       = "response started"
+	disposed              = "disposal finished"
+	responseEnded         = "response ended"
+	reviewFinished        = "review finished"
+	noticeSent            = "notice sent"
+	fixed                 = "fixed"
+	retestAsked           = "retest asked for"
+	retested              = "retested"
+	closed                = "closed"
+	warningProposed       = "warning proposed"
+	warningIssued         = "warning issued"
+	warningRaised         = "warning raised"
+	warningLowered        = "warning lowered"
+	warningCleared        = "warning cleared"
+	confirmed             = "confirmed"
+	verificationRequested = "verification asked for"
+	released              = "information released"
 )
 
 // builtinEvents holds the Chinese names of the built-in events that users may enter.
@@ -92,8 +92,8 @@ var builtinEvents = map[string]string{
 	Dismissed: "排除", AlertsAdded: "关联告警", HopAdded: "补充攻击路径", MemberJoined: "加入工作组",
 	MemberLeft: "退出工作组", TaskAdded: "添加任务", TaskDone: "完成任务",
 	TaskReopened: "重开任务", FileWithdrawn: "撤回文件", DocumentApproved: "签批", Signed: "补签",
-	Receipted: "签收", Corrected: "更正", Faulted: "认定",
-	Reminded: "催办", PublicDrafted: "起草公开信息", PublicCleared: "批准公开", Recorded: "登记",
+	ReceiptSigned: "签收", Corrected: "更正", ReportFaultFound: "认定",
+	Reminded: "催办", PublicDrafted: "起草公开信息", PublicCleared: "批准公开", RegisterEntryAdded: "登记",
 	UsersWarned: "通知本单位用户", VulnerabilityAdded: "登记漏洞", AttackersNamed: "登记攻击队地址", Summarised: "提交总结",
 }
 
@@ -169,7 +169,7 @@ func levelOf(p *plan.Plan, l plan.Level) Level {
 	return Level{int(l), p.LevelKey(l), Word(p.Levels.Names[l-1].Word)}
 }
 
-func nameOf(edition *activeplan.Edition) PlanName {
+func planNameOf(edition *activeplan.Edition) PlanName {
 	return PlanName{ID: edition.ID, Name: Word(edition.Name), Version: edition.Version, Digest: edition.Digest}
 }
 
@@ -202,7 +202,7 @@ func wordsOf(list []plan.Word) []Word {
 
 func vocabulary(edition *activeplan.Edition) Vocabulary {
 	v := Vocabulary{
-		Plan:    nameOf(edition),
+		Plan:    planNameOf(edition),
 		Events:  wordsOf(edition.Events),
 		Classes: []Choice{},
 		Facts:   []Choice{},
@@ -210,9 +210,9 @@ func vocabulary(edition *activeplan.Edition) Vocabulary {
 		Forms:   []Choice{},
 	}
 	for _, c := range edition.Classes {
-		family := Word(cmp.Or(c.Group, c.Word))
-		if n := len(v.Classes); n == 0 || v.Classes[n-1].Name != family {
-			v.Classes = append(v.Classes, Choice{Name: family})
+		parentClass := Word(cmp.Or(c.Group, c.Word))
+		if n := len(v.Classes); n == 0 || v.Classes[n-1].Name != parentClass {
+			v.Classes = append(v.Classes, Choice{Name: parentClass})
 		}
 		last := &v.Classes[len(v.Classes)-1]
 		last.Values = append(last.Values, Word(c.Word))

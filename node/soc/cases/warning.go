@@ -68,16 +68,16 @@ func (c *caseState) refuseWarning(e *event) *Refusal {
 	if !c.Kind.isBroadcast() {
 		return nil
 	}
-	a := c.announcement()
+	announced := c.announcement()
 	switch {
-	case a == nil && oneOf(e.What, warningRaised, warningLowered, warningCleared, confirmed, Reminded, TaskAdded):
+	case announced == nil && oneOf(e.What, warningRaised, warningLowered, warningCleared, confirmed, Reminded, TaskAdded):
 		return c.refuseUntil(warningIssued)
-	case a != nil && oneOf(e.What, warningIssued, Dismissed):
+	case announced != nil && oneOf(e.What, warningIssued, Dismissed):
 		return refusal("已经发布了", "it has been issued")
 	case e.What == warningRaised && c.colourOf(e).Level >= c.colour().Level,
 		e.What == warningLowered && c.colourOf(e).Level <= c.colour().Level:
 		return refusal("升级要更高的颜色，降级要更低的", "raising takes a graver colour, lowering a milder one")
-	case e.What == confirmed && e.Attrs["event"] != a.id():
+	case e.What == confirmed && e.Attrs["event"] != announced.id():
 		return refusal("预警刚有变化，请再看一遍", "it has changed: read it again")
 	case e.What == confirmed && len(e.To) > 0 && e.DecidedBy == "":
 		return refusal("代为确认要写明对方是谁", "to confirm for others, state who gave their word")
@@ -95,8 +95,8 @@ func (c *caseState) confirmation(unit string) *event {
 			return false
 		}
 		// Either the unit or site confirmed by itself, or the confirmation was recorded on its behalf.
-		own := e.Unit == unit && e.origin() == c.here && len(e.To) == 0
-		applies := own || oneOf(receiverKey{site: c.here, unit: unit}, c.addresseesOf(e)...)
+		own := e.Unit == unit && e.origin() == c.localSite && len(e.To) == 0
+		applies := own || oneOf(receiverKey{site: c.localSite, unit: unit}, c.addresseesOf(e)...)
 		return applies && e.Attrs["event"] == a.id()
 	})
 }
@@ -107,15 +107,15 @@ const confirmClock = "confirm"
 // The result is empty if no confirmation is outstanding.
 func (c *caseState) confirmationClocks(unit string) []clock {
 	a := c.announcement()
-	if a == nil || c.closingEvent() != nil || !c.isAddressedTo(c.here) {
+	if a == nil || c.closingEvent() != nil || !c.isAddressedTo(c.localSite) {
 		return nil
 	}
-	isIssuer := unit == "" && c.here == c.Site
+	isIssuer := unit == "" && c.localSite == c.Site
 	if isIssuer || c.confirmation(unit) != nil {
 		return nil
 	}
 	within := c.plan.Warning.Remind
-	k := c.newClock(eval.Clock{
+	deadline := c.newClock(eval.Clock{
 		ID:         confirmClock,
 		Obligation: plan.Word(c.localize("event", confirmed)),
 		After:      a.What,
@@ -124,25 +124,25 @@ func (c *caseState) confirmationClocks(unit string) []clock {
 		// Open lists the receivers that are still outstanding. One unnamed receiver keeps the clock open.
 		Open: []string{""},
 	})
-	k.Within = localizeSpan(c.plan, within)
-	return []clock{k}
+	deadline.Within = localizeSpan(c.plan, within)
+	return []clock{deadline}
 }
 
 // warningChains returns the approval chain of the pending change, or else of the last one.
 func (c *caseState) warningChains() []chain {
-	past := c.all(warningIssued, warningRaised, warningLowered, warningCleared)
+	announcements := c.all(warningIssued, warningRaised, warningLowered, warningCleared)
 	what := c.nextAnnouncement()
 	colour := c.nextColour()
-	if n := len(past); n > 0 && c.proposal() == nil {
-		what = past[n-1].What
-		past = past[:n-1]
+	if n := len(announcements); n > 0 && c.proposal() == nil {
+		what = announcements[n-1].What
+		announcements = announcements[:n-1]
 	}
 	// Only steps taken after the previous announcement count. The more severe of the old and new colours selects the
 	// chain.
 	var since *event
 	level, facts := colour.Level, c.facts()
-	if n := len(past); n > 0 {
-		since = past[n-1]
+	if n := len(announcements); n > 0 {
+		since = announcements[n-1]
 		level = min(level, c.colourOf(since).Level)
 	}
 	for i, rule := range c.plan.Warning.Chains {
@@ -191,12 +191,12 @@ func (c *caseState) warningEntries(who Caller) (list []Entry) {
 			list = append(list, Entry{What: warningIssued})
 		}
 		// otherwise the offers method already offers the assessment, with a prompt for its result
-		if c.first(verdictAsked) == nil {
+		if c.first(verificationRequested) == nil {
 			list = append(list, Entry{What: assessed})
 		}
 		return append(list, Entry{What: Dismissed})
 	}
-	mustConfirm := c.tree.Above(c.Site, c.here) || !who.Staff // a site below the issuer, or a unit's user
+	mustConfirm := c.tree.Above(c.Site, c.localSite) || !who.Staff // a site below the issuer, or a unit's user
 	if mustConfirm && !c.hasConfirmed(who.Person, c.unitOf(who)) {
 		list = append(list, Entry{What: confirmed, Attrs: map[string]string{"event": a.id()}})
 	}
@@ -204,7 +204,7 @@ func (c *caseState) warningEntries(who Caller) (list []Entry) {
 		return list
 	}
 	list = append(list, Entry{What: Reminded})
-	if !c.tree.Contains(c.here, c.Site) {
+	if !c.tree.Contains(c.localSite, c.Site) {
 		return list
 	}
 	list = append(list, Entry{What: warningProposed}, Entry{What: warningCleared}, Entry{What: closed})
@@ -239,8 +239,8 @@ func (c *caseState) isAddressedTo(site identity.Site) bool {
 	return len(c.Targets) == 0 || slices.ContainsFunc(c.Targets, isAboveOrBelow)
 }
 
-// concerns reports whether a site shows the case at all.
-func (c *caseState) concerns(site identity.Site) bool {
+// isShownAt reports whether a site shows the case at all.
+func (c *caseState) isShownAt(site identity.Site) bool {
 	return c.tree.EverCarried(site, c.Site) || c.isAddressedTo(site)
 }
 
@@ -264,22 +264,22 @@ func (c *caseState) addresseesOf(e *event) (list []receiverKey) {
 
 // receivers returns the status of the last announcement at the given sites, and at all sites that have answered.
 func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
-	a := c.announcement()
-	if a == nil {
+	announced := c.announcement()
+	if announced == nil {
 		return nil
 	}
-	all := map[receiverKey]*Receiver{}
+	byKey := map[receiverKey]*Receiver{}
 	add := func(site identity.Site, u Unit, at time.Time) {
 		isIssuer := site == c.Site && u.ID == ""
 		if c.isAddressedTo(site) && !isIssuer {
-			all[receiverKey{site: site, unit: u.ID}] = &Receiver{Site: site, Unit: u, Delivered: at}
+			byKey[receiverKey{site: site, unit: u.ID}] = &Receiver{Site: site, Unit: u, Delivered: at}
 		}
 	}
 	for _, site := range sites {
 		add(site, Unit{}, time.Time{})
 	}
 	for _, e := range c.all(delivered) {
-		if e.Attrs["event"] == a.id() {
+		if e.Attrs["event"] == announced.id() {
 			add(e.origin(), Unit{}, e.At)
 			for _, u := range e.Units {
 				add(e.origin(), u, e.At)
@@ -290,30 +290,30 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 		affected := c.addresseesOf(e)
 		sender := receiverKey{site: e.origin(), unit: e.Unit}
 		switch {
-		case oneOf(e.What, confirmed, Reminded) && e.Attrs["event"] != a.id():
+		case oneOf(e.What, confirmed, Reminded) && e.Attrs["event"] != announced.id():
 			continue
 		// The event names its targets. Otherwise a reminder applies to all receivers, and any other event to its
 		// sender.
 		case len(affected) > 0:
 		case e.What == Reminded:
-			affected = slices.Collect(maps.Keys(all))
+			affected = slices.Collect(maps.Keys(byKey))
 		default:
 			affected = append(affected, sender)
-			if all[sender] == nil { // a unit that the directory does not have
+			if byKey[sender] == nil { // a unit that the directory does not have
 				add(sender.site, Unit{ID: sender.unit, Name: sender.unit}, e.At)
 			}
 		}
 		for _, key := range affected {
-			if r := all[key]; r != nil && c.tree.EverCarried(e.origin(), key.site) {
+			if r := byKey[key]; r != nil && c.tree.EverCarried(e.origin(), key.site) {
 				r.apply(e)
 			}
 		}
 	}
-	for _, r := range all {
+	for _, r := range byKey {
 		list = append(list, *r)
 	}
-	slices.SortFunc(list, func(a, b Receiver) int {
-		return cmp.Or(cmp.Compare(a.Site, b.Site), cmp.Compare(a.Unit.ID, b.Unit.ID))
+	slices.SortFunc(list, func(announced, b Receiver) int {
+		return cmp.Or(cmp.Compare(announced.Site, b.Site), cmp.Compare(announced.Unit.ID, b.Unit.ID))
 	})
 	return list
 }
@@ -370,7 +370,7 @@ type Confirmation struct {
 func (c *caseState) ownConfirmations() []*event {
 	id := c.announcement().id()
 	return slices.DeleteFunc(c.all(confirmed), func(e *event) bool {
-		return e.origin() != c.here || e.Attrs["event"] != id
+		return e.origin() != c.localSite || e.Attrs["event"] != id
 	})
 }
 
@@ -379,20 +379,20 @@ func (c *caseState) hasConfirmed(who Person, unit string) bool {
 	id := c.announcement().id()
 	return c.lastMatching(func(e *event) bool {
 		return e.What == confirmed && e.Who.Name == who.Name && e.Unit == unit && len(e.To) == 0 &&
-			e.origin() == c.here && e.Attrs["event"] == id
+			e.origin() == c.localSite && e.Attrs["event"] == id
 	}) != nil
 }
 
 // confirmations lists the people who were notified of the last announcement at this site, and any others who have
 // confirmed it here.
 func (c *caseState) confirmations() (list []Confirmation) {
-	a := c.announcement()
-	if a == nil || c.noticeRecipients == nil {
+	announced := c.announcement()
+	if announced == nil || c.noticeRecipients == nil {
 		return nil
 	}
 	// The "news" notice is the one that carried the announcement. If its recipients cannot be read, the people who have
 	// confirmed are still shown.
-	people, _ := c.noticeRecipients(c.number + "/news/" + a.id())
+	people, _ := c.noticeRecipients(c.number + "/news/" + announced.id())
 	byCode := map[string]int{}
 	byAccount := map[string]int{}
 	add := func(addressee Addressee) int {
@@ -419,7 +419,7 @@ func (c *caseState) confirmations() (list []Confirmation) {
 			list[i].Via = via
 		}
 	}
-	units := c.directory.Units(c.here)
+	units := c.directory.Units(c.localSite)
 	for _, e := range c.ownConfirmations() {
 		for _, to := range e.To {
 			if i, ok := byCode[to]; ok {

@@ -17,8 +17,8 @@ const attemptsMax = 8
 // change holds the events that one call writes atomically.
 type change struct {
 	*caseState
-	added     []*event
-	extraActs []acts.Draft // for example the content of a file
+	added           []*event
+	extraLogEntries []acts.Draft // for example the content of a file
 }
 
 // add appends an event to the change, and assigns its time, order and topic.
@@ -35,13 +35,13 @@ func (ch *change) add(e *event) {
 	}
 	e.act = acts.Act{
 		ID:     strconv.Itoa(len(ch.added)),
-		Origin: ch.here,
+		Origin: ch.localSite,
 		At:     ch.now,
 		Case:   acts.Case{Topic: ch.topicOf(e), Home: ch.actingSite(), Key: ch.number},
 	}
 	// the issuing of a warning repeats the head, because the sites below have not seen the opening
 	if oneOf(e.What, opened, warningIssued) {
-		e.Head = ch.head
+		e.Head = ch.caseHeader
 	}
 	if oneOf(e.What, closed, Dismissed) && !ch.Kind.isBroadcast() {
 		e.Seal = ch.computeSeal()
@@ -78,7 +78,7 @@ func isCommutative(what string) bool {
 // toActs encodes a change as acts, the entries of the replicated log. A plan is written before the first case that
 // refers to it.
 func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
-	drafts := ch.extraActs
+	drafts := ch.extraLogEntries
 	for _, ev := range ch.added {
 		if ev.Head != nil {
 			known, err := e.Log.Holds(planKey(ev))

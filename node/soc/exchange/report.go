@@ -64,7 +64,7 @@ func (s *Service) ReportIncident(ctx context.Context, platform identity.Site, r 
 	if _, err := netip.ParseAddr(r.Address); err != nil && r.Address != "" {
 		return ReportedCase{}, docstore.Invalidf("address: %q is not an IP address", r.Address)
 	}
-	return s.openOnce(ctx, platform, r.ID, cases.Opening{
+	return s.openOnce(ctx, platform, r.ID, cases.OpenRequest{
 		Kind:     cases.KindIncident,
 		Title:    r.Title,
 		Text:     r.Text,
@@ -76,14 +76,14 @@ func (s *Service) ReportIncident(ctx context.Context, platform identity.Site, r 
 // ReportWarning opens the draft of a warning. Its text is a note, because the text of an opening would count as this
 // site's own assessment.
 func (s *Service) ReportWarning(ctx context.Context, platform identity.Site, r WarningReport) (ReportedCase, error) {
-	return s.openOnce(ctx, platform, r.ID, cases.Opening{Kind: cases.KindWarning, Title: r.Title, Colour: r.Colour},
+	return s.openOnce(ctx, platform, r.ID, cases.OpenRequest{Kind: cases.KindWarning, Title: r.Title, Colour: r.Colour},
 		r.Text)
 }
 
 // openOnce opens a case for a report, unless the platform's reference has already opened one. note, if not empty, is
 // added to the case once.
 func (s *Service) openOnce(
-	ctx context.Context, platform identity.Site, reference string, o cases.Opening, note string,
+	ctx context.Context, platform identity.Site, reference string, o cases.OpenRequest, note string,
 ) (ReportedCase, error) {
 	ctx, cancel := context.WithTimeout(ctx, openTimeout/2)
 	defer cancel()
@@ -153,7 +153,7 @@ func (s *Service) commit(ctx context.Context, object, what string, changes ...do
 // findOpenedCase returns the case of a call that ended before it completed its receipt, or the zero View if that call
 // opened none.
 func (s *Service) findOpenedCase(
-	ctx context.Context, who cases.Caller, o cases.Opening, firstReceived time.Time,
+	ctx context.Context, who cases.Caller, o cases.OpenRequest, firstReceived time.Time,
 ) (cases.View, error) {
 	var numbers []string
 	err := s.cases.Each(ctx, who, cases.Filter{

@@ -167,7 +167,7 @@ func TestAPackageShowsWhoIsExposedAndWhoFellWhen(t *testing.T) {
 		}
 		vulnmgmttest.AssertPrints(t, "0 0 0 0, 2 0 0 0, 2 1 0 0, 2 1 1 0, 1 1 1 1",
 			strings.Join(slices.Compact(hours), ", "))
-		warning := vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staffCaller, cases.Opening{
+		warning := vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staffCaller, cases.OpenRequest{
 			Kind:   cases.KindWarning,
 			Colour: "yellow",
 			Title:  "关于CNNVD-202112-799的预警",
@@ -198,7 +198,7 @@ func TestAKeyPeriodShortensTheCycle(t *testing.T) {
 		vulnmgmttest.AdvanceTime(day)
 		o := vulnmgmttest.Must(s.Overview(t.Context(), ""))
 		vulnmgmttest.AssertPrints(t, "24h0m0s 2 3", o.Cycle.Every, len(o.Trend), o.Yesterday.Assets)
-		vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staffCaller, cases.Opening{
+		vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staffCaller, cases.OpenRequest{
 			Kind:  cases.KindPeriod,
 			Title: "两会",
 			Until: time.Now().Add(day),

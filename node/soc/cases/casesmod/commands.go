@@ -183,8 +183,8 @@ func (k caseKind) open() command.Command {
 
 // openingFlags declares the flags of "open", and returns the request that they fill in. --drill marks an exercise,
 // which no statistics count. --field sets a field of the case's form, and --group links an alert group.
-func (k caseKind) openingFlags(f *command.Flags) *cases.Opening {
-	opening := &cases.Opening{Kind: cases.Kind(k), Fields: map[string]string{}}
+func (k caseKind) openingFlags(f *command.Flags) *cases.OpenRequest {
+	opening := &cases.OpenRequest{Kind: cases.Kind(k), Fields: map[string]string{}}
 	f.StringVar(&opening.Text, "text", "", "what was found")
 	f.StringVar(&opening.Class, "class", "", "one of the plan's")
 	f.BoolVar(&opening.Drill, "drill", false, "it counts nowhere")

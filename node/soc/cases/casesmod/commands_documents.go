@@ -124,7 +124,7 @@ func registerAddCommand() command.Command {
 			replaces := f.String("replaces", "", "")
 			return func(ctx context.Context, c *api.Client) error {
 				entry := cases.Entry{
-					What:   cases.Recorded,
+					What:   cases.RegisterEntryAdded,
 					Text:   *note,
 					By:     *by,
 					Attrs:  map[string]string{},

@@ -23,7 +23,7 @@ var CasePunctuality = api.Endpoint[cases.Filter, []cases.ReportingStats]{
 }
 
 // OpenCase opens a case.
-var OpenCase = api.Endpoint[api.Body[cases.Opening], cases.View]{
+var OpenCase = api.Endpoint[api.Body[cases.OpenRequest], cases.View]{
 	Method:  "POST",
 	Path:    RouteCases,
 	ID:      "open-case",

@@ -128,7 +128,7 @@ func caseRoutes(router *api.Router, engine CasesPort) {
 			return engine.Advise(ctx, caller, in.Body.Case, in.Body.Facts)
 		})
 	HandleCase(router, engine, OpenCase,
-		func(ctx context.Context, caller cases.Caller, in *api.Body[cases.Opening]) (cases.View, error) {
+		func(ctx context.Context, caller cases.Caller, in *api.Body[cases.OpenRequest]) (cases.View, error) {
 			return engine.Open(ctx, caller, in.Body)
 		})
 	HandleCase(router, engine, Case,

@@ -154,7 +154,7 @@ func (m *Module) groups(ctx context.Context, q cases.GroupQuery) (hops []cases.H
 	for _, severity := range q.Severities {
 		f.Levels = append(f.Levels, strconv.Itoa(severity))
 	}
-	if q.Waiting > 0 {
+	if q.UnclaimedFor > 0 {
 		// The suffix "!" selects this site without its subtree.
 		f.Scope = triage.Scope(m.Site + "!")
 		f.States = []string{string(triage.StateOpen)}
@@ -163,7 +163,7 @@ func (m *Module) groups(ctx context.Context, q cases.GroupQuery) (hops []cases.H
 	for _, g := range found.Groups {
 		// If q.Waiting is set, the group must be at least that old. The node must also have been running for that long,
 		// because nobody could triage the groups while it was down.
-		if q.Waiting == 0 || (time.Since(g.First) >= q.Waiting && time.Since(m.opened) >= q.Waiting) {
+		if q.UnclaimedFor == 0 || (time.Since(g.First) >= q.UnclaimedFor && time.Since(m.opened) >= q.UnclaimedFor) {
 			hops = append(hops, asHop(g))
 		}
 	}
@@ -177,16 +177,16 @@ func asHop(g triage.Group) cases.Hop {
 		g.Asset = g.VictimAsset
 	}
 	return cases.Hop{
-		At:      g.First,
-		Source:  from,
-		Target:  cmp.Or(to, g.Entity),
-		Asset:   g.Asset,
-		How:     cmp.Or(g.TitleZH, g.Msg),
-		Count:   g.Count,
-		Level:   g.Level,
-		Group:   string(g.ID),
-		Outcome: string(g.Outcome),
-		Own:     g.OwnHost(),
+		At:         g.First,
+		Source:     from,
+		Target:     cmp.Or(to, g.Entity),
+		Asset:      g.Asset,
+		How:        cmp.Or(g.TitleZH, g.Msg),
+		Count:      g.Count,
+		Level:      g.Level,
+		Group:      string(g.ID),
+		Outcome:    string(g.Outcome),
+		OwnAddress: g.OwnHost(),
 	}
 }
 
