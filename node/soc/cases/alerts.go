@@ -24,8 +24,8 @@ func (e *Engine) hopsOfGroups(
 		if !e.Lineage.Contains(root, site) {
 			return nil, "", invalidf("the alerts %s are not of %s or below it", id, root)
 		}
-		// An alert names the asset at its own site's end of the attack, whereas hop.Asset must name the target. If that
-		// end is not the target, the name does not apply.
+		// hop.Asset must name the target of the attack. The alert, however, names the site's own asset, which may be
+		// the attacker. Drop the name in that case.
 		if e.affectedAddress(site, hop) != hop.Target {
 			hop.Asset = ""
 		}
@@ -64,6 +64,7 @@ func (ch *change) addHops(hops []Hop) {
 		if slices.ContainsFunc(ch.attackPath(), func(h Hop) bool { return h.Group == hop.Group }) {
 			e.Text = fmt.Sprintf("%s ×%d", hop.How, hop.Count)
 		} else if isPlausibleTime(hop.At) {
+			// A time in the future is not recorded.
 			e.At = ch.zeroIfFuture(hop.At)
 		}
 		ch.add(e)
@@ -87,6 +88,7 @@ func (e *Engine) followAlerts(ctx context.Context) error {
 		}
 	})
 	for _, number := range numbers {
+		// Staff may see the cases of all units.
 		c, loadErr := e.load(ctx, Caller{Staff: true}, number)
 		if loadErr != nil {
 			return loadErr

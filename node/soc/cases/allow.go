@@ -14,8 +14,13 @@ import (
 // In this file, e.What is the kind of an event and e.By the role that acts. c.here is this site, and c.Site is the site
 // that the case belongs to. The plan is the emergency plan under which the case is handled, and grading means deciding
 // an incident's level.
+//
+// A broadcast is a case that a site sends to the sites below it, such as a warning. Those sites may add only answers to
+// it, such as confirmations and reports.
 func (c *caseState) refuse(who Caller, e *event) *Refusal {
 	answersBroadcast := c.Kind.isBroadcast() && oneOf(e.What, confirmed, TaskDone, filed)
+	// A closed case still accepts a late signature, a receipt for a report, and the finding of a site above that a
+	// report was false or withheld.
 	allowedAfterClose := oneOf(e.What, Signed, ReceiptSigned, ReportFaultFound) || answersBroadcast
 	switch {
 	case !c.isPermitted(who, e):
@@ -149,8 +154,8 @@ func (c *caseState) retestPassed() *event {
 	return nil
 }
 
-// refuseClosing requires all work with a deadline in the plan to be done. Reports that were never made do not block
-// closing; they count as missing.
+// refuseClosing returns a refusal unless all work that has a deadline in the plan is done. Reports that were never made
+// do not block closing; they count as missing.
 func (c *caseState) refuseClosing() *Refusal {
 	if c.Kind == KindTicket && c.retestPassed() == nil {
 		return refusal("复测没有通过", "not retested")
@@ -164,7 +169,7 @@ func (c *caseState) refuseClosing() *Refusal {
 		return c.refuseUntil(Summarised)
 	}
 	for _, deadline := range c.evaluated.Clocks {
-		isReport := len(deadline.Rule.Done) == 0 // Rule.Done lists the events that meet any other deadline
+		isReport := len(deadline.Rule.Done) == 0 // Rule.Done lists the events that meet the deadline; a report has none
 		hasFixedTime := !deadline.Due.LastInstant().IsZero()
 		if !isReport && !deadline.Done() && !deadline.Optional && hasFixedTime {
 			r := c.refuseUntil(deadline.Rule.Done[0].Event)
@@ -196,13 +201,14 @@ func (c *caseState) fromPlanRefusal(r *eval.Refusal) *Refusal {
 	}
 	// Needs is either a role, or a sentence in the form "Chinese | English".
 	if zh, en, both := strings.Cut(r.Needs, " | "); both {
+		// If the sentence begins with a role, replace that role with the name of the office that holds it.
 		out.Needs = c.renameLeadingOffice(Word{zh, en})
 	}
 	return out
 }
 
-// admit validates an entry and returns its event. If the plan refuses the entry, the event is returned along with the
-// Refusal.
+// admit validates an entry, which is a user's request to add an event, and returns that event. If the plan refuses the
+// entry, the event is returned along with the Refusal.
 func (c *caseState) admit(who Caller, in Entry) (*event, error) {
 	e, err := c.parseEntry(who, in)
 	if err != nil {

@@ -18,7 +18,9 @@ import (
 // from a backup can still get the case back.
 const archiveAfter = 7 * 24 * time.Hour
 
-// archivedEvent is an event in the archive. Its JSON names are part of the storage format.
+// archivedEvent is an event in the archive. The fields other than Event describe the event's act, which is its entry in
+// the log that is replicated between sites. Home is the site that the case belongs to, and Origin is the site that
+// recorded the event. The JSON names are part of the storage format.
 type archivedEvent struct {
 	ID      string        `json:"id"`
 	Topic   string        `json:"topic"`
@@ -78,9 +80,11 @@ func (e *Engine) archiveCases(ctx context.Context, list []*caseState) error {
 			}
 			// Schedule another attempt in advance, in case the case is still in the ledger after this one.
 			entry.retryAt = time.Now().Add(archiveRetryDelay)
+			// Have the entry's row in the index recomputed.
 			i.stale[entry] = true
-			// The newest case of a series stays, because the next number is derived from it. A register has no
-			// sequence number, so its n is 0.
+			// A case number consists of a series and a sequence number. The newest case of a series stays, because the
+			// next number is derived from it. A register (a list of records that is stored like a case) has no sequence
+			// number, so its n is 0.
 			series, n := splitNumber(c.number)
 			isNewest := n != 0 && i.highestNumber[series] == n
 			if !isNewest {
@@ -102,8 +106,8 @@ func (e *Engine) archiveCases(ctx context.Context, list []*caseState) error {
 	return errors.Join(err, e.Log.Release(ctx, releasable))
 }
 
-// archiveCase stores a case and its files in the vault. It returns the case's acts, which are its entries in the
-// replicated log, so that the caller can release them from the ledger. It returns none if it is too early for that.
+// archiveCase stores a case and its files in the vault. It returns the case's acts, so that the caller can release them
+// from the ledger. It returns none while the neighbouring sites still lack some of them.
 func (e *Engine) archiveCase(
 	ctx context.Context, number string, events []*event, neighbours []identity.Site,
 ) (releasable []acts.Act, err error) {
@@ -121,6 +125,7 @@ func (e *Engine) archiveCase(
 	}
 	for _, added := range c.ownFiles() {
 		fileKey := c.contentKey(added.File.SM3)
+		// pieces are the acts that hold the file's content.
 		content, pieces, err := e.readFileContent(fileKey)
 		if err == nil && content != nil {
 			err = e.putVerified(ctx, archive.Item{Name: fileKey.Key, Content: content})
@@ -142,8 +147,8 @@ func (e *Engine) archiveCase(
 	return append(releasable, claimActs[0]...), err
 }
 
-// archiveItem encodes the case for the vault. If this site shows the case, the item also has its list row and search
-// tags.
+// archiveItem encodes the case for the vault. If the case concerns this site (c.here), the item also gets a list row
+// and search tags, so that it appears in lists.
 func (c *caseState) archiveItem() (item archive.Item, err error) {
 	var stored []archivedEvent
 	for _, e := range c.allEvents {

@@ -8,8 +8,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Operator is the name of any user of the node's command line. It is not one person, so its approvals must be signed
-// later.
+// Operator is the name that is recorded for every user of the node's command line. It identifies no individual, so an
+// approval entered under this name must be signed by a person later.
 const Operator = "(operator)"
 
 func selfApprovalRefusal() *Refusal {
@@ -36,8 +36,9 @@ func (c *caseState) refuseAuthor(e *event) *Refusal {
 	return nil
 }
 
-// authors returns the people of this site who wrote the text that an approval covers. If the approval was already
-// given, later edits are ignored.
+// authors returns the people of this site who wrote the text that an approval covers. The approval is either a
+// PublicCleared event, which approves a text for publication, or a DocumentApproved event. alreadyGiven means that an
+// earlier approval is now being signed, and then edits made after that approval are ignored.
 func (c *caseState) authors(approval *event, alreadyGiven bool) (list []Person) {
 	// The approval of a public text refers to the event that drafted it.
 	draft := c.byID[approval.Attrs["event"]]
@@ -59,8 +60,9 @@ func (c *caseState) authors(approval *event, alreadyGiven bool) (list []Person) 
 	return list
 }
 
-// needsApprover reports whether a notice needs the approval of plan.NoticeApprover at a site. It does if the role has a
-// holder there, unless the same text was sent before.
+// needsApprover reports whether a ticket's notice needs the approval of the role plan.NoticeApprover at a site. For a
+// new text, it does if the site is this one and a person holds the role. For a text that was approved or sent before,
+// the earlier result applies.
 func (c *caseState) needsApprover(site identity.Site, text map[string]string) bool {
 	withSameText := slices.DeleteFunc(c.all(DocumentApproved, noticeSent), func(e *event) bool {
 		return e.origin() != site || !maps.Equal(e.Fields, text)
@@ -73,8 +75,10 @@ func (c *caseState) needsApprover(site identity.Site, text map[string]string) bo
 	return site == c.localSite && c.directory.HasHolder(plan.NoticeApprover)
 }
 
-// addVerdict records who verified a ticket or warning when it was opened. The verdict is the analyst's text in the
-// opening. If the plan requires a verdict and there is none yet, a precondition in the plan holds the case back.
+// addVerdict records the verification of a ticket or warning that is being opened. The text in the opening request
+// counts as an analyst's verdict, unless it is marked Unverified. If the emergency plan requires a verdict, addVerdict
+// also records that one was requested. A precondition in the plan then keeps the ticket or warning from being sent
+// until the verdict is given.
 func (ch *change) addVerdict(who Caller, in OpenRequest) {
 	hasVerdict := in.Text != "" && !in.Unverified
 	needsVerdict := slices.ContainsFunc(ch.plan.Events, func(w plan.Word) bool { return w.EN == verificationRequested })

@@ -15,20 +15,23 @@ type GroupQuery struct {
 	UnclaimedFor time.Duration // if set, only this site's groups that have been unclaimed for this long
 }
 
-// systemCaller is the caller of actions that the program takes by itself.
+// systemCaller is the caller of actions that the program takes by itself. Staff gives it access to all of the site's
+// cases.
 var systemCaller = Caller{Staff: true}
 
-// draftsMax limits the unsent tickets drafted from alerts, so that a flood of alerts adds no more.
+// draftsMax limits the unsent tickets drafted from alerts. Once it is reached no more are drafted, so a flood of alerts
+// cannot cause a flood of tickets.
 const draftsMax = 50
 
-// draftTickets opens tickets for alerts that have been unclaimed for as long as a rule of the plan specifies. It opens
-// one per address, and only if a unit owns the address. A ticket is not sent to the unit until a person has verified
-// it.
+// draftTickets opens tickets for alerts that have been unclaimed for as long as a notification rule of the emergency
+// plan specifies. It opens one ticket per address, and only if a unit (an organization that the site serves) owns the
+// address. A ticket is not sent to the unit until a person has verified it.
 func (e *Engine) draftTickets(ctx context.Context) (err error) {
 	if e.Groups == nil || len(e.Directory.Units(e.Log.Site)) == 0 {
 		return nil
 	}
 	for _, rule := range e.Plans.InForce().Notify.Rules {
+		// Ticket is how long alerts may stay unclaimed before they get a ticket. A rule with 0 drafts none.
 		if rule.Ticket > 0 {
 			err = errors.Join(err, e.draftTicketsForRule(ctx, rule))
 		}
@@ -38,12 +41,14 @@ func (e *Engine) draftTickets(ctx context.Context) (err error) {
 
 func (e *Engine) draftTicketsForRule(ctx context.Context, rule plan.NotifyRule) error {
 	site := e.Log.Site
+	// An alert group can grow for maxGroupAge, so the search begins that much earlier.
 	since := time.Now().Add(-rule.Ticket - maxGroupAge)
 	unclaimed, err := e.Groups(ctx, GroupQuery{From: since, Severities: rule.Severities, UnclaimedFor: rule.Ticket})
 	if err != nil || len(unclaimed) == 0 {
 		return err
 	}
-	// drafts counts the unsent tickets. covered holds the alert groups and addresses that already have a case.
+	// drafts counts the unsent tickets. hasCase holds the IDs of the alert groups that belong to a case, and the
+	// addresses that have an open ticket from alerts. Drills are ignored.
 	drafts, hasCase := 0, map[string]bool{}
 	if err := e.withFreshIndex(ctx, func(i *index) {
 		for _, entry := range i.entries {

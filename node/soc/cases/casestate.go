@@ -17,13 +17,19 @@ import (
 
 // caseState is the state of a case, derived from its events, as one site sees it at one time.
 //
-// A case is handled under an emergency plan, which defines roles, deadlines, approval chains and registers (lists of
-// records that a site must keep). Each event is stored as an act in the replicated log. Its What is its kind, and its
-// By is the role that acted.
+// A case is an incident, a ticket, a warning, a period or a register. A period is a time of heightened protection, or
+// an exercise. A register is a list of records that a site must keep. Warnings and periods are broadcast to the sites
+// below. The embedded head holds the attributes that the case was opened with.
+//
+// A case is handled under an emergency plan, which defines roles, deadlines, approval chains and registers. An edition
+// is one version of that plan.
+//
+// Each event is stored as an entry (an act) in the log that sites replicate to each other. An event's What is its kind,
+// its By is the role that acted, and its origin is the site that entered it.
 type caseState struct {
 	*caseHeader
 	number string
-	// localSite is the local site. The embedded Site is the site that the case belongs to.
+	// localSite is the site on which this code runs. The embedded Site is the site that the case belongs to.
 	localSite        identity.Site
 	tree             *topology.Lineage
 	now              time.Time
@@ -50,7 +56,8 @@ type caseState struct {
 	deliveryPreview Delivery // set only when the case is shown
 }
 
-// findOpening returns the event that defines the case. Only the site in the case's number can define it.
+// findOpening returns the case's opening, which is the event that carries the head and so defines the case. If there
+// are several, the earliest counts. An opening must come from the site whose code begins the case's number.
 func findOpening(number string, events []*event) (first *event) {
 	for _, e := range events {
 		h := e.Head
@@ -59,7 +66,7 @@ func findOpening(number string, events []*event) (first *event) {
 			continue
 		}
 		opener := e.origin()
-		if h.Kind.isBroadcast() { // a site above may issue a case that was drafted below
+		if h.Kind.isBroadcast() { // a warning or period may be issued by a site above the one that drafted it
 			opener = h.Site
 		}
 		isEarliest := first == nil || compareEvents(e, first) < 0
@@ -99,7 +106,8 @@ func (h *caseHeader) planOf(edition *activeplan.Edition) *plan.Plan {
 	p := *edition.Plan
 	p.Registers = nil
 	for _, r := range edition.Registers {
-		// Keep the case's own register, and those that are kept during periods of the case's mode.
+		// Keep the case's own register. If the case is a period, also keep the registers that the plan requires during
+		// that kind of period (Mode), such as an exercise.
 		keptDuringCase := r.During != "" && r.During == h.Mode
 		if r.ID == h.Register || keptDuringCase {
 			p.Registers = append(p.Registers, r)
@@ -153,8 +161,8 @@ func (c *caseState) replay() {
 	}
 	c.applyCorrections()
 
-	// The evaluator accepts the first event and all its prerequisites without checks, so the first event must not be
-	// one that a user chose. A synthetic opening takes that place.
+	// The plan's evaluator accepts the first event without checks, and assumes that its prerequisites are met. The
+	// first event must therefore not be one that a user chose, so a synthetic opening comes first.
 	c.evalCase = eval.Case{
 		Facts:  map[string]string{},
 		Events: []eval.Event{{Kind: opened, At: c.Opened.In(c.plan.Zone)}},
@@ -177,10 +185,12 @@ func (c *caseState) replay() {
 	if c.Kind == KindPeriod {
 		c.evalCase.Modes = map[string]eval.Span{c.Mode: {From: c.From.In(c.plan.Zone), Until: c.Until.In(c.plan.Zone)}}
 	}
-	// Since is the time of the first event or of this site's installation, whichever is earlier. For a case of a site
-	// below, this site's installation is used too, because that site's own is not known here.
+	// Registers have no deadlines before Since. It is the time of the first event or of this site's installation,
+	// whichever is earlier. The local installation time is also used for the cases of sites below, because their
+	// installation times are not known here.
 	c.evalCase.Since = earliest(c.evalCase.Events[0].At, c.installed)
-	// Collect the units that must keep the registers. r.From lists the roles that are responsible for a register.
+	// Collect the units (supervised organizations) that must keep the registers. r.From lists the roles that are
+	// responsible for a register.
 	for _, r := range c.plan.Registers {
 		for _, u := range c.directory.Units(c.actingSite(), r.From...) {
 			c.evalCase.Units = append(c.evalCase.Units, u.ID)
@@ -192,7 +202,8 @@ func (c *caseState) replay() {
 // isTrusted reports whether an event's origin is entitled to enter it. The plan's rules are not checked again, because
 // the origin checked them against the events that it knew.
 func (c *caseState) isTrusted(e *event) bool {
-	// An event filed under another site counts only as a plain answer from below to a warning or period.
+	// Each event is filed under a site, its home. If that is not the case's site, the event counts only if it answers a
+	// warning or period, comes from a site below, and has no form.
 	if home := e.act.Case.Home; home != c.Site {
 		isFromBelow := c.Kind.isBroadcast() && c.wasAbove(c.Site, home)
 		if !isFromBelow || !isAnswer(e.What) || e.hasForm() {
@@ -203,7 +214,8 @@ func (c *caseState) isTrusted(e *event) bool {
 	// Voided and unreadable events have no kind. Drafts and records of sent notices count only at their own site.
 	case e.What == "", oneOf(e.What, drafted, notified) && e.origin() != c.localSite:
 		return false
-	// A record needs a register, and built-in events take no form.
+	// Reject a record if the case has no register to hold it. Also reject a built-in event (one that the program
+	// defines rather than the plan) that carries a form.
 	case e.What == RegisterEntryAdded && len(c.plan.Registers) == 0 && c.Kind != KindRegister,
 		e.hasForm() && builtinEvents[e.What] != "":
 		return false
@@ -215,19 +227,21 @@ func (c *caseState) isTrusted(e *event) bool {
 	case !c.hasValidSigner(e):
 		return false
 	}
-	// The origin must be able to act for the role, unless it only records the decision of the person named in
-	// DecidedBy.
+	// If the event names a role, that role must be held at the event's origin. The exception is an event that records
+	// another person's decision, in which DecidedBy names that person.
 	return e.By == "" || e.DecidedBy != "" || c.isRoleAt(e.By, e.origin())
 }
 
-// isSignatureAllowed reports whether a signed event may carry its signature. The signature must be the signer's own,
-// on an event that takes one. Its digest is bounded because the next approval quotes it.
+// isSignatureAllowed reports whether a signed event may carry its signature. The event must be of a kind that can be
+// signed, and must not be entered on another person's behalf. The length of the digest is limited, because the next
+// approval quotes the digest.
 func (e *event) isSignatureAllowed() bool {
 	isSignable := takesSignature(e.What) || e.What == Signed
 	return e.DecidedBy == "" && isSignable && len(e.Signature.Digest) <= attrMax
 }
 
-// wasAbove reports whether a is above b, or was before b was moved.
+// wasAbove reports whether site a is above site b, or was above it before b was moved. Carried reports whether b's data
+// has ever been allowed to pass through a.
 func (c *caseState) wasAbove(a, b identity.Site) bool { return a != b && c.tree.EverCarried(a, b) }
 
 // isAnswer reports whether the sites below may add this kind of event to a warning or period.
@@ -244,7 +258,9 @@ func (c *caseState) actingSite() identity.Site {
 	return c.Site
 }
 
-// isEvaluated reports whether the plan's rules apply to an event.
+// isEvaluated reports whether the plan's rules apply to an event. In a warning or period, only the acting site's own
+// reports and records count. In other cases, a record counts unless it replaces an earlier one. Built-in and
+// bookkeeping events do not count.
 func (c *caseState) isEvaluated(e *event) bool {
 	switch {
 	case c.Kind.isBroadcast() && oneOf(e.What, reported, RegisterEntryAdded):
@@ -267,6 +283,7 @@ func (c *caseState) toEvalEvent(e *event) eval.Event {
 		To:     e.To,
 		Attrs:  e.Attrs,
 	}
+	// r.Done lists the events that fulfil the register. A record that was made for a unit counts as that unit's action.
 	if r := registerOf(c.plan, e.Attrs["register"]); r != nil && e.What == RegisterEntryAdded {
 		out.By = cmp.Or(e.Attrs["unit"], e.By)
 		if len(r.Done) > 0 {
@@ -305,8 +322,10 @@ func (c *caseState) applyCorrections() {
 	}
 }
 
-// isCorrectable reports whether an attribute of an event may be corrected. Attributes on which the plan's preconditions
-// and approval chains were evaluated may not, and a document is corrected by a new version.
+// isCorrectable reports whether an attribute of an event may be corrected. Only the plan's facts, the time, the class,
+// the person who answered and a stated level may be. The plan's preconditions and approval chains were evaluated on the
+// other attributes, so those must not change. An event with a form is corrected by a new version of the document
+// instead.
 func (c *caseState) isCorrectable(e *event, key string) bool {
 	_, isFact := c.plan.Fact(key)
 	isStatedLevel := key == "level" && e.Attrs[key] != ""
@@ -349,7 +368,7 @@ func follows(a, b *event) bool { return a != nil && (b == nil || compareEvents(a
 // closingEvent returns the event that closed the case, or nil.
 func (c *caseState) closingEvent() *event { return c.first(closed, Dismissed, warningCleared) }
 
-// lastLevelDecision returns the event that last decided the level, or nil.
+// lastLevelDecision returns the event that last decided the case's severity level, or nil.
 func (c *caseState) lastLevelDecision() *event {
 	return c.lastMatching(func(e *event) bool {
 		return e.Attrs["level"] != "" && matchesEvent(c.plan.Levels.DecidedBy, e.What)
@@ -373,6 +392,7 @@ func (c *caseState) facts() map[string]string {
 	return facts
 }
 
+// localize returns the Chinese and English forms of a name from the given section of the plan's vocabulary.
 func (c *caseState) localize(chapter, name string) Word { return localize(c.plan, chapter, name) }
 
 // earliest returns the earlier of two times, ignoring a zero time.

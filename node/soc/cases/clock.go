@@ -12,8 +12,10 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// clock is a Clock (a deadline) together with the data that it was derived from. In derived, From is the role that must
-// act, and To lists the roles that it must report to.
+// clock is a Clock (a deadline of a case, as it is displayed) together with the data that it was derived from.
+//
+// derived is the deadline as computed from the case's emergency plan. Its From is the role that must act, and its To
+// lists the roles to report to. A register is a list of records that the plan requires a site to keep.
 type clock struct {
 	Clock
 	derived  eval.Clock
@@ -26,8 +28,9 @@ func (c *Clock) isOpen() bool { return !c.Past && oneOf(c.State, Running, Paused
 // isReport reports whether the clock is met by a report. The rule of such a clock lists no completing events.
 func (c *clock) isReport() bool { return c.derived.Rule != nil && len(c.derived.Rule.Done) == 0 }
 
-// bySoonest orders clocks by urgency. Open clocks come first, and among those the required, running ones with a due
-// time, an alarm or a next report time. Clocks of equal rank are ordered by that time.
+// bySoonest orders clocks by urgency. Open clocks come first. Among those, required clocks precede optional ones,
+// running clocks precede paused ones, and clocks with a time limit precede those without. Clocks of equal rank are
+// ordered by their time limit.
 func bySoonest(a, b *Clock) int {
 	deadline := func(clock *Clock) time.Time { return cmp.Or(earliest(clock.Due, clock.Alarm), clock.NextReportDue) }
 	rank := func(clock *Clock) int {
@@ -52,13 +55,15 @@ func (c *caseState) clocks() []clock {
 	list := append(c.confirmationClocks("" /* unit */), c.recordClocks()...)
 	closing := c.closingEvent()
 	for _, derived := range slices.Concat(c.evaluated.Clocks, c.evaluated.Past, c.evaluated.Registers) {
-		// In a warning, each site shows only the deadlines of roles at its own depth in the tree.
+		// A warning is sent down the tree of sites. Each site shows only the deadlines of the roles at its own depth in
+		// the tree.
 		if c.Kind == KindWarning && c.depthOf(derived.From) != depth(c.actingSite()) {
 			continue
 		}
 		deadline := c.newClock(derived)
-		// A clock that was still open when it or the case ended is kept as overdue if its deadline had passed, or if a
-		// required report was never made. Otherwise it is dropped. A case dismissed before grading misses nothing.
+		// A clock ends when it is restarted or terminated, or when the case is closed. If it was still open then, it is
+		// normally dropped. It is kept as overdue if its deadline had passed, or if a required report was never made.
+		// No deadline counts as missed in a case that was dismissed before its level was decided.
 		if ended := earliest(derived.Ended, closing.time()); deadline.isOpen() && !ended.IsZero() {
 			dismissedUngraded := closing != nil && closing.What == Dismissed && c.lastLevelDecision() == nil
 			missed := deadline.State == Overdue && deadline.Due.Before(ended) && !dismissedUngraded
@@ -74,8 +79,8 @@ func (c *caseState) clocks() []clock {
 		list = append(list, deadline)
 	}
 	for _, e := range c.events {
-		// An unsigned approval gets a deadline for its signature. Offices above the province (depth 1) are exempt,
-		// because they have no key.
+		// An approval that was entered without a signature gets a deadline for signing it. Offices above the province,
+		// which is at depth 1, are exempt because they have no signing key.
 		if takesSignature(e.What) && e.Signature == nil && c.depthOf(e.By) > 0 && c.tree.Contains(c.localSite, c.Site) {
 			list = append(list, c.signatureClock(e))
 		}
@@ -84,7 +89,8 @@ func (c *caseState) clocks() []clock {
 	return list
 }
 
-// clocksOf returns the clocks that the caller may see. A unit sees only its own.
+// clocksOf returns the clocks that the caller may see. The site's staff see all of them. A user of a unit (an
+// organisation that the site looks after) sees only the unit's own.
 func (c *caseState) clocksOf(who Caller, all []clock) []clock {
 	if who.Staff {
 		return all
@@ -124,13 +130,15 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 	} else if u, ok := findUnit(c.directory.Units(c.actingSite()), derived.From); ok {
 		result.From.ZH = u.Name
 	}
+	// An obligation that is due "at once" has no due time. It gets an alarm after the delay that the plan sets.
 	if derived.Due.Word == plan.AtOnce {
 		result.Alarm = c.after(derived.Start, c.plan.Alarm)
 	}
 	hasTimeLimit := !result.Due.IsZero() || !result.Alarm.IsZero()
 	nextReportIsDue := !result.NextReportDue.IsZero() && !result.NextReportDue.After(c.now)
 	switch {
-	// The clock runs again for the next report. The first report had no time limit, so it has no verdict to preserve.
+	// The first report was made, and a progress report is now due, so the clock runs again. No verdict is lost by this,
+	// because the first report had no time limit.
 	case derived.Done() && !hasTimeLimit && nextReportIsDue:
 		result.State = Running
 		result.Start = latest(derived.Start, lastReport)
@@ -152,8 +160,11 @@ func (c *caseState) after(t time.Time, s plan.Span) time.Time {
 	return c.calendar.After(t.In(c.plan.Zone), s).LastInstant()
 }
 
-// evaluateMet sets the verdict of a clock that was met. A written report to a site above is proved by that site's
-// receipt, and a call by the name of the person who answered.
+// evaluateMet sets the verdict of a clock that was met. The verdict is Late if the action itself was late, and Delayed
+// if a report was sent in time but received late. It is Unclear if the action was too close to the deadline to tell.
+//
+// A report also needs proof. A written report to a site above is proved by that site's receipt. A call is proved by the
+// name of the person who answered, or by a receipt.
 func (c *caseState) evaluateMet(clock *Clock, metBy *event) {
 	// The tolerance is the uncertainty of the system clock at the site that entered the event.
 	var tolerance time.Duration
@@ -201,7 +212,8 @@ func (c *caseState) signatureClock(approval *event) clock {
 		MetAt:      c.signatureEvent(approval).time(),
 	}
 	if derived.MetAt.IsZero() {
-		// Open lists the receivers that are still outstanding. One unnamed receiver keeps the clock open.
+		// Open lists the recipients that are still outstanding. A signature has no recipient, so add an empty
+		// placeholder to keep the clock open.
 		derived.Open = []string{""}
 	}
 	deadline := c.newClock(derived)
@@ -210,8 +222,8 @@ func (c *caseState) signatureClock(approval *event) clock {
 	return deadline
 }
 
-// receiversOf returns the roles that the next report for a clock goes to: the first if any one suffices, all of them if
-// the clock was met, and otherwise those still outstanding.
+// receiversOf returns the roles that the next report for a clock goes to. If any one recipient suffices, it returns
+// only the first. If the clock was met, it returns all recipients. Otherwise it returns those still outstanding.
 func receiversOf(clock *eval.Clock) []string {
 	switch {
 	case clock.AnyRecipient:
@@ -222,7 +234,8 @@ func receiversOf(clock *eval.Clock) []string {
 	return clock.Open
 }
 
-// showClock returns a clock with the offers (prefilled entries) that meet it and that extend it.
+// showClock returns a clock with two offers, where they apply: one to meet the deadline, and one to extend it. An offer
+// is a prefilled entry that the user can submit.
 func (c *caseState) showClock(who Caller, deadline clock) Clock {
 	switch rule := deadline.derived.Rule; {
 	// Nothing remains to be done, so there is no offer.
@@ -274,7 +287,8 @@ func (c *caseState) showClock(who Caller, deadline clock) Clock {
 	if rule := deadline.derived.Rule; rule != nil && deadline.isOpen() {
 		if rule.Extend != nil {
 			deadline.Extend = c.offer(who, Entry{What: extended, Attrs: map[string]string{"clock": deadline.ID}})
-			// Without an extension rule, the deadline can be moved by entering the event that sets it.
+			// Without an extension rule, the deadline can be moved by entering the event that sets it. The offer asks
+			// the user for the attribute "until".
 		} else if len(rule.SetBy) > 0 {
 			deadline.Extend = c.offer(who, entryOf(rule.SetBy[0]), "until")
 		}

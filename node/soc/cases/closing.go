@@ -18,7 +18,7 @@ type Vulnerability struct {
 
 func (c *caseState) vulnerabilities() (list []Vulnerability) {
 	for _, e := range c.all(VulnerabilityAdded, retested) {
-		name := c.maskPersonalData(e.Attrs["vulnerability"]) // masked as at other sites, which may retest it too
+		name := c.maskPersonalData(e.Attrs["vulnerability"]) // other sites may retest it and see only the masked name, so compare masked names
 		i := slices.IndexFunc(list, func(v Vulnerability) bool { return v.Name == name })
 		switch {
 		case name == "":
@@ -36,7 +36,8 @@ func (c *caseState) vulnerabilities() (list []Vulnerability) {
 	return list
 }
 
-// Limits of a seal, which must fit in one event.
+// A seal is a digest of a case's events, taken when the case is closed. It lets other sites check that they hold the
+// same events. These limits make it fit in the closing event.
 const (
 	sealedMax   = 2000 // only the last events are covered
 	sealedIDLen = 12   // length of each ID prefix
@@ -76,7 +77,7 @@ func sealDigest(events []*event) string {
 // shares with the sites above.
 func (c *caseState) computeSeal() *storedSeal {
 	shared := slices.DeleteFunc(slices.Clone(c.allEvents), func(e *event) bool {
-		isCommitted := e.act.Place != 0 // Place is the position in the log
+		isCommitted := e.act.Place != 0 // e.act is the event's entry in the replicated log, and Place is its position
 		isReadable := e.What != ""
 		isShared := e.act.Case.Topic == topicShared && e.act.Case.Home == c.Site
 		return !isCommitted || !isReadable || !isShared

@@ -1,20 +1,28 @@
-// Package cases manages incidents, tickets, warnings, key periods and registers according to an emergency plan.
+// Package cases manages the cases that an emergency plan defines. There are five kinds: incidents, tickets, warnings,
+// periods and registers. A period is a time of heightened protection, an exercise or a special check. A register is a
+// list of records that a site must keep. A unit is an organisation that a site looks after.
 //
 // Cases are event-sourced. A case is a list of events, which cascade/acts stores and replicates between sites.
-// Everything else is derived: a caseState replays the events of one case against its plan (node/soc/plan/eval), and
-// yields the clocks (deadlines), tasks, approval chains, forms and the entries that are allowed next. No clock is
-// stored. Each node keeps in memory the list row and the next due time of every case in the ledger. The leader runs the
-// jobs that fall due, and records that in the case.
+// Everything else is derived. A caseState replays the events of one case against its plan (node/soc/plan/eval). This
+// yields the clocks (deadlines), tasks, approval chains and forms. It also yields the entries that are allowed next; an
+// entry is a user's request to add an event. No clock is stored.
 //
-//	request.go, view.go       request and response types
-//	event.go, casestate.go    stored events, and which events of other sites are trusted
-//	open.go, write.go         writing: entry.go parses an entry, allow.go and role.go authorize it
-//	show.go                   reading: uses clock.go, form.go, offer.go, task.go and warning.go
-//	index.go, run.go          scheduling; jobs.go computes the jobs that are due
-//	warning.go, forward.go    confirmations, and forwarding to units; incharge.go: the body in charge
-//	period.go, autoticket.go  exercises and summaries; tickets drafted from unclaimed alerts
-//	quota.go                  quotas per unit and per county
-//	archive.go                moves closed cases from the ledger to the vault
+// For every case in the ledger, each node keeps two things in memory: its row in the list of cases, and its next due
+// time. The leader runs the jobs that fall due, and records each completed job in its case.
+//
+// The files are organised as follows:
+//
+//   - request.go, view.go: request and response types.
+//   - event.go, casestate.go: stored events, and which events of other sites are trusted.
+//   - open.go, write.go: writing. entry.go parses an entry; allow.go and role.go authorize it.
+//   - show.go: reading. It uses clock.go, form.go, offer.go, task.go and warning.go.
+//   - index.go, run.go: scheduling. jobs.go computes the jobs that are due.
+//   - warning.go, forward.go: confirmations, and forwarding to units.
+//   - incharge.go: the body in charge.
+//   - period.go: exercises and summaries.
+//   - autoticket.go: tickets drafted from unclaimed alerts.
+//   - quota.go: quotas per unit and per county.
+//   - archive.go: moves closed cases from the ledger to their archive, the vault.
 //
 // The caller supplies the holders of roles (Directory), the delivery of notices (Config.Notify), and the printing and
 // signing of documents (Config.Sign).

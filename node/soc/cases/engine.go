@@ -18,7 +18,8 @@ import (
 	"fengsui/node/soc/cases/archive"
 )
 
-// Directory provides units, assets and the holders of roles. It may be empty.
+// Directory provides units (the organisations that a site looks after), assets, and the holders of the emergency plan's
+// roles. It may be empty.
 type Directory interface {
 	// Units returns the units of this site or one below that have one of the roles, or all units if no role is given.
 	Units(site identity.Site, roles ...string) []Unit
@@ -59,7 +60,7 @@ type Notice struct {
 // Plans provides the emergency plans under which cases are handled. Vault is the archive of closed cases. Groups lists
 // alert groups.
 type Config struct {
-	Log         *acts.Log // must keep its acts permanently
+	Log         *acts.Log // the replicated log of case events; must keep its entries (acts) permanently
 	Clock       *clockguard.Guard
 	Plans       *activeplan.Service
 	Vault       *archive.Vault
@@ -79,7 +80,7 @@ type Config struct {
 	NoticeRecipients func(key string) ([]Addressee, error) // returns the recipients of a notice
 	Groups           func(context.Context, GroupQuery) ([]Hop, error)
 	SiteName         func(identity.Site) string // returns "" if the name is unknown
-	Installed        time.Time                  // when this site was installed; registers have no deadlines before that
+	Installed        time.Time                  // when this site was installed; required records (registers) are never due before that
 	Sign             func(ctx context.Context, who Caller, document Document) (Signature, error)
 	Verify           func(Document, *Signature) error
 	SignReceipt      func(receipt []byte) ([]byte, error) // signs on behalf of the site
@@ -120,17 +121,20 @@ func (m ctxMutex) unlock() { <-m }
 // editionsMax bounds the cache of parsed plans.
 const editionsMax = 256
 
+// editions caches parsed plans by digest. An edition is one version of an emergency plan.
 type editions struct {
 	sync.Mutex
 	byDigest map[string]*activeplan.Edition
 }
 
-// planKey returns the log key under which the plan of a case is replicated.
+// planKey returns the log key under which the plan of a case is replicated. opening is the event that opened the case.
+// Its Head holds the attributes that the case was opened with, including the plan's digest.
 func planKey(opening *event) acts.Case {
 	return acts.Case{Topic: opening.act.Case.Topic + planSuffix, Home: opening.Head.Site, Key: opening.Head.Plan}
 }
 
-// edition returns the plan that a case was opened under. A site's own registers use the plan in force instead.
+// edition returns the version of the plan that a case was opened under. The exception is a register, a case that holds
+// records which the plan requires a site to keep. This site's own registers always use the plan in force.
 func (e *Engine) edition(opening *event) (*activeplan.Edition, error) {
 	h := opening.Head
 	inForce := e.Plans.InForce()
@@ -147,7 +151,8 @@ func (e *Engine) edition(opening *event) (*activeplan.Edition, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Use the first copy of the plan that unpacks. The initial error applies if there is no copy at all.
+	// Read returns a list of acts for each key, so copies[0] holds the stored copies of the plan. Use the first one
+	// that unpacks. The initial error applies if there is no copy at all.
 	err = errors.New("it did not come with the case")
 	for _, a := range copies[0] {
 		var found *activeplan.Edition
@@ -158,6 +163,7 @@ func (e *Engine) edition(opening *event) (*activeplan.Edition, error) {
 				e.editions.byDigest = map[string]*activeplan.Edition{}
 			}
 			e.editions.byDigest[h.Plan] = found
+			// The case is from a site below. Its plan is used even if this site would not allow that plan.
 			if e.Lineage.Above(e.Log.Site, h.Site) {
 				if err := e.Plans.Check(found); err != nil {
 					e.Log.Logger.Warn("a case from below is evaluated by a plan that is not allowed here",
@@ -183,6 +189,8 @@ func (e *Engine) replayCase(ctx context.Context, number string, events []*event)
 	if len(archived) > 0 {
 		events = mergeEvents(events, archived)
 	}
+	// Ignore an opening event that another site sent later but dated earlier, because it could select a more lenient
+	// plan.
 	events = voidBackdatedOpenings(number, events, e.Log.Site)
 	first := findOpening(number, events)
 	if first == nil {
@@ -209,6 +217,7 @@ func (e *Engine) load(ctx context.Context, who Caller, number string) (*caseStat
 	if err != nil {
 		return c, err
 	}
+	// c.here is the local site, which may store a case that it does not show.
 	if !c.isShownAt(c.localSite) {
 		return nil, unknownCase(number)
 	}
@@ -228,6 +237,7 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 		return View{}, err
 	}
 	var tree Tree
+	// A broadcast case, such as a warning, is addressed to the sites below, so its view needs the list of sites.
 	if who.Staff && c.Kind.isBroadcast() {
 		tree, err = e.Tree()
 		if err != nil {
@@ -240,6 +250,7 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 		}
 	}
 	v := c.show(who, tree.Sites)
+	// For a case from a site below, show whether its plan conflicts with this site's rules for plans.
 	if who.Staff && c.wasAbove(c.localSite, c.Site) {
 		if err := e.Plans.Check(c.edition); err != nil {
 			v.Plan.Conflict = fmt.Sprintf("%.500s", err)
@@ -289,6 +300,7 @@ func (e *Engine) Document(ctx context.Context, who Caller, number, formOrEventID
 			Fields:    inFormOrder(c.form(formOrEventID), text),
 			Approvals: f.Approvals,
 		})
+		// Send holds the prefilled entries that would send the form. They give the draft its sender and receivers.
 		for _, o := range f.Send {
 			doc.By = c.officeName(o.Entry.By)
 			doc.To = append(doc.To, c.officeNames(o.Entry.To)...)

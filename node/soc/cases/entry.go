@@ -16,7 +16,8 @@ const (
 	fieldMax = 4000
 )
 
-// requiredAttrs lists the attributes that each kind of entry must have. "text" stands for the entry's Text.
+// requiredAttrs lists the attributes that each kind of entry must have. An entry is a user's request to add an event to
+// the history of a case. "text" stands for the entry's Text.
 var requiredAttrs = map[string][]string{
 	Noted:        {"text"},
 	Decided:      {"text"},
@@ -35,8 +36,8 @@ var requiredAttrs = map[string][]string{
 }
 
 // parseEntry converts an entry to an event, with defaults filled in and with names in their stored (English) form. It
-// validates the entry itself, but not against the rules of the emergency plan. In both types, What is the kind of
-// event, By is the role that acted, and To lists the receivers.
+// validates the entry itself, but not against the rules of the emergency response plan (c.plan). In both types, What is
+// the kind of event, By is the role that acted, and To lists the receivers.
 func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 	e := &event{
 		What: c.plan.StoredName("event", in.What),
@@ -69,7 +70,7 @@ func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 	if _, ok := c.plan.Role(e.By); !ok && e.By != "" {
 		return nil, invalidf("the plan has no role %q", in.By)
 	}
-	if !who.Staff { // a unit cannot grade anything or speak for another party
+	if !who.Staff { // a user from a unit, a supervised organization, may not grade, backdate or speak for others
 		maps.DeleteFunc(e.Attrs, func(key, _ string) bool {
 			return !oneOf(key, "task", "sm3", "via", "answered", "event")
 		})
@@ -96,9 +97,9 @@ func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 	return e, c.checkTargets(e)
 }
 
-// eventTime returns the time to record for a new event, given the time that its writer stated, if any. The result
-// orders the event after those that the writer has seen, even if another site's clock is ahead or the writer gave only
-// the minute.
+// eventTime returns the time to record for a new event. given is the time that the writer stated, or zero for now. The
+// result is moved forward if necessary, so that the event sorts after those that the writer has already seen. That is
+// needed if another site's clock is ahead, or if the writer gave only the minute.
 func (c *caseState) eventTime(given time.Time) time.Time {
 	// slack is how much later the true time may be. If a known event lies within that margin, the result is moved
 	// forward to that event's time.
@@ -121,14 +122,17 @@ func (c *caseState) supportsEvent(what string) bool {
 	switch {
 	case !isKnown:
 		return false
+	// A register is a list of records that the plan requires the site to keep. A register case accepts only such
+	// records.
 	case what == RegisterEntryAdded || c.Kind == KindRegister:
 		return what == RegisterEntryAdded && len(c.plan.Registers) > 0
 	case what == warningProposed || isAnnouncement(what):
 		return c.Kind == KindWarning
+	// The broadcast kinds are warnings and periods. A period is a time of heightened protection, or an exercise.
 	case oneOf(what, confirmed, Reminded):
 		return c.Kind.isBroadcast()
 	case what == verificationRequested:
-		return false // only the program enters it
+		return false // only the program adds this event, when it opens a case that needs verification
 	case oneOf(what, AttackersNamed, Summarised):
 		return c.Kind == KindPeriod
 	case what == noticeSent:
@@ -151,6 +155,8 @@ func normalizeAttrs(p *plan.Plan, attrs map[string]string) (map[string]string, e
 		if v == "" {
 			continue
 		}
+		// A fact is an input to grading that the plan defines. Answer returns the stored form of the value of a fact,
+		// class, code, level or colour, and rejects a value that the plan does not list.
 		v, err := p.Answer(givenKey, v)
 		if err != nil {
 			return nil, invalidf("%v", err)
@@ -181,13 +187,14 @@ func normalizeAttr(p *plan.Plan, key, v string) (string, bool) {
 		layouts := map[string]string{"day": time.DateOnly, "month": "2006-01", "year": "2006"}
 		t, err := time.Parse(layouts[key], v)
 		return v, err == nil && isPlausibleTime(t)
+	// A site above has found a report to be false, or to have been withheld.
 	case "finding":
 		return v, oneOf(v, "false", "withheld")
 	case "needs":
 		return p.StoredName("event", v), true
 	case "via", "result", "subject", "outcome":
 		name := p.StoredName(key, v)
-		// A value is known if it has a Chinese name.
+		// The plan or the program knows a value if it has a Chinese name for it.
 		return name, localize(p, key, name).ZH != name
 	case "form":
 		return p.StoredName(key, v), true
@@ -195,8 +202,8 @@ func normalizeAttr(p *plan.Plan, key, v string) (string, bool) {
 	return v, true
 }
 
-// checkFactNames refuses a misspelt fact in a grading that states no level. The level then comes from the plan's
-// tables, which would silently ignore that fact.
+// checkFactNames refuses a misspelt fact in a grading event that states no level. The level is then derived from the
+// facts by the plan's tables, which would silently ignore the misspelt one.
 func (c *caseState) checkFactNames(e *event) error {
 	if !oneOf(e.What, verified, graded, regraded) || e.Attrs["level"] != "" {
 		return nil
@@ -223,6 +230,7 @@ func (c *caseState) fillDefaults(who Caller, e *event) {
 	case verified, graded, regraded:
 		facts := c.facts()
 		maps.Copy(facts, e.Attrs)
+		// The plan's tables suggest a level from the facts, and name the clause that supports it.
 		advice := advise(c.plan, c.plan.Levels.Tables, facts)
 		setDefault("level", advice.Level.Key)
 		if advice.Level.Key == e.Attrs["level"] {
@@ -237,6 +245,7 @@ func (c *caseState) fillDefaults(who Caller, e *event) {
 			setDefault("event", a.id())
 		}
 	case PublicCleared:
+		// Clearing a public statement approves its latest draft.
 		if draft := c.last(PublicDrafted); draft != nil {
 			setDefault("event", draft.id())
 			e.Text = draft.Text
@@ -249,6 +258,7 @@ func (c *caseState) fillDefaults(who Caller, e *event) {
 		}
 	case extended:
 		for _, k := range c.evaluated.Clocks {
+			// A clock is a deadline of the case. Default to the first one that is still open and may be extended.
 			if k.Rule.Extend != nil && !k.Done() {
 				setDefault("clock", k.ID)
 			}
@@ -258,13 +268,14 @@ func (c *caseState) fillDefaults(who Caller, e *event) {
 	case ReceiptSigned:
 		e.At = c.eventTime(time.Time{})
 	case assessed:
-		if c.Kind == KindWarning && c.first(verificationRequested) != nil { // clients of earlier releases give no result
+		if c.Kind == KindWarning && c.first(verificationRequested) != nil { // clients of earlier releases send no result
 			setDefault("result", "passed")
 		}
 		if c.first(verificationRequested) != nil {
+			// Do not date an assessment before the request for verification, or before an earlier assessment.
 			e.At = latest(e.At, c.last(assessed, verificationRequested).At)
 		}
-	case closed, Dismissed, retested: // the latest one counts, so it must not be backdated before other events
+	case closed, Dismissed, retested: // the latest such event counts, so it must not be dated before other events
 		e.At = latest(e.At, c.evalCase.Events[len(c.evalCase.Events)-1].At)
 	}
 	if e.By == "" && c.isEvaluated(e) && !oneOf(e.What, reported, RegisterEntryAdded) {
@@ -273,11 +284,12 @@ func (c *caseState) fillDefaults(who Caller, e *event) {
 }
 
 // fillReportParties fills in a report's missing sender (By) and receivers (To) from an open clock, that is, a deadline
-// that the report would meet. It prefers a clock that requires the report's channel to one that accepts any channel.
+// that the report would meet. It prefers a clock that requires the report's channel ("via") to one that accepts any
+// channel.
 func (c *caseState) fillReportParties(who Caller, e *event) {
 	for _, via := range []string{e.Attrs["via"], ""} {
 		for _, k := range c.evaluated.Clocks {
-			// The rule of a report lists no events that complete it.
+			// A clock waits for a report if its rule lists no other events (Rule.Done) that complete it.
 			awaitsReport := !k.Done() && len(k.Rule.Done) == 0
 			receiversMatch := len(e.To) == 0 || oneOf(e.To[0], k.To...)
 			if !awaitsReport || k.Via != via || !receiversMatch {
@@ -310,6 +322,7 @@ func (c *caseState) checkTargets(e *event) error {
 		ok = t != nil && t.entry.What == TaskDone
 	case TaskAdded:
 		needs := e.Attrs["needs"]
+		// "needs" names the prerequisite of the task: another task, or a kind of event.
 		ok = needs == "" || c.task(needs) != nil || c.supportsEvent(needs)
 	case plan.StepDone:
 		ok = c.task(stepPrefix+e.Attrs["step"]) != nil
@@ -343,8 +356,8 @@ func (c *caseState) checkTargets(e *event) error {
 	return nil
 }
 
-// checkCorrection checks the fields and the time of a correction. The fields are checked only if the corrected event,
-// target, is one of this site's.
+// checkCorrection checks the fields and the time of a correction e of the event target. isOwn is true if target was
+// entered at this site; only then are the fields checked.
 func (c *caseState) checkCorrection(e, target *event, isOwn bool) error {
 	for key := range e.Attrs {
 		if isOwn && !oneOf(key, "event", "reason") && !c.isCorrectable(target, key) {

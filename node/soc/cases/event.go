@@ -14,20 +14,20 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Topics of the act log, the replicated log in which each event is stored as one act. The key of an event is the number
-// of its case.
+// These are topics of the act log, the log that is replicated between sites. Each event of a case is stored there as
+// one entry, called an act, with the case number as its key. The topic determines which sites hold the act.
 const (
 	topicShared = "case"                // held by the case's site and the sites above
-	topicDown   = acts.Down + "case"    // announcements of a warning or period, for all sites below
+	topicDown   = acts.Down + "case"    // topicDown carries announcements to all sites below: of a warning, or of a period (a time of heightened protection, or an exercise).
 	topicLocal  = acts.Local + "case"   // drafts, and the notices that this site has sent
 	topicFile   = acts.Local + "file"   // for the key, see contentKey
 	topicNumber = acts.Local + "number" // see numberClaim
-	planSuffix  = ".plan"               // appended to an opening's topic; the key is the plan's digest
+	planSuffix  = ".plan"               // planSuffix is appended to the topic of a case's first event. The result is the topic that stores the case's emergency plan, with the plan's digest as the key.
 )
 
 func isEventTopic(topic string) bool { return oneOf(topic, topicShared, topicDown, topicLocal) }
 
-// caseHeader holds the attributes that a case was opened with.
+// caseHeader holds the attributes that a case was opened with. Most of them apply to only some kinds of case.
 type caseHeader struct {
 	Kind       Kind              `json:"kind"`
 	Site       identity.Site     `json:"site"`
@@ -59,34 +59,40 @@ type texts struct {
 	Informant string            `json:"informant,omitempty"`
 	Attrs     map[string]string `json:"said,omitempty"`
 	Fields    map[string]string `json:"fields,omitempty"`
-	People    []Recipient       `json:"people,omitempty"` // set with Delivery; like Informant, it never leaves the site
+	People    []Recipient       `json:"people,omitempty"` // People lists the recipients of a notice, and is set together with event.Delivery. Like Informant, it never leaves the site.
 }
 
 // event is one step in the history of a case, stored as the body of an act. What is its kind, By the role that acted,
 // To the receivers, and Who the user who entered it. Its JSON names are part of the storage format.
+//
+// The origin is the site where the event was entered. A unit is an organisation that a site looks after. A receipt is
+// an event that acknowledges another one.
 type event struct {
 	What  string        `json:"what"`
 	At    time.Time     `json:"at"`
-	Order uint32        `json:"turn"`            // number of events that its site knew; orders events with equal times
-	Error time.Duration `json:"error,omitempty"` // uncertainty of its site's clock
+	Order uint32        `json:"turn"`            // Order is the number of events that the origin knew of. It orders events with equal times.
+	Error time.Duration `json:"error,omitempty"` // uncertainty of the origin's clock
 	By    string        `json:"by,omitempty"`
 	To    []string      `json:"to,omitempty"`
 	Who   Person        `json:"who,omitzero"`
 	Unit  string        `json:"unit,omitempty"` // the unit whose user entered it
 	texts
-	Unmasked       []byte          `json:"unmasked,omitempty"` // the original texts, encrypted with its site's key
-	Head           *caseHeader     `json:"head,omitempty"`
-	Hop            *Hop            `json:"hop,omitempty"`
-	File           *File           `json:"file,omitempty"`
-	Units          []Unit          `json:"units,omitempty"`  // the units to which a site has delivered
-	Merged         []string        `json:"merged,omitempty"` // draft fields in which concurrent edits were merged
-	Signature      *Signature      `json:"signature,omitempty"`
+	Unmasked []byte `json:"unmasked,omitempty"` // Unmasked holds the original texts, encrypted with the origin's key.
+	// Head is set on the event that opens the case.
+	Head *caseHeader `json:"head,omitempty"`
+	// Hop is one step of an attack.
+	Hop       *Hop       `json:"hop,omitempty"`
+	File      *File      `json:"file,omitempty"`
+	Units     []Unit     `json:"units,omitempty"`  // the units to which a site has delivered
+	Merged    []string   `json:"merged,omitempty"` // draft fields in which concurrent edits were merged
+	Signature *Signature `json:"signature,omitempty"`
+	// Basis is a snapshot of the case at the time of a decision.
 	Basis          basis           `json:"basis,omitzero"`
 	SiteSignature  []byte          `json:"voucher,omitempty"` // set on a receipt
 	Delivery       *deliveryReport `json:"reach,omitempty"`   // set on a ticket's receipt
-	JobKey         string          `json:"chore,omitempty"`   // the job that this event marks as done
-	ForwardToUnits bool            `json:"deliver,omitempty"` // its site forwards it to the units that it names
-	Seal           *storedSeal     `json:"seal,omitempty"`    // set on a closing event
+	JobKey         string          `json:"chore,omitempty"`   // JobKey names the scheduled job that this event marks as done.
+	ForwardToUnits bool            `json:"deliver,omitempty"` // ForwardToUnits means that the site forwards the event to the units that the event names.
+	Seal           *storedSeal     `json:"seal,omitempty"`    // Seal is set on the event that closes the case. It is a digest of the earlier events.
 
 	act       acts.Act     // without its body
 	usage     storageUsage // set if a unit of this site entered it
@@ -104,7 +110,8 @@ func (e *event) time() time.Time {
 	return e.At
 }
 
-// hasForm reports whether the event was sent with a form.
+// hasForm reports whether the event sent a completed form, one of the documents that the plan defines. Drafts and
+// approvals also name a form, but do not send it.
 func (e *event) hasForm() bool {
 	return e.Attrs["form"] != "" && !oneOf(e.What, drafted, DocumentApproved)
 }

@@ -21,7 +21,7 @@ type Export struct {
 	At       time.Time       `json:"at"`
 	Events   []archivedEvent `json:"events"`
 	Calendar string          `json:"calendar"`
-	Plan     []byte          `json:"plan"` // packed; the opening event has its digest
+	Plan     []byte          `json:"plan"` // the emergency plan, packed; the case's first event has its digest
 }
 
 // Export returns a case in the form that may leave the site: masked, and without drafts.
@@ -35,10 +35,13 @@ func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export
 	}
 	x := &Export{Number: number, Site: c.localSite, At: c.now, Calendar: c.calendar.Text(), Plan: c.edition.Pack()}
 	for _, ev := range c.allEvents {
-		// An event filed under another site is exported only if replay accepted it. Any site below can write under
-		// this case number, and a forged receipt would invalidate the whole file.
+		// Each event is stored as an act, a replicated record whose Case.Home names the site that it is filed under. An
+		// event filed under another site than the case's own is exported only if the replay of the case accepted it,
+		// which c.byID shows. The reason is that any site below can write under this case number, and one forged
+		// receipt would invalidate the whole file.
 		a := ev.act
 		isAcceptable := a.Case.Home == c.Site || c.byID[a.ID] != nil
+		// topicLocal holds drafts and the notices that this site has sent, which never leave the site.
 		if a.Case.Topic != topicLocal && isAcceptable {
 			archived := archivedEvent{
 				ID:      a.ID,
@@ -55,7 +58,8 @@ func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export
 	return x, nil
 }
 
-// Evaluate replays the case as its site did at the time of the export. It uses no other input.
+// Evaluate replays the case as its site did at the time of the export. It uses no other input. It returns the case's
+// summary and its clocks, each of which tracks one deadline.
 func (e *Export) Evaluate() (Row, []Clock, error) {
 	sites := []identity.Site{e.Site}
 	var events []*event
@@ -75,6 +79,8 @@ func (e *Export) Evaluate() (Row, []Clock, error) {
 	}) {
 		return Row{}, nil, invalidf("the export names a site that cannot be")
 	}
+	// Find the event that opened the case. Its Head holds the attributes that the case was opened with, including the
+	// digest of the plan.
 	opening := findOpening(e.Number, events)
 	if opening == nil {
 		return Row{}, nil, invalidf("the export lacks the opening of its case")

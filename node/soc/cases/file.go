@@ -21,7 +21,8 @@ const FileBytesMax = 8 << 20
 
 const (
 	filesMax = 100 // per case, for one site's staff
-	// pieceBytes leaves one byte of each log entry for the piece's number.
+	// pieceBytes is the size of the pieces in which a file is stored. Each piece is one entry (an act) of the case log,
+	// and one byte of that entry is left for the piece's number.
 	pieceBytes = wire.ActBodyBytesMax - 1
 )
 
@@ -38,12 +39,15 @@ var magicNumbers = map[string]string{
 	".gz":   "\x1f\x8b",
 }
 
+// contentKey returns the key under which the log stores a file's content: the case number and the first 32 hex digits
+// of the file's digest. c.here is this site, which owns the content.
 func (c *caseState) contentKey(sm3 string) acts.Case {
 	return acts.Case{Topic: topicFile, Home: c.localSite, Key: fmt.Sprintf("%s/%.32s", c.number, sm3)}
 }
 
 func sm3Of(content []byte) string { return fmt.Sprintf("%x", gmcrypto.SM3(content)) }
 
+// check validates an upload, and returns the description of the file for the case's timeline.
 func (u Upload) check() (*File, error) {
 	// StoredHere means that this site stores the content. Otherwise only the digest and size are recorded.
 	f := &File{SM3: u.SM3, Bytes: u.Bytes, StoredHere: len(u.Content) > 0}
@@ -98,7 +102,9 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 		}
 		ch.add(ev)
 		alreadyStored, err := e.Log.Holds(ch.contentKey(f.SM3))
-		// The content is stored in pieces, each prefixed with a one-byte sequence number.
+		// The content is stored in pieces, each prefixed with a one-byte sequence number. ch.extraLogEntries holds the
+		// log entries that are committed together with the event. It starts empty, so its length is the number of the
+		// next piece.
 		for piece := range slices.Chunk(u.Content, pieceBytes) {
 			if !alreadyStored {
 				pieceNumber := byte(len(ch.extraLogEntries))
@@ -129,8 +135,8 @@ func (c *caseState) files(who Caller) (list []File) {
 		if !c.canRead(who, e) {
 			continue
 		}
-		// Both kinds of event remove an earlier listing of the same file. Only an addition has a File, and lists it
-		// again.
+		// Both kinds of event remove an earlier listing of the same file. Only a fileAdded event has a File, and it
+		// adds the file to the list again.
 		list = slices.DeleteFunc(list, func(f File) bool { return f.Site == e.origin() && f.SM3 == e.Attrs["sm3"] })
 		if f := e.File; f != nil {
 			list = append(list, File{
@@ -176,6 +182,7 @@ func (e *Engine) File(ctx context.Context, who Caller, number, sm3 string) (Uplo
 		}
 		content, _, err := e.readFileContent(c.contentKey(sm3))
 		if err == nil && content == nil {
+			// The content is no longer in the ledger, so read it from Vault, the archive of closed cases.
 			content, err = e.Vault.Get(ctx, c.contentKey(sm3).Key)
 		}
 		if err == nil && sm3Of(content) != sm3 {

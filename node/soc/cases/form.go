@@ -15,7 +15,8 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// kindOf returns the kind of case that a form is for. A form's For lists the events with which it is sent.
+// kindOf returns the kind of case that a form is for. A form is an official document, such as a report or a notice,
+// whose fields the emergency plan defines. Its For lists the kinds of event with which it is sent.
 func kindOf(f *plan.Form) Kind {
 	switch {
 	case matchesEvent(f.For, warningIssued):
@@ -44,8 +45,8 @@ func (c *caseState) form(name string) *plan.Form {
 	return nil
 }
 
-// formOf returns the form that an event requires, or nil. A call needs none, nor does a report that a unit wrote on its
-// own letterhead.
+// formOf returns the form that an event requires, or nil. A report made by telephone needs none. Neither does a report
+// that a unit (a monitored organization) wrote on its own letterhead.
 func (c *caseState) formOf(e *event) *plan.Form {
 	if e.What == reported {
 		isCall := e.Attrs["via"] != inWriting
@@ -55,7 +56,8 @@ func (c *caseState) formOf(e *event) *plan.Form {
 		}
 	}
 	what := e.What
-	// a lowered warning needs a new form too, or the text in force would name the old colour
+	// Lowering a warning uses the same form as raising it. Without a new form, the text in force would still name the
+	// warning's old colour, which is its severity.
 	if what == warningLowered {
 		what = warningRaised
 	}
@@ -68,9 +70,11 @@ func (c *caseState) formOf(e *event) *plan.Form {
 	return nil
 }
 
-// draft returns this site's text of a form, as it would be sent with an event. Values taken from the case are frozen
-// from the first approval until the case is regraded or corrected. Otherwise a task completed elsewhere would
-// invalidate the signatures.
+// draft returns this site's current text of a form, as it would be sent with the event sentWith.
+//
+// Fields that no person has edited are filled in from the case. The first approval freezes those values, until the case
+// is regraded or corrected or a warning is announced. Otherwise an unrelated change, such as a task completed at
+// another site, would alter the text and invalidate its approvals.
 func (c *caseState) draft(f *plan.Form, sentWith *event) []FormItem {
 	var frozen map[string]string
 	fields := make([]FormItem, len(f.Fields))
@@ -102,7 +106,8 @@ func (c *caseState) draft(f *plan.Form, sentWith *event) []FormItem {
 	}
 	for i, field := range f.Fields {
 		fields[i].Name = field.Name
-		// A field that no person has edited takes its frozen value, its value from the case, or the received text.
+		// Version counts a field's edits. An unedited field takes the first of these that is not empty: its frozen
+		// value, its value from the case, and the received text.
 		if fields[i].Version == 0 {
 			fields[i].Value = cmp.Or(frozen[field.Name], c.fieldValue(field.From, sentWith), fields[i].Value)
 			fields[i].Source = field.From
@@ -164,6 +169,7 @@ func (c *caseState) fieldValue(source string, sentWith *event) string {
 				add(hop.Target)
 			}
 		}
+		// A case that arose from a vulnerability or a check has no attacker, so the field says 无 (none).
 		if len(parts) == 0 && oneOf(c.Source, "weakness", "check") {
 			add("无")
 		}
@@ -195,7 +201,8 @@ func (c *caseState) formatMinute(t time.Time) string {
 	return t.In(c.plan.Zone).Format(minuteLayout)
 }
 
-// finalText returns the masked text that is signed and leaves the site, and the names of the empty fields.
+// finalText returns the text that is signed and leaves the site, with sensitive data masked, and the names of the empty
+// fields. A value in overrides replaces the draft's value.
 func (c *caseState) finalText(
 	draft []FormItem, overrides map[string]string,
 ) (text map[string]string, missing []string) {
@@ -248,7 +255,7 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 		return err
 	}
 	e.setAttr("form", f.EN)
-	if e.What == reported && c.isOffice(e.By) { // this program sends the report, so it knows the time
+	if e.What == reported && c.isOffice(e.By) { // this program sends an office's report itself, so the event's time is now
 		e.At = c.eventTime(time.Time{})
 	}
 	var missing []string
@@ -256,6 +263,7 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 	if missing != nil {
 		return c.fromPlanRefusal(&eval.Refusal{Reason: eval.FieldMissing, Missing: missing, Clause: f.Clause})
 	}
+	// The digest, if given, identifies the text that the user has read.
 	if !oneOf(e.Attrs["digest"], "", digestOf(e.Fields)) {
 		return refusal("内容刚被改过，请再看一遍", "the text has changed: read it again")
 	}
@@ -270,7 +278,9 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 	next := steps[len(approvals)]
 	if e.What == DocumentApproved && oneOf(e.By, "", next.Who) {
 		e.By = next.Who
-		// An approver who changes the text while approving it would be approving their own words.
+		// An approver who changes the text while approving it would be approving their own words, which is refused. The
+		// rule does not apply to a decision recorded on another person's behalf (DecidedBy), or to the command line's
+		// shared Operator account.
 		draftText, _ := c.finalText(c.draft(f, e), nil /* overrides */)
 		approvesInPerson := e.DecidedBy == "" && e.Who.Name != Operator
 		if approvesInPerson && !maps.Equal(draftText, e.Fields) {
@@ -279,6 +289,7 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 		return nil
 	}
 	r := c.fromPlanRefusal(&eval.Refusal{Reason: eval.NotApproved, Needs: next.Who, Clause: f.Clause})
+	// In Chinese, name the missing step after the role that must take it.
 	r.Needs.ZH += next.Event.ZH
 	return r
 }
@@ -318,8 +329,8 @@ func (c *caseState) approvalSteps(who Caller, f *plan.Form, site identity.Site, 
 	return list
 }
 
-// showForm returns this site's draft of a form, with the offers (prefilled entries) for its next approval and for
-// sending it.
+// showForm returns this site's draft of a form, with offers for its next approval and for sending it. An offer is a
+// prefilled request that the caller can submit. clocks are the case's deadlines.
 func (c *caseState) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
 	out := Form{Name: Word(f.Word), Clause: f.Clause, Fields: c.draft(f, &event{})}
 	out.Begun = slices.ContainsFunc(out.Fields, func(f FormItem) bool { return f.Version > 0 })
@@ -343,8 +354,8 @@ func (c *caseState) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
 			out.Send = appendOffer(out.Send, c.offer(who, in))
 		}
 	}
-	// f.For lists the events that send the form. A notice or warning has one way to be sent; a report has one for each
-	// deadline.
+	// f.For lists the events that send the form. A notice or a warning gets a single offer to send it. A report gets
+	// one offer for each deadline by which a role at this site must send this form.
 	if what := f.For[0].Event; what != reported {
 		if c.Kind == KindWarning {
 			what = c.nextAnnouncement()
@@ -408,7 +419,7 @@ func (c *caseState) reports(who Caller) (list []Report) {
 		}
 		if e.What == reported {
 			r.Receipts = c.receipts(e)
-			// Offer to sign for a report from below until a person at this site has done so.
+			// Offer to acknowledge the receipt of a report from a site below, until a person at this site has done so.
 			byPersonHere := func(receipt Receipt) bool { return receipt.Site == c.localSite && receipt.Who != Person{} }
 			if c.tree.Above(c.localSite, e.origin()) && !slices.ContainsFunc(r.Receipts, byPersonHere) {
 				r.Offer = c.offer(who, Entry{What: ReceiptSigned, Attrs: map[string]string{"event": e.id()}})
@@ -461,9 +472,10 @@ func (c *caseState) currentBasis() basis {
 	return b
 }
 
-// documentToSign returns the document that is signed with an event: its form, or else the decision with the previous
-// signature. The document must not change when the case continues or late events arrive, or the signature would no
-// longer verify.
+// documentToSign returns the document that is signed with an event. If the event has a form, that is the document.
+// Otherwise it is an approval sheet, which states the decision and the digest of the case's previous signature.
+//
+// The document must not change when the case continues or late events arrive, or the signature would no longer verify.
 func (c *caseState) documentToSign(e *event) Document {
 	r := c.report(e)
 	if f := c.form(e.Attrs["form"]); f != nil {
@@ -492,7 +504,8 @@ func (c *caseState) documentToSign(e *event) Document {
 	return c.document(r)
 }
 
-// editEvent returns the event for a change to a draft. Text that the writer has not seen is kept above the new text.
+// editEvent returns the event for a change to a draft. If another person has changed a field since the version that the
+// writer edited, both texts are kept, with the other person's first.
 func (c *caseState) editEvent(who Caller, f *plan.Form, in Edit) *event {
 	e := &event{
 		What:  drafted,

@@ -13,8 +13,12 @@ import (
 // incident.
 const userWarningsMax = 10
 
-// shouldForward reports whether an event is to be forwarded to the units that it names. A report is forwarded only if
-// the plan requires it, because a unit's user must not be able to write to arbitrary units.
+// shouldForward reports whether an event is to be forwarded to the units that it names. Only the site that an incident
+// belongs to (c.Site) forwards, so it must be the local site (c.here). An event's What is its kind, By is the role that
+// acted, and To lists the receiving roles. Roles are defined by the emergency plan.
+//
+// A release of information is forwarded if staff entered it and it has a text. A report is forwarded only if the plan
+// requires it, because a unit's user must not be able to write to arbitrary units.
 func (c *caseState) shouldForward(who Caller, e *event) bool {
 	units := slices.DeleteFunc(slices.Clone(e.To), func(role string) bool { return !c.isUnitRole(role) })
 	switch {
@@ -35,9 +39,9 @@ func (c *caseState) shouldForward(who Caller, e *event) bool {
 	return e.What == reported && slices.ContainsFunc(c.evaluated.Clocks, requiresReport)
 }
 
-// forwardJobs returns the notices that forward information releases and reports to units, and a unit's warnings to its
-// own people. done holds the keys of the jobs that are complete. Drills are not forwarded, because they concern only
-// their participants.
+// forwardJobs returns one job for each notice that has yet to be sent. The notices forward information releases and
+// reports to units, and pass a unit's warnings to its own people. done holds the keys of the jobs that are complete.
+// Drills are not forwarded, because they concern only their participants.
 func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 	for _, e := range c.events {
 		needsForwarding := e.ForwardToUnits || e.What == UsersWarned
@@ -56,6 +60,7 @@ func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 			n.Text = c.number + " " + reporter + "：" + c.Title + "\n" + c.maskPersonalData(e.Text)
 			n.Units = c.unitsIn(e.To)
 		default:
+			// The event is a release of information. mask hides personal data.
 			n.Text = c.maskPersonalData(e.Text)
 			n.Units = c.unitsIn(e.To)
 		}
@@ -79,7 +84,8 @@ func (c *caseState) unitsIn(roles []string) (ids []string) {
 	return ids
 }
 
-// Acknowledgement records when one receiver got a report.
+// Acknowledgement records when one receiver got a report, and who acknowledged it. Until then, Offer holds a prefilled
+// entry with which the caller can record the acknowledgement.
 type Acknowledgement struct {
 	To    Word      `json:"to"`
 	At    time.Time `json:"at,omitzero"`
@@ -87,8 +93,9 @@ type Acknowledgement struct {
 	Offer *Offer    `json:"offer,omitempty" doc:"to write down that they have it"`
 }
 
-// acknowledgements lists who has acknowledged the report that met a deadline. It returns nil if all receivers are
-// offices of sites, because those send automatic receipts.
+// acknowledgements lists the receivers of the report that met a deadline (clock), each with its acknowledgement if
+// there is one. It returns nil if all receivers are offices, because their sites send automatic receipts. An office is
+// a government body, as opposed to a unit or an outside party.
 func (c *caseState) acknowledgements(who Caller, clock *eval.Clock) (list []Acknowledgement) {
 	report := c.byID[clock.MetBy]
 	if report == nil || !slices.ContainsFunc(report.To, func(role string) bool { return !c.isOffice(role) }) {
@@ -101,8 +108,11 @@ func (c *caseState) acknowledgements(who Caller, clock *eval.Clock) (list []Ackn
 		})
 		if e != nil {
 			a.At = e.At
+			// The attribute "answered" names the person who took the report. Without it, the user who entered the
+			// receipt is shown.
 			a.Who = cmp.Or(e.Attrs["answered"], e.Who.FullName, e.Who.Name)
 		} else {
+			// The last argument is the attribute that the user is asked to fill in.
 			a.Offer = c.offer(who, Entry{
 				What:  ReceiptSigned,
 				To:    []string{to},

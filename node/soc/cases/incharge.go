@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// InCharge is the body that currently leads an incident. That is the emergency body while a response runs, and the
-// standing body at other times.
+// InCharge is the body (a group of roles in the emergency plan) that currently leads an incident. The emergency body
+// leads while an emergency response is under way, and the standing body leads at other times.
 type InCharge struct {
 	Emergency bool      `json:"emergency,omitempty" doc:"a response runs; else it is the standing body"`
 	Roles     []Word    `json:"roles"`
@@ -36,8 +36,9 @@ func (c *caseState) inCharge() InCharge {
 	}
 }
 
-// handoverJobs notifies the standing and the emergency body when one takes over from the other. It also notifies the
-// handlers of the tasks that a new level adds.
+// handoverJobs returns the notices for a change of responsibility in an open incident of this site. Both bodies are
+// notified when one takes over from the other. When the incident is graded (assigned a severity level), the roles that
+// gain duties are notified too.
 func (c *caseState) handoverJobs() (list []job) {
 	if c.Kind != KindIncident || c.localSite != c.Site || c.closingEvent() != nil {
 		return nil
@@ -52,8 +53,9 @@ func (c *caseState) handoverJobs() (list []job) {
 		n.Urgent = e.What == responseStarted && len(n.Roles) > 0
 		list = append(list, job{key: "body/" + e.id(), notice: n})
 	}
-	// Notify the role that is responsible for each duty that began with the latest grading. The duty's Chinese text
-	// begins with that role.
+	// Notify the role that is responsible for each duty that began with the latest grading. The plan names that role at
+	// the start of the duty's Chinese text, where leadingRole finds it. renameLeadingOffice replaces the role there
+	// with the local name of the office.
 	grading := c.lastLevelDecision()
 	for _, d := range c.evaluated.Duties {
 		if role := c.leadingRole(d.ZH); role != "" && grading != nil && d.Since.Equal(grading.At) {
@@ -64,8 +66,9 @@ func (c *caseState) handoverJobs() (list []job) {
 	return list
 }
 
-// fillMemberFromRegister fills in a working group member from the register record that the entry names: an expert, a
-// team, or equipment.
+// fillMemberFromRegister completes an entry that adds a member to an incident's working group. If the entry names a
+// record in a register (a list of experts, teams or equipment that the site keeps), the member's details are copied
+// from that record.
 func (e *Engine) fillMemberFromRegister(ctx context.Context, who Caller, in Entry) (Entry, error) {
 	if in.What != MemberJoined || in.Attrs["record"] == "" {
 		return in, nil

@@ -11,11 +11,11 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// indexEntry is a node's in-memory state of a case that is in the ledger.
+// indexEntry is a node's in-memory state of a case that is in the ledger, that is, not yet archived.
 type indexEntry struct {
 	number        string
 	events        []*event  // only appended to or replaced, never modified
-	row           *Row      // nil if the case is not shown at this site
+	row           *Row      // the case's row in lists; nil if the case is not shown at this site
 	sortKey       string    // sort key of the row
 	next          time.Time // when the case next changes without a new event
 	heapIndex     int       // index in the dueHeap; -1 if not in it
@@ -23,20 +23,21 @@ type indexEntry struct {
 	ignoredEvents int
 }
 
-// index holds the cases in the ledger. It follows the act log, in which each event of a case is one act. Idle cases
-// cost nothing, because only the earliest due time is examined.
+// index holds the cases in the ledger. It follows the act log, the replicated log that stores each event of a case as
+// one record, called an act. Idle cases cost nothing, because only the earliest due time is examined.
 type index struct {
 	mu ctxMutex
-	// how far the log has been read, and how many acts had been removed from it by then
+	// readPosition is how far the act log has been read. releasedCount is how many acts had been moved from it to the
+	// archive by then.
 	readPosition, releasedCount uint64
 	calendar                    *plan.Calendar
 	clock                       clockWatch
 	entries                     map[string]*indexEntry
 	stale                       map[*indexEntry]bool // entries whose rows must be recomputed
-	pending                     map[*indexEntry]bool // entries with jobs for the leader
+	pending                     map[*indexEntry]bool // entries with due jobs, which the site's leader node runs
 	queue                       dueHeap
-	highestNumber               map[string]int          // this site's highest case number in each series
-	unitUsage                   map[string]storageUsage // by unit
+	highestNumber               map[string]int          // this site's highest case number by prefix, such as 440106-2026-
+	unitUsage                   map[string]storageUsage // storage used by each unit (organisation)
 }
 
 func newIndex() index {
@@ -50,7 +51,7 @@ func newIndex() index {
 	}
 }
 
-// withIndex calls use with the index locked and holding all events that this node has.
+// withIndex locks the index, adds all events that this node has received since the last call, and calls use.
 func (e *Engine) withIndex(ctx context.Context, use func(*index)) (err error) {
 	idx := &e.index
 	if err := idx.mu.lock(ctx); err != nil {
@@ -79,6 +80,8 @@ func (e *Engine) withFreshIndex(ctx context.Context, use func(*index)) error {
 				i.stale[entry] = true
 			}
 		}
+		// Recompute all rows when the system clock becomes trusted or untrusted, and periodically while it is
+		// untrusted.
 		if i.clock.needsRefresh(e.Clock) {
 			for _, entry := range i.entries {
 				entry.retryAt = time.Time{}
@@ -113,7 +116,7 @@ func (e *Engine) eventsOf(ctx context.Context, number string) (events []*event, 
 func (e *Engine) indexAct(a acts.Act) {
 	idx, number := &e.index, a.Case.Key
 	ev, err := e.decode(a)
-	if err != nil { // keep an empty event: it is ignored, but the next writer must still list it as seen
+	if err != nil { // keep an empty event: it has no effect, but the next event must list it as seen
 		a.Body = nil
 		ev = &event{act: a}
 	}
@@ -132,7 +135,7 @@ func (e *Engine) indexAct(a acts.Act) {
 }
 
 // dropArchived forgets the events that have moved to the archive. held reports whether the log still has the event at a
-// position. If any event of a case has moved, its oldest has.
+// position. Events are archived oldest first, so a case whose oldest event is still held needs no change.
 func (i *index) dropArchived(held func(place uint64) bool) {
 	for number, entry := range i.entries {
 		if held(entry.events[0].act.Place) {
@@ -173,6 +176,7 @@ func (e *Engine) refresh(ctx context.Context, entry *indexEntry) {
 		e.ignored.Add(uint64(n - entry.ignoredEvents))
 		entry.ignoredEvents = n
 	}
+	// The clocks of a case are its deadlines.
 	deadlines := c.clocks()
 	if c.isShownAt(c.localSite) {
 		entry.row = new(c.row(deadlines))

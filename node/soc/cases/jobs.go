@@ -22,8 +22,9 @@ type job struct {
 	notice          *Notice // if set, send this notice; if all three are nil, archive the case
 }
 
-// isDue reports whether a job's time has come. A jump of the system clock alone makes nothing overdue, but a case that
-// has changed since the jump follows the new time.
+// isDue reports whether a job that is scheduled for the time at should run. If the system clock has jumped forward
+// since the case last changed, the guard keeps the jump from making the job due. If the case changed after the jump,
+// the new time applies.
 func (c *caseState) isDue(at time.Time) bool {
 	if at.After(c.now) {
 		return false
@@ -35,7 +36,8 @@ func (c *caseState) isDue(at time.Time) bool {
 	return c.clockGuard.HasPassed(changed, at)
 }
 
-// dueJobs returns the jobs that are due, and the next time at which the case changes without a new event.
+// dueJobs returns the jobs that are due, and the next time at which the case changes without a new event. clocks holds
+// the case's deadlines. Throughout this file, c.here is the local site, and c.Site is the site that owns the case.
 func (c *caseState) dueJobs(clocks []clock) (due []job, next time.Time) {
 	wakeAt := func(t time.Time) {
 		if t.After(c.now) {
@@ -62,6 +64,8 @@ func (c *caseState) dueJobs(clocks []clock) (due []job, next time.Time) {
 	if end := c.closingEvent(); end != nil {
 		all = append(all, job{at: end.act.At.Add(archiveAfter)}) // a job without an action archives the case
 	} else if c.Kind == KindPeriod || c.Kind == KindRegister {
+		// A period (a time of heightened protection, or an exercise) and a register (a list of records that the site
+		// must keep) are evaluated again each day.
 		nextMidnight := plan.Midnight(c.now).AddDate(0, 0, 1)
 		wakeAt(nextMidnight)
 	}
@@ -77,8 +81,10 @@ func (c *caseState) dueJobs(clocks []clock) (due []job, next time.Time) {
 	return due, next
 }
 
-// noticeFor returns a notice for the holders of the given roles at this site, and for the officer on duty, who stands
-// in for the offices.
+// noticeFor returns a notice for the holders of the given roles of the emergency plan. A role may stand for a unit (a
+// monitored organisation) or for an office (a government body). A unit is notified directly. For any other role, or if
+// no role is given, the notice goes to the officer on duty. For an office at this site, it also goes to the role's
+// holders.
 func (c *caseState) noticeFor(title Word, roles ...string) *Notice {
 	n := &Notice{Title: title, ToDutyOfficer: len(roles) == 0}
 	for _, role := range roles {
@@ -97,10 +103,12 @@ func (c *caseState) noticeFor(title Word, roles ...string) *Notice {
 	return n
 }
 
-// reminderJobs returns the reminders for a clock (a deadline). The responsible role, k.derived.From, is reminded when
-// half of the time has passed. At the deadline, the leader on duty is notified too. The site one tier above notifies
-// its own people when its copy of the deadline runs out.
+// reminderJobs returns the reminders for the deadline k. The responsible role, k.derived.From, is reminded when half of
+// the time has passed. When the time is over, the leader on duty is notified too. The site one tier above tracks the
+// same deadline, and notifies its own staff if the deadline passes there.
 func (c *caseState) reminderJobs(k clock) (list []job) {
+	// A depth is a tier in the tree of sites. In a period, each site has its own duties, so actingSite is responsible
+	// and not the tier of the role.
 	responsibleDepth := c.depthOf(k.derived.From)
 	if c.Kind == KindPeriod {
 		responsibleDepth = depth(c.actingSite())
@@ -119,6 +127,7 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 		return n
 	}
 	responsibleHere := responsibleDepth == depth(c.localSite)
+	// An obligation to act "at once" has no due time, and uses its alarm time instead.
 	end := cmp.Or(k.Due, k.Alarm)
 	// NextReportDue is set if the rule asks for progress reports, at intervals of Rule.Again.
 	if responsibleHere && !k.NextReportDue.IsZero() {
@@ -129,7 +138,8 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 			n.Leader = true
 		}
 	}
-	// The reminders for confirmClock come from deliveryJobs instead.
+	// Skip deadlines that need no reminder. confirmClock is the deadline for confirming an announcement, and its
+	// reminders come from deliveryJobs.
 	if !k.isOpen() || k.Optional || k.State == Paused || k.ID == confirmClock {
 		return list
 	}
@@ -252,7 +262,8 @@ const maxUnitsPerNotice = 100
 // maxClearingReminderDelay is how late a reminder about a cleared warning is still sent.
 const maxClearingReminderDelay = 24 * time.Hour
 
-// deliveryJobs delivers an announcement to this site and its units, and reminds those who have not confirmed it.
+// deliveryJobs returns the jobs that deliver an announcement to this site and its units, and that remind those who have
+// not confirmed it. An announcement is the event that opens a period, or that issues, changes or clears a warning.
 func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	announcement := c.announcement()
 	if announcement == nil || !c.isAddressedTo(c.localSite) {
@@ -274,7 +285,7 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 				list = append(list, job{key: key, receipt: receiptFor(announcement, units)})
 			}
 		}
-		return list // the recipients of the notices follow from these receipts
+		return list // the notices follow in a later call, because these receipts determine their recipients
 	}
 	// addNotice schedules a notice. Once the notice is due, it is addressed to those receivers at this site that have
 	// not confirmed and for which include returns true.
@@ -313,6 +324,7 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 		return list
 	}
 	// Pass on the reminders that people at this site or above have entered, each to the receivers that it applies to.
+	// Carried reports whether the event's origin is this site, or is or was above it.
 	for _, e := range c.all(Reminded) {
 		if c.tree.EverCarried(e.origin(), c.localSite) {
 			addNotice("news/"+e.id(), time.Time{}, reminder, func(r Receiver) bool {

@@ -68,7 +68,7 @@ func (f *Filter) tags(who Caller) []string {
 	return slices.DeleteFunc(tags, func(tag string) bool { return strings.HasSuffix(tag, " ") })
 }
 
-// matches reports whether a row passes every filter that is set. oneOf(x, "", y) means that x is unset or equals y.
+// matches reports whether a row passes every filter that is set.
 func (f *Filter) matches(r *Row, tree *topology.Lineage) bool {
 	kindMatches := f.Kind == "" || f.Kind == r.Kind
 	unitMatches := f.Unit == "" || f.Unit == r.Unit.ID
@@ -106,14 +106,17 @@ func (f *Filter) matchesAttackPath(r *Row) bool {
 	return f.Asset == "" || f.Asset == r.Address || containsIgnoringCase(strings.Join(r.AssetNames, "\n"), f.Asset)
 }
 
-// matchesScope reports whether the filter's scope is unset, or names the case's site, a site above it, or a site that
-// a warning or period is sent down to. A trailing "!" excludes the cases of the sites below the scope.
+// matchesScope reports whether a case lies within the filter's scope, which is a site code. An empty scope matches
+// every case. Otherwise the scope matches the cases of that site, the cases of the sites below it, and the broadcast
+// cases of the sites above it. A trailing "!" excludes the cases of the sites below.
 func (f *Filter) matchesScope(r *Row, tree *topology.Lineage) bool {
 	code, withoutSubtree := strings.CutSuffix(f.Scope, "!")
 	scope := identity.Site(code)
 	if scope == "" || scope == r.Site {
 		return true
 	}
+	// Carried reports whether the data of r.Site may pass through scope on its way up, or once could. Contains, below,
+	// considers only the present chain of authority.
 	if !withoutSubtree && tree.EverCarried(scope, r.Site) {
 		return true
 	}
@@ -158,7 +161,9 @@ func containsAny(network string, addresses []string) bool {
 	})
 }
 
-// check refuses a malformed filter, and one that would reveal to a unit an attack path that it may not see.
+// check refuses a malformed filter. It also refuses a filter on the attack path unless the caller is staff of the
+// site's centre. A user of a unit (a monitored organisation) may not see attack paths, and the results would reveal
+// them.
 func (f *Filter) check(who Caller) error {
 	filtersByAttackPath := f.Source != "" || f.Target != "" || f.Asset != ""
 	if !who.Staff && filtersByAttackPath {
@@ -306,7 +311,7 @@ func (e *Engine) WarningsFor(ctx context.Context, site identity.Site, limit int)
 	return list, nil
 }
 
-// Due returns the open clocks with the earliest deadlines.
+// Due returns the open clocks with the earliest deadlines. A clock tracks the deadline of one obligation in a case.
 func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	if err := f.check(who); err != nil {
 		return nil, err
@@ -323,7 +328,8 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	}); err != nil {
 		return nil, err
 	}
-	// stands in for an active warning or period without an open clock, which a unit may still have to confirm
+	// A warning or key period that is in force may have no NextDeadline, although a unit still has to confirm it. Such
+	// a row is sorted as if it had an empty clock, which places it after the rows with an open clock.
 	placeholder := &Clock{}
 	slices.SortFunc(rows, func(a, b *Row) int {
 		return cmp.Or(bySoonest(cmp.Or(a.NextDeadline, placeholder), cmp.Or(b.NextDeadline, placeholder)),
@@ -336,6 +342,7 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 		if err != nil {
 			return nil, err
 		}
+		// clocksOf keeps only the clocks that the caller may see.
 		for _, clock := range c.clocksOf(who, c.clocks()) {
 			if clock.isOpen() && !clock.Optional {
 				list = append(list, Due{Case: r.redactFor(who), Clock: clock.Clock})

@@ -10,7 +10,8 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// promptedAttrs lists the attributes that a person must add to an offer (a prefilled entry), by kind of event.
+// promptedAttrs lists, by kind of event, the attributes that a user must fill in before submitting an offer. An entry
+// is a request to record an event in a case. An offer is a prefilled entry that the caller may submit.
 var promptedAttrs = map[string][]string{
 	verified:        {"class", "facts", "level"},
 	graded:          {"class", "facts", "level"},
@@ -26,8 +27,9 @@ var promptedAttrs = map[string][]string{
 	warningLowered:  {"colour"},
 }
 
-// offer dry-runs an entry, with placeholders for the values that the person will add. It returns nil if the entry is
-// not available to this caller.
+// offer builds the offer for an entry. prompts names attributes that the user must fill in, besides those in
+// promptedAttrs. offer validates the entry in a dry run, with placeholders for those attributes. It returns nil if the
+// entry is not available to this caller.
 func (c *caseState) offer(who Caller, in Entry, prompts ...string) *Offer {
 	o := &Offer{
 		Name:    c.localize("event", in.What),
@@ -35,6 +37,7 @@ func (c *caseState) offer(who Caller, in Entry, prompts ...string) *Offer {
 		Prompts: append(prompts, promptedAttrs[in.What]...),
 		Sign:    takesSignature(in.What) || in.What == Signed,
 	}
+	// For a report that is not made in writing, the user must also say who answered.
 	if in.What == reported && in.Attrs["via"] != inWriting {
 		o.Prompts = append(o.Prompts, "answered")
 	}
@@ -50,7 +53,8 @@ func (c *caseState) offer(who Caller, in Entry, prompts ...string) *Offer {
 	maps.DeleteFunc(placeholders, func(key, _ string) bool { return !oneOf(key, o.Prompts...) })
 	maps.Copy(placeholders, in.Attrs)
 	in.Attrs = placeholders
-	// The placeholder name lets the dry run pass even if the caller does not hold the role.
+	// DecidedBy names the person who decided, when the caller records the entry on that person's behalf. A placeholder
+	// name lets the dry run pass even if the caller does not hold the required role.
 	in.DecidedBy = "-"
 	if oneOf("text", o.Prompts...) {
 		in.Text = "-"
@@ -61,7 +65,7 @@ func (c *caseState) offer(who Caller, in Entry, prompts ...string) *Offer {
 	}
 	o.Form = e.Attrs["form"]
 	o.OnBehalf = !c.holdsRole(who, e.By)
-	// drop the placeholder, so that refuseAuthor checks the caller
+	// Remove the placeholder, so that refuseAuthor checks whether the caller is an author of the document.
 	e.DecidedBy = ""
 	if in.What == DocumentApproved && c.refuseAuthor(e) != nil { // the author can only record another person's approval
 		o.OnBehalf = true
@@ -71,7 +75,7 @@ func (c *caseState) offer(who Caller, in Entry, prompts ...string) *Offer {
 	if o.Refusal != nil && (c.closingEvent() != nil || in.What == Signed) {
 		return nil
 	}
-	if !oneOf("colour", o.Prompts...) { // otherwise the role depends on the chosen colour
+	if !oneOf("colour", o.Prompts...) { // a warning's colour determines the role, so By stays open until the colour is chosen
 		o.Entry.By = e.By
 	}
 	return o
@@ -84,7 +88,8 @@ func appendOffer(list []Offer, o *Offer) []Offer {
 	return append(list, *o)
 }
 
-// entryOf returns an entry that matches a pattern of the plan. For each condition it takes the first allowed value.
+// entryOf returns an entry that matches a pattern of the emergency plan. A pattern names an event, with conditions on
+// its attributes. For each condition, the entry takes the first allowed value.
 func entryOf(p plan.Pattern) Entry {
 	in := Entry{What: p.Event, Attrs: map[string]string{}}
 	for _, cond := range p.Where {
@@ -109,11 +114,13 @@ func (c *caseState) offers(who Caller) (list []Offer) {
 			list = appendOffer(list, c.offer(who, Entry{What: what}))
 		}
 	}
+	// Once verification has been requested, offer to record its result, until a notice or a warning is issued.
 	if c.first(verificationRequested) != nil && c.first(noticeSent, warningIssued) == nil {
 		list = appendOffer(list, c.offer(who, Entry{What: assessed}, "result", "text"))
 	}
 	switch c.Kind {
 	case KindIncident:
+		// The incident has no level yet. gradedBy returns the kind of event that first sets the level.
 		if c.lastLevelDecision() == nil {
 			add(c.gradedBy(), Dismissed)
 		} else {
@@ -138,6 +145,7 @@ func (c *caseState) offers(who Caller) (list []Offer) {
 			add(retestAsked, retested, closed)
 		}
 		add(Dismissed)
+	// A case of KindPeriod is a key period, a declared time of heightened protection.
 	case KindWarning, KindPeriod:
 		for _, in := range c.warningEntries(who) {
 			list = appendOffer(list, c.offer(who, in))
@@ -147,7 +155,8 @@ func (c *caseState) offers(who Caller) (list []Offer) {
 	return list
 }
 
-// awaitedEntries returns the events that the plan's rules for this incident refer to and that have not happened yet.
+// awaitedEntries returns entries for the events that the emergency plan still expects in this incident. It collects
+// them from three kinds of plan rules: the flow of states, the gates (preconditions) and the clocks (deadlines).
 func (c *caseState) awaitedEntries() (list []Entry) {
 	applies := func(procedure string, levels []plan.Level) bool {
 		return (len(levels) == 0 || oneOf(c.evaluated.Level, levels...)) &&
@@ -161,8 +170,8 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 	for _, s := range c.plan.Flow {
 		patterns = append(patterns, s.After...)
 	}
-	// A gate holds back the events in For until its Needs are met. A need without an event is a condition on facts,
-	// which a "state" entry supplies.
+	// A gate blocks the events in its For list until its needs are met. A need is either an event or a condition on the
+	// case's facts. An entry of the kind "state" supplies facts.
 	for _, g := range c.plan.Gates {
 		isSupported := func(p plan.Pattern) bool { return c.supportsEvent(p.Event) }
 		if !applies(g.Procedure, g.Levels) || !slices.ContainsFunc(g.For, isSupported) {
@@ -174,7 +183,8 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 				continue
 			}
 			patterns = append(patterns, *need.Event)
-			// g.Since lists the events that invalidate an earlier event that met the need.
+			// g.Since lists events that reset the gate. If one of them happened after the needed event, the needed
+			// event must be repeated.
 			happenedSince := func(p plan.Pattern) bool {
 				return follows(c.last(p.Event), c.lastLike(entryOf(*need.Event)))
 			}
@@ -186,7 +196,7 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 	}
 	for _, deadline := range c.plan.Clocks {
 		// Add the events that start the deadline of a report or of a procedure.
-		isReport := len(deadline.Done) == 0 // no listed event completes a report
+		isReport := len(deadline.Done) == 0 // a deadline that lists no completing event is the deadline of a report
 		if applies(deadline.Procedure, deadline.Levels) && (isReport || deadline.Procedure != "") {
 			patterns = append(patterns, deadline.After...)
 		}
@@ -217,8 +227,9 @@ func takesSignature(what string) bool {
 	return oneOf(what, reviewed, approved, DocumentApproved, PublicCleared) || isAnnouncement(what)
 }
 
-// signatureEvent returns the event that holds the signature of an approval: the approval itself, or a later event from
-// the site of its role.
+// signatureEvent returns the event that holds the digital signature of an approval, or nil. The signature is either on
+// the approval itself, or on a later Signed event by the same role. An event that was recorded on another person's
+// behalf does not count.
 func (c *caseState) signatureEvent(approval *event) *event {
 	return c.lastMatching(func(e *event) bool {
 		if e.Signature == nil || e.DecidedBy != "" {
@@ -239,6 +250,7 @@ func (c *caseState) showStep(who Caller, s plan.ApprovalStep, e *event) Step {
 	if signed := c.signatureEvent(e); signed != nil {
 		out.Who = signed.Who
 		out.Signature = signed.Signature
+		// A signature that fails verification is shown as missing.
 		if c.verify != nil && c.verify(c.documentToSign(e), signed.Signature) != nil {
 			out.Signature = nil
 			out.Unsigned = true
@@ -269,6 +281,7 @@ func (c *caseState) chains() (list []chain) {
 		return c.warningChains()
 	}
 	for _, rule := range c.evaluated.Chains {
+		// The chain for ending the emergency response applies only after the response has started.
 		endsUnstartedResponse := rule.Event == responseEnded && c.first(responseStarted) == nil
 		if c.Kind != KindIncident || c.lastLevelDecision() == nil || endsUnstartedResponse {
 			continue

@@ -4,9 +4,10 @@ import (
 	"strings"
 )
 
-// officeName returns a role of the emergency plan, with the Chinese name that it has in this case. A plan is written
-// for one tier of government, and that tier stands for the site of the case. For example, the county office 县委网信办
-// becomes 区委网信办 in a district and 省委网信办 at the province. The English name is the stored one and does not change.
+// officeName returns a role of the emergency plan, with the Chinese name that it has in this case. An office is a role
+// that a government body holds. A plan names its offices for one tier of government (county, city or province), but may
+// be used by a site at another tier. The names are then adapted to the site of the case. For example, the county office
+// 县委网信办 becomes 区委网信办 in a district and 省委网信办 at the province. The English name is the stored one and does not change.
 func (c *caseState) officeName(role string) Word {
 	w := c.localize("role", role)
 	planTier, rest := tierOf(w.ZH)
@@ -51,8 +52,9 @@ func tierOf(name string) (tier, rest string) {
 	return "", name
 }
 
-// tierName returns the prefix of office names at a depth in the tree, where a province is at depth 1. The prefix is
-// derived from the name of the site at that depth. "" means that the plan's names are kept.
+// tierName returns the prefix of office names at a depth in the tree of sites, where a province is at depth 1. The
+// prefix is the ending of the name of the site at that depth, such as 区 for a district. Above the province it is 上级
+// (higher level). Below the county it is "", which means that the plan's names are kept.
 func (c *caseState) tierName(officeDepth int) string {
 	if officeDepth < 1 {
 		return "上级"
@@ -61,6 +63,7 @@ func (c *caseState) tierName(officeDepth int) string {
 		return ""
 	}
 	var name string
+	// The acting site is the one whose duties are shown. A name is available only for that site and its ancestors.
 	if c.siteName != nil && officeDepth <= depth(c.actingSite()) {
 		name = c.siteName(ancestor(c.actingSite(), officeDepth))
 	}
@@ -79,7 +82,7 @@ func (c *caseState) tierName(officeDepth int) string {
 	return endings[0]
 }
 
-// renameLeadingOffice renames the office with which a Chinese sentence of the plan begins.
+// renameLeadingOffice adapts the office name at the start of a Chinese sentence of the plan, as officeName does.
 func (c *caseState) renameLeadingOffice(w Word) Word {
 	// Text that a user typed is the same in both languages, and is left unchanged.
 	if role, ok := c.plan.Role(c.leadingRole(w.ZH)); ok && w.ZH != w.EN {

@@ -16,13 +16,14 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Limits of an opening.
+// Limits on an OpenRequest, the request for a new case.
 const (
 	titleMax  = 200                  // characters
 	periodMax = 366 * 24 * time.Hour // length of a period case, such as an exercise or a time of heightened protection
 )
 
-// Open opens a case under the plan in force. A unit's user may only report an incident of that unit.
+// Open opens a case under the emergency plan in force. A caller who is not on the site's staff belongs to a unit, an
+// organisation that the site looks after. Such a caller may only report an incident of that unit.
 func (e *Engine) Open(ctx context.Context, who Caller, in OpenRequest) (View, error) {
 	if !who.Staff {
 		report, err := e.unitReport(who, in)
@@ -35,12 +36,13 @@ func (e *Engine) Open(ctx context.Context, who Caller, in OpenRequest) (View, er
 	if err != nil {
 		return View{}, err
 	}
-	// Each hop is an alert group as one step of the attack. The first one supplies the defaults.
+	// A hop describes one alert group as a step of the attack. The first hop supplies the defaults of the request.
 	if len(hops) > 0 {
 		first := hops[0]
 		in.Title = cmp.Or(in.Title, first.How)
 		in.Source = cmp.Or(in.Source, "alert")
 		in.Occurred = cmp.Or(in.Occurred, earliest(first.At, time.Now()))
+		// The broadcast kinds, warnings and periods, are announced to the sites below and concern no single address.
 		if !in.Kind.isBroadcast() {
 			in.Address = cmp.Or(in.Address, e.affectedAddress(site, first))
 			in.Severity = cmp.Or(in.Severity, first.Level)
@@ -74,8 +76,8 @@ func (e *Engine) Open(ctx context.Context, who Caller, in OpenRequest) (View, er
 	return e.View(ctx, who, number)
 }
 
-// handlingSite returns the lowest site that keeps cases and contains the origin of some alerts. The origin may be a
-// third-party platform or a site that has left.
+// handlingSite returns the site that handles a case about alerts from origin. It is the lowest site that keeps cases
+// and has origin in its subtree. That is not origin itself if origin is a third-party platform or a site that has left.
 func (e *Engine) handlingSite(origin identity.Site) (identity.Site, error) {
 	if !e.Lineage.Above(e.Log.Site, origin) {
 		return origin, nil
@@ -96,6 +98,8 @@ func numberClaim(site identity.Site, number string) acts.Case {
 	return acts.Case{Topic: topicNumber, Home: site, Key: number}
 }
 
+// nextNumber returns the next free case number, and the record that claims it. The caller must commit the claim
+// together with the case.
 func (e *Engine) nextNumber(ctx context.Context, opened time.Time) (number string, claim acts.Draft, err error) {
 	numbersAbove, err := e.numberFloor(opened)
 	if err != nil {
@@ -109,7 +113,7 @@ func (e *Engine) nextNumber(ctx context.Context, opened time.Time) (number strin
 // splitNumber splits a case number such as 440106-2026-0042 into its series, 440106-2026-, and its sequence number.
 func splitNumber(number string) (series string, n int) {
 	i := strings.LastIndexByte(number, '-') + 1
-	n, _ = strconv.Atoi(number[i:]) // 0 for a register
+	n, _ = strconv.Atoi(number[i:]) // 0 for a record book of the plan, whose key ends in no number
 	return number[:i], n
 }
 
@@ -121,20 +125,23 @@ func findUnit(units []Unit, name string) (Unit, bool) {
 	return Unit{ID: name, Name: name}, false
 }
 
-// buildHead validates an opening and returns the case's fixed attributes, with defaults filled in.
+// buildHead validates the request and returns the head of the case: the attributes that are fixed when the case is
+// opened, with defaults filled in. edition is the version of the emergency plan that applies.
 func (e *Engine) buildHead(edition *activeplan.Edition, in OpenRequest) (*caseHeader, error) {
 	h := &caseHeader{
-		Kind:       in.Kind,
-		Site:       cmp.Or(in.Site, e.Log.Site),
-		Plan:       edition.Digest,
-		Opened:     time.Now().In(edition.Zone),
-		Title:      fmt.Sprintf("%.*s", titleMax, e.Mask(strings.TrimSpace(in.Title))),
-		Address:    in.Address,
+		Kind:    in.Kind,
+		Site:    cmp.Or(in.Site, e.Log.Site),
+		Plan:    edition.Digest,
+		Opened:  time.Now().In(edition.Zone),
+		Title:   fmt.Sprintf("%.*s", titleMax, e.Mask(strings.TrimSpace(in.Title))),
+		Address: in.Address,
+		// Source is how the matter was found. "hand" means that a person entered it.
 		Source:     cmp.Or(in.Source, "hand"),
 		Targets:    in.Targets,
 		Indicators: in.Indicators,
 		Drill:      in.Drill,
 	}
+	// A case that is opened for a site below comes, as that site sees it, from above.
 	if in.Source == "" && h.Site != e.Log.Site {
 		h.Source = "above"
 	}
@@ -148,6 +155,7 @@ func (e *Engine) buildHead(edition *activeplan.Edition, in OpenRequest) (*caseHe
 	units := e.Directory.Units(h.Site)
 	var listed bool
 	h.Unit, listed = findUnit(units, cmp.Or(in.Unit, h.Asset.Unit))
+	// Facts are the inputs that the plan asks for. They are normalized together with the class and a warning's colour.
 	attrs := map[string]string{"class": in.Class, "colour": in.Colour}
 	maps.Copy(attrs, in.Facts)
 	facts, err := normalizeAttrs(edition.Plan, attrs)
@@ -198,6 +206,8 @@ func (e *Engine) buildHead(edition *activeplan.Edition, in OpenRequest) (*caseHe
 	return h, nil
 }
 
+// checkSites checks that the case's site and its targets are this site or sites below it. A warning may also target a
+// third-party platform.
 func (e *Engine) checkSites(h *caseHeader) error {
 	if h.Site == e.Log.Site && len(h.Targets) == 0 {
 		return nil
@@ -223,7 +233,8 @@ func (e *Engine) checkSites(h *caseHeader) error {
 // assetFacts returns the facts of the plan that follow from an asset's directory entry.
 func assetFacts(p *plan.Plan, a Asset) map[string]string {
 	facts := map[string]string{}
-	// applies holds the values of facts that are true of the asset. a.Data is itself such a value.
+	// applies holds the values of facts that are true of the asset. "cii" stands for critical information
+	// infrastructure. a.Data is itself the value of a fact.
 	applies := map[string]bool{
 		"cii":                  a.CII,
 		"especially_important": a.Vital,
@@ -247,6 +258,7 @@ func (ch *change) addOpeningEvents(who Caller, in OpenRequest, hops []Hop) error
 	}
 	ch.addHops(hops)
 	if !ch.Kind.isBroadcast() {
+		// An incident without alerts counts as discovered when its case is opened.
 		if ch.Kind == KindIncident && len(hops) == 0 {
 			began = ch.Opened
 		}
@@ -274,12 +286,12 @@ func (ch *change) addOpeningEvents(who Caller, in OpenRequest, hops []Hop) error
 		ch.add(ch.editEvent(who, f, Edit{Fields: filled}))
 	}
 	next := Entry{What: noticeSent}
-	if unit != "" { // informing the centre is the unit's first report
+	if unit != "" { // for a unit, opening the case is its first report to the site's staff
 		next = Entry{What: reported, Attrs: map[string]string{"via": inWriting}}
 	}
 	ch.replay()
-	// Send the notice or first report at once if the plan allows it. Otherwise the view offers the entry and lists the
-	// missing parts.
+	// Send the notice or first report at once if the plan allows it. Otherwise the case's view offers that action to
+	// the user, and lists the parts that are missing.
 	if e, err := ch.admit(who, next); err == nil && !in.Unverified {
 		ch.add(e)
 	}

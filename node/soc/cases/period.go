@@ -12,7 +12,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Modes of periods that end with a summary. A period is a case for a span of days with special duties.
+// A period is a kind of case that covers a span of days with special duties, and its mode says what those days are for.
+// Periods in these two modes, an attack-and-defence exercise and a special inspection, end with a written summary.
 const (
 	modeExercise     = "exercise"
 	modeSpecialCheck = "special_check"
@@ -36,7 +37,7 @@ func parseNetworks(text string) (list []netip.Prefix, err error) {
 	return list, nil
 }
 
-// attackers returns the networks of the attacking team that were named last.
+// attackers returns the networks of an exercise's attacking team, from the latest entry that names them.
 func (c *caseState) attackers() []netip.Prefix {
 	e := c.last(AttackersNamed)
 	if e == nil {
@@ -47,7 +48,7 @@ func (c *caseState) attackers() []netip.Prefix {
 }
 
 // linkExerciseAlerts adds the attacking team's alerts to each open exercise of this site, so that those alerts show the
-// exercise among their cases.
+// exercise among their cases. It skips an exercise that already has the maximum of hopsMax alert groups.
 func (e *Engine) linkExerciseAlerts(ctx context.Context) error {
 	if e.Groups == nil {
 		return nil
@@ -65,8 +66,11 @@ func (e *Engine) linkExerciseAlerts(ctx context.Context) error {
 	return err
 }
 
-// linkAlertsToExercise adds to one exercise the alert groups from the attacking team's networks that it does not have yet. It
-// stops doing so maxGroupAge after both the end of the exercise and the last naming of the attackers.
+// linkAlertsToExercise adds the new alert groups from the attacking team's networks to one exercise. Each group becomes
+// a hop, which is one step of the exercise's attack path.
+//
+// An alert group can grow for maxGroupAge. The search therefore continues for that long after the end of the exercise,
+// or after the attackers were last named if that is later.
 func (e *Engine) linkAlertsToExercise(ctx context.Context, number string) error {
 	c, err := e.load(ctx, systemCaller, number)
 	if err != nil {
@@ -91,6 +95,7 @@ func (e *Engine) linkAlertsToExercise(ctx context.Context, number string) error 
 	})
 	groups = groups[:min(len(groups), hopsMax-len(path))]
 	for i := range groups {
+		// How is the description of the attack. Mask any sensitive data in it.
 		groups[i].How = e.Mask(groups[i].How)
 	}
 	ch := &change{caseState: c}
@@ -98,14 +103,16 @@ func (e *Engine) linkAlertsToExercise(ctx context.Context, number string) error 
 	return e.commitChanges(ctx, []*change{ch})
 }
 
-// needsSummary reports whether the case is an exercise or special check that lacks a summary. A plan without tasks for
-// these modes, such as an older one, requires none.
+// needsSummary reports whether the case is an exercise or special inspection that still lacks its summary. No summary
+// is required if the emergency plan has no tasks for the mode, as is the case with older plans.
 func (c *caseState) needsSummary() bool {
 	return c.Kind == KindPeriod && oneOf(c.Mode, modeExercise, modeSpecialCheck) && c.first(Summarised) == nil &&
 		slices.ContainsFunc(c.plan.Tasks, func(t plan.Task) bool { return t.During == c.Mode })
 }
 
-// summaryOffer drafts a period's summary from its statistics. Documents are in Chinese.
+// summaryOffer returns a prefilled summary entry (an Offer) that the caller can submit for a period. It repeats the
+// last summary if there is one, and otherwise drafts one in Chinese from the period's statistics. It returns nil unless
+// the caller is staff at the period's site or at a site above it.
 func (c *caseState) summaryOffer(who Caller) *Offer {
 	if c.Kind != KindPeriod || !who.Staff || !c.tree.Contains(c.localSite, c.Site) {
 		return nil
@@ -114,6 +121,8 @@ func (c *caseState) summaryOffer(who Caller) *Offer {
 		return c.offer(who, Entry{What: Summarised, Text: last.Text})
 	}
 	var confirmed, finished int
+	// The receivers are the sites and units (member organizations) to which the period was announced. Each one confirms
+	// the announcement and completes the tasks separately.
 	receivers := c.receivers(nil)
 	tasks := len(c.tasks(""))
 	for _, r := range receivers {
@@ -124,7 +133,10 @@ func (c *caseState) summaryOffer(who Caller) *Offer {
 			finished++
 		}
 	}
+	// Feedback is any note from another site or from a unit.
 	feedback := c.count(func(e *event) bool { return e.What == Noted && (e.origin() != c.Site || e.Unit != "") })
+	// The text gives the numbers of receivers, of those that confirmed, of those that finished all tasks, and of
+	// feedback notes.
 	text := fmt.Sprintf("%s：送达 %d 家，确认 %d 家，完成全部任务 %d 家，收到反馈 %d 条。", c.Title, len(receivers), confirmed, finished,
 		feedback)
 	if path := c.attackPath(); c.Mode == modeExercise {

@@ -7,12 +7,12 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// These are the quotas of one county (a site at the lowest tier of government) in one case. The county's own site
-// refuses further events, and other sites ignore them. Costly events are those whose processing time is quadratic in
-// their number.
+// These quotas limit the events that the sites of one county (the lowest tier of government) may add to one case.
+// Beyond a quota, the county's own site refuses further events, and other sites ignore them. Costly events are those
+// whose processing time is quadratic in their number.
 const (
 	costlyEventsMax = 500    // per category of costly events
-	eventsMax       = 30_000 // all other events: as many as the log accepts under three topics
+	eventsMax       = 30_000 // all other events; equals the capacity of three topics of the replicated event log
 )
 
 // Quotas of one unit (an organisation that the site looks after), which leave capacity for the staff and for other
@@ -21,7 +21,7 @@ const (
 	unitCostlyEventsMax = 50 // per case; all units together get half of costlyEventsMax
 	unitEventsMax       = 200
 	unitFilesMax        = 20
-	unitUnverifiedMax   = 10      // incidents, each of which has alerted the officer on duty
+	unitUnverifiedMax   = 10      // incidents that await verification; each has alerted the officer on duty
 	unitEventBytesMax   = 8 << 20 // in the ledger
 	unitFileBytesMax    = 128 << 20
 )
@@ -35,8 +35,8 @@ type quotaKey struct {
 // quotaOf returns the quota that an event counts against, and its limit. Events whose processing time is quadratic have
 // smaller quotas of their own.
 func (c *caseState) quotaOf(origin identity.Site, e *event) (key quotaKey, limit int) {
-	// The first six digits of a site code identify its county. The category "played" covers the events that the plan
-	// evaluates.
+	// The first six digits of a site code identify its county. The events that the rules of the emergency plan evaluate
+	// share one category, "played". Entries in the plan's registers (Recorded) are excluded from that category.
 	switch county := origin[:6]; {
 	case c.isEvaluated(e) && e.What != RegisterEntryAdded:
 		return quotaKey{county: county, category: "played"}, costlyEventsMax
@@ -48,10 +48,11 @@ func (c *caseState) quotaOf(origin identity.Site, e *event) (key quotaKey, limit
 	}
 }
 
-// refuseExcess refuses an event that exceeds a quota. Confirmations are exempt from the quotas of units, because there
-// is only one per person and announcement.
+// refuseExcess refuses an event that exceeds a quota. A confirmation, by which a person acknowledges an announcement,
+// is exempt from the quotas of units, because there is only one per person and announcement.
 func (c *caseState) refuseExcess(e *event) *Refusal {
-	// The event has no origin yet, and its quota depends on one, so check a copy that originates at this site.
+	// A stored event names the site that it originates from, but e is not stored yet. Its quota depends on the origin,
+	// so check a copy whose origin is this site, c.here.
 	withOrigin := *e
 	withOrigin.act.Origin = c.localSite
 	if key, limit := c.quotaOf(c.localSite, &withOrigin); c.quotaUsed[key] >= limit {
@@ -124,6 +125,7 @@ func (e *Engine) checkUnverified(ctx context.Context, who Caller) error {
 	}
 	waiting := 0
 	err := e.Each(ctx, who, Filter{Kind: KindIncident, State: "open"}, func(r *Row) bool {
+		// For an incident that a unit has reported, Answered is the time at which the staff verified it.
 		if r.Source == "unit" && r.Answered.IsZero() {
 			waiting++
 		}
@@ -136,15 +138,16 @@ func (e *Engine) checkUnverified(ctx context.Context, who Caller) error {
 	return err
 }
 
-// A county's cases get a burst of 300 receipts and notices, and then 300 an hour, because these use this site's ledger
-// space and its people's attention.
+// A job is an automatic action for a case, such as recording a receipt or sending a notice. The cases of one county get
+// a burst of 300 jobs, and then 300 an hour. They are limited because they use this site's ledger space and its
+// people's attention.
 const (
 	jobInterval    = 12 * time.Second
 	jobBurstWindow = time.Hour
 )
 
-// jobLimiter rate-limits the jobs of each county below. It holds the time at which the county's allowance is full
-// again. Only Run uses it.
+// jobLimiter rate-limits the jobs of each county below this site. It maps a county to the time at which its allowance
+// is full again. Only Engine.Run uses it, so it needs no lock.
 type jobLimiter map[identity.Site]time.Time
 
 // wait returns a positive duration while a site's jobs are deferred.

@@ -7,7 +7,7 @@ import (
 
 // States of a Delivery.
 const (
-	DeliveryPending = "pending" // no channel has accepted it yet, or the ticket's site has not reported
+	DeliveryPending = "pending" // no channel has accepted the notice yet, or the ticket's site has not reported a status
 	DeliveryReached = "reached"
 	DeliveryNobody  = "nobody" // the unit has no person who is reachable by a channel or the inbox
 	DeliveryFailed  = "failed" // every channel has given up
@@ -15,7 +15,8 @@ const (
 	deliveryUnknown = "unknown" // the notice is no longer on record
 )
 
-// Delivery is the delivery status of a ticket's notice.
+// Delivery is the delivery status of a ticket's notice. A ticket is a kind of case that is addressed to a unit, an
+// organisation that the site supervises. The notice is the message that informs the unit's people.
 type Delivery struct {
 	State  string      `json:"state" enum:"pending,reached,nobody,failed" doc:"nobody: the unit has no person with an account or a channel; failed: every channel has given up"`
 	People []Recipient `json:"people,omitempty" doc:"named only at the ticket's own site"`
@@ -62,8 +63,9 @@ func (o *Outcome) deliveryState() string {
 	return DeliveryNobody
 }
 
-// deliveryReport is the delivery status that a ticket's site reports for its notice. It is carried in a receipt, which
-// earlier releases can read too. Its JSON names are part of the storage format.
+// deliveryReport is the delivery status that a ticket's site reports for its notice. It is stored in a receipt, an
+// event of the case that acknowledges another event, because earlier releases can read receipts too. Its JSON names are
+// part of the storage format.
 type deliveryReport struct {
 	State string    `json:"state"`
 	Next  time.Time `json:"next,omitzero"` // when to check again
@@ -76,6 +78,8 @@ var deliveryTexts = map[string]Word{
 	DeliveryFailed:  {"未通知到任何人：所有通道均发送失败", "nobody was notified: every channel has failed"},
 }
 
+// lastDeliveryReport returns the latest receipt in which the ticket's site reported on the notice of the event sent, or
+// nil.
 func (c *caseState) lastDeliveryReport(sent *event) *event {
 	return c.lastMatching(func(e *event) bool {
 		return e.Delivery != nil && e.origin() == c.Site && e.Attrs["event"] == sent.id()
@@ -99,6 +103,7 @@ func (c *caseState) deliveryStatus() Delivery {
 	}
 	if r.State != DeliveryReached {
 		answer := c.lastMatching(func(e *event) bool {
+			// Unit is set on events that a user of a unit entered.
 			isFromUnit := e.Unit != ""
 			isAnsweredCall := e.What == Called && e.Attrs["answered"] != ""
 			return follows(e, sent) && (isFromUnit || isAnsweredCall)
@@ -121,8 +126,10 @@ func (c *caseState) deliveryStatus() Delivery {
 	return r
 }
 
-// deliveryCheckJobs returns the job by which the ticket's site checks its notice until all deliveries have ended. done
-// holds the keys of completed jobs; "news/" is the job that sends the notice.
+// deliveryCheckJobs returns the job that checks the delivery of the ticket's last notice, or nil once all deliveries
+// have ended. Only the ticket's own site runs the job: c.here is the local site, and c.Site is the ticket's site. The
+// notice must have been sent. done holds the keys of completed jobs, and the key of the sending job begins with
+// "news/".
 func (c *caseState) deliveryCheckJobs(done map[string]bool) []job {
 	sent := c.last(noticeSent)
 	if sent == nil || c.messenger == nil || c.localSite != c.Site || c.closingEvent() != nil || !done["news/"+sent.id()] {
@@ -138,8 +145,8 @@ func (c *caseState) deliveryCheckJobs(done map[string]bool) []job {
 	return []job{j}
 }
 
-// deliveryReceipt returns a receipt with the notice's delivery status. It returns nil while the state is unchanged and
-// deliveries continue.
+// deliveryReceipt returns a new receipt event with the current delivery status of the notice. It returns nil if the
+// state is unchanged since the last receipt and delivery attempts continue.
 func (c *caseState) deliveryReceipt(sent *event) (*event, error) {
 	o, err := c.messenger.Outcome(c.number + "/news/" + sent.id())
 	if err != nil {

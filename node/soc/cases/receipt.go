@@ -9,7 +9,8 @@ import (
 
 func isReceipt(what string) bool { return oneOf(what, delivered, ReceiptSigned) }
 
-// receipts returns the receipts for a report. They carry the receiver's time, and a sender cannot write its own.
+// receipts returns the receipts for a report. A receipt is an event of a site above the sender, and has the time at
+// which that site got the report. Receipts from any other site, including the sender itself, are ignored.
 func (c *caseState) receipts(report *event) (list []Receipt) {
 	for _, e := range c.all(delivered, ReceiptSigned) {
 		if e.Attrs["event"] == report.id() && c.wasAbove(e.origin(), report.origin()) {
@@ -31,7 +32,7 @@ func (e *Engine) signReceipt(c *caseState, ev *event) (err error) {
 	if e.SignReceipt == nil || !isReceipt(ev.What) {
 		return nil
 	}
-	for _, report := range c.allEvents { // as it was sent, before any correction
+	for _, report := range c.allEvents { // allEvents has the report as it was sent, before any correction
 		if report.What == reported && report.id() == ev.Attrs["event"] {
 			ev.SiteSignature, err = e.SignReceipt(receiptText(c.number, ev, report))
 		}
@@ -39,7 +40,8 @@ func (e *Engine) signReceipt(c *caseState, ev *event) (err error) {
 	return err
 }
 
-// CheckReceipts calls verify for each receipt of a report, because the exporting site cannot be trusted for those.
+// CheckReceipts calls verify with the signed text and the signature of each receipt for a report in the export. The
+// receipts come from other sites, so they are checked separately: the exporting site could have forged them.
 func (e *Export) CheckReceipts(verify func(by identity.Site, at time.Time, text, signature []byte) error) error {
 	reports := map[string]*event{}
 	for i, k := range e.Events {

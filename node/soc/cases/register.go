@@ -16,8 +16,8 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// registerOf returns the plan's definition of a register, a list of records that a site must keep. It returns nil if
-// there is none.
+// registerOf returns the emergency plan's definition of a register, or nil if there is none. A register is a list of
+// records that a site must keep. Its records are stored as the events of a case.
 func registerOf(p *plan.Plan, id string) *plan.RecordList {
 	for i := range p.Registers {
 		if p.Registers[i].ID == id {
@@ -27,8 +27,10 @@ func registerOf(p *plan.Plan, id string) *plan.RecordList {
 	return nil
 }
 
-// mayAccess reports whether the caller may read and write a register. A unit's user may if the register has fields for
-// units (Units) and is not tied to a period (During).
+// mayAccess reports whether the caller may read and write a register. Staff, who work at the site's centre, always may.
+// A user of a unit (a supervised organization) may if the register has fields that units can write, which r.Units
+// lists, and is not tied to a period. A period is a case that represents a time of heightened protection or an
+// exercise. r.During names the kind of period in which the register is kept, or is empty.
 func mayAccess(who Caller, r *plan.RecordList) bool {
 	if who.Staff {
 		return true
@@ -36,8 +38,9 @@ func mayAccess(who Caller, r *plan.RecordList) bool {
 	return len(who.Units) > 0 && len(r.Units) > 0 && r.During == ""
 }
 
-// loadRegister returns the case that holds a site's register. That is either a dedicated case, which begins with the
-// first record, or the period during which the register is kept.
+// loadRegister returns the case that holds a site's register. If the register is tied to a period and such a period is
+// in force, that is the period's case. Otherwise it is a dedicated case, which is first stored together with the
+// register's first record.
 func (e *Engine) loadRegister(ctx context.Context, who Caller, site identity.Site, id string) (*caseState, error) {
 	edition := e.Plans.InForce()
 	site = cmp.Or(site, e.Log.Site)
@@ -67,6 +70,8 @@ func (e *Engine) loadRegister(ctx context.Context, who Caller, site identity.Sit
 	// to the unit's own records.
 	c, err := e.load(ctx, Caller{Staff: true}, number)
 	if errors.Is(err, ErrUnknown) {
+		// The register has no record yet, so build an empty case. A head holds the attributes that a case is opened
+		// with.
 		return e.newCaseState(number, &caseHeader{
 			Kind:     KindRegister,
 			Site:     site,
@@ -116,6 +121,8 @@ func (c *caseState) showRegister(who Caller, site identity.Site, id string) Reco
 	if !r.Every.IsZero() {
 		out.Cycle = localizeCycle(c.plan, r.Every)
 	}
+	// A clock tracks one deadline. List the open clocks of the register and of the records that the caller may read,
+	// but only for the acting site, whose duties the case shows.
 	for _, k := range c.clocks() {
 		isRegisterDeadline := who.Staff && k.ID == id
 		isRecordDeadline := k.record != nil && mayRead(who, k.record)
@@ -146,8 +153,9 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 	if site != c.localSite {
 		return out, nil
 	}
-	// This register records the filing of emergency plans. Unfiled means that the plan in force is not the newest one
-	// filed.
+	// In this register, each record files (officially submits) the emergency plan, and the record's Head holds the
+	// digest of that plan. Corrections of earlier records are ignored. Unfiled means that the plan in force is not the
+	// one filed last.
 	if r.FilesPlan {
 		newest := c.lastMatching(func(e *event) bool {
 			return e.What == RegisterEntryAdded && e.Head != nil && e.Attrs["replaces"] == ""
@@ -176,7 +184,8 @@ func (c *caseState) showRecords(r *plan.RecordList, site identity.Site, who Call
 	return list
 }
 
-// records returns a site's records that have not been replaced.
+// records returns the current records that belong to a site. A record is corrected by a new one, whose attribute
+// "replaces" names the old one.
 func (c *caseState) records(site identity.Site) []*event {
 	all := c.all(RegisterEntryAdded)
 	replaced := map[string]bool{}
@@ -190,7 +199,7 @@ func (c *caseState) records(site identity.Site) []*event {
 func (e *Engine) Record(ctx context.Context, who Caller, id string, in Entry) (RecordList, error) {
 	attrs := map[string]string{}
 	maps.Copy(attrs, in.Attrs)
-	// By may name a unit instead of a role. The record then belongs to that unit.
+	// in.By normally names the role that acted, but may name a unit instead. The record then belongs to that unit.
 	if unit, ok := findUnit(e.Directory.Units(e.Log.Site), in.By); ok {
 		attrs["unit"] = unit.ID
 		in.By = ""
@@ -249,7 +258,8 @@ func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 	case old != "" && (c.byID[old] == nil || c.byID[old].origin() != c.localSite):
 		return invalidf("this site has made no record %q", old)
 	}
-	// r.Expires names the field that holds the record's expiry date.
+	// r.Expires names the field that holds the record's expiry date. Convert that date, as the user typed it, to its
+	// stored form.
 	if typed := fields[r.Expires]; typed != "" {
 		fields = maps.Clone(fields)
 		fields[r.Expires] = storedDate(strings.TrimSpace(typed), c.plan.Zone)
@@ -279,12 +289,13 @@ func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 // the time is left, which for a certificate would be years too early.
 const maxExpiryNotice = 30 * 24 * time.Hour
 
-// recordName returns a record's first field.
+// recordName returns a name for a record: the value of its first field, cut to 40 characters.
 func recordName(r *plan.RecordList, e *event) string {
 	return fmt.Sprintf("%.40s", e.Fields[cmp.Or(r.Fields...)])
 }
 
-// expiry returns when a record expires, or zero if it does not.
+// expiry returns when a record expires, or zero if it does not. Without an expiry date, a record is valid for r.Lasts
+// after its last change.
 func (c *caseState) expiry(r *plan.RecordList, e *event) plan.Due {
 	if due, ok := parseDueTime(e.Fields[r.Expires], c.plan.Zone); ok {
 		return due
@@ -292,8 +303,9 @@ func (c *caseState) expiry(r *plan.RecordList, e *event) plan.Due {
 	return c.calendar.After(e.At.In(c.plan.Zone), r.Lasts)
 }
 
-// deadline returns the start and due time of one of a record's deadlines. It counts from the time in the field that
-// d.After names. If there is none, it counts from the record's first version, so that a correction gains no time.
+// deadline returns the start and due time of one of a record's deadlines. The deadline counts from the time in the
+// field that d.After names. If that field holds no time, it counts from the record's first version, so that correcting
+// the record does not extend the deadline.
 func (c *caseState) deadline(d plan.Deadline, e *event) (start time.Time, due plan.Due) {
 	if from, ok := parseDueTime(e.Fields[d.After], c.plan.Zone); ok {
 		start = from.At
@@ -330,7 +342,7 @@ func (c *caseState) recordClocks() (list []clock) {
 	}
 	for _, e := range c.records(c.Site) {
 		r := registerOf(c.plan, e.Attrs["register"])
-		// r.Settled names the field that marks a record as finished.
+		// r.Settled names the field that marks a record as finished. A finished record has no deadlines.
 		if r == nil || e.Fields[r.Settled] != "" {
 			continue
 		}
@@ -344,7 +356,8 @@ func (c *caseState) recordClocks() (list []clock) {
 				Start:      start,
 				Due:        due,
 				Remind:     plan.Due{At: due.At.Add(-noticePeriod)},
-				// Open lists the receivers that are still outstanding. One unnamed receiver keeps the clock open.
+				// Open lists the receivers to whom a report is still due, and a clock is open while there are any. A
+				// record's deadline has no receiver, so an empty name keeps its clock open.
 				Open: []string{""},
 			})
 			k.record = e
@@ -363,8 +376,8 @@ func (c *caseState) recordClocks() (list []clock) {
 	return list
 }
 
-// recordJobs notifies this site's people of records that await approval or came from a unit, and escalates overdue
-// records.
+// recordJobs returns the jobs (automatic actions) for a register of this site. They announce the records that await
+// approval or came from a unit, and escalate overdue records.
 func (c *caseState) recordJobs(clocks []clock) (list []job) {
 	r := registerOf(c.plan, c.Register)
 	if c.Kind != KindRegister || c.Site != c.localSite || r == nil {
@@ -400,8 +413,9 @@ func (c *caseState) recordJobs(clocks []clock) (list []job) {
 	return list
 }
 
-// escalationJobs notifies the holders of each escalation role that the plan defines. The officer on duty is always
-// notified, in order to call the people that the program cannot reach.
+// escalationJobs returns the jobs that escalate an overdue record. Each of the plan's escalation chains notifies its
+// first role when the deadline passes, and the next role after each further interval. The officer on duty is always
+// notified too, in order to call the people that the program cannot reach.
 func (c *caseState) escalationJobs(r *plan.RecordList, k clock) (list []job) {
 	for i, chain := range r.Escalate {
 		at := k.Due.Add(time.Nanosecond)

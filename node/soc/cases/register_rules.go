@@ -58,14 +58,16 @@ func emptyFields(fields map[string]string, names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return fields[name] != "" })
 }
 
-// missingFields lists the fields that keep a record from being complete: the empty fields of the checklist and, for
-// each rule whose condition holds, the fields that it requires to be filled or to have a certain value.
+// missingFields lists the fields that keep a record from being complete. These include the empty fields of the
+// register's checklist, and the fields that fail one of the register's requirements, which r.Needs lists.
 func missingFields(r *plan.RecordList, fields map[string]string) []string {
 	missing := emptyFields(fields, r.Checklist)
 	for _, requirement := range r.Needs {
+		// A requirement applies only to the records that match its If conditions.
 		if !requirement.If.Holds(fields) {
 			continue
 		}
+		// The fields in Filled must not be empty, and each condition in Is must hold for its field.
 		missing = append(missing, emptyFields(fields, requirement.Filled)...)
 		for _, cond := range requirement.Is {
 			if !cond.Holds(fields[cond.Key]) {
@@ -111,8 +113,9 @@ func (c *caseState) applyRules(r *plan.RecordList, e *event) error {
 			return err
 		}
 	}
-	// A deadline without a Fill field is a renewal, which counts from the date in the field that After names.
-	for _, deadline := range r.Deadlines { // a mistyped year would postpone the renewal indefinitely
+	// A deadline starts at the date in the field that After names. It normally ends when the field that Fill names is
+	// filled in. A deadline without Fill is a renewal, which runs until the start date is replaced by a later one.
+	for _, deadline := range r.Deadlines { // reject a future start date, which would postpone the renewal
 		since, hasDate := parseDueTime(e.Fields[deadline.After], c.plan.Zone)
 		isRenewal := deadline.Fill == ""
 		if hasDate && isRenewal && since.At.After(c.now.Add(clockSlack)) {
@@ -135,7 +138,8 @@ func (c *caseState) applyRules(r *plan.RecordList, e *event) error {
 	return nil
 }
 
-// sameKey reports whether two records have the same key. Units are compared by ID, so a renamed unit keeps its record.
+// sameKey reports whether two records have the same values in the register's key fields. A unit (an organisation that
+// the site looks after) is compared by ID, so a renamed unit keeps its record.
 func sameKey(r *plan.RecordList, a, b *event) bool {
 	for _, name := range r.Key {
 		if a.Fields[name] == b.Fields[name] {
@@ -193,8 +197,8 @@ func (c *caseState) storeColumn(column plan.Column, e *event) error {
 	return nil
 }
 
-// approveRecord makes e a copy of old, the record that it approves. An earlier release of this program shows such a
-// copy as a correction.
+// approveRecord makes e a copy of old, the record that it approves. An earlier release of this program, which knows no
+// approvals, shows such a copy as a correction.
 func approveRecord(r *plan.RecordList, old, e *event) error {
 	switch {
 	case !r.Approval || old == nil:
@@ -220,8 +224,8 @@ func approveRecord(r *plan.RecordList, old, e *event) error {
 	return nil
 }
 
-// previous returns the version that a record replaces. The result is always an earlier event, even if a site below
-// claims otherwise.
+// previous returns the version that a record replaces. It returns nil if that version is not an earlier event, because
+// a record from a site below could name any event.
 func (c *caseState) previous(e *event) *event {
 	if old := c.byID[e.Attrs["replaces"]]; old != nil && compareEvents(old, e) < 0 {
 		return old
@@ -252,6 +256,7 @@ func (c *caseState) admitUnitRecord(r *plan.RecordList, who Caller, in Entry) (*
 		maps.Copy(fields, old.Fields)
 	}
 	for name, v := range in.Fields {
+		// r.Units names the fields that a unit's user may write. Any other field must keep its value.
 		if slices.Contains(r.Units, name) {
 			fields[name] = v
 		} else if v != fields[name] {
@@ -263,6 +268,8 @@ func (c *caseState) admitUnitRecord(r *plan.RecordList, who Caller, in Entry) (*
 			"the unit has entered as many events as a case takes: telephone the centre")
 	}
 	fields[r.UnitField()] = unit
+	// The restrictions for a unit's user were checked above. Validate the record itself as if the site's staff had
+	// entered it.
 	e, err := c.admit(Caller{Person: who.Person, Staff: true}, Entry{
 		What:   RegisterEntryAdded,
 		Text:   in.Text,
@@ -312,8 +319,11 @@ func (e *Engine) checkReferences(ctx context.Context, r *plan.RecordList, record
 	return nil
 }
 
-// kindFiling marks the head of a record that files (officially submits) an emergency plan. Such a head opens no case.
-// It only causes the plan to be replicated, as the head of an opening does.
+// kindFiling marks a record that files (officially submits) the site's emergency plan to the sites above.
+//
+// The event that opens a case carries a head, which holds the case's fixed attributes and names its plan. That plan is
+// replicated along with the event. A filing record carries a head of this kind only to have the plan replicated in the
+// same way. It opens no case.
 const kindFiling Kind = "filing"
 
 func (c *caseState) filingHead() *caseHeader {

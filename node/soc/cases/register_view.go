@@ -12,15 +12,16 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// RecordListDetails holds the data derived from a register's rules. It is filled only when a single register is
-// requested.
+// RecordListDetails holds the data derived from the rules of a register, which is a list of records that the emergency
+// plan requires a site to keep. It is filled only when a single register is requested.
 type RecordListDetails struct {
 	Columns []RecordColumn `json:"columns,omitempty" doc:"the fields that the caller may write"`
 	Sums    []RecordSums   `json:"sums,omitempty"`
 	// Approval means that a second person must approve each record, by posting the attributes "replaces" and
 	// "approves".
 	Approval bool `json:"approval,omitempty" doc:"somebody else approves each record: post said.replaces and said.approves"`
-	// Unfiled means that the register records the filing of plans, and the plan in force is not the newest one filed.
+	// Unfiled applies to a register that records the filing (official submission) of emergency plans. It means that the
+	// plan in force is not the one that was filed last.
 	Unfiled bool `json:"unfiled,omitempty" doc:"the register files plans, and the one in force at this site is not its newest"`
 }
 
@@ -38,7 +39,8 @@ type RecordSums struct {
 	Of string `json:"of,omitempty" doc:"the field of mean and max"`
 	// Above is the threshold that the Max of each row must exceed.
 	Above int `json:"above,omitempty" doc:"what the max of each row must exceed"`
-	// Rows includes the units and choices that have no record.
+	// Rows has one row for each value of the field By. It includes the units (monitored organisations) and choices that
+	// have no record.
 	Rows []RecordSum `json:"rows" doc:"with units and choices that have no record"`
 }
 
@@ -81,6 +83,8 @@ type RecordChange struct {
 
 const versionsShown = 20
 
+// showRecord builds the API form of a record of the register r. Each version or approval of a record is an event, and e
+// is the latest one.
 func (c *caseState) showRecord(r *plan.RecordList, e *event, units []Unit) Record {
 	unit, _ := findUnit(units, e.Attrs["unit"])
 	out := Record{
@@ -91,7 +95,8 @@ func (c *caseState) showRecord(r *plan.RecordList, e *event, units []Unit) Recor
 		Text:   e.Text,
 		Fields: e.Fields,
 	}
-	// A correction takes the plan's verdict from the record that it replaces.
+	// Whether a record was late is evaluated for the original record, so a correction uses the result of the record
+	// that it replaces.
 	evaluatedID := cmp.Or(e.Attrs["replaces"], e.id())
 	out.Late = c.evaluated.Verdicts[evaluatedID].Late || c.missedDeadline(r, e)
 	out.Unit = e.Attrs["unit"]
@@ -107,7 +112,8 @@ func (c *caseState) showRecord(r *plan.RecordList, e *event, units []Unit) Recor
 		out.Expired = c.now.After(due.LastInstant())
 	}
 	for _, d := range r.Deadlines {
-		// A deadline without a Fill field is a renewal, which counts from the date in the field that After names.
+		// r.Deadlines has two kinds of entries. One with Fill requires that field to be filled in time. One without
+		// Fill requires the date in the field d.After to be renewed regularly, so report that date's age in days.
 		if since, ok := parseDueTime(e.Fields[d.After], c.plan.Zone); ok && d.Fill == "" {
 			if out.Ages == nil {
 				out.Ages = map[string]int{}
@@ -115,6 +121,7 @@ func (c *caseState) showRecord(r *plan.RecordList, e *event, units []Unit) Recor
 			out.Ages[d.After] = int(c.now.Sub(since.At).Hours() / 24)
 		}
 	}
+	// A record that files an emergency plan has a header (Head) whose title is the plan's name and version.
 	if h := e.Head; h != nil && h.Kind == kindFiling {
 		out.Plan = fmt.Sprintf("%.*s", titleMax, h.Title)
 	}
@@ -157,6 +164,7 @@ func (e *Engine) columnsOf(
 	ctx context.Context, who Caller, r *plan.RecordList, units []Unit,
 ) (list []RecordColumn, err error) {
 	for _, name := range r.Fields {
+		// A caller who is not on the site's staff is a unit's user, and may write only the fields that r.Units lists.
 		if !who.Staff && !slices.Contains(r.Units, name) {
 			continue
 		}
@@ -216,7 +224,7 @@ func summarizeRecords(r *plan.RecordList, s plan.Sum, records []Record, units []
 }
 
 // KeyedRecords returns the records of one of this site's registers, for other packages that act on them. It returns
-// none if the plan has no register with that id, or if the register has no key.
+// none if the plan has no register with that id, or if the register has no key (fields that identify a record).
 func (e *Engine) KeyedRecords(ctx context.Context, id string) ([]Record, error) {
 	r := registerOf(e.Plans.InForce().Plan, id)
 	if r == nil || len(r.Key) == 0 {
@@ -243,8 +251,8 @@ const (
 	cellMax     = 200 // characters
 )
 
-// Attachments returns the masked records that this site's registers attach to a kind of report. Records that were
-// settled before from are omitted.
+// Attachments returns the masked records that this site's registers attach to a kind of report. It omits records that
+// were marked as finished before the time from.
 func (e *Engine) Attachments(ctx context.Context, report string, from time.Time) (list []Attachment, _ error) {
 	registers := e.Plans.InForce().Registers
 	staff := Caller{Staff: true}

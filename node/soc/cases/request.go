@@ -14,12 +14,14 @@ import (
 // Kind is the kind of a case.
 type Kind string
 
-// Kinds of cases. Warnings and periods are broadcast down the tree. The others are known at their site and above it.
+// Kinds of cases. A warning or a period is broadcast to the sites below. A case of any other kind is known at its own
+// site and at the sites above.
 const (
 	KindIncident Kind = "incident"
 	KindTicket   Kind = "ticket"
 	KindWarning  Kind = "warning"
-	KindPeriod   Kind = "period" // a key period (重保) or an exercise
+	KindPeriod   Kind = "period" // a key period (重保), which is a time of heightened protection, or an exercise
+	// A register is a list of records that the emergency plan requires a site to keep.
 	KindRegister Kind = "register"
 )
 
@@ -37,10 +39,10 @@ type Person struct {
 // Caller identifies the user who makes a request.
 type Caller struct {
 	Person
-	Staff   bool     // works at the site's centre; other callers see only the cases of their Units
+	Staff   bool     // is on the site's own staff; other callers see only the cases of their Units
 	CanSign bool     // is logged in personally with a key; approvals of other callers must be signed later
 	Units   []string // by ID
-	Roles   []string // the plan's roles that the directory currently assigns
+	Roles   []string // the caller's current roles in the emergency plan, according to the directory
 
 	// OwnsAddress reports whether an address is the caller's own. If it is nil, none is.
 	OwnsAddress func(netip.Addr) (bool, error)
@@ -52,7 +54,8 @@ type Unit struct {
 	Name string `json:"name"`
 }
 
-// OpenRequest is a request for a new case.
+// OpenRequest is a request to open a new case. In the descriptions of its fields, "the plan" is the site's emergency
+// plan.
 type OpenRequest struct {
 	Kind    Kind          `json:"kind" enum:"incident,ticket,warning,period"`
 	Title   string        `json:"title,omitempty" maxLength:"200" doc:"default: that of the first alert group"`
@@ -81,8 +84,8 @@ type OpenRequest struct {
 	Unverified bool `json:"unverified,omitempty" doc:"of a ticket or warning: text is not yet an analyst's verdict"`
 }
 
-// Entry is a request to record an event in a case. What is the kind of event, By the role that acted, and To the
-// receivers. Views contain prefilled entries; see Offer.
+// Entry is a request to record an event in a case. Its field What is the kind of event, By is the role that acted, and
+// To lists the recipients. The view of a case offers prefilled entries; see Offer.
 type Entry struct {
 	What  string            `json:"what" maxLength:"100" doc:"an event of the plan, or one of the program's own"`
 	By    string            `json:"by,omitempty" maxLength:"100" doc:"the role in which it was done; default: one of the caller's that may"`
@@ -90,10 +93,11 @@ type Entry struct {
 	At    time.Time         `json:"at,omitzero" doc:"when it happened; default: now"`
 	Attrs map[string]string `json:"said,omitempty" maxProperties:"48" doc:"level, class, via, subject, result, colour, reason, until, clock, step, task, event, form, answered, facts …"`
 	Text  string            `json:"text,omitempty" maxLength:"4000"`
-	// DecidedBy is required if the caller does not hold the role. It names the person of that office whose decision is
-	// recorded.
+	// DecidedBy is required if the caller does not hold the role in By. The caller then records a decision that someone
+	// in that role has made, and DecidedBy names that person.
 	DecidedBy string `json:"stated,omitempty" maxLength:"100" doc:"the role is not the caller's: who of that office said so, by telephone or on paper"`
-	// Fields overrides fields of the draft of the entry's form.
+	// An entry may come with a form, such as a report, for which the case holds a draft. Fields overrides values of
+	// that draft.
 	Fields map[string]string `json:"fields,omitempty" maxProperties:"64" doc:"of its form, over those of the draft"`
 	Groups []string          `json:"groups,omitempty" maxItems:"50" doc:"alert groups, with \"alerts added\""`
 }
@@ -101,7 +105,8 @@ type Entry struct {
 // Edit changes fields of a draft. If another person has changed a field in the meantime, both texts are kept.
 type Edit struct {
 	Fields map[string]string `json:"fields" maxProperties:"64"`
-	Seen   map[string]int    `json:"seen,omitempty" maxProperties:"64" doc:"by field, the version that was edited"`
+	// Seen holds, for each field, the version on which the edit is based.
+	Seen map[string]int `json:"seen,omitempty" maxProperties:"64" doc:"by field, the version that was edited"`
 }
 
 // Upload is a file for a case. A file that is too large for the ledger, such as a disk image, is entered by digest and
@@ -132,7 +137,8 @@ type Filter struct {
 	After string `query:"after" maxLength:"100" doc:"next of the page before"`
 	Limit int    `query:"limit" minimum:"0" maximum:"500" doc:"default 50"`
 
-	Level  int    `query:"level" minimum:"0" maximum:"16" doc:"by its rank: 1 is the gravest"`
+	Level int `query:"level" minimum:"0" maximum:"16" doc:"by its rank: 1 is the gravest"`
+	// Source is the address or network of an attacker. Only staff may use Source, Target and Asset.
 	Source string `query:"source" maxLength:"64" doc:"address or network of an attacker; this and the next two are for staff"`
 	// Target is the address or network of a victim, or of the case's own asset.
 	Target string `query:"target" maxLength:"64" doc:"likewise of a victim, or of the case itself"`
@@ -154,7 +160,8 @@ type Refusal struct {
 	Message Word     `json:"say"`
 	Needs   Word     `json:"needs,omitzero" doc:"what must come first"`
 	Missing []string `json:"missing,omitempty" doc:"fields of the form"`
-	Clause  string   `json:"clause,omitempty"`
+	// Clause cites the clause of the plan that causes the refusal.
+	Clause string `json:"clause,omitempty"`
 }
 
 func refusal(zh, en string) *Refusal { return &Refusal{Message: Word{zh, en}} }

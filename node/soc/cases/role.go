@@ -16,8 +16,9 @@ const countyDepth = 3
 // depth returns a site's depth in the tree. The prefix of a site code has two digits for each tier.
 func depth(s identity.Site) int { return len(s.Prefix()) / 2 }
 
-// tiersUp returns how many tiers an office is above the plan's own tier. An office is a government body, whose Tier is
-// "here", "up1", "up2" and so on. office is false for units and outside parties.
+// tiersUp returns how many tiers of government a role of the emergency plan is above the plan's own tier. This applies
+// only to an office, a role held by a government body, whose Tier is "here", "up1", "up2" and so on. office is false
+// for units (the monitored organisations) and outside parties.
 func tiersUp(r plan.Role) (n int, office bool) {
 	if r.Tier == "here" {
 		return 0, true
@@ -26,9 +27,9 @@ func tiersUp(r plan.Role) (n int, office bool) {
 	return n, err == nil
 }
 
-// depthOf returns the depth in the tree at which a role is held. The plan's "here" is the site of the case. A warning
-// comes from above, however, so if the plan has tiers above its own, they are counted from the counties that receive
-// the warning.
+// depthOf returns the depth in the tree at which a role is held. Normally the plan's tier "here" is the site of the
+// case. A warning is different, because its site is the issuer, which is above the receivers. If the plan has tiers
+// above its own, "here" is then the counties that receive the warning.
 func (c *caseState) depthOf(role string) int {
 	r, _ := c.plan.Role(role)
 	up, _ := tiersUp(r)
@@ -55,8 +56,9 @@ func (c *caseState) isUnitRole(role string) bool {
 	return r.IsUnitKind()
 }
 
-// holdsRole reports whether the caller may act in a role. Staff record the actions of units and outside parties, and
-// stand in for a vacant office of their tier.
+// holdsRole reports whether the caller may act in a role. A unit's user may act only in unit roles. Staff of the site's
+// centre record the actions of units and outside parties. They may also act for an office of their tier, if they hold
+// it or it is vacant.
 func (c *caseState) holdsRole(who Caller, role string) bool {
 	switch {
 	case role == "":
@@ -70,12 +72,14 @@ func (c *caseState) holdsRole(who Caller, role string) bool {
 	return !c.isOffice(role) || oneOf(role, who.Roles...) || !c.directory.HasHolder(role)
 }
 
-// signers returns the roles that may enter this kind of event as a step of some approval chain.
+// signers returns the roles that may enter the given kind of event as a step of some approval chain. It returns nil for
+// events that inform, file with or answer another party.
 func (c *caseState) signers(kind string) (roles []string) {
-	if oneOf(kind, informed, filed) || isAnswer(kind) { // the role of such a step is its receiver
+	if oneOf(kind, informed, filed) || isAnswer(kind) { // such a step names its receiver, not a signer
 		return nil
 	}
 	if isAnnouncement(kind) {
+		// Raising, lowering and clearing a warning have the same signers as issuing one.
 		kind = warningIssued
 	}
 	add := func(steps []plan.ApprovalStep) {
@@ -88,6 +92,7 @@ func (c *caseState) signers(kind string) (roles []string) {
 	for _, chains := range [][]plan.Chain{c.plan.Chains, c.plan.Warning.Chains} {
 		for i := range chains {
 			add(chains[i].Steps)
+			// Then lists the events that are allowed once all steps are signed.
 			add(chains[i].Then)
 		}
 	}
@@ -97,8 +102,8 @@ func (c *caseState) signers(kind string) (roles []string) {
 func (c *caseState) inChain(kind string) bool { return len(c.signers(kind)) > 0 }
 
 // hasValidSigner reports whether the event's role, e.By, may enter this kind of event. An event that decides something
-// needs one of its signers. An intermediate step of a chain may have any role, because it counts only for the step of
-// that role anyway.
+// needs one of its signers. An intermediate step of an approval chain may have any role but not an empty one. That is
+// harmless, because the event satisfies only the step that is assigned to its role.
 func (c *caseState) hasValidSigner(e *event) bool {
 	signers := c.signers(e.What)
 	decides := isAnnouncement(e.What) || oneOf(e.What, warningProposed, responseStarted, responseEnded)
@@ -108,8 +113,8 @@ func (c *caseState) hasValidSigner(e *event) bool {
 	return !decides && e.By != ""
 }
 
-// roleFor chooses the role for an entry that names none. It returns "" if the plan does not care, and otherwise an
-// allowed role, preferring the caller's own.
+// roleFor chooses the role for an event that names none. It returns "" if the plan does not restrict the role, and
+// otherwise an allowed role, preferring one that the caller holds.
 func (c *caseState) roleFor(who Caller, e *event) string {
 	if !c.roleMatters(e) {
 		return ""
@@ -162,8 +167,9 @@ func (c *caseState) roleMatters(e *event) bool {
 	return isProcedureStep && slices.ContainsFunc(c.plan.Procedures, hasReservedStep)
 }
 
-// canSee reports whether the caller may see a case. A unit's user sees the warnings and periods that were sent to this
-// site, the unit's own incidents, and its tickets once they are sent.
+// canSee reports whether the caller may see a case. A unit's user sees the broadcast cases that were sent to this site:
+// warnings, exercises and periods of heightened protection. The user also sees the unit's own incidents, and its
+// tickets once they are sent.
 func (e *Engine) canSee(who Caller, r *Row) bool {
 	switch {
 	case who.Staff:

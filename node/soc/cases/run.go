@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	maxCasesPerRound  = 100                   // their jobs are committed in one command
+	maxCasesPerRound  = 100                   // the jobs of all cases in a round are committed in one command
 	debounceDelay     = 10 * time.Millisecond // between two rounds, so that a burst of events is replayed once
 	leaderPoll        = time.Second           // how soon a new leader takes over pending jobs
 	idlePoll          = time.Minute           // how soon a new calendar or a changed system clock is noticed
@@ -18,8 +18,9 @@ const (
 	archiveRetryDelay = time.Hour             // while a case waits to be archived
 )
 
-// Run keeps this node's rows current until ctx ends. While the node leads its site, it also runs the jobs that fall
-// due.
+// Run keeps this node's rows (the list entries of the cases) current until ctx ends. While the node leads its site, it
+// also runs the jobs that fall due. A job is an automatic action for a case: entering a receipt, sending a notice,
+// checking a notice's delivery, or archiving the case.
 func (e *Engine) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	background := goroutines.Group{Stop: cancel}
@@ -84,7 +85,8 @@ func (e *Engine) runRound(ctx context.Context, toArchive chan<- []*caseState) (w
 			if !isLeader || len(pending) == maxCasesPerRound {
 				break
 			}
-			// Schedule a retry in advance. The event of a completed job clears retryAt.
+			// Schedule a retry in advance, in case the job fails. The event of a completed job clears retryAt. Marking
+			// the entry as stale makes the index recompute its row.
 			pending[entry.number] = entry.events
 			entry.retryAt = time.Now().Add(jobRetryDelay)
 			i.stale[entry] = true
@@ -103,7 +105,8 @@ func (e *Engine) runRound(ctx context.Context, toArchive chan<- []*caseState) (w
 			continue
 		}
 		jobCount := batch.add(c)
-		// The rate limit applies to the counties below this site. A county is the first six digits of a site code.
+		// Charge the rate limit only for cases from the counties below this site (c.here). A county is the first six
+		// digits of a site code. wasAbove also covers a county that has since moved elsewhere in the tree.
 		if county := c.Site[:6]; c.wasAbove(c.localSite, county) {
 			e.limiter.charge(c.Site, jobCount)
 			if e.limiter.wait(c.Site) > 0 {
@@ -115,7 +118,7 @@ func (e *Engine) runRound(ctx context.Context, toArchive chan<- []*caseState) (w
 	if len(batch.closed) > 0 {
 		select {
 		case toArchive <- batch.closed:
-		default: // the archiver is busy; they are retried later
+		default: // the archiver is busy; these cases are retried later
 		}
 	}
 	return 0, errors.Join(err, batch.err, e.runJobs(ctx, &batch))
@@ -132,6 +135,7 @@ type jobBatch struct {
 
 // add adds the due jobs of a case, and returns the number of events that they will write.
 func (b *jobBatch) add(c *caseState) int {
+	// The clocks of a case are its deadlines.
 	clocks := c.clocks()
 	due, _ := c.dueJobs(clocks)
 	receipts := &change{caseState: c}
@@ -181,6 +185,8 @@ func (e *Engine) runJobs(ctx context.Context, batch *jobBatch) error {
 	return errors.Join(receiptErr, e.commitChanges(ctx, batch.sentRecords))
 }
 
+// commitChanges appends the events of the changes to the replicated log, in which each event is one entry, called an
+// act.
 func (e *Engine) commitChanges(ctx context.Context, changes []*change) error {
 	var all []acts.Draft
 	for _, ch := range changes {
@@ -193,8 +199,10 @@ func (e *Engine) commitChanges(ctx context.Context, changes []*change) error {
 	if len(all) == 0 {
 		return nil
 	}
+	// "chores" names the action in the audit trail.
 	_, err := e.Log.Append(ctx, "chores", all...)
-	// One full case must not block the others, so retry each half by itself.
+	// ErrFull means that this site has reached its limit of acts for one case. That case must not block the others, so
+	// retry each half of the changes separately.
 	if half := len(changes) / 2; errors.Is(err, acts.ErrFull) && half > 0 {
 		return errors.Join(e.commitChanges(ctx, changes[:half]), e.commitChanges(ctx, changes[half:]))
 	}

@@ -10,8 +10,11 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
+// openingEvent returns the event that opened the case, or an empty event if there is none.
 func (c *caseState) openingEvent() *event { return cmp.Or(c.first(opened), &event{}) }
 
+// level returns the case's severity level under its emergency plan. A warning has the level of its colour. Any other
+// case has no level until an event has graded it.
 func (c *caseState) level() Level {
 	switch {
 	case c.Kind == KindWarning:
@@ -23,6 +26,9 @@ func (c *caseState) level() Level {
 }
 
 // row returns the case's entry in a list. clocks are the case's deadlines.
+//
+// A case is an incident, a ticket, a warning or a period. A ticket asks a unit (a monitored organization) to fix a
+// problem. A period is an exercise or a time of heightened protection.
 func (c *caseState) row(clocks []clock) Row {
 	class, _ := c.plan.Class(c.evalCase.Facts["class"])
 	r := Row{
@@ -50,9 +56,12 @@ func (c *caseState) row(clocks []clock) Row {
 		Delivery:       c.deliveryStatus(),
 	}
 	for _, e := range c.events {
+		// e.act is the log record that stores the event. Events that stay local to this site, such as drafts, do not
+		// count as changes.
 		if e.act.Case.Topic != topicLocal {
 			r.Changed = latest(r.Changed, e.act.At)
 		}
+		// Any event that the unit's user has entered counts as an answer to a ticket.
 		if e.Unit != "" && c.Kind == KindTicket {
 			r.Answered = earliest(r.Answered, e.At)
 		}
@@ -70,6 +79,7 @@ func (c *caseState) row(clocks []clock) Row {
 		r.Active = !r.Sent.IsZero() && r.Closed.IsZero()
 	case KindPeriod:
 		r.Sent = c.Opened
+		// Until is the period's last day, so the period ends one day later.
 		r.Active = r.Closed.IsZero() && !c.now.Before(c.From) && c.now.Before(c.Until.AddDate(0, 0, 1))
 	}
 	for _, s := range c.stages() {
@@ -97,8 +107,8 @@ func (c *caseState) row(clocks []clock) Row {
 	return r
 }
 
-// stages returns the case's stages, which are the same under every plan. The current stage follows the last completed
-// one.
+// stages returns the case's stages, which are the same under every emergency plan. Each stage has the time at which it
+// was completed, if any. The current stage is the one after the last completed stage.
 func (c *caseState) stages() (list []Phase) {
 	add := func(zh, en string, at time.Time) { list = append(list, Phase{Name: Word{zh, en}, At: at}) }
 	switch c.Kind {
@@ -113,7 +123,7 @@ func (c *caseState) stages() (list []Phase) {
 		add("归档", "archive", c.first(closed).time())
 	case KindTicket:
 		repair := c.last(retestAsked)
-		// A failed retest reopens the fix stage.
+		// A retest request completes the fix stage, unless a failed retest has followed it.
 		if !follows(repair, c.last(retested)) && c.retestPassed() == nil {
 			repair = nil
 		}
@@ -144,7 +154,8 @@ func (c *caseState) stages() (list []Phase) {
 	return list
 }
 
-// firstReport returns when an office first reported the verified incident.
+// firstReport returns when an office (a government body, as opposed to a unit) first reported the incident after it was
+// verified.
 func (c *caseState) firstReport() time.Time {
 	grading := c.first(verified, graded)
 	for _, e := range c.all(reported) {
@@ -197,9 +208,9 @@ func (c *caseState) members() (list []Member) {
 	return list
 }
 
-// canRead reports whether the caller may read an event. Staff may read all events. A unit's user may read announcements
-// and the unit's own events. In a ticket, the user may also read all other events except records of sent notices and
-// delivery statuses.
+// canRead reports whether the caller may read an event. Staff, who work at the site's security centre, may read all
+// events. A unit's user may read the announcements of a warning and the unit's own events. In a ticket, the user may
+// also read all other events except records of sent notices and delivery statuses.
 func (c *caseState) canRead(who Caller, e *event) bool {
 	if who.Staff || isAnnouncement(e.What) {
 		return true
@@ -210,10 +221,11 @@ func (c *caseState) canRead(who Caller, e *event) bool {
 	return e.origin() == c.localSite && e.Unit != "" && oneOf(e.Unit, who.Units...)
 }
 
-// objections evaluates each event again against all earlier events, some of which its site may not have known, and
-// returns the refusals by event ID.
+// objections finds the events that the plan would have refused, and returns the refusals by event ID. Each event is
+// checked against all earlier events. The site that accepted the event may not yet have received some of those.
 func (c *caseState) objections() map[string]*Refusal {
-	// The sites below a warning's issuer do not know its proposals, so they cannot evaluate its events.
+	// Registers, which are lists of records that a site must keep, are not checked. Neither is a case of a site above,
+	// such as a warning: this site does not know the proposals that preceded its events.
 	if c.Kind == KindRegister || !c.tree.Contains(c.localSite, c.Site) {
 		return nil
 	}
@@ -236,6 +248,7 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 	objections := c.objections()
 	lastStatus := deliveryKey{}
 	for _, e := range c.events {
+		// In a warning or period, each receiver's confirmations and tasks are shown in the list of receivers instead.
 		shownWithReceivers := c.Kind.isBroadcast() && oneOf(e.What, confirmed, delivered, TaskDone, TaskReopened)
 		isBookkeeping := oneOf(e.What, drafted, verificationRequested) || (e.What == notified && e.Text == "")
 		if shownWithReceivers || isBookkeeping || !c.canRead(who, e) {
@@ -273,7 +286,8 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 		}
 		isEventsTask := func(t task) bool { return oneOf(t.ID, e.Attrs["task"], stepPrefix+e.Attrs["step"]) }
 		if i := slices.IndexFunc(tasks, isEventsTask); i >= 0 {
-			// The plan's task text may begin with a generic office, which is replaced with that office's actual name.
+			// A task's text in the plan may begin with a generic term for an office. Replace that term with the
+			// office's actual name.
 			l.Attrs["task"] = c.renameLeadingOffice(tasks[i].Description)
 		}
 		lines = append(lines, l)
@@ -301,6 +315,7 @@ func (c *caseState) show(who Caller, sites []identity.Site) View {
 		v.Clocks = append(v.Clocks, c.showClock(who, k))
 	}
 	if a := c.announcement(); a != nil {
+		// Receivers should confirm a warning before the plan's reminder falls due.
 		v.ConfirmBy = c.after(a.At, c.plan.Warning.Remind)
 	}
 	if c.Kind == KindPeriod || c.canRead(who, c.openingEvent()) {
@@ -334,6 +349,8 @@ func (c *caseState) addStaffDetails(who Caller, v *View, sites []identity.Site) 
 	v.InCharge = c.inCharge()
 	v.Confirmations = c.confirmations()
 	v.Vulnerabilities = c.vulnerabilities()
+	// The seal is a digest in the closing event, by which this site's copy of the case is compared with the closing
+	// site's.
 	v.Seal = c.checkSeal()
 	v.Summary = cmp.Or(c.last(Summarised), &event{}).Text
 	for _, network := range c.attackers() {
@@ -345,7 +362,8 @@ func (c *caseState) addStaffDetails(who Caller, v *View, sites []identity.Site) 
 		cleared := c.lastMatching(func(e *event) bool {
 			return e.What == PublicCleared && e.Attrs["event"] == draft.id()
 		})
-		// The text for the public needs one approval, which is shown like the step of an approval chain.
+		// The latest draft of the statement for the public needs one approval (PublicCleared). It is shown like a step
+		// of an approval chain.
 		step := c.showStep(who, plan.ApprovalStep{Event: plan.Word(c.localize("event", PublicCleared))}, cleared)
 		if cleared == nil {
 			step.Offer = c.offer(who, Entry{What: PublicCleared, Attrs: map[string]string{"event": draft.id()}})
@@ -373,7 +391,9 @@ func (c *caseState) levelTables() []plan.Table {
 	return c.plan.Levels.Tables
 }
 
-// redactFor hides from a unit's user how the offices have performed and whom they have reached.
+// redactFor removes from a row the details that a unit's user may not see. These are the delivery status, the addresses
+// and the asset names. Except in a ticket, they also include the alert groups and the offices' compliance with their
+// deadlines.
 func (r Row) redactFor(who Caller) Row {
 	if !who.Staff {
 		r.Delivery = Delivery{}

@@ -16,8 +16,11 @@ type task struct {
 	prerequisite string // prerequisite: an event or another task
 }
 
-// tasks returns the steps of the procedure, the plan's duties, and the tasks that users have added. In a warning or
-// period, each site and each unit completes them separately.
+// tasks returns the tasks of a case: the steps of its procedure and the duties, both from the emergency plan, and the
+// tasks that users have added.
+//
+// Warnings and key periods (times of heightened protection) are broadcast to the sites below, and each site and each
+// unit completes their tasks separately. For those cases, unit selects whose completions are shown.
 func (c *caseState) tasks(unit string) (list []task) {
 	add := func(t Task, prerequisite string) {
 		entry := Entry{What: TaskDone, Attrs: map[string]string{"task": t.ID}}
@@ -82,6 +85,7 @@ func (c *caseState) tasks(unit string) (list []task) {
 	return list
 }
 
+// task returns the task with the given ID, or nil. It shows the completions of the site itself, not those of a unit.
 func (c *caseState) task(id string) *task {
 	for _, t := range c.tasks("") {
 		if t.ID == id {
@@ -93,6 +97,7 @@ func (c *caseState) task(id string) *task {
 
 // refuseBlockedTask returns a refusal that names a task's unmet prerequisite, or nil.
 func (c *caseState) refuseBlockedTask(t *task) *Refusal {
+	// The prerequisite is either a kind of event, which must have occurred, or the ID of a task, which must be done.
 	if t.prerequisite == "" || c.first(t.prerequisite) != nil {
 		return nil
 	}

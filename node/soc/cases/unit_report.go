@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// unitReport validates an incident that a unit's user reports, and returns the OpenRequest to use. Values that a unit may
-// not set are refused.
+// unitReport validates an incident that a user of a unit (an organization that the site monitors) reports. An
+// OpenRequest is a request for a new case. unitReport refuses in if it sets a field that only the site's staff may set,
+// and otherwise returns the OpenRequest to use.
 func (e *Engine) unitReport(who Caller, in OpenRequest) (OpenRequest, error) {
 	if in.Kind != KindIncident || len(who.Units) == 0 {
 		return OpenRequest{}, staffOnly()
@@ -43,7 +44,7 @@ func (e *Engine) staffOnlyFields(in OpenRequest) []string {
 		isSet bool
 	}{
 		{"site", in.Site != "" && in.Site != e.Log.Site},
-		{"source", !oneOf(in.Source, "", "unit", "hand")}, // "hand" is the default of a form
+		{"source", !oneOf(in.Source, "", "unit", "hand")}, // "hand" means entered manually, and is the form's default
 		{"groups", len(in.Groups) > 0},
 		{"class", in.Class != ""},
 		{"facts", len(in.Facts) > 0},
@@ -66,8 +67,9 @@ func (e *Engine) staffOnlyFields(in OpenRequest) []string {
 	return names
 }
 
-// parseOwnAddress returns the usual spelling of an address that is the caller's own. An empty text stays empty.
-// The refusal is the same for another unit's address and for an unknown one, so it tells nothing about the directory.
+// parseOwnAddress returns the canonical form of an IP address that belongs to the caller's unit. An empty text stays
+// empty. Another unit's address and an unknown address get the same error, so that the caller learns nothing about the
+// asset directory.
 func parseOwnAddress(who Caller, text string) (string, error) {
 	text = strings.TrimSpace(text)
 	if text == "" {

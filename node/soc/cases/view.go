@@ -7,37 +7,48 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Row is a case in a list.
+// Row is a case in a list. A case is an incident, a ticket, a warning, a period or a register. A ticket asks a unit,
+// which is an organisation that a site looks after, to fix a problem. A period is a time of heightened protection (重保)
+// or an exercise. A register is a list of records that the site must keep.
+//
+// In this file, "the plan" is the emergency plan under which a case is handled, and a Clause cites a clause of that
+// plan. A clock is a deadline. A Word is a term in Chinese and English. Staff are the users who work at the site's
+// security centre, as opposed to the users of a unit.
 type Row struct {
-	Number       string        `json:"number" example:"440106-2026-0042"`
-	Kind         Kind          `json:"kind" enum:"incident,ticket,warning,period,register"`
-	Title        string        `json:"title"`
-	Site         identity.Site `json:"site"`
-	Unit         Unit          `json:"unit,omitzero"`
-	Address      string        `json:"address,omitempty"`
-	Source       string        `json:"source,omitempty"`
-	Groups       []string      `json:"groups,omitempty"`
-	Drill        bool          `json:"drill,omitempty"`
-	Class        Word          `json:"class,omitzero"`
-	ParentClass  Word          `json:"family,omitzero" doc:"the class above it"`
-	Level        Level         `json:"level,omitzero" doc:"as decided; of a warning, that of its colour"`
-	Colour       Word          `json:"colour,omitzero"`
-	Severity     int           `json:"severity,omitempty"`
-	Stage        Word          `json:"stage"`
-	Active       bool          `json:"active,omitempty" doc:"a warning or period that is in force"`
-	Mode         string        `json:"mode,omitempty"`
-	From         time.Time     `json:"from,omitzero"`
-	Until        time.Time     `json:"until,omitzero"`
-	Occurred     time.Time     `json:"occurred,omitzero"`
-	Opened       time.Time     `json:"opened"`
-	Sent         time.Time     `json:"sent,omitzero" doc:"when a ticket, warning or period first went out"`
-	Delivery     Delivery      `json:"reach,omitzero" doc:"of a ticket that was sent, for staff: whom it has reached"`
-	Answered     time.Time     `json:"answered,omitzero" doc:"verified, or first answered by the unit"`
-	Changed      time.Time     `json:"changed"`
-	Closed       time.Time     `json:"closed,omitzero" doc:"from then on it is read-only"`
-	Outcome      string        `json:"outcome,omitempty" doc:"of a case that was dismissed: false alarm, handed over, withdrawn"`
-	Late         int           `json:"late,omitempty" doc:"clocks that were met late, or have run out"`
-	NextDeadline *Clock        `json:"urgent,omitempty" doc:"the open clock that ends first"`
+	Number  string        `json:"number" example:"440106-2026-0042"`
+	Kind    Kind          `json:"kind" enum:"incident,ticket,warning,period,register"`
+	Title   string        `json:"title"`
+	Site    identity.Site `json:"site"`
+	Unit    Unit          `json:"unit,omitzero"`
+	Address string        `json:"address,omitempty"`
+	// Source says how the matter was found, such as "alert".
+	Source string `json:"source,omitempty"`
+	// Groups lists the alert groups that belong to the case.
+	Groups      []string `json:"groups,omitempty"`
+	Drill       bool     `json:"drill,omitempty"`
+	Class       Word     `json:"class,omitzero"`
+	ParentClass Word     `json:"family,omitzero" doc:"the class above it"`
+	Level       Level    `json:"level,omitzero" doc:"as decided; of a warning, that of its colour"`
+	Colour      Word     `json:"colour,omitzero"`
+	// Severity is the severity of a ticket, from 1 (critical) to 4 (low).
+	Severity int  `json:"severity,omitempty"`
+	Stage    Word `json:"stage"`
+	Active   bool `json:"active,omitempty" doc:"a warning or period that is in force"`
+	// Mode is the kind of a period, such as "exercise".
+	Mode     string    `json:"mode,omitempty"`
+	From     time.Time `json:"from,omitzero"`
+	Until    time.Time `json:"until,omitzero"`
+	Occurred time.Time `json:"occurred,omitzero"`
+	Opened   time.Time `json:"opened"`
+	Sent     time.Time `json:"sent,omitzero" doc:"when a ticket, warning or period first went out"`
+	Delivery Delivery  `json:"reach,omitzero" doc:"of a ticket that was sent, for staff: whom it has reached"`
+	Answered time.Time `json:"answered,omitzero" doc:"verified, or first answered by the unit"`
+	Changed  time.Time `json:"changed"`
+	Closed   time.Time `json:"closed,omitzero" doc:"from then on it is read-only"`
+	Outcome  string    `json:"outcome,omitempty" doc:"of a case that was dismissed: false alarm, handed over, withdrawn"`
+	// Late counts the deadlines that were met late or are overdue.
+	Late         int    `json:"late,omitempty" doc:"clocks that were met late, or have run out"`
+	NextDeadline *Clock `json:"urgent,omitempty" doc:"the open clock that ends first"`
 	// ReportingStats shows how punctually each party has reported.
 	ReportingStats []ReportingStats `json:"conduct,omitempty"`
 
@@ -61,41 +72,43 @@ type Level struct {
 	Name Word   `json:"name"`
 }
 
-// View is the state derived from a case's events, for one caller at one time. "The plan" in this file is the emergency
-// plan under which the case is handled, and a unit is an organisation that a site looks after.
+// View is the full state of a case, derived from its events, for one caller at one time.
 type View struct {
 	Row
-	Now             time.Time         `json:"now"`
-	Text            string            `json:"text,omitempty"`
-	Informant       string            `json:"informant,omitempty"`
-	Asset           Asset             `json:"asset,omitzero"`
-	Plan            PlanName          `json:"plan"`
-	Facts           map[string]string `json:"facts,omitempty"`
-	Advice          Advice            `json:"advice,omitzero"`
-	Stages          []Phase           `json:"stages,omitempty"`
-	Clocks          []Clock           `json:"clocks,omitempty" doc:"open ones first, the soonest first"`
-	Timeline        []Line            `json:"timeline" doc:"the oldest first"`
-	Path            []Hop             `json:"path,omitempty"`
-	Tasks           []Task            `json:"tasks,omitempty"`
-	Chains          []Chain           `json:"chains,omitempty"`
-	Forms           []Form            `json:"forms,omitempty" doc:"this site's drafts"`
-	Reports         []Report          `json:"reports,omitempty" doc:"papers that were sent; the last is what a warning or notice says now"`
-	Members         []Member          `json:"members,omitempty"`
-	Files           []File            `json:"files,omitempty"`
-	Receivers       []Receiver        `json:"receivers,omitempty" doc:"of a warning or period: sites from this one down, and their units"`
-	DeliveryPreview Delivery          `json:"reach_if_sent,omitzero" doc:"of an open ticket, for the staff of its own site: whom it would reach now; pending or nobody"`
-	ConfirmBy       time.Time         `json:"confirm_by,omitzero"`
-	Indicators      string            `json:"indicators,omitempty"`
-	Public          Public            `json:"public,omitzero"`
-	Offers          []Offer           `json:"offers,omitempty" doc:"what else the plan lets happen now"`
-	SimilarCases    []Row             `json:"like,omitempty" doc:"closed incidents of the same class"`
+	Now       time.Time         `json:"now"`
+	Text      string            `json:"text,omitempty"`
+	Informant string            `json:"informant,omitempty"`
+	Asset     Asset             `json:"asset,omitzero"`
+	Plan      PlanName          `json:"plan"`
+	Facts     map[string]string `json:"facts,omitempty"`
+	Advice    Advice            `json:"advice,omitzero"`
+	Stages    []Phase           `json:"stages,omitempty"`
+	Clocks    []Clock           `json:"clocks,omitempty" doc:"open ones first, the soonest first"`
+	Timeline  []Line            `json:"timeline" doc:"the oldest first"`
+	Path      []Hop             `json:"path,omitempty"`
+	Tasks     []Task            `json:"tasks,omitempty"`
+	Chains    []Chain           `json:"chains,omitempty"`
+	Forms     []Form            `json:"forms,omitempty" doc:"this site's drafts"`
+	Reports   []Report          `json:"reports,omitempty" doc:"papers that were sent; the last is what a warning or notice says now"`
+	Members   []Member          `json:"members,omitempty"`
+	Files     []File            `json:"files,omitempty"`
+	Receivers []Receiver        `json:"receivers,omitempty" doc:"of a warning or period: sites from this one down, and their units"`
+	// DeliveryPreview shows whom an open ticket would reach if it were sent now.
+	DeliveryPreview Delivery  `json:"reach_if_sent,omitzero" doc:"of an open ticket, for the staff of its own site: whom it would reach now; pending or nobody"`
+	ConfirmBy       time.Time `json:"confirm_by,omitzero"`
+	Indicators      string    `json:"indicators,omitempty"`
+	Public          Public    `json:"public,omitzero"`
+	// Offers lists the further entries that the plan allows now.
+	Offers       []Offer `json:"offers,omitempty" doc:"what else the plan lets happen now"`
+	SimilarCases []Row   `json:"like,omitempty" doc:"closed incidents of the same class"`
 
 	InCharge        InCharge        `json:"in_charge,omitzero" doc:"of an incident"`
 	Confirmations   []Confirmation  `json:"people,omitempty" doc:"of a warning or period: who was notified at this site, or has confirmed here"`
 	Vulnerabilities []Vulnerability `json:"vulnerabilities,omitempty"`
 	Attackers       []string        `json:"attackers,omitempty" doc:"of an exercise; not shown below its site"`
 	Summary         string          `json:"summary,omitempty" doc:"of a period"`
-	Seal            Seal            `json:"seal,omitzero" doc:"of a closed incident or ticket"`
+	// Seal compares this site's copy of a closed case with the copy of the site that closed it.
+	Seal Seal `json:"seal,omitzero" doc:"of a closed incident or ticket"`
 }
 
 // Asset is the directory's entry for the address at the time the case was opened.
@@ -137,17 +150,20 @@ type Phase struct {
 	Missed bool      `json:"missed,omitempty" doc:"a ticket was sent, and has reached nobody"`
 }
 
-// Offer is a prefilled entry that the caller can submit.
+// Offer is an action that the caller can take on a case. It holds a prefilled Entry, which is a request to record an
+// event.
 type Offer struct {
 	Name  Word  `json:"name"`
 	Entry Entry `json:"entry"`
 	// Prompts lists the keys of Entry.Attrs that the user must fill in.
 	Prompts []string `json:"ask,omitempty" doc:"keys of said for the person to fill: level, class, facts, reason, result, colour, until, answered, outcome"`
-	Form    string   `json:"form,omitempty" doc:"whose draft goes with it"`
-	Sign    bool     `json:"sign,omitempty" doc:"is signed with the person's own key"`
+	// Form names the form whose draft is submitted with the entry.
+	Form string `json:"form,omitempty" doc:"whose draft goes with it"`
+	Sign bool   `json:"sign,omitempty" doc:"is signed with the person's own key"`
 	// OnBehalf means that the caller does not hold the role, so Entry.DecidedBy must name the person who decided.
-	OnBehalf bool     `json:"foreign,omitempty" doc:"the role is not the caller's: it takes stated"`
-	Refusal  *Refusal `json:"refusal,omitempty" doc:"why not yet"`
+	OnBehalf bool `json:"foreign,omitempty" doc:"the role is not the caller's: it takes stated"`
+	// Refusal says why the entry cannot be submitted yet. It is nil if it can.
+	Refusal *Refusal `json:"refusal,omitempty" doc:"why not yet"`
 }
 
 // States of a clock.
@@ -161,15 +177,18 @@ const (
 	Unclear = "unclear" // too close to the deadline to decide, given the error of the system clocks
 )
 
-// Clock is a deadline for an obligation, open or past.
+// Clock is a deadline for an obligation, open or past. What is the required action, From the party that must act, To
+// the receivers, and Via the channel. After is the kind of event that started the clock, and Within is the time
+// allowed.
 type Clock struct {
-	ID     string    `json:"id" doc:"of its rule"`
-	What   Word      `json:"what"`
-	From   Word      `json:"from,omitzero"`
-	To     []Word    `json:"to,omitempty"`
-	Via    Word      `json:"via,omitzero"`
-	After  Word      `json:"after,omitzero"`
-	Within Word      `json:"within,omitzero"`
+	ID     string `json:"id" doc:"of its rule"`
+	What   Word   `json:"what"`
+	From   Word   `json:"from,omitzero"`
+	To     []Word `json:"to,omitempty"`
+	Via    Word   `json:"via,omitzero"`
+	After  Word   `json:"after,omitzero"`
+	Within Word   `json:"within,omitzero"`
+	// Period is the reporting period of a recurring obligation, such as 2026-03 for a monthly report.
 	Period string    `json:"period,omitempty"`
 	Start  time.Time `json:"start,omitzero"`
 	// Due is zero if the plan gives no numeric limit, as with "at once".
@@ -184,12 +203,15 @@ type Clock struct {
 	State    string        `json:"state" enum:"running,paused,overdue,on time,late,delayed,unclear"`
 	LateBy   time.Duration `json:"late_by_ns,omitempty"`
 	// Optional means that the action is allowed but not required.
-	Optional    bool   `json:"may,omitempty" doc:"a right, not a duty"`
-	Past        bool   `json:"past,omitempty" doc:"it was started anew or the case has ended; the verdict stands"`
+	Optional bool `json:"may,omitempty" doc:"a right, not a duty"`
+	// Past means that the clock was restarted or the case has ended, so State is final.
+	Past bool `json:"past,omitempty" doc:"it was started anew or the case has ended; the verdict stands"`
+	// Provisional means that Due may change, because the holiday calendar does not cover it yet.
 	Provisional bool   `json:"provisional,omitempty" doc:"the calendar does not reach that far"`
 	Clause      string `json:"clause,omitempty"`
 	Offer       *Offer `json:"offer,omitempty"`
-	Extend      *Offer `json:"extend,omitempty"`
+	// Offer records that the obligation was met, and Extend moves the deadline.
+	Extend *Offer `json:"extend,omitempty"`
 
 	Receipts []Acknowledgement `json:"receipts,omitempty" doc:"of a report to units or outside parties: one for each receiver"`
 }
@@ -200,7 +222,8 @@ type Due struct {
 	Clock Clock `json:"clock"`
 }
 
-// Line is an event on the timeline.
+// Line is an event on the timeline. At is when it happened, and Entered is when it was recorded. What is the kind of
+// event, By the role that acted, and To the receivers.
 type Line struct {
 	ID        string          `json:"id"`
 	At        time.Time       `json:"at"`
@@ -244,7 +267,7 @@ type Task struct {
 	Done        time.Time `json:"done,omitzero"`
 	Who         Person    `json:"who,omitzero"`
 	Clause      string    `json:"clause,omitempty"`
-	// Offer completes the task. It has a Refusal while the task is blocked.
+	// Offer is the entry that marks the task as done. Its Refusal is set while the task is blocked.
 	Offer *Offer `json:"offer,omitempty" doc:"its refusal is the lock"`
 
 	Act            string    `json:"act,omitempty" enum:"block,isolate" doc:"what the site's devices do when it is ticked off"`
@@ -260,11 +283,12 @@ type Chain struct {
 
 // Step is one step of a Chain.
 type Step struct {
-	What      Word       `json:"what"`
-	Role      Word       `json:"role"`
-	At        time.Time  `json:"at,omitzero"`
-	Who       Person     `json:"who,omitzero"`
-	DecidedBy string     `json:"stated,omitempty"`
+	What      Word      `json:"what"`
+	Role      Word      `json:"role"`
+	At        time.Time `json:"at,omitzero"`
+	Who       Person    `json:"who,omitzero"`
+	DecidedBy string    `json:"stated,omitempty"`
+	// Unsigned means that the step was recorded, but still has to be signed.
 	Unsigned  bool       `json:"unsigned,omitempty" doc:"is owed a signature"`
 	Signature *Signature `json:"signature,omitempty"`
 	Offer     *Offer     `json:"offer,omitempty" doc:"of the next step, and of one that is owed a signature"`
@@ -314,7 +338,8 @@ type Report struct {
 	Changed   []string      `json:"changed,omitempty" doc:"fields that differ from the version before"`
 	Approvals []Step        `json:"approvals,omitempty"`
 	Receipts  []Receipt     `json:"receipts,omitempty"`
-	Offer     *Offer        `json:"offer,omitempty" doc:"to sign for it"`
+	// Offer is the entry that acknowledges receipt of the report.
+	Offer *Offer `json:"offer,omitempty" doc:"to sign for it"`
 }
 
 // Receipt records that a site has received a report, or that a person there has signed for it.
@@ -356,7 +381,8 @@ type File struct {
 	StoredHere bool          `json:"here,omitempty" doc:"it can be fetched from this site"`
 }
 
-// Receiver is a site or unit that a warning or period is addressed to. Each change of colour must be confirmed again.
+// Receiver is a site or unit that a warning or period is addressed to. A warning's colour shows its severity, and the
+// receiver must confirm the warning again whenever the colour changes.
 type Receiver struct {
 	Site      identity.Site `json:"site"`
 	Unit      Unit          `json:"unit,omitzero" doc:"absent: the site itself"`
@@ -384,9 +410,10 @@ type ReportingStats struct {
 	Late    int           `json:"late,omitempty" doc:"迟报"`
 	Missing int           `json:"missing,omitempty" doc:"漏报"`
 	// False counts reports that a site above found to be false, and Withheld those that it found were concealed.
-	False    int      `json:"false,omitempty" doc:"谎报"`
-	Withheld int      `json:"withheld,omitempty" doc:"瞒报"`
-	Cases    []string `json:"cases,omitempty" doc:"the newest with a fault"`
+	False    int `json:"false,omitempty" doc:"谎报"`
+	Withheld int `json:"withheld,omitempty" doc:"瞒报"`
+	// Cases lists the newest cases in which the party's reporting was at fault.
+	Cases []string `json:"cases,omitempty" doc:"the newest with a fault"`
 }
 
 // RecordList is a register: a list of records that the plan requires a site to keep.

@@ -11,16 +11,19 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// Built-in events, which every plan has in addition to its own. Each comment lists the fields and attributes (attrs) of
-// the Entry.
+// These are the built-in kinds of events in a case. Every emergency plan has them in addition to the kinds that it
+// defines.
+//
+// A user records an event by submitting an Entry. Each comment lists the data that the Entry carries: capitalized names
+// are its fields, and the names after "attrs:" are keys of its Attrs.
 const (
 	Noted   = "noted"   // Text; also used for a ticket's conversation
 	Decided = "decided" // Text
-	Called  = "called"  // Text; attrs: answered. A call that is not a report
-	// attrs: outcome (false alarm, handed over, withdrawn), reason, receiver. Closes the case
+	Called  = "called"  // Text; attrs: answered. A phone call other than a report
+	// Dismissed closes the case. attrs: outcome (false alarm, handed over, withdrawn), reason, receiver
 	Dismissed          = "dismissed"
 	AlertsAdded        = "alerts added"   // Groups
-	HopAdded           = "hop added"      // Text; attrs: source, target
+	HopAdded           = "hop added"      // Text; attrs: source, target. A step of the attack path
 	MemberJoined       = "member joined"  // attrs: name, duty, office, phone; or register and record
 	MemberLeft         = "member left"    // attrs: name
 	TaskAdded          = "task added"     // Text; attrs: owner, until, needs (an event or another task's ID)
@@ -29,19 +32,20 @@ const (
 	FileWithdrawn      = "file withdrawn" // attrs: sm3
 	DocumentApproved   = "paper approved" // attrs: form, digest
 	Signed             = "signed"         // attrs: event. Signs an approval afterwards
-	ReceiptSigned      = "receipted"      // attrs: event. A person signs for a report
+	ReceiptSigned      = "receipted"      // attrs: event. A person acknowledges receipt of a report
 	Corrected          = "corrected"      // attrs: event, reason, and the corrected values (at, level …)
-	ReportFaultFound   = "faulted"        // attrs: finding (false, withheld), reason. Entered by a site above
+	ReportFaultFound   = "faulted"        // attrs: finding (false, withheld), reason. A higher site's ruling
 	Reminded           = "reminded"       // To; if empty, all who have not confirmed
 	PublicDrafted      = "public drafted" // Text
 	PublicCleared      = "public cleared" // must be entered by a person other than the author
 	RegisterEntryAdded = "register entry" // Fields; attrs: register, day, month, year, replaces
 
 	UsersWarned = "users warned" // Text, for all people of the incident's unit
-	// attrs: vulnerability. It must pass its own retest before the incident can close
+	// VulnerabilityAdded adds a vulnerability that must pass its own retest before the incident can close. attrs:
+	// vulnerability
 	VulnerabilityAdded = "vulnerability added"
 	AttackersNamed     = "attackers named" // Text: addresses and networks of an exercise's attacking team
-	Summarised         = "summarised"      // Text: the summary of a period
+	Summarised         = "summarised"      // Text: the summary of a key protection period or exercise
 )
 
 // Events that the program enters by itself.
@@ -53,7 +57,7 @@ const (
 	notified  = "notified"
 )
 
-// Events of the plan to which the program gives a meaning.
+// These kinds of events are defined by the plan, but the program also acts on them.
 const (
 	occurred              = "occurred"
 	discovered            = "discovered"
@@ -109,7 +113,9 @@ const (
 	inWriting = "written"
 )
 
-// localize returns a stored name from one of the plan's chapters in both languages.
+// localize returns a term in both languages, given the English name under which it is stored. chapter is the section of
+// the plan that defines the term. If the plan has no Chinese name for it, the built-in name is used, or else the
+// English one.
 func localize(p *plan.Plan, chapter, name string) Word {
 	if zh := p.ChineseName(chapter, name); zh != name {
 		return Word{zh, name}
@@ -117,7 +123,8 @@ func localize(p *plan.Plan, chapter, name string) Word {
 	return Word{cmp.Or(builtinEvents[name], builtinTerms[name], name), name}
 }
 
-// localizeValue is like localize, for the value of an event's attribute.
+// localizeValue is like localize, for the value of an event's attribute. The key may name a fact, which is an input
+// that the plan uses to grade an incident.
 func localizeValue(p *plan.Plan, key, value string) Word {
 	if f, ok := p.Fact(key); ok {
 		if f.Kind == plan.FactBool {
@@ -139,6 +146,7 @@ var spanUnits = map[plan.Unit]string{
 	plan.Years:    "年",
 }
 
+// localizeSpan formats a length of time in both languages. In English, one unit loses its plural "s".
 func localizeSpan(p *plan.Plan, s plan.Span) Word {
 	// A span without a number is a term such as "at once".
 	switch s.N {
@@ -162,6 +170,7 @@ func localizeCycle(p *plan.Plan, s plan.Span) Word {
 	return Word{"每 " + every.ZH, "every " + every.EN}
 }
 
+// levelOf returns a severity level of the plan with its key and name, or the zero Level if the plan has no such level.
 func levelOf(p *plan.Plan, l plan.Level) Level {
 	if p.LevelKey(l) == "" {
 		return Level{}
@@ -173,8 +182,8 @@ func planNameOf(edition *activeplan.Edition) PlanName {
 	return PlanName{ID: edition.ID, Name: Word(edition.Name), Version: edition.Version, Digest: edition.Digest}
 }
 
-// advise returns the level that the tables recommend for the facts, with the answers that decide it and the open facts
-// that could raise it.
+// advise returns the severity level that the plan's grading tables recommend for the given facts. The result also lists
+// the facts that decide the level, and the unanswered facts that could raise it.
 func advise(p *plan.Plan, tables []plan.Table, facts map[string]string) Advice {
 	row := eval.Advise(p, tables, facts)
 	if row == nil {
@@ -200,6 +209,7 @@ func wordsOf(list []plan.Word) []Word {
 	return words
 }
 
+// vocabulary lists the terms of a plan from which users can choose.
 func vocabulary(edition *activeplan.Edition) Vocabulary {
 	v := Vocabulary{
 		Plan:    planNameOf(edition),
@@ -210,6 +220,7 @@ func vocabulary(edition *activeplan.Edition) Vocabulary {
 		Forms:   []Choice{},
 	}
 	for _, c := range edition.Classes {
+		// Group consecutive incident classes under their parent class. A class without a parent forms its own group.
 		parentClass := Word(cmp.Or(c.Group, c.Word))
 		if n := len(v.Classes); n == 0 || v.Classes[n-1].Name != parentClass {
 			v.Classes = append(v.Classes, Choice{Name: parentClass})

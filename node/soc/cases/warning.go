@@ -11,11 +11,16 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
+// isAnnouncement reports whether an event of the kind what issues a warning, changes its colour or clears it. The
+// colour of a warning is its severity.
 func isAnnouncement(what string) bool {
 	return oneOf(what, warningIssued, warningRaised, warningLowered, warningCleared)
 }
 
 // announcement returns the latest event that was announced to the sites below, which they must confirm.
+//
+// Two kinds of case are announced: warnings and periods. A period is a declared span of days, such as a time of
+// heightened protection or an exercise. It is announced only once, when it is opened.
 func (c *caseState) announcement() *event {
 	if c.Kind == KindPeriod {
 		return c.first(opened)
@@ -23,7 +28,8 @@ func (c *caseState) announcement() *event {
 	return c.lastMatching(func(e *event) bool { return isAnnouncement(e.What) })
 }
 
-// proposal returns the proposal that awaits a decision, or nil.
+// proposal returns the proposal to issue, change or clear the warning that awaits a decision, or nil. A proposal is
+// pending until the next announcement.
 func (c *caseState) proposal() *event {
 	if p := c.last(warningProposed); follows(p, c.announcement()) {
 		return p
@@ -39,6 +45,7 @@ func (c *caseState) nextColour() plan.Colour {
 	return c.colourOf(cmp.Or(c.proposal(), c.announcement()))
 }
 
+// colourOf returns the colour that e names. If e is nil, it returns the colour with which the case was opened.
 func (c *caseState) colourOf(e *event) plan.Colour {
 	name := c.Colour
 	if e != nil {
@@ -63,7 +70,8 @@ func (c *caseState) nextAnnouncement() string {
 	return warningCleared
 }
 
-// refuseWarning enforces the rules on announcing and confirming a warning or period. A lower Level is more severe.
+// refuseWarning returns a refusal if e breaks a rule on announcing or confirming a warning or period, and otherwise
+// nil. A lower Level is more severe.
 func (c *caseState) refuseWarning(e *event) *Refusal {
 	if !c.Kind.isBroadcast() {
 		return nil
@@ -87,7 +95,8 @@ func (c *caseState) refuseWarning(e *event) *Refusal {
 	return nil
 }
 
-// confirmation returns the confirmation by a unit of this site, or by the site itself if unit is "".
+// confirmation returns the event that confirms the last announcement for a unit, or nil. A unit is an organisation that
+// this site looks after. If unit is "", the confirmation is that of the site itself.
 func (c *caseState) confirmation(unit string) *event {
 	a := c.announcement()
 	return c.lastMatching(func(e *event) bool {
@@ -103,8 +112,8 @@ func (c *caseState) confirmation(unit string) *event {
 
 const confirmClock = "confirm"
 
-// confirmationClocks returns the deadline by which a unit, or this site if unit is "", must confirm the announcement.
-// The result is empty if no confirmation is outstanding.
+// confirmationClocks returns the clock (deadline) by which a unit must confirm the announcement. If unit is "", the
+// deadline is that of this site. The result is empty if no confirmation is outstanding.
 func (c *caseState) confirmationClocks(unit string) []clock {
 	a := c.announcement()
 	if a == nil || c.closingEvent() != nil || !c.isAddressedTo(c.localSite) {
@@ -128,7 +137,9 @@ func (c *caseState) confirmationClocks(unit string) []clock {
 	return []clock{deadline}
 }
 
-// warningChains returns the approval chain of the pending change, or else of the last one.
+// warningChains returns the approval chain of the proposed change to the warning. If no change is proposed, it returns
+// the chain of the last announcement. An approval chain is the sequence of approvals that the emergency plan requires.
+// The result has at most one element.
 func (c *caseState) warningChains() []chain {
 	announcements := c.all(warningIssued, warningRaised, warningLowered, warningCleared)
 	what := c.nextAnnouncement()
@@ -146,7 +157,7 @@ func (c *caseState) warningChains() []chain {
 		level = min(level, c.colourOf(since).Level)
 	}
 	for i, rule := range c.plan.Warning.Chains {
-		// A fact that has no answer counts as false.
+		// Facts are the inputs that the plan asks for about a case. A fact without a value counts as false.
 		isUnmet := func(cond plan.Cond) bool { return !cond.Holds(cmp.Or(facts[cond.Key], "false")) }
 		if !oneOf(level, rule.Levels...) || slices.ContainsFunc(rule.If, isUnmet) {
 			continue
@@ -157,8 +168,8 @@ func (c *caseState) warningChains() []chain {
 			attrs:   map[string]string{"colour": colour.EN},
 		}
 		for _, s := range rule.Steps {
-			// The plan words the chain for issuing a warning. The same step serves for raising, lowering or clearing
-			// it.
+			// The plan describes the chain only for issuing a warning. To raise, lower or clear the warning, the
+			// issuing step is replaced by that event.
 			if s.Event.EN == warningIssued {
 				s.Event = plan.Word(ch.subject)
 			}
@@ -183,20 +194,22 @@ func (c *caseState) issuer() string {
 	return ""
 }
 
-// warningEntries lists the entries that are possible for a warning or period at this site.
+// warningEntries lists the actions that the caller can record on a warning or period at this site. Each action is
+// returned as a prefilled Entry.
 func (c *caseState) warningEntries(who Caller) (list []Entry) {
 	a := c.announcement()
 	if a == nil {
 		if len(c.warningChains()) == 0 {
 			list = append(list, Entry{What: warningIssued})
 		}
-		// otherwise the offers method already offers the assessment, with a prompt for its result
+		// Offer the assessment only if no verification was asked for. If one was, caseState.offers already offers the
+		// assessment, with a prompt for its result.
 		if c.first(verificationRequested) == nil {
 			list = append(list, Entry{What: assessed})
 		}
 		return append(list, Entry{What: Dismissed})
 	}
-	mustConfirm := c.tree.Above(c.Site, c.localSite) || !who.Staff // a site below the issuer, or a unit's user
+	mustConfirm := c.tree.Above(c.Site, c.localSite) || !who.Staff // Staff is false for a unit's user
 	if mustConfirm && !c.hasConfirmed(who.Person, c.unitOf(who)) {
 		list = append(list, Entry{What: confirmed, Attrs: map[string]string{"event": a.id()}})
 	}
@@ -239,7 +252,8 @@ func (c *caseState) isAddressedTo(site identity.Site) bool {
 	return len(c.Targets) == 0 || slices.ContainsFunc(c.Targets, isAboveOrBelow)
 }
 
-// isShownAt reports whether a site shows the case at all.
+// isShownAt reports whether a site shows the case at all. That is so if the case is addressed to the site, or if the
+// data of the case's own site passes or once passed through it (Carried).
 func (c *caseState) isShownAt(site identity.Site) bool {
 	return c.tree.EverCarried(site, c.Site) || c.isAddressedTo(site)
 }
@@ -250,7 +264,8 @@ type receiverKey struct {
 	unit string
 }
 
-// addresseesOf returns the targets of a confirmation or reminder: sites below its origin, and units of its origin.
+// addresseesOf returns the receivers that a confirmation or reminder names in e.To. They are sites below the site at
+// which e was recorded, or units of that site.
 func (c *caseState) addresseesOf(e *event) (list []receiverKey) {
 	for _, to := range e.To {
 		// An element of To may be the ID of a unit or the code of a site.
@@ -304,6 +319,8 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 			}
 		}
 		for _, key := range affected {
+			// An event counts only for receivers at the site that recorded it, or at a site that is or once was below
+			// it.
 			if r := byKey[key]; r != nil && c.tree.EverCarried(e.origin(), key.site) {
 				r.apply(e)
 			}
@@ -321,6 +338,7 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 // remindersShown bounds the reminders listed per receiver, because a single event can remind thousands.
 const remindersShown = 20
 
+// apply updates the receiver's status with a confirmation, a reminder or a change to a task.
 func (r *Receiver) apply(e *event) {
 	switch {
 	case oneOf(e.What, TaskDone, TaskReopened):
@@ -390,8 +408,8 @@ func (c *caseState) confirmations() (list []Confirmation) {
 	if announced == nil || c.noticeRecipients == nil {
 		return nil
 	}
-	// The "news" notice is the one that carried the announcement. If its recipients cannot be read, the people who have
-	// confirmed are still shown.
+	// Notices are keyed by case number, kind and event ID. The announcement was sent in a notice of the kind "news". If
+	// the recipients of that notice cannot be read, the people who have confirmed are still shown.
 	people, _ := c.noticeRecipients(c.number + "/news/" + announced.id())
 	byCode := map[string]int{}
 	byAccount := map[string]int{}

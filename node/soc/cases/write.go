@@ -14,11 +14,12 @@ import (
 // attemptsMax limits the attempts of a change that conflicts with concurrent writes.
 const attemptsMax = 8
 
-// change holds the events that one call writes atomically.
+// change holds the events that one call writes atomically to a case. Each event is stored as an act, an entry of the
+// log that is replicated between sites.
 type change struct {
 	*caseState
 	added           []*event
-	extraLogEntries []acts.Draft // for example the content of a file
+	extraLogEntries []acts.Draft // acts that are not events, such as the content of a file
 }
 
 // add appends an event to the change, and assigns its time, order and topic.
@@ -26,8 +27,9 @@ func (ch *change) add(e *event) {
 	if e.At.IsZero() {
 		e.At = ch.eventTime(time.Time{})
 	}
-	// Order is the number of known events. This site may know fewer events than their writers did, so Order is also
-	// raised above that of each known event, without overflowing.
+	// Order sorts events that have the same time. It starts as the number of events that this site knows. Other sites
+	// may have known more events when they wrote theirs, so Order is also raised above that of each known event,
+	// without overflowing.
 	e.Order = uint32(len(ch.allEvents))
 	for _, seen := range ch.allEvents {
 		afterSeen := min(seen.Order, math.MaxUint32-1) + 1
@@ -39,13 +41,18 @@ func (ch *change) add(e *event) {
 		At:     ch.now,
 		Case:   acts.Case{Topic: ch.topicOf(e), Home: ch.actingSite(), Key: ch.number},
 	}
-	// the issuing of a warning repeats the head, because the sites below have not seen the opening
+	// The head holds the attributes that the case was opened with, so the opening event carries it. The event that
+	// issues a warning repeats it, because the sites below never receive the opening event.
 	if oneOf(e.What, opened, warningIssued) {
 		e.Head = ch.caseHeader
 	}
+	// A closing event carries a seal, a digest of the earlier events, by which other sites can check their copy of the
+	// case. Broadcast cases, which are addressed to the sites below, have none.
 	if oneOf(e.What, closed, Dismissed) && !ch.Kind.isBroadcast() {
 		e.Seal = ch.computeSeal()
 	}
+	// A signed decision stores its basis, a snapshot of the case, so that later events cannot change the signed
+	// document.
 	if takesSignature(e.What) {
 		e.Basis = ch.currentBasis()
 	}
@@ -61,8 +68,11 @@ func (c *caseState) topicOf(e *event) string {
 	switch {
 	case oneOf(e.What, drafted, notified):
 		return topicLocal
+	// An announcement issues, raises, lowers or clears a warning. A period is a time of heightened protection or an
+	// exercise, and is announced by its opening event.
 	case isAnnouncement(e.What), c.Kind == KindPeriod && e.What == opened:
 		return topicDown
+	// Once a warning or period is announced, the events that concern its receivers go down too.
 	case c.Kind.isBroadcast() && c.announcement() != nil && concernsReceivers:
 		return topicDown
 	}
@@ -75,8 +85,8 @@ func isCommutative(what string) bool {
 	return oneOf(what, confirmed, Noted, AlertsAdded, delivered, notified)
 }
 
-// toActs encodes a change as acts, the entries of the replicated log. A plan is written before the first case that
-// refers to it.
+// toActs encodes a change as acts, the entries of the replicated log. If an event carries the head, the case's
+// emergency plan is written before it, unless the log already has that plan.
 func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
 	drafts := ch.extraLogEntries
 	for _, ev := range ch.added {
@@ -92,6 +102,7 @@ func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
 		if err := e.signReceipt(ch.caseState, ev); err != nil {
 			return nil, err
 		}
+		// Error is the uncertainty of the event's time: the offset of this site's clock from its parent's.
 		ev.Error = e.ClockOffset().Abs().Round(time.Second)
 		body, err := e.encode(*ev)
 		if err != nil {
@@ -114,8 +125,8 @@ func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
 // write commits the change that decide returns, and calls decide again if the case changed concurrently. action is for
 // the audit trail.
 func (e *Engine) write(ctx context.Context, action string, decide func() (*change, error)) error {
-	// Serialize this node's writers to avoid conflicts. The ledger would resolve those by refusing all writers but one,
-	// at each attempt.
+	// Serialize this node's writers to avoid conflicts. Without the lock, only one of the concurrent writers would
+	// succeed at each attempt, and the others would have to retry.
 	if !isCommutative(action) {
 		if err := e.writeMu.lock(ctx); err != nil {
 			return err
@@ -167,11 +178,13 @@ func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry)
 		return View{}, err
 	}
 	return e.amend(ctx, who, number, in.What, func(ch *change) error {
+		// admit checks the entry against the plan and converts it to an event.
 		ev, err := ch.admit(who, in)
 		if err != nil {
 			return err
 		}
 		if ev.What == AlertsAdded {
+			// Each alert group becomes a hop, one step of the attack.
 			hops, _, err := e.hopsOfGroups(ctx, ch.Site, in.Groups)
 			if err == nil && len(hops) == 0 {
 				err = invalidf("%q wants its groups", ev.What)
@@ -179,7 +192,7 @@ func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry)
 			ch.addHops(hops)
 			return err
 		}
-		if f := ch.formOf(ev); f != nil && len(in.Fields) > 0 { // the next version starts from these fields
+		if f := ch.formOf(ev); f != nil && len(in.Fields) > 0 { // also save the fields as the form's draft, from which its next version starts
 			ch.add(&event{
 				What:  drafted,
 				Who:   who.Person,
@@ -191,7 +204,8 @@ func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry)
 	})
 }
 
-// sign adds the caller's signature to the caller's own approval, or to an approval that awaits a signature.
+// sign sets the caller's digital signature on ev. If ev is an approval, the signature covers ev itself. If ev is a
+// Signed event, it covers the earlier approval that ev names. Other events stay unsigned.
 func (e *Engine) sign(ctx context.Context, who Caller, c *caseState, ev *event) error {
 	approval := ev
 	canSign := who.CanSign && e.Sign != nil
@@ -200,6 +214,7 @@ func (e *Engine) sign(ctx context.Context, who Caller, c *caseState, ev *event) 
 		return refusal("签名要本人登录", "a signature takes a person who has logged in")
 	case ev.What == Signed:
 		approval = c.byID[ev.Attrs["event"]]
+	// DecidedBy is set if the caller only records another person's decision, which the caller must not sign.
 	case !canSign || ev.DecidedBy != "" || !takesSignature(ev.What):
 		return nil
 	}
