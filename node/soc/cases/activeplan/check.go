@@ -31,7 +31,7 @@ func (s *Service) Check(attached *Edition) error {
 	if attached.Digest == current.Digest {
 		return nil
 	}
-	for _, constraining := range append(slices.Clone(current.above), current) {
+	for _, constraining := range append(slices.Clone(current.higherPlans), current) {
 		err := attached.CheckAgainst(constraining.Plan)
 		if err == nil {
 			continue

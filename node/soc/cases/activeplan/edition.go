@@ -31,7 +31,7 @@ type Edition struct {
 	texts         [][]byte   // its own text first
 	key           policy.Key // the policy that delivered it
 	policyVersion uint64     // the version of that policy
-	above         []*Edition // the higher plans that it was checked against
+	higherPlans   []*Edition // the higher plans that it was checked against
 }
 
 // readEdition parses a plan. base resolves the ID of the plan that it is based on, whose texts become part of the

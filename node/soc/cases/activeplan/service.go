@@ -17,10 +17,10 @@ import (
 
 // Service holds the emergency plan and the calendar of a site.
 type Service struct {
-	configured func() *Edition
-	issued     atomic.Pointer[Edition]
-	holidays   *plan.Calendar
-	calendar   atomic.Pointer[plan.Calendar]
+	configuredPlan  func() *Edition
+	issuedPlan      atomic.Pointer[Edition]
+	builtinCalendar *plan.Calendar
+	issuedCalendar  atomic.Pointer[plan.Calendar]
 }
 
 // Open returns a Service with the given configured plan. name is either a built-in plan ("" for the default one) or the
@@ -30,10 +30,10 @@ func Open(name string) (*Service, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Service{holidays: holidays}
+	s := &Service{builtinCalendar: holidays}
 	name = cmp.Or(name, "default")
 	if slices.Contains(plan.Shipped(), name) {
-		s.configured = sync.OnceValue(func() *Edition {
+		s.configuredPlan = sync.OnceValue(func() *Edition {
 			e, _ := shippedEdition(name) // a test verifies that every built-in plan parses
 			return e
 		})
@@ -44,24 +44,26 @@ func Open(name string) (*Service, error) {
 		return nil, fmt.Errorf("read the plan, which is none of %v: %w", plan.Shipped(), err)
 	}
 	e, err := readEdition(name, text, shippedEdition)
-	s.configured = func() *Edition { return e }
+	s.configuredPlan = func() *Edition { return e }
 	return s, err
 }
 
 // InForce returns the plan under which new cases are opened.
 func (s *Service) InForce() *Edition {
-	if e := s.issued.Load(); e != nil {
+	if e := s.issuedPlan.Load(); e != nil {
 		return e
 	}
-	return s.configured()
+	return s.configuredPlan()
 }
 
 // Calendar returns the calendar by which the deadlines of all cases are computed.
-func (s *Service) Calendar() *plan.Calendar { return cmp.Or(s.calendar.Load(), s.holidays) }
+func (s *Service) Calendar() *plan.Calendar {
+	return cmp.Or(s.issuedCalendar.Load(), s.builtinCalendar)
+}
 
 // Plans returns the builder for policies of kind policy.KindPlan.
 func (s *Service) Plans() policy.Builder {
-	return nearestIssuerBuilder[Edition]{inForce: &s.issued, read: readIssued}
+	return nearestIssuerBuilder[Edition]{inForce: &s.issuedPlan, read: readIssued}
 }
 
 // Calendars returns the builder for policies of kind policy.KindCalendar.
@@ -69,7 +71,7 @@ func (s *Service) Calendars() policy.Builder {
 	read := func(d policy.Document, _ []*plan.Calendar) (*plan.Calendar, error) {
 		return plan.ReadCalendar(d.Name, bytes.NewReader(d.Body))
 	}
-	return nearestIssuerBuilder[plan.Calendar]{inForce: &s.calendar, read: read}
+	return nearestIssuerBuilder[plan.Calendar]{inForce: &s.issuedCalendar, read: read}
 }
 
 // readIssued parses an issued plan. above lists the plans accepted so far, highest issuer first. The plan may be based
@@ -89,7 +91,7 @@ func readIssued(d policy.Document, above []*Edition) (*Edition, error) {
 	e.Issuer = d.Issuer
 	e.key = d.Key
 	e.policyVersion = d.Version
-	e.above = above
+	e.higherPlans = above
 	for _, a := range above {
 		if err := e.CheckAgainst(a.Plan); err != nil && a.Issuer != d.Issuer {
 			return nil, fmt.Errorf("the plan of %s does not allow it: %w", a.Issuer, err)

@@ -42,7 +42,7 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 	switch {
 	case q.Draft != "":
 		// A draft must respect the plans of higher sites. They include the plan in force, unless this site issued it.
-		above := current.above
+		above := current.higherPlans
 		if current.Issuer != "" && current.Issuer != r.Site.String() {
 			above = append(slices.Clip(above), current)
 		}
@@ -54,7 +54,7 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 			err = shown.Notify.Problems
 		}
 	case requestedIndex >= 0:
-		shown, err = readIssued(policy.Document{Key: current.key, Body: bodies[requestedIndex]}, current.above)
+		shown, err = readIssued(policy.Document{Key: current.key, Body: bodies[requestedIndex]}, current.higherPlans)
 		baseline = r.predecessor(current, bodies[requestedIndex+1:])
 	}
 	if err != nil {
@@ -85,14 +85,14 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 // this policy.
 func (r *Reader) predecessor(current *Edition, earlier [][]byte) *Edition {
 	for _, body := range earlier {
-		if e, err := readIssued(policy.Document{Key: current.key, Body: body}, current.above); err == nil {
+		if e, err := readIssued(policy.Document{Key: current.key, Body: body}, current.higherPlans); err == nil {
 			return e
 		}
 	}
-	if len(current.above) > 0 {
-		return current.above[len(current.above)-1]
+	if len(current.higherPlans) > 0 {
+		return current.higherPlans[len(current.higherPlans)-1]
 	}
-	return r.configured()
+	return r.configuredPlan()
 }
 
 // versionHistory returns the versions of a policy that the ledger retains, newest first.
