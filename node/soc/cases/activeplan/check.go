@@ -24,8 +24,11 @@ var shippedDigests = sync.OnceValue(func() (list []string) {
 	return list
 })
 
-// Check returns an error if the plan attached to a case from a site below violates the constraints of the plans in
-// force here. While no plan has been issued, the built-in plans of this and earlier releases are accepted too.
+// Check validates the emergency plan that is attached to a case from a site below. It returns an error if that plan
+// violates the constraints of the plan in force here, or of the plans of higher sites.
+//
+// While no plan has been issued to this site as a policy, the built-in plans of this and earlier releases are accepted
+// even if they violate the constraints.
 func (s *Service) Check(attached *Edition) error {
 	current := s.InForce()
 	if attached.Digest == current.Digest {

@@ -21,8 +21,8 @@ const (
 	textBytesMax = 1 << 20 // for all texts together
 )
 
-// Edition is a plan together with the texts of the plans that it is based on, so that every site and every later
-// release interprets it in the same way.
+// Edition is an emergency plan together with the texts of the plans that it is based on. Because it is self-contained,
+// every site and every later release interprets it in the same way.
 type Edition struct {
 	*plan.Plan
 	Digest string
@@ -31,7 +31,7 @@ type Edition struct {
 	texts         [][]byte   // its own text first
 	key           policy.Key // the policy that delivered it
 	policyVersion uint64     // the version of that policy
-	higherPlans   []*Edition // the higher plans that it was checked against
+	higherPlans   []*Edition // plans of higher sites that it was checked against
 }
 
 // readEdition parses a plan. base resolves the ID of the plan that it is based on, whose texts become part of the
@@ -51,6 +51,8 @@ func readEdition(file string, text []byte, base func(id string) (*Edition, error
 		return nil, err
 	}
 	all := e.joinedTexts()
+	// An edition is sent to other sites with a case, so its packed form must fit into the body of one replicated
+	// record. NUL is not allowed in a text, because it separates the texts.
 	if len(e.texts) > textsMax || len(all) > textBytesMax || bytes.IndexByte(text, 0) >= 0 ||
 		len(e.Pack()) > wire.ActBodyBytesMax {
 		return nil, fmt.Errorf(

@@ -15,7 +15,9 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Service holds the emergency plan and the calendar of a site.
+// Service holds the emergency plan and the calendar of a site. Each has a local default, which a policy issued by this
+// site or a site above overrides. A plan is held as an Edition: the plan together with the texts of the plans that it
+// is based on.
 type Service struct {
 	configuredPlan  func() *Edition
 	issuedPlan      atomic.Pointer[Edition]
@@ -74,8 +76,9 @@ func (s *Service) Calendars() policy.Builder {
 	return nearestIssuerBuilder[plan.Calendar]{inForce: &s.issuedCalendar, read: read}
 }
 
-// readIssued parses an issued plan. above lists the plans accepted so far, highest issuer first. The plan may be based
-// on one of them or on a built-in plan, and must respect the constraints of those from other issuers.
+// readIssued parses a plan that was issued as a policy. above lists the plans accepted so far, highest issuer first.
+// The new plan may be based on one of those plans or on a built-in plan. It must respect the constraints of each plan
+// in above that has a different issuer.
 func readIssued(d policy.Document, above []*Edition) (*Edition, error) {
 	e, err := readEdition(d.Name, d.Body, func(id string) (*Edition, error) {
 		for _, a := range slices.Backward(above) {
@@ -107,8 +110,8 @@ type nearestIssuerBuilder[T any] struct {
 	read    func(d policy.Document, above []*T) (*T, error)
 }
 
-// Build implements policy.Builder. It returns a function that activates the last policy that parsed and reports how
-// many parsed, and the reason for each refused policy.
+// Build implements policy.Builder. Its first result is a function that activates the last policy that parsed, and
+// returns the number of policies that parsed. Its second result gives the reason for each refused policy.
 func (n nearestIssuerBuilder[T]) Build(
 	docs []policy.Document,
 ) (func(context.Context) (int, error), map[policy.Key]string) {

@@ -24,10 +24,12 @@ type Reader struct {
 	HasHolder func(role string) bool // reports whether a person in the directory holds the role
 }
 
-// Study returns an outline of an emergency plan and its changes. It compares a draft with the plan in force, or an
-// issued version of that plan with the previous version. If the plan does not parse, its errors are reported in
-// Mistakes, and the plan in force is shown instead.
+// Study returns an outline of an emergency plan and its changes, for display. If the query has a draft, the draft is
+// compared with the plan in force. Otherwise the requested version of the plan in force is compared with the version
+// before it. If the plan does not parse, its errors are reported in Mistakes, and the plan in force is shown instead.
 func (r *Reader) Study(q outline.Query) (outline.Study, error) {
+	// An Edition is one parsed version of a plan. Its key names the policy that delivered it, and its field above lists
+	// the plans of higher sites that it must respect.
 	current := r.InForce()
 	// Calendar is the last date whose holidays are known.
 	study := outline.Study{Issuer: current.Issuer, Name: current.key.Name, Calendar: r.Calendar().Last()}
@@ -73,7 +75,8 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 		study.Trial = outline.Try(shown.Plan, r.Calendar(), q.Example)
 	}
 	for _, role := range shown.Roles {
-		// List the roles of this site that nobody holds. The notice approver is optional.
+		// List the roles that nobody holds. Only the roles of this site count, which have the tier "here". The notice
+		// approver is optional.
 		if role.Tier == "here" && role.EN != plan.NoticeApprover && !r.HasHolder(role.EN) {
 			study.Vacant = append(study.Vacant, outline.Word(role.Word))
 		}
@@ -81,8 +84,9 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 	return study, nil
 }
 
-// predecessor returns the newest earlier version that can be parsed, or else the plan that would be in force without
-// this policy.
+// predecessor returns the newest of the earlier versions that can be parsed. If there is none, it returns the plan that
+// would be in force without this policy: that of the nearest higher site, or else the one from the node's
+// configuration.
 func (r *Reader) predecessor(current *Edition, earlier [][]byte) *Edition {
 	for _, body := range earlier {
 		if e, err := readIssued(policy.Document{Key: current.key, Body: body}, current.higherPlans); err == nil {
