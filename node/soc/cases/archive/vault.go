@@ -158,7 +158,8 @@ func (v *Vault) Update(ctx context.Context) error {
 		}
 		var batch []entry
 		next, err := v.journal.Read(ctx, v.next, func(position uint64, record []byte) bool {
-			// A record that does not decode is from an earlier epoch of the site, whose key is lost. It is skipped.
+			// A record that cannot be decoded was written in an earlier epoch of the site's journal, under a key that
+			// has been lost. It is skipped.
 			if header, _, err := v.decodeRecord(record); err == nil {
 				batch = append(batch, entry{
 					pieceHeader: header,

@@ -14,9 +14,11 @@ import (
 	"fengsui/federation/boltfile"
 )
 
-// The catalogue's single bucket and its key prefixes. "Order" is an item's sort key, "position" is a journal position,
-// and blinded tags are short keyed hashes of an item's tags. Tags are stored separately from summaries, so that a
-// search reads few pages.
+// These are the catalogue's single bucket and its key prefixes.
+//
+// An archived item is split into pieces, each of which is one journal record. "Position" is the place of such a record
+// in the journal. "Order" is an item's sort key. Blinded tags are short keyed hashes of an item's tags. Tags are stored
+// separately from summaries, so that a search reads few pages.
 const (
 	bucket        = "catalogue"
 	prefixName    = "n" // name → digest of the newest complete content
@@ -34,7 +36,7 @@ type catalogue struct {
 
 	file   string
 	db     atomic.Pointer[boltfile.DB] // nil while there is no file
-	broken atomic.Bool                 // the file is damaged; cleared by the next Update
+	broken atomic.Bool                 // the file is damaged; cleared when discard removes it
 }
 
 // entry is the catalogue's data for one journal record.
@@ -132,6 +134,7 @@ func (c *catalogue) addEntries(batch []entry) error {
 				continue
 			}
 			put(prefixName+e.Name, e.Digest)
+			// An item without a sort key does not appear in lists.
 			if e.Order != "" {
 				put(prefixTags+e.Order, e.tags)
 				put(prefixSummary+e.Order, e.summary)
@@ -153,8 +156,8 @@ func (c *catalogue) positions(name string) (list []uint64, err error) {
 	return list, err
 }
 
-// scan calls each for the items that have from <= order < before and all the blinded tags, in descending order, until
-// each returns false.
+// scan calls each for the items whose sort key satisfies from <= order < before, and that have all of the given blinded
+// tags. It proceeds in descending order, until each returns false.
 func (c *catalogue) scan(from, before, tags []byte, each func(order, summary []byte) bool) error {
 	return c.view(func(b *bbolt.Bucket) {
 		cursor := b.Cursor()
