@@ -1,6 +1,6 @@
-// Package casefile reads and writes the export file of a case, which is signed by the exporting site. The file holds no
-// verdicts on deadlines, because any reader can compute them from the [cases.Export]. The signature attests to the
-// content of that site's ledger. Each receipt in the file is signed by the site that issued it.
+// Package casefile reads and writes the export file of a case. The exporting site signs the file, and so attests that
+// it reflects the site's ledger. Each receipt in the file is also signed by the site that issued the receipt. The file
+// does not say whether deadlines were met, because any reader can compute that from the [cases.Export].
 //
 // Concurrency: the package has no state.
 package casefile
@@ -26,6 +26,8 @@ const (
 	receiptLabel gmcrypto.Label = "fengsui report receipt v1"
 )
 
+// envelope is a signature with the signer's certificate chain. For an export, Case holds the signed JSON. For a
+// receipt, Case is empty.
 type envelope struct {
 	Case      json.RawMessage `json:"case,omitempty"`
 	Chain     [][]byte        `json:"chain"`
@@ -71,6 +73,7 @@ func Open(file []byte) (export *cases.Export, root gmcrypto.Fingerprint, err err
 			return fmt.Errorf("site %.12q has not signed it", by)
 		}
 		receiptRoots, err := receipt.verify(receiptLabel, text, by, at)
+		// The receipt's root must be the exporting site's current root, or one of its earlier roots.
 		if err == nil && !slices.Contains(roots, receiptRoots[0]) {
 			err = fmt.Errorf("site %.12q has signed it in another tree", by)
 		}
@@ -94,7 +97,8 @@ func (e *envelope) verify(
 		if err != nil {
 			return nil, fmt.Errorf("read who has signed it: %w", err)
 		}
-		// The roots are the certificates of the last site in the chain, so start again at each change of site.
+		// A chain ends with the certificates of the root site: its current root, then its earlier ones. Discard the
+		// collected fingerprints whenever the site changes, so that only those of the root site remain.
 		if i > 0 && chain[i].Site() != chain[i-1].Site() {
 			roots = nil
 		}
@@ -107,7 +111,8 @@ func (e *envelope) verify(
 	if signer.Role != identity.RoleSite || signer.Site != site || signer.Key.Verify(label, text, e.Signature) != nil {
 		return nil, fmt.Errorf("it was changed after site %.12q exported it", site)
 	}
-	// an attacker could append any certificate, so check each root
+	// Keep only the roots against which the chain verifies, even if they have expired. An attacker could have appended
+	// any certificate to the chain.
 	return slices.DeleteFunc(roots, func(fingerprint gmcrypto.Fingerprint) bool {
 		_, err := identity.NewPinned(fingerprint).Verify(chain, at)
 		return err != nil && !errors.Is(err, identity.ErrExpired)
