@@ -19,8 +19,12 @@ import (
 	"fengsui/node/soc/cases/casetext"
 )
 
-// caseKind builds the commands that incidents, tickets and warnings have in common. These three kinds of case follow
-// the site's emergency response plan ("the plan"), which defines their classes, roles, forms and deadlines.
+// caseKind builds the commands that the three main kinds of case have in common. An incident is a security event that
+// must be handled. A ticket asks a unit (a supervised organization) to fix something. A warning announces a threat to
+// the sites below.
+//
+// All three follow the site's emergency response plan ("the plan"), which defines their classes, roles, forms and
+// deadlines.
 type caseKind cases.Kind
 
 const (
@@ -55,6 +59,7 @@ func (k caseKind) list() command.Command {
 			f.StringVar(&filter.Target, "target", "", "address or network")
 			f.StringVar(&filter.Asset, "asset", "", "in the name of an asset")
 			limit := f.Int("limit", 100, "how many at most")
+			// The two numbers are the minimum and the maximum number of positional arguments.
 			c, err := parseAndConnect(f, args, 0, 1, "at most one word")
 			if err != nil {
 				return err
@@ -82,8 +87,9 @@ func (k caseKind) list() command.Command {
 	}, "--state open")
 }
 
-// lateness returns the command that shows how punctually each office has reported. A delayed report was sent in time
-// but arrived late. False and withheld reports are those that a higher site has found to be so.
+// lateness returns the command that shows how punctually each office has sent the reports that the plan requires. A
+// delayed report was sent in time but arrived late. A report counts as false or withheld if a higher site has recorded
+// that finding.
 func (k caseKind) lateness() command.Command {
 	return k.command(command.Command{
 		Name:    "lateness",
@@ -211,8 +217,8 @@ func (k caseKind) openingFlags(f *command.Flags) *cases.OpenRequest {
 	return opening
 }
 
-// enter returns the command that records an event in a case. --by names the role that acted, and --stated the person in
-// that role's office on whose word the event is entered.
+// enter returns the command that records an event in a case. --by names the role that acted. If the caller does not
+// hold that role, --stated must name the person who made the decision that the caller records.
 func (k caseKind) enter() command.Command {
 	texts := map[caseKind]struct{ events, example string }{
 		incidents: {"verified, reported, approved, closed", `reported via=phone answered=周敏 --by 县政府 --at 3m`},
@@ -304,7 +310,7 @@ func fillDraft(
 	if err := parseAssignments(edit.Fields, values...); err != nil {
 		return nil, err
 	}
-	// Send the version of each field that the edit is based on.
+	// Send the version of each field that the edit is based on, so that the node can detect concurrent edits.
 	for _, field := range form.Fields {
 		edit.Seen[field.Name] = field.Version
 	}

@@ -60,7 +60,7 @@ func formatMinute(t time.Time) string {
 func printRegisters(f *command.Flags, list ...cases.RecordList) error {
 	return command.PrintAll(f, list, []string{"register", "what", "cycle", "records>", "due", "state", "clause"},
 		func(r cases.RecordList) []any {
-			// Show the first deadline, or a blank one if there is none.
+			// A Clock is a deadline. Show the register's first deadline, or a blank one if there is none.
 			next := append(r.Clocks, cases.Clock{})[0]
 			return []any{
 				r.ID, r.What.ZH, r.Cycle.ZH, r.Count, formatMinute(next.Due), command.Word(next.State), r.Clause,
@@ -68,6 +68,8 @@ func printRegisters(f *command.Flags, list ...cases.RecordList) error {
 		})
 }
 
+// registerListCommand returns the command "register list". Here and below, the two numbers passed to ForNode are the
+// minimum and the maximum number of positional arguments. A maximum of -1 means no limit.
 func registerListCommand() command.Command {
 	return command.ForNode("register list", "[--site SITE] [--json]", 0, 0,
 		"list the plan's registers (台账), and when each is due",
@@ -97,6 +99,7 @@ func registerShowCommand() command.Command {
 					return err
 				}
 				if *f.JSON {
+					// Rows names the member of the JSON output that holds the list.
 					f.Rows("records")
 					return command.PrintJSON(f.Env.Stdout, r)
 				}
@@ -202,6 +205,7 @@ func planEvaluateCommand() command.Command {
 				return err
 			}
 			export, root, err := casefile.Open(file)
+			// root is the fingerprint of the root certificate under which the file was signed. It must match --root.
 			// Without --root, any root is accepted.
 			if err == nil && cmp.Or(wantRoot, root) != root {
 				err = fmt.Errorf("it is signed in another tree, whose root is %s", root)

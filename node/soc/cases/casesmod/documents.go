@@ -44,6 +44,7 @@ func (m *Module) signDocument(ctx context.Context, _ cases.Caller, doc cases.Doc
 	})
 }
 
+// verifyDocument checks that s signs doc in the role that the document names (doc.By).
 func (m *Module) verifyDocument(doc cases.Document, s *cases.Signature) error {
 	_, err := render.Verify(&doc, doc.By.EN, s, m.Cred.Trust)
 	return err
@@ -52,7 +53,7 @@ func (m *Module) verifyDocument(doc cases.Document, s *cases.Signature) error {
 // Document lays out a case document for printing, in the name of the site that sent it.
 func (m *Module) Document(sent *cases.Document) *printdoc.Document {
 	var from render.Sender
-	sites, _ := m.Sites() // without its site's name, a document still has its office and number
+	sites, _ := m.Sites() // ignore the error: a document without its site's name still shows its office and number
 	for _, s := range sites {
 		if s.Code == sent.Site {
 			from.Site = s.Name
@@ -69,7 +70,8 @@ func (m *Module) SignExport(export *cases.Export) ([]byte, error) {
 	return casefile.Seal(export, m.Signer())
 }
 
-// Study returns an outline of the plan, compared with a draft or another version as q requests.
+// Study returns an outline of the site's emergency plan, which defines how cases are handled. If q asks for it, the
+// result also lists the differences from a draft or from another version of the plan.
 func (m *Module) Study(q outline.Query) (outline.Study, error) {
 	return (&activeplan.Reader{
 		Service:   m.Engine.Plans,

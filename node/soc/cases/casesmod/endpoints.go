@@ -6,7 +6,9 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// Cases returns a page of cases.
+// Cases returns a page of cases. A case is an incident, a ticket, a warning or a period. A period is a time of
+// heightened protection (重保), or an exercise. The user of a unit (a supervised organization) gets only that unit's
+// cases.
 var Cases = api.Endpoint[cases.Filter, cases.Listing]{
 	Method:  "GET",
 	Path:    RouteCases,
@@ -22,7 +24,7 @@ var CasePunctuality = api.Endpoint[cases.Filter, []cases.ReportingStats]{
 	Summary: "Late, missing, false and withheld reports, by office and unit",
 }
 
-// OpenCase opens a case.
+// OpenCase opens a case. A cases.OpenRequest is the request for a new case.
 var OpenCase = api.Endpoint[api.Body[cases.OpenRequest], cases.View]{
 	Method:  "POST",
 	Path:    RouteCases,
@@ -43,7 +45,8 @@ var Case = api.Endpoint[CaseInput, cases.View]{
 	Summary: "How a case stands, and what can be done",
 }
 
-// EnterCase records an event in a case.
+// EnterCase records an event in a case. If the emergency plan does not allow the event, the hint of the error gives the
+// reason in Chinese.
 var EnterCase = api.Endpoint[ChangeInput[cases.Entry], cases.View]{
 	Method:      "POST",
 	Path:        RouteCaseEvents,

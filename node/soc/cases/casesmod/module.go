@@ -1,5 +1,5 @@
-// Package casesmod is the module that handles incidents, tickets, warnings and registers according to the emergency
-// plan.
+// Package casesmod is the module that handles cases (incidents, tickets and warnings) and registers (the lists of
+// records that must be kept). The site's emergency plan defines the rules for both.
 package casesmod
 
 import (
@@ -52,7 +52,8 @@ func New(
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
 	return module.Spec{
-		Name:   "cases",
+		Name: "cases",
+		// The "lasting" table is the permanent log of users' actions (acts) on cases.
 		Tables: []module.Table{{Name: schema.TableCases, Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()}},
 		Routes: m.routes, Commands: commands, Open: m.open,
 	}
@@ -64,6 +65,7 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openCases(); err != nil {
 		return err
 	}
+	// When space for evidence runs out, the packets of alert groups that belong to incidents are deleted last.
 	m.triage.ProtectEvidence(m.Engine.IncidentGroups)
 	m.policy.Handle(policy.KindPlan, m.Engine.Plans.Plans())
 	m.policy.Handle(policy.KindCalendar, m.Engine.Plans.Calendars())
@@ -71,8 +73,9 @@ func (m *Module) open(h *module.Host) error {
 	m.tree.Replicate(link.KindCases, m.Engine.Log.Serve, m.Engine.Log.Uplink)
 	m.Lifecycle.Add(lifecycle.Service{
 		Name: "cases",
-		// Services start in ascending Order and stop in reverse, and Why gives the reason for this position. Budget
-		// limits the time allowed for stopping.
+		// Services start in ascending Order and stop in reverse, and Budget limits the time for stopping. Why gives the
+		// reason for this Order: the engine proposes commands to the ledger and submits records to the intake, so it
+		// must stop before they do.
 		Order:   180,
 		Budget:  3 * time.Second,
 		Run:     m.Engine.Run,
@@ -103,5 +106,6 @@ func commands() []command.Command {
 	)
 }
 
-// Port returns the dependencies of routes that act for a user with roles in the plan.
+// Port returns the dependencies of the case routes: the engine, and a function that identifies the calling user and
+// that user's roles in the emergency plan.
 func (m *Module) Port() CasesPort { return CasesPort{Engine: m.Engine, Caller: m.caseCaller} }

@@ -13,8 +13,8 @@ const (
 	missingNameRetryDelay = 5 * time.Second
 )
 
-// siteNames caches the names of sites, so that the register of sites is not read again for every office that a case
-// names.
+// siteNames caches the names of sites. A case refers to many government offices, and each is displayed with the name of
+// its site. Without the cache, the list of sites would be read again for every office.
 type siteNames struct {
 	load func() map[identity.Site]string
 
@@ -41,7 +41,7 @@ func (m *Module) siteNames() map[identity.Site]string {
 	for _, c := range m.Cred.SiteChain() {
 		names[c.Site()] = c.Name()
 	}
-	subtree, _ := m.tree.Subtree() // on error, the offices below are named by their tier alone
+	subtree, _ := m.tree.Subtree() // on error, the offices of lower sites are shown only by their tier, such as county
 	for _, s := range subtree.GetSites() {
 		names[identity.Site(s.GetSite())] = s.GetName()
 	}

@@ -10,7 +10,8 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// Routes of cases (incidents, tickets, warnings and periods) and of registers. "The plan" is the site's emergency
+// These are the routes of cases and of registers. A case is an incident, a ticket, a warning or a key period (a time of
+// heightened protection). A register is a record book that the site must keep. "The plan" is the site's emergency
 // response plan, which defines the classes, roles, forms and deadlines ("clocks") of cases.
 const (
 	RouteCases           = api.Prefix + "/cases"
@@ -135,6 +136,7 @@ func caseRoutes(router *api.Router, engine CasesPort) {
 		func(ctx context.Context, caller cases.Caller, in *CaseInput) (cases.View, error) {
 			return engine.View(ctx, caller, in.Number)
 		})
+	// EnterCase records a new entry in a case.
 	HandleCase(router, engine, EnterCase,
 		func(ctx context.Context, caller cases.Caller, in *ChangeInput[cases.Entry]) (cases.View, error) {
 			return engine.Enter(ctx, caller, in.Number, in.Body)
@@ -175,7 +177,9 @@ func registerRoutes(router *api.Router, engine CasesPort) {
 		})
 }
 
-// HandleAsMember adds a route whose handler receives the caller's roles in the emergency plan.
+// HandleAsMember adds a route whose handler receives the caller's identity, including their roles in the emergency
+// plan. Unlike HandleCase, it keeps the right that the declaration requires, and converts the errors of the document
+// store into API problems.
 func HandleAsMember[I, O any, D api.Declaration[I, O]](
 	router *api.Router,
 	engine CasesPort,

@@ -20,7 +20,8 @@ import (
 	"fengsui/node/soc/plan/outline"
 )
 
-// Routes that print or export cases, and that show the emergency response plan.
+// Routes that print or export cases and registers, and that show the emergency response plan. A register is a list of
+// records that the plan requires a site to keep.
 const (
 	RouteCasePrint     = RouteCaseForm + "/print"
 	RouteCaseExport    = RouteCase + "/export"
@@ -100,6 +101,7 @@ func documentRoutes(router *api.Router, engine CasesPort, m *Module) {
 				return "", nil, err
 			}
 			file, err := m.Document(&doc).Print(in.Format)
+			// The file is named after the case number and the form's Chinese name.
 			return in.Number + " " + doc.Form.ZH + "." + in.Format, file, err
 		})
 	HandleFile(router, engine, api.Operation{
@@ -126,6 +128,7 @@ func documentRoutes(router *api.Router, engine CasesPort, m *Module) {
 			if err == nil {
 				err = spreadsheet.Write(&file, in.Format, render.Register(&r))
 			}
+			// The file is named after the register's Chinese name.
 			return r.What.ZH + "." + in.Format, file.Bytes(), err
 		})
 	api.Handle(router, "cases", api.Operation{

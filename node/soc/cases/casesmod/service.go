@@ -37,7 +37,7 @@ func (m *Module) openCases() error {
 		return err
 	}
 	vault := archive.New(filepath.Join(m.Config.Data, catalogueFile), caseJournal{m}, m.Cred.Sealer)
-	vault.Damaged = func() { _ = m.Inventory.Quarantine(catalogueFile) } // if this fails, the file is deleted
+	vault.Damaged = func() { _ = m.Inventory.Quarantine(catalogueFile) } // The archive calls Damaged to set a corrupt index aside. If quarantining fails, the archive deletes the file.
 	m.Engine = cases.New(cases.Config{
 		// The log holds the events of all cases, and is exchanged with other sites. Lasting means that its entries
 		// never expire.
@@ -108,8 +108,8 @@ func (m *Module) caseCaller(ctx context.Context) (cases.Caller, error) {
 	}, err
 }
 
-// caseTree returns the sites that cases are exchanged with. Third-party platforms keep no cases, and are listed
-// separately.
+// caseTree returns the sites that cases are exchanged with. Sites is this site and all below it, and Neighbours is its
+// parent and children. Third-party platforms keep no cases, and are listed separately.
 func (m *Module) caseTree() (t cases.Tree, err error) {
 	subtree, err := m.tree.Subtree()
 	if err != nil {
@@ -170,7 +170,8 @@ func (m *Module) groups(ctx context.Context, q cases.GroupQuery) (hops []cases.H
 	return hops, err
 }
 
-// asHop converts an alert group to one step of an attack. Own is the site's own address, if the alerts identify it.
+// asHop converts an alert group to one step of an attack. The hop's Own field is the address of the monitored host that
+// is involved, if the alerts identify it.
 func asHop(g triage.Group) cases.Hop {
 	from, to := g.Parties()
 	if g.Victim != "" {
@@ -212,5 +213,6 @@ func (j caseJournal) Append(ctx context.Context, records [][]byte) error {
 }
 
 func (j caseJournal) Read(ctx context.Context, from uint64, each func(uint64, []byte) bool) (uint64, error) {
+	// Own reads the records that this site itself produced.
 	return j.m.records.Reader.Own(ctx, wire.ClassTicket, archivedCase, from, each)
 }
