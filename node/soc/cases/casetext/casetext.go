@@ -33,7 +33,9 @@ func List(w io.Writer, rows []cases.Row) error {
 	return t.Print(p.w)
 }
 
-// Punctuality writes how punctually each office has reported.
+// Punctuality writes a table of how punctually each office or unit has reported its incidents. The columns "false" and
+// "withheld" count reports that a higher site found to be false or concealed. The column "in" lists the newest cases
+// with such faults.
 func Punctuality(w io.Writer, rows []cases.ReportingStats) error {
 	p := printerFor(w)
 	t := terminal.NewTable("site", "who", "on time>", "delayed>", "late>", "missing>", "false>", "withheld>", "in…")
@@ -57,7 +59,8 @@ func Full(w io.Writer, v *cases.View) error {
 		p.nextActions(v))
 }
 
-// Fields writes the fields of a form.
+// Fields writes the fields of a form. The column "from" names the person who filled in a field or, failing that, the
+// data from which it was filled automatically.
 func Fields(w io.Writer, fields []cases.FormItem) error {
 	p := printerFor(w)
 	t := terminal.NewTable("field", "from", "value")
@@ -74,6 +77,7 @@ type printer struct {
 }
 
 func printerFor(w io.Writer) printer {
+	// "case" is the translation context (msgctxt).
 	w = localize.WithContext(w, "case")
 	return printer{terminal.PrinterOf(w), w}
 }
@@ -86,9 +90,11 @@ func (p printer) term(w cases.Word) string {
 	return w.EN
 }
 
+// write writes a case's headline, any warnings about it, and then the tables.
 func (p printer) write(v *cases.View, tables ...*terminal.Table) error {
 	title := v.Title
 	if v.Drill {
+		// The prefix means "drill".
 		title = "【演练】" + title
 	}
 	if _, err := fmt.Fprintln(p.w, terminal.Clean(joinNonEmpty("  ", v.Number, title, p.level(&v.Row), p.term(v.Class),
@@ -120,7 +126,8 @@ func (p printer) stage(r *cases.Row) string {
 	return p.term(r.Stage)
 }
 
-// notificationSummary describes who was notified of a ticket or, before it is sent, who would be.
+// notificationSummary describes who was notified of a ticket (a case that is sent to a unit). If the ticket has not
+// been sent yet, it describes who would be notified.
 func (p printer) notificationSummary(v *cases.View) string {
 	messages := map[string]string{
 		cases.DeliveryReached: "notified",
@@ -165,9 +172,11 @@ func (p printer) deadlines(v *cases.View) *terminal.Table {
 		case c.State == cases.Running && !c.Due.IsZero():
 			state = p.Sprintf("%s left", c.Due.Sub(v.Now).Round(time.Second))
 		}
+		// Unproven means that the action was reported as done, but no receipt or answered call confirms that yet.
 		if c.Unproven {
 			state += p.T(", no receipt")
 		}
+		// The first column is the channel (Via) and the action that is due (What).
 		t.Row(joinNonEmpty(" ", p.term(c.Via), p.term(c.What)), p.due(&c), state,
 			joinNonEmpty(" → ", p.term(c.From), p.terms(c.To)))
 	}
@@ -182,8 +191,8 @@ func (p printer) tasks(v *cases.View) *terminal.Table {
 	return t
 }
 
-// approvals lists the steps of each approval chain. DecidedBy names the approver if another user entered the step for
-// them.
+// approvals lists the steps of each approval chain. Who is the user who entered a step. If that user acted for someone
+// else, DecidedBy names the actual approver, who is shown instead.
 func (p printer) approvals(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("approval", "step", "role", "at", "who")
 	for _, chain := range v.Chains {
@@ -198,6 +207,7 @@ func (p printer) approvals(v *cases.View) *terminal.Table {
 	return t
 }
 
+// receivers lists the sites and units to which a broadcast case, such as a warning, is addressed.
 func receivers(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("receiver", "delivered", "confirmed", "by", "tasks done>")
 	for _, r := range v.Receivers {
@@ -231,7 +241,8 @@ func (p printer) timeline(v *cases.View) *terminal.Table {
 	return t
 }
 
-// nextActions lists the actions that the case currently offers to the user, as arguments of the "enter" command.
+// nextActions lists the actions that the user can take next, as arguments of the "enter" command. Each comes from a
+// cases.Offer, which is a prefilled timeline entry that the user can submit.
 func (p printer) nextActions(v *cases.View) *terminal.Table {
 	t := terminal.NewTable(p.Sprintf("next: fengsui %s enter %s", v.Kind, terminal.Clean(v.Number)))
 	seen := map[string]bool{}
@@ -290,7 +301,7 @@ func (p printer) arguments(o *cases.Offer) string {
 	for _, to := range o.Entry.To {
 		args = append(args, "--to", shellQuote(to))
 	}
-	// The role is not the user's own, so the user must name the person of that office who made the statement.
+	// The user does not hold the role that this action needs, so --stated must name the holder of the role who decided.
 	if o.OnBehalf {
 		args = append(args, "--stated …")
 	}
@@ -301,7 +312,8 @@ func (p printer) arguments(o *cases.Offer) string {
 	return strings.Join(args, " ")
 }
 
-// shellQuote quotes a word of a plan for the shell. The plan may come from another site, so its words are untrusted.
+// shellQuote quotes a term of an emergency plan for the shell. The plan may come from another site, so its terms are
+// untrusted.
 func shellQuote(word string) string {
 	if !strings.ContainsFunc(word, func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '.'
@@ -311,6 +323,7 @@ func shellQuote(word string) string {
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
+// level returns the severity of a ticket, the colour of a warning, or the level of any other case.
 func (p printer) level(r *cases.Row) string {
 	if r.Kind == cases.KindTicket {
 		return p.T(alert.Level(r.Severity).String())
@@ -318,6 +331,7 @@ func (p printer) level(r *cases.Row) string {
 	return cmp.Or(p.term(r.Colour), r.Level.Key)
 }
 
+// due returns the time of a deadline or, if it has none, the plan's wording, such as "at once".
 func (p printer) due(c *cases.Clock) string { return cmp.Or(formatMinute(c.Due), p.term(c.Within)) }
 
 func formatMinute(t time.Time) string {
@@ -327,6 +341,7 @@ func formatMinute(t time.Time) string {
 	return beijing.Format(t, "2006-01-02 15:04")
 }
 
+// name returns a person's display name. "(operator)" is a placeholder rather than an account name, so it is translated.
 func (p printer) name(who cases.Person) string {
 	if who.Name == "(operator)" {
 		return p.T(who.Name)
