@@ -1,6 +1,6 @@
-// Package render lays out the documents of cases for printing: forms, warnings, notices and approvals from the plan's
-// templates, and registers as tables. It also defines which parts of a document are signed, and verifies a signature
-// before printing it.
+// Package render lays out the documents of cases for printing. Forms, warnings, notices and approvals follow the
+// templates of the site's emergency response plan. Registers, the record books that the plan requires, become tables.
+// The package also defines which parts of a document are signed, and verifies a signature before printing it.
 //
 // Concurrency: the package has no state.
 package render
@@ -57,7 +57,8 @@ func Sign(doc *cases.Document, sign func(signature.Statement) (*signature.Signat
 	return cases.Signature{Digest: s.Document.String(), Proof: proof}, err
 }
 
-// Verify checks that a signature was given for this document in the given role, and returns the signer's claim.
+// Verify checks that a signature was given for this document in the given role. It returns the signature's claim, which
+// identifies the signer.
 func Verify(doc *cases.Document, role string, given *cases.Signature, trust assertion.Trust) (*signature.Claim, error) {
 	var s signature.Signature
 	if err := json.Unmarshal(given.Proof, &s); err != nil {
@@ -77,7 +78,9 @@ var (
 // Sender holds the site name and phone number of a document's sender.
 type Sender struct{ Site, Phone string }
 
-// qualifyRole replaces the tier that begins a plan's role name with the site's name: 县政府 becomes 天河区政府.
+// qualifyRole adds the site's name to the name of a role. If the role begins with the word for the site's
+// administrative tier, the site's name replaces that word: 县政府 (county government) becomes 天河区政府 (Tianhe District
+// government).
 func (s Sender) qualifyRole(role string) string {
 	if s.Site != "" && strings.HasPrefix(role, s.Site) {
 		return role
