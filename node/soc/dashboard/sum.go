@@ -13,14 +13,14 @@ const (
 	zonesMax = 64
 )
 
-// periods is a series of consecutive steps of equal length.
-type periods struct {
+// timeSeries is a series of consecutive steps of equal length.
+type timeSeries struct {
 	list []api.Period
 	step time.Duration
 }
 
-func periodsFrom(first time.Time, step time.Duration, n int) periods {
-	p := periods{list: make([]api.Period, n), step: step}
+func newTimeSeries(first time.Time, step time.Duration, n int) timeSeries {
+	p := timeSeries{list: make([]api.Period, n), step: step}
 	for i := range p.list {
 		p.list[i].At = first.Add(time.Duration(i) * step)
 	}
@@ -29,25 +29,25 @@ func periodsFrom(first time.Time, step time.Duration, n int) periods {
 
 // add adds the counts in levels to the step that contains at, or to the last step if at is later. It reports false if
 // at is before the first step.
-func (p periods) add(at time.Time, levels api.Levels) bool {
-	after := at.Sub(p.list[0].At)
+func (s timeSeries) add(at time.Time, levels api.Levels) bool {
+	after := at.Sub(s.list[0].At)
 	if after < 0 {
 		return false
 	}
-	step := &p.list[min(int(after/p.step), len(p.list)-1)]
+	step := &s.list[min(int(after/s.step), len(s.list)-1)]
 	step.Levels = addLevels(step.Levels, levels)
 	return true
 }
 
 // sumHours fills in the alert counts by hour, by day and by site, for the origin sites that include accepts.
-func (s *Service) sumHours(out *api.Situation, w window, include func(string) bool) {
-	hourly := periodsFrom(w.dayStart, time.Hour, 24)
-	daily := periodsFrom(w.monthStart, 24*time.Hour, historyDays)
+func (s *Service) sumHours(out *api.Situation, w window, includeSite func(string) bool) {
+	hourly := newTimeSeries(w.dayStart, time.Hour, 24)
+	daily := newTimeSeries(w.monthStart, 24*time.Hour, historyDays)
 	out.Hours = hourly.list
 	out.Days = daily.list
 	out.Sites = map[string]api.SiteAlerts{}
 	for origin, hours := range s.hours {
-		if !include(origin) {
+		if !includeSite(origin) {
 			continue
 		}
 		var site api.SiteAlerts
@@ -67,13 +67,13 @@ func (s *Service) sumHours(out *api.Situation, w window, include func(string) bo
 
 // sumMinutes fills in the most frequent values of the last hour, for the origin sites that include accepts. It sets
 // LowerBounds if a limit was exceeded.
-func (s *Service) sumMinutes(out *api.Situation, include func(string) bool) {
+func (s *Service) sumMinutes(out *api.Situation, includeSite func(string) bool) {
 	sums := [numAspects]map[string]uint64{{}, {}, {}, {}, {}, {}}
 	for _, m := range s.minutes {
 		out.LowerBounds = out.LowerBounds || m.overflowed
 		for aspect, values := range m.values {
 			for v, n := range values {
-				if include(v.origin) {
+				if includeSite(v.origin) {
 					sums[aspect][v.text] += n
 				}
 			}
