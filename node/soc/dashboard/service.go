@@ -13,7 +13,7 @@ import (
 const (
 	historyDays   = 30
 	originsMax    = 4096 // distinct sites
-	valuesMax     = 2048 // per aspect and minute: a scan from a million addresses must not exhaust the node's memory
+	valuesMax     = 2048 // distinct values per minute and aspect (such as source address), so that a wide scan cannot exhaust memory
 	valueBytesMax = 256
 	alertsPerCall = 100_000 // alerts read while one caller waits; the next call continues
 	maxClockAhead = 10 * time.Minute
@@ -61,7 +61,8 @@ func New(source Source) *Service {
 	return &Service{source: source, hours: map[string]map[int64]api.Levels{}, minutes: map[int64]*minuteCounts{}}
 }
 
-// Situation counts the alerts that arrived since the last call, and sums up the origins for which include returns true.
+// Situation returns the dashboard's totals for the origins for which include returns true. It first adds the alerts
+// that have arrived since the last call to the running counts.
 func (s *Service) Situation(
 	ctx context.Context, now time.Time, include func(origin string) bool,
 ) (api.Situation, error) {

@@ -13,7 +13,7 @@ const (
 	zonesMax = 64
 )
 
-// timeSeries is a series of consecutive steps of equal length.
+// timeSeries holds alert counts for consecutive time steps of equal length.
 type timeSeries struct {
 	list []api.Period
 	step time.Duration
@@ -27,8 +27,8 @@ func newTimeSeries(first time.Time, step time.Duration, n int) timeSeries {
 	return p
 }
 
-// add adds the counts in levels to the step that contains at, or to the last step if at is later. It reports false if
-// at is before the first step.
+// add adds levels, the alert counts by severity, to the step that contains at, or to the last step if at is later. It
+// reports false if at is before the first step.
 func (s timeSeries) add(at time.Time, levels api.Levels) bool {
 	after := at.Sub(s.list[0].At)
 	if after < 0 {
@@ -39,7 +39,8 @@ func (s timeSeries) add(at time.Time, levels api.Levels) bool {
 	return true
 }
 
-// sumHours fills in the alert counts by hour, by day and by site, for the origin sites that include accepts.
+// sumHours fills in the alert counts by hour, by day and by site. It counts only the alerts of sites for which
+// includeSite returns true.
 func (s *Service) sumHours(out *api.Situation, w window, includeSite func(string) bool) {
 	hourly := newTimeSeries(w.dayStart, time.Hour, 24)
 	daily := newTimeSeries(w.monthStart, 24*time.Hour, historyDays)
@@ -65,8 +66,9 @@ func (s *Service) sumHours(out *api.Situation, w window, includeSite func(string
 	}
 }
 
-// sumMinutes fills in the most frequent values of the last hour, for the origin sites that include accepts. It sets
-// LowerBounds if a limit was exceeded.
+// sumMinutes fills in the most frequent values of the last hour, for each aspect of an alert (kind, source, target and
+// so on). It counts only the alerts of sites for which includeSite returns true. If a minute had too many values to
+// track, it sets LowerBounds, which means that the true counts may be higher.
 func (s *Service) sumMinutes(out *api.Situation, includeSite func(string) bool) {
 	sums := [numAspects]map[string]uint64{{}, {}, {}, {}, {}, {}}
 	for _, m := range s.minutes {
