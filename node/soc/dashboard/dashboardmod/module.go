@@ -59,6 +59,6 @@ func (m *Module) open(h *module.Host) error {
 
 func (m *Module) routes(r *api.Router) {
 	situationRoutes(r, m.svc)
-	ownRoutes(r, m.records.Reader, m.records.Balance, m.policy, m.tree.Topology)
+	setupOverviewRoutes(r, m.records.Reader, m.records.Balance, m.policy, m.tree.Topology)
 	m.ownAlertRoutes(r)
 }

@@ -49,9 +49,9 @@ func (m *Module) ownAlertRoutes(r *api.Router) {
 	}, m.ownAlerts)
 }
 
-// glimpse returns a brief overview of the tree: its sites, alert totals, the median delivery latency and the newest
+// setupOverview returns a brief overview of the tree: its sites, alert totals, the median delivery latency and the newest
 // policy. It is empty unless the session began with a login link and the account has the right to view the site.
-func glimpse(
+func setupOverview(
 	ctx context.Context,
 	r *api.Router,
 	alerts recordsmod.AlertService,
@@ -105,7 +105,7 @@ func glimpse(
 	return out, errors.Join(treeErr, balanceErr, alertsErr, policiesErr)
 }
 
-func ownRoutes(
+func setupOverviewRoutes(
 	r *api.Router,
 	alerts recordsmod.AlertService,
 	balance func(context.Context) (api.Balances, error),
@@ -119,6 +119,6 @@ func ownRoutes(
 		OwnAccount: true,
 		Summary:    "The tree at work, for who came by a link and will have the right to look",
 	}, func(ctx context.Context, in *api.NoInput) (api.SetupOverview, error) {
-		return glimpse(ctx, r, alerts, balance, policies, topologyOf, in)
+		return setupOverview(ctx, r, alerts, balance, policies, topologyOf, in)
 	})
 }
