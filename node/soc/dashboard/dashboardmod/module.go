@@ -1,4 +1,5 @@
-// Package dashboardmod sums up alerts for the console's first pages.
+// Package dashboardmod summarizes alerts for the console's dashboards. It also lists the alerts of each unit, an
+// organisation in the site's directory.
 package dashboardmod
 
 import (
@@ -41,15 +42,19 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
+	// A sweep reads the stored alerts in batches. Sweep covers all sites, and SweepOwn covers only this site.
 	m.svc = dashboard.New(m.records.Reader.Sweep().Next)
 	m.unitAlerts = unitalerts.New(unitalerts.Config{
-		// Private addresses repeat from site to site, so only this site's alerts can be a unit's.
+		// Different sites use the same private addresses, so only this site's own alerts can be attributed to its
+		// units.
 		NewSource: func() unitalerts.Source { return m.records.Reader.SweepOwn() },
 		Watch:     m.records.Reader.Watch,
 		Ownership: m.dispatch.Service.Ownership,
 		Logger:    m.Log.With("part", "unit alerts"),
 	})
 	m.Gauge("fengsui_unit_alerts_bytes", "Memory of the index from which units' alerts are listed.", m.unitAlerts.Bytes)
+	// Order is the service's position in the start-up sequence, and Why is the reason for that position. Budget is the
+	// time that the service has to stop.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name: "unit alerts", Order: 235, Budget: 3 * time.Second, Run: m.unitAlerts.Run, Restart: true,
 		Why: "it reads the ledger and its archive",

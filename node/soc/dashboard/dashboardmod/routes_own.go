@@ -14,7 +14,8 @@ import (
 	"fengsui/node/soc/unitalerts"
 )
 
-// ownAlertParams can only narrow the list. The caller's account determines whose alerts it holds.
+// ownAlertParams filters and pages the caller's own alerts, which are those about the networks and assets of the
+// caller's unit. The account determines the unit, so the parameters can only narrow the list.
 type ownAlertParams struct {
 	Search string `query:"q" maxLength:"200" doc:"words of the message, addresses or networks, which must all match"`
 	// After is the cursor that the previous page returned.
@@ -49,8 +50,9 @@ func (m *Module) ownAlertRoutes(r *api.Router) {
 	}, m.ownAlerts)
 }
 
-// setupOverview returns a brief overview of the tree: its sites, alert totals, the median delivery latency and the newest
-// policy. It is empty unless the session began with a login link and the account has the right to view the site.
+// setupOverview returns a brief overview (an api.SetupOverview) for a user who is still setting up an account. It shows
+// the tree of sites, alert totals, the median delivery latency and the newest policy. It is empty unless the session
+// began with a login link instead of a password, and the account has the right to view the site.
 func setupOverview(
 	ctx context.Context,
 	r *api.Router,
@@ -75,7 +77,8 @@ func setupOverview(
 			Online: site.Link == "online" || site.Link == "self",
 		})
 	}
-	// Sum up the record counts of the two classes of alerts. Shed records were discarded instead of being delivered.
+	// Sum up the record counts of the two classes of alerts: "alarm" holds the high and critical ones, and "alert" the
+	// rest. Shed records were discarded instead of being delivered.
 	balances, balanceErr := balance(ctx)
 	for _, stream := range balances.Streams {
 		if stream.Class == "alert" || stream.Class == "alarm" {
@@ -94,7 +97,7 @@ func setupOverview(
 		out.NewestDetected = newest.Alerts[0].Detected
 		out.LatencyMillis = latencies[len(latencies)/2].Seconds() * 1000
 	}
-	// Report when the newest policy was issued, and how many times it has been applied.
+	// Report when the newest policy was issued, and how many nodes have applied it.
 	issued, policiesErr := policies.Policies(ctx)
 	for _, p := range issued {
 		if p.Created.After(out.PolicyIssued) {
