@@ -8,7 +8,7 @@ func tableColumns(e Entry) []column {
 
 // Export returns the entries of this site, or of a site below, as a table that Import can read. The first row holds the
 // headings.
-func (l *List[E, P]) Export(site identity.Site, zh bool) ([][]string, error) {
+func (l *List[E, P]) Export(site identity.Site, inChinese bool) ([][]string, error) {
 	refs, err := l.service.loadReferences()
 	if err == nil {
 		refs.View, err = l.service.Below(site)
@@ -19,14 +19,14 @@ func (l *List[E, P]) Export(site identity.Site, zh bool) ([][]string, error) {
 	rows := [][]string{nil}
 	for _, c := range tableColumns(P(new(E))) {
 		rows[0] = append(rows[0], c.name)
-		if zh {
+		if inChinese {
 			rows[0][len(rows[0])-1] = c.zh
 		}
 	}
 	for _, e := range l.entriesOf(refs.View) {
 		var row []string
 		for _, c := range tableColumns(e) {
-			row = append(row, c.formatCell(refs, zh))
+			row = append(row, c.formatCell(refs, inChinese))
 		}
 		rows = append(rows, row)
 	}

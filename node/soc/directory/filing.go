@@ -76,24 +76,24 @@ func (s *Service) File(
 	mask func(string) string,
 	send func(context.Context, [][]byte) error,
 ) error {
-	mark, err := s.bookmark("filed")
+	progress, err := s.bookmark("filed")
 	if err != nil {
 		return err
 	}
-	from := mark.Changes
-	full := parent != mark.Parent || time.Since(mark.Began).Abs() > fullFilingInterval
+	from := progress.Changes
+	full := parent != progress.Parent || time.Since(progress.Began).Abs() > fullFilingInterval
 	if full {
 		// Start a new round, which files every entry from the first change on.
 		from = [3]uint64{}
-		mark.Parent = parent
-		mark.Round = docstore.NewID()
-		mark.Began = time.Now()
+		progress.Parent = parent
+		progress.Round = docstore.NewID()
+		progress.Began = time.Now()
 	}
 	units, errUnits := s.Units.collection.Since(from[0])
 	persons, errPersons := s.Persons.collection.Since(from[1])
 	assets, errAssets := s.Assets.collection.Since(from[2])
-	mark.Changes = [3]uint64{units.Change, persons.Change, assets.Change}
-	if err := errors.Join(errUnits, errPersons, errAssets); err != nil || mark.Changes == from {
+	progress.Changes = [3]uint64{units.Change, persons.Change, assets.Change}
+	if err := errors.Join(errUnits, errPersons, errAssets); err != nil || progress.Changes == from {
 		return err
 	}
 	list := slices.Concat(buildFilings("unit", units, mask), buildFilings("person", persons, mask),
@@ -104,11 +104,11 @@ func (s *Service) File(
 		// A Difference is Full if the store no longer knows all removals since the last call. Send nothing now, and
 		// clear the parent, so that the next call starts a new round.
 		list = nil
-		mark.Parent = ""
+		progress.Parent = ""
 	}
 	records := make([][]byte, len(list))
 	for i, f := range list {
-		f.Round = mark.Round
+		f.Round = progress.Round
 		records[i], err = json.Marshal(f)
 		if err != nil {
 			return fmt.Errorf("file the directory: %w", err)
@@ -117,7 +117,7 @@ func (s *Service) File(
 	if err := send(ctx, records); err != nil {
 		return fmt.Errorf("file the directory: %w", err)
 	}
-	return s.cfg.Docs.Commit(ctx, "directory", "filed", s.bookmarks.Put(&mark))
+	return s.cfg.Docs.Commit(ctx, "directory", "filed", s.bookmarks.Put(&progress))
 }
 
 // buildFilings converts changes to filings. It omits data that is private to the site: accounts, and persons who have
@@ -209,7 +209,7 @@ type Journal func(
 // Collect copies the filings of the sites below until none are left.
 func (s *Service) Collect(ctx context.Context, read Journal) error {
 	for {
-		mark, err := s.bookmark("read")
+		progress, err := s.bookmark("read")
 		if err != nil {
 			return err
 		}
@@ -219,24 +219,24 @@ func (s *Service) Collect(ctx context.Context, read Journal) error {
 			return err
 		}
 		var lastErr error
-		from := max(mark.Position, 1)
-		mark.Position, err = read(ctx, from, batchMax, func(origin identity.Site, record []byte) {
+		from := max(progress.Position, 1)
+		progress.Position, err = read(ctx, from, batchMax, func(origin identity.Site, record []byte) {
 			if origin == s.cfg.Site {
 				return
 			}
 			if err := c.addFiling(origin, record); err != nil {
-				s.refused.Add(1)
+				s.refusedFilings.Add(1)
 				lastErr = fmt.Errorf("of %s: %w", origin, err)
 			}
 		})
-		if err != nil || mark.Position == from {
+		if err != nil || progress.Position == from {
 			return err
 		}
 		if lastErr != nil {
 			s.cfg.Logger.Warn("directory entries submitted by a site below are skipped", "last", lastErr)
 		}
 		// The bookmark is committed last, so that an interrupted run reads the same filings again.
-		changes := append(c.changes(s.copies), s.bookmarks.Put(&mark))
+		changes := append(c.changes(s.copies), s.bookmarks.Put(&progress))
 		for batch := range slices.Chunk(changes, batchMax+1) {
 			if err := s.cfg.Docs.Commit(ctx, "directory", "collected", batch...); err != nil {
 				return err
@@ -246,7 +246,7 @@ func (s *Service) Collect(ctx context.Context, read Journal) error {
 }
 
 // Refused returns the number of filings from below that this node has rejected.
-func (s *Service) Refused() uint64 { return s.refused.Load() }
+func (s *Service) Refused() uint64 { return s.refusedFilings.Load() }
 
 // copyBatch accumulates filings before they are committed to the collection of copies.
 type copyBatch struct {
@@ -323,11 +323,11 @@ func (s *Service) Views() (map[identity.Site]*View, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	copies, changeNumber, err := s.copies.Read()
-	if s.below == nil || changeNumber != s.belowAt {
-		s.below = viewsOf(copies)
-		s.belowAt = changeNumber
+	if s.viewsBelow == nil || changeNumber != s.belowChangeNumber {
+		s.viewsBelow = viewsOf(copies)
+		s.belowChangeNumber = changeNumber
 	}
-	all := maps.Clone(s.below)
+	all := maps.Clone(s.viewsBelow)
 	// Leave out the sites that are not below this one: they have moved elsewhere in the tree, or their records are only
 	// relayed here.
 	maps.DeleteFunc(all, func(site identity.Site, _ *View) bool { return !s.cfg.Tree.Above(s.cfg.Site, site) })

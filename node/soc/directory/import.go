@@ -116,9 +116,9 @@ func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Importe
 	}
 	im.buildEntries()
 	changes := im.tally(&out)
-	if len(im.present)+out.Added > l.maxEntries {
+	if len(im.stored)+out.Added > l.maxEntries {
 		return out, fmt.Errorf("%w: a site keeps at most %d %ss; it has %d, and the table adds %d", docstore.ErrFull,
-			l.maxEntries, l.kind, len(im.present), out.Added)
+			l.maxEntries, l.kind, len(im.stored), out.Added)
 	}
 	if u.Manual && len(changes) <= 1 {
 		if dryRun {
@@ -126,7 +126,7 @@ func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Importe
 		}
 		return out, l.put(ctx, changes...)
 	}
-	batches, err := batchesOf(changes, im.present)
+	batches, err := batchesOf(changes, im.stored)
 	if err != nil || dryRun || len(batches) == 0 {
 		return out, err
 	}
@@ -155,7 +155,7 @@ func (im *importer[E, P]) tally(out *Imported) (changes []P) {
 		if row.sheetUnit != "" {
 			im.notes[noteSheetUnit]++
 		}
-		switch old := im.present[row.id]; {
+		switch old := im.stored[row.id]; {
 		case old == nil:
 			out.Added++
 			unit := unitRef(row.entry)
@@ -206,7 +206,7 @@ func (im *importer[E, P]) changes(row *row[P], old P) (list []Change) {
 type importer[E any, P Pointer[E]] struct {
 	Upload
 	refs    *references
-	present map[string]P
+	stored  map[string]P
 	summary *table.Summary
 	rows    []*row[P]
 	notes   map[string]int
@@ -236,7 +236,7 @@ func (l *List[E, P]) newImporter(u Upload, rows []*row[P], summary *table.Summar
 	if err != nil {
 		return nil, err
 	}
-	im.present, err = l.collection.All()
+	im.stored, err = l.collection.All()
 	if err != nil {
 		return nil, err
 	}
@@ -273,7 +273,7 @@ func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
 // each other in any order, as two mutual deputies must.
 func (im *importer[E, P]) buildEntries() {
 	im.match()
-	taken := newKeyIndex(mapValues(im.present))
+	taken := newKeyIndex(mapValues(im.stored))
 	acceptedRows := map[string]*row[P]{}
 	for _, row := range im.rows {
 		if row.fault != nil {
@@ -281,7 +281,7 @@ func (im *importer[E, P]) buildEntries() {
 		}
 		e := row.entry
 		fault := im.fill(e, row)
-		old := im.present[row.id]
+		old := im.stored[row.id]
 		isFirstUpdate := old != nil && acceptedRows[row.id] == nil
 		if fault == nil && isFirstUpdate && !im.Overwrite {
 			fault = im.conflict(row, old)
@@ -320,11 +320,11 @@ func (im *importer[E, P]) buildEntries() {
 		if row.fault != nil || other == nil || *other == "" {
 			continue
 		}
-		if willExist := acceptedRows[*other] != nil || im.present[*other] != nil; !willExist {
+		if willExist := acceptedRows[*other] != nil || im.stored[*other] != nil; !willExist {
 			im.notes[noteReference]++
 			*other = ""
-			if im.present[row.id] != nil {
-				*other = *peerRef(im.present[row.id])
+			if im.stored[row.id] != nil {
+				*other = *peerRef(im.stored[row.id])
 				if im.refs.check(row.entry, taken) != nil {
 					*other = ""
 				}

@@ -17,12 +17,12 @@ func matchName(name string) string { return strings.ToLower(document.Fold(docume
 
 // match finds the stored entry that each row describes, or generates a new ID for the row.
 func (im *importer[E, P]) match() {
-	exact := newKeyIndex(mapValues(im.present))
+	exact := newKeyIndex(mapValues(im.stored))
 	similar := map[string]string{}
 	namesakes := map[string][]*Person{}
-	for _, id := range slices.Sorted(maps.Keys(im.present)) {
-		similar[similarKey(im.present[id])] = id
-		if p, ok := Entry(im.present[id]).(*Person); ok {
+	for _, id := range slices.Sorted(maps.Keys(im.stored)) {
+		similar[similarKey(im.stored[id])] = id
+		if p, ok := Entry(im.stored[id]).(*Person); ok {
 			namesakes[matchName(p.Name)] = append(namesakes[matchName(p.Name)], p)
 		}
 	}
@@ -50,8 +50,8 @@ func (im *importer[E, P]) match() {
 			similar[key] = row.id
 		}
 		e.Heading().ID = row.id
-		if im.present[row.id] != nil {
-			*e = *im.present[row.id]
+		if im.stored[row.id] != nil {
+			*e = *im.stored[row.id]
 		}
 		// Register a copy, so that other rows can refer to this entry while it is still being filled in.
 		im.refs.addEntry(P(new(*e)))

@@ -26,7 +26,7 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 		return nil, nil, err
 	}
 	hasUnits := slices.ContainsFunc(fields, func(f table.Field) bool { return f.Name == "unit" })
-	spare := spareColumns(&t.Summary, u.Columns, fields)
+	supplementary := supplementaryColumns(&t.Summary, u.Columns, fields)
 	for _, in := range t.Rows {
 		row := &row[P]{
 			Sheet:    in.Sheet,
@@ -40,7 +40,7 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 				row.cells[f.Name] = cell
 			}
 		}
-		mergeSpareColumns(row.cells, in, spare)
+		mergeSupplementaryColumns(row.cells, in, supplementary)
 		// A bare digit under a heading about classified protection (等保) is a protection level.
 		level := document.Fold(row.cells["importance"])
 		isBareDigit := len(level) == 1 && level >= "1" && level <= "5"
@@ -75,35 +75,35 @@ func isExample(in table.Row) bool {
 	return firstCell != name && exampleMark.MatchString(matchName(firstCell))
 }
 
-// spareColumns finds the unmapped columns that supplement a field: a second phone number, and the mask of a network.
-func spareColumns(s *table.Summary, chosen table.Mapping, fields []table.Field) map[string]string {
-	spare := map[string]string{} // fields by heading
+// supplementaryColumns finds the unmapped columns that supplement a field: a second phone number, and the mask of a network.
+func supplementaryColumns(s *table.Summary, chosen table.Mapping, fields []table.Field) map[string]string {
+	supplementary := map[string]string{} // fields by heading
 	for _, heading := range s.Ignored() {
 		key := document.Heading(heading)
 		for _, f := range fields {
 			isSecondPhone := f.Name == "phone" && slices.Contains(f.Aliases, key)
 			isMask := f.Name == "networks" && slices.Contains(maskHeadings, key)
 			if isSecondPhone || isMask {
-				spare[key] = f.Name
+				supplementary[key] = f.Name
 			}
 		}
 	}
 	// A column that the user has mapped explicitly is never a spare.
 	for heading := range chosen {
-		delete(spare, document.Heading(heading))
+		delete(supplementary, document.Heading(heading))
 	}
-	return spare
+	return supplementary
 }
 
 var maskHeadings = strings.Fields("掩码 子网掩码 掩码长度 掩码位数 前缀长度 mask netmask")
 
-// mergeSpareColumns uses a second phone number if the first is empty, and appends a mask to a network that has none.
-func mergeSpareColumns(cells map[string]string, in table.Row, spare map[string]string) {
-	if len(spare) == 0 {
+// mergeSupplementaryColumns uses a second phone number if the first is empty, and appends a mask to a network that has none.
+func mergeSupplementaryColumns(cells map[string]string, in table.Row, supplementary map[string]string) {
+	if len(supplementary) == 0 {
 		return
 	}
 	for i, heading := range in.Headings[:min(len(in.Headings), len(in.Cells))] {
-		field, extra := spare[document.Heading(heading)], document.Fold(in.Cells[i])
+		field, extra := supplementary[document.Heading(heading)], document.Fold(in.Cells[i])
 		cell, has := cells[field]
 		hasNoValue := cell == "" || slices.Contains(placeholders, document.Fold(cell))
 		switch {
@@ -219,7 +219,7 @@ func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
 	}
 }
 
-var runningNumber = regexp.MustCompile(`^[0-9]{1,11}$`)
+var rowNumberPattern = regexp.MustCompile(`^[0-9]{1,11}$`)
 
 // hasRowNumbersAsIDs reports whether the column mapped to IDs holds only the table's own row numbers, which every
 // office starts at 1.
@@ -235,7 +235,7 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
 	}) {
 		return false
 	}
-	key := P(new(E)).keys()[0].column
+	keyColumn := P(new(E)).keys()[0].column
 	realIDs := 0
 	numbers := map[string]bool{}
 	for _, row := range im.rows {
@@ -245,12 +245,12 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
 		}
 		// The IDs are also real if the table has no other key by which to match its rows, or if it is an export, which
 		// has every column and known IDs.
-		_, hasKeyColumn := row.cells[key]
-		isExport := len(row.cells) == fieldCount && im.present[id] != nil
+		_, hasKeyColumn := row.cells[keyColumn]
+		isExport := len(row.cells) == fieldCount && im.stored[id] != nil
 		if !hasKeyColumn || isExport {
 			return false
 		}
-		if runningNumber.MatchString(id) || !idPattern.MatchString(id) {
+		if rowNumberPattern.MatchString(id) || !idPattern.MatchString(id) {
 			numbers[id] = true
 		} else {
 			realIDs++

@@ -44,16 +44,16 @@ type Service struct {
 	Persons *Persons
 	Assets  *Assets
 
-	cfg       Config
-	copies    *docstore.Collection[*entryCopy]
-	bookmarks *docstore.Collection[*bookmark]
-	refused   atomic.Uint64
+	cfg            Config
+	copies         *docstore.Collection[*entryCopy]
+	bookmarks      *docstore.Collection[*bookmark]
+	refusedFilings atomic.Uint64
 
-	mu      sync.Mutex
-	view    *View
-	viewAt  [3]uint64
-	below   map[identity.Site]*View
-	belowAt uint64
+	mu                sync.Mutex
+	view              *View
+	viewChangeNumbers [3]uint64
+	viewsBelow        map[identity.Site]*View
+	belowChangeNumber uint64
 }
 
 // New returns a Service. Data is loaded on first use.
@@ -80,15 +80,15 @@ func mapValues[T any](m map[string]T) []T {
 func (s *Service) View() (*View, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	units, u, errUnits := s.Units.collection.Read()
-	persons, p, errPersons := s.Persons.collection.Read()
-	assets, a, errAssets := s.Assets.collection.Read()
+	units, unitChange, errUnits := s.Units.collection.Read()
+	persons, personChange, errPersons := s.Persons.collection.Read()
+	assets, assetChange, errAssets := s.Assets.collection.Read()
 	if err := errors.Join(errUnits, errPersons, errAssets); err != nil {
 		return nil, err
 	}
-	if at := [3]uint64{u, p, a}; s.view == nil || at != s.viewAt {
+	if changeNumbers := [3]uint64{unitChange, personChange, assetChange}; s.view == nil || changeNumbers != s.viewChangeNumbers {
 		s.view = (&View{Units: mapValues(units), Persons: mapValues(persons), Assets: mapValues(assets)}).index()
-		s.viewAt = at
+		s.viewChangeNumbers = changeNumbers
 	}
 	return s.view, nil
 }

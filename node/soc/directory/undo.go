@@ -289,18 +289,18 @@ func (u *undoState[E, P]) plan(parts []*undoPart) error {
 // keepConflicting leaves an entry unchanged if its earlier content has another entry's address or name, or refers to a
 // deleted entry.
 func (u *undoState[E, P]) keepConflicting(refs *references) {
-	taken := keyIndex{}
+	usedKeys := keyIndex{}
 	for id, e := range u.present {
 		if before := u.restore[id]; before != nil {
 			refs.addEntry(before)
 		} else if !u.remove[id] {
-			taken.add(e)
+			usedKeys.add(e)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(u.restore)) {
-		if f := refs.check(P(new(*u.restore[id])), taken); f != nil {
+		if f := refs.check(P(new(*u.restore[id])), usedKeys); f != nil {
 			u.refuse(u.present[id], "unfit", "it cannot be as it was: "+f.Error())
-			taken.add(u.present[id])
+			usedKeys.add(u.present[id])
 		}
 	}
 }
