@@ -20,9 +20,12 @@ var placeholders = []string{
 	"-", "--", "—", "——", "–", "/", "\\", "无", "暂无", "没有", "未知", "不详", "待定", "不涉及", "空", "n/a", "none", "null",
 }
 
-// isPlaceholder reports whether a cell holds only a placeholder.
+// isPlaceholder reports whether an imported cell holds only a placeholder, and so counts as empty. c is the cell's
+// column in the entry that is being imported.
 func (c column) isPlaceholder(cell string) bool {
-	// The text counts as a real value in any of these three cases. cii is the column for critical infrastructure.
+	// A placeholder text counts as a real value in three cases. First, the column is required, is not the name, and has
+	// no value yet. Second, the text means "no" in the yes/no column cii (critical information infrastructure). Third,
+	// the entry already stores exactly this text.
 	fillsRequiredColumn := c.required && c.name != "name" && !c.isFilled()
 	meansNo := c.name == "cii" && synonyms[document.Fold(cell)] == no
 	alreadyStored := slices.Contains(c.values(), cell)
@@ -32,7 +35,8 @@ func (c column) isPlaceholder(cell string) bool {
 	return slices.Contains(placeholders, strings.ToLower(document.Fold(cell)))
 }
 
-// isFilled reports whether the column holds a value other than its default.
+// isFilled reports whether the entry's value in this column differs from the default. The default is General for the
+// column importance, and otherwise empty or false.
 func (c column) isFilled() bool {
 	switch f := c.field.(type) {
 	case *[]string:
@@ -60,6 +64,8 @@ func normalizeText(text string) string {
 
 var punctuationReplacer = strings.NewReplacer("。", ".", "｡", ".", "．", ".", "—", "-", "–", "-", "‑", "-", "−", "-")
 
+// normalizeCode normalizes text that should be ASCII, such as an address or a number. It converts full-width characters
+// and Chinese punctuation.
 func normalizeCode(text string) string { return punctuationReplacer.Replace(document.Fold(text)) }
 
 func normalizeMail(text string) string { return strings.TrimPrefix(normalizeCode(text), "mailto:") }
@@ -79,7 +85,8 @@ func normalizeNumbers(text string) string {
 	return text
 }
 
-// normalizeAddress also accepts an address with a prefix length, unless it is the network address itself.
+// normalizeAddress normalizes an IP address. It removes a prefix length, as in 10.1.2.3/24. It leaves a network such as
+// 10.1.2.0/24 unchanged, so that the parser rejects it.
 func normalizeAddress(text string) string {
 	text = normalizeNumbers(text)
 	if strings.Contains(text, "/") {
@@ -90,8 +97,9 @@ func normalizeAddress(text string) string {
 	return text
 }
 
-// normalizeNetwork also accepts a dotted mask, 10.1.2.*, and a range that covers exactly one network, or all the hosts
-// of a /24 or wider network.
+// normalizeNetwork converts other notations of an IPv4 network to CIDR notation. It accepts a dotted mask, a wildcard
+// such as 10.1.2.*, and a range of addresses. The range must cover exactly one network, or all the hosts of a /24 or
+// wider network.
 func normalizeNetwork(text string) string {
 	text = normalizeNumbers(text)
 	// Each trailing * stands for one byte of the address.
@@ -169,7 +177,8 @@ func normalizePhone(text string) string {
 	return ""
 }
 
-// synonyms maps common words to the stored enum values. The levels are those of classified protection (等级保护).
+// synonyms maps common words to the stored enum values. The levels 1 to 5 are the security grades of China's classified
+// protection scheme (等级保护).
 var synonyms = func() map[string]string {
 	all := map[string]string{}
 	for value, words := range map[string]string{

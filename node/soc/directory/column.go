@@ -79,12 +79,13 @@ type format struct {
 	display   func(refs *references, value string, zh bool) string // the reverse of parse; nil shows the stored form
 }
 
-// references holds everything that entries may refer to: other entries, plan roles and accounts.
+// references holds everything that entries may refer to: other entries, the roles of the emergency plan, and accounts.
+// The entries include units, which are organisations or their offices.
 type references struct {
 	*View
 	plan      *plan.Plan
 	accounts  []string
-	unitNames map[string]string // IDs by matchName; "" for an ambiguous name
+	unitNames map[string]string // maps a normalized name (see matchName) to the unit's ID, or to "" if it is ambiguous
 }
 
 func (c column) values() []string {
@@ -164,8 +165,8 @@ func (c column) setFromCell(refs *references, cell string) *Fault {
 	if _, list := c.field.(*[]string); list {
 		return c.set(refs, strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(";；,，、\n", r) }))
 	}
-	// A line break is wrapped text in a phone number or in free text. In a name it is not replaced, because two lines
-	// may be two entries.
+	// In a phone number or in free text, a line break is only wrapping, and becomes a space. In a name, two lines may
+	// be two entries, so the line break is kept and set rejects it.
 	isFreeText := parse == nil && c.name != "name"
 	if isFreeText || c.name == "phone" {
 		cell = strings.ReplaceAll(cell, "\n", " ")
@@ -235,7 +236,7 @@ var (
 		want:      "one number that can be called, like 13800138000 or 020-83123456-801",
 		normalize: normalizePhone,
 		parse: func(_ *references, text string) string {
-			if phonePattern.MatchString(text) { // the form that earlier releases stored and filed
+			if phonePattern.MatchString(text) { // earlier releases stored this form, so keep it unchanged
 				return text
 			}
 			return normalizePhone(text)

@@ -31,7 +31,8 @@ type Person struct {
 	Logins   []string `json:"logins,omitempty" doc:"in business systems, each as system:account"`
 	// Roles lists the roles in the emergency plan that the person holds directly, not through the unit.
 	Roles []string `json:"roles,omitempty" doc:"of the plan, held in person"`
-	// FiledRole is the role in which the person is reported to the sites above. A person without one is not reported.
+	// FiledRole is the role under which the person is officially registered (备案) with the sites above. A person without
+	// a FiledRole is not made known to them.
 	FiledRole string `json:"filed,omitempty" enum:",leader,responder" doc:"as what the person is filed with the sites above (备案); others stay unknown there"`
 	// Deputy is the ID of the person who is called if this one does not answer, and who acts during an absence.
 	Deputy string `json:"deputy,omitempty" doc:"is called when the person does not answer, and acts while the person is away"`
@@ -45,7 +46,8 @@ const (
 	FiledResponder = "responder"
 )
 
-// Asset is a machine or a system. Name and address suffice; T/DSAG 003-2025 §6.7.5 asks for the first six attributes.
+// Asset is a machine or a system. Only Name and IP are required. The standard T/DSAG 003-2025 §6.7.5 asks for six
+// attributes: Name, Type, IP, System, Place and Owner.
 type Asset struct {
 	docstore.Head
 	Name   string `json:"name"`
@@ -88,10 +90,11 @@ func (a *Asset) IsComplete() bool {
 // Entry is a unit, a person or an asset.
 type Entry interface {
 	docstore.Document
-	// columns lists the fields, for tables and for validation.
+	// columns lists the entry's fields, for import, export and validation. Each column has an English name, a Chinese
+	// heading, a pointer to the field, and the format of its values.
 	columns() []column
-	// keys returns the values that must be unique among entries. A row without an ID is matched to its entry by the
-	// first key.
+	// keys returns the values that must be unique among entries. When a table is imported, a row without an ID is
+	// matched to an existing entry by the first key.
 	keys() []key
 }
 

@@ -2,21 +2,25 @@ package directory
 
 import "fengsui/gmcrypto/identity"
 
+// tableColumns returns the columns of an entry, followed by a column for its ID. Each column has an English and a
+// Chinese heading.
 func tableColumns(e Entry) []column {
 	return append(e.columns(), column{"id", "编号", &e.Heading().ID, freeText})
 }
 
-// Export returns the entries of this site, or of a site below, as a table that Import can read. The first row holds the
-// headings.
+// Export returns the list's entries as a table that Import can read. site is this site or one of its descendants. The
+// first row holds the headings.
 func (l *List[E, P]) Export(site identity.Site, inChinese bool) ([][]string, error) {
 	refs, err := l.service.loadReferences()
 	if err == nil {
+		// Below returns the directory of the given site, which may be this site.
 		refs.View, err = l.service.Below(site)
 	}
 	if err != nil {
 		return nil, err
 	}
 	rows := [][]string{nil}
+	// An empty entry supplies the headings.
 	for _, c := range tableColumns(P(new(E))) {
 		rows[0] = append(rows[0], c.name)
 		if inChinese {

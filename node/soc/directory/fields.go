@@ -7,13 +7,14 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-// heading holds a column's example value for the template, and the aliases that people use besides its English and
-// Chinese names, best first.
+// heading describes one column of an imported table. example is the value shown in the template. aliases lists,
+// separated by spaces and best first, the headings that people use besides the column's English and Chinese names.
 type heading struct{ example, aliases string }
 
 const unitHeadings = "所属单位 单位名称 责任单位 主管单位 归属单位 使用单位 管理单位 工作单位 所在单位 单位全称 运营单位 建设单位 填报单位 所属机构 机构名称 机构 所属组织 组织 " +
 	"所属部门 责任部门 使用部门 管理部门 归属部门 所在部门 部门名称 部门 organisation organization org company department dept agency unit_name"
 
+// headings is keyed by the kind of directory entry, and then by column name.
 var headings = map[string]map[string]heading{
 	"unit": {
 		"name": {"示例单位", "单位名称 单位全称 单位 机构名称 机构全称 组织名称 部门名称 成员单位 成员单位名称 机构 部门 科室名称 " +
@@ -65,8 +66,9 @@ var headings = map[string]map[string]heading{
 	},
 }
 
-// ambiguousAliases are aliases that also occur as cell values. The table reader is given one only after it has found it
-// among the headings. Otherwise it would mistake a row like "10.0.0.1, 机房, 管理员" for the headings of a second table.
+// ambiguousAliases are aliases that also occur as cell values. If the table reader knew them all, it would mistake a
+// data row like "10.0.0.1, 机房, 管理员" for the headings of a second table. An import therefore reads the table without
+// them first, and reads it again with those that turn out to be real headings.
 var ambiguousAliases = strings.Fields("机房 管理员 业务 设备 资产 联络员 联络人 联系人 负责人 app application device administrator contact")
 
 // fields lists the columns that an import recognizes.
@@ -85,8 +87,8 @@ func (l *List[E, P]) fields() (fields []table.Field) {
 	return fields
 }
 
-// Template returns the headings and an example row, which an import leaves out. It has no column of IDs, which people
-// would fill with running numbers.
+// Template returns a row of headings and an example row. An import skips the example row. The template has no ID
+// column, because people would fill it with row numbers.
 func (l *List[E, P]) Template(zh bool) [][]string {
 	return table.Template(slices.DeleteFunc(l.fields(), func(f table.Field) bool { return f.Name == "id" }), zh)
 }

@@ -14,15 +14,16 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// RecordType is the cascade record type of filings, which report directory changes to the sites above.
+// RecordType is the journal record type of filings. A filing reports one change of the directory, which lists a site's
+// units (organisations), persons and assets, to the sites above.
 const RecordType = "directory"
 
 const (
 	copiesMax      = 500_000 // entries of all sites below
 	siteCopiesMax  = unitsMax + personsMax + assetsMax
 	filingBytesMax = 16 << 10
-	// fullFilingInterval is how often the whole directory is filed again. This repairs the copy of a site that was
-	// restored or has shed records.
+	// fullFilingInterval is how often the whole directory is filed again. This repairs the copy at a site above that
+	// was restored from a backup or has missed discarded records.
 	fullFilingInterval = 7 * 24 * time.Hour
 )
 
@@ -48,9 +49,9 @@ type entryCopy struct {
 	Filing filing        `json:"filing"`
 }
 
-// bookmark records how far the site has filed its own changes, or has read the filings from below. For filing, it holds
-// the parent that was filed to, and the ID and start of the current round. For reading, it holds the Position in the
-// journal.
+// bookmark records progress. There are two bookmarks. The one for filing this site's changes uses Changes, Parent (the
+// site that was filed to), and Round and Began (the ID and start of the current round). The one for reading the filings
+// from below uses Position, a position in the journal.
 type bookmark struct {
 	docstore.Head
 	// Changes holds the last filed change number of the units, persons and assets.
@@ -101,8 +102,8 @@ func (s *Service) File(
 	if full {
 		list = append(list, filing{End: true})
 	} else if units.Full || persons.Full || assets.Full {
-		// A Difference is Full if the store no longer knows all removals since the last call. Send nothing now, and
-		// clear the parent, so that the next call starts a new round.
+		// Since sets Full if the store no longer knows all removals since the last call, so the changes would be
+		// incomplete. Send nothing now, and clear the parent, so that the next call starts a new round.
 		list = nil
 		progress.Parent = ""
 	}
@@ -120,8 +121,8 @@ func (s *Service) File(
 	return s.cfg.Docs.Commit(ctx, "directory", "filed", s.bookmarks.Put(&progress))
 }
 
-// buildFilings converts changes to filings. It omits data that is private to the site: accounts, and persons who have
-// no filed role.
+// buildFilings converts changes to filings. It omits data that is private to the site: login accounts and account
+// groups, and persons without a FiledRole, the role in which a person is reported to the sites above.
 func buildFilings[P Entry](kind string, d docstore.Difference[P], mask func(string) string) (list []filing) {
 	for _, id := range d.Removed {
 		list = append(list, filing{Removed: kind + "/" + id})
@@ -188,6 +189,8 @@ func readFiling(record []byte) (f filing, entryKey string, err error) {
 	if e == nil || !idPattern.MatchString(e.Heading().ID) {
 		return f, "", errors.New("it names no entry")
 	}
+	// Validate each field by setting it to its own value. A reference to another entry is not resolved, so it needs
+	// neither a parser nor a table of references.
 	for _, c := range e.columns() {
 		if c.isReference {
 			c.parse = nil
@@ -200,8 +203,8 @@ func readFiling(record []byte) (f filing, entryKey string, err error) {
 	return f, entryKey + e.Heading().ID, err
 }
 
-// Journal calls show for up to limit filings, starting at position from, each with its origin as established by the
-// cascade. It returns the next position.
+// Journal calls show for up to limit filings, starting at position from. It passes each filing with its origin, the
+// site that the upload protocol has established as its producer. It returns the next position.
 type Journal func(
 	ctx context.Context, from uint64, limit int, show func(origin identity.Site, record []byte),
 ) (next uint64, err error)
@@ -286,8 +289,8 @@ func (c *copyBatch) addFiling(origin identity.Site, record []byte) error {
 	return nil
 }
 
-// reserveSlot counts one entry against the quota of the origin's county, and reports whether it fits. The quota also
-// covers any sites that the county invents below itself.
+// reserveSlot counts one entry against the quota of the origin's county, and reports whether it fits. A county shares
+// its quota with all sites below it, so it cannot gain space by inventing sites.
 func (c *copyBatch) reserveSlot(origin identity.Site) bool {
 	// A county's code has six digits, which also begin the codes of the sites below it.
 	county := func(s identity.Site) identity.Site { return s[:min(len(s), len("440106"))] }

@@ -12,16 +12,21 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// RecoveryResult counts the outcomes of the filings that the parent has returned after a restore.
+// RecoveryResult counts the outcomes of RecoverFilings. A filing is a record in which this site reports a change of its
+// directory (a unit, person or asset) to its parent site. After this site is restored from a backup, the parent returns
+// those records.
 type RecoveryResult struct {
 	Changed  int
-	Masked   int // assets whose owner came back masked
+	Masked   int // assets whose owner's name could be recovered only in masked form
 	Rejected int // entries that are no longer valid or conflict with others
 }
 
-// RecoverFilings applies this site's own filings (directory changes reported to the parent), oldest first, which were
-// lost in a restore at restoredAt. It keeps entries that were changed locally since then, and the fields that filings
-// omit. mask must be the one given to File. It is idempotent.
+// RecoverFilings reapplies the directory changes that were lost when the site was restored at restoredAt. records holds
+// the filings that the parent returned, oldest first.
+//
+// An entry that was changed locally after the restore is left alone. Fields that filings omit keep their stored values.
+// mask must be the function that masked the names of asset owners when Service.File sent the filings. RecoverFilings is
+// idempotent.
 func (s *Service) RecoverFilings(
 	ctx context.Context, records [][]byte, restoredAt time.Time, mask func(string) string,
 ) (out RecoveryResult, err error) {
@@ -61,7 +66,8 @@ func (s *Service) RecoverFilings(
 			e.Logins = old.Logins
 		}),
 		s.Assets.recoverEntries(ctx, assets, restoredAt, &out, func(e, old *Asset) {
-			// A filing has only the masked name of the owner. Keep the stored name if it fits.
+			// A filing has only the masked name of the owner, or "***" if masking left nothing. Keep the stored full
+			// name if it is consistent with the masked one.
 			if old.Owner != "" && (e.Owner == mask(old.Owner) || e.Owner == "***") {
 				e.Owner = old.Owner
 			} else if strings.Contains(e.Owner, "*") {
@@ -73,7 +79,8 @@ func (s *Service) RecoverFilings(
 	return out, err
 }
 
-// recoverEntries stores filed entries. complete fills in the fields that an entry's filing omits.
+// recoverEntries stores the entries in filed, which maps IDs to their last filing. It skips removals (nil). complete
+// copies the fields that a filing omits from the stored entry old to the filed entry e.
 func (l *List[E, P]) recoverEntries(
 	ctx context.Context,
 	filed map[string]P,
@@ -98,13 +105,15 @@ func (l *List[E, P]) recoverEntries(
 			continue
 		}
 		complete(e, old)
+		// Heading holds the entry's ID, version and time of change. Keep the stored ones, so that only the content is
+		// compared and the write replaces the current version.
 		*e.Heading() = *old.Heading()
 		if !reflect.DeepEqual(e, old) {
 			waiting = append(waiting, e)
 		}
 	}
-	// An entry may refer to one that comes later, so store the valid ones and try the rest again, until no more of them
-	// become valid.
+	// An entry may refer to another entry that is still waiting. So store the valid entries and retry the rest, until a
+	// pass finds no valid entry.
 	for len(waiting) > 0 {
 		refs, err := l.service.loadReferences()
 		if err != nil {

@@ -23,10 +23,11 @@ const (
 type Upload struct {
 	Content    []byte
 	Columns    table.Mapping
-	Overwrite  bool // rows may turn an entry into a different thing
+	Overwrite  bool // allow changes that suggest a row describes another unit, person or asset
 	ClearEmpty bool // an empty cell clears the stored value
-	// Manual marks a single entry that a user has typed in. It implies Overwrite and ClearEmpty, is read literally, and
-	// does not evict an import from the undo history.
+	// Manual marks a single entry that a user has typed in. It implies Overwrite and ClearEmpty. No cell is taken for a
+	// placeholder that means "empty". The entry is not recorded in the undo history, so it does not push out a real
+	// import.
 	Manual bool
 }
 
@@ -108,6 +109,7 @@ func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Importe
 	if err != nil {
 		return out, err
 	}
+	// im.rows omits the example rows of the template.
 	if len(im.rows) == 0 && len(rows) > 0 {
 		return emptyImportResult(summary,
 			"the table holds only the template's example: replace it with your own rows"), nil
@@ -159,6 +161,7 @@ func (im *importer[E, P]) tally(out *Imported) (changes []P) {
 		case old == nil:
 			out.Added++
 			unit := unitRef(row.entry)
+			// unit points to the entry's unit field. It is nil if the entry is itself a unit.
 			lacksUnit := unit != nil && *unit == ""
 			if lacksUnit && len(im.refs.Units) > 0 && !im.Manual {
 				im.notes[noteNoUnit]++
@@ -289,7 +292,8 @@ func (im *importer[E, P]) buildEntries() {
 		if fault == nil {
 			fault = im.refs.check(e, taken)
 		}
-		// Report a row that repeats an earlier row of this table, by its first key or by its ID.
+		// Report a row that repeats an earlier row of this table, by its first unique key or by its ID. This replaces
+		// the fault "twice" from check, a key that is already taken, with one that names the earlier row.
 		if key := e.keys()[0]; fault == nil || fault.Code == "twice" {
 			rowWithSameKey, rowWithSameID := acceptedRows[taken[key]], acceptedRows[row.id]
 			switch {
@@ -313,8 +317,8 @@ func (im *importer[E, P]) buildEntries() {
 		taken.add(e)
 		im.refs.addEntry(e)
 	}
-	// A valid row may name a parent or a deputy whose own row is invalid, and who therefore will not exist. Until a
-	// corrected table is imported, that field keeps its stored value if this is still valid, and is otherwise empty.
+	// A valid row may refer to a parent unit or a deputy (peerRef) whose own row is invalid, and who therefore will not
+	// exist. Fall back to the stored reference if that is still valid, and otherwise clear the field.
 	for _, row := range im.rows {
 		other := peerRef(row.entry)
 		if row.fault != nil || other == nil || *other == "" {

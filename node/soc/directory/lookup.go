@@ -10,7 +10,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// View is a snapshot of a site's directory. Callers must not modify it or its entries.
+// View is a snapshot of a site's directory: its units (organisations or their offices), persons and assets. Callers
+// must not modify it or its entries.
 type View struct {
 	Units   []*Unit   // sorted by name
 	Persons []*Person // sorted by name
@@ -19,11 +20,11 @@ type View struct {
 	units    map[string]*Unit   // by ID and name
 	persons  map[string]*Person // by ID and name; nil for an ambiguous name
 	accounts map[string]*Person
-	staff    map[string][]*Person // by unit
-	held     map[string]bool      // by role
+	staff    map[string][]*Person // by unit ID
+	held     map[string]bool      // the roles that have a holder; see Held
 	assets   map[netip.Addr]*Asset
 
-	ownership *Ownership // of the units alone, without groups of accounts
+	ownership *Ownership // maps addresses to units; ignores the networks of account groups
 }
 
 // index sorts the lists and fills the maps.
@@ -77,7 +78,8 @@ func (v *View) heldRoles() map[string]bool {
 	return held
 }
 
-// Held reports whether a role is held by a person, or by a unit that has staff or a group of accounts.
+// Held reports whether a role of the site's emergency plan has a holder. A holder is a person, or a unit that has staff
+// or is linked to a group of accounts.
 func (v *View) Held(role string) bool { return v.held[role] }
 
 // indexEntry indexes an entry by ID and name. If one entry's name equals another's ID, the ID wins.
@@ -140,7 +142,7 @@ func filterSlice[T any](list []T, keep func(T) bool) []T {
 	return kept
 }
 
-// UnitsOf lists the units that have a role of the plan.
+// UnitsOf lists the units that hold a role of the emergency plan.
 func (v *View) UnitsOf(role string) []*Unit {
 	return filterSlice(v.Units, func(u *Unit) bool { return slices.Contains(u.Roles, role) })
 }
@@ -153,7 +155,8 @@ func (v *View) PersonsOf(role string) []*Person {
 // Staff lists the people of a unit.
 func (v *View) Staff(unit string) []*Person { return v.staff[unit] }
 
-// FiledAs lists the persons of a unit who are filed in the given role, FiledLeader or FiledResponder.
+// FiledAs lists the persons of a unit who are registered with the sites above in the given role, FiledLeader or
+// FiledResponder.
 func (v *View) FiledAs(unit, as string) []*Person {
 	return filterSlice(v.staff[unit], func(p *Person) bool { return p.FiledRole == as })
 }
@@ -174,7 +177,7 @@ func (v *View) Acting(id string, at time.Time) *Person {
 // Member is an account's person, unit and roles in the directory.
 type Member struct {
 	Person, Unit string   // IDs; "" for none
-	Roles        []string // the person's, the unit's, and the direct roles of absent persons whose deputy this is
+	Roles        []string // those of the person and of the unit, and the direct roles of absent persons for whom this person deputises
 }
 
 // Member returns the membership of an account with the given groups at the given time.
@@ -200,7 +203,8 @@ func (v *View) Member(account string, groups []string, at time.Time) (m Member) 
 	return m
 }
 
-// Holding lists the holders of one role of the plan.
+// Holding lists the holders of one role of the emergency plan. Role is the role's English name, and ZH is its Chinese
+// name.
 type Holding struct {
 	Role     string   `json:"role"`
 	ZH       string   `json:"zh"`
@@ -238,8 +242,8 @@ func (v *View) Holdings(p *plan.Plan, tiers ...string) []Holding {
 	return list
 }
 
-// UnitAt returns the ID of the unit that owns an address, or "" if none does. Of units that claim the same network, it
-// is the first by name.
+// UnitAt returns the ID of the unit that owns an address, or "" if none does. If several units claim the same network,
+// the one whose name sorts first wins.
 func (v *View) UnitAt(a netip.Addr) string {
 	owners := v.ownership.OwnersOf(a)
 	if len(owners) == 0 {

@@ -15,8 +15,10 @@ import (
 // matchName normalizes a name, so that different spellings of it compare equal.
 func matchName(name string) string { return strings.ToLower(document.Fold(document.FoldName(name))) }
 
-// match finds the stored entry that each row describes, or generates a new ID for the row.
+// match finds the stored entry that each row of an imported table describes, or generates a new ID for the row. An
+// entry is a unit (an organization), a person or an asset.
 func (im *importer[E, P]) match() {
+	// im.present holds the stored entries by ID.
 	exact := newKeyIndex(mapValues(im.stored))
 	similar := map[string]string{}
 	namesakes := map[string][]*Person{}
@@ -42,6 +44,8 @@ func (im *importer[E, P]) match() {
 	}
 	for _, row := range im.rows {
 		e := row.entry
+		// Manual means that a user has typed in a single entry, which is taken literally and never matched by name
+		// alone.
 		if p, ok := Entry(e).(*Person); ok && row.id == "" && row.fault == nil && !im.Manual {
 			row.id, row.fault = matchNamesake(p, namesakes[matchName(p.Name)], claimed)
 		}
@@ -49,6 +53,7 @@ func (im *importer[E, P]) match() {
 		if key := similarKey(e); similar[key] == "" && !row.byID { // a second row with this key is the same entry
 			similar[key] = row.id
 		}
+		// Heading returns the fields that all entries have. A matched row starts from a copy of the stored entry.
 		e.Heading().ID = row.id
 		if im.stored[row.id] != nil {
 			*e = *im.stored[row.id]
@@ -97,11 +102,11 @@ func isReplaced(old, next string) bool {
 	return old != "" && next != "" && old != next && matchName(old) != matchName(next)
 }
 
-// generatedIDPattern matches the IDs from docstore.NewID. Only an export of this directory has such an ID, whereas two
-// offices may both number their assets ZC-001.
+// generatedIDPattern matches the IDs from docstore.NewID. A table has such IDs only if it was exported from this
+// directory, so they identify entries reliably. Other IDs do not: two offices may both number their assets ZC-001.
 var generatedIDPattern = regexp.MustCompile(`^[a-z2-7]{12}$`)
 
-// conflict refuses a row that would turn a stored entry into a different thing.
+// conflict refuses a row that matches a stored entry, but seems to describe a different unit, person or asset.
 func (im *importer[E, P]) conflict(row *row[P], old P) *Fault {
 	column := ""
 	switch e := Entry(row.entry).(type) {
@@ -156,7 +161,8 @@ func personConflict(old, e *Person, identified bool) (column string) {
 }
 
 // assetConflict returns the column that shows e to be a different asset from old, or "". byID means that the row gives
-// the asset's ID.
+// the asset's ID. Most single changes count as an update of the same asset, whereas several changes together suggest
+// another asset.
 func assetConflict(old, e *Asset, byID bool) (column string) {
 	nameChanged := isReplaced(old.Name, e.Name)
 	ipChanged := old.IP != e.IP

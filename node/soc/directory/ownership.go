@@ -6,7 +6,8 @@ import (
 	"slices"
 )
 
-// Owner is a unit, by its ID, or a group of accounts, by its name. One of the two is set.
+// Owner is the owner of an address: either a unit (a monitored organization), given by its ID, or a group of user
+// accounts, given by its name. Exactly one field is set.
 type Owner struct{ Unit, Group string }
 
 // Ownership maps addresses to their owners. The most specific claim wins: a registered asset beats any network, and a
@@ -15,13 +16,13 @@ type Owner struct{ Unit, Group string }
 type Ownership struct {
 	assets   map[netip.Addr][]Owner
 	networks map[netip.Prefix][]Owner
-	lengths4 []int // of the IPv4 networks, ascending
+	lengths4 []int // prefix lengths that occur among the IPv4 networks, ascending
 	lengths6 []int
 	claims   map[Owner][]netip.Prefix // networks first, then assets by address
 }
 
-// Ownership combines the directory's units with the networks of groups of accounts. The networks of a unit's group are
-// also the unit's.
+// Ownership returns the owners of addresses according to the directory's units and assets, and to groupNetworks, which
+// lists the networks of each group of accounts. A unit that is linked to a group also owns that group's networks.
 func (v *View) Ownership(groupNetworks map[string][]netip.Prefix) *Ownership {
 	o := &Ownership{
 		assets:   map[netip.Addr][]Owner{},

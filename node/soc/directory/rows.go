@@ -25,6 +25,7 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 	if t == nil {
 		return nil, nil, err
 	}
+	// A unit is the organization that an entry belongs to.
 	hasUnits := slices.ContainsFunc(fields, func(f table.Field) bool { return f.Name == "unit" })
 	supplementary := supplementaryColumns(&t.Summary, u.Columns, fields)
 	for _, in := range t.Rows {
@@ -56,13 +57,15 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 }
 
 var (
+	// These patterns match the Chinese words for "example": as a whole cell, beside a name, and at the start of a
+	// remark.
 	exampleMark   = regexp.MustCompile(`^[(【]?(?:(?:填写|填报|填表)?[示样范]?例|例如|举例)\d?[)】:]?$`)
 	exampleName   = regexp.MustCompile(`^[示样]?例[:：]|[(（][示样]例[)）]`)
 	exampleRemark = regexp.MustCompile(`^(?:[此本]行[为是]?)?(?:填写)?[示样]例(?:行|数据)?(?:$|[,，;；。(（])`)
 )
 
-// isExample reports whether a row is the example in an office's own form. Such a row is marked in place of its row
-// number, beside the name, or in a remark.
+// isExample reports whether a row is the sample row of a form that an office has designed itself. Such a row is marked
+// as an example in place of its row number, beside the name, or in the remarks column (备注).
 func isExample(in table.Row) bool {
 	name, _ := in.Cell("name")
 	if at := slices.Index(in.Headings, "备注"); at >= 0 && at < len(in.Cells) && exampleRemark.MatchString(in.Cells[at]) {
@@ -75,7 +78,8 @@ func isExample(in table.Row) bool {
 	return firstCell != name && exampleMark.MatchString(matchName(firstCell))
 }
 
-// supplementaryColumns finds the unmapped columns that supplement a field: a second phone number, and the mask of a network.
+// supplementaryColumns finds the unmapped columns that supplement a field: a second phone number, and the mask of a
+// network. It returns the field's name for each such heading. chosen is the user's own mapping of headings to fields.
 func supplementaryColumns(s *table.Summary, chosen table.Mapping, fields []table.Field) map[string]string {
 	supplementary := map[string]string{} // fields by heading
 	for _, heading := range s.Ignored() {
@@ -88,7 +92,7 @@ func supplementaryColumns(s *table.Summary, chosen table.Mapping, fields []table
 			}
 		}
 	}
-	// A column that the user has mapped explicitly is never a spare.
+	// A column that the user has mapped explicitly is never supplementary.
 	for heading := range chosen {
 		delete(supplementary, document.Heading(heading))
 	}
@@ -97,7 +101,8 @@ func supplementaryColumns(s *table.Summary, chosen table.Mapping, fields []table
 
 var maskHeadings = strings.Fields("掩码 子网掩码 掩码长度 掩码位数 前缀长度 mask netmask")
 
-// mergeSupplementaryColumns uses a second phone number if the first is empty, and appends a mask to a network that has none.
+// mergeSupplementaryColumns uses a second phone number if the first is empty, and appends a mask to a network that has
+// none.
 func mergeSupplementaryColumns(cells map[string]string, in table.Row, supplementary map[string]string) {
 	if len(supplementary) == 0 {
 		return
@@ -107,7 +112,7 @@ func mergeSupplementaryColumns(cells map[string]string, in table.Row, supplement
 		cell, has := cells[field]
 		hasNoValue := cell == "" || slices.Contains(placeholders, document.Fold(cell))
 		switch {
-		// The table lacks the field, or the spare cell has no value.
+		// The table lacks the field, or the supplementary cell has no value.
 		case !has || extra == "" || slices.Contains(placeholders, extra):
 		case field == "phone" && hasNoValue && normalizePhone(extra) != "":
 			cells[field] = extra
@@ -117,8 +122,9 @@ func mergeSupplementaryColumns(cells map[string]string, in table.Row, supplement
 	}
 }
 
-// readTable reads the table. It first withholds ambiguousAliases, the headings that also occur as cell values, from the
-// reader. If an ignored column turns out to have such a heading, it reads the table again with that alias.
+// readTable reads the uploaded table. Some aliases of headings (ambiguousAliases) also occur as cell values, so the
+// first attempt does not use them. If that attempt ignores a column whose heading is such an alias, the table is read
+// again with that alias.
 func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 	o := table.Options{Fields: slices.Clone(fields), Mapping: u.Columns, RowsMax: RowsMax}
 	for i, f := range fields {
@@ -181,7 +187,8 @@ func readManualEntry[P Entry](content []byte, fields []table.Field) ([]*row[P], 
 	return []*row[P]{typed}, summary, nil
 }
 
-// addRows expands shorthand such as ditto marks, and skips example rows.
+// addRows adds rows to the import. It replaces ditto marks (同上, 〃) with the value from the row above, and skips example
+// rows. Manual entries are added unchanged.
 func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
 	if im.Manual {
 		im.rows = rows
@@ -221,8 +228,8 @@ func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
 
 var rowNumberPattern = regexp.MustCompile(`^[0-9]{1,11}$`)
 
-// hasRowNumbersAsIDs reports whether the column mapped to IDs holds only the table's own row numbers, which every
-// office starts at 1.
+// hasRowNumbersAsIDs reports whether the column mapped to IDs holds only the table's own row numbers. These cannot
+// serve as IDs, because every office's table starts at 1.
 func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
 	// The IDs are real if the user mapped the column to id, or if its heading is exactly "id".
 	for _, field := range im.Columns {
@@ -235,6 +242,7 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
 	}) {
 		return false
 	}
+	// The first key of the entry type is the column by which rows without an ID are matched to stored entries.
 	keyColumn := P(new(E)).keys()[0].column
 	realIDs := 0
 	numbers := map[string]bool{}
@@ -243,8 +251,9 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
 		if id == "" {
 			continue
 		}
-		// The IDs are also real if the table has no other key by which to match its rows, or if it is an export, which
-		// has every column and known IDs.
+		// The IDs are also real if the table lacks that column, because its rows could not be matched otherwise. They
+		// are real in an export from this program too, which has every column and IDs that are already stored
+		// (im.present).
 		_, hasKeyColumn := row.cells[keyColumn]
 		isExport := len(row.cells) == fieldCount && im.stored[id] != nil
 		if !hasKeyColumn || isExport {

@@ -10,7 +10,8 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-// Tables often name a unit once for many rows: on the tab of a sheet, in its title, or in a section heading.
+// This file finds the unit (the organisation) to which the rows of an imported table belong. Tables often name a unit
+// only once for many rows: on the tab of a sheet, in its title, or in a section heading.
 
 const skipsMax = 200 // skipped rows that a summary lists
 
@@ -45,6 +46,7 @@ func loneCell(in table.Row, hasUnits bool) string {
 // applySections removes section headings, and gives each row that names no unit the unit of its section, sheet or
 // title.
 func (im *importer[E, P]) applySections() {
+	// Test an empty entry to learn whether this type of entry belongs to a unit.
 	hasUnits := unitRef(P(new(E))) != nil
 	var rows []*row[P]
 	sheet := ""
@@ -58,6 +60,7 @@ func (im *importer[E, P]) applySections() {
 			inSections = false
 			currentUnit = sheetUnit
 		}
+		// loneText is the result of loneCell for this row. matchName normalizes it for comparison.
 		text := matchName(row.loneText)
 		withoutMarks := sectionMark.ReplaceAllString(text, "")
 		namedUnit := ""

@@ -38,7 +38,8 @@ type Config struct {
 	Logger   *slog.Logger
 }
 
-// Service manages a site's directory and the copies that the sites below have filed.
+// Service manages a site's directory of units (organisations), persons and assets. It also keeps read-only copies of
+// the entries that the sites below have filed, that is, reported to this site.
 type Service struct {
 	Units   *Units
 	Persons *Persons
@@ -56,7 +57,8 @@ type Service struct {
 	belowChangeNumber uint64
 }
 
-// New returns a Service. Data is loaded on first use.
+// New returns a Service. Data is loaded on first use. There are two bookmarks: one records how far this site has filed
+// its own changes, and the other how far it has read the filings from below.
 func New(cfg Config) *Service {
 	svc := &Service{
 		cfg:       cfg,
@@ -76,7 +78,8 @@ func mapValues[T any](m map[string]T) []T {
 	return slices.AppendSeq(make([]T, 0, len(m)), maps.Values(m))
 }
 
-// View returns the site's own directory: the same View until something changes.
+// View returns a snapshot of the site's own directory. The snapshot is cached until the change number of one of the
+// three collections advances.
 func (s *Service) View() (*View, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -188,6 +191,7 @@ func (r *references) check(e Entry, taken keyIndex) *Fault {
 	}
 	switch e := e.(type) {
 	case *Unit:
+		// Walk up the unit's ancestors, to find a cycle or excessive nesting.
 		for up, depth := r.Unit(e.Parent), 1; up != nil; up, depth = r.Unit(up.Parent), depth+1 {
 			if up.ID == id || depth == depthMax {
 				return faultf("parent", up.Name, "circle", "the unit would lie within itself, or %d deep", depthMax)
@@ -203,7 +207,8 @@ func (r *references) check(e Entry, taken keyIndex) *Fault {
 	return nil
 }
 
-// checkMissing returns one fault that names all empty required columns, if there are several.
+// checkMissing returns one fault that names all empty required columns, if there are several. It returns nil for a
+// single empty column, which is left to the check of that column.
 func checkMissing(e Entry) *Fault {
 	var names []string
 	for _, c := range e.columns() {
@@ -228,6 +233,7 @@ func (l *List[E, P]) Save(ctx context.Context, entry E) (P, error) {
 	e := P(&entry)
 	head := e.Heading()
 	head.ID = cmp.Or(head.ID, docstore.NewID())
+	// Normalize a person's name. A name with control characters is passed to the check unchanged.
 	if p, ok := Entry(e).(*Person); ok && !strings.ContainsFunc(p.Name, unicode.IsControl) {
 		p.Name = document.FoldName(p.Name)
 	}

@@ -43,8 +43,8 @@ func (p *undoPart) bytes() (n int) {
 	return n
 }
 
-// encodeContent encodes an entry without its ID and version, so that the encoding is the same after a later import has
-// been undone.
+// encodeContent encodes an entry without its ID and version. Undoing a later import restores the entry's content but
+// not its version, so only this encoding can show that the entry is unchanged.
 func encodeContent[E any, P Pointer[E]](e P) ([]byte, error) {
 	bare := P(new(*e))
 	*bare.Heading() = docstore.Head{}
@@ -64,7 +64,8 @@ type batch[P Entry] struct {
 	bytes   int
 }
 
-// batchesOf splits an import into commits, each with the data needed to undo it.
+// batchesOf splits the changed entries of an import into commits, each with the data needed to undo it. present holds
+// the entries as they are before the import, by ID.
 func batchesOf[E any, P Pointer[E]](changes []P, present map[string]P) (batches []*batch[P], err error) {
 	total := 0
 	for _, e := range changes {
@@ -199,7 +200,8 @@ func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 	if err := u.plan(history[at]); err != nil {
 		return u.out, err
 	}
-	// repeat until no more entries are refused, because a kept entry may conflict with another
+	// Repeat until no more entries are refused, because an entry that is left unchanged may in turn conflict with
+	// another.
 	for {
 		refusedBefore := u.out.Refused
 		refs, err := l.service.loadReferences()
@@ -286,8 +288,8 @@ func (u *undoState[E, P]) plan(parts []*undoPart) error {
 	return nil
 }
 
-// keepConflicting leaves an entry unchanged if its earlier content has another entry's address or name, or refers to a
-// deleted entry.
+// keepConflicting cancels the restoring of each entry whose earlier content is no longer valid. That is so if the
+// content has another entry's address or name, or refers to a deleted entry.
 func (u *undoState[E, P]) keepConflicting(refs *references) {
 	usedKeys := keyIndex{}
 	for id, e := range u.present {
@@ -305,10 +307,10 @@ func (u *undoState[E, P]) keepConflicting(refs *references) {
 	}
 }
 
-// keepReferenced keeps the added entries to which a remaining entry refers.
+// keepReferenced cancels the removal of each imported entry to which a remaining entry refers.
 func (u *undoState[E, P]) keepReferenced(v *View) {
-	// keep cancels the removal of the entry id, to which the entry called referrer refers. It then does the same for
-	// that entry's own parent or deputy.
+	// keep cancels the removal of the entry id. referrer is the name of the entry that refers to it. The kept entry may
+	// itself refer to another of its kind (peerRef: a unit's parent or a person's deputy), so keep follows that chain.
 	keep := func(id, referrer string) {
 		for u.remove[id] {
 			e := u.present[id]
