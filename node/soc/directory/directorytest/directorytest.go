@@ -1,4 +1,5 @@
-// Package directorytest gives tests a small directory under the default plan.
+// Package directorytest gives tests a small directory of units (organizations) and persons, under the default emergency
+// plan.
 package directorytest
 
 import (
@@ -41,6 +42,7 @@ func County(t testing.TB, s *docstore.Store) *directory.Service {
 		}
 	}
 	svc := Empty(s, "440106")
+	// The last argument of Import is dryRun.
 	mustImport(svc.Units.Import(t.Context(),
 		Rows("id,name,roles,group,networks", "office,网信办,县委网信办", "school,教育局,成员单位,teachers,10.1.0.0/16"), false))
 	mustImport(svc.Persons.Import(t.Context(), Rows(
