@@ -132,7 +132,7 @@ func (c alertClass) messages(
 	site identity.Site, open []triage.Group, rules *notify.Rules, sent []*notify.Notice, now time.Time,
 ) (messages []notify.Message) {
 	// Count this class's recent notices against the cap, and find the groups already notified and the last summary.
-	remaining := rules.IndividualAlertsMax
+	messagesLeft := rules.IndividualAlertsMax
 	attemptsLeft := maxAttemptsPerWindow
 	notified := map[triage.ID]bool{}
 	lastSummary := time.Time{}
@@ -149,7 +149,7 @@ func (c alertClass) messages(
 			}
 			attemptsLeft--
 			if !n.Undelivered() {
-				remaining--
+				messagesLeft--
 			}
 		}
 	}
@@ -173,7 +173,7 @@ func (c alertClass) messages(
 		// The class for the sites below skips this site's groups, and those that are not yet due.
 		case c.below && (g.Origin == site || due.After(now)):
 		case !due.After(lastSummary) && !received.After(lastSummary): // covered by a summary, and silent since
-		case len(messages) < min(remaining, attemptsLeft):
+		case len(messages) < min(messagesLeft, attemptsLeft):
 			messages = append(messages, c.groupMessage(g))
 		case due.After(lastSummary):
 			newlyDue = append(newlyDue, g)

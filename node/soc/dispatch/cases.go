@@ -48,13 +48,13 @@ func (svc *Service) Asset(site identity.Site, address string) cases.Asset {
 	}
 	known.Important = known.Vital || a.Importance == directory.Important
 	// Map the directory's data marks to the plan's terms. The first match, which is the most sensitive, wins.
-	for _, mark := range [][2]string{
+	for _, mapping := range [][2]string{
 		{"state_secret", "state secret"},
 		{"sensitive", "important sensitive information"},
 		{"key_data", "key data"},
 	} {
-		if slices.Contains(a.Data, mark[0]) {
-			known.Data = cmp.Or(known.Data, mark[1])
+		if slices.Contains(a.Data, mapping[0]) {
+			known.Data = cmp.Or(known.Data, mapping[1])
 		}
 	}
 	return known

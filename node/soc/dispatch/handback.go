@@ -11,5 +11,5 @@ import (
 func (svc *Service) RecoverFilings(
 	ctx context.Context, records [][]byte, restored time.Time,
 ) (directory.RecoveryResult, error) {
-	return svc.Directory.RecoverFilings(ctx, records, restored, svc.cfg.Mask)
+	return svc.Directory.RecoverFilings(ctx, records, restored, svc.cfg.MaskOwnerName)
 }

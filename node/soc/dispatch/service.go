@@ -37,8 +37,8 @@ type Config struct {
 	AlarmCount   func() uint64 // grows with every high or critical alert
 	SetAddresses func(map[netip.Prefix]asset.Asset)
 
-	Parent func() string // returns "" if there is none
-	Mask   func(name string) string
+	Parent        func() string // returns "" if there is none
+	MaskOwnerName func(name string) string
 	// SendFilings sends filings to the parent site, and ReadFilings reads those of the sites below. A filing is a
 	// record of a directory entry, which a site reports to the sites above it.
 	SendFilings func(context.Context, [][]byte) error
@@ -146,7 +146,7 @@ func (svc *Service) runLeaderTasks(ctx context.Context) {
 	tasks.Go(func() { svc.repeat(ctx, "call for alerts", tickInterval, (&alertWatcher{Service: svc}).poll) })
 	tasks.Go(func() { svc.repeat(ctx, "tell of gaps in the roster", time.Minute, svc.notifyRosterGaps) })
 	tasks.Go(func() { svc.repeat(ctx, "tell of channels that fail", time.Minute, svc.notifyFailingChannels) })
-	tasks.Go(func() { svc.repeat(ctx, "file the directory", tickInterval, svc.syncFilings) })
+	tasks.Go(func() { svc.repeat(ctx, "file the directory", tickInterval, svc.syncDirectory) })
 	for svc.cfg.IsLeader() {
 		if !task.Sleep(ctx, tickInterval) {
 			return
@@ -168,12 +168,12 @@ func (svc *Service) repeat(ctx context.Context, action string, pause time.Durati
 	}
 }
 
-func (svc *Service) syncFilings(ctx context.Context) error {
+func (svc *Service) syncDirectory(ctx context.Context) error {
 	if err := svc.Directory.Collect(ctx, svc.cfg.ReadFilings); err != nil {
 		return err
 	}
 	if parent := svc.cfg.Parent(); parent != "" {
-		return svc.Directory.File(ctx, parent, svc.cfg.Mask, svc.cfg.SendFilings)
+		return svc.Directory.File(ctx, parent, svc.cfg.MaskOwnerName, svc.cfg.SendFilings)
 	}
 	return nil
 }

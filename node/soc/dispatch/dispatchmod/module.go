@@ -81,7 +81,7 @@ func (m *Module) open(h *module.Host) error {
 		AlarmCount:    m.records.Reader.AlarmSequence,
 		SetAddresses:  m.enrich.Assets.Set,
 		Parent:        func() string { return m.Parent().GetSite() },
-		Mask: func(name string) string {
+		MaskOwnerName: func(name string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, event.DestinationOwner, []byte(name)))
 		},
 		// Filings are records of directory entries, which a site sends to the sites above it.
