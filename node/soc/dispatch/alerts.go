@@ -20,8 +20,8 @@ import (
 
 const (
 	rateWindow           = 10 * time.Minute // period to which the message cap applies
-	staleGroupAge        = time.Hour        // a group that has been silent this long causes no call
-	pollInterval         = 10 * time.Second // when no new alert arrives
+	staleGroupAge        = time.Hour        // a group without a new alert for this long is not notified
+	pollInterval         = 10 * time.Second // when no new high or critical alert arrives
 	groupsMax            = 10_000
 	maxAttemptsPerWindow = 100 // per class, including failed messages, which may all go out when a gateway recovers
 	maxSummaryTitles     = 10
@@ -62,9 +62,11 @@ func groupOf(n *notify.Notice) triage.ID {
 	return ""
 }
 
-// alertWatcher calls the duty room about unassigned alert groups: immediately for the site's own, and after an
-// escalation delay for those of a site below. A call thus escalates to the next tier without any message from the site
-// below, which may be unable to send one.
+// alertWatcher calls the duty room about unassigned alert groups. A call is a notice that the duty officer must
+// confirm.
+//
+// The site's own groups are called immediately, and those of a site below after an escalation delay. A call thus
+// escalates to the next tier without any message from the site below, which may be unable to send one.
 type alertWatcher struct {
 	*Service
 	lastAlarmCount uint64
@@ -72,6 +74,7 @@ type alertWatcher struct {
 }
 
 func (w *alertWatcher) poll(ctx context.Context) error {
+	// A change in this counter shows that a new alert has arrived.
 	alarms := w.cfg.AlarmCount()
 	now := time.Now()
 	if alarms == w.lastAlarmCount && now.Sub(w.lastPoll) < pollInterval {
@@ -115,6 +118,7 @@ func (w *alertWatcher) notifyClass(
 		const maxTiers = 3
 		f.From = f.From.Add(-maxTiers * escalationDelay)
 	}
+	// The query runs on behalf of no particular user.
 	open, err := w.cfg.Alerts().List(ctx, triage.Person{}, f)
 	if err != nil {
 		return err
@@ -131,14 +135,16 @@ func (w *alertWatcher) notifyClass(
 func (c alertClass) messages(
 	site identity.Site, open []triage.Group, rules *notify.Rules, sent []*notify.Notice, now time.Time,
 ) (messages []notify.Message) {
-	// Count this class's recent notices against the cap, and find the groups already notified and the last summary.
+	// Go through the notices that this class has already sent. Count the recent ones against the cap, collect the
+	// groups that were notified, and find the time of the last summary.
 	messagesLeft := rules.IndividualAlertsMax
 	attemptsLeft := maxAttemptsPerWindow
 	notified := map[triage.ID]bool{}
 	lastSummary := time.Time{}
 	for _, n := range sent {
 		switch id := groupOf(n); {
-		// Skip the notices of other classes, and all but the first notice of each message.
+		// Skip the notices of other classes. Also skip copies: a message has one notice per addressee, and only the
+		// first counts.
 		case !strings.HasPrefix(n.Key, c.name+"/"), n.Copy:
 		case id == "":
 			lastSummary = cmp.Or(lastSummary, n.At)

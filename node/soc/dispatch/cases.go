@@ -47,7 +47,8 @@ func (svc *Service) Asset(site identity.Site, address string) cases.Asset {
 		Vital:  a.Importance == directory.EspeciallyImportant,
 	}
 	known.Important = known.Vital || a.Importance == directory.Important
-	// Map the directory's data marks to the plan's terms. The first match, which is the most sensitive, wins.
+	// Translate the directory's data classifications into the terms of the emergency plan. The first match, which is
+	// the most sensitive, wins.
 	for _, mapping := range [][2]string{
 		{"state_secret", "state secret"},
 		{"sensitive", "important sensitive information"},
@@ -60,7 +61,8 @@ func (svc *Service) Asset(site identity.Site, address string) cases.Asset {
 	return known
 }
 
-// HasHolder implements cases.Directory. On error it reports true, because any user may act in a role that is not held.
+// HasHolder implements cases.Directory. It reports whether anyone is assigned to a role. Any user may act in a vacant
+// role, so the safe answer is true if the directory cannot be read.
 func (svc *Service) HasHolder(role string) bool {
 	v, err := svc.Directory.View()
 	return err != nil || v.Held(role)
@@ -119,8 +121,9 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 	m := notify.Message{
 		Key: caseKeyPrefix + n.Key, Kind: string(n.Case.Kind), Urgent: n.Urgent, Drill: n.Case.Drill,
 		Title: notify.Text{ZH: n.Title.ZH, EN: n.Title.EN}, Body: notify.Text{ZH: n.Case.Number + " " + n.Case.Title},
-		// Only an urgent notice of an incident that is neither a deadline nor addressed to roles must be confirmed. For
-		// all other notices, the case itself follows up with its deadlines and receipts.
+		// Confirm asks the recipient to acknowledge the message. This is required only for an urgent notice of an
+		// incident, and only if the notice is not about a deadline and not addressed to roles. For all other notices,
+		// the case itself follows up with its deadlines and receipts.
 		Confirm: n.Case.Kind == cases.KindIncident && n.Urgent && !n.IsDeadline && len(n.Roles) == 0,
 	}
 	// A key period (a time of heightened protection) is notified as a warning.
@@ -128,6 +131,7 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		m.Kind = string(cases.KindWarning)
 	}
 	m.Link = "/" + m.Kind + "s/" + n.Case.Number
+	// A register is a record book that the emergency plan requires. All registers share one page.
 	if n.Case.Kind == cases.KindRegister {
 		m.Link = "/reports/registers"
 	}
@@ -168,6 +172,7 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 	if n.IsDeadline && planned.ClocksBreakQuiet {
 		m.Urgent = true
 	}
+	// The severity is 0, because only alerts have one.
 	svc.applyPlanRules(&m, planned.MatchingRules(m.Kind, 0, n.TimeLeft))
 	return m
 }

@@ -7,7 +7,9 @@ import (
 	"fengsui/node/soc/directory"
 )
 
-// RecoverFilings applies the site's own filings that the parent has returned after a restore.
+// RecoverFilings reapplies directory changes that this site lost when it was restored from a backup. A filing is a
+// directory change that the site has reported to its parent. records holds the filings that the parent has sent back,
+// and restored is the time of the restore.
 func (svc *Service) RecoverFilings(
 	ctx context.Context, records [][]byte, restored time.Time,
 ) (directory.RecoveryResult, error) {

@@ -20,7 +20,9 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Contacts is a directory without its assets.
+// Contacts is a site's directory without its assets: the units (monitored organizations), their people, and the holders
+// of the emergency plan's roles. Unfiled lists the units that have not yet named both a leader and a responder to the
+// sites above.
 type Contacts struct {
 	Site    identity.Site       `json:"site"`
 	Sites   []identity.Site     `json:"sites" doc:"this one, and those below that have filed theirs"`
@@ -30,7 +32,8 @@ type Contacts struct {
 	Unfiled []string            `json:"unfiled" doc:"units, not offices, that lack a filed leader or a filed responder"`
 }
 
-// Contacts returns the contacts of this site, or those that a site below has filed (reported upward).
+// Contacts returns the contacts of this site, or those that a site below has filed, that is, reported upward. An empty
+// site means this site.
 func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 	site = cmp.Or(site, svc.cfg.Site)
 	all, errAll := svc.Directory.Views()
@@ -40,7 +43,7 @@ func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 		return Contacts{}, err
 	}
 	tier := ""
-	if site == svc.cfg.Site { // for other sites, only the filed persons are known
+	if site == svc.cfg.Site { // of other sites only the filed persons are known, so their vacancies are not reported
 		tier = tierOf(site, p)
 	}
 	c := Contacts{
@@ -80,10 +83,12 @@ func (svc *Service) OwnAssets(a *user.Account) (directory.Inventory, error) {
 	return svc.Directory.Search(directory.OfUnits(svc.cfg.Site, units), time.Now())
 }
 
-// tierOf returns the tier whose plan roles a site must fill. A plan that has tiers above its own is a county's plan.
+// tierOf returns the tier, or administrative level, whose roles the site must fill under the emergency plan. A plan
+// names its own tier "here", and the tiers above it "up1", "up2" and so on. Only a county's plan has such higher tiers.
+// If the plan has none for this site's level, the site fills the roles of "here".
 func tierOf(site identity.Site, p *plan.Plan) string {
-	// The tier is named by its distance from the county level, such as "up1" for a city. A county code has six digits,
-	// two per tier.
+	// Count the tiers between the site and the county level, so that a city is "up1". Each tier adds two digits to a
+	// site's code, and 440106 is an example of a county's code.
 	above := fmt.Sprint("up", (len("440106")-len(site.Prefix()))/2)
 	if slices.ContainsFunc(p.Roles, func(r plan.Role) bool { return r.Tier == above }) {
 		return above
@@ -104,7 +109,8 @@ type Overview struct {
 	Notes []*duty.Note `json:"notes" doc:"of the week and the day before it, and all that is still handed on; for who may read alerts"`
 }
 
-// DutyOverview returns the current watch, and the week that contains the given time.
+// DutyOverview returns the current and the next watch, together with the watches and notes of the week that contains
+// within. A zero time selects the current week.
 func (svc *Service) DutyOverview(within time.Time) (overview Overview, err error) {
 	t := cmp.Or(within, time.Now()).In(duty.Zone)
 	daysSinceMonday := (int(t.Weekday()) + 6) % 7
@@ -132,6 +138,7 @@ func (svc *Service) notifyRosterGaps(ctx context.Context) error {
 		vacant := slices.DeleteFunc(w.Holders, func(s duty.Seat) bool { return s.Person != "" })
 		if when := w.Start.Format("01-02 15:04 ") + w.Shift; len(vacant) > 0 {
 			messages = append(messages, notify.Message{
+				// A message is sent only once for each key.
 				Key:  fmt.Sprint("gap/", w.Start.Unix(), vacant),
 				Kind: notify.KindDuty,
 				To:   []notify.Address{{Post: duty.Leader}},
@@ -179,11 +186,13 @@ const (
 	testsMax      = 20 // in ten minutes
 )
 
-// SendTest sends a message that is marked as a test, and returns its notices.
+// SendTest sends a message that is marked as a test, and returns its notices, which record the deliveries to the
+// recipients. by is the name of the user who runs the test.
 func (svc *Service) SendTest(ctx context.Context, by string, t TestRequest) ([]*notify.Notice, error) {
 	svc.testMu.Lock()
 	defer svc.testMu.Unlock()
 	channels, errChannels := svc.Notifier.Channels()
+	// A message can have several notices, and all but the first are marked Copy. Skipping those counts each test once.
 	recent, err := svc.Notifier.Notices(func(n *notify.Notice) bool {
 		return strings.HasPrefix(n.Key, testKeyPrefix) && !n.Copy && time.Since(n.At) < rateWindow
 	})
@@ -244,14 +253,15 @@ type Receipts struct {
 	Total   int              `json:"total"`
 }
 
-// ListReceipts returns the delivery status of messages. Unless maySeeAll grants access to alerts and cases, it lists
-// only tests and notices about the roster.
+// ListReceipts returns the delivery status of messages. maySeeAll is true for a caller who may read alerts and cases.
+// Other callers get only the tests and the notices about the roster.
 func (svc *Service) ListReceipts(f Filter, maySeeAll bool) (Receipts, error) {
 	list, err := svc.Notifier.Notices(func(n *notify.Notice) bool {
 		switch {
 		case !maySeeAll && n.Kind != notify.KindDuty, f.Key != "" && f.Key != n.Key:
 			return false
 		case f.Only == "calling":
+			// Such a notice is still waiting for a confirmation.
 			return n.State == notify.Calling
 		case f.Only == "troubled":
 			return n.NeedsAttention()

@@ -8,7 +8,7 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// notifyPlan returns the notification section of the plan in force.
+// notifyPlan returns the notification section of the emergency plan in force.
 func (svc *Service) notifyPlan() plan.Notify {
 	p, err := svc.cfg.Plan()
 	if err != nil { // notifications must go out even without a plan
@@ -17,7 +17,8 @@ func (svc *Service) notifyPlan() plan.Notify {
 	return p.Notify
 }
 
-// applyPlanRules adds the recipients and delivery methods of the plan's rules to a message.
+// applyPlanRules adds the recipients and delivery methods (Via) of the plan's rules to a message. A recipient is a
+// post, which is a position on the duty roster, or a role of the plan. A role that nobody holds is skipped.
 func (svc *Service) applyPlanRules(m *notify.Message, rules []plan.NotifyRule) {
 	add := func(a notify.Address) {
 		if !slices.Contains(m.To, a) {
@@ -42,8 +43,9 @@ func (c alertClass) severity() int {
 	return n
 }
 
-// shouldNotify reports whether people are called for this class. They are called for alerts escalated from below, and
-// for the severities that the plan's rules name, or for high and critical if the rules name none.
+// shouldNotify reports whether people are notified of this class of alerts. Alerts that were escalated from the sites
+// below always notify. This site's own alerts notify if a rule with a recipient or a delivery method names their
+// severity. If no such rule names any severity, high and critical alerts notify.
 func (c alertClass) shouldNotify(p plan.Notify) bool {
 	var named []int
 	for _, r := range p.Rules {

@@ -9,7 +9,8 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// maxTestsPerPerson is how many test calls one person gets in ten minutes, and how many tests of each channel.
+// maxTestsPerPerson is the number of tests of one kind that a person may receive within rateWindow (ten minutes). Test
+// calls are one kind, and the tests of each channel are another.
 const maxTestsPerPerson = 3
 
 // checkTestRepeats rejects a test if a recipient has reached maxTestsPerPerson, regardless of who sent the earlier
@@ -31,6 +32,7 @@ func (svc *Service) checkTestRepeats(m notify.Message, channels []notify.Channel
 	type identity struct{ person, account string }
 	received := map[identity]int{}
 	for _, notice := range earlier {
+		// The first round of a notice holds its direct recipients. Later rounds are escalations.
 		for _, r := range notice.Rounds[0].People {
 			received[identity{r.Person, r.Account}]++
 		}

@@ -31,7 +31,7 @@ type Config struct {
 	Accounts func() ([]user.Account, error)
 	Logger   *slog.Logger
 
-	GroupNetworks func() (map[string][]netip.Prefix, error) // by the name of a group of accounts
+	GroupNetworks func() (map[string][]netip.Prefix, error) // the networks of each group of accounts, by the group's name
 
 	Alerts       func() *triage.Service
 	AlarmCount   func() uint64 // grows with every high or critical alert
@@ -45,14 +45,14 @@ type Config struct {
 	ReadFilings directory.Journal
 }
 
-// Service combines a site's directory, duty roster and notifier.
+// Service combines a site's directory of units, persons and assets, its duty roster, and its notifier.
 type Service struct {
 	Directory *directory.Service
 	Duty      *duty.Service
 	Notifier  *notify.Notifier
 
 	cfg    Config
-	testMu sync.Mutex // held from counting the recent tests until one is sent
+	testMu sync.Mutex // serializes test notifications, from counting the recent ones until the new one is sent
 
 	ownership ownershipCache
 }
@@ -98,6 +98,7 @@ func (svc *Service) accountsByGroup() map[string][]string {
 	members := map[string][]string{}
 	for _, a := range accounts {
 		for _, group := range a.Groups {
+			// Stopped is the reason why an account is disabled, and is empty for an enabled account.
 			if a.Stopped == "" {
 				members[group] = append(members[group], a.Name)
 			}
@@ -168,6 +169,8 @@ func (svc *Service) repeat(ctx context.Context, action string, pause time.Durati
 	}
 }
 
+// syncDirectory copies the directory entries that the sites below have reported, and reports this site's changes to its
+// parent.
 func (svc *Service) syncDirectory(ctx context.Context) error {
 	if err := svc.Directory.Collect(ctx, svc.cfg.ReadFilings); err != nil {
 		return err
