@@ -32,6 +32,7 @@ func directoryListCommand() command.Command {
 			only := f.String("only", "", "which assets")
 			limit := f.Int("limit", 100, "how many assets")
 			return func(ctx context.Context, c *api.Client) error {
+				// Rows declares that the output is a list, and names the member of the JSON output that holds its rows.
 				f.Rows(f.Args[0])
 				if f.Args[0] == "assets" {
 					found, err := Assets.Call(ctx, c, directory.Filter{
@@ -436,6 +437,7 @@ func notifyTestCommand() command.Command {
 					time.Sleep(100 * time.Millisecond)
 					r, err = Notices.Call(ctx, c, dispatch.Filter{Key: r.Notices[0].Key, Limit: 1000})
 				}
+				// Total is still zero if the loop did not poll.
 				r.Total = cmp.Or(r.Total, len(r.Notices))
 				// The test also fails if a gateway's answer could not be checked for success.
 				failed := slices.ContainsFunc(r.Notices, (*notify.Notice).NeedsAttention) ||
@@ -475,7 +477,9 @@ func notifyConfirmCommand() command.Command {
 		})
 }
 
-// kindCommand returns a command whose first argument selects a list of the directory.
+// kindCommand returns a command whose first argument must be a kind of directory entry: units, persons or assets. The
+// command takes minArgs to maxArgs arguments, and a maxArgs of -1 means no limit. declare adds its flags and returns
+// its action.
 func kindCommand(
 	name, args string,
 	minArgs, maxArgs int,

@@ -18,7 +18,7 @@ type DirectoryInput struct {
 	Site string `query:"site" pattern:"^[0-9]{6,12}$" doc:"one below, instead of this one"`
 }
 
-// Directory returns the units and persons of this site, or of one below.
+// Directory returns the units (supervised organisations) and persons of this site, or of a site below.
 var Directory = api.Endpoint[DirectoryInput, dispatch.Contacts]{
 	Method:  "GET",
 	Path:    RouteDirectory,
@@ -38,7 +38,7 @@ var Assets = api.Endpoint[directory.Filter, directory.Inventory]{
 
 // DutyInput is the input of [Duty].
 type DutyInput struct {
-	// Within is any moment of the requested week. It defaults to the current week.
+	// Within is any time within the requested week. It defaults to the current week.
 	Within time.Time `query:"week" doc:"any moment of it; without one, this week"`
 }
 
@@ -60,7 +60,7 @@ var SetRoster = api.Endpoint[api.Body[duty.Roster], struct{}]{
 	Summary: "Put a roster in force from a day on",
 }
 
-// SwapDuty assigns one post of one shift to another person.
+// SwapDuty assigns one post of one shift, such as duty officer, to another person.
 var SwapDuty = api.Endpoint[api.Body[duty.Swap], struct{}]{
 	Method:  "POST",
 	Path:    RouteSwaps,
@@ -132,7 +132,8 @@ var SetNotifyRules = api.Endpoint[api.Body[notify.Rules], struct{}]{
 	Summary: "Change what goes which way, and when",
 }
 
-// SendTestNotice sends a test notification, and returns its notices.
+// SendTestNotice sends a test notification, and returns the resulting notices. A notice is a notification as addressed
+// to one party, with its delivery status.
 var SendTestNotice = api.Endpoint[api.Body[dispatch.TestRequest], []*notify.Notice]{
 	Method:  "POST",
 	Path:    RouteNotifyTests,
@@ -151,7 +152,7 @@ var Notices = api.Endpoint[dispatch.Filter, dispatch.Receipts]{
 	Summary: "What became of messages; all of them for who may read alerts",
 }
 
-// ConfirmNotice confirms a notice on behalf of a person who was reached in another way.
+// ConfirmNotice acknowledges a notice on behalf of a person who was reached in another way.
 var ConfirmNotice = api.Endpoint[remarkInput, struct{}]{
 	Method:  "POST",
 	Path:    RouteNoticeConfirm,
@@ -171,8 +172,7 @@ var ImportRoster = api.Endpoint[api.Body[RosterImport], duty.Imported]{
 	Summary: "Put a roster table in force, unless a row is bad",
 }
 
-// RemoveEntry returns the endpoint that removes one entry.
-// kind is "units", "persons" or "assets".
+// RemoveEntry returns the endpoint that removes one entry of the directory. kind is "units", "persons" or "assets".
 func RemoveEntry(kind string) api.Endpoint[api.PathID, struct{}] {
 	return api.Endpoint[api.PathID, struct{}]{
 		Method:  "DELETE",
@@ -197,8 +197,8 @@ func ImportEntries(kind string) api.Endpoint[api.Body[TableImport], directory.Im
 	}
 }
 
-// UndoImport returns the endpoint that undoes an import, or the latest one if the id is empty.
-// kind is "units", "persons" or "assets".
+// UndoImport returns the endpoint that undoes an import. A request with an empty ID undoes the latest import. kind is
+// "units", "persons" or "assets".
 func UndoImport(kind string) api.Endpoint[api.Body[ImportUndo], directory.Undone] {
 	return api.Endpoint[api.Body[ImportUndo], directory.Undone]{
 		Method:  "POST",

@@ -78,9 +78,10 @@ func (m *Module) open(h *module.Host) error {
 		Accounts:      func() ([]user.Account, error) { return m.Users.Accounts() },
 		GroupNetworks: func() (map[string][]netip.Prefix, error) { return m.Users.GroupNetworks() },
 		Alerts:        m.Hooks.Alerts,
-		AlarmCount:    m.records.Reader.AlarmSequence,
-		SetAddresses:  m.enrich.Assets.Set,
-		Parent:        func() string { return m.Parent().GetSite() },
+		// AlarmCount grows with every high or critical alert.
+		AlarmCount:   m.records.Reader.AlarmSequence,
+		SetAddresses: m.enrich.Assets.Set,
+		Parent:       func() string { return m.Parent().GetSite() },
 		MaskOwnerName: func(name string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, event.DestinationOwner, []byte(name)))
 		},
@@ -99,6 +100,9 @@ func (m *Module) open(h *module.Host) error {
 	m.Gauge("fengsui_registered_assets", "Assets in this site's directory.", m.Service.Directory.AssetCount)
 	m.Counter("fengsui_filings_refused_total", "Entries of directories below that were left out.",
 		m.Service.Directory.Refused)
+	// "office" is the dispatch service's name in logs. Order is its position in the start-up sequence. Why gives the
+	// reason for that position: the service proposes ledger commands, and submits filings through m.Intake, which
+	// writes records to the ledger. Budget is the time that it may take to stop.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "office",
 		Order:   230,
@@ -117,6 +121,7 @@ func (m *Module) routes(r *api.Router) {
 	notifyRoutes(r, m.Service)
 }
 
+// commands returns the module's CLI commands. The numbers give the position of each group in the help output.
 func commands() []command.Command {
 	return slices.Concat(
 		command.WithOrder(290, directoryListCommand(), directorySetCommand(), directoryRemoveCommand(),

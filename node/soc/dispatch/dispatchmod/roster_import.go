@@ -100,6 +100,7 @@ func rosterRoutes(router *api.Router, disp *dispatch.Service) {
 	})
 }
 
+// dutyRosterCommand returns the command that imports a roster. It takes exactly one argument, the file.
 func dutyRosterCommand() command.Command {
 	return command.ForNode("duty roster", "FILE [--dry-run] [--column HEADING=FIELD]… [--yes] [--json]", 1, 1,
 		"apply a duty roster",
@@ -123,7 +124,8 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 				if err != nil {
 					return command.Usagef("read %s: %v", f.Args[0], err)
 				}
-				// standard input has been consumed, so it cannot hold a confirmation
+				// Ask before replacing an existing roster. That is impossible if the file is "-", because standard
+				// input has then been consumed.
 				if f.WillPrompt() && !request.DryRun && f.Args[0] != "-" {
 					overview, err := Duty.Call(ctx, c, DutyInput{Within: time.Now()})
 					if err == nil && overview.Roster != nil {
@@ -134,7 +136,7 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 						return err
 					}
 				}
-				if r != nil && !request.DryRun { // nodes of earlier releases support this route too
+				if r != nil && !request.DryRun { // send a JSON roster through SetRoster, which nodes of earlier releases support too
 					return SetRoster.Do(ctx, c, api.BodyOf(*r))
 				}
 				result, err := ImportRoster.Call(ctx, c, api.BodyOf(request))

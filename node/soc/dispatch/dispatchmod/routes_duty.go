@@ -35,8 +35,8 @@ type DutyLine struct {
 	Text string `json:"text,omitempty" maxLength:"1000"`
 }
 
-// DutyRemark describes how a handover item or a call has ended. A call is a notification that is pursued until somebody
-// confirms it.
+// DutyRemark is the text with which a user closes a handover item (a task passed on to the next shift) or confirms a
+// notice. Confirming a notice ends its call, that is, its escalation to further people.
 type DutyRemark struct {
 	Text string `json:"text" minLength:"1" maxLength:"500"`
 }
@@ -96,6 +96,7 @@ func notifyRoutes(r *api.Router, disp *dispatch.Service) {
 		})
 	HandleNoContent(r, disp, tag, SaveChannel,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[notify.Channel]) error {
+			// The address of a file channel is a path on the node, so check that the caller may write there.
 			if in.Body.Kind == gateway.File {
 				if err := r.CheckPath(ctx, in.Body.Address); err != nil {
 					return err
@@ -127,6 +128,8 @@ func notifyRoutes(r *api.Router, disp *dispatch.Service) {
 		})
 	HandleNoContent(r, disp, tag, ConfirmNotice,
 		func(ctx context.Context, svc *dispatch.Service, in *remarkInput) error {
+			// The empty account name means that the caller need not be a recipient. The caller attests that the message
+			// arrived by other means.
 			_, err := svc.Notifier.Confirm(ctx, in.ID, "", notify.Answer{By: callerName(ctx), Note: in.Body.Text})
 			return err
 		})
