@@ -11,7 +11,7 @@ const changesShown = 20
 
 // Imported formats the result of an import: how the file was read, the bad rows, the replaced values, and the counts.
 // For a typed entry it omits the row number and the replaced values, which its author knows.
-func (p Printer) Imported(kind string, result directory.Imported, typed bool) string {
+func (p Printer) Imported(kind string, result directory.Imported, enteredByHand bool) string {
 	var b strings.Builder
 	if result.Table != nil {
 		for _, note := range result.Table.Notes() {
@@ -22,7 +22,7 @@ func (p Printer) Imported(kind string, result directory.Imported, typed bool) st
 		b.WriteString(p.Sprintf("columns that were left out: %q\n", result.Ignored))
 	}
 	for _, f := range result.Faults {
-		if f.Row > 0 && !typed {
+		if f.Row > 0 && !enteredByHand {
 			b.WriteString(p.Message(f.Place()) + ": ")
 		}
 		if f.Column != "" {
@@ -34,7 +34,7 @@ func (p Printer) Imported(kind string, result directory.Imported, typed bool) st
 		b.WriteString(p.Sprintf("and %d more bad rows\n", more))
 	}
 	for i, c := range result.Changes {
-		if typed {
+		if enteredByHand {
 			break
 		}
 		if i == changesShown {
