@@ -21,8 +21,8 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// Printer formats text in one reader's language. The directory, duty and notification commands share their
-// translations.
+// Printer formats text in one reader's language. It uses the translation context "dispatch", which the directory, duty
+// and notification commands share.
 type Printer struct {
 	i18n.Printer
 	out io.Writer
@@ -95,8 +95,8 @@ func (p Printer) Persons(c dispatch.Contacts) string {
 	return p.render(t)
 }
 
-// filingRole translates the role under which a person is filed. It uses its own context, because a unit's leader is not
-// the leader of a shift.
+// filingRole translates the role in which a person is filed, that is, reported to the sites above. It uses the
+// translation context "directory", because "leader" is translated differently for a unit than for a shift.
 func (p Printer) filingRole(role string) string {
 	return i18n.Printer{Language: p.Language, Context: "directory"}.T(role)
 }
@@ -106,7 +106,8 @@ func (p Printer) Roles(c dispatch.Contacts) string {
 	t := terminal.NewTable("role", "stored as", "lacks", "held by")
 	name := nameResolver(c)
 	for _, r := range c.Roles {
-		// MustFill means that this site must fill the role. Shortfall is set if a holder or a deputy is missing.
+		// MustFill means that this site must fill the role. Shortfall is "nobody" if the role lacks a holder, and
+		// "deputy" if it lacks a deputy.
 		if r.MustFill || len(r.Persons) > 0 {
 			t.Row(r.ZH, r.Role, map[string]terminal.Word{"nobody": "a holder", "deputy": "a deputy"}[r.Shortfall],
 				terminal.Cut(name("person", r.Persons...), 60))
@@ -120,10 +121,12 @@ func (p Printer) Assets(found directory.Inventory) string {
 	t := terminal.NewTable("site", "id", "ip", "name", "type", "system", "place", "unit", "owner", "marks")
 	for _, f := range found.Assets {
 		a := f.Asset
+		// The labels are the asset's importance and kinds of data, both translated, followed by its tags.
 		labels := slices.Concat([]string{p.T(a.Importance)}, a.Data, a.Tags)
 		for i, kind := range a.Data {
 			labels[1+i] = p.T(kind)
 		}
+		// CII is critical information infrastructure.
 		if a.CII {
 			labels = append(labels, p.T("CII"))
 		}
@@ -183,6 +186,7 @@ func (p Printer) Channels(list []notify.ChannelStatus) string {
 	t := terminal.NewTable("name", "way", "address", "on", "accepted", "waiting", "failed", "last error")
 	for _, s := range list {
 		s.Error = p.Message(s.Error)
+		// Unchecked counts the messages that were sent through an SMS gateway whose response is not checked.
 		if s.Error == "" && s.Unchecked > 0 {
 			s.Error = p.Sprintf("%d %v", s.Unchecked, gateway.ErrUnchecked)
 		}
@@ -209,6 +213,7 @@ func (p Printer) Receipts(r dispatch.Receipts) string {
 			title = cmp.Or(n.Title.ZH, title)
 		}
 		line("%s  %s  %s", n.ID, p.T(n.State), title)
+		// A round is one step of the notice's escalation, in which several people are notified at once.
 		for _, round := range n.Rounds {
 			names := map[string]string{}
 			for _, p := range round.People {
@@ -219,6 +224,7 @@ func (p Printer) Receipts(r dispatch.Receipts) string {
 					deliveryLine(round.At, p.Name, inbox, "unread", "")
 				}
 			}
+			// A delivery that names no person is shown as addressed to all.
 			names[""] = p.T("all")
 			for _, d := range round.Deliveries {
 				if d.State == notify.Unchecked {

@@ -10,7 +10,8 @@ import (
 const changesShown = 20
 
 // Imported formats the result of an import: how the file was read, the bad rows, the replaced values, and the counts.
-// For a typed entry it omits the row number and the replaced values, which its author knows.
+// enteredByHand means that the user typed a single entry instead of uploading a file. The row number and the replaced
+// values are then omitted, because the user knows them.
 func (p Printer) Imported(kind string, result directory.Imported, enteredByHand bool) string {
 	var b strings.Builder
 	if result.Table != nil {

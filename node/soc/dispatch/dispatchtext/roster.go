@@ -10,7 +10,8 @@ import (
 	"fengsui/node/soc/duty"
 )
 
-// RosterImported formats the result of importing a roster file.
+// RosterImported formats the result of importing a duty roster: a preview if nothing was applied, then the notes and
+// errors, then a summary line. Each of result.Watches is one occurrence of a shift.
 func (p Printer) RosterImported(result duty.Imported) string {
 	var out strings.Builder
 	if !result.Applied && len(result.Watches) > 0 {
