@@ -135,7 +135,7 @@ func (svc *Service) notifyRosterGaps(ctx context.Context) error {
 	watches, err := svc.Duty.Watches(time.Now(), time.Now().Add(48*time.Hour))
 	var messages []notify.Message
 	for _, w := range watches {
-		vacant := slices.DeleteFunc(w.Holders, func(s duty.Seat) bool { return s.Person != "" })
+		vacant := slices.DeleteFunc(w.Holders, func(s duty.PostHolder) bool { return s.Person != "" })
 		if when := w.Start.Format("01-02 15:04 ") + w.Shift; len(vacant) > 0 {
 			messages = append(messages, notify.Message{
 				// A message is sent only once for each key.

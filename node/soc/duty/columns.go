@@ -167,54 +167,54 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	if err != nil {
 		return nil, nil, err
 	}
-	o := table.Options{Fields: withTwoRowHeadings(Fields()), Mapping: table.Mapping{}, RowsMax: RowsMax}
+	options := table.Options{Fields: withTwoRowHeadings(Fields()), Mapping: table.Mapping{}, RowsMax: RowsMax}
 	userFields := map[string]string{}
 	for heading, field := range mapping {
 		// skip derived fields, which a client sends back from a preview
 		if !strings.HasPrefix(field, headingFieldPrefix) {
-			o.Mapping[heading] = field
+			options.Mapping[heading] = field
 			userFields[document.Heading(heading)] = field
 		}
 	}
 	// Scan the headings first, give each column of names a field of its own, and then read the table with those fields.
-	found := scanColumns(source, o)
-	if slices.ContainsFunc(found, func(c table.Column) bool { return c.Field == "shift" }) {
+	scannedColumns := scanColumns(source, options)
+	if slices.ContainsFunc(scannedColumns, func(c table.Column) bool { return c.Field == "shift" }) {
 		// The table has a shift column, so 白班 (day shift) and 夜班 (night shift) are cell values here. Drop them as
 		// fields, so that they do not make their row look like headings.
-		o.Fields = slices.DeleteFunc(o.Fields, func(f table.Field) bool {
+		options.Fields = slices.DeleteFunc(options.Fields, func(f table.Field) bool {
 			return f.Name == dayShift || f.Name == nightShift
 		})
-		found = scanColumns(source, o)
+		scannedColumns = scanColumns(source, options)
 	}
 	columns := map[string]personColumn{}
 	displayedField := map[string]string{}
-	for _, column := range found {
+	for _, column := range scannedColumns {
 		key := document.Heading(column.Heading)
-		field, isChosen := userFields[key]
-		c, ok := classifyColumn(column.Heading, cmp.Or(column.Field, field), isChosen)
+		field, userMapped := userFields[key]
+		c, ok := classifyColumn(column.Heading, cmp.Or(column.Field, field), userMapped)
 		if !ok {
 			continue
 		}
-		maps.DeleteFunc(o.Mapping, func(heading, _ string) bool { return document.Heading(heading) == key })
+		maps.DeleteFunc(options.Mapping, func(heading, _ string) bool { return document.Heading(heading) == key })
 		// This column repeats the heading of an earlier one.
 		_, duplicate := columns[key]
 		hasSameHeading := func(other table.Column) bool {
 			return other.Heading == column.Heading && other.Field != column.Field
 		}
-		if duplicate && slices.ContainsFunc(found, hasSameHeading) {
-			o.Mapping[column.Heading] = "" // the reader maps only one column to a field; rows are read by position
+		if duplicate && slices.ContainsFunc(scannedColumns, hasSameHeading) {
+			options.Mapping[column.Heading] = "" // the reader maps only one column to a field; rows are read by position
 			continue
 		}
 		columns[key] = c
 		displayedField[key] = cmp.Or(field, headingFieldPrefix+column.Heading)
-		o.Mapping[column.Heading] = headingFieldPrefix + column.Heading
+		options.Mapping[column.Heading] = headingFieldPrefix + column.Heading
 		// A heading that names only a post is shown as that post's field.
-		if c.hours == noHours && c.weekdays == 0 && c.dates == "" && !isChosen {
+		if c.hours == noHours && c.weekdays == 0 && c.dates == "" && !userMapped {
 			displayedField[key] = c.post
 		}
-		o.Fields = append(o.Fields, table.Field{Name: headingFieldPrefix + column.Heading})
+		options.Fields = append(options.Fields, table.Field{Name: headingFieldPrefix + column.Heading})
 	}
-	t, err := table.Read(content, o)
+	t, err := table.Read(content, options)
 	if err != nil && !errors.Is(err, table.ErrNoHeader) {
 		// Leave the derived fields out of the error message.
 		message, _, _ := strings.Cut(err.Error(), ", "+headingFieldPrefix)
@@ -244,24 +244,24 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 
 // classifyColumn determines the post, hours and days of a column of names. A heading that is more specific than its
 // field takes precedence, unless the user has chosen the field.
-func classifyColumn(heading, field string, chosen bool) (personColumn, bool) {
+func classifyColumn(heading, field string, userMapped bool) (personColumn, bool) {
 	c, parsed := parseColumnHeading(heading)
 	if !parsed {
 		c = personColumn{hours: noHours}
 	}
 	switch {
 	case slices.Contains(Posts(), field):
-		if chosen || !parsed {
+		if userMapped || !parsed {
 			c.post = field
 		}
 	case field == dayShift || field == nightShift:
-		if chosen || !parsed {
+		if userMapped || !parsed {
 			c.hours.name = map[string]string{dayShift: "白班", nightShift: "夜班"}[field]
 		}
 	default:
 		// The column has no field for names. It counts only if its heading parses, and neither the user nor the reader
 		// has mapped it to another field.
-		return c, parsed && !chosen && (field == "" || strings.HasPrefix(field, headingFieldPrefix))
+		return c, parsed && !userMapped && (field == "" || strings.HasPrefix(field, headingFieldPrefix))
 	}
 	return c, true
 }

@@ -36,9 +36,9 @@ func (svc *Service) Import(ctx context.Context, content []byte, mapping table.Ma
 	if len(content) > TableBytesMax {
 		return out, docstore.Invalidf("a roster table has at most %d MiB", TableBytesMax>>20)
 	}
-	v, errPeople := svc.people()
+	people, errPeople := svc.people()
 	swaps, errSwaps := svc.swaps.All()
-	all, err := svc.rosters.All()
+	existing, err := svc.rosters.All()
 	if err = errors.Join(err, errPeople, errSwaps); err != nil {
 		return out, err
 	}
@@ -54,21 +54,21 @@ func (svc *Service) Import(ctx context.Context, content []byte, mapping table.Ma
 	if ignored := t.Summary.Ignored(); ignored != nil {
 		out.Notes = append(out.Notes, "columns that are not used: "+strings.Join(ignored, ", "))
 	}
-	s, rosters, faults := planRosters(t, columns, v, all)
+	tableSchedule, rosters, faults := planRosters(t, columns, people, existing)
 	out.Faults = append(out.Faults, faults...)
 	if len(faults) > 0 {
 		return out, nil
 	}
-	next := s.merge(all, rosters)
+	next := tableSchedule.merge(existing, rosters)
 	out.Roster = rosters[0]
-	out.Weekly = s.weekly
-	out.Watches = s.watches(v, next, swaps)
-	out.Notes = append(out.Notes, s.notes...)
+	out.Weekly = tableSchedule.weekly
+	out.Watches = tableSchedule.watches(people, next, swaps)
+	out.Notes = append(out.Notes, tableSchedule.notes...)
 	if dryRun {
 		return out, nil
 	}
-	err = svc.replace(ctx, all, next,
-		fmt.Sprintf("roster %s to %s", formatDate(s.days[0]), formatDate(s.days[len(s.days)-1])))
+	err = svc.replace(ctx, existing, next,
+		fmt.Sprintf("roster %s to %s", formatDate(tableSchedule.days[0]), formatDate(tableSchedule.days[len(tableSchedule.days)-1])))
 	out.Applied = err == nil
 	return out, err
 }
@@ -80,22 +80,22 @@ func (svc *Service) ImportRoster(ctx context.Context, r Roster, dryRun bool) (Im
 		return Imported{}, docstore.Invalidf("a roster has at most %d shifts, each with a name of 1 to 32 characters and at most %d persons for a post",
 			shiftsMax, rotationMax)
 	}
-	v, errPeople := svc.people()
+	people, errPeople := svc.people()
 	swaps, errSwaps := svc.swaps.All()
-	all, err := svc.rosters.All()
+	existing, err := svc.rosters.All()
 	if err = errors.Join(err, errPeople, errSwaps); err != nil {
 		return Imported{}, err
 	}
 	// Only a site's first roster may begin in the past.
-	isFirstRoster := len(all) == 0
-	if err = r.check(v, isFirstRoster); err == nil && !dryRun {
+	isFirstRoster := len(existing) == 0
+	if err = r.check(people, isFirstRoster); err == nil && !dryRun {
 		err = svc.SetRoster(ctx, r)
 	}
 	if err != nil {
 		return Imported{}, err
 	}
 	from := timeAt(r.From, r.Shifts[0].Start)
-	week := watchesOf(v, map[string]*Roster{r.From: &r}, swaps, from, from.Add(7*day))
+	week := watchesOf(people, map[string]*Roster{r.From: &r}, swaps, from, from.Add(7*day))
 	return Imported{Roster: &r, Watches: week, Applied: !dryRun, Faults: []Fault{}, Notes: []string{}}, nil
 }
 
@@ -110,7 +110,7 @@ func (s Shift) exceedsLimits() bool {
 func planRosters(
 	t *table.Table, columns map[string]personColumn, v *directory.View, existing map[string]*Roster,
 ) (*schedule, []*Roster, []Fault) {
-	r := rowReader{people: newPersonFinder(v), columns: columns, skipped: t.Summary.Skipped, near: time.Now()}
+	r := rowReader{people: newPersonFinder(v), columns: columns, skipped: t.Summary.Skipped, referenceDate: time.Now()}
 	for _, row := range t.Rows {
 		r.read(row)
 		if len(r.faults) == faultsMax {
@@ -136,7 +136,7 @@ func planRosters(
 		}
 	}
 	today := formatDate(time.Now())
-	s := &schedule{fail: r.fail}
+	s := &schedule{fail: r.addFault}
 	current := cmp.Or(inForce(existing, today), &Roster{})
 	s.fillHours(r.entries, current)
 	s.fill(r.entries, current)
@@ -273,18 +273,18 @@ func (s *schedule) watches(v *directory.View, rosters map[string]*Roster, swaps 
 }
 
 // replace stores the difference between two sets of rosters in one command.
-func (svc *Service) replace(ctx context.Context, all, next map[string]*Roster, object string) error {
+func (svc *Service) replace(ctx context.Context, existing, next map[string]*Roster, auditObject string) error {
 	var changes []docstore.Change
-	for from, old := range all {
+	for from, old := range existing {
 		if next[from] == nil {
 			changes = append(changes, svc.rosters.Remove(old))
 		}
 	}
 	for from, r := range next {
-		if r != all[from] {
-			r.Head = docstore.Head{ID: from, Version: cmp.Or(all[from], &Roster{}).Version}
+		if r != existing[from] {
+			r.Head = docstore.Head{ID: from, Version: cmp.Or(existing[from], &Roster{}).Version}
 			changes = append(changes, svc.rosters.Put(r))
 		}
 	}
-	return svc.store.Commit(ctx, object, "imported", changes...)
+	return svc.store.Commit(ctx, auditObject, "imported", changes...)
 }

@@ -75,14 +75,14 @@ func swapID(start time.Time, post string) string {
 
 // Watch is one occurrence of a shift, on one day.
 type Watch struct {
-	Shift   string    `json:"shift"`
-	Start   time.Time `json:"start"`
-	End     time.Time `json:"end"`
-	Holders []Seat    `json:"seats"`
+	Shift   string       `json:"shift"`
+	Start   time.Time    `json:"start"`
+	End     time.Time    `json:"end"`
+	Holders []PostHolder `json:"seats"`
 }
 
-// Seat is a post of a Watch with its holder. Without a person it is vacant.
-type Seat struct {
+// PostHolder is a post of a Watch with its holder. Without a person it is vacant.
+type PostHolder struct {
 	Post   string `json:"post" enum:"leader,officer,analyst,backup"`
 	Person string `json:"person,omitempty"`
 	Name   string `json:"name,omitempty"`
@@ -224,7 +224,7 @@ func (svc *Service) Swap(ctx context.Context, s Swap) error {
 	}
 	// The watch must exist, must not have ended, must begin within the retention period, and must have the post.
 	if w == nil || !w.End.After(time.Now()) || time.Until(w.Start) > retention ||
-		!slices.ContainsFunc(w.Holders, func(holder Seat) bool { return holder.Post == s.Post }) {
+		!slices.ContainsFunc(w.Holders, func(holder PostHolder) bool { return holder.Post == s.Post }) {
 		return docstore.Invalidf("no shift in the coming year has the post %q at that time", s.Post)
 	}
 	if err := resolvePersonID(v, &s.Person); err != nil {
@@ -268,7 +268,7 @@ func watchesOf(
 		}
 		daysSinceStart := int(at.Sub(timeAt(r.From, "00:00")) / day)
 		for i, s := range r.Shifts {
-			w := Watch{Shift: s.Name, Start: timeAt(formatDate(at), s.Start), Holders: []Seat{}}
+			w := Watch{Shift: s.Name, Start: timeAt(formatDate(at), s.Start), Holders: []PostHolder{}}
 			if i+1 == len(r.Shifts) {
 				// The last shift of a day lasts until the first one of the next day, which may have another roster.
 				next := formatDate(at.Add(day))
@@ -280,7 +280,7 @@ func watchesOf(
 				continue
 			}
 			for _, t := range s.Assignments {
-				w.Holders = append(w.Holders, w.holderOf(v, t, daysSinceStart, swaps[swapID(w.Start, t.Post)], now))
+				w.Holders = append(w.Holders, w.resolveHolder(v, t, daysSinceStart, swaps[swapID(w.Start, t.Post)], now))
 			}
 			list = append(list, w)
 		}
@@ -288,9 +288,9 @@ func watchesOf(
 	return list
 }
 
-func (w *Watch) holderOf(
+func (w *Watch) resolveHolder(
 	v *directory.View, assignment Assignment, daysSinceStart int, swap *storedSwap, now time.Time,
-) Seat {
+) PostHolder {
 	planned := ""
 	if len(assignment.Persons) > 0 {
 		planned = assignment.Persons[daysSinceStart%len(assignment.Persons)]
@@ -305,9 +305,9 @@ func (w *Watch) holderOf(
 		p = v.Acting(id, w.Start)
 	}
 	if p == nil {
-		return Seat{Post: assignment.Post}
+		return PostHolder{Post: assignment.Post}
 	}
-	return Seat{Post: assignment.Post, Person: p.ID, Name: p.Name, Substitute: p.ID != planned}
+	return PostHolder{Post: assignment.Post, Person: p.ID, Name: p.Name, Substitute: p.ID != planned}
 }
 
 // At returns the shift at time t, or nil if no roster applies then.

@@ -51,7 +51,7 @@ type rowReader struct {
 	cellDays int // total days of all entries
 
 	nonNameColumns map[string]bool   // columns of this sheet that hold no names, according to a second row of headings
-	near           time.Time         // the last date read, used for dates without a year
+	referenceDate  time.Time         // the last date read, used for dates without a year
 	month          titleMonth        // of this sheet
 	sheet          string            // of the row above
 	above          map[string]string // its cells, by field
@@ -61,7 +61,7 @@ type rowReader struct {
 	row            table.Row
 }
 
-func (r *rowReader) fail(fault Fault, err error) {
+func (r *rowReader) addFault(fault Fault, err error) {
 	fault.Text = err.Error()
 	if len(r.faults) < faultsMax && !slices.Contains(r.faults, fault) {
 		r.faults = append(r.faults, fault)
@@ -77,16 +77,16 @@ func (r *rowReader) faultAt(field string) Fault {
 	}
 }
 
-// load reads a row's cells. 同上 ("same as above") repeats the cell above, and so does an empty date, which is often
+// loadCells reads a row's cells. 同上 ("same as above") repeats the cell above, and so does an empty date, which is often
 // written only once for all rows of a day.
-func (r *rowReader) load(row table.Row) {
+func (r *rowReader) loadCells(row table.Row) {
 	r.above = r.cells
 	if row.Sheet != r.sheet || r.row.Number == 0 {
 		// This is the first row of a sheet.
 		r.above = nil
 		r.nonNameColumns = nil
 		r.month = monthOf(row.Sheet, r.skipped)
-		r.near = r.month.near(r.near)
+		r.referenceDate = r.month.referenceTime(r.referenceDate)
 	}
 	r.row = row
 	r.sheet = row.Sheet
@@ -116,7 +116,7 @@ func (r *rowReader) load(row table.Row) {
 	}
 	// The heading 时间 ("time") is used for dates as often as for hours.
 	if _, dated := row.Cell("date"); !dated {
-		_, err := parseDays(r.cells["hours"], r.near)
+		_, err := parseDays(r.cells["hours"], r.referenceDate)
 		parsesAsDates := err == nil && r.cells["hours"] != ""
 		hasDateWord := strings.ContainsAny(r.cells["hours"], "年月周星") // from the words for year, month and weekday
 		if parsesAsDates || hasDateWord {
@@ -136,9 +136,9 @@ func (r *rowReader) load(row table.Row) {
 }
 
 func (r *rowReader) read(row table.Row) {
-	r.load(row)
+	r.loadCells(row)
 	if row.Fault != "" {
-		r.fail(r.faultAt(""), errors.New(row.Fault))
+		r.addFault(r.faultAt(""), errors.New(row.Fault))
 		return
 	}
 	// This row is a second row of headings, such as 姓名 (name), 职务 (title) and 电话 (telephone) below a post. Only the
@@ -163,7 +163,7 @@ func (r *rowReader) read(row table.Row) {
 		field, err = r.readShift(&common)
 	}
 	if err != nil {
-		r.fail(r.faultAt(field), err)
+		r.addFault(r.faultAt(field), err)
 		return
 	}
 	for _, c := range r.nameColumns {
@@ -172,7 +172,7 @@ func (r *rowReader) read(row table.Row) {
 		}
 		e := common
 		if err := r.readCell(&e, c); err != nil {
-			r.fail(e.location, err)
+			r.addFault(e.location, err)
 		} else {
 			r.entries = append(r.entries, e)
 			r.cellDays = r.cellDays + max(len(e.days), 1)
@@ -204,19 +204,19 @@ func (r *rowReader) readDays(e *entry) (field string, err error) {
 		return "", nil
 	}
 	// Complete the dates with the month from the sheet's title.
-	dates, err = r.month.complete(dates)
+	dates, err = r.month.addMonth(dates)
 	if err != nil {
 		return "date", err
 	}
 	if until := r.cells["until"]; until != "" {
 		dates += "~" + until
 	}
-	e.days, err = parseDays(dates, r.near)
+	e.days, err = parseDays(dates, r.referenceDate)
 	if err != nil || e.days == nil {
 		return "date", cmp.Or(err, errors.New("it holds no date"))
 	}
 	first := e.days[0]
-	r.near = e.days[len(e.days)-1]
+	r.referenceDate = e.days[len(e.days)-1]
 	if e.weekdays != 0 {
 		e.days = slices.DeleteFunc(e.days, func(d time.Time) bool { return !e.weekdays.has(d) })
 		if len(e.days) == 0 {

@@ -274,7 +274,7 @@ func (s *schedule) assignPosts(sl, allDaySlot *slot, posts []string) (assignment
 	return assignments
 }
 
-func sameShape(a, b []Shift) bool {
+func sameShiftsAndPosts(a, b []Shift) bool {
 	return slices.EqualFunc(a, b, func(a, b Shift) bool {
 		return a.Name == b.Name && a.Start == b.Start &&
 			slices.EqualFunc(a.Assignments, b.Assignments, func(a, b Assignment) bool { return a.Post == b.Post })
@@ -292,7 +292,7 @@ func (s *schedule) rosters(posts []string) (list []*Roster) {
 		// Start a new roster on the first day, after a gap in the days, when the rotation is full, or when the shifts
 		// or posts change.
 		if i == 0 || d.Sub(s.days[i-1]) != day || list[len(list)-1].length() == rotationMax ||
-			!sameShape(list[len(list)-1].Shifts, shifts) {
+			!sameShiftsAndPosts(list[len(list)-1].Shifts, shifts) {
 			list = append(list, &Roster{From: formatDate(d), Shifts: shifts})
 			continue
 		}

@@ -13,8 +13,8 @@ import (
 
 var (
 	// monthInTitle also captures a following day, so that a month can be distinguished from a date.
-	monthInTitle = regexp.MustCompile(`(?:(\d{4}) ?年 ?)?(\d{1,2}) ?月( ?\d|[一二三四五六七八九十]+[日号])?`)
-	monthWords   = strings.NewReplacer("十一月", "11月", "十二月", "12月", "一月", "1月", "元月", "1月", "二月", "2月", "三月", "3月",
+	monthInTitle   = regexp.MustCompile(`(?:(\d{4}) ?年 ?)?(\d{1,2}) ?月( ?\d|[一二三四五六七八九十]+[日号])?`)
+	monthsToDigits = strings.NewReplacer("十一月", "11月", "十二月", "12月", "一月", "1月", "元月", "1月", "二月", "2月", "三月", "3月",
 		"四月", "4月", "五月", "5月", "六月", "6月",
 		"七月", "7月", "八月", "8月", "九月", "9月", "十月", "10月")
 	dayAlone = regexp.MustCompile(`^(\d{1,2})(?:$|[日号])|^(\d{1,2})[-~]\d{1,2}[日号]`)
@@ -35,7 +35,7 @@ func monthOf(sheet string, skipped []table.Skip) (found titleMonth) {
 			text += "," + skip.Text
 		}
 	}
-	for _, m := range monthInTitle.FindAllStringSubmatch(monthWords.Replace(document.Fold(text)), -1) {
+	for _, m := range monthInTitle.FindAllStringSubmatch(monthsToDigits.Replace(document.Fold(text)), -1) {
 		year := atoiOrZero(m[1])
 		month := atoiOrZero(m[2])
 		switch {
@@ -51,16 +51,16 @@ func monthOf(sheet string, skipped []table.Skip) (found titleMonth) {
 	return found
 }
 
-// near returns the reference time for dates without a year.
-func (t *titleMonth) near(otherwise time.Time) time.Time {
+// referenceTime returns the reference time for dates without a year.
+func (t *titleMonth) referenceTime(otherwise time.Time) time.Time {
 	if t.year == 0 {
 		return otherwise
 	}
 	return time.Date(t.year, time.Month(t.month), 1, 0, 0, 0, 0, Zone)
 }
 
-// complete prefixes the month to a cell that has only the day.
-func (t *titleMonth) complete(cell string) (string, error) {
+// addMonth prefixes the month to a cell that has only the day.
+func (t *titleMonth) addMonth(cell string) (string, error) {
 	m := dayAlone.FindStringSubmatch(normalizeRange(cell))
 	if m == nil || t.month == 0 {
 		return cell, nil
