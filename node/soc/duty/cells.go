@@ -200,7 +200,8 @@ var (
 )
 
 // parseClock converts the six groups of clockPattern to minutes of the day. m[0] is the Chinese part of the day, such
-// as 下午 (afternoon) or 晚 (evening), m[1] the hour, m[2] or m[3] the minutes (半 means 30), and m[5] am or pm.
+// as 下午 (afternoon) or 晚 (evening). m[1] is the hour, m[2] or m[3] the minutes (半 means 30), and m[5] am or pm. m[4] is
+// always empty.
 func parseClock(m []string) (int, error) {
 	hour := atoiOrZero(m[1])
 	minute := atoiOrZero(m[2] + strings.ReplaceAll(m[3], "半", "30"))

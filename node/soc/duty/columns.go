@@ -17,15 +17,17 @@ import (
 const (
 	TableBytesMax = 2 << 20
 	RowsMax       = 10_000
-	daysMax       = 2*400 + 1
-	cellDaysMax   = 200_000 // cells of names, each counted once per day that it applies to
-	rotationMax   = 62      // persons in the rotation of one Assignment
-	shiftsMax     = 6
+	// A roster may reach 400 days before and after today.
+	daysMax     = 2*400 + 1
+	cellDaysMax = 200_000 // cells of names, each counted once per day that it applies to
+	rotationMax = 62      // persons in the rotation of one Assignment
+	shiftsMax   = 6
 )
 
 const dayShift, nightShift = "day_shift", "night_shift"
 
-// Fields returns the columns of a roster table. Those with an example form the template.
+// Fields returns the columns of a roster table. Those with an example form the template. A post is a duty role: Leader,
+// Officer, Analyst or Backup.
 func Fields() []table.Field {
 	words := strings.Fields
 	return []table.Field{
@@ -58,7 +60,7 @@ func Template(zh bool) [][]string {
 
 // personColumn is a column of names, with the information from its heading.
 type personColumn struct {
-	post     string // "" means the row's post, or else officer
+	post     string // the post that the heading names; "" means the post in the row's post column, or else Officer
 	hours    shiftHours
 	weekdays weekdays
 	dates    string
@@ -108,7 +110,8 @@ func postWordsLongestFirst() []string {
 	})
 }
 
-// headingFieldPrefix begins the name of a field that is derived from a heading.
+// headingFieldPrefix begins the name of a derived field. A column of names can have almost any heading, so each such
+// column gets a field of its own, named after that heading.
 const headingFieldPrefix = "persons:"
 
 // parseColumnHeading parses the heading of a column of names. The heading may give a post (值班员2), a shift and a post
@@ -154,8 +157,9 @@ func withTwoRowHeadings(fields []table.Field) []table.Field {
 	return fields
 }
 
-// scanColumns returns the columns of a file. Errors are left to the real read, because two headings for one field stop
-// being an error once each has its own field.
+// scanColumns returns the columns of a file, and ignores errors. At this stage, two headings may still map to one
+// field, which is an error. That is resolved once each heading has its own field, and the real read reports any error
+// that remains.
 func scanColumns(source *table.Source, o table.Options) []table.Column {
 	summary, _ := source.Scan(table.Scanner{Options: o}, func(table.Row) error { return nil })
 	return summary.Columns
@@ -170,7 +174,7 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	options := table.Options{Fields: withTwoRowHeadings(Fields()), Mapping: table.Mapping{}, RowsMax: RowsMax}
 	userFields := map[string]string{}
 	for heading, field := range mapping {
-		// skip derived fields, which a client sends back from a preview
+		// Skip derived fields. They appear in mapping only because a client sends back the result of a preview.
 		if !strings.HasPrefix(field, headingFieldPrefix) {
 			options.Mapping[heading] = field
 			userFields[document.Heading(heading)] = field
@@ -196,13 +200,13 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 			continue
 		}
 		maps.DeleteFunc(options.Mapping, func(heading, _ string) bool { return document.Heading(heading) == key })
-		// This column repeats the heading of an earlier one.
+		// If this column repeats the heading of an earlier one, leave it unmapped.
 		_, duplicate := columns[key]
 		hasSameHeading := func(other table.Column) bool {
 			return other.Heading == column.Heading && other.Field != column.Field
 		}
 		if duplicate && slices.ContainsFunc(scannedColumns, hasSameHeading) {
-			options.Mapping[column.Heading] = "" // the reader maps only one column to a field; rows are read by position
+			options.Mapping[column.Heading] = "" // the table reader maps only one column to a field; the cells are still read, by their position
 			continue
 		}
 		columns[key] = c
@@ -216,7 +220,8 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	}
 	t, err := table.Read(content, options)
 	if err != nil && !errors.Is(err, table.ErrNoHeader) {
-		// Leave the derived fields out of the error message.
+		// The message may list the fields, with the derived ones last. Cut those off, because the user does not know
+		// them.
 		message, _, _ := strings.Cut(err.Error(), ", "+headingFieldPrefix)
 		return nil, nil, errors.New(message)
 	}
@@ -259,8 +264,8 @@ func classifyColumn(heading, field string, userMapped bool) (personColumn, bool)
 			c.hours.name = map[string]string{dayShift: "白班", nightShift: "夜班"}[field]
 		}
 	default:
-		// The column has no field for names. It counts only if its heading parses, and neither the user nor the reader
-		// has mapped it to another field.
+		// The column is not mapped to a post or a shift. It is a column of names only if its heading parses as one, and
+		// neither the user nor the table reader has mapped it to another field.
 		return c, parsed && !userMapped && (field == "" || strings.HasPrefix(field, headingFieldPrefix))
 	}
 	return c, true

@@ -16,9 +16,11 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Imported is the result of importing a roster table. A table of dates may yield several rosters. Roster is only the
-// first of them, so displays should use Watches, which lists every occurrence of a shift that the table sets. If there
-// are Faults, Roster is nil and nothing is applied.
+// Imported is the result of importing a roster table. A roster lists the shifts of a day and, for each post (a duty
+// role, such as leader), the persons who take it in rotation. A watch is one shift on one day.
+//
+// A table of dates may yield several rosters. Roster is only the first of them, so displays should use Watches, which
+// lists every watch that the table sets. If there are Faults, Roster is nil and nothing is applied.
 type Imported struct {
 	Roster  *Roster        `json:"roster,omitempty" doc:"the first that the table gives; one with dates may give several, so show watches; none with faults"`
 	Watches []Watch        `json:"watches" doc:"every shift that the table sets, with names; a week of a table of weekdays"`
@@ -106,16 +108,19 @@ func (s Shift) exceedsLimits() bool {
 		})
 }
 
-// planRosters converts a table to rosters. It returns at least one roster, or at least one fault.
+// planRosters converts a table to rosters. It returns at least one roster, or at least one fault. existing holds the
+// site's rosters, keyed by the date on which each begins.
 func planRosters(
 	t *table.Table, columns map[string]personColumn, v *directory.View, existing map[string]*Roster,
 ) (*schedule, []*Roster, []Fault) {
+	// A date without a year is placed close to near, which starts as the current time.
 	r := rowReader{people: newPersonFinder(v), columns: columns, skipped: t.Summary.Skipped, referenceDate: time.Now()}
 	for _, row := range t.Rows {
 		r.read(row)
 		if len(r.faults) == faultsMax {
 			return nil, nil, r.faults
 		}
+		// cellDays counts each cell of names once for every day that it applies to.
 		if r.cellDays > cellDaysMax {
 			return nil, nil, []Fault{
 				{
@@ -138,6 +143,7 @@ func planRosters(
 	today := formatDate(time.Now())
 	s := &schedule{fail: r.addFault}
 	current := cmp.Or(inForce(existing, today), &Roster{})
+	// Give a start time to the shifts that have only a name, and then arrange the entries by day and shift.
 	s.fillHours(r.entries, current)
 	s.fill(r.entries, current)
 	if len(r.faults) > 0 {
@@ -217,8 +223,8 @@ func (r *Roster) resumedFrom(from string) *Roster {
 	})
 }
 
-// vacatedFrom returns a roster with the posts of r, all vacant. They are reported as gaps, whereas repeating the table
-// would call the wrong persons.
+// vacatedFrom returns a roster that begins on the day from and has the posts of r, all vacant. It follows the end of a
+// table. Vacant posts are reported as gaps, whereas a repetition of the table would put the wrong persons on duty.
 func (r *Roster) vacatedFrom(from string) *Roster {
 	return r.withPersons(from, func([]string) []string { return []string{""} })
 }

@@ -15,7 +15,7 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Posts of a shift.
+// These are the posts, or duty positions, of a shift.
 const (
 	Leader  = "leader"  // 带班领导
 	Officer = "officer" // 值班员
@@ -36,7 +36,7 @@ const (
 	retention  = 400 * day // so that an annual inspection can see who was on duty
 )
 
-// Roster applies from a day on, until a later roster does.
+// Roster is a duty schedule. It applies from the date From until a later roster begins.
 type Roster struct {
 	docstore.Head
 	From   string  `json:"from" format:"date"`
@@ -81,7 +81,7 @@ type Watch struct {
 	Holders []PostHolder `json:"seats"`
 }
 
-// PostHolder is a post of a Watch with its holder. Without a person it is vacant.
+// PostHolder is a post of a Watch with the person who holds it. Without a person, the post is vacant.
 type PostHolder struct {
 	Post   string `json:"post" enum:"leader,officer,analyst,backup"`
 	Person string `json:"person,omitempty"`
@@ -102,7 +102,7 @@ func (w *Watch) Holder(post string) string {
 	return ""
 }
 
-// Service keeps the rosters and the log of a site.
+// Service stores the rosters and the duty log of a site.
 type Service struct {
 	store   *docstore.Store
 	people  func() (*directory.View, error)
@@ -157,10 +157,13 @@ func (svc *Service) SetRoster(ctx context.Context, r Roster) error {
 	if err := r.check(v, len(all) == 0); err != nil {
 		return err
 	}
-	if r.ID != r.From { // not an edit of the stored roster of that day
+	if r.ID != r.From { // r is not an edited copy of the roster stored for that day
+		// A roster's ID is its start date. Use the version of the roster stored under that ID, or 0 if there is none,
+		// so that the write passes the store's version check.
 		r.Head = docstore.Head{ID: r.From, Version: cmp.Or(all[r.From], &Roster{}).Version}
 	}
 	var changes []docstore.Change
+	// oldest is the roster that applied at the start of the retention period. Earlier rosters are removed.
 	oldest := inForce(all, formatDate(svc.store.Clock.Now().Add(-retention)))
 	for from, other := range all {
 		pastRetention := oldest != nil && from < oldest.From
@@ -181,6 +184,7 @@ func (r *Roster) check(v *directory.View, firstOfSite bool) error {
 	}
 	slices.SortFunc(r.Shifts, func(a, b Shift) int { return strings.Compare(a.Start, b.Start) })
 	for i, s := range r.Shifts {
+		// A valid start time is unchanged by parsing and formatting it.
 		validStart := timeAt(r.From, s.Start).Format("15:04") == s.Start
 		duplicateStart := i > 0 && r.Shifts[i-1].Start == s.Start
 		if !validStart || duplicateStart {
@@ -204,7 +208,8 @@ func (r *Roster) check(v *directory.View, firstOfSite bool) error {
 	return nil
 }
 
-// resolvePersonID replaces a person's name with the ID.
+// resolvePersonID replaces a person's name with the ID. It looks up the name as given, and then in normalized form. An
+// empty name stands for a vacancy, and is left unchanged.
 func resolvePersonID(v *directory.View, person *string) error {
 	if p := cmp.Or(v.Person(*person), v.Person(document.FoldName(*person))); p != nil {
 		*person = p.ID
@@ -288,6 +293,8 @@ func watchesOf(
 	return list
 }
 
+// resolveHolder returns the holder of the assignment's post in w. That is the person whose turn it is, unless a swap or
+// an absence applies.
 func (w *Watch) resolveHolder(
 	v *directory.View, assignment Assignment, daysSinceStart int, swap *storedSwap, now time.Time,
 ) PostHolder {

@@ -23,18 +23,19 @@ type Fault struct {
 
 const faultsMax = 200
 
-// entry is one cell of names: the persons who take a post of a shift on some days.
+// entry is one cell of names in a duty roster: the persons who take a post (a role such as duty officer) during a shift
+// on some days.
 type entry struct {
 	// location identifies the cell, for use in a fault.
 	location Fault
-	days     []time.Time // if nil, every week on weekdays
+	days     []time.Time // if nil, the entry repeats every week on the days in the field weekdays
 	weekdays weekdays
 	hours    shiftHours
 	post     string
 	persons  []string
 }
 
-// rowNamesColumn is a column of names in a row. Its cell is stored under field.
+// rowNamesColumn is a column of persons' names in the current row. field is the key of its cell in rowReader.cells.
 type rowNamesColumn struct {
 	personColumn
 	field string
@@ -48,16 +49,16 @@ type rowReader struct {
 
 	entries  []entry
 	faults   []Fault
-	cellDays int // total days of all entries
+	cellDays int // sum of the days of all entries, which the caller limits
 
 	nonNameColumns map[string]bool   // columns of this sheet that hold no names, according to a second row of headings
-	referenceDate  time.Time         // the last date read, used for dates without a year
-	month          titleMonth        // of this sheet
-	sheet          string            // of the row above
-	above          map[string]string // its cells, by field
-	cells          map[string]string // the cells of this row
-	headings       map[string]string // by field
-	nameColumns    []rowNamesColumn  // its columns of names
+	referenceDate  time.Time         // the last date read; a date without a year gets the year that is closest to it
+	month          titleMonth        // the month named in this sheet's name or title
+	sheet          string            // name of the sheet of the previous row
+	above          map[string]string // the cells of the previous row, by field
+	cells          map[string]string // the cells of the current row, by field
+	headings       map[string]string // the column headings, by field
+	nameColumns    []rowNamesColumn  // the current row's columns of names
 	row            table.Row
 }
 
@@ -77,8 +78,8 @@ func (r *rowReader) faultAt(field string) Fault {
 	}
 }
 
-// loadCells reads a row's cells. 同上 ("same as above") repeats the cell above, and so does an empty date, which is often
-// written only once for all rows of a day.
+// loadCells makes row the current row and reads its cells. A cell with 同上 ("same as above") repeats the cell above. So
+// does an empty date, because a date is often written only once for all rows of a day.
 func (r *rowReader) loadCells(row table.Row) {
 	r.above = r.cells
 	if row.Sheet != r.sheet || r.row.Number == 0 {
@@ -114,7 +115,8 @@ func (r *rowReader) loadCells(row table.Row) {
 			r.nameColumns = append(r.nameColumns, rowNamesColumn{c, field})
 		}
 	}
-	// The heading 时间 ("time") is used for dates as often as for hours.
+	// A column headed 时间 ("time") is read as hours, but holds dates just as often. If the table has no date column and
+	// the cell looks like a date, use it as the date.
 	if _, dated := row.Cell("date"); !dated {
 		_, err := parseDays(r.cells["hours"], r.referenceDate)
 		parsesAsDates := err == nil && r.cells["hours"] != ""
@@ -276,6 +278,7 @@ func (r *rowReader) readCell(e *entry, c rowNamesColumn) (err error) {
 	e.post = cmp.Or(e.post, Officer)
 	e.weekdays = cmp.Or(c.weekdays, e.weekdays)
 	switch {
+	// The column's heading may name dates, which replace the row's days, or weekdays, which filter them.
 	case c.dates != "":
 		e.days, err = parseDays(c.dates, time.Now())
 	case c.weekdays != 0 && e.days != nil:

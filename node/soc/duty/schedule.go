@@ -10,18 +10,19 @@ import (
 	"time"
 )
 
-// slot is one shift of one day of a table.
+// slot is one shift on one day of an imported duty table. A post is a role in a shift: leader, officer, analyst or
+// backup.
 type slot struct {
 	shiftHours
-	posts map[string][]string // the persons named; a post that has a column but no name is vacant
-	// location identifies the table's cell, for use in a fault.
+	posts map[string][]string // person IDs by post; a post with a column but no person is vacant
+	// location identifies the table's cell, for reporting an error (a Fault) in it.
 	location Fault
 }
 
 func (s *slot) add(post string, persons []string) {
 	list := s.posts[post]
 	for _, id := range persons {
-		if !slices.Contains(list, id) && len(list) <= len(Posts()) { // one extra person is enough to report a fault
+		if !slices.Contains(list, id) && len(list) <= len(Posts()) { // one person too many suffices to report the error
 			list = append(list, id)
 		}
 	}
@@ -32,11 +33,11 @@ func (s *slot) add(post string, persons []string) {
 type schedule struct {
 	weekly bool
 	days   []time.Time // in order; for a weekly table, seven from today
-	// slots is indexed by the day's Unix time, and then by the start minute, which is unstated for entries without a
-	// shift.
+	// slots is indexed by the day's Unix time, and then by the shift's start in minutes of the day. Entries that name
+	// no shift are stored under the constant unstated, and apply to the whole day.
 	slots  map[int64]map[int]*slot
-	names  map[int]string // of the shifts, by start
-	starts []int          // in order
+	names  map[int]string // shift names, by start minute
+	starts []int          // start minutes of the shifts, in ascending order
 	notes  []string
 	fail   func(Fault, error)
 }
@@ -76,7 +77,7 @@ func (s *schedule) fillHours(entries []entry, current *Roster) {
 			*h = h.or(other)
 			continue
 		}
-		if strings.HasPrefix(h.name, allDay) { // it begins with the table's first shift
+		if strings.HasPrefix(h.name, allDay) { // an all-day shift begins with the table's first shift
 			*h = noHours
 			continue
 		}
@@ -94,9 +95,11 @@ func (s *schedule) fillHours(entries []entry, current *Roster) {
 	}
 }
 
+// minuteOf converts a time of the form HH:MM to minutes of the day.
 func minuteOf(start string) int { return atoiOrZero(start[:2])*60 + atoiOrZero(start[3:]) }
 
-// fill sorts entries into days and shifts.
+// fill sorts entries, the table's cells of names, into days and shifts. If no entry has a date, the table is weekly.
+// current is the roster in force, which supplies a start time if the table gives none.
 func (s *schedule) fill(entries []entry, current *Roster) {
 	s.slots = map[int64]map[int]*slot{}
 	s.names = map[int]string{}
@@ -193,8 +196,8 @@ func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
 	if s.weekly && d.Equal(s.days[0]) {
 		yesterday = s.days[6] // the week repeats, so its last day precedes its first
 	}
-	// running is the latest shift that has begun, at first yesterday's last one. dayOffset converts today's minutes to
-	// that shift's day.
+	// running is the latest shift that has begun, which at first is yesterday's last shift. Adding dayOffset to a
+	// minute of today gives the minute counted from the start of that shift's day.
 	var running *slot
 	dayOffset := minutesPerDay
 	for _, start := range s.starts {
@@ -235,8 +238,9 @@ func (s *schedule) noteEarlyEnd(sl *slot, next int) {
 	}
 }
 
-// assignPosts assigns the persons of a shift to its posts. A post has one holder, so further persons in a cell take the
-// free posts of backup and analyst.
+// assignPosts assigns the persons of a shift to its posts. A post that the shift leaves empty is filled from
+// allDaySlot, if there is one. A post has one holder, so further persons in the same cell take the posts of backup and
+// analyst, if those are free.
 func (s *schedule) assignPosts(sl, allDaySlot *slot, posts []string) (assignments []Assignment) {
 	holder := map[string]string{}
 	var extra []string
@@ -281,8 +285,8 @@ func sameShiftsAndPosts(a, b []Shift) bool {
 	})
 }
 
-// rosters returns one roster for each run of days with the same shifts and posts. Each has a person for every day of
-// its run.
+// rosters returns one roster for each run of consecutive days with the same shifts and posts. In a roster, each post
+// has a rotation, which lists one person for each day of the run.
 func (s *schedule) rosters(posts []string) (list []*Roster) {
 	if s.weekly {
 		posts = s.postsOfWeek(posts)
@@ -305,7 +309,7 @@ func (s *schedule) rosters(posts []string) (list []*Roster) {
 	return list
 }
 
-// postsOfWeek adds the posts that further persons take on any day.
+// postsOfWeek returns posts, extended by the posts that assignPosts gives to extra persons on any day of the week.
 func (s *schedule) postsOfWeek(posts []string) []string {
 	all := slices.Clone(posts)
 	for _, d := range s.days {
