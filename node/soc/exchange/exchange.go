@@ -15,10 +15,10 @@ import (
 )
 
 const (
-	listMax      = 100 // incidents or warnings in one response
-	openMax      = 20  // cases that one platform's reports may keep open
-	receiptMax   = 200 // per platform
-	platformsMax = 64  // per site
+	listMax                = 100 // incidents or warnings in one response
+	openMax                = 20  // cases that one platform's reports may keep open
+	receiptsPerPlatformMax = 200 // per platform
+	platformsMax           = 64  // per site
 )
 
 // Service serves third-party platforms. It is safe for concurrent use.
@@ -30,7 +30,7 @@ type Service struct {
 
 // New returns a Service, which reads the store lazily.
 func New(engine *cases.Engine, store *docstore.Store) *Service {
-	return &Service{engine, store, docstore.Open[*receipt](store, "platform-reports", 2*platformsMax*receiptMax)}
+	return &Service{engine, store, docstore.Open[*receipt](store, "platform-reports", 2*platformsMax*receiptsPerPlatformMax)}
 }
 
 // SharedIncident is the status of an incident at this site, as shown to a platform.
@@ -68,15 +68,15 @@ func (s *Service) Incidents(ctx context.Context, platform identity.Site) ([]Shar
 	if err != nil {
 		return nil, err
 	}
-	ids := map[string]string{}
+	referenceByNumber := map[string]string{}
 	list := []SharedIncident{}
 	for _, r := range receipts {
-		ids[r.Number] = r.Reference
+		referenceByNumber[r.Number] = r.Reference
 	}
-	own := func(group string) bool { return strings.HasPrefix(group, platform.String()+"-") }
+	isPlatformAlertGroup := func(group string) bool { return strings.HasPrefix(group, platform.String()+"-") }
 	err = s.cases.Each(ctx, platformCaller(platform), cases.Filter{Kind: cases.KindIncident, State: "open"},
 		func(r *cases.Row) bool {
-			if id := ids[r.Number]; id != "" || slices.ContainsFunc(r.Groups, own) {
+			if id := referenceByNumber[r.Number]; id != "" || slices.ContainsFunc(r.Groups, isPlatformAlertGroup) {
 				list = append(list, SharedIncident{
 					r.Number, id, r.Title, r.Class, r.Level.Rank, r.Stage, r.Occurred, r.Changed,
 				})

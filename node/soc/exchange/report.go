@@ -200,7 +200,7 @@ func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
 	changes := []docstore.Change{s.receipts.Put(r)}
 	// Make room for a new receipt by removing the oldest settled ones.
 	if r.Version == 0 {
-		excess := max(0, len(all)+1-receiptMax)
+		excess := max(0, len(all)+1-receiptsPerPlatformMax)
 		for _, old := range settled[:min(len(settled), excess)] {
 			changes = append(changes, s.receipts.Remove(old))
 		}
