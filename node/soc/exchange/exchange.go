@@ -1,6 +1,7 @@
 // Package exchange exchanges incidents and warnings with third-party platforms. A platform's report becomes a case of
-// this site exactly once, and is then handled by the emergency plan like any other. docs/en/platforms.md is the
-// contract.
+// this site exactly once, and is then handled under the site's emergency response plan like any other case. A stored
+// receipt for each report lets a repeated report be recognized. Each platform is identified by a site code of its own.
+// docs/en/platforms.md is the contract.
 package exchange
 
 import (
@@ -17,7 +18,7 @@ import (
 const (
 	listMax                = 100 // incidents or warnings in one response
 	openMax                = 20  // cases that one platform's reports may keep open
-	receiptsPerPlatformMax = 200 // per platform
+	receiptsPerPlatformMax = 200 // the oldest settled receipts are removed beyond this
 	platformsMax           = 64  // per site
 )
 
@@ -28,7 +29,8 @@ type Service struct {
 	receipts *docstore.Collection[*receipt]
 }
 
-// New returns a Service, which reads the store lazily.
+// New returns a Service, which reads the store lazily. The collection of receipts is sized at twice the amount that all
+// platforms together may keep.
 func New(engine *cases.Engine, store *docstore.Store) *Service {
 	return &Service{engine, store, docstore.Open[*receipt](store, "platform-reports", 2*platformsMax*receiptsPerPlatformMax)}
 }
@@ -73,6 +75,7 @@ func (s *Service) Incidents(ctx context.Context, platform identity.Site) ([]Shar
 	for _, r := range receipts {
 		referenceByNumber[r.Number] = r.Reference
 	}
+	// The ID of an alert group begins with the code of the site or platform that raised its alerts.
 	isPlatformAlertGroup := func(group string) bool { return strings.HasPrefix(group, platform.String()+"-") }
 	err = s.cases.Each(ctx, platformCaller(platform), cases.Filter{Kind: cases.KindIncident, State: "open"},
 		func(r *cases.Row) bool {
@@ -86,7 +89,7 @@ func (s *Service) Incidents(ctx context.Context, platform identity.Site) ([]Shar
 	return list, err
 }
 
-// Warnings lists the newest warnings in force for a platform's code, with personal data masked.
+// Warnings lists the newest warnings in force that apply to a platform's site code, with personal data masked.
 func (s *Service) Warnings(ctx context.Context, platform identity.Site) ([]SharedWarning, error) {
 	views, err := s.cases.WarningsFor(ctx, platform, listMax)
 	list := []SharedWarning{}

@@ -18,7 +18,8 @@ import (
 
 const (
 	caseSource = "department" // the Source of the cases that platforms report
-	// openTimeout is how long a call may take to open a case. After that, another call takes over.
+	// openTimeout is how long a call may take to open a case. After that, a repeated call for the same report assumes
+	// that the first one has failed, and opens the case itself.
 	openTimeout = time.Minute
 )
 
@@ -73,8 +74,8 @@ func (s *Service) ReportIncident(ctx context.Context, platform identity.Site, r 
 	}, "")
 }
 
-// ReportWarning opens the draft of a warning. Its text is a note, because the text of an opening would count as this
-// site's own assessment.
+// ReportWarning opens the draft of a warning. The report's text is added as a note. It is not put in cases.OpenRequest,
+// the request that opens the case, because text there would count as this site's own assessment.
 func (s *Service) ReportWarning(ctx context.Context, platform identity.Site, r WarningReport) (ReportedCase, error) {
 	return s.openOnce(ctx, platform, r.ID, cases.OpenRequest{Kind: cases.KindWarning, Title: r.Title, Colour: r.Colour},
 		r.Text)
@@ -85,6 +86,7 @@ func (s *Service) ReportWarning(ctx context.Context, platform identity.Site, r W
 func (s *Service) openOnce(
 	ctx context.Context, platform identity.Site, reference string, o cases.OpenRequest, note string,
 ) (ReportedCase, error) {
+	// Give up well before a repeated call may take over.
 	ctx, cancel := context.WithTimeout(ctx, openTimeout/2)
 	defer cancel()
 	sum := gmcrypto.SM3(fmt.Appendf(nil, "%s %s %s", platform, o.Kind, reference))
@@ -120,8 +122,8 @@ func (s *Service) openOnce(
 		}
 		v, err = s.cases.Open(ctx, who, o)
 		if errors.Is(err, cases.ErrInvalid) {
-			// No case was opened, so remove the receipt, and a corrected report need not wait. If that fails, the next
-			// call waits for openTimeout.
+			// No case was opened. Remove the receipt, so that a corrected report is accepted at once. If the removal
+			// fails, the corrected report has to wait for openTimeout.
 			_ = s.store.Commit(ctx, who.Name, "report refused", s.receipts.Remove(r))
 		}
 		if err != nil {
@@ -142,6 +144,7 @@ func (s *Service) openOnce(
 
 var errInProgress = fmt.Errorf("%w: an earlier call with this id is under way", thirdparty.ErrBusy)
 
+// commit stores changes to receipts. A version conflict means that another call is handling the same report.
 func (s *Service) commit(ctx context.Context, object, what string, changes ...docstore.Change) error {
 	err := s.store.Commit(ctx, object, what, changes...)
 	if errors.Is(err, docstore.ErrChanged) {
@@ -150,8 +153,8 @@ func (s *Service) commit(ctx context.Context, object, what string, changes ...do
 	return err
 }
 
-// findOpenedCase returns the case of a call that ended before it completed its receipt, or the zero View if that call
-// opened none.
+// findOpenedCase returns the case that an earlier call opened before it could complete its receipt, or the zero View if
+// that call opened none. The case is recognized by its Informant, which contains the platform's reference.
 func (s *Service) findOpenedCase(
 	ctx context.Context, who cases.Caller, o cases.OpenRequest, firstReceived time.Time,
 ) (cases.View, error) {
@@ -198,7 +201,8 @@ func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
 		return nil, fmt.Errorf("%w: %d of its reports are open at the site", thirdparty.ErrBusy, openMax)
 	}
 	changes := []docstore.Change{s.receipts.Put(r)}
-	// Make room for a new receipt by removing the oldest settled ones.
+	// Version 0 means that the receipt is new. Keep the platform within receiptsPerPlatformMax by removing its oldest
+	// settled receipts.
 	if r.Version == 0 {
 		excess := max(0, len(all)+1-receiptsPerPlatformMax)
 		for _, old := range settled[:min(len(settled), excess)] {
@@ -209,6 +213,7 @@ func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
 		return nil, err
 	}
 	stored := *r
+	// The commit has incremented the stored version.
 	stored.Version++
 	return &stored, nil
 }
