@@ -25,10 +25,10 @@ type Delivery struct {
 // Recipient is a person of a unit, with the status of each route to that person: inbox, phone, or a kind of channel.
 type Recipient struct {
 	Name string `json:"name"`
-	// Via lists the routes that have accepted the message, and Waiting those that have not yet.
-	Via     []string `json:"via,omitempty" doc:"ways that have taken the message"`
-	Waiting []string `json:"waiting,omitempty" doc:"ways that have yet to"`
-	Failed  []string `json:"failed,omitempty"`
+	// Accepted lists the routes that have accepted the message, and Waiting those that have not yet.
+	Accepted []string `json:"via,omitempty" doc:"ways that have taken the message"`
+	Waiting  []string `json:"waiting,omitempty" doc:"ways that have yet to"`
+	Failed   []string `json:"failed,omitempty"`
 }
 
 // Missed reports whether the notice has reached no person and never will.
@@ -53,7 +53,7 @@ func (o *Outcome) deliveryState() string {
 		return slices.ContainsFunc(o.People, func(r Recipient) bool { return len(routes(r)) > 0 })
 	}
 	switch {
-	case some(func(r Recipient) []string { return r.Via }):
+	case some(func(r Recipient) []string { return r.Accepted }):
 		return DeliveryReached
 	case some(func(r Recipient) []string { return r.Waiting }):
 		return DeliveryPending
@@ -111,7 +111,7 @@ func (c *caseState) deliveryStatus() Delivery {
 		switch {
 		case answer == nil:
 		case answer.Unit == "":
-			personCalled := Recipient{Name: answer.Attrs["answered"], Via: []string{byPhone}}
+			personCalled := Recipient{Name: answer.Attrs["answered"], Accepted: []string{byPhone}}
 			r = Delivery{State: DeliveryReached, People: []Recipient{personCalled}}
 		default:
 			r = Delivery{State: DeliveryReached}

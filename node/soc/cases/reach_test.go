@@ -30,7 +30,7 @@ func TestATicketSaysWhenItHasReachedNobody(t *testing.T) {
 func TestATicketFollowsItsDeliveriesToTheirEnd(t *testing.T) {
 	sms := []string{"sms"}
 	for want, end := range map[string]*Outcome{
-		"{reached [{李敏 [sms] [] []}]} reached": {People: []Recipient{{Name: "李敏", Via: sms}}},
+		"{reached [{李敏 [sms] [] []}]} reached": {People: []Recipient{{Name: "李敏", Accepted: sms}}},
 		"{failed [{李敏 [] [] [sms]}]} failed":   {People: []Recipient{{Name: "李敏", Failed: sms}}},
 		"{ []}":                                nil, // forgotten
 	} {

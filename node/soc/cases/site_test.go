@@ -118,7 +118,7 @@ func (s *site) Read(_ context.Context, from uint64, each func(uint64, []byte) bo
 // newSite makes a site below some others, the parent first.
 func newSite(t testing.TB, code identity.Site, library *activeplan.Service, above ...*site) *site {
 	s := &site{t: t, units: []Unit{{"archives", "档案馆"}, {"school", "教育局"}}, tree: Tree{Sites: []identity.Site{code}}}
-	s.outcome = &Outcome{People: []Recipient{{Name: "李敏", Via: []string{"inbox"}}}}
+	s.outcome = &Outcome{People: []Recipient{{Name: "李敏", Accepted: []string{"inbox"}}}}
 	sealer := must(gmcrypto.NewSealer(fmt.Appendf(nil, "%16s", code)))
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "cases", Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()})
 	s.Engine = New(Config{

@@ -341,7 +341,7 @@ func (s *snapshot) gatewayMessage(site string, dd dueDelivery) gateway.Message {
 	drillPrefix := ""
 	msg.Title = n.Title.In(language)
 	if n.Drill {
-		drillPrefix = drillMark.In(language)
+		drillPrefix = drillTitlePrefix.In(language)
 	}
 	fill := strings.NewReplacer("{site}", site, "{title}", strings.TrimPrefix(msg.Title, drillPrefix),
 		"{body}", n.Body.In(language), "{time}", msg.At.Format("01-02 15:04"), "{link}", msg.Link)

@@ -93,9 +93,9 @@ func (n *Notifier) loadSnapshot() (*snapshot, error) {
 // IsDutyRoomReachable reports whether a message to the duty room has any destination: a duty shift or a channel.
 func (n *Notifier) IsDutyRoomReachable() bool {
 	// watch is the current duty shift, or nil if there is none.
-	watch, err := n.cfg.Duty.At(time.Now().UTC())
+	shift, err := n.cfg.Duty.At(time.Now().UTC())
 	channels, errChannels := n.channels.All()
-	return err == nil && errChannels == nil && (watch != nil || len(channels) > 0)
+	return err == nil && errChannels == nil && (shift != nil || len(channels) > 0)
 }
 
 // noticeID returns the ID of one of a message's notices. It hashes the key, because a key may name people and IDs are
@@ -168,8 +168,8 @@ func (n *Notifier) recordUnreached(notice *Notice, reason string) {
 	n.cfg.Logger.Warn(reason, "notice", notice.ID, "kind", notice.Kind)
 }
 
-// drillMark is the prefix of every message that belongs to a drill.
-var drillMark = Text{ZH: "【演练】", EN: "[DRILL] "}
+// drillTitlePrefix is the prefix of every message that belongs to a drill.
+var drillTitlePrefix = Text{ZH: "【演练】", EN: "[DRILL] "}
 
 func (t Text) truncated(maxRunes int) Text {
 	return Text{ZH: fmt.Sprintf("%.*s", maxRunes, t.In("zh")), EN: fmt.Sprintf("%.*s", maxRunes, t.In("en"))}
@@ -182,8 +182,8 @@ func (s *snapshot) buildNotices(m Message) (list []*Notice) {
 	m.Body = m.Body.truncated(bodyMax)
 	if m.Drill {
 		m.Title = Text{
-			ZH: drillMark.ZH + strings.TrimPrefix(m.Title.ZH, drillMark.ZH),
-			EN: drillMark.EN + strings.TrimPrefix(m.Title.EN, drillMark.EN),
+			ZH: drillTitlePrefix.ZH + strings.TrimPrefix(m.Title.ZH, drillTitlePrefix.ZH),
+			EN: drillTitlePrefix.EN + strings.TrimPrefix(m.Title.EN, drillTitlePrefix.EN),
 		}
 	}
 	notified := map[Recipient]bool{}

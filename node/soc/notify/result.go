@@ -19,8 +19,8 @@ type Result struct {
 // Addressee is one recipient with the kinds of channels used for that person, grouped by outcome. Via holds those that
 // accepted the message.
 type Addressee struct {
-	Name                 string
-	Via, Waiting, Failed []string
+	Name                      string
+	Accepted, Waiting, Failed []string
 }
 
 // NoticesByKey returns the notices of the message with the given key.
@@ -65,7 +65,7 @@ func (s *snapshot) result(notices []*Notice) *Result {
 			for _, who := range r.People {
 				a := Addressee{Name: who.Name}
 				if who.Account != "" {
-					a.Via = []string{WayInbox}
+					a.Accepted = []string{WayInbox}
 				}
 				for _, d := range r.Deliveries {
 					if !s.canDeliverTo(d, who) {
@@ -94,7 +94,7 @@ func (s *snapshot) canDeliverTo(d Delivery, who Recipient) bool {
 }
 
 func (a *Addressee) add(d Delivery) {
-	list := map[string]*[]string{Accepted: &a.Via, Unchecked: &a.Via, Waiting: &a.Waiting, Failed: &a.Failed}[d.State]
+	list := map[string]*[]string{Accepted: &a.Accepted, Unchecked: &a.Accepted, Waiting: &a.Waiting, Failed: &a.Failed}[d.State]
 	if list != nil && !slices.Contains(*list, d.Kind) {
 		*list = append(*list, d.Kind)
 	}

@@ -147,7 +147,7 @@ func (p printer) notificationSummary(v *cases.View) string {
 	var people []string
 	for _, person := range delivery.People {
 		var channels []string
-		for _, channel := range person.Via {
+		for _, channel := range person.Accepted {
 			channels = append(channels, p.T(channel))
 		}
 		for _, channel := range person.Waiting {
