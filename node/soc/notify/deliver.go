@@ -22,8 +22,10 @@ const (
 	ledgerRetryDelay        = time.Second // after a failed commit
 )
 
-// dueDelivery is a delivery that is ready to be attempted. A notice is a message to one party; it escalates in rounds,
-// each to a further set of people, and has one delivery for each channel or recipient of a round.
+// dueDelivery is a delivery that is ready to be attempted.
+//
+// A notice is a message to one party. It escalates in rounds, each to a further set of people. A round has one delivery
+// for each channel or recipient. A channel may be a chat robot, which posts to a group chat and has a rate limit.
 type dueDelivery struct {
 	notice *Notice
 	deliveryIndex
@@ -54,8 +56,8 @@ type pendingWork struct {
 func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
 	// Check again within a minute at most, because the wall clock may be changed.
 	work := pendingWork{deliveries: map[string][]dueDelivery{}, next: now.Add(time.Minute)}
-	// due reports whether the given time has passed. If it has not, due also moves work.next forward to it, if it is
-	// sooner.
+	// due reports whether the given time has passed. For a time in the future, it also lowers work.next to that time if
+	// it is sooner.
 	due := func(dueAt time.Time) bool {
 		if dueAt.After(now) && dueAt.Before(work.next) {
 			work.next = dueAt
@@ -147,6 +149,7 @@ func (n *Notifier) Run(ctx context.Context) error {
 
 // escalate starts the next round of each given notice that is still unconfirmed after its deadline.
 func (n *Notifier) escalate(ctx context.Context, s *snapshot, ids []string) error {
+	// The string describes the change, and the callback reports whether it changed the notice.
 	return n.updateNotices(ctx, "called on", ids, func(notice *Notice) bool {
 		if notice.State != Calling || notice.NextRoundAt.After(s.now) {
 			return false
@@ -280,6 +283,7 @@ func (dd dueDelivery) outcome(state string) Delivery {
 	switch {
 	case dd.err == nil:
 		return d
+	// An SMS gateway responded, but its settings do not define which response means success.
 	case errors.Is(dd.err, gateway.ErrUnchecked):
 		d.State = Unchecked
 		return d

@@ -65,9 +65,9 @@ func (n *Notice) markReadBy(account string) (changed bool) {
 	return changed
 }
 
-// Confirm stops the escalation of a notice and returns the notice as it was before. An account can confirm only a
-// notice that it has received. With an empty account, the caller attests that the message arrived by other means. Only
-// the first confirmation is recorded.
+// Confirm stops the escalation of a notice, and returns the notice as it was before. An account can confirm only a
+// notice that it has received. If account is empty, that check is skipped: the caller itself attests that the notice
+// reached a recipient by other means. Only the first confirmation is recorded.
 func (n *Notifier) Confirm(ctx context.Context, id, account string, a Answer) (*Notice, error) {
 	all, err := n.notices.All()
 	if err != nil {

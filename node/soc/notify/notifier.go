@@ -22,7 +22,7 @@ import (
 
 const (
 	channelsMax = 16
-	noticesMax  = 20_000 // beyond this the oldest are evicted, and their keys are forgotten
+	noticesMax  = 20_000 // beyond this the oldest notices are evicted, and no longer prevent duplicates
 	batchMax    = 250    // notices in one commit
 	titleMax    = 200    // characters
 	bodyMax     = 1000
@@ -39,10 +39,11 @@ type Config struct {
 
 	Plan func() plan.Notify // from the emergency plan in force; nil means no settings
 
-	Post func(*gateway.Gateway, context.Context, gateway.Message) error // nil: Gateway.Send
+	Post func(*gateway.Gateway, context.Context, gateway.Message) error // delivers one message through a gateway; nil means Gateway.Send
 }
 
-// Notifier notifies the people of one site.
+// Notifier notifies the people of one site. It turns each message into notices, one for each party that the message
+// addresses. A notice that needs confirmation escalates in rounds, each to a further set of people.
 type Notifier struct {
 	cfg      Config
 	rules    *docstore.Collection[*Rules]
@@ -67,7 +68,7 @@ func New(cfg Config) *Notifier {
 		cfg:      cfg,
 		rules:    docstore.Open[*Rules](cfg.Docs, "notification rules", 1),
 		channels: docstore.Open[*Channel](cfg.Docs, "channels", channelsMax),
-		// headroom for nodes that send at the same time
+		// Twice the limit leaves headroom for nodes that send at the same time.
 		notices: docstore.Open[*Notice](cfg.Docs, "notices", 2*noticesMax),
 	}
 }
@@ -92,7 +93,7 @@ func (n *Notifier) loadSnapshot() (*snapshot, error) {
 
 // IsDutyRoomReachable reports whether a message to the duty room has any destination: a duty shift or a channel.
 func (n *Notifier) IsDutyRoomReachable() bool {
-	// watch is the current duty shift, or nil if there is none.
+	// shift is nil if no duty shift covers the current time.
 	shift, err := n.cfg.Duty.At(time.Now().UTC())
 	channels, errChannels := n.channels.All()
 	return err == nil && errChannels == nil && (shift != nil || len(channels) > 0)
@@ -122,7 +123,7 @@ func (n *Notifier) Send(ctx context.Context, messages ...Message) error {
 				continue
 			}
 			seen[m.Key] = true
-			// notice 0 is stored last, so its presence means that all are stored
+			// Store notice 0 last, so that its presence means that all notices of the message are stored.
 			for i, notice := range slices.Backward(s.buildNotices(m)) {
 				notice.ID = n.noticeID(m.Key, i)
 				if stored[notice.ID] == nil {
@@ -149,6 +150,7 @@ func (n *Notifier) storeNotices(ctx context.Context, newNotices []*Notice) error
 	if len(stored)+len(newNotices) > noticesMax {
 		for _, old := range slices.SortedFunc(maps.Values(stored), newestFirst)[noticesMax-batchMax:] {
 			changes = append(changes, n.notices.Remove(old))
+			// Calling means that the notice was still waiting for a confirmation.
 			if old.State == Calling {
 				n.recordUnreached(old, "a call gave way to newer ones")
 			}
@@ -189,6 +191,7 @@ func (s *snapshot) buildNotices(m Message) (list []*Notice) {
 	notified := map[Recipient]bool{}
 	for _, a := range m.To {
 		for _, p := range s.parties(a) {
+			// Copy marks every notice of the message but the first, so that shared channels get the message only once.
 			n := &Notice{Message: m, At: s.now, For: p.address, Copy: list != nil, State: Calling, Rounds: p.rounds}
 			switch {
 			case p.rounds == nil:
@@ -197,6 +200,7 @@ func (s *snapshot) buildNotices(m Message) (list []*Notice) {
 			// Skip a party if earlier notices already reach everyone in its first round.
 			case !slices.ContainsFunc(p.rounds[0].People, func(r Recipient) bool { return !notified[r] }):
 				continue
+			// Without confirmation there is no escalation. Keep only the first round, less those already notified.
 			case !m.Confirm:
 				n.State = Notified
 				n.Rounds = p.rounds[:1]

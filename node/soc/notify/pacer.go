@@ -13,23 +13,27 @@ import (
 )
 
 const (
+	// paceWindow is the sliding window in which the posts to a robot are counted. A robot is the bot of a WeCom or
+	// DingTalk group chat, and a post is one message sent to it. Several notices can be combined into one post, called
+	// a summary.
 	paceWindow        = time.Minute + paceMargin
 	paceMargin        = 2 * time.Second // allows for clock skew between this node and the robot
 	minSummaryBacklog = 6               // this many non-urgent messages due together become a summary
-	reservedPosts     = 2               // an urgent burst is summarized early enough to leave this many posts
+	reservedPosts     = 2               // posts that remain free after a burst of urgent messages has been summarized
 	// After this many attempts, a summary omits a notice's title, because the robot may be rejecting that text.
 	maxAttemptsWithTitle = 3
 )
 
-// postLimitByPriority is indexed by priority. A message must wait once the window holds this many posts of any
-// priority, which keeps room for more urgent messages. A robot accepts 20 posts a minute.
+// postLimitByPriority is indexed by priority: 0 for alerts, 1 for other urgent notices, and 2 for the rest. A message
+// must wait once the window holds this many posts of any priority. The lower limits keep posts free for more urgent
+// messages. A robot accepts 20 posts a minute.
 var postLimitByPriority = [...]int{18, 14, 10}
 
-// pacer keeps the posts to one chat robot below its rate limit. It is owned by Run, or by the sending goroutine while
-// the robot's queue is busy.
+// pacer keeps the posts to one robot below its rate limit. It has no lock: it is used by the goroutine of Notifier.Run,
+// except while a batch is being sent to the robot, when only the sending goroutine uses it.
 type pacer struct {
 	posts  []time.Time // completion times, oldest first
-	resume time.Time   // the end of a cooldown
+	resume time.Time   // end of the cooldown, the pause after the robot has reported its rate limit
 }
 
 // queueKey identifies a queue, which sends one batch at a time. Each channel has its own, except that channels with the
@@ -44,8 +48,8 @@ func queueKey(name string, c *Channel) string {
 // pacers maps queue keys to pacers.
 type pacers map[string]*pacer
 
-// forChannel returns the pacer of a channel. A new pacer reconstructs from the stored deliveries the posts of an
-// earlier leader, and whether it hit the rate limit.
+// forChannel returns the pacer of a channel, and creates it if necessary. An earlier leader may have posted to the
+// robot recently. A new pacer therefore restores the recent posts and any cooldown from the stored deliveries.
 func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice) *pacer {
 	if p := pa[c.Address]; p != nil {
 		return p
@@ -62,8 +66,9 @@ func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice)
 			if d.At.Before(now.Add(-paceWindow)) || queueKey(d.Channel, s.channel(d.Channel)) != c.Address {
 				continue
 			}
-			// Times are derived from now, so that they are monotonic and a change of the clock does not move them. The
-			// deliveries of one summary share a timestamp and count as one post.
+			// The deliveries of one summary share a timestamp and count as one post. For a rate-limited delivery, At is
+			// the time of its next attempt. Times are computed as offsets from now, so that they are monotonic and a
+			// change of the clock does not move them.
 			alreadyCounted := d.Summary && countedSummaries[d.At.UnixNano()]
 			rateLimited := d.State == Waiting && strings.HasPrefix(d.Error, gateway.ErrRateLimited.Error())
 			channelEditedSince := n.Changed.Before(c.Changed)
@@ -142,13 +147,15 @@ func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.M
 		return s.gatewayMessage(site, deliveries[0])
 	}
 	first := deliveries[0].notice
-	// Build a stand-in notice with one round and one delivery, so that gatewayMessage can format the summary.
+	// Build a temporary notice, so that gatewayMessage can format the summary. It needs one round (a step of
+	// escalation, with the people to notify) and one delivery.
 	summary := &Notice{Head: first.Head, At: s.now, Rounds: []Round{{Deliveries: []Delivery{{}}}}}
 	summary.Kind = first.Kind
 	summary.Urgent = first.Urgent
 	summary.Link = "/duty/notices"
 	summary.Title.ZH = fmt.Sprintf("%d 条通知汇总", len(deliveries))
-	// addRound removes duplicates and limits the number of recipients.
+	// A party is used here only for its addRound method, which removes duplicates and limits the number of recipients.
+	// The empty argument means that the recipients are notified in no particular role.
 	var mentioned party
 	var everybody []Recipient
 	for _, dd := range deliveries {

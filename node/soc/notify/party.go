@@ -13,14 +13,15 @@ import (
 // peopleMax is the maximum number of recipients in one round.
 const peopleMax = 20
 
-// party is the addressee responsible for a notice, with its escalation rounds.
+// party is an addressee who is responsible for a notice, such as a person, a unit or a duty post. A notice is one
+// message to one party. It escalates in rounds, each of which notifies further people.
 type party struct {
 	address Address
 	rounds  []Round
 }
 
-// addRound appends a round, one step of the escalation, with those people who are not in a round yet. capacity is the
-// role in which they are notified, such as "deputy".
+// addRound appends a round with those of the given people who are not in any round yet. capacity is the role in which
+// they are notified, such as "deputy". It is "" for the addressees themselves.
 func (p *party) addRound(capacity string, people ...Recipient) {
 	r := Round{As: capacity}
 	for _, person := range people {
@@ -42,7 +43,7 @@ type snapshot struct {
 	members         func() map[string][]string
 	rules           *Rules
 	channels        []*Channel
-	escalationPosts []string // duty posts to which the plan escalates after the first
+	escalationPosts []string // the posts to which the emergency plan escalates after the duty officer
 }
 
 // parties resolves an address to at least one party. A party may have no recipients.
@@ -57,8 +58,8 @@ func (s *snapshot) parties(a Address) (list []party) {
 			list = append(list, s.parties(Address{Unit: u.ID})...)
 		}
 	case a.Post != "":
-		// Escalate from the addressed post to the duty officer, the plan's further posts, the backup and the leader on
-		// duty.
+		// A post is a position on the duty roster. Escalate from the addressed post to the duty officer, then to the
+		// further posts of the emergency plan, the backup and the leader on duty.
 		for _, post := range slices.Concat([]string{a.Post, duty.Officer}, s.escalationPosts,
 			[]string{duty.Backup, duty.Leader}) {
 			p.addRound(post, s.actingRecipients(s.people.Person(s.shift.Holder(post)))...)
@@ -149,6 +150,8 @@ func (s *snapshot) startNextRound(n *Notice) {
 		switch {
 		// Skip channels that the rules or the emergency plan do not select for this message.
 		case !s.rules.uses(&n.Message, c), !s.planAllows(&n.Message, c):
+		// A channel such as SMS or mail delivers to each person separately. The other channels, such as chat robots,
+		// are shared.
 		case c.IsPerRecipient():
 			for _, person := range r.People {
 				d.Person = person.Person
@@ -156,7 +159,7 @@ func (s *snapshot) startNextRound(n *Notice) {
 					r.Deliveries = append(r.Deliveries, d)
 				}
 			}
-		case !n.Copy && !n.Drill: // a shared channel gets only a message's first notice, and no drills
+		case !n.Copy && !n.Drill: // a shared channel gets no drills, and no copies (further notices of a message)
 			r.Deliveries = append(r.Deliveries, d)
 		}
 	}

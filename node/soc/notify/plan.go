@@ -11,8 +11,9 @@ import (
 // waitMax is the upper bound of Rules.Wait, in minutes.
 const waitMax = 120
 
-// rulesFromPlan derives notification rules from an emergency plan. If the site has no channel of the kinds that the
-// plan names, all kinds are used: a message must not stay in the inbox because the plan was written for another site.
+// rulesFromPlan derives notification rules from an emergency plan. If the site has no enabled channel of the kinds that
+// the plan names for a message, the message may use every kind. Otherwise a plan that was written for another site
+// could leave messages undelivered.
 func rulesFromPlan(p plan.Notify, channels []*Channel) *Rules {
 	r := defaultRules()
 	for _, messageKind := range Kinds() {
@@ -23,7 +24,7 @@ func rulesFromPlan(p plan.Notify, channels []*Channel) *Rules {
 			}
 		}
 		kinds := channelKinds(methods)
-		// A site without any channels yet takes the plan's choice as it is.
+		// A site that has no channels yet keeps the kinds that the plan names.
 		acceptUnchecked := len(channels) == 0 && len(kinds) > 0
 		if acceptUnchecked || hasEnabledChannel(kinds, channels) {
 			r.ChannelKinds[messageKind] = kinds
@@ -54,9 +55,11 @@ func hasEnabledChannel(kinds []string, channels []*Channel) bool {
 	return slices.ContainsFunc(channels, func(c *Channel) bool { return !c.Off && slices.Contains(kinds, c.Kind) })
 }
 
-// planAllows reports whether the emergency plan's rule for a message (Message.Via) allows the channel. Rules that the
-// site has saved, which have an ID, override the plan. If the plan names only kinds for which no channel is enabled,
-// every channel is allowed.
+// planAllows reports whether the emergency plan allows message m to use channel c. m.Via lists the delivery methods
+// that the plan prescribes.
+//
+// The plan does not apply if the site has saved its own rules, which is the case if s.rules has an ID. If the plan
+// names only kinds for which no channel is enabled, every channel is allowed.
 func (s *snapshot) planAllows(m *Message, c *Channel) bool {
 	if m.Via == nil || s.rules.ID != "" {
 		return true

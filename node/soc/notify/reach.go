@@ -2,14 +2,15 @@ package notify
 
 import "fengsui/node/soc/duty"
 
-// Reach summarizes who would receive an alert at this moment.
+// Reach summarizes who would be notified if an alert were raised now.
 type Reach struct {
 	OnDuty     bool // the roster has a person on duty
 	Channels   int  // enabled channels that are used for alerts
 	Deliveries int  // deliveries that would be sent immediately
 }
 
-// AlertMessage returns an empty message with the kind, address and urgency of an alert.
+// AlertMessage returns an empty message with the kind, address and urgency of an alert. It is addressed to the officer
+// on duty.
 func AlertMessage() Message {
 	return Message{Kind: KindAlert, To: []Address{{Post: duty.Officer}}, Urgent: true}
 }
@@ -26,6 +27,7 @@ func (n *Notifier) Reach() (r Reach, err error) {
 			r.Channels++
 		}
 	}
+	// A notice is the message for one addressee. It escalates in rounds, and only the first round is sent immediately.
 	for _, notice := range s.buildNotices(m) {
 		r.OnDuty = r.OnDuty || notice.State != NoRecipient
 		r.Deliveries += len(notice.Rounds[0].Deliveries)

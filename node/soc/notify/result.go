@@ -16,14 +16,15 @@ type Result struct {
 	Next   time.Time // time of the next attempt; zero when all deliveries have ended
 }
 
-// Addressee is one recipient with the kinds of channels used for that person, grouped by outcome. Via holds those that
-// accepted the message.
+// Addressee is one recipient of a message. Accepted, Waiting and Failed list the kinds of channels used for that
+// person, grouped by the outcome of the delivery.
 type Addressee struct {
 	Name                      string
 	Accepted, Waiting, Failed []string
 }
 
-// NoticesByKey returns the notices of the message with the given key.
+// NoticesByKey returns the notices of the message with the given key. A message has one notice for each party that it
+// is addressed to, numbered from 0.
 func (n *Notifier) NoticesByKey(key string) (list []*Notice, err error) {
 	all, err := n.notices.All()
 	for i := 0; all[n.noticeID(key, i)] != nil; i++ {
@@ -58,6 +59,7 @@ func (n *Notifier) Preview(m Message) (*Result, error) {
 func (s *snapshot) result(notices []*Notice) *Result {
 	result := &Result{}
 	for _, n := range notices {
+		// A round is one step of a notice's escalation. Its time is zero until it has started.
 		for _, r := range n.Rounds {
 			if r.At.IsZero() {
 				continue
@@ -83,8 +85,9 @@ func (s *snapshot) result(notices []*Notice) *Result {
 	return result
 }
 
-// canDeliverTo reports whether a delivery can reach a person. A webhook or file passes on the person's phone number or
-// address, while a robot only posts to the site's own group.
+// canDeliverTo reports whether a delivery can reach a person. A webhook or file delivery reaches anyone with a phone
+// number or mail address, because it passes those on. Any other delivery must be addressed to the person. A chat robot
+// therefore never counts, because it only posts to the site's own group.
 func (s *snapshot) canDeliverTo(d Delivery, who Recipient) bool {
 	if d.Kind != gateway.Webhook && d.Kind != gateway.File {
 		return d.Person != "" && d.Person == who.Person
@@ -93,6 +96,8 @@ func (s *snapshot) canDeliverTo(d Delivery, who Recipient) bool {
 	return p != nil && (p.Phone != "" || p.Mail != "")
 }
 
+// add lists the delivery's channel kind under its outcome. An Unchecked delivery, for which the gateway responded
+// without confirming success, counts as accepted.
 func (a *Addressee) add(d Delivery) {
 	list := map[string]*[]string{Accepted: &a.Accepted, Unchecked: &a.Accepted, Waiting: &a.Waiting, Failed: &a.Failed}[d.State]
 	if list != nil && !slices.Contains(*list, d.Kind) {

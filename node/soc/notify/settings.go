@@ -22,12 +22,12 @@ type Rules struct {
 	ChannelKinds map[string][]string `json:"ways" doc:"for each kind of message, the kinds of channels besides the inbox: at least one"`
 	QuietFrom    string              `json:"quiet_from" doc:"22:00, Beijing time; the same as quiet_until: no quiet hours"`
 	QuietUntil   string              `json:"quiet_until"`
-	// Wait is the number of minutes to wait for the confirmation of an urgent notice before the next round starts.
-	// NonUrgentWait is the same for other notices.
+	// Wait is the number of minutes that a recipient has to confirm an urgent notice, before the next recipient is
+	// contacted. NonUrgentWait is the same for other notices.
 	Wait          int `json:"wait_minutes" minimum:"1" maximum:"120" doc:"for a confirmation of what is urgent, before the next is called"`
 	NonUrgentWait int `json:"patience_minutes" minimum:"1" maximum:"1440" doc:"the same for all else"`
-	// EscalateMinutes is the time that each lower tier of sites has to take a critical alert before this site is
-	// notified.
+	// EscalateMinutes is the time that each tier of sites below has to take responsibility for a critical alert. If no
+	// tier does so in time, this site is notified.
 	EscalateMinutes int `json:"climb_minutes" minimum:"1" maximum:"1440" doc:"that each tier below has to take a critical alert, before this one is called"`
 	// IndividualAlertsMax is the number of alerts of one level that are sent individually in ten minutes. The rest are
 	// combined into one message.
@@ -122,8 +122,8 @@ func (r *Rules) earliestSendTime(m *Message, now time.Time) time.Time {
 	return now.Truncate(time.Minute).Add(untilEnd)
 }
 
-// uses reports whether the rules send m through c. A test message uses only the channel that it names, even a disabled
-// one.
+// uses reports whether the rules send m through c. A message of a kind that has no rule follows the rule for KindDuty.
+// A test message uses only the channel that it names, even a disabled one.
 func (r *Rules) uses(m *Message, c *Channel) bool {
 	channelKinds, ok := r.ChannelKinds[m.Kind]
 	if !ok {
@@ -160,9 +160,11 @@ var channelNamePattern = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^[\pL\pN][\pL\pN_-]{0,23}$`)
 })
 
-// SetChannel creates or updates a channel. Redacted values are kept only if nothing else in the gateway changes;
-// otherwise anyone who may edit a channel could have its secret sent to themselves. For a similar reason, only the
-// node's operator, at its command line, may point a channel at the node's own machine.
+// SetChannel creates or updates a channel.
+//
+// A caller may send back the redacted secret and address to keep the stored ones, but only if nothing else in the
+// gateway changes. Otherwise anyone who may edit a channel could redirect its secret to their own server. For a similar
+// reason, only the node's operator, at its command line, may point a channel at the node's own machine.
 func (n *Notifier) SetChannel(ctx context.Context, c Channel, isOperator bool) error {
 	all, err := n.channels.All()
 	old := all[c.ID]
@@ -178,10 +180,12 @@ func (n *Notifier) SetChannel(ctx context.Context, c Channel, isOperator bool) e
 	case c.Local && !isOperator:
 		return docstore.Invalidf("a channel on the node's own machine is set up at the node's command line")
 	}
+	// Expect is the text that marks a successful response. It is fixed for MAS, China Mobile's SMS gateway service.
 	if c.Kind == gateway.SMS && c.Protocol == gateway.MAS {
 		c.Expect = gateway.ExpectMAS
 	}
-	// an invalid gateway stored by an earlier release can still be switched on and off
+	// Validate only a new or changed gateway, so that an invalid one that an earlier release stored can still be
+	// switched on and off.
 	if err := c.Check(); err != nil && (old == nil || old.Gateway != c.Gateway) {
 		return docstore.Invalidf("%v", err)
 	}
@@ -204,7 +208,8 @@ func (n *Notifier) RemoveChannel(ctx context.Context, name string) error {
 	return n.cfg.Docs.Commit(ctx, "channel "+name, "removed", n.channels.Remove(c))
 }
 
-// ChannelStatus is a channel without its secrets, with its delivery counts for the last 24 hours.
+// ChannelStatus is a channel without its secrets, with its delivery counts for the last 24 hours. Unchecked counts the
+// SMS messages whose success is unknown, because the channel defines no expected response.
 type ChannelStatus struct {
 	Channel  Channel `json:"channel"`
 	Accepted int     `json:"accepted"`
