@@ -88,7 +88,7 @@ func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step s
 		}
 	}
 	if g.User != "" {
-		if err := c.Auth(&smtpAuth{answers: []string{g.User, g.Secret}}); err != nil {
+		if err := c.Auth(&smtpAuth{credentials: []string{g.User, g.Secret}}); err != nil {
 			return "the login", err
 		}
 	}
@@ -129,11 +129,11 @@ func ehloName(host, from string, local net.Addr) string {
 }
 
 // smtpAuth implements AUTH PLAIN, or LOGIN for the many servers that support only that.
-type smtpAuth struct{ answers []string }
+type smtpAuth struct{ credentials []string }
 
 func (a *smtpAuth) Start(server *smtp.ServerInfo) (string, []byte, error) {
 	if slices.Contains(server.Auth, "PLAIN") {
-		return "PLAIN", []byte("\x00" + strings.Join(a.answers, "\x00")), nil
+		return "PLAIN", []byte("\x00" + strings.Join(a.credentials, "\x00")), nil
 	}
 	return "LOGIN", nil, nil
 }
@@ -141,11 +141,11 @@ func (a *smtpAuth) Start(server *smtp.ServerInfo) (string, []byte, error) {
 func (a *smtpAuth) Next(_ []byte, more bool) (answer []byte, err error) {
 	switch {
 	case !more:
-	case len(a.answers) == 0:
+	case len(a.credentials) == 0:
 		err = errors.New("the server asks for more than user and password")
 	default:
-		answer = []byte(a.answers[0])
-		a.answers = a.answers[1:]
+		answer = []byte(a.credentials[0])
+		a.credentials = a.credentials[1:]
 	}
 	return answer, err
 }
