@@ -31,17 +31,21 @@ func (g *Gateway) call(ctx context.Context, address string, header http.Header, 
 		return nil, fmt.Errorf("%w: the address is not a valid URL", ErrRefused)
 	}
 	r.Header = header
+	// The guard refuses addresses on this machine and on its link, unless g.Local is set. The empty TLS server name is
+	// filled in from the URL.
 	client := egress.NewClient(egress.Options{
 		Guard:          egress.Remote(g.Local),
 		TLS:            g.tlsConfig(""),
 		MaxHeaderBytes: maxResponseBytes,
 	})
-	// a redirect is rejected by its status code, regardless of its Location
+	// RoundTrip does not follow redirects. A redirect is rejected below by its status code, regardless of its Location.
 	resp, err := client.Transport.RoundTrip(r)
 	if err != nil {
 		return nil, sanitizeError(err)
 	}
 	defer resp.Body.Close()
+	// A robot is a WeCom or DingTalk group chat bot, which rejects messages for a while once its rate limit is
+	// exceeded. The second case covers temporary failures, which therefore do not wrap ErrRefused.
 	switch code := resp.StatusCode; {
 	case code == http.StatusTooManyRequests && g.IsRobot():
 		return nil, fmt.Errorf("%w: the gateway answers %d", ErrRateLimited, code)

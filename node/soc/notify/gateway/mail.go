@@ -64,6 +64,7 @@ func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step s
 	if err != nil {
 		return "", err
 	}
+	// The guard refuses addresses of this machine and of its link, unless the operator has allowed them with g.Local.
 	raw, err := egress.Dialer{Guard: egress.Remote(g.Local)}.DialContext(ctx, "tcp", u.Host)
 	if err != nil {
 		return "", err

@@ -18,19 +18,22 @@ import (
 const (
 	// MAS is the protocol of China Mobile's cloud MAS, an SMS gateway service.
 	MAS = "mas"
-	// ExpectMAS is stored with a MAS gateway, so that a release without that protocol does not mistake a rejection for
-	// a success.
+	// ExpectMAS is stored as Gateway.Expect of every MAS gateway. Expect is the text that only a successful response
+	// contains. The MAS code here does not read it, but an older release without MAS support does, and would otherwise
+	// mistake a rejection for a success.
 	ExpectMAS = `"rspcod":"success"`
-	// ExpectStatus is the Expect of a gateway that reports every refusal by its HTTP status.
+	// ExpectStatus is the value of Gateway.Expect for a gateway that reports every rejection by its HTTP status. The
+	// response body is then not checked.
 	ExpectStatus = "HTTP 2xx"
 
 	maxSMSRunes = 300
 )
 
-// ErrUnchecked means that an SMS gateway responded, but its settings define no success response. Check rejects such
-// settings, but settings that are already stored are still used.
+// ErrUnchecked means that an SMS gateway responded, but the response could not be checked because Gateway.Expect is
+// empty. Check rejects new settings without Expect, so this happens only with settings that were stored earlier.
 var ErrUnchecked = errors.New("sent, but the gateway's answer is not checked: set expect for this channel")
 
+// checkSMS validates the settings of an SMS gateway. query is the query string of its address.
 func (g *Gateway) checkSMS(query string) error {
 	switch {
 	case g.Protocol == MAS && (g.Company == "" || g.User == "" || g.Secret == "" || g.Sign == ""):
@@ -59,7 +62,7 @@ func plainNumber(phone string) string {
 }
 
 // domesticNumber is like plainNumber, but also drops the country code of a mainland mobile number, because MAS and the
-// robots expect 11 digits.
+// chat bots (see robot.go) expect 11 digits.
 func domesticNumber(phone string) string {
 	number := plainNumber(phone)
 	for _, code := range []string{"+86", "0086", "86"} {
@@ -166,7 +169,7 @@ var masRefusals = map[string]string{
 // sendMAS submits a plain message: JSON in base64, with an MD5 over its fields and the secret. The secret itself is not
 // sent.
 func (g *Gateway) sendMAS(ctx context.Context, number, text string) error {
-	text = strings.ToValidUTF8(text, "\uFFFD")                                     // as JSON will carry it
+	text = strings.ToValidUTF8(text, "\uFFFD")                                     // JSON encoding would replace invalid bytes, so do that first to make the MAC match the text sent.
 	mac := md5.Sum([]byte(g.Company + g.User + g.Secret + number + text + g.Sign)) //nolint:gosec // MAS prescribes it
 	request, err := json.Marshal(map[string]string{
 		"ecName":    g.Company,
