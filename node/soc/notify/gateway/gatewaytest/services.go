@@ -21,7 +21,8 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// Limit is the rate limit of a robot: 20 messages a minute. Past it, DingTalk refuses all for ten minutes.
+// Limit simulates the rate limit of a robot, which is a group chat bot of WeCom or DingTalk. The limit is 20 messages a
+// minute. Once it is exceeded, DingTalk refuses all messages for ten minutes.
 type Limit struct {
 	Kind string
 
@@ -68,8 +69,8 @@ func (s *Server) serve(t testing.TB, path string, answer func(*http.Request, []b
 	return s
 }
 
-// Robot starts a WeCom or DingTalk robot. Its Requests have the text as Body, and the numbers that were actually
-// mentioned as Target.
+// Robot starts a fake WeCom or DingTalk robot. Each accepted message is sent to Server.Accepted as a Request. Its Body
+// is the text, and its Target lists the phone numbers that were successfully @-mentioned.
 func Robot(t testing.TB, kind string) *Server {
 	s := newServer(gateway.Gateway{Kind: kind})
 	limit := &Limit{Kind: kind}
@@ -113,7 +114,8 @@ func Robot(t testing.TB, kind string) *Server {
 	})
 }
 
-// MAS starts a gateway of China Mobile. A Request has the number as Target and the text as Body.
+// MAS starts a fake of China Mobile's MAS, an SMS gateway. Each accepted message is sent to Server.Accepted as a
+// Request, with the phone number as Target and the text as Body.
 func MAS(t testing.TB) *Server {
 	s := newServer(gateway.Gateway{
 		Kind:     gateway.SMS,
