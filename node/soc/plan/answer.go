@@ -81,7 +81,7 @@ func (p *Plan) Answers(given map[string]string) (map[string]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		out[p.StoredName(chapterFact, key)] = value
+		out[p.StoredName(namespaceFact, key)] = value
 	}
 	return out, nil
 }

@@ -46,7 +46,7 @@ func (r *reader) check() {
 	}
 	r.checkTables()
 	r.checkCycles()
-	r.checkStart()
+	r.checkResponseChains()
 }
 
 // factDomain holds the values to try for one fact that a decision table uses.
@@ -77,16 +77,16 @@ func (r *reader) checkTables() {
 	// level.
 	used := map[*node]bool{}
 	gap := ""
-	given := map[string]string{}
+	answers := map[string]string{}
 	for n := range combinations {
 		for _, domain := range domains {
 			// n is a mixed-radix number with one digit for each fact.
-			given[domain.key] = domain.values[n%len(domain.values)]
+			answers[domain.key] = domain.values[n%len(domain.values)]
 			n /= len(domain.values)
 		}
 		found := false
 		for _, t := range r.plan.Levels.Tables {
-			if row := t.Row(func(c Cond) bool { return c.Holds(given[c.Key]) }); row != nil {
+			if row := t.Row(func(c Cond) bool { return c.Holds(answers[c.Key]) }); row != nil {
 				used[row.at] = true
 				found = true
 			}
@@ -94,7 +94,7 @@ func (r *reader) checkTables() {
 		if !found && gap == "" {
 			for _, domain := range domains {
 				f, _ := r.plan.Fact(domain.key)
-				gap += fmt.Sprintf(" %s=%s", f.ZH, r.answerLabel(f, given[domain.key]))
+				gap += fmt.Sprintf(" %s=%s", f.ZH, r.answerLabel(f, answers[domain.key]))
 			}
 		}
 	}
@@ -179,7 +179,7 @@ func (r *reader) checkCycles() {
 			for todo := slices.Clone(waits[target.Event]); len(todo) > 0; todo = todo[1:] {
 				if todo[0] == target.Event && len(target.Where) == 0 {
 					r.addProblem(g.at, "%s waits for itself: no step of the circle can ever be taken",
-						r.plan.ChineseName(chapterEvent, target.Event))
+						r.plan.ChineseName(namespaceEvent, target.Event))
 					return
 				}
 				if !seen[todo[0]] {
@@ -191,9 +191,9 @@ func (r *reader) checkCycles() {
 	}
 }
 
-// checkStart finds levels that have no approval chain for starting or ending the response, if the plan has such chains
+// checkResponseChains finds levels that have no approval chain for starting or ending the response, if the plan has such chains
 // for other levels.
-func (r *reader) checkStart() {
+func (r *reader) checkResponseChains() {
 	for _, event := range []string{"response started", "response ended"} {
 		var chains []Chain
 		for _, c := range r.plan.Chains {

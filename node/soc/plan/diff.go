@@ -49,11 +49,11 @@ type pathValues []pathValue
 
 // values returns the values by path. If a path occurs twice, its first value wins.
 func (v pathValues) values() map[string]string {
-	at := make(map[string]string, len(v))
-	for _, o := range slices.Backward(v) {
-		at[o.path] = o.value
+	byPath := make(map[string]string, len(v))
+	for _, leaf := range slices.Backward(v) {
+		byPath[leaf.path] = leaf.value
 	}
-	return at
+	return byPath
 }
 
 // flattened returns the plan as pairs of path and value.
@@ -106,10 +106,10 @@ func flatten(all pathValues, where string, n *node) pathValues {
 // omitsDataKindCondition reports whether a row of a level table omits the fixed condition on the kind of data (受害数据)
 // but keeps the one on the threat (数据威胁). Such a row is stricter, since it reaches its level sooner. Earlier versions
 // of the default plan, and the copies that sites made of them, have such rows.
-func omitsDataKindCondition(mine map[string]string, where string) bool {
+func omitsDataKindCondition(ownValues map[string]string, where string) bool {
 	row, condition, _ := strings.Cut(where, "/if/")
-	return strings.HasPrefix(row, "levels/tables/") && condition == "受害数据" && mine[where] == "" &&
-		mine[row+"/if/数据威胁"] != ""
+	return strings.HasPrefix(row, "levels/tables/") && condition == "受害数据" && ownValues[where] == "" &&
+		ownValues[row+"/if/数据威胁"] != ""
 }
 
 // CheckAgainst validates p against the parent site's plan. Values that the parent has fixed must be equal, and the time

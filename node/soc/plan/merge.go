@@ -49,7 +49,7 @@ func withoutRules(n *node, ids []string) *node {
 // mergeNodes overlays a plan's own terms and rules on those inherited from its base. A rule replaces the one with the
 // same id. The plan's own rules come first, since the first match wins. The values of a fact are not merged: a plan
 // that redefines a fact lists all of them.
-func mergeNodes(base, own *node, chapter string) *node {
+func mergeNodes(base, own *node, section string) *node {
 	merged := *own
 	switch {
 	case base.isMap && own.isMap:
@@ -57,10 +57,10 @@ func mergeNodes(base, own *node, chapter string) *node {
 		for _, m := range base.keys {
 			// These settings replace the inherited ones. If they were merged, a plan could add channels and posts but
 			// never remove any.
-			if o := own.get(m.key.text); o != nil && chapter == "notify" && m.key.text != "rules" {
+			if o := own.get(m.key.text); o != nil && section == "notify" && m.key.text != "rules" {
 				m.value = o
 			} else if o != nil {
-				m.value = mergeNodes(m.value, o, chapter)
+				m.value = mergeNodes(m.value, o, section)
 			}
 			merged.keys = append(merged.keys, m)
 		}
@@ -69,19 +69,19 @@ func mergeNodes(base, own *node, chapter string) *node {
 				merged.keys = append(merged.keys, m)
 			}
 		}
-	case base.isList && own.isList && chapter != "facts":
-		mine := expandRows(own)
-		remaining := slices.DeleteFunc(expandRows(base), func(rule *node) bool {
+	case base.isList && own.isList && section != "facts":
+		ownRules := expandRows(own)
+		inheritedRules := slices.DeleteFunc(expandRows(base), func(rule *node) bool {
 			id := rule.get("id")
 			hasSameID := func(ownRule *node) bool {
 				ownID := ownRule.get("id")
 				return ownID != nil && ownID.text == id.text
 			}
-			return id != nil && slices.ContainsFunc(mine, hasSameID)
+			return id != nil && slices.ContainsFunc(ownRules, hasSameID)
 		})
-		merged.list = slices.Concat(mine, remaining)
-		if chapter == "flow" { // in flow, the last match wins
-			merged.list = slices.Concat(remaining, mine)
+		merged.list = slices.Concat(ownRules, inheritedRules)
+		if section == "flow" { // in flow, the last match wins
+			merged.list = slices.Concat(inheritedRules, ownRules)
 		}
 	}
 	return &merged

@@ -39,19 +39,19 @@ type NotifyRule struct {
 
 // Terms of the notify chapter that the program looks for.
 const (
-	ForAlert = "alert"
-	ForClock = "clock"
-	HalfLeft = "half"
-	NoneLeft = "none"
-	ViaInbox = "inbox"
-	ViaChat  = "instant message"
+	ForAlert    = "alert"
+	ForDeadline = "clock"
+	HalfLeft    = "half"
+	NoneLeft    = "none"
+	ViaInbox    = "inbox"
+	ViaChat     = "instant message"
 
 	postOwner  = "handler"     // always notified
 	postParent = "parent duty" // the site above calls its own duty room
 )
 
 var (
-	notifyKinds    = []Word{{"告警", ForAlert}, {"时限", ForClock}, {"事件", "incident"}, {"预警", "warning"}, {"工单", "ticket"}}
+	notifyKinds    = []Word{{"告警", ForAlert}, {"时限", ForDeadline}, {"事件", "incident"}, {"预警", "warning"}, {"工单", "ticket"}}
 	notifyChannels = []Word{
 		{"平台", ViaInbox}, {"短信", "sms"}, {"邮件", "mail"}, {"即时通讯", ViaChat}, {"接口", "webhook"}, {"文件", "file"},
 	}
@@ -101,8 +101,8 @@ func (r *reader) notify(n *node) {
 				{"until", func(n *node) { out.QuietUntil = chapterReader.timeOfDay(n) }},
 				{"except", func(n *node) {
 					// The two highest severities are valid exceptions too, but only the one for deadlines is recorded.
-					allowed := []Word{severities[0], severities[1], {"时限", ForClock}}
-					out.ClocksBreakQuiet = slices.Contains(chapterReader.choices(n, allowed), ForClock)
+					allowed := []Word{severities[0], severities[1], {"时限", ForDeadline}}
+					out.ClocksBreakQuiet = slices.Contains(chapterReader.choices(n, allowed), ForDeadline)
 				}},
 			})
 			chapterReader.requireKeys(n, "quiet", "from", "until")
@@ -146,7 +146,7 @@ func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 	r.requireKeys(n, "a rule of notify", "for")
 	// The keys severity and ticket apply only to alerts, left applies only to deadlines, and ticket requires severity.
 	misplacedAlertKey := (rule.Severities != nil || rule.Ticket != 0) && rule.For != ForAlert
-	misplacedDeadlineKey := rule.Left != "" && rule.For != ForClock
+	misplacedDeadlineKey := rule.Left != "" && rule.For != ForDeadline
 	ticketLacksSeverity := rule.Ticket != 0 && rule.Severities == nil
 	if misplacedAlertKey || misplacedDeadlineKey || ticketLacksSeverity {
 		r.addProblem(n, "severity belongs to a rule for 告警, ticket to one with severity, and left to one for 时限")

@@ -26,7 +26,7 @@ func TestNotifyIsReadAndItsMistakesDoNotCloseThePlan(t *testing.T) {
 	if want := "[inbox sms] 5m0s [leader] 23:00 true [county office] [analyst] [county office] [sms] 5m0s\n"; got != want {
 		t.Errorf("got %swant %s", got, want)
 	}
-	if len(n.MatchingRules(ForAlert, 2, ""))+len(n.MatchingRules(ForClock, 0, HalfLeft)) != 0 {
+	if len(n.MatchingRules(ForAlert, 2, ""))+len(n.MatchingRules(ForDeadline, 0, HalfLeft)) != 0 {
 		t.Error("a rule fits another severity, or one with a mistake is used")
 	}
 	if text := n.Problems.Error(); len(n.Problems) != 2 || !strings.Contains(text, "small.yaml:25:") ||

@@ -379,7 +379,7 @@ func (p *Plan) StoredName(chapter, word string) string {
 	if en, ok := p.words[chapter][word]; ok {
 		return en
 	}
-	for zh, alias := range p.words[chapterAlias] {
+	for zh, alias := range p.words[namespaceAlias] {
 		if en := p.words[chapter][zh]; alias == word && en != "" {
 			return en
 		}

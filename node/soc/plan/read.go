@@ -84,16 +84,16 @@ func (r *reader) chapters() []handler {
 		{"facts", r.facts},
 		{"classes", r.classes},
 		{"levels", r.levels},
-		{"forms", r.forms},
+		{"forms", r.readForms},
 		{"clocks", func(n *node) { p.Clocks = append(p.Clocks, r.clocks(n)...) }},
-		{"procedures", r.procedures},
-		{"linkage", r.responseRules},
-		{"gates", r.gates},
-		{"flow", r.flow},
-		{"chains", r.chains},
-		{"warning", r.warning},
-		{"tasks", r.tasks},
-		{"registers", r.registers},
+		{"procedures", r.readProcedures},
+		{"linkage", r.readResponseRules},
+		{"gates", r.readGates},
+		{"flow", r.readFlow},
+		{"chains", r.readChains},
+		{"warning", r.readWarning},
+		{"tasks", r.readTasks},
+		{"registers", r.readRegisters},
 		{"notify", r.notify},
 		{"texts", func(n *node) {
 			for _, m := range n.keys {
@@ -188,10 +188,10 @@ func (r *reader) zone(n *node) {
 }
 
 // word reads a definition, "中文 | English", or just 中文 if the term is already defined.
-func (r *reader) word(chapter string, n *node) Word {
+func (r *reader) word(namespace string, n *node) Word {
 	zh, en, defines := strings.Cut(r.text(n), "|")
 	w := Word{strings.TrimSpace(zh), strings.TrimSpace(en)}
-	known := r.plan.words[chapter]
+	known := r.plan.words[namespace]
 	switch {
 	case !n.isScalar:
 		return w
@@ -205,14 +205,14 @@ func (r *reader) word(chapter string, n *node) Word {
 		r.addProblem(n, "%s has no English name yet; write \"%s | …\" where it stands first", w.ZH, w.ZH)
 	default:
 		for zh, en := range known {
-			if en == w.EN && zh != w.ZH && slices.Contains(uniqueNameChapters, chapter) {
+			if en == w.EN && zh != w.ZH && slices.Contains(uniqueNameNamespaces, namespace) {
 				r.addProblem(n, "%q already stands for %s", en, zh)
 			}
 		}
 	}
 	if known == nil {
 		known = map[string]string{}
-		r.plan.words[chapter] = known
+		r.plan.words[namespace] = known
 	}
 	known[w.ZH] = w.EN
 	return w
@@ -220,32 +220,32 @@ func (r *reader) word(chapter string, n *node) Word {
 
 // Chapters (namespaces) of terms that other code looks up.
 const (
-	chapterRole  = "role"
-	chapterEvent = "event"
-	chapterFact  = "fact"
-	chapterValue = "value"
-	chapterForm  = "form"
-	chapterClass = "class"
-	chapterMode  = "mode"
-	chapterDue   = "due"
-	chapterClock = "clock"
-	chapterAlias = "alias" // a second English name for a term of any chapter
+	namespaceRole  = "role"
+	namespaceEvent = "event"
+	namespaceFact  = "fact"
+	namespaceValue = "value"
+	namespaceForm  = "form"
+	namespaceClass = "class"
+	namespaceMode  = "mode"
+	namespaceDue   = "due"
+	namespaceClock = "clock"
+	namespaceAlias = "alias" // a second English name for a term of any chapter
 )
 
-// uniqueNameChapters are the chapters in which an English name may belong to only one Chinese term, because events and
+// uniqueNameNamespaces are the chapters in which an English name may belong to only one Chinese term, because events and
 // roles are stored by that name.
-var uniqueNameChapters = []string{
-	chapterRole, chapterEvent, chapterFact, chapterClass, chapterForm, chapterMode, chapterClock, chapterAlias,
+var uniqueNameNamespaces = []string{
+	namespaceRole, namespaceEvent, namespaceFact, namespaceClass, namespaceForm, namespaceMode, namespaceClock, namespaceAlias,
 }
 
 func isASCII(s string) bool {
 	return !strings.ContainsFunc(s, func(r rune) bool { return r > 126 })
 }
 
-func (r *reader) words(chapter string, n *node) []Word {
+func (r *reader) words(namespace string, n *node) []Word {
 	var all []Word
 	for _, i := range n.items() {
-		all = append(all, r.word(chapter, i))
+		all = append(all, r.word(namespace, i))
 	}
 	return all
 }
@@ -256,7 +256,7 @@ func (r *reader) roles(n *node) {
 			r.addProblem(m.key, "%q is no place of a role; there are here, up1, up2, up3, units and outside",
 				m.key.text)
 		}
-		for _, w := range r.words(chapterRole, m.value) {
+		for _, w := range r.words(namespaceRole, m.value) {
 			r.plan.Roles = append(r.plan.Roles, Role{w, m.key.text})
 		}
 	}
@@ -278,7 +278,7 @@ func (r *reader) roleList(n *node) []string {
 func (r *reader) events(n *node) {
 	for _, m := range n.keys {
 		r.word("group", m.key)
-		r.plan.Events = append(r.plan.Events, r.words(chapterEvent, m.value)...)
+		r.plan.Events = append(r.plan.Events, r.words(namespaceEvent, m.value)...)
 	}
 }
 
@@ -293,7 +293,7 @@ func (r *reader) span(n *node) Span {
 	if s, ok := readSpan(r.text(n)); ok {
 		return s
 	}
-	if en := r.plan.words[chapterDue][n.text]; en != "" {
+	if en := r.plan.words[namespaceDue][n.text]; en != "" {
 		return Span{Word: en}
 	}
 	r.addProblem(n, "%q is no span; write 20分钟, 72小时, 30天, 7个工作日, 1个月, 1年, or one of the words under words.due", n.text)
@@ -325,8 +325,8 @@ func (r *reader) inherit(resolve Resolver) error {
 		return Problems{from.problem("the plan is based on %s: %v", from.text, err)}
 	}
 	r.plan.BasedOn, r.plan.Zone, r.plan.Alarm = base.ID, base.Zone, base.Alarm
-	for chapter, words := range base.words {
-		r.plan.words[chapter] = maps.Clone(words)
+	for namespace, words := range base.words {
+		r.plan.words[namespace] = maps.Clone(words)
 	}
 	take := r.texts(root.get("take").orEmpty())
 	drop := r.texts(root.get("drop").orEmpty())

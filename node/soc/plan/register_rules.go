@@ -308,8 +308,8 @@ var builtinRules = sync.OnceValues(func() (map[string]*rulesReader, error) {
 	return all, nil
 })
 
-// recordRules gives a register its own rules, or else the built-in ones of its id if it has their fields.
-func (r *reader) recordRules(rule *node, register *RecordList) {
+// assignRecordRules gives a register its own rules, or else the built-in ones of its id if it has their fields.
+func (r *reader) assignRecordRules(rule *node, register *RecordList) {
 	if own := rule.get("rules"); own != nil {
 		rr := r.readRules(own)
 		for _, n := range rr.unknownFields(register) {

@@ -72,10 +72,10 @@ func emptyOrContains(list []string, value string) bool {
 	return len(list) == 0 || slices.Contains(list, value)
 }
 
-func (r *reader) responseRules(n *node) {
+func (r *reader) readResponseRules(n *node) {
 	for _, rule := range expandRows(n) {
 		var a Act
-		r.act(rule, &a, append(r.source(rule, &a.Source), []handler{
+		r.readActKeys(rule, &a, append(r.source(rule, &a.Source), []handler{
 			{"id", func(n *node) { a.ID = r.text(n) }},
 			{"alert", func(n *node) { a.Alert = r.alerts(n) }},
 			{"by_hand", func(n *node) { a.ByHand = r.boolean(n) }},
@@ -94,20 +94,20 @@ func (r *reader) responseRules(n *node) {
 	}
 }
 
-// stepAct reads the response action of a procedure step.
-func (r *reader) stepAct(n *node, p *Procedure, number int) *Act {
+// readStepAct reads the response action of a procedure step.
+func (r *reader) readStepAct(n *node, p *Procedure, number int) *Act {
 	a := &Act{ID: p.ID + "/" + strconv.Itoa(number), Source: Source{Clause: StepClause(p.Clause, number), at: n}}
 	// The key until must name a later step of the same procedure.
 	readUntil := func(n *node) {
 		lastStep := len(p.at.get("steps").items())
 		a.Until = r.intBetween(n, number+1, lastStep)
 	}
-	r.act(n, a, []handler{{"until", readUntil}})
+	r.readActKeys(n, a, []handler{{"until", readUntil}})
 	return a
 }
 
-// act reads the keys that all actions share into a. more holds the handlers for the caller's own keys.
-func (r *reader) act(rule *node, a *Act, more []handler) {
+// readActKeys reads the keys that all actions share into a. more holds the handlers for the caller's own keys.
+func (r *reader) readActKeys(rule *node, a *Act, more []handler) {
 	// By default, an action applies to at most 30 addresses per hour.
 	a.Most = 30
 	r.readMap(rule, "an act", append(more, []handler{
@@ -121,7 +121,7 @@ func (r *reader) act(rule *node, a *Act, more []handler) {
 		{"on", func(n *node) { a.On = r.texts(n) }},
 		{"approve", func(n *node) {
 			for _, name := range r.roleList(n) {
-				a.Approve = append(a.Approve, Word{r.plan.ChineseName(chapterRole, name), name})
+				a.Approve = append(a.Approve, Word{r.plan.ChineseName(namespaceRole, name), name})
 			}
 		}},
 		{"most", func(n *node) { a.Most = r.intBetween(n, 1, 1000) }},

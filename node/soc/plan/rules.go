@@ -145,7 +145,7 @@ func joinWords(words []Word) string {
 
 func (r *reader) facts(n *node) {
 	for _, m := range n.keys {
-		f := Fact{Word: r.word(chapterFact, m.key), Kind: FactChoice}
+		f := Fact{Word: r.word(namespaceFact, m.key), Kind: FactChoice}
 		switch {
 		// 是否 declares a yes-or-no fact, 数 a number, and a list gives the choices.
 		case m.value.isScalar && m.value.text == "是否":
@@ -153,7 +153,7 @@ func (r *reader) facts(n *node) {
 		case m.value.isScalar && m.value.text == "数":
 			f.Kind = FactNumber
 		case m.value.isList:
-			f.Values = r.words(chapterValue, m.value)
+			f.Values = r.words(namespaceValue, m.value)
 		default:
 			r.addProblem(m.value, "%s wants its answers: a list, 是否 or 数", f.ZH)
 		}
@@ -172,13 +172,13 @@ func (r *reader) classes(n *node) {
 		r.plan.Classes = append(r.plan.Classes, Class{w, group, code, sub})
 	}
 	for _, m := range n.keys {
-		group := r.word(chapterClass, m.key)
+		group := r.word(namespaceClass, m.key)
 		if m.value.isScalar {
 			class(group, group, m.value)
 			continue
 		}
 		for _, s := range m.value.keys {
-			class(r.word(chapterClass, s.key), group, s.value)
+			class(r.word(namespaceClass, s.key), group, s.value)
 		}
 	}
 }
@@ -244,7 +244,7 @@ func (r *reader) clocks(n *node) []Clock {
 		var c Clock
 		r.readMap(rule, "a clock", append(r.source(rule, &c.Source), []handler{
 			{"id", func(n *node) { c.ID = r.text(n) }},
-			{"what", func(n *node) { c.What = r.word(chapterClock, n) }},
+			{"what", func(n *node) { c.What = r.word(namespaceClock, n) }},
 			{"after", func(n *node) { c.After = r.patterns(n) }},
 			{"done", func(n *node) { c.Done = r.patterns(n) }},
 			{"until", func(n *node) { c.Until = r.patterns(n) }},

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// gates reads the preconditions on events.
-func (r *reader) gates(n *node) {
+// readGates reads the preconditions on events.
+func (r *reader) readGates(n *node) {
 	for _, rule := range expandRows(n) {
 		var g Gate
 		// expandRows has turned each row of a table into a rule. r.source adds the handlers for the keys that cite the
@@ -50,14 +50,14 @@ func (r *reader) needs(n *node) []Need {
 			continue
 		}
 		for _, p := range r.patterns(i) {
-			all = append(all, Need{Event: &p, Word: Word{r.plan.ChineseName(chapterEvent, p.Event), p.Event}})
+			all = append(all, Need{Event: &p, Word: Word{r.plan.ChineseName(namespaceEvent, p.Event), p.Event}})
 		}
 	}
 	return all
 }
 
-// flow reads the states of the case workflow.
-func (r *reader) flow(n *node) {
+// readFlow reads the states of the case workflow.
+func (r *reader) readFlow(n *node) {
 	for _, i := range n.items() {
 		var s State
 		r.readMap(i, "a state", []handler{
@@ -76,7 +76,7 @@ func (r *reader) chainSteps(n *node) []ApprovalStep {
 		for _, m := range i.keys {
 			event := r.event(m.key)
 			for _, who := range r.roleList(m.value) {
-				name := Word{ZH: r.plan.ChineseName(chapterEvent, event), EN: event}
+				name := Word{ZH: r.plan.ChineseName(namespaceEvent, event), EN: event}
 				all = append(all, ApprovalStep{Event: name, Who: who})
 			}
 		}
@@ -84,8 +84,8 @@ func (r *reader) chainSteps(n *node) []ApprovalStep {
 	return all
 }
 
-// chains reads the approval chains.
-func (r *reader) chains(n *node) {
+// readChains reads the approval chains.
+func (r *reader) readChains(n *node) {
 	for _, rule := range expandRows(n) {
 		var c Chain
 		r.readMap(rule, "a chain", append(r.source(rule, &c.Source), []handler{
@@ -98,12 +98,12 @@ func (r *reader) chains(n *node) {
 		}...))
 		r.requireKeys(rule, "a chain", "subject", "steps")
 		// A subject such as 启动响应 (start the response) is also the name of the event that the chain allows.
-		c.Event = r.plan.words[chapterEvent][c.Subject.ZH]
+		c.Event = r.plan.words[namespaceEvent][c.Subject.ZH]
 		r.plan.Chains = append(r.plan.Chains, c)
 	}
 }
 
-func (r *reader) warning(n *node) {
+func (r *reader) readWarning(n *node) {
 	w := &r.plan.Warning
 	colours := func(n *node) []Level {
 		var all []Level
@@ -152,14 +152,14 @@ func (p *Plan) Colour(name string) (Colour, bool) {
 	return Colour{}, false
 }
 
-func (r *reader) tasks(n *node) {
+func (r *reader) readTasks(n *node) {
 	for _, rule := range expandRows(n) {
 		var t Task
 		r.readMap(rule, "a task", append(r.source(rule, &t.Source), []handler{
 			{"id", func(*node) {}},
 			{"after", func(n *node) { t.After = r.patterns(n) }},
 			{"until", func(n *node) { t.Until = r.patterns(n) }},
-			{"during", func(n *node) { t.During = r.word(chapterMode, n).EN }},
+			{"during", func(n *node) { t.During = r.word(namespaceMode, n).EN }},
 			{"levels", func(n *node) { t.Levels = r.levelList(n) }},
 			{"do", func(n *node) { t.Do = r.words("task", n) }},
 		}...))
@@ -171,7 +171,7 @@ func (r *reader) tasks(n *node) {
 	}
 }
 
-func (r *reader) procedures(n *node) {
+func (r *reader) readProcedures(n *node) {
 	for _, rule := range n.items() {
 		var p Procedure
 		r.readMap(rule, "a procedure", append(r.source(rule, &p.Source), []handler{
@@ -218,7 +218,7 @@ func (r *reader) step(n *node, p *Procedure, number int) Step {
 	r.readMap(n, "a step", []handler{
 		{"do", func(n *node) { s.Do = r.word("step", n) }},
 		{"for", func(n *node) { g.For = append(g.For, r.patterns(n)...) }},
-		{"act", func(n *node) { s.Act = r.stepAct(n, p, number) }},
+		{"act", func(n *node) { s.Act = r.readStepAct(n, p, number) }},
 		{"may", func(n *node) { s.May = r.boolean(n) }},
 		{"by", func(n *node) { s.By = r.roleList(n) }},
 		{"needs", func(n *node) { g.Needs = r.needs(n) }},
@@ -238,9 +238,9 @@ func StepClause(clause string, number int) string {
 // StepDone is the built-in event 步骤完成.
 const StepDone = "step done"
 
-func (r *reader) forms(n *node) {
+func (r *reader) readForms(n *node) {
 	for _, m := range n.keys {
-		f := Form{Word: r.word(chapterForm, m.key)}
+		f := Form{Word: r.word(namespaceForm, m.key)}
 		r.readMap(m.value, "a form", append(r.source(m.value, &f.Source), []handler{
 			{"for", func(n *node) { f.For = r.patterns(n) }},
 			{"fields", func(n *node) {
@@ -272,13 +272,13 @@ func (r *reader) approvals(n *node) []ApprovalStep {
 	return all
 }
 
-// registers reads the lists of records that a site must keep, with their deadlines.
-func (r *reader) registers(n *node) {
+// readRegisters reads the lists of records that a site must keep, with their deadlines.
+func (r *reader) readRegisters(n *node) {
 	for _, rule := range expandRows(n) {
 		var register RecordList
 		r.readMap(rule, "a register", append(r.source(rule, &register.Source), []handler{
 			{"id", func(n *node) { register.ID = r.text(n) }},
-			{"what", func(n *node) { register.What = r.word(chapterClock, n) }},
+			{"what", func(n *node) { register.What = r.word(namespaceClock, n) }},
 			{"done", func(n *node) { register.Done = r.patterns(n) }},
 			{"from", func(n *node) { register.From = r.roleList(n) }},
 			{"to", func(n *node) { register.To = r.roleList(n) }},
@@ -290,7 +290,7 @@ func (r *reader) registers(n *node) {
 				}
 			}},
 			{"before", func(n *node) { register.Before = r.text(n) }},
-			{"during", func(n *node) { register.During = r.word(chapterMode, n).EN }},
+			{"during", func(n *node) { register.During = r.word(namespaceMode, n).EN }},
 			{"fields", func(n *node) { register.Fields = r.texts(n) }},
 			{"expires", func(n *node) { register.Expires = r.text(n) }},
 			{"lasts", func(n *node) { register.Lasts = r.span(n) }},
@@ -303,7 +303,7 @@ func (r *reader) registers(n *node) {
 				r.addProblem(rule, "%s is none of the register's fields", name)
 			}
 		}
-		r.recordRules(rule, &register)
+		r.assignRecordRules(rule, &register)
 		r.plan.Registers = append(r.plan.Registers, register)
 	}
 }
