@@ -8,9 +8,12 @@ import (
 	"strings"
 )
 
-// Answer returns the stored form of the value of a fact, or of a class, code, level or colour. A value that the plan
-// does not list would match no row, and the case would be graded too low, so Answer returns an error that names the
-// valid values. Under any other key the value is returned unchanged.
+// Answer validates a value that a user has entered for an incident, and returns its stored form, which is the English
+// word. key is "class", "code", "level", "colour" or the name of a fact, an input from which the emergency plan grades
+// an incident. For any other key, the value is returned unchanged.
+//
+// A value that the plan does not list causes an error that names the valid values. If such a value were accepted, it
+// would match no row of the plan's decision tables, and the incident would be graded too low.
 func (p *Plan) Answer(key, value string) (string, error) {
 	var known []Word
 	switch f, isFact := p.Fact(key); {
@@ -53,7 +56,7 @@ func (p *Plan) Answer(key, value string) (string, error) {
 	return "", fmt.Errorf("%.60q is not a value of %.60s in the plan; it has: %s", value, key, formatWordList(known))
 }
 
-// maxListedWords keeps an error message from listing all 77 classes.
+// maxListedWords limits the values that an error message lists, because a plan may have as many as 77 incident classes.
 const maxListedWords = 16
 
 func formatWordList(words []Word) string {
@@ -70,7 +73,8 @@ func formatWordList(words []Word) string {
 	return strings.Join(names, ", ")
 }
 
-// Answers converts the keys and values of given to their stored form. Empty values are left out.
+// Answers applies Answer to every value of given, and converts the keys to their stored English names too. Empty values
+// are left out.
 func (p *Plan) Answers(given map[string]string) (map[string]string, error) {
 	out := make(map[string]string, len(given))
 	for _, key := range slices.Sorted(maps.Keys(given)) {

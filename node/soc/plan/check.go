@@ -9,7 +9,7 @@ import (
 // maxCombinations bounds how many sets of answers are tried to find a gap in a decision table.
 const maxCombinations = 200_000
 
-// check runs the validations that need the complete plan.
+// check runs the validations that need the complete emergency plan.
 func (r *reader) check() {
 	p := r.plan
 	ids := map[string]bool{}
@@ -24,8 +24,9 @@ func (r *reader) check() {
 			r.addProblem(s.at, "%s rests on no text: give its clause, or say product: and why it is there", what)
 		}
 	}
-	// Every rule must cite a clause or a product decision. Clocks are deadline rules, Linkage holds device actions,
-	// Gates are preconditions on events, and Chains are approval chains.
+	// Every rule must cite a clause of a regulation or a product decision. Clocks are deadline rules, and Registers are
+	// lists of records that a site must keep. Linkage holds device actions, Gates are preconditions on events, and
+	// Chains are approval chains.
 	for _, c := range p.Clocks {
 		requireUniqueID(c.Source, c.ID)
 		requireSource(c.Source, "the clock "+c.ID)
@@ -49,14 +50,15 @@ func (r *reader) check() {
 	r.checkResponseChains()
 }
 
-// factDomain holds the values to try for one fact that a decision table uses.
+// factDomain holds the values to try for one fact. A fact is an input that the user answers for each incident. The
+// plan's decision tables map these answers to a severity level.
 type factDomain struct {
 	key    string
 	values []string
 }
 
 // checkTables tries every combination of answers. Each combination must get a level, and each row must decide at least
-// one combination.
+// one combination. The check is skipped if there are more than maxCombinations.
 func (r *reader) checkTables() {
 	var domains []factDomain
 	combinations := 1
@@ -146,8 +148,8 @@ func (t Table) Row(holds func(Cond) bool) *Row {
 	return nil
 }
 
-// Holds reports whether any of the given values satisfies the condition: it is in c.In or, if that is empty, it is a
-// number of at least c.Least.
+// Holds reports whether any of the given values satisfies the condition. A value satisfies it by being in c.In. If c.In
+// is empty, the value must instead be a number that reaches the minimum, c.Least.
 func (c Cond) Holds(given ...string) bool {
 	return slices.ContainsFunc(given, func(v string) bool {
 		if len(c.In) == 0 {
@@ -161,7 +163,8 @@ func (c Cond) Holds(given ...string) bool {
 // checkCycles finds events that depend on themselves through gates. A gate makes the events in its For field wait for
 // those in its Needs field.
 func (r *reader) checkCycles() {
-	// waits maps each event to the events that must precede it. Only unconditional gates count.
+	// waits maps each event to the events that must precede it. Only unconditional gates count. A gate is conditional
+	// if it applies only to events with certain attributes (Where), or only after another event (After).
 	waits := map[string][]string{}
 	for _, g := range r.plan.Gates {
 		for _, target := range g.For {
@@ -191,8 +194,8 @@ func (r *reader) checkCycles() {
 	}
 }
 
-// checkResponseChains finds levels that have no approval chain for starting or ending the response, if the plan has such chains
-// for other levels.
+// checkResponseChains finds levels that have no approval chain for starting or ending the response, if the plan has
+// such chains for other levels.
 func (r *reader) checkResponseChains() {
 	for _, event := range []string{"response started", "response ended"} {
 		var chains []Chain

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Change is a difference between two plans at one path.
+// Change is a difference between two emergency plans at one path.
 type Change struct {
 	Where    string `json:"where"` // such as clocks/report.first/within
 	Old, New string
@@ -56,7 +56,8 @@ func (v pathValues) values() map[string]string {
 	return byPath
 }
 
-// flattened returns the plan as pairs of path and value.
+// flattened returns the plan as pairs of path and value. It leaves out the keys take, drop and based_on, which only say
+// how the plan inherits from its base plan.
 func (p *Plan) flattened() pathValues {
 	var all pathValues
 	for _, m := range p.root.keys {
@@ -67,7 +68,8 @@ func (p *Plan) flattened() pathValues {
 	return all
 }
 
-// stripEnglishName removes the English name from a term, so that the term compares equal with and without it.
+// stripEnglishName removes the English name from a term of the form "Chinese | English", so that the term compares
+// equal with and without it.
 func stripEnglishName(text string) string {
 	zh, _, _ := strings.Cut(text, " | ")
 	return strings.TrimSpace(zh)
@@ -103,17 +105,22 @@ func flatten(all pathValues, where string, n *node) pathValues {
 	return all
 }
 
-// omitsDataKindCondition reports whether a row of a level table omits the fixed condition on the kind of data (受害数据)
-// but keeps the one on the threat (数据威胁). Such a row is stricter, since it reaches its level sooner. Earlier versions
-// of the default plan, and the copies that sites made of them, have such rows.
+// omitsDataKindCondition reports whether the value at where is one that a plan may leave out although the parent has
+// fixed it.
+//
+// A level table assigns an incident its level, and each row lists the conditions for one level. A row may omit the
+// condition on the kind of data (受害数据) if it keeps the condition on the threat (数据威胁). Such a row is stricter, because
+// it reaches its level sooner. Earlier versions of the default plan, and the copies that sites made of them, have such
+// rows.
 func omitsDataKindCondition(ownValues map[string]string, where string) bool {
 	row, condition, _ := strings.Cut(where, "/if/")
 	return strings.HasPrefix(row, "levels/tables/") && condition == "受害数据" && ownValues[where] == "" &&
 		ownValues[row+"/if/数据威胁"] != ""
 }
 
-// CheckAgainst validates p against the parent site's plan. Values that the parent has fixed must be equal, and the time
-// limits that it lists under tighten must not be longer.
+// CheckAgainst validates p against the parent site's plan. The chapters (sections of the plan) that the parent lists
+// under "fixed" must be equal. The deadlines that the parent lists under "tighten" must be present and must not be
+// longer.
 func (p *Plan) CheckAgainst(parent *Plan) error {
 	var problems Problems
 	ownValues := p.flattened().values()
@@ -130,7 +137,8 @@ func (p *Plan) CheckAgainst(parent *Plan) error {
 		}
 	}
 	for _, parentClock := range parent.Clocks {
-		// A Clock is a deadline rule. An entry of tighten names one, or all whose ID begins with it and a dot.
+		// A Clock is a deadline rule. An entry of tighten is either the ID of a clock or a prefix of IDs: "report" also
+		// covers "report.first".
 		mayOnlyBeShortened := slices.ContainsFunc(parent.tighten, func(prefix string) bool {
 			return parentClock.ID == prefix || strings.HasPrefix(parentClock.ID, prefix+".")
 		})

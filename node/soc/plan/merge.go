@@ -46,17 +46,20 @@ func withoutRules(n *node, ids []string) *node {
 	return &remaining
 }
 
-// mergeNodes overlays a plan's own terms and rules on those inherited from its base. A rule replaces the one with the
-// same id. The plan's own rules come first, since the first match wins. The values of a fact are not merged: a plan
-// that redefines a fact lists all of them.
+// mergeNodes overlays the YAML node own, from an emergency plan, on the node base, which the plan inherits. section is
+// the plan's top-level key under which both nodes lie.
+//
+// Maps are merged key by key. In a list of rules, an own rule replaces the inherited rule with the same id. The own
+// rules come first, since the first match wins. Lists in the section "facts" (the inputs that the plan asks for) are
+// not merged: a plan that redefines a fact lists all of its values.
 func mergeNodes(base, own *node, section string) *node {
 	merged := *own
 	switch {
 	case base.isMap && own.isMap:
 		merged.keys = nil
 		for _, m := range base.keys {
-			// These settings replace the inherited ones. If they were merged, a plan could add channels and posts but
-			// never remove any.
+			// In the section "notify", every setting except the rules replaces the inherited one. If the settings were
+			// merged, a plan could add notification channels and duty posts, but never remove any.
 			if o := own.get(m.key.text); o != nil && section == "notify" && m.key.text != "rules" {
 				m.value = o
 			} else if o != nil {
@@ -80,7 +83,7 @@ func mergeNodes(base, own *node, section string) *node {
 			return id != nil && slices.ContainsFunc(ownRules, hasSameID)
 		})
 		merged.list = slices.Concat(ownRules, inheritedRules)
-		if section == "flow" { // in flow, the last match wins
+		if section == "flow" { // in this section the last match wins, so the own rules go last
 			merged.list = slices.Concat(inheritedRules, ownRules)
 		}
 	}

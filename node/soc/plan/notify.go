@@ -5,22 +5,23 @@ import (
 	"time"
 )
 
-// Notify defines the recipients and channels of notifications. A post is a position on the duty roster, such as the
-// officer on duty, as opposed to a role of the plan. Empty fields take the program's defaults.
+// Notify is the section ("chapter") of an emergency plan that defines the recipients and channels of notifications. A
+// recipient is a post or a role. A post is a position on the duty roster, such as the officer on duty. A role is
+// defined by the plan. Empty fields take the program's defaults.
 type Notify struct {
 	Channels              []string // for messages without a rule
 	Rules                 []NotifyRule
 	Ring                  time.Duration // how long an urgent call waits for a confirmation
-	Then                  []string      // the posts that are called next, in this order
-	QuietFrom, QuietUntil string        // such as 22:00
-	// ClocksBreakQuiet lets notifications about deadlines through during the quiet hours.
+	Then                  []string      // the posts that are called if nobody confirms, in this order
+	QuietFrom, QuietUntil string        // the quiet hours, such as 22:00
+	// ClocksBreakQuiet lets notifications about deadlines ("clocks" in a plan) through during the quiet hours.
 	ClocksBreakQuiet bool
-	// Standing and Emergency list the roles in charge of an incident: Emergency during a response, and Standing at
-	// other times.
+	// Standing and Emergency list the roles in charge of an incident: Emergency during an emergency response, and
+	// Standing at other times.
 	Standing, Emergency []string
 
-	// Problems are the errors in this chapter of the plan's own text. Plans written for releases that ignored the
-	// chapter must still open, so an error discards only the value that contains it.
+	// Problems lists the errors in this chapter, except those in text inherited from another plan. An error discards
+	// only the value that contains it, because plans written for releases that ignored the chapter must still open.
 	Problems Problems
 }
 
@@ -90,6 +91,8 @@ func (r *reader) notify(n *node) {
 			}
 		}},
 		{"unanswered", func(n *node) {
+			// source adds the keys that cite the basis of a rule, such as a clause of a regulation. Their values are
+			// discarded here.
 			chapterReader.readMap(n, "unanswered", append(chapterReader.source(n, &Source{}), []handler{
 				{"ring", func(n *node) { out.Ring = chapterReader.duration(n) }},
 				{"then", func(n *node) { out.Then = dutyPosts(chapterReader.choices(n, notifyPosts)) }},
@@ -100,7 +103,8 @@ func (r *reader) notify(n *node) {
 				{"from", func(n *node) { out.QuietFrom = chapterReader.timeOfDay(n) }},
 				{"until", func(n *node) { out.QuietUntil = chapterReader.timeOfDay(n) }},
 				{"except", func(n *node) {
-					// The two highest severities are valid exceptions too, but only the one for deadlines is recorded.
+					// The plan may also list the two highest severities as exceptions. They are accepted, but only the
+					// exception for deadlines is recorded.
 					allowed := []Word{severities[0], severities[1], {"时限", ForDeadline}}
 					out.ClocksBreakQuiet = slices.Contains(chapterReader.choices(n, allowed), ForDeadline)
 				}},

@@ -14,7 +14,9 @@ type Word struct {
 // Level is a severity: 1 is the most severe, and 0 means none.
 type Level int
 
-// Plan is an emergency plan.
+// Plan is an emergency plan: the rules by which a site grades, reports and handles incidents. Its source document is
+// divided into chapters, which are its top-level sections. The rules refer to events, which are the entries in the
+// history of a case, such as a report or an approval.
 type Plan struct {
 	ID      string
 	Name    Word
@@ -40,7 +42,7 @@ type Plan struct {
 	Registers  []RecordList
 	Notify     Notify
 	Texts      []Text
-	Alarm      Span // when a deadline without a number turns red
+	Alarm      Span // time after which a duty that is due "at once" raises an alarm
 	SignWithin Span // time allowed for signing an approval given by telephone
 
 	Document []byte // the source text
@@ -55,7 +57,7 @@ type Plan struct {
 // Role is an office or a kind of unit.
 type Role struct {
 	Word
-	Tier string // here, up1, up2 …, units, outside
+	Tier string // "here" (this site), "up1", "up2" … (that many tiers above), "units" or "outside"
 }
 
 // IsUnitKind reports whether the role stands for a kind of unit. Each such unit must meet the role's obligations
@@ -66,12 +68,13 @@ const tierUnits = "units"
 
 // Roles to which the program gives a meaning.
 const (
-	// NoticeApprover approves a ticket's notice only if the role is assigned, so it never counts as vacant.
+	// NoticeApprover is the role that approves the notice of a ticket. The approval is required only if somebody holds
+	// the role, so the role is never reported as vacant.
 	NoticeApprover = "notice approver"
 	AllUnits       = "units concerned" // every unit of the directory
 )
 
-// Fact is an input to grading, which the user answers for each case.
+// Fact is a property of a case that the user enters, and from which the case's level is decided.
 type Fact struct {
 	Word
 	Kind   FactKind
@@ -84,18 +87,20 @@ type FactKind string
 // Kinds of facts.
 const (
 	FactChoice FactKind = "choice"
-	FactBool   FactKind = "yes or no" // 是否
-	FactNumber FactKind = "number"    // 数
+	FactBool   FactKind = "yes or no" // 是否 in the source text
+	FactNumber FactKind = "number"    // 数 in the source text
 )
 
-// Class is a class of incidents, with its letter codes from LD/T 04-2022.
+// Class is a class of incidents. Code and Sub are the letter codes of its class and subclass in the standard LD/T
+// 04-2022.
 type Class struct {
 	Word
 	Group     Word // the parent class
 	Code, Sub string
 }
 
-// Levels defines the severity levels of incidents and how they are decided.
+// Levels defines the severity levels of incidents and how they are decided. An event that matches DecidedBy sets the
+// level of a case. Before such an event, UntilDecided is the level that is assumed.
 type Levels struct {
 	Names        []LevelName // most severe first
 	DecidedBy    []Pattern
@@ -112,7 +117,7 @@ type LevelName struct {
 // Table is a decision table. The first matching row gives the level.
 type Table []Row
 
-// Row is a row of a decision table.
+// Row is a row of a decision table. It matches if all conditions in If hold, or always if Else is set.
 type Row struct {
 	Level Level
 	If    []Cond
@@ -120,15 +125,16 @@ type Row struct {
 	Source
 }
 
-// Source records the basis of a rule: a Clause of a regulation, a Reading (interpretation) of an unclear clause, or a
-// Product decision that rests on no text.
+// Source records the basis of a rule. Clause cites a clause of a regulation, and Reading is the interpretation of an
+// unclear clause. Product explains a decision of this product that rests on no regulation. at is the rule's position in
+// the syntax tree.
 type Source struct {
 	Clause, Reading string
 	Product         string
 	at              *node
 }
 
-// Cond is a condition: the value of Key is one of In, or is a number of at least Least.
+// Cond is a condition: the value of Key is one of In, or is a number no smaller than Least.
 type Cond struct {
 	Key   string
 	In    []string
@@ -141,8 +147,9 @@ type Pattern struct {
 	Where []Cond
 }
 
-// Clock is a deadline rule. After an event in After, the roles in From owe something to the roles in To, and have the
-// time Within to do it.
+// Clock is a deadline rule. It starts with an event in After. The roles in From then have the time Within to fulfil the
+// duty What, such as a report to the roles in To. Via is the required channel, such as telephone. Levels and If
+// restrict the cases to which the rule applies.
 type Clock struct {
 	ID       string
 	What     Word
@@ -155,13 +162,14 @@ type Clock struct {
 	Within   Span
 	Levels   []Level
 	If       []Cond
-	May      bool // a right, not a duty
+	May      bool // the action is optional: a right, not a duty
 	Remind   Span
 	// Again is the interval at which the report must be repeated.
 	Again  Span
 	Extend *Extend
 	// SetBy lists the events that set the due time explicitly.
-	SetBy     []Pattern
+	SetBy []Pattern
+	// An event in PauseFrom pauses the deadline, and an event in PauseTo resumes it.
 	PauseFrom []Pattern
 	PauseTo   []Pattern
 	Tell      []string // roles notified automatically when it expires
@@ -175,11 +183,12 @@ type Extend struct {
 	By     []string
 }
 
-// Gate is a precondition on events: the earlier events, facts, role or reason that they require.
+// Gate is a precondition on the events in For. It may require earlier events or facts (Needs and NeedsAny), one of the
+// roles in By, or a stated Reason.
 type Gate struct {
 	For      []Pattern
 	After    []Pattern // the gate applies only after one of these
-	Since    []Pattern // each of these invalidates earlier events that satisfied it
+	Since    []Pattern // after one of these, the required events must happen again
 	Levels   []Level
 	Needs    []Need   // all of them
 	NeedsAny [][]Need // all needs of any one list
@@ -228,7 +237,7 @@ type ApprovalStep struct {
 type Warning struct {
 	Colours []Colour // most severe first
 	Tables  []Table
-	Chains  []Chain // Levels are those of the colours
+	Chains  []Chain // their Levels refer to the levels of Colours
 	Remind  Span    // when to remind of recipients that have not confirmed
 }
 
@@ -247,7 +256,7 @@ type Task struct {
 	Source
 }
 
-// Procedure is a list of steps for a class of incidents.
+// Procedure is a list of steps for a class of incidents. If Numbered is set, the steps must be done in order.
 type Procedure struct {
 	ID       string
 	Name     Word
@@ -257,7 +266,7 @@ type Procedure struct {
 	Source
 }
 
-// Step is a step of a procedure.
+// Step is a step of a procedure. Do describes it, By lists the roles that perform it, and May marks it as optional.
 type Step struct {
 	Do  Word
 	May bool
@@ -279,14 +288,15 @@ type FormItem struct {
 	Name, From string
 }
 
-// RecordList is a register: a list of records that a site must keep, with its deadline.
+// RecordList is a register: a list of records that a site must keep. It also defines the recurring deadline by which
+// the list must be updated. From and To are roles, as in Clock.
 type RecordList struct {
 	ID       string
 	What     Word
 	Done     []Pattern // events that fulfil it; empty means a new record
 	From, To []string
-	Every    Span   // interval since it was last fulfilled
-	Each     Period // due once in each period
+	Every    Span   // the time allowed since the deadline was last fulfilled
+	Each     Period // if set, it is due once in each calendar period
 	Before   string // due day: MM-DD for a year, or a day of the next month
 	During   string
 	Fields   []string

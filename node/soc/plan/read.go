@@ -49,8 +49,8 @@ type handler struct {
 	read func(*node)
 }
 
-// chapters returns the handlers of the top-level keys. They run in this order, regardless of the order in the file,
-// because rules use the terms that the first chapters define.
+// chapters returns the handlers of the chapters, which are the top-level keys of a plan. They run in this order,
+// regardless of the order in the file, because rules use the terms that the first chapters define.
 func (r *reader) chapters() []handler {
 	p := r.plan
 	ignore := func(*node) {}
@@ -65,16 +65,20 @@ func (r *reader) chapters() []handler {
 		{"plan", func(n *node) { p.Name = r.word("plan", n) }},
 		{"version", func(n *node) { p.Version = r.number(n) }},
 		{"timezone", r.zone},
+		// calendar and review are accepted but not interpreted here. inherit has already read based_on, take and drop.
 		{"calendar", ignore},
 		{"review", ignore},
 		{"based_on", ignore},
 		{"take", ignore},
 		{"drop", ignore},
+		// fixed and tighten constrain the plans of child sites. fixed lists the chapters that must stay equal, and
+		// tighten the deadlines that may only be shortened.
 		{"fixed", func(n *node) { p.fixed = r.texts(n) }},
 		{"tighten", func(n *node) { p.tighten = r.texts(n) }},
 		{"roles", r.roles},
 		{"events", r.events},
 		{"words", r.vocabulary},
+		// at_once sets when a deadline that has no number, such as "at once", is shown as overdue.
 		{"at_once", func(n *node) {
 			r.readMap(n, "at_once", []handler{
 				{"alarm_after", func(n *node) { p.Alarm = r.span(n) }}, {"product", ignore},
@@ -85,6 +89,7 @@ func (r *reader) chapters() []handler {
 		{"classes", r.classes},
 		{"levels", r.levels},
 		{"forms", r.readForms},
+		// A clock is a rule that sets a deadline.
 		{"clocks", func(n *node) { p.Clocks = append(p.Clocks, r.clocks(n)...) }},
 		{"procedures", r.readProcedures},
 		{"linkage", r.readResponseRules},
@@ -187,7 +192,8 @@ func (r *reader) zone(n *node) {
 	r.plan.Zone = time.FixedZone(n.text, offset)
 }
 
-// word reads a definition, "中文 | English", or just 中文 if the term is already defined.
+// word reads a term in the given namespace, and records it. A term is written "中文 | English" where it is defined, and
+// may be written as just 中文 after that.
 func (r *reader) word(namespace string, n *node) Word {
 	zh, en, defines := strings.Cut(r.text(n), "|")
 	w := Word{strings.TrimSpace(zh), strings.TrimSpace(en)}
@@ -218,7 +224,7 @@ func (r *reader) word(namespace string, n *node) Word {
 	return w
 }
 
-// Chapters (namespaces) of terms that other code looks up.
+// These are the namespaces of the terms that other code looks up.
 const (
 	namespaceRole  = "role"
 	namespaceEvent = "event"
@@ -229,11 +235,11 @@ const (
 	namespaceMode  = "mode"
 	namespaceDue   = "due"
 	namespaceClock = "clock"
-	namespaceAlias = "alias" // a second English name for a term of any chapter
+	namespaceAlias = "alias" // a second English name for a term of any namespace
 )
 
-// uniqueNameNamespaces are the chapters in which an English name may belong to only one Chinese term, because events and
-// roles are stored by that name.
+// uniqueNameNamespaces are the namespaces in which an English name may belong to only one Chinese term, because events
+// and roles are stored by that name.
 var uniqueNameNamespaces = []string{
 	namespaceRole, namespaceEvent, namespaceFact, namespaceClass, namespaceForm, namespaceMode, namespaceClock, namespaceAlias,
 }
@@ -250,6 +256,8 @@ func (r *reader) words(namespace string, n *node) []Word {
 	return all
 }
 
+// roles reads the roles chapter. Its keys say where a role is held: at this site (here), one to three tiers above it
+// (up1 to up3), at each of the organisations that the site oversees (units), or elsewhere (outside).
 func (r *reader) roles(n *node) {
 	for _, m := range n.keys {
 		if !slices.Contains([]string{"here", "up1", "up2", "up3", tierUnits, "outside"}, m.key.text) {
@@ -289,6 +297,7 @@ func (r *reader) vocabulary(n *node) {
 	}
 }
 
+// span reads a time limit: a number with a unit, or a term such as "at once" that the plan has defined.
 func (r *reader) span(n *node) Span {
 	if s, ok := readSpan(r.text(n)); ok {
 		return s
@@ -300,7 +309,9 @@ func (r *reader) span(n *node) Span {
 	return Span{}
 }
 
-// source records the position of rule in s, and returns the handlers for the keys that give the rule's basis.
+// source records the position of rule in s, and returns the handlers for the keys that give the rule's basis. The basis
+// is a clause of a regulation, a reading (interpretation) of an unclear clause, or a product decision that rests on no
+// text.
 func (r *reader) source(rule *node, s *Source) []handler {
 	s.at = rule
 	return []handler{
@@ -310,7 +321,8 @@ func (r *reader) source(rule *node, s *Source) []handler {
 	}
 }
 
-// inherit merges the chapters that the plan takes from its base plan into its own.
+// inherit merges chapters of the base plan, which based_on names, into the plan's own chapters. The key take lists the
+// chapters to inherit, and drop lists the rules to leave out of them.
 func (r *reader) inherit(resolve Resolver) error {
 	root := r.plan.root
 	from := root.get("based_on")

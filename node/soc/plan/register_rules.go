@@ -6,21 +6,22 @@ import (
 	"sync"
 )
 
-// RecordRules define the contents of the records in a register (a list that a site must keep), and the deadlines,
-// approvals and summaries derived from them.
+// RecordRules define the contents of the records in a register, and the deadlines, approvals and summaries derived from
+// them. A register is a list of records that the emergency plan requires a site to keep. A unit is an organization that
+// the site serves.
 type RecordRules struct {
 	Key       []string // a new record replaces the one that has the same values in these fields
 	Required  []string
-	Checklist []string // shown as missing while they are empty
+	Checklist []string // fields that are shown as missing while they are empty
 	Columns   []Column
 	Deadlines []Deadline
-	Approval  bool // another user approves each version, once it meets Checklist and Needs
+	Approval  bool // a second user must approve each version, which must meet Checklist and Needs
 	Needs     []Requirement
 	Sums      []Sum
 	Escalate  []Escalation
 	Attach    []Attachment
-	Units     []string // the fields that a unit's user may write, in the unit's own records
-	FilesPlan bool     // each record sends the current plan to the sites above
+	Units     []string // the fields that a user from a unit may write, in that unit's records
+	FilesPlan bool     // each record submits the current emergency plan to the sites above
 }
 
 // Kinds of columns.
@@ -38,11 +39,13 @@ const (
 type Column struct {
 	Field, Kind     string
 	Values          []string
-	Register, Other string // for ColumnReference: the register and its field
+	Register, Other string // for ColumnReference: the referenced register, and the field in it
 }
 
-// Deadline runs from the time in the field After until the field Fill is filled. Without Fill, it runs until After is
-// set to a later time.
+// Deadline is a time limit for a record. After and Fill are names of the record's fields. The limit begins at the date
+// in the After field and lasts for Within. It is met once the Fill field has a value.
+//
+// A deadline without a Fill field is a renewal: it is met by setting the After field to a later date.
 type Deadline struct {
 	After, Fill string
 	Within      Span
@@ -56,27 +59,29 @@ func (m Match) Holds(fields map[string]string) bool {
 	return !slices.ContainsFunc(m, func(c Cond) bool { return !c.Holds(fields[c.Key]) })
 }
 
-// Requirement is a precondition for approving the records that match If: they must match Is, and have the fields in
-// Filled.
+// Requirement is a precondition for approval. It applies to the records that meet the conditions in If. Such a record
+// must also meet the conditions in Is, and have a value in each of the fields in Filled.
 type Requirement struct {
 	If, Is Match
 	Filled []string
 }
 
-// Sum counts records grouped by the field By, with the mean and maximum of the field Of.
+// Sum is a summary of a register. By and Of are field names. The records are grouped by their value in the By field,
+// and each group is counted. The summary also gives each group's mean and maximum of the Of field.
 type Sum struct {
 	By, Of string
-	Above  int // threshold that each group's maximum must exceed; 0 for none
+	Above  int // a group is flagged unless its maximum exceeds this value; 0 for no threshold
 }
 
-// Escalation notifies the first of To when a record is overdue, and the next one after each further interval of Every.
+// Escalation notifies the recipients in To, one after another, of an overdue record. The first is notified when the
+// deadline passes. Each further recipient is notified one interval of Every later.
 type Escalation struct {
 	Name  string
 	Every Span
-	To    []string // roles of the plan, or titles
+	To    []string // roles of the plan, or job titles
 }
 
-// Attachment includes the matching records in some kinds of periodic report.
+// Attachment includes records in periodic reports. If selects the records, and To lists the kinds of report.
 type Attachment struct {
 	To []string
 	If Match
@@ -135,6 +140,7 @@ func (r *reader) readRules(n *node) *rulesReader {
 	return rr
 }
 
+// field reads the name of a field, and remembers it for unknownFields.
 func (r *rulesReader) field(n *node) string {
 	r.fieldRefs = append(r.fieldRefs, n)
 	return r.text(n)
@@ -147,7 +153,8 @@ func (r *rulesReader) fields(n *node) (all []string) {
 	return all
 }
 
-// typedField reads the name of a field that must be a column of the given kind.
+// typedField reads the name of a field that must be a column of the given kind. kindName is the Chinese word for that
+// kind, for the error message.
 func (r *rulesReader) typedField(n *node, kind, kindName string) string {
 	if r.rules.Column(n.text).Kind != kind {
 		r.addProblem(n, "%s must stand under columns as %s", n.text, kindName)
@@ -155,6 +162,7 @@ func (r *rulesReader) typedField(n *node, kind, kindName string) string {
 	return r.field(n)
 }
 
+// pairs reads a mapping from field names to values, and calls each for every entry.
 func (r *rulesReader) pairs(n *node, each func(field string, value *node)) {
 	if !n.isMap {
 		r.addProblem(n, "fields with their values are wanted here: {结论: [通过]}")
@@ -186,7 +194,7 @@ func (r *rulesReader) column(field string, n *node) {
 	r.rules.Columns = append(r.rules.Columns, c)
 }
 
-// numericSpan reads a span that must have a number other than zero.
+// numericSpan reads a time limit, which must be a non-zero number of time units rather than a term such as "at once".
 func (r *rulesReader) numericSpan(n *node) Span {
 	s, ok := readSpan(r.text(n))
 	if !ok || s.N == 0 {
@@ -252,6 +260,8 @@ func (r *rulesReader) escalate(n *node) {
 }
 
 func (r *rulesReader) attach(n *node) {
+	// The kinds of report are daily, weekly, monthly, half-yearly and yearly reports, the special report for a time of
+	// heightened protection ("key"), the first report, and the acceptance report.
 	reports := []Word{
 		{"日报", "daily"},
 		{"周报", "week"},
@@ -284,9 +294,11 @@ func (r *rulesReader) unknownFields(register *RecordList) []*node {
 	})
 }
 
-// builtinRules returns the rules of the shipped registers, by id. They are kept outside the plan's text, which is sent
-// with each case, because release e345e9c0 rejects a plan with an unknown key, and would lose the cases of every site
-// below it.
+// builtinRules returns the rules of the built-in registers, by register ID.
+//
+// These rules are kept in a file of their own rather than in the plan's text. The plan's text is sent to the sites
+// above with each case, and release 0.2.0 rejects a plan with an unknown key. A site that runs that release would
+// therefore lose the cases of every site below it.
 var builtinRules = sync.OnceValues(func() (map[string]*rulesReader, error) {
 	const file = "plans/register-rules.yml"
 	text, err := files.ReadFile(file)
@@ -308,7 +320,8 @@ var builtinRules = sync.OnceValues(func() (map[string]*rulesReader, error) {
 	return all, nil
 })
 
-// assignRecordRules gives a register its own rules, or else the built-in ones of its id if it has their fields.
+// assignRecordRules sets a register's rules to those that its definition in the plan gives. If the definition gives
+// none, the built-in rules for the register's ID apply, provided that the register has every field that they use.
 func (r *reader) assignRecordRules(rule *node, register *RecordList) {
 	if own := rule.get("rules"); own != nil {
 		rr := r.readRules(own)

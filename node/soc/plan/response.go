@@ -20,7 +20,9 @@ const (
 // MaxActDuration is the longest that an action lasts. Permanent blocks belong in a block list.
 const MaxActDuration = 90 * 24 * time.Hour
 
-// Values of Act.Logs. If it is empty, only an action on one of the site's own addresses waits for confirmation.
+// Values of Act.Logs, which says whether an action that is triggered by an alert from logs runs at once (TrustLogs) or
+// waits for a person to confirm it (ConfirmLogs). If Act.Logs is empty, the action waits only if it applies to one of
+// the site's own addresses.
 const (
 	TrustLogs   = "trust"
 	ConfirmLogs = "confirm"
@@ -30,19 +32,19 @@ const (
 type Act struct {
 	ID     string
 	Alert  *Alerts
-	ByHand bool // the rule limits manual requests
+	ByHand bool // ByHand means that no alert triggers the action. The rule instead sets the limits for manual requests.
 	// Do is Block or Isolate.
 	Do string
 	// Whom selects the address: Attacker or Target.
 	Whom string
 	// For is how long the action lasts.
 	For     time.Duration
-	Until   int      // number of the later step that ends it
+	Until   int      // Until is the number of the later procedure step that ends the action.
 	On      []string // devices; empty means all capable ones
-	Approve []Word   // roles, in this order
-	Most    int      // maximum number of addresses per hour
+	Approve []Word   // Approve lists the roles that must approve the action, in order.
+	Most    int      // maximum number of addresses acted on per hour
 	Inside  bool     // also block the site's own addresses
-	Logs    string   // whether an alert from logs needs confirmation if Approve is empty
+	Logs    string   // Logs is TrustLogs, ConfirmLogs or empty. It applies only if Approve is empty.
 	Dry     bool     // the action is only a dry run
 	Source
 }
@@ -72,9 +74,11 @@ func emptyOrContains(list []string, value string) bool {
 	return len(list) == 0 || slices.Contains(list, value)
 }
 
+// readResponseRules reads the plan's standalone response actions, which the plan file calls linkage rules.
 func (r *reader) readResponseRules(n *node) {
 	for _, rule := range expandRows(n) {
 		var a Act
+		// r.source returns the handlers for the keys that cite the rule's basis, such as a clause of a regulation.
 		r.readActKeys(rule, &a, append(r.source(rule, &a.Source), []handler{
 			{"id", func(n *node) { a.ID = r.text(n) }},
 			{"alert", func(n *node) { a.Alert = r.alerts(n) }},
@@ -94,7 +98,7 @@ func (r *reader) readResponseRules(n *node) {
 	}
 }
 
-// readStepAct reads the response action of a procedure step.
+// readStepAct reads the response action of the step with the given number in procedure p.
 func (r *reader) readStepAct(n *node, p *Procedure, number int) *Act {
 	a := &Act{ID: p.ID + "/" + strconv.Itoa(number), Source: Source{Clause: StepClause(p.Clause, number), at: n}}
 	// The key until must name a later step of the same procedure.

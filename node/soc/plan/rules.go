@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// eventKeys are the attributes that an event may have besides the plan's facts.
+// eventKeys are the built-in attributes of an event that a condition may test. A condition may also test the emergency
+// plan's facts, which are the properties of an incident that the plan defines and a user fills in for each case.
 var eventKeys = []string{
 	"by", "to", "via", "subject", "level", "result", "outcome", "change", "step", "form", "colour", "reason",
 }
@@ -26,6 +27,7 @@ func (r *reader) patterns(n *node) []Pattern {
 	return all
 }
 
+// event reads the Chinese or English name of an event, and returns the English name, which is the one that is stored.
 func (r *reader) event(n *node) string {
 	name := r.text(n)
 	i := slices.IndexFunc(r.plan.Events, func(w Word) bool { return w.ZH == name || w.EN == name })
@@ -61,6 +63,7 @@ func (r *reader) factValues(c *Cond, f Fact, n *node) {
 		text := r.text(i)
 		switch {
 		case f.Kind == FactNumber:
+			// ">=2" sets the minimum (Least), and a plain number must match exactly.
 			bound, ok := strings.CutPrefix(text, ">=")
 			v, err := strconv.Atoi(strings.TrimSpace(bound))
 			if err != nil {
@@ -143,6 +146,8 @@ func joinWords(words []Word) string {
 	return strings.Join(all, ", ")
 }
 
+// facts reads the definitions of the facts. The first argument of r.word and r.words, here and below, names the section
+// (chapter) of the plan's vocabulary in which a term is defined.
 func (r *reader) facts(n *node) {
 	for _, m := range n.keys {
 		f := Fact{Word: r.word(namespaceFact, m.key), Kind: FactChoice}
@@ -161,8 +166,8 @@ func (r *reader) facts(n *node) {
 	}
 }
 
-// classes reads the incident classes. Each entry holds either its letter codes, such as "MI CV", or a map of subclasses
-// with theirs.
+// classes reads the incident classes. An entry holds either two letter codes from the standard LD/T 04-2022, such as
+// "MI CV" for the class and the subclass, or a map from the names of subclasses to such codes.
 func (r *reader) classes(n *node) {
 	class := func(w, group Word, codes *node) {
 		code, sub, _ := strings.Cut(r.text(codes), " ")
@@ -216,6 +221,8 @@ func (r *reader) levelList(n *node) []Level {
 	return all
 }
 
+// tables reads decision tables, in which each row gives a level and the conditions under which it applies. r.source
+// adds the handlers for the keys that cite the basis of a rule, such as its clause.
 func (r *reader) tables(n *node, level func(*node) Level) []Table {
 	var all []Table
 	for _, t := range n.items() {
@@ -227,6 +234,7 @@ func (r *reader) tables(n *node, level func(*node) Level) []Table {
 				{"if", func(n *node) { out.If = r.conds(n) }},
 				{"else", func(n *node) { out.Else = r.boolean(n) }},
 			}...))
+			// A row needs a level, and either conditions or "else: true".
 			if out.Level == 0 || out.If == nil && !out.Else {
 				r.addProblem(row, "a row wants a level, and when it holds: if, or else: true")
 			}
@@ -237,7 +245,11 @@ func (r *reader) tables(n *node, level func(*node) Level) []Table {
 	return all
 }
 
-// clocks reads a list of deadline rules.
+// clocks reads a list of deadline rules, which a plan calls clocks. After one of the events in "after", the roles in
+// "from" must fulfil the obligation "what" towards the roles in "to", within the time "within". [Clock] describes the
+// other keys.
+//
+// expandRows turns a rule with a "rows" key into one rule for each row.
 func (r *reader) clocks(n *node) []Clock {
 	var all []Clock
 	for _, rule := range expandRows(n) {

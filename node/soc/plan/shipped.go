@@ -14,7 +14,7 @@ import (
 //go:embed plans/*.yaml plans/*.yml plans/*.csv
 var files embed.FS
 
-// Shipped lists the plans that come with the program.
+// Shipped lists the IDs of the emergency plans that come with the program.
 func Shipped() []string {
 	entries, _ := files.ReadDir("plans") // cannot fail: the directory is embedded
 	var ids []string
@@ -33,6 +33,7 @@ func Load(id string) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
+	// A plan may extend a base plan. The last argument is the function that loads the base plan.
 	return Read(id+".yaml", text, Load)
 }
 
@@ -42,14 +43,16 @@ func ShippedText(id string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("there is no plan %q; the built-in plans are %s", id, strings.Join(Shipped(), ", "))
 	}
-	// A plan's registers may be in a separate file. Users get a single text.
+	// The definitions of the registers (lists of records that a plan requires to be kept) may be in a separate file. It
+	// is appended, so that users get a single text.
 	if registers, err := files.ReadFile(path.Join("plans", id+".registers.yml")); err == nil {
 		text = slices.Concat(text, []byte("\n"), registers)
 	}
 	return text, nil
 }
 
-// Holidays returns the built-in calendar, which holds the days listed in the State Council's notices.
+// Holidays returns the built-in calendar, which holds the public holidays and adjusted working days that China's State
+// Council has announced.
 func Holidays() (*Calendar, error) {
 	text, err := files.ReadFile("plans/workdays.csv")
 	if err != nil {
@@ -58,8 +61,8 @@ func Holidays() (*Calendar, error) {
 	return ReadCalendar("workdays.csv", bytes.NewReader(text))
 }
 
-// Open reads a plan from a file, or a built-in plan by its id. The base plan of a file is looked for in the same
-// directory first.
+// Open reads a plan from a file. A name without a dot or a slash is the ID of a built-in plan instead. If the file
+// extends a base plan, Open looks for that plan in the same directory first, and then among the built-in plans.
 func Open(name string) (*Plan, error) {
 	if !strings.ContainsAny(name, "./") {
 		return Load(name)

@@ -20,7 +20,8 @@ const (
 	Years    Unit = "years"
 )
 
-// Span is a time limit: a number of units, or a term if the plan gives no number. The zero Span means no limit is set.
+// Span is a time limit in an emergency plan. It is either N units, or a Word such as "promptly" if the plan gives no
+// number. The zero Span means no limit is set.
 type Span struct {
 	N    int
 	Unit Unit
@@ -68,8 +69,8 @@ func readSpan(text string) (Span, bool) {
 	return Span{N: n, Unit: units[m[2]]}, err == nil && (units[m[2]] != Years || n <= maxYears)
 }
 
-// longerThan reports whether s is longer than other. AtOnce is the shortest span, and any other term is longer than
-// every number. Five working days count as seven days.
+// longerThan reports whether s is longer than other. AtOnce is the shortest span, and any other Word is longer than
+// every numeric span. Five working days count as seven days.
 func (s Span) longerThan(other Span) bool {
 	length := func(s Span) time.Duration {
 		day := 24 * time.Hour

@@ -6,7 +6,12 @@ import (
 	"strings"
 )
 
-// readGates reads the preconditions on events.
+// readGates reads the gates of an emergency plan. A gate is a precondition for recording an event in a case. Its keys
+// are:
+//
+// "for" names the events that it guards, and "after" and "levels" restrict when it applies. "needs" and "needs_any"
+// name the required events and facts, and an event in "since" invalidates those that came earlier. "by" names the
+// permitted roles, "reason" demands a reason, and "say" is the message with which an event is refused.
 func (r *reader) readGates(n *node) {
 	for _, rule := range expandRows(n) {
 		var g Gate
@@ -50,6 +55,7 @@ func (r *reader) needs(n *node) []Need {
 			continue
 		}
 		for _, p := range r.patterns(i) {
+			// A Word is a term in Chinese and English. A chapter is a namespace of such terms.
 			all = append(all, Need{Event: &p, Word: Word{r.plan.ChineseName(namespaceEvent, p.Event), p.Event}})
 		}
 	}
@@ -103,6 +109,8 @@ func (r *reader) readChains(n *node) {
 	}
 }
 
+// readWarning reads the rules for early warnings: their colours, which stand for severity levels, the tables that
+// choose a level, the reminder interval, and the approval chains.
 func (r *reader) readWarning(n *node) {
 	w := &r.plan.Warning
 	colours := func(n *node) []Level {
@@ -152,6 +160,8 @@ func (p *Plan) Colour(name string) (Colour, bool) {
 	return Colour{}, false
 }
 
+// readTasks reads the duties that become active after an event or during a mode, such as a period of heightened
+// protection.
 func (r *reader) readTasks(n *node) {
 	for _, rule := range expandRows(n) {
 		var t Task
@@ -171,6 +181,7 @@ func (r *reader) readTasks(n *node) {
 	}
 }
 
+// readProcedures reads the lists of steps for classes of incidents, with their deadlines, which the plan calls clocks.
 func (r *reader) readProcedures(n *node) {
 	for _, rule := range n.items() {
 		var p Procedure
@@ -238,6 +249,7 @@ func StepClause(clause string, number int) string {
 // StepDone is the built-in event 步骤完成.
 const StepDone = "step done"
 
+// readForms reads the forms, each of which lists the fields that an event must include.
 func (r *reader) readForms(n *node) {
 	for _, m := range n.keys {
 		f := Form{Word: r.word(namespaceForm, m.key)}
@@ -272,7 +284,7 @@ func (r *reader) approvals(n *node) []ApprovalStep {
 	return all
 }
 
-// readRegisters reads the lists of records that a site must keep, with their deadlines.
+// readRegisters reads the registers: the lists of records that a site must keep, with their deadlines.
 func (r *reader) readRegisters(n *node) {
 	for _, rule := range expandRows(n) {
 		var register RecordList
