@@ -249,7 +249,7 @@ func (c *calendar) readLines(text []byte) {
 			_, isWeekday := parseWeekday(word)
 			kind := kindOf(word)
 			isDate := '0' <= word[0] && word[0] <= '9' && d.kind == ""
-			isRangeMark := rangeMark.FindString(word) == word
+			isRangeMark := rangeSeparator.FindString(word) == word
 			switch {
 			case kind != "" && d.kind != "" && kind != d.kind:
 				c.AddError(place, "it says both off and work: write one of them a line")

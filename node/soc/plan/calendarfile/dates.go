@@ -17,9 +17,9 @@ const (
 )
 
 var (
-	// titledYear matches a year that is not the start of a full date.
-	titledYear = regexp.MustCompile(`(?:^|\D)(20\d\d)(?:$|年(?:$|[^\d ])|[^\d年/.-])`)
-	rangeMark  = regexp.MustCompile(` *(?:~|〜|至|到|—+|–|--|\bto\b) *| +- +|^-$`)
+	// yearInTitle matches a year that is not the start of a full date.
+	yearInTitle    = regexp.MustCompile(`(?:^|\D)(20\d\d)(?:$|年(?:$|[^\d ])|[^\d年/.-])`)
+	rangeSeparator = regexp.MustCompile(` *(?:~|〜|至|到|—+|–|--|\bto\b) *| +- +|^-$`)
 	// dateAnnotation matches the remarks that holiday notices write next to dates.
 	dateAnnotation = regexp.MustCompile(`\([^()]*\)|共? ?\d+ ?天|放假|调休|上班|补班|。| 0?0:00(?::00)?`)
 	monthDay       = regexp.MustCompile(`^(\d\d?)[月/.-](\d\d?)[日号]?$`)
@@ -30,7 +30,7 @@ var (
 
 // yearIn finds the year in a title such as 2027年放假安排; 0 if it has none.
 func yearIn(text string) (year int) {
-	if m := titledYear.FindStringSubmatch(text); m != nil {
+	if m := yearInTitle.FindStringSubmatch(text); m != nil {
 		year, _ = strconv.Atoi(m[1]) // four digits
 	}
 	return year
@@ -46,7 +46,7 @@ func parseDates(text string, year int) (list []time.Time, err error) {
 			text)
 	}
 	var previous time.Time
-	plain := rangeMark.ReplaceAllString(dateAnnotation.ReplaceAllString(text, ""), "~")
+	plain := rangeSeparator.ReplaceAllString(dateAnnotation.ReplaceAllString(text, ""), "~")
 	for item := range strings.FieldsFuncSeq(plain, func(r rune) bool { return strings.ContainsRune("、,; \n和及", r) }) {
 		first, last, err := parseRange(item, previous, year)
 		if err != nil {
