@@ -88,6 +88,8 @@ type calendar struct {
 	year int // year named in a title; 0 if none
 }
 
+// convert reads the days in all files of r, and returns them in date order as "date,weekday,kind,occasion" lines. kind
+// is kindOff for a day off, and kindWork for a working day, such as a weekend day that makes up for a holiday.
 func convert(r *listfile.Reading) []byte {
 	c := &calendar{Reading: r, days: map[time.Time]day{}}
 	for s := range r.Files {
@@ -216,7 +218,7 @@ func kindOfRow(row table.Row) (string, error) {
 	if kind := cmp.Or(kindOf(listfile.Cell(row, "remark")), kindOf(listfile.Cell(row, "occasion"))); kind != "" {
 		return kind, nil
 	}
-	// working days have their own column, so this date is a day off
+	// The table has a separate column for working days and none for days off, so its date column lists the days off.
 	if _, has := row.Cell("days_worked"); has && row.Heading("days_off") == "" {
 		return kindOff, nil
 	}

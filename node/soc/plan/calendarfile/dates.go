@@ -17,7 +17,7 @@ const (
 )
 
 var (
-	// yearInTitle matches a year that is not the start of a full date.
+	// yearInTitle matches a year such as 2027, unless it is the start of a full date such as 2027-05-08 or 2027年5月8日.
 	yearInTitle    = regexp.MustCompile(`(?:^|\D)(20\d\d)(?:$|年(?:$|[^\d ])|[^\d年/.-])`)
 	rangeSeparator = regexp.MustCompile(` *(?:~|〜|至|到|—+|–|--|\bto\b) *| +- +|^-$`)
 	// dateAnnotation matches the remarks that holiday notices write next to dates.
@@ -63,6 +63,7 @@ func parseDates(text string, year int) (list []time.Time, err error) {
 	if len(list) == 0 {
 		return nil, fmt.Errorf("%.40q is not a date; write 2027-05-08", text)
 	}
+	// If a single date is followed by a weekday in brackets, check that the two agree.
 	if m := inBrackets.FindStringSubmatch(text); m != nil && len(list) == 1 {
 		if _, is := parseWeekday(m[1]); is {
 			err = checkWeekday(list[0], m[1])
@@ -71,14 +72,16 @@ func parseDates(text string, year int) (list []time.Time, err error) {
 	return list, err
 }
 
-// parseRange parses one date, or a range joined by "~" or "-". For a single date, first and last are equal.
+// parseRange parses one date, or a range joined by "~" or "-". For a single date, first and last are equal. previous is
+// the preceding date in the cell, or zero. It supplies a missing month or year, as in parseDate.
 func parseRange(item string, previous time.Time, year int) (first, last time.Time, err error) {
 	from, to, isRange := strings.Cut(item, "~")
 	first, err = parseDate(from, previous, year)
 	if !isRange && err == nil {
 		return first, first, nil
 	}
-	// A hyphen may join a range, but also the parts of a date. Split at the first one that follows a date with a month.
+	// A hyphen may join the ends of a range, but also the parts of a date. Split at the first hyphen before which the
+	// text is a valid date with a month.
 	for i := 0; i < len(item) && !isRange; i++ {
 		if item[i] != '-' {
 			continue
@@ -112,7 +115,7 @@ func parseDate(text string, previous time.Time, year int) (time.Time, error) {
 			year = previous.Year() + 1
 		case !previous.IsZero():
 			year = previous.Year()
-		case year == 0 || month == 12: // a December date may belong to the year before the title's
+		case year == 0 || month == 12: // a December date may belong to the year before the default year
 			return previous, fmt.Errorf("%q has no year; write 2027-05-08, or save the workbook as XLSX", text)
 		}
 		text = fmt.Sprintf("%d-%d-%s", year, month, m[2])
