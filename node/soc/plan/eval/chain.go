@@ -6,9 +6,9 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// isSignature reports whether a step of an approval chain with this event must be taken before the action that the
+// isPrerequisite reports whether a step of an approval chain with this event must be taken before the action that the
 // chain allows. Notifying and filing follow the action instead.
-func isSignature(event string) bool { return event != notified && event != filed }
+func isPrerequisite(event string) bool { return event != notified && event != filed }
 
 // subjectOf returns the subject that event i requests or approves, such as "start response".
 func (ev *evaluator) subjectOf(i int) string {
@@ -122,7 +122,7 @@ func (ev *evaluator) refuseChain(i int) (roleRefusal, orderRefusal *Refusal) {
 		expected := positions[0]
 		if expected.stepIndex == len(c.Steps) { // name the signature that is still missing
 			for n, s := range c.Steps {
-				if isSignature(s.Event.EN) && !ev.isSigned(c, subject, n, i) {
+				if isPrerequisite(s.Event.EN) && !ev.isSigned(c, subject, n, i) {
 					return newRefusal(WrongRole, c.Clause, ev.describeStep(s)), nil
 				}
 			}
@@ -131,7 +131,7 @@ func (ev *evaluator) refuseChain(i int) (roleRefusal, orderRefusal *Refusal) {
 			ev.describeStep(plan.ApprovalStep{Event: plan.Word{EN: e.Kind}, Who: expected.role})), nil
 	}
 	for n, s := range c.Steps[:positions[matched].stepIndex] {
-		if isSignature(s.Event.EN) && !ev.isSigned(c, subject, n, i) {
+		if isPrerequisite(s.Event.EN) && !ev.isSigned(c, subject, n, i) {
 			reason := WrongOrder
 			if positions[matched].stepIndex == len(c.Steps) {
 				reason = NotApproved
