@@ -9,7 +9,7 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Built-in events. All others are defined by the plan.
+// These kinds of events are built in. All others are defined by the emergency plan.
 const (
 	reported  = "reported"
 	notified  = "told"
@@ -46,11 +46,12 @@ type Span struct{ From, Until time.Time }
 
 // Case holds the facts and events of one incident, warning or ticket.
 type Case struct {
+	// Facts are the named properties of the case on which the plan's conditions depend, such as its class.
 	Facts  map[string]string // initial facts, by stored name
-	Units  []string          // the units that each have their own obligations
+	Units  []string          // the units (organizations) involved; each must meet its obligations separately
 	Modes  map[string]Span
 	Events []Event
-	Since  time.Time // register deadlines before this are waived; zero means from the period of the first event
+	Since  time.Time // for registers (records that are due periodically): deadlines before this time are waived; zero starts at the day, month or year of the first event
 }
 
 // evaluator holds an emergency plan, a calendar and the events of a case, sorted by time. The plan's terms have an
@@ -152,7 +153,8 @@ func (ev *evaluator) holds(conds []plan.Cond, i int) bool {
 	facts := ev.factsAt(i)
 	for _, c := range conds {
 		given := facts[c.Key]
-		// The class is compared by its stored name. It also supplies the letter code if the facts give none.
+		// The fact "class" is the class of incident. It may be given in either language, and is compared by its English
+		// name. Each class has a letter code, which is the default for the fact "code".
 		class, ok := ev.Class(facts["class"])
 		switch {
 		case c.Key == "class" && ok:
@@ -160,7 +162,7 @@ func (ev *evaluator) holds(conds []plan.Cond, i int) bool {
 		case c.Key == "code" && given == "" && ok:
 			given = class.Code
 		}
-		if given == "" && slices.Contains(c.In, "false") { // an unanswered fact counts as false
+		if given == "" && slices.Contains(c.In, "false") { // a fact without a value counts as false, which c accepts
 			continue
 		}
 		if !c.Holds(given) {
@@ -170,8 +172,9 @@ func (ev *evaluator) holds(conds []plan.Cond, i int) bool {
 	return true
 }
 
-// hasRole reports whether the actor called name has the role. If the role is a kind of unit, name may be a unit's own
-// name.
+// hasRole reports whether the actor called name has the role. An actor is normally named by a role, in English or
+// Chinese. Some roles stand for a kind of unit, however. Any name that is not itself a role is taken to be a unit's
+// name, and has such a role.
 func (ev *evaluator) hasRole(name, role string) bool {
 	if name == role {
 		return true
@@ -213,8 +216,10 @@ func (ev *evaluator) satisfies(e *Event, c plan.Cond, i int) bool {
 		return c.Holds(ev.levelChange(e, i))
 	}
 	if v, ok := e.Attrs[c.Key]; ok {
+		// The condition may list the value as it was entered, or by its English name.
 		return c.Holds(v, ev.StoredName(c.Key, v))
 	}
+	// The event has no such attribute, so test the case's fact of that name.
 	if _, ok := ev.Fact(c.Key); ok {
 		return ev.holds([]plan.Cond{c}, i)
 	}

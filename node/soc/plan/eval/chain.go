@@ -6,11 +6,13 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// isPrerequisite reports whether a step of an approval chain with this event must be taken before the action that the
-// chain allows. Notifying and filing follow the action instead.
+// isPrerequisite reports whether a step with this event must be taken before the action that its approval chain allows.
+// Such a step is called a signature. The other steps notify a role or file a record with it, and may follow the action.
 func isPrerequisite(event string) bool { return event != notified && event != filed }
 
-// subjectOf returns the subject that event i requests or approves, such as "start response".
+// subjectOf returns the subject of event i: the action that the event requests, approves or performs, such as "start
+// response". An event that performs the action of a chain has that chain's subject. Any other event names its subject
+// in an attribute, which is translated to the stored English name.
 func (ev *evaluator) subjectOf(i int) string {
 	e := &ev.events[i]
 	for _, c := range ev.Chains {
@@ -21,8 +23,9 @@ func (ev *evaluator) subjectOf(i int) string {
 	return ev.StoredName("subject", e.Attrs["subject"])
 }
 
-// requestedLevel returns the level that applies to a subject at event i. During approval the case may have no level
-// yet. The level is then the one that the subject's most recent event states, unless the case was regraded since.
+// requestedLevel returns the incident level that applies to a subject at event i. A case may have no level yet while an
+// approval is under way. The level is therefore taken from the subject's most recent event that states one. If there is
+// no such event since the case was last regraded, the case's own level applies.
 func (ev *evaluator) requestedLevel(subject string, i int) plan.Level {
 	for j := i; j >= 0 && ev.events[j].Kind != regraded; j-- {
 		if l, ok := ev.Level(ev.events[j].Attrs["level"]); ok && ev.subjectOf(j) == subject {
@@ -40,6 +43,7 @@ func (ev *evaluator) chainFor(subject string, i int) *plan.Chain {
 	level := ev.requestedLevel(subject, i)
 	for n := range ev.Chains {
 		c := &ev.Chains[n]
+		// A chain without levels applies at every level. c.If holds further conditions on the case's facts.
 		if c.Subject.EN == subject && (len(c.Levels) == 0 || slices.Contains(c.Levels, level)) && ev.holds(c.If, i) {
 			return c
 		}
@@ -70,9 +74,9 @@ func positionsOf(c *plan.Chain, event string) []chainPosition {
 	return all
 }
 
-// isSigned reports whether a step of the chain was taken before event i. Only a step for the same level counts, and
-// only if the action that the chain allows has not happened since. Steps that precede the first event of a case count
-// as taken.
+// isSigned reports whether the step with index step was taken before event i. The step counts only if it was taken for
+// the same level, and if the action that the chain allows has not happened since. If the case's first event is a later
+// step of the chain, all steps before that one count as taken.
 func (ev *evaluator) isSigned(c *plan.Chain, subject string, step, i int) bool {
 	s := c.Steps[step]
 	level := ev.requestedLevel(subject, min(i, ev.last()))
@@ -100,8 +104,9 @@ func (ev *evaluator) isSigned(c *plan.Chain, subject string, step, i int) bool {
 	return false
 }
 
-// refuseChain checks that the actor of event i may take its step of a chain, and that the earlier steps were taken. It
-// returns the two kinds of refusal separately, because Refuse gives them different priorities.
+// refuseChain checks event i against its approval chain. roleRefusal is set if the actor lacks the role for the step.
+// orderRefusal is set if an earlier step has not been taken. The two are separate results, because the caller, Refuse,
+// gives them different priorities.
 func (ev *evaluator) refuseChain(i int) (roleRefusal, orderRefusal *Refusal) {
 	e := &ev.events[i]
 	subject := ev.subjectOf(i)
@@ -120,7 +125,7 @@ func (ev *evaluator) refuseChain(i int) (roleRefusal, orderRefusal *Refusal) {
 	})
 	if matched < 0 {
 		expected := positions[0]
-		if expected.stepIndex == len(c.Steps) { // name the signature that is still missing
+		if expected.stepIndex == len(c.Steps) { // the event is the chain's final action, so name any signature that is missing
 			for n, s := range c.Steps {
 				if isPrerequisite(s.Event.EN) && !ev.isSigned(c, subject, n, i) {
 					return newRefusal(WrongRole, c.Clause, ev.describeStep(s)), nil

@@ -7,7 +7,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Clock is a current or past deadline of a case.
+// Clock is a current or past deadline of a case. It tracks one obligation of the emergency plan, such as the duty to
+// report to certain recipients in time.
 type Clock struct {
 	ID           string
 	Obligation   plan.Word
@@ -15,20 +16,22 @@ type Clock struct {
 	To           []string // required recipients
 	AnyRecipient bool     // one of them is enough
 	Open         []string // recipients still outstanding
-	Via          string
-	Start        time.Time
-	Due          plan.Due
-	Remind       plan.Due
-	Optional     bool      // the action is permitted but not required
-	MetAt        time.Time // when the last part was fulfilled
-	Paused       bool
-	Period       string // such as 2026-03 for a monthly report
-	Clause       string
-	EscalateTo   []string // roles notified when it expires
+	// Via is the required channel, such as "phone"; "" allows any.
+	Via      string
+	Start    time.Time
+	Due      plan.Due
+	Remind   plan.Due
+	Optional bool      // the action is permitted but not required
+	MetAt    time.Time // when the obligation was fulfilled for the latest recipient
+	Paused   bool
+	Period   string // such as 2026-03 for a monthly report
+	// Clause cites the clause of the plan that imposes the obligation.
+	Clause     string
+	EscalateTo []string // roles notified when it expires
 
 	Rule  *plan.Clock // nil for the deadline of a register (a list of records that the site must keep)
 	After string      // the kind of event that started it
-	MetBy string      // ID of the event that fulfilled the last part
+	MetBy string      // ID of the event at MetAt
 	Ended time.Time   // when it was restarted or permanently ended
 
 	provisional bool // the holidays of the due day's year are not known yet
@@ -43,7 +46,7 @@ func (c *Clock) Late(now time.Time) bool {
 	return !c.Done() && !c.Optional && !c.Paused && !end.IsZero() && now.After(end)
 }
 
-// Provisional reports whether the due day was computed without next year's holidays.
+// Provisional reports whether the due day may still change, because the holidays of its year are not known yet.
 func (c *Clock) Provisional() bool { return c.provisional }
 
 // clockRun is one instance of a deadline. It lasts from the event that starts it until the deadline is restarted.
@@ -56,8 +59,8 @@ type clockRun struct {
 	ended      bool  // permanently ended by an Until event
 }
 
-// clockRuns returns the runs of a deadline rule, for each start and each responsible role. The last start is current,
-// and the others are history.
+// clockRuns returns the runs of a deadline rule: one for each starting event and each responsible role. The runs of the
+// last starting event are current, and the earlier ones are history.
 func (ev *evaluator) clockRuns(rule *plan.Clock) []clockRun {
 	if !ev.procedureApplies(rule.Procedure) {
 		return nil
@@ -78,6 +81,7 @@ func (ev *evaluator) clockRuns(rule *plan.Clock) []clockRun {
 		if n+1 < len(starts) {
 			end = starts[n+1] - 1
 		}
+		// The rule applies only if the case has one of its levels, and meets its conditions, at the end of the run.
 		if !levelMatches(ev.ruleLevel(start, end), rule.Levels) || !ev.holds(rule.If, end) {
 			continue
 		}
@@ -88,8 +92,9 @@ func (ev *evaluator) clockRuns(rule *plan.Clock) []clockRun {
 	return all
 }
 
-// isFollowUp reports whether event i only repeats the report at index start, as a written report follows a call. Such
-// an event does not restart a deadline with a numeric time limit, unless the level has changed in between.
+// isFollowUp reports whether event i only repeats the report at index start, as when a written report follows a call. A
+// follow-up does not restart the deadline. An event is a follow-up only if the rule has a numeric time limit, and the
+// case's level has not changed between the two reports.
 func (ev *evaluator) isFollowUp(rule *plan.Clock, start, i int) bool {
 	if rule.Within.N == 0 || ev.events[start].Kind != reported || ev.events[i].Kind != reported {
 		return false
@@ -264,9 +269,9 @@ func viaSatisfies(via, required string) bool {
 	return required == "" || via == "" || via == required || isOralByPhone
 }
 
-// countsFor reports whether e counts as done by the role from. If two roles have the same obligation, such as to arrive
-// on site, each must fulfil its own. An actor without such an obligation acts on behalf of the responsible role, as in
-// the retest of a fix.
+// countsFor reports whether event e fulfils the obligation of the role from, given who acted. If two roles have the
+// same obligation, such as to arrive on site, each must fulfil its own. An actor who has no such obligation is taken to
+// act on behalf of the responsible role, as when someone else retests a fix.
 func (ev *evaluator) countsFor(e *Event, rule *plan.Clock, from string) bool {
 	if from == "" || e.By == "" || ev.hasRole(e.By, from) {
 		return true

@@ -6,8 +6,9 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// decidedLevel returns the level set by the newest deciding event up to i, or 0 if there is none. Levels are numbered
-// from 1, the most severe.
+// decidedLevel returns the case's severity level as set by the newest deciding event up to index i, or 0 if there is
+// none. The emergency plan lists the deciding kinds of event in Levels.DecidedBy. Levels are numbered from 1, the most
+// severe.
 func (ev *evaluator) decidedLevel(i int) plan.Level {
 	for ; i >= 0; i-- {
 		if l, ok := ev.Level(ev.events[i].Attrs["level"]); ok && ev.matchesAny(ev.Levels.DecidedBy, i) {
@@ -17,8 +18,9 @@ func (ev *evaluator) decidedLevel(i int) plan.Level {
 	return 0
 }
 
-// advisedRow returns the most severe row that the tables give for the facts known after event i. It returns nil if none
-// of the tables' facts is answered.
+// advisedRow returns the most severe row that the plan's decision tables select after event i. Each row gives a level
+// for a set of conditions on facts, which are the details that users enter about a case. A fact is answered once it has
+// a value. advisedRow returns nil if no fact that the tables use is answered.
 func (ev *evaluator) advisedRow(tables []plan.Table, i int) *plan.Row {
 	facts := ev.factsAt(i)
 	isAnswered := func(c plan.Cond) bool { return facts[c.Key] != "" }
@@ -46,8 +48,8 @@ func Advise(p *plan.Plan, tables []plan.Table, facts map[string]string) *plan.Ro
 // beforeFirstEvent is the event index at which only the initial facts of a case are known.
 const beforeFirstEvent = -1
 
-// Unanswered returns the unanswered facts that could raise the level. Each is the only unmet one of several conditions
-// in a row that is more severe than level.
+// Unanswered returns the keys of the unanswered facts that could raise the level. A fact qualifies if a row more severe
+// than level has several conditions, and the condition on this fact is the only one that is not met.
 func Unanswered(p *plan.Plan, tables []plan.Table, facts map[string]string, level plan.Level) (keys []string) {
 	ev := newEvaluator(p, nil, Case{Facts: facts})
 	for _, row := range slices.Concat(tables...) {
@@ -90,8 +92,9 @@ func (ev *evaluator) levelChange(e *Event, i int) string {
 	return plan.Down
 }
 
-// ruleLevel returns the level that applies, after the event at index now, to a rule started by event i. If event i is a
-// warning, that is the level of its colour.
+// ruleLevel returns the level that applies to a rule of the plan that event i has started. Normally this is the case's
+// level after the event at index now. If event i is a warning, it is the level that the plan assigns to the warning's
+// colour.
 func (ev *evaluator) ruleLevel(i, now int) plan.Level {
 	if i >= 0 && isWarning(ev.events[i].Kind) {
 		return ev.colourOf(i).Level
@@ -99,6 +102,7 @@ func (ev *evaluator) ruleLevel(i, now int) plan.Level {
 	return ev.level(now)
 }
 
+// levelMatches reports whether l is one of levels. An empty list matches every level.
 func levelMatches(l plan.Level, levels []plan.Level) bool {
 	return len(levels) == 0 || slices.Contains(levels, l)
 }

@@ -9,7 +9,8 @@ import (
 // Reason classifies a refusal.
 type Reason string
 
-// Reasons for a refusal. A gate of the plan may define its own.
+// These are the standard reasons for a refusal. A gate, which is a precondition that the plan sets for an event, may
+// define its own.
 const (
 	WrongRole      Reason = "wrong role"
 	WrongIssuer    Reason = "wrong issuer"
@@ -22,14 +23,15 @@ const (
 	CriterionUnmet Reason = "criterion not met"
 )
 
-// Refusal explains, in the plan's terms, why an event is not allowed.
+// Refusal explains, in the terms of the emergency plan, why an event is not allowed. Clause cites the clause of the
+// regulation that the event violates.
 type Refusal struct {
 	Reason     Reason
 	Message    string   // in Chinese, if the plan defines one
 	Missing    []string // names of empty fields
 	Needs      string   // the missing precondition, as "中文 | English"
 	Clause     string
-	StepClause string // clause of the step taken out of order; Clause is then that of the missing step
+	StepClause string // for a step taken out of order, its clause; Clause then cites the step that was skipped
 }
 
 func newRefusal(reason Reason, clause, needs string) *Refusal {
@@ -55,6 +57,8 @@ func Refuse(p *plan.Plan, calendar *plan.Calendar, c Case, e Event) *Refusal {
 	candidate.Origin = "\xff"
 	ev := newEvaluator(p, calendar, c)
 	i := ev.last()
+	// Check the approval chain: whether the actor has the right role, and whether the earlier approvals were given. The
+	// two results have different priorities below.
 	var roleRefusal, orderRefusal *Refusal
 	if isWarning(e.Kind) || e.Kind == warningProposed {
 		roleRefusal, orderRefusal = ev.refuseWarning(i)
@@ -120,6 +124,7 @@ func (ev *evaluator) refuseExtension(i int) *Refusal {
 	var fixed *plan.Clock
 	for n := range ev.Clocks {
 		c := &ev.Clocks[n]
+		// A run is one instance of the deadline. A restart begins a new run, so only the last run can be current.
 		runs := ev.clockRuns(c)
 		// Only a deadline that is current, still open and named by the event can be extended.
 		if len(runs) == 0 {
@@ -131,7 +136,8 @@ func (ev *evaluator) refuseExtension(i int) *Refusal {
 		}
 		switch {
 		case c.Extend == nil:
-			// A deadline counts as fixed only if another rule for the same obligation allows extensions.
+			// This deadline cannot be extended. That causes a refusal only if another rule for the same obligation
+			// allows extensions, and no later rule accepts e.
 			extendsSameObligation := func(other plan.Clock) bool {
 				return other.Extend != nil && other.What.EN == c.What.EN
 			}
@@ -152,8 +158,8 @@ func (ev *evaluator) refuseExtension(i int) *Refusal {
 	return newRefusal(NotExtendable, fixed.Clause, "")
 }
 
-// refuseDueTime refuses a due time from an actor whose role may not set it. Otherwise the actor would rely on a date
-// that no deadline has.
+// refuseDueTime refuses an event that sets a due time (the attribute "until") if the actor's role may not set it. The
+// due time would otherwise be ignored, and the actor would rely on a date that is not in effect.
 func (ev *evaluator) refuseDueTime(i int) (r *Refusal) {
 	e := &ev.events[i]
 	if e.By == "" || e.Attrs["until"] == "" {
@@ -198,6 +204,7 @@ func (ev *evaluator) refuseGates(i int) *Refusal {
 		if gate.Reason && e.Attrs["reason"] == "" {
 			return newRefusal(NoReason, gate.Clause, "")
 		}
+		// An event that matches Since invalidates the events before it, so the gate's needs must be met again.
 		since := ev.latestMatch(gate.Since, i-1)
 		missing := ev.unmetNeeds(gate.Needs, since, i)
 		// NeedsAny lists alternative sets of needs. Report the alternative with the fewest unmet needs.

@@ -8,11 +8,12 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// maxPeriods bounds the number of periods evaluated for a register.
+// maxPeriods bounds the number of calendar periods (days, months or years) evaluated for a register.
 const maxPeriods = 800
 
-// registerRuns returns the deadlines of the plan's registers (lists of records that a site must keep), from the first
-// event on.
+// registerRuns returns the deadlines of the emergency plan's registers, from the first event of the case on. A register
+// is a list of records that a site must keep. Each clockRun is one instance of a deadline, such as the report for one
+// month. A register's From lists the roles that must make its records, and To lists their recipients.
 func (ev *evaluator) registerRuns(now time.Time) []clockRun {
 	var all []clockRun
 	for i := range ev.Registers {
@@ -30,7 +31,9 @@ func (ev *evaluator) registerRuns(now time.Time) []clockRun {
 	return all
 }
 
-// expandUnits returns the responsible parties for roles, replacing a kind of unit with every known unit.
+// expandUnits returns the parties that are responsible for the roles. A role that stands for a kind of unit
+// (organization) is replaced with every known unit. Without roles, the result is a single empty name, which matches
+// anyone.
 func (ev *evaluator) expandUnits(roles []string) []string {
 	var all []string
 	for _, name := range owners(roles) {
@@ -57,6 +60,8 @@ func (ev *evaluator) isRecordOf(r *plan.RecordList, from string, i int) bool {
 	return from == "" || e.By == "" || ev.hasRole(e.By, from)
 }
 
+// newRegisterRun returns an unfulfilled deadline of a register for the responsible party from. Its start and end are
+// indexes of events; a start of -1 means that no event started it.
 func (ev *evaluator) newRegisterRun(r *plan.RecordList, from string) clockRun {
 	return clockRun{
 		rule:  &plan.Clock{},
@@ -66,8 +71,8 @@ func (ev *evaluator) newRegisterRun(r *plan.RecordList, from string) clockRun {
 	}
 }
 
-// intervalRuns returns the deadlines of a register that is due a fixed span after its last record. Each record starts a
-// separate run, so that a late record stays late.
+// intervalRuns returns the deadlines of a register that is due a fixed time after its last record. Each record starts a
+// separate deadline, so that a missed deadline stays visible after the late record arrives.
 func (ev *evaluator) intervalRuns(r *plan.RecordList, from string) []clockRun {
 	var all []clockRun
 	for i := range ev.events {
@@ -84,7 +89,8 @@ func (ev *evaluator) intervalRuns(r *plan.RecordList, from string) []clockRun {
 		next := ev.newRegisterRun(r, from)
 		next.start = i
 		next.Start = ev.events[i].At
-		// An unnamed outstanding recipient marks the run as open.
+		// Open lists the recipients that still wait for the record. One unnamed recipient marks the deadline as
+		// unfulfilled.
 		next.Open = []string{""}
 		next.Due = ev.calendar.After(next.Start, r.Every)
 		all = append(all, next)
@@ -99,7 +105,8 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 	}
 	first := plan.Midnight(ev.events[0].At)
 	last := plan.Midnight(now)
-	// The register applies only while the named mode is active.
+	// The register applies only during the named mode. A mode is a range of days with special duties, such as an
+	// exercise.
 	if r.During != "" {
 		mode, ok := ev.modes[r.During]
 		if !ok {
@@ -136,8 +143,8 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 			run.metIndexes = []int{i}
 			run.MetAt = ev.events[i].At
 		} else if r.During == "" && run.Due.LastInstant().Before(ev.since) {
-			// This period was due before the case's Since time, so it is waived. Include the next one, so that a new
-			// site sees when its first record is due.
+			// Deadlines before ev.since are waived, and this is one of them. Extend the range to the next period, so
+			// that a new site sees when its first record is due.
 			if next := nextPeriod(r.Each, day); next.After(last) {
 				last = next
 			}
@@ -212,12 +219,14 @@ func periodDue(r *plan.RecordList, day time.Time) plan.Due {
 	return d
 }
 
-// modeStarted reports whether a mode of the case has begun.
+// modeStarted reports whether the case has the named mode, and its first day has begun.
 func (ev *evaluator) modeStarted(mode string, now time.Time) bool {
 	m, ok := ev.modes[mode]
 	return ok && !now.Before(m.From)
 }
 
+// procedureApplies reports whether the current facts of the case meet the conditions of the plan's procedure with this
+// ID. An empty ID always applies.
 func (ev *evaluator) procedureApplies(procedure string) bool {
 	if procedure == "" {
 		return true

@@ -6,7 +6,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// stepOf returns the number of the step that an event completes; 0 for none.
+// stepOf returns the number of the procedure step that an event completes, counted from 1. It returns 0 if the event
+// completes no step.
 func stepOf(e *Event) int { return atoiOrZero(e.Attrs["step"]) }
 
 func atoiOrZero(text string) int {
@@ -35,6 +36,7 @@ func (ev *evaluator) stepsDone(i int) map[int]bool {
 	for j := range ev.events[:i+1] {
 		if n := stepOf(&ev.events[j]); n > 0 {
 			done[n] = true
+			// If the case's first event completes a step, mark all earlier steps as taken.
 			for before := 1; j == 0 && before < n; before++ {
 				done[before] = true
 			}
@@ -43,7 +45,8 @@ func (ev *evaluator) stepsDone(i int) map[int]bool {
 	return done
 }
 
-// refuseStepRole refuses a step that is assigned to another role.
+// refuseStepRole returns a refusal if event i completes a step whose roles (Step.By) do not include that of the event's
+// author (Event.By). Otherwise it returns nil.
 func (ev *evaluator) refuseStepRole(i int) *Refusal {
 	e := &ev.events[i]
 	n := stepOf(e)
@@ -58,7 +61,8 @@ func (ev *evaluator) refuseStepRole(i int) *Refusal {
 	return nil
 }
 
-// refuseStepOrder refuses a step of a numbered procedure while an earlier mandatory step is open.
+// refuseStepOrder returns a refusal if event i completes a step of a numbered procedure while an earlier mandatory step
+// is still open. Otherwise it returns nil.
 func (ev *evaluator) refuseStepOrder(i int) *Refusal {
 	n := stepOf(&ev.events[i])
 	if n == 0 {
@@ -70,7 +74,10 @@ func (ev *evaluator) refuseStepOrder(i int) *Refusal {
 			continue
 		}
 		for before, s := range p.Steps[:n-1] {
+			// May marks an optional step.
 			if !s.May && !done[before+1] {
+				// The refusal cites the plan's clause for the missing step, and names that step as "Chinese | English".
+				// StepClause cites the clause of the refused step.
 				r := newRefusal(WrongOrder, plan.StepClause(p.Clause, before+1),
 					s.Do.ZH+" | step "+strconv.Itoa(before+1))
 				r.StepClause = plan.StepClause(p.Clause, n)

@@ -7,7 +7,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// View is the state derived from a case at one point in time.
+// View is the state of a case at one point in time, derived from the case's events and the emergency plan. A Clock is
+// one deadline of the case. A plan.Word is a term of the plan, in Chinese and English.
 type View struct {
 	Level       plan.Level
 	LevelClause string // clause of the decision table row that matches the facts
@@ -15,7 +16,8 @@ type View struct {
 	State       plan.Word
 	Next        plan.Word
 	Clocks      []Clock // the deadlines that are running, and those that were met
-	Past        []Clock // restarted or permanently ended
+	Past        []Clock // the deadlines that were restarted or permanently ended
+	// Registers holds the deadlines for the lists of records that the plan requires a site to keep.
 	Registers   []Clock
 	Verdicts    map[string]Verdict // by event ID
 	Escalations []Escalation       // automatic notifications of expired deadlines
@@ -31,7 +33,7 @@ type Verdict struct {
 	Late    bool
 	LateBy  time.Duration // how late
 	Days    int           // days late, for a deadline that ends with a day
-	Unclear bool          // the difference is within the origin's clock error
+	Unclear bool          // the event is so close to the deadline that the clock error of its site leaves the outcome uncertain
 	ClockID string
 }
 
@@ -71,6 +73,8 @@ func Derive(p *plan.Plan, calendar *plan.Calendar, c Case, now time.Time) *View 
 		v.LevelClause = row.Clause
 	}
 	facts := ev.factsAt(ev.last())
+	// The code of the case's class, if the plan defines that class, takes precedence over a code that is given as a
+	// fact.
 	v.Code = facts["code"]
 	if class, ok := p.Class(facts["class"]); ok {
 		v.Code = class.Code
@@ -98,12 +102,14 @@ func Derive(p *plan.Plan, calendar *plan.Calendar, c Case, now time.Time) *View 
 	return v
 }
 
-// addClocks adds the newest run of a deadline for each responsible role to v.Clocks. Earlier runs go to v.Past, and
-// still give verdicts on their events.
+// addClocks adds the runs of one deadline rule to v. A run is one instance of the deadline, from its starting event
+// until the deadline is restarted. The newest run for each responsible role goes to v.Clocks. Earlier and ended runs go
+// to v.Past, and still give verdicts on their events.
 func (ev *evaluator) addClocks(v *View, runs []clockRun, now time.Time) {
 	for n := range runs {
 		r := &runs[n]
 		ev.addVerdicts(v, r)
+		// r.end is the index of the run's last event, so a run that does not reach the newest event has been restarted.
 		if r.end != ev.last() || r.ended {
 			v.Past = append(v.Past, r.Clock)
 			continue
@@ -136,8 +142,10 @@ func (v *View) updateNextChange(now time.Time, c Clock) {
 	}
 }
 
-// addVerdicts adds a verdict for each event that fulfilled the run. A deadline without a number is never late.
+// addVerdicts adds a verdict for each event that fulfilled the run. An event is never late for a deadline that has no
+// fixed time, such as "at once".
 func (ev *evaluator) addVerdicts(v *View, r *clockRun) {
+	// metIndexes holds the index of the fulfilling event for each recipient, or -1 if there is none yet.
 	for _, i := range r.metIndexes {
 		if i < 0 || r.Optional {
 			continue
@@ -163,8 +171,8 @@ func (ev *evaluator) addVerdicts(v *View, r *clockRun) {
 	}
 }
 
-// addDuties adds the duties of the plan's tasks that have begun. A task applies either during a mode, or after an
-// event.
+// addDuties adds the duties of the plan's tasks that have begun. A task applies either after an event, or during a
+// mode. A mode is a range of days, such as a period of heightened protection.
 func (ev *evaluator) addDuties(v *View, now time.Time) {
 	for i := range ev.Tasks {
 		t := &ev.Tasks[i]
@@ -174,6 +182,7 @@ func (ev *evaluator) addDuties(v *View, now time.Time) {
 				continue
 			}
 			d.Since = ev.modes[t.During].From
+			// Until is the mode's last day, which is included.
 			d.Ended = now.After(ev.modes[t.During].Until.AddDate(0, 0, 1))
 		} else {
 			at := ev.latestMatch(t.After, ev.last())
@@ -191,7 +200,8 @@ func (ev *evaluator) addDuties(v *View, now time.Time) {
 	}
 }
 
-// addChains adds the approval chains that apply now: that of the latest warning, and one for each subject.
+// addChains adds the approval chains that apply now: the chain for the latest early warning, and one chain for each
+// subject. A subject is an action that needs approval.
 func (ev *evaluator) addChains(v *View) {
 	seen := map[*plan.Chain]bool{}
 	add := func(c *plan.Chain, signed func(step int) bool) {

@@ -6,7 +6,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Warning is the warning in force, or else the one that the facts call for.
+// Warning is the early warning that is in force for a case. If none was ever issued, it is the warning that the plan
+// advises for the case's facts. A warning's colour expresses its severity level.
 type Warning struct {
 	State       string // "", advised, active, cleared
 	Colour      plan.Colour
@@ -42,6 +43,7 @@ func (ev *evaluator) latestWarning(i int) int {
 func (ev *evaluator) warning() Warning {
 	at := ev.latestWarning(ev.last())
 	if at < 0 {
+		// No warning was issued, so look up the advised level in the plan's decision tables.
 		if row := ev.advisedRow(ev.Plan.Warning.Tables, ev.last()); row != nil {
 			for _, c := range ev.Colours() {
 				if c.Level == row.Level {
@@ -94,10 +96,12 @@ func (ev *evaluator) refuseWarning(i int) (roleRefusal, orderRefusal *Refusal) {
 	if c == nil {
 		return nil, nil
 	}
+	// Changing or clearing a warning needs the same role as issuing one.
 	what, reason := warningIssued, WrongIssuer
 	if e.Kind == warningProposed {
 		what, reason = warningProposed, WrongRole
 	}
+	// positions lists the steps of the approval chain that perform this action, each with its role.
 	positions := positionsOf(c, what)
 	if len(positions) == 0 {
 		return nil, nil
@@ -114,7 +118,8 @@ func (ev *evaluator) refuseWarning(i int) (roleRefusal, orderRefusal *Refusal) {
 	return nil, nil
 }
 
-// wasProposed reports whether event i was proposed since the warning last changed.
+// wasProposed reports whether event i was proposed since the warning last changed. Only the newest proposal counts. If
+// that proposal names a colour, event i must have the same colour or clear the warning.
 func (ev *evaluator) wasProposed(i int) bool {
 	for j := i - 1; j > ev.latestWarning(i-1); j-- {
 		if e := &ev.events[j]; e.Kind == warningProposed {
