@@ -70,13 +70,13 @@ func (c *comparison) checkLevel(want *Level) {
 	if got := c.plan.LevelKey(c.view.Level); got != want.Is {
 		c.addDiff("the level is %q, expected %s", got, want.Is)
 	}
-	if want.Because != "" && want.Because != c.view.LevelClause {
-		c.addDiff("the level rests on %q, expected %s", c.view.LevelClause, want.Because)
+	if want.Clause != "" && want.Clause != c.view.LevelClause {
+		c.addDiff("the level rests on %q, expected %s", c.view.LevelClause, want.Clause)
 	}
 }
 
 // checkClocks compares the clocks, which are obligations with a deadline. e.Clocks must exist and e.Absent must not.
-// e.Missing must be overdue and e.NotMissing must not; for these two, only the receivers that are still outstanding
+// e.Missing must be overdue and e.NotMissed must not; for these two, only the receivers that are still outstanding
 // count.
 func (c *comparison) checkClocks(e *Expect) {
 	all := slices.Concat(c.view.Clocks, c.view.Registers)
@@ -91,14 +91,14 @@ func (c *comparison) checkClocks(e *Expect) {
 		}
 	}
 	late := func(clock eval.Clock) bool { return clock.Late(c.result.Now) }
-	for _, want := range e.Missing {
+	for _, want := range e.Missed {
 		if !slices.ContainsFunc(all, func(clock eval.Clock) bool {
 			return late(clock) && c.matchesClock(want, clock, clock.Open)
 		}) {
 			c.addDiff("not missed: %s%s", want, c.describeSimilar(want, all))
 		}
 	}
-	for _, unwanted := range e.NotMissing {
+	for _, unwanted := range e.NotMissed {
 		if slices.ContainsFunc(all, func(clock eval.Clock) bool {
 			return late(clock) && c.matchesClock(unwanted, clock, clock.Open)
 		}) {
@@ -113,7 +113,7 @@ func (c *comparison) matchesClock(expected Clock, clock eval.Clock, to []string)
 	receivers := slices.Concat(expected.To, expected.ToAny)
 	isAbsent := func(receiver string) bool { return !slices.Contains(to, roleName(c.plan, receiver)) }
 	period := expected.Day + expected.Month + expected.Year // an example sets at most one of these
-	return emptyOrEqual(expected.What, clock.Obligation) &&
+	return unsetOrSameWord(expected.What, clock.Obligation) &&
 		unsetOrSame(roleName(c.plan, expected.From), clock.From) &&
 		unsetOrSame(expected.Via, clock.Via) &&
 		unsetOrSame(expected.Clause, clock.Clause) &&
@@ -155,7 +155,7 @@ func sameTime(want string, have plan.Due) bool {
 func (c *comparison) describeSimilar(clock Clock, all []eval.Clock) string {
 	var near []string
 	for _, k := range all {
-		if emptyOrEqual(clock.What, k.Obligation) && (clock.From == "" || clock.From == k.From) {
+		if unsetOrSameWord(clock.What, k.Obligation) && (clock.From == "" || clock.From == k.From) {
 			near = append(near, fmt.Sprintf("%s from %q to %s%s start %s due %s%s", k.ID, k.From, joinNames(k.To),
 				k.Via, k.Start.Format("01-02 15:04"), k.Due.At.Format("2006-01-02 15:04"), k.Due.Word))
 		}
@@ -197,14 +197,14 @@ func (c *comparison) checkVerdicts(all []Verdict) {
 		}
 		if !ok {
 			c.addDiff("no clock asks for %s", want.Event)
-		} else if got != want.Is || !unsetOrSame(want.LateBy, lateBy(v)) {
-			c.addDiff("%s is %s %s, expected %s %s", want.Event, got, lateBy(v), want.Is, want.LateBy)
+		} else if got != want.Is || !unsetOrSame(want.LateBy, formatDelay(v)) {
+			c.addDiff("%s is %s %s, expected %s %s", want.Event, got, formatDelay(v), want.Is, want.LateBy)
 		}
 	}
 }
 
-// lateBy formats a delay as examples write it, such as "3d", "2h" or "2h15m".
-func lateBy(v eval.Verdict) string {
+// formatDelay formats a delay as examples write it, such as "3d", "2h" or "2h15m".
+func formatDelay(v eval.Verdict) string {
 	if v.Days > 0 {
 		return fmt.Sprintf("%dd", v.Days)
 	}
@@ -243,7 +243,7 @@ func (c *comparison) checkRefusals(want []Refused) {
 
 // checkChain checks that some approval chain contains the wanted steps in order, possibly with other steps between
 // them.
-func (c *comparison) checkChain(want []Sign) {
+func (c *comparison) checkChain(want []ApprovalStep) {
 	if want == nil {
 		return
 	}
@@ -271,10 +271,10 @@ func (c *comparison) checkEscalations(want []Escalation) {
 	for _, w := range want {
 		i := slices.IndexFunc(have, func(escalation eval.Escalation) bool {
 			return sameTime(w.At, plan.Due{At: escalation.At}) && sameSet(w.To, escalation.To) &&
-				(w.Because == "" || w.Because == escalation.Clause)
+				(w.Clause == "" || w.Clause == escalation.Clause)
 		})
 		if i < 0 {
-			c.addDiff("nobody is told at %s: %s", w.At, w.Because)
+			c.addDiff("nobody is told at %s: %s", w.At, w.Clause)
 			continue
 		}
 		have = slices.Delete(have, i, i+1)
@@ -374,7 +374,7 @@ func matchesWord(want string, have plan.Word) bool {
 	return len(wanted) == 0
 }
 
-func emptyOrEqual(want string, have plan.Word) bool {
+func unsetOrSameWord(want string, have plan.Word) bool {
 	return want == "" || want == have.EN || want == have.ZH
 }
 

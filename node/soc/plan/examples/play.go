@@ -81,9 +81,9 @@ func Check(p *plan.Plan, calendar *plan.Calendar, s *Scenario) ([]string, error)
 		// A row's Clause is the clause of its procedure if the row lists steps. Otherwise it is the default for
 		// Because.
 		if row.Level != "" {
-			e.Level = &Level{Is: row.Level, Because: row.Because}
-			if e.Level.Because == "" && row.Steps == nil {
-				e.Level.Because = row.Clause
+			e.Level = &Level{Is: row.Level, Clause: row.LevelClause}
+			if e.Level.Clause == "" && row.Steps == nil {
+				e.Level.Clause = row.Clause
 			}
 		}
 		if row.Steps != nil && row.Clause != "" && e.Procedure == nil {

@@ -34,14 +34,14 @@ type Scenario struct {
 
 // Row is one row of a table of examples: facts and their expected results.
 type Row struct {
-	Facts     map[string]any `yaml:"facts"`
-	Level     string         `yaml:"level"`
-	Because   string         `yaml:"because"`
-	Clause    string         `yaml:"clause"`
-	Steps     []string       `yaml:"steps"`
-	Procedure *Procedure     `yaml:"procedure"`
-	Code      *Code          `yaml:"code"`
-	Warning   *Warning       `yaml:"warning"`
+	Facts       map[string]any `yaml:"facts"`
+	Level       string         `yaml:"level"`
+	LevelClause string         `yaml:"because"`
+	Clause      string         `yaml:"clause"`
+	Steps       []string       `yaml:"steps"`
+	Procedure   *Procedure     `yaml:"procedure"`
+	Code        *Code          `yaml:"code"`
+	Warning     *Warning       `yaml:"warning"`
 }
 
 // Expect holds the expected state after the last event. Refused, Escalations and Unconfirmed must be complete. For the
@@ -52,26 +52,26 @@ type Expect struct {
 	// Absent lists clocks that must not exist.
 	Absent   []Clock   `yaml:"absent"`
 	Verdicts []Verdict `yaml:"judged"`
-	// Missing lists clocks whose deadline must have been missed, and NotMissing those whose deadline must not.
-	Missing     []Clock       `yaml:"missing"`
-	NotMissing  []Clock       `yaml:"not_missing"`
-	Refused     *[]Refused    `yaml:"refused"`
-	Chain       []Sign        `yaml:"chain"`
-	Escalations *[]Escalation `yaml:"escalations"`
-	Warning     *Warning      `yaml:"warning"`
-	Unconfirmed *[]string     `yaml:"unconfirmed"`
-	Procedure   *Procedure    `yaml:"procedure"`
-	Steps       []string      `yaml:"steps"`
-	Duties      []string      `yaml:"duties"`
-	State       string        `yaml:"state"`
-	Next        string        `yaml:"next"`
-	Code        *Code         `yaml:"code"`
+	// Missed lists clocks whose deadline must have been missed, and NotMissed those whose deadline must not.
+	Missed      []Clock        `yaml:"missing"`
+	NotMissed   []Clock        `yaml:"not_missing"`
+	Refused     *[]Refused     `yaml:"refused"`
+	Chain       []ApprovalStep `yaml:"chain"`
+	Escalations *[]Escalation  `yaml:"escalations"`
+	Warning     *Warning       `yaml:"warning"`
+	Unconfirmed *[]string      `yaml:"unconfirmed"`
+	Procedure   *Procedure     `yaml:"procedure"`
+	Steps       []string       `yaml:"steps"`
+	Duties      []string       `yaml:"duties"`
+	State       string         `yaml:"state"`
+	Next        string         `yaml:"next"`
+	Code        *Code          `yaml:"code"`
 }
 
 // Level is the expected level, and the table row that yields it.
 type Level struct {
-	Is      string `yaml:"is"`
-	Because string `yaml:"because"`
+	Is     string `yaml:"is"`
+	Clause string `yaml:"because"`
 }
 
 // Clock is an expected obligation with its deadline. Only the fields that are set are compared.
@@ -107,17 +107,17 @@ type Refused struct {
 	Clause  string `yaml:"clause"`
 }
 
-// Sign is one step of an approval chain.
-type Sign struct {
+// ApprovalStep is one step of an approval chain.
+type ApprovalStep struct {
 	Who  string `yaml:"who"`
 	Does string `yaml:"does"`
 }
 
 // Escalation is an expected notification after a deadline has passed.
 type Escalation struct {
-	At      string `yaml:"at"`
-	To      names  `yaml:"to"`
-	Because string `yaml:"because"`
+	At     string `yaml:"at"`
+	To     names  `yaml:"to"`
+	Clause string `yaml:"because"`
 }
 
 // Warning is the warning that is expected to be in force or advised.
