@@ -11,7 +11,9 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// comparison collects the differences between the result of an example and its expectations.
+// comparison collects the differences between the result of an example and its expectations. An example is a test case
+// for an emergency plan: it gives the events of a case, and the obligations that the plan must then produce. view is
+// the state that the plan has derived from those events.
 type comparison struct {
 	plan   *plan.Plan
 	result *Result
@@ -39,10 +41,12 @@ func compare(p *plan.Plan, e *Expect, result *Result) []string {
 		c.checkEscalations(*e.Escalations)
 	}
 	c.checkWarning(e.Warning)
+	// Unconfirmed lists the recipients that have not confirmed the warning.
 	if e.Unconfirmed != nil && !sameSet(*e.Unconfirmed, c.view.Warning.Unconfirmed) {
 		c.addDiff("not confirmed: %s, expected %s", joinNames(c.view.Warning.Unconfirmed), joinNames(*e.Unconfirmed))
 	}
 	c.checkProcedure(e)
+	// Each expected duty must have begun. An example may write it with or without the role that has the duty.
 	for _, d := range e.Duties {
 		matchesDuty := func(have eval.Duty) bool {
 			return matchesWord(d, have.Word) || matchesWord(c.withoutSubject(d), have.Word)
@@ -57,6 +61,7 @@ func compare(p *plan.Plan, e *Expect, result *Result) []string {
 	if e.Next != "" && !matchesWord(e.Next, c.view.Next) {
 		c.addDiff("next is %q, expected %q", c.view.Next.EN, e.Next)
 	}
+	// Code and Sub are the incident's class and subclass.
 	if e.Code != nil && (e.Code.Class != c.view.Code || !unsetOrSame(e.Code.Sub, c.view.Sub)) {
 		c.addDiff("the class is %s %s, expected %s %s", c.view.Code, c.view.Sub, e.Code.Class, e.Code.Sub)
 	}
@@ -75,10 +80,13 @@ func (c *comparison) checkLevel(want *Level) {
 	}
 }
 
-// checkClocks compares the clocks, which are obligations with a deadline. e.Clocks must exist and e.Absent must not.
-// e.Missing must be overdue and e.NotMissed must not; for these two, only the receivers that are still outstanding
-// count.
+// checkClocks compares the clocks. A clock is an obligation with a deadline, such as a report that one role owes to
+// others.
+//
+// The clocks in e.Clocks must exist, and those in e.Absent must not. The clocks in e.Missing must be overdue, and those
+// in e.NotMissed must not. For the last two lists, only the receivers that are still outstanding (clock.Open) count.
 func (c *comparison) checkClocks(e *Expect) {
+	// Registers holds the deadlines for the lists of records that the site must keep.
 	all := slices.Concat(c.view.Clocks, c.view.Registers)
 	for _, want := range e.Clocks {
 		if !slices.ContainsFunc(all, func(clock eval.Clock) bool { return c.matchesClock(want, clock, clock.To) }) {
@@ -107,8 +115,8 @@ func (c *comparison) checkClocks(e *Expect) {
 	}
 }
 
-// matchesClock reports whether clock matches every field that is set in expected. The expected receivers must be among
-// to. The obligation applies to each receiver, so naming some of them is enough.
+// matchesClock reports whether clock matches every field that is set in expected. Each expected receiver must be in the
+// list to. The obligation applies to each receiver separately, so an example may name only some of them.
 func (c *comparison) matchesClock(expected Clock, clock eval.Clock, to []string) bool {
 	receivers := slices.Concat(expected.To, expected.ToAny)
 	isAbsent := func(receiver string) bool { return !slices.Contains(to, roleName(c.plan, receiver)) }
@@ -186,6 +194,7 @@ func (c Clock) String() string {
 	return strings.Join(parts, " ")
 }
 
+// checkVerdicts checks, for each listed event, whether it was on time or late, and by how much.
 func (c *comparison) checkVerdicts(all []Verdict) {
 	for _, want := range all {
 		v, ok := c.view.Verdicts[want.Event]
@@ -203,7 +212,7 @@ func (c *comparison) checkVerdicts(all []Verdict) {
 	}
 }
 
-// formatDelay formats a delay as examples write it, such as "3d", "2h" or "2h15m".
+// formatDelay formats a verdict's delay as examples write it, such as "3d", "2h" or "2h15m".
 func formatDelay(v eval.Verdict) string {
 	if v.Days > 0 {
 		return fmt.Sprintf("%dd", v.Days)
@@ -219,6 +228,7 @@ func formatDelay(v eval.Verdict) string {
 	return text
 }
 
+// checkRefusals checks that the plan has refused exactly the wanted events, for the wanted reasons.
 func (c *comparison) checkRefusals(want []Refused) {
 	unexpected := maps.Clone(c.result.Refused)
 	for _, w := range want {
@@ -242,7 +252,7 @@ func (c *comparison) checkRefusals(want []Refused) {
 }
 
 // checkChain checks that some approval chain contains the wanted steps in order, possibly with other steps between
-// them.
+// them. A chain's steps are its approvals (Steps), followed by the events that the approvals allow (Then).
 func (c *comparison) checkChain(want []ApprovalStep) {
 	if want == nil {
 		return
@@ -266,6 +276,8 @@ func (c *comparison) checkChain(want []ApprovalStep) {
 	c.addDiff("no chain is signed in the order %v", want)
 }
 
+// checkEscalations checks that exactly the wanted escalations occur. An escalation is the automatic notification that a
+// deadline has expired.
 func (c *comparison) checkEscalations(want []Escalation) {
 	have := slices.Clone(c.view.Escalations)
 	for _, w := range want {
@@ -301,7 +313,7 @@ func (c *comparison) checkWarning(w *Warning) {
 	}
 }
 
-// checkProcedure checks that some open procedure has the expected clause and steps.
+// checkProcedure checks that some procedure that the plan has started for the case has the expected clause and steps.
 func (c *comparison) checkProcedure(e *Expect) {
 	if e.Procedure == nil && e.Steps == nil {
 		return
@@ -374,6 +386,7 @@ func matchesWord(want string, have plan.Word) bool {
 	return len(wanted) == 0
 }
 
+// unsetOrSameWord reports whether want is empty, or equals the plan's term in either language.
 func unsetOrSameWord(want string, have plan.Word) bool {
 	return want == "" || want == have.EN || want == have.ZH
 }

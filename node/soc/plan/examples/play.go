@@ -22,10 +22,12 @@ type Result struct {
 // idleEvent is an event in which only time passes.
 const idleEvent = "now"
 
-// Play enters a scenario's events one after another, as users would.
+// Play enters a scenario's events one after another, as users would. A scenario is a worked example for the emergency
+// plan p: the initial facts of a case, its events, and the expected results.
 func Play(p *plan.Plan, calendar *plan.Calendar, s *Scenario) (*Result, error) {
 	initial, err := initialCase(s.Facts)
 	if err == nil {
+		// Answers converts the facts to the form in which the plan stores them.
 		initial.Facts, err = p.Answers(initial.Facts)
 	}
 	if err != nil {
@@ -72,14 +74,15 @@ func Check(p *plan.Plan, calendar *plan.Calendar, s *Scenario) ([]string, error)
 			diffs = append(diffs, unknownEvents(p, result)...)
 		}
 	}
+	// Each row is a separate example without events: a set of facts and the results expected for them.
 	for n, row := range s.Rows {
 		result, err := Play(p, calendar, &Scenario{File: s.File, Facts: row.Facts})
 		if err != nil {
 			return nil, err
 		}
 		e := &Expect{Steps: row.Steps, Procedure: row.Procedure, Code: row.Code, Warning: row.Warning}
-		// A row's Clause is the clause of its procedure if the row lists steps. Otherwise it is the default for
-		// Because.
+		// A Clause cites a clause of the regulation. If the row lists steps, it is the clause expected for the
+		// procedure. Otherwise it is the default for Because, the clause that is expected to justify the level.
 		if row.Level != "" {
 			e.Level = &Level{Is: row.Level, Clause: row.LevelClause}
 			if e.Level.Clause == "" && row.Steps == nil {

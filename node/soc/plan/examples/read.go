@@ -19,7 +19,8 @@ import (
 // sizeMax bounds the text of an example.
 const sizeMax = 1 << 20
 
-// Scenario is one example. Its format is described in docs/en/plan.md.
+// Scenario is one example that tests an emergency plan. It gives the facts and events of a case, and the results that
+// the plan must yield. Its format is described in docs/en/plan.md.
 type Scenario struct {
 	File    string           `yaml:"-"`
 	Title   string           `yaml:"title"`
@@ -44,31 +45,35 @@ type Row struct {
 	Warning     *Warning       `yaml:"warning"`
 }
 
-// Expect holds the expected state after the last event. Refused, Escalations and Unconfirmed must be complete. For the
-// other fields, only the listed values are checked.
+// Expect holds the expected state after the last event. Refused, Escalations and Unconfirmed must list every item. They
+// are pointers, so that an empty list differs from an omitted one. For the other fields, only the listed values are
+// checked.
 type Expect struct {
 	Level  *Level  `yaml:"level"`
 	Clocks []Clock `yaml:"clocks"`
-	// Absent lists clocks that must not exist.
+	// Absent lists clocks (deadlines) that must not exist.
 	Absent   []Clock   `yaml:"absent"`
 	Verdicts []Verdict `yaml:"judged"`
-	// Missed lists clocks whose deadline must have been missed, and NotMissed those whose deadline must not.
+	// Missed lists the clocks whose deadline must have been missed. NotMissed lists those whose deadline must not have
+	// been missed.
 	Missed      []Clock        `yaml:"missing"`
 	NotMissed   []Clock        `yaml:"not_missing"`
 	Refused     *[]Refused     `yaml:"refused"`
 	Chain       []ApprovalStep `yaml:"chain"`
 	Escalations *[]Escalation  `yaml:"escalations"`
 	Warning     *Warning       `yaml:"warning"`
-	Unconfirmed *[]string      `yaml:"unconfirmed"`
-	Procedure   *Procedure     `yaml:"procedure"`
-	Steps       []string       `yaml:"steps"`
-	Duties      []string       `yaml:"duties"`
-	State       string         `yaml:"state"`
-	Next        string         `yaml:"next"`
-	Code        *Code          `yaml:"code"`
+	// Unconfirmed lists the recipients that have not confirmed the warning.
+	Unconfirmed *[]string  `yaml:"unconfirmed"`
+	Procedure   *Procedure `yaml:"procedure"`
+	Steps       []string   `yaml:"steps"`
+	Duties      []string   `yaml:"duties"`
+	// State is the case's state in the plan's workflow, and Next is the step that the plan names for that state.
+	State string `yaml:"state"`
+	Next  string `yaml:"next"`
+	Code  *Code  `yaml:"code"`
 }
 
-// Level is the expected level, and the table row that yields it.
+// Level is the expected severity level, with the clause of the decision table row that yields it.
 type Level struct {
 	Is     string `yaml:"is"`
 	Clause string `yaml:"because"`
@@ -188,8 +193,11 @@ func (s *Scenario) PlanID() string {
 	return s.Plan
 }
 
-// initialCase builds a case from the facts known at the start. A map with the keys "from" and "until" is the period of
-// a mode. The keys of any other map are joined to its name by a dot. A list names the case's units.
+// initialCase builds a case from the facts known at the start. The type of a value decides its meaning.
+//
+// A map with the keys "from" and "until" gives the time span of a mode, such as a period of heightened protection. Any
+// other map holds several facts, each named name.key. A list names the case's units, which are the organisations that
+// each have their own obligations. Any other value is a single fact.
 func initialCase(facts map[string]any) (eval.Case, error) {
 	c := eval.Case{Facts: map[string]string{}, Modes: map[string]eval.Span{}}
 	for name, v := range facts {
@@ -232,7 +240,7 @@ func parseTime(text string) (time.Time, error) {
 	return time.Time{}, fmt.Errorf(`%q is not a time; write "2026-05-09 14:00"`, text)
 }
 
-// parseEvent parses one event. Terms that the plan defines may be in either language.
+// parseEvent parses one event. Terms that the plan defines may be in Chinese or English.
 func parseEvent(p *plan.Plan, fields map[string]any, number int) (eval.Event, error) {
 	e := eval.Event{Number: uint64(number), Attrs: map[string]string{}}
 	var err error
@@ -266,8 +274,8 @@ func parseEvent(p *plan.Plan, fields map[string]any, number int) (eval.Event, er
 	return e, nil
 }
 
-// roleName returns the stored name of a role. A kind of unit may be given in the plural. Any other name is that of a
-// unit or a person.
+// roleName returns the stored name of a role. A role that stands for a kind of unit may be given in the plural. A name
+// that is no role is that of a unit or a person.
 func roleName(p *plan.Plan, name string) string {
 	name = p.StoredName("role", name)
 	if _, ok := p.Role(name); !ok {
