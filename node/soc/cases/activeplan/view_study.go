@@ -78,7 +78,7 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 		// List the roles that nobody holds. Only the roles of this site count, which have the tier "here". The notice
 		// approver is optional.
 		if role.Tier == "here" && role.EN != plan.NoticeApprover && !r.HasHolder(role.EN) {
-			study.Vacant = append(study.Vacant, outline.Word(role.Word))
+			study.Vacant = append(study.Vacant, outline.BilingualText(role.Word))
 		}
 	}
 	return study, nil

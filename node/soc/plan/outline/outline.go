@@ -13,17 +13,17 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Word is a text in both languages.
-type Word bilingual.Text
+// BilingualText is a text in both languages.
+type BilingualText bilingual.Text
 
 // Outline is a plan as tables.
 type Outline struct {
-	Name     Word   `json:"name"`
-	Version  int    `json:"version"`
-	Text     string `json:"text" doc:"as it is written"`
-	Levels   []Word `json:"levels,omitempty" doc:"from the gravest down"`
-	Criteria []Row  `json:"criteria,omitempty"`
-	Times    []Row  `json:"times,omitempty"`
+	Name     BilingualText   `json:"name"`
+	Version  int             `json:"version"`
+	Text     string          `json:"text" doc:"as it is written"`
+	Levels   []BilingualText `json:"levels,omitempty" doc:"from the gravest down"`
+	Criteria []Row           `json:"criteria,omitempty"`
+	Times    []Row           `json:"times,omitempty"`
 	// Chains names, for each approval chain and level, the role that makes the final decision.
 	Chains     []Row       `json:"chains,omitempty" doc:"who takes the last decision of each"`
 	Procedures []Procedure `json:"procedures,omitempty"`
@@ -33,8 +33,8 @@ type Outline struct {
 
 // Row has a column for each level.
 type Row struct {
-	Name Word `json:"name"`
-	Note Word `json:"note"`
+	Name BilingualText `json:"name"`
+	Note BilingualText `json:"note"`
 	// Timed is set if the plan gives a numeric time limit for at least one cell.
 	Timed bool      `json:"timed,omitempty" doc:"the plan prints a number somewhere in it"`
 	Cells []Outcome `json:"cells"`
@@ -44,30 +44,30 @@ type Row struct {
 type Outcome struct {
 	Level int `json:"level"`
 	// Rule is set for criteria only. It numbers the rows of all the plan's decision tables, starting at 1.
-	Rule   int    `json:"rule,omitempty" doc:"of a criterion: its place among the rows of all tables, from 1"`
-	Text   Word   `json:"say"`
-	Clause string `json:"clause,omitempty"`
+	Rule   int           `json:"rule,omitempty" doc:"of a criterion: its place among the rows of all tables, from 1"`
+	Text   BilingualText `json:"say"`
+	Clause string        `json:"clause,omitempty"`
 }
 
 // Procedure is a list of steps.
 type Procedure struct {
-	ID     string `json:"id"`
-	Name   Word   `json:"name"`
-	Clause string `json:"clause,omitempty"`
-	Steps  []Word `json:"steps,omitempty"`
+	ID     string          `json:"id"`
+	Name   BilingualText   `json:"name"`
+	Clause string          `json:"clause,omitempty"`
+	Steps  []BilingualText `json:"steps,omitempty"`
 }
 
 // Choice is a fact with its possible values. A fact without values is a number.
 type Choice struct {
-	Name   Word   `json:"name"`
-	Values []Word `json:"values,omitempty"`
+	Name   BilingualText   `json:"name"`
+	Values []BilingualText `json:"values,omitempty"`
 }
 
 // Of returns the outline of a plan.
 func Of(p *plan.Plan) *Outline {
-	o := &Outline{Name: Word(p.Name), Version: p.Version, Text: string(p.Document)}
+	o := &Outline{Name: BilingualText(p.Name), Version: p.Version, Text: string(p.Document)}
 	for _, l := range p.Levels.Names {
-		o.Levels = append(o.Levels, Word(l.Word))
+		o.Levels = append(o.Levels, BilingualText(l.Word))
 	}
 	for i, r := range slices.Concat(p.Levels.Tables...) {
 		o.addCriterion(p, r, i+1)
@@ -77,41 +77,41 @@ func Of(p *plan.Plan) *Outline {
 		row := Row{Name: dutyText(p, c.What, c.Via), Timed: c.Within.Word == ""}
 		if len(c.After) > 0 {
 			after := localize(p, "event", c.After[0].Event)
-			row.Note = join("，", ", ", Word{after.ZH + "后", "once " + after.EN}, localize(p, "role", c.From...))
+			row.Note = join("，", ", ", BilingualText{after.ZH + "后", "once " + after.EN}, localize(p, "role", c.From...))
 		}
 		if c.May {
 			row.Note = join("，可报", ", may report to ", row.Note, localize(p, "role", c.To...))
 		}
 		if c.Procedure == "" {
-			o.addCell(&o.Times, row, c.Levels, Outcome{Text: spanText(p, c.Within), Clause: c.Clause})
+			o.addCell(&o.Times, row, c.Levels, Outcome{Text: timeLimitText(p, c.Within), Clause: c.Clause})
 		}
 	}
 	// Each approval chain becomes a cell that names the role of its deciding step.
 	for _, c := range p.Chains {
 		steps := slices.Concat(c.Steps, c.Then)
 		if i := slices.IndexFunc(steps, func(s plan.ApprovalStep) bool { return s.Event.EN == c.Event }); i >= 0 {
-			o.addCell(&o.Chains, Row{Name: Word(c.Subject)}, c.Levels, Outcome{
+			o.addCell(&o.Chains, Row{Name: BilingualText(c.Subject)}, c.Levels, Outcome{
 				Text:   localize(p, "role", steps[i].Who),
 				Clause: c.Clause,
 			})
 		}
 	}
 	for _, x := range p.Procedures {
-		procedure := Procedure{ID: x.ID, Name: Word(x.Name), Clause: x.Clause}
+		procedure := Procedure{ID: x.ID, Name: BilingualText(x.Name), Clause: x.Clause}
 		for _, s := range x.Steps {
-			procedure.Steps = append(procedure.Steps, Word(s.Do))
+			procedure.Steps = append(procedure.Steps, BilingualText(s.Do))
 		}
 		o.Procedures = append(o.Procedures, procedure)
 	}
 	// Consecutive classes of the same group become the values of one Choice.
 	for _, c := range p.Classes {
-		group := Word(cmp.Or(c.Group, c.Word))
+		group := BilingualText(cmp.Or(c.Group, c.Word))
 		startsGroup := len(o.Classes) == 0 || o.Classes[len(o.Classes)-1].Name != group
 		if startsGroup {
 			o.Classes = append(o.Classes, Choice{Name: group})
 		}
 		last := &o.Classes[len(o.Classes)-1]
-		last.Values = append(last.Values, Word(c.Word))
+		last.Values = append(last.Values, BilingualText(c.Word))
 	}
 	return o
 }
@@ -136,8 +136,8 @@ func (o *Outline) addCell(rows *[]Row, row Row, levels []plan.Level, cell Outcom
 // addCriterion adds a row of a decision table to Criteria, named after its last condition. The other conditions become
 // the note. A row without conditions is the table's fallback.
 func (o *Outline) addCriterion(p *plan.Plan, r plan.Row, rule int) {
-	row := Row{Name: Word{"以上都不是", "none of these"}}
-	answer := Word{"其余情形", "all else"}
+	row := Row{Name: BilingualText{"以上都不是", "none of these"}}
+	answer := BilingualText{"其余情形", "all else"}
 	for i, c := range r.If {
 		if i > 0 {
 			// row.Name and answer still describe the previous condition, which now moves to the note.
@@ -151,10 +151,10 @@ func (o *Outline) addCriterion(p *plan.Plan, r plan.Row, rule int) {
 		row.Name = fact.Name
 		// A condition either lists the accepted values or sets a numeric minimum.
 		if len(c.In) > 0 {
-			accepted := slices.DeleteFunc(slices.Clone(fact.Values), func(word Word) bool { return !c.Holds(word.EN) })
+			accepted := slices.DeleteFunc(slices.Clone(fact.Values), func(word BilingualText) bool { return !c.Holds(word.EN) })
 			answer = join("或", " or ", accepted...)
 		} else {
-			answer = Word{ZH: fmt.Sprint(c.Least, " 以上"), EN: fmt.Sprint(c.Least, " or more")}
+			answer = BilingualText{ZH: fmt.Sprint(c.Least, " 以上"), EN: fmt.Sprint(c.Least, " or more")}
 		}
 	}
 	o.addCell(&o.Criteria, row, []plan.Level{r.Level}, Outcome{Rule: rule, Text: answer, Clause: r.Clause})
@@ -162,40 +162,40 @@ func (o *Outline) addCriterion(p *plan.Plan, r plan.Row, rule int) {
 
 func factChoice(p *plan.Plan, key string) Choice {
 	f, _ := p.Fact(key)
-	fact := Choice{Name: cmp.Or(Word(f.Word), Word{key, key})}
+	fact := Choice{Name: cmp.Or(BilingualText(f.Word), BilingualText{key, key})}
 	for _, v := range f.Values {
-		fact.Values = append(fact.Values, Word(v))
+		fact.Values = append(fact.Values, BilingualText(v))
 	}
 	if f.Kind == plan.FactBool {
-		fact.Values = []Word{{"是", "true"}, {"否", "false"}}
+		fact.Values = []BilingualText{{"是", "true"}, {"否", "false"}}
 	}
 	return fact
 }
 
 // join concatenates the non-empty words, with a separator for each language.
-func join(sepZH, sepEN string, words ...Word) (all Word) {
+func join(sepZH, sepEN string, words ...BilingualText) (all BilingualText) {
 	for _, w := range words {
-		if all != (Word{}) && w != (Word{}) {
-			w = Word{sepZH + w.ZH, sepEN + w.EN}
+		if all != (BilingualText{}) && w != (BilingualText{}) {
+			w = BilingualText{sepZH + w.ZH, sepEN + w.EN}
 		}
-		all = Word{all.ZH + w.ZH, all.EN + w.EN}
+		all = BilingualText{all.ZH + w.ZH, all.EN + w.EN}
 	}
 	return all
 }
 
 // localize joins the names into one text in both languages. kind is the kind of name, such as "role" or "event".
-func localize(p *plan.Plan, kind string, names ...string) (all Word) {
+func localize(p *plan.Plan, kind string, names ...string) (all BilingualText) {
 	for _, name := range names {
-		all = join("、", ", ", all, Word{p.ChineseName(kind, name), name})
+		all = join("、", ", ", all, BilingualText{p.ChineseName(kind, name), name})
 	}
 	return all
 }
 
-func dutyText(p *plan.Plan, what plan.Word, via string) Word {
-	return join("", " ", localize(p, "via", via), Word(what))
+func dutyText(p *plan.Plan, what plan.Word, via string) BilingualText {
+	return join("", " ", localize(p, "via", via), BilingualText(what))
 }
 
-func spanText(p *plan.Plan, s plan.Span) Word {
+func timeLimitText(p *plan.Plan, s plan.Span) BilingualText {
 	if s.Word != "" {
 		return localize(p, "due", s.Word)
 	}
@@ -207,7 +207,7 @@ func spanText(p *plan.Plan, s plan.Span) Word {
 		plan.Months:   "个月",
 		plan.Years:    "年",
 	}
-	w := Word{fmt.Sprint(s.N, " ", units[s.Unit]), s.String()}
+	w := BilingualText{fmt.Sprint(s.N, " ", units[s.Unit]), s.String()}
 	if s.N == 1 {
 		// Drop the plural "s".
 		w.EN = w.EN[:len(w.EN)-1]

@@ -50,7 +50,7 @@ func TestAnExample(t *testing.T) {
 		at,
 	})
 	var due []string
-	for _, c := range got.Clocks[1:] {
+	for _, c := range got.Deadlines[1:] {
 		due = append(due, c.Due.Format("02 15:04"))
 	}
 	if got.Level != 3 || got.Rule != 7 || got.Clause != "C-1.4 (3)①" ||

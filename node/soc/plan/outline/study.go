@@ -30,10 +30,10 @@ type Study struct {
 	Calendar string    `json:"calendar" doc:"the last day whose holidays are known"`
 	Mistakes []Mistake `json:"mistakes,omitempty" doc:"the first 50"`
 	// Before is the version against which Changes is computed.
-	Before  int      `json:"before,omitempty" doc:"the version that it is compared with"`
-	Changes []Change `json:"changes,omitempty"`
-	Trial   *Trial   `json:"trial,omitempty"`
-	Vacant  []Word   `json:"vacant,omitempty" doc:"roles at this site that nobody in the directory holds"`
+	Before  int             `json:"before,omitempty" doc:"the version that it is compared with"`
+	Changes []Change        `json:"changes,omitempty"`
+	Trial   *Trial          `json:"trial,omitempty"`
+	Vacant  []BilingualText `json:"vacant,omitempty" doc:"roles at this site that nobody in the directory holds"`
 }
 
 // Version is one issued version of a plan.
@@ -65,10 +65,10 @@ func Mistakes(err error) (list []Mistake) {
 
 // Change is one difference between two plans.
 type Change struct {
-	Where string `json:"where"`
-	About Word   `json:"about,omitzero" doc:"of a clock: who owes what"`
-	Old   string `json:"old,omitempty"`
-	New   string `json:"new,omitempty"`
+	Where string        `json:"where"`
+	About BilingualText `json:"about,omitzero" doc:"of a clock: who owes what"`
+	Old   string        `json:"old,omitempty"`
+	New   string        `json:"new,omitempty"`
 }
 
 // Changes lists the differences between two plans, apart from their version numbers.

@@ -19,22 +19,22 @@ type Example struct {
 // Trial lists the plan's requirements at the time when an Example is verified.
 type Trial struct {
 	// Level is 0 if the plan's decision tables yield no level.
-	Level      int          `json:"level" doc:"0: the tables give none"`
-	Rule       int          `json:"rule,omitempty" doc:"of the cell that decided"`
-	Clause     string       `json:"clause,omitempty"`
-	Clocks     []Obligation `json:"clocks,omitempty" doc:"the soonest first"`
-	Procedures []string     `json:"procedures,omitempty"`
-	Refused    string       `json:"refused,omitempty" doc:"an answer that the plan does not list; nothing else is given then"`
+	Level         int          `json:"level" doc:"0: the tables give none"`
+	Rule          int          `json:"rule,omitempty" doc:"of the cell that decided"`
+	Clause        string       `json:"clause,omitempty"`
+	Deadlines     []Obligation `json:"clocks,omitempty" doc:"the soonest first"`
+	Procedures    []string     `json:"procedures,omitempty"`
+	InvalidAnswer string       `json:"refused,omitempty" doc:"an answer that the plan does not list; nothing else is given then"`
 }
 
 // Obligation is a deadline that the example would start.
 type Obligation struct {
-	What Word      `json:"what"`
-	From Word      `json:"from"`
-	To   Word      `json:"to"`
-	Due  time.Time `json:"due,omitzero"`
-	// Soon is the plan's wording for a deadline without a fixed time, such as "at once".
-	Soon Word `json:"soon" doc:"what the plan prints in the place of a number"`
+	What BilingualText `json:"what"`
+	From BilingualText `json:"from"`
+	To   BilingualText `json:"to"`
+	Due  time.Time     `json:"due,omitzero"`
+	// DueWording is the plan's wording for a deadline without a fixed time, such as "at once".
+	DueWording BilingualText `json:"soon" doc:"what the plan prints in the place of a number"`
 }
 
 // Try evaluates an example against a plan. It ignores the plan's registers, whose deadlines are periodic.
@@ -42,7 +42,7 @@ func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 	var err error
 	e.Facts, err = p.Answers(e.Facts)
 	if err != nil {
-		return &Trial{Refused: err.Error()}
+		return &Trial{InvalidAnswer: err.Error()}
 	}
 	p = new(*p) // a copy, so that the caller's plan keeps its registers
 	p.Registers = nil
@@ -67,15 +67,15 @@ func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 		if year := x.Due.LastInstant().Year(); year < 1 || year > 9999 {
 			continue
 		}
-		t.Clocks = append(t.Clocks, Obligation{
-			What: dutyText(p, x.Obligation, x.Via),
-			From: localize(p, "role", x.From),
-			To:   localize(p, "role", x.To...),
-			Due:  x.Due.LastInstant(),
-			Soon: localize(p, "due", x.Due.Word),
+		t.Deadlines = append(t.Deadlines, Obligation{
+			What:       dutyText(p, x.Obligation, x.Via),
+			From:       localize(p, "role", x.From),
+			To:         localize(p, "role", x.To...),
+			Due:        x.Due.LastInstant(),
+			DueWording: localize(p, "due", x.Due.Word),
 		})
 	}
-	slices.SortStableFunc(t.Clocks, func(a, b Obligation) int { return a.Due.Compare(b.Due) })
+	slices.SortStableFunc(t.Deadlines, func(a, b Obligation) int { return a.Due.Compare(b.Due) })
 	for _, x := range v.Procedures {
 		t.Procedures = append(t.Procedures, x.ID)
 	}
