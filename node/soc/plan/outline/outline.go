@@ -1,5 +1,6 @@
-// Package outline presents a plan as tables, for people who will not read its file: criteria and time limits by level,
-// steps by class, and the obligations that an example would trigger. It makes no decisions; package eval does.
+// Package outline presents an emergency plan as tables, for people who will not read the plan's file. The tables show
+// the criteria and time limits of each incident level, the steps for each class of incident, and the obligations that
+// an example would trigger. The package makes no decisions; package eval does.
 //
 // The package has no state, and is safe for concurrent use.
 package outline
@@ -13,7 +14,7 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// BilingualText is a text in both languages.
+// BilingualText is a text in Chinese and English.
 type BilingualText bilingual.Text
 
 // Outline is a plan as tables.
@@ -31,7 +32,7 @@ type Outline struct {
 	Facts      []Choice    `json:"facts,omitempty" doc:"those that the criteria ask for"`
 }
 
-// Row has a column for each level.
+// Row is a row of a table that has a column for each incident level.
 type Row struct {
 	Name BilingualText `json:"name"`
 	Note BilingualText `json:"note"`
@@ -57,7 +58,8 @@ type Procedure struct {
 	Steps  []BilingualText `json:"steps,omitempty"`
 }
 
-// Choice is a fact with its possible values. A fact without values is a number.
+// Choice is a name with its possible values. It describes either a group of incident classes, or a fact. A fact is an
+// input to grading that the user supplies for each case. A fact without values is a number.
 type Choice struct {
 	Name   BilingualText   `json:"name"`
 	Values []BilingualText `json:"values,omitempty"`
@@ -72,13 +74,16 @@ func Of(p *plan.Plan) *Outline {
 	for i, r := range slices.Concat(p.Levels.Tables...) {
 		o.addCriterion(p, r, i+1)
 	}
-	// Each deadline rule that belongs to no procedure becomes a row of Times.
+	// p.Clocks holds the deadline rules. After an event in After, the roles in From must do What within the time limit
+	// Within. Each rule that belongs to no procedure becomes a row of Times.
 	for _, c := range p.Clocks {
+		// Within.Word is set if the limit is a phrase, such as "at once", instead of a number.
 		row := Row{Name: dutyText(p, c.What, c.Via), Timed: c.Within.Word == ""}
 		if len(c.After) > 0 {
 			after := localize(p, "event", c.After[0].Event)
 			row.Note = join("，", ", ", BilingualText{after.ZH + "后", "once " + after.EN}, localize(p, "role", c.From...))
 		}
+		// May means that reporting to the roles in To is a right, not a duty.
 		if c.May {
 			row.Note = join("，可报", ", may report to ", row.Note, localize(p, "role", c.To...))
 		}
@@ -86,7 +91,8 @@ func Of(p *plan.Plan) *Outline {
 			o.addCell(&o.Times, row, c.Levels, Outcome{Text: timeLimitText(p, c.Within), Clause: c.Clause})
 		}
 	}
-	// Each approval chain becomes a cell that names the role of its deciding step.
+	// Each approval chain becomes a cell that names the role of its deciding step, which is the step that performs the
+	// chain's Event. That step is either one of the signatures (Steps), or an action that they allow (Then).
 	for _, c := range p.Chains {
 		steps := slices.Concat(c.Steps, c.Then)
 		if i := slices.IndexFunc(steps, func(s plan.ApprovalStep) bool { return s.Event.EN == c.Event }); i >= 0 {
@@ -149,7 +155,7 @@ func (o *Outline) addCriterion(p *plan.Plan, r plan.Row, rule int) {
 			o.Facts = append(o.Facts, fact)
 		}
 		row.Name = fact.Name
-		// A condition either lists the accepted values or sets a numeric minimum.
+		// A condition either lists the accepted values (In) or sets a numeric minimum (Least).
 		if len(c.In) > 0 {
 			accepted := slices.DeleteFunc(slices.Clone(fact.Values), func(word BilingualText) bool { return !c.Holds(word.EN) })
 			answer = join("或", " or ", accepted...)
@@ -191,6 +197,7 @@ func localize(p *plan.Plan, kind string, names ...string) (all BilingualText) {
 	return all
 }
 
+// dutyText names a duty. via is the means of communication, such as "phone", and may be empty.
 func dutyText(p *plan.Plan, what plan.Word, via string) BilingualText {
 	return join("", " ", localize(p, "via", via), BilingualText(what))
 }

@@ -8,7 +8,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Query selects the plan in force, an earlier version of it, or a draft.
+// Query selects the emergency plan to show: the plan in force, an earlier version of it, or a draft. Example is an
+// optional hypothetical incident to evaluate against that plan.
 type Query struct {
 	// Draft is the text of a plan. It is evaluated as if this site had issued it, and is not stored.
 	Draft string `json:"draft,omitempty" maxLength:"100000" doc:"is read as if this site issued it, and kept nowhere"`
@@ -17,7 +18,7 @@ type Query struct {
 	Example Example `json:"example,omitzero"`
 }
 
-// Study is the answer to a Query.
+// Study is the answer to a Query: the selected plan, with its versions, errors and changes.
 type Study struct {
 	// Outline shows the selected plan, or the plan in force if the draft has mistakes.
 	Outline *Outline `json:"outline" doc:"where a draft has mistakes, of the plan in force"`
@@ -27,13 +28,16 @@ type Study struct {
 	Issuer   string    `json:"issuer,omitempty" doc:"of the plan in force; absent: it is the configured one"`
 	Name     string    `json:"name,omitempty" doc:"under which that was issued"`
 	Versions []Version `json:"versions,omitempty" doc:"of that document, the newest first"`
+	// Calendar is the last day for which public holidays are known.
 	Calendar string    `json:"calendar" doc:"the last day whose holidays are known"`
 	Mistakes []Mistake `json:"mistakes,omitempty" doc:"the first 50"`
 	// Before is the version against which Changes is computed.
-	Before  int             `json:"before,omitempty" doc:"the version that it is compared with"`
-	Changes []Change        `json:"changes,omitempty"`
-	Trial   *Trial          `json:"trial,omitempty"`
-	Vacant  []BilingualText `json:"vacant,omitempty" doc:"roles at this site that nobody in the directory holds"`
+	Before  int      `json:"before,omitempty" doc:"the version that it is compared with"`
+	Changes []Change `json:"changes,omitempty"`
+	// Trial lists the plan's requirements for the hypothetical incident in Query.Example.
+	Trial *Trial `json:"trial,omitempty"`
+	// Vacant lists the plan's roles that nobody at this site holds. A Word is a text in Chinese and English.
+	Vacant []BilingualText `json:"vacant,omitempty" doc:"roles at this site that nobody in the directory holds"`
 }
 
 // Version is one issued version of a plan.
@@ -65,7 +69,9 @@ func Mistakes(err error) (list []Mistake) {
 
 // Change is one difference between two plans.
 type Change struct {
-	Where string        `json:"where"`
+	Where string `json:"where"`
+	// About is set if the change concerns a clock, which is a deadline in the plan. It names the responsible roles and
+	// their duty.
 	About BilingualText `json:"about,omitzero" doc:"of a clock: who owes what"`
 	Old   string        `json:"old,omitempty"`
 	New   string        `json:"new,omitempty"`

@@ -9,14 +9,17 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// Example is a hypothetical incident.
+// Example is a hypothetical incident for trying out an emergency plan. Facts holds the answers from which the plan
+// grades an incident.
 type Example struct {
 	Facts    map[string]string `json:"facts" maxProperties:"32" doc:"answers by their English names, and the class"`
 	Occurred time.Time         `json:"occurred"`
 	Verified time.Time         `json:"verified"`
 }
 
-// Trial lists the plan's requirements at the time when an Example is verified.
+// Trial is the result of Try: the severity level of an Example, and the plan's requirements at the time when the
+// incident is verified. Rule is the number of the decision table row that gives the level, and Clause the clause of the
+// plan that it rests on.
 type Trial struct {
 	// Level is 0 if the plan's decision tables yield no level.
 	Level         int          `json:"level" doc:"0: the tables give none"`
@@ -37,7 +40,8 @@ type Obligation struct {
 	DueWording BilingualText `json:"soon" doc:"what the plan prints in the place of a number"`
 }
 
-// Try evaluates an example against a plan. It ignores the plan's registers, whose deadlines are periodic.
+// Try evaluates an example against a plan. It ignores the plan's registers, the lists of records that a site must keep,
+// because their deadlines are periodic.
 func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 	var err error
 	e.Facts, err = p.Answers(e.Facts)
@@ -62,6 +66,7 @@ func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 		return r.Level == v.Level && !slices.ContainsFunc(r.If, isUnmet)
 	})
 	t.Rule = rowIndex + 1 // rules are numbered from 1, so 0 means that there is no such row
+	// Clocks are the deadlines that the events have started.
 	for _, x := range v.Clocks {
 		// Skip a deadline whose year cannot be shown or encoded as JSON.
 		if year := x.Due.LastInstant().Year(); year < 1 || year > 9999 {
