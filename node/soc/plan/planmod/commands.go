@@ -105,10 +105,10 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 					err = p.Notify.Problems
 				}
 				if err == nil && *above != "" {
-					var up *plan.Plan
-					up, err = plan.Open(*above)
+					var parentPlan *plan.Plan
+					parentPlan, err = plan.Open(*above)
 					if err == nil {
-						err = p.CheckAgainst(up)
+						err = p.CheckAgainst(parentPlan)
 					}
 				}
 				if err != nil {
