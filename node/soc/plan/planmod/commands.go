@@ -52,6 +52,7 @@ func planListCommand() command.Command {
 				}
 				all = append(all, row{id, p.Name.ZH, len(p.Clocks), len(p.Gates), len(p.Registers)})
 			}
+			// A heading that ends in ">" aligns its column to the right.
 			return command.PrintAll(f, all, []string{"id", "plan", "clocks>", "gates>", "registers>"},
 				func(r row) []any { return []any{r.ID, r.Name, r.Clocks, r.Gates, r.Lists} })
 		},
@@ -232,7 +233,8 @@ func readScenario(file string) (*examples.Scenario, error) {
 	return s, errors.Join(err, in.Close())
 }
 
-// planOf returns the plan that an example is played against, and the calendar. cache holds plans that were read before.
+// planOf returns the plan to run the example s against, and the holiday calendar. If name is "", the plan is the one
+// that the example names. cache holds the plans that were read before, and may be nil.
 func planOf(s *examples.Scenario, name string, cache map[string]*plan.Plan) (*plan.Plan, *plan.Calendar, error) {
 	calendar, err := plan.Holidays()
 	if err != nil {
@@ -254,6 +256,8 @@ func planOf(s *examples.Scenario, name string, cache map[string]*plan.Plan) (*pl
 	return p, calendar, nil
 }
 
+// printResult prints the state of an example's case: its level, a table of its clocks (deadlines), and then its late
+// events, refused events, escalations, tasks and procedures. Each clause is a reference to the plan's text.
 func printResult(e command.Env, p *plan.Plan, result *examples.Result) error {
 	v := result.View
 	level := "-"

@@ -16,6 +16,7 @@ func New() *Module { return &Module{} }
 func (m *Module) Spec() module.Spec { return module.Spec{Name: "emergency plans", Commands: commands} }
 
 func commands() []command.Command {
+	// 110 is the position of these commands in the help.
 	return command.WithOrder(110, planListCommand(), planShowCommand(), planCheckCommand(), planDiffCommand(),
 		planTryCommand(), planExamplesCommand())
 }
