@@ -28,7 +28,7 @@ func (svc *Service) checkAction(who Caller, w *workflow, action string) error {
 	case !slices.Contains(allowed[w.State], action):
 		return refusal("报告不在这一步，刷新后再看", "cannot "+action+" a report in the state "+w.State)
 	case action == Read:
-		receivers, err := svc.receivers(who, w)
+		receivers, err := svc.receiversWithReceipts(who, w)
 		if err == nil && svc.owedReceipts(who, receivers) == nil {
 			return refusal("不欠回执", "you owe no receipt for it")
 		}
@@ -76,7 +76,7 @@ func (svc *Service) Act(ctx context.Context, who Caller, id string, req Request)
 		return View{}, refusal("要写明理由", "it takes a reason")
 	}
 	if req.Action == Submit {
-		// After a restore of the site, a draft may have to be submitted under a new ID (see restoreMark).
+		// After a restore of the site, a draft may have to be submitted under a new ID (see restoreSuffix).
 		newID, err := svc.submitID(&r.Workflow)
 		if err != nil {
 			return View{}, err
@@ -88,7 +88,7 @@ func (svc *Service) Act(ctx context.Context, who Caller, id string, req Request)
 	switch req.Action {
 	case Correct:
 		r.Workflow.Version++
-		return svc.begin(ctx, who, workflow{Head: r.Workflow.Head, Texts: r.Workflow.Texts, Returned: step})
+		return svc.createDraft(ctx, who, workflow{Head: r.Workflow.Head, Texts: r.Workflow.Texts, Returned: step})
 	case Discard:
 		last, err := svc.View(who, id)
 		return last, errors.Join(err, svc.commit(ctx, Discard, r, r.Content))

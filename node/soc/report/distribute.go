@@ -208,11 +208,11 @@ type receipt struct {
 	Who  string `json:"who"`
 }
 
-// receivers returns the receivers that the caller may see, each with its first receipt. No site can give a receipt in
+// receiversWithReceipts returns the receivers that the caller may see, each with its first receipt. No site can give a receipt in
 // another site's name.
-func (svc *Service) receivers(who Caller, w *workflow) ([]Receiver, error) {
+func (svc *Service) receiversWithReceipts(who Caller, w *workflow) ([]Receiver, error) {
 	list := slices.DeleteFunc(svc.relevantReceivers(w), func(r Receiver) bool {
-		return !who.Staff && !svc.speaksFor(who, r)
+		return !who.Staff && !svc.mayAcknowledgeFor(who, r)
 	})
 	var receiptCases []acts.Case
 	type receiverKey struct{ site, unit string }
@@ -235,9 +235,9 @@ func (svc *Service) receivers(who Caller, w *workflow) ([]Receiver, error) {
 	return list, err
 }
 
-// speaksFor reports whether the caller may acknowledge a report for r. Staff do so for the site, and a unit's users for
+// mayAcknowledgeFor reports whether the caller may acknowledge a report for r. Staff do so for the site, and a unit's users for
 // their unit.
-func (svc *Service) speaksFor(who Caller, r Receiver) bool {
+func (svc *Service) mayAcknowledgeFor(who Caller, r Receiver) bool {
 	if r.Site != svc.Site {
 		return false
 	}
@@ -250,7 +250,7 @@ func (svc *Service) speaksFor(who Caller, r Receiver) bool {
 // owedReceipts returns the receivers that have no receipt yet and for which the caller may give one.
 func (svc *Service) owedReceipts(who Caller, receivers []Receiver) (list []Receiver) {
 	for _, r := range receivers {
-		if r.Read.IsZero() && svc.speaksFor(who, r) {
+		if r.Read.IsZero() && svc.mayAcknowledgeFor(who, r) {
 			list = append(list, r)
 		}
 	}
@@ -258,7 +258,7 @@ func (svc *Service) owedReceipts(who Caller, receivers []Receiver) (list []Recei
 }
 
 func (svc *Service) acknowledge(ctx context.Context, who Caller, w *workflow) error {
-	receivers, err := svc.receivers(who, w)
+	receivers, err := svc.receiversWithReceipts(who, w)
 	if err != nil {
 		return err
 	}

@@ -92,15 +92,15 @@ func (s section) tablesOf(summary *stats.Summary) []printdoc.Table {
 	return s.tables(summary)
 }
 
-// columnsMax is how many columns fit on a page. A wider register is printed with a row for each field.
-const columnsMax = 7
+// printedColumnsMax is how many columns fit on a page. A wider register is printed with a row for each field.
+const printedColumnsMax = 7
 
 func attachmentTable(n int, a cases.Attachment) *printdoc.Table {
 	t := &printdoc.Table{Caption: fmt.Sprintf("附件 %d　%s", n, a.Name.ZH), Columns: a.Columns, Rows: a.Rows}
 	if a.Count != len(a.Rows) {
 		t.Caption += fmt.Sprintf("（共 %d 项，列出前 %d 项）", a.Count, len(a.Rows))
 	}
-	if len(a.Columns) > columnsMax {
+	if len(a.Columns) > printedColumnsMax {
 		t.Columns = []string{"序号", "项目", "内容"}
 		t.Rows = nil
 		for i, row := range a.Rows {
@@ -119,11 +119,11 @@ func riskTables(summary *stats.Summary) []printdoc.Table {
 	}
 	// addTable adds a table of open vulnerabilities by level, with a row for the total. If withScore is set, the last
 	// column holds the posture score.
-	addTable := func(caption, rowHeading string, rows []stats.RiskRow, withScore bool) {
+	addTable := func(caption, rowHeading string, rows []stats.RiskRow, withPostureScore bool) {
 		t := printdoc.Table{Caption: caption, Columns: []string{rowHeading, "待修复漏洞", "危急", "高危", "中危", "低危"}}
 		total := summary.Risk.Total
 		total.Name = "合计"
-		if withScore {
+		if withPostureScore {
 			t.Columns = append(t.Columns, "态势得分")
 		}
 		for _, r := range append(slices.Clip(rows), total) {
@@ -131,7 +131,7 @@ func riskTables(summary *stats.Summary) []printdoc.Table {
 			for _, n := range r.Levels {
 				cells = append(cells, printdoc.Count(n))
 			}
-			if withScore {
+			if withPostureScore {
 				cells = append(cells, scoreText(r.Score))
 			}
 			t.Rows = append(t.Rows, cells)

@@ -6,21 +6,21 @@ import (
 	"strings"
 )
 
-// restoreMark is added to a report's ID on submission if its period began before the site was restored. A restored site
+// restoreSuffix is added to a report's ID on submission if its period began before the site was restored. A restored site
 // may have issued a report after its backup was made, and receivers keep the first report that arrives under an ID.
-const restoreMark = "-r"
+const restoreSuffix = "-r"
 
 // submitID returns the ID under which a draft is submitted.
 func (svc *Service) submitID(w *workflow) (string, error) {
 	if svc.Restored == nil {
 		return w.ID, nil
 	}
-	at, err := svc.Restored()
-	if err != nil || !w.Period.From.Before(at) {
+	restoredAt, err := svc.Restored()
+	if err != nil || !w.Period.From.Before(restoredAt) {
 		return w.ID, err
 	}
-	plain, _, _ := strings.Cut(w.ID, restoreMark)
-	return plain + restoreMark + strconv.FormatInt(at.UnixMilli(), 36), nil
+	plain, _, _ := strings.Cut(w.ID, restoreSuffix)
+	return plain + restoreSuffix + strconv.FormatInt(restoredAt.UnixMilli(), 36), nil
 }
 
 // submitAs submits a draft under another ID, and discards it under its own.
@@ -42,11 +42,11 @@ func (svc *Service) submitAs(
 	return svc.View(who, id)
 }
 
-// markedID returns the ID under which a report was submitted after a restore, or else the plain one.
-func (svc *Service) markedID(plain string) (string, error) {
+// submittedID returns the ID under which a report was submitted after a restore, or else the plain one.
+func (svc *Service) submittedID(plain string) (string, error) {
 	all, err := svc.listOwn()
 	for _, w := range all {
-		if strings.HasPrefix(w.ID, plain+restoreMark) {
+		if strings.HasPrefix(w.ID, plain+restoreSuffix) {
 			return w.ID, nil
 		}
 	}

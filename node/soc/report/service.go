@@ -74,7 +74,7 @@ func (svc *Service) List(who Caller, below bool) ([]Entry, error) {
 	})
 	list := []Entry{}
 	for _, w := range all[:min(len(all), listMax)] {
-		receivers, err := svc.receivers(who, &w)
+		receivers, err := svc.receiversWithReceipts(who, &w)
 		if err != nil {
 			return nil, err
 		}
@@ -96,7 +96,7 @@ func (svc *Service) canRead(who Caller, w *workflow) bool {
 		return true
 	}
 	issuedHere := w.State == Issued && w.Site == svc.Site
-	return issuedHere && slices.ContainsFunc(w.Receivers, func(r Receiver) bool { return svc.speaksFor(who, r) })
+	return issuedHere && slices.ContainsFunc(w.Receivers, func(r Receiver) bool { return svc.mayAcknowledgeFor(who, r) })
 }
 
 func (svc *Service) find(who Caller, id string) (*report, error) {
@@ -129,7 +129,7 @@ func (svc *Service) View(who Caller, id string) (View, error) {
 	v.Digest = r.document(time.Now()).Digest().String()
 	v.AllowedActions = slices.DeleteFunc([]string{Recount, Discard, Submit, Return, Review, Issue, Send, Read, Correct},
 		func(a string) bool { return svc.checkAction(who, w, a) != nil })
-	v.Receivers, err = svc.receivers(who, w)
+	v.Receivers, err = svc.receiversWithReceipts(who, w)
 	return v, err
 }
 
@@ -162,13 +162,13 @@ func (svc *Service) Begin(ctx context.Context, who Caller, period string) (View,
 		return View{}, err
 	}
 	title, _ := titleOf(p)
-	return svc.begin(ctx, who, workflow{
+	return svc.createDraft(ctx, who, workflow{
 		Head:  Head{Site: svc.Site, Issuer: svc.Name, Title: title, Period: p, Version: 1},
 		Texts: map[string]Text{},
 	})
 }
 
-func (svc *Service) begin(ctx context.Context, who Caller, w workflow) (View, error) {
+func (svc *Service) createDraft(ctx context.Context, who Caller, w workflow) (View, error) {
 	w.State = Draft
 	w.ID = fmt.Sprintf("%s-%s", svc.Site, w.Period.Name)
 	if w.Version != 1 {
@@ -179,7 +179,7 @@ func (svc *Service) begin(ctx context.Context, who Caller, w workflow) (View, er
 		return View{}, err
 	}
 	// A report of this period may already exist, possibly under an ID that was marked after a restore.
-	id, err := svc.markedID(w.ID)
+	id, err := svc.submittedID(w.ID)
 	if err != nil {
 		return View{}, err
 	}

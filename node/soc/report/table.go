@@ -27,7 +27,7 @@ const reportsMax = 2500
 
 type record struct {
 	Revision uint32 `json:"revision"`
-	Final    bool   `json:"final,omitempty"`
+	Issued   bool   `json:"final,omitempty"`
 	Workflow []byte `json:"course"` // encrypted
 }
 
@@ -67,7 +67,7 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	switch old, err := recordOf(b, body.ID); {
 	case err != nil:
 		return nil, err
-	case old.Revision != body.Revision || old.Final:
+	case old.Revision != body.Revision || old.Issued:
 		return nil, &ledger.Refusal{Code: codeChanged, Text: "somebody else has changed the report meanwhile"}
 	case body.Workflow == nil:
 		return nil, errors.Join(b.Delete(workflowKey), b.Delete(contentKey))

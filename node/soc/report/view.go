@@ -89,7 +89,7 @@ func (svc *Service) commit(ctx context.Context, action string, r *report, loaded
 	c := command{
 		ID:     r.Workflow.ID,
 		Action: action,
-		record: record{Revision: r.revision, Final: r.Workflow.State == Issued},
+		record: record{Revision: r.revision, Issued: r.Workflow.State == Issued},
 	}
 	if action != Discard {
 		c.Workflow, err = svc.seal(prefixWorkflow+c.ID, r.Workflow)
