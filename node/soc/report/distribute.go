@@ -15,12 +15,16 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Topics in the log of acts, which is the log that sites exchange along the tree. An entry (an act) is filed under a
-// topic, a home site and a key. Here the key is a report's ID. An edition is an issued report as it is sent to other
-// sites.
+// These are the topics under which reports and their receipts are stored in the log of acts. Sites exchange that log
+// along the tree. Each entry of the log (an act) is filed under an acts.Case, which consists of a topic, a home site
+// and a key. Here the key is a report's ID.
+//
+// An edition is an issued report in the form in which it is sent to other sites. A receipt records that a receiver has
+// read the report.
 const (
-	// The home of an edition is the issuing site. Each act's body holds one byte for the part number, one for the
-	// number of parts, and then that part of the packed report.
+	// The home of an edition is the issuing site, and the prefix acts.Down sends it to all sites below. An edition is
+	// split into parts, one for each act. An act's body holds one byte for the part number, one for the number of
+	// parts, and then that part of the packed report.
 	topicEdition = acts.Down + "report"
 	topicReceipt = "report.read" // its home is the site that read the report
 )
@@ -39,9 +43,10 @@ func editionOf(id string) acts.Case {
 	return acts.Case{Topic: topicEdition, Home: identity.Site(site), Key: id}
 }
 
-// isSent reports whether an issued report is in the log of acts, or is so old that its edition has expired.
+// isSent reports whether an issued report is in the log of acts, or is so old that its edition has expired. The age is
+// counted from the workflow's first step, the submission.
 func (svc *Service) isSent(w *workflow) bool {
-	held, _ := svc.ActLog.Holds(editionOf(w.ID)) // if the ledger is unreadable, sending reports the error
+	held, _ := svc.ActLog.Holds(editionOf(w.ID)) // an error counts as not sent; the attempt to send then reports it
 	return held || time.Since(w.Steps[0].At) > editionTTL
 }
 
@@ -92,6 +97,8 @@ func (svc *Service) appendActs(ctx context.Context, action string, drafts []acts
 func (svc *Service) releaseExpiredEditions(ctx context.Context) error {
 	const batchSize = 1000
 	var old []acts.Act
+	// Read the log from its start. The first callback selects editions until the batch is full, and the second collects
+	// those that have expired.
 	_, err := svc.ActLog.Follow(0, func(topic string) bool { return topic == topicEdition && len(old) < batchSize },
 		func(a acts.Act) {
 			a.Body = nil
@@ -108,7 +115,8 @@ func (svc *Service) releaseExpiredEditions(ctx context.Context) error {
 // errForged is treated like a missing report, but is also logged.
 var errForged = fmt.Errorf("%w: the content received under its name is not trusted", ErrUnknown)
 
-// loadReceived returns another site's report, once all its parts have arrived.
+// loadReceived returns another site's report, once all its parts have arrived. Read returns one list of acts for each
+// requested case, so found[0] holds the acts of this edition.
 func (svc *Service) loadReceived(id string) (*report, error) {
 	edition := editionOf(id)
 	found, err := svc.ActLog.Read(edition)
@@ -190,8 +198,8 @@ func (svc *Service) listReceived() (list []workflow, err error) {
 	return list, nil
 }
 
-// relevantReceivers returns the receivers whose receipts concern this site: all receivers of its own report, and only
-// itself for another site's.
+// relevantReceivers returns the receivers whose receipts concern this site. For a report that this site issued, these
+// are all receivers. For another site's report, it is only this site itself.
 func (svc *Service) relevantReceivers(w *workflow) (list []Receiver) {
 	for _, r := range w.Receivers {
 		ownReport := w.Site == svc.Site
@@ -208,8 +216,8 @@ type receipt struct {
 	Who  string `json:"who"`
 }
 
-// receiversWithReceipts returns the receivers that the caller may see, each with its first receipt. No site can give a receipt in
-// another site's name.
+// receiversWithReceipts returns the receivers that the caller may see, each with its first receipt. A receipt is
+// matched by the site that created it, so no site can give a receipt in another site's name.
 func (svc *Service) receiversWithReceipts(who Caller, w *workflow) ([]Receiver, error) {
 	list := slices.DeleteFunc(svc.relevantReceivers(w), func(r Receiver) bool {
 		return !who.Staff && !svc.mayAcknowledgeFor(who, r)
@@ -235,8 +243,8 @@ func (svc *Service) receiversWithReceipts(who Caller, w *workflow) ([]Receiver, 
 	return list, err
 }
 
-// mayAcknowledgeFor reports whether the caller may acknowledge a report for r. Staff do so for the site, and a unit's users for
-// their unit.
+// mayAcknowledgeFor reports whether the caller may acknowledge a report for r. The site's staff acknowledge for the
+// site. The users of a unit (a supervised organization) acknowledge for their unit.
 func (svc *Service) mayAcknowledgeFor(who Caller, r Receiver) bool {
 	if r.Site != svc.Site {
 		return false
@@ -271,7 +279,8 @@ func (svc *Service) acknowledge(ctx context.Context, who Caller, w *workflow) er
 		drafts = append(drafts, acts.Draft{
 			Case: acts.Case{Topic: topicReceipt, Home: svc.Site, Key: w.ID},
 			Body: body,
-			// Append even if other receipts have been added in the meantime.
+			// Unjudged skips optimistic locking, so the receipt is appended even if others have been added in the
+			// meantime.
 			Unjudged: true,
 		})
 	}

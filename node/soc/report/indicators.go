@@ -21,20 +21,22 @@ type RecordStore interface {
 	Attachments(ctx context.Context, report string, from time.Time) ([]cases.Attachment, error)
 }
 
-// Indicators is the sheet of a performance assessment, in the four groups of T/DSAG 003-2025 §7.6.
+// Indicators holds the performance indicators of one reporting period, in the four groups of the standard T/DSAG
+// 003-2025 §7.6.
 type Indicators struct {
 	Period  stats.Period     `json:"period"`
 	Groups  []IndicatorGroup `json:"groups"`
 	Missing []string         `json:"missing,omitempty" doc:"sites that did not answer in full"`
 }
 
-// IndicatorGroup is one of the four groups. Its Chinese name is a field of the register kpi.
+// IndicatorGroup is one of the four groups. Assess stores it in the register "kpi", in the field that has the group's
+// Chinese name.
 type IndicatorGroup struct {
 	Name       cases.Word  `json:"name"`
 	Indicators []Indicator `json:"indicators"`
 }
 
-// Indicator is one computed performance indicator.
+// Indicator is one computed performance indicator. For a percentage, Basis holds the fraction, such as "3/4".
 type Indicator struct {
 	Name cases.Word `json:"name"`
 	// Value is "–" if there is nothing to count.
@@ -76,13 +78,14 @@ func minutesText(m stats.Mean) string {
 	return strconv.FormatFloat(m.Minutes, 'f', 0, 64)
 }
 
-// Indicators computes the sheet of a period. Registers and directory are this site's current ones. All other values
-// include the sites below.
+// Indicators computes the indicators of a reporting period. Those derived from the registers and from the directory of
+// units and assets describe this site's current state. All others include the sites below.
 func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, error) {
 	p, err := stats.ParsePeriod(period, time.Now())
 	if err != nil {
 		return Indicators{}, err
 	}
+	// Here and below, the empty scope or site stands for this site.
 	summary, err := svc.Statistics(ctx, "", p, time.Now())
 	if err != nil {
 		return Indicators{}, err
@@ -100,11 +103,13 @@ func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, 
 		return Indicators{}, err
 	}
 	totals, now := summary.Total, time.Now()
+	// A clock is a deadline.
 	hasDeadline := func(r cases.RecordList) bool { return len(r.Clocks) > 0 }
 	notOverdue := func(r cases.RecordList) bool {
 		return !slices.ContainsFunc(r.Clocks, func(clock cases.Clock) bool { return clock.State == cases.Overdue })
 	}
 	isTopLevel := func(u *directory.Unit) bool { return u.Parent == "" }
+	// A contact is filed if the person is registered with the sites above as the unit's leader or responder.
 	hasFiledContacts := func(u *directory.Unit) bool {
 		return len(dir.FiledAs(u.ID, directory.FiledLeader)) > 0 &&
 			len(dir.FiledAs(u.ID, directory.FiledResponder)) > 0
@@ -132,6 +137,7 @@ func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, 
 		}},
 		{Name: cases.Word{ZH: "安全态势指标", EN: "Posture"}, Indicators: []Indicator{
 			valueIndicator("态势得分", "Posture score", scoreText(score)),
+			// Findings counts the vulnerabilities that are still open.
 			ratioIndicator("漏洞修复率", "Vulnerabilities fixed", totals[stats.Fixed],
 				totals[stats.Fixed]+totals[stats.Findings]),
 			valueIndicator("重大以上事件", "Major incidents", strconv.FormatInt(totals[stats.Major], 10)),
@@ -139,7 +145,8 @@ func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, 
 	}}, nil
 }
 
-// Assess records the sheet of a period in the plan's register kpi, which meets that register's yearly deadline.
+// Assess records the indicators of a reporting period in the register "kpi". The emergency plan requires such a record
+// every year.
 func (svc *Service) Assess(ctx context.Context, who cases.Caller, period string) (cases.RecordList, error) {
 	sheet, err := svc.Indicators(ctx, period)
 	if err != nil {

@@ -12,8 +12,9 @@ import (
 
 const (
 	pollInterval = time.Minute
-	// notifyWindow is how long after a report's last step notifications are still sent. A report that arrives later
-	// only appears in the list as unread.
+	// notifyWindow is how long after a report's last workflow step, such as submitting or issuing it, notifications are
+	// still sent. A report that reaches this site later than that causes no notification, and only appears in the list
+	// as unread.
 	notifyWindow = 7 * 24 * time.Hour
 )
 
@@ -41,6 +42,9 @@ func (svc *Service) Run(
 	}
 }
 
+// pendingNotifications returns a message for each report that waits for an action. An issued report goes to its
+// receiving units, and to the duty officer if this site is a receiver. A submitted or reviewed report goes to the duty
+// leader for signature. A draft that was returned for revision goes to the duty officer.
 func (svc *Service) pendingNotifications() (list []notify.Message, _ error) {
 	own, err := svc.listOwn()
 	others, errReceived := svc.listReceived()
@@ -81,6 +85,8 @@ func (svc *Service) pendingNotifications() (list []notify.Message, _ error) {
 	return list, errors.Join(err, errReceived)
 }
 
+// lastStep returns the latest step of the report's workflow. If there are no steps, it returns the step that sent the
+// report back to the draft state, which is zero for a new draft.
 func (w *workflow) lastStep() Step {
 	if len(w.Steps) == 0 {
 		return w.Returned

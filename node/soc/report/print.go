@@ -16,7 +16,8 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-// document returns the printable form of the report, or the frozen one if it has been submitted.
+// document returns the printable form of the report. Once a report has been submitted, its document is frozen, and that
+// stored copy is returned.
 func (r *report) document(now time.Time) *printdoc.Document {
 	if r.Content.Frozen != nil {
 		return r.Content.Frozen
@@ -30,7 +31,8 @@ func (r *report) document(now time.Time) *printdoc.Document {
 		Date:     printdoc.Date(now),
 		Title:    w.Title.ZH,
 	}
-	// The number shows the issue of the period, if any, and the version of a correction.
+	// The document's number has up to two parts. The issue is the number of the week, month or half-year that the
+	// report covers. The version appears only on a corrected report.
 	if w.Period.Number != 0 {
 		d.Number = fmt.Sprintf("第 %d 期", w.Period.Number)
 	}
@@ -46,6 +48,7 @@ func (r *report) document(now time.Time) *printdoc.Document {
 			d.Blocks = append(d.Blocks, printdoc.Block{Line: []string{coverageNote(summary)}},
 				printdoc.Block{Chart: dailyChart(summary)})
 		}
+		// The function sections returns the definitions of the sections, in the same order as r.sections.
 		for _, t := range sections()[i].tablesOf(summary) {
 			if len(t.Rows) > 0 {
 				tableNumber++
@@ -60,7 +63,8 @@ func (r *report) document(now time.Time) *printdoc.Document {
 	return d
 }
 
-// coverageNote states the period and the gaps of the statistics. Users cannot edit or remove it.
+// coverageNote returns a note that states the time span of the statistics and any gaps in their data. Users cannot edit
+// or remove the note.
 func coverageNote(summary *stats.Summary) string {
 	const minute = "2006-01-02 15:04"
 	lastInstant := summary.Until.Add(-time.Nanosecond).In(stats.Beijing()) // Until is exclusive
@@ -92,7 +96,8 @@ func (s section) tablesOf(summary *stats.Summary) []printdoc.Table {
 	return s.tables(summary)
 }
 
-// printedColumnsMax is how many columns fit on a page. A wider register is printed with a row for each field.
+// printedColumnsMax is how many columns fit on a page. An attached table with more columns is printed with one row for
+// each of its cells.
 const printedColumnsMax = 7
 
 func attachmentTable(n int, a cases.Attachment) *printdoc.Table {
@@ -183,6 +188,7 @@ func incidentTable(summary *stats.Summary) printdoc.Table {
 func pendingTable(summary *stats.Summary) printdoc.Table {
 	return itemTable("未办结的工单", summary.Pending, summary.Total[stats.Tickets]-summary.Total[stats.Closed],
 		"时限", func(i stats.Item) string {
+			// Late counts the ticket's deadlines that were missed.
 			if i.Late != 0 {
 				return "超期"
 			}
@@ -190,7 +196,8 @@ func pendingTable(summary *stats.Summary) printdoc.Table {
 		})
 }
 
-// itemTable lists cases, with one extra column that cell fills. The caption says so if items holds fewer than total.
+// itemTable returns a table of cases. The table has one extra column, whose heading is column and whose values come
+// from cell. If items holds fewer than total cases, the caption says that only the first ones are listed.
 func itemTable(
 	caption string, items []stats.Item, total int64, column string, cell func(stats.Item) string,
 ) printdoc.Table {
@@ -229,7 +236,8 @@ func (r *report) print(format string, now time.Time) ([]byte, error) {
 
 var groupedNumber = regexp.MustCompile(`^\d{1,3}(,\d{3})+$`)
 
-// sheets returns the tables of a document with numbers that a spreadsheet can add.
+// sheets returns the tables of a document as worksheets. It removes thousands separators, so that a spreadsheet can
+// calculate with the numbers.
 func sheets(d *printdoc.Document) (list []spreadsheet.Table) {
 	for _, b := range d.Blocks {
 		if b.Table == nil {

@@ -1,13 +1,14 @@
-// Package report produces a site's weekly, monthly, half-yearly, yearly and key-period reports, all from one definition
-// (sections.go).
+// Package report produces a site's weekly, monthly, half-yearly and yearly reports, and its reports on key periods
+// (declared times of heightened protection). All come from one definition (sections.go).
 //
 // A draft holds the statistics from package stats and a text for each section, which is generated until a user edits
-// it. Texts refer to numbers by placeholders such as {告警}, so they stay correct when the period is counted again.
-// Submitting counts once more and freezes the document. An approver then reviews it and a leader issues it, each
-// signing its digest. An issued report never changes: a correction is a new version.
+// it. Texts refer to numbers by placeholders such as {告警}, so they stay correct when the statistics are computed again.
+// Submitting computes the statistics once more and freezes the document. An approver then reviews it and a leader (a
+// senior official) issues it, each signing its digest. An issued report never changes: a correction is a new version.
 //
-// A site's own reports are stored encrypted in a table of its ledger. An issued report travels up and down the tree in
-// the log of acts, and so do its receipts (distribute.go).
+// A site's own reports are stored encrypted in a table of its ledger. An issued report and its read receipts travel up
+// and down the tree of sites (distribute.go). They are carried by package acts, which replicates users' actions between
+// sites.
 //
 // A Service is safe for concurrent use, at any node of the site.
 package report
@@ -56,7 +57,7 @@ type Caller struct {
 	Leader bool // may issue
 }
 
-// Head is a report in a list.
+// Head is the summary of a report, as shown in a list.
 type Head struct {
 	ID      string        `json:"id" example:"440106-2026-12"`
 	Site    identity.Site `json:"site"`
@@ -84,7 +85,7 @@ type Step struct {
 	Reason string       `json:"reason,omitempty"`
 }
 
-// Receiver is a site or a unit that must read a report.
+// Receiver is a site, or a unit (an organization that a site monitors), that must read a report.
 type Receiver struct {
 	Site identity.Site `json:"site"`
 	Unit string        `json:"unit,omitempty" doc:"its ID; absent: the site itself"`
@@ -102,8 +103,8 @@ type report struct {
 	revision uint32 // revision in the table; 0 for a new report or another site's
 }
 
-// workflow is the part of a report that changes as it is edited and approved. Returned is the step that made it a draft
-// again.
+// workflow is the part of a report that changes as it is edited and approved. If the report was sent back for revision,
+// Returned is the step that did so.
 type workflow struct {
 	Head
 	Texts      map[string]Text        `json:"texts"` // by section
@@ -117,7 +118,7 @@ type workflow struct {
 type content struct {
 	Stats       stats.Summary      `json:"figures"`
 	Attachments []cases.Attachment `json:"attachments,omitempty"`
-	// as submitted, so that later program versions cannot reword it
+	// Frozen is the document as it was submitted. It is stored so that later program versions cannot reword it.
 	Frozen *printdoc.Document `json:"frozen,omitempty"`
 }
 

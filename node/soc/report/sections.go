@@ -50,13 +50,16 @@ func sections() []section {
 	}
 }
 
-// titleOf returns the title and the masthead of a period's report.
+// titleOf returns the title of a period's report, and its masthead: the name of the publication, such as "weekly
+// report", in Chinese.
 func titleOf(p stats.Period) (title cases.Word, masthead string) {
 	zh := fmt.Sprintf("%d 年", p.Year)
 	en := fmt.Sprint(p.Year)
 	lastDay := p.To.Add(-time.Nanosecond) // To is exclusive
 	days := p.From.Format("2006 年 1 月 2 日至 ") + lastDay.Format("2006 年 1 月 2 日")
 	daysEN := p.From.Format(time.DateOnly) + " to " + lastDay.Format(time.DateOnly)
+	// Purpose is set only for special reports, and then takes precedence over Kind. The default case is a key period, a
+	// time of heightened protection.
 	switch cmp.Or(p.Purpose, p.Kind) {
 	case stats.FirstAnalysis:
 		return cases.Word{ZH: "首次威胁分析报告（" + days + "）", EN: "First threat analysis, " + daysEN}, "网络安全态势专报"
@@ -96,6 +99,7 @@ type Number struct {
 	Measure string `json:"measure,omitempty" doc:"what opens behind it"`
 }
 
+// measureName returns the Chinese name of a statistic, which is also the name of its placeholder.
 func measureName(m string) string {
 	return map[string]string{
 		stats.Alerts:          "告警",
@@ -170,7 +174,8 @@ func durationText(m stats.Mean) string {
 	return fmt.Sprintf("%.1f 小时", m.Minutes/60)
 }
 
-// placeholder matches only Chinese names, so that ${jndi} in a text about an attack is not one.
+// placeholder matches a Chinese name in braces. Other names do not match, so that ${jndi} in the description of an
+// attack is not taken for a placeholder.
 var placeholder = regexp.MustCompile(`\{\p{Han}+\}`)
 
 // Fill replaces the placeholders in text with their values.
@@ -188,9 +193,12 @@ func (r *report) sections() (list []Section) {
 	summary := &r.Content.Stats
 	for _, def := range sections() {
 		s := Section{ID: def.id, Title: cases.Word{ZH: def.zh, EN: def.en}, Text: r.Workflow.Texts[def.id]}
+		// Version is 0 until a person edits the text. Until then, a draft shows the suggested text.
 		if s.Version == 0 && def.suggest != nil && r.Workflow.State == Draft {
 			s.Body = def.suggest(summary)
 		}
+		// A section is incomplete if it uses an unknown placeholder, or if a person must write it and it is still
+		// empty.
 		if unknown := placeholder.FindString(Fill(s.Body, numbers(summary))); unknown != "" {
 			s.Incomplete = cases.Word{
 				ZH: "“" + def.zh + "”里的 " + unknown + " 不是数据",

@@ -33,7 +33,7 @@ type Service struct {
 	Mask        func(string) string // masks text by the site's policy for outgoing data
 	Units       func() []cases.Unit
 	Sign        func(context.Context, signature.Statement) (*signature.Signature, error) // signs with the caller's key
-	// called to record an issued report in the plan's register
+	// OnIssued is called to record an issued report in a register, one of the records that the emergency plan requires.
 	OnIssued func(context.Context, Caller, Head)
 
 	Registers RecordStore
@@ -44,7 +44,8 @@ type Service struct {
 	inbox inbox
 }
 
-// Entry is a report in a list, with its receipt counts.
+// Entry is a report in a list, with its receipt counts. Head holds the report's identifying fields. A receiver is a
+// site or unit that must read the report, and its receipt confirms that it has.
 type Entry struct {
 	Head
 	Receivers int  `json:"receivers,omitempty"`
@@ -55,8 +56,10 @@ type Entry struct {
 // listMax limits a list, because a province gets the weekly report of every county.
 const listMax = 300
 
-// List returns the newest reports that the caller may read: the site's own and those from above, or those from below.
+// List returns the newest reports that the caller may read. If below is set, these are the reports of the sites below.
+// Otherwise they are the site's own reports and those from above.
 func (svc *Service) List(who Caller, below bool) ([]Entry, error) {
+	// A workflow is the part of a report that changes as the report is edited and approved.
 	own, err := svc.listOwn()
 	others, errReceived := svc.listReceived()
 	if err := errors.Join(err, errReceived); err != nil {
@@ -168,17 +171,19 @@ func (svc *Service) Begin(ctx context.Context, who Caller, period string) (View,
 	})
 }
 
+// begin stores w as a new draft with freshly counted statistics, unless that report already exists.
 func (svc *Service) createDraft(ctx context.Context, who Caller, w workflow) (View, error) {
 	w.State = Draft
 	w.ID = fmt.Sprintf("%s-%s", svc.Site, w.Period.Name)
 	if w.Version != 1 {
 		w.ID += fmt.Sprint("-v", w.Version)
 	}
-	// Starting a draft takes the same permission as recounting one.
+	// Starting a draft takes the same permission as Recount, the action that recomputes a draft's statistics.
 	if err := svc.checkAction(who, &w, Recount); err != nil {
 		return View{}, err
 	}
-	// A report of this period may already exist, possibly under an ID that was marked after a restore.
+	// A report of this period may already exist. If it was submitted after the site was restored from a backup, its ID
+	// has an extra suffix, and submittedID returns that ID.
 	id, err := svc.submittedID(w.ID)
 	if err != nil {
 		return View{}, err
@@ -190,12 +195,15 @@ func (svc *Service) createDraft(ctx context.Context, who Caller, w workflow) (Vi
 	if err := svc.recount(ctx, r); err != nil {
 		return View{}, err
 	}
+	// nil means that no content was loaded, so the content is stored too. After a conflict, return the draft that was
+	// stored concurrently.
 	if err := svc.commit(ctx, "begin", r, nil); err != nil && !isConflict(err) {
 		return View{}, err
 	}
 	return svc.View(who, w.ID)
 }
 
+// recount recomputes the report's statistics, and collects its attachments from the registers.
 func (svc *Service) recount(ctx context.Context, r *report) error {
 	summary, err := svc.Count(ctx, r.Workflow.Period, time.Now())
 	if err != nil {
@@ -233,7 +241,7 @@ func (svc *Service) update(ctx context.Context, who Caller, id, action string, f
 
 const (
 	actionWrite         = "write"  // the action of editing a section's text
-	sectionTextBytesMax = 48 << 10 // room for two edits of the maximum length to be merged
+	sectionTextBytesMax = 48 << 10 // large enough to merge two edits of the maximum length
 )
 
 // Write replaces the text of a section. If another user has changed it in the meantime, their paragraphs are kept and

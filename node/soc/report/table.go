@@ -18,20 +18,24 @@ func Kinds() []uint16 { return []uint16{KindWrite} }
 
 // Key prefixes in the bucket. Each is followed by a report's ID.
 const (
-	prefixWorkflow = "c" // a record
-	prefixContent  = "m" // the content, encrypted
+	prefixWorkflow = "c" // the report's record
+	prefixContent  = "m" // the report's content, encrypted
 )
 
-// reportsMax is enough for thirty years of all kinds.
+// reportsMax is the maximum number of reports that a site keeps. It is enough for thirty years of periodic reports of
+// all kinds.
 const reportsMax = 2500
 
+// record is the stored state of a report, apart from its content. Revision counts the writes, and is 0 for a report
+// that does not exist. Once Issued is set, the report can no longer be changed or discarded.
 type record struct {
 	Revision uint32 `json:"revision"`
 	Issued   bool   `json:"final,omitempty"`
-	Workflow []byte `json:"course"` // encrypted
+	Workflow []byte `json:"course"` // the report's progress through review and signing, encrypted
 }
 
-// command replaces the record that has the given Revision. Without a Workflow, it discards the report.
+// command replaces a report's record. It is refused unless its Revision equals the stored one. A command without a
+// Workflow discards the report.
 type command struct {
 	record
 	ID      string `json:"id"`
@@ -45,7 +49,8 @@ const (
 	codeFull
 )
 
-// Table is the ledger table of a site's own reports. All its state is in the bucket.
+// Table stores a site's own reports in the ledger, the site's replicated database. It has no fields, because all its
+// state is in the transaction's bucket.
 type Table struct{}
 
 // NewTable returns the table.

@@ -14,7 +14,8 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// unpackedMax exceeds the size of a report with the longest texts and lists.
+// unpackedMax limits the size of a decompressed report. Even a report with the longest possible texts and lists is
+// smaller.
 const unpackedMax = 4 << 20
 
 func pack(v any) ([]byte, error) {
@@ -34,6 +35,8 @@ func unpack(packed []byte, v any) error {
 
 func sealContext(key string) []byte { return []byte("fengsui report v1 " + key) }
 
+// seal compresses and encrypts v. key is the ledger key under which the result is stored: a one-letter prefix followed
+// by the report's ID. The ciphertext is bound to that key.
 func (svc *Service) seal(key string, v any) ([]byte, error) {
 	packed, err := pack(v)
 	return svc.Sealer.Seal(nil, packed, sealContext(key)), err
@@ -45,12 +48,14 @@ func (svc *Service) unseal(key string, sealed []byte, v any) error {
 		err = unpack(packed, v)
 	}
 	if err != nil {
+		// Without its prefix, the key is the report's ID.
 		return fmt.Errorf("read the report %s: %w", key[1:], err)
 	}
 	return nil
 }
 
-// loadOwn returns one of the site's own reports.
+// loadOwn returns a report that this site wrote. A report is stored in two parts: its workflow (the state of its
+// approval) and its content (the statistics).
 func (svc *Service) loadOwn(id string) (*report, error) {
 	r := &report{}
 	return r, svc.Ledger.View(func(b *bbolt.Bucket) error {
@@ -67,7 +72,7 @@ func (svc *Service) loadOwn(id string) (*report, error) {
 	})
 }
 
-// listOwn returns all of the site's own reports, without their statistics.
+// listOwn returns the workflows of all reports that this site wrote.
 func (svc *Service) listOwn() (list []workflow, err error) {
 	err = svc.Ledger.View(func(b *bbolt.Bucket) error {
 		for _, id := range reportIDs(b) {
@@ -83,8 +88,9 @@ func (svc *Service) listOwn() (list []workflow, err error) {
 	return list, err
 }
 
-// commit stores a report, with optimistic locking on the revision that was read. The content is stored too, unless it
-// is the loaded one.
+// commit stores a report. It fails with a conflict if the stored revision has changed since r was read. loaded is the
+// content that was read with r, or nil; the content is written only if r.Content has been replaced since. The action
+// Discard deletes the report.
 func (svc *Service) commit(ctx context.Context, action string, r *report, loaded *content) (err error) {
 	c := command{
 		ID:     r.Workflow.ID,
