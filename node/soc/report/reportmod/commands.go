@@ -75,8 +75,8 @@ func reportListCommand() command.Command {
 		})
 }
 
-// showingReport returns an action that prints the report that call returns.
-func showingReport(f *command.Flags, call func(context.Context, *api.Client) (periodic.View, error)) command.Action {
+// showReportAction returns an action that prints the report that call returns.
+func showReportAction(f *command.Flags, call func(context.Context, *api.Client) (periodic.View, error)) command.Action {
 	return func(ctx context.Context, c *api.Client) error {
 		v, err := call(ctx, c)
 		if err != nil {
@@ -130,7 +130,7 @@ func reportNewCommand() command.Command {
 If the period already has a report, that one is shown.
 
     fengsui report new month`, func(f *command.Flags) command.Action {
-			return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
+			return showReportAction(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
 				return BeginReport.Call(ctx, c, api.BodyOf(NewReport{f.Args[0]}))
 			})
 		})
@@ -141,7 +141,7 @@ func reportShowCommand() command.Command {
 		`Its tables are in: report print REPORT tables.xlsx.
 
     fengsui report show 440106-2026-12`, func(f *command.Flags) command.Action {
-			return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
+			return showReportAction(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
 				return Report.Call(ctx, c, IDInput{ID: f.Args[0]})
 			})
 		})
@@ -155,7 +155,7 @@ replaced; what a person has written stays above the new text, unless you --repla
 
     fengsui report write 440106-2026-12 next '一月底前修复其余 {未修复} 个漏洞。'`, func(f *command.Flags) command.Action {
 			replace := f.Bool("replace", false, "")
-			return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
+			return showReportAction(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
 				v, err := Report.Call(ctx, c, IDInput{ID: f.Args[0]})
 				if err != nil {
 					return v, err
@@ -186,7 +186,7 @@ With submit, --issuer names the office under the masthead and --units sends it t
 			reason := f.String("reason", "", "")
 			issuer := f.String("issuer", "", "")
 			units := f.Bool("units", false, "")
-			return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
+			return showReportAction(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
 				prompt := map[string]string{
 					periodic.Discard: "The draft %s will be deleted, with the texts written for it.",
 					periodic.Send:    "The report %s will be sent to its receivers, and cannot be taken back.",

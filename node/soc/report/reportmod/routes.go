@@ -89,15 +89,15 @@ func forStaff[I, O any](f func(context.Context, *I) (O, error)) func(context.Con
 
 func assessmentRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.Service) {
 	type (
-		trend struct {
+		trendInput struct {
 			// The trend covers twelve months, up to the month in which Period ends.
 			Period string `query:"period" default:"month" maxLength:"30" doc:"the last month is the one in which it ends"`
 			Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 		}
-		sheet struct {
+		indicatorsInput struct {
 			Period string `query:"period" default:"year" maxLength:"30"`
 		}
-		filing struct {
+		filedPlanInput struct {
 			ID     string        `path:"id" maxLength:"64"`
 			Record string        `path:"record" maxLength:"100"`
 			Site   identity.Site `query:"site" maxLength:"12" doc:"default: this one"`
@@ -109,7 +109,7 @@ func assessmentRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.
 		ID:      "statistics-trend",
 		Summary: "Incidents, and the times to detect and respond, over twelve months",
 	},
-		forStaff(func(ctx context.Context, in *trend) ([]stats.TrendMonth, error) {
+		forStaff(func(ctx context.Context, in *trendInput) ([]stats.TrendMonth, error) {
 			p, err := stats.ParsePeriod(in.Period, time.Now())
 			if err != nil {
 				return nil, err
@@ -122,7 +122,7 @@ func assessmentRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.
 		ID:      "indicators-sheet",
 		Summary: "The computed indicators of a performance assessment",
 	},
-		forStaff(func(ctx context.Context, in *sheet) (report.Indicators, error) {
+		forStaff(func(ctx context.Context, in *indicatorsInput) (report.Indicators, error) {
 			return reports.Indicators(ctx, in.Period)
 		}))
 	casesmod.HandleCase(r, engine, api.Operation{
@@ -141,7 +141,7 @@ func assessmentRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.
 		ID:      "filed-plan",
 		Summary: "The text of a plan that a site has filed",
 	},
-		func(ctx context.Context, who cases.Caller, in *filing) (string, []byte, error) {
+		func(ctx context.Context, who cases.Caller, in *filedPlanInput) (string, []byte, error) {
 			text, err := engine.FiledPlan(ctx, who, in.Site, in.ID, in.Record)
 			return "plan.yaml", text, err
 		})
@@ -150,7 +150,7 @@ func assessmentRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.
 func reportRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.Service) {
 	svc := reports
 	type (
-		printing struct {
+		printInput struct {
 			ID     string `path:"id" maxLength:"64"`
 			Format string `query:"format" enum:"pdf,docx,xlsx" default:"pdf"`
 		}
@@ -212,7 +212,7 @@ func reportRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.Serv
 		ID:      "print-report",
 		Summary: "A report as an official document, or its tables",
 	},
-		func(_ context.Context, who cases.Caller, in *printing) (string, []byte, error) {
+		func(_ context.Context, who cases.Caller, in *printInput) (string, []byte, error) {
 			file, err := svc.Print(report.Caller{Caller: who}, in.ID, in.Format)
 			return in.ID + "." + in.Format, file, reportProblem(err)
 		})
