@@ -16,6 +16,8 @@ import (
 const periodHelp = `PERIOD is 2026-12, 2026-W51, 2026-H2, 2026, the days of a key period as 2026-10-01_2026-10-07, or week, month, half or year for the present one.
 2026-12-26 is a daily report. _first or _accept after two days makes a first threat analysis or an acceptance report.`
 
+// reportStatsCommand defines `report stats`. In each call of command.ForNode, the two numbers are the minimum and the
+// maximum number of arguments.
 func reportStatsCommand() command.Command {
 	return command.ForNode("report stats", "PERIOD [--units] [--json]", 1, 1,
 		"count a period's alerts, tickets and incidents, by region or unit", periodHelp+`
@@ -27,6 +29,7 @@ func reportStatsCommand() command.Command {
 				if err != nil {
 					return err
 				}
+				// Rows names the member of the JSON output that holds the table's rows.
 				f.Rows("regions")
 				if *units {
 					f.Rows("units")
@@ -69,6 +72,7 @@ func reportListCommand() command.Command {
 				}
 				return command.PrintAll(f, list, []string{"report", "state", "read>", "title…"},
 					func(e periodic.Entry) []any {
+						// The "read" column shows how many of the report's receivers have read it.
 						return []any{e.ID, command.Word(e.State), fmt.Sprint(e.Receipts, "/", e.Receivers), e.Title.ZH}
 					})
 			}

@@ -6,7 +6,9 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-// PeriodInput is the input of [Statistics] and of similar endpoints.
+// PeriodInput is the input of [Statistics] and of similar endpoints. Period selects the reporting period, such as the
+// month. Scope is a site code, and selects that site and its descendants. With a trailing "!" it selects only that
+// site.
 type PeriodInput struct {
 	Period string `query:"period" default:"month" maxLength:"30"`
 	Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
@@ -25,7 +27,8 @@ type ReportsInput struct {
 	Below bool `query:"below" doc:"those of the sites below, in the place of the site's own and those from above"`
 }
 
-// Reports lists the site's own reports and those from above or, with below, those from the sites below.
+// Reports lists the site's own reports and those received from its ancestors in the tree of sites. If
+// ReportsInput.Below is set, it lists the reports of the site's descendants instead.
 var Reports = api.Endpoint[ReportsInput, []report.Entry]{
 	Method:  "GET",
 	Path:    RouteReports,

@@ -38,7 +38,7 @@ type Module struct {
 	svc *report.Service
 }
 
-// Hooks holds the dependencies that later modules provide.
+// Hooks holds the dependencies that are provided by modules that are created after this one.
 type Hooks struct {
 	// The node sets this to vulnmgmtmod, before the module opens.
 	Risk Risk
@@ -77,7 +77,9 @@ func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = m.newService()
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "reports",
+		Name: "reports",
+		// Services start in ascending Order and stop in reverse. Why gives the reason for this Order. Budget is how
+		// long a shutdown waits for Run to return.
 		Order:   210,
 		Budget:  3 * time.Second,
 		Run:     m.runReports,
@@ -88,11 +90,13 @@ func (m *Module) open(h *module.Host) error {
 }
 
 func (m *Module) routes(r *api.Router) {
+	// Port gives the routes access to the cases, and to the caller's roles in the emergency plan.
 	reportRoutes(r, m.cases.Port(), m.svc)
 	assessmentRoutes(r, m.cases.Port(), m.svc)
 }
 
 func commands() []command.Command {
+	// 130 is the position of these commands in the help.
 	return command.WithOrder(130, reportStatsCommand(), reportListCommand(), reportNewCommand(), reportShowCommand(),
 		reportWriteCommand(), reportCheckCommand(),
 		reportActCommand(), reportPrintCommand())
@@ -137,8 +141,9 @@ func (m *Module) runReports(ctx context.Context) error {
 	return m.svc.Run(ctx, m.Cluster.IsLeader, m.dispatch.Service.Notifier.Send)
 }
 
-// recordInRegister records an issued report, which meets the plan's deadline for it, if the plan has a register named
-// after the report's kind of period.
+// recordInRegister enters an issued report in a register, which is a record book that the site's emergency plan
+// requires. The entry meets the plan's deadline for that report. The register is named after the kind of period that
+// the report covers, such as "month". If the plan has no such register, nothing is recorded.
 func (m *Module) recordInRegister(ctx context.Context, who report.Caller, h report.Head) {
 	entry := cases.Entry{Text: h.Title.ZH}
 	if h.Period.Kind == stats.Month {

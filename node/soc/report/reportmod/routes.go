@@ -33,12 +33,13 @@ const (
 	RouteReportPrint    = RouteReport + "/print"
 )
 
-// NewReport asks for the report of a period.
+// NewReport asks for the report of a reporting period, such as a week, a month or a year.
 type NewReport struct {
 	Period string `json:"period" maxLength:"30"`
 }
 
-// TransformSchema implements huma.SchemaTransformer. It describes Period, which takes too many words for a doc tag.
+// TransformSchema implements huma.SchemaTransformer. It describes Period, which takes too many words for a doc tag. The
+// suffix _first selects a first threat analysis, and _accept an acceptance report.
 func (NewReport) TransformSchema(_ huma.Registry, schema *huma.Schema) *huma.Schema {
 	schema.Properties["period"].Description = "2026-12, 2026-W51, 2026-H2, 2026, 2026-12-26, 2026-10-01_2026-10-07, the" +
 		" same with _first or _accept; week, month, half or year for the present " +
@@ -46,8 +47,8 @@ func (NewReport) TransformSchema(_ huma.Registry, schema *huma.Schema) *huma.Sch
 	return schema
 }
 
-// handleReport registers a route whose handler needs to know if the caller has the leader role, which may issue
-// reports.
+// handleReport registers a route whose handler needs to know whether the caller has the leader role. Users with that
+// role may issue reports.
 func handleReport[I, O any, D api.Declaration[I, O]](
 	r *api.Router,
 	engine casesmod.CasesPort,
@@ -76,7 +77,8 @@ func reportProblem(err error) error {
 	return err
 }
 
-// forStaff restricts a handler to the site's staff, so that a unit's user cannot see data about all units.
+// forStaff restricts a handler to the site's staff. The other users each belong to one unit (a monitored organization),
+// and must not see data about all units.
 func forStaff[I, O any](f func(context.Context, *I) (O, error)) func(context.Context, cases.Caller, *I) (O, error) {
 	return func(ctx context.Context, who cases.Caller, in *I) (out O, err error) {
 		if !who.Staff {
@@ -87,6 +89,9 @@ func forStaff[I, O any](f func(context.Context, *I) (O, error)) func(context.Con
 	}
 }
 
+// assessmentRoutes registers the routes for performance assessments: the trend of incidents, the key performance
+// indicators, and the emergency plans that sites have filed. A register is a list of records that an emergency plan
+// requires, and "kpi" is the register of the indicators.
 func assessmentRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.Service) {
 	type (
 		trendInput struct {
@@ -132,6 +137,7 @@ func assessmentRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.
 		Summary: "Enter the indicators of a period into the register kpi",
 	},
 		func(ctx context.Context, who cases.Caller, in *api.Body[NewReport]) (cases.RecordList, error) {
+			// forStaff is applied inside the handler, because Assess needs the caller, which forStaff does not pass on.
 			return forStaff(func(ctx context.Context, in *NewReport) (cases.RecordList, error) {
 				return reports.Assess(ctx, who, in.Period)
 			})(ctx, who, &in.Body)
