@@ -119,7 +119,7 @@ func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, 
 			ratioOf("台账按期率", "Registers not overdue", registers, hasDeadline, notOverdue),
 			ratioOf("责任人备案率", "Units with a filed leader and responder", dir.Units, isTopLevel, hasFiledContacts),
 			// Faulty counts the incidents that were reported late or falsely, or not at all.
-			ratioIndicator("事件规范报告率", "Incidents reported properly", totals[stats.Incidents]-totals[stats.Faulty],
+			ratioIndicator("事件规范报告率", "Incidents reported properly", totals[stats.Incidents]-totals[stats.Misreported],
 				totals[stats.Incidents]),
 		}},
 		{Name: cases.Word{ZH: "安全建设指标", EN: "Construction"}, Indicators: []Indicator{

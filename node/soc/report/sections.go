@@ -111,7 +111,7 @@ func measureName(m string) string {
 		stats.Late:            "超期",
 		stats.Incidents:       "事件",
 		stats.Major:           "重大以上",
-		stats.Faulty:          "报告有问题",
+		stats.Misreported:     "报告有问题",
 		stats.Warnings:        "预警",
 	}[m]
 }
@@ -261,7 +261,7 @@ func suggestIncidents(summary *stats.Summary) string {
 		return "本期没有登记安全事件。"
 	}
 	return "本期发生安全事件 {事件} 起" + textIf(summary.Detect.Cases, "，从发生到立案平均 {平均发现用时}") +
-		"。" + textIf(summary.Total[stats.Faulty], "其中 {报告有问题} 起有迟报、漏报、谎报或瞒报。")
+		"。" + textIf(summary.Total[stats.Misreported], "其中 {报告有问题} 起有迟报、漏报、谎报或瞒报。")
 }
 
 func suggestRisks(summary *stats.Summary) string {

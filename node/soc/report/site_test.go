@@ -57,7 +57,7 @@ func counter(code identity.Site, rows *[]cases.Row) *stats.Counter {
 				{Code: silent, Parent: city, Name: "白云区"},
 			}, nil
 		},
-		Ask: func(_ context.Context, q *wire.Query) (*query.Answer, error) {
+		Query: func(_ context.Context, q *wire.Query) (*query.Answer, error) {
 			return &query.Answer{Matched: 1234, Sites: []*wire.SiteAnswer{
 				{Site: city, Matched: 34, Completeness: wire.Answered},
 				{Site: county, Matched: 1200, Completeness: wire.Answered},

@@ -25,8 +25,8 @@ type Counter struct {
 	Tree          *topology.Lineage
 	RetentionDays int                    // retention of alerts
 	Sites         func() ([]Site, error) // this site and all below it
-	// Ask runs a query across the tree of sites.
-	Ask   func(context.Context, *wire.Query) (*query.Answer, error)
+	// Query runs a query across the tree of sites.
+	Query func(context.Context, *wire.Query) (*query.Answer, error)
 	Cases func(context.Context, cases.Caller, cases.Filter, func(*cases.Row) bool) error
 
 	Workload    func(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error)
@@ -42,11 +42,11 @@ type Site struct {
 }
 
 const (
-	highFilter   = "event.severity:>=3"
-	unitField    = "rule.metadata.fengsui_unit"
-	unitsMax     = 500
-	kindsMax     = 5
-	queryTimeout = 8 * time.Second
+	highFilter    = "event.severity:>=3"
+	unitField     = "rule.metadata.fengsui_unit"
+	unitsMax      = 500
+	categoriesMax = 5
+	queryTimeout  = 8 * time.Second
 )
 
 // ErrUncounted means that this site could not run its queries.
@@ -123,7 +123,7 @@ func (c *Counter) count(ctx context.Context, scope string, p Period, until time.
 	if err := t.countTotals(ctx); err != nil {
 		return nil, err
 	}
-	if err := t.countKindsAndPrevious(ctx); err != nil {
+	if err := t.countCategoriesAndPrevious(ctx); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUncounted, err)
 	}
 	t.sortRows()
@@ -235,7 +235,7 @@ func (t *tally) add(r *cases.Row, measures []string) {
 func (t *tally) runQuery(
 	ctx context.Context, filter string, from, to time.Time, aggregate *wire.Figure,
 ) (*query.Answer, error) {
-	a, err := t.Ask(ctx, &wire.Query{
+	a, err := t.Query(ctx, &wire.Query{
 		Id:          []byte(rand.Text()[:wire.IDBytes]),
 		Asker:       t.Site.String(),
 		Scope:       t.top.String(),
@@ -290,9 +290,9 @@ func (c *Counter) retentionStart() time.Time {
 	return time.Now().In(Beijing()).AddDate(0, 0, -c.RetentionDays)
 }
 
-// countKindsAndPrevious finds the most frequent alert categories and counts the alerts of the previous period.
-func (t *tally) countKindsAndPrevious(ctx context.Context) error {
-	a, err := t.runQuery(ctx, "*", t.Period.From, t.Until, &wire.Figure{Field: "rule.category", Top: kindsMax})
+// countCategoriesAndPrevious finds the most frequent alert categories and counts the alerts of the previous period.
+func (t *tally) countCategoriesAndPrevious(ctx context.Context) error {
+	a, err := t.runQuery(ctx, "*", t.Period.From, t.Until, &wire.Figure{Field: "rule.category", Top: categoriesMax})
 	if err != nil {
 		return err
 	}

@@ -16,12 +16,12 @@ func (c *Counter) Statistics(ctx context.Context, scope string, p Period, until 
 	if err != nil {
 		return nil, err
 	}
-	return &t.Summary, t.countFindings()
+	return &t.Summary, t.countVulnerabilities()
 }
 
-// countFindings counts each row's vulnerabilities with the same query as the list of vulnerabilities, so that the two
+// countVulnerabilities counts each row's vulnerabilities with the same query as the list of vulnerabilities, so that the two
 // agree.
-func (t *tally) countFindings() error {
+func (t *tally) countVulnerabilities() error {
 	count := func(scope string, into Counts) error {
 		open, fixed, err := t.Findings(scope)
 		if err != nil {
@@ -74,16 +74,16 @@ func (c *Counter) Overview(ctx context.Context, scope string, p Period, until ti
 		// A range of days is named FIRST_LAST. The previous range ends on the day before p begins.
 		earlier = periodNamed(from.Format(time.DateOnly)+"_"+p.From.Add(-day).Format(time.DateOnly), until)
 	}
-	before, err := c.newTally(scope, earlier, to)
+	previous, err := c.newTally(scope, earlier, to)
 	if err != nil {
 		return nil, err
 	}
-	if err := before.countTotals(ctx); err != nil {
+	if err := previous.countTotals(ctx); err != nil {
 		return nil, err
 	}
-	slices.Sort(before.Missing)
+	slices.Sort(previous.Missing)
 	o := &Overview{Scores: map[string]int{}}
-	for _, t := range []*tally{current, before} {
+	for _, t := range []*tally{current, previous} {
 		partial, err := t.countWorkload(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("count the alert groups of %s: %w", t.Period.Name, err)
@@ -93,8 +93,8 @@ func (c *Counter) Overview(ctx context.Context, scope string, p Period, until ti
 	if err := o.addScores(ctx, current); err != nil {
 		return nil, fmt.Errorf("score the posture: %w", err)
 	}
-	err = current.countFindings()
-	o.Now, o.Before = current.Summary, before.Summary
+	err = current.countVulnerabilities()
+	o.Now, o.Before = current.Summary, previous.Summary
 	return o, err
 }
 

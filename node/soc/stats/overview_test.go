@@ -34,7 +34,7 @@ func tree(now time.Time) *Counter {
 		maps.DeleteFunc(some, func(s identity.Site, _ int) bool { return scope != "" && !c.inScope(scope, s) })
 		return some
 	}
-	c.Ask = func(_ context.Context, q *wire.Query) (*query.Answer, error) {
+	c.Query = func(_ context.Context, q *wire.Query) (*query.Answer, error) {
 		a := &query.Answer{}
 		for site, n := range in(q.GetScope() + map[bool]string{false: "!"}[q.GetSubtree()]) {
 			answer := &wire.SiteAnswer{Site: site.String(), Matched: uint64(n), Completeness: wire.Answered}

@@ -28,7 +28,7 @@ const (
 	Late            = "late" // tickets that missed a deadline
 	Incidents       = "incidents"
 	Major           = "major"  // incidents of the two most severe levels
-	Faulty          = "faulty" // incidents with a report that was late, missing, false or withheld
+	Misreported     = "faulty" // incidents with a report that was late, missing, false or withheld
 	Warnings        = "warnings"
 )
 
@@ -52,7 +52,7 @@ func levelOf(r *cases.Row) string {
 
 // Measures lists the measures that a report prints.
 func Measures() []string {
-	return []string{Alerts, High, Vulnerabilities, Unfixed, Tickets, Closed, Late, Incidents, Major, Faulty, Warnings}
+	return []string{Alerts, High, Vulnerabilities, Unfixed, Tickets, Closed, Late, Incidents, Major, Misreported, Warnings}
 }
 
 // measuresOf returns the measures that a case counts towards.
@@ -78,7 +78,7 @@ func measuresOf(r *cases.Row) (list []string) {
 	count(levelOf(r), incident)
 	count(Major, incident && (r.Level.Rank == 1 || r.Level.Rank == 2))
 	// ReportingStats counts the reports about the incident that were late, missing, false or withheld.
-	count(Faulty,
+	count(Misreported,
 		incident &&
 			slices.ContainsFunc(r.ReportingStats, func(c cases.ReportingStats) bool {
 				return c.Late+c.Missing+c.False+c.Withheld > 0

@@ -114,7 +114,7 @@ func (m *Module) newService() *report.Service {
 			Findings:      m.Hooks.Risk.Findings,
 			EachFinding:   m.Hooks.Risk.EachFinding,
 			Score:         m.Hooks.Risk.Score,
-			Ask: func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
+			Query: func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
 				q.User = m.ActorName(ctx)
 				return m.tree.Hub.Ask(ctx, q)
 			},
