@@ -19,7 +19,8 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// Counter computes statistics for a site and all sites below it.
+// Counter computes statistics for a site and all sites below it. Counts are broken down by region (a site with its
+// subtree) and by unit (an organisation that a site oversees).
 type Counter struct {
 	Site          identity.Site
 	Tree          *topology.Lineage
@@ -32,7 +33,7 @@ type Counter struct {
 	Workload    func(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error)
 	Findings    func(scope string) (open, fixed int, err error)
 	EachFinding func(eachCase func(site identity.Site, unit string, level int)) error // yields each open vulnerability
-	Score       func(ctx context.Context, scope string) (*int, error)                 // nil: the scope has no assets
+	Score       func(ctx context.Context, scope string) (*int, error)                 // returns nil if the scope has no assets
 }
 
 // Site is one site of the tree.
@@ -141,8 +142,8 @@ func (t *tally) countTotals(ctx context.Context) error {
 	return nil
 }
 
-// Selector identifies one case count in a Summary: a measure and a time range, optionally limited to the row of one
-// region or unit.
+// Selector identifies one case count in a Summary. It consists of a measure (the name of a count, such as "incidents")
+// and a time range. It may be limited to the row of one region or unit.
 type Selector struct {
 	Measure string    `query:"measure" required:"true" enum:"weaknesses,unfixed,tickets,closed,late,incidents,major,faulty,warnings,level1,level2,level3,level4,ungraded"`
 	From    time.Time `query:"from"`
@@ -151,13 +152,13 @@ type Selector struct {
 	Unit    string    `query:"unit" maxLength:"200" doc:"name of a unit's row"`
 }
 
-// CaseList holds the cases that a number counts.
+// CaseList holds the cases behind one count of a Summary.
 type CaseList struct {
 	Count int64  `json:"count"`
 	Items []Item `json:"items,omitempty" doc:"at most 500"`
 }
 
-// CasesFor lists the cases that the selected number counts.
+// CasesFor lists the cases behind the count that selector identifies.
 func (c *Counter) CasesFor(ctx context.Context, selector Selector) (list CaseList, err error) {
 	err = c.eachCase(ctx, selector.Scope, selector.From, selector.To, func(r *cases.Row, measures []string) {
 		if slices.Contains(measures, selector.Measure) && (selector.Unit == "" || selector.Unit == r.Unit.Name) {
@@ -272,7 +273,8 @@ func (t *tally) countAlerts(ctx context.Context) error {
 		}
 		for _, v := range a.Figures.GetValues() {
 			names := []string{v.GetValue()}
-			// A label is a JSON list of unit names. Any other value fails to parse, and is used as the name itself.
+			// The value of unitField may be a JSON list of unit names. Any other value fails to parse, and is used as
+			// the name itself.
 			_ = json.Unmarshal([]byte(v.GetValue()), &names)
 			unit := t.unit(strings.Join(names, "、"))
 			unit.Filter = fmt.Sprintf("%s:=%q", unitField, v.GetValue())

@@ -19,8 +19,8 @@ func (c *Counter) Statistics(ctx context.Context, scope string, p Period, until 
 	return &t.Summary, t.countVulnerabilities()
 }
 
-// countVulnerabilities counts each row's vulnerabilities with the same query as the list of vulnerabilities, so that the two
-// agree.
+// countVulnerabilities sets the measures Findings (open vulnerabilities) and Fixed for each region and for the total.
+// It uses the same query as the list of vulnerabilities, so that the two agree.
 func (t *tally) countVulnerabilities() error {
 	count := func(scope string, into Counts) error {
 		open, fixed, err := t.Findings(scope)
@@ -39,8 +39,9 @@ func (t *tally) countVulnerabilities() error {
 	if err := count(t.Scope, t.Total); err != nil {
 		return err
 	}
-	rest := t.remainder(t.Regions) // The remainder comes from sites that have left the tree.
-	// Keep only the two vulnerability measures, and only if they are positive.
+	rest := t.remainder(t.Regions) // the total minus the sum of the regions; it comes from sites that have left the tree
+	// Keep only the two vulnerability measures, and only if they are positive. They get a row without a region, so that
+	// the rows add up to the total.
 	maps.DeleteFunc(rest, func(measure string, n int64) bool {
 		isVulnerabilityMeasure := measure == Findings || measure == Fixed
 		return !isVulnerabilityMeasure || n < 0
@@ -51,8 +52,8 @@ func (t *tally) countVulnerabilities() error {
 	return nil
 }
 
-// Overview is a period's statistics for managers: compared with the previous period, and with each region's response
-// and posture.
+// Overview holds a period's statistics for managers. It compares them with the previous period, and shows for each
+// region how its alerts were handled and its security posture score.
 type Overview struct {
 	Now    Summary `json:"now" doc:"total and regions also count groups, unassigned, taken and take_seconds"`
 	Before Summary `json:"before" doc:"as much of the period before as has passed of this one; without units and vulnerabilities"`
@@ -98,8 +99,9 @@ func (c *Counter) Overview(ctx context.Context, scope string, p Period, until ti
 	return o, err
 }
 
-// countWorkload adds the measures of alert groups to the total and the regions. partial is true if some groups could
-// not be counted.
+// countWorkload adds the measures of alert handling to the total and the regions: all alert groups, the unassigned
+// ones, those that a user has acted on (Taken), and how long those had waited in total (TakeSeconds). partial is true
+// if some groups could not be counted.
 func (t *tally) countWorkload(ctx context.Context) (partial bool, err error) {
 	if !t.Until.After(t.Period.From) {
 		return false, nil

@@ -9,7 +9,7 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// Kinds of periods.
+// These are the kinds of reporting periods. Half is half a year.
 const (
 	Week     = "week"
 	Month    = "month"
@@ -130,14 +130,15 @@ func periodAt(kind string, at time.Time) Period {
 	return p
 }
 
-// previousRange returns the range that a period is compared with: the previous period or, if p is still running at
-// until, an equally long part of it.
+// previousRange returns the range that p is compared with. That is normally the whole previous period. If p is still
+// running at the time until, it is only the start of the previous period, as long as the elapsed part of p.
 func (p Period) previousRange(until time.Time) (from, to time.Time) {
 	from = p.From.Add(-p.To.Sub(p.From))
 	if p.Kind != DayRange {
 		from = periodAt(p.Kind, p.From.Add(-day)).From
 	}
 	to = from.Add(until.Sub(p.From))
+	// Use the whole previous period if p has ended, or if the elapsed part of p is longer than that period.
 	if until.Equal(p.To) || to.After(p.From) {
 		to = p.From
 	}

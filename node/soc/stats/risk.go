@@ -10,14 +10,15 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Risk holds the open vulnerabilities and the posture at the time of counting, regardless of the period and of tickets.
+// Risk holds the counts of open vulnerabilities and the security posture scores. They describe the time of counting,
+// not the period that the other statistics cover, and do not depend on tickets.
 type Risk struct {
 	Total   RiskRow   `json:"total"`
 	Regions []RiskRow `json:"regions"`
 	Units   []RiskRow `json:"units,omitempty" doc:"those with vulnerabilities, the worst first; a last one without a name has the rest"`
 }
 
-// RiskRow is a region or a unit.
+// RiskRow holds the numbers of one region, or of one unit (an organisation that owns assets).
 type RiskRow struct {
 	Name   string   `json:"name"`
 	Open   int64    `json:"open"`
@@ -33,7 +34,7 @@ func (r *RiskRow) add(level int, n int64) {
 	r.Levels[level-1] += n
 }
 
-// risk computes the Risk for the tally's regions.
+// risk computes the Risk for the regions in t, the statistics that are being accumulated.
 func (t *tally) risk(ctx context.Context) (*Risk, error) {
 	type findingKey struct {
 		site  identity.Site
@@ -47,7 +48,7 @@ func (t *tally) risk(ctx context.Context) (*Risk, error) {
 		return nil, fmt.Errorf("count the vulnerabilities: %w", err)
 	}
 	for key := range found {
-		t.region(key.site) // adds a row for a site that has left the tree
+		t.region(key.site) // adds a row to t.Regions if the site has left the tree of sites and so has none
 	}
 	out := &Risk{Regions: make([]RiskRow, len(t.Regions))}
 	units := map[string]*RiskRow{}

@@ -83,6 +83,7 @@ func measuresOf(r *cases.Row) (list []string) {
 			slices.ContainsFunc(r.ReportingStats, func(c cases.ReportingStats) bool {
 				return c.Late+c.Missing+c.False+c.Withheld > 0
 			}))
+	// A warning counts only once it has been verified or graded, which sets Answered.
 	count(Warnings, r.Kind == cases.KindWarning && !r.Answered.IsZero())
 	return list
 }
@@ -173,6 +174,7 @@ func insertItem(list []Item, r *cases.Row) []Item {
 		Late:   r.Late,
 	}
 	at, _ := slices.BinarySearchFunc(list, item, func(a, b Item) int {
+		// Rank 1 is the most severe. A case without a level has rank 0, and is sorted last.
 		return cmp.Or(cmp.Or(a.Level.Rank, ungraded)-cmp.Or(b.Level.Rank, ungraded), b.Late-a.Late,
 			a.Opened.Compare(b.Opened), cmp.Compare(a.Number, b.Number))
 	})
