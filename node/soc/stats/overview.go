@@ -112,7 +112,7 @@ func (t *tally) countWorkload(ctx context.Context) (partial bool, err error) {
 		for _, counts := range []Counts{t.Total, t.region(site)} {
 			counts[Groups] += int64(w.Groups)
 			counts[Unassigned] += int64(w.Unassigned)
-			counts[Taken] += int64(w.Taken)
+			counts[Taken] += int64(w.ActedOn)
 			counts[TakeSeconds] += w.WaitSeconds
 		}
 	}

@@ -73,7 +73,7 @@ func tree(now time.Time) *Counter {
 	c.Workload = func(_ context.Context, scope string, _, _ time.Time) (triage.Workloads, error) {
 		all := triage.Workloads{Sites: map[identity.Site]triage.Workload{}}
 		for site, n := range in(scope) {
-			all.Sites[site] = triage.Workload{Groups: 3 * n, Unassigned: 2 * n, Taken: n, WaitSeconds: int64(60 * n)}
+			all.Sites[site] = triage.Workload{Groups: 3 * n, Unassigned: 2 * n, ActedOn: n, WaitSeconds: int64(60 * n)}
 		}
 		return all, nil
 	}

@@ -86,10 +86,10 @@ func (d *Decision) AddressIn(g *Group) string {
 }
 
 // addressToBlock returns the address that a block or an isolation of a group drops, or the reason for refusing.
-func (svc *Service) addressToBlock(want *Decision, g *Group) (string, *Refusal) {
-	address := want.AddressIn(g)
+func (svc *Service) addressToBlock(decision *Decision, g *Group) (string, *Refusal) {
+	address := decision.AddressIn(g)
 	switch {
-	case address == "" && want.Verb == Isolate:
+	case address == "" && decision.Verb == Isolate:
 		return "", refuse("no_victim", "it does not tell which host is the victim: name the address")
 	case address == "":
 		return "", refuse("no_attacker", "it does not tell the attacker's address, so there is nothing to block")
@@ -103,22 +103,22 @@ func (svc *Service) addressToBlock(want *Decision, g *Group) (string, *Refusal) 
 }
 
 // checkConfirmation refuses to drop one of the site's own addresses unless the decision lists it in Confirm.
-func (svc *Service) checkConfirmation(want *Decision, g *Group, address string) (r *Refusal) {
+func (svc *Service) checkConfirmation(decision *Decision, g *Group, address string) (r *Refusal) {
 	asset, own := svc.addressOwner(g, address)
-	named := address
+	label := address
 	if asset != "" {
-		named += " (" + asset + ")"
+		label += " (" + asset + ")"
 	}
 	switch {
 	// The site's own victim cannot be blocked even with a confirmation; it must be isolated instead.
-	case want.Verb == Block && own && address == g.Victim && address != g.Attacker:
-		r = refuse("victim", "%s is the victim: to cut it off, isolate it", named)
-	case slices.Contains(want.Confirm, address), want.Verb == Block && !own:
+	case decision.Verb == Block && own && address == g.Victim && address != g.Attacker:
+		r = refuse("victim", "%s is the victim: to cut it off, isolate it", label)
+	case slices.Contains(decision.Confirm, address), decision.Verb == Block && !own:
 		return nil
-	case want.Verb == Isolate:
-		r = refuse("confirm", "isolating %s cuts the host off the network: confirm its address", named)
+	case decision.Verb == Isolate:
+		r = refuse("confirm", "isolating %s cuts the host off the network: confirm its address", label)
 	default:
-		r = refuse("confirm", "%s is an address of site %s itself: confirm it to block it", named, g.Origin)
+		r = refuse("confirm", "%s is an address of site %s itself: confirm it to block it", label, g.Origin)
 	}
 	r.Address = address
 	r.Asset = asset

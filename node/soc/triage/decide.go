@@ -187,7 +187,7 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s 
 		return nil, refuse("foreign",
 			"a foreign platform has raised it, and takes no suppressions: change the rule there")
 	case decision.Suppress != "":
-		similarKey, ok := g.widen(decision.Suppress)
+		similarKey, ok := g.suppressionKey(decision.Suppress)
 		if !ok {
 			return nil, refuse("broad",
 				"it names no rule or no such end, so more than its like would be suppressed: change the rule instead")
@@ -197,9 +197,9 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s 
 	return action, nil
 }
 
-// widen clears the end that a suppression should ignore. It returns false if the remaining fields would also match
+// suppressionKey clears the end that a suppression should ignore. It returns false if the remaining fields would also match
 // unrelated alerts, or are truncated.
-func (k GroupKey) widen(keep string) (GroupKey, bool) {
+func (k GroupKey) suppressionKey(keep string) (GroupKey, bool) {
 	switch keep {
 	case "source":
 		k.Target = ""
@@ -279,10 +279,10 @@ func (svc *Service) draftActs(
 		}
 		hist := deriveHistory(actLists[0])
 		action, refusal := evaluate(i, hist)
-		began, _ := id.dayStart()
-		expires := began.Add(actRetention)
+		dayStart, _ := id.dayStart()
+		expires := dayStart.Add(actRetention)
 		// Refuse if the group's acts have expired, or would expire before the order ends.
-		if action != nil && !expires.After(action.Order.maxUntil(time.Now())) {
+		if action != nil && !expires.After(action.Order.endOrLater(time.Now())) {
 			refusal = refuse("old", "what is decided about it is kept until %s only",
 				beijing.Format(expires, time.DateOnly))
 		}

@@ -20,8 +20,8 @@ const (
 	// signatureLag is how long after a web attack the signatures of its request may match, because an exploited server
 	// can delay its response.
 	signatureLag = time.Minute
-	// rowMax is the maximum number of groups in a folded row, which is as many as an incident accepts at once.
-	rowMax = 50
+	// maxFoldedRows is the maximum number of groups in a folded row, which is as many as an incident accepts at once.
+	maxFoldedRows = 50
 )
 
 // connectionSeed is random, so that an attacker cannot craft hash collisions between connections.
@@ -102,19 +102,19 @@ func byConnection(rows []row) []connectionRow {
 
 // countSameRequest returns how many leading elements of sorted belong to one request.
 func countSameRequest(sorted []connectionRow, rows []row) (n int) {
-	began := sorted[0].at
-	for n = 1; n < min(len(sorted), rowMax) && sorted[n].connection == sorted[0].connection; n++ {
-		before := rows[sorted[n-1].index].group
+	windowStart := sorted[0].at
+	for n = 1; n < min(len(sorted), maxFoldedRows) && sorted[n].connection == sorted[0].connection; n++ {
+		previous := rows[sorted[n-1].index].group
 		g := rows[sorted[n].index].group
-		since := time.Duration(sorted[n].at - began)
+		elapsed := time.Duration(sorted[n].at - windowStart)
 		switch {
-		case since == 0, g.SourcePort != 0 && since <= requestSpan:
+		case elapsed == 0, g.SourcePort != 0 && elapsed <= requestSpan:
 			// The row belongs to the same request. Without ports there is no connection, so only alerts on the same
 			// packet qualify.
-		case before.Detector == webattack.Name && g.Detector == alert.Signature && began == sorted[0].at &&
-			since <= signatureLag:
+		case previous.Detector == webattack.Name && g.Detector == alert.Signature && windowStart == sorted[0].at &&
+			elapsed <= signatureLag:
 			// A signature matched the delayed response to a web attack. Restart the window here, once per request.
-			began = sorted[n].at
+			windowStart = sorted[n].at
 		default:
 			return n
 		}

@@ -87,15 +87,15 @@ func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
 		// Put the merged group in its old slot, or else in a free slot, or else at the end. Group.place is the 1-based
 		// slot index.
 		if before, after := addPart(r.groups, part); before != nil {
-			r.list[before.place-1] = after
-			after.place = before.place
+			r.list[before.listIndex-1] = after
+			after.listIndex = before.listIndex
 		} else if n := len(r.free); n > 0 {
-			after.place = r.free[n-1]
+			after.listIndex = r.free[n-1]
 			r.free = r.free[:n-1]
-			r.list[after.place-1] = after
+			r.list[after.listIndex-1] = after
 		} else {
 			r.list = append(r.list, after)
-			after.place = len(r.list)
+			after.listIndex = len(r.list)
 		}
 		if len(r.groups) > r.maxGroups {
 			r.evict()

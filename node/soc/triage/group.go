@@ -74,7 +74,7 @@ type Group struct {
 
 	Newest        uint64    `json:"-"` // number of the newest alert in this site's ledger
 	Packet        time.Time `json:"-"` // the newest alert's own time, even if Last is its detection time
-	place         int       // 1-based index in recentGroups.list; 0 for groups from the event store
+	listIndex     int       // 1-based index in recentGroups.list; 0 for groups from the event store
 	activeMinutes minuteBitmap
 	keys          derivedKeys
 }
@@ -152,12 +152,12 @@ func (g *Group) alertTimes(yield func(int64) bool) {
 	first := g.First.UnixNano()
 	last := g.Last.UnixNano()
 	// began is the start of the group's day.
-	began := last - (last+int64(DayOffset))%int64(day)
+	dayStart := last - (last+int64(DayOffset))%int64(day)
 	for i := range g.activeMinutes {
 		for word := g.activeMinutes[i]; word != 0; word &= word - 1 {
 			// The lowest set bit is the next minute, and the loop then clears it.
 			minute := i*64 + bits.TrailingZeros64(word)
-			at := began + int64(minute)*int64(time.Minute)
+			at := dayStart + int64(minute)*int64(time.Minute)
 			if !yield(max(at, first)) {
 				return
 			}

@@ -107,8 +107,8 @@ type Status struct {
 	SuppressedUntil time.Time `json:"suppressed,omitzero" doc:"until when its like is to be suppressed"`
 	Acts            int       `json:"acts,omitempty"`
 
-	upTo      time.Time
-	upToCount uint64
+	closedLastAlert time.Time
+	closedCount     uint64
 }
 
 // current returns the status at now, given the group's latest alerts: orders expire, and a closed group with new alerts
@@ -118,7 +118,7 @@ func (s *Status) current(now time.Time, g *Group) Status {
 		return Status{State: StateOpen}
 	}
 	out := *s
-	if s.State == StateDone && (g.Last.After(s.upTo) || g.Count > s.upToCount) {
+	if s.State == StateDone && (g.Last.After(s.closedLastAlert) || g.Count > s.closedCount) {
 		out.State = StateOpen
 		out.Holder = nil
 	}
@@ -199,17 +199,17 @@ func (s *Status) apply(a *Act) {
 		}
 	case MarkFalsePositive:
 		s.State, s.Holder = StateFalsePositive, &by
-		s.SuppressedUntil = a.Order.maxUntil(s.SuppressedUntil)
+		s.SuppressedUntil = a.Order.endOrLater(s.SuppressedUntil)
 	case Close:
 		s.State, s.Holder = StateDone, &by
-		s.upTo = a.UpTo
-		s.upToCount = a.Count
+		s.closedLastAlert = a.UpTo
+		s.closedCount = a.Count
 	case Reopen:
 		s.State = StateOpen
 		s.Holder = nil
 	case Block:
 		if a.Isolate {
-			s.IsolatedUntil = a.Order.maxUntil(s.IsolatedUntil)
+			s.IsolatedUntil = a.Order.endOrLater(s.IsolatedUntil)
 		} else if a.Order != nil && !a.Order.Until.Before(s.BlockedUntil) {
 			s.BlockedUntil = a.Order.Until
 			s.BlockedAddress = a.Order.Source
@@ -220,8 +220,8 @@ func (s *Status) apply(a *Act) {
 	}
 }
 
-// maxUntil returns the later of t and the order's end.
-func (o *Order) maxUntil(t time.Time) time.Time {
+// endOrLater returns the later of t and the order's end.
+func (o *Order) endOrLater(t time.Time) time.Time {
 	if o != nil && o.Until.After(t) {
 		return o.Until
 	}

@@ -14,7 +14,7 @@ import (
 // matcher applies a filter to groups of alerts, and counts facets as it goes. The caller applies the filter's scope,
 // its time range and its restriction to one correlated attack.
 type matcher struct {
-	me     Person
+	user   Person
 	filter *Filter
 	terms  []termMatcher
 	bucket func(*Group) bool // selects the groups of one rule, attacker, victim or asset; nil: any
@@ -25,7 +25,7 @@ type matcher struct {
 }
 
 func newMatcher(me Person, f *Filter) (m *matcher, err error) {
-	m = &matcher{me: me, filter: f, terms: parseTerms(f.Text), facets: newFacets(f)}
+	m = &matcher{user: me, filter: f, terms: parseTerms(f.Text), facets: newFacets(f)}
 	m.source, err = parseNetwork("source", f.Source)
 	if err != nil {
 		return m, err
@@ -87,7 +87,7 @@ func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onM
 	rows := make([]row, 0, len(groups))
 	for i, g := range groups {
 		s := statuses[i].current(now, g)
-		if f.Mine && (s.Holder == nil || !s.Holder.covers(m.me)) {
+		if f.Mine && (s.Holder == nil || !s.Holder.covers(m.user)) {
 			continue
 		}
 		if m.facets.countAndMatch(g, s.State) {
@@ -131,23 +131,23 @@ func appendLower(b []byte, s string) []byte {
 type facets [10]facet
 
 type facet struct {
-	name     string
-	selected []string
-	common   []Tally // the first few values: most facets have no more, and comparing is faster than hashing
-	counts   map[string]int
+	name        string
+	selected    []string
+	firstValues []Tally // the first few values: most facets have no more, and comparing is faster than hashing
+	counts      map[string]int
 }
 
-const commonMax = 8
+const firstValuesMax = 8
 
 func (f *facet) add(value string) {
-	for i := range f.common {
-		if f.common[i].Value == value {
-			f.common[i].Count++
+	for i := range f.firstValues {
+		if f.firstValues[i].Value == value {
+			f.firstValues[i].Count++
 			return
 		}
 	}
-	if len(f.common) < commonMax {
-		f.common = append(f.common, Tally{Value: value, Count: 1})
+	if len(f.firstValues) < firstValuesMax {
+		f.firstValues = append(f.firstValues, Tally{Value: value, Count: 1})
 	} else {
 		f.counts[value]++
 	}
@@ -180,27 +180,27 @@ func (f *facets) countAndMatch(g *Group, state State) bool {
 		g.Threat, g.Cause, g.Device, g.Watch, string(g.Outcome),
 	}
 	// failed is the index of the only facet that rejects the group, or -1.
-	failed := -1
+	rejectingFacet := -1
 	for i, v := range values {
 		if len(f[i].selected) > 0 && !slices.Contains(f[i].selected, v) {
-			if failed >= 0 {
+			if rejectingFacet >= 0 {
 				return false
 			}
-			failed = i
+			rejectingFacet = i
 		}
 	}
 	for i, v := range values {
-		if v != "" && (failed < 0 || failed == i) {
+		if v != "" && (rejectingFacet < 0 || rejectingFacet == i) {
 			f[i].add(v)
 		}
 	}
-	return failed < 0
+	return rejectingFacet < 0
 }
 
 func (f *facets) tallies() map[string][]Tally {
 	out := map[string][]Tally{}
 	for _, facet := range f {
-		list := append([]Tally{}, facet.common...)
+		list := append([]Tally{}, facet.firstValues...)
 		for value, n := range facet.counts {
 			list = append(list, Tally{Value: value, Count: n})
 		}

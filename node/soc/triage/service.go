@@ -54,10 +54,10 @@ type Service struct {
 	older  storeCache
 	closed closedGroups
 
-	mu          sync.Mutex
-	statuses    map[ID]*Status // cache for groups that were read; nil for those without acts
-	byPlace     []cachedStatus // the same cache indexed by Group.place, so that a full list reads memory in order
-	logPosition uint64         // the caches are valid up to this position in the log
+	mu            sync.Mutex
+	statuses      map[ID]*Status // cache for groups that were read; nil for those without acts
+	statusByIndex []cachedStatus // the same cache indexed by Group.place, so that a full list reads memory in order
+	logPosition   uint64         // the caches are valid up to this position in the log
 }
 
 type cachedStatus struct {
@@ -86,9 +86,9 @@ func (svc *Service) Group(ctx context.Context, id ID) (Group, []Act, error) {
 	// Another group between the same attacker and victim may show that this attempt succeeded.
 	if found.canStillSucceed() {
 		one := []*Group{found} // upgradeOutcomes replaces the elements of a slice
-		among, err := svc.possibleProofs(ctx, found)
+		candidates, err := svc.possibleProofs(ctx, found)
 		if err == nil {
-			err = svc.upgradeOutcomes(one, among)
+			err = svc.upgradeOutcomes(one, candidates)
 		}
 		if err != nil {
 			return Group{}, nil, err
@@ -136,8 +136,8 @@ func (svc *Service) statusesOf(groups []*Group) (list []*Status, err error) {
 	var uncached []int
 	var cases []acts.Case
 	for i, g := range groups {
-		if g.place < len(svc.byPlace) && svc.byPlace[g.place].id == g.ID {
-			list[i] = svc.byPlace[g.place].status
+		if g.listIndex < len(svc.statusByIndex) && svc.statusByIndex[g.listIndex].id == g.ID {
+			list[i] = svc.statusByIndex[g.listIndex].status
 		} else if s, known := svc.statuses[g.ID]; known {
 			list[i] = svc.cacheStatus(g, s)
 		} else {
@@ -157,10 +157,10 @@ func (svc *Service) statusesOf(groups []*Group) (list []*Status, err error) {
 }
 
 func (svc *Service) cacheStatus(g *Group, s *Status) *Status {
-	for len(svc.byPlace) <= g.place {
-		svc.byPlace = append(svc.byPlace, cachedStatus{})
+	for len(svc.statusByIndex) <= g.listIndex {
+		svc.statusByIndex = append(svc.statusByIndex, cachedStatus{})
 	}
-	svc.byPlace[g.place] = cachedStatus{g.ID, s}
+	svc.statusByIndex[g.listIndex] = cachedStatus{g.ID, s}
 	return s
 }
 
@@ -169,7 +169,7 @@ func (svc *Service) invalidateChanged() (err error) {
 	// If the cache is empty or too large, start afresh from the end of the log.
 	if len(svc.statuses) == 0 || len(svc.statuses) > 3*cmp.Or(svc.cfg.GroupsMax, groupsMax) {
 		svc.statuses = map[ID]*Status{}
-		svc.byPlace = nil
+		svc.statusByIndex = nil
 		svc.logPosition, err = svc.cfg.Log.End()
 		return err
 	}
@@ -181,9 +181,9 @@ func (svc *Service) invalidateChanged() (err error) {
 	if len(changed) == 0 {
 		return err
 	}
-	for i := range svc.byPlace {
-		if changed[svc.byPlace[i].id] {
-			svc.byPlace[i] = cachedStatus{}
+	for i := range svc.statusByIndex {
+		if changed[svc.statusByIndex[i].id] {
+			svc.statusByIndex[i] = cachedStatus{}
 		}
 	}
 	return err

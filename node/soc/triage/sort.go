@@ -97,8 +97,8 @@ var (
 	stateOrder          = []State{StateOpen, StateHanded, StateTaken, StateDone, StateFalsePositive}
 )
 
-func newOrder(q *Query, ahead ClockOffsets) (o *order, err error) {
-	o = &order{by: q.By, sort: cmp.Or(string(q.Sort), "time"), clockOffsets: ahead}
+func newOrder(q *Query, offsets ClockOffsets) (o *order, err error) {
+	o = &order{by: q.By, sort: cmp.Or(string(q.Sort), "time"), clockOffsets: offsets}
 	sorts := rowSorts
 	if q.By != "" {
 		sorts = bucketSorts
@@ -166,7 +166,7 @@ func keysOf(g *Group) derivedKeys {
 	return k
 }
 
-func (g *Group) title(chinese bool) sortKey {
+func (g *Group) titleKey(chinese bool) sortKey {
 	if chinese {
 		return textKey(g.keys.titleZH)
 	}
@@ -175,8 +175,8 @@ func (g *Group) title(chinese bool) sortKey {
 
 // rowPosition returns the position of a folded row. It uses the row's first group, but the most severe outcome of all
 // its groups.
-func (o *order) rowPosition(line []row) position {
-	g := line[0].group
+func (o *order) rowPosition(foldedGroups []row) position {
+	g := foldedGroups[0].group
 	p := position{at: o.clockOffsets.lastAlertTime(g), id: string(g.ID)}
 	switch o.sort {
 	case "time":
@@ -187,12 +187,12 @@ func (o *order) rowPosition(line []row) position {
 		p.high = g.Count
 	case "outcome":
 		mostSevere := g.Outcome
-		for _, r := range line[1:] {
+		for _, r := range foldedGroups[1:] {
 			mostSevere = mostSevere.Graver(r.group.Outcome)
 		}
 		p.sortKey = outcomeKey(mostSevere)
 	case "title", "title_zh":
-		p.sortKey = g.title(o.sort == "title_zh")
+		p.sortKey = g.titleKey(o.sort == "title_zh")
 	case "rule":
 		p.sortKey = ruleKey(g)
 	case "attacker":
@@ -208,7 +208,7 @@ func (o *order) rowPosition(line []row) position {
 	case "site":
 		p.sortKey = textKey(string(g.Origin))
 	case "state":
-		p.high = uint64(slices.Index(stateOrder, line[0].state))
+		p.high = uint64(slices.Index(stateOrder, foldedGroups[0].state))
 	}
 	return p
 }
@@ -241,7 +241,7 @@ func (o *order) bucketPosition(b *bucket) position {
 		// The sort is "name" or "name_zh".
 		switch o.by {
 		case "rule":
-			p.sortKey = b.newest.group.title(o.sort == "name_zh")
+			p.sortKey = b.newest.group.titleKey(o.sort == "name_zh")
 		case "asset":
 			p.sortKey = textKey(b.key.value)
 		default:

@@ -59,8 +59,8 @@ func (svc *Service) BySystem(ctx context.Context, me Person, f Filter) (Distribu
 	if f.After != "" {
 		return Distribution{}, errNoPages
 	}
-	rows, l, err := svc.selectRows(ctx, me, &f, time.Now().UTC())
-	out := Distribution{Partial: l.Partial}
+	rows, listing, err := svc.selectRows(ctx, me, &f, time.Now().UTC())
+	out := Distribution{Partial: listing.Partial}
 	sums := map[string]SystemAlerts{}
 	systemOf := svc.systemFinder()
 	for _, r := range rows {

@@ -30,11 +30,11 @@ func (svc *Service) Verdicts(after uint64) (list []Verdict, next uint64, err err
 		return nil, after, err
 	}
 	for c := range changed {
-		read, err := svc.cfg.Log.Read(c)
+		actsByCase, err := svc.cfg.Log.Read(c)
 		if err != nil {
 			return nil, after, err
 		}
-		hist := deriveHistory(read[0])
+		hist := deriveHistory(actsByCase[0])
 		v := Verdict{Group: idOf(c), FalsePositive: hist.status != nil && hist.status.State == StateFalsePositive}
 		for _, a := range hist.acts {
 			v.At = later(v.At, a.At)

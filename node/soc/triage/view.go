@@ -44,7 +44,7 @@ func (p *Policies) Issued(context.Context) (map[Document]string, error) {
 	return issued, p.Ledger.View(func(b *bbolt.Bucket) error {
 		for _, s := range subtree.GetSites() {
 			for _, kind := range []string{policy.KindBlocklist, policy.KindSuppress} {
-				if err := p.read(b, Document{kind, identity.Site(s.GetSite())}, issued); err != nil {
+				if err := p.readLatestBody(b, Document{kind, identity.Site(s.GetSite())}, issued); err != nil {
 					return fmt.Errorf("read the %s for %s: %w", kind, s.GetSite(), err)
 				}
 			}
@@ -53,9 +53,9 @@ func (p *Policies) Issued(context.Context) (map[Document]string, error) {
 	})
 }
 
-// read adds the body of d's latest version to into. It adds nothing if d was never issued, and "" if this site does not
+// readLatestBody adds the body of d's latest version to into. It adds nothing if d was never issued, and "" if this site does not
 // hold the highest version.
-func (p *Policies) read(b *bbolt.Bucket, d Document, into map[Document]string) error {
+func (p *Policies) readLatestBody(b *bbolt.Bucket, d Document, bodies map[Document]string) error {
 	key := issue.Key{Issuer: p.Site, Kind: d.Kind, Name: DocumentPrefix + d.Site.String()}
 	highest, err := issue.Highest(b, key)
 	if err != nil || highest == 0 {
@@ -66,7 +66,7 @@ func (p *Policies) read(b *bbolt.Bucket, d Document, into map[Document]string) e
 	if len(versions) > 0 && versions[0].GetHeader().GetVersion() == highest {
 		body, err = issue.Body(b, p.Sealer, versions[0])
 	}
-	into[d] = string(body)
+	bodies[d] = string(body)
 	return err
 }
 

@@ -27,8 +27,8 @@ type Untaken struct {
 }
 
 const (
-	urgentLevel  = 2
-	waitingShown = 10
+	maxUrgentLevel  = 2
+	maxWaitingShown = 10
 )
 
 // Waiting returns the groups in a scope that need attention. Every open console page calls it, so it never queries the
@@ -36,13 +36,13 @@ const (
 func (svc *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waiting, error) {
 	now := time.Now()
 	out := Waiting{Sites: []Untaken{}}
-	groups, horizon, err := svc.recent.all(ctx)
+	groups, completeSince, err := svc.recent.all(ctx)
 	if err != nil {
 		return out, err
 	}
 	from := now.Add(-recentSpan)
-	if horizon.After(from) {
-		out.Partial = horizon
+	if completeSince.After(from) {
+		out.Partial = completeSince
 	}
 	groups = slices.DeleteFunc(groups, func(g *Group) bool {
 		return !scope.covers(svc.cfg.Log.Tree, g.Origin) || !g.hasAlertsIn(from, time.Time{})
@@ -54,7 +54,7 @@ func (svc *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waitin
 	if err != nil {
 		return out, err
 	}
-	first := topN[row]{limit: waitingShown, compare: func(a, b *row) int {
+	topGroups := topN[row]{limit: maxWaitingShown, compare: func(a, b *row) int {
 		return cmp.Or(cmp.Compare(a.group.Level, b.group.Level), a.group.First.Compare(b.group.First),
 			cmp.Compare(a.group.ID, b.group.ID))
 	}}
@@ -63,16 +63,16 @@ func (svc *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waitin
 		if s.State == StateOpen {
 			out.countUntaken(g)
 		}
-		urgentAndOpen := s.State == StateOpen && g.Level <= urgentLevel
+		urgentAndOpen := s.State == StateOpen && g.Level <= maxUrgentLevel
 		handedToMe := s.State == StateHanded && s.Holder.covers(me)
 		if urgentAndOpen || handedToMe {
 			out.Count++
-			first.offer(row{group: g, status: statuses[i], state: s.State})
+			topGroups.offer(row{group: g, status: statuses[i], state: s.State})
 		}
 	}
-	first.trim()
-	out.First = make([]Group, len(first.items))
-	for i, r := range first.items {
+	topGroups.trim()
+	out.First = make([]Group, len(topGroups.items))
+	for i, r := range topGroups.items {
 		out.First[i] = r.withStatus(now)
 	}
 	return out, nil

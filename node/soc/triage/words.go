@@ -13,39 +13,39 @@ type termMatcher func(g *Group, text []byte) bool
 
 // parseTerms parses the search terms of a filter. An address, an address with a port, or a network matches as a whole,
 // because a bulk action on 10.0.0.5 must not affect 10.0.0.52. Any other term matches as a substring.
-func parseTerms(filter string) (words []termMatcher) {
+func parseTerms(filter string) (matchers []termMatcher) {
 	for _, typed := range strings.Fields(strings.ToLower(filter)) {
 		// undo the full-width forms of a Chinese input method
 		plain := strings.ReplaceAll(width.Fold.String(typed), "。", ".")
 		if a, err := netip.ParseAddr(plain); err == nil {
-			words = append(words, addressMatcher(a))
-		} else if end, err := netip.ParseAddrPort(plain); err == nil {
-			words = append(words, endpointMatcher(end))
+			matchers = append(matchers, addressMatcher(a))
+		} else if endpoint, err := netip.ParseAddrPort(plain); err == nil {
+			matchers = append(matchers, endpointMatcher(endpoint))
 		} else if network, err := netip.ParsePrefix(plain); err == nil {
-			words = append(words, networkMatcher(network))
+			matchers = append(matchers, networkMatcher(network))
 		} else {
 			part := []byte(typed)
-			words = append(words, func(_ *Group, text []byte) bool { return bytes.Contains(text, part) })
+			matchers = append(matchers, func(_ *Group, text []byte) bool { return bytes.Contains(text, part) })
 		}
 	}
-	return words
+	return matchers
 }
 
 func addressMatcher(a netip.Addr) termMatcher {
 	written := []byte(a.Unmap().String())
-	continues := "0123456789"
+	addressChars := "0123456789"
 	if a.Unmap().Is6() {
-		continues += "abcdef:"
+		addressChars += "abcdef:"
 	}
-	return func(_ *Group, text []byte) bool { return containsWhole(text, written, continues) }
+	return func(_ *Group, text []byte) bool { return containsWhole(text, written, addressChars) }
 }
 
-func endpointMatcher(end netip.AddrPort) termMatcher {
-	host := end.Addr().Unmap().String()
-	written := []byte(end.String())
+func endpointMatcher(endpoint netip.AddrPort) termMatcher {
+	host := endpoint.Addr().Unmap().String()
+	written := []byte(endpoint.String())
 	return func(g *Group, text []byte) bool {
-		isTarget := g.Target == host && g.Port == end.Port()
-		isSource := g.Source == host && g.SourcePort == end.Port()
+		isTarget := g.Target == host && g.Port == endpoint.Port()
+		isSource := g.Source == host && g.SourcePort == endpoint.Port()
 		return isTarget || isSource || containsWhole(text, written, "0123456789")
 	}
 }

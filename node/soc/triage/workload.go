@@ -12,7 +12,7 @@ import (
 // Workload holds triage statistics for the groups of one site.
 type Workload struct {
 	Groups, Unassigned int
-	Taken              int   // groups that have been acted on
+	ActedOn            int   // groups that have been acted on
 	WaitSeconds        int64 // the sum of their waits, from the first alert to the first act
 }
 
@@ -48,14 +48,14 @@ func (svc *Service) Workloads(ctx context.Context, scope string, from, to time.T
 			cases = append(cases, g.ID.asCase())
 		}
 	}
-	read, err := svc.cfg.Log.Read(cases...)
+	actsByCase, err := svc.cfg.Log.Read(cases...)
 	if err != nil {
 		return Workloads{}, err
 	}
 	for i, g := range actedOn {
-		if at, ok := deriveHistory(read[i]).firstResponseTime(); ok {
+		if at, ok := deriveHistory(actsByCase[i]).firstResponseTime(); ok {
 			w := out.Sites[g.Origin]
-			w.Taken = w.Taken + 1
+			w.ActedOn = w.ActedOn + 1
 			w.WaitSeconds = w.WaitSeconds + int64(max(at.Sub(g.First), 0)/time.Second)
 			out.Sites[g.Origin] = w
 		}
