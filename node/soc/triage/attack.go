@@ -13,15 +13,16 @@ import (
 
 const (
 	attacksMax = 20
-	stepsMax   = 50 // as many groups as an incident accepts at once
+	stepsMax   = 50 // groups listed for one attack; an incident accepts the same number at once
 )
 
-// Attack is a set of groups that are related by their hosts and attack stages. It has no state of its own: actions
-// apply to its groups.
+// Attack is a set of alert groups that are related by their hosts and attack stages. A group aggregates similar alerts.
+// A stage, such as reconnaissance or exfiltration, is how far the attack has advanced. An Attack has no state of its
+// own: analysts' actions apply to its groups.
 type Attack struct {
 	ID ID `json:"id" doc:"that of its first group"`
-	// Level is that of the most severe group (1 is critical, 4 is low). A breach has level 2 or worse, and level 1 once
-	// it has four stages.
+	// Level is that of the most severe group (1 is critical, 4 is low), unless the attack is a breach (see Breached). A
+	// breach has at least the severity of level 2, and has level 1 once it spans four stages.
 	Level     int  `json:"level" doc:"of its gravest group; a breach is at least 2, and 1 from four stages on"`
 	Escalated bool `json:"raised,omitempty" doc:"the level is graver than that of any of its groups"`
 	// Breached reports whether the attack reached a stage beyond mere attempts.
@@ -39,7 +40,8 @@ type Attack struct {
 	Steps      []Group           `json:"steps" doc:"its groups by their first alert: at most 50, with some of every stage"`
 }
 
-// Attacks lists the attacks of a period, with counts that show how far correlation reduced the alerts.
+// Attacks lists the attacks in a time range. Its counts show how many alerts and groups were condensed into them. If
+// Partial is not zero, groups before that time are missing.
 type Attacks struct {
 	Attacks      []Attack  `json:"attacks" doc:"at most 20: breaches first, then by level, then the newest"`
 	Total        int       `json:"total"`
@@ -50,8 +52,9 @@ type Attacks struct {
 	Partial      time.Time `json:"partial,omitzero"`
 }
 
-// Attacks correlates the groups in a filter's scope and period, and returns the attacks in which some group matches the
-// rest of the filter. The rest of the filter does not remove groups from an attack.
+// Attacks correlates all groups within the sites and the time range of f into attacks. The other conditions of f only
+// select among these attacks: an attack is returned, with all its groups, if at least one of them matches. me is the
+// requesting user.
 func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, error) {
 	if f.After != "" {
 		return Attacks{}, errNoPages
@@ -118,7 +121,8 @@ func urgency(a *correlate.Attack) alert.Level {
 	return a.Level + alert.Low
 }
 
-// correlation holds attacks and the rows that their findings index.
+// correlation is the result of joining groups into attacks. The Findings of each attack are indexes into rows, which
+// holds the groups with their status.
 type correlation struct {
 	attacks []*correlate.Attack
 	rows    []row
@@ -169,6 +173,8 @@ func (c correlation) groupsInSameAttack(id ID) (groups []*Group) {
 	return groups
 }
 
+// describe converts an attack to its API form. Escalated starts as true, and is cleared if some group is as severe as
+// the attack.
 func (c correlation) describe(a *correlate.Attack, now time.Time) Attack {
 	first := c.rows[a.Findings[0]].group
 	out := Attack{
@@ -203,7 +209,7 @@ func (c correlation) describe(a *correlate.Attack, now time.Time) Attack {
 		}
 		shown[g.Stage]++
 		// If there are too many groups to list, each stage gets an equal share, so that a wide scan cannot crowd out
-		// the break-in.
+		// the break-in. One extra share is for the groups whose stage is unknown.
 		if out.Groups <= stepsMax || shown[g.Stage] <= stepsMax/(len(a.Stages)+1) {
 			out.Steps = append(out.Steps, g)
 		}

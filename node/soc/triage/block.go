@@ -13,7 +13,8 @@ import (
 // blocksAddress reports whether the verb blocks the traffic of an address.
 func (v Verb) blocksAddress() bool { return v == Block || v == Isolate }
 
-// maxAuditedAddresses limits the addresses in one audit entry. The limit for groups is the same.
+// maxAuditedAddresses limits the addresses that one audit entry lists. It equals the limit on the alert groups in an
+// entry.
 const maxAuditedAddresses = 20
 
 // auditText returns the audit text: the verb and the affected addresses.
@@ -33,7 +34,8 @@ func auditText(verb Verb, done []Receipt) string {
 	return string(verb) + " " + strings.Join(addresses, " ")
 }
 
-// normalizeAddresses validates the addresses of a decision and converts them to the form that groups use.
+// normalizeAddresses validates the addresses of a decision, and converts them to the canonical text form that alert
+// groups use. Confirm lists the addresses whose blocking the user has explicitly confirmed.
 func (d *Decision) normalizeAddresses() error {
 	if !d.Verb.blocksAddress() && (d.Address != "" || len(d.Confirm) > 0) {
 		return fmt.Errorf("%w: only %q and %q name addresses", ErrInvalid, Block, Isolate)
@@ -55,9 +57,11 @@ func (d *Decision) normalizeAddresses() error {
 	return nil
 }
 
-// addressOwner returns the asset at one end of a group, and whether the address belongs to the origin site. The origin
-// recorded this when it raised the alert; Config.Owner covers assets registered since, and alerts from older nodes. In
-// doubt, the address counts as the site's own, which only costs a confirmation.
+// addressOwner returns the name of the asset at address, which is the source or the target of g. It also reports
+// whether the address belongs to the site that raised the alerts (g.Origin).
+//
+// That site recorded both facts when it raised the alerts. Config.Owner covers assets registered since, and alerts from
+// older releases. In doubt, the address counts as the site's own; the user then merely has to confirm the block.
 func (svc *Service) addressOwner(g *Group, address string) (asset string, own bool) {
 	if svc.cfg.Owner != nil {
 		asset, own = svc.cfg.Owner(g.Origin, address)
@@ -70,7 +74,7 @@ func (svc *Service) addressOwner(g *Group, address string) (asset string, own bo
 	}
 	a, _ := netip.ParseAddr(address) // an invalid address is not private
 	markedInside := (address == g.Source && g.SourceInside) || (address == g.Target && g.TargetInside)
-	// an older node named an asset without saying at which end
+	// An older release named an asset without saying whether it is the source or the target.
 	sideUnknown := g.Asset != "" && !g.SourceInside && !g.TargetInside
 	return asset, own || markedInside || sideUnknown || asset != "" || correlate.Private(a)
 }
@@ -85,7 +89,7 @@ func (d *Decision) AddressIn(g *Group) string {
 	return cmp.Or(d.Address, address)
 }
 
-// addressToBlock returns the address that a block or an isolation of a group drops, or the reason for refusing.
+// addressToBlock returns the address whose traffic a block or an isolation of g would drop, or the reason for refusing.
 func (svc *Service) addressToBlock(decision *Decision, g *Group) (string, *Refusal) {
 	address := decision.AddressIn(g)
 	switch {
@@ -102,7 +106,8 @@ func (svc *Service) addressToBlock(decision *Decision, g *Group) (string, *Refus
 	return address, nil
 }
 
-// checkConfirmation refuses to drop one of the site's own addresses unless the decision lists it in Confirm.
+// checkConfirmation refuses an isolation, or a block of one of the site's own addresses, unless the decision lists the
+// address in Confirm. It returns nil if the decision may proceed.
 func (svc *Service) checkConfirmation(decision *Decision, g *Group, address string) (r *Refusal) {
 	asset, own := svc.addressOwner(g, address)
 	label := address

@@ -11,7 +11,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Bucket aggregates the groups of one rule, attacker, victim or asset.
+// Bucket aggregates the alert groups of one rule, attacker, victim or asset. Its ID can be passed as the query
+// parameter "bucket" to list those groups. Open counts the groups that no analyst has taken. Level and Outcome are the
+// most severe ones among the groups.
 type Bucket struct {
 	ID      string        `json:"id" doc:"as the parameter bucket, it lists these groups"`
 	Value   string        `json:"value" doc:"the rule, address or name; empty for the groups that have none"`
@@ -27,6 +29,7 @@ type Bucket struct {
 // bucketKey is a value and the scope in which it is unique: a site, a detector, or "" for global.
 type bucketKey struct{ scope, value string }
 
+// groupings maps each value of Query.By to the function that returns a group's bucket key.
 var groupings = map[string]func(*Group) bucketKey{
 	"rule":     func(g *Group) bucketKey { return bucketKey{g.Detector, cmp.Or(g.Rule, g.Indicator, g.Msg)} },
 	"attacker": func(g *Group) bucketKey { return g.keyOfHost(g.Attacker) },
@@ -65,6 +68,7 @@ func bucketPredicate(id string) (func(*Group) bool, error) {
 	}
 	return func(g *Group) bool {
 		k := keyOf(g)
+		// Compare rest with SCOPE:VALUE without building that string.
 		value, ok := strings.CutPrefix(rest, k.scope)
 		return ok && strings.HasPrefix(value, ":") && value[1:] == k.value
 	}, nil
@@ -91,6 +95,7 @@ func (b *bucket) add(r *row, at int64) {
 	}
 	b.groups++
 	b.alerts += g.Count
+	// A lower level is more severe.
 	b.level = min(b.level, g.Level)
 	b.outcome = b.outcome.Graver(g.Outcome)
 }
@@ -111,6 +116,7 @@ func (l *Listing) fillBuckets(rows []row, q *Query, o *order, now time.Time) {
 		}
 		b.add(&rows[i], o.clockOffsets.lastAlertTime(g))
 	}
+	// Offer every bucket with its sort position. The page keeps those that belong on it.
 	page := newPage[*bucket](o, q.Limit)
 	for _, b := range buckets {
 		page.offer(o.bucketPosition(b), b)
@@ -131,6 +137,7 @@ func (l *Listing) fillBuckets(rows []row, q *Query, o *order, now time.Time) {
 			Outcome: b.outcome,
 			Newest:  b.newest.withStatus(now),
 		}
+		// The scope of a rule is a detector. Every other scope is a site, or empty.
 		if q.By != "rule" {
 			out.Site = identity.Site(b.key.scope)
 		}

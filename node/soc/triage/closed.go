@@ -13,21 +13,26 @@ import (
 // closedBatch is how many groups are read from the ledger at once.
 const closedBatch = 1024
 
-// closedGroups tracks which of the site's own alert groups are closed, by following the log of acts (recorded analyst
-// actions). Its size is bounded by the log's.
+// closedGroups tracks which of the site's own alert groups are closed. It follows the log of acts, which records the
+// analysts' actions. It never holds more groups than that log does.
 type closedGroups struct {
 	mu          sync.Mutex
 	logPosition uint64
 	closedUpTo  map[string]time.Time
 }
 
-// Closed returns the groups raised at this site that were closed or marked as false positives, each with the time up to
-// which its alerts are resolved. It reads no alerts, so it cannot know whether a repeat that was still being aggregated
-// has reopened a group. Closing therefore covers only alerts that were older than foldWindow at the time.
+// Closed returns the groups raised at this site that were closed or marked as false positives. It maps each group's ID
+// to the time up to which the group's alerts are resolved.
+//
+// Repeats of an alert are aggregated for up to foldWindow before they are recorded, and such a repeat may reopen a
+// closed group. Closed reads no alerts, so it cannot see whether that has happened. It therefore counts a closed group
+// as resolved only up to foldWindow before the time of closing.
 func (svc *Service) Closed(foldWindow time.Duration) (map[string]time.Time, error) {
 	c := &svc.closed
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	// Collect this site's alert groups that have new acts. In the log, each group is an acts.Case, and Home is the site
+	// that it belongs to.
 	changed := map[acts.Case]bool{}
 	nextPosition, err := svc.cfg.Log.Changes(c.logPosition, func(changedCase acts.Case, _ identity.Site) {
 		if changedCase.Topic == topic && changedCase.Home == svc.cfg.Log.Site {
@@ -71,7 +76,8 @@ func (h history) closedUpTo(id ID, foldWindow time.Duration) time.Time {
 		case a.Verb == Close && h.status.State == StateDone:
 			return a.At.Add(-foldWindow)
 		case a.Verb == MarkFalsePositive && h.status.State == StateFalsePositive:
-			// New alerts do not reopen a false positive, so the group's whole day is resolved.
+			// A group covers one day, which its ID specifies. New alerts do not reopen a false positive, so the group
+			// is resolved at least until the end of that day.
 			began, _ := id.dayStart()
 			return later(a.At, began.Add(day))
 		}

@@ -18,23 +18,23 @@ import (
 // ErrInvalid is wrapped by errors that reject a request as a whole.
 var ErrInvalid = errors.New("that cannot be done")
 
-// Decision is a user's request to apply an action to groups.
+// Decision is a user's request to apply an action to groups of alerts.
 type Decision struct {
 	Verb   Verb   `json:"verb" enum:"take,hand,false,close,reopen,block,isolate,note"`
 	Groups []ID   `json:"groups" minItems:"1" maxItems:"500"`
 	Text   string `json:"text,omitempty" maxLength:"1000" doc:"the note, or the reason; false needs one"`
 	// To is the recipient for HandOver: a user of this site, or a site that can see the group.
 	To *Person `json:"to,omitempty" doc:"hand: somebody of this site, or a site that has the group"`
-	// Suppress applies to MarkFalsePositive. It also silences the rule at the group's site, for this source and target
-	// ("pair") or for only one of them.
+	// Suppress applies to MarkFalsePositive. If it is set, the rule is also silenced at the group's site: for this
+	// source and target together ("pair"), for this source ("source"), or for this target ("target").
 	Suppress string `json:"suppress,omitempty" enum:"pair,source,target" doc:"false: also silence the rule at the group's site, for both its ends or for one"`
 	Hours    int    `json:"hours,omitempty" minimum:"1" maximum:"2160" doc:"how long a block (24) or a suppression (720) lasts"`
 	Override bool   `json:"over,omitempty" doc:"also where somebody else has the group, or has ended it"`
 	// Address is the source or target address to block or isolate. It defaults to the attacker for Block and the victim
 	// for Isolate.
 	Address string `json:"address,omitempty" maxLength:"64" doc:"block, isolate: this end of the groups; without it, the attacker or the victim"`
-	// Confirm lists the site's own addresses that the user agrees to block or isolate. Any other own address is refused
-	// with the code "confirm".
+	// Confirm lists those of the site's own addresses that the user agrees to block or isolate. A request for an own
+	// address that is not listed is refused with the code "confirm".
 	Confirm []string `json:"confirm,omitempty" maxItems:"500" doc:"block, isolate: the site's own addresses that may be dropped; any other is refused with the code confirm"`
 }
 
@@ -139,7 +139,8 @@ func (svc *Service) normalizeDecision(decision *Decision) error {
 // is already in the requested state.
 func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s Status) (*Action, *Refusal) {
 	action := &Action{Verb: decision.Verb, By: by, Text: decision.Text, To: decision.To}
-	// Acting on a group that is assigned to someone else needs Override, except for notes, blocks and isolations.
+	// Acting on a group that is assigned to someone else needs Override, except for notes, blocks and isolations. The
+	// Holder is the assignee. It covers a user if it is that user, or that user's whole site.
 	if s.Holder != nil && !s.Holder.covers(by) && decision.Verb != Note && !decision.Verb.blocksAddress() {
 		action.Override = decision.Override
 		if !decision.Override {
@@ -197,8 +198,9 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s 
 	return action, nil
 }
 
-// suppressionKey clears the end that a suppression should ignore. It returns false if the remaining fields would also match
-// unrelated alerts, or are truncated.
+// suppressionKey returns the key of the alerts that a suppression silences. keep is the value of Decision.Suppress:
+// "source" clears the key's target and entity, and "target" clears its source. It returns false if the remaining fields
+// would also match unrelated alerts, or are truncated.
 func (k GroupKey) suppressionKey(keep string) (GroupKey, bool) {
 	switch keep {
 	case "source":
@@ -281,7 +283,8 @@ func (svc *Service) draftActs(
 		action, refusal := evaluate(i, hist)
 		dayStart, _ := id.dayStart()
 		expires := dayStart.Add(actRetention)
-		// Refuse if the group's acts have expired, or would expire before the order ends.
+		// A group's acts are kept for actRetention from the start of the group's day. Refuse the action if they have
+		// expired, or would expire before the action's order ends.
 		if action != nil && !expires.After(action.Order.endOrLater(time.Now())) {
 			refusal = refuse("old", "what is decided about it is kept until %s only",
 				beijing.Format(expires, time.DateOnly))

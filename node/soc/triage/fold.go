@@ -20,7 +20,8 @@ const (
 	// signatureLag is how long after a web attack the signatures of its request may match, because an exploited server
 	// can delay its response.
 	signatureLag = time.Minute
-	// maxFoldedRows is the maximum number of groups in a folded row, which is as many as an incident accepts at once.
+	// maxFoldedRows is the maximum number of rows that are folded into one. It equals the number of groups that can be
+	// added to an incident at once.
 	maxFoldedRows = 50
 )
 
@@ -42,8 +43,9 @@ func (g *Group) isPerRequest() bool {
 	return g.Source != "" && g.Target != "" && (g.Detector == alert.Signature || g.Detector == webattack.Name)
 }
 
-// foldRequests yields all rows, combining those whose newest alerts come from the same network request. Within a
-// combination, the most informative row comes first.
+// foldRequests yields all rows. A row is a group of alerts with its status. Rows whose newest alerts come from the same
+// network request are folded: they are yielded in one slice, with the most informative row first. Every other row is
+// yielded alone.
 func foldRequests(rows []row) iter.Seq[[]row] {
 	return func(yield func([]row) bool) {
 		folded := make([]bool, len(rows))
@@ -62,7 +64,7 @@ func foldRequests(rows []row) iter.Seq[[]row] {
 			}
 			sorted = sorted[n:]
 		}
-		for i := range rows { // the unfolded rows come last, in memory order
+		for i := range rows { // The rows that were not folded come last, in their original order.
 			if !folded[i] && !yield(rows[i:i+1]) {
 				return
 			}
@@ -109,11 +111,12 @@ func countSameRequest(sorted []connectionRow, rows []row) (n int) {
 		elapsed := time.Duration(sorted[n].at - windowStart)
 		switch {
 		case elapsed == 0, g.SourcePort != 0 && elapsed <= requestSpan:
-			// The row belongs to the same request. Without ports there is no connection, so only alerts on the same
-			// packet qualify.
+			// The row belongs to the same request: it has the same packet time, or lies within requestSpan. Without a
+			// source port, connections cannot be distinguished, so only the same packet time qualifies.
 		case previous.Detector == webattack.Name && g.Detector == alert.Signature && windowStart == sorted[0].at &&
 			elapsed <= signatureLag:
-			// A signature matched the delayed response to a web attack. Restart the window here, once per request.
+			// A signature matched the delayed response to a web attack, so restart the window at this row. The
+			// comparison with sorted[0].at allows only one restart per request.
 			windowStart = sorted[n].at
 		default:
 			return n

@@ -28,8 +28,9 @@ const (
 // ErrNoStore is returned by Alerts.Stored on a node without an event store.
 var ErrNoStore = errors.New("this node keeps no event store")
 
-// addPart merges a partial group, which covers some of a group's alerts, into groups. It returns the group before and
-// after the merge; before is nil for a new group.
+// addPart merges a partial group into groups. A group is a set of related alerts that are triaged together, and a
+// partial group covers some of those alerts. addPart returns the group before and after the merge; before is nil for a
+// new group.
 func addPart(groups map[ID]*Group, part *Group) (before, after *Group) {
 	part.ID = part.ComputeID()
 	part.activeMinutes.set(part.First)
@@ -107,7 +108,8 @@ func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
 	return later(r.since, r.missedUpTo), err
 }
 
-// rebuildFreeList frees the places of deleted groups. The other groups keep their places, because readers share them.
+// rebuildFreeList frees the slots of deleted groups. It does not compact the list: that would change Group.place in
+// groups that readers share.
 func (r *recentGroups) rebuildFreeList() {
 	r.free = r.free[:0]
 	for i, g := range slices.Backward(r.list) {
@@ -125,15 +127,15 @@ func later(a, b time.Time) time.Time {
 	return a
 }
 
-// County returns the county-level code against which a site's quota is counted, so that a county gains no capacity by
-// inventing sites below itself.
+// County returns the first six digits of a site code, which identify its county. Eviction counts groups by county, so
+// that a county gains no capacity by inventing sites below itself.
 func County(s identity.Site) identity.Site {
 	const countyCodeDigits = 6
 	return s[:min(len(s), countyCodeDigits)]
 }
 
-// evict removes a tenth of the groups. Each site keeps its most severe and newest groups, and the sites with the most
-// groups lose first, so that one county's flood cannot hide another's alerts.
+// evict removes a tenth of the groups. Each county keeps its most severe and newest groups, and the counties with the
+// most groups lose first, so that one county's flood cannot hide another's alerts.
 func (r *recentGroups) evict() {
 	all := slices.SortedFunc(maps.Values(r.groups), func(a, b *Group) int {
 		return cmp.Or(cmp.Compare(a.Level, b.Level), b.Last.Compare(a.Last))
@@ -230,12 +232,14 @@ func mergeWithStored(fresh, stored *Group) *Group {
 		return cmp.Or(fresh, stored)
 	}
 	g := mergeGroups(stored, fresh)
+	// The two versions may cover the same alerts, so their counts must not be added.
 	g.Count = max(fresh.Count, stored.Count)
 	return g
 }
 
-// gather returns a superset of the groups in a scope and period. If partial is not zero, some groups before that time
-// are missing.
+// gather returns a superset of the groups in a scope between the times from and to. It reads the event store only for
+// the time before the horizon of the in-memory groups. If partial is not zero, some groups before that time are
+// missing.
 func (svc *Service) gather(
 	ctx context.Context, scope Scope, from, to time.Time,
 ) (groups []*Group, partial time.Time, err error) {

@@ -22,7 +22,8 @@ const (
 	// all sites must use the same day boundaries.
 	DayOffset = chinatime.Offset
 	dayLayout = "20060102"
-	// actRetention is how long after its day the acts of a group are kept, long enough for an annual inspection.
+	// actRetention is how long the recorded analyst actions (acts) on a group are kept after the group's day. It is
+	// long enough for an annual inspection.
 	actRetention = 400 * day
 	// hashBytes is large enough that an attacker cannot find an address whose alerts collide with a group marked as a
 	// false positive.
@@ -40,13 +41,16 @@ type GroupKey struct {
 	Target string `json:"target,omitempty"`
 }
 
-// Group aggregates alerts with the same key. Its descriptive fields come from the newest alert.
+// Group aggregates the alerts of one site and one day that have the same key. Its descriptive fields come from the
+// newest alert. A group is built either from the alerts in the ledger, or from the event store, which supplies fewer
+// details.
 type Group struct {
 	ID     ID            `json:"id" doc:"the same at every tier"`
 	Origin identity.Site `json:"origin"`
 	GroupKey
 	Roles
-	// OutcomeFrom is the group between the same attacker and victim that proved this attempt successful.
+	// OutcomeFrom is set if another group, with the same attacker and victim, has shown that this attack succeeded. It
+	// is the ID of that group.
 	OutcomeFrom ID     `json:"outcome_from,omitempty" doc:"the group between the same two that has raised its outcome"`
 	Level       int    `json:"level" doc:"1 critical to 4 low"`
 	Msg         string `json:"msg"`
@@ -73,7 +77,7 @@ type Group struct {
 	Family  string `json:"-"` // malware family, if the rule names one
 
 	Newest        uint64    `json:"-"` // number of the newest alert in this site's ledger
-	Packet        time.Time `json:"-"` // the newest alert's own time, even if Last is its detection time
+	Packet        time.Time `json:"-"` // the time in the newest alert; Last may be its detection time instead
 	listIndex     int       // 1-based index in recentGroups.list; 0 for groups from the event store
 	activeMinutes minuteBitmap
 	keys          derivedKeys
@@ -103,10 +107,12 @@ func mergeGroups(a, b *Group) *Group {
 	merged.Count = a.Count + b.Count
 	merged.Level = min(a.Level, b.Level)
 	merged.Payload = cmp.Or(b.Payload, a.Payload)
-	// Keep the older attacker and victim if the newer part does not identify them.
+	// Known reports whether the attacker and victim (Roles) are identified. If the newer part does not identify them,
+	// keep those of the older part.
 	if !b.Known() {
 		merged.Roles = a.Roles
 	}
+	// Keep the more severe outcome, together with the HTTP status that belongs to it.
 	merged.Outcome = b.Outcome.Graver(a.Outcome)
 	if merged.Outcome != b.Outcome {
 		merged.HTTPStatus = a.HTTPStatus
@@ -138,8 +144,8 @@ func (id ID) dayStart() (time.Time, bool) {
 
 func dayOf(t time.Time) time.Time { return t.Add(DayOffset).Truncate(day).Add(-DayOffset).UTC() }
 
-// minuteBitmap has a bit for each minute of the day in which a group is known to have had an alert. The event store
-// reports only the first and the last.
+// minuteBitmap has a bit for each minute of the day in which a group is known to have had an alert. For a group from
+// the event store, only the minutes of the first and the last alert are known.
 type minuteBitmap [(24*60 + 63) / 64]uint64
 
 func (m *minuteBitmap) set(t time.Time) {
@@ -151,7 +157,7 @@ func (m *minuteBitmap) set(t time.Time) {
 func (g *Group) alertTimes(yield func(int64) bool) {
 	first := g.First.UnixNano()
 	last := g.Last.UnixNano()
-	// began is the start of the group's day.
+	// Round last down to midnight in Beijing time.
 	dayStart := last - (last+int64(DayOffset))%int64(day)
 	for i := range g.activeMinutes {
 		for word := g.activeMinutes[i]; word != 0; word &= word - 1 {

@@ -18,12 +18,12 @@ type Verb string
 const (
 	Take              Verb = "take"
 	HandOver          Verb = "hand"  // hand over to a person or a site
-	MarkFalsePositive Verb = "false" // mark as a false positive; with an order, suppress similar alerts
+	MarkFalsePositive Verb = "false" // mark as a false positive; with Action.Order, also suppress similar alerts
 	Close             Verb = "close"
 	Reopen            Verb = "reopen"
-	Block             Verb = "block" // block the attacker; also takes an unassigned group
-	// Isolate cuts the victim off the network. It appears only in decisions: it is recorded as a Block act with the
-	// Isolate flag, so that older nodes carry it out too.
+	Block             Verb = "block" // block the attacker; also assigns an open group to the analyst
+	// Isolate cuts the victim off the network. It appears only in a user's request (Decision). It is recorded as a
+	// Block act with the Isolate flag, so that older nodes carry it out too.
 	Isolate Verb = "isolate"
 	Note    Verb = "note"
 	Undo    Verb = "undo"
@@ -61,8 +61,8 @@ func (p Person) covers(other Person) bool {
 	return p.Site == other.Site && (p.Name == "" || p.Name == other.Name)
 }
 
-// Order is a block or a suppression, enforced at the group's site. For a block, Source is the address to drop,
-// whichever end of the alerts it was.
+// Order is a block or a suppression, enforced at the group's site. For a block, the embedded Source field is the
+// address to block, even if that address was the destination of the alerts.
 type Order struct {
 	GroupKey
 	Until time.Time `json:"until"`
@@ -78,8 +78,8 @@ type Action struct {
 	Override bool    `json:"over,omitempty" doc:"done in the knowledge that somebody else had the group"`
 	Isolate  bool    `json:"isolate,omitempty" doc:"a block that cuts a host of the site off"`
 	Undoes   string  `json:"undoes,omitempty"`
-	// UpTo and Count are the time of the newest alert and the number of matches when the group was closed. Alerts
-	// beyond them reopen it.
+	// UpTo and Count are the time of the newest alert and the number of matches when the group was closed. A later
+	// alert or a higher count reopens the group.
 	UpTo  time.Time `json:"up_to,omitzero" doc:"the newest alert that was known when the group was closed"`
 	Count uint64    `json:"count,omitempty" doc:"and how many matches were"`
 }
@@ -89,15 +89,16 @@ type Act struct {
 	ID string    `json:"id"`
 	At time.Time `json:"at"`
 	Action
-	Unsigned  bool `json:"unsigned,omitempty" doc:"it came without the signature of its site"`
-	Undone    bool `json:"undone,omitempty"`
+	Unsigned bool `json:"unsigned,omitempty" doc:"it came without the signature of its site"`
+	Undone   bool `json:"undone,omitempty"`
+	// Preempted marks a Take that had no effect, because somebody else had taken the group first.
 	Preempted bool `json:"late,omitempty" doc:"somebody at another site had taken the group first, and keeps it"`
 }
 
 // Status is the triage status that results from a group's acts.
 type Status struct {
 	State State `json:"state" enum:"open,taken,handed,false,done"`
-	// Holder is the assignee: the person who took the group, was handed it or ended it.
+	// Holder is the assignee: the person who took the group, was handed it, closed it or marked it as a false positive.
 	Holder       *Person   `json:"holder,omitempty" doc:"who has it, was handed it, or ended it"`
 	BlockedUntil time.Time `json:"blocked,omitzero" doc:"until when an address is to be blocked for it"`
 	// BlockedAddress is the blocked address. If there are several, it is the one whose block ends last.
@@ -178,8 +179,9 @@ func (h history) find(id string) *Act {
 	return nil
 }
 
-// canUndo reports whether a site may undo an act: only one made at its own tier or below, so a county cannot lift the
-// province's block. It compares tiers, so that after a county is moved its new city can undo the acts of the old one.
+// canUndo reports whether a site may undo an act. A site may undo only the acts made at its own tier (province, city or
+// county) or below, so a county cannot lift the province's block. Tiers are compared instead of ancestry, so that after
+// a county is moved, its new city can undo the acts of the old city.
 func canUndo(site identity.Site, a *Act) bool {
 	return a != nil && a.Verb != Undo && !topology.Outranks(a.By.Site, site)
 }

@@ -31,7 +31,8 @@ func (s Scope) covers(tree *topology.Lineage, origin identity.Site) bool {
 	return !alone && tree.Contains(site, origin)
 }
 
-// Filter selects groups. A list matches if any of its values does. Empty fields do not filter.
+// Filter selects groups. A group aggregates the alerts that have the same key, and is the unit of triage. A list
+// matches if any of its values does. Empty fields do not filter.
 type Filter struct {
 	Scope  Scope     `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	From   time.Time `query:"from" doc:"by event time; without it, 24 hours before the end"`
@@ -48,7 +49,8 @@ type Filter struct {
 	After  string    `query:"after" maxLength:"2048" doc:"\"next\" of the page before"`
 	Limit  int       `query:"limit" default:"100" minimum:"1" maximum:"10000"`
 
-	// Threats, Causes, Devices and Watches match a group's Threat, Cause, Device and Watch categories.
+	// Threats, Causes, Devices and Watches match a group's categories in four classifications: the kind of threat, its
+	// cause, the kind of device concerned, and the kind of monitoring that raised the alert.
 	Threats []string `query:"threat,explode" maxItems:"8" doc:"this and the next three: as a group's fields of these names"`
 	Causes  []string `query:"cause,explode" maxItems:"8"`
 	Devices []string `query:"device,explode" maxItems:"8"`
@@ -63,7 +65,8 @@ type Filter struct {
 	System   string `query:"system" maxLength:"256" doc:"the business system concerned, as the directory has it now; - for none"`
 }
 
-// SortBy is a field by which groups or buckets can be sorted.
+// SortBy is a field by which groups or buckets can be sorted. A bucket aggregates the groups of one rule, attacker,
+// victim or asset.
 type SortBy = enum.String[sortByValues]
 
 type sortByValues struct{}
@@ -126,8 +129,8 @@ func (svc *Service) List(ctx context.Context, me Person, f Filter) (Listing, err
 	return svc.Search(ctx, me, Query{Filter: f})
 }
 
-// Search returns a page of the groups that match a query for the user me, sorted, folded or put into buckets as the
-// query specifies.
+// Search returns a page of the groups that match a query for the user me, in the query's order. With q.Fold, the groups
+// that come from one network request share a row. With q.By, the page holds buckets instead of groups.
 func (svc *Service) Search(ctx context.Context, me Person, q Query) (Listing, error) {
 	now := time.Now().UTC()
 	order, err := newOrder(&q, svc.clockOffsets())
@@ -179,6 +182,7 @@ func (svc *Service) selectRows(ctx context.Context, me Person, f *Filter, now ti
 	}
 	span := out.To.Sub(out.From)
 	step := max(span/histogramBars, time.Second)
+	// Create one bar for each step of the period, rounding up.
 	for i := range min(histogramBars, (span+step-1)/step) {
 		out.Bars = append(out.Bars, Bar{At: out.From.Add(i * step)})
 	}
@@ -201,6 +205,7 @@ func (l *Listing) fillRows(rows []row, q *Query, o *order, now time.Time) {
 		page.offer(o.rowPosition(line), line)
 	}
 	var shown [][]row
+	// The callback returns the number of groups in a line, because a page also limits its total number of groups.
 	shown, l.Next = page.finish(func(line []row) int { return len(line) })
 	l.Groups = make([]Group, len(shown))
 	for i, line := range shown {
@@ -217,8 +222,9 @@ func (l *Listing) fillRows(rows []row, q *Query, o *order, now time.Time) {
 	}
 }
 
-// MatchesMax limits a bulk action on all groups that match a filter. A site keeps about 200 000 acts and then drops the
-// oldest, so one bulk action and its undo use a twentieth of that.
+// MatchesMax limits a bulk action on all groups that match a filter. A site keeps about 200 000 recorded triage actions
+// and then drops the oldest. A bulk action records one for each group, so together with its undo it uses at most a
+// twentieth of that number.
 const MatchesMax = 5000
 
 // Matches lists all groups that match a filter, so that a bulk action applies to exactly the groups that were counted.
@@ -258,7 +264,8 @@ func (svc *Service) groupsInPeriod(
 	}
 	groups, out.Partial, err = svc.gather(ctx, f.Scope, out.From, out.To)
 	if err == nil {
-		// Mark the attempts that another of these groups shows to have succeeded.
+		// If one group shows that an attack succeeded, mark the attempts between the same attacker and victim
+		// accordingly. The same list supplies both the attempts and the evidence.
 		err = svc.upgradeOutcomes(groups, groups)
 	}
 	return slices.DeleteFunc(groups, func(g *Group) bool {
@@ -282,8 +289,9 @@ func (l *Listing) addToHistogram(g *Group, step time.Duration) {
 	}
 }
 
-// hasAlertsIn reports whether a group has alerts in a period. An open-ended period also includes alerts that were
-// received during it, from a site that was offline or whose clock is wrong.
+// hasAlertsIn reports whether a group has alerts in a period. If to is zero, the period has no end, and an older alert
+// also counts if it was received during the period. This covers alerts from a site that was offline or whose clock is
+// wrong.
 func (g *Group) hasAlertsIn(from, to time.Time) bool {
 	if to.IsZero() {
 		return !later(g.Last, g.Received).Before(from)

@@ -11,8 +11,9 @@ import (
 	"unicode/utf8"
 )
 
-// matcher applies a filter to groups of alerts, and counts facets as it goes. The caller applies the filter's scope,
-// its time range and its restriction to one correlated attack.
+// matcher applies a filter to groups of alerts, and counts facets as it goes. A facet is a field, such as the level,
+// for whose values the list shows counts. Three conditions of the filter are left to the caller: the scope, the time
+// range and the restriction to one correlated attack.
 type matcher struct {
 	user   Person
 	filter *Filter
@@ -60,8 +61,8 @@ func inNetwork(network netip.Prefix, address string) bool {
 	return err == nil && network.Contains(a)
 }
 
-// filterGroups returns the matching groups, and calls onMatch for each while it is still in the CPU cache. It
-// overwrites groups.
+// filterGroups returns the matching groups. It calls onMatch for each at once, while the group is still in the CPU
+// cache. It reuses the slice groups, so the caller must not use that afterwards.
 func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onMatch func(*Group)) ([]row, error) {
 	f := m.filter
 	systemOf := svc.systemFinder()
@@ -87,6 +88,7 @@ func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onM
 	rows := make([]row, 0, len(groups))
 	for i, g := range groups {
 		s := statuses[i].current(now, g)
+		// Mine selects the groups that are assigned to this user, or to everyone at the user's site.
 		if f.Mine && (s.Holder == nil || !s.Holder.covers(m.user)) {
 			continue
 		}
@@ -133,7 +135,7 @@ type facets [10]facet
 type facet struct {
 	name        string
 	selected    []string
-	firstValues []Tally // the first few values: most facets have no more, and comparing is faster than hashing
+	firstValues []Tally // counts of the first few distinct values; most facets have no more, and comparing is faster than hashing
 	counts      map[string]int
 }
 
@@ -172,14 +174,15 @@ func newFacets(f *Filter) *facets {
 	return all
 }
 
-// countAndMatch reports whether a group matches all facets. It counts the group in each facet for which it matches all
-// the others.
+// countAndMatch reports whether a group matches the selections of all facets. It counts the group in a facet if the
+// group matches all other facets. A facet's counts thus show how many groups each of its values would select.
 func (f *facets) countAndMatch(g *Group, state State) bool {
 	values := [...]string{
 		strconv.Itoa(g.Level), string(state), g.Category, g.Origin.String(), g.Zone,
 		g.Threat, g.Cause, g.Device, g.Watch, string(g.Outcome),
 	}
-	// failed is the index of the only facet that rejects the group, or -1.
+	// rejectingFacet is the index of the only facet that rejects the group, or -1. A group that two facets reject is
+	// not counted anywhere.
 	rejectingFacet := -1
 	for i, v := range values {
 		if len(f[i].selected) > 0 && !slices.Contains(f[i].selected, v) {

@@ -14,7 +14,8 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// DocumentPrefix, followed by a site code, is the name of the policy documents that hold the orders for that site.
+// DocumentPrefix, followed by a site code, is the name of the policy documents that hold the orders for that site. An
+// order is a block of an address, or a suppression of alerts, that an analyst has requested for a group of alerts.
 const DocumentPrefix = policy.TriagePrefix
 
 // Document identifies the policy document with the orders of one kind for one site.
@@ -25,15 +26,16 @@ type Document struct {
 
 // Publisher issues the documents of this site.
 type Publisher interface {
-	// Issued returns the bodies of the issued documents. A body is "" if only sites below hold its version, because
-	// this site was restored from a backup.
+	// Issued returns the bodies of the issued documents. After this site was restored from a backup, the sites below
+	// may hold a version of a document that this site no longer has. The body of such a document is "".
 	Issued(ctx context.Context) (map[Document]string, error)
 	Issue(ctx context.Context, d Document, body string) error
 }
 
 // Orders issues the blocks and suppressions that were ordered at this site, and withdraws those that were undone or
-// have expired. The documents are derived from acts (recorded analyst actions), so a user's action is a single commit,
-// and a node that crashes after it leaves nothing half done.
+// have expired. It derives the documents in the background from the log of acts (recorded analyst actions). An
+// analyst's action therefore needs only the one commit that records it, and a crash after that commit leaves nothing
+// half done.
 type Orders struct {
 	Log       *acts.Log
 	Publisher Publisher
@@ -51,7 +53,8 @@ type Orders struct {
 // ordersPollInterval is how often Run checks for expired orders and for leadership, and retries a failed issue.
 const ordersPollInterval = 5 * time.Second
 
-// compareInterval is how often Run checks whether a site below holds different orders than this site has issued.
+// compareInterval is how often Run reads the issued documents again through Publisher.Issued. This reveals whether a
+// site below holds other orders than this site has issued, in which case the document is issued again.
 const compareInterval = time.Minute
 
 const documentHead = "# Written from what people have decided about alerts. Change it there, not here.\n"
@@ -87,7 +90,7 @@ func (o *Orders) publish(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		maps.Copy(o.issued, issued) // merge: documents for a site that has left the tree are known only from o.issued
+		maps.Copy(o.issued, issued) // Merge rather than replace, because Issued omits the documents for a site that has left the tree.
 		o.issuedReadAt = time.Now()
 	}
 	if err := o.refreshActive(); err != nil {
@@ -102,6 +105,8 @@ func (o *Orders) publish(ctx context.Context) error {
 	}
 	for id, list := range o.active {
 		for _, a := range list {
+			// The log calls an alert group a case. Its Home is the site that raised the alerts, where the order is
+			// enforced.
 			d, line := lineOf(id.asCase().Home, &a)
 			line += " # " + string(id)
 			if d.Kind == policy.KindBlocklist {
@@ -135,7 +140,7 @@ func (o *Orders) refreshActive() (err error) {
 	}
 	o.lastExpiryCheck = now.Unix()
 	o.logPosition, err = o.Log.Changes(o.logPosition, func(c acts.Case, origin identity.Site) {
-		// sites below neither give nor undo this site's orders
+		// Ignore acts from sites of a lower tier, which can neither give nor undo this site's orders.
 		if c.Topic == topic && !topology.Outranks(o.Log.Site, origin) {
 			o.stale[idOf(c)] = true
 		}
@@ -143,8 +148,9 @@ func (o *Orders) refreshActive() (err error) {
 	if err != nil {
 		return err
 	}
-	// Equal prefix lengths mean the same tier. Comparing tiers rather than sites lets a city keep the orders of the
-	// city from which it took over a county.
+	// An order counts only if it was given at a site of this site's tier (province, city or county). Site codes of the
+	// same tier have prefixes of equal length. The tier is compared rather than the site, because a county can be moved
+	// to another city. The new city then keeps the orders that the previous city gave for that county.
 	isInactive := func(a Act) bool {
 		if a.Order == nil || a.Undone {
 			return true
@@ -160,6 +166,7 @@ func (o *Orders) refreshActive() (err error) {
 		if err != nil {
 			return err
 		}
+		// Read returns one list of acts for each case, so read[0] holds the acts of this group.
 		o.active[id] = slices.DeleteFunc(deriveHistory(read[0]).acts, isInactive)
 		delete(o.stale, id)
 	}

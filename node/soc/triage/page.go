@@ -14,7 +14,7 @@ type topN[T any] struct {
 	compare func(a, b *T) int
 	limit   int
 	items   []T
-	more    bool // some items were dropped, and the first limit items are sorted
+	more    bool // some items were dropped; once it is set, the first limit items are in sorted order
 }
 
 // offer adds an item, unless it is already known to sort after the first limit items. It trims only when the buffer
@@ -40,11 +40,15 @@ func (t *topN[T]) trim() {
 	}
 }
 
-// pageGroupsMax limits the groups on a page whose rows hold several groups each.
+// pageGroupsMax limits the total number of alert groups on a page. It matters when each item of the page holds several
+// groups.
 const pageGroupsMax = 10_000
 
-// page collects the rows or buckets that follow a position. It uses keyset pagination, so items that arrive between two
-// pages do not shift the results.
+// page collects the items of one page of a list of alert groups. An item is a row of groups, or a bucket, which
+// aggregates the groups of one rule, attacker, victim or asset.
+//
+// The page begins after a position, which consists of an item's sort key, time and ID. With this keyset pagination,
+// items that arrive between two pages do not shift the results.
 type page[T any] struct {
 	order *order
 	top   topN[positioned[T]]
@@ -103,8 +107,8 @@ func (o *order) cursor(p *position) string {
 	return o.name + "." + base64.RawURLEncoding.EncodeToString(append(b, p.text+p.id...))
 }
 
-// cursorHead is the fixed-size start of a cursor. Text is the length of the sort key's text, which follows the head.
-// The ID comes last.
+// cursorHead is the fixed-size start of a cursor. Missing, High and Low are the fields of the sort key, and At is the
+// position's time. Text is the length of the sort key's text, which follows the head. The ID comes last.
 type cursorHead struct {
 	Missing   bool
 	High, Low uint64

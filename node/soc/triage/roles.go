@@ -11,7 +11,7 @@ import (
 	"fengsui/node/api/parties"
 )
 
-// Roles holds the attacker, the victim and the outcome of a group.
+// Roles holds the attacker, the victim and the outcome of a group of alerts.
 type Roles = parties.Roles
 
 // Parties returns the attacker and the victim, or the source and the target if neither is known.
@@ -55,6 +55,7 @@ func (g *Group) pair() pair { return pair{g.Origin, g.Attacker, g.Victim} }
 // honeypots, which are never compromised.
 func (g *Group) canStillSucceed() bool {
 	return g.Outcome == alert.OutcomeAttempt && g.Attacker != "" && g.Victim != "" &&
+		// "decoy" is the name of the honeypot detector.
 		g.Stage != correlate.Reconnaissance && g.Detector != "decoy"
 }
 
@@ -65,8 +66,9 @@ func (g *Group) provesCompromise() bool {
 	return g.Attacker != "" && g.Victim != "" && (g.Outcome == alert.OutcomeSucceeded || callsBack)
 }
 
-// withOutcomeFrom returns the group marked as succeeded by the earliest proof that follows it, or g itself if there is
-// none. Groups are shared among readers, so it modifies a copy.
+// withOutcomeFrom returns a copy of g marked as succeeded, if one of proofs follows g within followUpWindow. A proof is
+// a group for which provesCompromise is true; the earliest one is recorded. Without such a proof it returns g itself. g
+// is never modified, because groups are shared among readers.
 func (g *Group) withOutcomeFrom(proofs []*Group) *Group {
 	var found *Group
 	for _, p := range proofs {
@@ -119,6 +121,7 @@ func (svc *Service) upgradeOutcomes(groups, searched []*Group) error {
 
 // possibleProofs returns a superset of the groups that may prove that g succeeded.
 func (svc *Service) possibleProofs(ctx context.Context, g *Group) ([]*Group, error) {
+	// The suffix "!" limits the scope to the site itself, without the sites below it.
 	groups, _, err := svc.gather(ctx, Scope(g.Origin+"!"), dayOf(g.Last), g.Last.Add(followUpWindow))
 	return slices.DeleteFunc(groups, func(other *Group) bool { return other.pair() != g.pair() }), err
 }

@@ -26,7 +26,8 @@ type Alerts interface {
 	Stored(ctx context.Context, scope Scope, from, to time.Time, limit int, visit func(*Group)) error
 }
 
-// Config holds the dependencies of a Service. A field is required unless its comment explains the zero value.
+// Config holds the dependencies of a Service. Log stores the acts, which are the actions that analysts take on groups
+// of alerts. A field is required unless its comment explains the zero value.
 type Config struct {
 	Log    *acts.Log
 	Alerts Alerts
@@ -56,7 +57,7 @@ type Service struct {
 
 	mu            sync.Mutex
 	statuses      map[ID]*Status // cache for groups that were read; nil for those without acts
-	statusByIndex []cachedStatus // the same cache indexed by Group.place, so that a full list reads memory in order
+	statusByIndex []cachedStatus // the same cache by Group.place, a group's index in the recent list; faster for full lists
 	logPosition   uint64         // the caches are valid up to this position in the log
 }
 
@@ -77,7 +78,7 @@ func New(cfg Config) *Service {
 // People lists the users at this site to whom a group may be handed.
 func (svc *Service) People() ([]Person, error) { return svc.cfg.People() }
 
-// Group returns a group and its acts, the oldest first.
+// Group returns a group and its acts (analysts' actions), the oldest first.
 func (svc *Service) Group(ctx context.Context, id ID) (Group, []Act, error) {
 	found, err := svc.find(ctx, id)
 	if err != nil {
@@ -85,7 +86,7 @@ func (svc *Service) Group(ctx context.Context, id ID) (Group, []Act, error) {
 	}
 	// Another group between the same attacker and victim may show that this attempt succeeded.
 	if found.canStillSucceed() {
-		one := []*Group{found} // upgradeOutcomes replaces the elements of a slice
+		one := []*Group{found} // upgradeOutcomes returns its result by replacing slice elements
 		candidates, err := svc.possibleProofs(ctx, found)
 		if err == nil {
 			err = svc.upgradeOutcomes(one, candidates)
@@ -95,6 +96,7 @@ func (svc *Service) Group(ctx context.Context, id ID) (Group, []Act, error) {
 		}
 		found = one[0]
 	}
+	// The log files acts by case, and each group is one case. Read returns one list of acts per requested case.
 	read, err := svc.cfg.Log.Read(id.asCase())
 	if err != nil {
 		return Group{}, nil, err
@@ -109,6 +111,8 @@ func (svc *Service) find(ctx context.Context, id ID) (*Group, error) {
 	if !ok {
 		return nil, ErrUnknown
 	}
+	// The groups in memory may lack alerts from before horizon. In that case, also query the event store for the
+	// group's day. The suffix "!" limits the scope to the group's home site, without the sites below it.
 	g, horizon, err := svc.recent.find(ctx, id)
 	if err == nil && from.Before(horizon) {
 		var stored map[ID]*Group

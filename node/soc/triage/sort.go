@@ -70,7 +70,10 @@ func outcomeKey(o alert.Outcome) sortKey {
 	return sortKey{missing: rank < 0, high: uint64(rank + 1)}
 }
 
-// position is the place of a row or a bucket in an order: by its key, then newest first, then by id.
+// position is the place of a row or a bucket in a sorted list. Positions compare by key, then newest first, then by id.
+//
+// A row shows one alert group, or several groups that are folded together because their newest alerts come from one
+// request. A bucket sums up the groups that share a rule, an attacker, a victim or an asset.
 type position struct {
 	sortKey
 	at int64
@@ -84,7 +87,7 @@ type order struct {
 	sort         string // the sorted column
 	descending   bool
 	clockOffsets ClockOffsets
-	after        *position // nil: the first page
+	after        *position // the page begins after this position; nil for the first page
 }
 
 var (
@@ -150,7 +153,7 @@ func (o *order) compare(a, b *position) int {
 type derivedKeys struct {
 	title, titleZH string // without the vendor's prefix, as the list shows them, and in lower case
 	specificity    int    // how informative the title is
-	connection     uint64 // a hash
+	connection     uint64 // hash of the alert's network connection
 }
 
 func keysOf(g *Group) derivedKeys {
@@ -173,8 +176,8 @@ func (g *Group) titleKey(chinese bool) sortKey {
 	return textKey(g.keys.title)
 }
 
-// rowPosition returns the position of a folded row. It uses the row's first group, but the most severe outcome of all
-// its groups.
+// rowPosition returns the position of a row, given the groups that are folded into it. It uses the first group, except
+// that the outcome is the most severe one of all groups.
 func (o *order) rowPosition(foldedGroups []row) position {
 	g := foldedGroups[0].group
 	p := position{at: o.clockOffsets.lastAlertTime(g), id: string(g.ID)}
@@ -213,7 +216,7 @@ func (o *order) rowPosition(foldedGroups []row) position {
 	return p
 }
 
-// ruleKey sorts sids numerically, and named rules after them.
+// ruleKey sorts numeric signature IDs (sids) by value, and named rules after them.
 func ruleKey(g *Group) sortKey {
 	if sid, err := strconv.ParseUint(g.Rule, 10, 32); err == nil {
 		return sortKey{high: sid}

@@ -14,7 +14,8 @@ import (
 // NoSystem is the system name for alerts that concern no registered business system.
 const NoSystem = "-"
 
-// Distribution holds alert counts by business system.
+// Distribution holds alert counts by business system. Rest counts the alerts of the systems that are not listed. If
+// Partial is set, the counts are incomplete before that time.
 type Distribution struct {
 	Systems []SystemAlerts `json:"systems" doc:"the 200 with most alerts, in that order"`
 	Rest    uint64         `json:"rest" doc:"alerts of further systems"`
@@ -22,7 +23,8 @@ type Distribution struct {
 	Partial time.Time      `json:"partial,omitzero" doc:"before this moment groups are missing"`
 }
 
-// SystemAlerts counts the alerts of one business system.
+// SystemAlerts counts the alerts of one business system. A group aggregates similar alerts. Open counts the groups that
+// nobody has taken, and Level is that of the most severe group, from 1 (critical) to 4 (low).
 type SystemAlerts struct {
 	System string `json:"system" doc:"- for none"`
 	Alerts uint64 `json:"alerts"`
@@ -31,8 +33,8 @@ type SystemAlerts struct {
 	Level  int    `json:"level" doc:"of its gravest group"`
 }
 
-// systemFinder returns a function that looks up a group's business system: that of the site's own host, or else of the
-// target or the source. The function is not safe for concurrent use.
+// systemFinder returns a function that looks up the business system of an alert group. It tries the site's own host
+// that the group concerns, then the target, and then the source. The function is not safe for concurrent use.
 func (svc *Service) systemFinder() func(*Group) string {
 	sites := map[identity.Site]func(netip.Addr) string{}
 	return func(g *Group) string {
@@ -56,6 +58,7 @@ func (svc *Service) systemFinder() func(*Group) string {
 // BySystem counts all alerts that match a filter, each under one business system. Systems with the same name at several
 // sites are merged.
 func (svc *Service) BySystem(ctx context.Context, me Person, f Filter) (Distribution, error) {
+	// After is a page cursor, and this result has no pages.
 	if f.After != "" {
 		return Distribution{}, errNoPages
 	}

@@ -7,7 +7,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Verdict is the analysts' current assessment of a group.
+// Verdict is the analysts' current assessment of a group of similar alerts. It is derived from the group's acts, the
+// recorded actions of analysts.
 type Verdict struct {
 	Group         ID
 	At            time.Time // time of its last act
@@ -18,10 +19,12 @@ type Verdict struct {
 // Changed returns a channel that is closed at the next act.
 func (svc *Service) Changed() <-chan struct{} { return svc.cfg.Log.Ledger.Watch() }
 
-// Verdicts lists the groups that have a new act after a position in the log, and returns the position to resume from.
+// Verdicts returns the verdicts of the groups that have a new act after the given position in the log of acts. It also
+// returns the position to resume from.
 func (svc *Service) Verdicts(after uint64) (list []Verdict, next uint64, err error) {
 	changed := map[acts.Case]bool{}
 	next, err = svc.cfg.Log.Changes(after, func(c acts.Case, _ identity.Site) {
+		// The log also holds acts of other topics. In this package's topic, each case is one group.
 		if c.Topic == topic {
 			changed[c] = true
 		}

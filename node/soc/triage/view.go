@@ -14,13 +14,15 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// Policies implements Publisher on a site's ledger.
+// Policies implements Publisher. It issues the blocks and suppressions that analysts have ordered as policy documents,
+// which are stored in the site's ledger. There is one document for each kind of order and each target site.
 type Policies struct {
 	Site      identity.Site
-	Ledger    *ledger.Handle // the table of cascade/issue
+	Ledger    *ledger.Handle // the ledger table that holds the issued documents (package cascade/issue)
 	Sealer    issue.Sealer
 	Publisher *issue.Publisher
-	Subtree   func() (*wire.Summary, error)
+	// Subtree returns a summary that lists this site and all sites below it.
+	Subtree func() (*wire.Summary, error)
 }
 
 // Issue implements Publisher.
@@ -34,7 +36,7 @@ func (p *Policies) Issue(ctx context.Context, d Document, body string) error {
 	return err
 }
 
-// Issued implements Publisher.
+// Issued implements Publisher. It returns the latest body of each document that this site has issued.
 func (p *Policies) Issued(context.Context) (map[Document]string, error) {
 	subtree, err := p.Subtree()
 	if err != nil {
@@ -53,8 +55,10 @@ func (p *Policies) Issued(context.Context) (map[Document]string, error) {
 	})
 }
 
-// readLatestBody adds the body of d's latest version to into. It adds nothing if d was never issued, and "" if this site does not
-// hold the highest version.
+// readLatestBody adds the body of d's latest version to bodies. It adds nothing if d was never issued.
+//
+// After a restore from backup, a site below may hold a newer version than this site does. The body of that version is
+// unknown here, so "" is added.
 func (p *Policies) readLatestBody(b *bbolt.Bucket, d Document, bodies map[Document]string) error {
 	key := issue.Key{Issuer: p.Site, Kind: d.Kind, Name: DocumentPrefix + d.Site.String()}
 	highest, err := issue.Highest(b, key)
@@ -70,5 +74,5 @@ func (p *Policies) readLatestBody(b *bbolt.Bucket, d Document, bodies map[Docume
 	return err
 }
 
-// IsReservedName reports whether name is reserved for the documents that Orders writes.
+// IsReservedName reports whether name is reserved for the policy documents that hold triage blocks and suppressions.
 func IsReservedName(name string) bool { return strings.HasPrefix(name, DocumentPrefix) }

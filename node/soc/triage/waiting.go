@@ -9,16 +9,20 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Waiting summarizes the groups of the last seven days that need a person's attention.
+// Waiting summarizes the alert groups of the last seven days that need a person's attention. A group aggregates alerts
+// with the same key. It needs attention if it is critical or high and unassigned, or if it was handed over to the
+// caller or the caller's site and has not been taken yet.
 type Waiting struct {
 	Count int `json:"count" doc:"critical and high groups that nobody has taken, and any that were handed to the caller or to this site"`
 	// First holds at most ten of the counted groups: the most severe first, then those that have waited longest.
-	First   []Group   `json:"first" doc:"ten of them at most: the gravest, then those that have waited longest"`
-	Sites   []Untaken `json:"sites"`
+	First []Group `json:"first" doc:"ten of them at most: the gravest, then those that have waited longest"`
+	// Sites counts the unassigned groups of all levels, not only the urgent ones. It is sorted by site, then by level.
+	Sites []Untaken `json:"sites"`
+	// Partial is set if the in-memory cache had to drop alerts. The counts may lack alerts from before this time.
 	Partial time.Time `json:"partial,omitzero" doc:"before this moment alerts were too many, and not all are counted"`
 }
 
-// Untaken counts the unassigned groups of one site and level.
+// Untaken counts the unassigned groups of one site and severity level. Oldest is the time of their earliest alert.
 type Untaken struct {
 	Site   identity.Site `json:"site"`
 	Level  int           `json:"level"`
@@ -27,12 +31,13 @@ type Untaken struct {
 }
 
 const (
+	// Levels run from 1 (critical) to 4 (low), so critical and high groups are urgent.
 	maxUrgentLevel  = 2
 	maxWaitingShown = 10
 )
 
-// Waiting returns the groups in a scope that need attention. Every open console page calls it, so it never queries the
-// event store.
+// Waiting returns the groups that need the attention of the caller, me, at the sites that scope selects. Every open
+// console page calls it, so it uses the groups cached in memory and never queries the event store.
 func (svc *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waiting, error) {
 	now := time.Now()
 	out := Waiting{Sites: []Untaken{}}
@@ -44,9 +49,12 @@ func (svc *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waitin
 	if completeSince.After(from) {
 		out.Partial = completeSince
 	}
+	// Keep the groups in scope that have alerts in the last seven days. The zero time leaves the range open-ended.
 	groups = slices.DeleteFunc(groups, func(g *Group) bool {
 		return !scope.covers(svc.cfg.Log.Tree, g.Origin) || !g.hasAlertsIn(from, time.Time{})
 	})
+	// Mark an attack attempt as successful if another group proves a compromise afterwards. The same list supplies both
+	// the attempts (first argument) and the possible proofs (second argument).
 	if err := svc.upgradeOutcomes(groups, groups); err != nil {
 		return out, err
 	}
@@ -59,6 +67,7 @@ func (svc *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waitin
 			cmp.Compare(a.group.ID, b.group.ID))
 	}}
 	for i, g := range groups {
+		// current brings the stored status up to date: for example, a closed group with new alerts is open again.
 		s := statuses[i].current(now, g)
 		if s.State == StateOpen {
 			out.countUntaken(g)
@@ -78,6 +87,7 @@ func (svc *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waitin
 	return out, nil
 }
 
+// countUntaken counts g in the w.Sites entry for its site and level, and inserts that entry if it is missing.
 func (w *Waiting) countUntaken(g *Group) {
 	i, found := slices.BinarySearchFunc(w.Sites, g, func(u Untaken, g *Group) int {
 		return cmp.Or(cmp.Compare(u.Site, g.Origin), cmp.Compare(u.Level, g.Level))

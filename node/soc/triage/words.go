@@ -8,7 +8,8 @@ import (
 	"golang.org/x/text/width"
 )
 
-// termMatcher reports whether a group matches one search term. text holds the group's text fields in lower case.
+// termMatcher reports whether a group of alerts matches one search term. text holds the group's text fields in lower
+// case.
 type termMatcher func(g *Group, text []byte) bool
 
 // parseTerms parses the search terms of a filter. An address, an address with a port, or a network matches as a whole,
@@ -61,7 +62,8 @@ func networkMatcher(network netip.Prefix) termMatcher {
 	}
 }
 
-// containsWhole reports whether part occurs in text with none of the continuing characters on either side.
+// containsWhole reports whether part occurs in text as a whole. An occurrence does not count if the byte before or
+// after it is one of the characters in continuing, which would make it a piece of something longer.
 func containsWhole(text, part []byte, continuing string) bool {
 	continues := func(at int) bool { return at >= 0 && at < len(text) && strings.IndexByte(continuing, text[at]) >= 0 }
 	for from := 0; ; from++ {

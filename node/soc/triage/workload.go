@@ -9,11 +9,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Workload holds triage statistics for the groups of one site.
+// Workload holds triage statistics for the alert groups of one site.
 type Workload struct {
 	Groups, Unassigned int
-	ActedOn            int   // groups that have been acted on
-	WaitSeconds        int64 // the sum of their waits, from the first alert to the first act
+	ActedOn            int   // groups that an analyst has taken, closed, blocked or marked as a false positive
+	WaitSeconds        int64 // total time that those groups waited, from first alert to first such action
 }
 
 // Workloads holds the workload of each site that has groups.
@@ -43,6 +43,8 @@ func (svc *Service) Workloads(ctx context.Context, scope string, from, to time.T
 			w.Unassigned++
 		}
 		out.Sites[g.Origin] = w
+		// A group has a status only once an act, a recorded action of an analyst, exists for it. The log stores the
+		// acts of each group as one case.
 		if statuses[i] != nil {
 			actedOn = append(actedOn, g)
 			cases = append(cases, g.ID.asCase())
