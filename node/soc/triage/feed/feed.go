@@ -121,17 +121,17 @@ func stageOf(a *api.Alert) correlate.Stage {
 	return correlate.StageOf(a.Category, a.Metadata)
 }
 
-// sender identifies one county's alerts in one journal.
-type sender struct {
+// quotaKey identifies one county's alerts in one journal.
+type quotaKey struct {
 	county identity.Site
 	class  wire.Class
 }
 
-func senderOf(e *journal.Entry) sender { return sender{triage.County(e.Origin), e.Class} }
+func quotaKeyOf(e *journal.Entry) quotaKey { return quotaKey{triage.County(e.Origin), e.Class} }
 
 // fairShare returns the max-min fair limit per sender at which the total fits into capacity. Capacity that one sender
 // leaves unused goes to the others.
-func fairShare(waiting map[sender]int, capacity int) int {
+func fairShare(waiting map[quotaKey]int, capacity int) int {
 	for i, n := range slices.Sorted(maps.Values(waiting)) {
 		if share := capacity / (len(waiting) - i); n > share {
 			return share
@@ -180,10 +180,10 @@ func (f *Feed) ReadNew(ctx context.Context, since time.Time, visit func(*triage.
 		return missed, err
 	}
 	// The first pass only counts: it declines every batch, so nothing is decoded.
-	waiting := map[sender]int{}
+	waiting := map[quotaKey]int{}
 	if _, err := f.Records.Each(ctx, f.next, func(e *journal.Entry) bool {
 		if e.Received >= since.UnixNano() {
-			waiting[senderOf(e)] += e.Records
+			waiting[quotaKeyOf(e)] += e.Records
 		}
 		return false
 	}, nil); err != nil {
@@ -202,8 +202,8 @@ func (f *Feed) ReadNew(ctx context.Context, since time.Time, visit func(*triage.
 		if e.Received < since.UnixNano() {
 			return false
 		}
-		waiting[senderOf(e)] -= e.Records
-		over := waiting[senderOf(e)] >= share
+		waiting[quotaKeyOf(e)] -= e.Records
+		over := waiting[quotaKeyOf(e)] >= share
 		if over {
 			f.skipped.Add(uint64(e.Records))
 			if e.ReceivedTime().After(missed) {

@@ -3,7 +3,7 @@ package feed
 import "testing"
 
 func TestOnlyWhoFloodsIsCutShort(t *testing.T) {
-	waiting := map[sender]int{{county: "440106"}: 900, {county: "440111"}: 10, {county: "440112"}: 500}
+	waiting := map[quotaKey]int{{county: "440106"}: 900, {county: "440111"}: 10, {county: "440112"}: 500}
 	if share := fairShare(waiting, 100); share != 45 {
 		t.Errorf("of 100, each may have %d", share)
 	}
