@@ -33,7 +33,8 @@ const (
 	// backlogMax is the default limit on alerts read at once, so that the first query after a flood takes seconds
 	// rather than minutes.
 	backlogMax = 300_000
-	// countedMax is how many of the newest alerts in each journal are considered for the backlog.
+	// countedMax limits how many alerts of each journal (an append-only log of alerts in the ledger) are counted as
+	// backlog. Older alerts are skipped without being counted.
 	countedMax = 3_000_000
 	// maxDetectionDelay is how far an alert's own time may precede its detection and still be trusted. Beyond that, a
 	// device's clock is wrong or an old capture is being replayed.
@@ -57,7 +58,8 @@ type Feed struct {
 	skipped atomic.Uint64
 }
 
-// PartialGroup converts one alert to a group.
+// PartialGroup converts one alert to a group that holds only that alert. The caller merges it with the other alerts of
+// the same group.
 func PartialGroup(a *api.Alert) *triage.Group {
 	g := &triage.Group{
 		Origin: identity.Site(a.Origin),
@@ -87,6 +89,7 @@ func PartialGroup(a *api.Alert) *triage.Group {
 		Payload:    correlate.PayloadOf(a.Detector, a.Metadata, a.Line),
 		Family:     correlate.FamilyOf(a.Metadata),
 	}
+	// Buckets are the categories under which the alert is classified.
 	g.Buckets = category.Of(category.Signs{
 		Detector:   g.Detector,
 		Class:      g.Category,
@@ -121,7 +124,8 @@ func stageOf(a *api.Alert) correlate.Stage {
 	return correlate.StageOf(a.Category, a.Metadata)
 }
 
-// quotaKey identifies one county's alerts in one journal.
+// quotaKey identifies a sender, which gets its own share of the backlog. A sender is one county's alerts in one
+// journal. All sites of a county share the quota, so that a county gains nothing by adding sites.
 type quotaKey struct {
 	county identity.Site
 	class  wire.Class
@@ -141,8 +145,8 @@ func fairShare(waiting map[quotaKey]int, capacity int) int {
 	return math.MaxInt
 }
 
-// skipExcess advances the read position until the remaining batches can be counted quickly. It returns the time up to
-// which it skipped alerts, if any.
+// skipExcess advances the read position until at most countedMax alerts remain in each journal. missed is the arrival
+// time up to which it skipped alerts, or zero if it skipped none.
 func (f *Feed) skipExcess(ctx context.Context, end records.Position) (missed time.Time, err error) {
 	// A Position holds one position for each of the two journals of alerts. Positions start at 1.
 	for journalIndex := range end {
@@ -167,6 +171,7 @@ func (f *Feed) skipExcess(ctx context.Context, end records.Position) (missed tim
 // ReadNew implements triage.Alerts. It counts the backlog before decoding any of it, so that a flood drops only its own
 // sender's oldest alerts.
 func (f *Feed) ReadNew(ctx context.Context, since time.Time, visit func(*triage.Group)) (missed time.Time, err error) {
+	// The caller now wants older alerts too, so start over.
 	if since.Before(f.since) {
 		f.next = records.Position{}
 	}
@@ -197,7 +202,8 @@ func (f *Feed) ReadNew(ctx context.Context, since time.Time, visit func(*triage.
 	f.reading.Store(int64(min(all, limit)))
 	defer f.reading.Store(0)
 	share := fairShare(waiting, limit)
-	// The second pass skips a sender's batches until fewer than share of its alerts remain after them.
+	// The second pass reads about the newest share alerts of each sender. It skips a batch if at least share newer
+	// alerts of the same sender follow it.
 	wanted := func(e *journal.Entry) bool {
 		if e.Received < since.UnixNano() {
 			return false
@@ -229,7 +235,8 @@ func (f *Feed) ReadNew(ctx context.Context, since time.Time, visit func(*triage.
 // safe for concurrent use.
 func (f *Feed) Backlog() (reading int64, skipped uint64) { return f.reading.Load(), f.skipped.Load() }
 
-// groupingQuery aggregates alerts by group key, outcome and day, and keeps the fields of each group's newest alert.
+// groupingQuery aggregates alerts by group key, outcome and day, and keeps the fields of each group's newest alert. Its
+// arguments are the UTC offset at which days begin, the name of the entity field, and the maximum number of groups.
 const groupingQuery = `| math floor((_time + %s) / 1d) as day
 | stats by (fengsui.site, rule.ruleset, rule.id, threat.indicator.name, %s, source.ip, destination.ip, rule.metadata.fengsui_outcome, day)
 	sum(event.count) matches, min(_time) oldest, max(_time) latest,
@@ -250,7 +257,8 @@ func (f *Feed) Stored(
 		query += fmt.Sprintf("%s:=%q ", event.Site, site)
 	} else if site != "" {
 		query += fmt.Sprintf("(%s:=%q*", event.Site, site.Prefix())
-		// Include the sites under this one whose codes lack its prefix.
+		// A site's code normally begins with the code prefix of its ancestors. Also include the sites that are attached
+		// below this one although their codes do not.
 		for _, adopted := range f.Tree.Document().CarriedOutsideCode(site) {
 			query += fmt.Sprintf(" OR %s:=%q*", event.Site, adopted.Prefix())
 		}
@@ -326,7 +334,7 @@ func (s storedRow) partialGroup() *triage.Group {
 	a.Proto = strings.ToUpper(s["network.transport"])
 	a.AppProto = s["network.protocol"]
 	alertcodec.SetRoles(&a)
-	if a.Detected.IsZero() { // the store omits it when both times are equal
+	if a.Detected.IsZero() { // the store omits the detection time if it equals the alert's own time
 		a.Detected = a.Time
 	}
 	g := PartialGroup(&a)
