@@ -57,8 +57,8 @@ func newReference(kind, value string) Reference {
 	return r
 }
 
-// webAddress returns an http or https URL, or "". Rules omit "http://". A URL with a user name is rejected, because it
-// can disguise the link's host.
+// webAddress returns s as an http or https URL, or "" if it is not one. It adds "http://" if s has no scheme, because
+// rules usually omit it. A URL with a user name is rejected, because it can disguise the link's host.
 func webAddress(s string) string {
 	if !scheme.MatchString(s) {
 		s = "http://" + s
@@ -94,6 +94,7 @@ func referencesFromTitle(title string) references {
 	return list
 }
 
+// signatureReferences returns the CVEs in msg, followed by the "reference" options of the Suricata rule in text.
 func signatureReferences(msg, text string) []Reference {
 	list := referencesFromTitle(msg)
 	rule.Read("", text, func(r *rule.Rule) {
