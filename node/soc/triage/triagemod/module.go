@@ -85,7 +85,7 @@ func (m *Module) open(h *module.Host) error {
 	m.sensor.Hooks.ClosedGroups = func() (map[string]time.Time, error) { return m.Service.Closed(m.Config.FoldWindow) }
 	m.sensor.Hooks.AlertByID = m.records.Reader.ByID
 	m.tree.Hooks.Searcher = m.evidenceSearcher()
-	m.tree.Replicate(link.KindActs, m.Service.acts.Serve, m.Service.acts.Uplink)
+	m.tree.Replicate(link.KindActs, m.Service.actLog.Serve, m.Service.actLog.Uplink)
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "orders",
 		Order:   220,

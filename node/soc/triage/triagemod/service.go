@@ -26,9 +26,9 @@ func (m *Module) clockOffsets() triage.ClockOffsets {
 	return reparent.ClockOffsets(view)
 }
 
-// systemsAt returns a function that looks up the business system of an address in a site's directory. If the directory
+// systemLookupFor returns a function that looks up the business system of an address in a site's directory. If the directory
 // cannot be read, no system is found; the directory's own service reports that error.
-func (m *Module) systemsAt(site identity.Site) func(netip.Addr) string {
+func (m *Module) systemLookupFor(site identity.Site) func(netip.Addr) string {
 	view, err := m.dispatch.Service.Directory.Below(site)
 	return func(a netip.Addr) string {
 		if err == nil {
@@ -43,9 +43,9 @@ func (m *Module) systemsAt(site identity.Site) func(netip.Addr) string {
 // Adapter connects the triage service to this node's accounts, records and evidence.
 type Adapter struct {
 	*triage.Service
-	m     *Module
-	acts  *acts.Log
-	rules *forensics.Rules
+	m      *Module
+	actLog *acts.Log
+	rules  *forensics.Rules
 }
 
 func (m *Module) openTriage() error {
@@ -56,26 +56,26 @@ func (m *Module) openTriage() error {
 			Options:      m.detection.Rules.Options,
 		},
 	}
-	adapter.acts = &acts.Log{
+	adapter.actLog = &acts.Log{
 		Site:   m.Site,
 		Tree:   &m.Lineage,
 		Ledger: m.Table(schema.TableActs),
 		Sealer: m.Cred.Sealer,
 		Logger: m.Log.With("part", "triage"),
 	}
-	adapter.acts.Signatures = m.tree.Signatures
+	adapter.actLog.Signatures = m.tree.Signatures
 	alerts := m.AlertFeed()
 	alerts.BacklogMax = m.Limits.Value(limits.TriageBacklog)
 	m.Limits.Watch(limits.TriageBacklog, alerts.Backlog)
 	adapter.Service = triage.New(triage.Config{
-		Log:         adapter.acts,
+		Log:         adapter.actLog,
 		Alerts:      alerts,
 		WaitApplied: m.WaitApplied,
 		Blockable:   adapter.checkBlockable,
-		Owner:       adapter.owner,
-		People:      adapter.people,
+		Owner:       adapter.lookUpAsset,
+		People:      adapter.triagePeople,
 		Clocks:      m.clockOffsets,
-		Systems:     m.systemsAt,
+		Systems:     m.systemLookupFor,
 		GroupsMax:   m.Limits.Value(limits.AlertGroups),
 	})
 	m.Limits.Watch(limits.AlertGroups, adapter.Service.CacheStats)
@@ -83,9 +83,9 @@ func (m *Module) openTriage() error {
 	m.Counter("fengsui_alerts_suppressed_total", "Alerts that a suppression has held back.",
 		m.detection.Suppressions.SuppressedCount)
 	m.Counter("fengsui_acts_refused_total", "Acts and sessions of other sites that were not believed.",
-		adapter.acts.Refused)
+		adapter.actLog.Refused)
 	m.Counter("fengsui_acts_shed_total", "Acts that found no room, or gave way before their time.",
-		adapter.acts.Dropped)
+		adapter.actLog.Dropped)
 	return nil
 }
 
@@ -120,8 +120,8 @@ func (ad *Adapter) Caller(ctx context.Context) triage.Person {
 	return triage.Person{Site: ad.m.Site, Name: "(operator)"}
 }
 
-// people returns the active accounts that may triage alerts.
-func (ad *Adapter) people() ([]triage.Person, error) {
+// triagePeople returns the active accounts that may triage alerts.
+func (ad *Adapter) triagePeople() ([]triage.Person, error) {
 	accounts, err := ad.m.Users.Accounts()
 	list := []triage.Person{}
 	for _, a := range accounts {
@@ -151,9 +151,9 @@ func (ad *Adapter) checkBlockable(site identity.Site, address string) error {
 	return policy.CheckBlockable(address, append(ad.m.tree.Protected(), ad.m.mesh.Protected(nodes)...))
 }
 
-// owner returns the asset name of an address, and whether the address belongs to site. It consults that site's asset
+// lookUpAsset returns the asset name of an address, and whether the address belongs to site. It consults that site's asset
 // directory and, for the local site, also the home network and the asset file.
-func (ad *Adapter) owner(site identity.Site, address string) (asset string, own bool) {
+func (ad *Adapter) lookUpAsset(site identity.Site, address string) (asset string, own bool) {
 	registered := ad.m.dispatch.Service.Asset(site, address)
 	asset = registered.Name
 	// The address is the site's own if the directory assigns it to a unit, an organisation that the site looks after.
@@ -168,7 +168,7 @@ func (ad *Adapter) owner(site identity.Site, address string) (asset string, own 
 
 // runOrders issues blocks and suppressions until ctx ends.
 func (m *Module) runOrders(ctx context.Context) error {
-	orders := triage.Orders{Log: m.Service.acts, IsLeader: m.Cluster.IsLeader, Publisher: &triage.Policies{
+	orders := triage.Orders{Log: m.Service.actLog, IsLeader: m.Cluster.IsLeader, Publisher: &triage.Policies{
 		Site:      m.Site,
 		Ledger:    m.Table(schema.TableIssue),
 		Sealer:    m.Cred.Sealer,
