@@ -16,6 +16,8 @@ import (
 	"fengsui/node/soc/triage"
 )
 
+// exampleGroup is the ID of an alert group for the examples in help texts. A group holds the alerts of one rule between
+// one source and one target.
 const exampleGroup = "440106-20261225-9f2c41d07be3a6558c10"
 
 func triageListCommand() command.Command {
@@ -115,6 +117,7 @@ func triageAttacksCommand() command.Command {
 			scope := f.String("scope", "", "this site and all below it")
 			since := f.String("since", "", "not older than this")
 			f.Alias("site", "scope")
+			// The rows of the JSON output are in its member "attacks".
 			f.Rows("attacks")
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
@@ -205,6 +208,7 @@ func triageShowCommand() command.Command {
 				"state", formatStatus(e, g.Status)); err != nil {
 				return err
 			}
+			// For a built-in detection, print its meaning and advice. The Chinese text is printed in every language.
 			if d := found.Builtin; d != nil && e.Lang() == "zh" {
 				fmt.Fprintf(e.Stdout, "\n%s\n%s\n", d.Meaning.ZH, d.Advice.ZH)
 			} else if d != nil {
@@ -223,8 +227,8 @@ func triageShowCommand() command.Command {
 	}
 }
 
-// describeAction formats an analyst's action as one line. Its Order, if set, is the block, isolation or suppression
-// that it caused.
+// describeAction formats an analyst's action (an Act) as one line. The action's Order, if set, is the block, isolation
+// or suppression that it caused.
 func describeAction(e command.Env, a *triage.Act) string {
 	s := strings.TrimSpace(e.T(string(a.Verb)) + " " + a.Undoes)
 	switch {
@@ -255,7 +259,8 @@ func blockRefusalNote(ctx context.Context, e command.Env, c *api.Client, g *tria
 	if a.Verb != triage.Block || a.Undone {
 		return ""
 	}
-	// The error is ignored, because a site above the one that ordered the block has no such policy.
+	// A block is distributed as a blocklist policy, which is named after the site that raised the alerts (Origin). The
+	// error is ignored, because a site above the one that ordered the block has no such policy.
 	st, _ := c.PolicyStatus(ctx, a.By.Site.String(), "blocklist", triage.DocumentPrefix+string(g.Origin))
 	for _, n := range st.Nodes {
 		if n.State == "refused" && n.Site == string(g.Origin) {
@@ -299,6 +304,7 @@ else are skipped without --over. On a terminal, a block, an isolation and a supp
 			for _, id := range f.Args[1:] {
 				d.Groups = append(d.Groups, triage.ID(id))
 			}
+			// The value of --to is a site code or, failing that, an account name.
 			if site, err := identity.ParseSite(*to); err == nil {
 				d.To = &triage.Person{Site: site}
 			} else if *to != "" {
@@ -408,6 +414,7 @@ The audit logs of both sites record who asked, and why.
 			for line := range strings.Lines(evidence.Rule) {
 				fmt.Fprintln(e.Stdout, terminal.Clean(strings.TrimRight(line, "\r\n")))
 			}
+			// Packets holds two counts: packets from the client, and packets from the server.
 			rows := []any{"packets", fmt.Sprint(evidence.Packets[0] + evidence.Packets[1])}
 			for _, h := range evidence.Hits {
 				rows = append(rows,

@@ -19,7 +19,9 @@ func confirmDecision(ctx context.Context, f *command.Flags, c *api.Client, d *tr
 	switch {
 	case !f.WillPrompt() || !d.CreatesOrder():
 		return nil
-	case d.Verb == triage.Isolate && len(d.Confirm) == 0: // the node rejects it with an error that names the address
+	// d.Confirm lists the site's own addresses that the user has agreed to isolate. Without any, there is no need to
+	// prompt.
+	case d.Verb == triage.Isolate && len(d.Confirm) == 0: // the node refuses, and its error names the address
 		return nil
 	case d.Verb != triage.Block && d.Verb != triage.Isolate:
 		return f.Confirm("The rules of %d groups will raise no more alerts for the same %s for %d hours.",

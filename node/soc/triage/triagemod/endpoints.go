@@ -10,7 +10,7 @@ import (
 	"fengsui/node/soc/triage/guidance"
 )
 
-// AlertGroups returns a page of groups.
+// AlertGroups returns a page of alert groups. A group collects similar alerts, so that they are handled together.
 var AlertGroups = api.Endpoint[triage.Query, triage.Listing]{
 	Method:  "GET",
 	Path:    RouteAlertGroups,
@@ -19,7 +19,7 @@ var AlertGroups = api.Endpoint[triage.Query, triage.Listing]{
 	Summary: "Groups of like alerts, with facets and a histogram",
 }
 
-// Attacks returns the attacks in which at least one group matches the filter.
+// Attacks returns the attacks in which at least one group matches the filter. An attack is a set of related groups.
 var Attacks = api.Endpoint[triage.Filter, triage.Attacks]{
 	Method:  "GET",
 	Path:    RouteAttacks,
@@ -33,7 +33,7 @@ type IDInput struct {
 	ID string `path:"id" maxLength:"64" doc:"of a group, or of one of its alerts"`
 }
 
-// Guidance returns the explanation of a group's rule, unless the rule is built in.
+// Guidance returns the explanation of a group's rule. It is empty for a built-in rule, which has its own texts.
 var Guidance = api.Endpoint[IDInput, guidance.Guidance]{
 	Method:  "GET",
 	Path:    RouteAlertGuidance,
@@ -51,7 +51,8 @@ var GetAlertGroup = api.Endpoint[IDInput, AlertGroup]{
 	Summary: "One group, and who did what about it",
 }
 
-// OrderTriage records a decision that also applies to future alerts.
+// OrderTriage records an order, which is a decision that also applies to future alerts: a block, an isolation or a
+// suppression.
 var OrderTriage = api.Endpoint[api.Body[triage.Decision], triage.Outcome]{
 	Method:   "POST",
 	Path:     RouteOrders,

@@ -62,7 +62,9 @@ func New(
 		sensor:    sensor,
 		dispatch:  dispatch,
 	}
+	// Users may not issue a policy under a name that is reserved for the policies generated from triage decisions.
 	m.policy.Hooks.IsReservedName = triage.IsReservedName
+	// PartialGroup builds a group from this one alert, which is enough to compute the ID of the alert's group.
 	m.sensor.Hooks.GroupOf = func(a *api.Alert) string { return string(feed.PartialGroup(a).ComputeID()) }
 	m.dispatch.Hooks.Alerts = func() *triage.Service { return m.Service.Service }
 	return m
@@ -71,7 +73,8 @@ func New(
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
 	return module.Spec{
-		Name:   "triage",
+		Name: "triage",
+		// Analysts' decisions are stored as acts: recorded actions that are replicated between sites.
 		Tables: []module.Table{{Name: schema.TableActs, Kinds: acts.Kinds(), Table: acts.NewTable()}},
 		Routes: m.routes, Commands: commands, Open: m.open,
 	}
@@ -82,10 +85,15 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openTriage(); err != nil {
 		return err
 	}
+	// FoldWindow is the time for which the repeats of an alert are aggregated. Closing a group covers only the alerts
+	// that were older than that.
 	m.sensor.Hooks.ClosedGroups = func() (map[string]time.Time, error) { return m.Service.Closed(m.Config.FoldWindow) }
 	m.sensor.Hooks.AlertByID = m.records.Reader.ByID
 	m.tree.Hooks.Searcher = m.evidenceSearcher()
+	// Exchange acts with other sites: Serve handles the child sites, and Uplink handles the parent.
 	m.tree.Replicate(link.KindActs, m.Service.actLog.Serve, m.Service.actLog.Uplink)
+	// The "orders" service issues the blocks and suppressions that analysts have decided on. Order is its position in
+	// the start sequence, Why is the reason for that position, and Budget is its shutdown timeout.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "orders",
 		Order:   220,
@@ -109,6 +117,7 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
+	// 240 is the position of these commands in the help text.
 	return command.WithOrder(240, triageListCommand(), triageAttacksCommand(), triageShowCommand(), triageActCommand(),
 		triageUndoCommand(), triageEvidenceCommand())
 }

@@ -12,8 +12,8 @@ import (
 	"fengsui/node/soc/triage/guidance"
 )
 
-// builtinOf returns the built-in detection that raised a group, or nil. A rule from a policy may use the same ID, so
-// the title must match too.
+// builtinOf returns the built-in detection that raised an alert group, or nil. A rule from a policy may use the same
+// ID, so the title must match too.
 func builtinOf(router *api.Router, builtins *builtin.Service, g *triage.Group) *api.BuiltinDetection {
 	d, err := builtins.Detection(g.Rule)
 	if err != nil || d.Title.ZH != g.TitleZH {

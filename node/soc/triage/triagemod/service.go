@@ -21,13 +21,14 @@ import (
 	"fengsui/node/storage/schema"
 )
 
+// clockOffsets returns the known clock offsets of the sites in the tree.
 func (m *Module) clockOffsets() triage.ClockOffsets {
-	view, _ := m.tree.View() // without a view, no site's clock is known to be ahead
+	view, _ := m.tree.View() // On error the view of the tree is empty, and no offsets are known.
 	return reparent.ClockOffsets(view)
 }
 
-// systemLookupFor returns a function that looks up the business system of an address in a site's directory. If the directory
-// cannot be read, no system is found; the directory's own service reports that error.
+// systemLookupFor returns a function that finds the business system of an address in a site's asset directory. If the
+// directory cannot be read, no system is found; the directory's own service reports that error.
 func (m *Module) systemLookupFor(site identity.Site) func(netip.Addr) string {
 	view, err := m.dispatch.Service.Directory.Below(site)
 	return func(a netip.Addr) string {
@@ -48,6 +49,8 @@ type Adapter struct {
 	rules  *forensics.Rules
 }
 
+// openTriage creates the triage service, with the log of acts in which it stores its decisions. An act is one recorded
+// action of an analyst, such as closing a group of alerts.
 func (m *Module) openTriage() error {
 	adapter := &Adapter{
 		m: m,
@@ -100,8 +103,8 @@ func (m *Module) AlertFeed() *feed.Feed {
 	}
 }
 
-// evidenceSearcher returns the handler for queries from other sites. It answers those for evidence, and passes on the
-// rest.
+// evidenceSearcher returns the handler for queries from other sites. It answers queries for an alert's evidence itself,
+// and passes all other queries to the tree's searcher.
 func (m *Module) evidenceSearcher() *forensics.Searcher {
 	return &forensics.Searcher{
 		Site: m.Site.String(), Next: m.tree.Hooks.Searcher, Packets: m.sensor.Evidence, Rules: m.Service.rules,
@@ -133,8 +136,9 @@ func (ad *Adapter) triagePeople() ([]triage.Person, error) {
 	return list, err
 }
 
-// checkBlockable rejects an address that site would refuse to block, because site would then refuse its other blocks
-// too. Such addresses include those of the nodes through which site's data may pass.
+// checkBlockable returns an error if address must not be put on the block list of site. A site rejects a whole block
+// list that names a protected address, so one such address would disable its other blocks too. The protected addresses
+// include the nodes of every site through which site's data may pass on its way up the tree.
 func (ad *Adapter) checkBlockable(site identity.Site, address string) error {
 	subtree, err := ad.m.tree.Subtree()
 	if err != nil {
@@ -151,8 +155,8 @@ func (ad *Adapter) checkBlockable(site identity.Site, address string) error {
 	return policy.CheckBlockable(address, append(ad.m.tree.Protected(), ad.m.mesh.Protected(nodes)...))
 }
 
-// lookUpAsset returns the asset name of an address, and whether the address belongs to site. It consults that site's asset
-// directory and, for the local site, also the home network and the asset file.
+// lookUpAsset returns the asset name of an address, and whether the address belongs to site. It consults that site's
+// asset directory and, for the local site, also the home network and the asset file.
 func (ad *Adapter) lookUpAsset(site identity.Site, address string) (asset string, own bool) {
 	registered := ad.m.dispatch.Service.Asset(site, address)
 	asset = registered.Name
@@ -178,8 +182,8 @@ func (m *Module) runOrders(ctx context.Context) error {
 	return orders.Run(ctx)
 }
 
-// Open returns a group with one of its alerts: the one that id names, or the newest. id is the ID of a group or of an
-// alert.
+// Open returns a group of alerts together with one of its alerts. If id is the ID of an alert, it returns that alert
+// and its group. If id is the ID of a group, it returns that group and its newest alert.
 func (ad *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err error) {
 	out.Parent = ad.m.Parent().GetSite()
 	if record, parseErr := journal.ParseID(id); parseErr == nil {
@@ -196,7 +200,8 @@ func (ad *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err err
 		return out, err
 	}
 	newest, err := ad.m.records.Reader.ByNumber(ctx, out.Group.Newest)
-	// The event store may hold record numbers from an earlier ledger, so check that the alert belongs to this group.
+	// The group comes from the event store, which may hold record numbers from an earlier ledger. Such a number can now
+	// refer to a different alert, so check that the alert belongs to this group.
 	if newest != nil && feed.PartialGroup(&newest.Alert).ComputeID() == out.Group.ID {
 		out.Alert = newest
 	}
