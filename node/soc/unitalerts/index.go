@@ -195,7 +195,7 @@ func (in *Index) adjustStore(ownership *directory.Ownership, now time.Time) {
 	switch {
 	// Start afresh on the first update, after the clock went back, or if the owners changed and either alerts were
 	// evicted or no owner is left.
-	case in.source == nil, clockWentBack, ownersChanged && (in.store.lossy || ownership.IsEmpty()):
+	case in.source == nil, clockWentBack, ownersChanged && (in.store.hasEvicted || ownership.IsEmpty()):
 		in.source = in.cfg.NewSource()
 		next = newStore(in.cfg.MaxBytes, ownership, keepSince)
 	case ownersChanged:

@@ -61,9 +61,9 @@ func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 			continue
 		}
 		// Entries within the period were evicted, so the page is complete only after the newest of them.
-		if l.dropped != nil && l.dropped.nanos >= page.Since.UnixNano() {
+		if l.newestEvicted != nil && l.newestEvicted.nanos >= page.Since.UnixNano() {
 			page.Truncated = true
-			page.Since = time.Unix(0, l.dropped.nanos+1).UTC()
+			page.Since = time.Unix(0, l.newestEvicted.nanos+1).UTC()
 		}
 		for n := range l.entries {
 			if n%entriesPerDeadlineCheck == 0 && ctx.Err() != nil {

@@ -52,8 +52,8 @@ func (t *title) size() int { return titleBytes + len(t.msg) + len(t.msgZH) + len
 
 // list holds the entries of one owner, in no order.
 type list struct {
-	entries []entry
-	dropped *position // the newest evicted entry; nil if there is none
+	entries       []entry
+	newestEvicted *position // the newest evicted entry; nil if there is none
 }
 
 // noOwner is the key for alerts whose addresses have no owner. They are kept in case the directory changes.
@@ -65,10 +65,10 @@ type store struct {
 	ownership *directory.Ownership // by which the entries were distributed
 	since     int64                // in Unix nanoseconds; older alerts are not kept
 
-	lists  map[directory.Owner]*list
-	titles map[titleKey]*title
-	bytes  int
-	lossy  bool // entries were evicted to stay within maxBytes
+	lists      map[directory.Owner]*list
+	titles     map[titleKey]*title
+	bytes      int
+	hasEvicted bool // entries were evicted to stay within maxBytes
 }
 
 func newStore(maxBytes int, ownership *directory.Ownership, since int64) *store {
@@ -104,7 +104,7 @@ func (s *store) add(e entry) {
 	sourceOwners := s.ownership.OwnersOf(e.source)
 	targetOwners := s.ownership.OwnersOf(e.target)
 	// Alerts without an owner are kept only for redistribute, which a lossy store cannot use.
-	if len(sourceOwners)+len(targetOwners) == 0 && !s.lossy {
+	if len(sourceOwners)+len(targetOwners) == 0 && !s.hasEvicted {
 		s.addToList(noOwner, e)
 	}
 	for _, owner := range targetOwners {
@@ -129,7 +129,7 @@ func (s *store) addToList(owner directory.Owner, e entry) {
 		s.lists[owner] = l
 	}
 	// A list has no holes: it is complete after its newest dropped entry.
-	if l.dropped != nil && e.compare(*l.dropped) <= 0 {
+	if l.newestEvicted != nil && e.compare(*l.newestEvicted) <= 0 {
 		return
 	}
 	e.title = s.shareTitle(e.title.titleKey)
@@ -170,7 +170,7 @@ func (s *store) removeThrough(l *list, last position) {
 
 // evict drops all alerts without an owner or, if there are none, the oldest eighth of the longest list.
 func (s *store) evict() {
-	s.lossy = true
+	s.hasEvicted = true
 	victim := s.lists[noOwner]
 	count := 0
 	if victim != nil && len(victim.entries) > 0 {
@@ -181,7 +181,7 @@ func (s *store) evict() {
 	}
 	slices.SortFunc(victim.entries, func(a, b entry) int { return a.compare(b.position) })
 	last := victim.entries[count-1].position
-	victim.dropped = &last
+	victim.newestEvicted = &last
 	s.removeThrough(victim, last)
 }
 
