@@ -24,17 +24,18 @@ const (
 	alertsPerRead = 4096
 	// batchDelay lets alerts accumulate between two updates that no query waits for.
 	batchDelay = 100 * time.Millisecond
-	// pollInterval is how soon a change of the directory is noticed without a query or an alert.
+	// pollInterval is how soon a change of the directory is noticed without a query or an alert. The directory records
+	// which unit owns each address.
 	pollInterval = 2 * time.Second
 	// maxUpdateWait is how long a query waits for the index to catch up before it returns a partial result. It is
-	// short, because the backlog may be a flood against other units.
+	// short, so that a flood of alerts about other units does not delay the query.
 	maxUpdateWait = 150 * time.Millisecond
 )
 
 // Source reads each of this site's alerts once: first the new ones, then the older ones, newest first.
 type Source interface {
-	// Next calls yield with about limit alerts that were received after since. complete reports that there are no more
-	// for now.
+	// Next calls yield for each of the next alerts that were received after since, and stops after about limit alerts.
+	// complete reports that there are no more for now.
 	Next(ctx context.Context, since time.Time, limit int, yield func(*api.Alert)) (complete bool, err error)
 	// Unread is the number of records that were skipped because their files are damaged.
 	Unread() uint64
@@ -49,7 +50,7 @@ type Config struct {
 	MaxBytes  int // 0 means 64 MiB
 }
 
-// Index lists alerts by the owners of their addresses.
+// Index lists alerts by the units that own their addresses.
 type Index struct {
 	cfg    Config
 	source Source        // used by Run alone; nil until the first update
@@ -84,7 +85,7 @@ func (in *Index) Bytes() uint64 {
 
 // Run keeps the index up to date until ctx ends.
 func (in *Index) Run(ctx context.Context) error {
-	in.source = nil // after a panic, nothing that was read is trusted
+	in.source = nil // Run may be restarted after a panic, so rebuild the store from the beginning
 	failing := false
 	for ctx.Err() == nil {
 		changed := in.cfg.Watch()
@@ -193,8 +194,9 @@ func (in *Index) adjustStore(ownership *directory.Ownership, now time.Time) {
 
 	next := in.store
 	switch {
-	// Start afresh on the first update, after the clock went back, or if the owners changed and either alerts were
-	// evicted or no owner is left.
+	// Rebuild the store from the ledger on the first update, or after the clock went back. Do so also if the owners
+	// changed and the stored alerts cannot simply be redistributed: either some were evicted (lossy), or no owner is
+	// left.
 	case in.source == nil, clockWentBack, ownersChanged && (in.store.hasEvicted || ownership.IsEmpty()):
 		in.source = in.cfg.NewSource()
 		next = newStore(in.cfg.MaxBytes, ownership, keepSince)

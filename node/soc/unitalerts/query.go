@@ -25,7 +25,8 @@ type Query struct {
 	Limit  int    // at least 1
 }
 
-// Page returns the alerts of the last Days days whose source or target belongs to one of the owners.
+// Page returns the alerts of the last Days days whose source or target belongs to one of the owners. An owner is an
+// organization or a group of accounts, to which the asset directory assigns networks.
 func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 	after, err := parsePosition(q.After)
 	if err != nil {
@@ -49,7 +50,8 @@ func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 
 	in.mu.RLock()
 	defer in.mu.RUnlock()
-	// If the store has yet to follow a change of the directory, its lists may hold alerts that now belong to others.
+	// The store keeps one list of alerts for each owner. If the directory has changed since the lists were built, a
+	// list may hold alerts that now belong to another owner.
 	outdated := !ownership.Equal(in.store.ownership)
 	page.Partial = !upToDate || outdated || in.incomplete
 
@@ -60,7 +62,8 @@ func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 		if l == nil {
 			continue
 		}
-		// Entries within the period were evicted, so the page is complete only after the newest of them.
+		// l.dropped is the newest entry that was evicted from the list. If it lies in the requested time range, the
+		// results are complete only from just after it, so move page.Since there.
 		if l.newestEvicted != nil && l.newestEvicted.nanos >= page.Since.UnixNano() {
 			page.Truncated = true
 			page.Since = time.Unix(0, l.newestEvicted.nanos+1).UTC()

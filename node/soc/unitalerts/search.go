@@ -9,14 +9,15 @@ import (
 	"fengsui/cascade/journal"
 )
 
-// search is a list of terms that must all match. It belongs to one goroutine.
+// search is a list of terms that must all match an entry, which is the summary of one alert. A search must be used by
+// only one goroutine.
 type search struct {
 	terms   []term
 	scratch []byte
 }
 
-// term is one word of a search. It matches a substring of either message and, depending on its form, an address or an
-// alert ID.
+// term is one word of a search. It matches an alert whose English or Chinese message contains the word. Depending on
+// the word's form, it also matches the alert's addresses or its ID.
 type term struct {
 	text        string       // in lower case
 	network     netip.Prefix // valid if the word is an address or a network
@@ -34,7 +35,7 @@ func parseSearch(text string) *search {
 
 func parseTerm(word string) term {
 	t := term{text: word}
-	// A Chinese input method may type the digits and dots of an address in full width.
+	// A Chinese input method may type the digits and dots of an address in full width, so convert them to ASCII.
 	word = strings.ReplaceAll(document.Fold(word), "。", ".")
 	if addr, err := netip.ParseAddr(word); err == nil {
 		addr = addr.Unmap()

@@ -50,7 +50,7 @@ type title struct {
 
 func (t *title) size() int { return titleBytes + len(t.msg) + len(t.msgZH) + len(t.lowercase) }
 
-// list holds the entries of one owner, in no order.
+// list holds the entries of one owner, in no order. An owner is the party to which the directory assigns an address.
 type list struct {
 	entries       []entry
 	newestEvicted *position // the newest evicted entry; nil if there is none
@@ -62,7 +62,7 @@ var noOwner = directory.Owner{}
 // store holds the entries. It is not safe for concurrent use.
 type store struct {
 	maxBytes  int
-	ownership *directory.Ownership // by which the entries were distributed
+	ownership *directory.Ownership // the assignment of addresses to owners by which the entries were put into lists
 	since     int64                // in Unix nanoseconds; older alerts are not kept
 
 	lists      map[directory.Owner]*list
@@ -103,7 +103,8 @@ func (s *store) add(e entry) {
 	}
 	sourceOwners := s.ownership.OwnersOf(e.source)
 	targetOwners := s.ownership.OwnersOf(e.target)
-	// Alerts without an owner are kept only for redistribute, which a lossy store cannot use.
+	// An alert without an owner is kept only so that redistribute can assign it later. That is no longer possible once
+	// entries have been evicted.
 	if len(sourceOwners)+len(targetOwners) == 0 && !s.hasEvicted {
 		s.addToList(noOwner, e)
 	}
@@ -128,7 +129,8 @@ func (s *store) addToList(owner directory.Owner, e entry) {
 		l = &list{}
 		s.lists[owner] = l
 	}
-	// A list has no holes: it is complete after its newest dropped entry.
+	// Ignore an entry that is not newer than the newest evicted one. The list must stay complete from that point on,
+	// and hold nothing older.
 	if l.newestEvicted != nil && e.compare(*l.newestEvicted) <= 0 {
 		return
 	}
@@ -203,7 +205,7 @@ func (s *store) expire(since int64) {
 	}
 }
 
-// redistribute returns a store with the same alerts under another ownership. s must not be lossy.
+// redistribute returns a store with the same alerts under another ownership. s must not have evicted any entries.
 func (s *store) redistribute(ownership *directory.Ownership) *store {
 	next := newStore(s.maxBytes, ownership, s.since)
 	for _, l := range s.lists {
