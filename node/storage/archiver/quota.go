@@ -14,8 +14,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// FairShare is the archive usage of one child together with the sites below it, or of this site itself.
-type FairShare struct {
+// ChildUsage is the archive usage of one child together with the sites below it, or of this site itself.
+type ChildUsage struct {
 	Site      identity.Site
 	Bytes     uint64
 	FairShare uint64 // bytes it may use when the archive is full
@@ -220,12 +220,12 @@ func (m *Manager) evict(ctx context.Context, target *eviction, soleOwner bool) (
 }
 
 // shares lists the usage of each child, the largest first.
-func (m *Manager) shares(s *survey) (list []FairShare) {
+func (m *Manager) shares(s *survey) (list []ChildUsage) {
 	limit := s.fairShare()
 	for site, bytes := range s.bytesByChild {
-		list = append(list, FairShare{Site: site, Bytes: bytes, FairShare: limit})
+		list = append(list, ChildUsage{Site: site, Bytes: bytes, FairShare: limit})
 	}
-	slices.SortFunc(list, func(a, b FairShare) int {
+	slices.SortFunc(list, func(a, b ChildUsage) int {
 		return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.Site, b.Site))
 	})
 	return list

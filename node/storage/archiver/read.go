@@ -17,8 +17,8 @@ const backgroundBlockDelay = 5 * time.Millisecond
 
 // readBlock reads the entries of one block. It computes each entry's head (the hash of its stream's chain before it)
 // from the preceding records of the same stretch (consecutive records of one stream), so the hash chain verifies them.
-func (m *Manager) readBlock(ctx context.Context, s *archive.Segment, i int) ([]*journal.Entry, error) {
-	batches, err := s.Block(ctx, i)
+func (m *Manager) readBlock(ctx context.Context, segment *archive.Segment, i int) ([]*journal.Entry, error) {
+	batches, err := segment.Block(ctx, i)
 	if err != nil {
 		return nil, err
 	}
@@ -27,15 +27,15 @@ func (m *Manager) readBlock(ctx context.Context, s *archive.Segment, i int) ([]*
 	for n, b := range batches {
 		head, ok := heads[b.Stretch]
 		if !ok {
-			head = journal.Hash(s.HeadIn(b.Stretch, i))
+			head = journal.Hash(segment.HeadIn(b.Stretch, i))
 		}
-		e, err := m.cfg.Codec.Restore(journalStream(wire.Class(s.Run.Class), b.Lane), b.Position, b.Sequence, head,
+		e, err := m.cfg.Codec.Restore(journalStream(wire.Class(segment.Run.Class), b.Lane), b.Position, b.Sequence, head,
 			b.Ingest, b.Body)
 		if err != nil {
-			return nil, fmt.Errorf("segment %s: %w", s.Digest, err)
+			return nil, fmt.Errorf("segment %s: %w", segment.Digest, err)
 		}
 		if uint32(e.Records) != b.Records {
-			return nil, fmt.Errorf("segment %s: %w: position %d has %d records, not %d", s.Digest, archive.ErrDamaged,
+			return nil, fmt.Errorf("segment %s: %w: position %d has %d records, not %d", segment.Digest, archive.ErrDamaged,
 				b.Position, e.Records, b.Records)
 		}
 		heads[b.Stretch] = e.After()
@@ -44,8 +44,8 @@ func (m *Manager) readBlock(ctx context.Context, s *archive.Segment, i int) ([]*
 	return list, nil
 }
 
-func journalStream(class wire.Class, l archive.Stream) journal.Stream {
-	return journal.Stream{Origin: identity.Site(l.Origin), Epoch: l.Epoch, Class: class}
+func journalStream(class wire.Class, stream archive.Stream) journal.Stream {
+	return journal.Stream{Origin: identity.Site(stream.Origin), Epoch: stream.Epoch, Class: class}
 }
 
 // unreadableError annotates err with the range of affected records, unless ctx has ended.
@@ -75,8 +75,8 @@ func (m *Manager) Around(ctx context.Context, run *journal.Run, position uint64)
 
 // Holds reports whether a segment contains the given point of a stream's chain: a batch that ends at seq with the given
 // head.
-func (m *Manager) Holds(ctx context.Context, l journal.Stream, seq uint64, head journal.Hash) (bool, error) {
-	runs, err := m.readRuns(l.Class)
+func (m *Manager) Holds(ctx context.Context, stream journal.Stream, seq uint64, head journal.Hash) (bool, error) {
+	runs, err := m.readRuns(stream.Class)
 	if err != nil {
 		return false, err
 	}
@@ -90,7 +90,7 @@ func (m *Manager) Holds(ctx context.Context, l journal.Stream, seq uint64, head 
 			errs = append(errs, err)
 			continue
 		}
-		found, err := m.segmentHolds(ctx, s, l, seq, head)
+		found, err := m.segmentHolds(ctx, s, stream, seq, head)
 		if found {
 			return true, nil
 		}
@@ -100,15 +100,15 @@ func (m *Manager) Holds(ctx context.Context, l journal.Stream, seq uint64, head 
 }
 
 func (m *Manager) segmentHolds(
-	ctx context.Context, s *archive.Segment, l journal.Stream, seq uint64, head journal.Hash,
+	ctx context.Context, s *archive.Segment, stream journal.Stream, seq uint64, head journal.Hash,
 ) (bool, error) {
-	for _, place := range s.Find(archive.Stream{Origin: string(l.Origin), Epoch: l.Epoch}, seq) {
+	for _, place := range s.Find(archive.Stream{Origin: string(stream.Origin), Epoch: stream.Epoch}, seq) {
 		list, err := m.readBlock(ctx, s, place.Block)
 		if err != nil {
 			return false, err
 		}
 		for _, e := range list {
-			if e.Lane == l && e.Link().Last == seq && e.After() == head {
+			if e.Lane == stream && e.Link().Last == seq && e.After() == head {
 				return true, nil
 			}
 		}

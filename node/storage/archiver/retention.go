@@ -54,10 +54,10 @@ type Usage struct {
 	Segments       uint64
 	Bytes          uint64 // of all segments
 	Quota          uint64
-	Days           int         // days that fit at the rate of the last 30 days; -1 if not known yet
-	EvictedRecords uint64      // evicted records that would still be within their retention
-	Shares         []FairShare // usage per child, the largest first
-	Alarm          string      // set while an operator should act
+	Days           int          // days that fit at the rate of the last 30 days; -1 if not known yet
+	EvictedRecords uint64       // evicted records that would still be within their retention
+	Shares         []ChildUsage // usage per child, the largest first
+	Alarm          string       // set while an operator should act
 }
 
 // survey is a snapshot of all runs (ranges of journal records, each archived as one segment) and of the space that they
@@ -80,7 +80,7 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 	}
 	// The rate of growth is measured over the runs that received records within growthWindow.
 	const growthWindow = 30 * day
-	recentSince, recentBytes := now, uint64(0)
+	oldestRecentRun, recentBytes := now, uint64(0)
 	if err := m.forEachJournal(nil, func(state *journal.ClassState, runs []*journal.Run) {
 		class := state.Class
 		// The parent holds all records before the position Above.
@@ -116,8 +116,8 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 			s.usage.Bytes += size
 			if now.Sub(newest) < growthWindow {
 				recentBytes += size
-				if opened.Before(recentSince) {
-					recentSince = opened
+				if opened.Before(oldestRecentRun) {
+					oldestRecentRun = opened
 				}
 			}
 		}
@@ -126,7 +126,7 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 	}
 	// Estimate how many days fit in the quota from recent growth, up to 100 years.
 	const maxDays = 100 * 365
-	if elapsed := min(now.Sub(recentSince), growthWindow); recentBytes > 0 && elapsed >= time.Hour {
+	if elapsed := min(now.Sub(oldestRecentRun), growthWindow); recentBytes > 0 && elapsed >= time.Hour {
 		perDay := float64(recentBytes) / (float64(elapsed) / float64(day))
 		s.usage.Days = int(min(float64(s.usage.Quota)/perDay, maxDays))
 	}

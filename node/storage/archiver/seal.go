@@ -60,8 +60,8 @@ func (m *Manager) seal(ctx context.Context, run *journal.Run) error {
 	return m.propose(ctx, journal.KindHeld, journal.HeldBody(m.cfg.Node, true /* has the segment */, runRef(run)))
 }
 
-// outline returns the metadata of an entry for the segment's footer.
-func outline(e *journal.Entry) archive.Outline {
+// footerMetadata returns the metadata of an entry for the segment's footer.
+func footerMetadata(e *journal.Entry) archive.Outline {
 	// Before and After are the hashes of the stream's chain around the entry. Event spans the times of its events.
 	o := archive.Outline{
 		Before: e.Before,

@@ -47,14 +47,14 @@ func (m *Manager) addEntry(ctx context.Context, build *archive.Build, e *journal
 			return err
 		}
 		if build.AcceptsFrame(packed, e.Size) {
-			return build.AddFrame(ctx, batch, outline(e), packed, e.Size)
+			return build.AddFrame(ctx, batch, footerMetadata(e), packed, e.Size)
 		}
 	}
 	batch.Body, err = m.cfg.Codec.Body(e, m.cfg.Sealer)
 	if err != nil {
 		return err
 	}
-	return build.Add(ctx, batch, outline(e))
+	return build.Add(ctx, batch, footerMetadata(e))
 }
 
 // trim rewrites a run's segment with gaps in place of one child's records, and proposes it. The old segment is kept
