@@ -19,17 +19,21 @@ import (
 )
 
 // Config configures a Manager. All fields are required.
+//
+// The journal holds a site's records, such as alerts, in the replicated Raft state ("the state"). There is one journal
+// for each class (category) of records. A run is a range of a journal that is archived as one file, called a segment.
 type Config struct {
 	Site     identity.Site
 	Node     string
-	Ledger   *ledger.Handle // the journal's table
+	Ledger   *ledger.Handle // the journal's table in the Raft state
 	Archive  *archive.Archive
 	Sealer   journal.Sealer
 	Codec    *journal.Codec
 	IsLeader func() bool     // reports whether this node leads its site
 	Voters   func() []string // returns the site's voting nodes
 	IsTop    func() bool     // reports whether the site has no parent
-	// Child returns the owner of an origin site's records: the direct child that the origin is below, or this site.
+	// Child returns the site whose quota the records of an origin site count against: the direct child that the origin
+	// is below, or this site.
 	Child       func(identity.Site) identity.Site
 	ReadBarrier func(context.Context) error // blocks until the local state has all earlier commits
 	Retention   Retention
@@ -48,21 +52,22 @@ const (
 	backlogPollInterval = 100 * time.Millisecond
 )
 
-// Thresholds for the number of closed runs still in the state.
+// Thresholds for the number of closed runs whose records are still in the state.
 const (
 	backlogRuns = 2  // above this, freeing the state takes priority over rate limiting
-	stalledRuns = 32 // above this, the other voters are evidently not taking segments, so polling faster would not help
+	stalledRuns = 32 // above this, the other voters evidently store no segments, so polling faster would not help
 )
 
 // Manager moves a node's closed runs (completed ranges of journal records) from the Raft state into segment files.
 type Manager struct {
 	cfg Config
 
-	// firstUnsettled holds, for each class, the number of the first run that may still need work. Only Run uses it.
+	// firstUnsettled holds, for each class, the number of the first run that may still need work. Only Manager.Run uses
+	// it.
 	firstUnsettled map[wire.Class]uint64
 	maintenance    maintenanceState                            // used only by Run
 	usageCache     map[archive.Digest]map[identity.Site]uint64 // bytes per child in each segment; used only by Run
-	trims          map[journal.RunRef]trimResult               // used only by Run
+	trims          map[journal.RunRef]trimResult               // segments rewritten without one child's records; used only by Run
 	countedAt      time.Time                                   // when Stats.Waiting was last computed; used only by Run
 
 	mu    sync.Mutex
@@ -149,7 +154,7 @@ func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 	start := time.Now()
 	dropTried := map[journal.RunRef]bool{}
 	runJob := func(j job) {
-		// Planning again can yield the same drop job, so try it only once per step.
+		// Planning again can yield the same job to drop a run's records from the state, so try it only once per step.
 		if dropTried[runRef(j.run)] && j.action == actionDrop {
 			return
 		}
@@ -169,7 +174,7 @@ func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 		}
 		ready, _ := m.planJobs() // an error is reported by the next step
 		for _, next := range ready {
-			if next.action == actionDrop { // during a backlog, drop runs before starting the next job
+			if next.action == actionDrop { // the other jobs wait for their turn
 				runJob(next)
 			}
 		}
@@ -234,9 +239,12 @@ func (m *Manager) planJobs() (jobs []job, err error) {
 	return append(waiting, missing...), nil
 }
 
-// jobFor returns the next job for a run, if any, and reports whether the run is settled and needs no further work. A
-// run is closed, sealed (the leader writes its segment), held (each node stores and confirms the segment), dropped (its
-// records leave the state) and finally expired, in that order.
+// jobFor returns the next job for a run, if any, and reports whether the run is settled, which means that it needs no
+// further work. A run passes through these stages in order:
+//
+// It is closed to new records. It is sealed when the leader writes its segment. Each node then stores the segment and
+// confirms this, which makes the node a holder. The run is dropped when its records leave the state. Finally it
+// expires, and its segment is removed.
 func (m *Manager) jobFor(run *journal.Run, isLeader bool) (*job, bool) {
 	isHolder := slices.Contains(run.Holders, m.cfg.Node)
 	hasFile := run.Sealed && m.cfg.Archive.Has(run.Segment)
@@ -274,8 +282,8 @@ func (m *Manager) jobFor(run *journal.Run, isLeader bool) (*job, bool) {
 
 func runRef(r *journal.Run) journal.RunRef { return journal.RunRef{Class: r.Class, Number: r.Number} }
 
-// propose commits a command about segments. All such commands free space or lead to that, so they may use the ledger's
-// reserved space.
+// propose commits a command about segments. Every such command frees space or prepares for doing so. It may therefore
+// use the space that the ledger reserves for when the disk is nearly full.
 func (m *Manager) propose(ctx context.Context, kind uint16, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()

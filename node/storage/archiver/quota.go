@@ -14,7 +14,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ChildUsage is the archive usage of one child together with the sites below it, or of this site itself.
+// ChildUsage is the archive usage of one child site together with the sites below it. In this file, the site's own
+// records count as those of one more child.
 type ChildUsage struct {
 	Site      identity.Site
 	Bytes     uint64
@@ -22,7 +23,8 @@ type ChildUsage struct {
 	Throttled bool   // its uploads are paused, and its records are evicted next
 }
 
-// segmentUsage returns the bytes of each child in a segment. Segments are immutable, so the result is cached.
+// segmentUsage returns the bytes of each child in a segment, the archive file that holds one run (a range of journal
+// records). Segments are immutable, so the result is cached.
 func (m *Manager) segmentUsage(ctx context.Context, d archive.Digest) (map[identity.Site]uint64, error) {
 	if known := m.usageCache[d]; known != nil {
 		return known, nil
@@ -40,12 +42,14 @@ func (m *Manager) segmentUsage(ctx context.Context, d archive.Digest) (map[ident
 	return bytesByChild, nil
 }
 
-// computeUsage adds each child's usage to s. A segment that cannot be read counts for no child and is not evicted. If a
-// run has a trimmed replacement segment pending (Next), that one is counted.
+// computeUsage adds each child's usage to s, a snapshot of all runs and their space. A segment that cannot be read
+// counts for no child and is not evicted. If a run's segment is about to be replaced by a smaller one (Next), the
+// replacement is counted.
 func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
 	var errs []error
 	s.bytesByRun = map[*journal.Run]map[identity.Site]uint64{}
 	s.bytesByChild = map[identity.Site]uint64{}
+	// Rebuild the cache, so that it forgets the segments that no longer exist.
 	known := m.usageCache
 	m.usageCache = make(map[archive.Digest]map[identity.Site]uint64, len(known))
 	for _, runs := range s.runs {
@@ -74,6 +78,7 @@ func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
 // fairShare returns the max-min fair share of one child when the archive is full: an equal part of the space, plus a
 // part of the space that smaller children leave unused.
 func (s *survey) fairShare() (share uint64) {
+	// The archive counts as full at shedPercent of its quota, where eviction (shedding) begins.
 	remainingBytes := s.usage.Quota / 100 * shedPercent
 	sizes := make([]uint64, 0, len(s.bytesByChild))
 	for _, n := range s.bytesByChild {
@@ -134,8 +139,8 @@ func (s *survey) firstEvictableRun(now time.Time, site identity.Site, protected 
 			i := slices.IndexFunc(s.runs[class], func(r *journal.Run) bool {
 				// The law requires history (log) classes to be retained for at least LegalFloor.
 				isProtected := class.History() && now.Sub(time.Unix(0, r.Newest)) < journal.LegalFloor
-				// The run must exist only as a segment, be under no operator's hold, have no trim pending, and contain
-				// records of the site.
+				// The run must exist only as a segment (Dropped), be unexpired, be under no operator's hold, have no
+				// replacement segment pending, and contain records of the site.
 				evictable := r.Dropped && !r.Expired && !r.Held && !r.Next.Exists() && s.bytesByRun[r][site] > 0
 				isDelivered := r.End() <= s.delivered[class]
 				return evictable && isProtected == protected && isDelivered == delivered
@@ -166,7 +171,8 @@ func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err 
 		soleOwner := len(s.bytesByRun[next.run]) == 1
 		throttled[next.owner] = next.owner != m.cfg.Site
 		// This site's own records are evicted at once, and a child's only if it was already throttled at the last
-		// survey. Without an eviction the loop still continues, to find all children to throttle.
+		// survey. Evictions stop after an error, or once this call has run for idleInterval. The loop still continues
+		// without evicting, to find all children to throttle.
 		mayEvictNow := next.owner == m.cfg.Site || m.maintenance.throttled[next.owner]
 		if err == nil && m.cfg.IsLeader() && mayEvictNow && time.Since(start) < idleInterval {
 			if err = m.evict(ctx, next, soleOwner); err == nil {

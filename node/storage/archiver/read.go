@@ -15,8 +15,11 @@ import (
 // backgroundBlockDelay is the pause after each block that is read in the background.
 const backgroundBlockDelay = 5 * time.Millisecond
 
-// readBlock reads the entries of one block. It computes each entry's head (the hash of its stream's chain before it)
-// from the preceding records of the same stretch (consecutive records of one stream), so the hash chain verifies them.
+// readBlock reads the journal entries of block i of a segment (an archive file).
+//
+// Each entry needs its head, which is the hash of its stream's chain before the entry. The segment supplies the head
+// only for the block's first batch of each stretch, a sequence of consecutive records of one stream. The other heads
+// are computed from the preceding entries, so the hash chain verifies those entries.
 func (m *Manager) readBlock(ctx context.Context, segment *archive.Segment, i int) ([]*journal.Entry, error) {
 	batches, err := segment.Block(ctx, i)
 	if err != nil {
@@ -29,6 +32,7 @@ func (m *Manager) readBlock(ctx context.Context, segment *archive.Segment, i int
 		if !ok {
 			head = journal.Hash(segment.HeadIn(b.Stretch, i))
 		}
+		// b.Lane identifies the batch's stream.
 		e, err := m.cfg.Codec.Restore(journalStream(wire.Class(segment.Run.Class), b.Lane), b.Position, b.Sequence, head,
 			b.Ingest, b.Body)
 		if err != nil {
@@ -44,6 +48,7 @@ func (m *Manager) readBlock(ctx context.Context, segment *archive.Segment, i int
 	return list, nil
 }
 
+// journalStream converts the archive's ID of a stream to the journal's, which also includes the class of records.
 func journalStream(class wire.Class, stream archive.Stream) journal.Stream {
 	return journal.Stream{Origin: identity.Site(stream.Origin), Epoch: stream.Epoch, Class: class}
 }
@@ -56,7 +61,8 @@ func unreadableError(ctx context.Context, first, end uint64, err error) error {
 	return &journal.UnreadableError{First: first, End: end, Err: err}
 }
 
-// Around returns, in order, the entries of the block that contains position in an archived run.
+// Around returns, in order, the entries of the block that contains position. run is a contiguous range of the journal
+// that has been archived as one segment.
 func (m *Manager) Around(ctx context.Context, run *journal.Run, position uint64) ([]*journal.Entry, error) {
 	s, err := m.cfg.Archive.Segment(ctx, run.Segment)
 	if err != nil {
@@ -73,15 +79,17 @@ func (m *Manager) Around(ctx context.Context, run *journal.Run, position uint64)
 	return list, nil
 }
 
-// Holds reports whether a segment contains the given point of a stream's chain: a batch that ends at seq with the given
-// head.
+// Holds reports whether any archived segment contains the given point of a stream's hash chain. The point is a batch
+// whose last record has the sequence number seq, and after which the chain's hash is head.
 func (m *Manager) Holds(ctx context.Context, stream journal.Stream, seq uint64, head journal.Hash) (bool, error) {
 	runs, err := m.readRuns(stream.Class)
 	if err != nil {
 		return false, err
 	}
 	var errs []error
-	for i := len(runs) - 1; i >= 0; i-- { // newest first, because that is where two epochs diverge
+	for i := len(runs) - 1; i >= 0; i-- { // newest first, because that is where two epochs (generations of one site's stream) diverge
+		// Dropped means that the run's entries now exist only in its segment. The segment of an expired run may have
+		// been deleted.
 		if !runs[i].Dropped || runs[i].Expired {
 			continue
 		}

@@ -60,8 +60,9 @@ type Usage struct {
 	Alarm          string       // set while an operator should act
 }
 
-// survey is a snapshot of all runs (ranges of journal records, each archived as one segment) and of the space that they
-// use.
+// survey is a snapshot of all runs and of the space that they use. A run is a contiguous range of journal records. It
+// is sealed when it is written to the archive as one segment file. Trimming a run replaces some of its records with
+// gaps, and produces a new segment.
 type survey struct {
 	usage     Usage
 	runs      map[wire.Class][]*journal.Run // runs with an unexpired segment, the oldest first
@@ -89,8 +90,8 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 			newest := time.Unix(0, r.Newest)
 			opened := time.Unix(0, r.Opened)
 			if m.cfg.Clock.Age(newest) < m.cfg.Retention.forClass(class) {
-				// Given counts the records that were trimmed from the run. If the run expired early, the rest are lost
-				// too.
+				// Given counts the records that were trimmed from the run. If the run expired before the end of its
+				// retention, its remaining records count as evicted too.
 				s.usage.EvictedRecords += r.Given
 				if r.Expired {
 					s.usage.EvictedRecords += r.Records - r.Given
@@ -141,7 +142,8 @@ func (m *Manager) expire(ctx context.Context, s *survey) error {
 			if m.cfg.Clock.Age(time.Unix(0, r.Newest)) < m.cfg.Retention.forClass(class) {
 				break // the remaining runs are newer
 			}
-			// Skip runs whose records are still in the Raft state, and runs that an operator has put on hold.
+			// Skip runs whose records are still in the Raft state (not Dropped), and runs that an operator has put on
+			// hold.
 			if !r.Dropped || r.Held {
 				continue
 			}
@@ -154,8 +156,9 @@ func (m *Manager) expire(ctx context.Context, s *survey) error {
 	return nil
 }
 
-// shed evicts a run, and replaces its undelivered records with gaps. A stretch is an unbroken range of one stream, and
-// its Lane identifies that stream.
+// shed evicts a run. The records that the parent has not received yet are replaced with gaps, which mark them as
+// discarded. The command lists the run's stretches. A stretch is an unbroken range of one stream, which its Lane field
+// identifies. Before and After are the stream's chain hashes at the two ends of the range.
 func (m *Manager) shed(ctx context.Context, run *journal.Run, reason string) error {
 	segment, err := m.cfg.Archive.Segment(ctx, run.Segment)
 	if err != nil {

@@ -11,8 +11,8 @@ import (
 	"fengsui/federation/task"
 )
 
-// forEachEntry calls each for the entries of a run (a range of journal entries) that is still in the Raft state,
-// reading one page at a time.
+// forEachEntry calls each for every entry of a run, reading one page at a time. A run is a range of journal entries
+// that is archived as one segment file. Its entries must still be in the Raft state.
 func (m *Manager) forEachEntry(run *journal.Run, each func(*journal.Entry) error) error {
 	for from := run.First; from < run.End(); {
 		page, err := m.readPage(run.Class, from)
@@ -26,6 +26,7 @@ func (m *Manager) forEachEntry(run *journal.Run, each func(*journal.Entry) error
 			if e.Position >= run.End() {
 				break
 			}
+			// Keep the count of waiting runs current during this long job, because rate limiting depends on it.
 			m.refreshWaiting()
 			if err := each(e); err != nil {
 				return err
@@ -36,8 +37,8 @@ func (m *Manager) forEachEntry(run *journal.Run, each func(*journal.Entry) error
 	return nil
 }
 
-// seal writes a run to its segment file. Once the file is durable, seal records the segment in the ledger, and this
-// node as one of its holders.
+// seal writes a run to its segment file. Once the file is durable, seal records the segment in the ledger, the site's
+// replicated state. It then records that this node holds a copy of the segment.
 func (m *Manager) seal(ctx context.Context, run *journal.Run) error {
 	build, err := m.createSegment(run)
 	if err != nil {
@@ -55,7 +56,7 @@ func (m *Manager) seal(ctx context.Context, run *journal.Run) error {
 	m.mu.Unlock()
 	if err := m.propose(ctx, journal.KindSealed,
 		journal.SealedBody(runRef(run), built.Digest, uint64(built.Bytes), len(m.cfg.Voters()))); err != nil {
-		return err // another leader may have been first; an unreferenced file is swept later
+		return err // another leader may have sealed the run first; an unreferenced file is deleted later
 	}
 	return m.propose(ctx, journal.KindHeld, journal.HeldBody(m.cfg.Node, true /* has the segment */, runRef(run)))
 }
@@ -69,11 +70,13 @@ func footerMetadata(e *journal.Entry) archive.Outline {
 		Event:  archive.Span{First: e.From, Last: e.To},
 		Level:  e.Level,
 	}
+	// A gap stands for dropped records. It has no event times, so the time at which its origin accepted it is used.
 	if e.Gap != nil {
 		o.Event = archive.Span{First: e.Ingest, Last: e.Ingest}
 		o.Gap = true
 	}
-	// The range of record IDs, from counter Low to High, is known only if one process generated all of them.
+	// A record ID consists of a process ID and a counter. The entry's range of IDs, from counter Low to High, is known
+	// only if one process generated all of them.
 	if e.Process != (journal.Process{}) {
 		o.IDs = archive.IDs{First: archive.ID(e.Process.ID(e.Low)), Last: archive.ID(e.Process.ID(e.High))}
 	}
@@ -106,13 +109,14 @@ func (m *Manager) verifySegment(ctx context.Context, run *journal.Run) error {
 				return err
 			}
 			block++
-			// Limit the rate of reading, unless runs are piling up.
+			// Limit the rate of reading, unless more than backlogRuns runs are waiting to be archived.
 			if m.Stats().Waiting <= backlogRuns && !task.Sleep(ctx, backgroundBlockDelay) {
 				return context.Cause(ctx)
 			}
 		}
 		got := uncompared[0]
 		uncompared = uncompared[1:]
+		// Link is an entry's range in the hash chain, with the hashes at both ends. Lane identifies its stream.
 		if got.Link() != e.Link() || got.Lane != e.Lane || got.Position != e.Position || got.Ingest != e.Ingest ||
 			got.Received != e.Received || !reflect.DeepEqual(got.Gap, e.Gap) {
 			return fmt.Errorf("%w: position %d", errSegmentMismatch, e.Position)

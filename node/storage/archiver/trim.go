@@ -12,8 +12,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// trimResult is a segment that this node, as leader, rewrote without one child's records. stretches lists the ranges of
-// records that were replaced with gap markers.
+// trimResult describes a trimmed segment, which this node, as leader, rewrote without the records of one child site.
+// stretches lists the ranges of records that were replaced with gaps. A gap is a placeholder that keeps the journal's
+// hash chain unbroken.
 type trimResult struct {
 	segment   journal.Hash
 	stretches []journal.Stretch
@@ -71,6 +72,8 @@ func (m *Manager) trim(ctx context.Context, run *journal.Run, child identity.Sit
 	var result trimResult
 	now := time.Now().UnixNano()
 	evicted := map[identity.Site]bool{}
+	// Shares has a key for each site whose records are in the segment. Evict the records of the child and of the sites
+	// below it.
 	for origin := range segment.Shares() {
 		evicted[identity.Site(origin)] = m.cfg.Child(identity.Site(origin)) == child
 	}
@@ -106,6 +109,7 @@ func (m *Manager) trim(ctx context.Context, run *journal.Run, child identity.Sit
 		journal.TrimBody(runRef(run), built.Digest, uint64(built.Bytes))); err != nil {
 		return err
 	}
+	// Remember the gaps until the trim is completed, and announce that this node holds the new segment.
 	result.segment = journal.Hash(built.Digest)
 	m.trims[runRef(run)] = result
 	return m.propose(ctx, journal.KindHeld, journal.HeldNextBody(m.cfg.Node, runRef(run)))
@@ -114,6 +118,7 @@ func (m *Manager) trim(ctx context.Context, run *journal.Run, child identity.Sit
 // addGap adds an entry to the stretches that become gaps. It extends the last stretch of the entry's stream if the
 // entry directly follows it.
 func (r *trimResult) addGap(e *journal.Entry) {
+	// A link is the entry's range of sequence numbers, with the chain's hashes before and after it.
 	link := e.Link()
 	for i := len(r.stretches) - 1; i >= 0; i-- {
 		if s := &r.stretches[i]; s.Lane == e.Lane {
@@ -127,8 +132,8 @@ func (r *trimResult) addGap(e *journal.Entry) {
 	r.stretches = append(r.stretches, journal.Stretch{Lane: e.Lane, Link: link})
 }
 
-// replaceTrimmed advances pending trims. Each node fetches the trimmed segment, which replaces the old one once a
-// majority holds it.
+// replaceTrimmed advances the pending trims of the runs that s lists. Each node fetches the trimmed segment, which
+// replaces the old one once a majority holds it.
 func (m *Manager) replaceTrimmed(ctx context.Context, s *survey) error {
 	var errs []error
 	for _, runs := range s.runs {
@@ -146,7 +151,7 @@ func (m *Manager) replaceTrimmedRun(ctx context.Context, r *journal.Run) error {
 	result, known := m.trims[runRef(r)]
 	switch {
 	case m.cfg.IsLeader() && (!known || result.segment != r.Next.Segment):
-		// cancel the trim: only the previous leader knew its gaps
+		// Only the previous leader knew the gaps of this trim, so it cannot be completed. An empty digest cancels it.
 		return m.propose(ctx, journal.KindTrim, journal.TrimBody(runRef(r), journal.Hash{}, 0))
 	case !slices.Contains(r.Next.Holders, m.cfg.Node):
 		if err := m.cfg.Archive.Ensure(ctx, archive.Digest(r.Next.Segment)); err != nil {

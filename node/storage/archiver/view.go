@@ -13,7 +13,8 @@ import (
 // meantime.
 const pageBytes = 1 << 20
 
-// readPage reads entries that are still in the state.
+// readPage reads one page of journal entries that are still in the ledger's replicated state, starting at position
+// from. Each class of records has its own journal.
 func (m *Manager) readPage(class wire.Class, from uint64) (page *journal.Page, err error) {
 	err = m.cfg.Ledger.View(func(b *bbolt.Bucket) (err error) {
 		page, err = journal.Read(b, class, from, pageBytes)
@@ -22,8 +23,8 @@ func (m *Manager) readPage(class wire.Class, from uint64) (page *journal.Page, e
 	return page, err
 }
 
-// forEachJournal calls f for every journal with its runs, oldest first, starting at the run number that from gives for
-// its class.
+// forEachJournal calls f for every journal with its runs, oldest first. A run is a contiguous range of entries that is
+// archived as one segment file. from gives, for each class, the number of the first run to include.
 func (m *Manager) forEachJournal(
 	from map[wire.Class]uint64, f func(state *journal.ClassState, runs []*journal.Run),
 ) error {
