@@ -29,7 +29,7 @@ func (n *Node) loadCredentials() error {
 			m.Site, m.Node, n.Site, n.Config.Node)
 	}
 	// The keys belong to this node, so the inventory of the data directory may now make spare copies of its files.
-	n.Inventory.Trust()
+	n.Inventory.MarkTrusted()
 	n.renewCertificateIfDue(time.Now())
 	return n.checkClock()
 }

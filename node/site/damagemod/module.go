@@ -57,7 +57,7 @@ func (m *Module) open(h *module.Host) error {
 			for _, l := range m.Inventory.Losses() {
 				if l.Restored.IsZero() {
 					// More counts the further files that this loss stands for.
-					n += uint64(1 + l.More)
+					n += uint64(1 + l.UnlistedCount)
 				}
 			}
 			return n
@@ -104,7 +104,7 @@ func (m *Module) reportUnreadableState() {
 			File:    stateFile,
 			Kind:    kindLedger,
 			Problem: datadir.Unreadable,
-			Aside:   stateFile + ".aside",
+			MovedTo: stateFile + ".aside",
 		})
 	}
 }

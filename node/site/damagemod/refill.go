@@ -33,7 +33,7 @@ func (m *Module) markRestoredLosses(ctx context.Context) {
 	for _, l := range m.Inventory.Losses() {
 		// Skip losses that are already restored, that only a restart can repair, or that stand for several files
 		// (More).
-		if !l.Restored.IsZero() || l.Restart || l.More > 0 || ctx.Err() != nil {
+		if !l.Restored.IsZero() || l.NeedsRestart || l.UnlistedCount > 0 || ctx.Err() != nil {
 			continue
 		}
 		restored := false

@@ -87,7 +87,7 @@ func lossTexts(kind string) (lost, remedy api.Wording) {
 			"升级包中的程序；节点改为运行已安装的版本", "the program of an upgrade bundle; the node runs the installed version instead",
 			"用 fengsui upgrade 重新升级", "upgrade again with fengsui upgrade",
 		},
-		datadir.KindRecord: {
+		datadir.KindInventory: {
 			"数据目录的文件清单，以及此前报告的损失", "the list of this directory's files, and the losses reported before",
 			"清单已重建，但无法得知同时被删除的文件；请核对漏洞、资产和告警",
 			"it is made anew, but files deleted with it go unnoticed: check vulnerabilities, assets and alerts",
@@ -108,9 +108,9 @@ func describe(list []datadir.Loss) []api.FileLoss {
 			Kind:     l.Kind,
 			Problem:  l.Problem,
 			Found:    l.Found,
-			MovedTo:  l.Aside,
+			MovedTo:  l.MovedTo,
 			Refilled: l.Restored,
-			More:     l.More,
+			More:     l.UnlistedCount,
 		}
 		f.Lost, f.Remedy = lossTexts(l.Kind)
 		switch {
@@ -118,7 +118,7 @@ func describe(list []datadir.Loss) []api.FileLoss {
 		case !l.Restored.IsZero():
 			_, f.Remedy = lossTexts(datadir.KindIntact)
 		// The file is in use, and can be repaired only at the next start.
-		case l.Restart:
+		case l.NeedsRestart:
 			f.Remedy = api.Wording{
 				ZH: "文件正在使用，请重启节点；" + f.Remedy.ZH,
 				EN: "the file is in use: restart the node; " + f.Remedy.EN,

@@ -58,7 +58,7 @@ func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 			File:    format.RaftDir + "/log",
 			Kind:    KindLedger,
 			Problem: datadir.Unreadable,
-			Aside:   aside,
+			MovedTo: aside,
 		})
 		err = cluster.ErrLogLost
 	// The cluster has opened, or has failed for a reason other than lost files.

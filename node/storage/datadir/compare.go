@@ -20,7 +20,7 @@ import (
 type finding struct {
 	name, problem string
 	kind          *Kind
-	period        period
+	checkPhase    period
 	keepInPlace   bool // the rest of the file is still useful
 	dataIntact    bool // the damage affected no data
 }
@@ -39,7 +39,7 @@ type comparison struct {
 // (running). The caller must hold mu.
 func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p period, budget *int64) finding {
 	c := comparison{
-		finding:   finding{name: name, kind: k, period: p, keepInPlace: k.KeepInPlace},
+		finding:   finding{name: name, kind: k, checkPhase: p, keepInPlace: k.KeepInPlace},
 		inventory: in,
 		budget:    budget,
 	}
@@ -90,15 +90,15 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 // markDirty notes that the record (the saved inventory) needs saving. Saving may be delayed for changes to Bulk files,
 // which are numerous or change often.
 func (in *Inventory) markDirty(k *Kind) {
-	in.pending = true
-	in.urgent = in.urgent || !k.Bulk
+	in.hasUnsavedChanges = true
+	in.saveUrgently = in.saveUrgently || !k.Bulk
 }
 
 // checkMissing handles a file that does not exist. It reports a loss unless normal operation could have removed the
 // file.
 func (c *comparison) checkMissing() finding {
 	k := c.kind
-	p := c.period
+	p := c.checkPhase
 	in := c.inventory
 	alreadyReported := c.recorded.Problem == Deleted && p == running
 	if !c.known || alreadyReported {
@@ -173,8 +173,8 @@ func (c *comparison) checksumDiffers(ctx context.Context) bool {
 // unchanged. Otherwise only the Kind's Valid function can detect damage.
 func (c *comparison) checkRewritten(ctx context.Context) {
 	k := c.kind
-	mustBeUnchanged := c.known && c.period == stopped && !k.WrittenUnlocked
-	mayHaveChanged := !c.current.sameSizeAndTime(c.recorded) || c.period == crashed || c.period == foreign
+	mustBeUnchanged := c.known && c.checkPhase == stopped && !k.WrittenUnlocked
+	mayHaveChanged := !c.current.sameSizeAndTime(c.recorded) || c.checkPhase == crashed || c.checkPhase == foreign
 	switch {
 	case mustBeUnchanged && (c.current.Size != c.recorded.Size || c.checksumDiffers(ctx)):
 		c.markDamaged()
@@ -187,7 +187,7 @@ func (c *comparison) checkRewritten(ctx context.Context) {
 
 // checkAppended checks a file that only grows: it must not shrink, and its checksummed prefix must not change.
 func (c *comparison) checkAppended(ctx context.Context) {
-	if c.known && c.period != foreign && (c.current.Size < c.recorded.Size || c.checksumDiffers(ctx)) {
+	if c.known && c.checkPhase != foreign && (c.current.Size < c.recorded.Size || c.checksumDiffers(ctx)) {
 		c.markDamaged()
 	} else if !c.current.HasChecksum && c.spendBudget() {
 		// On error the entry has no checksum.
@@ -200,24 +200,24 @@ func (c *comparison) checkAppended(ctx context.Context) {
 func (c *comparison) checkImmutable(ctx context.Context) {
 	// A smaller file is always damaged, but a larger one only after a clean shutdown.
 	shrank := c.current.Size < c.recorded.Size
-	grewWhileStopped := c.current.Size > c.recorded.Size && c.period == stopped
+	grewWhileStopped := c.current.Size > c.recorded.Size && c.checkPhase == stopped
 	if c.known && (shrank || grewWhileStopped) {
 		c.markDamaged()
 		return
 	}
 	modified := !c.current.sameSizeAndTime(c.recorded)
 	hasSum := c.recorded.HasChecksum && c.current.Size == c.recorded.Size
-	due := c.period == running && time.Since(time.Unix(c.current.Checked, 0)) > recheckInterval
+	due := c.checkPhase == running && time.Since(time.Unix(c.current.Checked, 0)) > recheckInterval
 	needsRead := due || (modified && hasSum)
 	if !needsRead {
 		return
 	}
 	// A background scan (recognized by its cancellable context) may exceed the budget for one file, or a large file
 	// would never be read.
-	mayExceedBudget := c.period == running && ctx.Done() != nil && *c.budget > 0
+	mayExceedBudget := c.checkPhase == running && ctx.Done() != nil && *c.budget > 0
 	if !c.spendBudget() {
 		if !mayExceedBudget {
-			if hasSum && c.period == stopped { // keep the old checksum for a later scan to compare
+			if hasSum && c.checkPhase == stopped { // keep the old checksum for a later scan to compare
 				c.current.HasChecksum = true
 				c.current.Checksum = c.recorded.Checksum
 				c.current.ZeroRuns = c.recorded.ZeroRuns
@@ -235,7 +235,7 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 		return
 	}
 	// A file that was fetched again is re-encrypted, so it has a different checksum but no additional runs of zeros.
-	mayBeRefetched := modified && c.period != stopped && got.ZeroRuns <= c.recorded.ZeroRuns
+	mayBeRefetched := modified && c.checkPhase != stopped && got.ZeroRuns <= c.recorded.ZeroRuns
 	c.current = got
 	if hasSum && got.Checksum != c.recorded.Checksum && !mayBeRefetched {
 		c.markDamaged()
@@ -251,7 +251,7 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 		c.keepInPlace = c.kind.DetectsDamage
 		return
 	}
-	if !c.known || c.period != stopped {
+	if !c.known || c.checkPhase != stopped {
 		return
 	}
 	// The file was modified, but it has no recorded checksum or is too large for the read budget.

@@ -61,15 +61,15 @@ type Inventory struct {
 	unlock        func() error
 	lockContent   string // content of the lock file before it was locked
 	periodAtStart period
-	// trusted is set by Trust.
-	trusted bool
-	losses  atomic.Pointer[[]Loss]
+	// keysVerified is set by MarkTrusted.
+	keysVerified bool
+	losses       atomic.Pointer[[]Loss]
 
-	mu              sync.Mutex
-	rec             *record
-	urgent, pending bool // the record has unsaved changes; only pending is set if they are all in Bulk files
-	saveFailed      bool
-	savedAt         time.Time
+	mu                              sync.Mutex
+	rec                             *record
+	saveUrgently, hasUnsavedChanges bool // the record has unsaved changes; only pending is set if they are all in Bulk files
+	saveFailed                      bool
+	savedAt                         time.Time
 }
 
 // Lock locks the directory and changes nothing else.
@@ -114,7 +114,7 @@ func (in *Inventory) Inspect() error {
 	in.publishLosses()
 	// Number counts the writes of the record, so it is 0 if none was ever saved. In that case, create one only to keep
 	// losses.
-	if in.urgent && (len(in.rec.Losses) > 0 || in.rec.Number > 0) {
+	if in.saveUrgently && (len(in.rec.Losses) > 0 || in.rec.Number > 0) {
 		in.save()
 	}
 	for _, err := range errs {
@@ -133,9 +133,9 @@ func (in *Inventory) load() error {
 		switch {
 		// A clean shutdown leaves the record's token in the lock file, and a crash leaves the process ID. The count of
 		// starts shows whether another release may have run since the crash.
-		case rec.Token != "" && rec.Token == in.lockContent:
+		case rec.ShutdownToken != "" && rec.ShutdownToken == in.lockContent:
 			in.periodAtStart = stopped
-		case rec.Token == "" && in.lockContent == strconv.Itoa(rec.PID) && in.cfg.Starts() <= rec.Starts+1:
+		case rec.ShutdownToken == "" && in.lockContent == strconv.Itoa(rec.PID) && in.cfg.Starts() <= rec.Starts+1:
 			in.periodAtStart = crashed
 		}
 	}
@@ -145,7 +145,7 @@ func (in *Inventory) load() error {
 		return errors.Join(durable.Remove(in.path(RecordFile)), os.RemoveAll(in.path(SpareDir)))
 	}
 	for i := range in.rec.Losses {
-		in.rec.Losses[i].Restart = false
+		in.rec.Losses[i].NeedsRestart = false
 	}
 	spares, _ := os.ReadDir(in.path(SpareDir)) // spare copies are written after the first record
 	hadRecord := strings.HasPrefix(in.lockContent, tokenPrefix) ||
@@ -162,7 +162,7 @@ func (in *Inventory) load() error {
 			// The other copy survived, so the loss counts as repaired.
 			in.recordLoss(Loss{File: name, Kind: KindCopy, Problem: problems[i], Restored: time.Now()})
 		default:
-			in.recordLoss(Loss{File: name, Kind: KindRecord, Problem: problems[i]})
+			in.recordLoss(Loss{File: name, Kind: KindInventory, Problem: problems[i]})
 		}
 	}
 	return nil
@@ -204,9 +204,9 @@ func (in *Inventory) limitWatched(names []string) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }
 
-// Trust declares that the node's keys have been read from this directory. From then on files are copied to spare/, and
+// MarkTrusted declares that the node's keys have been read from this directory. From then on files are copied to spare/, and
 // Close records them.
-func (in *Inventory) Trust() { in.trusted = true }
+func (in *Inventory) MarkTrusted() { in.keysVerified = true }
 
 // Begin records the state of the directory after the node has opened it, and marks the node as running.
 func (in *Inventory) Begin() {
@@ -223,7 +223,7 @@ func (in *Inventory) Begin() {
 		_, err := os.Stat(in.path(name))
 		return errors.Is(err, os.ErrNotExist)
 	})
-	in.rec.Token = ""
+	in.rec.ShutdownToken = ""
 	in.rec.PID = os.Getpid()
 	in.rec.Starts = in.cfg.Starts()
 	// Write the first record before the scan writes spare copies, from which load infers that a record existed.
@@ -243,7 +243,7 @@ func (in *Inventory) Scan(ctx context.Context, bulk bool) {
 	in.scanLocked(ctx, bulk, scanReadBytes)
 	in.expireLosses()
 	bulkSaveDue := len(in.rec.Files) < smallRecordFiles || time.Since(in.savedAt) >= bulkSaveInterval
-	if in.urgent || (in.pending && bulkSaveDue) {
+	if in.saveUrgently || (in.hasUnsavedChanges && bulkSaveDue) {
 		in.savedAt = time.Now()
 		in.save()
 	}
@@ -279,18 +279,18 @@ func (in *Inventory) Close() error {
 	token := ""
 	// Leave a token in the lock file if the files were recorded now, or if the record of the previous clean shutdown
 	// still applies.
-	if in.trusted {
+	if in.keysVerified {
 		if in.rec.Number == 0 { // as in Begin, the first record precedes the spare copies
 			in.save()
 		}
 		in.scanLocked(context.Background(), true /* includeBulk */, stopReadBytes)
 		in.checksumAll()
-		in.rec.Token = tokenPrefix + rand.Text()
+		in.rec.ShutdownToken = tokenPrefix + rand.Text()
 		if in.save() {
-			token = in.rec.Token
+			token = in.rec.ShutdownToken
 		}
 	} else if in.periodAtStart == stopped && !in.saveFailed {
-		token = in.rec.Token
+		token = in.rec.ShutdownToken
 	}
 	if err := in.unlock(); err != nil || token == "" {
 		return err

@@ -106,9 +106,9 @@ func (in *Inventory) kindOf(name string) *Kind {
 }
 
 // listFiles lists the existing files of known Kinds. It reads only the folders that their patterns name.
-func (in *Inventory) listFiles(bulk bool) (names []string) {
+func (in *Inventory) listFiles(includeBulk bool) (names []string) {
 	for _, k := range in.cfg.Kinds {
-		if k.Bulk && !bulk {
+		if k.Bulk && !includeBulk {
 			continue
 		}
 		for _, pattern := range k.Patterns {

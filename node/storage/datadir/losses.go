@@ -24,9 +24,9 @@ const (
 
 // Values of Loss.Kind that do not name a Kind of file.
 const (
-	KindCopy   = "copy"      // one of two copies, which is written again
-	KindRecord = "inventory" // both copies of the record
-	KindIntact = "intact"    // the damage affected no data
+	KindCopy      = "copy"      // one of two copies, which is written again
+	KindInventory = "inventory" // both copies of the record
+	KindIntact    = "intact"    // the damage affected no data
 )
 
 const (
@@ -38,14 +38,14 @@ const (
 // Loss describes one damaged file. It is kept until an operator acknowledges it, or for a week after the content was
 // restored.
 type Loss struct {
-	File     string    `json:"file"`
-	Kind     string    `json:"kind"`
-	Problem  string    `json:"problem"`
-	Found    time.Time `json:"found"`
-	Aside    string    `json:"aside,omitempty"` // where the damaged file was moved
-	Restored time.Time `json:"refilled,omitzero"`
-	Restart  bool      `json:"restart,omitempty"` // the file is in use, so the next start repairs it
-	More     int       `json:"more,omitempty"`    // further files of its kind, beyond the limit
+	File          string    `json:"file"`
+	Kind          string    `json:"kind"`
+	Problem       string    `json:"problem"`
+	Found         time.Time `json:"found"`
+	MovedTo       string    `json:"aside,omitempty"` // where the damaged file was moved
+	Restored      time.Time `json:"refilled,omitzero"`
+	NeedsRestart  bool      `json:"restart,omitempty"` // the file is in use, so the next start repairs it
+	UnlistedCount int       `json:"more,omitempty"`    // further files of its kind, beyond the limit
 }
 
 // Losses lists the losses, the oldest first. It never waits for the disk. The caller must not modify the list.
@@ -61,12 +61,12 @@ func (in *Inventory) publishLosses() { in.losses.Store(new(slices.Clone(in.rec.L
 // recordLoss adds a loss, replacing any earlier loss of the same file. The caller must hold mu.
 func (in *Inventory) recordLoss(l Loss) {
 	l.Found = time.Now()
-	in.urgent = true
+	in.saveUrgently = true
 	in.cfg.Logger.Error("a file of the data directory is damaged: see fengsui node status", "file", l.File,
-		"problem", l.Problem, "aside", l.Aside, "refilled", !l.Restored.IsZero())
+		"problem", l.Problem, "aside", l.MovedTo, "refilled", !l.Restored.IsZero())
 	same := func(loss Loss) bool { return loss.File == l.File }
 	if i := slices.IndexFunc(in.rec.Losses, same); i >= 0 {
-		l.More = in.rec.Losses[i].More
+		l.UnlistedCount = in.rec.Losses[i].UnlistedCount
 		if l.Kind == KindIntact && in.rec.Losses[i].Restored.IsZero() {
 			return // the earlier loss is worse
 		}
@@ -85,7 +85,7 @@ func (in *Inventory) recordLoss(l Loss) {
 		in.rec.Losses = append(in.rec.Losses, l)
 		return
 	}
-	in.rec.Losses[last].More++
+	in.rec.Losses[last].UnlistedCount++
 	if l.Restored.IsZero() {
 		in.rec.Losses[last].Restored = time.Time{}
 	}
@@ -99,17 +99,17 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 	case f.dataIntact:
 		l.Kind = KindIntact
 	// An open file cannot be moved. Mark its entry, so that the next start handles it.
-	case f.period == running && k.InUse:
-		l.Restart = true
+	case f.checkPhase == running && k.InUse:
+		l.NeedsRestart = true
 		e := in.rec.Files[f.name]
 		e.Problem = f.problem
 		if f.problem != Deleted {
 			in.rec.Files[f.name] = e
 		}
 	case k.MoveAside != nil:
-		l.Aside, err = k.MoveAside(f.name)
-		if l.Aside != "" {
-			l.Aside, _ = filepath.Rel(in.cfg.Dir, l.Aside) // cannot fail: the path is inside Dir
+		l.MovedTo, err = k.MoveAside(f.name)
+		if l.MovedTo != "" {
+			l.MovedTo, _ = filepath.Rel(in.cfg.Dir, l.MovedTo) // cannot fail: the path is inside Dir
 		}
 		// MoveAside may have moved other files of the folder too. Forget those, so that they are not reported as lost.
 		dir := filepath.Dir(f.name) + "/"
@@ -118,12 +118,12 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 		})
 	case f.keepInPlace && k.Form == Database: // a hard link would change along with the database
 	default:
-		l.Aside, err = putAside(in.cfg.Dir, f.name, f.keepInPlace)
+		l.MovedTo, err = putAside(in.cfg.Dir, f.name, f.keepInPlace)
 		if !f.keepInPlace {
 			delete(in.rec.Files, f.name)
 		}
 	}
-	if err == nil && !l.Restart && (k.Harmless || f.dataIntact) {
+	if err == nil && !l.NeedsRestart && (k.Harmless || f.dataIntact) {
 		l.Restored = time.Now()
 	}
 	in.recordLoss(l)
@@ -179,8 +179,8 @@ func (in *Inventory) Report(l Loss) {
 	maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool {
 		return name == l.File || strings.HasPrefix(name, l.File+"/")
 	})
-	if rel, err := filepath.Rel(in.cfg.Dir, l.Aside); err == nil && strings.HasPrefix(l.Aside, in.cfg.Dir) {
-		l.Aside = rel
+	if rel, err := filepath.Rel(in.cfg.Dir, l.MovedTo); err == nil && strings.HasPrefix(l.MovedTo, in.cfg.Dir) {
+		l.MovedTo = rel
 	}
 	in.recordLoss(l)
 	in.save()
@@ -201,8 +201,8 @@ func (in *Inventory) Quarantine(name string) error {
 func (in *Inventory) clearRestart(name string) {
 	for i, l := range in.rec.Losses {
 		if l.File == name {
-			in.rec.Losses[i].Restart = false
-			in.urgent = true
+			in.rec.Losses[i].NeedsRestart = false
+			in.saveUrgently = true
 		}
 	}
 }
@@ -223,7 +223,7 @@ func (in *Inventory) expireLosses() {
 	in.rec.Losses = slices.DeleteFunc(in.rec.Losses, func(l Loss) bool {
 		return !l.Restored.IsZero() && time.Since(l.Restored) > restoredRetention
 	})
-	in.urgent = in.urgent || len(in.rec.Losses) < count
+	in.saveUrgently = in.saveUrgently || len(in.rec.Losses) < count
 }
 
 // ErrUnknown means that no loss is recorded for a file.

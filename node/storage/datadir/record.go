@@ -25,7 +25,7 @@ const (
 type record struct {
 	Number            uint64           `json:"number"`          // incremented by every write
 	BothCopiesWritten bool             `json:"twice,omitempty"` // both copies had been written before this write
-	Token             string           `json:"token,omitempty"` // written to the lock file at a clean shutdown
+	ShutdownToken     string           `json:"token,omitempty"` // written to the lock file at a clean shutdown
 	PID               int              `json:"pid,omitempty"`   // of the running node
 	Starts            uint64           `json:"starts"`          // the start count when the node began to run
 	Files             map[string]entry `json:"files"`
@@ -99,12 +99,12 @@ func (in *Inventory) save() bool {
 		in.cfg.Logger.Warn("the inventory of the data directory could not be written", "error", err)
 	}
 	in.saveFailed = err != nil
-	in.urgent = err != nil
-	in.pending = err != nil
+	in.saveUrgently = err != nil
+	in.hasUnsavedChanges = err != nil
 	// Both copies now exist. Schedule another save to record that, so that a missing copy then counts as a loss.
 	if err == nil && !in.rec.BothCopiesWritten {
 		in.rec.BothCopiesWritten = true
-		in.urgent = true
+		in.saveUrgently = true
 	}
 	return written > 0
 }

@@ -91,48 +91,48 @@ func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 	if info, err := os.Lstat(in.path(name)); err == nil && !info.Mode().IsRegular() {
 		return nil
 	}
-	own, ownErr := os.ReadFile(in.path(name))
+	content, ownErr := os.ReadFile(in.path(name))
 	spare, spareErr := os.ReadFile(in.path(spareName))
 	if existsButUnreadable(ownErr) || existsButUnreadable(spareErr) {
 		return nil // the file's owner reports why it cannot be read
 	}
-	_, known := in.rec.Files[name]
+	_, fileKnown := in.rec.Files[name]
 	spareEntry, spareKnown := in.rec.Files[spareName]
 	spareChanged := spareKnown && crc32.ChecksumIEEE(spare) != spareEntry.Checksum
 	// A spare copy that differs from its recorded checksum is still good if the node may have rewritten it since (there
 	// was no clean shutdown) and it does not look damaged.
 	spareGood := spareErr == nil && k.isValid(spare)
 	if spareGood && spareChanged {
-		spareGood = p != stopped && !k.isDamaged(spare, own)
+		spareGood = p != stopped && !k.isDamaged(spare, content)
 	}
 	if !spareGood && (spareKnown || spareErr == nil) {
-		loss := Loss{File: spareName, Kind: KindCopy, Problem: problemOf(spare, own, spareErr), Restored: time.Now()}
-		loss.Aside, _ = putAside(in.cfg.Dir, spareName, false /* link */) // on error it is overwritten instead
+		loss := Loss{File: spareName, Kind: KindCopy, Problem: problemOf(spare, content, spareErr), Restored: time.Now()}
+		loss.MovedTo, _ = putAside(in.cfg.Dir, spareName, false /* link */) // on error it is overwritten instead
 		delete(in.rec.Files, spareName)
 		in.recordLoss(loss)
 	}
 	if !spareGood {
 		spare = nil
 	}
-	neverExisted := !known && !spareGood
+	neverExisted := !fileKnown && !spareGood
 	mayHaveBeenRemoved := !k.Permanent && p != stopped
 	switch {
-	case ownErr == nil && !k.isDamaged(own, spare):
-		spareIsStale := !spareGood || !bytes.Equal(own, spare)
-		return in.updateSpare(name, k, own, spareIsStale)
+	case ownErr == nil && !k.isDamaged(content, spare):
+		spareIsStale := !spareGood || !bytes.Equal(content, spare)
+		return in.updateSpare(name, k, content, spareIsStale)
 	// Only Restore replaces a file that people edit.
 	case k.UserEdited:
 		return nil
 	// The file is missing, but either it never existed or the node may have removed it on purpose.
 	case ownErr != nil && (neverExisted || mayHaveBeenRemoved):
-		if known {
+		if fileKnown {
 			in.markDirty(k)
 		}
 		delete(in.rec.Files, name)
 		delete(in.rec.Files, spareName)
 		return durable.Remove(in.path(spareName))
 	}
-	return in.restoreFromSpare(name, k, problemOf(own, spare, ownErr), spare)
+	return in.restoreFromSpare(name, k, problemOf(content, spare, ownErr), spare)
 }
 
 // restoreFromSpare moves a damaged file aside and writes spare in its place. spare is nil if there is no good copy.
@@ -143,7 +143,7 @@ func (in *Inventory) restoreFromSpare(name string, k *Kind, problem string, spar
 	}
 	loss := Loss{File: name, Kind: k.Name, Problem: problem}
 	link := spare != nil // the file is about to be replaced, so a hard link suffices to keep it
-	loss.Aside, err = putAside(in.cfg.Dir, name, link)
+	loss.MovedTo, err = putAside(in.cfg.Dir, name, link)
 	if err == nil && spare != nil {
 		if err = in.write(name, spare); err == nil {
 			loss.Restored = time.Now()
@@ -158,7 +158,7 @@ func (in *Inventory) restoreFromSpare(name string, k *Kind, problem string, spar
 
 // updateSpare records an undamaged file, and rewrites its spare copy if that is stale.
 func (in *Inventory) updateSpare(name string, k *Kind, b []byte, stale bool) error {
-	if !in.trusted {
+	if !in.keysVerified {
 		return nil
 	}
 	spareName := SpareDir + "/" + name
@@ -197,9 +197,9 @@ func (in *Inventory) Revert() (done bool) {
 			continue
 		}
 		for _, name := range k.Patterns {
-			own, err := os.ReadFile(in.path(name))
+			current, err := os.ReadFile(in.path(name))
 			spare, spareErr := os.ReadFile(in.path(SpareDir + "/" + name))
-			if err == nil && spareErr == nil && !bytes.Equal(own, spare) {
+			if err == nil && spareErr == nil && !bytes.Equal(current, spare) {
 				names = append(names, name)
 				content = spare
 			}
@@ -225,14 +225,14 @@ func Restore(dir string, k Kind, name string) error {
 	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
 		return nil
 	}
-	own, err := os.ReadFile(path)
+	content, err := os.ReadFile(path)
 	// Leave the file alone if it is undamaged, or if it exists but cannot be read.
-	undamaged := err == nil && !k.isDamaged(own, spare)
+	undamaged := err == nil && !k.isDamaged(content, spare)
 	if undamaged || existsButUnreadable(err) {
 		return nil
 	}
-	loss := Loss{File: name, Kind: k.Name, Problem: problemOf(own, spare, err), Restored: time.Now()}
-	loss.Aside, err = putAside(dir, name, true /* link */)
+	loss := Loss{File: name, Kind: k.Name, Problem: problemOf(content, spare, err), Restored: time.Now()}
+	loss.MovedTo, err = putAside(dir, name, true /* link */)
 	if err != nil {
 		return err
 	}
@@ -242,7 +242,7 @@ func Restore(dir string, k Kind, name string) error {
 // Discard moves a file aside before the directory can be locked. The next Inspect reports the loss.
 func Discard(dir, kind, name, problem string) error {
 	aside, err := putAside(dir, name, false /* link */)
-	return errors.Join(err, appendEarlyLoss(dir, Loss{File: name, Kind: kind, Problem: problem, Aside: aside}))
+	return errors.Join(err, appendEarlyLoss(dir, Loss{File: name, Kind: kind, Problem: problem, MovedTo: aside}))
 }
 
 // Verify compares an Immutable file with the record, before the directory can be locked. It returns the problem, or ""
@@ -256,15 +256,15 @@ func Verify(dir, name string) string {
 	if err != nil || rec == nil {
 		return ""
 	}
-	was, now := rec.Files[name], entryOf(info)
+	recorded, current := rec.Files[name], entryOf(info)
 	switch {
-	case now.Size < was.Size:
+	case current.Size < recorded.Size:
 		return Truncated
-	case now.sameSizeAndTime(was):
-		return was.Problem
-	case now.Size == was.Size && was.HasChecksum:
-		got, err := checksumFile(context.Background(), filepath.Join(dir, name), now, false /* countZeros */)
-		if err == nil && got.Checksum != was.Checksum {
+	case current.sameSizeAndTime(recorded):
+		return recorded.Problem
+	case current.Size == recorded.Size && recorded.HasChecksum:
+		got, err := checksumFile(context.Background(), filepath.Join(dir, name), current, false /* countZeros */)
+		if err == nil && got.Checksum != recorded.Checksum {
 			return Changed
 		}
 	}
