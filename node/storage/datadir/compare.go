@@ -16,16 +16,18 @@ import (
 	"fengsui/federation/boltfile"
 )
 
-// finding is the result of checking one file. problem is "" if the file is undamaged.
+// finding is the result of checking one file. problem is "" if the file is undamaged. period says what has happened to
+// the directory since the file's inventory entry was recorded; checkFile lists the values.
 type finding struct {
 	name, problem string
 	kind          *Kind
 	checkPhase    period
-	keepInPlace   bool // the rest of the file is still useful
+	keepInPlace   bool // the file is not moved aside, because its undamaged part is still useful
 	dataIntact    bool // the damage affected no data
 }
 
-// comparison holds the recorded and the current entry of one file.
+// comparison holds the recorded and the current inventory entry of one file. known is false if there is no recorded
+// entry.
 type comparison struct {
 	finding
 	inventory         *Inventory
@@ -34,9 +36,13 @@ type comparison struct {
 	budget            *int64 // bytes that may still be read
 }
 
-// checkFile compares a file with its inventory entry, and updates the entry. p says what has happened since the entry
-// was recorded: a clean shutdown (stopped), a crash (crashed), another program (foreign), or only the node's own work
-// (running). The caller must hold mu.
+// checkFile compares a file with its inventory entry, and updates the entry. The caller must hold mu.
+//
+// p says what has happened since the entry was recorded: a clean shutdown (stopped), a crash (crashed), a run of
+// another program (foreign), or only the node's own work (running).
+//
+// The file's Kind describes a group of similar files. Its Form says how they change in normal operation. Bulk files are
+// numerous or change often, so they are checked less thoroughly. A file's owner is the package that uses it.
 func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p period, budget *int64) finding {
 	c := comparison{
 		finding:   finding{name: name, kind: k, checkPhase: p, keepInPlace: k.KeepInPlace},
@@ -72,9 +78,10 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 	case k.Form == Database:
 		c.checkDatabase(ctx)
 	}
-	if c.recorded.Problem == Deleted && p == running { // its owner has created a new one
+	if c.recorded.Problem == Deleted && p == running { // the owner has recreated the deleted file, so no restart is needed
 		in.clearRestart(name)
 	}
+	// Set Bulk in both entries, so that this field never makes them differ in the comparison below.
 	c.current.Bulk = k.Bulk
 	c.recorded.Bulk = k.Bulk
 	in.rec.Files[name] = c.current
@@ -123,7 +130,8 @@ func (c *comparison) checkMissing() finding {
 	delete(in.rec.Files, c.name)
 	if lost {
 		c.problem = Deleted
-		// Keep an entry, so that the next start sees the deletion too.
+		// The running node uses this file, so the loss can be repaired only at the next start. Keep an entry, so that
+		// the next start sees the deletion too.
 		if p == running && k.InUse && k.Permanent {
 			in.rec.Files[c.name] = entry{Problem: Deleted}
 		}
@@ -234,7 +242,9 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 	if err != nil || statErr != nil || !entryOf(info).sameSizeAndTime(c.current) {
 		return
 	}
-	// A file that was fetched again is re-encrypted, so it has a different checksum but no additional runs of zeros.
+	// While the node runs, a file may be replaced with a newly fetched copy. That copy is encrypted anew, so its
+	// checksum differs although it is intact. Unlike a file whose blocks were zeroed, it has no additional runs of
+	// zeros.
 	mayBeRefetched := modified && c.checkPhase != stopped && got.ZeroRuns <= c.recorded.ZeroRuns
 	c.current = got
 	if hasSum && got.Checksum != c.recorded.Checksum && !mayBeRefetched {
@@ -260,6 +270,7 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 	if !differs && !unverified {
 		return
 	}
+	// found.Tx is the ID of the database's last transaction, and found.Sum is the checksum of its pages in use.
 	found, err := boltfile.Check(c.inventory.path(c.name), boltfile.Options{})
 	switch {
 	case errors.Is(err, boltfile.ErrDamaged):

@@ -27,18 +27,20 @@ const (
 	scanReadBytes   = 64 << 20 // per minute
 	recheckInterval = 7 * 24 * time.Hour
 
-	// A record with at least smallRecordFiles files is saved only every bulkSaveInterval, as long as only Bulk files
-	// have changed.
+	// The record is the inventory as saved on disk. Once it lists smallRecordFiles files or more, changes that affect
+	// only Bulk files (those that are numerous or change often) are saved only every bulkSaveInterval.
 	smallRecordFiles = 2000
 	bulkSaveInterval = 10 * time.Minute // see smallRecordFiles
 )
 
-// period describes what has happened to the directory since the record (the saved inventory) was written, and so how
-// strictly files are compared. It is foreign if another program ran here or nothing is known, crashed if this release
-// was killed, stopped after a clean shutdown, and running while the node runs.
+// period describes what has happened to the directory since the record (the saved inventory) was written. It determines
+// how strictly the files are compared with the record.
 type period int
 
 const (
+	// foreign means that another program, such as an earlier release, ran here, or that nothing is known. crashed means
+	// that this release was killed. stopped means that it shut down cleanly, so every difference is damage. running
+	// means that the node is running now.
 	foreign period = iota
 	crashed
 	stopped
@@ -61,13 +63,13 @@ type Inventory struct {
 	unlock        func() error
 	lockContent   string // content of the lock file before it was locked
 	periodAtStart period
-	// keysVerified is set by MarkTrusted.
+	// keysVerified is set by MarkTrusted, once the node's keys have been read from this directory.
 	keysVerified bool
 	losses       atomic.Pointer[[]Loss]
 
 	mu                              sync.Mutex
 	rec                             *record
-	saveUrgently, hasUnsavedChanges bool // the record has unsaved changes; only pending is set if they are all in Bulk files
+	saveUrgently, hasUnsavedChanges bool // unsaved changes of the record: urgent ones are saved by the next Scan, while pending ones (in Bulk files) may wait
 	saveFailed                      bool
 	savedAt                         time.Time
 }
@@ -97,12 +99,14 @@ func (in *Inventory) Inspect() error {
 	if err := in.load(); err != nil {
 		return err
 	}
+	// A loss is the report of one damaged file. Take over those that were found before the directory was locked.
 	in.importEarlyLosses()
 	var found []finding
 	var errs []error
 	budget := int64(startReadBytes)
 	for _, name := range in.fileNames(true /* includeBulk */) {
 		if k := in.kindOf(name); k.Form == Copied {
+			// A Copied file is a small file that has a second copy in spare/.
 			errs = append(errs, in.syncSpare(name, k, in.periodAtStart))
 		} else if f := in.checkFile(context.Background(), name, k, in.periodAtStart, &budget); f.problem != "" {
 			found = append(found, f)
@@ -112,8 +116,8 @@ func (in *Inventory) Inspect() error {
 		errs = append(errs, in.handleDamage(f))
 	}
 	in.publishLosses()
-	// Number counts the writes of the record, so it is 0 if none was ever saved. In that case, create one only to keep
-	// losses.
+	// Save urgent changes now. If no record was ever saved (its Number of writes is 0), create one only if there are
+	// losses to keep.
 	if in.saveUrgently && (len(in.rec.Losses) > 0 || in.rec.Number > 0) {
 		in.save()
 	}
@@ -131,19 +135,22 @@ func (in *Inventory) load() error {
 	if rec != nil {
 		in.rec = rec
 		switch {
-		// A clean shutdown leaves the record's token in the lock file, and a crash leaves the process ID. The count of
-		// starts shows whether another release may have run since the crash.
+		// A clean shutdown leaves the record's token in the lock file. A crash leaves the process ID there instead.
+		// After a crash, more than one start since the record was written means that another release may have run, so
+		// the period stays foreign.
 		case rec.ShutdownToken != "" && rec.ShutdownToken == in.lockContent:
 			in.periodAtStart = stopped
 		case rec.ShutdownToken == "" && in.lockContent == strconv.Itoa(rec.PID) && in.cfg.Starts() <= rec.Starts+1:
 			in.periodAtStart = crashed
 		}
 	}
-	// The record and the spare copies no longer describe this directory, so discard them.
+	// Another program has replaced the node in this directory. The record and the spare copies describe the old one, so
+	// discard them.
 	if in.periodAtStart == foreign && in.cfg.IsReplaced() {
 		in.rec = &record{Files: map[string]entry{}}
 		return errors.Join(durable.Remove(in.path(RecordFile)), os.RemoveAll(in.path(SpareDir)))
 	}
+	// Restart marks a loss that waits for the next start to be repaired. This is that start.
 	for i := range in.rec.Losses {
 		in.rec.Losses[i].NeedsRestart = false
 	}
@@ -154,6 +161,8 @@ func (in *Inventory) load() error {
 	if rec != nil {
 		copiesExpected = rec.BothCopiesWritten
 	}
+	// The record is stored in two copies. problems[i] says what is wrong with copy i, and is empty if that copy is
+	// intact.
 	for i, name := range recordFiles() {
 		switch {
 		// A missing copy of the record is no loss if it may never have been written.
@@ -189,7 +198,8 @@ func (in *Inventory) fileNames(includeBulk bool) []string {
 	return in.limitWatched(slices.Compact(names))
 }
 
-// limitWatched removes the files beyond their Kind's MaxFiles from names and from the record.
+// limitWatched enforces Kind.MaxFiles. Of each kind it keeps the last files by name, and removes the others from names
+// and from the record. It deletes no files.
 func (in *Inventory) limitWatched(names []string) []string {
 	counts := map[*Kind]int{}
 	for i, name := range slices.Backward(names) {

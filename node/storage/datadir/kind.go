@@ -1,22 +1,26 @@
 // Package datadir tracks the files that a node's data directory should hold, detects damage to them, and maintains a
 // list of losses.
 //
-// The inventory records the size and checksum of every file of a known Kind. How strictly files are compared depends on
-// the period since the record was written:
+// The inventory records the size and checksum of every file of a known Kind. How strictly the files are compared with
+// it depends on what has happened since it was written. There are four cases.
 //
-//	stopped   this release shut down cleanly and the directory was not locked since: every difference is damage
-//	crashed   this release was killed: files may have changed, and those that expire may be gone
-//	foreign   another program ran here (an earlier release, a recovery), or nothing is known: only changes that no program makes are damage
-//	running   like crashed, but open files are left in place until the next start
+// Stopped: this release of the program shut down cleanly, and no process has locked the directory since. Every
+// difference is damage.
 //
-// The lock file distinguishes these cases. Every release empties it when taking the lock, a crash leaves the process id
-// in it, and Close leaves a token.
+// Crashed: this release was killed. Files may have changed, and those that expire may be gone.
 //
-// On disk:
+// Foreign: another program ran here, such as an earlier release or a recovery, or nothing is known. Only a change that
+// no program would make is damage.
 //
-//	inventory   the record, preceded by a line with its checksum
-//	spare/      a second copy of the record, and of small files that are irreplaceable
-//	damaged/    the newest 64 files that were moved aside
+// Running: the node is still running. Files are compared as after a crash, but damaged files that are open stay in
+// place until the next start.
+//
+// The lock file distinguishes these cases. Every release empties it when taking the lock, and a crash leaves the
+// process id in it. Close leaves a random token in it, which the inventory also holds.
+//
+// On disk, the file "inventory" holds the inventory, preceded by a line with its checksum. The folder spare/ holds a
+// second copy of the inventory, and of small files that are irreplaceable. The folder damaged/ holds the newest 64
+// files that were moved aside.
 //
 // The package restores files only from spare/. It ignores files of no Kind, which belong to the operator.
 //
@@ -60,14 +64,15 @@ type Kind struct {
 	Essential       bool // the node cannot start without it
 	Harmless        bool // losing it loses no data
 	InUse           bool // used by the running node, so moved aside only at the next start
-	KeepInPlace     bool // its owner salvages the readable parts, so it stays and is hard-linked into damaged/
+	KeepInPlace     bool // if damaged, it stays for its package to salvage, and is hard-linked into damaged/
 	WrittenUnlocked bool // also written while the node is stopped
 	UserEdited      bool // edited by people, so only Restore replaces it
-	DetectsDamage   bool // Valid detects every truncation; for a Database, its owner moves an unreadable file aside
+	DetectsDamage   bool // Valid detects every truncation; a Database is moved aside by the code that opens it
 
-	Valid   func([]byte) bool      // optional
+	Valid   func([]byte) bool      // checks the content of a Copied file; optional
 	Expired func(name string) bool // reports whether a Folder may have been removed by now
-	// optional; replaces the move to damaged/, and is also called for a deleted file
+	// MoveAside, if set, disposes of a damaged file in place of the usual move to damaged/. It is also called for a
+	// deleted file.
 	MoveAside func(name string) (string, error)
 }
 
@@ -80,8 +85,8 @@ func (k *Kind) isValid(b []byte) bool {
 	return len(b) > 0 && !bytes.Contains(b, make([]byte, 16))
 }
 
-// IsScratch reports whether a file is not watched: locks, unfinished writes, reserved space, files moved aside, and the
-// redo file, which never survives a clean shutdown.
+// IsScratch reports whether a file is exempt from watching: a lock, an unfinished write, reserved space, a file that
+// was moved aside, or the state machine's redo file, which never survives a clean shutdown.
 func IsScratch(name string) bool {
 	for part := range strings.SplitSeq(name, "/") {
 		switch ext := path.Ext(part); {
@@ -93,7 +98,7 @@ func IsScratch(name string) bool {
 	return false
 }
 
-// kindOf returns nil for a file of no Kind.
+// kindOf returns the Kind of a file, or nil if it has none.
 func (in *Inventory) kindOf(name string) *Kind {
 	for i := range in.cfg.Kinds {
 		for _, pattern := range in.cfg.Kinds[i].Patterns {

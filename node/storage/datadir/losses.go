@@ -22,10 +22,10 @@ const (
 	Unreadable = "unreadable"
 )
 
-// Values of Loss.Kind that do not name a Kind of file.
+// Loss.Kind is normally the name of the damaged file's Kind. These are its other values.
 const (
-	KindCopy      = "copy"      // one of two copies, which is written again
-	KindInventory = "inventory" // both copies of the record
+	KindCopy      = "copy"      // one of two redundant copies, which is written again
+	KindInventory = "inventory" // both copies of the inventory's own record
 	KindIntact    = "intact"    // the damage affected no data
 )
 
@@ -45,7 +45,7 @@ type Loss struct {
 	MovedTo       string    `json:"aside,omitempty"` // where the damaged file was moved
 	Restored      time.Time `json:"refilled,omitzero"`
 	NeedsRestart  bool      `json:"restart,omitempty"` // the file is in use, so the next start repairs it
-	UnlistedCount int       `json:"more,omitempty"`    // further files of its kind, beyond the limit
+	UnlistedCount int       `json:"more,omitempty"`    // further losses of this kind, beyond lossesMax
 }
 
 // Losses lists the losses, the oldest first. It never waits for the disk. The caller must not modify the list.
@@ -68,12 +68,12 @@ func (in *Inventory) recordLoss(l Loss) {
 	if i := slices.IndexFunc(in.rec.Losses, same); i >= 0 {
 		l.UnlistedCount = in.rec.Losses[i].UnlistedCount
 		if l.Kind == KindIntact && in.rec.Losses[i].Restored.IsZero() {
-			return // the earlier loss is worse
+			return // keep the earlier loss, whose data is still missing
 		}
 	}
 	in.rec.Losses = slices.DeleteFunc(in.rec.Losses, same)
-	// Beyond lossesMax, a loss is only counted in the last listed loss of its kind. That loss then counts as restored
-	// only if the new one is restored too.
+	// At most lossesMax losses of a kind are listed. A further loss only increments UnlistedCount of the last listed
+	// one. If the further loss is not restored, that listed loss is marked as not restored either.
 	count, last := 0, 0
 	for i, o := range in.rec.Losses {
 		if o.Kind == l.Kind {
@@ -98,7 +98,8 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 	switch {
 	case f.dataIntact:
 		l.Kind = KindIntact
-	// An open file cannot be moved. Mark its entry, so that the next start handles it.
+	// The node is running and has the file open, so it cannot be moved. Mark its inventory entry, so that the next
+	// start handles it.
 	case f.checkPhase == running && k.InUse:
 		l.NeedsRestart = true
 		e := in.rec.Files[f.name]
@@ -116,13 +117,17 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 		maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool {
 			return strings.HasPrefix(name, dir) && !in.exists(name)
 		})
-	case f.keepInPlace && k.Form == Database: // a hard link would change along with the database
+	case f.keepInPlace && k.Form == Database: // keep no copy: a hard link would change with the database
 	default:
+		// keepInPlace means that the rest of the file is still useful. The file then stays, and is only hard-linked
+		// into damaged/.
 		l.MovedTo, err = putAside(in.cfg.Dir, f.name, f.keepInPlace)
 		if !f.keepInPlace {
 			delete(in.rec.Files, f.name)
 		}
 	}
+	// A loss counts as restored at once if no data was lost. Harmless means that files of this kind can be lost without
+	// losing data.
 	if err == nil && !l.NeedsRestart && (k.Harmless || f.dataIntact) {
 		l.Restored = time.Now()
 	}
@@ -130,8 +135,8 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 	return err
 }
 
-// putAside moves a file to damaged/, or hard-links it there if link is set. It returns the new name, or "" if there is
-// none.
+// putAside moves a file to the folder damaged/ of the data directory dir, or hard-links it there if link is set. It
+// returns the new name, or "" if the file does not exist or could not be linked.
 func putAside(dir, name string, link bool) (string, error) {
 	from := filepath.Join(dir, name)
 	folder := filepath.Join(dir, asideDir)
@@ -169,7 +174,8 @@ func putAside(dir, name string, link bool) (string, error) {
 	return aside, nil
 }
 
-// Report records damage that the owner of a file or folder has found and moved aside itself.
+// Report records damage that another component has found in its own file or folder. That component has already moved
+// the file or folder aside.
 func (in *Inventory) Report(l Loss) {
 	if in == nil {
 		return

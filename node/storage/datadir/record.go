@@ -21,22 +21,24 @@ const (
 	lockFile   = "lock"
 )
 
-// record is the inventory's on-disk state.
+// record is the on-disk state of the inventory, which lists the files of the data directory in order to detect damage
+// to them. It is stored in two copies; see recordFiles. Losses lists the files that were found damaged.
 type record struct {
 	Number            uint64           `json:"number"`          // incremented by every write
 	BothCopiesWritten bool             `json:"twice,omitempty"` // both copies had been written before this write
-	ShutdownToken     string           `json:"token,omitempty"` // written to the lock file at a clean shutdown
-	PID               int              `json:"pid,omitempty"`   // of the running node
-	Starts            uint64           `json:"starts"`          // the start count when the node began to run
+	ShutdownToken     string           `json:"token,omitempty"` // random; a clean shutdown also writes it to the lock file
+	PID               int              `json:"pid,omitempty"`   // of the running node; a crash leaves it in the lock file too
+	Starts            uint64           `json:"starts"`          // how often any release had started here when this node started
 	Files             map[string]entry `json:"files"`
 	Losses            []Loss           `json:"losses,omitempty"`
 }
 
-// entry is the recorded state of one file.
+// entry is the recorded state of one file. Some fields apply only to an Immutable file, whose content never changes, or
+// to a Database, which is a bbolt file.
 type entry struct {
 	Size int64 `json:"size"`
 	Time int64 `json:"time"`
-	Bulk bool  `json:"-"` // cached from its Kind, which is slow to look up
+	Bulk bool  `json:"-"` // one of the numerous or busy files that are checked less often; cached from its Kind
 	// HasChecksum reports whether Checksum holds the CRC-32 of the file's first Size bytes.
 	HasChecksum   bool   `json:"summed,omitempty"`
 	Checksum      uint32 `json:"sum,omitempty"`
@@ -55,7 +57,8 @@ func (e entry) sameSizeAndTime(o entry) bool { return e.Size == o.Size && e.Time
 
 func recordFiles() [2]string { return [2]string{RecordFile, SpareDir + "/" + RecordFile} }
 
-// readRecord returns the newer of the record's two copies, or nil if neither can be read, and the problem of each copy.
+// readRecord returns the newer of the record's two copies, or nil if neither can be read. For each copy, problems holds
+// Deleted, Unreadable, or "" if the copy is intact.
 func readRecord(dir string) (newest *record, problems [2]string) {
 	var newestBytes []byte
 	for i, name := range recordFiles() {
@@ -101,7 +104,8 @@ func (in *Inventory) save() bool {
 	in.saveFailed = err != nil
 	in.saveUrgently = err != nil
 	in.hasUnsavedChanges = err != nil
-	// Both copies now exist. Schedule another save to record that, so that a missing copy then counts as a loss.
+	// Both copies now exist for the first time. Schedule another save to store that fact, so that a missing copy counts
+	// as a loss from then on.
 	if err == nil && !in.rec.BothCopiesWritten {
 		in.rec.BothCopiesWritten = true
 		in.saveUrgently = true

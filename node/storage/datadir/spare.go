@@ -15,7 +15,7 @@ import (
 	"fengsui/federation/durable"
 )
 
-// FatalError means that both an Essential file and its spare copy are lost.
+// FatalError means that an Essential file, without which the node cannot start, is lost together with its spare copy.
 type FatalError struct{ Path, Problem string }
 
 // Error names the file.
@@ -36,8 +36,9 @@ func isTruncatedOrZeroed(b, original []byte) bool {
 	return true
 }
 
-// isDamaged reports whether b is damaged, given its earlier content if that is known. A person may delete a file's last
-// lines, but is unlikely to delete half a line.
+// isDamaged reports whether the file content b is damaged. earlier is the file's earlier content, or nil if that is
+// unknown. A cut between two lines of a file that people edit is taken as an edit, whereas a cut inside a line is
+// damage.
 func (k *Kind) isDamaged(b, earlier []byte) bool {
 	if !k.isValid(b) {
 		return true
@@ -72,29 +73,31 @@ func problemOf(b, earlier []byte, err error) string {
 	return Changed
 }
 
-// isUnmodified reports whether a file has the size and modification time of its entry.
+// isUnmodified reports whether a file still has the size and modification time that the inventory has recorded for it.
 func (in *Inventory) isUnmodified(name string) bool {
 	info, err := os.Stat(in.path(name))
-	// a recent file may have been written twice in one clock tick
+	// A file that was written in the last second counts as modified: a second write in the same clock tick would not
+	// change its modification time.
 	return err == nil && entryOf(info).sameSizeAndTime(in.rec.Files[name]) &&
 		time.Since(info.ModTime()).Abs() > time.Second
 }
 
-// syncSpare repairs a Copied file (one that has a copy in spare/) from its spare copy, or the spare copy from the file.
-// p says what has happened since the inventory was saved, such as a clean shutdown (stopped). The caller must hold mu.
+// syncSpare repairs a file from its copy in spare/, or the copy from the file. p says what has happened since the
+// inventory was saved: for example, the node is still running, or it stopped cleanly. After a clean stop, no file
+// should have changed. The caller must hold mu.
 func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 	spareName := SpareDir + "/" + name
 	if p == running && in.isUnmodified(name) && in.isUnmodified(spareName) {
 		return nil
 	}
-	// a symbolic link: the file is stored elsewhere
+	// Skip a symbolic link, because the file is stored elsewhere.
 	if info, err := os.Lstat(in.path(name)); err == nil && !info.Mode().IsRegular() {
 		return nil
 	}
 	content, ownErr := os.ReadFile(in.path(name))
 	spare, spareErr := os.ReadFile(in.path(spareName))
 	if existsButUnreadable(ownErr) || existsButUnreadable(spareErr) {
-		return nil // the file's owner reports why it cannot be read
+		return nil // the component that uses the file reports why it cannot be read
 	}
 	_, fileKnown := in.rec.Files[name]
 	spareEntry, spareKnown := in.rec.Files[spareName]
@@ -107,7 +110,7 @@ func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 	}
 	if !spareGood && (spareKnown || spareErr == nil) {
 		loss := Loss{File: spareName, Kind: KindCopy, Problem: problemOf(spare, content, spareErr), Restored: time.Now()}
-		loss.MovedTo, _ = putAside(in.cfg.Dir, spareName, false /* link */) // on error it is overwritten instead
+		loss.MovedTo, _ = putAside(in.cfg.Dir, spareName, false /* link */) // if the bad copy cannot be moved aside, it is overwritten instead
 		delete(in.rec.Files, spareName)
 		in.recordLoss(loss)
 	}
@@ -156,7 +159,8 @@ func (in *Inventory) restoreFromSpare(name string, k *Kind, problem string, spar
 	return err
 }
 
-// updateSpare records an undamaged file, and rewrites its spare copy if that is stale.
+// updateSpare records an undamaged file in the inventory, and rewrites its spare copy if that is stale. It does nothing
+// until MarkTrusted has declared that the node's keys were read from this directory.
 func (in *Inventory) updateSpare(name string, k *Kind, b []byte, stale bool) error {
 	if !in.keysVerified {
 		return nil
@@ -177,7 +181,7 @@ func (in *Inventory) updateSpare(name string, k *Kind, b []byte, stale bool) err
 		e.Checksum = crc32.ChecksumIEEE(b)
 		originalChanged := stale && name != spareName
 		if e.Size != int64(len(b)) || originalChanged {
-			e.Time = 0 // it may have been replaced since it was read, so the next scan reads it again
+			e.Time = 0 // the file may have been replaced since it was read; a zero time makes the next scan read it again
 		}
 		in.rec.Files[name] = e
 	}
@@ -245,8 +249,8 @@ func Discard(dir, kind, name, problem string) error {
 	return errors.Join(err, appendEarlyLoss(dir, Loss{File: name, Kind: kind, Problem: problem, MovedTo: aside}))
 }
 
-// Verify compares an Immutable file with the record, before the directory can be locked. It returns the problem, or ""
-// if none is found.
+// Verify compares a file that should never change with the saved inventory. It can be used before the directory is
+// locked. It returns the problem, or "" if none is found.
 func Verify(dir, name string) string {
 	info, err := os.Stat(filepath.Join(dir, name))
 	if errors.Is(err, fs.ErrNotExist) {
