@@ -120,7 +120,7 @@ func (s *Store) Commit(ctx context.Context, object, action string, changes ...Ch
 }
 
 func (s *Store) buildCommand(object, action string, changes []Change) (command, error) {
-	all := command{Object: object, What: action}
+	all := command{Object: object, Action: action}
 	for _, c := range changes {
 		if c.doc != nil {
 			plain, err := json.Marshal(c.doc)

@@ -40,7 +40,7 @@ const (
 
 type command struct {
 	Object string  `json:"object,omitempty"`
-	What   string  `json:"what,omitempty"`
+	Action string  `json:"what,omitempty"`
 	Writes []write `json:"writes"`
 }
 
@@ -121,13 +121,13 @@ func validateWrites(b *bbolt.Bucket, writes []write) error {
 			return fmt.Errorf("the card %.80q is too large, has no name, or is changed twice", key)
 		}
 		seen[key] = true
-		present, _ := decode[docMeta](b.Get([]byte(key)))
+		stored, _ := decode[docMeta](b.Get([]byte(key)))
 		switch {
 		// The version must match, and a document that does not exist cannot be removed.
-		case present.Version != w.FromVersion, w.FromVersion == 0 && w.Sealed == nil:
+		case stored.Version != w.FromVersion, w.FromVersion == 0 && w.Sealed == nil:
 			return &ledger.Refusal{
 				Code: codeChanged,
-				Text: fmt.Sprintf("%s %s is at version %d, not %d", w.Collection, w.ID, present.Version, w.FromVersion),
+				Text: fmt.Sprintf("%s %s is at version %d, not %d", w.Collection, w.ID, stored.Version, w.FromVersion),
 			}
 		case w.Sealed == nil:
 			added[w.Collection]--
