@@ -28,7 +28,8 @@ func Invalidf(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrInvalid, fmt.Sprintf(format, args...))
 }
 
-// Head is embedded by every document.
+// Head is the header that every document embeds. Version provides optimistic locking: a write is refused with
+// ErrChanged unless it carries the stored version. It is 0 for a new document.
 type Head struct {
 	ID      string    `json:"id,omitempty" maxLength:"64" doc:"never changes"`
 	Version uint32    `json:"version,omitempty" doc:"to change something, send the version you have read; none: it is new"`
@@ -44,7 +45,7 @@ type Document interface{ Heading() *Head }
 // NewID returns a random document ID.
 func NewID() string { return strings.ToLower(rand.Text()[:12]) }
 
-// Store holds a site's documents.
+// Store holds a site's documents in the ledger, the site's replicated database. Sealer encrypts them.
 type Store struct {
 	Ledger      *ledger.Handle
 	Sealer      *gmcrypto.Sealer
@@ -79,8 +80,9 @@ type Change struct {
 	doc Document // nil for a removal
 }
 
-// Put returns a change that stores doc, replacing the version in its Head.
+// Put returns a change that stores doc. The change succeeds only if the stored version is still the one in doc's Head.
 func (co *Collection[T]) Put(doc T) Change {
+	// A write differs from a removal only in that it carries the document.
 	c := co.Remove(doc)
 	c.doc = doc
 	return c
@@ -92,12 +94,14 @@ func (co *Collection[T]) Remove(doc T) Change {
 	return Change{write: write{Collection: co.name, MaxDocs: uint64(co.maxDocs), ID: h.ID, FromVersion: h.Version}}
 }
 
+// sealContext returns the additional authenticated data that binds an encrypted document to its collection and ID. It
+// is part of the storage format.
 func sealContext(collection, id string) []byte {
 	return []byte("fengsui card v1 " + collection + keyDoc + id)
 }
 
-// Commit applies changes atomically, on behalf of the actor of ctx. object and action go to the audit trail in
-// plaintext.
+// Commit applies changes atomically, on behalf of the user that ctx identifies. object names the thing that is changed,
+// and action says how. Both go to the audit trail in plaintext.
 func (s *Store) Commit(ctx context.Context, object, action string, changes ...Change) error {
 	if len(changes) == 0 {
 		return nil
@@ -134,7 +138,8 @@ func (s *Store) buildCommand(object, action string, changes []Change) (command, 
 	return all, nil
 }
 
-// Encode returns changes as the body of a KindChange command, for a site that is not running. It needs only the Sealer.
+// Encode returns changes as the body of a KindChange command, without proposing it to the ledger. It is used while the
+// site is not running, and needs only the Sealer. object and action are as for Commit.
 func (s *Store) Encode(object, action string, changes ...Change) ([]byte, error) {
 	all, err := s.buildCommand(object, action, changes)
 	if err != nil {
@@ -143,7 +148,8 @@ func (s *Store) Encode(object, action string, changes ...Change) ([]byte, error)
 	return json.Marshal(all)
 }
 
-// Retry runs f, which reads and then commits, again while it fails with ErrChanged, up to 20 times in all.
+// Retry calls f until it returns anything other than ErrChanged, at most 20 times. f must read the documents anew and
+// then commit.
 func Retry(f func() error) (err error) {
 	const tries = 20
 	for range tries {

@@ -18,12 +18,13 @@ const KindChange uint16 = 630
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 { return []uint16{KindChange} }
 
-// A key consists of the collection's name, one of these infixes, and the suffix shown before the arrow.
+// A key consists of the collection's name, one of these infixes, and a suffix. Each comment below has the form "suffix
+// → stored value". Every write to a collection gets the next change number.
 const (
-	keyCounters    = "/t" // → counters
-	keyDoc         = "/c" // ID → docMeta, encrypted document
-	keyChangeIndex = "/p" // number of a document's latest change → ID
-	keyRemoved     = "/r" // number of a removal → ID
+	keyCounters    = "/t" // no suffix → counters
+	keyDoc         = "/c" // document ID → docMeta, followed by the encrypted document
+	keyChangeIndex = "/p" // change number of a document's latest write → document ID
+	keyRemoved     = "/r" // change number of a removal → document ID
 )
 
 const (
@@ -47,7 +48,8 @@ type command struct {
 // write stores a document, or removes it if Sealed, the encrypted document, is nil.
 type write struct {
 	Collection string `json:"d"`
-	// the collection's limit; set by the proposer so that replicas of different releases agree
+	// MaxDocs is the collection's limit. The proposer puts it into the command, so that replicas of different releases
+	// apply the same limit.
 	MaxDocs     uint64 `json:"most"`
 	ID          string `json:"id"`
 	FromVersion uint32 `json:"from,omitempty"` // the version that it replaces; 0 for a new document
@@ -55,7 +57,7 @@ type write struct {
 }
 
 // counters holds the counts of a collection: the number of its latest change, its documents, and the removals that it
-// remembers. Removals up to change number Floor have been forgotten.
+// remembers. Floor is the change number of the newest removal that has been forgotten.
 type counters struct{ Changes, Docs, Removed, Floor uint64 }
 
 // docMeta is the unencrypted metadata of a document.
@@ -80,7 +82,8 @@ func numberedKey(prefix string, n uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte(prefix), n)
 }
 
-// Table is the ledger table that stores the documents. All its state is in the bucket.
+// Table is the table of the ledger (the site's Raft-replicated state) that stores the documents. All its state is in
+// the bucket. Its error messages call the table the cabinet.
 type Table struct{}
 
 // NewTable returns the table.
@@ -103,6 +106,7 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		if err := w.apply(tx.Bucket(), c.At.UnixNano()); err != nil {
 			return nil, err
 		}
+		// Notify the collection's watchers, once for each run of writes to the same collection.
 		if i == 0 || body.Writes[i-1].Collection != w.Collection {
 			tx.Wake(w.Collection)
 		}
