@@ -74,7 +74,7 @@ func (m *Module) openCopies() (err error) {
 			accounts := m.Pump.Accounts()
 			logs := accounts[event.ClassLog]
 			alerts := accounts[event.ClassAlert]
-			return logs.Taken - logs.Waiting + alerts.Taken - alerts.Waiting
+			return logs.Journaled - logs.Waiting + alerts.Journaled - alerts.Waiting
 		},
 		StoreFlushDelay: victorialogs.DurabilityDelay,
 		Retention:       m.Store.Retention(event.ClassLog),

@@ -149,7 +149,7 @@ func (m *Module) EventsStatus() api.EventsStatus {
 	for class, a := range m.Pump.Accounts() {
 		row := api.EventAccount{
 			Class:    a.Class,
-			Taken:    a.Taken,
+			Taken:    a.Journaled,
 			Stored:   a.Delivered,
 			Waiting:  a.Waiting,
 			Refused:  a.Refused,

@@ -72,7 +72,7 @@ func (f *feeder) currentError() error {
 func (f *feeder) noteDelivery(at wal.Position) {
 	f.delivered.Store(max(f.delivered.Load(), at.TotalsBefore[f.class]))
 	// The first delivery after a start or a fault sets the goal for catching up: the peer's current count.
-	if f.peer != nil && f.catchUpTo.Load() == noGoalYet {
+	if f.peer != nil && f.catchUpTo.Load() == catchUpUnset {
 		f.catchUpTo.Store(f.peer.delivered.Load())
 	}
 }
@@ -105,7 +105,7 @@ func (f *feeder) mustSkip() bool {
 // skip jumps to the position that the other copy has settled, and adopts its counts.
 func (f *feeder) skip() error {
 	// Skipping is the callback from Config, which must learn of the skip before it happens.
-	if err := f.Skipping(f.copyIndex, f.class); err != nil {
+	if err := f.BeforeSkip(f.copyIndex, f.class); err != nil {
 		return err
 	}
 	at := f.peer.reader.SettledAt()

@@ -56,7 +56,7 @@ func startCopies(t *testing.T, cfg wal.Config, first, mirror Engine) *twoCopies 
 		c.skips.Add(1)
 		return nil
 	}
-	c.Pump, err = New(Config{Journal: journal, Engine: first, Mirror: mirror, Shared: true, Skipping: skipping})
+	c.Pump, err = New(Config{Journal: journal, Engine: first, Mirror: mirror, Shared: true, BeforeSkip: skipping})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -50,8 +50,8 @@ type Config struct {
 
 	// Mirror is an optional second copy. It reads the journal at its own pace, so neither copy waits for the other.
 	Mirror Engine
-	// Skipping is called before one of two copies skips events that the other has. It is required with a Mirror.
-	Skipping func(copyIndex int, c event.Class) error
+	// BeforeSkip is called before one of two copies skips events that the other has. It is required with a Mirror.
+	BeforeSkip func(copyIndex int, c event.Class) error
 	// Shared means that an engine may have received events in another way, for example as an earlier Mirror. The whole
 	// backlog is then checked against the engine.
 	Shared bool
@@ -117,7 +117,7 @@ func (p *Pump) addFeeder(engine Engine, c event.Class, readerName string) (*feed
 		f.uncertainBefore = max(f.uncertainBefore, p.cfg.Journal.Next())
 	}
 	f.delivered.Store(r.SettledAt().TotalsBefore[c])
-	f.catchUpTo.Store(noGoalYet)
+	f.catchUpTo.Store(catchUpUnset)
 	p.all = append(p.all, f)
 	return f, nil
 }
@@ -161,7 +161,7 @@ type feeder struct {
 	uncertainBefore uint64    // the engine may already have events before this number, so it is asked first
 	present         []uint64  // the events that the engine has within lookedUp
 	lookedUp        [2]uint64 // first and last sequence number of the latest lookup
-	missing         event.Batch
+	missingBatch    event.Batch
 
 	peer      *feeder // feeder of the other copy; nil if there is only one
 	copyIndex int
@@ -172,8 +172,8 @@ type feeder struct {
 	err error // why delivery is stalled; nil if it is not
 }
 
-// noGoalYet is the value of feeder.catchUpTo from a start or a fault until the next delivery.
-const noGoalYet = math.MaxUint64
+// catchUpUnset is the value of feeder.catchUpTo from a start or a fault until the next delivery.
+const catchUpUnset = math.MaxUint64
 
 // batchGroup is a sequence of delivered batches that are settled together.
 type batchGroup struct {
@@ -363,7 +363,7 @@ func (f *feeder) missingEvents(ctx context.Context, b *event.Batch) (*event.Batc
 	if e.Sequence >= f.uncertainBefore {
 		return b, nil
 	}
-	f.missing.Reset()
+	f.missingBatch.Reset()
 	for i := range b.Len() {
 		b.Event(i, &e)
 		if e.Sequence < f.lookedUp[0] || e.Sequence > f.lookedUp[1] {
@@ -379,10 +379,10 @@ func (f *feeder) missingEvents(ctx context.Context, b *event.Batch) (*event.Batc
 			f.present = f.present[1:]
 		}
 		if len(f.present) == 0 || f.present[0] != e.Sequence {
-			f.missing.Add(&e)
+			f.missingBatch.Add(&e)
 		}
 	}
-	return &f.missing, nil
+	return &f.missingBatch, nil
 }
 
 // setError records why delivery is stalled, or nil if it is not.
@@ -394,7 +394,7 @@ func (f *feeder) setError(err error) {
 		f.Logger.Warn("events wait for the store", "class", f.name, "error", err)
 	}
 	if err != nil {
-		f.catchUpTo.Store(noGoalYet)
+		f.catchUpTo.Store(catchUpUnset)
 	}
 	f.err = err
 }

@@ -7,14 +7,14 @@ import (
 
 // Account reconciles the events of one class since the journal began: Taken = Delivered + Waiting + Refused + Missed.
 type Account struct {
-	Class string
-	Taken uint64 // written to the journal
+	Class     string
+	Journaled uint64 // written to the journal
 	wal.Reconciliation
 	Err error // why delivery to the store is stalled; nil if it is not
 }
 
 // Balanced reports whether every event is accounted for.
-func (a Account) Balanced() bool { return a.Taken == a.Delivered+a.Waiting+a.Refused+a.Missed }
+func (a Account) Balanced() bool { return a.Journaled == a.Delivered+a.Waiting+a.Refused+a.Missed }
 
 // Accounts returns the reconciliation of all classes. With a mirrored store, an event counts as delivered once either
 // copy has it.
@@ -22,15 +22,15 @@ func (p *Pump) Accounts() []Account {
 	list := make([]Account, 0, len(p.primary))
 	for _, f := range p.primary {
 		a := Account{Class: f.name}
-		a.Taken, a.Reconciliation = f.mostAdvanced().reader.Reconcile()
+		a.Journaled, a.Reconciliation = f.mostAdvanced().reader.Reconcile()
 		a.Err = f.stallError()
 		list = append(list, a)
 	}
 	return list
 }
 
-// Stuck returns how many events of a class are waiting for a stalled store, or 0 if the store accepts events.
-func (p *Pump) Stuck(c event.Class) uint64 {
+// StalledCount returns how many events of a class are waiting for a stalled store, or 0 if the store accepts events.
+func (p *Pump) StalledCount(c event.Class) uint64 {
 	if a := p.Accounts()[c]; a.Err != nil {
 		return a.Waiting
 	}
@@ -38,7 +38,7 @@ func (p *Pump) Stuck(c event.Class) uint64 {
 }
 
 // Settled returns a sequence number, and how many events of the class before it the store has acknowledged.
-func (p *Pump) Settled(c event.Class) (next, kept uint64) {
+func (p *Pump) Settled(c event.Class) (next, acknowledged uint64) {
 	at := p.primary[c].mostAdvanced().reader.SettledAt()
 	return at.Next, at.Delivered
 }

@@ -33,7 +33,7 @@ func (m *Module) localSearcher() *search.Site {
 	// The pump moves events from the journal into the store. Its Stuck method counts the events that the store has not
 	// accepted yet. MissingLogs explains why some logs cannot be searched.
 	if m.events.Pump != nil {
-		s.Backlog = m.events.Pump.Stuck
+		s.Backlog = m.events.Pump.StalledCount
 		s.MissingLogsReason = m.events.MissingLogs
 	}
 	// The alert index copies the ledger's alerts into the event store. The searcher uses it, as Mirror, to find out
