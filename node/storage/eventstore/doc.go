@@ -1,9 +1,10 @@
-// Package eventstore delivers events from the node's journal to the storage engine, and accounts for every event.
+// Package eventstore delivers events from the node's journal (its write-ahead log) to the storage engine, and accounts
+// for every event. A [Pump] does the delivery.
 //
-// The engine acknowledges a write long before it is on disk. The journal therefore releases a batch only after the
-// engine has held it long enough without exiting. After the engine exits or the node restarts, the pump asks the engine
-// which events it has and sends the rest, so no event is lost or duplicated. The journal's DESIGN.md describes the
-// stage before this one, and package engine the stage after it.
+// The engine acknowledges a write long before the data is on disk. The journal therefore keeps a batch until the engine
+// has run long enough, without exiting, to have written it. After the engine exits or the node restarts, the Pump asks
+// the engine which events it has and sends the rest, so no event is lost or duplicated. The journal's DESIGN.md
+// describes how events get into the journal, and the engine's package describes how they are stored.
 //
 // The package does not start the engine and does not inspect events.
 //

@@ -11,14 +11,17 @@ import (
 // errSkip aborts the delivery of a batch that the feeder is about to skip.
 var errSkip = errors.New("the copy is too far behind the other")
 
-// Progress is the delivery progress of one copy for one class of events. A copy is one of the up to two storage engines
-// that each receive every event. A feeder delivers one class to one copy, and its peer serves the other copy.
+// Progress is the delivery progress of one copy for one class of events.
 //
-// An event is settled once it is on the copy's disks. In a wal.Position, Before[class] counts the events of that class
-// before the position.
+// The Pump delivers events from the journal, a write-ahead log, to one or two storage engines. Each engine receives
+// every event, and is called a copy. A feeder delivers one class to one copy, and its peer delivers the same class to
+// the other copy.
+//
+// An event is settled once it is on the copy's disks. In a wal.Position, TotalsBefore[class] counts the events of that
+// class before the position.
 type Progress struct {
 	Settled   wal.Position // everything before it is on the copy's disks
-	Delivered uint64       // events of the class that it has accepted; some may be only in its memory
+	Delivered uint64       // events of the class that the copy has accepted; some may be only in its memory
 	Behind    bool         // the other copy has events that this one has yet to get from the journal
 }
 
@@ -30,7 +33,9 @@ func (p *Pump) Progress(copyIndex int, c event.Class) Progress {
 	}
 	progress := Progress{Settled: f.reader.SettledAt(), Delivered: f.delivered.Load()}
 	if f.peer != nil {
-		// A healthy copy may briefly trail the other without counting as behind. After a fault it must catch up first.
+		// A healthy copy may briefly trail the other, so it counts as behind only if it lacks events that the other has
+		// settled. After a start or a fault, it also counts as behind until it reaches catchUpTo, the number of events
+		// that the other copy had when delivery resumed.
 		goal := min(f.catchUpTo.Load(), f.peer.delivered.Load())
 		settledByPeer := f.peer.reader.SettledAt().TotalsBefore[c]
 		progress.Behind = progress.Delivered < max(goal, settledByPeer)
@@ -77,15 +82,16 @@ func (f *feeder) noteDelivery(at wal.Position) {
 	}
 }
 
-// mustSkip reports whether the feeder should skip its backlog and have it filled from the other copy. That is so when
-// its copy is new, when the journal has dropped the backlog, and before the backlog fills the journal and blocks new
-// events.
+// mustSkip reports whether the feeder should skip its backlog in the journal, so that its copy is filled from the other
+// copy instead. That requires the other copy to have the events, and one of these conditions: this copy is new, the
+// journal has dropped events that this copy needs, or the backlog threatens to fill the journal and block new events.
 func (f *feeder) mustSkip() bool {
 	if f.peer == nil {
 		return false
 	}
 	peerSettled := f.peer.reader.SettledAt()
 	delivered := f.delivered.Load()
+	// Missed counts the events that the journal had lost before a feeder could read them.
 	missedMoreThanPeer := f.reader.SettledAt().Missed > peerSettled.Missed
 	if peerSettled.TotalsBefore[f.class] >= delivered && missedMoreThanPeer {
 		return true // the other copy has events that the journal could not deliver to this one
@@ -93,7 +99,8 @@ func (f *feeder) mustSkip() bool {
 	if peerSettled.TotalsBefore[f.class] <= delivered {
 		return false
 	}
-	// Nothing was ever sent to this copy, or the journal has dropped its backlog.
+	// An InFlightLimit of 0 means that nothing was ever sent to this copy. Overrun means that the journal has dropped
+	// events that this copy has not settled.
 	if f.reader.InFlightLimit() == 0 || f.reader.Overrun() {
 		return true
 	}
@@ -104,12 +111,13 @@ func (f *feeder) mustSkip() bool {
 
 // skip jumps to the position that the other copy has settled, and adopts its counts.
 func (f *feeder) skip() error {
-	// Skipping is the callback from Config, which must learn of the skip before it happens.
+	// Notify the Config.Skipping callback first, because it must learn of the skip before it happens.
 	if err := f.BeforeSkip(f.copyIndex, f.class); err != nil {
 		return err
 	}
 	at := f.peer.reader.SettledAt()
 	f.unsettled = nil
+	// The engine may already have the events below InFlightLimit, so it must be asked before any of them is sent again.
 	f.markUncertain(f.reader.InFlightLimit())
 	f.delivered.Store(at.TotalsBefore[f.class])
 	f.Logger.Info("a copy skips its backlog in the journal, and will be filled from the other copy", "class", f.name,

@@ -19,7 +19,7 @@ import (
 const (
 	// DefaultHold is how long an engine must have held a batch before the batch counts as being on disk.
 	DefaultHold      = 15 * time.Second
-	groupInterval    = 5 * time.Second // batches within it are released together, with one write of the position
+	groupInterval    = 5 * time.Second // batches delivered within this interval are released together, with one write of the journal position
 	livenessInterval = time.Second     // how often to check for the exit of an idle engine
 	minRetryDelay    = 100 * time.Millisecond
 	maxRetryDelay    = 5 * time.Second
@@ -48,16 +48,19 @@ type Config struct {
 	Hold      time.Duration    // 0 = DefaultHold
 	Logger    *slog.Logger
 
-	// Mirror is an optional second copy. It reads the journal at its own pace, so neither copy waits for the other.
+	// Mirror is an optional engine that holds a second copy of the events. It reads the journal at its own pace, so
+	// neither copy waits for the other. A copy that is new or too far behind skips its backlog in the journal, and is
+	// filled from the other copy instead.
 	Mirror Engine
-	// BeforeSkip is called before one of two copies skips events that the other has. It is required with a Mirror.
+	// BeforeSkip is called before a copy skips its backlog. copyIndex is 0 for Engine and 1 for Mirror. BeforeSkip is
+	// required if Mirror is set.
 	BeforeSkip func(copyIndex int, c event.Class) error
 	// Shared means that an engine may have received events in another way, for example as an earlier Mirror. The whole
 	// backlog is then checked against the engine.
 	Shared bool
 }
 
-// Pump delivers events from the journal to the store.
+// Pump delivers events from the journal, the write-ahead log, to the storage engine of the event store.
 type Pump struct {
 	cfg     Config
 	primary []*feeder // feeders of Config.Engine, by class
@@ -93,7 +96,8 @@ func New(cfg Config) (*Pump, error) {
 		second.peer = first
 		second.copyIndex = 1
 	}
-	// A new copy adopts the other's counts before they can be read.
+	// A new copy skips to the other copy's position and takes over its event counts. Do that now, before a caller can
+	// read the counts.
 	for _, f := range p.all {
 		if !f.mustSkip() {
 			continue
@@ -106,7 +110,7 @@ func New(cfg Config) (*Pump, error) {
 }
 
 func (p *Pump) addFeeder(engine Engine, c event.Class, readerName string) (*feeder, error) {
-	// Pins makes the journal retain the events that this reader has not settled.
+	// Pins makes the journal retain events until this reader has acknowledged them.
 	r, err := p.cfg.Journal.Reader(wal.ReaderConfig{Name: readerName, Class: &c, Pins: true})
 	if err != nil {
 		return nil, err
@@ -156,7 +160,7 @@ type feeder struct {
 	name   string
 	reader *wal.Reader
 
-	generation      uint64 // of the engine that holds the unsettled batches
+	generation      uint64 // the Engine.Generation of the process that holds the unsettled batches
 	unsettled       []batchGroup
 	uncertainBefore uint64    // the engine may already have events before this number, so it is asked first
 	present         []uint64  // the events that the engine has within lookedUp
@@ -165,8 +169,8 @@ type feeder struct {
 
 	peer      *feeder // feeder of the other copy; nil if there is only one
 	copyIndex int
-	delivered atomic.Uint64 // see Progress
-	catchUpTo atomic.Uint64 // the peer's delivered count when this feeder last recovered from a fault
+	delivered atomic.Uint64 // number of events that count as delivered, as reported by Progress
+	catchUpTo atomic.Uint64 // the value of delivered at which this copy has caught up: the peer's count at the first delivery after a start or a fault
 
 	mu  sync.Mutex
 	err error // why delivery is stalled; nil if it is not
@@ -202,7 +206,7 @@ func (f *feeder) run(ctx context.Context) {
 			f.setError(nil)
 		}
 		err := f.settle()
-		// With two copies, one may have to skip events that the other already has.
+		// If this copy is new or too far behind the other, skip its backlog.
 		if err == nil && f.mustSkip() {
 			err = f.skip()
 		}
@@ -221,10 +225,10 @@ func (f *feeder) run(ctx context.Context) {
 		}
 		stored, refused, err := f.deliver(ctx, &b)
 		if err != nil {
-			if errors.Is(err, errSkip) { // if the skip does not happen after all, the batch must be read again
+			if errors.Is(err, errSkip) { // Rewind, so that the batch is read again if the next iteration does not skip after all.
 				f.restart(f.generation)
 			}
-			continue // ctx has ended, or the engine has exited and all unsettled batches are delivered again
+			continue // The next iteration handles the cause: a skip, the end of ctx, or an exit of the engine.
 		}
 		f.setError(nil)
 		f.trackUnsettled(at, stored, refused)
@@ -389,7 +393,8 @@ func (f *feeder) missingEvents(ctx context.Context, b *event.Batch) (*event.Batc
 func (f *feeder) setError(err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	// restart logs an exit if batches were unsettled
+	// Log only the first error of a stall. An exit of the engine is logged by restart instead, if batches were
+	// unsettled.
 	if err != nil && f.err == nil && !errors.Is(err, errEngineExited) {
 		f.Logger.Warn("events wait for the store", "class", f.name, "error", err)
 	}

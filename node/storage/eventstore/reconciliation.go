@@ -5,7 +5,9 @@ import (
 	"fengsui/node/storage/eventstore/wal"
 )
 
-// Account reconciles the events of one class since the journal began: Taken = Delivered + Waiting + Refused + Missed.
+// Account accounts for the events of one class since the journal, the write-ahead log of events, was created. The
+// counts should satisfy Journaled = Delivered + Waiting + Refused + Missed. Refused events were rejected by the store,
+// and Missed events could no longer be read from the journal.
 type Account struct {
 	Class     string
 	Journaled uint64 // written to the journal
@@ -16,10 +18,12 @@ type Account struct {
 // Balanced reports whether every event is accounted for.
 func (a Account) Balanced() bool { return a.Journaled == a.Delivered+a.Waiting+a.Refused+a.Missed }
 
-// Accounts returns the reconciliation of all classes. With a mirrored store, an event counts as delivered once either
-// copy has it.
+// Accounts returns the Account of each class, indexed by class. With a mirrored store, an event counts as delivered
+// once either copy has it.
 func (p *Pump) Accounts() []Account {
 	list := make([]Account, 0, len(p.primary))
+	// p.primary has one feeder for each class, which delivers its events to the first copy. mostAdvanced returns the
+	// feeder of whichever copy has more events of the class on disk.
 	for _, f := range p.primary {
 		a := Account{Class: f.name}
 		a.Journaled, a.Reconciliation = f.mostAdvanced().reader.Reconcile()
@@ -37,7 +41,8 @@ func (p *Pump) StalledCount(c event.Class) uint64 {
 	return 0
 }
 
-// Settled returns a sequence number, and how many events of the class before it the store has acknowledged.
+// Settled returns how far the delivery of a class is final. next is the sequence number of the first event that is not
+// settled yet. acknowledged is the number of earlier events of the class that the store has acknowledged.
 func (p *Pump) Settled(c event.Class) (next, acknowledged uint64) {
 	at := p.primary[c].mostAdvanced().reader.SettledAt()
 	return at.Next, at.Delivered
