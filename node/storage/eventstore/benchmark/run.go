@@ -51,11 +51,11 @@ type Query struct {
 }
 
 const (
-	batchRows    = 4096
-	minRounds    = 5
-	maxRounds    = 50 // for fast queries
-	repeatBudget = time.Second
-	spareClass   = event.ClassLog // the class whose otherwise unused storage serves as the bare engine for inserts
+	batchRows     = 4096
+	minRounds     = 5
+	maxRounds     = 50 // for fast queries
+	repeatBudget  = time.Second
+	baselineClass = event.ClassLog // the class whose otherwise unused storage serves as the bare engine for inserts
 
 	engineCPU       = "engine_cpu_seconds_total"
 	metricsCacheTTL = 1100 * time.Millisecond // the engine caches its other metrics for a second
@@ -118,21 +118,21 @@ func (m *measurement) measureInserts(ctx context.Context) error {
 	var encoding time.Duration
 	if err := m.forEachBatch(func(b *event.Batch) error {
 		before := cpuTime()
-		body := m.store.EncodeInsert(spareClass, b)
+		body := m.store.EncodeInsert(baselineClass, b)
 		encoding += cpuTime() - before
-		return m.store.RawRequest(ctx, spareClass, "/internal/insert", nil, body)
+		return m.store.RawRequest(ctx, baselineClass, "/internal/insert", nil, body)
 	}); err != nil {
 		return err
 	}
 	m.Progress("merging")
-	if err := m.waitForMerges(ctx, spareClass); err != nil {
+	if err := m.waitForMerges(ctx, baselineClass); err != nil {
 		return err
 	}
 	viaClientCPU, err := m.store.Metric(ctx, event.ClassTraffic, engineCPU)
 	if err != nil {
 		return err
 	}
-	bareCPU, err := m.store.Metric(ctx, spareClass, engineCPU)
+	bareCPU, err := m.store.Metric(ctx, baselineClass, engineCPU)
 	r.EngineMicros = viaClientCPU * 1e6 / float64(m.Rows)
 	r.InsertRatio = (viaClientCPU + encoding.Seconds()) / bareCPU
 	return err
@@ -223,16 +223,16 @@ type search struct {
 func (m *measurement) measureQueries(ctx context.Context) error {
 	for _, q := range m.searches() {
 		m.Progress(q.name)
-		var ours, bare []time.Duration
+		var viaClientTimes, bareTimes []time.Duration
 		var found uint64
 		var cpu float64
 		// After one warm-up round, run at least minRounds, and up to maxRounds while repeatBudget lasts.
-		first := time.Now()
+		started := time.Now()
 		needsRound := func() bool {
-			if len(ours) <= minRounds {
+			if len(viaClientTimes) <= minRounds {
 				return true
 			}
-			return len(ours) <= maxRounds && time.Since(first) < repeatBudget
+			return len(viaClientTimes) <= maxRounds && time.Since(started) < repeatBudget
 		}
 		for needsRound() {
 			before, err := m.store.Metric(ctx, event.ClassTraffic, engineCPU)
@@ -244,7 +244,7 @@ func (m *measurement) measureQueries(ctx context.Context) error {
 			if err != nil {
 				return fmt.Errorf("%s: %w", q.name, err)
 			}
-			ours = append(ours, time.Since(began))
+			viaClientTimes = append(viaClientTimes, time.Since(began))
 			found = n
 			after, err := m.store.Metric(ctx, event.ClassTraffic, engineCPU)
 			if err != nil {
@@ -255,15 +255,15 @@ func (m *measurement) measureQueries(ctx context.Context) error {
 			if err := m.store.RawRequest(ctx, event.ClassTraffic, q.path, q.form, nil); err != nil {
 				return fmt.Errorf("%s: %w", q.name, err)
 			}
-			bare = append(bare, time.Since(began))
+			bareTimes = append(bareTimes, time.Since(began))
 		}
-		slices.Sort(ours[1:]) // the first round only warms the caches
+		slices.Sort(viaClientTimes[1:]) // the first round only warms the caches
 		m.result.Queries = append(m.result.Queries, Query{
 			Name: q.name,
 			// Seconds is the median, CPU the mean, and Ratio compares the fastest rounds after the warm-up.
-			Seconds: ours[len(ours)/2].Seconds(),
-			CPU:     cpu / float64(len(ours)),
-			Ratio:   ours[1].Seconds() / slices.Min(bare[1:]).Seconds(),
+			Seconds: viaClientTimes[len(viaClientTimes)/2].Seconds(),
+			CPU:     cpu / float64(len(viaClientTimes)),
+			Ratio:   viaClientTimes[1].Seconds() / slices.Min(bareTimes[1:]).Seconds(),
 			Found:   found,
 		})
 	}
