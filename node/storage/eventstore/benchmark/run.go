@@ -18,7 +18,8 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// Config configures a benchmark run.
+// Config configures a benchmark run. The engine is the VictoriaLogs process behind the event store. Each event class
+// has its own storage, with its own engine.
 type Config struct {
 	Rows        int
 	Dir         string   // holds the storages; not cleaned up afterwards
@@ -27,9 +28,9 @@ type Config struct {
 	Progress    func(string)
 }
 
-// Result holds the measurements. Ratios are relative to the bare engine in the same run, which receives prepared
-// requests and whose responses are discarded. Because other programs disturb timings, inserts are compared by CPU time
-// and queries by their fastest round.
+// Result holds the measurements. A ratio compares the store's client with the bare engine in the same run. Bare means
+// that the engine receives already encoded requests, and that its responses are discarded. Because other programs
+// disturb timings, inserts are compared by CPU time and queries by their fastest round.
 type Result struct {
 	Rows         int     `json:"rows"`
 	PerSecond    float64 `json:"inserted_per_second"`
@@ -45,7 +46,7 @@ type Result struct {
 type Query struct {
 	Name    string  `json:"name"`
 	Seconds float64 `json:"seconds"`
-	CPU     float64 `json:"engine_cpu_seconds"` // on idle cores, the elapsed time is this divided by their number
+	CPU     float64 `json:"engine_cpu_seconds"` // if the cores are otherwise idle, Seconds is about this value divided by their number
 	Ratio   float64 `json:"ratio"`
 	Found   uint64  `json:"found"`
 }
@@ -55,7 +56,7 @@ const (
 	minRounds     = 5
 	maxRounds     = 50 // for fast queries
 	repeatBudget  = time.Second
-	baselineClass = event.ClassLog // the class whose otherwise unused storage serves as the bare engine for inserts
+	baselineClass = event.ClassLog // class whose otherwise unused storage receives the bare inserts
 
 	engineCPU       = "engine_cpu_seconds_total"
 	metricsCacheTTL = 1100 * time.Millisecond // the engine caches its other metrics for a second
@@ -98,8 +99,9 @@ type measurement struct {
 	result Result
 }
 
-// measureInserts inserts all rows, and then sends the same rows as prepared requests to the spare storage. With fewer
-// rows, that storage would merge less and write shorter blocks.
+// measureInserts inserts all rows through the client. For comparison, it then sends the same rows as encoded requests
+// to the storage of baselineClass. That storage needs all the rows too: with fewer, it would merge less and write
+// shorter blocks.
 func (m *measurement) measureInserts(ctx context.Context) error {
 	r := &m.result
 	began := time.Now()
