@@ -1,9 +1,11 @@
-// Package counts detects lost events by comparing how many a storage holds with how many it has acknowledged.
+// Package counts detects lost events by comparing how many events a storage holds with how many it has acknowledged. A
+// storage is the data directory of one instance of the event store's database engine.
 //
-// The journal knows only a total, and the store expires whole days. Each range of sequence numbers is therefore counted
-// soon after it was stored: the sum is compared with the journal's, and each day's count is recorded. From then on a
-// day must hold at least that many events until it expires. A higher count is not an error, because a restore adds
-// events.
+// Events reach the store from the journal, which records only the total number of acknowledged events. That total
+// cannot be compared directly, because the store deletes whole days as they expire. Each range of sequence numbers is
+// therefore counted soon after it was stored. The sum is compared with the journal's total for the range, and the count
+// of each day is recorded. From then on a day must hold at least that many events until it expires. A higher count is
+// not an error, because a restore adds events.
 package counts
 
 import (
@@ -26,7 +28,7 @@ const (
 	dayLayout  = "20060102"
 	hourLayout = "2006010215"
 	recordFile = "counts/days.json"     // written by the node
-	acceptFile = "counts/accepted.json" // written by store verify --mend
+	acceptFile = "counts/accepted.json" // written when an operator accepts the losses, with `store verify --mend`
 )
 
 // Counter counts a node's events with sequence numbers in [first, next), by day.
@@ -101,7 +103,7 @@ func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 	if to.Next < from.Next || to.Stored < from.Stored { // a new journal restarts its numbering
 		from, days = to, nil
 	}
-	if days == nil { // events older than the record, such as those of an earlier release, are accepted as found
+	if days == nil { // This is the first count. Events from before the record began, such as those of an earlier release, are taken as the baseline.
 		days = map[string]Day{}
 		if _, err := r.addCounts(ctx, c, days, 0, from.Next); err != nil {
 			return err
@@ -111,8 +113,8 @@ func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 	if err != nil {
 		return err
 	}
-	// An event with an old timestamp may expire a day after it was stored. A range older than that can therefore be
-	// short without any loss.
+	// An event with an old timestamp may expire one day after it was stored. If the range spans a day or more, missing
+	// events may therefore simply have expired, and are not counted as lost.
 	if want := to.Stored - from.Stored; found < want && to.At.Sub(from.At) < day {
 		current := to.At.UTC().Format(dayLayout)
 		if r.Hourly {
