@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// marker is a prefix that declares an expression to be in this language. LogsQL reads it as a comment.
+// marker is a prefix that declares an expression to be in this package's field=value language. LogsQL reads it as a
+// comment.
 const marker = "#v1\n"
 
 // Mark forces an expression to be read in this language even if it is also valid LogsQL. The meanings can differ: here
@@ -31,6 +32,7 @@ func Choose(source string, now time.Time, isLogsQL bool) (*Expr, error) {
 	withoutStrings := quoted.ReplaceAllString(source, `""`)
 	e, err := Parse(source, now)
 	switch {
+	// hasLogsQLWord means that one of the bare words looks like a fragment of LogsQL.
 	case err == nil && e.hasComparison && !e.hasLogsQLWord:
 		return e, nil
 	case isLogsQL || logsQLSyntax.MatchString(withoutStrings):

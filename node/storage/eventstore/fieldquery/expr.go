@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// Expr is a parsed expression.
+// Expr is a parsed expression in the field=value query language.
 type Expr struct {
 	source string
 	root   node
 
 	hasComparison bool
-	hasLogsQLWord bool // a bare word looks like LogsQL
+	hasLogsQLWord bool // a bare word looks like LogsQL, the other query language
 }
 
 // Match reports whether the expression matches r.
@@ -50,7 +50,7 @@ func (w bareWord) match(r *Row) bool {
 	return false
 }
 
-// anyOf is field in (a, b, …).
+// anyOf is the node for "field in (a, b, …)". It has one comparison for each listed value.
 type anyOf []node
 
 func (o anyOf) match(r *Row) bool {
@@ -100,7 +100,8 @@ func (m textMatch) match(r *Row) bool {
 	}
 }
 
-// glob matches "*" as any run of bytes in time linear in len(have) for each star.
+// glob reports whether have matches pattern, in which "*" matches any run of bytes. Each star takes time linear in
+// len(have).
 func glob(pattern, have string) bool {
 	first, rest, star := strings.Cut(pattern, "*")
 	if !star {
@@ -124,6 +125,8 @@ func glob(pattern, have string) bool {
 	}
 }
 
+// numberMatch compares a numeric field. get returns two values, because the field "port" stands for both the source and
+// the destination port.
 type numberMatch struct {
 	get  func(*Row) (uint64, uint64)
 	op   op
@@ -149,6 +152,8 @@ func (n numberMatch) match(r *Row) bool {
 	}
 }
 
+// addrMatch compares an address field. get returns two addresses, because the field "ip" stands for both the source and
+// the destination.
 type addrMatch struct {
 	get     func(*Row) (netip.Addr, netip.Addr)
 	negated bool
