@@ -15,14 +15,14 @@ const indexedWordsMax = 4
 // skips the rows that the bloom filters rule out. The query needs WordsField to be visible, so ok is false for a query
 // that could read or match that field.
 func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) {
-	typed := OriginalInput(text)
-	x := Expand(typed)
-	if typed == text || x.Text != text { // nothing was widened, or another release did it differently
+	original := OriginalInput(text)
+	expansion := Expand(original)
+	if original == text || expansion.Text != text { // nothing was widened, or another release did it differently
 		return "", false
 	}
 	e := &expander{
-		rewriter:    rewriter{src: x.Normalized, tok: tokenize(x.Normalized)},
-		validSource: x.valid,
+		rewriter:    rewriter{src: expansion.Normalized, tok: tokenize(expansion.Normalized)},
+		validSource: expansion.valid,
 		widen:       true,
 		useIndex:    true,
 	}
@@ -36,11 +36,11 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 	if mayExposeWordsField {
 		return "", false
 	}
-	plain := e.out.String()
+	rewritten := e.out.String()
 	// Delete WordsField between the filters and the pipes, so that it is not in the results. The pipes are copied
 	// unchanged, so they are as far from the end of the output as from the end of the source.
-	pipesStart := len(plain) - len(x.Normalized) + e.current().start
-	q, err := Parse(plain[:pipesStart]+"\n| delete "+WordsField+" "+plain[pipesStart:], now, sealed)
+	pipesStart := len(rewritten) - len(expansion.Normalized) + e.current().start
+	q, err := Parse(rewritten[:pipesStart]+"\n| delete "+WordsField+" "+rewritten[pipesStart:], now, sealed)
 	if err != nil { // it has grown too long or too deep
 		return "", false
 	}

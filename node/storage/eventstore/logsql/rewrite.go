@@ -27,7 +27,7 @@ type rewriter struct {
 	timeFilters      string // the time filters removed by splitTimes
 	hasTimeFilter    bool   // the query has a time filter
 	selective        bool   // the query has a filter other than time and "*"
-	sealed           Sealed // finds the encrypted forms of search terms; nil if the store encrypts no values
+	encryptedTerms   Sealed // finds the encrypted forms of search terms; nil if the store encrypts no values
 	fieldName        string // field of the current filter; "" for any field
 	fieldNames       []string
 	matchesSubstring bool // a filter matches part of a value, or compares order
@@ -39,8 +39,8 @@ type rewriter struct {
 type edit struct{ source, shift int }
 
 // rewrite rewrites a query for the engine. The result is in the out field of the returned rewriter.
-func rewrite(src string, splitTimes bool, sealed Sealed) *rewriter {
-	r := &rewriter{src: src, tok: tokenize(src), splitTimes: splitTimes, sealed: sealed}
+func rewrite(src string, splitTimes bool, encryptedTerms Sealed) *rewriter {
+	r := &rewriter{src: src, tok: tokenize(src), splitTimes: splitTimes, encryptedTerms: encryptedTerms}
 	if r.current().is("options") && r.peek(1).is("(") {
 		r.pos++
 		r.skipBrackets()
@@ -309,11 +309,11 @@ func (r *rewriter) rewriteField(name string, start int) {
 // skipTimeRange skips the value of a time filter. The brackets of a range need not match, as in [a, b).
 func (r *rewriter) skipTimeRange() {
 	// A time is never encrypted and is no substring match, so both settings are restored afterwards.
-	sealed := r.sealed
+	encryptedTerms := r.encryptedTerms
 	matchesSubstring := r.matchesSubstring
-	r.sealed = nil
+	r.encryptedTerms = nil
 	defer func() {
-		r.sealed = sealed
+		r.encryptedTerms = encryptedTerms
 		r.matchesSubstring = matchesSubstring
 	}()
 	if r.current().is("[", "(") {

@@ -14,10 +14,10 @@ type Sealed interface {
 }
 
 func (r *rewriter) encryptedForms(text string) []string {
-	if r.sealed == nil {
+	if r.encryptedTerms == nil {
 		return nil
 	}
-	return r.sealed.Forms(r.fieldName, text)
+	return r.encryptedTerms.Forms(r.fieldName, text)
 }
 
 // addEncryptedAlternatives extends the condition between start and the current token so that it also covers each
@@ -55,7 +55,7 @@ func (r *rewriter) rewriteValueList() {
 	first := r.pos + 1
 	r.skipBrackets()
 	last := r.pos - 1
-	if r.sealed == nil || last < first || !r.tok[last].is(")") {
+	if r.encryptedTerms == nil || last < first || !r.tok[last].is(")") {
 		return
 	}
 	var more strings.Builder

@@ -38,15 +38,15 @@ func (e Expansion) Warnings(lacks func(name string) bool) []Warning {
 		list = append(list, w)
 	}
 	for _, term := range e.NarrowNegations[:min(len(e.NarrowNegations), warningsMax)] {
-		wide := substring(term)
+		widened := substring(term)
 		if p, ok := networkOf(term); ok && p.Addr().Is4() {
-			wide = "ipv4_range(" + strconv.Quote(term) + ")"
+			widened = "ipv4_range(" + strconv.Quote(term) + ")"
 		} else if ok {
-			wide = "ipv6_range(" + strconv.Quote(term) + ")"
+			widened = "ipv6_range(" + strconv.Quote(term) + ")"
 		}
 		text := fmt.Sprintf("negated, %q excludes only that whole word; to exclude every match, write %s in its place",
-			term, wide)
-		list = append(list, Warning{Code: "narrow_negation", Term: term, Suggestion: wide, Text: text})
+			term, widened)
+		list = append(list, Warning{Code: "narrow_negation", Term: term, Suggestion: widened, Text: text})
 	}
 	return list
 }
