@@ -19,7 +19,8 @@ type Expansion struct {
 	Text          string   // for Parse and ParseFilter; the original input if it needs no change or is invalid
 	Normalized    string   // the input with full-width punctuation replaced by ASCII
 	UnknownFields []string // non-standard fields that the query names
-	// negated Chinese words and networks; they are not widened, so they exclude whole words only
+	// NarrowNegations lists the negated Chinese words and networks. They are not widened (see Expand), so they exclude
+	// whole words only.
 	NarrowNegations []string
 	Err             error // an *Error, whose column refers to the original input
 
@@ -49,7 +50,7 @@ func Expand(text string) Expansion {
 	if x.Err != nil {
 		return x
 	}
-	// The corrected query is valid, so expand it again, this time widening its search terms.
+	// The corrected query is valid. Run the expander on it with widening turned on.
 	const widen = true
 	e := expand(x.Normalized, valid, widen)
 	x.UnknownFields = e.unknownFields
@@ -67,8 +68,9 @@ func Expand(text string) Expansion {
 	return x
 }
 
-// remainingError returns the error that a query still has after its punctuation and comparisons are corrected. The
-// error's column is mapped back through both corrections to the original input.
+// remainingError returns the error that a query still has after its punctuation and comparisons are corrected. text is
+// the query after the rewriter normalized has corrected its punctuation. The error's column is mapped back through both
+// corrections to the original input.
 func remainingError(text string, valid bool, normalized *rewriter) error {
 	const widen = false
 	e := expand(text, valid, widen)
@@ -107,8 +109,8 @@ type expander struct {
 
 	useIndex       bool // put a bloom filter lookup (see bloomPrefilter) before each case-insensitive word
 	addedPrefilter bool // at least one such lookup was added
-	// mayMatchWordsField is set if a filter on several fields is not plain text, so that it might match the internal
-	// column WordsField.
+	// mayMatchWordsField is set if a filter might accidentally match WordsField, the internal column of word hashes
+	// that the bloom filter lookups use. That can happen if the filter applies to several fields and is not plain text.
 	mayMatchWordsField bool
 }
 
@@ -121,6 +123,7 @@ func expand(src string, valid, widen bool) *expander {
 }
 
 func (e *expander) expandFilters() {
+	// Skip a leading options(…) clause, which holds no filters.
 	if e.current().is("options") && e.peek(1).is("(") {
 		e.pos++
 		e.skipBrackets()
@@ -147,7 +150,7 @@ func (e *expander) expandTerms(name string, negated bool, stopTokens ...string) 
 // expandTerm consumes and expands one filter. name is its field, or "" if none has been read yet. negated is true under
 // an odd number of negations.
 func (e *expander) expandTerm(name string, negated bool) {
-	if e.depth >= depthMax { // Parse refuses it
+	if e.depth >= depthMax { // too deeply nested: stop here, and let Parse report the error
 		e.pos = len(e.tok)
 		return
 	}
@@ -187,7 +190,8 @@ func (e *expander) expandIPv6(name string, negated bool) bool {
 	}
 	filter := strconv.Quote(text)
 	_, isNetwork := networkOf(text)
-	// In a valid query, the unquoted text already has a meaning in LogsQL, which must be kept.
+	// If the whole query is valid, the unquoted text already has a meaning in LogsQL, which must be kept. A negated
+	// term is then left unchanged, and elsewhere the unquoted text stays as one alternative.
 	_, err := Parse(text, time.Time{}, nil)
 	validAlone := err == nil
 	switch {
@@ -242,6 +246,7 @@ func (e *expander) expandFieldFilter(negated bool) bool {
 		if name == "_time" {
 			e.skipTimeRange()
 		} else {
+			// Column returns the name under which the field is stored.
 			e.expandTerm(Column(name), negated)
 		}
 		return true
@@ -307,6 +312,8 @@ func (e *expander) expandComparison(name string, start int) {
 	var filter string
 	withoutStars := strings.Trim(text, "*")
 	switch {
+	// The cases are, in order: an ordering comparison, an exact value, any value (*), a substring (*x*) and a prefix
+	// (x*).
 	case operator != "=" && operator != "!=":
 		filter = operator + e.src[e.tok[begin].start:end]
 	case quoted || !strings.HasSuffix(text, "*"):
@@ -322,7 +329,7 @@ func (e *expander) expandComparison(name string, start int) {
 	if operator == "!=" {
 		filter = "!(" + filter + ")"
 	}
-	if e.validSource { // in LogsQL, "a = b" also means the word a and the value b
+	if e.validSource { // "a = b" is valid LogsQL for the word a and the exact value b, so keep that meaning too
 		e.mayMatchWordsField = true
 		filter = joinOr(e.src[start:end], filter)
 	}
@@ -331,7 +338,7 @@ func (e *expander) expandComparison(name string, start int) {
 
 // expandValue consumes the condition on a field, and widens it if it is a word, a phrase, a prefix or a network.
 func (e *expander) expandValue(name string, negated bool) {
-	if e.peek(1).is("(", "[") && e.current().is(filterFunctions()...) { // also with a space between them
+	if e.peek(1).is("(", "[") && e.current().is(filterFunctions()...) { // a filter function such as in(…); a space may precede the bracket
 		e.mayMatchWordsField = e.mayMatchWordsField || name == ""
 		e.pos++
 		e.skipBrackets()

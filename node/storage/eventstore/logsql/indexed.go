@@ -11,13 +11,16 @@ import (
 // indexedWordsMax is the maximum number of words of a phrase that are looked up in the bloom filters.
 const indexedWordsMax = 4
 
-// Indexed rewrites the Text of an Expansion into an engine query that has the same results as that from Parse, but
-// skips the rows that the bloom filters rule out. The query needs WordsField to be visible, so ok is false for a query
-// that could read or match that field.
+// Indexed rewrites an expanded query so that the storage engine can skip rows by its bloom filters. text is the Text of
+// an Expansion: a user's query whose terms Expand has widened to match other spellings too. The returned query finds
+// the same rows as the one that Parse makes from text. sealed supplies the encrypted forms of search terms.
+//
+// The returned query uses the internal field WordsField, which must stay hidden from users. ok is therefore false if
+// the user's query could read or match that field. It is also false if the bloom filters cannot help.
 func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) {
 	original := OriginalInput(text)
 	expansion := Expand(original)
-	if original == text || expansion.Text != text { // nothing was widened, or another release did it differently
+	if original == text || expansion.Text != text { // Give up if Expand changed nothing, or if text was expanded by another release that expands differently.
 		return "", false
 	}
 	e := &expander{
@@ -37,11 +40,12 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 		return "", false
 	}
 	rewritten := e.out.String()
-	// Delete WordsField between the filters and the pipes, so that it is not in the results. The pipes are copied
-	// unchanged, so they are as far from the end of the output as from the end of the source.
+	// Insert a pipe that deletes WordsField between the filters and the user's pipes, so that the field is not in the
+	// results. The user's pipes were copied unchanged. Their start is therefore as far from the end of the rewritten
+	// query as from the end of the source.
 	pipesStart := len(rewritten) - len(expansion.Normalized) + e.current().start
 	q, err := Parse(rewritten[:pipesStart]+"\n| delete "+WordsField+" "+rewritten[pipesStart:], now, sealed)
-	if err != nil { // it has grown too long or too deep
+	if err != nil { // the query has grown too long or too deeply nested
 		return "", false
 	}
 	return q.Text, true
@@ -80,8 +84,9 @@ func hasOnlyPlainPipes(list []token) bool {
 	return true
 }
 
-// bloomPrefilter returns a prefilter that the bloom filters can answer, and that passes every row in which the widened
-// filter finds the text. It returns "" if the text has no whole Latin word.
+// bloomPrefilter returns a cheap filter that the bloom filters can answer. It passes every row in which a
+// case-insensitive search would find text. prefix means that text may be only the beginning of a word. The result is ""
+// if text has no whole Latin word.
 func bloomPrefilter(text string, prefix bool) string {
 	// The Kelvin sign and the long s match k and s when case is ignored, which a word lookup would miss.
 	if strings.ContainsAny(text, kelvin+longS) {

@@ -28,7 +28,7 @@ func (e *Error) Error() string { return fmt.Sprintf("query, column %d: %s", e.Co
 // column converts a byte offset in s to a column, counted in characters from 1.
 func column(s string, at int) int { return utf8.RuneCountInString(s[:at]) + 1 }
 
-// Query is a validated query, rewritten for the engine.
+// Query is a validated LogsQL query, rewritten for the storage engine (VictoriaLogs).
 type Query struct {
 	Text      string // the text to send to the engine
 	Piped     bool   // it has pipes, which compute something from the rows
@@ -40,13 +40,15 @@ type Query struct {
 	MatchesSubstring bool     // it matches substrings or compares order, which cannot work on encrypted values
 }
 
-// Parse validates a query and rewrites it for the engine. Relative times count from now. sealed is nil if the store
-// encrypts no values. The error is an *Error.
+// Parse validates a query and rewrites it for the engine. Relative times count from now. sealed maps search terms to
+// their encrypted forms, and is nil if the store encrypts no values. The error is an *Error.
 func Parse(text string, now time.Time, sealed Sealed) (*Query, error) {
 	rw, err := prepare(text, sealed)
 	if err != nil {
 		return nil, err
 	}
+	// The rewriter has stopped after the filter, so its current token is the first pipe, if there is one. addChinaZone
+	// gives times without a zone the offset UTC+8.
 	q := &Query{
 		Text:             addChinaZone(rw.out.String()),
 		Piped:            rw.current().is("|"),
@@ -156,8 +158,9 @@ func ParseFilter(text string, now time.Time) (*Filter, error) {
 	// Rewrite again, this time with the top-level time filters split off.
 	split := rewrite(rw.src, true /* splitTimes */, nil)
 	if !rw.hasTopLevelOr && split.timeFilters != "" {
-		// In the engine the time is not a column, so words never match it. In memory it is one, so the time condition
-		// is evaluated separately.
+		// In the engine, the time is not a column, so a search for a word never matches the time. In a row in memory,
+		// the time is a column like any other. To get the same results, the time condition is evaluated separately, and
+		// the rest of the filter does not see the time.
 		out.filter, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.out.String()), now.UnixNano())
 		if err == nil {
 			out.timeFilter, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.timeFilters), now.UnixNano())
@@ -178,7 +181,8 @@ func (f *Filter) ID() string { return f.id }
 
 // Match reports whether the row matches the filter.
 func (f *Filter) Match(r *Row) bool {
-	// r.fields[0] is _time. filter sees that field only if it contains the time condition itself.
+	// r.fields[0] is _time. f.filter is given that field only if it has a time condition that could not be split off
+	// into f.timeFilter.
 	if f.timeFilter == nil && f.hasTime {
 		return f.filter.MatchRow(r.fields)
 	}

@@ -11,8 +11,9 @@ import (
 // depthMax is the maximum nesting depth of brackets.
 const depthMax = 100
 
-// rewriter walks the filters of a query as the engine's parser does, and rewrites them. It copies any text that it does
-// not understand, and leaves the error to that parser.
+// rewriter translates a user's LogsQL query into the query that is sent to the storage engine. It walks the filters as
+// the engine's parser does. It copies any text that it does not understand, and leaves it to the engine's parser to
+// report the error.
 type rewriter struct {
 	src              string
 	tok              []token
@@ -35,12 +36,14 @@ type rewriter struct {
 	syntaxErr        *Error
 }
 
-// edit records that, from an offset in the source on, the output is shifted by that many bytes.
+// edit records one replacement. From the offset source on, text appears shift bytes later in the output than in the
+// source.
 type edit struct{ source, shift int }
 
 // rewrite rewrites a query for the engine. The result is in the out field of the returned rewriter.
 func rewrite(src string, splitTimes bool, encryptedTerms Sealed) *rewriter {
 	r := &rewriter{src: src, tok: tokenize(src), splitTimes: splitTimes, encryptedTerms: encryptedTerms}
+	// Skip the query's leading options(...) clause, if it has one.
 	if r.current().is("options") && r.peek(1).is("(") {
 		r.pos++
 		r.skipBrackets()
@@ -155,8 +158,8 @@ func (r *rewriter) rewriteFilter(named bool) {
 		}
 		r.pos++
 	case named && (r.fieldName != "" || !r.atFieldName()):
-		// The field is known, so a value follows. The exception is an empty field name, after which the engine accepts
-		// another name.
+		// The field is known, so a value follows. There is one exception: if the name before the colon was empty, the
+		// engine accepts another field name here.
 		r.rewriteValue()
 	default:
 		r.rewriteFieldOrWord(first)
@@ -308,7 +311,8 @@ func (r *rewriter) rewriteField(name string, start int) {
 
 // skipTimeRange skips the value of a time filter. The brackets of a range need not match, as in [a, b).
 func (r *rewriter) skipTimeRange() {
-	// A time is never encrypted and is no substring match, so both settings are restored afterwards.
+	// rewriteValue is used below only to skip the value. A time is never encrypted, so encrypted forms are not looked
+	// up. Comparing times must not count as a substring match, so that flag is restored afterwards.
 	encryptedTerms := r.encryptedTerms
 	matchesSubstring := r.matchesSubstring
 	r.encryptedTerms = nil
@@ -394,7 +398,7 @@ func (r *rewriter) rewriteListFilter() {
 	}
 	text := r.readCompound(false)
 	isPrefixMatch := r.current().is("*") && !r.current().spaceBefore
-	if isPrefixMatch || text == "" { // these keep the engine's own meaning
+	if isPrefixMatch || text == "" { // leave a prefix match or an empty value to the engine, unchanged
 		r.matchesSubstring = true
 		r.pos++
 		return

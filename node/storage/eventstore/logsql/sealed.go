@@ -31,6 +31,8 @@ func (r *rewriter) addEncryptedAlternatives(start int, operator, text string) {
 	if operator == "!=" {
 		or = " and "
 	}
+	// Put the condition and its alternatives in parentheses. Replacing an empty range inserts text, and peek(-1) is the
+	// last token consumed.
 	r.replace(start, start, "(")
 	end := r.peek(-1).end
 	var more strings.Builder
@@ -59,6 +61,7 @@ func (r *rewriter) rewriteValueList() {
 		return
 	}
 	var more strings.Builder
+	// Each iteration reads one item, which ends at a comma and may consist of several tokens.
 	for i := first; i < last; i++ {
 		begin := i
 		for i < last && !r.tok[i].is(",") {
@@ -70,6 +73,7 @@ func (r *rewriter) rewriteValueList() {
 			i++
 		}
 		switch {
+		// The item is empty.
 		case i == begin:
 		case i == begin+1:
 			more.WriteString(r.encryptedListItems(r.tok[begin].value()))

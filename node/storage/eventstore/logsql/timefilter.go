@@ -17,7 +17,9 @@ var timeWithoutZone = regexp.MustCompile(`^(19|2\d)\d\d(-\d\d(-\d\d(T\d\d(:\d\d(
 // span is a part of a query, in bytes.
 type span struct{ start, end int }
 
-// timeFilter is a filter on _time, before or after a pipe.
+// timeFilter is a filter on _time, anywhere in a query. start is its byte offset. end and hasOffset are set only for a
+// range in brackets: end is the offset after the closing bracket, and hasOffset reports whether an "offset" clause
+// follows.
 type timeFilter struct {
 	start       int
 	values      []span // one time or duration, or the two ends of a range
@@ -84,8 +86,9 @@ func (r *rewriter) readTimeValue() span {
 	return span{first.start, first.start + len(text)}
 }
 
-// addChinaZone adds UTC+8 to each time filter that names no zone. The engine would use the zone of its machine, so that
-// the nodes of one search could mean different days.
+// addChinaZone adds UTC+8 to each time filter that names no zone. Otherwise each node's engine would use the zone of
+// its own machine, and one date could mean different periods on the nodes of one search. A day_range or week_range
+// takes its zone as an "offset" clause.
 func addChinaZone(query string) string {
 	var out strings.Builder
 	copied := 0

@@ -18,8 +18,11 @@ type Warning struct {
 // HasField returns a filter that matches the records that have the named field.
 func HasField(name string) string { return "!" + strconv.Quote(name) + `:""` }
 
-// Warnings lists the unknown fields and narrow negations of a query. lacks reports whether no stored record has a
-// field; it is nil if the query is for future records.
+// Warnings lists the unknown fields and narrow negations of a query. A narrow negation is a negated Chinese word or
+// network. Such a term is not widened to a substring or an address range, so it excludes only the exact word.
+//
+// lacks reports whether no stored record has a field. It is nil if the query is for future records; the fields are then
+// compared with the standard fields.
 func (e Expansion) Warnings(lacks func(name string) bool) []Warning {
 	var list []Warning
 	for _, name := range e.UnknownFields[:min(len(e.UnknownFields), warningsMax)] {

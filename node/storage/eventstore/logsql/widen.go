@@ -11,8 +11,9 @@ import (
 	"fengsui/capture/event"
 )
 
-// maxPrefilterLetters is the number of letters of a word that are searched as a substring, in every combination of
-// cases, before a regular expression reads the row.
+// maxPrefilterLetters limits the letters in a case-insensitive prefilter. A prefilter is a fast substring search that
+// rules out most rows before a slow regular expression runs. It must list every upper- and lower-case spelling of its
+// letters, so each letter doubles its size.
 const maxPrefilterLetters = 3
 
 func hasHan(text string) bool {
@@ -34,7 +35,9 @@ func holdsText(name string) bool {
 	return !known || typ == event.TypeText
 }
 
-// widenedFilter returns a filter for the additional matches of a search term, or "" if there are none.
+// widenedFilter returns a filter for the matches of a search term that the engine's own word search would miss, or ""
+// if there are none. Examples are a word inside Chinese text, and the addresses of a network. name is the field to
+// search, and prefix means that text may be only the start of a word.
 func (e *expander) widenedFilter(name, text string, prefix bool) string {
 	if _, isNetwork := networkOf(text); isNetwork && !prefix {
 		return e.networkFilter(name, text, false /* wholeValue */)
@@ -50,12 +53,13 @@ func (e *expander) widenedFilter(name, text string, prefix bool) string {
 }
 
 // wordInTextFilter returns a filter for a word inside free text, or "" if the field holds no text. The engine splits
-// words only at spaces and punctuation, so it sees one word in 用户admin登录失败. Its substring filter is many times faster
-// than its regular expressions, and therefore comes first.
+// words only at spaces and punctuation, so it sees one word in 用户admin登录失败, and does not find "admin" there. The
+// returned filter uses a regular expression instead. A substring filter precedes it, because that is many times faster.
 func wordInTextFilter(name, text string, prefix bool) string {
 	if !holdsText(name) || !strings.ContainsFunc(text, isWordRune) {
 		return ""
 	}
+	// Only a search in all fields ignores case.
 	anyCase := name == "" && strings.ContainsFunc(text, hasCase)
 	pattern := regexp.QuoteMeta(text)
 	prefilter := substring(text)
@@ -70,7 +74,7 @@ func wordInTextFilter(name, text string, prefix bool) string {
 			pattern = `\b` + pattern
 		}
 		if isASCIIWordByte(text[len(text)-1]) && !prefix {
-			pattern += `(?:\W|$)` // not \b: the engine matches the rest after a literal prefix separately
+			pattern += `(?:\W|$)` // \b would fail: the engine matches the part after a literal separately
 		}
 	// Chinese text has no word boundaries, so the substring filter is enough unless case is ignored.
 	case !anyCase:
@@ -99,7 +103,8 @@ func caseInsensitivePrefilter(text string) string {
 				}
 			}
 			size += len(string(runes[j]))
-			// Five bytes are selective enough. Beyond that, prefer fewer letters, because each spelling costs one pass.
+			// Score a piece by its length in bytes, up to five, which is selective enough. Among pieces of equal
+			// length, prefer fewer letters, because each spelling costs one pass over the data.
 			const selectiveBytes = 5
 			const byteWeight = maxPrefilterLetters + 1 // one more byte outweighs any number of letters
 			if s := min(size, selectiveBytes)*byteWeight - letters; s > bestScore {

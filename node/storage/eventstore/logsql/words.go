@@ -6,14 +6,15 @@ import (
 	"unicode/utf8"
 )
 
-// The engine's bloom filters index whole words, case-sensitively. A case-insensitive search can look up the lower-case,
-// upper-case and capitalised spellings. Each stored row lists its other words, those in mixed case or next to non-ASCII
-// text, in WordsField. The following constants are part of the on-disk format.
+// The storage engine, VictoriaLogs, indexes whole words in bloom filters, case-sensitively. A case-insensitive search
+// can look up the lower-case, upper-case and capitalised spellings of a word. Those lookups miss words in mixed case
+// and words next to non-ASCII text, so each stored row lists such words in the extra field WordsField. The following
+// constants are part of the on-disk format.
 const (
 	// WordsField holds a hash of each such word.
 	WordsField = "_stream_words"
-	// PartField is a tag of every stream. It is PartBytes long in the streams whose rows have their words listed;
-	// earlier releases wrote a shorter one, or none.
+	// PartField is a tag of every log stream. The length of its value shows whether the stream's rows have word lists:
+	// if they do, it is PartBytes long. Earlier releases, which listed no words, wrote a shorter value or none.
 	PartField = "_stream_part"
 	PartBytes = 13
 
@@ -25,7 +26,7 @@ const (
 	hashBits        = 12
 	scanMarker      = string(rune(firstHashLetter)) // replaces the list in a row that must be scanned
 
-	// Case-insensitive regular expressions match these two characters as k and s.
+	// kelvin is the Kelvin sign, and longS is the long s. Case-insensitive regular expressions match them as k and s.
 	kelvin, longS = "\u212a", "\u017f"
 )
 
