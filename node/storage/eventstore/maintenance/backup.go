@@ -150,7 +150,7 @@ func newDayIndex(dir, from, day string) (dayIndex, error) {
 			index.Rows += meta.RowsCount
 		}
 	}
-	index.Sources, err = sources(dir, day)
+	index.Sources, err = sourcesOfDay(dir, day)
 	return index, err
 }
 

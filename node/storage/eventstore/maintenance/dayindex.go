@@ -23,8 +23,8 @@ type dayIndex struct {
 	Sources []string         `json:"sources"` // see sources
 }
 
-func readDayIndex(dir, name, day string, vault sealfile.Vault) (index dayIndex, err error) {
-	text, err := readEncrypted(filepath.Join(dir, dayIndexFile), vault, encryptionPurpose(name, day, ""))
+func readDayIndex(dir, storageName, day string, vault sealfile.Vault) (index dayIndex, err error) {
+	text, err := readEncrypted(filepath.Join(dir, dayIndexFile), vault, encryptionPurpose(storageName, day, ""))
 	if err == nil {
 		err = json.Unmarshal(text, &index)
 	}
@@ -40,9 +40,9 @@ func (i dayIndex) covers(old dayIndex) bool {
 		!slices.ContainsFunc(old.Sources, func(s string) bool { return !slices.Contains(i.Sources, s) })
 }
 
-// sources returns the IDs of the storages whose events a day holds: this storage, and those of backups that were
+// sourcesOfDay returns the IDs of the storages whose events a day holds: this storage, and those of backups that were
 // restored into it. Days without a common source have no event in common.
-func sources(dir, day string) ([]string, error) {
+func sourcesOfDay(dir, day string) ([]string, error) {
 	if err := os.MkdirAll(filepath.Join(dir, sourcesDir), 0o700); err != nil {
 		return nil, err
 	}
@@ -64,7 +64,7 @@ func sources(dir, day string) ([]string, error) {
 
 // addSources records additional sources of a day, and reports whether all of them are new to it.
 func addSources(dir, day string, more []string) (disjoint bool, err error) {
-	had, err := sources(dir, day)
+	had, err := sourcesOfDay(dir, day)
 	if err != nil {
 		return false, err
 	}

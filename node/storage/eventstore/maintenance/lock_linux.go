@@ -8,7 +8,7 @@ import (
 )
 
 // lockEngine takes the lock that an engine holds on its storage. The engine of a killed node may still be writing.
-func lockEngine(path string) (release func(), free bool) {
+func lockEngine(path string) (release func(), acquired bool) {
 	f, err := os.Open(path)
 	if err != nil {
 		return func() {}, errors.Is(err, fs.ErrNotExist)
