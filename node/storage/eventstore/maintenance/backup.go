@@ -80,8 +80,8 @@ func backupDay(
 	if _, newer := errors.AsType[*format.NewerError](err); newer {
 		return err
 	}
-	// An old backup that is unreadable, or that the current day does not cover, is kept under another name. It may be
-	// the only copy of events that the store has lost.
+	// The current day covers its old backup if the day has only grown since. An old backup that is unreadable or not
+	// covered is kept under another name, because it may be the only copy of events that the store has lost.
 	hasOldBackup := !errors.Is(err, fs.ErrNotExist)
 	supersedesOld := err == nil && current.covers(old)
 	if hasOldBackup && !supersedesOld {
@@ -128,7 +128,7 @@ func backupDay(
 		return err
 	}
 	entries, err := os.ReadDir(target)
-	for _, e := range entries { // remove parts that were merged since the last backup
+	for _, e := range entries { // Remove the files of parts that no longer exist, because the engine has merged them since the last backup.
 		if !slices.Contains(wantedFiles, e.Name()) {
 			err = errors.Join(err, os.Remove(filepath.Join(target, e.Name())))
 		}
@@ -150,6 +150,8 @@ func newDayIndex(dir, from, day string) (dayIndex, error) {
 			index.Rows += meta.RowsCount
 		}
 	}
+	// Sources lists the storages from which the day's events came: this one, and any whose backups were restored into
+	// it.
 	index.Sources, err = sourcesOfDay(dir, day)
 	return index, err
 }

@@ -15,15 +15,17 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// dayIndex describes the backup of one day.
+// dayIndex describes the backup of one day of the event store. The backup consists of this index and one encrypted file
+// for each part of the day's data.
 type dayIndex struct {
-	Format  int              `json:"format,omitempty"` // 2 if absent
-	Parts   map[string]int64 `json:"parts"`            // size of each part's encrypted file
+	Format  int              `json:"format,omitempty"` // version of the backup format; 2 if absent
+	Parts   map[string]int64 `json:"parts"`            // size of each encrypted file, by part
 	Rows    uint64           `json:"rows"`
-	Sources []string         `json:"sources"` // see sources
+	Sources []string         `json:"sources"` // IDs of the storages that the events came from; see sourcesOfDay
 }
 
 func readDayIndex(dir, storageName, day string, vault sealfile.Vault) (index dayIndex, err error) {
+	// The index belongs to no part, so the part name is empty.
 	text, err := readEncrypted(filepath.Join(dir, dayIndexFile), vault, encryptionPurpose(storageName, day, ""))
 	if err == nil {
 		err = json.Unmarshal(text, &index)
@@ -34,18 +36,20 @@ func readDayIndex(dir, storageName, day string, vault sealfile.Vault) (index day
 	return index, err
 }
 
-// covers reports whether the day has only grown since the earlier index old.
+// covers reports whether the day has only grown since the earlier index old: it has at least as many rows, and all of
+// the earlier sources. A new backup may then replace the earlier one.
 func (i dayIndex) covers(old dayIndex) bool {
 	return i.Rows >= old.Rows &&
 		!slices.ContainsFunc(old.Sources, func(s string) bool { return !slices.Contains(i.Sources, s) })
 }
 
 // sourcesOfDay returns the IDs of the storages whose events a day holds: this storage, and those of backups that were
-// restored into it. Days without a common source have no event in common.
+// restored into it. Two copies of a day that have no source in common have no event in common.
 func sourcesOfDay(dir, day string) ([]string, error) {
 	if err := os.MkdirAll(filepath.Join(dir, sourcesDir), 0o700); err != nil {
 		return nil, err
 	}
+	// The file "self" holds this storage's own ID, which is generated at first use.
 	path := filepath.Join(dir, sourcesDir, "self")
 	self, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -7,13 +7,14 @@ import (
 	"syscall"
 )
 
-// lockEngine takes the lock that an engine holds on its storage. The engine of a killed node may still be writing.
+// lockEngine tries to take the lock that the storage engine holds on its files while it runs. The engine of a killed
+// node may still be writing; acquired is then false. A missing lock file counts as acquired.
 func lockEngine(path string) (release func(), acquired bool) {
 	f, err := os.Open(path)
 	if err != nil {
 		return func() {}, errors.Is(err, fs.ErrNotExist)
 	}
-	release = func() { // unlock explicitly: a child process that is starting briefly shares the open file
+	release = func() { // unlock before closing: a child process that is starting briefly shares the open file, and would keep the lock
 		_ = syscall.Flock(int(f.Fd()), syscall.LOCK_UN)
 		_ = f.Close()
 	}

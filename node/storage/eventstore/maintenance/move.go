@@ -41,8 +41,8 @@ type moveCheckpoint struct {
 
 const checkpointFile = "move.json"
 
-// moveFilter returns the query that selects the events of a class to move. It excludes the ledger's alerts, which the
-// node itself copies to whichever store it uses.
+// moveFilter returns the query that selects the events of a class to move. It excludes the alerts that come from the
+// ledger (the site's Raft state). The node itself copies those from the ledger to whichever store it uses.
 func moveFilter(class event.Class) string {
 	if class == event.ClassAlert {
 		return `{event.dataset!="alert"}`
@@ -144,6 +144,7 @@ func (m *Move) saveCheckpoint(checkpoint *moveCheckpoint, className string, done
 func (m *Move) moveChunk(
 	ctx context.Context, class event.Class, from, to time.Time, dedupe bool,
 ) (rows uint64, err error) {
+	// Leave out the stream columns, which VictoriaLogs adds to every result.
 	q := victorialogs.Query{Query: moveFilter(class) + " | delete _stream, _stream_id", Start: from, End: to}
 	inCluster := map[uint64]bool{}
 	sequenceOf := func(r victorialogs.Row) uint64 {

@@ -25,8 +25,8 @@ const (
 	dayLayout     = "20060102"
 )
 
-// partDirs returns the subdirectories of a day that hold parts: the events, and the index of streams. A part is an
-// immutable directory of files that the storage engine has written.
+// partDirs returns the subdirectories of a day's directory that hold parts: "datadb" for the events, and "indexdb" for
+// the index of log streams. A part is an immutable directory of files that the storage engine has written.
 func partDirs() []string { return []string{"datadb", "indexdb"} }
 
 // Days lists the days that a storage has, the oldest first.

@@ -20,8 +20,11 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// Restore restores the days of a backup that the storage lacks. If no engine is running, it also adds missing parts to
-// existing days. Damaged items in the backup are reported, and do not prevent the rest from being restored.
+// Restore copies from the backup directory from into the storage at dir the days that the storage lacks. The events of
+// a day are stored in parts, which are immutable directories written by the storage engine. If no engine is running
+// (engine is nil), Restore also adds missing parts to existing days.
+//
+// Damaged items in the backup are reported, and do not prevent the rest from being restored.
 func Restore(
 	ctx context.Context, from, dir, storageName string, engine Engine, vault sealfile.Vault,
 ) (out CopySummary, err error) {
@@ -30,7 +33,8 @@ func Restore(
 		return out, fmt.Errorf("read the backup: %w", err)
 	}
 	for _, e := range entries {
-		// An earlier backup of a day that Backup kept is named day.timestamp.
+		// A directory is named after its day. An earlier backup of the same day that Backup has kept is named
+		// day.timestamp.
 		day, _, _ := strings.Cut(e.Name(), ".")
 		index, err := readDayIndex(filepath.Join(from, e.Name()), storageName, day, vault)
 		if !e.IsDir() || errors.Is(err, fs.ErrNotExist) {
@@ -55,7 +59,8 @@ func Restore(
 			err = unpackDay(filepath.Join(from, e.Name()), stagingDir, storageName, day, index, vault, &out)
 		}
 		if err == nil {
-			// A day's sources are the storages that its events came from. Days with disjoint sources share no event.
+			// A day's sources are the storages that its events came from. Record the backup's sources for the day. If
+			// all of them are new to it (disjoint), the backup shares no event with the stored day.
 			disjoint, err = addSources(dir, day, index.Sources)
 		}
 		if err == nil {
@@ -71,9 +76,11 @@ func Restore(
 	return out, nil
 }
 
-// mergeDay moves an unpacked day into the store. The store may already have that day, for example the day of a
-// disaster. It then gains all parts if the sources are disjoint, and otherwise only the parts whose time range overlaps
-// none of its own, so that no event is duplicated.
+// mergeDay moves an unpacked day into the store. The store may already have that day, for example if the node was
+// rebuilt on the day of a disk failure.
+//
+// If the sources are disjoint, the existing day gains all parts. Otherwise it gains only the parts whose time range
+// overlaps none of its own parts, so that no event is duplicated.
 func mergeDay(stagingDir, dayDir string, disjoint bool, out *CopySummary) error {
 	candidates, err := listParts(stagingDir)
 	if err != nil {
@@ -98,7 +105,8 @@ func mergeDay(stagingDir, dayDir string, disjoint bool, out *CopySummary) error 
 	if len(added) < len(candidates) {
 		out.Skipped = append(out.Skipped, filepath.Base(dayDir))
 	}
-	// Parts of the stream index are added only together with parts that hold events.
+	// A part holds either events or an index of log streams. Index parts are added only if at least one part with
+	// events is added too.
 	if slices.ContainsFunc(added, holdsEvents) {
 		for _, p := range added {
 			if err := errors.Join(os.RemoveAll(filepath.Join(dayDir, p)),

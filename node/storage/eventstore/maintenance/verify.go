@@ -18,7 +18,9 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Label is the signature label of the event store's manifests.
+// Label is the signature label of the event store's manifests. The engine (VictoriaLogs) keeps the events of each day
+// in a directory of its own. A day consists of parts, which are immutable sets of files that the engine merges over
+// time. A day's manifest is a signed list of the digests of its parts.
 const Label gmcrypto.Label = "fengsui event store v1"
 
 // SignFunc signs the manifest of a day, and VerifyFunc checks such a signature.
@@ -53,8 +55,8 @@ func readManifest(dir, day string, verify VerifyFunc) (map[string]string, error)
 	return out, nil
 }
 
-// SignDays signs the parts of every finished day. Digests that are already in a manifest are kept, so that a part that
-// has been damaged since is not signed again.
+// SignDays writes a signed manifest for every finished day. A digest that is already in a manifest is kept instead of
+// being computed again. Otherwise a part that was damaged after its signing would be signed as intact.
 func SignDays(ctx context.Context, dir string, now time.Time, sign SignFunc, verify VerifyFunc) error {
 	days, err := Days(dir)
 	var errs []error
@@ -72,7 +74,8 @@ func SignDays(ctx context.Context, dir string, now time.Time, sign SignFunc, ver
 	return errors.Join(append(errs, err)...)
 }
 
-// isStillWritten reports whether the engine may still be writing to a day.
+// isStillWritten reports whether the engine may still be writing to a day, which is the case until an hour after the
+// day ends in UTC.
 func isStillWritten(day string, now time.Time) bool {
 	return day >= now.UTC().Add(-time.Hour).Format(dayLayout)
 }
@@ -131,7 +134,7 @@ type Damage struct {
 	Why  string    `json:"why"`
 }
 
-// Findings is the result of Verify for one storage.
+// Findings is the result of Verify for one storage directory.
 type Findings struct {
 	Days         int      `json:"days"`
 	Parts        int      `json:"parts"`    // parts that match their signed digest
@@ -210,8 +213,8 @@ func newDamage(day, part, path string, cause error) Damage {
 	return d
 }
 
-// Engine controls the running engine of a storage. Callers pass nil if none is running; days are then neither attached
-// nor detached.
+// Engine controls the running engine of a storage directory. Detach makes the engine release a day's files, and Attach
+// makes it use them again. Callers pass a nil Engine if none is running, in which case these steps are skipped.
 type Engine interface {
 	Detach(ctx context.Context, day string) error
 	Attach(ctx context.Context, day string) error
@@ -220,8 +223,8 @@ type Engine interface {
 	DeleteSnapshot(ctx context.Context, snapshot string) error
 }
 
-// Quarantine moves a damaged part out of its day, which stays usable without it. If the part belongs to the index of
-// streams, without which no event can be found, the whole day is moved.
+// Quarantine moves a damaged part out of its day, which stays usable without it. The exception is a part of the day's
+// index of log streams (indexdb). No event can be found without that index, so the whole day is moved.
 func Quarantine(ctx context.Context, dir string, engine Engine, d Damage) (movedTo string, err error) {
 	day := dayPath(dir, d.Day)
 	quarantineDir := filepath.Join(dir, "quarantine")
