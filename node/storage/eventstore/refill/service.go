@@ -23,10 +23,10 @@ const (
 	recountInterval = 24 * time.Hour // for all events
 	// minCountInterval limits how often events are counted when the journal turns over quickly.
 	minCountInterval = 10 * time.Second
-	// reportedRecountInterval is how often the events of former nodes, those that have left the site, are compared
+	// formerNodesRecountInterval is how often the events of former nodes, those that have left the site, are compared
 	// while another node reports a copy as incomplete.
-	reportedRecountInterval = 5 * time.Minute
-	maxRetryDelay           = 5 * time.Minute
+	formerNodesRecountInterval = 5 * time.Minute
+	maxRetryDelay              = 5 * time.Minute
 )
 
 // Config holds the dependencies of a Service.
@@ -64,9 +64,9 @@ type checker struct {
 	Config
 	class event.Class
 
-	mu        sync.Mutex
-	state     State // only run changes its Record
-	requested bool
+	mu             sync.Mutex
+	state          State // only run changes its Record
+	checkRequested bool
 }
 
 // New reads the records. It is called before the pump and the store run.
@@ -117,7 +117,7 @@ func (s *Service) Run(ctx context.Context) {
 func (s *Service) Request() {
 	for _, c := range s.classes {
 		c.mu.Lock()
-		c.requested = true
+		c.checkRequested = true
 		c.state.Pending = true
 		c.mu.Unlock()
 	}
@@ -140,9 +140,9 @@ func (c *checker) run(ctx context.Context) {
 	var lastKey string
 	for task.Sleep(ctx, pollInterval) {
 		c.mu.Lock()
-		requested := c.requested
+		requested := c.checkRequested
 		failed := c.state.Err != nil
-		c.requested = false
+		c.checkRequested = false
 		c.mu.Unlock()
 
 		r := c.newRound()
@@ -178,7 +178,7 @@ func (c *checker) run(ctx context.Context) {
 		}
 		c.mu.Lock()
 		c.state.Err = err
-		c.state.Pending = c.requested
+		c.state.Pending = c.checkRequested
 		c.mu.Unlock()
 	}
 }
@@ -205,7 +205,7 @@ func (c *checker) isRecountDue() bool {
 	if age >= recountInterval {
 		return true
 	}
-	if age < reportedRecountInterval || len(c.Store.Copies) == 1 || !c.ownsFormerNodes() {
+	if age < formerNodesRecountInterval || len(c.Store.Copies) == 1 || !c.ownsFormerNodes() {
 		return false
 	}
 	router := c.Store.Router(c.class)
