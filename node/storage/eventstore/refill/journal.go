@@ -16,7 +16,8 @@ const (
 	maxBatchBytes  = 4 << 20
 )
 
-// resender collects events of the journal, and sends those that a copy lacks.
+// resender collects events from the journal, and sends those that one replica of the event store lacks. It is part of a
+// round, which is one check of the replicas for one class of events.
 type resender struct {
 	*round
 	target  *replica
@@ -26,8 +27,8 @@ type resender struct {
 	sent    uint64
 }
 
-// resendFromJournal sends target the events of span that it lacks in the wanted hours, as far as the journal still has
-// them.
+// resendFromJournal sends target the events that it lacks, provided that the journal still has them. It considers only
+// the sequence numbers from span.First to before span.Next, and only the hours for which wanted returns true.
 func (r *round) resendFromJournal(
 	ctx context.Context, target *replica, span victorialogs.Span, wanted func(hour string) bool,
 ) (sent uint64, err error) {
@@ -82,7 +83,7 @@ func (r *resender) add(e *event.Event, storedAt time.Time) {
 	}
 	r.span.Next = e.Sequence + 1
 	r.include(storedAt)
-	if e.Time > 0 { // an event stored while the clock was wrong may be stored under its own timestamp
+	if e.Time > 0 { // if the node's clock was wrong, the store may hold the event under the event's own time instead
 		r.include(time.Unix(0, e.Time))
 	}
 	r.batch.Add(e)

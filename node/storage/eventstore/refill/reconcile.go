@@ -14,11 +14,11 @@ import (
 )
 
 const (
-	// maxCopyPasses limits the passes that copy events between the two replicas. It allows for each replica having
-	// events that the other lacks, and for a last pass that finds nothing to do.
+	// maxCopyPasses limits the passes that copy events between the two replicas of the event store. It allows for each
+	// replica having events that the other lacks, and for a last pass that finds nothing to do.
 	maxCopyPasses = 3
-	// deliveryGrace is the time that another node has to deliver to one replica the events that it has delivered to the
-	// other.
+	// deliveryGrace is how long to wait before comparing the events of other nodes. Such a node may have written an
+	// event to one replica and be about to write it to the other.
 	deliveryGrace = 3 * time.Second
 )
 
@@ -33,15 +33,16 @@ func (h hourCounts) sum() (total uint64) {
 }
 
 // expectation is the expected number of events in a span of sequence numbers. For new events, only the total that the
-// store acknowledged is known. For events that were counted before, hours holds the recorded counts of each hour;
-// counts.Day is used for hours too. The zero value expects nothing.
+// store acknowledged is known. For events that were counted before, hours holds two numbers for each hour: the events
+// that were acknowledged, and those found at the last count. (The type counts.Day serves for hours too.) The zero value
+// expects nothing.
 type expectation struct {
 	total uint64
 	hours map[string]counts.Day
 }
 
 // lacks reports whether an hour may lack acknowledged events. foundTotal is the sum of found. If it is below the
-// expected total, any hour may be the short one.
+// expected total, events may be missing from any hour.
 func (e expectation) lacks(found hourCounts, foundTotal uint64, hour string) bool {
 	return foundTotal < e.total || found[hour] < e.hours[hour].Acknowledged
 }
@@ -56,7 +57,7 @@ func (r *round) isRetained(hour string) bool {
 	return !r.state.Record.Expired(hour, r.Clock.Now())
 }
 
-// count makes a replica's newest rows visible, and counts a span there.
+// count flushes a replica, so that its newest rows are visible, and then counts its events in span by hour.
 func (r *round) count(ctx context.Context, rep *replica, span victorialogs.Span) (hourCounts, error) {
 	if err := rep.store.Flush(ctx, r.class); err != nil {
 		return nil, err
@@ -87,9 +88,12 @@ func highestCounts(found map[*replica]hourCounts) hourCounts {
 	return highest
 }
 
-// reconcile refills a span of sequence numbers in the suspect targets, and returns the highest resulting count of each
-// hour. Sources are the reachable replicas, and targets are the sources that are not behind the journal. A target is
-// suspect, that is, it may lack events, if its suspicion field is set. Other targets are trusted and are not refilled.
+// reconcile restores the missing events in a span of sequence numbers, and returns the highest resulting count of each
+// hour.
+//
+// A round is one check of one class of events. Its sources are the reachable replicas, and its targets are the sources
+// that have caught up with the event journal. A target whose suspicion field is set is suspect: it may lack events, and
+// is refilled. The other targets are trusted and are not refilled.
 func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expectation) (hourCounts, error) {
 	found, err := r.countSources(ctx, span)
 	if err != nil {
@@ -230,7 +234,8 @@ type otherNodes struct {
 	seen time.Time
 }
 
-// findOtherNodes looks for other nodes only in a full round in which both replicas are reachable.
+// findOtherNodes lists the other nodes whose events are in the replicas. The result is empty unless the round is full
+// (it counts all events, not only new ones) and both replicas are reachable.
 func (r *round) findOtherNodes(ctx context.Context) (otherNodes, error) {
 	others := otherNodes{next: map[string]uint64{}}
 	if !r.full || len(r.sources) < 2 {
@@ -250,8 +255,10 @@ func (r *round) findOtherNodes(ctx context.Context) (otherNodes, error) {
 }
 
 // checkOtherNodes compares the replicas for the events that other nodes received, because searches at this node cover
-// those too. One member of the site (see ownsFormerNodes) refills the events of nodes that have left. Any other node
-// refills its own events, so a gap in them is only reported as an error.
+// those too.
+//
+// A current member of the site refills its own events, so a gap in them is only reported as an error here. The events
+// of nodes that have left the site are refilled by one chosen member (see ownsFormerNodes).
 func (r *round) checkOtherNodes(ctx context.Context, others otherNodes) error {
 	if len(others.next) > 0 && !task.Sleep(ctx, max(0, deliveryGrace-time.Since(others.seen))) {
 		return context.Cause(ctx)

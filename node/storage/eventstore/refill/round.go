@@ -16,8 +16,9 @@ import (
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
-// settleTimeout is how long a round waits until the events that a suspect copy has accepted are settled, that is, on
-// its disks. A copy is one replica of the event store, and is suspect while it may lack events.
+// settleTimeout is how long a round waits for the events that a suspect copy has accepted to become settled. A copy is
+// one replica of the event store. It is suspect while it may lack events. An event is settled once it is on the copy's
+// disks.
 const settleTimeout = 2 * time.Minute
 
 var (
@@ -31,10 +32,11 @@ type replica struct {
 	index     int
 	store     *victorialogs.Store
 	pool      *cluster.Pool
-	suspicion string // token for the pool's suspect state at the start of the round; "" if trusted
+	suspicion string // pool.Suspicion at the start of the round; "" if the copy was not suspect
 }
 
-// round is one check of one class.
+// round is one check of one class of events. It counts the events in each copy, and refills suspect copies, that is, it
+// restores their missing events. The journal is the write-ahead log through which this node's events reach the copies.
 type round struct {
 	*checker
 	full bool // all events are counted, not only new ones
@@ -66,8 +68,8 @@ func (c *checker) newRound() *round {
 	return r
 }
 
-// stateKey summarizes the state of the copies and the site's members. When it changes, a failed round is worth
-// retrying.
+// stateKey summarizes the state of the copies and the site's member nodes. That includes which other node, if any, has
+// reported that a copy lacks its events. When the key changes, a failed round is worth retrying.
 func (r *round) stateKey() string {
 	text := fmt.Sprint(len(r.sources), len(r.targets), r.Members())
 	for _, rep := range r.targets {
@@ -86,7 +88,9 @@ func (r *round) run(ctx context.Context) error {
 		return r.exclusionErr
 	}
 	r.full = r.full || r.hasSuspect()
+	// Mark all inserts of this round as replacements for lost events.
 	ctx = cluster.Refilling(ctx)
+	// The store also holds events that other nodes received. Those are checked after this node's own events.
 	others, err := r.findOtherNodes(ctx)
 	if err != nil {
 		return err
@@ -122,9 +126,12 @@ func (r *round) run(ctx context.Context) error {
 	return r.exclusionErr
 }
 
-// awaitSettled returns a mark: the position in the journal up to which events can be counted. The pump, which delivers
-// the journal to the store, sends no event before the mark to any target again, because those events are settled. The
-// mark covers all events that a suspect copy has accepted and may have lost.
+// awaitSettled waits until events can be counted, and returns a mark, which is the journal position up to which to
+// count.
+//
+// All events before the mark are settled in every target. The pump, which delivers the journal to the store, will
+// therefore not send them again. The mark also lies after all events that a suspect copy has accepted and may have
+// lost.
 func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 	var acceptedBySuspects uint64
 	for _, target := range r.targets {
@@ -134,7 +141,8 @@ func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 	}
 	lastMark := r.state.Record.Mark
 	_, stored := r.Pump.Settled(r.class)
-	// A count below the recorded one means that the journal was replaced, so the last mark does not apply to it.
+	// stored and Mark.Stored count the events that the store has acknowledged. If the count has fallen since the last
+	// mark, the journal was replaced, and the last mark does not apply to the new journal.
 	newJournal := stored < lastMark.Stored
 	ctx, cancel := context.WithTimeoutCause(ctx, settleTimeout, errUnsettled)
 	defer cancel()
@@ -144,7 +152,7 @@ func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 			return counts.Mark{Next: settled.Next, Stored: settled.Delivered, At: r.Clock.Now()}, nil
 		}
 		// Wait until the settled position covers both the events that suspect copies have accepted and the last mark.
-		// Before counts the earlier events of each class
+		// TotalsBefore counts, for each class, the journal's events before that position.
 		coversAccepted := settled.TotalsBefore[r.class] >= acceptedBySuspects
 		coversLastMark := settled.Delivered >= lastMark.Stored
 		if coversAccepted && coversLastMark {
@@ -160,6 +168,7 @@ func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 	}
 }
 
+// oldestSettled returns the journal position up to which events are settled in every target.
 func (r *round) oldestSettled() wal.Position {
 	oldest := r.Pump.Progress(r.targets[0].index, r.class).Settled
 	for _, target := range r.targets[1:] {
@@ -189,6 +198,8 @@ func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Re
 	span := func(first, next uint64) victorialogs.Span {
 		return victorialogs.Span{Class: r.class, Node: r.Node, First: first, Next: next}
 	}
+	// Count the events between the two marks. reconcile refills a span in the suspect copies, and returns its event
+	// count for each hour.
 	err := record.Advance(ctx, counter(func(first, next uint64) (map[string]uint64, error) {
 		var want expectation
 		// The expected total is known only for the exact span between the two marks.
@@ -200,6 +211,7 @@ func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Re
 	if err != nil || !r.full {
 		return record, err
 	}
+	// Count all earlier events again, and expect the counts that were recorded for each hour.
 	err = record.Recount(ctx, counter(func(first, next uint64) (map[string]uint64, error) {
 		return r.reconcile(ctx, span(first, next), expectation{hours: record.Days})
 	}), mark.At)
@@ -217,6 +229,7 @@ func (r *round) commit(record counts.Record) error {
 		missingBefore := before.Acknowledged - before.Found
 		missingNow := after.Acknowledged - after.Found
 		if missingNow > missingBefore && !record.Expired(hour, record.Mark.At) {
+			// Subtract the events that were already missing, so that the gap shows only the new loss.
 			lost = append(lost, counts.Gap{
 				Day:          hour,
 				Acknowledged: after.Acknowledged - missingBefore,

@@ -19,12 +19,13 @@ import (
 
 const (
 	pollInterval    = 250 * time.Millisecond
-	countInterval   = time.Hour      // for new events
-	recountInterval = 24 * time.Hour // for all events
-	// minCountInterval limits how often events are counted when the journal turns over quickly.
+	countInterval   = time.Hour      // how often new events are counted
+	recountInterval = 24 * time.Hour // how often all events are counted again
+	// minCountInterval is the shortest time between two counts. It matters when the journal, the local log of events on
+	// their way to the store, drops old events so quickly that counts must be made early.
 	minCountInterval = 10 * time.Second
-	// formerNodesRecountInterval is how often the events of former nodes, those that have left the site, are compared
-	// while another node reports a copy as incomplete.
+	// formerNodesRecountInterval replaces recountInterval while another node reports that a copy of the store is
+	// incomplete. It applies only on the node that refills the events of former nodes, which have left the site.
 	formerNodesRecountInterval = 5 * time.Minute
 	maxRetryDelay              = 5 * time.Minute
 )
@@ -39,9 +40,10 @@ type Config struct {
 	Clock   *clockguard.Guard // decides which hours have expired
 	// Members lists the nodes of the site as site/node, including this one.
 	Members func() []string
-	// RefillAlerts returns when a copy has all alerts of the ledger.
+	// RefillAlerts resends the ledger's alerts to a copy of the store. It blocks until the copy has all of them.
 	RefillAlerts func(ctx context.Context, copyIndex int) error
-	// OnLoss is called with the hours that lack more events than before. Each gap holds only that increase.
+	// OnLoss is called when a check finds newly lost events. Each gap names an hour, and counts only the events that
+	// were lost since the previous check.
 	OnLoss func(c event.Class, gaps []counts.Gap)
 	Logger *slog.Logger
 }
@@ -50,10 +52,10 @@ type Config struct {
 // that they have lost.
 type Service struct{ classes []*checker }
 
-// State is the result of the checks of one class.
+// State is the result of the checks of one class. Record holds the expected event counts, and is saved on disk.
 type State struct {
 	Class   string
-	Dir     string // directory of the record
+	Dir     string // the directory in which Record is saved
 	Record  counts.Record
 	Pending bool  // a requested check has not finished
 	Err     error // why the last check was not complete
@@ -69,7 +71,8 @@ type checker struct {
 	checkRequested bool
 }
 
-// New reads the records. It is called before the pump and the store run.
+// New returns a Service with the saved counts of each class. It must be called before the store runs, and before the
+// pump starts to deliver events from the journal to the store.
 func New(cfg Config) (*Service, error) {
 	s := &Service{}
 	for i, storage := range cfg.Store.States() {
@@ -79,8 +82,9 @@ func New(cfg Config) (*Service, error) {
 		if err != nil {
 			cfg.Logger.Error("the counts of stored events are damaged and begin anew", "error", err)
 		}
-		// If there is no record for this node, start one at the current position, with its mark after the settled
-		// events.
+		// If the saved record is missing or belongs to another node, start a new one. Its Mark is the journal position
+		// from which the next count starts: Next is a sequence number, and Stored is the number of events before it
+		// that the store has acknowledged.
 		if record.Node != cfg.Node {
 			next, stored := cfg.Pump.Settled(c.class)
 			record = counts.Record{
@@ -145,6 +149,8 @@ func (c *checker) run(ctx context.Context) {
 		c.checkRequested = false
 		c.mu.Unlock()
 
+		// A round is one check of this class. If the copies or the site's members have changed since the last poll, a
+		// failed round is worth retrying at once.
 		r := c.newRound()
 		if key := r.stateKey(); key != lastKey {
 			lastKey = key
@@ -198,8 +204,8 @@ func (c *checker) hasUncounted() bool {
 	return stored > c.state.Record.Mark.Stored
 }
 
-// isRecountDue reports whether all events should be counted again. That is due daily, and sooner on the node that
-// refills for former nodes while another node reports a copy as incomplete.
+// isRecountDue reports whether all events should be counted again. A recount is due once a day. It is due sooner if
+// this node refills the events of former nodes, and another node reports that a copy is incomplete.
 func (c *checker) isRecountDue() bool {
 	age := c.Clock.Now().Sub(c.state.Record.Recounted).Abs()
 	if age >= recountInterval {
@@ -209,6 +215,7 @@ func (c *checker) isRecountDue() bool {
 		return false
 	}
 	router := c.Store.Router(c.class)
+	// There are two copies. ReportedBy returns a node that has reported the given copy as incomplete.
 	return router.ReportedBy(0) != "" || router.ReportedBy(1) != ""
 }
 
