@@ -19,15 +19,16 @@ import (
 const (
 	BytesDefault   = 4 << 30
 	SegmentDefault = 64 << 20
-	// freeBytesMin is the disk space left free for everything else. The ledger stops accepting writes below 256 MiB.
+	// freeBytesMin is the disk space that the journal leaves free for everything else. It exceeds the 256 MiB below
+	// which the ledger, the site's replicated state store, stops accepting writes.
 	freeBytesMin = 512 << 20
 	// allocStepBytes is how much of a segment is preallocated at a time.
 	allocStepBytes = 4 << 20
 	// restartSequenceGap is how far sequence numbers jump at startup. It exceeds the number of events that a power cut
 	// can lose, so a number that was already visible is never reused.
 	restartSequenceGap = 1 << 24
-	// flushInterval bounds how long uncommitted events can be lost to a power cut. It is also the interval at which a
-	// full disk is checked again.
+	// flushInterval is how often Run flushes the events for which no caller has called Commit, so a power cut loses at
+	// most this much of them. It is also the interval at which a full disk is checked again.
 	flushInterval   = time.Second
 	droppedKindsMax = 256 // kinds with their own counter of dropped events; the rest are counted as "other"
 )
@@ -97,7 +98,8 @@ func Open(cfg Config) (*Journal, error) {
 	if err := j.load(); err != nil {
 		return nil, fmt.Errorf("open event journal: %w", err)
 	}
-	// Sequence numbers start no lower than the current time in microseconds.
+	// Skip ahead so that no sequence number is used twice: by at least restartSequenceGap, and at least to the current
+	// time in microseconds.
 	j.next = max(j.next+restartSequenceGap, uint64(time.Now().UnixMicro()))
 	j.flushed = j.next
 	return j, nil
@@ -175,10 +177,11 @@ func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
 	j.fullErr = j.write(&h, codec.packed)
 	if j.fullErr != nil {
 		if wasAccepting {
-			j.wake() // Run may be idle, and only Run polls for space freed on the disk
+			j.wake() // wake Run, which may be asleep, so that it starts polling for free disk space
 		}
 		return j.changed, j.fullErr
 	}
+	// Give the batch's events their sequence numbers, starting with h.first.
 	b.Number(h.first)
 	j.next, j.total = h.next(), j.total.plus(h.events)
 	j.wake()
@@ -189,6 +192,7 @@ func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
 func (j *Journal) write(h *header, record []byte) error {
 	s, err := j.reserveSpace(h, int64(len(record)))
 	if err == nil {
+		// Encode the header into the start of the record.
 		h.write(record, s.first, s.size)
 		_, err = s.file.WriteAt(record, s.size)
 	}
@@ -211,8 +215,8 @@ func (j *Journal) wake() {
 	j.changed = make(chan struct{})
 }
 
-// Run flushes uncommitted events, writes manifests, and polls for free space while the journal is full, until ctx ends.
-// It sleeps while the journal is idle.
+// Run does the journal's background work until ctx ends. It flushes uncommitted events, writes the manifests of
+// finished segments, and polls for free space while the journal is full. It sleeps while the journal is idle.
 func (j *Journal) Run(ctx context.Context) error {
 	for {
 		if ctx.Err() == nil && j.writeNextManifest() {
@@ -270,7 +274,7 @@ type Stats struct {
 	Accepted    Totals            // events accepted since the journal was created
 	Next        uint64            // sequence number of the next event
 	Bytes       int64             // on disk
-	PinnedBytes int64             // size of the segments that the store still needs
+	PinnedBytes int64             // size of the segments that cannot be removed, because the store still needs them
 	BytesMax    int64             //
 	Segments    int               //
 	Dropped     map[string]uint64 // events dropped since Open, by kind
@@ -293,7 +297,7 @@ func (j *Journal) Stats() Stats {
 	if st.Err == nil {
 		st.Err = j.fullErr
 	}
-	for i, s := range j.segments { // a reader that needs one segment also needs all later ones
+	for i, s := range j.segments { // a segment is pinned if a reader still needs any event before the segment's end
 		end := j.total
 		if i+1 < len(j.segments) {
 			end = j.segments[i+1].totalsBefore

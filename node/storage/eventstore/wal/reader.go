@@ -16,7 +16,8 @@ import (
 
 const positionSuffix = ".position"
 
-// Position is a point between two batches, with a reader's counts up to that point.
+// Position is a point between two batches, with a reader's counts up to that point. The reader's selected events are
+// those of the classes that its ReaderConfig chooses.
 type Position struct {
 	Next uint64 `json:"next"` // sequence number of the first event after it
 	// counts, by class, of the events that the journal accepted before it
@@ -29,7 +30,8 @@ type Position struct {
 	InFlightLimit uint64 `json:"reached,omitempty"`
 }
 
-// reserveAhead is how far MarkInFlight overshoots, so that it rarely writes to disk.
+// reserveAhead is the number of sequence numbers that MarkInFlight adds to the limit that it saves. Later calls that
+// stay below this limit need no write to disk.
 const reserveAhead = 1 << 20
 
 // ReaderConfig configures a Reader.
@@ -78,7 +80,7 @@ func (j *Journal) Reader(cfg ReaderConfig) (*Reader, error) {
 	if found {
 		return r, nil
 	}
-	return r, r.save(r.settled) // otherwise a restart before the first Acknowledge would start later
+	return r, r.save(r.settled) // without a saved position, a restart before the first Acknowledge could skip events
 }
 
 // register adds the reader to the journal. If no saved position was found, it sets the initial one.
@@ -92,7 +94,7 @@ func (r *Reader) register(found bool) {
 			if len(j.segments) > 0 {
 				r.settled = Position{Next: j.segments[0].first, TotalsBefore: j.segments[0].totalsBefore}
 			}
-			// accepted earlier and not available to this reader
+			// Selected events before the starting point are no longer in the journal, so they count as missed.
 			r.settled.Missed = r.countSelected(r.settled.TotalsBefore)
 		}
 	}
@@ -303,8 +305,8 @@ func (r *Reader) close() {
 	}
 }
 
-// Acknowledge acknowledges all events before a position: delivered of them were accepted by the destination, and
-// refused were rejected. The position is on disk when Acknowledge returns.
+// Acknowledge settles all events before the position at. Of the newly settled events, delivered is the number that the
+// destination accepted, and refused is the number that it rejected. The position is on disk when Acknowledge returns.
 func (r *Reader) Acknowledge(at Position, delivered, refused uint64) error {
 	r.j.mu.Lock()
 	at.Delivered = r.settled.Delivered + delivered

@@ -191,7 +191,7 @@ func (c *batchCodec) pack(b *event.Batch) (h header, err error) {
 		}
 		h.events[e.Class]++
 	}
-	b.Number(0) // stored sequence numbers are relative to the header's
+	b.Number(0) // number the events from 0: stored sequence numbers are relative to header.first
 	c.plain = b.AppendBinary(c.plain[:0])
 	if len(c.plain) > batchBytesMax {
 		return h, fmt.Errorf("append events: a batch of %d bytes is larger than %d: make smaller ones", len(c.plain),

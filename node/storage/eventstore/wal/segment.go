@@ -22,9 +22,9 @@ type segment struct {
 	totalsBefore Totals // counts, by class, of the events accepted before it
 	size         int64  // bytes used by records
 	allocated    int64
-	file         *os.File // nil when it is finished
+	file         *os.File // nil once the segment is closed for writing
 	dirSynced    bool     // its directory entry is durable
-	hasManifest  bool     // its manifest was written or attempted
+	hasManifest  bool     // its manifest, a file with its signed digest, was written or attempted
 }
 
 func segmentPath(dir string, first uint64) string {
@@ -69,14 +69,15 @@ func (j *Journal) load() error {
 	if err != nil {
 		return err
 	}
-	// Go from newest to oldest, because a crash may have left empty segments, and the journal ends in the one before
-	// them.
+	// Go from newest to oldest. A crash may have left empty segments at the end, which loadSegment removes. The first
+	// segment that is kept is therefore the last one of the journal.
 	for _, s := range slices.Backward(list) {
 		if err := j.loadSegment(s, len(j.segments) == 0); err != nil {
 			return fmt.Errorf("read %s: %w", s.path, err)
 		}
 	}
 	slices.Reverse(j.segments)
+	// Advance the next sequence number and the totals to the readers' saved positions, so that no number is used twice.
 	positions, err := readPositions(j.cfg.Dir)
 	for _, pos := range positions { // a reader may have consumed events that a power cut then erased
 		j.next = max(j.next, pos.Next)
@@ -96,6 +97,7 @@ func (j *Journal) loadSegment(s *segment, last bool) error {
 	}
 	defer f.Close()
 	r := segmentFile{ReaderAt: f, segment: s.first, size: s.size}
+	// find returns the first record header at or after an offset, or io.EOF if there is none.
 	h, _, err := r.find(0)
 	if err == nil {
 		s.totalsBefore = h.totalsBefore
@@ -188,7 +190,8 @@ func (j *Journal) reserveSpace(h *header, n int64) (*segment, error) {
 	return s, nil
 }
 
-// evictUntilFits removes the oldest unpinned segments until n more bytes fit.
+// evictUntilFits removes the oldest segments until n more bytes fit. It returns ErrFull if they do not fit and the
+// oldest segment must stay.
 func (j *Journal) evictUntilFits(n int64) error {
 	for {
 		free, err := durable.FreeSpace(j.cfg.Dir)
@@ -196,8 +199,8 @@ func (j *Journal) evictUntilFits(n int64) error {
 		if j.bytes+n <= j.cfg.BytesMax && !diskLow {
 			return nil
 		}
-		// The oldest segment must stay if it is the only one, is still open for writing, or is pinned by a reader that
-		// needs its events.
+		// The oldest segment must stay if it is the only one, or is still open for writing. It must also stay if it is
+		// pinned, which means that a reader still needs events from before the second segment.
 		if len(j.segments) < 2 || j.segments[0].file != nil || j.isPinned(j.segments[1].totalsBefore) {
 			if diskLow {
 				return fmt.Errorf("%w: only %d MiB are free on the disk of %s, and %d are reserved: free up space, nothing accepted is lost",

@@ -21,9 +21,11 @@ func (j *Journal) Next() uint64 {
 func (j *Journal) Since(first uint64, emit func(*event.Event)) error {
 	end := j.Next()
 	list, err := listSegments(j.cfg.Dir)
+	// A follower reads the segment files directly.
 	f := &follower{codec: batchCodec{sealer: j.cfg.Sealer}}
 	defer f.close()
 	for i := 0; i < len(list) && err == nil; i++ {
+		// Skip a segment that ends before first.
 		if i+1 < len(list) && list[i+1].first <= first {
 			continue
 		}

@@ -1,9 +1,11 @@
 package wal
 
-// SkipTo moves the reader to the settled position of another reader of the same events, and adopts that reader's
-// counts.
+// SkipTo moves the reader to at, and adopts the counts in it. at is the settled position of another reader of the same
+// events. A reader's settled position is the point up to which its destination has acknowledged events.
 func (r *Reader) SkipTo(at Position) error {
 	r.j.mu.Lock()
+	// InFlightLimit bounds the events that this reader may have delivered without an acknowledgement, so the reader
+	// keeps its own value.
 	at.InFlightLimit = r.settled.InFlightLimit
 	r.settled = at
 	r.j.wake() // segments may have become removable
@@ -12,7 +14,8 @@ func (r *Reader) SkipTo(at Position) error {
 	return r.save(at)
 }
 
-// Overrun reports whether the journal has dropped events that the reader has not settled.
+// Overrun reports whether the journal has dropped events that the reader has not settled. This is the case if more of
+// the reader's events precede the oldest segment than precede the settled position.
 func (r *Reader) Overrun() bool {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()

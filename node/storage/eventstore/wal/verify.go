@@ -58,8 +58,9 @@ func Verify(
 	return out, nil
 }
 
-// verifyFile verifies one segment. A gap is detected only from the count of earlier events in the next intact batch, so
-// the end of the newest segment, where a node may be writing, is never reported as damage.
+// verifyFile verifies one segment. Each batch's header counts all earlier events, and missing events are detected only
+// by comparing that count with *acceptedSoFar. Damage is therefore reported only if an intact batch follows it. In
+// particular, the end of the newest segment, where a node may be writing, is never reported.
 func (fi *Findings) verifyFile(ctx context.Context, s *segment, acceptedSoFar *uint64, oldest bool) error {
 	f, err := os.Open(s.path)
 	if err != nil {
