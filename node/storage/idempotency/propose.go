@@ -28,39 +28,39 @@ const (
 	retryDelay     = 100 * time.Millisecond
 )
 
-// call numbers the commands of one request. Each kind has its own counter, because a second attempt may not propose
+// requestState numbers the commands of one request. Each kind has its own counter, because a second attempt may not propose
 // exactly the same commands of other kinds.
-type call struct {
+type requestState struct {
 	key string
 
 	mu    sync.Mutex
 	count map[uint16]int
 }
 
-type callKey struct{}
+type requestStateKey struct{}
 
 // WithRequestKey returns a context whose proposals take effect once. The request that uses it is a call. key must be
 // unique to the request and the same for every attempt at it.
 func WithRequestKey(ctx context.Context, key string) context.Context {
-	return context.WithValue(ctx, callKey{}, &call{key: key, count: map[uint16]int{}})
+	return context.WithValue(ctx, requestStateKey{}, &requestState{key: key, count: map[uint16]int{}})
 }
 
 // next returns the ID and the number of the call's next command of the given kind.
-func (c *call) next(kind uint16) (id [idSize]byte, number int) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.count[kind]++
-	sum := gmcrypto.SM3(fmt.Appendf(nil, "fengsui once v1 %d %d %s", kind, c.count[kind], c.key))
-	return [idSize]byte(sum[:idSize]), c.count[kind]
+func (s *requestState) next(kind uint16) (id [idSize]byte, number int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.count[kind]++
+	sum := gmcrypto.SM3(fmt.Appendf(nil, "fengsui once v1 %d %d %s", kind, s.count[kind], s.key))
+	return [idSize]byte(sum[:idSize]), s.count[kind]
 }
 
 // releaseNumber frees the number of a refused command. Another attempt may not be refused, and the successful command
 // must get the same number in both attempts.
-func (c *call) releaseNumber(kind uint16, number int) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.count[kind] == number {
-		c.count[kind]--
+func (s *requestState) releaseNumber(kind uint16, number int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.count[kind] == number {
+		s.count[kind]--
 	}
 }
 
@@ -75,7 +75,7 @@ type Proposer struct {
 
 // Propose implements ledger.Proposer.
 func (p Proposer) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger.Result, error) {
-	state, ok := ctx.Value(callKey{}).(*call)
+	state, ok := ctx.Value(requestStateKey{}).(*requestState)
 	if !ok || len(cmds) != 1 || cmds[0].ID != [idSize]byte{} { // a caller that sets an ID does its own retries
 		return p.Next.Propose(ctx, cmds...)
 	}
