@@ -28,8 +28,9 @@ const (
 	retryDelay     = 100 * time.Millisecond
 )
 
-// requestState numbers the commands of one request. Each kind has its own counter, because a second attempt may not propose
-// exactly the same commands of other kinds.
+// requestState numbers the ledger commands that one request proposes. A command's ID is derived from its number, so a
+// second attempt at the request produces the same IDs, and the ledger recognizes them as duplicates. Each kind of
+// command has its own counter, because the second attempt may not propose exactly the same commands of other kinds.
 type requestState struct {
 	key string
 
@@ -39,13 +40,13 @@ type requestState struct {
 
 type requestStateKey struct{}
 
-// WithRequestKey returns a context whose proposals take effect once. The request that uses it is a call. key must be
-// unique to the request and the same for every attempt at it.
+// WithRequestKey returns a context for one request, whose proposals take effect only once even if the request is
+// repeated. key must be unique to the request and the same for every attempt at it.
 func WithRequestKey(ctx context.Context, key string) context.Context {
 	return context.WithValue(ctx, requestStateKey{}, &requestState{key: key, count: map[uint16]int{}})
 }
 
-// next returns the ID and the number of the call's next command of the given kind.
+// next returns the ID and the number of the request's next command of the given kind.
 func (s *requestState) next(kind uint16) (id [idSize]byte, number int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -54,8 +55,9 @@ func (s *requestState) next(kind uint16) (id [idSize]byte, number int) {
 	return [idSize]byte(sum[:idSize]), s.count[kind]
 }
 
-// releaseNumber frees the number of a refused command. Another attempt may not be refused, and the successful command
-// must get the same number in both attempts.
+// releaseNumber frees the number of a command that the ledger has refused, so that the next command reuses it. In
+// another attempt at the request the refusal may not occur, and the command that succeeds must get the same number in
+// both attempts.
 func (s *requestState) releaseNumber(kind uint16, number int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -64,12 +66,12 @@ func (s *requestState) releaseNumber(kind uint16, number int) {
 	}
 }
 
-// Proposer retries the commands of a call (see WithRequestKey) across a change of leader, and passes all other commands
-// to Next unchanged.
+// Proposer retries the commands of a request that has a key (see WithRequestKey) across a change of leader. It passes
+// all other commands to Next unchanged.
 type Proposer struct {
 	Next ledger.Proposer
-	// PreparatoryKinds lists the kinds that only prepare for a call's main command. They get random IDs, so that every
-	// attempt at the call runs its own.
+	// PreparatoryKinds lists the kinds of command that only prepare for a request's main command. They get random IDs,
+	// so they are executed again in every attempt at the request.
 	PreparatoryKinds []uint16
 }
 
@@ -91,7 +93,7 @@ func (p Proposer) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger
 		results, err = p.resolveOutcome(ctx, c)
 	}
 	switch {
-	// The outcome is an error, which is returned below.
+	// An error needs no handling here, and is returned below.
 	case err != nil:
 	case isDuplicate(results[0]):
 		return nil, ErrDone
@@ -123,8 +125,8 @@ func (p Proposer) resolveOutcome(ctx context.Context, c ledger.Command) ([]ledge
 	return []ledger.Result{{Value: value}}, nil
 }
 
-// proposeWithRetry proposes until a leader answers. It does not return errors that promise "no effect", because that
-// holds only for the last attempt.
+// proposeWithRetry proposes c until a leader answers. If none does, it reports an unknown outcome instead of the last
+// error. That error may say that the command had no effect, but an earlier attempt may have had one.
 func (p Proposer) proposeWithRetry(ctx context.Context, c ledger.Command) ([]ledger.Result, error) {
 	for ctx.Err() == nil {
 		results, err := p.Next.Propose(ctx, c)

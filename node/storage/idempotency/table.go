@@ -15,20 +15,22 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// The table's commands. The numbers are a file format.
+// The table's commands. The numbers are stored on disk and must not change. The comments give the layout of each
+// command's body, with ‖ for concatenation. ID is the ID of the command whose result is stored, and the fingerprint is
+// a hash of that command's body.
 const (
-	KindRemember uint16 = 522 // ID ‖ fingerprint ‖ result; a follow-up of the command that it records
+	KindRemember uint16 = 522 // ID ‖ fingerprint ‖ result; applied directly after the command that it records
 	KindRecall   uint16 = 523 // ID; returns the fingerprint and result stored for it
 )
 
-// These values are file formats too.
+// These values are stored on disk too, and must not change.
 const (
 	tableName     = "once"
-	flagOnce      = 1 << 7      // in ledger.Command.Flags
-	codeDuplicate = 0xFFFF_FF00 // not used by any table
+	flagOnce      = 1 << 7      // set in ledger.Command.Flags if the command may take effect only once
+	codeDuplicate = 0xFFFF_FF00 // the refusal code for a repeated command; no other table uses it
 
 	prefixAnswer = 'a' // ID → fingerprint ‖ result
-	prefixQueue  = 'q' // sequence → ID ‖ Unix seconds
+	prefixQueue  = 'q' // sequence → ID ‖ Unix seconds; lists the results by age, for pruning
 	idSize       = 16
 )
 
@@ -40,8 +42,9 @@ const (
 	prunePerCommand = 4 // old entries pruned per new one: faster than they arrive, but few per command
 )
 
-// Guard wraps the tables so that they refuse a command that was proposed under WithRequestKey and that they have
-// already executed. It appends the table that records those commands.
+// Guard wraps the ledger's tables so that a command proposed under WithRequestKey takes effect only once. A wrapped
+// table refuses such a command if it has already executed it. Guard also appends this package's table, which records
+// the executed commands.
 func Guard(specs []fsm.Spec) []fsm.Spec {
 	specs = slices.Clone(specs)
 	for i, s := range specs {
@@ -63,7 +66,8 @@ func isDuplicate(r ledger.Result) bool { return errors.Is(r.Err, &ledger.Refusal
 
 func answerKey(id []byte) []byte { return append([]byte{prefixAnswer}, id...) }
 
-// bodyFingerprint distinguishes the commands of two attempts at one call, which have the same ID.
+// bodyFingerprint returns a short hash of a command's body. Two attempts at one request propose commands with the same
+// ID, but their bodies may differ. The fingerprint lets a retry check that the stored result belongs to the same body.
 func bodyFingerprint(c *ledger.Command) []byte {
 	sum := gmcrypto.SM3(c.Body)
 	return sum[:16]
@@ -81,9 +85,9 @@ func (g guardedTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	}
 	value, err := g.Table.Apply(tx, c)
 	if err != nil {
-		return nil, err // no effect, so a retry may be evaluated again
+		return nil, err // the command had no effect, so it is not recorded and a retry may run it again
 	}
-	answer := []byte{0} // no fingerprint: executed, but the result is not stored
+	answer := []byte{0} // marks a command that was executed, but whose result is too large to store
 	if len(value) <= answerBytesMax {
 		answer = append(bodyFingerprint(c), value...)
 	}
