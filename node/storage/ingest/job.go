@@ -8,7 +8,7 @@ import (
 // Job tracks the outcome of the records queued for one piece of work, so that the caller can wait for them.
 type Job struct {
 	mu        sync.Mutex
-	put       uint64
+	queued    uint64
 	settled   uint64
 	committed uint64
 	idle      chan struct{} // closed when no records are outstanding; nil if there is no waiter
@@ -16,7 +16,7 @@ type Job struct {
 
 func (j *Job) add() {
 	j.mu.Lock()
-	j.put++
+	j.queued++
 	j.mu.Unlock()
 }
 
@@ -27,7 +27,7 @@ func (j *Job) settle(n uint64, committed bool) {
 	if committed {
 		j.committed += n
 	}
-	if j.settled == j.put && j.idle != nil {
+	if j.settled == j.queued && j.idle != nil {
 		close(j.idle)
 		j.idle = nil
 	}
@@ -37,14 +37,14 @@ func (j *Job) settle(n uint64, committed bool) {
 func (j *Job) Counts() (put, committed uint64) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	return j.put, j.committed
+	return j.queued, j.committed
 }
 
 // Wait blocks until every record put so far is committed, refused, or left on disk by a stopping node, or until ctx
 // ends.
 func (j *Job) Wait(ctx context.Context) error {
 	j.mu.Lock()
-	if j.settled == j.put {
+	if j.settled == j.queued {
 		j.mu.Unlock()
 		return nil
 	}

@@ -63,11 +63,11 @@ type proposalResult struct {
 // runner holds the state of Run.
 type runner struct {
 	*Intake
-	streams           []*stream // the most urgent first
-	results           chan proposalResult
-	proposalsInFlight int
-	spoolFailedAt     time.Time // last failed write to the spool; it is retried a second later
-	hasUnspooledList  bool      // the spool's list of batches that are only in memory is not empty
+	streams            []*stream // the most urgent first
+	results            chan proposalResult
+	proposalsInFlight  int
+	spoolFailedAt      time.Time // last failed write to the spool; it is retried a second later
+	unspooledListSaved bool      // the spool's list of batches that are only in memory is not empty
 
 	// These are empty, and reused to avoid allocations.
 	spare   []item
@@ -148,7 +148,7 @@ func (r *runner) resume() {
 		r.cfg.Logger.Error(
 			"records were only in memory when the node was killed: the loss is recorded for reconciliation",
 			"class", e.class.Word(), "records", e.records)
-		r.hasUnspooledList = true
+		r.unspooledListSaved = true
 	}
 }
 
@@ -250,7 +250,7 @@ func (r *runner) formBatch(s *stream) {
 		r.cfg.Logger.Error("a batch cannot be formed", "records", n, "error", err)
 		r.refused.Add(uint64(n))
 		b := &batch{records: n, jobs: jobs}
-		r.release(b)
+		r.freeMemory(b)
 		r.settleJobs(b, false)
 		return
 	}
@@ -367,7 +367,7 @@ func (r *runner) handleResult(result proposalResult) {
 	if answered == 0 {
 		r.fillMissingNumbers(s, result.answers[0].First)
 	}
-	if r.hasUnspooledList && r.proposalsInFlight == 0 {
+	if r.unspooledListSaved && r.proposalsInFlight == 0 {
 		r.recordUnspooled(r.unspooledBatches())
 	}
 }
@@ -389,7 +389,7 @@ func (r *runner) unspooledBatches() (list []*batch) {
 func (r *runner) replaceWithPlaceholder(s *stream, b *batch) {
 	r.refused.Add(uint64(b.records))
 	if b.body != nil {
-		r.release(b)
+		r.freeMemory(b)
 	}
 	r.settleJobs(b, false)
 	b.lost = uint32(b.records)
@@ -414,7 +414,7 @@ func (r *runner) fillMissingNumbers(s *stream, expected uint64) {
 func (r *runner) completeBatch(b *batch, committed bool) {
 	r.committed.Add(uint64(b.records))
 	if b.body != nil {
-		r.release(b)
+		r.freeMemory(b)
 	}
 	r.settleJobs(b, committed)
 	if b.ref != nil {
@@ -424,8 +424,8 @@ func (r *runner) completeBatch(b *batch, committed bool) {
 	}
 }
 
-// release frees a batch's body and queue slots.
-func (r *runner) release(b *batch) {
+// freeMemory frees a batch's body and queue slots.
+func (r *runner) freeMemory(b *batch) {
 	b.body = nil
 	r.queued.Add(-int64(b.records))
 	for range b.records {
@@ -511,7 +511,7 @@ func (r *runner) spoolAll() {
 	refs, err := r.cfg.Spool.write(list)
 	for i := range refs {
 		list[i].ref = &refs[i]
-		r.release(list[i])
+		r.freeMemory(list[i])
 	}
 	unspooled := uint64(0)
 	for _, b := range list[len(refs):] {
@@ -527,7 +527,7 @@ func (r *runner) spoolAll() {
 
 // recordUnspooled records which batches are only in memory, in space that was allocated before the disk filled up.
 func (r *runner) recordUnspooled(list []*batch) {
-	if len(list) == 0 && !r.hasUnspooledList {
+	if len(list) == 0 && !r.unspooledListSaved {
 		return
 	}
 	if err := r.cfg.Spool.recordUnspooled(list); err != nil {
@@ -535,7 +535,7 @@ func (r *runner) recordUnspooled(list []*batch) {
 			"error", err)
 		return
 	}
-	r.hasUnspooledList = len(list) > 0
+	r.unspooledListSaved = len(list) > 0
 }
 
 // shedRemaining counts as shed the records that reached neither the ledger nor the disk before the node stopped.
@@ -547,7 +547,7 @@ func (r *runner) shedRemaining() {
 		for _, b := range s.batches {
 			if b.ref == nil {
 				r.shed.Add(uint64(b.records))
-				r.release(b)
+				r.freeMemory(b)
 			}
 			r.settleJobs(b, false)
 		}
