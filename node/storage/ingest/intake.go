@@ -18,12 +18,13 @@ const (
 	QueueDefault  = 8192 // records in memory
 	minRetryDelay = 20 * time.Millisecond
 	maxRetryDelay = time.Second
-	// a proposal unanswered for this long causes all records in memory to be spooled
+	// if a proposal is unanswered for this long, all records in memory are written to the spool, a queue on disk
 	spoolAfter         = 100 * time.Millisecond
 	stalledAfter       = 2 * time.Second // a proposal unanswered for this long sets Stats.Waiting
 	proposalBytesMax   = 640 << 10
 	proposalBatchesMax = 64
-	// larger batches hardly compress better, and each commit rewrites the state's last few batches
+	// Larger batches would hardly compress better. They would also make commits more costly, because each commit
+	// rewrites the last few batches in the ledger's state.
 	batchRecordsMax = 256
 )
 
@@ -41,13 +42,13 @@ type Config struct {
 	Site   identity.Site
 	Codec  *journal.Codec
 	Sealer journal.Sealer // encrypts batches with the site's data key
-	// Append proposes batches of one class, in order, and returns the ledger's answer to each (the value of
-	// journal.KindAppend). It may be called again with the same batches after any error. An error for which IsPermanent
-	// is true means that the first batch will never be accepted.
+	// Append proposes batches of one class, in order, and returns the ledger's answer to each, which is the result of a
+	// journal.KindAppend command. Append may be called again with the same batches after any error. If IsPermanent
+	// returns true for an error, the first batch will never be accepted.
 	Append      func(ctx context.Context, batches [][]byte) ([]journal.Answer, error)
 	IsPermanent func(error) bool
 	Queue       int    // records in memory; 0 = QueueDefault
-	Spool       *Spool // nil = no spool; records that do not fit in memory are shed
+	Spool       *Spool // nil = no spool; records that do not fit in memory are shed (dropped and counted)
 	Logger      *slog.Logger
 }
 
@@ -142,7 +143,8 @@ func (in *Intake) Offer(r Record) bool {
 	return false
 }
 
-// Put queues a record of a job, blocking while the queue is full.
+// Put queues a record, blocking while the queue is full. The job j tracks the records of one piece of work, so that the
+// caller can wait until they are committed.
 func (in *Intake) Put(ctx context.Context, r Record, j *Job) error {
 	if !in.validate(r) {
 		return nil // counted as refused; a retry would not help
@@ -197,8 +199,9 @@ func (in *Intake) wakeRun() {
 	}
 }
 
-// Drain waits until all records queued so far are in the ledger or on disk, or ctx ends. Without a quorum it returns
-// immediately, and Run spools the rest when its context ends.
+// Drain waits until all records queued so far are in the ledger or on disk, or until ctx ends. If the ledger is not
+// answering, for example for lack of a quorum, Drain returns immediately. Run then spools the remaining records when
+// its own context ends.
 func (in *Intake) Drain(ctx context.Context) error {
 	if in.stalled.Load() {
 		return nil

@@ -20,6 +20,7 @@ func (j *Job) add() {
 	j.mu.Unlock()
 }
 
+// settle counts n records whose outcome is known, and wakes the waiters if no records are outstanding.
 func (j *Job) settle(n uint64, committed bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -33,14 +34,14 @@ func (j *Job) settle(n uint64, committed bool) {
 	}
 }
 
-// Counts returns how many records were put and how many of them are committed.
+// Counts returns how many records were queued (put) and how many of them are committed.
 func (j *Job) Counts() (put, committed uint64) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	return j.queued, j.committed
 }
 
-// Wait blocks until every record put so far is committed, refused, or left on disk by a stopping node, or until ctx
+// Wait blocks until every record queued so far is committed, refused, or left on disk by a stopping node, or until ctx
 // ends.
 func (j *Job) Wait(ctx context.Context) error {
 	j.mu.Lock()

@@ -10,7 +10,9 @@ import (
 	"fengsui/federation/task"
 )
 
-// batch is an encoded batch that the ledger has not answered yet.
+// batch is an encoded batch of records for which the ledger has not yet confirmed the commit. While the ledger is slow,
+// batches wait in the spool, a queue on disk. Batches are numbered consecutively for each class of record and each
+// process (one run of this program).
 type batch struct {
 	body    []byte    // nil while it is only on disk
 	ref     *spoolRef // nil while it is only in memory
@@ -18,10 +20,11 @@ type batch struct {
 	process journal.Process
 	number  uint64
 	records int
-	// number of lost records that a placeholder (an empty batch) reports; reconciliation counts them once it is
-	// committed
+	// lost is set only in a placeholder, which is an empty batch that stands for lost records. It is the number of
+	// those records. Once the placeholder is committed, reconciliation includes them in its count of losses.
 	lost uint32
-	// jobs counts the batch's records by the job that waits for them.
+	// jobs counts the batch's records by job. A job is a caller's piece of work that waits for its records to be
+	// committed.
 	jobs        map[*Job]uint64
 	jobsSettled bool // its jobs no longer wait for it
 }
@@ -32,9 +35,9 @@ type stream struct {
 	number     uint64 // number of the last batch formed
 	waiting    []item // not yet in a batch; a slice of buffer
 	buffer     []item
-	lost       uint32 // shed since the last batch was formed
+	lost       uint32 // records dropped (shed) since the last batch was formed
 	batches    []*batch
-	inFlight   int       // number of leading batches in the current proposal
+	inFlight   int       // number of leading batches in the current proposal (a request to the ledger to commit them)
 	proposedAt time.Time // when the current proposal was first sent
 }
 
@@ -67,7 +70,7 @@ type runner struct {
 	results            chan proposalResult
 	proposalsInFlight  int
 	spoolFailedAt      time.Time // last failed write to the spool; it is retried a second later
-	unspooledListSaved bool      // the spool's list of batches that are only in memory is not empty
+	unspooledListSaved bool      // the spool holds a non-empty list of the batches that are only in memory; see recordUnspooled
 
 	// These are empty, and reused to avoid allocations.
 	spare   []item
@@ -140,8 +143,8 @@ func (r *runner) resume() {
 			jobsSettled: true,
 		})
 	}
-	// The batches that the earlier process had only in memory are lost, so each gets a placeholder. If the ledger did
-	// commit one, it recognizes the placeholder's number as a duplicate.
+	// The batches that the earlier process had only in memory are lost, so each gets a placeholder. If the ledger had
+	// in fact committed such a batch, it recognizes the placeholder's number as a duplicate.
 	for _, e := range r.cfg.Spool.takeUnspooled() {
 		s := r.stream(e.class)
 		s.batches = append(s.batches, r.placeholder(e.class, e.process, e.number, e.records))
@@ -424,14 +427,15 @@ func (r *runner) completeBatch(b *batch, committed bool) {
 	}
 }
 
-// freeMemory frees a batch's body and queue slots.
+// freeMemory frees a batch's body and the queue slots of its records.
 func (r *runner) freeMemory(b *batch) {
 	b.body = nil
 	r.queued.Add(-int64(b.records))
 	for range b.records {
 		<-r.slots
 	}
-	// Drain no longer has to wait for these records.
+	// r.all is the job that tracks all records in memory. Settle these records in it, so that Drain no longer waits for
+	// them.
 	r.all.settle(uint64(b.records), true)
 }
 
@@ -448,8 +452,8 @@ func (r *runner) settleJobs(b *batch, committed bool) {
 
 // deadline returns when to call handleOverdue for an unanswered proposal.
 func (r *runner) deadline() (at time.Time, ok bool) {
-	// The deadline counts from the oldest proposal in flight. It is spoolAfter later if records are only in memory, and
-	// otherwise stalledAfter later, unless the stall is already reported.
+	// The deadline counts from the oldest proposal in flight. If some records are only in memory, it is spoolAfter
+	// later. Otherwise it is stalledAfter later, and there is no deadline once the stall has been reported.
 	needsSpool := false
 	for _, s := range r.streams {
 		if s.inFlight > 0 && (!ok || s.proposedAt.Before(at)) {
@@ -525,7 +529,8 @@ func (r *runner) spoolAll() {
 	}
 }
 
-// recordUnspooled records which batches are only in memory, in space that was allocated before the disk filled up.
+// recordUnspooled saves the list of batches that are only in memory, so that the next process can report them as lost
+// if this one is killed. The spool keeps the list in preallocated space, so this works even on a full disk.
 func (r *runner) recordUnspooled(list []*batch) {
 	if len(list) == 0 && !r.unspooledListSaved {
 		return

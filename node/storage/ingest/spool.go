@@ -28,7 +28,7 @@ const (
 	frameBytesMax     = journal.PackedBytesMax + 4096
 	frameHeaderBytes  = 8
 	freeBytesMin      = 64 << 20             // left on the disk for everything else
-	segmentAgeMax     = 365 * 24 * time.Hour // the ledger remembers batch numbers for 13 months
+	segmentAgeMax     = 365 * 24 * time.Hour // older batches could be applied twice: the ledger remembers their numbers for only 13 months
 )
 
 // ErrSpoolFull means that the spool has reached its size limit, or the disk is nearly full.
@@ -48,11 +48,12 @@ type spoolRef struct {
 // segment is one file.
 type segment struct {
 	size    int64
-	pending int // batches that the ledger has not answered
+	pending int // batches for which the ledger has not yet returned a result
 	records uint64
 }
 
-// Spool stores encoded batches on disk, in the form in which they are proposed. It is safe for concurrent use.
+// Spool stores encoded batches of records on disk until the ledger (the site's replicated log) has returned a result
+// for them. It keeps them in the form in which they are proposed to the ledger. It is safe for concurrent use.
 type Spool struct {
 	// Remove deletes a segment that has been delivered. It may be replaced before the spool is used.
 	Remove func(path string) error
@@ -69,6 +70,7 @@ type Spool struct {
 	records   uint64
 	damaged   uint64
 	recovered []spoolRef // batches left by an earlier process, in the order written
+	// unspooled is a file that lists the batches that are held only in memory.
 	unspooled *unspooledFile
 }
 
@@ -319,8 +321,8 @@ func (s *Spool) read(r spoolRef) ([]byte, error) {
 	return b[frameHeaderBytes+4:], nil
 }
 
-// done records that the ledger has answered a batch, and deletes its segment once all of that segment's batches are
-// answered.
+// done records that the ledger has returned a result for a batch. It deletes the batch's segment once no batch in it is
+// pending.
 func (s *Spool) done(r spoolRef) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

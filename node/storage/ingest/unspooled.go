@@ -12,10 +12,13 @@ import (
 	"fengsui/federation/durable"
 )
 
-// When the disk is too full for batches, their numbers and sizes are recorded in a preallocated file, whose two halves
-// are overwritten alternately. Reconciliation can then account for records that were only in memory when a process was
-// killed. Each half has a 14-byte header (u32 CRC-32C of the rest, u64 write counter, u16 number of entries), followed
-// by the entries (u8 class, 10-byte process ID, u64 batch number, u32 records).
+// Batches of records are normally spooled to disk until they are committed to the ledger. When the disk is too full for
+// that, they stay in memory, and only their numbers and sizes are recorded in a preallocated file. If the process is
+// killed, the next process can then account for the records that were lost.
+//
+// The file's two halves are overwritten alternately, so that an interrupted write leaves the other half intact. Each
+// half has a 14-byte header (u32 CRC-32C of the rest, u64 write counter, u16 number of entries), followed by the
+// entries (u8 class, 10-byte process ID, u64 batch number, u32 records).
 
 const (
 	unspooledFileName    = "exposed"
@@ -130,6 +133,7 @@ func (s *Spool) takeUnspooled() []unspooledBatch {
 func (s *Spool) recordUnspooled(batches []*batch) error {
 	var list []unspooledBatch
 	for _, b := range batches {
+		// b.lost counts records that were already lost, and that the batch reports in their place.
 		e := unspooledBatch{class: b.class, process: b.process, number: b.number, records: uint32(b.records) + b.lost}
 		if len(list) < unspooledEntriesMax {
 			list = append(list, e)
