@@ -44,9 +44,9 @@ func isNodeName(s string) bool {
 
 // folder holds the files of one owner.
 type folder struct {
-	dir     string
-	freeMin uint64
-	mu      sync.Mutex // ensures that a size is reported only once its bytes are on disk
+	dir          string
+	minFreeBytes uint64
+	mu           sync.Mutex // ensures that a size is reported only once its bytes are on disk
 }
 
 func (f *folder) path(name string) string { return filepath.Join(f.dir, name) }
@@ -55,7 +55,7 @@ func (f *folder) markerPath(name string) string {
 	return f.path(strings.TrimSuffix(name, fileSuffix) + markerSuffix)
 }
 
-func (f *folder) infos() ([]fs.FileInfo, error) {
+func (f *folder) statFiles() ([]fs.FileInfo, error) {
 	entries, err := os.ReadDir(f.dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
@@ -78,7 +78,7 @@ func (f *folder) infos() ([]fs.FileInfo, error) {
 func (f *folder) list() (fileSizes, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	infos, err := f.infos()
+	infos, err := f.statFiles()
 	files := fileSizes{}
 	for _, info := range infos {
 		files[info.Name()] = info.Size()
@@ -88,7 +88,7 @@ func (f *folder) list() (fileSizes, error) {
 
 // truncatePartialRecords removes partial records left by a crash, so that later data is not appended after a hole.
 func (f *folder) truncatePartialRecords() error {
-	infos, err := f.infos()
+	infos, err := f.statFiles()
 	if err != nil {
 		return err
 	}
@@ -124,10 +124,10 @@ func (f *folder) append(name string, offset int64, data []byte) (size int64, err
 	if size != offset {
 		return size, nil
 	}
-	if free, err := durable.FreeSpace(f.dir); err == nil && free < f.freeMin+uint64(len(data)) {
+	if free, err := durable.FreeSpace(f.dir); err == nil && free < f.minFreeBytes+uint64(len(data)) {
 		return 0, fmt.Errorf(
 			"only %d MiB are free on the disk, and log copies must leave %d MiB for the store: free up space", free>>20,
-			f.freeMin>>20)
+			f.minFreeBytes>>20)
 	}
 	file, err := os.OpenFile(f.path(name), os.O_WRONLY|os.O_CREATE, 0o600)
 	if err != nil {

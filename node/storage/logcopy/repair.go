@@ -12,7 +12,7 @@ import (
 func (s *Service) repair(ctx context.Context) {
 	for sleepOrWake(ctx, s.wakeRepair, listInterval) {
 		s.expireOrphans()
-		files, err := s.own.list()
+		files, err := s.ownFolder.list()
 		if err != nil {
 			s.cfg.Logger.Error("the copies of logs cannot be listed", "error", err)
 			continue
@@ -30,7 +30,7 @@ func (s *Service) repair(ctx context.Context) {
 				continue
 			}
 			s.mu.Lock()
-			s.backlog -= files[name]
+			s.uncopiedBytes -= files[name]
 			s.mu.Unlock()
 		}
 	}
@@ -41,7 +41,7 @@ func (s *Service) repair(ctx context.Context) {
 func (s *Service) listUncopied(files fileSizes) (names []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.backlog = 0
+	s.uncopiedBytes = 0
 	if len(s.peers) == 0 {
 		return nil
 	}
@@ -54,7 +54,7 @@ func (s *Service) listUncopied(files fileSizes) (names []string) {
 		})
 		if !held && files[name] > 0 && !s.isExpired(name) && !s.isPendingLocked(name) {
 			names = append(names, name)
-			s.backlog = s.backlog + files[name]
+			s.uncopiedBytes = s.uncopiedBytes + files[name]
 		}
 	}
 	return names
@@ -69,7 +69,7 @@ func (s *Service) isPendingLocked(name string) bool {
 func (s *Service) trim(ctx context.Context, files fileSizes) {
 	for name := range files {
 		if s.isExpired(name) {
-			if err := s.own.remove(name); err != nil {
+			if err := s.ownFolder.remove(name); err != nil {
 				s.cfg.Logger.Warn("an expired copy of logs cannot be removed", "error", err)
 			}
 		}
@@ -129,5 +129,5 @@ func (s *Service) expireOrphans() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.owners = owners
-	s.bytes = totalBytes
+	s.diskBytes = totalBytes
 }

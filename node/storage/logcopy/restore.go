@@ -48,7 +48,7 @@ func (s *Service) restore(ctx context.Context) {
 // looks empty.
 func (s *Service) StoreLost() {
 	s.mu.Lock()
-	s.needsMarking = true
+	s.storeLostPendingRestore = true
 	s.mu.Unlock()
 	if err := s.markAll(); err != nil {
 		s.cfg.Logger.Error("the event store is empty, and its logs cannot be restored yet", "error", err)
@@ -58,15 +58,15 @@ func (s *Service) StoreLost() {
 
 // markAll marks every file for restore, if StoreLost has requested that.
 func (s *Service) markAll() error {
-	s.marking.Lock()
-	defer s.marking.Unlock()
+	s.markAllMu.Lock()
+	defer s.markAllMu.Unlock()
 	s.mu.Lock()
-	wanted := s.needsMarking
+	wanted := s.storeLostPendingRestore
 	s.mu.Unlock()
 	if !wanted {
 		return nil
 	}
-	files, err := s.own.list()
+	files, err := s.ownFolder.list()
 	if err != nil {
 		return err
 	}
@@ -80,7 +80,7 @@ func (s *Service) markAll() error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.needsMarking = false
+	s.storeLostPendingRestore = false
 	return nil
 }
 
@@ -89,7 +89,7 @@ func (s *Service) findMissing(p *peer) fileSizes {
 	s.mu.Lock()
 	peerFiles := maps.Clone(p.files) // read before the local list, so that the local list is not older
 	s.mu.Unlock()
-	own, err := s.own.list()
+	own, err := s.ownFolder.list()
 	if err != nil {
 		return nil // repair reports it
 	}
@@ -130,7 +130,7 @@ func (s *Service) fetch(ctx context.Context, p *peer, owner, name string, size i
 				return nil
 			})
 		if err == nil {
-			have, err = s.own.append(name, have, data)
+			have, err = s.ownFolder.append(name, have, data)
 		}
 	}
 	return err
@@ -142,10 +142,10 @@ func (s *Service) beginRestore(name string) (size int64, err error) {
 	s.mu.Lock()
 	s.restoring[name] = true
 	s.mu.Unlock()
-	if info, err := os.Stat(s.own.path(name)); err == nil {
+	if info, err := os.Stat(s.ownFolder.path(name)); err == nil {
 		size = info.Size()
 	}
-	return size, s.own.markForRestore(name)
+	return size, s.ownFolder.markForRestore(name)
 }
 
 // adopt takes ownership of the files of removed nodes. The copies are deleted under the old owner's name, so that a
@@ -171,7 +171,7 @@ func (s *Service) adoptLocal(f *folder) error {
 	for name, size := range files {
 		have, err := s.beginRestore(name)
 		if err == nil && have < size {
-			err = durable.Move(f.path(name), s.own.path(name))
+			err = durable.Move(f.path(name), s.ownFolder.path(name))
 		}
 		if err == nil {
 			err = f.remove(name)
@@ -210,18 +210,18 @@ func (s *Service) adoptFrom(ctx context.Context, p *peer, owner string) error {
 // insertMarked inserts the marked files into the store. A marker is removed once the store's engine has run long
 // enough, without a restart, to have written the logs.
 func (s *Service) insertMarked(ctx context.Context) (err error) {
-	s.marking.Lock()
-	marked, err := s.own.listMarked()
+	s.markAllMu.Lock()
+	marked, err := s.ownFolder.listMarked()
 	if err == nil {
 		s.pruneRestoring(marked)
 	}
-	s.marking.Unlock()
+	s.markAllMu.Unlock()
 	if err != nil || len(marked) == 0 {
 		return err
 	}
 	// The pump (the reader that moves events from the journal to the store) may still be inserting the same logs, so
 	// wait for it. Data appended to a file after this listing is left to the pump.
-	files, err := s.own.list()
+	files, err := s.ownFolder.list()
 	if err != nil {
 		return err
 	}
@@ -259,7 +259,7 @@ func (s *Service) insertMarked(ctx context.Context) (err error) {
 			return errors.New("the store's engine has started again")
 		}
 		for _, name := range done {
-			err = errors.Join(err, durable.Remove(s.own.markerPath(name)))
+			err = errors.Join(err, durable.Remove(s.ownFolder.markerPath(name)))
 		}
 	}
 	return err
@@ -267,7 +267,7 @@ func (s *Service) insertMarked(ctx context.Context) (err error) {
 
 // pruneRestoring removes from s.restoring the files that are neither marked nor longer on a peer.
 func (s *Service) pruneRestoring(marked []string) {
-	own, _ := s.own.list() // on an error, every file that a peer has stays in s.restoring
+	own, _ := s.ownFolder.list() // on an error, every file that a peer has stays in s.restoring
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	maps.DeleteFunc(s.restoring, func(name string, _ bool) bool {
@@ -290,7 +290,7 @@ func (s *Service) setRestoring(restoring bool, names ...string) {
 
 // insertFile reads the first size bytes of a file, and inserts the logs that the store lacks.
 func (s *Service) insertFile(ctx context.Context, name string, size int64) error {
-	file, err := os.ReadFile(s.own.path(name))
+	file, err := os.ReadFile(s.ownFolder.path(name))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) { // a marker is written before its file
 		return err
 	}

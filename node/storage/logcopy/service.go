@@ -65,30 +65,30 @@ type Config struct {
 type Service struct {
 	cfg          Config
 	codec        codec
-	own          *folder
+	ownFolder    *folder
 	startedEmpty bool // it started without files, so its disk may be new
 
 	wakeShip, wakeRepair, wakeRestore chan struct{}
 
-	marking sync.Mutex // held while all files are marked; taken before mu
+	markAllMu sync.Mutex // held while all files are marked; taken before mu
 
-	mu      sync.Mutex
-	folders map[string]*folder
-	owners  map[string]bool // other nodes whose files are stored here
-	peers   []*peer         // in the order in which they are asked to hold copies
-	reader  *wal.Reader
-	pending []*pendingFile // files of this run that are still being written or lack a copy, oldest first
-	copied  uint64         // number of the journal's logs that have a copy
-	due     time.Time      // deadline for copying the first dueLogs logs; zero once they are copied
-	dueLogs uint64         //
-	changed chan struct{}  // closed and replaced when copied or peers change
+	mu           sync.Mutex
+	folders      map[string]*folder
+	owners       map[string]bool // other nodes whose files are stored here
+	peers        []*peer         // in the order in which they are asked to hold copies
+	reader       *wal.Reader
+	pending      []*pendingFile // files of this run that are still being written or lack a copy, oldest first
+	copiedLogs   uint64         // number of the journal's logs that have a copy
+	copyDeadline time.Time      // deadline for copying the first deadlineLogs logs; zero once they are copied
+	deadlineLogs uint64         //
+	changed      chan struct{}  // closed and replaced when copied or peers change
 
 	// The repair loop updates these two sizes.
-	backlog, bytes       int64
-	restoring            map[string]bool // files whose logs are not all in the store
-	needsMarking         bool            // the store was lost, and not every file is marked for restore yet
-	uncopiedCommits      uint64          // commits that did not wait for the copy
-	writeErr, restoreErr error
+	uncopiedBytes, diskBytes int64
+	restoring                map[string]bool // files whose logs are not all in the store
+	storeLostPendingRestore  bool            // the store was lost, and not every file is marked for restore yet
+	uncopiedCommits          uint64          // commits that did not wait for the copy
+	writeErr, restoreErr     error
 }
 
 // pendingFile is a file's current size and the number of the journal's logs written up to that size.
@@ -113,17 +113,17 @@ func Open(cfg Config) (*Service, error) {
 		wakeRepair:  make(chan struct{}, 1),
 		wakeRestore: make(chan struct{}, 1),
 	}
-	s.own = s.folder(cfg.Node)
+	s.ownFolder = s.folder(cfg.Node)
 	for _, f := range s.foldersOnDisk() {
 		if err := f.truncatePartialRecords(); err != nil {
 			cfg.Logger.Error("copies of logs cannot be checked", "dir", f.dir, "error", err)
 		}
 	}
-	files, err := s.own.list()
+	files, err := s.ownFolder.list()
 	if err != nil {
 		return nil, fmt.Errorf("open the copies of logs: %w", err)
 	}
-	marked, err := s.own.listMarked()
+	marked, err := s.ownFolder.listMarked()
 	if err != nil {
 		return nil, fmt.Errorf("open the copies of logs: %w", err)
 	}
@@ -140,7 +140,7 @@ func (s *Service) folder(owner string) *folder {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.folders[owner] == nil {
-		s.folders[owner] = &folder{dir: filepath.Join(s.cfg.Dir, owner), freeMin: s.cfg.FreeMin}
+		s.folders[owner] = &folder{dir: filepath.Join(s.cfg.Dir, owner), minFreeBytes: s.cfg.FreeMin}
 	}
 	return s.folders[owner]
 }
@@ -192,9 +192,9 @@ func (s *Service) Commit(ctx context.Context) error {
 	limit := time.Now().Add(s.cfg.CopyTimeout)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for s.copied < want && len(s.peers) > 0 {
+	for s.copiedLogs < want && len(s.peers) > 0 {
 		s.startDeadlineLocked(want)
-		left := min(time.Until(limit), time.Until(s.due))
+		left := min(time.Until(limit), time.Until(s.copyDeadline))
 		changed := s.changed
 		if left <= 0 {
 			s.uncopiedCommits++
@@ -207,7 +207,7 @@ func (s *Service) Commit(ctx context.Context) error {
 		case <-ctx.Done():
 		}
 		s.mu.Lock()
-		if err := ctx.Err(); err != nil && s.copied < want {
+		if err := ctx.Err(); err != nil && s.copiedLogs < want {
 			return fmt.Errorf("wait until logs are on a second node: %w", err)
 		}
 	}
@@ -223,16 +223,16 @@ func countLogs(t wal.Totals) uint64 { return t.Of(event.ClassLog) + t.Of(event.C
 // startDeadlineLocked sets the deadline for copying the given number of logs, unless one is already set for earlier
 // logs.
 func (s *Service) startDeadlineLocked(logs uint64) {
-	if s.due.IsZero() && s.copied < logs {
-		s.due = time.Now().Add(max(s.cfg.CopyTimeout, minCopyDeadline))
-		s.dueLogs = logs
+	if s.copyDeadline.IsZero() && s.copiedLogs < logs {
+		s.copyDeadline = time.Now().Add(max(s.cfg.CopyTimeout, minCopyDeadline))
+		s.deadlineLogs = logs
 	}
 }
 
 func (s *Service) setCopiedLocked(logs uint64) {
-	s.copied = max(s.copied, logs)
-	if s.copied >= s.dueLogs {
-		s.due = time.Time{}
+	s.copiedLogs = max(s.copiedLogs, logs)
+	if s.copiedLogs >= s.deadlineLogs {
+		s.copyDeadline = time.Time{}
 	}
 	s.broadcastLocked()
 }

@@ -139,7 +139,7 @@ func TestARestoreSurvivesCrashesAndSearchesArePartialMeanwhile(t *testing.T) {
 		n1.store.crash()
 		s.pass(time.Minute)
 		s.whole()
-		if marked, _ := n1.own.listMarked(); len(marked) > 0 {
+		if marked, _ := n1.ownFolder.listMarked(); len(marked) > 0 {
 			s.t.Errorf("marks are left: %q", marked)
 		}
 	})
@@ -161,7 +161,7 @@ func TestLostFilesComeBackWithoutDoublingLogs(t *testing.T) {
 		names, _ := filepath.Glob(filepath.Join(n2.dir, "copies", "n1", "*"))
 		s.must(os.Truncate(names[len(names)-1], 5000))
 		n2.on()
-		s.must(os.RemoveAll(n1.own.dir))
+		s.must(os.RemoveAll(n1.ownFolder.dir))
 		if s.pass(3 * time.Minute); n1.held("n1") != size || n2.held("n1") != size {
 			s.t.Errorf("%d and %d bytes of %d", n1.held("n1"), n2.held("n1"), size)
 		}

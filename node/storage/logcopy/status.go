@@ -27,19 +27,19 @@ func (s *Service) Status() Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	st := Status{
-		Active:          len(s.peers) > 0 || s.bytes > 0,
-		Backlog:         s.backlog,
+		Active:          len(s.peers) > 0 || s.diskBytes > 0,
+		Backlog:         s.uncopiedBytes,
 		Restoring:       len(s.restoring),
-		Bytes:           s.bytes,
+		Bytes:           s.diskBytes,
 		UncopiedCommits: s.uncopiedCommits,
 	}
 	if s.reader != nil && len(s.peers) > 0 {
 		_, counts := s.reader.Reconcile()
-		st.Waiting = accepted - min(accepted, s.copied)
+		st.Waiting = accepted - min(accepted, s.copiedLogs)
 		st.Uncopied = counts.Missed
 	}
 	switch {
-	case (len(s.restoring) > 0 || s.needsMarking) && s.restoreErr != nil:
+	case (len(s.restoring) > 0 || s.storeLostPendingRestore) && s.restoreErr != nil:
 		st.Problem = fmt.Sprintf("%s: %v", missing, s.restoreErr)
 	case len(s.restoring) > 0 || len(s.orphansLocked(s.peerNamesLocked())) > 0:
 		st.Problem = missing
@@ -47,12 +47,12 @@ func (s *Service) Status() Status {
 	case len(s.peers) == 0:
 	case s.writeErr != nil:
 		st.Problem = fmt.Sprintf("%d logs are on this node only: %v", st.Waiting, s.writeErr)
-	case !s.due.IsZero() && !time.Now().Before(s.due):
+	case !s.copyDeadline.IsZero() && !time.Now().Before(s.copyDeadline):
 		st.Problem = fmt.Sprintf("%d logs are on this node only, and senders are acknowledged without a copy%s",
 			st.Waiting, s.peerErrorsLocked())
-	case s.backlog > 0:
+	case s.uncopiedBytes > 0:
 		st.Problem = fmt.Sprintf("%d KiB of earlier logs are on this node only, until they are copied again%s",
-			(s.backlog+1023)>>10, s.peerErrorsLocked())
+			(s.uncopiedBytes+1023)>>10, s.peerErrorsLocked())
 	}
 	return st
 }
@@ -89,7 +89,7 @@ func (s *Service) Missing() string {
 	if len(s.restoring) > 0 {
 		return fmt.Sprintf("%d files of logs are being restored from their copies", len(s.restoring))
 	}
-	if s.needsMarking {
+	if s.storeLostPendingRestore {
 		return "the event store was lost, and its logs are not yet restored from their copies"
 	}
 	if orphans := s.orphansLocked(peers); len(orphans) > 0 {

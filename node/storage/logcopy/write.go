@@ -174,15 +174,15 @@ func (w *writer) append(record []byte, logs uint64) error {
 		w.begun = time.Now()
 		file = &pendingFile{name: fileName(w.begun, w.cfg.Node)}
 	}
-	size, err := w.own.append(file.name, file.size, record)
+	size, err := w.ownFolder.append(file.name, file.size, record)
 	if err == nil && size != file.size+int64(len(record)) {
-		err = fmt.Errorf("%s was changed by somebody else", w.own.path(file.name))
+		err = fmt.Errorf("%s was changed by somebody else", w.ownFolder.path(file.name))
 	}
 	if err != nil {
 		w.file = nil
 		// Do not leave an empty new file behind.
 		if file.size == 0 && size == 0 {
-			err = errors.Join(err, w.own.remove(file.name))
+			err = errors.Join(err, w.ownFolder.remove(file.name))
 		}
 		return err
 	}
@@ -247,7 +247,7 @@ func (s *Service) send(ctx context.Context, name string, size int64) error {
 		if peerSize >= size {
 			return nil
 		}
-		data, err := s.own.read(name, peerSize, min(size-peerSize, chunkBytes))
+		data, err := s.ownFolder.read(name, peerSize, min(size-peerSize, chunkBytes))
 		if err != nil {
 			return err
 		}
