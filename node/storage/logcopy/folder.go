@@ -19,13 +19,15 @@ import (
 const (
 	fileSuffix   = ".logs"
 	markerSuffix = ".restore"
-	// filesCheckedAtStart is how many of a folder's newest files a crash can have left unfinished.
+	// filesCheckedAtStart is how many of a folder's newest files are checked for partial records at startup. A crash
+	// cannot have left older files unfinished.
 	filesCheckedAtStart = 3
 )
 
 // fileSizes maps file names to their sizes.
 type fileSizes map[string]int64
 
+// fileName returns the name of a log file that was started at begun. origin is the node that received the logs.
 func fileName(begun time.Time, origin string) string {
 	return fmt.Sprintf("%019d-%s%s", begun.UnixNano(), origin, fileSuffix)
 }
@@ -42,7 +44,8 @@ func isNodeName(s string) bool {
 	return s != "" && len(s) <= 128 && s[0] != '.' && !strings.ContainsAny(s, "/\\\x00")
 }
 
-// folder holds the files of one owner.
+// folder is the directory that holds the log files of one node of the site: this node's own files, or its copies of
+// another node's.
 type folder struct {
 	dir          string
 	minFreeBytes uint64
@@ -51,6 +54,7 @@ type folder struct {
 
 func (f *folder) path(name string) string { return filepath.Join(f.dir, name) }
 
+// markerPath returns the path of the empty file that marks a log file for restore; see markForRestore.
 func (f *folder) markerPath(name string) string {
 	return f.path(strings.TrimSuffix(name, fileSuffix) + markerSuffix)
 }
@@ -107,7 +111,8 @@ func (f *folder) truncatePartialRecords() error {
 	return nil
 }
 
-// append writes data only if the file ends at offset. It returns the resulting size on disk.
+// append writes data only if the file ends at offset, and returns the resulting size on disk. If the file has another
+// size, append writes nothing and returns that size without an error.
 func (f *folder) append(name string, offset int64, data []byte) (size int64, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -152,7 +157,7 @@ func (f *folder) create() error {
 	return durable.EnsureDir(f.dir, 0o700)
 }
 
-// read returns at least one byte and at most n.
+// read returns up to n bytes of a file from offset. It returns an error if there is no byte at offset.
 func (f *folder) read(name string, offset, n int64) ([]byte, error) {
 	file, err := os.Open(f.path(name))
 	if err != nil {

@@ -8,8 +8,9 @@ import (
 	"fengsui/federation/task"
 )
 
-// setPeers updates the peers from the site's membership. They are ordered by name, starting after this node, so that
-// each node holds the copies of one other.
+// setPeers updates the list of peers from the site's membership, and returns it. A peer is another node of the site,
+// which may hold copies of this node's log files. The list is sorted by name, but starts after this node's own name and
+// wraps around. Every node thus has a different first peer, which spreads the copies over the nodes.
 func (s *Service) setPeers() []*peer {
 	names := slices.Sorted(slices.Values(s.cfg.Peers()))
 	after, _ := slices.BinarySearch(names, s.cfg.Node)
@@ -86,6 +87,7 @@ func (s *Service) pollPeer(ctx context.Context, p *peer) {
 			return err
 		})
 		if err == nil {
+			// Mark for restoring the files of which the peer has more than this node.
 			s.findMissing(p)
 		}
 		s.mu.Lock()

@@ -12,7 +12,9 @@ import (
 	"time"
 )
 
-// A request and its response are one frame each: header size 4 · body size 4 · header as JSON · body.
+// A request and its response are one frame each. A frame consists of the header's size (4 bytes), the body's size (4
+// bytes), the header as JSON, and the body. Each request concerns the copies of one owner, the node whose log files
+// they are.
 const (
 	opList   = "list"   // the response's body is the owner's files with their sizes, as JSON
 	opAppend = "append" // the response's Size is the file's durable size
@@ -93,7 +95,8 @@ func (s *Service) handleRequest(from string, h header, data []byte) (size int64,
 		return 0, nil, fmt.Errorf("there are no copies for %q here", h.Owner)
 	}
 	if h.Owner != from { // allowed only for adopting the files of a removed node
-		// Refuse to append, and refuse any access while the owner is still a member or the membership list is empty.
+		// A node may never append to another owner's files. It may access them otherwise only if the owner is known to
+		// have left the site: the list of members is not empty, and does not contain the owner.
 		if peers := s.cfg.Peers(); h.Op == opAppend || len(peers) == 0 || slices.Contains(peers, h.Owner) {
 			return 0, nil, fmt.Errorf("the copies of %s are not accessible to %s", h.Owner, from)
 		}

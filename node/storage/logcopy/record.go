@@ -13,8 +13,8 @@ import (
 	"fengsui/node/storage/eventstore/wal"
 )
 
-// A record is magic 4 · size 4 · CRC-32 of the body 4 · body, little-endian. The body is a batch, compressed with zstd
-// and then encrypted.
+// A record consists of a 4-byte magic, the 4-byte size of the body, the 4-byte CRC-32 of the body, and the body.
+// Numbers are little-endian. The body is a batch, compressed with zstd and then encrypted.
 const (
 	magic             = "FC1\x9d"
 	recordHeaderBytes = 12

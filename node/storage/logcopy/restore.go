@@ -21,7 +21,8 @@ const (
 	restoreBatchFiles = 32
 )
 
-// restore fetches the files that this node lacks, and inserts their logs into the store.
+// restore runs until ctx ends. It fetches from peers the log files that this node lacks, and inserts their logs into
+// the event store. A file that still has to be inserted is "marked": it has a marker file next to it on disk.
 func (s *Service) restore(ctx context.Context) {
 	var wait time.Duration
 	for sleepOrWake(ctx, s.wakeRestore, wait) {
@@ -43,9 +44,9 @@ func (s *Service) restore(ctx context.Context) {
 	}
 }
 
-// StoreLost schedules all files of this node to be inserted into the store again. Call it before the store's engine
-// starts. The markers are on disk when it returns, so the restore survives a crash after which the store no longer
-// looks empty.
+// StoreLost schedules all files of this node to be inserted into the store again. Call it when the store is found
+// empty, before the store's engine starts. The markers are on disk when it returns. If the node crashes later, the
+// store may no longer look empty, but the markers make the restore continue.
 func (s *Service) StoreLost() {
 	s.mu.Lock()
 	s.storeLostPendingRestore = true
@@ -91,7 +92,7 @@ func (s *Service) findMissing(p *peer) fileSizes {
 	s.mu.Unlock()
 	own, err := s.ownFolder.list()
 	if err != nil {
-		return nil // repair reports it
+		return nil // the repair loop reports this error
 	}
 	maps.DeleteFunc(peerFiles, func(name string, size int64) bool { return size <= own[name] || s.isExpired(name) })
 	s.mu.Lock()
@@ -148,8 +149,8 @@ func (s *Service) beginRestore(name string) (size int64, err error) {
 	return size, s.ownFolder.markForRestore(name)
 }
 
-// adopt takes ownership of the files of removed nodes. The copies are deleted under the old owner's name, so that a
-// later node of the same name does not restore them again.
+// adopt takes ownership of the files of removed nodes. It deletes the copies that are stored under the old owner's
+// name, so that a later node of the same name does not restore them again.
 func (s *Service) adopt(ctx context.Context) (err error) {
 	for _, owner := range s.cfg.Adopt {
 		if !isNodeName(owner) || owner == s.cfg.Node || slices.Contains(s.cfg.Peers(), owner) {
@@ -197,7 +198,7 @@ func (s *Service) adoptFrom(ctx context.Context, p *peer, owner string) error {
 		if err := s.fetch(ctx, p, owner, name, size); err != nil {
 			return err
 		}
-		if err := s.send(ctx, name, size); err != nil { // never fewer than two copies
+		if err := s.send(ctx, name, size); err != nil { // replicate it first, so that two copies remain after the removal
 			return err
 		}
 		if err := s.call(ctx, p, header{Op: opRemove, Owner: owner, Name: name}, nil, nil); err != nil {
@@ -219,8 +220,9 @@ func (s *Service) insertMarked(ctx context.Context) (err error) {
 	if err != nil || len(marked) == 0 {
 		return err
 	}
-	// The pump (the reader that moves events from the journal to the store) may still be inserting the same logs, so
-	// wait for it. Data appended to a file after this listing is left to the pump.
+	// The pump (the reader that moves events from the journal to the store) may still be inserting the same logs. So
+	// list the files' current sizes, and then wait until the pump has handled all logs accepted so far. Data that is
+	// appended to a file after this listing is left to the pump.
 	files, err := s.ownFolder.list()
 	if err != nil {
 		return err
@@ -252,8 +254,8 @@ func (s *Service) insertMarked(ctx context.Context) (err error) {
 		if !task.Sleep(ctx, s.cfg.StoreFlushDelay) {
 			return ctx.Err()
 		}
-		// A generation changes when the engine restarts, which may have lost the inserted logs. A generation of 0 is
-		// not relied on either.
+		// A generation counts the starts of the store's engine, and is 0 while the engine is down. If the engine was
+		// down or has restarted, it may have lost the inserted logs, so keep the markers.
 		if slices.Contains(before[:], 0) || generations() != before {
 			s.setRestoring(true, done...)
 			return errors.New("the store's engine has started again")
@@ -265,7 +267,8 @@ func (s *Service) insertMarked(ctx context.Context) (err error) {
 	return err
 }
 
-// pruneRestoring removes from s.restoring the files that are neither marked nor longer on a peer.
+// pruneRestoring removes from s.restoring the files that need no more work: they have no marker, and no peer has a
+// longer copy of them.
 func (s *Service) pruneRestoring(marked []string) {
 	own, _ := s.ownFolder.list() // on an error, every file that a peer has stays in s.restoring
 	s.mu.Lock()
@@ -291,7 +294,7 @@ func (s *Service) setRestoring(restoring bool, names ...string) {
 // insertFile reads the first size bytes of a file, and inserts the logs that the store lacks.
 func (s *Service) insertFile(ctx context.Context, name string, size int64) error {
 	file, err := os.ReadFile(s.ownFolder.path(name))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) { // a marker is written before its file
+	if err != nil && !errors.Is(err, fs.ErrNotExist) { // a marker can exist before its file does
 		return err
 	}
 	bodies, _, damaged := splitRecords(file[:min(size, int64(len(file)))])
@@ -308,12 +311,13 @@ func (s *Service) insertFile(ctx context.Context, name string, size int64) error
 
 // insertClass inserts the missing logs of one class. It relies on sequence numbers increasing within a file.
 func (s *Service) insertClass(ctx context.Context, store Store, class event.Class, bodies [][]byte) (err error) {
-	// Logs older than this are skipped, because the store would put them under today's date.
+	// Skip logs that are past the retention period, or within fileAgeMax of its end. The store would put a log that is
+	// too old under today's date.
 	oldest := s.cfg.Clock.Now().Add(fileAgeMax - s.cfg.Retention).UnixNano()
 	var decoded, missing event.Batch
 	var e event.Event
 	var stored []uint64
-	var checkedUpTo uint64 // stored lists the store's sequence numbers in the range that ends here
+	var checkedUpTo uint64 // the store has been queried for numbers below this; stored holds the last result
 	for _, body := range bodies {
 		if err := s.codec.decode(body, &decoded); err != nil {
 			return err

@@ -19,7 +19,7 @@ import (
 
 const (
 	fileBytesDefault = 32 << 20
-	freeMinDefault   = 1536 << 20 // above the store's 1 GiB limit, so that the store has priority
+	freeMinDefault   = 1536 << 20 // bytes to leave free; more than the 1 GiB that the event store leaves, so that copies stop first
 	fileAgeMax       = 24 * time.Hour
 	// minCopyDeadline is how long the health check tolerates a missing copy, even if Config.CopyTimeout is shorter.
 	minCopyDeadline = 5 * time.Second
@@ -48,7 +48,7 @@ type Config struct {
 	Dial       func(ctx context.Context, node string) (net.Conn, error)
 	Store      func(origin string) Store
 	IsRejected func(error) bool // reports whether the store has permanently rejected a batch
-	// how many of the journal's logs and alerts have been handed to the store or skipped
+	// Stored returns how many of the journal's logs and alerts have been handed to the store or skipped.
 	Stored          func() uint64
 	StoreFlushDelay time.Duration // time until the store has written inserted logs to disk
 	Retention       time.Duration // how long logs are kept
@@ -58,10 +58,14 @@ type Config struct {
 	Logger          *slog.Logger
 
 	FileBytes int64  // 0 = 32 MiB
-	FreeMin   uint64 // left on the disk; 0 = 1.5 GiB
+	FreeMin   uint64 // bytes to leave free on the disk; 0 = 1.5 GiB
 }
 
 // Service copies this node's logs, holds copies for other nodes, and restores lost logs.
+//
+// It writes the logs of the event journal to files, and ships each file to one peer. Every node that owns files here
+// has its own folder. A file is marked for restore, by a marker file beside it, while its logs may be missing from the
+// event store.
 type Service struct {
 	cfg          Config
 	codec        codec
@@ -70,7 +74,7 @@ type Service struct {
 
 	wakeShip, wakeRepair, wakeRestore chan struct{}
 
-	markAllMu sync.Mutex // held while all files are marked; taken before mu
+	markAllMu sync.Mutex // held while all files are being marked for restore; taken before mu
 
 	mu           sync.Mutex
 	folders      map[string]*folder
@@ -79,11 +83,12 @@ type Service struct {
 	reader       *wal.Reader
 	pending      []*pendingFile // files of this run that are still being written or lack a copy, oldest first
 	copiedLogs   uint64         // number of the journal's logs that have a copy
-	copyDeadline time.Time      // deadline for copying the first deadlineLogs logs; zero once they are copied
+	copyDeadline time.Time      // deadline for copying the journal's first deadlineLogs logs; zero once they are copied
 	deadlineLogs uint64         //
-	changed      chan struct{}  // closed and replaced when copied or peers change
+	changed      chan struct{}  // closed and replaced when copiedLogs or peers change
 
-	// The repair loop updates these two sizes.
+	// uncopiedBytes is the size of this node's files of which no peer has a complete copy. diskBytes is the size of all
+	// files on this disk. The repair loop updates both.
 	uncopiedBytes, diskBytes int64
 	restoring                map[string]bool // files whose logs are not all in the store
 	storeLostPendingRestore  bool            // the store was lost, and not every file is marked for restore yet
@@ -175,9 +180,9 @@ func (s *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-// Commit returns nil once every log already appended to the journal is on the disks of this node and one other. It also
-// returns nil if the copy takes longer than Config.CopyTimeout. Once the copy is overdue, calls stop waiting until it
-// has caught up.
+// Commit returns nil once every log already appended to the journal is on the disks of this node and one other. It
+// waits for the copy for at most Config.CopyTimeout, and then returns nil without it. If a copy is already past its
+// deadline, Commit does not wait at all, until copying has caught up.
 func (s *Service) Commit(ctx context.Context) error {
 	s.mu.Lock()
 	alone := len(s.peers) == 0 || s.cfg.Disabled
@@ -216,8 +221,8 @@ func (s *Service) Commit(ctx context.Context) error {
 
 func (s *Service) acceptedLogs() uint64 { return countLogs(s.cfg.Journal.Stats().Accepted) }
 
-// countLogs returns the number of events in t that are copied. That includes alerts, because those in the journal are
-// lines sent by devices and are not in the ledger.
+// countLogs returns the number of events in t that are copied: logs and alerts. The alerts in the journal are lines
+// that devices have sent. They need a copy because, unlike other alerts, they are not in the replicated ledger.
 func countLogs(t wal.Totals) uint64 { return t.Of(event.ClassLog) + t.Of(event.ClassAlert) }
 
 // startDeadlineLocked sets the deadline for copying the given number of logs, unless one is already set for earlier

@@ -10,13 +10,13 @@ import (
 
 // Status describes the state of log replication.
 type Status struct {
-	Active          bool   // there are other nodes, or files
-	Waiting         uint64 // logs of this run without a copy
-	Backlog         int64  // bytes of earlier files without a complete copy
-	Uncopied        uint64 // logs that left the journal before they were read
+	Active          bool   // the site has other nodes, or this node stores files of logs
+	Waiting         uint64 // logs accepted since this process started that have no copy yet
+	Backlog         int64  // bytes in files of earlier processes that have no complete copy
+	Uncopied        uint64 // logs that left the event journal before they could be read for copying
 	Restoring       int    // files being restored
 	Bytes           int64  // on this disk, counted every minute
-	UncopiedCommits uint64 // commits that returned before the copy was made
+	UncopiedCommits uint64 // commits that stopped waiting for their copy and returned without it
 	Problem         string // "" = healthy
 }
 
@@ -34,11 +34,13 @@ func (s *Service) Status() Status {
 		UncopiedCommits: s.uncopiedCommits,
 	}
 	if s.reader != nil && len(s.peers) > 0 {
+		// Reconcile returns the journal reader's counts, including the logs that it has missed.
 		_, counts := s.reader.Reconcile()
 		st.Waiting = accepted - min(accepted, s.copiedLogs)
 		st.Uncopied = counts.Missed
 	}
 	switch {
+	// A restore is under way or has yet to begin, and its last attempt failed.
 	case (len(s.restoring) > 0 || s.storeLostPendingRestore) && s.restoreErr != nil:
 		st.Problem = fmt.Sprintf("%s: %v", missing, s.restoreErr)
 	case len(s.restoring) > 0 || len(s.orphansLocked(s.peerNamesLocked())) > 0:
@@ -83,7 +85,7 @@ func (s *Service) orphansLocked(peers []string) []string {
 
 // Missing returns the reason why a search on this node would miss logs, or "" if it would not.
 func (s *Service) Missing() string {
-	peers := s.cfg.Peers() // a search must not see an older membership than the requesting node
+	peers := s.cfg.Peers() // not s.peers, which may be older than the membership known to the searching node
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.restoring) > 0 {
@@ -96,6 +98,8 @@ func (s *Service) Missing() string {
 		return fmt.Sprintf("the logs of %s, removed from the site, are in copies only: add a node of that name, or name it in store.adopt on one node",
 			strings.Join(orphans, ", "))
 	}
+	// A node that started without files may have a new disk. It cannot know whether it lacks logs until it has asked
+	// every peer.
 	for _, name := range peers {
 		if s.startedEmpty && !slices.ContainsFunc(s.peers, func(p *peer) bool { return p.name == name && p.tried }) {
 			return "the other nodes have not yet been asked for copies of this node's logs"

@@ -75,8 +75,8 @@ func (s *Service) awaitPeers(ctx context.Context) bool {
 	return false
 }
 
-// open creates the journal reader. It does not pin the journal, because a disk too full for copies must not stop the
-// inputs.
+// open creates the journal reader. The reader does not keep the journal from deleting unread logs, because a disk too
+// full for copies must not stop the inputs.
 func (w *writer) open() (err error) {
 	w.source, err = w.cfg.Journal.Reader(wal.ReaderConfig{Name: "copies", NoTraffic: true})
 	if err != nil {
@@ -87,7 +87,8 @@ func (w *writer) open() (err error) {
 	accepted, counts := w.source.Reconcile()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	// On the first open, count the acknowledged logs as copied, because repair handles the files of an earlier run.
+	// On the first open, count the acknowledged logs as copied. They are in files that an earlier process wrote, and
+	// Service.repair copies those files.
 	if w.reader == nil {
 		w.setCopiedLocked(accepted - counts.Waiting)
 	}
@@ -155,7 +156,7 @@ func (w *writer) writeRecord(ctx context.Context) error {
 	if err := w.cfg.Journal.Commit(ctx); err != nil {
 		return err
 	}
-	// at.Before counts the events that the journal accepted before this position.
+	// TotalsBefore counts, by class, the events that the journal accepted before this position.
 	if err := w.append(record, countLogs(at.TotalsBefore)); err != nil {
 		return err
 	}
@@ -195,6 +196,7 @@ func (w *writer) append(record []byte, logs uint64) error {
 	file.size = size
 	file.logs = logs
 	w.startDeadlineLocked(logs)
+	// Wake ship, which sends the new record to a peer.
 	notify(w.wakeShip)
 	return nil
 }
@@ -253,6 +255,7 @@ func (s *Service) send(ctx context.Context, name string, size int64) error {
 		}
 		err = s.call(ctx, p, header{Op: opAppend, Owner: s.cfg.Node, Name: name, Offset: peerSize}, data,
 			func(answer header, _ []byte) error {
+				// The peer answers with the new size of its copy, from which the next round of the loop continues.
 				if answer.Size == peerSize || answer.Size < 0 {
 					return fmt.Errorf("the peer accepted no data for %s", name)
 				}
