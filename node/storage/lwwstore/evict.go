@@ -80,7 +80,7 @@ func (s *Store) cutoff(t tables, key itemKey) int64 {
 	at, known := t.cutoffs[cutoffKey]
 	if !known {
 		if r := row(t.items.Get(s.encryptKey(cutoffKey))); r.live() {
-			at = r.at()
+			at = r.timestamp()
 		}
 		t.cutoffs[cutoffKey] = at
 	}
@@ -105,7 +105,7 @@ func (s *Store) oldestFirst(collection string) (list []candidate, err error) {
 	err = s.walk(itemKey{collection: collection, origin: s.cfg.Site}.bytes(), func(k []byte, r row) {
 		list = append(list, candidate{
 			key:      bytes.Clone(k),
-			at:       r.at(),
+			at:       r.timestamp(),
 			usage:    usageOf(s.decryptKey(k), r),
 			priority: -1, // not computed yet; see priorityOf
 		})
@@ -227,7 +227,7 @@ func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 		err := s.update(func(t tables) (done []entry, _ error) {
 			for i, c := range page {
 				old := row(t.items.Get(c.key))
-				if !old.live() || old.at() != c.at { // deleted, or rewritten since it was listed
+				if !old.live() || old.timestamp() != c.at { // deleted, or rewritten since it was listed
 					continue
 				}
 				e := s.decodeRow(c.key, old)

@@ -32,10 +32,10 @@ func (s *Store) sweep() error {
 		if ttl > 0 && s.cfg.Clock.Age(r.arrived()) > ttl {
 			return true
 		}
-		if r.live() && s.isExpired(key, r.at()) {
+		if r.live() && s.isExpired(key, r.timestamp()) {
 			return true
 		}
-		return s.isEvicted(t, key, r.at())
+		return s.isEvicted(t, key, r.timestamp())
 	})
 }
 
@@ -48,7 +48,7 @@ func (s *Store) applyCutoffs(list []entry) (err error) {
 		if e.collection == cutoffCollection && !applied[e.itemKey] {
 			applied[e.itemKey] = true
 			prefix := itemKey{collection: e.key, origin: e.origin}.bytes()
-			isEvicted := func(t tables, key itemKey, r row) bool { return s.isEvicted(t, key, r.at()) }
+			isEvicted := func(t tables, key itemKey, r row) bool { return s.isEvicted(t, key, r.timestamp()) }
 			err = errors.Join(err, s.removeRows(prefix, isEvicted))
 		}
 	}
@@ -68,7 +68,7 @@ func (s *Store) removeRows(prefix []byte, shouldRemove func(tables, itemKey, row
 					continue
 				}
 				if r.live() {
-					removed = append(removed, entry{itemKey: key, at: r.at()})
+					removed = append(removed, entry{itemKey: key, at: r.timestamp()})
 				}
 				err = errors.Join(err, s.replace(t, key, diskKey, r, nil))
 			}

@@ -55,7 +55,7 @@ type row []byte
 const rowHeaderBytes = 29
 
 func (r row) changeNumber() []byte { return r[:8] }
-func (r row) at() int64            { return int64(binary.BigEndian.Uint64(r[8:])) }
+func (r row) timestamp() int64     { return int64(binary.BigEndian.Uint64(r[8:])) }
 func (r row) arrived() time.Time   { return time.Unix(0, int64(binary.BigEndian.Uint64(r[16:]))) }
 func (r row) replicateUp() bool    { return r[24] == 1 }
 func (r row) memorySize() int      { return int(binary.BigEndian.Uint32(r[25:])) }
@@ -81,7 +81,7 @@ const (
 // encryptKey returns the on-disk form of an item's key. Keys contain addresses and names, so they are encrypted too.
 // The encryption is deterministic and always uses the site's first key, so that lookups work.
 func (s *Store) encryptKey(key itemKey) []byte {
-	group := s.plainGroup()
+	group := s.defaultGroupTag()
 	if end := strings.IndexAny(key.key, separators); end >= 0 {
 		group = s.groupTag(key.key[:end+1])
 	}
@@ -304,15 +304,15 @@ func (s *Store) assignTimestamp(t tables, key itemKey, old row, now time.Time) i
 		s.lastTimestamp = at
 	}
 	if old != nil {
-		at = max(at, old.at()+1)
+		at = max(at, old.timestamp()+1)
 	}
 	return at
 }
 
 // isNewer reports whether e wins over the stored row. It compares timestamps, and breaks ties by the value bytes.
 func (s *Store) isNewer(e entry, k []byte, old row) bool {
-	if e.at != old.at() {
-		return e.at > old.at()
+	if e.at != old.timestamp() {
+		return e.at > old.timestamp()
 	}
 	return bytes.Compare(e.compressed, s.decodeRow(k, old).compressed) > 0
 }
@@ -328,7 +328,7 @@ func (s *Store) encodeRow(e entry, k []byte, changeNumber uint64, arrived time.T
 }
 
 func (s *Store) decodeRow(k []byte, r row) entry {
-	e := entry{itemKey: s.decryptKey(k), at: r.at(), replicateUp: r.replicateUp()}
+	e := entry{itemKey: s.decryptKey(k), at: r.timestamp(), replicateUp: r.replicateUp()}
 	if r.live() {
 		var err error
 		e.compressed, err = s.cfg.Sealer.Open(nil, r[rowHeaderBytes:], k)

@@ -26,7 +26,7 @@ const (
 func (s *Store) walkUpwardItems(origin identity.Site, each func(k []byte, digest uint64)) error {
 	return s.walk(nil, func(k []byte, r row) {
 		if r.replicateUp() && parseItemKey(k).origin == origin {
-			sum := gmcrypto.SM3(s.decryptKey(k).bytes(), encodeUint64(uint64(r.at())))
+			sum := gmcrypto.SM3(s.decryptKey(k).bytes(), encodeUint64(uint64(r.timestamp())))
 			each(k, binary.BigEndian.Uint64(sum[:]))
 		}
 	}, func() bool { return true })

@@ -125,7 +125,7 @@ func readProofs(r io.Reader, list []entry) (chains [][]byte, err error) {
 
 // gainsProof reports whether e is a signed copy of a row that is stored unsigned.
 func (s *Store) gainsProof(t tables, e entry, k []byte, old row) bool {
-	if e.proof == nil || e.origin == s.cfg.Site || e.at != old.at() {
+	if e.proof == nil || e.origin == s.cfg.Site || e.at != old.timestamp() {
 		return false
 	}
 	stored := s.decodeRowWithProof(t, k, old)

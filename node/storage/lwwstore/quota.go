@@ -19,8 +19,8 @@ const (
 	objectBytes = 64
 )
 
-// charge is a change to a quota counter. A limit of 0 means unlimited.
-type charge struct {
+// quotaCharge is a change to a quota counter. A limit of 0 means unlimited.
+type quotaCharge struct {
 	counterKey    string
 	amount, limit int64
 }
@@ -35,7 +35,7 @@ func chargedBytes(key itemKey, r row) int64 {
 }
 
 // charges returns the counter changes for replacing the row old with r. Either may be nil.
-func (s *Store) charges(key itemKey, old, r row) []charge {
+func (s *Store) charges(key itemKey, old, r row) []quotaCharge {
 	origin := string(key.origin)
 	localSite := string(s.cfg.Site)
 	collectionKey := string(itemKey{collection: key.collection, origin: key.origin}.bytes())
@@ -54,7 +54,7 @@ func (s *Store) charges(key itemKey, old, r row) []charge {
 	}
 	// Three counters always apply: the origin's bytes, its bytes in this collection, and its number of keys in this
 	// collection, excluding tombstones.
-	list := []charge{
+	list := []quotaCharge{
 		{counterKey: origin, amount: bytesAdded, limit: quota},
 		// One collection may use three quarters of the quota, so that a full one leaves space for the others.
 		{counterKey: collectionKey + "bytes", amount: bytesAdded, limit: quota / 4 * 3},
@@ -71,7 +71,7 @@ func (s *Store) charges(key itemKey, old, r row) []charge {
 	}
 	// Sites below a county also share one counter with all sites whose codes have the same first groupDigits digits.
 	if len(origin) > groupDigits {
-		list = append(list, charge{
+		list = append(list, quotaCharge{
 			counterKey: "within " + origin[:groupDigits],
 			amount:     bytesAdded,
 			limit:      withinCountyQuotaBytes,
@@ -81,7 +81,7 @@ func (s *Store) charges(key itemKey, old, r row) []charge {
 }
 
 func (s *Store) fitsQuotas(t tables, key itemKey, old, r row) bool {
-	return !slices.ContainsFunc(s.charges(key, old, r), func(c charge) bool {
+	return !slices.ContainsFunc(s.charges(key, old, r), func(c quotaCharge) bool {
 		return c.amount > 0 && c.limit > 0 && t.counter([]byte(c.counterKey))+c.amount > c.limit
 	})
 }

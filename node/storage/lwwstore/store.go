@@ -52,7 +52,7 @@ type Store struct {
 	evictors      sync.Map             // collection name → *evictor
 	file          atomic.Pointer[file] // nil until something is written
 
-	plainGroup func() []byte // group prefix of keys without a separator
+	defaultGroupTag func() []byte // group prefix of keys without a separator
 
 	writeMu       sync.Mutex // held until watchers have been notified
 	watchers      map[string][]func(entry)
@@ -100,7 +100,7 @@ func Open(cfg Config) (*Store, error) {
 	s := &Store{cfg: cfg, watchers: map[string][]func(entry){}}
 	s.optionsByName.Store(cutoffCollection, Options{Name: cutoffCollection, ReplicateUp: true})
 	s.changed.Store(new(make(chan struct{})))
-	s.plainGroup = sync.OnceValue(func() []byte { return s.groupTag("") })
+	s.defaultGroupTag = sync.OnceValue(func() []byte { return s.groupTag("") })
 	return s, s.reopen()
 }
 
