@@ -32,8 +32,10 @@ func (s *Store) Export(w io.Writer) (err error) {
 }
 
 // Import loads an export into a store that has no watchers yet, and returns the number of this site's own items in each
-// collection. After an error, the items read so far remain stored. Peers see a different file ID, so they resend all
-// their items.
+// collection. After an error, the items read so far remain stored.
+//
+// Each store file has a random ID, and a peer's replication position is valid only for that ID. The export does not
+// include the ID, so the peers resend all their items after an import.
 func (s *Store) Import(r io.Reader) (ownCounts map[string]int, err error) {
 	ownCounts = map[string]int{}
 	in := bufio.NewReader(r)
@@ -63,8 +65,9 @@ func (s *Store) Import(r io.Reader) (ownCounts map[string]int, err error) {
 	return ownCounts, err
 }
 
-// importPage stores pairs of on-disk key and row, and counts this site's items in own. Rows keep their change numbers,
-// and the change log's sequence is raised to the highest of them.
+// importPage stores a batch of exported items, and counts those of this site in ownCounts. Each row keeps its change
+// number, which is its position in the change log. The log's sequence is raised to the highest of these numbers, so
+// that later changes get higher ones.
 func (s *Store) importPage(t tables, page []keyAndRow, ownCounts map[string]int) error {
 	for _, item := range page {
 		key := s.decryptKey(item[0])

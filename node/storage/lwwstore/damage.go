@@ -21,7 +21,7 @@ import (
 type guardedDB struct {
 	db         *boltfile.DB
 	store      *Store
-	retireOnce sync.Once // triggered by damage or by Close
+	retireOnce sync.Once // retires the file, either to replace it after damage or in Close
 }
 
 // View runs a read-only transaction.
@@ -36,8 +36,9 @@ func (g *guardedDB) View(f func(*bbolt.Tx) error) error {
 // Update runs a read-write transaction.
 func (g *guardedDB) Update(f func(*bbolt.Tx) error) error {
 	change := func(tx *bbolt.Tx) error {
-		// While sessions of a replaced file are still running, any cursor that they store is wrong for this file, so
-		// the cursors are deleted.
+		// A cursor records how far a peer's changes have been received. A replication session that began before the
+		// file was replaced may still store its cursor, although the new file lacks those changes. So while any such
+		// session is running, every transaction also deletes the cursors.
 		if err := f(tx); err != nil || g.store.inbound.stale.Load() == 0 {
 			return err
 		}
@@ -109,8 +110,8 @@ func deleteCursors(tx *bbolt.Tx) (err error) {
 	return err
 }
 
-// inboundSessions tracks the sessions in which peers push changes. Their positions refer to the file that was open when
-// they began, so they must end when that file is replaced.
+// inboundSessions tracks the replication sessions in which peers push their changes. A session's cursor is valid only
+// for the file that was open when the session began, so the sessions must end when that file is replaced.
 type inboundSessions struct {
 	mu    sync.Mutex
 	open  map[*context.CancelFunc]bool
@@ -142,7 +143,7 @@ func (s *Store) Receive(ctx context.Context, conn net.Conn, peer identity.Peer) 
 	defer func() {
 		sessions.mu.Lock()
 		defer sessions.mu.Unlock()
-		// cancelAll has removed this session and counted it as stale.
+		// If the session is no longer listed, cancelAll has removed it and counted it as stale. Undo that count.
 		if !sessions.open[&cancel] {
 			sessions.stale.Add(-1)
 		}

@@ -22,10 +22,12 @@ const (
 	Referenced                  // a user's record refers to it; never evicted and never expires
 )
 
-// cutoffCollection is the collection that replicates evictions. An item's key is a collection's name, and its timestamp
-// is the cutoff: the origin's items up to that time are evicted, and are not accepted again. Unlike tombstones, a
-// cutoff needs no space per item. As with any two writes, the later of two cutoffs wins. Earlier releases store and
-// forward cutoffs, but do not evict the items.
+// cutoffCollection is the collection through which evictions are replicated. Each of its items is a cutoff. The key is
+// the name of the collection to evict from, and the timestamp is the cutoff time. Items of the same origin (the site
+// that wrote them) up to that time are evicted, and are not accepted again.
+//
+// Unlike tombstones, a cutoff needs no space per evicted item. As with any two writes, the later of two cutoffs wins.
+// Earlier releases store and forward cutoffs, but do not evict the items.
 const cutoffCollection = "cutoffs"
 
 const (
@@ -44,9 +46,9 @@ type evictor struct {
 	stuckAt Usage // usage when nothing could be evicted; retried after growth by 1/8 of the limit
 }
 
-// Evict makes the collection drop its oldest items, on all nodes and at the sites above, when this site has limit items
-// or they fill their share of the store. A quarter is evicted at a time. priority is called during writes, outside the
-// store's lock. Call Evict before the store runs.
+// Evict enables eviction for the collection. Eviction starts when this site has limit items in the collection, or when
+// those items fill their share of the store. It drops the oldest quarter, on all nodes and at the sites above. priority
+// is called during writes, outside the store's lock. Call Evict before the store runs.
 //
 // Options.MaxKeysPerOrigin should be twice the limit, because a peer that is catching up receives new items before the
 // cutoff that evicts the old ones.
@@ -132,7 +134,8 @@ func (s *Store) priorityOf(ev *evictor, c *candidate) Priority {
 	return c.priority
 }
 
-// writeEvicting writes list in batches, and evicts between them.
+// writeEvicting writes list in batches, and evicts after each batch. If a batch fails with ErrFull, it continues with
+// the next one and returns that error at the end.
 func (s *Store) writeEvicting(ev *evictor, list []entry) (fullErr error) {
 	for part := range slices.Chunk(list, evictBatchSize) {
 		if err := s.write(part, nil); errors.Is(err, ErrFull) {
@@ -253,7 +256,8 @@ func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 	return nil
 }
 
-// renewReferenced keeps referenced items from expiring. Items in the last quarter of their TTL are reset to half of it.
+// renewReferenced keeps referenced items from expiring. An item in the last quarter of its TTL gets a newer timestamp,
+// which leaves it half of the TTL.
 func (s *Store) renewReferenced(now time.Time) (err error) {
 	s.evictors.Range(func(_, value any) bool {
 		ev := value.(*evictor)

@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// isExpired reports whether an item of this site has outlived its TTL. Its age counts from the time of the write, which
-// is the same on all nodes however late they received it. Lower sites may have wrong clocks, so the age of their items
-// counts from arrival instead (see sweep).
+// isExpired reports whether an item that this site wrote at the time at (in Unix nanoseconds) has outlived its TTL. The
+// time of the write is the same on all nodes, however late they received the item. isExpired returns false for items of
+// lower sites. Their clocks may be wrong, so sweep counts the age of their items from arrival instead.
 func (s *Store) isExpired(key itemKey, at int64) bool {
 	opts, known := s.optionsByName.Load(key.collection)
 	if !known || key.origin != s.cfg.Site {
@@ -18,14 +18,17 @@ func (s *Store) isExpired(key itemKey, at int64) bool {
 	return ttl > 0 && s.cfg.Clock.Age(time.Unix(0, at)) > ttl
 }
 
-// sweep removes expired and evicted items, and the items of sites that are no longer below this one.
+// sweep removes expired items, items that were evicted because their collection reached its size limit, and the items
+// of sites that are no longer below this one.
 func (s *Store) sweep() error {
+	// Items that are still referenced must not expire, so refresh their timestamps first.
 	if err := s.renewReferenced(s.cfg.Clock.Now()); err != nil {
 		return err
 	}
 	return s.removeRows(nil, func(t tables, key itemKey, r row) bool {
 		ttl := s.optionsOf(key.collection).TTL
-		// Tombstones, and items whose origin is no longer in this site's subtree, expire after fallbackTTL.
+		// Two kinds of row expire after fallbackTTL: tombstones (rows that are not live), and items from a site whose
+		// data no longer passes through this site.
 		if !r.live() || !s.cfg.Tree.Carries(s.cfg.Site, key.origin) {
 			ttl = fallbackTTL
 		}
@@ -39,9 +42,9 @@ func (s *Store) sweep() error {
 	})
 }
 
-// applyCutoffs removes the items evicted by any cutoff entries in list. A cutoff's key names a collection, and its
-// timestamp is the time up to which that collection's items are evicted. If the node stops first, the next sweep
-// removes them.
+// applyCutoffs removes the items that the cutoff entries in list evict. A cutoff is an entry in cutoffCollection. Its
+// key names a collection, and that collection's items are evicted up to the cutoff's timestamp. If the node stops
+// before they are removed, the next sweep removes them.
 func (s *Store) applyCutoffs(list []entry) (err error) {
 	applied := map[itemKey]bool{}
 	for _, e := range list {
@@ -55,16 +58,16 @@ func (s *Store) applyCutoffs(list []entry) (err error) {
 	return err
 }
 
-// removeRows removes the rows under prefix for which shouldRemove returns true, from this file only. The key that
-// shouldRemove receives is still encrypted.
+// removeRows removes the rows under prefix for which shouldRemove returns true. The removal affects only this node's
+// file, and is not replicated. The key that shouldRemove receives is still encrypted.
 func (s *Store) removeRows(prefix []byte, shouldRemove func(tables, itemKey, row) bool) (err error) {
 	var page [][]byte
 	remove := func(t tables) (removed []entry, err error) {
 		for _, diskKey := range page {
-			// recheck, because the row may have been rewritten
+			// Check again, because the row may have been rewritten since its key was collected.
 			if r := row(t.items.Get(diskKey)); r != nil && shouldRemove(t, parseItemKey(diskKey), r) {
 				key := s.decryptKey(diskKey)
-				if !bytes.Equal(s.encryptKey(key), diskKey) { // its key cannot be decrypted
+				if !bytes.Equal(s.encryptKey(key), diskKey) { // decryption failed, so leave the row
 					continue
 				}
 				if r.live() {

@@ -49,7 +49,8 @@ type peerCursor struct {
 }
 
 // row is an item on disk. Its fields are the change number (8 bytes), the timestamp at the origin (8), the arrival time
-// (8), the replicate-up flag (1), the estimated size in memory (4) and the encrypted value. A tombstone has no value.
+// (8), the replicate-up flag (1), the estimated size in memory (4) and the encrypted value. The origin is the site that
+// wrote the item. A tombstone, which records a deletion, has no value.
 type row []byte
 
 const rowHeaderBytes = 29
@@ -71,16 +72,18 @@ func parseItemKey(k []byte) itemKey {
 	return itemKey{collection, identity.Site(origin), key}
 }
 
-// Keys that are equal up to their first separator form a group. They are stored together behind a tag of groupBytes
-// bytes, so that such a prefix can be found without a full scan.
+// Keys that are equal up to their first separator form a group. On disk, each encrypted key is preceded by a tag of
+// groupBytes bytes that identifies its group. The keys of a group are therefore adjacent, and can be found without a
+// full scan.
 const (
 	separators = "/\n"
 	groupBytes = 8
 )
 
 // encryptKey returns the on-disk form of an item's key. Keys contain addresses and names, so they are encrypted too.
-// The encryption is deterministic and always uses the site's first key, so that lookups work.
+// The encryption is deterministic and always uses the site's first encryption key, so that lookups work.
 func (s *Store) encryptKey(key itemKey) []byte {
+	// All keys without a separator share one group tag.
 	group := s.defaultGroupTag()
 	if end := strings.IndexAny(key.key, separators); end >= 0 {
 		group = s.groupTag(key.key[:end+1])
@@ -90,7 +93,8 @@ func (s *Store) encryptKey(key itemKey) []byte {
 	return s.cfg.Sealer.SealDeterministicWithKey(firstKeyGeneration, prefix, []byte(key.key))
 }
 
-// groupTag returns the keyed hash that precedes, on disk, all encrypted keys with this prefix.
+// groupTag returns the keyed hash that precedes, on disk, all encrypted keys with this prefix. The string passed to
+// BlindIndex is a fixed label for this use of the hash.
 func (s *Store) groupTag(prefix string) []byte {
 	return s.cfg.Sealer.BlindIndex("shelf", []byte(prefix))[:groupBytes]
 }
@@ -168,6 +172,9 @@ func (s *Store) Close() error {
 }
 
 // tables holds the buckets and state of one transaction.
+//
+// A cutoff is the time up to which the items of one collection and origin have been evicted. Items with a timestamp up
+// to the cutoff are not accepted again. Cutoffs are themselves stored and replicated as items of cutoffCollection.
 type tables struct {
 	items, log, counters, peers *bbolt.Bucket
 
@@ -241,8 +248,8 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 			inFuture := from != nil && from.child && e.at > now.Add(maxClockSkew).UnixNano()
 			switch {
 			case e.collection == cutoffCollection && inFuture:
-				// Drop the entry. A cutoff is an eviction time, and replacing it with the arrival time would evict
-				// everything.
+				// Drop a cutoff that is dated too far in the future. Giving it the current time, as the next case does
+				// for other entries, would evict all existing items.
 				continue
 			case e.collection != cutoffCollection && (from == nil || inFuture):
 				// A local write, or a child's write that is dated too far in the future, gets its timestamp here.
@@ -252,9 +259,9 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 			case !e.isTombstone() && s.isExpired(e.itemKey, e.at):
 				continue
 			}
-			// A signed copy of a row that is stored unsigned only adds the proof, and keeps the arrival time.
-			// Otherwise, skip a local deletion of an item that does not exist, and any entry that loses to the stored
-			// row.
+			// A proof is the origin's signature of an item. If e is a signed copy of a row that is stored unsigned, it
+			// only adds the proof, and the row keeps its arrival time. Otherwise e is skipped if it is a local deletion
+			// of an item that does not exist, or if it is not newer than the stored row.
 			arrived := now
 			e.unchanged = old != nil && s.gainsProof(t, e, diskKey, old)
 			deletesMissingItem := from == nil && e.isTombstone() && !old.live()
@@ -268,8 +275,8 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 			}
 			changeNumber := t.nextChangeNumber(now)
 			r := s.encodeRow(e, diskKey, changeNumber, arrived)
-			// For a row of another site, relay records its proof (the origin's signature) and the child whose quota it
-			// uses.
+			// For a row of another site, relay holds the row's proof and names the child site whose quota the row uses.
+			// It is nil for a row of this site.
 			relay, fitsQuota := s.newRelayInfo(t, e, diskKey, r)
 			if !fitsQuota || !s.fitsQuotas(t, e.itemKey, old, r) || !s.withinLimit(t, e.itemKey, old, r, from) {
 				s.refuse(e.itemKey, "has no more room")
@@ -291,13 +298,14 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 	return refused, err
 }
 
-// assignTimestamp returns a timestamp for a write that is later than both the row it replaces and the cutoff. In an
-// evicting collection timestamps are unique, so that a cutoff can separate any two items.
+// assignTimestamp returns the timestamp for a write. The timestamp is later than both the replaced row and the cutoff.
+// In a collection that evicts its oldest items, timestamps are also unique, so that a cutoff can fall between any two
+// items.
 func (s *Store) assignTimestamp(t tables, key itemKey, old row, now time.Time) int64 {
 	at := max(now.UnixNano(), s.cutoff(t, key)+1)
 	if s.evictor(key.collection) != nil {
-		// If the clock has not passed the last timestamp, continue from that one. A gap of a second or more means that
-		// the clock was set back, and the clock is then followed.
+		// If the clock has not passed the last assigned timestamp, continue from that timestamp. If the clock is behind
+		// by a second or more, however, it was set back, and its time is used as it is.
 		if at <= s.lastTimestamp && s.lastTimestamp-at < int64(time.Second) {
 			at = s.lastTimestamp + 1
 		}

@@ -14,15 +14,16 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// A hand-back restores a site's items from its parent. The child sends the number of its own items and a short digest
-// of each. The parent sends the missing items in pages, with the child's signatures, followed by an empty page.
+// In a hand-back, a parent site returns the items that a child site has lost, for example in a restore. The child sends
+// the number of its own items and a short digest of each. The parent sends the missing items in pages, with the child's
+// signatures, followed by an empty page.
 const (
 	digestsMax     = 1 << 20    // a child with more items receives some duplicates
 	handBackCursor = "handback" // name of the peer cursor whose number is 1 once a hand-back has completed
 )
 
 // walkUpwardItems calls each with the key and digest of every item of origin that replicates upward, including
-// tombstones.
+// tombstones. The digest covers the item's key and the time of its write.
 func (s *Store) walkUpwardItems(origin identity.Site, each func(k []byte, digest uint64)) error {
 	return s.walk(nil, func(k []byte, r row) {
 		if r.replicateUp() && parseItemKey(k).origin == origin {
@@ -32,8 +33,8 @@ func (s *Store) walkUpwardItems(origin identity.Site, each func(k []byte, digest
 	}, func() bool { return true })
 }
 
-// HandedBack reports whether this file has received its site's items from the parent. It is false for a new or restored
-// file.
+// HandedBack reports whether this store has received its site's items from the parent. It is false if the store's file
+// is new or restored.
 func (s *Store) HandedBack() bool {
 	cursor := peerCursor{peer: handBackCursor}
 	return s.loadCursor(&cursor) == nil && cursor.number == 1
@@ -46,7 +47,8 @@ func (s *Store) IsEmpty() bool {
 	return empty
 }
 
-// ServeOwn sends a child those of its own items that it lacks.
+// ServeOwn is the parent's side of a hand-back. It sends the child the items that originated at the child but that the
+// child no longer has.
 func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
 	var count uint32
 	if err := binary.Read(conn, binary.BigEndian, &count); err != nil {
@@ -143,8 +145,8 @@ func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identit
 		}
 		received += len(page)
 	}
-	// Record that the hand-back is complete, but do not create a file for that: a site that observes nothing needs
-	// none.
+	// Record that the hand-back is complete, but only if the store already has a file. A site that has never stored an
+	// item needs no file.
 	if s.file.Load() != nil {
 		_, err = s.apply(nil, &peerCursor{peer: handBackCursor, number: 1}, time.Now())
 	}

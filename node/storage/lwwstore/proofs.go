@@ -15,13 +15,16 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// signatureProbe is the number of the empty page with which a sender offers signatures. An earlier release echoes it.
-// This release replies with its position in the sender's signed changes, and from then on each page is followed by its
-// proofs.
+// signatureProbe is a special page number. Stores replicate their entries in numbered pages, and a sender offers
+// signatures by sending an empty page with this number.
+//
+// A receiver that does not support signatures echoes the number. Any other receiver replies with the number of the last
+// change that it has received with signatures. From then on, each page is followed by its proofs. A proof is the
+// signature of an entry's origin, the site that wrote the entry.
 const signatureProbe = math.MaxUint64
 
-// digest hashes the entry as its origin wrote it. It uses the original timestamp, because a site above may have lowered
-// e.at.
+// digest hashes the entry as its origin wrote it. A site above may have lowered e.at, in which case e.signedAt holds
+// the original timestamp. The digest therefore uses the later of the two.
 func (e entry) digest() [32]byte {
 	key := e.bytes()
 	return gmcrypto.SM3(encodeUint64(uint64(len(key))), key, encodeUint64(uint64(max(e.at, e.signedAt))),
@@ -44,8 +47,10 @@ func (s *Store) sign(ctx context.Context, list []entry) ([][]byte, error) {
 	return chains, err
 }
 
-// verify returns the entries from another site that may be stored. Unsigned entries that would change nothing are
-// dropped first, because they may predate signatures.
+// verify returns the entries from another site that may be stored.
+//
+// It first drops the unsigned entries that are not newer than the stored row. They would change nothing, and may have
+// been written before signatures were in use, so they are not submitted for verification.
 func (s *Store) verify(ctx context.Context, from identity.Site, chains [][]byte, list []entry) ([]entry, error) {
 	if err := s.view(func(t tables) {
 		list = slices.DeleteFunc(list, func(e entry) bool {
@@ -80,9 +85,11 @@ func (s *Store) verify(ctx context.Context, from identity.Site, chains [][]byte,
 	return accepted, nil
 }
 
-// appendProofs appends the number of chains and then each chain prefixed with its length, both numbers in two bytes.
-// For each entry it then appends the length of its proof in one byte and, if there is a proof, the signed timestamp and
-// the proof.
+// appendProofs appends the certificate chains and proofs that follow a page.
+//
+// The number of chains comes first, in two bytes. Each chain follows, prefixed with its length in two bytes. Then each
+// entry has the length of its proof in one byte. If that length is not 0, the signed timestamp in eight bytes and the
+// proof follow.
 func appendProofs(b []byte, chains [][]byte, list []entry) []byte {
 	b = binary.BigEndian.AppendUint16(b, uint16(len(chains)))
 	for _, chain := range chains {
@@ -97,7 +104,8 @@ func appendProofs(b []byte, chains [][]byte, list []entry) []byte {
 	return b
 }
 
-// readProofs fills in the proofs of a page, and returns its chains.
+// readProofs reads the output of appendProofs. It fills in the proofs of the page's entries, and returns the
+// certificate chains.
 func readProofs(r io.Reader, list []entry) (chains [][]byte, err error) {
 	readBytes := func(n int) []byte {
 		b := make([]byte, n)

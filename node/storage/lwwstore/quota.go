@@ -8,9 +8,9 @@ import (
 )
 
 const (
-	ownQuotaBytes          = 4 << 30   // for this site, over all collections
+	ownQuotaBytes          = 4 << 30   // for the data of this site, over all collections
 	lowerSiteQuotaBytes    = 256 << 20 // for each site below
-	withinCountyQuotaBytes = 512 << 20 // for all sites within one county, which could invent a million of them
+	withinCountyQuotaBytes = 512 << 20 // shared by all sites below one county, because the county could create any number of them
 
 	// countyDigits is the length of a county's site code. The sites below a county have longer codes that begin with
 	// it.
@@ -25,8 +25,8 @@ type quotaCharge struct {
 	amount, limit int64
 }
 
-// chargedBytes returns the size of a row for quota purposes: the larger of its stored and decoded sizes, plus the key
-// twice, because both the items bucket and the change log hold it.
+// chargedBytes returns the size of a row for quota purposes. That is the larger of its stored and decoded sizes, plus
+// twice the size of its key. The key counts twice because both the items bucket and the change log hold it.
 func chargedBytes(key itemKey, r row) int64 {
 	if r == nil {
 		return 0
@@ -34,7 +34,8 @@ func chargedBytes(key itemKey, r row) int64 {
 	return int64(max(len(r), r.memorySize()) + 2*len(key.bytes()))
 }
 
-// charges returns the counter changes for replacing the row old with r. Either may be nil.
+// charges returns the counter changes for replacing the row old with r. Either may be nil. The row is charged to its
+// origin, which is the site that wrote it.
 func (s *Store) charges(key itemKey, old, r row) []quotaCharge {
 	origin := string(key.origin)
 	localSite := string(s.cfg.Site)
@@ -64,12 +65,14 @@ func (s *Store) charges(key itemKey, old, r row) []quotaCharge {
 			limit:      int64(s.optionsOf(key.collection).MaxKeysPerOrigin),
 		},
 	}
-	// If the origin's code extends this site's code, this site is a county or lies below one. Each of its direct
-	// children, whose codes have two more digits, then forms a group of its own.
+	// Only the codes of counties and lower sites are prefixes of their descendants' codes. If this site is one of
+	// those, the sites below it are grouped by its direct children instead of by county. A direct child's code has two
+	// more digits.
 	if strings.HasPrefix(origin, localSite) {
 		groupDigits = len(localSite) + 2
 	}
-	// Sites below a county also share one counter with all sites whose codes have the same first groupDigits digits.
+	// If the origin's code is longer than groupDigits, a fourth counter applies. The origin shares it with all other
+	// such sites whose codes have the same first groupDigits digits.
 	if len(origin) > groupDigits {
 		list = append(list, quotaCharge{
 			counterKey: "within " + origin[:groupDigits],
@@ -80,18 +83,20 @@ func (s *Store) charges(key itemKey, old, r row) []quotaCharge {
 	return list
 }
 
+// fitsQuotas reports whether replacing the row old with r keeps every counter that grows within its limit.
 func (s *Store) fitsQuotas(t tables, key itemKey, old, r row) bool {
 	return !slices.ContainsFunc(s.charges(key, old, r), func(c quotaCharge) bool {
 		return c.amount > 0 && c.limit > 0 && t.counter([]byte(c.counterKey))+c.amount > c.limit
 	})
 }
 
-// estimateMemory estimates the size of a decoded value, as watchers hold it in memory. That is its uncompressed length,
-// except for a list of {} or null, where each element becomes a whole struct.
+// estimateMemory estimates how much memory a value takes once a watcher has decoded it. The estimate is usually the
+// length of the uncompressed JSON. A list of {} or null elements is short as text, but each element becomes a whole
+// struct, so the estimate is at least objectBytes for each object.
 func estimateMemory(compressed []byte) int {
 	text, _ := s2.Decode(nil, compressed) // empty for a tombstone or an undecodable value
-	// Count the objects and the null list elements outside strings. An n that does not follow a colon begins a null
-	// that is not a field's value.
+	// Count the objects and the null list elements outside strings. Outside a string, the letter n can only begin
+	// "null". After a colon, that null is a field's value; otherwise it is a list element.
 	objects, quoted := 0, false
 	for i := 0; i < len(text); i++ {
 		c := text[i]
@@ -105,8 +110,8 @@ func estimateMemory(compressed []byte) int {
 			objects++
 		}
 	}
-	// Use the length that the compressed value declares. It is available even for a damaged value, and the receiving
-	// store relies on this length.
+	// Use the length that the compressed value declares rather than len(text). The declared length is available even if
+	// the value is damaged, and a store that receives the value relies on it.
 	length, _ := s2.DecodedLen(compressed)
 	return max(length, objects*objectBytes)
 }

@@ -8,20 +8,26 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// bucketRelayed holds a relayInfo for each row of another site, under the row's key. Earlier releases do
-// not update this bucket, so a relayInfo is valid only for the change number that it names.
+// bucketRelayed holds a relayInfo for each row of another site, under the row's key. Every write gives a row a new
+// change number. Earlier releases rewrite rows without updating this bucket, so a relayInfo is valid only while its
+// change number equals the row's.
 const bucketRelayed = "relayed"
 
-// These quotas cover all items of one child and its subtree, including proofs. A child gains no space by inventing
-// sites.
+// These quotas limit the items of one child site together with all sites below it, so a child gains no space by
+// inventing sites. The child's tier decides which quota applies. Proofs (the signatures of the items' origins) count
+// too.
 const (
 	countyQuotaBytes   = 1 << 30
 	cityQuotaBytes     = 4 << 30
 	provinceQuotaBytes = 32 << 30
 )
 
-// relayInfo is the metadata of a row from another site. It is encoded as the change number, the bytes charged, the
-// child that is charged, a zero byte and, encrypted, the signed timestamp and the proof.
+// relayInfo is the metadata of a row from another site. Its encoding is:
+//
+//   - the row's change number (8 bytes)
+//   - the number of bytes charged to a quota (8 bytes)
+//   - the code of the child whose quota is charged, ended by a zero byte
+//   - if the row is signed, the signed timestamp and the proof, encrypted
 type relayInfo []byte
 
 const relayInfoHeaderBytes = 16
@@ -42,6 +48,7 @@ func (t tables) loadRelayInfo(diskKey []byte) relayInfo {
 	return nil
 }
 
+// subtreeCounter returns the key of the counter that holds the bytes charged to a child's quota.
 func subtreeCounter(child identity.Site) []byte { return []byte("branch " + child) }
 
 // childOf returns the site one tier below this one whose subtree contains origin. It follows the site codes, except

@@ -18,9 +18,10 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// In a replication session, the sender sends its file ID, and the receiver replies with the number of the last change
-// that it has from that file. Pages follow, and the receiver acknowledges each with its number once it is on disk. All
-// numbers are big-endian.
+// A store numbers its changes. In a replication session, the sender first sends the ID of its database file. The
+// receiver replies with the number of the last change that it has from that file. Pages of changes follow. Once a page
+// is on disk, the receiver acknowledges it with the number of its last change (pageHeader.Last). All numbers are
+// big-endian.
 type (
 	pageHeader struct {
 		Last    uint64
@@ -100,7 +101,8 @@ func (s *Store) Uplink(ctx context.Context, dial Dial) error {
 // replicateTo pushes changes to one peer, and reconnects after a failure, until ctx ends. upward means that the peer is
 // the parent site.
 func (s *Store) replicateTo(ctx context.Context, dial Dial, upward bool) {
-	// Keep runs one session after another, with backoff.
+	// Keep runs one session after another, with backoff. The session's boolean result would reset the backoff. It is
+	// always false here, so only a session that has lasted resets it.
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		conn, err := dial(ctx)
 		if err != nil {
@@ -137,8 +139,9 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 		return err
 	}
 	sentUpTo := <-acks
-	// Offer signatures. A peer without support echoes the probe, and any other replies with its position in the signed
-	// changes.
+	// Offer to send signatures, with an empty page that has the special number signatureProbe. A peer that does not
+	// support them acknowledges that number as usual. Any other peer replies with the number of the last change that it
+	// has received with signatures.
 	if _, err := conn.Write(encodePage(nil, signatureProbe)); err != nil {
 		return err
 	}
@@ -188,15 +191,15 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 	in := bufio.NewReader(conn)
 	cursor := peerCursor{peer: peer.Site.String() + "/" + peer.Node, child: peer.Site != s.cfg.Site}
 	if cursor.child {
-		// The exceptions to signature checking are part of the cursor's name, so the child sends its items again when
-		// they change.
+		// Exceptions lists the configured exemptions from signature checking. It is part of the cursor's name, so a
+		// change to it resets the cursor, and the child sends again the items that were refused.
 		cursor.peer += s.Signatures.Exceptions()
 	}
 	_, err := io.ReadFull(in, cursor.file[:])
 	if err == nil {
 		err = s.loadCursor(&cursor)
 	}
-	signed := false // whether each page is followed by its proofs
+	signed := false // whether each page is followed by certificate chains and proofs (the signatures of the entries' origins)
 	for err == nil {
 		// Send the position: first the one to resume from, and afterwards as the acknowledgement of each page.
 		if _, err = conn.Write(encodeUint64(cursor.number)); err != nil {

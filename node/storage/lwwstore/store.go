@@ -20,7 +20,7 @@ const (
 	// maxClockSkew is how far a child's timestamp may be in the future. Beyond that it is replaced by the arrival time,
 	// because valid later writes would otherwise lose to it.
 	maxClockSkew  = 10 * time.Minute
-	fallbackTTL   = 90 * 24 * time.Hour // for tombstones, and for collections that only a newer version knows
+	fallbackTTL   = 90 * 24 * time.Hour // lifetime of tombstones, and of the items of collections that only a newer version knows
 	sweepInterval = time.Hour
 )
 
@@ -33,14 +33,15 @@ type Config struct {
 	Tree   *topology.Lineage // nil: use the site codes alone
 	Logger *slog.Logger      // nil: discard
 
-	// Bytes and BytesBelow limit the size of this site's items and of all others, as reported by OwnUsage and
-	// LowerSitesUsage. With 0, only the fixed per-site quotas apply.
+	// Bytes limits the total size of this site's items (see OwnUsage). BytesBelow limits that of the items of the sites
+	// below (see LowerSitesUsage). If a limit is 0, only the fixed per-site quotas apply.
 	Bytes, BytesBelow int64
 
 	Damaged func() error // moves the damaged file away; nil: it is renamed
 }
 
-// Store holds all collections of one node.
+// Store holds all collections of one node. A collection is a set of items of one type, keyed by origin site and key. Of
+// two writes of one item, the later wins.
 type Store struct {
 	// Signatures signs items that are replicated upward and verifies items from children. If it is nil, neither is
 	// done. Set it before the store runs.
@@ -52,7 +53,7 @@ type Store struct {
 	evictors      sync.Map             // collection name → *evictor
 	file          atomic.Pointer[file] // nil until something is written
 
-	defaultGroupTag func() []byte // group prefix of keys without a separator
+	defaultGroupTag func() []byte // returns the on-disk prefix of the keys that contain no separator
 
 	writeMu       sync.Mutex // held until watchers have been notified
 	watchers      map[string][]func(entry)
@@ -62,7 +63,7 @@ type Store struct {
 	changed atomic.Pointer[chan struct{}]
 
 	refused, unreadable atomic.Uint64
-	overLimit           [2]atomic.Uint64 // the part of refused caused by Config.Bytes and BytesBelow
+	overLimit           [2]atomic.Uint64 // items refused because of Config.Bytes and Config.BytesBelow; included in refused
 	lastRefusal         atomic.Pointer[refusal]
 
 	inbound inboundSessions
@@ -88,8 +89,8 @@ type entry struct {
 	compressed  []byte // compressed JSON; empty for a deletion
 
 	proof     []byte // the origin's signature; nil if unsigned
-	signedAt  int64  // the signed timestamp, if at is earlier
-	unchanged bool   // only the proof or the time is new
+	signedAt  int64  // the timestamp that the proof covers, if that is later than at
+	unchanged bool   // the value is the same and only the proof or the time is new, so watchers are not notified
 }
 
 func (e entry) isTombstone() bool { return len(e.compressed) == 0 }
@@ -98,6 +99,8 @@ func (e entry) isTombstone() bool { return len(e.compressed) == 0 }
 func Open(cfg Config) (*Store, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	s := &Store{cfg: cfg, watchers: map[string][]func(entry){}}
+	// The built-in cutoff collection replicates evictions. Each of its items gives the time up to which another
+	// collection's items are evicted.
 	s.optionsByName.Store(cutoffCollection, Options{Name: cutoffCollection, ReplicateUp: true})
 	s.changed.Store(new(make(chan struct{})))
 	s.defaultGroupTag = sync.OnceValue(func() []byte { return s.groupTag("") })
@@ -159,7 +162,8 @@ func (s *Store) LastRefusal() string {
 	return ""
 }
 
-// write stores entries from a peer, or local ones if from is nil.
+// write stores entries from a peer, or local ones if from is nil. It then removes the items that any cutoff entries in
+// list evict. Refused entries cause ErrFull only in a local write.
 func (s *Store) write(list []entry, from *peerCursor) error {
 	if len(list) == 0 {
 		return nil

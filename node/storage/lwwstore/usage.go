@@ -8,8 +8,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// rowOverhead is the file space that a row takes beyond its charged bytes: its encrypted key twice, headers, and
-// half-empty pages.
+// rowOverhead is the file space that a row takes in addition to its charged bytes, which are the bytes that count
+// against quotas. It covers two copies of the encrypted key, headers, and half-empty pages.
 const rowOverhead = 500
 
 // Usage is the space that items take. Bytes is an estimate of their part of the file.
@@ -34,14 +34,14 @@ func (u Usage) withinEighths(limit Usage, eighths int64) bool {
 	return u.Items*8 <= limit.Items*eighths && u.Bytes*8 <= limit.Bytes*eighths
 }
 
-// Indexes of totals.
+// These are the indexes into totals: one for this site's items, and one for the items of all sites below.
 const (
 	ownSite = iota
 	sitesBelow
 )
 
-// totals holds the size in bytes of a file's rows. It is recomputed when the file is opened, because an earlier release
-// would not maintain a stored value.
+// totals holds the estimated size in bytes of a file's rows. It is not stored but recomputed when the file is opened,
+// because an earlier release could write to the file without updating a stored value.
 type totals [2]atomic.Int64
 
 func (s *Store) totalsIndex(origin identity.Site) int {
@@ -54,7 +54,7 @@ func (s *Store) totalsIndex(origin identity.Site) int {
 func (s *Store) loadTotals(t tables, into *totals) {
 	c := t.counters.Cursor()
 	for k, v := c.First(); k != nil; k, v = c.Next() {
-		if strings.Count(string(k), "\x00") < 2 { // not a per-collection counter
+		if strings.Count(string(k), "\x00") < 2 { // the name of a collection's counter has three parts, separated by zero bytes; skip other counters
 			continue
 		}
 		// A collection has two counters per origin. The one with an empty key counts items, and the other counts
@@ -68,7 +68,8 @@ func (s *Store) loadTotals(t tables, into *totals) {
 	}
 }
 
-// OwnUsage estimates how much of the file this site's items take, and counts those that Config.Bytes has refused.
+// OwnUsage estimates how much of the file this site's items take. It also returns the number of writes that were
+// refused for exceeding Config.Bytes.
 func (s *Store) OwnUsage() (bytes int64, refused uint64) { return s.total(ownSite) }
 
 // LowerSitesUsage is like OwnUsage, for the items of the sites below and Config.BytesBelow.
@@ -81,8 +82,9 @@ func (s *Store) total(totalIndex int) (bytes int64, refused uint64) {
 	return bytes, s.overLimit[totalIndex].Load()
 }
 
-// withinLimit reports whether replacing old with r stays within the configured limit. Entries that another node of the
-// site has accepted are exempt, because nodes with different limits would otherwise diverge.
+// withinLimit reports whether replacing old with r stays within the configured limit. from identifies the peer that
+// sent r, and is nil for a local write. Entries that another node of the site has accepted are exempt, because nodes
+// with different limits would otherwise diverge.
 func (s *Store) withinLimit(t tables, key itemKey, old, r row, from *peerCursor) bool {
 	totalIndex := s.totalsIndex(key.origin)
 	growth := usageOf(key, r).minus(usageOf(key, old)).Bytes
@@ -91,7 +93,8 @@ func (s *Store) withinLimit(t tables, key itemKey, old, r row, from *peerCursor)
 		limit = s.cfg.BytesBelow
 	}
 	fromNodeOfSite := from != nil && !from.child
-	// This site's own cutoffs are exempt too, because writing one evicts items and so frees space.
+	// A cutoff is an item that evicts a collection's items up to some time. This site's own cutoffs are exempt too,
+	// because they free space.
 	isOwnCutoff := key.collection == cutoffCollection && totalIndex == ownSite
 	if fromNodeOfSite || isOwnCutoff || limit == 0 || growth <= 0 {
 		return true
