@@ -1,4 +1,5 @@
-// Package lwwstoretest creates observation stores for the tests of packages that use them.
+// Package lwwstoretest creates instances of the replicated last-write-wins store (package lwwstore) for the tests of
+// packages that use it.
 package lwwstoretest
 
 import (
@@ -42,8 +43,8 @@ func Open(t testing.TB, cfg lwwstore.Config) *lwwstore.Store {
 	return s
 }
 
-// Join replicates from one store to another until the test ends, as a child to its parent or as two nodes of the same
-// site.
+// Join replicates from one store to another until the test ends. If the stores belong to different sites, from acts as
+// the child and to as its parent. Otherwise they act as the nodes n1 and n2 of one site.
 func Join(t testing.TB, from, to *lwwstore.Store) *cascadetest.Link {
 	link := cascadetest.NewLink(func(ctx context.Context, conn net.Conn) error {
 		return to.Serve(ctx, conn, identity.Peer{Site: from.Site(), Node: "n1"})
