@@ -190,7 +190,7 @@ func restoreTables(site identity.Site) []fsm.Spec {
 func restoreCommands(
 	source *backup.Copy, key *gmcrypto.PrivateKey, sealer *gmcrypto.Sealer, node string,
 ) ([]ledger.Command, error) {
-	record := restores.Record{At: time.Now(), Through: source.At, From: source.Node, Node: node}
+	record := restores.Record{At: time.Now(), CompleteThrough: source.At, LostNode: source.Node, Node: node}
 	for _, keys := range []*enrol.Recoverable{source.Keys, source.NewestKeys(key)} {
 		public, _, err := keys.Open(key)
 		if err != nil {
@@ -278,10 +278,10 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryR
 	// Through is the time up to which the state is known to be complete. DataAsOf is only the time of this node's last
 	// commit, and the node may have been behind the leader by then. So subtract an hour as a safety margin.
 	record := restores.Record{
-		At:      time.Now(),
-		Through: out.DataAsOf.Add(-time.Hour),
-		Keys:    [][]byte{cred.SiteKey().Public().Bytes()},
-		Node:    cfg.Node,
+		At:              time.Now(),
+		CompleteThrough: out.DataAsOf.Add(-time.Hour),
+		Keys:            [][]byte{cred.SiteKey().Public().Bytes()},
+		Node:            cfg.Node,
 	}
 	body, err := restores.EncodeCommand(record, cred.Sealer)
 	if err != nil {

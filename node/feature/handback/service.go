@@ -154,7 +154,7 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 		return err
 	}
 	// The lost period runs from the end of the first pending restore's backup to the time of the last restore.
-	c := &collector{site: s.Site, codec: s.Ledger.Codec, since: pending[0].Through, until: pending[len(pending)-1].At}
+	c := &collector{site: s.Site, codec: s.Ledger.Codec, since: pending[0].CompleteThrough, until: pending[len(pending)-1].At}
 	for _, r := range pending {
 		for _, b := range r.Keys {
 			if key, err := gmcrypto.ParsePublicKey(b); err == nil {
@@ -219,12 +219,12 @@ func (s *Service) TakeOver(ctx context.Context, move func(ctx context.Context, f
 	all, err := s.Restores.List()
 	for _, r := range all {
 		// LostNode is cleared once that node's work has been moved, so that the work is moved only once.
-		if err == nil && r.From != "" {
+		if err == nil && r.LostNode != "" {
 			done := *r
-			done.From = ""
-			err = move(ctx, r.From, r.Node)
+			done.LostNode = ""
+			err = move(ctx, r.LostNode, r.Node)
 			if err == nil {
-				err = s.Docs.Commit(ctx, "site", r.Node+" has taken the place of "+r.From, s.Restores.Put(&done))
+				err = s.Docs.Commit(ctx, "site", r.Node+" has taken the place of "+r.LostNode, s.Restores.Put(&done))
 			}
 		}
 	}
@@ -241,13 +241,13 @@ func (s *Service) Check(context.Context) (telemetry.State, string) {
 	switch {
 	case last.ParentAnsweredAt.IsZero():
 		return telemetry.Degraded, fmt.Sprintf(
-			"accounts stopped and sites revoked since %s are let in until %s is reached", beijing.Stamp(last.Through),
+			"accounts stopped and sites revoked since %s are let in until %s is reached", beijing.Stamp(last.CompleteThrough),
 			s.Parent())
 	case len(last.NeedsReview) > 0 && time.Since(last.ParentAnsweredAt) < reviewPeriod:
 		return telemetry.Degraded, fmt.Sprintf(
 			"after the restore: %s; at %s see: fengsui audit list --site %s --since %s",
 			strings.Join(slices.Concat(last.NeedsReview, last.Returned), "; "),
-			s.Parent(), s.Site, beijing.Stamp(last.Through))
+			s.Parent(), s.Site, beijing.Stamp(last.CompleteThrough))
 	}
 	return telemetry.OK, strings.Join(last.Returned, "; ")
 }

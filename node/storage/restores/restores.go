@@ -15,11 +15,11 @@ import (
 // Record describes one restore.
 type Record struct {
 	docstore.Head
-	At      time.Time `json:"at"`
-	Through time.Time `json:"through"`        // the restored state is complete up to this time
-	Keys    [][]byte  `json:"keys"`           // public keys with which the site signed data after Through
-	From    string    `json:"from,omitempty"` // the node that Node replaces; "" once its work has been moved
-	Node    string    `json:"node"`
+	At              time.Time `json:"at"`
+	CompleteThrough time.Time `json:"through"`        // the restored state is complete up to this time
+	Keys            [][]byte  `json:"keys"`           // public keys with which the site signed data after CompleteThrough
+	LostNode        string    `json:"from,omitempty"` // the node that Node replaces; "" once its work has been moved
+	Node            string    `json:"node"`
 
 	ParentAnsweredAt time.Time `json:"asked,omitzero"`     // zero until the parent has answered
 	Returned         []string  `json:"returned,omitempty"` // the data that the parent returned
