@@ -1,6 +1,9 @@
-// Package restores records in the document store each time that a site was restored from a backup or from a single
-// node. The site does not know its own activity after the restored state, so it skips numbers ahead and asks the parent
-// for the data that the parent has received.
+// Package restores keeps a record in the document store of each time that a site was restored, from a backup or from a
+// single node.
+//
+// A restored site does not know what it did after the state that was restored. It therefore asks its parent to send
+// back the data that the parent received in that time. A restore from a backup also skips a range of account numbers,
+// which may have been given out already.
 package restores
 
 import (
@@ -18,7 +21,7 @@ type Record struct {
 	At              time.Time `json:"at"`
 	CompleteThrough time.Time `json:"through"`        // the restored state is complete up to this time
 	Keys            [][]byte  `json:"keys"`           // public keys with which the site signed data after CompleteThrough
-	LostNode        string    `json:"from,omitempty"` // the node that Node replaces; "" once its work has been moved
+	LostNode        string    `json:"from,omitempty"` // the node that Node replaces; cleared once the lost node's work has been reassigned to Node
 	Node            string    `json:"node"`
 
 	ParentAnsweredAt time.Time `json:"asked,omitzero"`     // zero until the parent has answered
@@ -31,14 +34,15 @@ type Log struct{ *docstore.Collection[*Record] }
 
 // Open returns the log. It does no I/O.
 func Open(s *docstore.Store) Log {
-	const maxRecords = 1000 // more than a site can have journal epochs
+	const maxRecords = 1000 // ample: more than the number of journal epochs (fresh starts of its history) that a site may have
 	return Log{docstore.Open[*Record](s, "restores", maxRecords)}
 }
 
-// EncodeCommand returns the body of the document store command that adds r.
+// EncodeCommand returns the body of the document store command that adds r. It works while the site is not running.
 func EncodeCommand(r Record, sealer *gmcrypto.Sealer) ([]byte, error) {
 	s := &docstore.Store{Sealer: sealer}
 	r.ID = docstore.NewID()
+	// "site" and "restored" are the object and the action that the audit trail shows.
 	return s.Encode("site", "restored", Open(s).Put(&r))
 }
 
