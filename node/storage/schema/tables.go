@@ -1,6 +1,6 @@
 package schema
 
-// Names of the tables. They are bucket names on disk and never change.
+// Names of the tables of the ledger, a site's replicated state. They are bucket names on disk and never change.
 const (
 	TableRegister  = "register" // the site's enrolled nodes and child sites
 	TableJournal   = "journal"  // records, such as alerts, of this site and the sites below
