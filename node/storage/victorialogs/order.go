@@ -77,21 +77,21 @@ func (r *rowEncoder) fieldEnd(i int) int {
 func (r *rowEncoder) sortFields() {
 	// Record each field's rank in the bit set r.present, and which field has that rank.
 	for i, s := range r.spans {
-		r.present[s.rank/64] |= 1 << (s.rank % 64)
-		r.spanOf[s.rank] = uint16(i)
+		r.presentRanks[s.rank/64] |= 1 << (s.rank % 64)
+		r.spanIndexByRank[s.rank] = uint16(i)
 	}
 	begin := r.spans[0].start
 	r.scratch = append(r.scratch[:0], r.bytes[begin:]...)
 	at := begin
 	// Walk the set bits in ascending order of rank, and copy each field back from scratch. The step set &= set - 1
 	// clears the lowest set bit.
-	for word, set := range r.present {
+	for word, set := range r.presentRanks {
 		for ; set != 0; set &= set - 1 {
 			rank := word*64 + bits.TrailingZeros64(set)
-			i := int(r.spanOf[rank])
+			i := int(r.spanIndexByRank[rank])
 			field := r.scratch[r.spans[i].start-begin : r.fieldEnd(i)-begin]
 			at += copy(r.bytes[at:], field)
 		}
 	}
-	clear(r.present)
+	clear(r.presentRanks)
 }

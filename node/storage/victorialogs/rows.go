@@ -54,14 +54,14 @@ type rowEncoder struct {
 	customNames      []string    // this row's field names that are not in the event dictionary
 	spans            []fieldSpan // the fields of this row
 	// bit set of this row's fields by rank, which is a known column's position in sort order
-	present        []uint64
-	spanOf         []uint16 // index into spans, by rank
-	scratch        []byte
-	times          timeFormatter
-	truncated      bool // part of this row was omitted
-	oldestAccepted int64
-	newestAccepted int64
-	now            int64
+	presentRanks    []uint64
+	spanIndexByRank []uint16 // index into spans, by rank
+	scratch         []byte
+	times           timeFormatter
+	truncated       bool // part of this row was omitted
+	oldestAccepted  int64
+	newestAccepted  int64
+	now             int64
 }
 
 // reset begins a request body. Event times outside (now-retention+24h, now+1h] are replaced, because such rows would
@@ -71,8 +71,8 @@ func (r *rowEncoder) reset(now time.Time, retention time.Duration) {
 	r.setClock(now, retention)
 	if r.lastRowWithField == nil {
 		r.lastRowWithField = make([]uint32, event.Names())
-		r.present = make([]uint64, knownColumns.rankLimit/64+1)
-		r.spanOf = make([]uint16, knownColumns.rankLimit)
+		r.presentRanks = make([]uint64, knownColumns.rankLimit/64+1)
+		r.spanIndexByRank = make([]uint16, knownColumns.rankLimit)
 	}
 }
 
