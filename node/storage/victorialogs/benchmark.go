@@ -12,7 +12,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// This file supports benchmarks that measure this package's overhead over the engine alone.
+// This file supports benchmarks that measure this package's overhead over the engine (VictoriaLogs itself).
 
 // EncodeInsert returns the request body that Insert would send for a batch.
 func (s *Store) EncodeInsert(c event.Class, b *event.Batch) []byte {
@@ -21,7 +21,8 @@ func (s *Store) EncodeInsert(c event.Class, b *event.Batch) []byte {
 	return bytes.Clone(r.bytes)
 }
 
-// RawRequest sends a request to the engine and discards the response. A request without a body is a search.
+// RawRequest sends a request to the engine and discards the response. A request without a body is a search, with form
+// as its parameters. A request with a body is an insert, for which form is replaced by the protocol version.
 func (s *Store) RawRequest(ctx context.Context, c event.Class, path string, form url.Values, body []byte) error {
 	if body != nil {
 		form = url.Values{"version": {protocolVersion}}

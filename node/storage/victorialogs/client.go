@@ -38,7 +38,7 @@ const maxResponseBytes = 64 << 20
 // maxPreallocBytes limits the buffer that is preallocated for the rows of a batch.
 const maxPreallocBytes = 16 << 20
 
-// client sends requests to the engine of one class.
+// client sends requests to the engine (the VictoriaLogs process or cluster) that stores one class of events.
 type client struct {
 	url            string
 	class          classConfig
@@ -166,6 +166,7 @@ func (c *client) insertPath() string {
 func (c *client) encode(b *event.Batch) *rowEncoder {
 	encoder := c.encoders.Get().(*rowEncoder)
 	encoder.reset(time.Now(), c.class.retention)
+	// The system clock may have jumped, so also accept event times near the time that it was expected to show.
 	if !c.clock.Trusted() {
 		encoder.acceptTimesNear(c.clock.Status().Expected, c.class.retention)
 	}
@@ -179,8 +180,8 @@ func (c *client) encode(b *event.Batch) *rowEncoder {
 	return encoder
 }
 
-// Insert sends a batch to the engine. On success the engine has accepted the whole batch; after an error it may have
-// accepted none of it.
+// Insert sends a batch to the engine. On success the engine has accepted the whole batch. After an error, the caller
+// must not assume that any of it was stored.
 func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error {
 	cl := s.clients[c]
 	if s.quota.isFull() {
@@ -192,8 +193,8 @@ func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error
 		return nil
 	}
 	form := url.Values{"version": {protocolVersion}}
-	// Ask the engine to write alerts in order, because after a crash the alert index looks for gaps only near the
-	// newest alert that it finds.
+	// Ask the engine to write alerts in order. After a crash, the component that copies alerts into the store looks for
+	// gaps only near the newest alert that it finds.
 	if c == event.ClassAlert && cl.proc != nil {
 		form.Set("ordered", "1")
 	}

@@ -25,9 +25,10 @@ func (s *Store) watchCluster(ctx context.Context) error {
 	}
 }
 
-// CheckCluster checks in a cluster's settings that its retention period is long enough. If the URL points to a front
-// end, it checks each storage node behind that.
+// CheckCluster checks that a VictoriaLogs cluster is configured to keep events long enough. If the URL points to a
+// front end, it checks each storage node behind that front end.
 func (s *Store) CheckCluster(ctx context.Context) error {
+	// The store is configured with storage nodes, which it addresses directly. Probe those instead.
 	if s.pools != nil {
 		return s.checkNodes(ctx)
 	}
@@ -57,6 +58,7 @@ func (s *Store) checkRetention(node string, flags map[string]string) error {
 	if err != nil {
 		return fmt.Errorf("read -retentionPeriod of %s: %w", node, err)
 	}
+	// There is one client for each class of events, and each class has its own required retention.
 	for _, c := range s.clients {
 		if retention < c.class.retention {
 			return fmt.Errorf(

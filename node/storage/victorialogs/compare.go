@@ -46,8 +46,9 @@ func journalFilter(c event.Class) string {
 	return "*"
 }
 
-// query returns a query over the span. It uses no stream filter, because a killed engine may have written rows but not
-// their stream.
+// query returns a query over the span, followed by the given LogsQL pipes. It filters on ordinary fields instead of on
+// the engine's index of streams, because an engine that was killed may have written rows without registering their
+// stream.
 func (s Span) query(pipes string) Query {
 	text := fmt.Sprintf("%s %s:=%q %s:range[%d,%d) | %s", journalFilter(s.Class), event.Node, s.Node, columnSequence,
 		s.First, s.Next, pipes)
@@ -196,11 +197,12 @@ func (s *Store) CopyMissing(ctx context.Context, target *Store, span Span) (copi
 	return copied, err
 }
 
-// StoredTime returns the time under which an event of the journal was stored. It reports false if the event is too old
-// to be stored under that time again.
+// StoredTime returns the timestamp under which an event of the journal was stored. That is the event's own time if it
+// was plausible, and otherwise its arrival time. The second result is false if the event is now too old to be stored
+// under the same timestamp again.
 func (s *Store) StoredTime(c event.Class, e *event.Event, now time.Time) (time.Time, bool) {
-	// The encoder is used only to choose the time of the event's row: first as of the event's arrival, and then as of
-	// now.
+	// The encoder is used only to choose the timestamp of the event's row. It chooses twice: first with its clock at
+	// the event's arrival time (Ingest), and then with its clock at now.
 	var encoder rowEncoder
 	storedAt := e.Time
 	if e.Ingest != 0 {

@@ -35,14 +35,17 @@ func droppedRows(warning string) uint64 {
 	return 0
 }
 
-// Count returns how many of a node's events, from sequence number first to before next, each day (20060102, UTC) holds.
+// Count counts a node's events whose sequence numbers are at least first and less than next. It returns the count for
+// each UTC day, keyed by the date in the layout 20060102.
 func (d *Days) Count(ctx context.Context, node string, first, next uint64) (map[string]uint64, error) {
 	days := map[string]uint64{}
 	if next <= first {
 		return days, nil
 	}
-	// Wrap the connection in a temporary Store with one client, at class 0, in order to reuse Store.Query.
+	// Wrap the connection in a temporary Store, in order to reuse Store.Query. A Store has a client for each class of
+	// events. Here only the client of class 0 is set and queried.
 	engine := &client{url: "http://engine", class: classConfig{name: "count"}, http: d.http}
+	// Make the rows that the engine still buffers visible to the query.
 	if err := engine.do(ctx, "/internal/force_flush", url.Values{}, nil); err != nil {
 		return nil, err
 	}

@@ -19,8 +19,8 @@ const (
 	engineRetention = "36500d"
 
 	expiryInterval = 5 * time.Second
-	// emergencyInterval limits how fast a full store deletes days by an unconfirmed clock. Deleting one day per
-	// interval frees more space than new events use.
+	// emergencyInterval is the minimum time between two emergency deletions (see deleteExpiredDays). Deleting one day
+	// per interval frees more space than new events use.
 	emergencyInterval = 6 * time.Hour
 	// emergencyQuotaPercent is the quota usage at which a store is considered about to refuse events.
 	emergencyQuotaPercent = 98
@@ -55,9 +55,11 @@ func (p *process) runExpiry(ctx context.Context) {
 	}
 }
 
-// deleteExpiredDays deletes the days that are older than the retention period. A day that has expired only by a system
-// clock that is not yet confirmed is kept, unless the store is nearly full. In that case one such day is deleted per
-// emergencyInterval, and lastEmergency records when.
+// deleteExpiredDays deletes the days that are older than the retention period.
+//
+// A jump of the system clock can make a day look expired. Until the jump is confirmed to be correct, such a day is
+// kept. The exception is an emergency deletion: if the store is nearly full, one such day is deleted per
+// emergencyInterval. lastEmergency holds the time of the latest emergency deletion.
 func (p *process) deleteExpiredDays(ctx context.Context, lastEmergency *time.Time) error {
 	if err := os.RemoveAll(filepath.Join(p.dir, expiredDir)); err != nil {
 		return err
@@ -103,6 +105,7 @@ func (p *process) isAboutToRefuse() bool {
 }
 
 func (p *process) deleteDay(ctx context.Context, name string) error {
+	// OpenDays connects to the running VictoriaLogs engine. It returns nil if the engine is not running.
 	engine, err := OpenDays(p.dir)
 	if err != nil {
 		return err

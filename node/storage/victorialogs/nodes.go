@@ -16,12 +16,12 @@ import (
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
-// clusterDir is a subdirectory of Config.Dir. It is separate from the storages that remain if the node previously
-// stored its events itself.
+// clusterDir is the subdirectory of Config.Dir that is used when events are kept on storage nodes. It keeps those files
+// apart from any local databases that remain from a time when the node stored its events itself.
 const clusterDir = "cluster"
 
-// newStorageNodeClient returns the client for a class that is stored on storage nodes. Its local engine only merges
-// their responses.
+// newStorageNodeClient returns the client for a class of events that is kept on storage nodes. It also creates a local
+// engine (a VictoriaLogs process), which stores nothing and only merges the storage nodes' search results.
 func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 	key, err := cluster.LoadKey(s.cfg.KeyFile)
 	if err != nil {
@@ -32,10 +32,12 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 		return nil, err
 	}
 	cfg := s.cfg
+	// The local engine stores no events, so it needs no repair hook and no share of the store's disk quota.
 	cfg.Repair = nil
 	p := newProcess(cfg, cls, ClusterDir(cfg.Dir, cls.name))
 	p.quota = &quota{}
 	p.flags = []string{"-storageNode.tls", "-storageNode.tlsServerName=" + cluster.ServerName}
+	// The one key file serves as CA certificate, certificate and private key.
 	for _, flagPart := range []string{"CA", "Cert", "Key"} {
 		p.flags = append(p.flags, "-storageNode.tls"+flagPart+"File="+strconv.Quote(file))
 	}
@@ -53,14 +55,16 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 		Merger:          waitReadyTransport{next: c.http.Transport, process: p},
 		Logger:          p.log,
 		Clock:           cfg.Clock,
-		// A mirror is the second of two full copies of the events.
+		// A site may keep two full copies of its events, and the second is called the mirror. OtherDir is the outbox
+		// directory of the other copy.
 		Second:   cfg.Purpose == mirrorPurpose,
 		OtherDir: otherOutboxDir(cfg, cls.name),
 	})
 	if err != nil {
 		return nil, err
 	}
-	// Requests go to the pool of storage nodes, which reaches the local engine through Merger.
+	// Route the client's requests to the pool of storage nodes instead of the local engine. The pool itself calls the
+	// local engine, through Merger, to merge search results.
 	c.proc = nil
 	c.http.Transport = pool
 	s.procs = append(s.procs, p)
@@ -130,10 +134,11 @@ func (s *Store) checkNodes(ctx context.Context) (err error) {
 	return err
 }
 
-// Ordered wraps a Store for the node's event journal, whose sequence numbers only increase. The journal calls Has to
-// find out which numbers are stored, and that normally needs all storage nodes to be up. Once they have confirmed that
-// they hold nothing beyond some number, Ordered answers for later numbers itself, so that the loss of one node does not
-// block new events.
+// Ordered wraps a Store for the node's event journal, whose sequence numbers only increase.
+//
+// The journal calls Has to find out which numbers are stored, and that query normally needs all storage nodes to be up.
+// Ordered remembers when the storage nodes have confirmed that they hold nothing beyond some number. It answers Has for
+// later numbers without a query, so that the loss of one storage node does not block new events.
 type Ordered struct {
 	*Store
 	// firstUnused holds, for each class, a sequence number such that no storage node has that number or a later one. It

@@ -8,8 +8,8 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// The engine sorts the fields of every row by name. Sorting is much cheaper here, where names are numbers, and the
-// engine then only checks the order.
+// The storage engine, VictoriaLogs, sorts the fields of every row by name. This file sorts them before they are sent,
+// which is much cheaper because each name has a precomputed numeric rank. The engine then only has to check the order.
 
 // rankedName is a field name that is known in advance, and its position in the engine's sort order.
 type rankedName struct {
@@ -26,6 +26,7 @@ type rankedNames struct {
 
 // knownColumns is read-only after initialization.
 var knownColumns = func() *rankedNames {
+	// event.Names returns the number of names in the event dictionary.
 	names := make([]string, event.Names())
 	for n := range names {
 		names[n] = event.Name(n).String()
@@ -58,7 +59,8 @@ var knownColumns = func() *rankedNames {
 	return c
 }()
 
-// fieldSpan holds the offsets of a field of the current row and of its value.
+// fieldSpan locates a field of the current row. start and valueStart are the offsets of the field and of its value in
+// rowEncoder.bytes.
 type fieldSpan struct {
 	rank              uint32
 	start, valueStart int

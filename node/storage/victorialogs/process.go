@@ -20,13 +20,13 @@ import (
 
 const (
 	socketName = "engine.sock"
-	// DurabilityDelay is how long the engine must keep running for an inserted row to reach the disk. The row waits up
-	// to child.BufferAge for its block to fill. The engine then holds it in memory for up to two flush intervals, which
-	// leaves four seconds for writing.
+	// DurabilityDelay is how long the engine (the VictoriaLogs child process) must keep running for an inserted row to
+	// reach the disk. The row first waits up to child.BufferAge for its block to fill. The engine then holds it in
+	// memory for up to two flush intervals. The remaining four seconds are for writing.
 	DurabilityDelay = 15 * time.Second
 	flushInterval   = 3 * time.Second
-	// storageNodeFlushInterval is the flush interval on a storage node, where a row first waits only one second, in the
-	// engine's own buffer.
+	// storageNodeFlushInterval replaces flushInterval on a dedicated storage node. It can be longer, because there a
+	// row waits only one second, in the engine's own buffer, before the flush intervals begin.
 	storageNodeFlushInterval = 5 * time.Second
 
 	startTimeout    = 2 * time.Minute  // opening a storage after a crash reads all its parts
@@ -35,7 +35,8 @@ const (
 	maxRestartDelay = 3 * time.Second // so that the engine is back within 5 s of any crash
 )
 
-// process supervises a storage's engine and restarts it whenever it exits.
+// process supervises the engine of one storage, which holds the events of one class. It restarts the engine whenever it
+// exits.
 type process struct {
 	class             classConfig
 	dir               string
@@ -54,9 +55,10 @@ type process struct {
 	usedBytes         *atomic.Int64 // this storage's use of the quota
 	upChanged         chan struct{} // closed and replaced when up changes
 	socket            string        // path by which this process dials the engine
-	dirFile           *os.File
+	// dirFile is the open directory that socketPath returns together with socket.
+	dirFile *os.File
 
-	// volumeFree is the free space of the volume in bytes, whatever the quota; 0 before it is first measured.
+	// volumeFree is the free space of the volume in bytes, regardless of the quota. It is 0 until it is first measured.
 	volumeFree  int64
 	droppedRows atomic.Uint64
 }

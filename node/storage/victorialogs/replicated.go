@@ -15,9 +15,11 @@ import (
 const (
 	// mirrorDir is the subdirectory of Config.Dir that serves as the Config.Dir of the second copy.
 	mirrorDir = "mirror"
-	// mirrorPurpose is the Config.Purpose of the second copy.
+	// mirrorPurpose is the Config.Purpose of the second copy. It is appended to the node's name, hence the leading
+	// space, so that storage nodes can distinguish the senders of the two copies.
 	mirrorPurpose = " mirror"
-	// expiredBeforeFile is stored among the engine's files, so that it is restored and lost with them.
+	// expiredBeforeFile holds the date before which all days have expired. It is stored among the engine's files, so
+	// that it is restored and lost with them.
 	expiredBeforeFile = "data/fengsui-expired-before"
 )
 
@@ -58,6 +60,8 @@ func NewReplicated(cfg Config, mirror func() []string) (*Replicated, error) {
 			pools = append(pools, store.pools[class])
 		}
 		r.routers[class] = cluster.NewCopies(pools...)
+		// This client has neither a tenant account nor an embedded engine. It sends all its requests through the
+		// router.
 		r.clients[class] = newClient(first.url, cfg.Node, 0, first.class, nil, cfg.NewEncryptor)
 		r.clients[class].http.Transport = r.routers[class]
 	}
@@ -76,6 +80,8 @@ func (r *Replicated) Pool(copyIndex int, c event.Class) *cluster.Pool {
 // node's store directory.
 func ClusterDir(dir, class string) string { return filepath.Join(dir, clusterDir, class) }
 
+// outboxDir returns the directory of the outboxes, in which batches are kept until a storage node has stored them
+// safely.
 func outboxDir(dir, class string) string { return filepath.Join(ClusterDir(dir, class), "outbox") }
 
 // otherOutboxDir returns the outbox directory of the copy that cfg does not describe.

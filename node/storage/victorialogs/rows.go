@@ -14,7 +14,8 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Rows are sent in the engine's binary format, which costs a third as much as JSON:
+// protocolVersion is the version of the binary insert format of the engine (VictoriaLogs). Rows are sent in that
+// format, because it costs a third as much as JSON. Sizes in parentheses are bytes:
 //
 //	row    = tenant(8) text(stream) time(8) count field…
 //	stream = count (text(name) text(value))…     sorted by name, each also a field
@@ -49,11 +50,12 @@ type rowEncoder struct {
 	streams          *streamAssigner
 	words            logsql.Words
 	bytes            []byte
-	lastRowWithField []uint32 // by event.Name: the number of the last row that had the field
+	lastRowWithField []uint32 // indexed by event.Name: the number of the last row that had the field; detects duplicate fields
 	rowNumber        uint32
-	customNames      []string    // this row's field names that are not in the event dictionary
+	customNames      []string    // this row's custom field names, which are those not predefined as an event.Name
 	spans            []fieldSpan // the fields of this row
-	// bit set of this row's fields by rank, which is a known column's position in sort order
+	// presentRanks is the bit set of this row's predefined fields, by rank. The rank is the position of a field's name
+	// in sort order.
 	presentRanks    []uint64
 	spanIndexByRank []uint16 // index into spans, by rank
 	scratch         []byte
@@ -64,8 +66,8 @@ type rowEncoder struct {
 	now             int64
 }
 
-// reset begins a request body. Event times outside (now-retention+24h, now+1h] are replaced, because such rows would
-// expire at once or fall outside the times that users search.
+// reset begins a request body. Only event times in (now-retention+24h, now+1h] are accepted, and timeOf replaces any
+// others. Older rows would expire at once, and newer rows would fall outside the times that users search.
 func (r *rowEncoder) reset(now time.Time, retention time.Duration) {
 	r.bytes = r.bytes[:0]
 	r.setClock(now, retention)
@@ -92,11 +94,11 @@ func (r *rowEncoder) setClock(now time.Time, retention time.Duration) {
 // timeOf returns the time under which an event is stored, and reports whether that replaces the event's own time. It
 // chooses the event's time if that is plausible, otherwise the arrival time, otherwise the current time.
 func (r *rowEncoder) timeOf(e *event.Event) (at int64, replaced bool) {
-	// An event from a replayed capture keeps the capture's original time, which detection used. It is stored at its
-	// arrival time.
+	// An event from a replayed capture file has both an arrival time (Ingest) and a TimeClaimed field. Its own time is
+	// the capture's original time, which detection used. It is stored under its arrival time.
 	replayed := e.Ingest != 0 && e.Ingest != e.Time && e.Find(event.TimeClaimed) != nil
-	// The allowed lead is measured from the arrival, so that every copy of the event gets the same time, however late
-	// it is written.
+	// An event's time may be ahead by allowedLead. The lead is measured from the event's arrival instead of from now,
+	// so that every copy of the event gets the same time, however late that copy is written.
 	allowedLead := r.newestAccepted - r.now
 	inFuture := e.Ingest != 0 && e.Time > e.Ingest+allowedLead
 	switch {
@@ -125,8 +127,9 @@ func (r *rowEncoder) add(e *event.Event) {
 	b = binary.BigEndian.AppendUint32(b, 0)
 	b = append(b, 0, 0) // placeholder for the length of the stream tags: a two-byte varint, so below 2^14
 	streamStart := len(b)
-	// The engine groups rows with equal tags into a stream. The part tag divides the rows of one event kind among
-	// several streams. Its value partKnown is for rows without custom field names.
+	// The engine groups rows with equal tags into a stream. The tag "part" divides the rows of one event kind among
+	// several streams. Its value is partKnown for rows without custom field names. That value is written first, and is
+	// overwritten below if the row turns out to have custom names.
 	b = streamTags(b, partKnown, e.Kind, r.node)
 	size := len(b) - streamStart
 	putTwoByteVarint(b[streamStart-2:], size)
@@ -156,13 +159,13 @@ func (r *rowEncoder) add(e *event.Event) {
 	r.addFields(e, rowStart)
 	r.addWords()
 	putTwoByteVarint(r.bytes[countOffset:], len(r.spans))
-	// Only names from the event dictionary have a rank, so only such rows can be sorted here.
+	// Only predefined names have a rank, so only rows without custom names can be sorted here.
 	if len(r.customNames) == 0 {
 		r.sortFields()
 		return
 	}
-	// A row with custom names goes to a stream that can still take that many names. Its part tag overwrites the
-	// placeholder partKnown in both the stream tags and the first field.
+	// A stream takes only a limited number of distinct field names. Choose a part whose stream can still take this
+	// row's names. Then overwrite partKnown, which has the same length, in both the stream tags and the first field.
 	fields := r.bytes[countOffset+2:]
 	part := r.streams.part(e.Kind, e.Text(event.Sender), fields)
 	tags := r.bytes[streamStart+1:] // skips the byte that holds the number of tags
@@ -176,8 +179,9 @@ func putTwoByteVarint(placeholder []byte, n int) {
 	placeholder[1] = byte(n >> 7)
 }
 
-// addWords adds logsql.WordsField, which lists the mixed-case words of the current row, if there are any. Unlike
-// collectMixedCaseWords, it skips values that cannot contain such a word.
+// addWords adds logsql.WordsField, which holds hashes of the current row's mixed-case words, if there are any.
+// Case-insensitive searches need that field. Unlike collectMixedCaseWords, addWords skips values that cannot contain
+// such a word.
 func (r *rowEncoder) addWords() {
 	r.words.Reset()
 	for _, s := range r.spans {
@@ -330,7 +334,7 @@ func (r *rowEncoder) addScalar(e *event.Event, f *event.Field) {
 	if raw != nil && !utf8.Valid(raw) {
 		raw = escapeInvalidUTF8(nil, raw)
 	}
-	if raw == nil && r.encryptor != nil && !f.Name().Known() { // a number in a custom field may be a phone number
+	if raw == nil && r.encryptor != nil && !f.Name().Known() { // pass a number in a custom field to the encryptor too, because it may be a phone number
 		raw = e.AppendValue(nil, f)
 	}
 	switch {

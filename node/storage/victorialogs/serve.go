@@ -18,7 +18,8 @@ import (
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
-// Serve runs an embedded store as a storage node until ctx ends. It starts the engines itself.
+// Serve offers the store to other nodes, as a storage node, until ctx ends. The store must be embedded: it runs its own
+// engines (VictoriaLogs processes), one for each class of events. Serve starts them.
 func (s *Store) Serve(ctx context.Context, listener net.Listener, tlsConfig *tls.Config) error {
 	mux := http.NewServeMux()
 	for _, c := range s.clients {
@@ -38,7 +39,7 @@ func (s *Store) Serve(ctx context.Context, listener net.Listener, tlsConfig *tls
 	group := task.Group{Stop: cancel}
 	defer group.Wait()
 	defer cancel()
-	group.Go(func() { _ = s.Run(ctx) }) // fails only if Config.URL is set
+	group.Go(func() { _ = s.Run(ctx) }) // Run fails only for an external store, which has Config.URL set
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
 	if err := server.Serve(tls.NewListener(listener, tlsConfig)); ctx.Err() == nil {
 		return err
@@ -50,13 +51,14 @@ func (s *Store) Serve(ctx context.Context, listener net.Listener, tlsConfig *tls
 type servedEngine struct {
 	http.RoundTripper
 	process *process
-	mu      sync.Mutex // guards the creation of the ID
+	mu      sync.Mutex // guards the creation of the ID file in Status
 }
 
 // Generation implements cluster.Engine.
 func (e *servedEngine) Generation() uint64 { return e.process.generation() }
 
-// Status implements cluster.Engine. The ID is stored among the engine's files, so that it is lost with them.
+// Status implements cluster.Engine. The first call creates a random ID. The ID is stored among the engine's files, so a
+// storage node that loses its data also gets a new ID.
 func (e *servedEngine) Status() (cluster.Status, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -46,10 +46,10 @@ type Config struct {
 	URL       string   // of a VictoriaLogs cluster; "" = embedded
 	Retention RetentionPeriods
 	// Nodes lists the storage nodes that hold the events, as host:port; nil means that there are none. With storage
-	// nodes, the embedded engines only merge their responses.
+	// nodes, the embedded engines store no events, and only merge the storage nodes' responses.
 	Nodes   func() []string
 	KeyFile string // TLS key for the storage nodes
-	Purpose string // lets storage nodes distinguish a second process of the same node
+	Purpose string // suffix of Node that identifies a second store of the same node, its mirror, to storage nodes
 	// MinFree is the free disk space in bytes below which the engine accepts no more rows; 0 = 1 GiB.
 	MinFree int64
 	// Quota is the disk space in bytes that the embedded storages may use together; 0 = unlimited. When it is used up,
@@ -163,8 +163,9 @@ func (s *Store) Ready(ctx context.Context) error {
 	return nil
 }
 
-// Generation identifies the running instance of a class's engine. If it is the same before an Insert and later, the
-// engine has not died in between. 0 means that no engine is running. A cluster at a URL always has generation 1.
+// Generation identifies the running instance of a class's engine. If it returns the same value before an Insert and at
+// some later time, the engine has not died in between. 0 means that no engine is running. A cluster at a URL always has
+// generation 1.
 func (s *Store) Generation(c event.Class) uint64 {
 	if s.pools != nil {
 		return s.pools[c].Generation()
@@ -189,7 +190,8 @@ type State struct {
 	Free           int64         // free bytes on the volume
 	Alarm          bool          // the volume is fuller than DiskAlarm
 	Refused        uint64        // inserts that the engine did not accept
-	// lower bound on rows that an embedded engine accepted and then dropped, from its warnings
+	// Dropped counts the rows that an embedded engine accepted and then dropped. It is a lower bound, taken from the
+	// engine's logged warnings.
 	Dropped uint64
 }
 

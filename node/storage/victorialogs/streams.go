@@ -10,27 +10,31 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// The engine joins the rows of a stream (the rows with equal tags) into blocks, also during merges. It drops a row if
-// the row's fields and the block's field names together exceed 2,000. So besides dataset and node, there is a third
-// tag, "part", which divides the rows into streams that each have few field names.
+// The storage engine, VictoriaLogs, calls the rows with equal tags a stream. It packs the rows of a stream into blocks,
+// both on insert and during merges. It drops a row if the row's fields and the block's field names together exceed
+// 2,000.
+//
+// To stay below that limit, rows have a third tag besides dataset and node. This tag, "part", divides the rows into
+// streams that each have few field names.
 const (
-	// columnPart is that tag. The engine requires every tag to be a field too. Searches of every release hide names
-	// that begin with _stream.
+	// columnPart is the name of the part tag. The engine requires every tag to be stored as a field too. Users do not
+	// see that field, because its name begins with _stream, and every release hides such names from search results.
 	columnPart = logsql.PartField
-	// partKnown is the tag's value for rows whose names are all in the event dictionary. All values have the same
+	// partKnown is the part tag of rows whose field names are all in the event dictionary. Every part tag has the same
 	// length, logsql.PartBytes.
 	partKnown = "-------------"
 
-	streamNamesMax   = 1000 // most field names in one stream; no row has more fields than this either
-	streamNamesUsual = 256  // usual limit; a block costs rows times names, so only wide rows get more
-	// senders are hashed into groups, so one that keeps using new names rarely fills another's stream
+	streamNamesMax   = 1000 // hard limit on field names in a stream, and on fields in a row
+	streamNamesUsual = 256  // limit unless rows have many fields; a block costs rows × names
+	// senderGroups is the number of groups into which senders are hashed. Each group has its own streams, so a sender
+	// that keeps using new field names rarely fills the stream of another sender.
 	senderGroups   = 16
 	openStreamsMax = 1024
 )
 
-// streamAssigner chooses the stream for rows with sender-defined field names. A stream's tag is random and is never
-// reused once the stream is full or evicted. So no state has to survive a restart, and no row joins a stream that an
-// earlier release has filled.
+// streamAssigner chooses the stream for rows with sender-defined field names. A stream's part tag is random, and is
+// never reused once the stream is full or evicted. Therefore no state has to survive a restart, and no row joins a
+// stream that an earlier release has filled.
 type streamAssigner struct {
 	seed  maphash.Seed
 	mu    sync.Mutex
@@ -49,7 +53,7 @@ func newStreamAssigner() *streamAssigner {
 	return &streamAssigner{seed: maphash.MakeSeed(), open: map[streamKey]*stream{}}
 }
 
-// part returns the tag for a row with these encoded fields.
+// part returns the part tag for a row. fields holds the row's names and values alternately, each with a length prefix.
 func (s *streamAssigner) part(dataset, sender string, fields []byte) string {
 	key := streamKey{maphash.String(s.seed, dataset), maphash.String(s.seed, sender) % senderGroups}
 	s.mu.Lock()
@@ -92,7 +96,8 @@ func cutText(b []byte) (value, rest []byte) {
 	return b[n:][:size], b[n:][size:]
 }
 
-// partOffset is where the value of columnPart begins in a field of that name.
+// partOffset is the offset of the value in the encoded columnPart field. The name and the value each have a length
+// prefix of one byte.
 const partOffset = 1 + len(columnPart) + 1
 
 // streamTags appends the tags of a stream, sorted by name.
