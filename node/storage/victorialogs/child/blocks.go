@@ -10,7 +10,8 @@ import (
 )
 
 const (
-	// blockBytes is the size, as logstorage.EstimatedJSONRowLen counts, from which the engine regards a block as full.
+	// blockBytes is the size at which the engine regards a block as full. Sizes are measured as by
+	// logstorage.EstimatedJSONRowLen.
 	blockBytes = 2 << 20
 	// BufferAge is how long a row waits for its block to fill if no search runs. It counts toward
 	// victorialogs.DurabilityDelay.
@@ -24,8 +25,10 @@ const (
 )
 
 // blockBuffer passes rows to the engine (VictoriaLogs) in full blocks of one stream. The engine stores blocks in
-// immutable "parts", which it merges later. By itself, it makes a part from the latest rows, in which every stream has
-// a short block. Each merge decodes, tokenizes and compresses short blocks again, whereas it only copies full ones.
+// immutable "parts", which it merges later.
+//
+// Without this buffer, the engine makes a part from the latest rows, in which every stream has a short block. That is
+// expensive: each merge decodes, tokenizes and compresses short blocks again, whereas it only copies full ones.
 type blockBuffer struct {
 	store      func(*logstorage.LogRows) // makes a searchable part of the rows
 	defaultMsg string
@@ -56,7 +59,7 @@ func newBlockBuffer(store func(*logstorage.LogRows), defaultMsg string, age time
 }
 
 // add buffers the rows of a request. If a row is malformed, the rows before it stay buffered. If ordered is set, a full
-// block also flushes all other streams.
+// block also flushes all other streams, so that the block does not get ahead of their older rows.
 func (b *blockBuffer) add(body []byte, ordered bool) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -13,12 +13,14 @@ import (
 	"github.com/VictoriaMetrics/VictoriaLogs/lib/logstorage"
 )
 
-// requestMax limits the body of an insert, as the engine does.
+// requestMax limits the body of an insert, as the engine (the embedded VictoriaLogs) does.
 const requestMax = 64 << 20
 
 var errClosed = errors.New("the engine is stopping")
 
-// withBlocks puts the buffer in front of the engine's handler. Flushes, merges and snapshots include all buffered rows.
+// withBlocks wraps the engine's handler so that inserts go through blocks, a buffer that collects the rows of each
+// stream into full blocks. The buffer is flushed before the engine flushes, merges or takes a snapshot, so that these
+// operations include all rows. A search first flushes the older rows.
 func withBlocks(blocks *blockBuffer, engine http.Handler) http.Handler {
 	insert := insertHandler(blocks)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -49,6 +51,7 @@ func insertHandler(blocks *blockBuffer) http.HandlerFunc {
 		body.Grow(int(min(max(r.ContentLength, 0), requestMax)) + bytes.MinRead)
 		_, err := body.ReadFrom(http.MaxBytesReader(w, r.Body, requestMax))
 		if err == nil {
+			// With the parameter "ordered", a full block also flushes the rows of all other streams.
 			err = blocks.add(body.Bytes(), r.URL.Query().Has("ordered"))
 		}
 		switch {
@@ -60,8 +63,8 @@ func insertHandler(blocks *blockBuffer) http.HandlerFunc {
 	}
 }
 
-// storePart writes the rows as a part immediately. In the engine's buffer, they would be mixed with later rows and
-// split differently.
+// storePart writes the rows immediately as a part, the engine's immutable unit of storage. If they stayed in the
+// engine's own buffer, it would mix them with later rows and split them into different blocks.
 func storePart(rows *logstorage.LogRows) {
 	(&vlstorage.Storage{}).MustAddRows(rows)
 	vlstorage.RequestHandler(discardResponse{}, &http.Request{

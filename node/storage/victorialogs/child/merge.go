@@ -14,8 +14,8 @@ import (
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
-// merger is an engine without a storage. It queries the storage nodes that each request names, and merges their
-// responses.
+// merger is the HTTP handler of a VictoriaLogs engine that has no storage of its own. It queries the storage nodes that
+// each request names, and merges their responses.
 type merger struct {
 	next http.Handler
 
@@ -26,7 +26,8 @@ type merger struct {
 	running sync.WaitGroup
 }
 
-// isMerger reports whether the engine was started with a TLS key for storage nodes.
+// isMerger reports whether this process runs as a merger. Only a merger is started with a TLS key for connecting to
+// storage nodes.
 func isMerger() bool { return len(*arrayFlag("storageNode.tlsKeyFile")) > 0 }
 
 func arrayFlag(name string) *flagutil.ArrayString {
@@ -45,10 +46,10 @@ func (m *merger) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	defer context.AfterFunc(nodesCtx, cancel)()
-	// a slow reader must not delay a change of nodes
+	// When the list of nodes changes, also abort blocked writes, so that a slow client cannot delay the change.
 	defer context.AfterFunc(nodesCtx, func() { _ = http.NewResponseController(w).SetWriteDeadline(time.Now()) })()
 	abortOnLateError(m.next).ServeHTTP(w, r.WithContext(ctx))
-	if nodesCtx.Err() != nil { // the library ends a cancelled search like a finished one
+	if nodesCtx.Err() != nil { // abort, because the library ends a cancelled search as if it were complete
 		panic(http.ErrAbortHandler)
 	}
 }

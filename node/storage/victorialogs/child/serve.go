@@ -26,8 +26,8 @@ import (
 // have not finished.
 const shutdownTimeout = 5 * time.Second
 
-// Serve runs the engine until stdin ends. args are the socket's path and the engine's own flags, as package
-// victorialogs passes them.
+// Serve runs the VictoriaLogs engine in this child process until stdin ends. args are the path of the Unix socket to
+// listen on, followed by the engine's own flags. Package victorialogs passes them when it starts the process.
 func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	if len(args) == 0 {
 		return errors.New("this command is started by the node for its event store, not by people")
@@ -51,6 +51,8 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 		internalselect.Init()
 	}
 	ended := make(chan error, 1)
+	// Collect inserted rows into full blocks, which the engine merges more cheaply than short ones. A row waits up to
+	// BufferAge for its block to fill. storePart then writes the block to the engine.
 	blocks := newBlockBuffer(storePart, *insertutil.DefaultMsgValue, BufferAge)
 	defer blocks.close()
 	server.Handler = withBlocks(blocks, server.Handler)
