@@ -99,7 +99,7 @@ func (m *Module) pumpToStorageNodes(cfg *eventstore.Config) {
 	// makes the pump check its whole backlog against them.
 	cfg.Shared = true
 	// Before one copy skips events that the other has, mark it as possibly incomplete.
-	cfg.BeforeSkip = func(copyIndex int, c event.Class) error { return m.nodes.Pool(copyIndex, c).Suspect() }
+	cfg.BeforeSkip = func(copyIndex int, c event.Class) error { return m.nodes.Pool(copyIndex, c).MarkSuspect() }
 	if len(m.nodes.Copies) > 1 {
 		cfg.Mirror = &victorialogs.Ordered{Store: m.nodes.Copies[1]}
 	}

@@ -220,7 +220,7 @@ func (r *round) markShortReplicasSuspect(want expectation, found map[*replica]ho
 		if !short || target.suspicion != "" {
 			continue
 		}
-		if err := target.pool.Suspect(); err != nil {
+		if err := target.pool.MarkSuspect(); err != nil {
 			return err
 		}
 		result = errStartOver

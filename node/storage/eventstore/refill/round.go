@@ -52,7 +52,7 @@ func (c *checker) newRound() *round {
 	r := &round{checker: c}
 	for i, store := range c.Store.Copies {
 		rep := &replica{index: i, store: store, pool: c.Store.Pool(i, c.class)}
-		rep.suspicion = rep.pool.Suspicion()
+		rep.suspicion = rep.pool.SuspectToken()
 		r.all = append(r.all, rep)
 		if err := rep.pool.Unreachable(); err != nil {
 			r.exclusionErr = err
@@ -110,7 +110,7 @@ func (r *round) run(ctx context.Context) error {
 		return err
 	}
 	for _, rep := range r.sources {
-		if rep.pool.Suspicion() != rep.suspicion {
+		if rep.pool.SuspectToken() != rep.suspicion {
 			return errStartOver
 		}
 	}
@@ -263,7 +263,7 @@ func (r *round) clearSuspects(ctx context.Context) error {
 				return err
 			}
 		}
-		if err := target.pool.Clear(target.suspicion); err != nil {
+		if err := target.pool.ClearSuspect(target.suspicion); err != nil {
 			return err
 		}
 		r.Logger.Info("the storage nodes have been checked", "class", r.state.Class, "copy", target.index+1)

@@ -39,7 +39,7 @@ func NewCopies(pools ...*Pool) *Copies {
 // localGapReason returns the reason why a copy may lack events from this node, or nil.
 func (c *Copies) localGapReason(copyIndex int) error {
 	switch {
-	case c.pools[copyIndex].Suspicion() != "":
+	case c.pools[copyIndex].SuspectToken() != "":
 		return errSuspect
 	case c.Behind(copyIndex):
 		return errBehind
@@ -186,7 +186,7 @@ func (c *Copies) searchPartially(r *http.Request, body []byte) (*http.Response, 
 func (p *Pool) usableShare() float64 {
 	up, _ := p.sessions()
 	share := float64(len(up)) / float64(max(len(p.listMembers()), 1))
-	if p.Suspicion() != "" {
+	if p.SuspectToken() != "" {
 		share /= 2
 	}
 	return share
@@ -205,11 +205,11 @@ func (c *Copies) insert(r *http.Request, body []byte) (*http.Response, error) {
 		}
 		// There are exactly two copies here. Mark the other one both before and after the insert.
 		other := c.pools[1-i]
-		if err := other.Suspect(); err != nil {
+		if err := other.MarkSuspect(); err != nil {
 			return nil, err
 		}
 		answer, err := p.RoundTrip(withBody(r.Context(), r, body))
-		if err := other.Suspect(); err != nil { // a check that started in the meantime has not seen these events
+		if err := other.MarkSuspect(); err != nil { // a check that started in the meantime has not seen these events
 			p.cfg.Logger.Error("the other copy could not be marked for a check", "error", err)
 		}
 		return answer, err

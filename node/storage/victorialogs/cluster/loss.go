@@ -42,7 +42,7 @@ func (p *Pool) loadHistory() error {
 	entries, _ := os.ReadDir(p.cfg.Dir) // a missing directory counts as unused
 	// Second is set if this pool is the second of two full copies of the events.
 	if p.cfg.Second && len(entries) == 0 {
-		return p.Suspect()
+		return p.MarkSuspect()
 	}
 	text, err := os.ReadFile(filepath.Join(p.cfg.Dir, historyFile))
 	if err == nil {
@@ -83,15 +83,15 @@ func MarkSuspect(dir string) error {
 	return durable.WriteFile(filepath.Join(dir, suspectFile), []byte(rand.Text()), 0o600)
 }
 
-// Suspect records that the storage nodes may lack events. Search results count as partial until Clear is called, even
+// MarkSuspect records that the storage nodes may lack events. Search results count as partial until ClearSuspect is called, even
 // across a restart.
-func (p *Pool) Suspect() error {
+func (p *Pool) MarkSuspect() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.suspectLocked()
+	return p.markSuspectLocked()
 }
 
-func (p *Pool) suspectLocked() error {
+func (p *Pool) markSuspectLocked() error {
 	if err := MarkSuspect(p.cfg.Dir); err != nil {
 		return err
 	}
@@ -109,44 +109,44 @@ func (p *Pool) readSuspicionLocked() error {
 	token, err := os.ReadFile(filepath.Join(p.cfg.Dir, suspectFile))
 	switch {
 	case err == nil:
-		p.suspicion = "token " + string(token) // the prefix keeps it non-empty even if the file is empty
+		p.suspectToken = "token " + string(token) // the prefix keeps it non-empty even if the file is empty
 	case errors.Is(err, fs.ErrNotExist):
-		p.suspicion = ""
+		p.suspectToken = ""
 	default:
 		return err
 	}
 	return nil
 }
 
-// Suspicion returns a token that changes with each call of Suspect, or "" if the pool is not suspect.
-func (p *Pool) Suspicion() string {
+// SuspectToken returns a token that changes with each call of MarkSuspect, or "" if the pool is not suspect.
+func (p *Pool) SuspectToken() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.suspicion
+	return p.suspectToken
 }
 
-// Clear removes the suspect marker if token is still the current result of Suspicion. A later call of Suspect stays in
+// ClearSuspect removes the suspect marker if token is still the current result of SuspectToken. A later call of MarkSuspect stays in
 // effect.
-func (p *Pool) Clear(token string) error {
+func (p *Pool) ClearSuspect(token string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if err := p.readSuspicionLocked(); err != nil {
 		return err
 	}
-	if token == "" || token != p.suspicion {
+	if token == "" || token != p.suspectToken {
 		return nil
 	}
 	if err := durable.Remove(filepath.Join(p.cfg.Dir, suspectFile)); err != nil {
 		return err
 	}
-	p.suspicion = ""
+	p.suspectToken = ""
 	return nil
 }
 
 // noteLossLocked marks the pool as suspect because a storage node has lost data.
 func (p *Pool) noteLossLocked(m *member, id string) error {
 	p.cfg.Logger.Warn("a storage node has lost data: its events are sent again", "address", m.address)
-	if err := p.suspectLocked(); err != nil {
+	if err := p.markSuspectLocked(); err != nil {
 		return err
 	}
 	return p.changeHistoryLocked(func(h *history) { h.RefillTo = id })
@@ -156,7 +156,7 @@ func (p *Pool) noteLossLocked(m *member, id string) error {
 func (p *Pool) noteRemoval(outboxDir string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if err := p.suspectLocked(); err != nil {
+	if err := p.markSuspectLocked(); err != nil {
 		return err
 	}
 	return p.changeHistoryLocked(func(h *history) { h.Removed = append(h.Removed, filepath.Base(outboxDir)) })

@@ -21,17 +21,17 @@ func TestEmptiedStorageNodeMakesThePoolSuspectAcrossRestarts(t *testing.T) {
 	s.eachOnce() // the outbox of the old directory goes to the new one
 	s.stop()
 	s.start()
-	first := s.Suspicion()
+	first := s.SuspectToken()
 	if first == "" {
 		t.Fatal("the pool is not suspect")
 	}
-	check(t, s.Suspect())
-	check(t, s.Clear(first))
-	if s.Suspicion() == "" {
+	check(t, s.MarkSuspect())
+	check(t, s.ClearSuspect(first))
+	if s.SuspectToken() == "" {
 		t.Fatal("the end of one check cleared a later suspicion")
 	}
-	check(t, s.Clear(s.Suspicion()))
-	if s.Suspicion() != "" {
+	check(t, s.ClearSuspect(s.SuspectToken()))
+	if s.SuspectToken() != "" {
 		t.Error("the pool stays suspect")
 	}
 }
@@ -43,12 +43,12 @@ func TestOnlyARestartWithOlderDataMakesThePoolSuspect(t *testing.T) {
 	s.look()
 	e.restart()
 	s.look()
-	if s.Suspicion() != "" {
+	if s.SuspectToken() != "" {
 		t.Fatal("a plain restart makes the pool suspect")
 	}
 	e.with(func() { e.life, e.rows = 3, e.rows[:2] })
 	s.look()
-	if s.Suspicion() == "" {
+	if s.SuspectToken() == "" {
 		t.Error("an older state is not noticed")
 	}
 }
@@ -62,7 +62,7 @@ func TestRemovedStorageNodeIsRefusedOnceItsEventsWereSentAgain(t *testing.T) {
 		return s.Nodes()[1].Err
 	}
 	s.remove(address)
-	if s.Suspicion() == "" {
+	if s.SuspectToken() == "" {
 		t.Error("the removal is not noticed")
 	}
 	check(t, listAgain())
@@ -110,9 +110,9 @@ func TestSearchGoesToACompleteCopy(t *testing.T) {
 	checkAsked("the first is behind", secondAddress)
 	behind = nil
 
-	check(t, first.Suspect())
+	check(t, first.MarkSuspect())
 	checkAsked("the first is suspect", secondAddress)
-	check(t, first.Clear(first.Suspicion()))
+	check(t, first.ClearSuspect(first.SuspectToken()))
 
 	other := session{address: firstAddress}
 	_, err := first.fetchStatus(t.Context(), other, pathOpen+"?sender=440000/n2&lacking=1")
@@ -126,7 +126,7 @@ func TestSearchGoesToACompleteCopy(t *testing.T) {
 	first.look()
 	checkAsked("the first is down", secondAddress)
 
-	check(t, second.Suspect())
+	check(t, second.MarkSuspect())
 	if _, err := searchCopies(t.Context(), copies); err == nil {
 		t.Error("a search that must be complete was answered without a complete copy")
 	}

@@ -125,7 +125,7 @@ func (o *outbox) markAcked() {
 
 // release removes the segments that were acknowledged before the given time. It first calls remember with the newest of
 // them.
-func (o *outbox) release(before time.Time, remember func(path string) error) (err error) {
+func (o *outbox) release(before time.Time, saveLastRow func(path string) error) (err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	releasable := func(s *segment) bool { return !s.ackedAt.IsZero() && s.ackedAt.Before(before) }
@@ -134,7 +134,7 @@ func (o *outbox) release(before time.Time, remember func(path string) error) (er
 	}
 	for _, s := range slices.Backward(o.segments) {
 		if releasable(s) {
-			err = errors.Join(err, remember(s.path))
+			err = errors.Join(err, saveLastRow(s.path))
 			break
 		}
 	}

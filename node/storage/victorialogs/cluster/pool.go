@@ -65,8 +65,8 @@ type Pool struct {
 	members []*member
 	orphans []string // outboxes of storage nodes that are no longer listed
 
-	suspicion string  // non-empty while the pool may lack events; see Suspicion
-	history   history // storage nodes that were removed or have lost data
+	suspectToken string  // non-empty while the pool may lack events; see SuspectToken
+	history      history // storage nodes that were removed or have lost data
 }
 
 // member is a listed storage node.
