@@ -17,8 +17,9 @@ var (
 	errBehind  = errors.New("the storage nodes are catching up with the journal")
 )
 
-// Copies sends each search of one class to a pool that has all events. Each pool is a full copy, and is written by its
-// own reader of the journal.
+// Copies routes the searches of one class of data (events, logs or alerts) to a pool that has all of it. A pool is a
+// set of storage nodes that together hold one full copy. Each pool is filled by its own reader of the journal, which is
+// this node's local log of events.
 type Copies struct {
 	pools []*Pool
 	// Behind reports whether a copy has yet to get events from this node's journal. It is set before the pools run.
@@ -120,8 +121,8 @@ func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.URL.Path == pathInsert {
 		return c.insert(r, body)
 	}
-	// Try each complete copy in turn. AllowPartial stores its permission for a partial result under gapKey. Hiding that
-	// key makes a pool fail instead of answering in part.
+	// Try each complete copy in turn. If the caller has used AllowPartial, the context has a value under gapKey that
+	// permits a partial result. Hide that value, so that a pool fails instead of returning a partial result.
 	strictCtx := context.WithValue(r.Context(), gapKey{}, nil)
 	var failure error
 	for i, p := range c.pools {
@@ -162,6 +163,7 @@ func withBody(ctx context.Context, r *http.Request, body []byte) *http.Request {
 // searchPartially searches the copy that probably has the most events, if the caller allows a partial result.
 func (c *Copies) searchPartially(r *http.Request, body []byte) (*http.Response, error) {
 	gap := c.combinedGapReason()
+	// reportedGap holds a string: the reason why the result is partial, or "" if none is known yet.
 	reportedGap, partialAllowed := r.Context().Value(gapKey{}).(*atomic.Value)
 	if !partialAllowed || r.URL.Path == pathFlush {
 		return nil, gap
@@ -192,9 +194,9 @@ func (p *Pool) usableShare() float64 {
 	return share
 }
 
-// insert stores events that do not come through the journal, such as restored logs. They go to the first complete copy,
-// which is also the one that the caller searched for existing events. The other copy is marked suspect, so that it is
-// refilled from that one.
+// insert stores events that do not come through the journal, such as restored logs. It writes them to the first
+// complete copy, which is also the copy that the caller searched for existing events. It marks the other copy as
+// suspect, so that the other copy is checked and receives the new events too.
 func (c *Copies) insert(r *http.Request, body []byte) (*http.Response, error) {
 	if len(c.pools) == 1 {
 		return c.pools[0].RoundTrip(withBody(r.Context(), r, body))

@@ -11,8 +11,11 @@ import (
 )
 
 const (
-	// silenceLimit is how long a storage node may take to return its status before searches prefer the other copy. A
-	// machine without power does not refuse connections, so a search could time out before checkTimeout expires.
+	// silenceLimit is how long a storage node may take to return its status before searches prefer the other copy
+	// (replica) of the event store. Each copy is stored by one Pool of storage nodes.
+	//
+	// A machine without power does not refuse connections, so the status check detects its failure only after
+	// checkTimeout. A search could time out before then, which is why this limit is shorter.
 	silenceLimit        = time.Second
 	silencePollInterval = 100 * time.Millisecond
 )
@@ -41,7 +44,8 @@ func (p *Pool) isSilent() bool {
 	return false
 }
 
-// shouldFailOver reports whether the first copy is silent while the second could answer.
+// shouldFailOver reports whether the first copy is silent, while the second copy responds and is not known to lack
+// events.
 func (c *Copies) shouldFailOver() bool {
 	return c.pools[0].isSilent() && !c.pools[1].isSilent() && c.gapReason(1) == nil
 }

@@ -19,25 +19,29 @@ import (
 const (
 	suspectFile = "suspect"      // exists while the pool may lack events; holds a random token
 	historyFile = "history.json" // see history
-	newestFile  = "newest.json"  // in an outbox: the last row that the storage node has written
+	newestFile  = "newest.json"  // in an outbox: the key of the last row that the storage node has written to disk
 )
 
 // maxFormerNodes bounds each list of a history.
 const maxFormerNodes = 256
 
-// history prevents duplicate events when a storage node returns with data that has been resent in the meantime.
+// history records which storage nodes have lost data or have been removed from the configured list. The events of such
+// a storage node are sent again, which is called a refill. The history prevents duplicates if the storage node later
+// returns with its old data.
 type history struct {
 	// RefillTo is the storage node that last lost data. Resent events go there, so that a later restore of its
 	// directory replaces them instead of duplicating them.
 	RefillTo string `json:"refill_to,omitempty"`
-	// Removed lists storage nodes that were taken out of the list.
+	// Removed lists the storage nodes that were removed from the configured list, and whose events have not been sent
+	// again yet.
 	Removed []string `json:"removed,omitempty"`
 	// Superseded lists removed storage nodes whose events were then stored on others.
 	Superseded []string `json:"superseded,omitempty"`
 }
 
-// loadHistory reads the history and the suspect marker saved by earlier runs. A second copy that has never been used
-// starts as suspect, because the first may have events.
+// loadHistory reads the history and the suspect marker saved by earlier runs. A pool is suspect while it may lack
+// events. A site may keep a second pool as a full copy of the first. If that second pool has never been used, it starts
+// as suspect, because the first may already have events.
 func (p *Pool) loadHistory() error {
 	entries, _ := os.ReadDir(p.cfg.Dir) // a missing directory counts as unused
 	// Second is set if this pool is the second of two full copies of the events.
@@ -75,7 +79,7 @@ func (p *Pool) changeHistoryLocked(change func(*history)) error {
 	return nil
 }
 
-// MarkSuspect does the same as Pool.Suspect, from a process other than the one that runs the pool in dir.
+// MarkSuspect does the same as Pool.MarkSuspect, from a process other than the one that runs the pool in dir.
 func MarkSuspect(dir string) error {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return err
@@ -83,8 +87,8 @@ func MarkSuspect(dir string) error {
 	return durable.WriteFile(filepath.Join(dir, suspectFile), []byte(rand.Text()), 0o600)
 }
 
-// MarkSuspect records that the storage nodes may lack events. Search results count as partial until ClearSuspect is called, even
-// across a restart.
+// MarkSuspect records that the storage nodes may lack events. Search results count as partial until ClearSuspect is
+// called, even across a restart.
 func (p *Pool) MarkSuspect() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -125,8 +129,8 @@ func (p *Pool) SuspectToken() string {
 	return p.suspectToken
 }
 
-// ClearSuspect removes the suspect marker if token is still the current result of SuspectToken. A later call of MarkSuspect stays in
-// effect.
+// ClearSuspect removes the suspect marker if token is still the current result of SuspectToken. If MarkSuspect has been
+// called since the token was obtained, the pool stays suspect.
 func (p *Pool) ClearSuspect(token string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -191,8 +195,8 @@ func (p *Pool) rememberNewest(segmentPath string) error {
 	return durable.WriteFile(filepath.Join(filepath.Dir(segmentPath), newestFile), text, 0o600)
 }
 
-// detectRollback asks a storage node for the last row that it has written. A directory that was restored from an older
-// copy lacks that row.
+// detectRollback checks that a storage node still has the last row that it is known to have written, and records a loss
+// otherwise. The row is missing if the storage node's directory was restored from an older backup.
 func (p *Pool) detectRollback(ctx context.Context, m *member, sess session, nodeOutbox *outbox) error {
 	file := filepath.Join(nodeOutbox.dir, newestFile)
 	text, err := os.ReadFile(file)
@@ -201,7 +205,7 @@ func (p *Pool) detectRollback(ctx context.Context, m *member, sess session, node
 	}
 	var newest newestRow
 	// If the storage node still has the row, nothing was lost. A missing row counts as a loss, and so does an
-	// unreadable record of it.
+	// unreadable newestFile.
 	if err == nil && json.Unmarshal(text, &newest) == nil {
 		ctx, cancel := context.WithTimeout(ctx, resendTimeout)
 		defer cancel()
@@ -228,7 +232,7 @@ func (p *Pool) replaceOutboxLocked(m *member, dir string) error {
 	if err := m.outbox.close(); err != nil {
 		return err
 	}
-	// Remove the address first, so that after a crash the old outbox is treated as an orphan.
+	// Remove the address file first, so that after a crash the old outbox no longer belongs to a listed storage node.
 	if err := durable.Remove(filepath.Join(m.outbox.dir, addressFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -287,7 +291,8 @@ func Refilling(ctx context.Context) context.Context {
 	return context.WithValue(ctx, refillKey{}, true)
 }
 
-// pickForRefillLocked returns the storage node that lost data, or nil if any will do.
+// pickForRefillLocked returns the storage node that should receive resent events, which is the one that last lost data.
+// It returns nil if any storage node will do.
 func (p *Pool) pickForRefillLocked() (*member, error) {
 	if len(p.history.Removed) > 0 {
 		err := p.changeHistoryLocked(func(h *history) {
@@ -304,6 +309,7 @@ func (p *Pool) pickForRefillLocked() (*member, error) {
 		if m.outbox == nil || filepath.Base(m.outbox.dir) != p.history.RefillTo || m.status.Full {
 			continue
 		}
+		// A storage node has no session token while it is down.
 		if m.token == "" {
 			return nil, fmt.Errorf("storage node %s is down: %w", m.address, m.downReason)
 		}

@@ -19,13 +19,16 @@ import (
 const (
 	segmentSuffix = ".rows"
 	maxSegmentAge = 2 * time.Second
-	// maxSyncDelay is how long a batch may wait for fsync. The event journal keeps the batch for much longer.
+	// maxSyncDelay is how long a batch may wait for fsync. A crash in that time loses nothing, because the event
+	// journal keeps the batch for much longer.
 	maxSyncDelay      = time.Second
 	recordHeaderBytes = 8 // length and CRC-32
 )
 
-// outbox holds the batches that one storage node may not have written to disk yet: those of the last
-// Config.DurabilityDelay, or of that period before it failed.
+// outbox holds the batches of events that one storage node may not have written to disk yet, so that they can be sent
+// again. A storage node writes a batch within Config.DurabilityDelay of acknowledging it. The outbox therefore keeps
+// the batches of that most recent period. If the storage node fails, the outbox keeps the batches of the period before
+// the failure.
 type outbox struct {
 	dir string
 
@@ -123,8 +126,8 @@ func (o *outbox) markAcked() {
 	}
 }
 
-// release removes the segments that were acknowledged before the given time. It first calls remember with the newest of
-// them.
+// release removes the segments that were acknowledged before the given time. It first calls saveLastRow with the newest
+// of those segments. The pool later asks the storage node for that row, to detect whether the node was rolled back.
 func (o *outbox) release(before time.Time, saveLastRow func(path string) error) (err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -27,11 +27,13 @@ const (
 	checkTimeout  = 5 * time.Second
 	insertTimeout = 15 * time.Second
 	resendTimeout = 2 * time.Minute
-	// addressFile exists in the outbox of each listed storage node, and holds its address.
+	// addressFile exists in the outbox of each storage node that Config.Nodes lists, and holds that node's address. An
+	// outbox is a local directory with the batches that a storage node may not have written to disk yet.
 	addressFile = "address"
 )
 
-// Config configures a Pool.
+// Config configures a Pool. A class of events can be stored in two copies, each on its own pool of storage nodes. An
+// engine is a VictoriaLogs process.
 type Config struct {
 	Class           string          // events, logs or alerts
 	Sender          string          // identifies this process to the storage nodes
@@ -43,10 +45,10 @@ type Config struct {
 	Version         string            // version of the engine's insert protocol
 	Merger          http.RoundTripper // the local engine that merges search results
 	Logger          *slog.Logger
-	Clock           *clockguard.Guard // while it is trusted, the time is sent to the storage nodes; nil = never sent
+	Clock           *clockguard.Guard // while this clock is trusted, its time is sent to the storage nodes; nil = never sent
 
 	Second   bool   // this pool is the second of two copies
-	OtherDir string // Dir of the other copy, even if that is not in use now
+	OtherDir string // Dir of the other copy's pool, even if that copy is not in use now
 }
 
 // Pool manages the storage nodes that hold one copy of one class of events.
@@ -59,13 +61,13 @@ type Pool struct {
 	checkRequests  chan chan struct{} // requests a check; the channel sent is closed when the check ends
 	firstCheckDone chan struct{}      // closed after the first check
 	firstCheckOnce sync.Once
-	lackingMask    func() uint8 // returns a bit for each copy that may lack this node's events; set by NewCopies
+	lackingMask    func() uint8 // returns a bit for each of the two copies that may lack this node's events; set by NewCopies
 
 	mu      sync.Mutex
 	members []*member
 	orphans []string // outboxes of storage nodes that are no longer listed
 
-	suspectToken string  // non-empty while the pool may lack events; see SuspectToken
+	suspectToken string  // non-empty while the pool may lack events, which makes search results partial
 	history      history // storage nodes that were removed or have lost data
 }
 
@@ -79,12 +81,12 @@ type member struct {
 	token             string  // session token; "" while the storage node is down
 	downReason        error   // nil while it is up
 	status            Status
-	load              float64   // bytes sent, divided by its free bytes
-	statusRequestedAt time.Time // see setStatusRequestedAt
+	load              float64   // bytes sent to it, divided by its free bytes; the lowest load gets the next batch
+	statusRequestedAt time.Time // when the pending status request was sent; zero if none is pending
 }
 
-// session identifies a session with a storage node. It is used for new batches and searches only once the storage node
-// has all of its outbox.
+// session identifies a session with a storage node. A new session first resends the batches in the outbox. Only then is
+// it used for new batches and searches.
 type session struct{ address, token string }
 
 // New returns a Pool. It contacts no storage node until Run is called.
@@ -164,8 +166,8 @@ func await(ctx context.Context, done <-chan struct{}) error {
 	}
 }
 
-// Generation returns a number that changes whenever an accepted batch may have been lost. To guarantee that, it syncs
-// the outboxes that are due.
+// Generation returns a number that changes whenever an accepted batch may have been lost. It first syncs each outbox
+// whose writes have waited for maxSyncDelay, so that a failure to write them is reflected in the result.
 func (p *Pool) Generation() uint64 {
 	for _, m := range p.listMembers() {
 		if box, _ := p.outboxAndSession(m); box != nil {
@@ -241,7 +243,7 @@ func (p *Pool) check(ctx context.Context) error {
 		all.Go(func() { p.checkMember(ctx, m) })
 	}
 	all.Wait()
-	// The call syncs the outboxes that are due.
+	// Generation is called only for its side effect, which is to sync the outboxes.
 	p.Generation()
 	return p.adoptOrphans(ctx)
 }
@@ -277,8 +279,8 @@ func (p *Pool) syncMembers(addresses []string) error {
 		}
 		dir := filepath.Join(p.cfg.Dir, e.Name())
 		address, err := os.ReadFile(filepath.Join(dir, addressFile))
-		// An outbox whose address is not listed is an orphan. If its address file still exists, the removal has not
-		// been recorded yet.
+		// An outbox whose address is not listed is an orphan: its storage node has been removed. If the address file
+		// still exists, that removal has not been recorded yet. Record it, and then delete the file.
 		if i := slices.Index(addresses, string(address)); i < 0 {
 			orphans = append(orphans, dir)
 			if err == nil {
@@ -316,8 +318,8 @@ func (p *Pool) checkMember(ctx context.Context, m *member) {
 			p.mu.Lock()
 			m.status = status
 			p.mu.Unlock()
-			// The storage node was still running at requestedAt, so it has written all batches acknowledged before
-			// this.
+			// The storage node was still running at requestedAt. It has therefore written to disk every batch that it
+			// acknowledged at least DurabilityDelay earlier.
 			durableBefore := requestedAt.Add(-p.cfg.DurabilityDelay)
 			err = p.noteOutboxError(box.release(durableBefore, p.rememberNewest))
 		}
@@ -325,7 +327,7 @@ func (p *Pool) checkMember(ctx context.Context, m *member) {
 			return
 		}
 		p.markDown(m, err)
-		if errors.Is(err, context.DeadlineExceeded) { // do not reconnect, because searches wait for this check
+		if errors.Is(err, context.DeadlineExceeded) { // reconnecting could time out too, and searches wait for this check
 			return
 		}
 	}
@@ -334,7 +336,7 @@ func (p *Pool) checkMember(ctx context.Context, m *member) {
 	}
 }
 
-// connect opens a session, and makes the storage node usable once it has all of its outbox.
+// connect opens a session and resends the batches in the outbox. It then marks the storage node as up.
 func (p *Pool) connect(ctx context.Context, m *member) error {
 	m.writeMu.Lock()
 	defer m.writeMu.Unlock()
@@ -353,6 +355,7 @@ func (p *Pool) connect(ctx context.Context, m *member) error {
 		return err
 	}
 	sess := session{address: m.address, token: status.Session}
+	// Find out whether the storage node has lost rows because its directory was restored from an older copy.
 	if err := p.detectRollback(ctx, m, sess, box); err != nil {
 		return err
 	}
@@ -377,7 +380,8 @@ func (p *Pool) connect(ctx context.Context, m *member) error {
 var validID = regexp.MustCompile(`^[A-Z2-7]{26}$`)
 
 // outboxFor returns the outbox of the storage node with the given ID, creating it if necessary. It fails if the storage
-// node is listed twice or its events would be found twice.
+// node is listed under two addresses. It also fails if searches would find duplicates, because other storage nodes may
+// hold the same events.
 func (p *Pool) outboxFor(m *member, id string) (*outbox, error) {
 	if !validID.MatchString(id) {
 		return nil, errors.New("it is not a storage node")
@@ -404,7 +408,8 @@ func (p *Pool) outboxFor(m *member, id string) (*outbox, error) {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return nil, err
 	}
-	// The address now belongs to another data directory, so the old one's data is lost.
+	// The member already has an outbox under another ID. Its address now serves a different data directory, so the data
+	// in the former directory is lost.
 	if m.outbox != nil {
 		if err := p.replaceOutboxLocked(m, dir); err != nil {
 			return nil, err
@@ -418,8 +423,9 @@ func (p *Pool) outboxFor(m *member, id string) (*outbox, error) {
 	return m.outbox, nil
 }
 
-// adoptOrphans moves the outboxes of removed storage nodes to one that is up. It does nothing until all members have
-// responded once, because one of them may be a removed storage node under a new address.
+// adoptOrphans moves the outboxes of removed storage nodes to a storage node that is up. It does nothing until all
+// members have responded once, because a member that is not yet identified may be a removed storage node under a new
+// address.
 func (p *Pool) adoptOrphans(ctx context.Context) error {
 	p.mu.Lock()
 	orphans := slices.Clone(p.orphans)

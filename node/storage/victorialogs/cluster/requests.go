@@ -15,11 +15,12 @@ import (
 	"time"
 )
 
-// NodesHeader is the HTTP header that lists the storage nodes for the merging engine to query, as comma-separated
-// HOST:PORT/CLASS=SESSION.
+// NodesHeader is the HTTP header that lists the storage nodes for a search. It is read by the merging engine, the local
+// VictoriaLogs process that queries the storage nodes and combines their results. The entries are comma-separated, in
+// the form HOST:PORT/CLASS=SESSION. CLASS is events, logs or alerts, and SESSION is a session token.
 const NodesHeader = "Storage-Nodes"
 
-// maxStatusBytes bounds a Status, which may name every sender.
+// maxStatusBytes bounds a storage node's encoded Status, which may name every node that sends events to it.
 const maxStatusBytes = 1 << 20
 
 var errNoNode = errors.New("no storage node is up")
@@ -77,8 +78,11 @@ func (p *Pool) insertAt(ctx context.Context, to session, body []byte) error {
 	return p.call(ctx, to, pathInsert+"?version="+p.cfg.Version, body)
 }
 
-// senderParams returns the query parameters that this node sends with each status request: a mask of the copies that
-// may lack its events, and its time if its clock is trusted.
+// senderParams returns the query parameters that this node sends with each status request.
+//
+// A site keeps one or two full copies of its events, each in its own Pool. "lacking" has a bit for each copy that may
+// lack events from this node. The storage nodes relay it to the site's other nodes. "time" is this node's time, and is
+// sent only if its clock is trusted.
 func (p *Pool) senderParams() url.Values {
 	query := url.Values{"lacking": {strconv.Itoa(int(p.lackingMask()))}}
 	if p.cfg.Clock != nil && p.cfg.Clock.Trusted() {
@@ -102,7 +106,8 @@ func (p *Pool) fetchStatus(ctx context.Context, to session, path string) (status
 	return status, err
 }
 
-// RoundTrip implements http.RoundTripper, and serves the same requests as a single engine.
+// RoundTrip implements http.RoundTripper. It accepts the same requests as a single VictoriaLogs engine, and spreads
+// them over the storage nodes. It first waits until the storage nodes have been checked once.
 func (p *Pool) RoundTrip(r *http.Request) (*http.Response, error) {
 	body, err := io.ReadAll(r.Body)
 	if err := errors.Join(err, r.Body.Close(), await(r.Context(), p.firstCheckDone)); err != nil {
@@ -146,7 +151,8 @@ func (p *Pool) pickLocked() (best *member) {
 func (p *Pool) assign(ctx context.Context, size int) (*member, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	// Replacements for lost events go to the storage node that lost them; see Refilling.
+	// Events that replace lost ones go to the storage node that lost them. Refilling marks the context of such an
+	// insert.
 	if ctx.Value(refillKey{}) != nil {
 		if to, err := p.pickForRefillLocked(); to != nil || err != nil {
 			return to, err
@@ -159,8 +165,8 @@ func (p *Pool) assign(ctx context.Context, size int) (*member, error) {
 	return to, nil
 }
 
-// insert stores a batch. It returns nil once the batch is in a storage node's outbox, the local directory from which it
-// is resent if necessary. After an error, the batch is in no outbox.
+// insert stores a batch. For each storage node, this node keeps an outbox: a local directory from which batches are
+// resent if necessary. insert returns nil once the batch is in an outbox. After an error, the batch is in no outbox.
 func (p *Pool) insert(ctx context.Context, body []byte) error {
 	for ctx.Err() == nil {
 		to, err := p.assign(ctx, len(body))
@@ -168,7 +174,8 @@ func (p *Pool) insert(ctx context.Context, body []byte) error {
 			return err
 		}
 		if to == nil {
-			// All storage nodes that are up are full.
+			// No storage node accepts events. If any is up, the reason is that their disks are full, which the engine's
+			// protocol reports as status 429.
 			if up, _ := p.sessions(); len(up) > 0 {
 				return &statusError{code: http.StatusTooManyRequests}
 			}
@@ -194,8 +201,8 @@ func (p *Pool) insertInto(ctx context.Context, m *member, body []byte) (done boo
 	}
 	err = p.insertAt(ctx, to, body)
 	full := hasStatus(err, http.StatusTooManyRequests)
-	// A batch that was clearly refused (the disk is full, or the rows are invalid) is taken out of the outbox again.
-	// After any other error, or if that fails, it stays there and is resent later.
+	// A batch that was clearly refused, because the disk is full or the rows are invalid, is taken out of the outbox
+	// again. After any other error, or if it cannot be taken out, the batch stays in the outbox and is resent later.
 	if err != nil {
 		staysInOutbox := true
 		if full || isRejected(err) {
@@ -234,6 +241,7 @@ func (p *Pool) sessions() (up []session, gap error) {
 	case len(down) > 0:
 		gap = fmt.Errorf("%d of %d storage nodes are down and were not searched: %s", len(down), len(p.members),
 			strings.Join(down, ", "))
+	// Orphans are the outboxes of storage nodes that are no longer listed.
 	case len(p.orphans) > 0:
 		gap = errors.New("the last events of a removed storage node are not stored again yet")
 	}
@@ -263,8 +271,8 @@ func AllowPartial(ctx context.Context) (context.Context, func() string) {
 	return context.WithValue(ctx, gapKey{}, gap), func() string { return gap.Load().(string) }
 }
 
-// search queries the storage nodes that are up, through the merging engine. It fails if any of them fails, so a result
-// always covers all of them.
+// search queries the storage nodes that are up, through the merging engine. It fails if any queried node fails. It also
+// fails if a storage node is down, unless the context comes from AllowPartial.
 func (p *Pool) search(r *http.Request, body []byte) (*http.Response, error) {
 	ctx := r.Context()
 	reportedGap, partialAllowed := ctx.Value(gapKey{}).(*atomic.Value)

@@ -86,7 +86,8 @@ func splitRows(b []byte) (rows []row, err error) {
 	return rows, nil
 }
 
-// resend sends a storage node the rows of its outbox that it lacks.
+// resend sends a storage node the rows that it lost in a failure. They come from its outbox, which holds on disk, in
+// segment files, the recent batches that the storage node may have had only in memory.
 func (p *Pool) resend(ctx context.Context, to session, box *outbox) (sent int, err error) {
 	paths, err := box.reopen()
 	if err != nil {
@@ -126,7 +127,7 @@ func (p *Pool) resend(ctx context.Context, to session, box *outbox) (sent int, e
 			rows, size = nil, 0
 		}
 	}
-	// Searches count as complete from here on, so the resent rows must be visible.
+	// Once resend returns, searches of this storage node count as complete. Flush, so that they find the resent rows.
 	if sent > 0 {
 		if err := p.call(ctx, to, pathFlush, nil); err != nil {
 			return sent, err
@@ -147,7 +148,8 @@ func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int
 	if err != nil {
 		return 0, err
 	}
-	// The rows may come from the outbox of a storage node that has left, and any of the others may have them.
+	// The rows may come from the outbox of a storage node that has left, and any of the others may have them. The
+	// ignored result of sessions only says that some storage nodes are down.
 	others, _ := p.sessions()
 	for _, other := range others {
 		more, err := p.countStoredRows(ctx, other, rows)
@@ -171,7 +173,7 @@ func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int
 		return 0, nil
 	}
 	err = p.insertAt(ctx, to, p.encoder.EncodeAll(body, nil))
-	if isRejected(err) { // retrying forever would keep the storage node out of every search
+	if isRejected(err) { // Drop the rows. Retrying forever would keep the storage node out of every search.
 		p.cfg.Logger.Error("a storage node refuses events that were sent again", "address", to.address, "events", sent,
 			"error", err)
 		return 0, nil
@@ -180,14 +182,15 @@ func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int
 }
 
 // countStoredRows counts, by key, the rows that a storage node has within the time and sequence range of the given
-// rows. It uses no stream filter, because a killed engine may have written rows but not their stream.
+// rows. The query does not filter by VictoriaLogs stream, because an engine that was killed may have written rows
+// without registering their stream. A stream filter would miss those rows.
 func (p *Pool) countStoredRows(ctx context.Context, sess session, rows []row) (map[rowKey]int, error) {
 	begin := int64(math.MaxInt64)
 	end := int64(0)
 	minSequence := uint64(math.MaxUint64)
 	maxSequence := uint64(0)
 	for _, r := range rows {
-		n, _ := strconv.ParseUint(r.sequence, 10, 64) // a copied row may have no sequence number
+		n, _ := strconv.ParseUint(r.sequence, 10, 64) // n is 0 for a row without a sequence number
 		begin = min(begin, r.at)
 		end = max(end, r.at)
 		minSequence = min(minSequence, n)

@@ -16,14 +16,15 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// These paths are relative to /CLASS. All except pathOpen require a session token as the bearer token.
+// A storage node serves each class of events, such as logs, under its own URL prefix, and these paths follow that
+// prefix. All except pathOpen require a session token as the bearer token.
 const (
 	pathOpen   = "/open"
 	pathStatus = "/status"
 	pathInsert = "/internal/insert"
 	pathFlush  = "/internal/force_flush"
 	pathQuery  = "/select/logsql/query"
-	pathSelect = "/internal/select/query" // called by the merging engine
+	pathSelect = "/internal/select/query" // called by the engine that merges the results of all storage nodes
 )
 
 const (
@@ -42,7 +43,10 @@ type Status struct {
 	// ExpiredBefore is the first day (20060102, UTC) that the storage node has not deliberately deleted. Events of
 	// earlier days do not count as missing.
 	ExpiredBefore string `json:"expired_before,omitempty"`
-	// Lacking holds the last report of each sender: a bit for each copy that may lack the sender's events.
+	// Lacking maps the name of each sender (a node that writes events here) to the bit mask that it last reported. A
+	// site keeps one or two full copies of its events, each on its own set of storage nodes. Bit i is set if copy i may
+	// lack events of that sender. The storage node only relays the masks, so that the site's other nodes know which
+	// copies are incomplete.
 	Lacking map[string]uint8 `json:"lacking,omitempty"`
 	// UntrustedTime is the storage node's system time while its clock is not trusted and deletion by age is paused.
 	// Otherwise it is zero.
@@ -165,7 +169,8 @@ func (s *sender) lock(ctx context.Context) bool {
 
 func (s *sender) unlock() { <-s.insertLock }
 
-// exchangeReports records which copies a sender reports as incomplete, and returns the reports of all senders.
+// exchangeReports records the sender's bit mask of incomplete copies (see Status.Lacking), and returns the non-zero
+// masks of all senders.
 func (s *Server) exchangeReports(r *http.Request, from *sender) map[string]uint8 {
 	mask, _ := strconv.ParseUint(r.URL.Query().Get("lacking"), 10, 8) // earlier releases send none
 	s.mu.Lock()
@@ -180,8 +185,9 @@ func (s *Server) exchangeReports(r *http.Request, from *sender) map[string]uint8
 	return all
 }
 
-// compareClocks lets a sender's trusted time confirm this machine's. It returns the system time if that is still not
-// trusted.
+// compareClocks compares this machine's clock with the trusted time that the sender has put into the request, which can
+// confirm the clock. It returns the value for Status.UntrustedTime: the system time if the clock is still not trusted,
+// and otherwise zero.
 func (s *Server) compareClocks(r *http.Request) time.Time {
 	if s.Clock == nil {
 		return time.Time{}
@@ -211,13 +217,15 @@ func (s *Server) writeStatus(w http.ResponseWriter, r *http.Request, from *sende
 
 func (s *Server) insert(w http.ResponseWriter, r *http.Request, from *sender, token string) {
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, bodyMax))
+	// Abort the request without a response if its body is unreadable, or if it is cancelled while it waits for the
+	// lock.
 	if err != nil || !from.lock(r.Context()) {
 		panic(http.ErrAbortHandler)
 	}
 	defer from.unlock()
 	// The session may have ended while this request waited for the lock.
 	if current, generation := s.lookupSession(token); current != nil {
-		// hold the lock until the engine has responded
+		// Ignore cancellation, so that the lock is held until the engine has responded.
 		s.forward(context.WithoutCancel(r.Context()), w, r, bytes.NewReader(body), generation)
 		return
 	}
