@@ -36,8 +36,9 @@ type LedgerBenchmark struct {
 
 // LedgerResults holds the measurements of BenchLedger. Times are in seconds unless the name says otherwise.
 type LedgerResults struct {
-	Records         int     `json:"records"`
-	Templates       int     `json:"templates"` // number of alerts that the sensor raised; the records are variations of these
+	Records int `json:"records"`
+	// number of alerts that the sensor raised; the records are variations of these
+	Templates       int     `json:"templates"`
 	AppendPerSecond float64 `json:"append_per_second"`
 	StateBytes      int64   `json:"state_db_bytes"` // peak size of the state database, whose file never shrinks
 	Segments        uint64  `json:"segments"`

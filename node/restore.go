@@ -88,7 +88,8 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = state.Close() }() // This Close is for the error paths. On success, reinitializeSite closes the state and reports the error.
+	// This Close is for the error paths. On success, reinitializeSite closes the state and reports the error.
+	defer func() { _ = state.Close() }()
 	snapshot, err := source.OpenState()
 	if err != nil {
 		return nil, err
@@ -264,7 +265,8 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryR
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = state.Close() }() // This Close is for the error paths. The other paths close the state themselves and report the error.
+	// This Close is for the error paths. The other paths close the state themselves and report the error.
+	defer func() { _ = state.Close() }()
 	out := &RecoveryResult{Site: cred.Member.Site, Node: cfg.Node}
 	if info, err := os.Stat(filepath.Join(cfg.Data, format.StateDir, "state.db")); err == nil {
 		out.DataAsOf = info.ModTime() // time of the last commit that it has seen
@@ -287,7 +289,8 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryR
 	if err != nil {
 		return nil, err
 	}
-	return out, reinitializeSite(&cfg, state, log, out, "the site lost its quorum", newCommand(docstore.KindChange, body))
+	return out, reinitializeSite(&cfg, state, log, out, "the site lost its quorum",
+		newCommand(docstore.KindChange, body))
 }
 
 // reinitializeSite makes this node the only member of the site's Raft group, and closes the state machine. It also

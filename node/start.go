@@ -70,7 +70,9 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		{"read the data's format", n.checkFormat},
 		{"lock the data directory", n.lockDataDirectory}, // a second start must not touch a file
 		{"check the data directory", func() error { return damagemod.Inspect(n.Inventory) }},
-		{"check the clock", n.openClockGuard}, // Check the clock before migrating, because the check may use the modification times of files, which a migration changes.
+		// Check the clock before migrating, because the check may use the modification times of files, which a
+		// migration changes.
+		{"check the clock", n.openClockGuard},
 		{"open the data directory", n.migrate},
 		{"open the node's credentials", n.loadCredentials},
 		{"fit the limits to the machine", n.initLimits},

@@ -335,7 +335,8 @@ func serverSighting(e *event.Event, summary *eventSummary) Sighting {
 			SystemOf(sanitize(banner+e.Text(event.SSHServerComments)))),
 	}
 	switch serverName := hostName(e.Text(event.TLSClientServerName)); {
-	case serverName == "": // without a server name, the server presents its default certificate, the same one that a scan sees
+	case serverName == "":
+		// without a server name, the server presents its default certificate, the same one that a scan sees
 		service.Print = cmp.Or(service.Print,
 			withKindPrefix("cert", strings.ReplaceAll(e.Text(event.TLSServerHashSHA1), ":", "")))
 	case summary.clientInside && e.Text(event.TLSEstablished) == "true": // external clients may ask for any name

@@ -49,10 +49,11 @@ func (m *Memory) Actors() (n int) {
 
 // systemState holds the counters and history of one system.
 type systemState struct {
-	mu                sync.Mutex
-	actors            map[string]*actor
-	peerBaselines     lruCache[peerGroup, peerBaseline]
-	ports             lruCache[netip.AddrPort, time.Time] // ports missing from the system's description, with the time of their last alert
+	mu            sync.Mutex
+	actors        map[string]*actor
+	peerBaselines lruCache[peerGroup, peerBaseline]
+	// ports missing from the system's description, with the time of their last alert
+	ports             lruCache[netip.AddrPort, time.Time]
 	quotas            map[Check]*quota
 	lastLoggedRequest time.Time // time of the last request seen in a log
 	days              map[string]*Day

@@ -73,7 +73,8 @@ type reader struct {
 
 func (r *reader) system(doc form.Node) {
 	s := r.s
-	var roles, resources form.Node // These are read last, because roles inherit the system's terms of use, and resources refer to roles.
+	// These are read last, because roles inherit the system's terms of use, and resources refer to roles.
+	var roles, resources form.Node
 	r.Members(doc, r.withTerms(&s.Terms, form.Keys{
 		"system": func(n form.Node) {
 			s.Name = r.Text(n)

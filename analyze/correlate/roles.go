@@ -108,7 +108,8 @@ func (c *roleContext) victim() alert.Side {
 	}
 	switch c.activity {
 	case attacking: // scans and exploits
-		if c.client == dst { // the data is a response: either the server's reaction to an attack, or an attack on the client
+		// the data is a response: either the server's reaction to an attack, or an attack on the client
+		if c.client == dst {
 			return cmp.Or(c.home, c.victimRole.side(c.client))
 		}
 		// The rule matches data that a victim sends, and the data comes from the home network.

@@ -29,7 +29,8 @@ func (b *patternBudget) isExhausted(now time.Duration) bool {
 
 // charge accounts for the time that one pattern took. patterns is the number of patterns that share the budget.
 func (b *workerBudget) charge(pattern *patternBudget, patternCount int, from, to time.Duration) {
-	took := min(to-from, budgetSlack/4) // cap the charge, so that a single stall of the machine does not look like an overload
+	// cap the charge, so that a single stall of the machine does not look like an overload
+	took := min(to-from, budgetSlack/4)
 	// Work is charged double, because patterns may use half of the worker's time. The debt is capped, so that
 	// throttling ends soon after an overload.
 	b.repaidAt = min(max(b.repaidAt, from)+2*took, to+2*budgetSlack)

@@ -113,7 +113,8 @@ func (ee *eventEvaluator) Event(e *event.Event) {
 	ee.seeker.At(Place{Field: event.EmailFromAddress, Kind: Email}, e)
 	ee.patterns().evaluate(e, &ee.view, func(text string) { ee.seeker.tryValue(Pattern, []byte(text)) })
 	for _, h := range ee.hits {
-		seen, _, _ := strings.Cut(h.observed, "?") // cut off a URL's query: it may hold a password, and alerts are sent to the sites above
+		// cut off a URL's query: it may hold a password, and alerts are sent to the sites above
+		seen, _, _ := strings.Cut(h.observed, "?")
 		a := h.Alert(e.When(), seen)
 		a.Src = endpointOf(e, event.SourceIP, event.SourcePort)
 		a.Dst = endpointOf(e, event.DestinationIP, event.DestinationPort)

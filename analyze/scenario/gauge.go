@@ -72,7 +72,8 @@ type bucket struct {
 }
 
 func (b *bucket) add(st *step, view *eventView) *reason {
-	if view.Time == 0 && view.Ingest == 0 { // without timestamps, events cannot be shown to be close in time, so they do not add up
+	// without timestamps, events cannot be shown to be close in time, so they do not add up
+	if view.Time == 0 && view.Ingest == 0 {
 		b.level = 0
 	}
 	switch passed := view.at.Sub(b.leaked); {

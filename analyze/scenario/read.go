@@ -105,7 +105,8 @@ func (r *reader) scenario(doc ast.Node) *Scenario {
 		if st.keyFields == nil {
 			st.keyFields = keyFields
 		}
-		r.Need(len(st.keyFields) == len(keyFields), doc, "by of step %d must have as many fields as that of the scenario", i+1)
+		r.Need(len(st.keyFields) == len(keyFields), doc,
+			"by of step %d must have as many fields as that of the scenario", i+1)
 	}
 	return s
 }
@@ -143,7 +144,8 @@ func (r *reader) step(from ast.Node) *step {
 				"distinct": readField,
 			}, "holds", "leak")
 			// The field has a read function only if "distinct" was given.
-			r.Need(s.measuredField.read == nil || s.count <= distinctMax, n, "a bucket holds at most %d distinct values",
+			r.Need(s.measuredField.read == nil || s.count <= distinctMax, n,
+				"a bucket holds at most %d distinct values",
 				distinctMax)
 		},
 		"volume": func(n ast.Node) {

@@ -134,7 +134,8 @@ func (a *atom) frequency() float64 {
 			return 0.95
 		}
 		return commonness(literal)
-	case a.test.Kind == rule.Empty || a.useEventTime: // the atom may hold for an event that lacks the field, so it cannot be indexed by that field
+	case a.test.Kind == rule.Empty || a.useEventTime:
+		// the atom may hold for an event that lacks the field, so it cannot be indexed by that field
 		return 1
 	}
 	return 0.9

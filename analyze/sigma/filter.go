@@ -94,7 +94,8 @@ func sourceFilter(s rule.Source, class event.Class) (string, bool) {
 	if s.Product != "" {
 		all = append(all, "fengsui.logsource.product:="+strconv.Quote(s.Product))
 	}
-	if s.Category != "" && s.Product != "linux" { // on Linux the category may be absent, because Sysmon's event id implies it
+	// on Linux the category may be absent, because Sysmon's event id implies it
+	if s.Category != "" && s.Product != "linux" {
 		all = append(all, "fengsui.logsource.category:="+strconv.Quote(s.Category))
 	}
 	if len(all) == 0 {

@@ -58,7 +58,8 @@ type ExplainStep struct {
 	Buffer string // the buffer that it inspects; "" for other conditions
 	Held   bool
 	Detail string // where it was found, or why it did not hold
-	Data   []byte // excerpt of the buffer around the place where the keyword matched or failed; nil if there is none to show
+	// excerpt of the buffer around the place where the keyword matched or failed; nil if there is none to show
+	Data   []byte
 	Offset int    // the position of Data in the buffer
 	Mark   [2]int // start and end of that place within Data; empty if there is none
 }
@@ -111,7 +112,8 @@ func NewExplainer(sources []Source, opt Options, gid, sid uint32) (*Explainer, e
 	set, refusals := Compile(sources, opt)
 	e := &Explainer{misfitCounts: map[string]uint64{}, attempts: map[attemptKey]*Attempt{}}
 	var d *ruleDescription
-	for _, s := range set.sigs { // a bidirectional (<>) rule is compiled to two rules, and only one of them may have the description
+	// a bidirectional (<>) rule is compiled to two rules, and only one of them may have the description
+	for _, s := range set.sigs {
 		if s.GID == gid && s.SID == sid && collector.found[s] != nil {
 			d = collector.found[s]
 		}

@@ -116,7 +116,8 @@ func optAppEvent(b *builder, o rule.Option) error {
 	}
 	c := txCheck{name: o.Name, apps: events.apps}
 	test := func(v *field.View) bool { return slices.Contains(v.Tx.Base().Anomalies, event) }
-	events.apps.each(func(app flow.App) { // late repeats the test, as the event may be raised until the transaction ends
+	// late repeats the test, as the event may be raised until the transaction ends
+	events.apps.each(func(app flow.App) {
 		c.tests = append(c.tests, appTest{app: app, dirs: bothDirs, mayMatchLater: true, test: test})
 	})
 	b.out.txChecks = append(b.out.txChecks, c)

@@ -14,10 +14,22 @@ import (
 // and direction instead of for every packet. allowedInAddressOnly marks the keywords that such a rule may contain.
 func metaKeywords() map[string]keyword {
 	return map[string]keyword{
-		"msg":       {value: valueNeeded, parse: optMsg, allowedInAddressOnly: true},
-		"sid":       {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.SID }), allowedInAddressOnly: true},
-		"gid":       {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.GID }), allowedInAddressOnly: true},
-		"rev":       {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.Rev }), allowedInAddressOnly: true},
+		"msg": {value: valueNeeded, parse: optMsg, allowedInAddressOnly: true},
+		"sid": {
+			value:                valueNeeded,
+			parse:                optNumber(func(s *sig) *uint32 { return &s.SID }),
+			allowedInAddressOnly: true,
+		},
+		"gid": {
+			value:                valueNeeded,
+			parse:                optNumber(func(s *sig) *uint32 { return &s.GID }),
+			allowedInAddressOnly: true,
+		},
+		"rev": {
+			value:                valueNeeded,
+			parse:                optNumber(func(s *sig) *uint32 { return &s.Rev }),
+			allowedInAddressOnly: true,
+		},
 		"classtype": {value: valueNeeded, parse: optClass, allowedInAddressOnly: true},
 		"priority":  {value: valueNeeded, parse: optPriority, allowedInAddressOnly: true},
 		"reference": {value: valueNeeded, parse: optReference, allowedInAddressOnly: true},

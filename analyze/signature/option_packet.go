@@ -180,7 +180,8 @@ func optDsize(b *builder, o rule.Option) error {
 	if maxSize, ok := cond.Max(); ok {
 		b.out.dsizeMax = int(maxSize)
 	}
-	if cond.IsNotEqual() || !cond.Match(0) { // this condition is about payload bytes, so they must be available for inspection
+	// this condition is about payload bytes, so they must be available for inspection
+	if cond.IsNotEqual() || !cond.Match(0) {
 		b.out.checks = append(b.out.checks, func(w *Worker) bool { return len(w.payload()) > 0 })
 	}
 	return nil

@@ -110,7 +110,13 @@ func (b *builder) otherTests(check *txCheck, byApp map[flow.App]*field.Test, o r
 		if err != nil {
 			return appTest{}, err
 		}
-		return appTest{dirs: dirSet(t.Dirs), minProgress: t.Need, mayMatchLater: t.Late, lastProgress: t.Until, test: test}, nil
+		return appTest{
+			dirs:          dirSet(t.Dirs),
+			minProgress:   t.Need,
+			mayMatchLater: t.Late,
+			lastProgress:  t.Until,
+			test:          test,
+		}, nil
 	})
 }
 
@@ -206,7 +212,10 @@ func atStage(stages []field.Stage) appTest {
 		return appTest{test: func(*field.View) bool { return false }}
 	}
 	s := stages[0]
-	t := appTest{minProgress: field.After(s.Need), test: func(v *field.View) bool { return s.Passed == nil || s.Passed(v) }}
+	t := appTest{
+		minProgress: field.After(s.Need),
+		test:        func(v *field.View) bool { return s.Passed == nil || s.Passed(v) },
+	}
 	if len(stages) > 1 && stages[1].Need > s.Need {
 		t.mayMatchLater = true
 		t.lastProgress = stages[1].Need

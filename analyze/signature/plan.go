@@ -53,7 +53,11 @@ func (b *builder) addList(l *stepList) error {
 		// The pseudo packet at the end of a flow has no headers, so the rule needs a real packet.
 		b.out.needsRealPacket = true
 		b.out.wantsPacket = true
-		b.out.headers = append(b.out.headers, bufferMatcher{buffer: l.buffer, transforms: l.transforms, program: program})
+		b.out.headers = append(b.out.headers, bufferMatcher{
+			buffer:     l.buffer,
+			transforms: l.transforms,
+			program:    program,
+		})
 	default:
 		b.out.parts = append(b.out.parts, bufferMatcher{
 			buffer:         l.buffer,

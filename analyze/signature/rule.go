@@ -128,8 +128,9 @@ type appTest struct {
 	dirs          dirSet
 	minProgress   [2]int
 	mayMatchLater bool // may become true later, so it is evaluated again until the side is complete
-	lastProgress  int  // with mayMatchLater: stop after an evaluation at this progress; 0 means when the side is complete
-	test          func(v *field.View) bool
+	// with mayMatchLater: stop after an evaluation at this progress; 0 means when the side is complete
+	lastProgress int
+	test         func(v *field.View) bool
 }
 
 // testFor returns the test for a protocol.
@@ -149,7 +150,8 @@ type txSchedule struct {
 	minProgress   [2]int // progress that each side must reach before the rule can be evaluated
 	grows         bool   // one of its buffers may still grow after that
 	mayMatchLater bool   // a condition may become true later, so it is evaluated again until the side is complete
-	lastProgress  int    // with mayMatchLater: stop after an evaluation at this progress; 0 means when the side is complete
+	// with mayMatchLater: stop after an evaluation at this progress; 0 means when the side is complete
+	lastProgress int
 }
 
 // sig is one compiled rule.

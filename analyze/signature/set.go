@@ -276,7 +276,10 @@ func (a *assembler) addPatternlessTx(s *sig) {
 		for dir := range 2 {
 			if s.bothSidesOfTx || s.schedules[i].dirs.has(flow.Direction(dir)) {
 				g := &a.set.txs[s.schedules[i].app][dir]
-				g.patternless = append(g.patternless, patternlessRule{num: s.num, neededProgress: s.schedules[i].minProgress[dir]})
+				g.patternless = append(g.patternless, patternlessRule{
+					num:            s.num,
+					neededProgress: s.schedules[i].minProgress[dir],
+				})
 			}
 		}
 	}
@@ -326,7 +329,9 @@ func (a *assembler) finish() {
 			slices.SortFunc(g.fixed, func(x, y bufferPrefilter) int {
 				return cmp.Or(cmp.Compare(x.field.Need[dir], y.field.Need[dir]), cmp.Compare(x.name, y.name))
 			})
-			slices.SortStableFunc(g.patternless, func(x, y patternlessRule) int { return cmp.Compare(x.neededProgress, y.neededProgress) })
+			slices.SortStableFunc(g.patternless, func(x, y patternlessRule) int {
+				return cmp.Compare(x.neededProgress, y.neededProgress)
+			})
 		}
 	}
 }

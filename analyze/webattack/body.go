@@ -327,7 +327,9 @@ func parseDisposition(line, name, file string) (string, string) {
 
 // scanFile scans an uploaded file and its name.
 func (s *scanner) scanFile(name, content string) {
-	if !s.spendBudget(content[:len(content)/8]) { // Charge only an eighth of the size to the request's scan budget, because most of a file is merely searched, not parsed.
+	// Charge only an eighth of the size to the request's scan budget, because most of a file is merely searched, not
+	// parsed.
+	if !s.spendBudget(content[:len(content)/8]) {
 		return
 	}
 	s.part = partFile

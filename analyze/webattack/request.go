@@ -190,7 +190,8 @@ func (s *scanner) scanHeader(name, value string) {
 func (s *scanner) scanCookies(list string) {
 	s.part = partCookie
 	s.name = ""
-	if strings.Contains(list, "{") { // check the unsplit list too, because a payload in braces may itself contain semicolons
+	// check the unsplit list too, because a payload in braces may itself contain semicolons
+	if strings.Contains(list, "{") {
 		s.check(list, syntax.Cookie, syntax.MarksOf(list),
 			s.detector.enabled&(syntax.JNDI.Set()|syntax.Command.Set()|syntax.Deserialization.Set()))
 	}

@@ -24,7 +24,8 @@ const (
 	responseTimeout = 15 * time.Second // how long an alert waits for the response
 	waitingMax      = 4096             // default limit of waiting attacks per inspector
 	lookAheadMax    = 16               // transactions of a flow that are read ahead
-	rescanOverlap   = 128              // response bytes that are scanned again, to find evidence of success that spans two packets
+	// response bytes that are scanned again, to find evidence of success that spans two packets
+	rescanOverlap = 128
 )
 
 // exchangeID identifies a request. tx is the transaction ID plus 1, so that the zero value matches no request.

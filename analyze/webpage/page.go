@@ -57,7 +57,8 @@ type Page struct {
 	Meta   []string // keywords and description
 	Lines  []string // visible text, one line per block; table cells are separated by tabs
 	Unseen []string // hidden text
-	Shape  []uint32 // the page's structure: a sorted set with one hash per element, of its own and its parent's tag and class
+	// the page's structure: a sorted set with one hash per element, of its own and its parent's tag and class
+	Shape  []uint32
 	Refs   []Ref
 	Code   []string // scripts and handlers
 	Styles []string

@@ -75,13 +75,15 @@ const (
 
 // Table is the bounded flow table of one worker.
 type Table struct {
-	cfg        Config
-	buckets    []*Flow
-	mask       uint64
-	seed       uint64
-	lists      [numLists]timeoutList
-	count      int
-	numSpilled int // numSpilled counts the flows whose hash includes their VLAN tags. Tags are hashed only once a chain holds siblingsMax flows that differ in nothing else.
+	cfg     Config
+	buckets []*Flow
+	mask    uint64
+	seed    uint64
+	lists   [numLists]timeoutList
+	count   int
+	// numSpilled counts the flows whose hash includes their VLAN tags. Tags are hashed only once a chain holds
+	// siblingsMax flows that differ in nothing else.
+	numSpilled int
 	// free is the list of ended flows whose memory can be reused.
 	free      *Flow
 	nextID    uint64

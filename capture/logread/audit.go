@@ -53,7 +53,8 @@ func (r *Reader) joinAuditRecord(line []byte, e *event.Event) {
 	case "CWD":
 		p.copyFields(e, event.ProcessWorkingDirectory)
 	case "PATH":
-		if bytes.Contains(line, []byte(" item=0 ")) { // Item 0 is the file that was run. Later items are its interpreter and the loader.
+		// Item 0 is the file that was run. Later items are its interpreter and the loader.
+		if bytes.Contains(line, []byte(" item=0 ")) {
 			p.copyFields(e, event.FilePath)
 		}
 	case "EXECVE":

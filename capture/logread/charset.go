@@ -63,7 +63,8 @@ func (r *Reader) decode(raw []byte) []byte {
 		// No encoding is configured, or it is UTF-16. The file reader has already converted UTF-16 files, so this line
 		// is either UTF-8 by now or comes from a file in another encoding. Guess in both cases.
 		encodingName = r.guessEncoding(raw, asciiLen, valid)
-	case valid && (encodingName == logs.Latin1 || classifyUTF8(raw, asciiLen) == wide): // despite the configured encoding, a log shipper has already converted the line to UTF-8
+	case valid && (encodingName == logs.Latin1 || classifyUTF8(raw, asciiLen) == wide):
+		// despite the configured encoding, a log shipper has already converted the line to UTF-8
 		return raw
 	}
 	if encodingName != logs.UTF8 && r.transcode(raw, encodingName) {

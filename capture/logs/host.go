@@ -12,7 +12,8 @@ func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
 	bracketed := s.skipWord("[", "(", `"`, "【") >= 0
 	from := s.at
 	t, zoned, n := ReadTime(b[from:], now, zone)
-	if n == 0 || (allDigits(b[s.at:s.at+n]) && !bracketed) { // a number without brackets is more often an ID than a time
+	// a number without brackets is more often an ID than a time
+	if n == 0 || (allDigits(b[s.at:s.at+n]) && !bracketed) {
 		return
 	}
 	s.at += n

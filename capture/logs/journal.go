@@ -31,7 +31,8 @@ func JournalEntry(e *event.Event, v *fastjson.Value) {
 		// Convert microseconds to nanoseconds.
 		e.Time = at * 1000
 	}
-	facility, _ := strconv.Atoi(string(v.GetStringBytes("SYSLOG_FACILITY"))) // a missing facility gives 0, the kernel's facility
+	// a missing facility gives 0, the kernel's facility
+	facility, _ := strconv.Atoi(string(v.GetStringBytes("SYSLOG_FACILITY")))
 	severity, err := strconv.Atoi(string(v.GetStringBytes("PRIORITY")))
 	validSeverity := err == nil && severity >= 0 && severity < 8
 	validFacility := facility >= 0 && facility < 128
@@ -50,7 +51,9 @@ func JournalEntry(e *event.Event, v *fastjson.Value) {
 		}
 		if n, ok := journalNames[name]; ok {
 			Put(e, n, journalText(v))
-		} else if !strings.HasPrefix(name, "_") { // Skip the remaining fields that begin with "_". journald adds them itself, and they are numerous and the same in every entry.
+		} else if !strings.HasPrefix(name, "_") {
+			// Skip the remaining fields that begin with "_". journald adds them itself, and they are numerous and the
+			// same in every entry.
 			e.Bytes(e.Name("journald."+strings.ToLower(name)), journalText(v))
 		}
 	})

@@ -56,7 +56,8 @@ func (s *timeScanner) parseSuffix(d *date, now time.Time, zone *time.Location) (
 	if !d.isValid() {
 		return time.Time{}, false, 0
 	}
-	if before := s.at; d.year != 0 { // a time without a year is from syslog, where the next word is a host name that may be "PM"
+	// a time without a year is from syslog, where the next word is a host name that may be "PM"
+	if before := s.at; d.year != 0 {
 		s.skip(' ')
 		wordIndex := s.skipWord("AM", "PM", "上午", "下午")
 		if wordIndex >= 0 && !isNameByte(s.peek()) && d.hour <= 12 {

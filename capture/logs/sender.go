@@ -12,13 +12,14 @@ import (
 // Sender is a source of lines within one input, such as an address, a file or a topic. Its exported fields do not
 // change.
 type Sender struct {
-	Input string         // name of the input in the configuration
-	Kind  string         // its transport
-	Name  string         // address, path, topic, …
-	Addr  netip.Addr     // not valid where there is none
-	Unit  string         // the organization it belongs to; "" = not known
-	Pack  string         // the mapping pack (the parsing rules for one log format) for its lines; "" = detect from each line
-	Zone  *time.Location // for times without a zone; nil = the pack's zone, or +08:00
+	Input string     // name of the input in the configuration
+	Kind  string     // its transport
+	Name  string     // address, path, topic, …
+	Addr  netip.Addr // not valid where there is none
+	Unit  string     // the organization it belongs to; "" = not known
+	// the mapping pack (the parsing rules for one log format) for its lines; "" = detect from each line
+	Pack string
+	Zone *time.Location // for times without a zone; nil = the pack's zone, or +08:00
 
 	Encoding string // as returned by ParseEncoding; "" = detect from the lines
 

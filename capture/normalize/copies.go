@@ -35,7 +35,8 @@ var copiedFields = sync.OnceValue(func() map[[2]string][]string {
 			if field == "" {
 				field = m.name.String()
 			}
-			// A slot is a named piece of the log line. Slots below firstPackSlot are predefined, and are not vendor keys.
+			// A slot is a named piece of the log line. Slots below firstPackSlot are predefined, and are not vendor
+			// keys.
 			for _, s := range m.slots {
 				productAndKey := [2]string{product, p.slots[s]}
 				if s >= firstPackSlot && !slices.Contains(all[productAndKey], field) {

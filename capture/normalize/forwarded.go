@@ -76,7 +76,9 @@ func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
 	// unquoted address. A forwarded value is a list, is quoted, or is the only public address of the two.
 	peer, forwardedList := found[0], found[1]
 	if n == 1 && peer.items > 1 {
-		forwardedList = peer // the list's last address also serves as the peer, because the nearest proxy saw it; the client may have forged the others
+		// the list's last address also serves as the peer, because the nearest proxy saw it; the client may have forged
+		// the others
+		forwardedList = peer
 	} else if n == 2 && forwardedList.items == 1 && !forwardedList.quoted {
 		onlyFirstIsPublic := forwardedList.private && !peer.private
 		if peer.items > 1 || peer.quoted || onlyFirstIsPublic {

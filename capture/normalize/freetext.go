@@ -28,7 +28,8 @@ func (c *compiler) compileFreeText(n yamlNode) step {
 		userSlot:    c.slot(n, "@user"),
 	}
 	// The section's key "from" selects a slot to read instead of the message.
-	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(node yamlNode) { s.sourceSlot = c.slot(node, c.text(node)) }})
+	c.dispatchMembers(n,
+		map[string]func(yamlNode){"from": func(node yamlNode) { s.sourceSlot = c.slot(node, c.text(node)) }})
 	return s
 }
 

@@ -19,8 +19,10 @@ type pack struct {
 	markers    []string
 	begin      startPosition
 	isFallback bool
-	isDevice   bool // isDevice is true if the pack sets observer.vendor, and thus describes the logs of a device. In those logs, an ambiguous word after the date in the header is taken as the host name.
-	zone       *time.Location
+	// isDevice is true if the pack sets observer.vendor, and thus describes the logs of a device. In those logs, an
+	// ambiguous word after the date in the header is taken as the host name.
+	isDevice bool
+	zone     *time.Location
 
 	slots          []string // slot names, by slot number
 	patterns       []*pattern

@@ -9,7 +9,8 @@ import (
 // (a named variable of the parser) that its braces name. The text must start with the first literal and contain the
 // others in order. It may continue after the last one.
 type pattern struct {
-	name   string // optional; on a match it is stored in the special slot "@case", so that later steps can tell which pattern matched
+	// optional; on a match it is stored in the special slot "@case", so that later steps can tell which pattern matched
+	name   string
 	source string
 	prefix string
 	parts  []patternPart

@@ -118,7 +118,9 @@ func (pi *Pipeline) parse(f *flow.Flow, fs *flowState, dir flow.Direction, b []b
 	case verdict == proto.Stop:
 		pi.stopApp(f, fs)
 	case verdict == proto.Sealed:
-		if fs.frames == nil { // Rules can inspect frames (protocol units, such as TLS records) even if they are encrypted. Keep parsing if any rule does.
+		// Rules can inspect frames (protocol units, such as TLS records) even if they are encrypted. Keep parsing if
+		// any rule does.
+		if fs.frames == nil {
 			pi.stopApp(f, fs)
 		}
 		if !f.NoPayload {

@@ -68,7 +68,8 @@ type Fault struct {
 func (c *Config) Faults(s *Stats) []Fault {
 	m, r := &s.Mirror, &c.Repairs
 	oneSided := m.OneSided
-	if r.VLAN == flow.VLANStrict { // strict mode counts a session whose VLAN tags differ by direction as two one-sided sessions
+	// strict mode counts a session whose VLAN tags differ by direction as two one-sided sessions
+	if r.VLAN == flow.VLANStrict {
 		oneSided -= min(oneSided, 2*s.Flows.VLANMismatch)
 	}
 	allSessions := s.Flows.Created

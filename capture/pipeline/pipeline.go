@@ -101,8 +101,13 @@ func New(cfg Config, insp []Inspector, sink Sink) *Pipeline {
 		cfg.Budget = budget.New(0)
 	}
 	pi := &Pipeline{
-		cfg: cfg, inspectors: insp, sink: sink, budgetShare: cfg.Budget.Join(), streams: stream.NewAssembler(cfg.Stream),
-		defrag: packet.NewDefragmenter(cfg.Defrag), protocols: registry.Protocols(cfg.Limits),
+		cfg:         cfg,
+		inspectors:  insp,
+		sink:        sink,
+		budgetShare: cfg.Budget.Join(),
+		streams:     stream.NewAssembler(cfg.Stream),
+		defrag:      packet.NewDefragmenter(cfg.Defrag),
+		protocols:   registry.Protocols(cfg.Limits),
 	}
 	pi.budgetShare.Open(&pi.defragAccount, defragHolder{pi})
 	pi.table = flow.NewTable(cfg.Flow, pi.endFlow)

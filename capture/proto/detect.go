@@ -42,8 +42,10 @@ type Protocol struct {
 	NewExpected func(data any) Parser
 
 	ClientFirst bool // the client has to speak first
-	BothSides   bool // the first bytes of both sides are recognisable, so if one side does not match, it speaks another protocol
-	Whole       bool // the protocol carries files of any size, so its TCP streams are reassembled without the depth limit
+	// the first bytes of both sides are recognisable, so if one side does not match, it speaks another protocol
+	BothSides bool
+	// the protocol carries files of any size, so its TCP streams are reassembled without the depth limit
+	Whole bool
 }
 
 // DetectBytesMax is how many bytes of a direction recognition looks at before it gives up.

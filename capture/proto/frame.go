@@ -115,7 +115,9 @@ func (fr *Framer) read(p Parser, c *Context) (int, Verdict) {
 	for _, f := range fr.pending[fr.dir] {
 		switch {
 		case f.done:
-		case f.open: // the frame's end is not known yet, so copy only the consumed bytes; the others may belong to the next frame
+		case f.open:
+			// the frame's end is not known yet, so copy only the consumed bytes; the others may belong to the next
+			// frame
 			fr.fill(f, min(n, len(fr.input)))
 		default:
 			fr.fill(f, len(fr.input))

@@ -48,11 +48,12 @@ type workerSlot struct {
 // worker. Frames are numbered from 1, and order tracks how far each worker has got, so that the workers can use shared
 // state in the order of the frames (see Gate).
 type Spread struct {
-	slots               []*workerSlot
-	order               progressTracker
-	free                chan *batch
-	batchesAllocated    int            // number of batches allocated so far
-	workerByAddressPair [1 << 16]uint8 // by hash of an address pair: the index of its worker plus one, or 0 if unassigned
+	slots            []*workerSlot
+	order            progressTracker
+	free             chan *batch
+	batchesAllocated int // number of batches allocated so far
+	// by hash of an address pair: the index of its worker plus one, or 0 if unassigned
+	workerByAddressPair [1 << 16]uint8
 	layers              [packet.TunnelDepthMax + 2]packet.Packet
 	lastFrameNumber     uint64
 	unordered           bool          // see Unordered
@@ -266,7 +267,9 @@ func (s *Spread) pickWorker(f *source.Frame) int {
 	for k := 1; k < len(s.layers) && p.DecodeInner(&s.layers[k]); k++ {
 		p = &s.layers[k]
 	}
-	p.UseFrameLength() // decode a packet whose IP length is zero, so that it goes to its flow's worker even if that worker will not parse it
+	// decode a packet whose IP length is zero, so that it goes to its flow's worker even if that worker will not parse
+	// it
+	p.UseFrameLength()
 	i := 0
 	if h, ok := hashAddressPair(p); ok {
 		owner := &s.workerByAddressPair[h]

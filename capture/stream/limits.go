@@ -6,10 +6,12 @@ type Config struct {
 	DirBytesMax int   // bytes stored for one direction at a time, 1 MiB
 	SegmentsMax int   // segments out of order for one direction, 512
 	BytesMax    int64 // bytes stored for all sessions, 256 MiB
-	LookBack    int   // bytes of the previous raw chunk that the next one repeats, so that patterns match across chunks, 512; -1 = none
-	Midstream   bool  // pick up sessions whose handshake was not seen
-	AsyncOneway bool  // follow sessions of which one direction is seen
-	Raw         bool  // keep bytes for pattern matching (see Assembler.Raw); otherwise they are kept only for the parser
+	// bytes of the previous raw chunk that the next one repeats, so that patterns match across chunks, 512; -1 = none
+	LookBack    int
+	Midstream   bool // pick up sessions whose handshake was not seen
+	AsyncOneway bool // follow sessions of which one direction is seen
+	// keep bytes for pattern matching (see Assembler.Raw); otherwise they are kept only for the parser
+	Raw bool
 
 	// Repairs selects the sessions that are followed tentatively although the capture lacks part of their handshake.
 	Repairs Repairs

@@ -91,7 +91,9 @@ func (s *Session) refutesGuess(p *packet.Packet, dir Direction) (Opening, bool) 
 	// A SYN refutes a session without a handshake, unless it is that session's own SYN, captured late.
 	case p.TCP.Flags&packet.ACK == 0 && s.Midstream:
 		return Opening{}, !s.isMissingSyn(p, dir)
-	case p.TCP.Flags&packet.ACK == 0: // Only the client has been seen. A SYN with a new sequence number after the client's FIN means that it reuses its port.
+	case p.TCP.Flags&packet.ACK == 0:
+		// Only the client has been seen. A SYN with a new sequence number after the client's FIN means that it reuses
+		// its port.
 		return Opening{}, sender.fin >= 0 && p.TCP.Seq != sender.isn
 	// The remaining cases handle a SYN/ACK. It refutes the guess if it has another initial sequence number.
 	case s.Midstream:

@@ -55,10 +55,11 @@ type Chunk struct {
 // side is the state of the data sent by one end of a session. Its offsets count from the first byte after the SYN. The
 // abbreviations are isn for the initial sequence number, wscale for the window scale, and ts for the TCP timestamp.
 type side struct {
-	isn             uint32
-	known           bool  // isn is known
-	next            int64 // offset after the highest byte seen in this side's packets
-	acked           int64 // offset up to which the other side has acknowledged; exceeds next if data was not captured yet
+	isn   uint32
+	known bool  // isn is known
+	next  int64 // offset after the highest byte seen in this side's packets
+	// offset up to which the other side has acknowledged; exceeds next if data was not captured yet
+	acked           int64
 	limit           int64 // offset up to which the other side allows it to send
 	hasLimit        bool
 	wscale          uint8

@@ -43,7 +43,8 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 	case StateSynSent, StateSynRecv:
 		return a.handshake(s, p, dir)
 	case StateClosed:
-		if flags&packet.SYN != 0 && !s.Reset { // a client may retry after a RST, so a SYN is an anomaly only after an orderly close
+		// a client may retry after a RST, so a SYN is an anomaly only after an orderly close
+		if flags&packet.SYN != 0 && !s.Reset {
 			Note(p, EventShutdownSynResend)
 		}
 		// After a RST, any packet other than another RST or a new SYN may show that the session is still alive.

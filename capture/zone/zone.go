@@ -83,7 +83,8 @@ type Table struct {
 	vlans    map[uint16]*tagZones // by innermost VLAN
 	vnis     map[uint32]*tagZones
 
-	extended atomic.Pointer[Table] // the table that the latest Extend built; if set, look-ups use it instead of this table
+	// the table that the latest Extend built; if set, look-ups use it instead of this table
+	extended atomic.Pointer[Table]
 }
 
 // BaseZones returns the zones that the table was made with, without those that Extend added.

@@ -13,8 +13,9 @@ import (
 )
 
 const (
-	indexSlack     = 1024 // acts (recorded actions on cases) that may be added before a rebuild, beyond doubling the index
-	indexBatchSize = 256  // positions that a session fetches at a time
+	// acts (recorded actions on cases) that may be added before a rebuild, beyond doubling the index
+	indexSlack     = 1024
+	indexBatchSize = 256 // positions that a session fetches at a time
 	// keyDown is the index key for acts that are sent to every site below their case's home site, the site that owns
 	// the case.
 	keyDown = "down"
@@ -101,7 +102,8 @@ func (in *index) add(seq uint64, a *wire.StoredAct) {
 func (in *index) next(l *Log, keys []string, after uint64) (list []uint64, _ error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if err := l.Ledger.View(in.update); err != nil { // update under the lock, so that an older snapshot is never indexed after a newer one
+	// update under the lock, so that an older snapshot is never indexed after a newer one
+	if err := l.Ledger.View(in.update); err != nil {
 		return nil, err
 	}
 	for _, key := range keys {

@@ -78,8 +78,8 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 		if k != nil {
 			it.Proof = itemProof.encodeForwarded(upgraded)
 			usedKeys[k] = true
-			// flagAllNodesUpgraded shows that every node between the origin and this site forwards proofs, so later items of
-			// this origin must be signed too. A neighbour's own items need no proof.
+			// flagAllNodesUpgraded shows that every node between the origin and this site forwards proofs, so later
+			// items of this origin must be signed too. A neighbour's own items need no proof.
 			if itemProof.flags&flagAllNodesUpgraded != 0 && it.Origin != via {
 				mustSign[it.Origin] = true
 			}

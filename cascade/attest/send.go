@@ -91,7 +91,8 @@ func (s *Service) sign(kind Kind, items []*Item, upgraded bool) ([]byte, error) 
 		}
 	}
 	if !bytes.Equal(encoded, encodeChain(s.cfg.Signer.Chain())) {
-		return nil, errors.New("the site's key has changed while it signed") // the items are signed again in the next replication session
+		// the items are signed again in the next replication session
+		return nil, errors.New("the site's key has changed while it signed")
 	}
 	return encoded, nil
 }

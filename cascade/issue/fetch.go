@@ -59,7 +59,9 @@ func (s *session) fetchPostponed(ctx context.Context) error {
 			return nil
 		case d := <-s.postponed:
 			if err := s.queueResult(d, s.fetchAndCommit(ctx, d)); err != nil {
-				select { // The error ends the session, and the next session retries at once. Wait first, because a cause such as a full disk would recur.
+				// The error ends the session, and the next session retries at once. Wait first, because a cause such as
+				// a full disk would recur.
+				select {
 				case <-ctx.Done():
 				case <-time.After(fetchErrorDelay):
 				}

@@ -24,10 +24,12 @@ type Report struct {
 	Key
 	Version uint64
 	State   wire.State
-	Reason  string      // for the states refused and held: one line of explanation for the operator of the issuing site
-	At      time.Time   // when it happened
-	InForce uint64      // the version currently in force
-	Usual   *wire.Usual // for a version that is rolled out in stages: the node's alert rate, packet loss and CPU use before it came into force
+	Reason  string    // for the states refused and held: one line of explanation for the operator of the issuing site
+	At      time.Time // when it happened
+	InForce uint64    // the version currently in force
+	// for a version that is rolled out in stages: the node's alert rate, packet loss and CPU use before it came into
+	// force
+	Usual *wire.Usual
 }
 
 // Reporter commits this node's states to the ledger, from where they are forwarded up to the issuer.

@@ -27,9 +27,10 @@ type Standing struct {
 	Key
 	Newest   *wire.Document
 	Versions []*wire.StoredDocument // candidates to enforce; the node uses the first one that it can apply
-	State    wire.State             // why the newest version is not in force: waiting, held or ended; zero if it is the first of Versions
-	Reason   string
-	Next     time.Time // when the result next changes through time alone; zero: never
+	// why the newest version is not in force: waiting, held or ended; zero if it is the first of Versions
+	State  wire.State
+	Reason string
+	Next   time.Time // when the result next changes through time alone; zero: never
 }
 
 // DocumentInfo holds a document's stored versions, roll-out progress and hold at this site. A hold pins the site to one

@@ -75,7 +75,9 @@ func (s Store) readInfo(b *bbolt.Bucket, key Key) (d *DocumentInfo, err error) {
 	d.ProgressVersion = progress.GetHeader().GetVersion()
 	body, err := Body(b, s.Sealer, progress)
 	if proto.Unmarshal(body, d.Progress) != nil {
-		d.Progress.Reset() // treat undecodable progress as none, so that it neither advances the roll-out nor fails the read of other documents
+		// treat undecodable progress as none, so that it neither advances the roll-out nor fails the read of other
+		// documents
+		d.Progress.Reset()
 	}
 	return d, err
 }

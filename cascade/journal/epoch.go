@@ -19,7 +19,8 @@ import (
 const (
 	EpochsMax     = 256 // epochs per origin
 	maxEpochBurst = 8   // epochs that one origin may register in a window of the same number of minutes
-	OriginsMax    = 256 // origins to which one site may grant epochs; enforced only by the sites above the granting site
+	// origins to which one site may grant epochs; enforced only by the sites above the granting site
+	OriginsMax = 256
 )
 
 // ErrBudget means that a child has exceeded its limit of epochs or origins.

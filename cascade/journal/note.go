@@ -37,7 +37,8 @@ func (s store) applyNote(c *ledger.Command) error {
 	}
 	rec := Record{ID: ID(c.ID), At: c.At.UnixNano(), Type: n.Type, Parts: []Part{{Tag: TagEvent, Data: n.What}}}
 	if len(c.Detail) > 0 {
-		salt := gmcrypto.SM3(c.ID[:], c.Detail) // the salt for this part's hash may be predictable, as the part is encrypted
+		// the salt for this part's hash may be predictable, as the part is encrypted
+		salt := gmcrypto.SM3(c.ID[:], c.Detail)
 		rec.Parts = append(rec.Parts, Part{Tag: TagParties, Data: c.Detail, salt: salt[:saltBytes]})
 	}
 	if err := r.end(); err != nil {

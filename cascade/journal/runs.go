@@ -12,7 +12,8 @@ import (
 // Limits at which a run, a range of journal entries that is archived as one file, is closed. They depend only on
 // replicated state, so a run closes at the same entry on every node.
 const (
-	RunRecordsMax = 131_072 // a gap (a range of lost records) counts as one record; otherwise every large gap would close a run
+	// a gap (a range of lost records) counts as one record; otherwise every large gap would close a run
+	RunRecordsMax = 131_072
 	RunBytesMax   = 16 << 20
 	RunTimeMax    = 30 * 24 * time.Hour
 	openBytesMax  = 96 << 20 // all open runs together; the largest closes first

@@ -118,8 +118,9 @@ func (f *frameReader) hash() (h journal.Hash) {
 // verifier is the state of Verify.
 type verifier struct {
 	Report
-	trust     journal.Verifier
-	unmatched map[journal.Stream][]*journal.Signed // signed heads and receipts that have not yet been matched to a batch or a gap
+	trust journal.Verifier
+	// signed heads and receipts that have not yet been matched to a batch or a gap
+	unmatched map[journal.Stream][]*journal.Signed
 	grants    map[journal.Hash]*journal.Signed
 	digest    hash.Hash
 	ended     bool

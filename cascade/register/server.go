@@ -84,8 +84,9 @@ type Server struct {
 	sessions   map[identity.Site]map[[wire.IDBytes]byte]bool // heartbeat sessions held here
 	// lastSummaryAt holds, for each child, when its summary was last committed in any session. A summary is the child's
 	// report on its own subtree.
-	lastSummaryAt   map[identity.Site]time.Time
-	urgentLimiters  map[identity.Site]*rate.Limiter // limits the extra commits made when a child's health problems change
+	lastSummaryAt map[identity.Site]time.Time
+	// limits the extra commits made when a child's health problems change
+	urgentLimiters  map[identity.Site]*rate.Limiter
 	latestSummaries map[identity.Site]*wire.Summary // for each child with a session on this node
 	stats           struct{ enrolments, sessions atomic.Uint64 }
 	// sessionEnds tells peers why their streams end, and counts refused and malformed requests.

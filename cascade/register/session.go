@@ -95,7 +95,8 @@ func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.He
 			return wire.Refuse(wire.CodeOutOfScope, "heartbeat.summary.site: %s, from %s", s.Site, se.peer.Site)
 		}
 		if size := proto.Size(s); size > wire.SummaryBytesMax {
-			se.sessionEnds.CountRefused() // Count the summary as a refused request. The previous summary stays in effect.
+			// Count the summary as a refused request. The previous summary stays in effect.
+			se.sessionEnds.CountRefused()
 			se.cfg.Logger.Warn("register: a summary is too large and is left out", "child", se.peer.Site, "bytes", size)
 		} else {
 			se.pending = s

@@ -94,7 +94,8 @@ func (s *session) planEntry(
 	// After it.
 	link := e.Link()
 	switch {
-	case stream.phase == phaseAsking && len(stream.asked) < wire.AskPlacesMax && slices.Contains(p.streamsToQuery, stream):
+	case stream.phase == phaseAsking && len(stream.asked) < wire.AskPlacesMax &&
+		slices.Contains(p.streamsToQuery, stream):
 		// p already has a request about this stream, with space for another chain point.
 		stream.asked = append(stream.asked, chainPoint{seq: link.Last, head: link.After})
 		return false, nil

@@ -42,9 +42,10 @@ type ServerStats struct {
 	Passed    uint64 // batches that changed nothing: duplicate, competing or out of order
 	Refused   uint64 // batches, streams or sessions refused
 	Malformed uint64 // frames or batches that failed validation
-	Disputed  uint64 // streams halted because their origin signed a head (the latest position) that conflicts with the one here
-	Busy      uint64 // sessions refused because the child has too many
-	Waits     uint64 // batches and streams deferred because there is no space for more of the child's records
+	// streams halted because their origin signed a head (the latest position) that conflicts with the one here
+	Disputed uint64
+	Busy     uint64 // sessions refused because the child has too many
+	Waits    uint64 // batches and streams deferred because there is no space for more of the child's records
 }
 
 // Server receives and commits the uploads of child sites. Any number of sessions may run concurrently, including

@@ -95,9 +95,10 @@ type sentBatch struct {
 type batchSource int
 
 const (
-	sourceOldest    batchSource = iota // the cursor that ascends from the last delivered position
-	sourceNewest                       // the cursor over the newest records
-	sourceFairShare                    // batches of a child site that would otherwise wait behind another child's large backlog
+	sourceOldest batchSource = iota // the cursor that ascends from the last delivered position
+	sourceNewest                    // the cursor over the newest records
+	// batches of a child site that would otherwise wait behind another child's large backlog
+	sourceFairShare
 	numSources
 )
 

@@ -44,15 +44,18 @@ type streamState struct {
 	journal.Lane               // the stream
 	child        identity.Site // the child site whose share of the upload bandwidth this stream uses
 	phase        phase
-	parentEnds   journal.Ends          // the branches that the parent will have once all batches in flight are acknowledged
-	ownHeads     map[journal.Hash]bool // the heads in parentEnds that this site holds too
-	heldByParent map[journal.Hash]bool // whether the parent holds each head that it was asked about; valid only while its ends match parentEnds
+	// the branches that the parent will have once all batches in flight are acknowledged
+	parentEnds journal.Ends
+	ownHeads   map[journal.Hash]bool // the heads in parentEnds that this site holds too
+	// whether the parent holds each head that it was asked about; valid only while its ends match parentEnds
+	heldByParent map[journal.Hash]bool
 	// asked lists the chain points of the pending request to the parent.
-	asked           []chainPoint
-	delivered       journal.Ends // the ranges of this site's branches that the parent holds
-	inFlight        int          // unacknowledged batches
-	firstSkipped    uint64       // lowest position that was skipped; 0 if none
-	firstUnsendable uint64       // lowest position that cannot be sent because it does not fit the parent's branches; 0 if none
+	asked        []chainPoint
+	delivered    journal.Ends // the ranges of this site's branches that the parent holds
+	inFlight     int          // unacknowledged batches
+	firstSkipped uint64       // lowest position that was skipped; 0 if none
+	// lowest position that cannot be sent because it does not fit the parent's branches; 0 if none
+	firstUnsendable uint64
 	// heads tracks which signed heads have been sent to the parent.
 	heads headProgress
 }
@@ -131,8 +134,9 @@ func (s *streamState) reset(theirs journal.Ends, ours []bool) {
 
 // cursor iterates over the journal of a class in order of position.
 type cursor struct {
-	next    uint64 // position of the first entry not yet examined
-	end     uint64 // for the backlog cursor, the position at which the cursor over the newest records started; otherwise 0
+	next uint64 // position of the first entry not yet examined
+	// for the backlog cursor, the position at which the cursor over the newest records started; otherwise 0
+	end     uint64
 	pending []*journal.Entry
 }
 

@@ -95,8 +95,9 @@ func readFollowing(handle *ledger.Handle, stream journal.Stream, p chainPoint) (
 
 // streamInfo is the local state of a stream, as needed to send or answer a hello.
 type streamInfo struct {
-	*journal.LaneState                     // the stream's state
-	epochs             []journal.EpochInfo // all recorded epochs with the stream's epoch number; different epochs can share a number
+	*journal.LaneState // the stream's state
+	// all recorded epochs with the stream's epoch number; different epochs can share a number
+	epochs []journal.EpochInfo
 }
 
 func readStream(handle *ledger.Handle, stream journal.Stream) (out streamInfo, err error) {

@@ -267,7 +267,9 @@ func (b *bench) listenNode(ctx context.Context, l *liveTarget, in string) error 
 		}
 		return c, err
 	}
-	l.check = func() error { // Check that the node's events can be found by a query. The query may find more than were counted, because flows keep timing out and produce further events.
+	// Check that the node's events can be found by a query. The query may find more than were counted, because flows
+	// keep timing out and produce further events.
+	l.check = func() error {
 		s, err := n.status(ctx)
 		if err != nil {
 			return err

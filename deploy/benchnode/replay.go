@@ -25,7 +25,8 @@ const storeFlushWait = 15 * time.Second
 
 // cost holds the measurements of one replay.
 type cost struct {
-	cpu, engines   float64 // CPU seconds of all processes, and the part of them used by the event store's child processes
+	// CPU seconds of all processes, and the part of them used by the event store's child processes
+	cpu, engines   float64
 	alerts, events uint64
 }
 

@@ -33,11 +33,12 @@ type Built struct {
 // Build writes one segment: a file of encrypted blocks of batches, followed by an index (the footer). After an error,
 // only Discard may be called.
 type Build struct {
-	a             *Archive
-	run           Run
-	file          *os.File
-	footer        Footer
-	openStretches map[stretchEnd]int // indexes into footer.Stretches, by the point at which each stretch can be extended
+	a      *Archive
+	run    Run
+	file   *os.File
+	footer Footer
+	// indexes into footer.Stretches, by the point at which each stretch can be extended
+	openStretches map[stretchEnd]int
 	writtenBytes  int64
 
 	// The current block consists of frames followed by pending.

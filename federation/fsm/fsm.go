@@ -27,16 +27,20 @@ type FSM struct {
 
 	avoidRedo atomic.Bool
 
-	mu            sync.Mutex
-	failed        chan struct{} // closed when the state machine stops; replaced by Reopen
-	current       *store        // nil after Close
-	applied       position
-	receivedIndex uint64 // receivedIndex is the highest index received from Raft or restored since Open. It is lower than applied.index while Raft replays old entries.
+	mu      sync.Mutex
+	failed  chan struct{} // closed when the state machine stops; replaced by Reopen
+	current *store        // nil after Close
+	applied position
+	// receivedIndex is the highest index received from Raft or restored since Open. It is lower than applied.index
+	// while Raft replays old entries.
+	receivedIndex uint64
 	fatal         error
 	asideReason   error // why the state file was renamed as unreadable when last opened; nil if it was readable
 	stats         Stats
 	watch         watchers
-	marks         chan *Mark // marks holds the newest Mark that no reader has taken yet. A Mark is a read-only view of the state, used to compare replicas. A KindMark command creates it.
+	// marks holds the newest Mark that no reader has taken yet. A Mark is a read-only view of the state, used to
+	// compare replicas. A KindMark command creates it.
+	marks chan *Mark
 	// closeOnce closes the store and remembers the result. It is nil until Close is called.
 	closeOnce func() error
 }

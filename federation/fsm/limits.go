@@ -40,9 +40,13 @@ const topicsMax = 4096
 // Limits of the redo file. The file makes a small transaction durable with one sequential flush instead of bbolt's two.
 // It holds a checkpoint of the state, and the entries applied since then.
 const (
-	redoBytes          = 1 << 20   // file size; each transaction takes at least one page
-	redoRecordBytesMax = 128 << 10 // redoRecordBytesMax is the size above which a transaction bypasses the redo file. Writing more data twice would cost more than bbolt's own flushes.
-	redoGrowthBytesMax = 128 << 10 // redoGrowthBytesMax is how much the state may grow before it is flushed and the checkpoint ends. bbolt cannot reuse the pages written since a checkpoint until that checkpoint ends.
+	redoBytes = 1 << 20 // file size; each transaction takes at least one page
+	// redoRecordBytesMax is the size above which a transaction bypasses the redo file. Writing more data twice would
+	// cost more than bbolt's own flushes.
+	redoRecordBytesMax = 128 << 10
+	// redoGrowthBytesMax is how much the state may grow before it is flushed and the checkpoint ends. bbolt cannot
+	// reuse the pages written since a checkpoint until that checkpoint ends.
+	redoGrowthBytesMax = 128 << 10
 )
 
 // Limits of the snapshot stream.

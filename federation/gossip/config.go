@@ -35,8 +35,9 @@ type Config struct {
 // (nodes-1)·ProbeInterval/2 + ProbeInterval + SuspicionMult·ProbeInterval. The last term is the suspicion timeout,
 // which can grow to twice that length. The comment on each field ends with its default.
 type Tuning struct {
-	ProbeInterval    time.Duration // between probes of one random member each; 400 ms
-	ProbeTimeout     time.Duration // wait for a probe's answer before asking other nodes to probe; must be below ProbeInterval; 200 ms
+	ProbeInterval time.Duration // between probes of one random member each; 400 ms
+	// wait for a probe's answer before asking other nodes to probe; must be below ProbeInterval; 200 ms
+	ProbeTimeout     time.Duration
 	SuspicionMult    int           // probe intervals in which a suspected node may refute the suspicion; 3
 	GossipInterval   time.Duration // between gossip rounds; 100 ms
 	PushPullInterval time.Duration // between full exchanges with one random member; 15 s

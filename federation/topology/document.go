@@ -35,7 +35,8 @@ type Document struct {
 // order is an operator's request to change the tree, such as to move a site below another parent.
 type Place struct {
 	Name string `json:"name,omitempty"`
-	Key  []byte `json:"key,omitempty"` // fingerprint of the site's key; empty until its parent has reported a key for it
+	// fingerprint of the site's key; empty until its parent has reported a key for it
+	Key []byte `json:"key,omitempty"`
 	// Pinned means that an operator supplied Key. The key that the old parent reports for the site is then ignored
 	// until the move ends.
 	Pinned bool `json:"pinned,omitempty"`
@@ -55,9 +56,10 @@ type Place struct {
 // Station holds the addresses and the key of an upper site. A lower site that the document directs there, but that
 // enrolled elsewhere, needs them to reach and authenticate the upper site.
 type Station struct {
-	Addrs     []string `json:"addrs"`
-	Key       []byte   `json:"key"`       // fingerprint
-	Certified int64    `json:"certified"` // when Key was certified, in Unix seconds; a different key is accepted only if it was certified later
+	Addrs []string `json:"addrs"`
+	Key   []byte   `json:"key"` // fingerprint
+	// when Key was certified, in Unix seconds; a different key is accepted only if it was certified later
+	Certified int64 `json:"certified"`
 }
 
 // Parse decodes a topology document and validates its structure. It does not verify the author.

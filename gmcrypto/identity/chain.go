@@ -57,7 +57,8 @@ type Trust struct {
 	anchors        *atomic.Pointer[map[gmcrypto.Fingerprint]anchor] // the map is never written to
 	allowEnrolling bool
 	signatures     *signatureCache
-	formerTrusts   atomic.Pointer[[]formerTrust] // roots that sites had before they joined this tree (see SetFormer); not shared with derived trusts
+	// roots that sites had before they joined this tree (see SetFormer); not shared with derived trusts
+	formerTrusts atomic.Pointer[[]formerTrust]
 }
 
 // NewTrust returns a Trust with the given authorities as anchors. Certificates of other roles are ignored, because they

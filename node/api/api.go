@@ -224,13 +224,14 @@ type Invite struct {
 
 // Site is one child site in the register, which is this site's list of the sites that have asked to enrol with it.
 type Site struct {
-	Site        string    `json:"site"`
-	Name        string    `json:"name"`
-	State       string    `json:"state"` // pending, approved, rejected, revoked
-	Reason      string    `json:"reason,omitempty"`
-	Requested   time.Time `json:"requested"`
-	Decided     time.Time `json:"decided"`
-	Fingerprint string    `json:"fingerprint"`      // of the key to be certified; compare it out of band before approving
+	Site      string    `json:"site"`
+	Name      string    `json:"name"`
+	State     string    `json:"state"` // pending, approved, rejected, revoked
+	Reason    string    `json:"reason,omitempty"`
+	Requested time.Time `json:"requested"`
+	Decided   time.Time `json:"decided"`
+	// of the key to be certified; compare it out of band before approving
+	Fingerprint string    `json:"fingerprint"`
 	Link        string    `json:"link"`             // online, offline, never
 	Holder      string    `json:"holder,omitempty"` // the node that holds the link
 	Since       time.Time `json:"since"`
@@ -259,7 +260,8 @@ type PolicyRequest struct {
 	// confirms a body without entries, which disables the policy's previous content
 	Empty bool `json:"empty,omitempty"`
 
-	Shrink   bool   `json:"shrink,omitempty"`   // Shrink confirms that the new version may have half of the previous entries or fewer, or apply to fewer sites.
+	// Shrink confirms that the new version may have half of the previous entries or fewer, or apply to fewer sites.
+	Shrink   bool   `json:"shrink,omitempty"`
 	Replaces uint64 `json:"replaces,omitempty"` // refuse unless this is the newest version; 0 = any
 
 	Terms   PolicyTerms  `json:"terms,omitzero"`
@@ -289,7 +291,8 @@ type Policy struct {
 
 	Terms     PolicyTerms `json:"terms"`
 	Withdrawn bool        `json:"withdrawn,omitempty"`
-	Rollout   *Rollout    `json:"rollout,omitempty"` // the roll-out of this version, or an earlier roll-out that this version interrupted
+	// the roll-out of this version, or an earlier roll-out that this version interrupted
+	Rollout *Rollout `json:"rollout,omitempty"`
 	// set if the answering site stays on one version instead of applying newer ones
 	Hold *PolicyAction `json:"hold,omitempty"`
 

@@ -91,13 +91,14 @@ type AuditSummary struct {
 // numbers. Written counts the entries that the site has produced. Disputed means that the site has signed a chain hash
 // that differs from the one held here.
 type AuditChain struct {
-	Site     string   `json:"site"`
-	Name     string   `json:"name"`
-	Written  uint64   `json:"written"`
-	Signed   uint64   `json:"signed"` // the entries up to this one are signed by that site
-	Disputed bool     `json:"disputed"`
-	Top      bool     `json:"top"`               // the site has no parent to sign a receipt
-	Receipt  *Receipt `json:"receipt,omitempty"` // the signed confirmation from a site above that covers the most entries
+	Site     string `json:"site"`
+	Name     string `json:"name"`
+	Written  uint64 `json:"written"`
+	Signed   uint64 `json:"signed"` // the entries up to this one are signed by that site
+	Disputed bool   `json:"disputed"`
+	Top      bool   `json:"top"` // the site has no parent to sign a receipt
+	// the signed confirmation from a site above that covers the most entries
+	Receipt *Receipt `json:"receipt,omitempty"`
 }
 
 // AuditProof is the outcome of verifying the site's audit trail.

@@ -44,8 +44,10 @@ type EvidenceStatus struct {
 	Files   uint64 `json:"files"` // currently stored
 	Bytes   uint64 `json:"bytes"`
 	Written uint64 `json:"written"`
-	Removed uint64 `json:"removed"`  // files removed to free space
-	NotKept uint64 `json:"not_kept"` // NotKept counts the captures that were never stored, because of a lack of space, too many captures at once, or a disk error.
+	Removed uint64 `json:"removed"` // files removed to free space
+	// NotKept counts the captures that were never stored, because of a lack of space, too many captures at once, or a
+	// disk error.
+	NotKept uint64 `json:"not_kept"`
 	Error   string `json:"error,omitempty"`
 
 	FilesMax  uint64          `json:"files_max,omitempty"`

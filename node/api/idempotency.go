@@ -41,7 +41,8 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 		return
 	case len(key) > idempotencyKeyBytesMax:
 		Refuse(w,
-			Problemf(CodeBadRequest, "use a UUID", "an %s has at most %d bytes", HeaderIdempotencyKey, idempotencyKeyBytesMax))
+			Problemf(CodeBadRequest, "use a UUID", "an %s has at most %d bytes", HeaderIdempotencyKey,
+				idempotencyKeyBytesMax))
 		return
 	}
 	// Scope the key to the session, so that one caller cannot obtain another's response.

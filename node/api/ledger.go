@@ -86,7 +86,8 @@ type HistoryShare struct {
 	Site  string `json:"site"`
 	Bytes uint64 `json:"bytes"`
 	Share uint64 `json:"share_bytes"` // its allowance when space is short
-	Waits bool   `json:"waits"`       // the site was asked to pause its uploads, and is the next to lose archived records
+	// the site was asked to pause its uploads, and is the next to lose archived records
+	Waits bool `json:"waits"`
 }
 
 // BackupRequest requests a backup of the site.

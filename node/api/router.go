@@ -157,12 +157,15 @@ type Operation struct {
 	NeedsSetupDone bool
 	AllowLocked    bool // allowed while the session is locked
 	// requires authentication within the last few minutes; an older session is locked first
-	NeedsRecentAuth  bool
-	Approval         user.ApprovalClass // the call waits for a second person's approval if the site's rules require that for this class
-	RequesterRepeats bool               // once approved, the requester must repeat the call, because the response is for that person only
-	Audited          bool               // is audited explicitly, because it commits no command to the ledger (the replicated state)
-	Summary          string
-	Description      string // longer description, for API users
+	NeedsRecentAuth bool
+	// the call waits for a second person's approval if the site's rules require that for this class
+	Approval user.ApprovalClass
+	// once approved, the requester must repeat the call, because the response is for that person only
+	RequesterRepeats bool
+	// is audited explicitly, because it commits no command to the ledger (the replicated state)
+	Audited     bool
+	Summary     string
+	Description string // longer description, for API users
 	// LongRunning lets the call run for as long as the caller stays connected. For example, replaying a capture at its
 	// original speed can take hours, and a first backup copies all history.
 	LongRunning bool

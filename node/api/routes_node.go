@@ -66,8 +66,9 @@ type InputStatus struct {
 	// ClockOffsets lists at most 100 senders whose times are off by whole hours.
 	ClockOffsets []SenderClockOffset `json:"clock_offsets,omitempty"`
 
-	UnreadableCount int              `json:"unreadable_files_count,omitempty"`
-	UnreadableFiles []UnreadableFile `json:"unreadable_files,omitempty"` // at most 100 of the files that cannot be read now
+	UnreadableCount int `json:"unreadable_files_count,omitempty"`
+	// at most 100 of the files that cannot be read now
+	UnreadableFiles []UnreadableFile `json:"unreadable_files,omitempty"`
 }
 
 // UnreadableFile is a log file that an input cannot read.

@@ -5,12 +5,14 @@ import "time"
 // EventsStatus reports on the flow of events from intake to the event store. Accepted events are first written to the
 // journal, a log on this node's disk, from which they are delivered to the store.
 type EventsStatus struct {
-	Taken    uint64            `json:"taken"`         // events accepted into the journal since its creation
-	Bytes    int64             `json:"journal_bytes"` // bytes of the journal that must be kept until the store has their events
-	BytesMax int64             `json:"journal_bytes_max"`
-	Shed     map[string]uint64 `json:"shed,omitempty"`  // events dropped for lack of space since the node started, by kind
-	Error    string            `json:"error,omitempty"` // why the journal is not accepting events
-	Classes  []EventAccount    `json:"classes"`         // empty when this node has no store
+	Taken uint64 `json:"taken"` // events accepted into the journal since its creation
+	// bytes of the journal that must be kept until the store has their events
+	Bytes    int64 `json:"journal_bytes"`
+	BytesMax int64 `json:"journal_bytes_max"`
+	// events dropped for lack of space since the node started, by kind
+	Shed    map[string]uint64 `json:"shed,omitempty"`
+	Error   string            `json:"error,omitempty"` // why the journal is not accepting events
+	Classes []EventAccount    `json:"classes"`         // empty when this node has no store
 
 	Copies *LogCopyStatus `json:"log_copies,omitempty"` // set only in a site of several nodes
 }
@@ -18,14 +20,15 @@ type EventsStatus struct {
 // EventAccount accounts for every event of one class that the journal has accepted. Balanced reports whether taken =
 // stored + waiting + refused + missed + lost.
 type EventAccount struct {
-	Class    string `json:"class"` // events, logs, alerts
-	Taken    uint64 `json:"taken"`
-	Stored   uint64 `json:"stored"`
-	Waiting  uint64 `json:"waiting"`
-	Refused  uint64 `json:"refused"`        // permanently rejected by the store
-	Missed   uint64 `json:"missed"`         // lost from the journal through disk damage
-	Lost     uint64 `json:"lost,omitempty"` // lost by the store after it accepted them
-	Loss     string `json:"loss,omitempty"` // when the Lost events were lost; empty once an operator has acknowledged the loss
+	Class   string `json:"class"` // events, logs, alerts
+	Taken   uint64 `json:"taken"`
+	Stored  uint64 `json:"stored"`
+	Waiting uint64 `json:"waiting"`
+	Refused uint64 `json:"refused"`        // permanently rejected by the store
+	Missed  uint64 `json:"missed"`         // lost from the journal through disk damage
+	Lost    uint64 `json:"lost,omitempty"` // lost by the store after it accepted them
+	// when the Lost events were lost; empty once an operator has acknowledged the loss
+	Loss     string `json:"loss,omitempty"`
 	Balanced bool   `json:"balanced"`
 	Days     int    `json:"days"`            // retention period
 	Starts   uint64 `json:"starts"`          // number of starts of the store's engine
@@ -55,10 +58,11 @@ type LossAcknowledgement struct {
 
 // LogCopyStatus reports whether this node's logs have a copy on another node.
 type LogCopyStatus struct {
-	Waiting   uint64 `json:"waiting"`         // logs accepted since the node started that have no copy yet
-	Backlog   int64  `json:"backlog_bytes"`   // bytes of earlier logs that are being copied again
-	Uncopied  uint64 `json:"uncopied"`        // logs that left the journal before they could be copied
-	Restoring int    `json:"restoring_files"` // files that were fetched from other nodes, and whose logs are not yet in the store
+	Waiting  uint64 `json:"waiting"`       // logs accepted since the node started that have no copy yet
+	Backlog  int64  `json:"backlog_bytes"` // bytes of earlier logs that are being copied again
+	Uncopied uint64 `json:"uncopied"`      // logs that left the journal before they could be copied
+	// files that were fetched from other nodes, and whose logs are not yet in the store
+	Restoring int    `json:"restoring_files"`
 	Bytes     int64  `json:"bytes"`           // bytes on this node's disk, for its own logs and those of other nodes
 	Error     string `json:"error,omitempty"` // the error that degrades health
 }

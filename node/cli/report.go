@@ -46,7 +46,8 @@ func printError(e command.Env, name string, err error, pointToHelp bool) {
 		return
 	case errors.As(err, &usage):
 		text = e.Message(command.OneLine(usage.Text))
-		if pointToHelp && !strings.HasSuffix(usage.Text, "?") { // A text that ends in "?" already suggests a correction, so it needs no pointer to the help.
+		// A text that ends in "?" already suggests a correction, so it needs no pointer to the help.
+		if pointToHelp && !strings.HasSuffix(usage.Text, "?") {
 			text = e.Sprintf("%s; see `fengsui help %s`", text, name)
 		}
 	case errors.As(err, &problem) && problem.Hint != "" && e.Lang() == "zh":

@@ -116,7 +116,8 @@ func runSetup(ctx context.Context, e command.Env, args []string) error {
 	if err == nil {
 		err = s.finish(ctx, client)
 	}
-	if err != nil && *s.flags.JSON && s.result.RecoveryKey != "" { // The JSON result is not printed after an error, and the recovery key can never be shown again.
+	// The JSON result is not printed after an error, and the recovery key can never be shown again.
+	if err != nil && *s.flags.JSON && s.result.RecoveryKey != "" {
 		fmt.Fprintf(e.Stderr, "recovery key: %s\n", s.result.RecoveryKey)
 	}
 	if node == nil {
@@ -374,7 +375,9 @@ func (s *setup) initNode(ctx context.Context) error {
 			s.tokenDefaults["site"])
 		args = append(args, "--invite", "-")
 		e.Stderr = s.env.Stderr
-		if !*s.flags.JSON { // Begin returns a stderr that carries setup's language, so that progress is printed in that language although `node init` runs with --json.
+		// Begin returns a stderr that carries setup's language, so that progress is printed in that language although
+		// `node init` runs with --json.
+		if !*s.flags.JSON {
 			e.Stderr = command.Env{
 				Stderr:  s.env.Stderr,
 				Environ: []string{config.EnvLanguage + "=" + s.localized("zh", "en")},

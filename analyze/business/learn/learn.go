@@ -31,16 +31,17 @@ type Learner struct {
 	Events, Acts int
 	Crowded      int // times that a value was dropped because of a size limit
 
-	system        *business.System
-	acts          []business.Act
-	days          map[string]bool
-	sourceCounts  map[[2]string]int // lines by field and value; the zero key for lines without a source field
-	servers       map[netip.AddrPort]*daySet
-	servingHosts  map[netip.Addr]bool
-	networks      map[netip.Prefix]*daySet
-	accounts      map[string]*account
-	resources     map[resourceKey]*resource
-	guessedFields map[[2]string]int // log lines by field key and by the record's column heading that was guessed to hold that field
+	system       *business.System
+	acts         []business.Act
+	days         map[string]bool
+	sourceCounts map[[2]string]int // lines by field and value; the zero key for lines without a source field
+	servers      map[netip.AddrPort]*daySet
+	servingHosts map[netip.Addr]bool
+	networks     map[netip.Prefix]*daySet
+	accounts     map[string]*account
+	resources    map[resourceKey]*resource
+	// log lines by field key and by the record's column heading that was guessed to hold that field
+	guessedFields map[[2]string]int
 
 	pollDetector pollDetector
 	secondPass   bool   // the events are being fed for the second time
@@ -193,7 +194,8 @@ func (l *Learner) addAct(a *business.Act, day string) {
 	}
 	who.role = cmp.Or(a.Role, who.role)
 	who.hours[business.Beijing(a.At).Hour()].add(day)
-	if a.Verb != business.Login && a.Verb != business.Logout && (len(who.resourceUses) < maxResourcesPerAccount || who.resourceUses[a.Resource] > 0) {
+	if a.Verb != business.Login && a.Verb != business.Logout &&
+		(len(who.resourceUses) < maxResourcesPerAccount || who.resourceUses[a.Resource] > 0) {
 		who.resourceUses[a.Resource]++
 	}
 	p := getOrAdd(l, who.days, day)

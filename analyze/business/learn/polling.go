@@ -14,8 +14,9 @@ import (
 )
 
 const (
-	windowGaps    = 24 // a window is a run of one client's requests that is evaluated together; it spans this many gaps between requests
-	windowsMin    = 3  // windows with a regular period that are needed, summed over all clients of a request
+	// a window is a run of one client's requests that is evaluated together; it spans this many gaps between requests
+	windowGaps    = 24
+	windowsMin    = 3 // windows with a regular period that are needed, summed over all clients of a request
 	clientsMax    = 50_000
 	parametersMax = 12
 )
@@ -221,7 +222,8 @@ func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 	if !enoughEvidence || !enoughClients || (varied && regularClients < 3) {
 		return p, false
 	}
-	hasOtherUses := reversions >= 3 && 4*reversions < acts // a few requests leave the usual target and return to it, so the request is occasionally used for something else
+	// a few requests leave the usual target and return to it, so the request is occasionally used for something else
+	hasOtherUses := reversions >= 3 && 4*reversions < acts
 	period := time.Duration(business.Median(periods))
 	return Poll{
 		Period:  max(period.Round(time.Second), time.Second),

@@ -221,7 +221,8 @@ func (sc *scan) isSameTable(s, best sheetStart) bool {
 	if sc.IsHeader != nil {
 		return true
 	}
-	sheetColumns, _ := sc.vocab.assignColumns(s.headings) // An error about ambiguous columns is reported later, when the rows are read.
+	// An error about ambiguous columns is reported later, when the rows are read.
+	sheetColumns, _ := sc.vocab.assignColumns(s.headings)
 	bestColumns, _ := sc.vocab.assignColumns(best.headings)
 	required := 0
 	for _, f := range sc.Fields {

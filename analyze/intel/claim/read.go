@@ -88,7 +88,8 @@ func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
 			losses.Add(o.Type(), "not an indicator: at most its name is kept, with those it concerns", "")
 		case o.Text("pattern_type") != "stix":
 			losses.Add("indicator", "a rule in another language", o.Text("pattern_type"))
-		case o.Time("valid_from").After(c.Now.Add(Day)): // allow a day, because a time without a zone may be that far ahead
+		case o.Time("valid_from").After(c.Now.Add(Day)):
+			// allow a day, because a time without a zone may be that far ahead
 			losses.Add("indicator", "not valid yet", o.Text("pattern"))
 		case c.TLP(o) == Red:
 			losses.Add("indicator", "held back: TLP:RED must not be passed on", o.ID())

@@ -109,7 +109,8 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 		return Reading{Table: reading.Table}, err
 	}
 	if !file.Complete() {
-		c.CountSkipped() // Count the unread remainder as skipped, which sets Incomplete below. file.Losses already holds the cause.
+		// Count the unread remainder as skipped, which sets Incomplete below. file.Losses already holds the cause.
+		c.CountSkipped()
 	}
 	// Give standard TLP markings to the new indicators whose sharing is restricted in a non-standard way.
 	c.AddStandardMarks(c.Objects[objectsBefore:], &file.Losses)

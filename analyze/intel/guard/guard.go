@@ -102,8 +102,8 @@ func (g *Guard) Check(observable threat.Observable) string {
 		return "our own address"
 	case isNetwork && !g.Private && private.overlaps(p):
 		return "a private address"
-		// Reject the site's own names and their subdomains. Reject their parent domains too, because a sensor matches all
-	// subdomains of a domain indicator.
+		// Reject the site's own names and their subdomains. Reject their parent domains too, because a sensor matches
+		// all subdomains of a domain indicator.
 	case g.own.hasName(host, ""), domain && g.ownAncestors[host]:
 		return "our own name"
 	case domain && publicSuffix(host) == host:

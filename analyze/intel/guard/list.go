@@ -125,7 +125,8 @@ func (l *list) has(observable threat.Observable) bool {
 		slices.ContainsFunc(l.expressions, func(e *regexp.Regexp) bool { return e.MatchString(observable.Value) }) {
 		return true
 	}
-	if observable.Kind == threat.URL { // a listed host does not cover a URL with a path, because one file on a popular host may be malware
+	// a listed host does not cover a URL with a path, because one file on a popular host may be malware
+	if observable.Kind == threat.URL {
 		if u, err := url.Parse(observable.Value); err == nil && u.RequestURI() != "/" {
 			return false
 		}

@@ -58,7 +58,8 @@ func (j Join) String() string {
 	terms := make([]string, len(j.Terms))
 	for i, t := range j.Terms {
 		terms[i] = t.String()
-		// joinOperators is ordered by precedence, lowest first. An inner join needs parentheses unless it binds tighter.
+		// joinOperators is ordered by precedence, lowest first. An inner join needs parentheses unless it binds
+		// tighter.
 		if inner, ok := t.(Join); ok && slices.Index(joinOperators, inner.Op) <= slices.Index(joinOperators, j.Op) {
 			terms[i] = "(" + terms[i] + ")"
 		}

@@ -103,7 +103,8 @@ func tlpOfDefinition(marking Object) string {
 		return label
 	case statement != "":
 		return Stricter(MarkOfTag(statement), MarkOfTag(name))
-	case strings.HasPrefix(strings.ToLower(name), "pap:"): // the Permissible Actions Protocol restricts actions on a value, not its sharing
+	case strings.HasPrefix(strings.ToLower(name), "pap:"):
+		// the Permissible Actions Protocol restricts actions on a value, not its sharing
 		return ""
 	}
 	return cmp.Or(MarkOfTag(name), Red)

@@ -28,7 +28,8 @@ const (
 var modifierGroups = map[string]modifierGroup{
 	"all": groupAll, "neq": groupNeq, "cased": groupCased,
 	"contains": groupSubstring, "startswith": groupSubstring, "endswith": groupSubstring,
-	"re": groupRegex, "i": groupRegexFlag, "m": groupRegexFlag, "s": groupRegexFlag, "cidr": groupNetwork, "exists": groupExists,
+	"re": groupRegex, "i": groupRegexFlag, "m": groupRegexFlag,
+	"s": groupRegexFlag, "cidr": groupNetwork, "exists": groupExists,
 	"lt": groupOrdering, "lte": groupOrdering, "gt": groupOrdering, "gte": groupOrdering,
 	"minute": groupTimePart, "hour": groupTimePart, "day": groupTimePart,
 	"week": groupTimePart, "month": groupTimePart, "year": groupTimePart,

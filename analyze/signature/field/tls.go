@@ -349,7 +349,8 @@ var dateLayouts = []string{
 
 func parseDate(text string) (time.Time, error) {
 	text = strings.TrimSpace(text)
-	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n > 9999 { // a number too large for a year is a Unix time
+	// a number too large for a year is a Unix time
+	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n > 9999 {
 		return time.Unix(n, 0), nil
 	}
 	for _, layout := range dateLayouts {

@@ -4,21 +4,25 @@ package pcre
 type action uint8
 
 const (
-	doAccept     action = iota // the expression, or a sub-search, has matched
-	doByte                     // consumes the byte low
-	doSet                      // consumes a byte in set
-	doSpan                     // consumes a run of bytes, as defined by code.spans[n]
-	doFork                     // tries x, then y; set and other hold the bytes that x and y can begin with, or are nil if unknown
-	doAssert                   // continues if the assertion of kind low holds
-	doSave                     // saves the position in register n
-	doClose                    // ends the group whose registers begin at n
-	doLoopCheck                // continues at x, or at y if the iteration whose start is in register n consumed nothing
-	doBackref                  // consumes the text of the group at n; ignores case if low is 1
-	doIfGroup                  // continues at x if the group at n has matched, else at y
-	doAtomic                   // runs the sub-search that starts at command n, and commits to its first match
-	doLookAhead                // runs the sub-search at command n without consuming; continues at x if it matches, else at y
-	doLookBehind               // is like doLookAhead, for a match of low to high bytes that ends at the current position
-	doBehindEnd                // ends a look-behind's sub-search; succeeds only at the position where the look-behind was invoked
+	doAccept action = iota // the expression, or a sub-search, has matched
+	doByte                 // consumes the byte low
+	doSet                  // consumes a byte in set
+	doSpan                 // consumes a run of bytes, as defined by code.spans[n]
+	// tries x, then y; set and other hold the bytes that x and y can begin with, or are nil if unknown
+	doFork
+	doAssert    // continues if the assertion of kind low holds
+	doSave      // saves the position in register n
+	doClose     // ends the group whose registers begin at n
+	doLoopCheck // continues at x, or at y if the iteration whose start is in register n consumed nothing
+	doBackref   // consumes the text of the group at n; ignores case if low is 1
+	doIfGroup   // continues at x if the group at n has matched, else at y
+	doAtomic    // runs the sub-search that starts at command n, and commits to its first match
+	// runs the sub-search at command n without consuming; continues at x if it matches, else at y
+	doLookAhead
+	// is like doLookAhead, for a match of low to high bytes that ends at the current position
+	doLookBehind
+	// ends a look-behind's sub-search; succeeds only at the position where the look-behind was invoked
+	doBehindEnd
 )
 
 // command is one instruction of a compiled expression. do is its operation. x and y are the indexes of its successors

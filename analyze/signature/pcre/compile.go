@@ -63,7 +63,8 @@ func (c *compiler) allocReferencedGroups(n *node) {
 		if _, ok := c.groups[n.index]; !ok {
 			firstRegister := c.group(n.index)
 			// context lists the registers on which the outcome of a command may depend.
-			c.referencedRegisters = append(c.referencedRegisters, firstRegister+groupBegin, firstRegister+groupEnd, firstRegister+groupOpen)
+			c.referencedRegisters = append(c.referencedRegisters, firstRegister+groupBegin, firstRegister+groupEnd,
+				firstRegister+groupOpen)
 		}
 	}
 	for _, sub := range n.subs {

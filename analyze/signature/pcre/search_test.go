@@ -119,14 +119,16 @@ func compare(t *testing.T, r *Regex, s *Scratch, subject []byte, from int) (exac
 		return false
 	}
 	if start2, end2, ok := search(0); ok != want || start2 != start || end2 != end {
-		t.Fatalf("%q %+v on %q from %d: %d-%d %v, when it remembers all that failed %d-%d %v", r.pattern, r.opt, subject,
+		t.Fatalf("%q %+v on %q from %d: %d-%d %v, when it remembers all that failed %d-%d %v", r.pattern, r.opt,
+			subject,
 			from, start, end, want, start2, end2, ok)
 	}
 	switch v, exact := r.runAutomaton(s, subject, from); {
 	case v == cannotMatch && want:
 		t.Fatalf("%q %+v on %q from %d: refused by the automaton, but it matches", r.pattern, r.opt, subject, from)
 	case v == canMatch && exact && !want:
-		t.Fatalf("%q %+v on %q from %d: the automaton is certain, but there is no match", r.pattern, r.opt, subject, from)
+		t.Fatalf("%q %+v on %q from %d: the automaton is certain, but there is no match", r.pattern, r.opt, subject,
+			from)
 	default:
 		return exact && v != unknown
 	}

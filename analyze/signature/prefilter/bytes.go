@@ -40,7 +40,8 @@ func buildRarity() (t [256]uint8) {
 	set('0', 27, 27, 28, 29, 30, 29, 31, 32, 31, 30, 32, 34, 33, 33, 34, 35)
 	set('a', 20, 26, 25, 25, 23, 26, 27, 25, 25, 27, 27, 25, 25, 24, 25, 26, 28, 25, 23, 24, 25, 26, 26, 25, 27, 26)
 	t[0x80], t[0xff], t[0xfe] = 31, 29, 34
-	for i := range t { // case folding sets the bit foldByte and so also merges pairs of non-letters; both get the lower rarity
+	// case folding sets the bit foldByte and so also merges pairs of non-letters; both get the lower rarity
+	for i := range t {
 		if i&foldByte == 0 && (i < 'A' || i > 'Z') {
 			t[i] = min(t[i], t[i|foldByte])
 			t[i|foldByte] = t[i]

@@ -16,9 +16,10 @@ import (
 // A pass holds no pointers except to its own slices, because there are hundreds of tables and the garbage collector
 // scans every pointer.
 type pass struct {
-	window, stride              int
-	minBytes                    int      // bytes needed to examine a position
-	wildcardFirst, wildcardLast bool     // some windows begin a byte before their pattern, or end a byte after it; that byte matches anything
+	window, stride int
+	minBytes       int // bytes needed to examine a position
+	// some windows begin a byte before their pattern, or end a byte after it; that byte matches anything
+	wildcardFirst, wildcardLast bool
 	mask                        uint32   // selects the window's bytes in a little-endian load
 	shift                       uint     // right shift applied to the hash; see bitPositions
 	bits                        []uint32 // the bit table, with two bits set for each window
@@ -195,7 +196,8 @@ func (p *pass) makeTables(used *windowCounter) {
 	p.secondFilter = make([]uint64, max(slots*marksPerSlot/64, 1))
 	p.secondFilterShift = uint(32 - bits.TrailingZeros(uint(64*len(p.secondFilter))))
 	order := tableOrder(bitKeys)
-	const secondBitWidth = 5 // the hash uses order bits to select a bit of the table, and 5 more to select a second bit in the same word
+	// the hash uses order bits to select a bit of the table, and 5 more to select a second bit in the same word
+	const secondBitWidth = 5
 	p.shift = 32 - secondBitWidth - order
 	p.bits = make([]uint32, 1<<order/32)
 }

@@ -141,7 +141,9 @@ func (p *pass) verify(data []byte, at, anchor, alreadyScanned int, key uint32, h
 // compare looks key up in the slots, and compares the needle of each of its windows with the data around data[at].
 func (p *pass) compare(data []byte, at, anchor, alreadyScanned int, key uint32, h *Hits) {
 	if mark := key * markFactor >> p.secondFilterShift; p.secondFilter[mark>>6]>>(mark&63)&1 == 0 {
-		return // The key is not in the second filter, which has one bit per window. Most false positives of the bit table end here, without a read of slots.
+		// The key is not in the second filter, which has one bit per window. Most false positives of the bit table end
+		// here, without a read of slots.
+		return
 	}
 	// Probe linearly. A slot's start is one more than the index of its first window in p.windows, or 0 if the slot is
 	// empty.
@@ -182,7 +184,8 @@ func (p *pass) compare(data []byte, at, anchor, alreadyScanned int, key uint32, 
 // is four other bytes of the needle, and is 0 if the needle is too short to have one.
 func (w *window) witnessMissing(data []byte, at int) bool {
 	at += int(w.checkOffset)
-	return w.checkBytes != 0 && (at < 0 || at+4 > len(data) || binary.LittleEndian.Uint32(data[at:])|foldBits != w.checkBytes)
+	return w.checkBytes != 0 &&
+		(at < 0 || at+4 > len(data) || binary.LittleEndian.Uint32(data[at:])|foldBits != w.checkBytes)
 }
 
 // matchNeedle compares the needle of a window at data[at], and reports whether its patterns are among the hits

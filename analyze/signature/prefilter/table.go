@@ -22,7 +22,9 @@ type pattern struct {
 type needle struct {
 	lower    string
 	from, to int32 // only occurrences within [from, to) of the buffer count
-	common   bool  // common means that even the pattern's rarest four-byte windows are frequent in traffic. A search for those windows would give too many false candidates.
+	// common means that even the pattern's rarest four-byte windows are frequent in traffic. A search for those windows
+	// would give too many false candidates.
+	common bool
 }
 
 // noBound is the end of an unbounded range.
@@ -198,7 +200,9 @@ func buildZone(group []pattern, teddyMatcher *teddy, c *Cache) zone {
 		return z
 	}
 	rest := slices.DeleteFunc(group, isSingle)
-	if z.limit > splitMin { // In a large zone, try to move the short and common patterns to a teddy. The passes then need to examine only every fourth position.
+	// In a large zone, try to move the short and common patterns to a teddy. The passes then need to examine only every
+	// fourth position.
+	if z.limit > splitMin {
 		z.teddy = fastTeddy(filter(rest, needsSmallStride))
 		if z.teddy != nil {
 			rest = slices.DeleteFunc(rest, needsSmallStride)

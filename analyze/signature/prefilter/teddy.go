@@ -171,7 +171,8 @@ func (t *teddy) scanBlocks(view []byte, at, blocks int, data []byte, anchor, see
 			needles &^= found
 			for ; needles != 0; needles &= needles - 1 {
 				n := bits.TrailingZeros64(needles)
-				if from+teddyWindow <= len(data) { // count the comparison only if bytes beyond data played no part in it
+				// count the comparison only if bytes beyond data played no part in it
+				if from+teddyWindow <= len(data) {
 					h.Tried++
 				}
 				// The witness is four further bytes of the needle. Checking it first avoids most full comparisons.

@@ -48,7 +48,8 @@ func readPDF(p *Part) error {
 		bytesLeft := max(0, BytesMax-len(text))
 		text = append(text, data[:min(len(data), bytesLeft)]...)
 	}
-	if slices.Contains(p.Facts, "script") || slices.Contains(p.Facts, "launches") { // search the text only if the PDF has active content
+	// search the text only if the PDF has active content
+	if slices.Contains(p.Facts, "script") || slices.Contains(p.Facts, "launches") {
 		p.Text = text
 	}
 	return nil

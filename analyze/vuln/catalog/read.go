@@ -39,7 +39,8 @@ func (c *Catalog) Read(r io.Reader) ([]document.Loss, error) {
 	case oldNVDPrefix.Match(start):
 		return nil, errOldNVD
 	case nvdPrefix.Match(start):
-		_, _ = in.Discard(len(head) - len(start)) // skip the byte order mark; it is already buffered, so this cannot fail
+		// skip the byte order mark; it is already buffered, so this cannot fail
+		_, _ = in.Discard(len(head) - len(start))
 		return c.readNVD(in)
 	}
 	file, err := document.ReadText(in, document.Limits{Bytes: document.UntrustedLimits().Bytes, Values: fileValuesMax})

@@ -94,7 +94,8 @@ func parseTarget(text string) (t target, ok bool) {
 		if !ok {
 			scheme, rest = "", text
 		}
-		if end := strings.IndexAny(rest, "/?#"); end >= 0 { // drop the path, which is often an attack payload and not valid in a URL
+		// drop the path, which is often an attack payload and not valid in a URL
+		if end := strings.IndexAny(rest, "/?#"); end >= 0 {
 			rest = rest[:end]
 		}
 		host = rest[strings.LastIndexByte(rest, '@')+1:] // without user and password

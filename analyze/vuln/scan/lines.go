@@ -41,7 +41,8 @@ var (
 	closingComment = regexp.MustCompile(`^# (end$|Masscan done|Nmap done)`)
 )
 
-// readLineReport reads a line-based report. The first line with a known format, which must be near the top, determines the tool.
+// readLineReport reads a line-based report. The first line with a known format, which must be near the top, determines
+// the tool.
 func (r *reader) readLineReport(text string) {
 	if strings.HasPrefix(text, "#masscan") { // the only output if it found nothing
 		r.Tool = "masscan"

@@ -126,7 +126,8 @@ func addQualysResult(r *reader, f vuln.Finding, n *node) {
 		f.Status = vuln.Dismissed
 	case document.NameMatches(kind, "Practice|Potential") && cmp.Or(f.Status, vuln.Open) == vuln.Open:
 		f.Status = vuln.Potential
-	case document.NameMatches(kind, "Ig|Info|Service|Information Gathered"): // informational results use a different severity scale
+	case document.NameMatches(kind, "Ig|Info|Service|Information Gathered"):
+		// informational results use a different severity scale
 		f.Severity = vuln.Info
 	}
 	r.add(f)

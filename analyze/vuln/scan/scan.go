@@ -123,9 +123,10 @@ type reader struct {
 	bytesLeft int
 	err       error
 
-	place           string          // the row, line or entry that is being read
-	truncationHints []document.Loss // signs that the report may be incomplete, although no loss is certain; added to Gaps
-	expanded        int             // extra findings and hosts from expanding lists
+	place string // the row, line or entry that is being read
+	// signs that the report may be incomplete, although no loss is certain; added to Gaps
+	truncationHints []document.Loss
+	expanded        int // extra findings and hosts from expanding lists
 }
 
 // maxExpanded bounds the extra entries that the lists of hosts and ports in one report expand to.

@@ -279,7 +279,8 @@ var (
 // isWebShell reports whether a script executes input from the request. low is the script in lower case. It must have
 // both a sink (a call that runs code or writes files) and an input, or be short with a sink and several variables.
 func isWebShell(low string) bool {
-	pureSinks := webShellSinks[:len(webShellSinks)-2] // without the last two sinks, which would by themselves count as both sink and input
+	// without the last two sinks, which would by themselves count as both sink and input
+	pureSinks := webShellSinks[:len(webShellSinks)-2]
 	if indexAny(low, pureSinks) >= 0 && indexAny(low, webShellInputs) >= 0 {
 		return true
 	}

@@ -30,7 +30,8 @@ func (c *Checker) checkJNDI() Hit {
 		switch {
 		// A lookup opens at "${". The dollar sign may itself be the result of the previous lookup.
 		case input[i] == '$' && byteAt(input, i+1) == '{', // a literal "${"
-			input[i] == '{' && input[i-1] == '}' && byteAt(unsafeString(resolved), len(resolved)-1) == '$': // as in ${lower:$}{
+			// as in ${lower:$}{
+			input[i] == '{' && input[i-1] == '}' && byteAt(unsafeString(resolved), len(resolved)-1) == '$':
 			if depth == len(open) { // the stack is full, so drop the outermost lookup
 				depth = copy(open[:], open[1:])
 			}

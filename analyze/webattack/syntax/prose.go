@@ -64,7 +64,9 @@ var codeSampleMarkup = [...]struct {
 // nextCodeSample finds the first code sample that begins at or after from, and returns -1 for begin if there is none.
 // provesProse is the alone flag of the sample's delimiter. unclosed remembers, across calls, the delimiters that have
 // no closing counterpart. They are not searched for again, which keeps the total time linear.
-func nextCodeSample(lowered string, from int, unclosed *[len(codeSampleMarkup)]bool) (begin, end int, provesProse bool) {
+func nextCodeSample(
+	lowered string, from int, unclosed *[len(codeSampleMarkup)]bool,
+) (begin, end int, provesProse bool) {
 	for i := from; i < len(lowered); i++ {
 		if c := lowered[i]; c != '<' && c != '`' && c != '[' {
 			continue

@@ -76,7 +76,9 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		if ctx.Err() != nil {
 			return nil
 		}
-		if errors.Is(fetches.Err0(), context.DeadlineExceeded) { // The poll timed out. The topics may be idle, but the library also retries a dead broker silently, so check the connection.
+		// The poll timed out. The topics may be idle, but the library also retries a dead broker silently, so check the
+		// connection.
+		if errors.Is(fetches.Err0(), context.DeadlineExceeded) {
 			client.AllowRebalance()
 			if err := c.checkTopics(ctx, client); err != nil {
 				return err

@@ -194,7 +194,8 @@ func (re *request) read(handler *protocolHandler) error {
 		return err
 	}
 	defer re.body.close()
-	if !strings.Contains(re.URL.Path, "/loki/") { // Loki bodies may be snappy blocks, whose length prefix can look like a byte order mark
+	// Loki bodies may be snappy blocks, whose length prefix can look like a byte order mark
+	if !strings.Contains(re.URL.Path, "/loki/") {
 		re.body.skipBOM()
 	}
 	if err := handler.read(re); err != nil {

@@ -45,8 +45,9 @@ type positionEntry struct {
 	Since map[string]int64 `json:"since,omitempty"`
 	// From is a point in the node's event journal. From that point on, the journal may hold lines that the marks do not
 	// cover yet. After a crash, those lines are looked up so that they are not stored twice.
-	From  uint64   `json:"from,omitempty"`
-	Given []uint64 `json:"given,omitempty"` // tags (see recordTag) of lines that are already stored although the marks do not cover them
+	From uint64 `json:"from,omitempty"`
+	// tags (see recordTag) of lines that are already stored although the marks do not cover them
+	Given []uint64 `json:"given,omitempty"`
 }
 
 const (

@@ -124,10 +124,11 @@ type follower struct {
 	storedTags       map[uint64]int   // tags (identifiers) of lines that were stored before a crash
 	loaded           time.Time
 
-	firstRun          bool // no position is stored: Rules.Start decides where to begin
-	dirty             bool // the marks have changed since the position was stored
-	hasUnsavedFile    bool // a followed file is missing from the stored position
-	journalPointSaved bool // the stored position says from where to search the node's event journal for stored lines after a crash
+	firstRun       bool // no position is stored: Rules.Start decides where to begin
+	dirty          bool // the marks have changed since the position was stored
+	hasUnsavedFile bool // a followed file is missing from the stored position
+	// the stored position says from where to search the node's event journal for stored lines after a crash
+	journalPointSaved bool
 	emitted           bool // a record was emitted in the current poll
 }
 
@@ -330,7 +331,8 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 // errReplaced, so that the caller stops following the file.
 func (f *follower) drain(s *source, listed map[string]Entry) error {
 	part := s.parts[0]
-	if part.Length == 0 && s.Path != s.unrotatedPath { // an empty rotated copy was replaced by the complete copy, so there is nothing to read
+	// an empty rotated copy was replaced by the complete copy, so there is nothing to read
+	if part.Length == 0 && s.Path != s.unrotatedPath {
 		return errReplaced
 	}
 	for id, e := range listed {

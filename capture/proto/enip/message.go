@@ -212,7 +212,8 @@ func (p *PDU) parseCIP(b []byte, depth int) bool {
 		list := r
 		count := list.LE16()
 		if m.Service == serviceSetList {
-			count = min(count, 1) // Read only the first attribute. The later ones follow values of unknown length, so they cannot be located.
+			// Read only the first attribute. The later ones follow values of unknown length, so they cannot be located.
+			count = min(count, 1)
 		}
 		for range min(int(count), attributesMax) {
 			if a := list.LE16(); !list.Short() {

@@ -39,7 +39,9 @@ func parseSASLHeader(b []byte) (n int, ok, more bool) {
 
 // unwrapSigned returns the contents of a buffer that is signed but not encrypted.
 func unwrapSigned(token []byte) ([]byte, bool) {
-	if token[0] == 1 { // An NTLM signature begins with version 1. Signed and encrypted buffers have the same form, so they are told apart by whether the contents look like an LDAP message.
+	// An NTLM signature begins with version 1. Signed and encrypted buffers have the same form, so they are told apart
+	// by whether the contents look like an LDAP message.
+	if token[0] == 1 {
 		payload := token[signatureSize:]
 		_, ok, _ := parseHeader(payload)
 		return payload, ok

@@ -168,7 +168,9 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, f wire.Frame
 	}
 }
 
-func (p *Parser) handleRequest(c *proto.Context, h header, body []byte, compression string, decompressed, truncated bool) {
+func (p *Parser) handleRequest(
+	c *proto.Context, h header, body []byte, compression string, decompressed, truncated bool,
+) {
 	t := &Transaction{Compressed: compression}
 	t.User = p.user
 	req, ok := parseRequest(h.op, body, database.StatementMax)

@@ -188,7 +188,8 @@ func (m *Message) parse(b []byte, truncated bool, missing int64, version *uint8,
 	case Connack:
 		m.SessionPresent = r.U8()&1 != 0
 		m.Reasons = []uint8{r.U8()}
-		if r.Len() > 0 { // parse properties only if bytes remain, because the version is unknown if CONNECT was not seen
+		// parse properties only if bytes remain, because the version is unknown if CONNECT was not seen
+		if r.Len() > 0 {
 			readProperties()
 		}
 	case Publish:

@@ -192,7 +192,8 @@ func (p *Parser) finish(c *proto.Context, dir flow.Direction) {
 // parseDatagram parses a UDP datagram, which holds at most one message.
 func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	b = bytes.TrimLeft(b, "\r\n")
-	if len(bytes.Trim(b, "\x00\r\n \t")) < len("jaK\x00") { // anything shorter than "jaK\x00", one form of keep-alive, is not a message
+	// anything shorter than "jaK\x00", one form of keep-alive, is not a message
+	if len(bytes.Trim(b, "\x00\r\n \t")) < len("jaK\x00") {
 		return
 	}
 	end := findBodyStart(b, 0)

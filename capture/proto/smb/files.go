@@ -73,7 +73,9 @@ func (p *Parser) transferFor(c *proto.Context, h *handle, dir flow.Direction, r 
 		transfer = &fileTransfer{tx: t, file: pieces.New(c.NewFile(dir, h.name), &p.pool), dir: dir}
 		t.files[dir] = append(t.files[dir], transfer.file.F)
 		if dir == flow.ToServer && offset == h.size && h.size > 0 {
-			transfer.file.Next = offset // The write appends to an existing file. Start there, so that the appended data alone is inspected as the file.
+			// The write appends to an existing file. Start there, so that the appended data alone is inspected as the
+			// file.
+			transfer.file.Next = offset
 		}
 		h.transfers[dir] = transfer
 	}

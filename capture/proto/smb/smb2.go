@@ -245,7 +245,14 @@ func (p *Parser) beginRead(c *proto.Context, r *request, n int, status uint32) *
 
 // newRequest2 creates the state for an SMB 2 request.
 func (p *Parser) newRequest2(hdr *header2) *request {
-	r := &request{version: 2, command: hdr.command, matchID: hdr.id, messageID: hdr.id, session: hdr.session, tree: hdr.tree}
+	r := &request{
+		version:   2,
+		command:   hdr.command,
+		matchID:   hdr.id,
+		messageID: hdr.id,
+		session:   hdr.session,
+		tree:      hdr.tree,
+	}
 	// In a related request, an ID of all ones means that of the previous request.
 	if hdr.flags&flag2Related != 0 && p.lastHandleRequest != nil {
 		r.related = p.lastHandleRequest

@@ -29,9 +29,10 @@ type handle struct {
 
 // request is a command that waits for its response.
 type request struct {
-	version          uint8
-	command          uint16
-	matchID          uint64 // matches the response to the request: the message ID, or in SMB 1 the process and multiplex IDs
+	version uint8
+	command uint16
+	// matches the response to the request: the message ID, or in SMB 1 the process and multiplex IDs
+	matchID          uint64
 	messageID        uint64
 	session          uint64
 	tree             uint32

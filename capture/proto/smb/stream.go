@@ -140,7 +140,8 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) in
 		return 0
 	}
 	if side.left < 4 || b[1] != 'S' || b[2] != 'M' || b[3] != 'B' {
-		if side.atFirstMessage { // Only a bad first message is malformed. Arbitrary bytes may follow a message within a record.
+		// Only a bad first message is malformed. Arbitrary bytes may follow a message within a record.
+		if side.atFirstMessage {
 			c.Malformed++
 			p.reportMalformed(c, dir)
 		}

@@ -161,7 +161,8 @@ func (p *Parser) readCommandLine(b []byte) int {
 	p.c.Frames.Mark("command_line", b, 0, len(l.Text))
 	p.tx.Touch(flow.ToServer)
 	// A client must wait for the reply to STARTTLS before it sends another command.
-	if len(p.awaitingReply) > 0 && p.awaitingReply[len(p.awaitingReply)-1].verb == verbStartTLS && verb != verbStartTLS {
+	if len(p.awaitingReply) > 0 && p.awaitingReply[len(p.awaitingReply)-1].verb == verbStartTLS &&
+		verb != verbStartTLS {
 		p.tx.Anomaly("invalid_pipelined_sequence")
 	}
 	// A SASL response is not queued: its reply belongs to the AUTH command that is already waiting.

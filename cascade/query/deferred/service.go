@@ -22,7 +22,8 @@ const (
 	// WaitMax is the longest time for which a query may stay open.
 	WaitMax = 7 * 24 * time.Hour
 
-	answerBytesMax     = 512 << 10 // size limit for an answer's rows, which are stored in the ledger (the site's replicated state)
+	// size limit for an answer's rows, which are stored in the ledger (the site's replicated state)
+	answerBytesMax     = 512 << 10
 	minFollowUpTimeout = 30 * time.Second
 	pollInterval       = 2 * time.Second
 	retryInterval      = 30 * time.Second // between attempts to query a site that seems online but has not answered

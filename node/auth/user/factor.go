@@ -93,7 +93,10 @@ func (svc *Service) UnbindFactor(ctx context.Context, s *Session, id string) err
 // RenewRecovery replaces the user's recovery codes. They cannot be retrieved later.
 func (svc *Service) RenewRecovery(ctx context.Context, s *Session) ([]string, error) {
 	codes, hashes := svc.newRecoveryCodes(s.Account.Number)
-	if _, err := svc.propose(ctx, KindCredentials, credentialCommand{Number: s.Account.Number, Recovery: hashes}); err != nil {
+	if _, err := svc.propose(ctx, KindCredentials, credentialCommand{
+		Number:   s.Account.Number,
+		Recovery: hashes,
+	}); err != nil {
 		return nil, err
 	}
 	return codes, nil

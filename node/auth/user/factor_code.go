@@ -66,7 +66,11 @@ func (svc *Service) codeCheck(given string) factorCheck {
 		}
 		for _, f := range list {
 			if step := matchingStep(f.Kind, f.Secret, given, now); step > f.LastStep {
-				return svc.consumeProof(ctx, f.Kind, credentialCommand{Number: a.Number, UsedFactorID: f.ID, Step: step})
+				return svc.consumeProof(ctx, f.Kind, credentialCommand{
+					Number:       a.Number,
+					UsedFactorID: f.ID,
+					Step:         step,
+				})
 			}
 		}
 		spent := svc.recoveryHash(a.Number, given)

@@ -122,7 +122,8 @@ func (svc *Service) passkeyCheck(challengeID string, answer []byte) factorCheck 
 			case f.ID != id: // not the key that signed the answer
 			case signCount == 0 && f.LastStep == 0: // the device has no signature counter
 				return FactorPasskey, nil
-			case int64(signCount) > f.LastStep: // only a higher counter is accepted: any other indicates a cloned device
+			case int64(signCount) > f.LastStep:
+				// only a higher counter is accepted: any other indicates a cloned device
 				return svc.consumeProof(ctx, FactorPasskey, credentialCommand{
 					Number:       a.Number,
 					UsedFactorID: id,

@@ -46,7 +46,8 @@ func (svc *Service) Sign(ctx context.Context, s *Session, statement signature.St
 		return nil, ErrNotEntitled
 	}
 	now := time.Now()
-	a, sessions, err := svc.activeSessions(s.Account.Number, now) // A change of roles ends all sessions, so a session that is still listed has the account's current roles.
+	// A change of roles ends all sessions, so a session that is still listed has the account's current roles.
+	a, sessions, err := svc.activeSessions(s.Account.Number, now)
 	if err != nil {
 		return nil, err
 	}

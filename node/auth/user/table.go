@@ -30,7 +30,8 @@ const (
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 {
 	return []uint16{
-		KindAccount, KindCredentials, KindSession, KindLock, KindToken, KindRules, KindGroup, KindAdmission, KindDirectories,
+		KindAccount, KindCredentials, KindSession, KindLock,
+		KindToken, KindRules, KindGroup, KindAdmission, KindDirectories,
 	}
 }
 

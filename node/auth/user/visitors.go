@@ -178,7 +178,8 @@ func visitorName(p *assertion.Pass) string { return p.Name + "@" + p.From.String
 func (svc *Service) passCheck(encodedPass string) factorCheck {
 	return func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
 		p, err := assertion.Verify(encodedPass, svc.cfg.Site, svc.cfg.Tree, svc.cfg.Trust, now)
-		namesThisUser := err == nil && a.Source == SourceAbove && slices.Equal(a.NameIndex, svc.nameIndex(visitorName(p)))
+		namesThisUser := err == nil && a.Source == SourceAbove &&
+			slices.Equal(a.NameIndex, svc.nameIndex(visitorName(p)))
 		if namesThisUser && p.Issued.UnixNano() > a.LastPassIssuedAt {
 			return svc.consumeProof(ctx, passFactor, credentialCommand{
 				Number:       a.Number,

@@ -114,7 +114,11 @@ func createBreachIncident(ctx context.Context, c *api.Client) error {
 	// The affected organization reports the incident, it is verified, and two offices report it by telephone. Then two
 	// people join the response team, the first step of the procedure is completed, and a task is added.
 	_, err := openCaseWithEntries(ctx, c,
-		cases.OpenRequest{Kind: cases.KindIncident, Title: "政务服务网服务器被控制，向外反弹 Shell", Groups: []string{string(shell.ID)}},
+		cases.OpenRequest{
+			Kind:   cases.KindIncident,
+			Title:  "政务服务网服务器被控制，向外反弹 Shell",
+			Groups: []string{string(shell.ID)},
+		},
 		phoneReport("事发单位", "何俊杰", "陈志远", time.Time{}),
 		cases.Entry{What: "核实", Attrs: formFields{"class": "失陷主机事件", "影响对象": "其他重要网络和信息系统", "系统损失": "较大"}},
 		phoneReport("县委网信办", "许静", "周敏", time.Time{}), phoneReport("县政府", "刘建国", "周敏", time.Time{}),

@@ -16,7 +16,8 @@ func (s *scenario) killLeader(ctx context.Context) error {
 	countBefore, _ := s.watcher.count(tierProvince)
 	began := time.Now()
 	burst := make(chan error, 1)
-	go func() { _, err := s.replay(ctx, passes, 0); burst <- err }() // speed 0: as fast as possible; the result is awaited below
+	// speed 0: as fast as possible; the result is awaited below
+	go func() { _, err := s.replay(ctx, passes, 0); burst <- err }()
 	// Let a quarter of the burst arrive before killing the leader.
 	err := s.watcher.wait(ctx, tierProvince, countBefore+max(1, passes*s.alertsPerPass/4))
 	if err != nil {

@@ -32,9 +32,10 @@ import (
 
 // Options are the settings chosen by the host's owner. The site cannot change them.
 type Options struct {
-	Data           string
-	RootDir        string          // root directory of the host's file system
-	Allow          []string        // kinds of order (signed command) that the site may send, and protocol.Samples to allow uploads of new programs
+	Data    string
+	RootDir string // root directory of the host's file system
+	// kinds of order (signed command) that the site may send, and protocol.Samples to allow uploads of new programs
+	Allow          []string
 	Libraries      string          // directory in which signature libraries are installed
 	Patches        software.Origin // which package files may be installed
 	Watch          []string        // glob patterns of files to monitor

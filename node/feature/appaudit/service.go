@@ -33,11 +33,12 @@ const (
 // Config connects a Service to its node.
 type Config struct {
 	business.Site
-	Node            string
-	Observations    *lwwstore.Store
-	File            string // path of the file with the learnt baselines
-	Sealer          *gmcrypto.Sealer
-	InstallDetector func(engine.Detector) // installs the detector; called with nil to remove it when no system is described
+	Node         string
+	Observations *lwwstore.Store
+	File         string // path of the file with the learnt baselines
+	Sealer       *gmcrypto.Sealer
+	// installs the detector; called with nil to remove it when no system is described
+	InstallDetector func(engine.Detector)
 	Logger          *slog.Logger
 	OnDamaged       func() // optional; called if File cannot be read
 }

@@ -50,9 +50,16 @@ func newSite(t testing.TB, store *lwwstore.Store) *site {
 	s, cards := &site{t: t}, docstoretest.New(t)
 	weak := map[netip.Addr]int{addr("10.0.0.3"): 3, addr("10.0.0.4"): 1}
 	s.Service = New(Config{
-		Site: store.Site(), Observations: store, Docs: cards, Directory: directorytest.Empty(cards, store.Site()),
-		BelongsToSite: netip.Addr.IsPrivate, IsLeader: func() bool { return true }, Logger: slog.New(slog.DiscardHandler),
-		Raise:  func(a *alert.Alert) { s.alerts = append(s.alerts, fmt.Sprint(a.Msg, a.Metadata["business_system"])) },
+		Site:          store.Site(),
+		Observations:  store,
+		Docs:          cards,
+		Directory:     directorytest.Empty(cards, store.Site()),
+		BelongsToSite: netip.Addr.IsPrivate,
+		IsLeader:      func() bool { return true },
+		Logger:        slog.New(slog.DiscardHandler),
+		Raise: func(a *alert.Alert) {
+			s.alerts = append(s.alerts, fmt.Sprint(a.Msg, a.Metadata["business_system"]))
+		},
 		Record: func(b *event.Batch) bool { s.events += b.Len(); return true },
 		Alerts: func(context.Context, triage.Filter) (triage.Listing, error) {
 			return triage.Listing{

@@ -19,9 +19,10 @@ import (
 )
 
 const (
-	maxBatchAddresses    = 64   // addresses that are probed concurrently
-	maxBatchProbes       = 8192 // keeps batches with many ports small, because an interrupted batch is repeated
-	maxThoroughAddresses = 256  // larger scans skip an unknown address if neither a ping nor the most common ports get an answer
+	maxBatchAddresses = 64   // addresses that are probed concurrently
+	maxBatchProbes    = 8192 // keeps batches with many ports small, because an interrupted batch is repeated
+	// larger scans skip an unknown address if neither a ping nor the most common ports get an answer
+	maxThoroughAddresses = 256
 	scanPollInterval     = 15 * time.Second
 )
 

@@ -146,11 +146,14 @@ func (svc *Service) PostureOf(ctx context.Context, f Filter, units []string) (Po
 type postureBuilder struct {
 	Posture
 	Filter
-	service     *Service
-	since       time.Time
-	tenantSites map[string][]identity.Site // by tenant ID: all sites that have a tenant with that ID, even if the filter excludes them
-	rows        map[string][]*Stats        // by "site/tenant/vpc": the rows of the platform, the tenant and the VPC; the key "site/tenant/" has only the first two
-	interVPC    map[*Stats]bool            // VPCs with traffic or alerts to or from other VPCs
+	service *Service
+	since   time.Time
+	// by tenant ID: all sites that have a tenant with that ID, even if the filter excludes them
+	tenantSites map[string][]identity.Site
+	// by "site/tenant/vpc": the rows of the platform, the tenant and the VPC; the key "site/tenant/" has only the first
+	// two
+	rows     map[string][]*Stats
+	interVPC map[*Stats]bool // VPCs with traffic or alerts to or from other VPCs
 }
 
 // posture builds the posture of the tenants that f selects and include accepts. include receives the tenant's site, and
@@ -353,7 +356,8 @@ func (b *postureBuilder) addTraffic(it lwwstore.Item[hourlyTraffic]) bool {
 	if probe.Flows == 0 {
 		return true
 	}
-	if last := len(b.Probes) - 1; last >= 0 && b.Probes[last].Node == probe.Node { // The items of one node are consecutive, so merge this hour into the node's existing entry.
+	// The items of one node are consecutive, so merge this hour into the node's existing entry.
+	if last := len(b.Probes) - 1; last >= 0 && b.Probes[last].Node == probe.Node {
 		probe.add(b.Probes[last].Volume)
 		b.Probes = b.Probes[:last]
 	}

@@ -91,7 +91,8 @@ func (c *Catalog) summarise() (map[string]*Summary, error) {
 		return nil, err
 	}
 	all := map[string]*Summary{}
-	for name, s := range sources { // Read the scan status before the assets, so that a scan that is reported as finished has all its assets counted.
+	// Read the scan status before the assets, so that a scan that is reported as finished has all its assets counted.
+	for name, s := range sources {
 		all[name] = &Summary{Site: c.cfg.Observations.Site(), Name: name, Kind: s.Kind}
 		all[name].ScanStatus, err = c.lastScan(s)
 		if err != nil {

@@ -83,7 +83,8 @@ func TestPostgreSQLIsSearchedAndGraded(t *testing.T) {
 			_, grade, _ := s.Table("postgres", "INSURED")
 			return grade == 3
 		})
-		if kept, _ := json.Marshal(s.storedAsset(insured)); strings.Contains(string(kept), personaltest.Nth(0).Identity) {
+		if kept, _ := json.Marshal(s.storedAsset(insured)); strings.Contains(string(kept),
+			personaltest.Nth(0).Identity) {
 			t.Errorf("a value is kept: %s", kept)
 		}
 	})

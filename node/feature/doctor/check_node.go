@@ -78,7 +78,8 @@ func checkClockOffset(f *facts) finding {
 
 // checkUDPBuffers checks the kernel's limits on receive (rmem) and send (wmem) buffers.
 func checkUDPBuffers(f *facts) finding {
-	c := newFinding("buffers", "UDP 缓冲区", "UDP buffers").metIf(min(f.receiveBufferMax, f.sendBufferMax) >= minUDPBufferBytes,
+	c := newFinding("buffers", "UDP 缓冲区",
+		"UDP buffers").metIf(min(f.receiveBufferMax, f.sendBufferMax) >= minUDPBufferBytes,
 		"接收 %d kB，发送 %d kB",
 		"%d kB to receive, %d kB to send", f.receiveBufferMax/1000, f.sendBufferMax/1000)
 	if f.receiveBufferMax == 0 {

@@ -46,7 +46,9 @@ func (f *facts) clause(number, zh, en string, checks ...check) api.Clause {
 	slices.SortStableFunc(found, func(a, b api.Finding) int {
 		return slices.Index(worstFirst, a.State) - slices.Index(worstFirst, b.State)
 	})
-	needsCryptoHardware := slices.ContainsFunc(found, func(finding api.Finding) bool { return finding.ID == cryptoModuleID })
+	needsCryptoHardware := slices.ContainsFunc(found, func(finding api.Finding) bool {
+		return finding.ID == cryptoModuleID
+	})
 	return api.Clause{
 		Number:      number,
 		Requirement: api.Wording{ZH: zh, EN: en},
@@ -103,7 +105,8 @@ func (f *facts) mlpsClauses() []api.Clause {
 		f.clause("8.1.4.4 b", "关闭不需要的服务和端口", "Needless services and ports are closed",
 			checkOnSite("主机开放的端口", "the host's open ports")),
 		f.clause("8.1.4.4 c", "限定管理终端的地址范围", "Management comes from set addresses", checkConsoleClients),
-		f.clause("8.1.4.4 d", "检验输入数据的有效性", "Input is validated", checkOnSite("渗透测试报告", "the report of a penetration test")),
+		f.clause("8.1.4.4 d", "检验输入数据的有效性",
+			"Input is validated", checkOnSite("渗透测试报告", "the report of a penetration test")),
 		f.clause("8.1.4.4 e", "发现并修补已知漏洞", "Known vulnerabilities are found and fixed",
 			checkOnSite("漏洞扫描和修补记录", "the records of scans and patches")),
 		f.clause("8.1.4.4 f", "检测对重要节点的入侵", "Intrusions into key hosts are detected", checkLogCollection, checkAlerts),

@@ -290,7 +290,8 @@ func (c *collector) finish(e *end) {
 	})
 	held := alertsByEpoch(c.localStreams)
 	for epoch, n := range e.Alerts {
-		if int64(epoch) < c.until.Unix() { // only epochs that began before the restore; an epoch's number is its Unix start time
+		// only epochs that began before the restore; an epoch's number is its Unix start time
+		if int64(epoch) < c.until.Unix() {
 			c.alerts += n - min(held[epoch], n)
 		}
 	}

@@ -78,7 +78,8 @@ type dialFunc = func(context.Context) (net.Conn, error)
 
 // Uplink requests lost data from the parent until ctx ends.
 func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFunc) error {
-	if parent.String() != s.Parent() { // this is a backup parent, which stands in only temporarily and has too little of the data
+	// this is a backup parent, which stands in only temporarily and has too little of the data
+	if parent.String() != s.Parent() {
 		return nil
 	}
 	// Wait until this node has applied all committed changes.
@@ -154,7 +155,12 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 		return err
 	}
 	// The lost period runs from the end of the first pending restore's backup to the time of the last restore.
-	c := &collector{site: s.Site, codec: s.Ledger.Codec, since: pending[0].CompleteThrough, until: pending[len(pending)-1].At}
+	c := &collector{
+		site:  s.Site,
+		codec: s.Ledger.Codec,
+		since: pending[0].CompleteThrough,
+		until: pending[len(pending)-1].At,
+	}
 	for _, r := range pending {
 		for _, b := range r.Keys {
 			if key, err := gmcrypto.ParsePublicKey(b); err == nil {
@@ -241,7 +247,8 @@ func (s *Service) Check(context.Context) (telemetry.State, string) {
 	switch {
 	case last.ParentAnsweredAt.IsZero():
 		return telemetry.Degraded, fmt.Sprintf(
-			"accounts stopped and sites revoked since %s are let in until %s is reached", beijing.Stamp(last.CompleteThrough),
+			"accounts stopped and sites revoked since %s are let in until %s is reached",
+			beijing.Stamp(last.CompleteThrough),
 			s.Parent())
 	case len(last.NeedsReview) > 0 && time.Since(last.ParentAnsweredAt) < reviewPeriod:
 		return telemetry.Degraded, fmt.Sprintf(

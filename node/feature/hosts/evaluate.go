@@ -63,7 +63,8 @@ func (po *policy) evaluate(found *protocol.Findings, allowedActions []string) ve
 	}
 	for _, p := range inv.Programs {
 		for _, port := range p.Ports {
-			if port.Number < firstEphemeralPort && len(result.Ports) < maxPorts && !slices.Contains(result.Ports, port.Number) {
+			if port.Number < firstEphemeralPort && len(result.Ports) < maxPorts &&
+				!slices.Contains(result.Ports, port.Number) {
 				result.Ports = append(result.Ports, port.Number)
 			}
 		}

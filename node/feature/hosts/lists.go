@@ -298,7 +298,12 @@ func (svc *Service) Baseline() (*Baseline, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := &Baseline{Own: *hostPolicy.ownChecks, Checks: hostPolicy.checks, Failing: map[string]int{}, Checked: map[string]int{}}
+	b := &Baseline{
+		Own:     *hostPolicy.ownChecks,
+		Checks:  hostPolicy.checks,
+		Failing: map[string]int{},
+		Checked: map[string]int{},
+	}
 	for _, m := range hostPolicy.members {
 		if m.RevokeReason != "" {
 			continue

@@ -35,8 +35,9 @@ type Member struct {
 	Isolation    *Isolation           `json:"isolation,omitempty"`
 	// Hold records whether the isolation (cutting the host off from the network) was requested by a response action,
 	// either alone or in addition to a user's request.
-	Hold     responseHold `json:"hold,omitempty"`
-	Reviewed int          `json:"reviewed,omitempty"` // number of the host's reported file changes that a user has accepted
+	Hold responseHold `json:"hold,omitempty"`
+	// number of the host's reported file changes that a user has accepted
+	Reviewed int `json:"reviewed,omitempty"`
 }
 
 // Invitation allows hosts to enrol. Its ID is the digest of its secret, which is not stored.

@@ -76,7 +76,8 @@ func (svc *Service) serve(ctx context.Context, conn net.Conn, client Client) err
 	}
 	// A hello with an invitation is a request to enrol.
 	if hello.Invitation != "" {
-		if invitation, err := svc.invitations.Get(invitationID(hello.Invitation)); err == nil && !invitation.isUsedUpOrExpired() {
+		if invitation, err := svc.invitations.Get(invitationID(hello.Invitation)); err == nil &&
+			!invitation.isUsedUpOrExpired() {
 			client.MarkAuthenticated()
 		}
 		if err := svc.enrol(ctx, hello, client.Key); err != nil {

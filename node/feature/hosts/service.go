@@ -174,7 +174,8 @@ func (svc *Service) Run(ctx context.Context) error {
 	for {
 		changed := svc.members.Watch()
 		var periodic <-chan time.Time
-		if all, _ := svc.members.All(); len(all) > 0 { // The error is ignored, because changed fires when an unreadable store recovers.
+		// The error is ignored, because changed fires when an unreadable store recovers.
+		if all, _ := svc.members.All(); len(all) > 0 {
 			periodic = time.After(time.Minute)
 		}
 		select {

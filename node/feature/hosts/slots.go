@@ -13,7 +13,8 @@ const (
 	// finish. A check-in is one connection in which a host's agent reports to the node.
 	protectedSlots = maxCheckIns / 3
 	slowThreshold  = 2 * time.Second // a check-in is slow once it has waited this long in total for its host
-	slowPenalty    = time.Minute     // for this long after being preempted, a host is marked slow and gets a slot only if one is free
+	// for this long after being preempted, a host is marked slow and gets a slot only if one is free
+	slowPenalty = time.Minute
 )
 
 // slotPool limits the number of concurrent check-ins. When all slots are in use, a slow host is preempted in favour of

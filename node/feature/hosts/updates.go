@@ -29,8 +29,10 @@ const (
 )
 
 const (
-	trialHostCount    = 2
-	minFailuresToHalt = 3 // minFailuresToHalt is the number of failed hosts that it takes to halt an update that is released to all hosts, so that one lying host cannot halt it. The failures must also be at least a tenth of all results.
+	trialHostCount = 2
+	// minFailuresToHalt is the number of failed hosts that it takes to halt an update that is released to all hosts, so
+	// that one lying host cannot halt it. The failures must also be at least a tenth of all results.
+	minFailuresToHalt = 3
 )
 
 // Notice is the description of an update that a user enters.

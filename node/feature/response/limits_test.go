@@ -167,7 +167,8 @@ func TestADeviceEnteredByNameIsNotBlocked(t *testing.T) {
 		refused(t, errors.New(s.reaches(id, Failed).LastError), "within reach")
 
 		for range 2 { // also while the name does not resolve
-			refused(t, second(s.Submit(ctx, officer, Request{Action: plan.Block, Target: attacker, Duration: time.Hour})),
+			refused(t,
+				second(s.Submit(ctx, officer, Request{Action: plan.Block, Target: attacker, Duration: time.Hour})),
 				"within reach")
 			resolves()
 			s.after(2*resolveEvery, "")

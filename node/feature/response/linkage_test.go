@@ -115,7 +115,8 @@ func TestAnOrderWaitsForWhomThePlanNames(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, ctx := newSite(t), t.Context()
 		s.add("core", Device{Text: twoSteps})
-		refused(t, second(s.Submit(ctx, officer, Request{Action: plan.Block, Target: attacker, Duration: 2 * time.Hour})),
+		refused(t,
+			second(s.Submit(ctx, officer, Request{Action: plan.Block, Target: attacker, Duration: 2 * time.Hour})),
 			"allows 1h")
 		own := must(s.Submit(ctx, leader, Request{Action: plan.Block, Target: attacker, Duration: time.Hour}))[0].ID
 		refused(t, second(s.Approve(ctx, leader, own)), "neither requested nor approved")
@@ -235,7 +236,8 @@ func TestWhatIsRefusedBeforeADeviceHearsOfIt(t *testing.T) {
 			"10.0.0.1":          "within reach",
 			"198.51.100.7":      "allowlists",
 		} {
-			refused(t, second(s.Submit(ctx, officer, Request{Action: plan.Isolate, Target: target, Duration: time.Hour})),
+			refused(t,
+				second(s.Submit(ctx, officer, Request{Action: plan.Isolate, Target: target, Duration: time.Hour})),
 				why)
 		}
 		gate.Address = "203.0.113.66:22"

@@ -30,7 +30,15 @@ func rulesOf(p *plan.Plan) []Rule {
 	rules := []Rule{}
 	// In a plan.Act, Do is the action, For its duration, and On the devices that carry it out.
 	add := func(a plan.Act, when cases.Word) {
-		r := Rule{ID: a.ID, Trigger: when, Action: a.Do, Duration: a.For, Devices: a.On, DryRun: a.Dry, Clause: a.Clause}
+		r := Rule{
+			ID:       a.ID,
+			Trigger:  when,
+			Action:   a.Do,
+			Duration: a.For,
+			Devices:  a.On,
+			DryRun:   a.Dry,
+			Clause:   a.Clause,
+		}
 		for _, role := range a.Approve {
 			r.ApproverRoles = append(r.ApproverRoles, cases.Word(role))
 		}

@@ -24,7 +24,9 @@ const (
 	minRetryDelay = time.Second
 	maxRetryDelay = time.Minute
 	checkInterval = 5 * time.Minute // how often to check that an action is still in force
-	exchangesMax  = 24              // exchanges (a request to the device and its answer) stored per order: the first and the last ones; the audit trail has the rest
+	// exchanges (a request to the device and its answer) stored per order: the first and the last ones; the audit trail
+	// has the rest
+	exchangesMax = 24
 )
 
 // worker reconciles one device with its orders (requests to block or isolate an address), one order at a time.
@@ -235,7 +237,8 @@ func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err erro
 			o.LastError = ""
 		})
 	}
-	if errors.Is(err, driver.ErrBusy) { // the order stays in the state Doing, so resume continues it at the next attempt
+	// the order stays in the state Doing, so resume continues it at the next attempt
+	if errors.Is(err, driver.ErrBusy) {
 		return err
 	}
 	if err := w.save(ctx, o, func(o *Order) { o.State, o.LastError = Undoing, err.Error() }); err != nil {
@@ -426,7 +429,8 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 		}
 		return nil
 	})
-	w.cfg.Audit(ctx, "linkage "+o.Target, auditText(o, w.exchanges)) // audit the exchanges even if the commit failed; "linkage" is the audit trail's name for this feature
+	// audit the exchanges even if the commit failed; "linkage" is the audit trail's name for this feature
+	w.cfg.Audit(ctx, "linkage "+o.Target, auditText(o, w.exchanges))
 	w.exchanges = nil
 	if err != nil {
 		return err

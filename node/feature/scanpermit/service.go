@@ -91,7 +91,9 @@ func (s *Service) loadGrants() ([]parsedPermit, error) {
 	for _, p := range docs {
 		s.grants = append(s.grants, parsedPermit{p, parseTargets(p.Targets), parseTargets(p.Exclude)})
 	}
-	slices.SortFunc(s.grants, func(a, b parsedPermit) int { return cmp.Or(b.Until.Compare(a.Until), cmp.Compare(a.ID, b.ID)) })
+	slices.SortFunc(s.grants, func(a, b parsedPermit) int {
+		return cmp.Or(b.Until.Compare(a.Until), cmp.Compare(a.ID, b.ID))
+	})
 	return s.grants, nil
 }
 

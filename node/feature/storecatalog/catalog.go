@@ -52,7 +52,8 @@ type Counter func(context.Context) (int, error)
 type Catalog struct {
 	Config *config.Config
 	Nodes  func(context.Context) (answered []api.Vitals, all bool)
-	Events func(ctx context.Context, store, expr string, since time.Time) (api.QueryResult, error) // counts matching events; the result's Top has one count for each node
+	// counts matching events; the result's Top has one count for each node
+	Events func(ctx context.Context, store, expr string, since time.Time) (api.QueryResult, error)
 
 	Alerts, Incidents, Knowledge, Intel, Assets, Vulnerabilities Counter
 }

@@ -19,7 +19,8 @@ import (
 // These constants limit the harm that a hostile feed or warning list can do. A warning list names harmless values, and
 // indicators that are on it are held back from detection.
 const (
-	coverBits4, coverBits6 = 4, 16  // a source's networks together may cover as many addresses as one prefix of this length
+	// a source's networks together may cover as many addresses as one prefix of this length
+	coverBits4, coverBits6 = 4, 16
 	wideBits4, wideBits6   = 20, 32 // a network with at most this many prefix bits is wide
 
 	maxPatternsChecked = 5 * match.PatternsMax // per update

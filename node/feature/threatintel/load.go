@@ -51,7 +51,9 @@ func (svc *Service) refresh() error {
 	}
 	v.clock = svc.cfg.Docs.Clock
 	// Keep the old view if the inputs are unchanged and no waiting source has received all its parts.
-	becameComplete := func(s *source) bool { return s.partsMissing && !slices.ContainsFunc(s.wanted, svc.parts.isMissing) }
+	becameComplete := func(s *source) bool {
+		return s.partsMissing && !slices.ContainsFunc(s.wanted, svc.parts.isMissing)
+	}
 	if v.versionKey == old.versionKey && !slices.ContainsFunc(old.sources, becameComplete) {
 		return nil
 	}
@@ -119,7 +121,8 @@ func (svc *Service) loadCatalogue(old, v *view, catalogue issue.Standing) issue.
 			continue
 		}
 		for _, s := range list {
-			if catalogue.Issuer != svc.cfg.Site { // refresh has already loaded this site's own sources, which are at least as new
+			// refresh has already loaded this site's own sources, which are at least as new
+			if catalogue.Issuer != svc.cfg.Site {
 				v.add(svc.loadSource(old, v, catalogue.Issuer, s))
 			}
 		}
@@ -146,7 +149,8 @@ func (svc *Service) loadSource(old, v *view, site identity.Site, next catalogueS
 	if err == nil {
 		return s
 	}
-	if errors.Is(err, docstore.ErrFull) && previous.loadError != err.Error() { // count the failure once, not for every view
+	// count the failure once, not for every view
+	if errors.Is(err, docstore.ErrFull) && previous.loadError != err.Error() {
 		svc.overLimit.Add(1)
 	}
 	s.loadError = err.Error()

@@ -186,7 +186,9 @@ func (svc *Service) ownAssetsGuard() *guard.Guard { return newHostGuard(svc.cfg.
 func newHostGuard(hosts []string) *guard.Guard {
 	g := &guard.Guard{Private: true}
 	for _, value := range hosts {
-		if !parseNetwork(value).Addr().IsPrivate() { // Most hosts have private addresses. They need no entry, because another guard in QueryCloud rejects all private addresses.
+		// Most hosts have private addresses. They need no entry, because another guard in QueryCloud rejects all
+		// private addresses.
+		if !parseNetwork(value).Addr().IsPrivate() {
 			g.ProtectHost(value)
 		}
 	}

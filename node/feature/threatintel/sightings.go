@@ -189,7 +189,8 @@ func (s *sightings) flush() {
 		name := hashKey(key) + "/" + s.cfg.Node
 		ownKey := sightingKey{origin: s.cfg.Site, name: name, private: sighting.private}
 		sum := s.byKey[key][ownKey].current()
-		stored := max(sum.Stored, sighting.Stored) // Take the maximum instead of the sum, because a repeated search of the event store finds the same events.
+		// Take the maximum instead of the sum, because a repeated search of the event store finds the same events.
+		stored := max(sum.Stored, sighting.Stored)
 		sum.add(sighting.Sighting)
 		sum.Stored = stored
 		batches[sighting.private][name] = nodeSighting{Sighting: sum, Key: key, Day: today()}

@@ -111,7 +111,8 @@ func (svc *Service) Import(ctx context.Context, request Import) (Update, error) 
 		// The file is a malware sample. Derive claims from its digests and from the values that it contains.
 		d.claims = claim.Extract(request.File, request.Content, &d.losses)
 	}
-	if err != nil && request.DryRun && d.reading.Table != nil { // a preview shows the columns, so that they can be mapped
+	// a preview shows the columns, so that they can be mapped
+	if err != nil && request.DryRun && d.reading.Table != nil {
 		u := d.newUpdate()
 		u.Losses = d.losses.List()
 		u.Refusal = err.Error()

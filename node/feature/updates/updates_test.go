@@ -244,7 +244,9 @@ func TestASecretStaysWithItsAddress(t *testing.T) {
 	if err := s.Set(t.Context(), "cert", to, false); err == nil {
 		t.Error("a user has pointed a source at the node's own machine")
 	}
-	for i, step := range []UpdateSettings{to, {IntervalHours: 2}, {Endpoint: client.Endpoint{URL: s.mirror.URL + "/other"}}} {
+	for i, step := range []UpdateSettings{
+		to, {IntervalHours: 2}, {Endpoint: client.Endpoint{URL: s.mirror.URL + "/other"}},
+	} {
 		err := s.Set(t.Context(), "cert", step, i == 0)
 		if c, _ := s.loadSource("cert"); err != nil || (c.Endpoint.Secret == "s") != (i < 2) ||
 			c.Endpoint.Local != (i < 2) {

@@ -213,8 +213,8 @@ func (i *index) resolver() func(string) string {
 // Level converts a severity to the scale of alerts and tickets, from 1 (critical) to 4 (low).
 func Level(s vuln.Severity) int { return 1 + int(vuln.Critical-max(s, vuln.Low)) }
 
-// CountAndWorstLevel returns the number of vulnerabilities that need a fix at an address, and the level of the most severe, or 0 if
-// there is none.
+// CountAndWorstLevel returns the number of vulnerabilities that need a fix at an address, and the level of the most
+// severe, or 0 if there is none.
 func (svc *Service) CountAndWorstLevel(site identity.Site, addr netip.Addr) (count, level int) {
 	h := svc.index.get(site, addr.Unmap().String())
 	now := time.Now().UnixMilli()

@@ -216,7 +216,8 @@ func (svc *Service) storeReports(hosts []string, reports map[string]map[string]*
 // merge merges a new report from the same source. Reports may arrive in any order, and an older one neither fixes nor
 // reopens a vulnerability.
 func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
-	if time.Until(st.At) > 0 { // the stored time came from a clock that was ahead; reset it, or all updates would look stale
+	// the stored time came from a clock that was ahead; reset it, or all updates would look stale
+	if time.Until(st.At) > 0 {
 		st.At = update.At
 		st.LastFullScan = time.Time{}
 		for i := range st.Findings {

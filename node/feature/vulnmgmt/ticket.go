@@ -67,7 +67,8 @@ func (svc *Service) CreateTicket(ctx context.Context, caller cases.Caller, reque
 	draft := svc.draftTicket(list)
 	draft.Unit = cmp.Or(request.Unit, svc.cfg.Cases.Directory.Asset(draft.Site, draft.Address).Unit)
 	if draft.Unit == "" {
-		return cases.Row{}, docstore.Invalidf("no unit owns %s: enter it in the directory, or name a unit", draft.Address)
+		return cases.Row{}, docstore.Invalidf("no unit owns %s: enter it in the directory, or name a unit",
+			draft.Address)
 	}
 	v, err := svc.cfg.Cases.Open(ctx, caller, draft)
 	// Here means that the vulnerabilities belong to this site. Any other site links them to the ticket itself, in
@@ -191,7 +192,8 @@ type ticketState struct {
 func newTicketState(v cases.View) *ticketState {
 	t := &ticketState{row: v.Row}
 	for _, task := range v.Tasks {
-		if n, err := strconv.Atoi(task.ID); err == nil && n <= len(v.Tasks) { // only the ticket's original tasks have the IDs 1, 2, 3 …; skip tasks that a user added later
+		// only the ticket's original tasks have the IDs 1, 2, 3 …; skip tasks that a user added later
+		if n, err := strconv.Atoi(task.ID); err == nil && n <= len(v.Tasks) {
 			if m := taskVulnIDPattern.FindStringSubmatch(task.Description.ZH); m != nil {
 				t.vulnIDs = append(t.vulnIDs, m[1])
 			}
@@ -316,7 +318,9 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 func (svc *Service) addEntry(ctx context.Context, t *ticketState, e cases.Entry) error {
 	v, err := svc.cfg.Cases.Enter(ctx, systemCaller, t.row.Number, e)
 	if _, refused := errors.AsType[*cases.Refusal](err); refused {
-		t.vulnIDs = nil // the emergency plan reserves this entry for a user; without IDs, updateTicket skips the ticket until it changes
+		// the emergency plan reserves this entry for a user; without IDs, updateTicket skips the ticket until it
+		// changes
+		t.vulnIDs = nil
 	}
 	if err != nil {
 		return fmt.Errorf("enter %q into ticket %s: %w", e.What, t.row.Number, err)

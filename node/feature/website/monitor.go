@@ -307,7 +307,8 @@ func (mo *monitor) surroundingsDue(time.Time) time.Time {
 func (mo *monitor) checkSurroundings(ctx context.Context) error {
 	mo.SurroundingsPass = Pass{At: time.Now(), Digest: mo.digest}
 	mo.urgent[checkSurroundingsType] = false
-	attachmentCtx, stop := context.WithTimeout(ctx, 5*time.Minute) // longer than the timeout below, so that the first attachment gets its full time limit
+	// longer than the timeout below, so that the first attachment gets its full time limit
+	attachmentCtx, stop := context.WithTimeout(ctx, 5*time.Minute)
 	defer stop()
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()

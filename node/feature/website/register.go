@@ -36,7 +36,8 @@ func (w *Watcher) Save(ctx context.Context, entries []Entry) error {
 	policyName := w.policyOf(entries[0].ID)
 	for _, e := range entries {
 		if other := w.policyOf(e.ID); other != policyName {
-			return docstore.Invalidf("these websites belong to two documents, %s and %s: enter them separately", policyName,
+			return docstore.Invalidf("these websites belong to two documents, %s and %s: enter them separately",
+				policyName,
 				other)
 		}
 		for _, from := range e.ProbeFrom {
@@ -80,7 +81,9 @@ func (w *Watcher) Accept(ctx context.Context, id string, findings []string) erro
 	if err != nil {
 		return err
 	}
-	acceptable := slices.DeleteFunc(row.AcceptableFindings(), func(f string) bool { return !slices.Contains(findings, f) })
+	acceptable := slices.DeleteFunc(row.AcceptableFindings(), func(f string) bool {
+		return !slices.Contains(findings, f)
+	})
 	if len(acceptable) == 0 {
 		return docstore.Invalidf("%s has no such finding about its content: there is nothing to accept", id)
 	}

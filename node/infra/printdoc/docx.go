@@ -63,7 +63,8 @@ func writeDOCX(d *Document) ([]byte, error) {
 		s := style{size: 14, leading: 18, align: outerEdge}
 		number := s.runXML("　— ") + `<w:fldSimple w:instr="PAGE">` + s.runXML("1") + "</w:fldSimple>" + s.runXML(" —　")
 		parts = append(parts,
-			wordPart(fmt.Sprintf("header%d.xml", i+1), "header", "hdr", headerStyle.paragraphXML(headerStyle.runXML(headerText))),
+			wordPart(fmt.Sprintf("header%d.xml", i+1), "header",
+				"hdr", headerStyle.paragraphXML(headerStyle.runXML(headerText))),
 			wordPart(fmt.Sprintf("footer%d.xml", i+1), "footer", "ftr", s.paragraphXML(number)))
 	}
 	var out bytes.Buffer

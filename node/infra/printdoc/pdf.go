@@ -144,7 +144,8 @@ func (s *subset) embed(f *pdfFile) string {
 	glyphs := f.add("<</Type/Font/Subtype/CIDFontType2/BaseFont/%s/CIDSystemInfo<</Registry(Adobe)/Ordering(Identity)/Supplement 0>>"+
 		"/CIDToGIDMap/Identity/W[1[%s]]/FontDescriptor %s>>",
 		name, widths,
-		f.add(descriptor+"/FontName/%s/FontFile2 %s>>", name, f.stream(fmt.Sprint("/Length1 ", len(fontFile)), fontFile)))
+		f.add(descriptor+"/FontName/%s/FontFile2 %s>>", name,
+			f.stream(fmt.Sprint("/Length1 ", len(fontFile)), fontFile)))
 	return f.add("<</Type/Font/Subtype/Type0/BaseFont/%s/Encoding/Identity-H/DescendantFonts[%s]/ToUnicode %s>>", name,
 		glyphs, f.stream("", s.toUnicodeCMap()))
 }

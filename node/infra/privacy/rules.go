@@ -48,7 +48,8 @@ var actionNames = [...]string{"keep", "mask", "hide", "seal"}
 
 // Rule is one line of the rules.
 type Rule struct {
-	Kind  Kind // Kind is the kind of personal data, such as phone numbers. If it is None, the rule applies to Field instead.
+	// Kind is the kind of personal data, such as phone numbers. If it is None, the rule applies to Field instead.
+	Kind  Kind
 	Field event.Name
 	How   Action
 	// Where is true for each destination to which the rule applies.

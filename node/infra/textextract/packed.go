@@ -18,7 +18,8 @@ import (
 	"fengsui/node/infra/spreadsheet"
 )
 
-const memberCost = 16 << 10 // bytes deducted from the extraction's budget for each member of an archive, even an empty one
+// bytes deducted from the extraction's budget for each member of an archive, even an empty one
+const memberCost = 16 << 10
 
 // memberError adds the name of an archive member to an error. The name is redacted, because files are often named after
 // a person's ID or phone number. An io.ErrUnexpectedEOF that nothing has wrapped becomes errDamaged.

@@ -214,7 +214,8 @@ func mapToPage(words []word, lines []scanpage.Line) (placed []word) {
 		onPage := wordAt(w.text, lines[i].Place)
 		if scale := onPage.height() / inColumn.height(); lines[i].Cell {
 			onPage.text = cellText(onPage.text)
-		} else if w.height()*2 < inColumn.height() { // several touching lines were cut out as one, so keep the word's own height
+		} else if w.height()*2 < inColumn.height() {
+			// several touching lines were cut out as one, so keep the word's own height
 			onPage.top, onPage.bottom = onPage.top+scale*(w.top-inColumn.top), onPage.top+scale*(w.bottom-inColumn.top)
 		}
 		placed = append(placed, onPage)

@@ -179,7 +179,8 @@ func (e *extraction) readText(ctx context.Context, r io.Reader) error {
 		if len(data) == 0 || len(data) < chunkSize && !atEOF {
 			return 0, nil, nil
 		}
-		for _, separator := range []string{"<tr", "\n", ",", " "} { // none of these can begin inside a GB 18030 character
+		// none of these can begin inside a GB 18030 character
+		for _, separator := range []string{"<tr", "\n", ",", " "} {
 			if i := bytes.LastIndex(data, []byte(separator)); i > chunkSize/2 && !atEOF {
 				return i, data[:i], nil
 			}

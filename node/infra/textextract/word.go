@@ -34,7 +34,8 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 		return ErrFormat
 	}
 	pieceTable, _ := sliceAt(table, u32(document, docPieceTableAt), u32(document, docPieceTableAt+4))
-	for hasPrefix(pieceTable, "\x01") { // Skip the blocks of formatting data. Each has the type byte 1, a 2-byte length and the data.
+	// Skip the blocks of formatting data. Each has the type byte 1, a 2-byte length and the data.
+	for hasPrefix(pieceTable, "\x01") {
 		pieceTable = sliceFrom(pieceTable, 3+u16(pieceTable, 1))
 	}
 	// A type byte and a 4-byte length precede the piece table itself.
@@ -57,7 +58,8 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 		}
 		characters := u32(pieceTable, 4*(i+1)) - u32(pieceTable, 4*i)
 		data, ok := sliceAt(document, offset, charBytes*characters)
-		if err := e.charge(ctx, len(data)); err != nil { // Count each piece against the extraction limit, because many pieces may refer to the same bytes.
+		// Count each piece against the extraction limit, because many pieces may refer to the same bytes.
+		if err := e.charge(ctx, len(data)); err != nil {
 			return cmp.Or(e.write(text.String()), err)
 		}
 		complete = complete && ok

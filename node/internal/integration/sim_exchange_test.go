@@ -137,10 +137,14 @@ func TestPlatformsExchangeIncidentsAndWarnings(t *testing.T) {
 		s.until("the county in the tree", func() error {
 			return sameText(sure(city.node.tree.Topology(t.Context())).Find("440106").Link, "online", nil)
 		})
-		county.awaitCase(city.issueWarning(cases.OpenRequest{Title: "for one county", Targets: []identity.Site{"440106"}},
+		county.awaitCase(city.issueWarning(cases.OpenRequest{
+			Title:   "for one county",
+			Targets: []identity.Site{"440106"},
+		},
 			"-"), "blue")
 		city.issueWarning(cases.OpenRequest{Title: "a drill", Drill: true}, "-")
-		targeted := city.issueWarning(cases.OpenRequest{Title: "for one platform", Targets: []identity.Site{"440115"}}, "-")
+		targeted := city.issueWarning(cases.OpenRequest{Title: "for one platform", Targets: []identity.Site{"440115"}},
+			"-")
 		var warnings []exchange.SharedWarning
 		if nansha.call(200, "GET /warnings", nil, &warnings); len(warnings) != 1 || warnings[0].Number != targeted {
 			t.Errorf("the platform that a warning names is told %+v", warnings)

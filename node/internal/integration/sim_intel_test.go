@@ -87,8 +87,8 @@ func (n *simNode) intelGroup(detector, source string) (found triage.Group) {
 	return found
 }
 
-// intelMeets lets a node see a connection from an address, and reports whether a rule that blocks on any alert would act
-// on the hit.
+// intelMeets lets a node see a connection from an address, and reports whether a rule that blocks on any alert would
+// act on the hit.
 func (n *simNode) intelMeets(address string) (blocks bool) {
 	c, path := packettest.NewCapture(), filepath.Join(n.s.dir, "meet.pcap")
 	c.Now = time.Now()

@@ -56,7 +56,8 @@ func (n *simNode) seesBase(want string) {
 }
 
 func (n *simNode) actOnBase(verb string) error {
-	_, err := n.node.policy.Rollouts().Act(n.s.t.Context(), verb, "ruleset", "base", api.PolicyAction{Why: "选举周\x1b[2J"})
+	_, err := n.node.policy.Rollouts().Act(n.s.t.Context(), verb, "ruleset",
+		"base", api.PolicyAction{Why: "选举周\x1b[2J"})
 	return err
 }
 

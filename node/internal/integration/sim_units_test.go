@@ -220,9 +220,17 @@ func TestAUnitsReportKeepsItsOwnAddressAndRefusesOthers(t *testing.T) {
 			member.call(api.CodeRefused, "POST /cases", report(address), nil)
 		}
 		member.call(api.CodeBadRequest, "POST /cases", report("10.60.1"), nil)
-		member.call(api.CodeRefused, "POST /cases", cases.OpenRequest{Kind: cases.KindIncident, Title: "t", Unit: "第02局"},
+		member.call(api.CodeRefused, "POST /cases", cases.OpenRequest{
+			Kind:  cases.KindIncident,
+			Title: "t",
+			Unit:  "第02局",
+		},
 			nil)
-		member.call(api.CodeRefused, "POST /cases", cases.OpenRequest{Kind: cases.KindIncident, Title: "t", Drill: true},
+		member.call(api.CodeRefused, "POST /cases", cases.OpenRequest{
+			Kind:  cases.KindIncident,
+			Title: "t",
+			Drill: true,
+		},
 			nil)
 	})
 }

@@ -33,7 +33,8 @@ type Known struct {
 // site.
 func (k Known) Label(a *alert.Alert) *alert.Alert {
 	labelled := *a
-	labelled.Metadata = make(map[string][]string, len(a.Metadata)+8) // copy, because all alerts of a rule share its map; 8 leaves space for the labels
+	// copy, because all alerts of a rule share its map; 8 leaves space for the labels
+	labelled.Metadata = make(map[string][]string, len(a.Metadata)+8)
 	maps.Copy(labelled.Metadata, a.Metadata)
 	roles := correlate.RolesOf(a, k.isInside)
 	k.labelRoles(labelled.Metadata, a, roles)
@@ -42,7 +43,8 @@ func (k Known) Label(a *alert.Alert) *alert.Alert {
 		address := a.End(side).Addr().Unmap()
 		found, zoneName := k.lookup(address)
 		if found.Name == "" && found.Unit == "" && zoneName == "" {
-			if side == roles.Victim && k.isInside(address) { // an unknown victim inside the site must not be labelled with its attacker's asset
+			// an unknown victim inside the site must not be labelled with its attacker's asset
+			if side == roles.Victim && k.isInside(address) {
 				break
 			}
 			continue

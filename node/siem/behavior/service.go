@@ -41,8 +41,9 @@ type Service struct {
 
 	memory scenario.Memory
 
-	mu      sync.Mutex
-	issued  []*scenario.Scenario // from policies; includes those that are off, because they replace built-in ones of the same name
+	mu sync.Mutex
+	// from policies; includes those that are off, because they replace built-in ones of the same name
+	issued  []*scenario.Scenario
 	builtin []*scenario.Scenario
 	model   *dnswatch.Model // nil means the built-in model
 	running []*scenario.Scenario

@@ -80,7 +80,9 @@ func (s *Service) Switch(ctx context.Context, builtinSwitch api.BuiltinSwitch) (
 	defer cancel()
 	for {
 		docs, changed := s.inForce()
-		if slices.ContainsFunc(docs, func(d activePolicy) bool { return d.Key == s.key(name) && d.version >= version }) {
+		if slices.ContainsFunc(docs, func(d activePolicy) bool {
+			return d.Key == s.key(name) && d.version >= version
+		}) {
 			return s.list(chosen), nil
 		}
 		select {

@@ -87,11 +87,12 @@ type Collector struct {
 	parserMemory logread.Memory
 	layouts      layoutSaver
 	// owners records which input each saved read position belongs to.
-	owners          owners
-	blockedWorkers  atomic.Int32    // number of workers that are waiting for the journal
-	journalFailing  atomic.Bool     // the last write of a blocking worker failed
-	lastPanicLog    atomic.Int64    // when a panic was last logged
-	senderOverflows atomic.Uint64   // times that an input had too many senders, so that a new one was counted under the shared name "(others)"
+	owners         owners
+	blockedWorkers atomic.Int32 // number of workers that are waiting for the journal
+	journalFailing atomic.Bool  // the last write of a blocking worker failed
+	lastPanicLog   atomic.Int64 // when a panic was last logged
+	// times that an input had too many senders, so that a new one was counted under the shared name "(others)"
+	senderOverflows atomic.Uint64
 	ctx             context.Context // canceled when workers must stop waiting for the journal
 	// canceledCtx is always canceled. It makes Journal.Append try only once.
 	canceledCtx context.Context

@@ -95,6 +95,7 @@ func (l *layeredSet[File, Set]) Layers() ([]File, []override.Change) {
 
 // recompile compiles and installs the set. The caller must hold mu.
 func (l *layeredSet[File, Set]) recompile() (size int) {
-	set, _ := l.compile(slices.Concat(l.issued, l.builtin), l.Overrides) // refusals are ignored, because these policies were already accepted
+	// refusals are ignored, because these policies were already accepted
+	set, _ := l.compile(slices.Concat(l.issued, l.builtin), l.Overrides)
 	return l.install(set)
 }

@@ -34,8 +34,10 @@ type Rules struct {
 	Shared *signature.Shared   // per-host state of signatures; survives swaps
 	Values map[string][]string // values of placeholders in Sigma rules
 
-	SigmaGroupsMax int // limit on the groups of each Sigma correlation; 0 = the default. Set it before rules are installed
-	WebAttacksMax  int // limit on the attacks per worker that wait for their HTTP response; default and timing as for SigmaGroupsMax
+	// limit on the groups of each Sigma correlation; 0 = the default. Set it before rules are installed
+	SigmaGroupsMax int
+	// limit on the attacks per worker that wait for their HTTP response; default and timing as for SigmaGroupsMax
+	WebAttacksMax int
 
 	indicators atomic.Pointer[intel.Set] // the indicators in force, for MarkIndicator
 	HomeNet    atomic.Pointer[string]    // HOME_NET, once it has been changed at run time
@@ -258,7 +260,8 @@ func (r *Rules) compileSigma(files []sigma.File, overrides []override.Change) (*
 	override.ApplySigma(set, overrides)
 	var list []ruleRefusal
 	for _, e := range refused {
-		_, reason, _ := strings.Cut(e.Error(), ": ") // drop the policy's name, which is already reported with the refusal
+		// drop the policy's name, which is already reported with the refusal
+		_, reason, _ := strings.Cut(e.Error(), ": ")
 		list = append(list, ruleRefusal{e.File, reason})
 	}
 	return set, list

@@ -246,7 +246,8 @@ func (e *Enforcer) applyLocked(blocks []policy.Block) error {
 		return err
 	}
 	if e.written != nil && e.firewallChangedLocked() {
-		e.inspectLocked() // Check the table before it is overwritten, so that a gap is recorded even if the new list ends it.
+		// Check the table before it is overwritten, so that a gap is recorded even if the new list ends it.
+		e.inspectLocked()
 	}
 	err := e.writeLocked(blocks)
 	if err == nil {

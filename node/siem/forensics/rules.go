@@ -187,7 +187,8 @@ func (r *Rules) replayCapture(ctx context.Context, req *request, e *api.AlertEvi
 		if r.Options != nil {
 			options = r.Options()
 		}
-		options.Names = &signature.Names{} // use a fresh registry of names, so as not to share the data sets that the running engine's registry holds
+		// use a fresh registry of names, so as not to share the data sets that the running engine's registry holds
+		options.Names = &signature.Names{}
 		// If the rule no longer exists, the packets are returned without match positions.
 		explainer, err = signature.NewExplainer([]signature.Source{{Name: "rule", Text: text}}, options, req.Rule.GID,
 			req.Rule.SID)

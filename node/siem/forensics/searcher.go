@@ -22,7 +22,8 @@ import (
 )
 
 const (
-	captureBytesMax = 8 << 20 // the limit for a packet capture, which must fit into one response as base64, together with the events
+	// the limit for a packet capture, which must fit into one response as base64, together with the events
+	captureBytesMax = 8 << 20
 	// rowBytes is the size of the chunks into which an answer is split.
 	rowBytes = 128 << 10
 	// eventSearchWindow is how far before its alert an event is searched for. It is longer than any rule's window.

@@ -16,7 +16,8 @@ func Webhook(url, token string, tlsConfig *tls.Config) Transport {
 	// Redirects are not followed. One could send events to an unconfigured address, or turn the POST into a GET that
 	// succeeds and loses them.
 	return &webhook{url: url, token: token, client: egress.NewClient(egress.Options{
-		Guard: egress.Remote(true), // allow local addresses too, because only the operator can set the URL, in the configuration file
+		// allow local addresses too, because only the operator can set the URL, in the configuration file
+		Guard: egress.Remote(true),
 		TLS:   tlsConfig, Proxy: http.ProxyFromEnvironment, KeepAlive: true, HTTP2: tlsConfig == nil,
 	})}
 }

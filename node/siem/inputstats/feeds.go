@@ -16,8 +16,10 @@ import (
 
 const (
 	sampleInterval = 10 * time.Second
-	samplesMax     = 60              // per feed; an input lists a bounded number of senders
-	silentAfter    = 5 * time.Minute // silentAfter is how long a capture source may go without packets before it counts as silent. For a sender of logs, the collector decides that from the sender's usual interval.
+	samplesMax     = 60 // per feed; an input lists a bounded number of senders
+	// silentAfter is how long a capture source may go without packets before it counts as silent. For a sender of logs,
+	// the collector decides that from the sender's usual interval.
+	silentAfter = 5 * time.Minute
 )
 
 // Watch keeps the recent history of a node's feeds. A feed is a capture source, a sender of logs, or a log input that

@@ -77,7 +77,10 @@ func (r *Reader) TypeReader(
 ) func(context.Context, uint64, int, func(identity.Site, []byte)) (uint64, error) {
 	return func(ctx context.Context, from uint64, limit int, yield func(identity.Site, []byte)) (uint64, error) {
 		// A walk always merges two journals. To read only this class, mark the second journal as ended.
-		w := &walk{r: r, journals: [...]journalCursor{{class: class, position: from, nextPage: from}, {exhausted: true}}}
+		w := &walk{
+			r:        r,
+			journals: [...]journalCursor{{class: class, position: from, nextPage: from}, {exhausted: true}},
+		}
 		_, err := w.each(ctx, func(*journal.Entry) bool { return true },
 			func(e *journal.Entry, _ uint64, rec *journal.Record) error {
 				if rec.Type == recordType {

@@ -88,7 +88,8 @@ func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func
 			return errStopWalk
 		}
 		emit(e, seq, rec)
-		if limit <= 0 && seq == e.First { // a backward walk can pause only between batches, and reaches a batch's first record last
+		// a backward walk can pause only between batches, and reaches a batch's first record last
+		if limit <= 0 && seq == e.First {
 			return errStopWalk
 		}
 		return nil

@@ -175,7 +175,8 @@ func (r *Reader) Balance(isTopSite bool) (api.Balances, error) {
 			}
 		}
 		if stream.Origin == r.cfg.Site {
-			balance.Signed = stream.Ends.Last() // This site can sign its own stream at any time, so all of its records count as signed.
+			// This site can sign its own stream at any time, so all of its records count as signed.
+			balance.Signed = stream.Ends.Last()
 		}
 		out.Streams = append(out.Streams, balance)
 		out.Alerts.Add(balance)

@@ -134,7 +134,8 @@ func (s *alertSink) emit(a *alert.Alert) {
 		return
 	}
 	if s.replayName != "" {
-		r.At = now.UnixNano() // store a replayed alert under the time of its detection, not of its packet; see api.Alert.When
+		// store a replayed alert under the time of its detection, not of its packet; see api.Alert.When
+		r.At = now.UnixNano()
 	}
 	s.emitted.Add(1)
 	s.total.emitted.Add(1)

@@ -305,7 +305,9 @@ func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) er
 		job = &ingest.Job{}
 	} else {
 		var err error
-		readers, err = s.cfg.OpenInterface(supervised.Source, func(cause error) { s.onInterfaceChange(supervised, cause) })
+		readers, err = s.cfg.OpenInterface(supervised.Source, func(cause error) {
+			s.onInterfaceChange(supervised, cause)
+		})
 		if err != nil {
 			return err
 		}

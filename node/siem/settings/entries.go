@@ -145,7 +145,8 @@ func checkName(list []item, kind, old, name string, maxItems int) error {
 		}
 	}
 	isPathElement := !strings.Contains(name, "/") && strings.Trim(name, ".") != "" && name == strings.TrimSpace(name)
-	isReserved := kind == kindSource && name == "replays" // this name is taken by the source that stands for all replays of capture files
+	// this name is taken by the source that stands for all replays of capture files
+	isReserved := kind == kindSource && name == "replays"
 	switch {
 	case !isPathElement || isReserved:
 		return api.Problemf(api.CodeBadRequest,

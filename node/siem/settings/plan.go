@@ -69,7 +69,8 @@ func sourceItem(origin string, c config.Capture) item {
 
 func inputItem(origin string, in config.Input) item {
 	it := item{kind: kindInput, name: in.Name, origin: origin, values: in.Values(), input: in}
-	modTimes := map[string]int64{} // The fingerprint includes modification times, so that a new token or certificate file reopens the input.
+	// The fingerprint includes modification times, so that a new token or certificate file reopens the input.
+	modTimes := map[string]int64{}
 	for key, path := range in.Files() {
 		if info, err := os.Stat(path); err == nil {
 			modTimes[key] = info.ModTime().UnixNano()

@@ -34,8 +34,9 @@ type Module struct {
 	storage *storagemod.Module
 
 	// Owned by run.
-	reportedUnreadable uint64               // number of unreadable ledger state files reported so far
-	lastPeerChange     uint64               // newest change that other nodes had sent to the observation store at the last scan
+	reportedUnreadable uint64 // number of unreadable ledger state files reported so far
+	// newest change that other nodes had sent to the observation store at the last scan
+	lastPeerChange     uint64
 	segmentRequestedAt map[string]time.Time // when each archive segment was last requested
 }
 

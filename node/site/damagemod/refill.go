@@ -71,7 +71,8 @@ func (m *Module) restoreSegment(ctx context.Context, name string) bool {
 	}
 	m.segmentRequestedAt[name] = time.Now()
 	repair := func() bool {
-		_ = m.storage.Archive.Check(ctx, digest, 0) // marks a damaged file so that Ensure repairs it; 0 means no pause between blocks
+		// marks a damaged file so that Ensure repairs it; 0 means no pause between blocks
+		_ = m.storage.Archive.Check(ctx, digest, 0)
 		return m.storage.Archive.Ensure(ctx, digest) == nil && m.storage.Archive.Check(ctx, digest, 0) == nil
 	}
 	if repair() {

@@ -51,7 +51,9 @@ var ErrOldCopy = errors.New("this data directory is an old copy of the node's di
 // confirmDisk asks the site's other voters how often they have seen this node start, and compares that with the count
 // on disk. It keeps asking until the voters that have answered form a majority together with this node.
 func (m *Mesh) confirmDisk(ctx context.Context, others []cluster.Server) error {
-	if m.diskConfirmed { // The Raft log is being reopened after a failure. This process has run since the last check, so no other process can have used the disk.
+	// The Raft log is being reopened after a failure. This process has run since the last check, so no other process
+	// can have used the disk.
+	if m.diskConfirmed {
 		return nil
 	}
 	ownStarts := m.starts

@@ -32,11 +32,13 @@ type Mesh struct {
 	State  *fsm.FSM
 	Gossip *gossip.Gossip
 
-	opt           Options
-	backlog       *backlog.Limiter
-	Auth          *peerauth.Authorizer
-	starts        uint64 // how often this node had started before this start, according to its own disk
-	diskConfirmed bool   // diskConfirmed is set once other nodes have confirmed that this node's disk is not an old copy, which would have forgotten its Raft votes. Only the service that runs the cluster uses this field.
+	opt     Options
+	backlog *backlog.Limiter
+	Auth    *peerauth.Authorizer
+	starts  uint64 // how often this node had started before this start, according to its own disk
+	// diskConfirmed is set once other nodes have confirmed that this node's disk is not an old copy, which would have
+	// forgotten its Raft votes. Only the service that runs the cluster uses this field.
+	diskConfirmed bool
 
 	leaveGossipOnce, closeClusterOnce, closeLinkOnce sync.Once
 }

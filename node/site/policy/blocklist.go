@@ -66,7 +66,9 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 		}
 		for _, block := range list {
 			if !d.hasExpiringLines() {
-				block.Until = time.Time{} // Only lists generated from triage decisions have expiry times in their comments. In a list that a user wrote, a comment never sets an expiry.
+				// Only lists generated from triage decisions have expiry times in their comments. In a list that a user
+				// wrote, a comment never sets an expiry.
+				block.Until = time.Time{}
 			}
 			block.Until = EarlierEnd(block.Until, d.Until)
 			all = append(all, block)

@@ -31,7 +31,10 @@ func TestTriageBlocksEndByTheNodesOwnClock(t *testing.T) {
 	}
 	triage := line("192.0.2.1", 1) + line("192.0.2.2", 1) + line("192.0.2.2", 3) +
 		"192.0.2.3 at 440106 # of an older release\n"
-	heads := []DocumentVersions{head(KindBlocklist, "triage-440106", triage), head(KindBlocklist, "by-hand", line("192.0.2.4", 1))}
+	heads := []DocumentVersions{
+		head(KindBlocklist, "triage-440106", triage),
+		head(KindBlocklist, "by-hand", line("192.0.2.4", 1)),
+	}
 	var held heldPrefixes
 	var now time.Time
 	a := New(map[string]Builder{

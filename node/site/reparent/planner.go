@@ -23,19 +23,21 @@ import (
 // Every node has a Planner, but only those at the top site accept orders. All exported fields are required.
 type Planner struct {
 	Site, Top identity.Site
-	Ledger    *ledger.Handle // the table of the register, which holds the enrolled sites, their reports and the topology document
-	Register  *register.Server
-	Signer    register.Signer
-	Roots     register.Trust // the trusted root certificates, including earlier ones
-	Self      func() *wire.SiteState
-	IsLeader  func() bool
+	// the table of the register, which holds the enrolled sites, their reports and the topology document
+	Ledger   *ledger.Handle
+	Register *register.Server
+	Signer   register.Signer
+	Roots    register.Trust // the trusted root certificates, including earlier ones
+	Self     func() *wire.SiteState
+	IsLeader func() bool
 	// ChildrenReported reports whether the children have had time to report since this node started.
 	ChildrenReported func() (bool, error)
 	WaitApplied      func(ctx context.Context) // waits until this node has applied committed writes
 	Logger           *slog.Logger
 
-	mu               sync.Mutex // allows one draft of a document at a time; conflicts between nodes are resolved by version
-	refreshDebtUntil time.Time  // rate limit: each refresh-only document moves this time forward by refreshInterval
+	// allows one draft of a document at a time; conflicts between nodes are resolved by version
+	mu               sync.Mutex
+	refreshDebtUntil time.Time // rate limit: each refresh-only document moves this time forward by refreshInterval
 }
 
 // Every topology document costs every site a commit and a restart of its sessions. Documents that only refresh keys or

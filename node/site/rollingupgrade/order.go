@@ -43,7 +43,8 @@ type Terms struct {
 
 func (t Terms) check() error {
 	if t.HealthyFor < time.Second || t.Within <= t.HealthyFor || t.Within > maxTrialDuration {
-		return refusef("settle is %s and within %s, want 1s ≤ settle < within ≤ %s", t.HealthyFor, t.Within, maxTrialDuration)
+		return refusef("settle is %s and within %s, want 1s ≤ settle < within ≤ %s", t.HealthyFor, t.Within,
+			maxTrialDuration)
 	}
 	return nil
 }

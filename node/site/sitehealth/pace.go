@@ -13,9 +13,11 @@ import (
 // These limits pace the health reports that a site sends to its parent. Every changed report causes a ledger commit at
 // each site above. The sender must limit the rate, because a parent that runs an older release does not.
 const (
-	problemLinger  = 10 * time.Second // a problem stays in the report this long after it was last seen
-	statsInterval  = 10 * time.Second
-	changeInterval = 20 * time.Second // changeInterval is the minimum average time between reports that are sent early because the set of problems has changed. Up to changesBurst such reports may be sent in quick succession.
+	problemLinger = 10 * time.Second // a problem stays in the report this long after it was last seen
+	statsInterval = 10 * time.Second
+	// changeInterval is the minimum average time between reports that are sent early because the set of problems has
+	// changed. Up to changesBurst such reports may be sent in quick succession.
+	changeInterval = 20 * time.Second
 	changesBurst   = 3
 )
 

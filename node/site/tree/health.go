@@ -22,11 +22,14 @@ import (
 )
 
 const (
-	healthInterval           = 4 * time.Second
-	healthIntervalMax        = time.Minute // upper bound of the interval, which grows when checks are slow, as with a very long block list
-	healthAgeMax             = 3 * healthIntervalMax
-	healthTimeout            = 2 * time.Second  // for a request to another node; a report to the parent may take twice as long
-	followerHealthInterval   = 10 * time.Second // how often a node other than the leader gathers the site's health, which it needs only for display
+	healthInterval = 4 * time.Second
+	// upper bound of the interval, which grows when checks are slow, as with a very long block list
+	healthIntervalMax = time.Minute
+	healthAgeMax      = 3 * healthIntervalMax
+	// for a request to another node; a report to the parent may take twice as long
+	healthTimeout = 2 * time.Second
+	// how often a node other than the leader gathers the site's health, which it needs only for display
+	followerHealthInterval   = 10 * time.Second
 	leaderlessReportInterval = 10 * time.Second
 )
 

@@ -79,7 +79,8 @@ func (t *Tree) locateAncestor(site identity.Site) uplink.Parent {
 	if enrolledParent := t.Enrolment(); enrolledParent.GetSite() == site.String() {
 		addrs = slices.Concat(t.Live.Load().Parent.Via, addrs)
 		known = append(addresses(enrolledParent), known...)
-		if m := t.Cred.Member; m.Joined != nil { // the site joined its parent later, and a restored ledger may hold only outdated addresses
+		// the site joined its parent later, and a restored ledger may hold only outdated addresses
+		if m := t.Cred.Member; m.Joined != nil {
 			known = append(known, m.Parent.Addrs...)
 		}
 	}

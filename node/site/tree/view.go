@@ -155,7 +155,8 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 		return nil, err
 	}
 	var departed []identity.Site
-	for _, p := range thirdPartyPlatforms { // Treat every third-party platform as departed. The active ones are also in nodes, which is checked first.
+	// Treat every third-party platform as departed. The active ones are also in nodes, which is checked first.
+	for _, p := range thirdPartyPlatforms {
 		departed = append(departed, p.Site)
 	}
 	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {

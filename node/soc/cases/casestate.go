@@ -246,7 +246,8 @@ func (c *caseState) wasAbove(a, b identity.Site) bool { return a != b && c.tree.
 
 // isAnswer reports whether the sites below may add this kind of event to a warning or period.
 func isAnswer(what string) bool {
-	return oneOf(what, confirmed, reported, Noted, Called, TaskDone, TaskReopened, Reminded, RegisterEntryAdded, ReceiptSigned,
+	return oneOf(what, confirmed, reported, Noted, Called, TaskDone, TaskReopened, Reminded, RegisterEntryAdded,
+		ReceiptSigned,
 		FileWithdrawn, fileAdded, delivered, notified)
 }
 

@@ -96,7 +96,9 @@ func (c *caseState) clocksOf(who Caller, all []clock) []clock {
 		return all
 	}
 	confirmation := c.confirmationClocks(c.unitOf(who))
-	ofUnitRoles := slices.DeleteFunc(slices.Clone(all), func(deadline clock) bool { return !c.isUnitRole(deadline.derived.From) })
+	ofUnitRoles := slices.DeleteFunc(slices.Clone(all), func(deadline clock) bool {
+		return !c.isUnitRole(deadline.derived.From)
+	})
 	return append(confirmation, ofUnitRoles...)
 }
 

@@ -18,7 +18,8 @@ type Vulnerability struct {
 
 func (c *caseState) vulnerabilities() (list []Vulnerability) {
 	for _, e := range c.all(VulnerabilityAdded, retested) {
-		name := c.maskPersonalData(e.Attrs["vulnerability"]) // other sites may retest it and see only the masked name, so compare masked names
+		// other sites may retest it and see only the masked name, so compare masked names
+		name := c.maskPersonalData(e.Attrs["vulnerability"])
 		i := slices.IndexFunc(list, func(v Vulnerability) bool { return v.Name == name })
 		switch {
 		case name == "":

@@ -80,10 +80,11 @@ type Config struct {
 	NoticeRecipients func(key string) ([]Addressee, error) // returns the recipients of a notice
 	Groups           func(context.Context, GroupQuery) ([]Hop, error)
 	SiteName         func(identity.Site) string // returns "" if the name is unknown
-	Installed        time.Time                  // when this site was installed; required records (registers) are never due before that
-	Sign             func(ctx context.Context, who Caller, document Document) (Signature, error)
-	Verify           func(Document, *Signature) error
-	SignReceipt      func(receipt []byte) ([]byte, error) // signs on behalf of the site
+	// when this site was installed; required records (registers) are never due before that
+	Installed   time.Time
+	Sign        func(ctx context.Context, who Caller, document Document) (Signature, error)
+	Verify      func(Document, *Signature) error
+	SignReceipt func(receipt []byte) ([]byte, error) // signs on behalf of the site
 }
 
 // Engine manages the cases of a site on one of its nodes.

@@ -139,7 +139,8 @@ func (c *caseState) supportsEvent(what string) bool {
 		return c.Kind == KindTicket
 	case what == closed:
 		return c.Kind != KindWarning
-	case oneOf(what, occurred, verified, graded, regraded, responseStarted, responseEnded, ReportFaultFound, UsersWarned,
+	case oneOf(what, occurred, verified, graded, regraded, responseStarted, responseEnded, ReportFaultFound,
+		UsersWarned,
 		VulnerabilityAdded):
 		return c.Kind == KindIncident
 	}
@@ -268,7 +269,8 @@ func (c *caseState) fillDefaults(who Caller, e *event) {
 	case ReceiptSigned:
 		e.At = c.eventTime(time.Time{})
 	case assessed:
-		if c.Kind == KindWarning && c.first(verificationRequested) != nil { // clients of earlier releases send no result
+		// clients of earlier releases send no result
+		if c.Kind == KindWarning && c.first(verificationRequested) != nil {
 			setDefault("result", "passed")
 		}
 		if c.first(verificationRequested) != nil {

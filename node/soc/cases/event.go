@@ -17,12 +17,16 @@ import (
 // These are topics of the act log, the log that is replicated between sites. Each event of a case is stored there as
 // one entry, called an act, with the case number as its key. The topic determines which sites hold the act.
 const (
-	topicShared = "case"                // held by the case's site and the sites above
-	topicDown   = acts.Down + "case"    // topicDown carries announcements to all sites below: of a warning, or of a period (a time of heightened protection, or an exercise).
+	topicShared = "case" // held by the case's site and the sites above
+	// topicDown carries announcements to all sites below: of a warning, or of a period (a time of heightened
+	// protection, or an exercise).
+	topicDown   = acts.Down + "case"
 	topicLocal  = acts.Local + "case"   // drafts, and the notices that this site has sent
 	topicFile   = acts.Local + "file"   // for the key, see contentKey
 	topicNumber = acts.Local + "number" // see numberClaim
-	planSuffix  = ".plan"               // planSuffix is appended to the topic of a case's first event. The result is the topic that stores the case's emergency plan, with the plan's digest as the key.
+	// planSuffix is appended to the topic of a case's first event. The result is the topic that stores the case's
+	// emergency plan, with the plan's digest as the key.
+	planSuffix = ".plan"
 )
 
 func isEventTopic(topic string) bool { return oneOf(topic, topicShared, topicDown, topicLocal) }
@@ -59,7 +63,9 @@ type texts struct {
 	Informant string            `json:"informant,omitempty"`
 	Attrs     map[string]string `json:"said,omitempty"`
 	Fields    map[string]string `json:"fields,omitempty"`
-	People    []Recipient       `json:"people,omitempty"` // People lists the recipients of a notice, and is set together with event.Delivery. Like Informant, it never leaves the site.
+	// People lists the recipients of a notice, and is set together with event.Delivery. Like Informant, it never leaves
+	// the site.
+	People []Recipient `json:"people,omitempty"`
 }
 
 // event is one step in the history of a case, stored as the body of an act. What is its kind, By the role that acted,
@@ -68,9 +74,10 @@ type texts struct {
 // The origin is the site where the event was entered. A unit is an organisation that a site looks after. A receipt is
 // an event that acknowledges another one.
 type event struct {
-	What  string        `json:"what"`
-	At    time.Time     `json:"at"`
-	Order uint32        `json:"turn"`            // Order is the number of events that the origin knew of. It orders events with equal times.
+	What string    `json:"what"`
+	At   time.Time `json:"at"`
+	// Order is the number of events that the origin knew of. It orders events with equal times.
+	Order uint32        `json:"turn"`
 	Error time.Duration `json:"error,omitempty"` // uncertainty of the origin's clock
 	By    string        `json:"by,omitempty"`
 	To    []string      `json:"to,omitempty"`
@@ -87,12 +94,15 @@ type event struct {
 	Merged    []string   `json:"merged,omitempty"` // draft fields in which concurrent edits were merged
 	Signature *Signature `json:"signature,omitempty"`
 	// Basis is a snapshot of the case at the time of a decision.
-	Basis          basis           `json:"basis,omitzero"`
-	SiteSignature  []byte          `json:"voucher,omitempty"` // set on a receipt
-	Delivery       *deliveryReport `json:"reach,omitempty"`   // set on a ticket's receipt
-	JobKey         string          `json:"chore,omitempty"`   // JobKey names the scheduled job that this event marks as done.
-	ForwardToUnits bool            `json:"deliver,omitempty"` // ForwardToUnits means that the site forwards the event to the units that the event names.
-	Seal           *storedSeal     `json:"seal,omitempty"`    // Seal is set on the event that closes the case. It is a digest of the earlier events.
+	Basis         basis           `json:"basis,omitzero"`
+	SiteSignature []byte          `json:"voucher,omitempty"` // set on a receipt
+	Delivery      *deliveryReport `json:"reach,omitempty"`   // set on a ticket's receipt
+	// JobKey names the scheduled job that this event marks as done.
+	JobKey string `json:"chore,omitempty"`
+	// ForwardToUnits means that the site forwards the event to the units that the event names.
+	ForwardToUnits bool `json:"deliver,omitempty"`
+	// Seal is set on the event that closes the case. It is a digest of the earlier events.
+	Seal *storedSeal `json:"seal,omitempty"`
 
 	act       acts.Act     // without its body
 	usage     storageUsage // set if a unit of this site entered it

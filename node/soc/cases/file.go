@@ -120,7 +120,9 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 
 // ownFiles returns the events that attached files at this site.
 func (c *caseState) ownFiles() []*event {
-	return slices.DeleteFunc(c.all(fileAdded), func(e *event) bool { return e.origin() != c.localSite || e.File == nil })
+	return slices.DeleteFunc(c.all(fileAdded), func(e *event) bool {
+		return e.origin() != c.localSite || e.File == nil
+	})
 }
 
 func (c *caseState) fileEvent(sm3 string) *event {

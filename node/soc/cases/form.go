@@ -255,7 +255,8 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 		return err
 	}
 	e.setAttr("form", f.EN)
-	if e.What == reported && c.isOffice(e.By) { // this program sends an office's report itself, so the event's time is now
+	// this program sends an office's report itself, so the event's time is now
+	if e.What == reported && c.isOffice(e.By) {
 		e.At = c.eventTime(time.Time{})
 	}
 	var missing []string

@@ -57,7 +57,13 @@ func TestALiarSpoilsNoList(t *testing.T) {
 func TestALiarDoesNotTurnAnIncidentIntoADrill(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		n := home.incident()
-		h := &caseHeader{Kind: KindIncident, Site: county, Plan: home.Plans.InForce().Digest, Opened: time.Now(), Drill: true}
+		h := &caseHeader{
+			Kind:   KindIncident,
+			Site:   county,
+			Plan:   home.Plans.InForce().Digest,
+			Opened: time.Now(),
+			Drill:  true,
+		}
 		home.lie(n, copies(1, event{What: opened, At: time.Now().Add(-day), Head: h})...)
 		exported, _, err := must(above.Export(t.Context(), officer, n)).Evaluate()
 		is(t, "["+n+"] 1 false <nil>", above.list(officer, Filter{}), above.IgnoredEvents(), exported.Drill, err)
@@ -96,7 +102,8 @@ func TestALiarsFloodIsNotPlayed(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		n := home.incident()
 		home.lie(n,
-			append(copies(costlyEventsMax+3, event{What: MemberJoined}), copies(1, event{What: RegisterEntryAdded})...)...)
+			append(copies(costlyEventsMax+3, event{What: MemberJoined}),
+				copies(1, event{What: RegisterEntryAdded})...)...)
 		is(t, "4", above.IgnoredEvents())
 		home.refuses(officer, n, entry(MemberJoined, "name", "周"), "as many")
 	})
@@ -106,7 +113,8 @@ func TestALiarsReportsAreReceiptedAtAPace(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		other := newSite(t, sibling, defaultPlans(), above)
 		report := event{What: reported, By: government, To: []string{cityGovernment}, texts: withSaid("via", inWriting)}
-		flooded, next, honest := home.incident(), home.incident(), other.open(OpenRequest{Kind: KindIncident, Title: "篡改"})
+		flooded, next, honest := home.incident(), home.incident(),
+			other.open(OpenRequest{Kind: KindIncident, Title: "篡改"})
 		home.lie(flooded, copies(150, report)...)
 		home.lie(next, copies(1, report)...)
 		other.lie(honest, copies(1, report)...)

@@ -36,8 +36,9 @@ type index struct {
 	stale                       map[*indexEntry]bool // entries whose rows must be recomputed
 	pending                     map[*indexEntry]bool // entries with due jobs, which the site's leader node runs
 	queue                       dueHeap
-	highestNumber               map[string]int          // this site's highest case number by prefix, such as 440106-2026-
-	unitUsage                   map[string]storageUsage // storage used by each unit (organisation)
+	// this site's highest case number by prefix, such as 440106-2026-
+	highestNumber map[string]int
+	unitUsage     map[string]storageUsage // storage used by each unit (organisation)
 }
 
 func newIndex() index {

@@ -75,7 +75,8 @@ func (c *caseState) offer(who Caller, in Entry, prompts ...string) *Offer {
 	if o.Refusal != nil && (c.closingEvent() != nil || in.What == Signed) {
 		return nil
 	}
-	if !oneOf("colour", o.Prompts...) { // a warning's colour determines the role, so By stays open until the colour is chosen
+	// a warning's colour determines the role, so By stays open until the colour is chosen
+	if !oneOf("colour", o.Prompts...) {
 		o.Entry.By = e.By
 	}
 	return o

@@ -106,7 +106,9 @@ func (e *Engine) nextNumber(ctx context.Context, opened time.Time) (number strin
 		return "", claim, err
 	}
 	series := fmt.Sprintf("%s-%d-", e.Log.Site, opened.Year())
-	err = e.withIndex(ctx, func(i *index) { number = fmt.Sprintf("%s%04d", series, max(i.highestNumber[series], numbersAbove)+1) })
+	err = e.withIndex(ctx, func(i *index) {
+		number = fmt.Sprintf("%s%04d", series, max(i.highestNumber[series], numbersAbove)+1)
+	})
 	return number, acts.Draft{Case: numberClaim(e.Log.Site, number)}, err
 }
 

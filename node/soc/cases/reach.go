@@ -7,7 +7,8 @@ import (
 
 // States of a Delivery.
 const (
-	DeliveryPending = "pending" // no channel has accepted the notice yet, or the ticket's site has not reported a status
+	// no channel has accepted the notice yet, or the ticket's site has not reported a status
+	DeliveryPending = "pending"
 	DeliveryReached = "reached"
 	DeliveryNobody  = "nobody" // the unit has no person who is reachable by a channel or the inbox
 	DeliveryFailed  = "failed" // every channel has given up
@@ -132,7 +133,8 @@ func (c *caseState) deliveryStatus() Delivery {
 // "news/".
 func (c *caseState) deliveryCheckJobs(done map[string]bool) []job {
 	sent := c.last(noticeSent)
-	if sent == nil || c.messenger == nil || c.localSite != c.Site || c.closingEvent() != nil || !done["news/"+sent.id()] {
+	if sent == nil || c.messenger == nil || c.localSite != c.Site || c.closingEvent() != nil ||
+		!done["news/"+sent.id()] {
 		return nil
 	}
 	j := job{key: "reach/" + sent.id(), checkDeliveryOf: sent}

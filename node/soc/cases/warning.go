@@ -78,7 +78,8 @@ func (c *caseState) refuseWarning(e *event) *Refusal {
 	}
 	announced := c.announcement()
 	switch {
-	case announced == nil && oneOf(e.What, warningRaised, warningLowered, warningCleared, confirmed, Reminded, TaskAdded):
+	case announced == nil &&
+		oneOf(e.What, warningRaised, warningLowered, warningCleared, confirmed, Reminded, TaskAdded):
 		return c.refuseUntil(warningIssued)
 	case announced != nil && oneOf(e.What, warningIssued, Dismissed):
 		return refusal("已经发布了", "it has been issued")

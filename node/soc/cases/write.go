@@ -192,7 +192,8 @@ func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry)
 			ch.addHops(hops)
 			return err
 		}
-		if f := ch.formOf(ev); f != nil && len(in.Fields) > 0 { // also save the fields as the form's draft, from which its next version starts
+		// also save the fields as the form's draft, from which its next version starts
+		if f := ch.formOf(ev); f != nil && len(in.Fields) > 0 {
 			ch.add(&event{
 				What:  drafted,
 				Who:   who.Person,

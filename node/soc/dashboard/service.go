@@ -11,9 +11,10 @@ import (
 )
 
 const (
-	historyDays   = 30
-	originsMax    = 4096 // distinct sites
-	valuesMax     = 2048 // distinct values per minute and aspect (such as source address), so that a wide scan cannot exhaust memory
+	historyDays = 30
+	originsMax  = 4096 // distinct sites
+	// distinct values per minute and aspect (such as source address), so that a wide scan cannot exhaust memory
+	valuesMax     = 2048
 	valueBytesMax = 256
 	alertsPerCall = 100_000 // alerts read while one caller waits; the next call continues
 	maxClockAhead = 10 * time.Minute

@@ -176,8 +176,9 @@ func (v *View) Acting(id string, at time.Time) *Person {
 
 // Member is an account's person, unit and roles in the directory.
 type Member struct {
-	Person, Unit string   // IDs; "" for none
-	Roles        []string // those of the person and of the unit, and the direct roles of absent persons for whom this person deputises
+	Person, Unit string // IDs; "" for none
+	// those of the person and of the unit, and the direct roles of absent persons for whom this person deputises
+	Roles []string
 }
 
 // Member returns the membership of an account with the given groups at the given time.

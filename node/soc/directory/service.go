@@ -89,7 +89,9 @@ func (s *Service) View() (*View, error) {
 	if err := errors.Join(errUnits, errPersons, errAssets); err != nil {
 		return nil, err
 	}
-	if changeNumbers := [3]uint64{unitChange, personChange, assetChange}; s.view == nil || changeNumbers != s.viewChangeNumbers {
+	if changeNumbers := [3]uint64{
+		unitChange, personChange, assetChange,
+	}; s.view == nil || changeNumbers != s.viewChangeNumbers {
 		s.view = (&View{Units: mapValues(units), Persons: mapValues(persons), Assets: mapValues(assets)}).index()
 		s.viewChangeNumbers = changeNumbers
 	}

@@ -31,7 +31,8 @@ type Config struct {
 	Accounts func() ([]user.Account, error)
 	Logger   *slog.Logger
 
-	GroupNetworks func() (map[string][]netip.Prefix, error) // the networks of each group of accounts, by the group's name
+	// the networks of each group of accounts, by the group's name
+	GroupNetworks func() (map[string][]netip.Prefix, error)
 
 	Alerts       func() *triage.Service
 	AlarmCount   func() uint64 // grows with every high or critical alert

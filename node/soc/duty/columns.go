@@ -206,7 +206,8 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 			return other.Heading == column.Heading && other.Field != column.Field
 		}
 		if duplicate && slices.ContainsFunc(scannedColumns, hasSameHeading) {
-			options.Mapping[column.Heading] = "" // the table reader maps only one column to a field; the cells are still read, by their position
+			// the table reader maps only one column to a field; the cells are still read, by their position
+			options.Mapping[column.Heading] = ""
 			continue
 		}
 		columns[key] = c

@@ -70,7 +70,8 @@ func (svc *Service) Import(ctx context.Context, content []byte, mapping table.Ma
 		return out, nil
 	}
 	err = svc.replace(ctx, existing, next,
-		fmt.Sprintf("roster %s to %s", formatDate(tableSchedule.days[0]), formatDate(tableSchedule.days[len(tableSchedule.days)-1])))
+		fmt.Sprintf("roster %s to %s", formatDate(tableSchedule.days[0]),
+			formatDate(tableSchedule.days[len(tableSchedule.days)-1])))
 	out.Applied = err == nil
 	return out, err
 }

@@ -285,7 +285,8 @@ func watchesOf(
 				continue
 			}
 			for _, t := range s.Assignments {
-				w.Holders = append(w.Holders, w.resolveHolder(v, t, daysSinceStart, swaps[swapID(w.Start, t.Post)], now))
+				w.Holders = append(w.Holders,
+					w.resolveHolder(v, t, daysSinceStart, swaps[swapID(w.Start, t.Post)], now))
 			}
 			list = append(list, w)
 		}

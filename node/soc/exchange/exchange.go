@@ -32,7 +32,11 @@ type Service struct {
 // New returns a Service, which reads the store lazily. The collection of receipts is sized at twice the amount that all
 // platforms together may keep.
 func New(engine *cases.Engine, store *docstore.Store) *Service {
-	return &Service{engine, store, docstore.Open[*receipt](store, "platform-reports", 2*platformsMax*receiptsPerPlatformMax)}
+	return &Service{
+		engine,
+		store,
+		docstore.Open[*receipt](store, "platform-reports", 2*platformsMax*receiptsPerPlatformMax),
+	}
 }
 
 // SharedIncident is the status of an incident at this site, as shown to a platform.

@@ -39,7 +39,8 @@ type Config struct {
 
 	Plan func() plan.Notify // from the emergency plan in force; nil means no settings
 
-	Post func(*gateway.Gateway, context.Context, gateway.Message) error // delivers one message through a gateway; nil means Gateway.Send
+	// delivers one message through a gateway; nil means Gateway.Send
+	Post func(*gateway.Gateway, context.Context, gateway.Message) error
 }
 
 // Notifier notifies the people of one site. It turns each message into notices, one for each party that the message

@@ -99,7 +99,12 @@ func (s *snapshot) canDeliverTo(d Delivery, who Recipient) bool {
 // add lists the delivery's channel kind under its outcome. An Unchecked delivery, for which the gateway responded
 // without confirming success, counts as accepted.
 func (a *Addressee) add(d Delivery) {
-	list := map[string]*[]string{Accepted: &a.Accepted, Unchecked: &a.Accepted, Waiting: &a.Waiting, Failed: &a.Failed}[d.State]
+	list := map[string]*[]string{
+		Accepted:  &a.Accepted,
+		Unchecked: &a.Accepted,
+		Waiting:   &a.Waiting,
+		Failed:    &a.Failed,
+	}[d.State]
 	if list != nil && !slices.Contains(*list, d.Kind) {
 		*list = append(*list, d.Kind)
 	}

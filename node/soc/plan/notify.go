@@ -52,7 +52,9 @@ const (
 )
 
 var (
-	notifyKinds    = []Word{{"告警", ForAlert}, {"时限", ForDeadline}, {"事件", "incident"}, {"预警", "warning"}, {"工单", "ticket"}}
+	notifyKinds = []Word{
+		{"告警", ForAlert}, {"时限", ForDeadline}, {"事件", "incident"}, {"预警", "warning"}, {"工单", "ticket"},
+	}
 	notifyChannels = []Word{
 		{"平台", ViaInbox}, {"短信", "sms"}, {"邮件", "mail"}, {"即时通讯", ViaChat}, {"接口", "webhook"}, {"文件", "file"},
 	}

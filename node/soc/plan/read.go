@@ -241,7 +241,8 @@ const (
 // uniqueNameNamespaces are the namespaces in which an English name may belong to only one Chinese term, because events
 // and roles are stored by that name.
 var uniqueNameNamespaces = []string{
-	namespaceRole, namespaceEvent, namespaceFact, namespaceClass, namespaceForm, namespaceMode, namespaceClock, namespaceAlias,
+	namespaceRole, namespaceEvent, namespaceFact, namespaceClass,
+	namespaceForm, namespaceMode, namespaceClock, namespaceAlias,
 }
 
 func isASCII(s string) bool {

@@ -99,7 +99,8 @@ func (svc *Service) canRead(who Caller, w *workflow) bool {
 		return true
 	}
 	issuedHere := w.State == Issued && w.Site == svc.Site
-	return issuedHere && slices.ContainsFunc(w.Receivers, func(r Receiver) bool { return svc.mayAcknowledgeFor(who, r) })
+	return issuedHere &&
+		slices.ContainsFunc(w.Receivers, func(r Receiver) bool { return svc.mayAcknowledgeFor(who, r) })
 }
 
 func (svc *Service) find(who Caller, id string) (*report, error) {

@@ -33,7 +33,8 @@ type Counter struct {
 	Workload    func(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error)
 	Findings    func(scope string) (open, fixed int, err error)
 	EachFinding func(eachCase func(site identity.Site, unit string, level int)) error // yields each open vulnerability
-	Score       func(ctx context.Context, scope string) (*int, error)                 // returns nil if the scope has no assets
+	// returns nil if the scope has no assets
+	Score func(ctx context.Context, scope string) (*int, error)
 }
 
 // Site is one site of the tree.

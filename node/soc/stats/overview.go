@@ -39,7 +39,8 @@ func (t *tally) countVulnerabilities() error {
 	if err := count(t.Scope, t.Total); err != nil {
 		return err
 	}
-	rest := t.remainder(t.Regions) // the total minus the sum of the regions; it comes from sites that have left the tree
+	// the total minus the sum of the regions; it comes from sites that have left the tree
+	rest := t.remainder(t.Regions)
 	// Keep only the two vulnerability measures, and only if they are positive. They get a row without a region, so that
 	// the rows add up to the total.
 	maps.DeleteFunc(rest, func(measure string, n int64) bool {

@@ -52,7 +52,9 @@ func levelOf(r *cases.Row) string {
 
 // Measures lists the measures that a report prints.
 func Measures() []string {
-	return []string{Alerts, High, Vulnerabilities, Unfixed, Tickets, Closed, Late, Incidents, Major, Misreported, Warnings}
+	return []string{
+		Alerts, High, Vulnerabilities, Unfixed, Tickets, Closed, Late, Incidents, Major, Misreported, Warnings,
+	}
 }
 
 // measuresOf returns the measures that a case counts towards.

@@ -133,9 +133,10 @@ func appendLower(b []byte, s string) []byte {
 type facets [10]facet
 
 type facet struct {
-	name        string
-	selected    []string
-	firstValues []Tally // counts of the first few distinct values; most facets have no more, and comparing is faster than hashing
+	name     string
+	selected []string
+	// counts of the first few distinct values; most facets have no more, and comparing is faster than hashing
+	firstValues []Tally
 	counts      map[string]int
 }
 

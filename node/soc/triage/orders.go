@@ -90,7 +90,8 @@ func (o *Orders) publish(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		maps.Copy(o.issued, issued) // Merge rather than replace, because Issued omits the documents for a site that has left the tree.
+		// Merge rather than replace, because Issued omits the documents for a site that has left the tree.
+		maps.Copy(o.issued, issued)
 		o.issuedReadAt = time.Now()
 	}
 	if err := o.refreshActive(); err != nil {

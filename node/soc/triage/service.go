@@ -55,10 +55,11 @@ type Service struct {
 	older  storeCache
 	closed closedGroups
 
-	mu            sync.Mutex
-	statuses      map[ID]*Status // cache for groups that were read; nil for those without acts
-	statusByIndex []cachedStatus // the same cache by Group.place, a group's index in the recent list; faster for full lists
-	logPosition   uint64         // the caches are valid up to this position in the log
+	mu       sync.Mutex
+	statuses map[ID]*Status // cache for groups that were read; nil for those without acts
+	// the same cache by Group.place, a group's index in the recent list; faster for full lists
+	statusByIndex []cachedStatus
+	logPosition   uint64 // the caches are valid up to this position in the log
 }
 
 type cachedStatus struct {

@@ -67,8 +67,9 @@ type Manager struct {
 	firstUnsettled map[wire.Class]uint64
 	maintenance    maintenanceState                            // used only by Run
 	usageCache     map[archive.Digest]map[identity.Site]uint64 // bytes per child in each segment; used only by Run
-	trims          map[journal.RunRef]trimResult               // segments rewritten without one child's records; used only by Run
-	countedAt      time.Time                                   // when Stats.Waiting was last computed; used only by Run
+	// segments rewritten without one child's records; used only by Run
+	trims     map[journal.RunRef]trimResult
+	countedAt time.Time // when Stats.Waiting was last computed; used only by Run
 
 	mu    sync.Mutex
 	stats Stats

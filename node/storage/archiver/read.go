@@ -33,13 +33,15 @@ func (m *Manager) readBlock(ctx context.Context, segment *archive.Segment, i int
 			head = journal.Hash(segment.HeadIn(b.Stretch, i))
 		}
 		// b.Lane identifies the batch's stream.
-		e, err := m.cfg.Codec.Restore(journalStream(wire.Class(segment.Run.Class), b.Lane), b.Position, b.Sequence, head,
+		e, err := m.cfg.Codec.Restore(journalStream(wire.Class(segment.Run.Class), b.Lane), b.Position, b.Sequence,
+			head,
 			b.Ingest, b.Body)
 		if err != nil {
 			return nil, fmt.Errorf("segment %s: %w", segment.Digest, err)
 		}
 		if uint32(e.Records) != b.Records {
-			return nil, fmt.Errorf("segment %s: %w: position %d has %d records, not %d", segment.Digest, archive.ErrDamaged,
+			return nil, fmt.Errorf("segment %s: %w: position %d has %d records, not %d", segment.Digest,
+				archive.ErrDamaged,
 				b.Position, e.Records, b.Records)
 		}
 		heads[b.Stretch] = e.After()
@@ -87,7 +89,8 @@ func (m *Manager) Holds(ctx context.Context, stream journal.Stream, seq uint64, 
 		return false, err
 	}
 	var errs []error
-	for i := len(runs) - 1; i >= 0; i-- { // newest first, because that is where two epochs (generations of one site's stream) diverge
+	// newest first, because that is where two epochs (generations of one site's stream) diverge
+	for i := len(runs) - 1; i >= 0; i-- {
 		// Dropped means that the run's entries now exist only in its segment. The segment of an expired run may have
 		// been deleted.
 		if !runs[i].Dropped || runs[i].Expired {

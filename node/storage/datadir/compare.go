@@ -78,7 +78,8 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 	case k.Form == Database:
 		c.checkDatabase(ctx)
 	}
-	if c.recorded.Problem == Deleted && p == running { // the owner has recreated the deleted file, so no restart is needed
+	// the owner has recreated the deleted file, so no restart is needed
+	if c.recorded.Problem == Deleted && p == running {
 		in.clearRestart(name)
 	}
 	// Set Bulk in both entries, so that this field never makes them differ in the comparison below.

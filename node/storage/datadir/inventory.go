@@ -67,9 +67,11 @@ type Inventory struct {
 	keysVerified bool
 	losses       atomic.Pointer[[]Loss]
 
-	mu                              sync.Mutex
-	rec                             *record
-	saveUrgently, hasUnsavedChanges bool // unsaved changes of the record: urgent ones are saved by the next Scan, while pending ones (in Bulk files) may wait
+	mu  sync.Mutex
+	rec *record
+	// unsaved changes of the record: urgent ones are saved by the next Scan, while pending ones (in Bulk files) may
+	// wait
+	saveUrgently, hasUnsavedChanges bool
 	saveFailed                      bool
 	savedAt                         time.Time
 }
@@ -214,8 +216,8 @@ func (in *Inventory) limitWatched(names []string) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }
 
-// MarkTrusted declares that the node's keys have been read from this directory. From then on files are copied to spare/, and
-// Close records them.
+// MarkTrusted declares that the node's keys have been read from this directory. From then on files are copied to
+// spare/, and Close records them.
 func (in *Inventory) MarkTrusted() { in.keysVerified = true }
 
 // Begin records the state of the directory after the node has opened it, and marks the node as running.

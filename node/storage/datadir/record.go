@@ -24,13 +24,16 @@ const (
 // record is the on-disk state of the inventory, which lists the files of the data directory in order to detect damage
 // to them. It is stored in two copies; see recordFiles. Losses lists the files that were found damaged.
 type record struct {
-	Number            uint64           `json:"number"`          // incremented by every write
-	BothCopiesWritten bool             `json:"twice,omitempty"` // both copies had been written before this write
-	ShutdownToken     string           `json:"token,omitempty"` // random; a clean shutdown also writes it to the lock file
-	PID               int              `json:"pid,omitempty"`   // of the running node; a crash leaves it in the lock file too
-	Starts            uint64           `json:"starts"`          // how often any release had started here when this node started
-	Files             map[string]entry `json:"files"`
-	Losses            []Loss           `json:"losses,omitempty"`
+	Number            uint64 `json:"number"`          // incremented by every write
+	BothCopiesWritten bool   `json:"twice,omitempty"` // both copies had been written before this write
+	// random; a clean shutdown also writes it to the lock file
+	ShutdownToken string `json:"token,omitempty"`
+	// of the running node; a crash leaves it in the lock file too
+	PID int `json:"pid,omitempty"`
+	// how often any release had started here when this node started
+	Starts uint64           `json:"starts"`
+	Files  map[string]entry `json:"files"`
+	Losses []Loss           `json:"losses,omitempty"`
 }
 
 // entry is the recorded state of one file. Some fields apply only to an Immutable file, whose content never changes, or

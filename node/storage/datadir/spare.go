@@ -109,8 +109,14 @@ func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 		spareGood = p != stopped && !k.isDamaged(spare, content)
 	}
 	if !spareGood && (spareKnown || spareErr == nil) {
-		loss := Loss{File: spareName, Kind: KindCopy, Problem: problemOf(spare, content, spareErr), Restored: time.Now()}
-		loss.MovedTo, _ = putAside(in.cfg.Dir, spareName, false /* link */) // if the bad copy cannot be moved aside, it is overwritten instead
+		loss := Loss{
+			File:     spareName,
+			Kind:     KindCopy,
+			Problem:  problemOf(spare, content, spareErr),
+			Restored: time.Now(),
+		}
+		// if the bad copy cannot be moved aside, it is overwritten instead
+		loss.MovedTo, _ = putAside(in.cfg.Dir, spareName, false /* link */)
 		delete(in.rec.Files, spareName)
 		in.recordLoss(loss)
 	}
@@ -181,7 +187,8 @@ func (in *Inventory) updateSpare(name string, k *Kind, b []byte, stale bool) err
 		e.Checksum = crc32.ChecksumIEEE(b)
 		originalChanged := stale && name != spareName
 		if e.Size != int64(len(b)) || originalChanged {
-			e.Time = 0 // the file may have been replaced since it was read; a zero time makes the next scan read it again
+			// the file may have been replaced since it was read; a zero time makes the next scan read it again
+			e.Time = 0
 		}
 		in.rec.Files[name] = e
 	}

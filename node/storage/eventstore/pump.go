@@ -18,9 +18,10 @@ import (
 // Intervals and delays of the pump.
 const (
 	// DefaultHold is how long an engine must have held a batch before the batch counts as being on disk.
-	DefaultHold      = 15 * time.Second
-	groupInterval    = 5 * time.Second // batches delivered within this interval are released together, with one write of the journal position
-	livenessInterval = time.Second     // how often to check for the exit of an idle engine
+	DefaultHold = 15 * time.Second
+	// batches delivered within this interval are released together, with one write of the journal position
+	groupInterval    = 5 * time.Second
+	livenessInterval = time.Second // how often to check for the exit of an idle engine
 	minRetryDelay    = 100 * time.Millisecond
 	maxRetryDelay    = 5 * time.Second
 )
@@ -170,7 +171,9 @@ type feeder struct {
 	peer      *feeder // feeder of the other copy; nil if there is only one
 	copyIndex int
 	delivered atomic.Uint64 // number of events that count as delivered, as reported by Progress
-	catchUpTo atomic.Uint64 // the value of delivered at which this copy has caught up: the peer's count at the first delivery after a start or a fault
+	// the value of delivered at which this copy has caught up: the peer's count at the first delivery after a start or
+	// a fault
+	catchUpTo atomic.Uint64
 
 	mu  sync.Mutex
 	err error // why delivery is stalled; nil if it is not
@@ -225,7 +228,8 @@ func (f *feeder) run(ctx context.Context) {
 		}
 		stored, refused, err := f.deliver(ctx, &b)
 		if err != nil {
-			if errors.Is(err, errSkip) { // Rewind, so that the batch is read again if the next iteration does not skip after all.
+			// Rewind, so that the batch is read again if the next iteration does not skip after all.
+			if errors.Is(err, errSkip) {
 				f.restart(f.generation)
 			}
 			continue // The next iteration handles the cause: a skip, the end of ctx, or an exit of the engine.

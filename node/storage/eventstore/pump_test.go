@@ -218,7 +218,8 @@ func check(t *testing.T, seed uint64, p *Pump, eng *engine, want map[string]even
 	t.Helper()
 	var sum uint64
 	for c, a := range p.Accounts() {
-		if sum += a.Refused; !a.Balanced() || a.Waiting != 0 || a.Missed != 0 || a.Err != nil || a.Journaled != taken[c] {
+		if sum += a.Refused; !a.Balanced() || a.Waiting != 0 || a.Missed != 0 || a.Err != nil ||
+			a.Journaled != taken[c] {
 			t.Errorf("seed %d: %+v of %d", seed, a, taken[c])
 		}
 	}

@@ -66,11 +66,12 @@ type proposalResult struct {
 // runner holds the state of Run.
 type runner struct {
 	*Intake
-	streams            []*stream // the most urgent first
-	results            chan proposalResult
-	proposalsInFlight  int
-	spoolFailedAt      time.Time // last failed write to the spool; it is retried a second later
-	unspooledListSaved bool      // the spool holds a non-empty list of the batches that are only in memory; see recordUnspooled
+	streams           []*stream // the most urgent first
+	results           chan proposalResult
+	proposalsInFlight int
+	spoolFailedAt     time.Time // last failed write to the spool; it is retried a second later
+	// the spool holds a non-empty list of the batches that are only in memory; see recordUnspooled
+	unspooledListSaved bool
 
 	// These are empty, and reused to avoid allocations.
 	spare   []item

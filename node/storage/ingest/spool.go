@@ -27,8 +27,9 @@ const (
 	segmentBytesMax   = 8 << 20
 	frameBytesMax     = journal.PackedBytesMax + 4096
 	frameHeaderBytes  = 8
-	freeBytesMin      = 64 << 20             // left on the disk for everything else
-	segmentAgeMax     = 365 * 24 * time.Hour // older batches could be applied twice: the ledger remembers their numbers for only 13 months
+	freeBytesMin      = 64 << 20 // left on the disk for everything else
+	// older batches could be applied twice: the ledger remembers their numbers for only 13 months
+	segmentAgeMax = 365 * 24 * time.Hour
 )
 
 // ErrSpoolFull means that the spool has reached its size limit, or the disk is nearly full.

@@ -198,7 +198,8 @@ func (s *Service) adoptFrom(ctx context.Context, p *peer, owner string) error {
 		if err := s.fetch(ctx, p, owner, name, size); err != nil {
 			return err
 		}
-		if err := s.send(ctx, name, size); err != nil { // replicate it first, so that two copies remain after the removal
+		// replicate it first, so that two copies remain after the removal
+		if err := s.send(ctx, name, size); err != nil {
 			return err
 		}
 		if err := s.call(ctx, p, header{Op: opRemove, Owner: owner, Name: name}, nil, nil); err != nil {

@@ -19,8 +19,9 @@ import (
 
 const (
 	fileBytesDefault = 32 << 20
-	freeMinDefault   = 1536 << 20 // bytes to leave free; more than the 1 GiB that the event store leaves, so that copies stop first
-	fileAgeMax       = 24 * time.Hour
+	// bytes to leave free; more than the 1 GiB that the event store leaves, so that copies stop first
+	freeMinDefault = 1536 << 20
+	fileAgeMax     = 24 * time.Hour
 	// minCopyDeadline is how long the health check tolerates a missing copy, even if Config.CopyTimeout is shorter.
 	minCopyDeadline = 5 * time.Second
 	retryInterval   = 2 * time.Second

@@ -8,9 +8,10 @@ import (
 )
 
 const (
-	ownQuotaBytes          = 4 << 30   // for the data of this site, over all collections
-	lowerSiteQuotaBytes    = 256 << 20 // for each site below
-	withinCountyQuotaBytes = 512 << 20 // shared by all sites below one county, because the county could create any number of them
+	ownQuotaBytes       = 4 << 30   // for the data of this site, over all collections
+	lowerSiteQuotaBytes = 256 << 20 // for each site below
+	// shared by all sites below one county, because the county could create any number of them
+	withinCountyQuotaBytes = 512 << 20
 
 	// countyDigits is the length of a county's site code. The sites below a county have longer codes that begin with
 	// it.

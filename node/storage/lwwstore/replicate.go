@@ -199,7 +199,8 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 	if err == nil {
 		err = s.loadCursor(&cursor)
 	}
-	signed := false // whether each page is followed by certificate chains and proofs (the signatures of the entries' origins)
+	// whether each page is followed by certificate chains and proofs (the signatures of the entries' origins)
+	signed := false
 	for err == nil {
 		// Send the position: first the one to resume from, and afterwards as the acknowledgement of each page.
 		if _, err = conn.Write(encodeUint64(cursor.number)); err != nil {

@@ -19,8 +19,9 @@ import (
 const (
 	// maxClockSkew is how far a child's timestamp may be in the future. Beyond that it is replaced by the arrival time,
 	// because valid later writes would otherwise lose to it.
-	maxClockSkew  = 10 * time.Minute
-	fallbackTTL   = 90 * 24 * time.Hour // lifetime of tombstones, and of the items of collections that only a newer version knows
+	maxClockSkew = 10 * time.Minute
+	// lifetime of tombstones, and of the items of collections that only a newer version knows
+	fallbackTTL   = 90 * 24 * time.Hour
 	sweepInterval = time.Hour
 )
 
@@ -63,8 +64,9 @@ type Store struct {
 	changed atomic.Pointer[chan struct{}]
 
 	refused, unreadable atomic.Uint64
-	overLimit           [2]atomic.Uint64 // items refused because of Config.Bytes and Config.BytesBelow; included in refused
-	lastRefusal         atomic.Pointer[refusal]
+	// items refused because of Config.Bytes and Config.BytesBelow; included in refused
+	overLimit   [2]atomic.Uint64
+	lastRefusal atomic.Pointer[refusal]
 
 	inbound inboundSessions
 }

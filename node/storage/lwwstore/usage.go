@@ -54,7 +54,8 @@ func (s *Store) totalsIndex(origin identity.Site) int {
 func (s *Store) loadTotals(t tables, into *totals) {
 	c := t.counters.Cursor()
 	for k, v := c.First(); k != nil; k, v = c.Next() {
-		if strings.Count(string(k), "\x00") < 2 { // the name of a collection's counter has three parts, separated by zero bytes; skip other counters
+		// the name of a collection's counter has three parts, separated by zero bytes; skip other counters
+		if strings.Count(string(k), "\x00") < 2 {
 			continue
 		}
 		// A collection has two counters per origin. The one with an empty key counts items, and the other counts

@@ -19,10 +19,12 @@ import (
 type Record struct {
 	docstore.Head
 	At              time.Time `json:"at"`
-	CompleteThrough time.Time `json:"through"`        // the restored state is complete up to this time
-	Keys            [][]byte  `json:"keys"`           // public keys with which the site signed data after CompleteThrough
-	LostNode        string    `json:"from,omitempty"` // the node that Node replaces; cleared once the lost node's work has been reassigned to Node
-	Node            string    `json:"node"`
+	CompleteThrough time.Time `json:"through"` // the restored state is complete up to this time
+	// public keys with which the site signed data after CompleteThrough
+	Keys [][]byte `json:"keys"`
+	// the node that Node replaces; cleared once the lost node's work has been reassigned to Node
+	LostNode string `json:"from,omitempty"`
+	Node     string `json:"node"`
 
 	ParentAnsweredAt time.Time `json:"asked,omitzero"`     // zero until the parent has answered
 	Returned         []string  `json:"returned,omitempty"` // the data that the parent returned
@@ -34,7 +36,8 @@ type Log struct{ *docstore.Collection[*Record] }
 
 // Open returns the log. It does no I/O.
 func Open(s *docstore.Store) Log {
-	const maxRecords = 1000 // ample: more than the number of journal epochs (fresh starts of its history) that a site may have
+	// ample: more than the number of journal epochs (fresh starts of its history) that a site may have
+	const maxRecords = 1000
 	return Log{docstore.Open[*Record](s, "restores", maxRecords)}
 }
 

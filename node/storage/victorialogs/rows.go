@@ -44,13 +44,14 @@ const (
 
 // rowEncoder encodes events as rows. It is reused for many batches.
 type rowEncoder struct {
-	node             string
-	account          uint32
-	encryptor        ValueEncryptor // nil = no encryption
-	streams          *streamAssigner
-	words            logsql.Words
-	bytes            []byte
-	lastRowWithField []uint32 // indexed by event.Name: the number of the last row that had the field; detects duplicate fields
+	node      string
+	account   uint32
+	encryptor ValueEncryptor // nil = no encryption
+	streams   *streamAssigner
+	words     logsql.Words
+	bytes     []byte
+	// indexed by event.Name: the number of the last row that had the field; detects duplicate fields
+	lastRowWithField []uint32
 	rowNumber        uint32
 	customNames      []string    // this row's custom field names, which are those not predefined as an event.Name
 	spans            []fieldSpan // the fields of this row
@@ -334,7 +335,8 @@ func (r *rowEncoder) addScalar(e *event.Event, f *event.Field) {
 	if raw != nil && !utf8.Valid(raw) {
 		raw = escapeInvalidUTF8(nil, raw)
 	}
-	if raw == nil && r.encryptor != nil && !f.Name().Known() { // pass a number in a custom field to the encryptor too, because it may be a phone number
+	// pass a number in a custom field to the encryptor too, because it may be a phone number
+	if raw == nil && r.encryptor != nil && !f.Name().Known() {
 		raw = e.AppendValue(nil, f)
 	}
 	switch {

@@ -19,9 +19,10 @@ import (
 
 // Options specify which optional variations preserve a table's meaning. All other variations always do.
 type Options struct {
-	Fields []table.Field // a heading that is the Name or ZH (Chinese name) of one of these fields may be replaced by the other
-	Folded []int         // columns that may be written in full-width characters, or with invisible marks
-	Dates  []int         // columns of dates like 2026-01-05, which may be written in other ways
+	// a heading that is the Name or ZH (Chinese name) of one of these fields may be replaced by the other
+	Fields []table.Field
+	Folded []int // columns that may be written in full-width characters, or with invisible marks
+	Dates  []int // columns of dates like 2026-01-05, which may be written in other ways
 	NoXLSX bool
 }
 

@@ -80,7 +80,8 @@ func Scan(ctx context.Context, root string, patterns []string, old Index) (Index
 	root = strings.TrimSuffix(root, "/")
 	now := time.Now()
 	index := Index{Patterns: patterns, Files: make(map[string]File, len(old.Files))}
-	freeSlots := filesMax - len(old.Files) // Known files keep their slots, so that a flood of new files cannot push them out.
+	// Known files keep their slots, so that a flood of new files cannot push them out.
+	freeSlots := filesMax - len(old.Files)
 	var changes []Change
 	var patternFiles int // files of the current pattern
 	scanEntry := func(path string, d fs.DirEntry, err error) error {

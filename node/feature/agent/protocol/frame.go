@@ -21,8 +21,9 @@ const (
 	SampleMax = 1 << 20
 	ListMax   = 256 // items in a list, unless the field has a maxItems tag
 
-	textMax   = 512
-	valuesMax = 100_000 // JSON values in a message; limited because a three-byte value can take a hundred bytes once decoded
+	textMax = 512
+	// JSON values in a message; limited because a three-byte value can take a hundred bytes once decoded
+	valuesMax = 100_000
 )
 
 // ErrMalformed means that a frame is oversized or cannot be decoded.

@@ -20,8 +20,9 @@ import (
 type Hello struct {
 	Host       string `json:"host"`
 	Invitation string `json:"invitation,omitempty"` // the Secret of a Token
-	Fetch      string `json:"fetch,omitempty"`      // ID of the order (an instruction from the site) whose file is requested, from Offset on
-	Offset     int64  `json:"offset,omitempty"`
+	// ID of the order (an instruction from the site) whose file is requested, from Offset on
+	Fetch  string `json:"fetch,omitempty"`
+	Offset int64  `json:"offset,omitempty"`
 }
 
 // Welcome answers a Hello.
@@ -66,12 +67,13 @@ type Condition struct {
 // Report is the status that a host sends at a check-in. An order in the reply must repeat Nonce, which prevents replay.
 // NextKey is the fingerprint of the host's new key during a renewal.
 type Report struct {
-	Nonce     string             `json:"nonce"`
-	Condition Condition          `json:"condition"`
-	Digest    string             `json:"digest"` // digest of the host's findings
-	Findings  *Findings          `json:"findings,omitempty"`
-	Baseline  string             `json:"baseline"` // digest of the host's copy of the baseline checks that the site defines
-	Changes   []integrity.Change `json:"changes,omitempty"`
+	Nonce     string    `json:"nonce"`
+	Condition Condition `json:"condition"`
+	Digest    string    `json:"digest"` // digest of the host's findings
+	Findings  *Findings `json:"findings,omitempty"`
+	// digest of the host's copy of the baseline checks that the site defines
+	Baseline string             `json:"baseline"`
+	Changes  []integrity.Change `json:"changes,omitempty"`
 	// Changes lists unexplained changes to monitored files. OmittedChanges is the number of further changes that did
 	// not fit in that list.
 	OmittedChanges uint16               `json:"untold,omitempty"`

@@ -31,9 +31,10 @@ type TraceEvidenceRequest struct {
 
 func businessRoutes(router *api.Router, m *Module) {
 	const tag = "business"
-	api.Handle(router, tag, BusinessSystems, func(ctx context.Context, in *BusinessSystemsInput) ([]*appaudit.System, error) {
-		return m.Systems(ctx, in.Days)
-	})
+	api.Handle(router, tag, BusinessSystems,
+		func(ctx context.Context, in *BusinessSystemsInput) ([]*appaudit.System, error) {
+			return m.Systems(ctx, in.Days)
+		})
 
 	api.Handle(router, tag, BusinessGraph, func(ctx context.Context, in *BusinessGraphInput) (appaudit.Graph, error) {
 		return m.Graph(ctx, in.Site, in.Name, in.Days)

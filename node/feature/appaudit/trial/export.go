@@ -144,7 +144,8 @@ func (s *skippedRecords) add(place string, reason error) {
 
 func (p *player) noteSkipped(path string, s skippedRecords) {
 	if s.count > 0 {
-		p.warnings = append(p.warnings, fmt.Errorf("%s: %d records are left out, the first at %w", path, s.count, s.first))
+		p.warnings = append(p.warnings,
+			fmt.Errorf("%s: %d records are left out, the first at %w", path, s.count, s.first))
 	}
 }
 

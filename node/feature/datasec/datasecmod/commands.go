@@ -97,7 +97,9 @@ func dataSearchCommand() command.Command {
 					// alerts). The "!" limits the scope to this site. The posture's alerts are not needed, so request
 					// only one day of them.
 					p, err = DataPosture.Call(ctx, c, DataPostureInput{Scope: triage.Scope(status.Site + "!"), Days: 1})
-					matching := slices.DeleteFunc(p.Sources, func(s datasec.Summary) bool { return s.Name != f.Args[0] })
+					matching := slices.DeleteFunc(p.Sources, func(s datasec.Summary) bool {
+						return s.Name != f.Args[0]
+					})
 					switch {
 					case err != nil:
 						// The error ends the loop, and is returned below.

@@ -9,9 +9,11 @@ import (
 )
 
 const (
-	alarmAfter   = 30 * time.Second // a switch that renegotiates its link is not an outage
-	clearAfter   = 5 * time.Minute  // so that a flapping link counts as one outage
-	dropStepsMin = 3                // dropStepsMin is the number of ten-second intervals with drops that warrants an alert. A single burst may span two.
+	alarmAfter = 30 * time.Second // a switch that renegotiates its link is not an outage
+	clearAfter = 5 * time.Minute  // so that a flapping link counts as one outage
+	// dropStepsMin is the number of ten-second intervals with drops that warrants an alert. A single burst may span
+	// two.
+	dropStepsMin = 3
 )
 
 // Alarm raises alerts about outages of capture sources. An outage is a blind spot in which a source has no traffic or

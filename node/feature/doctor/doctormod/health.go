@@ -61,7 +61,8 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	for _, f := range m.Health.Report(ctx).Findings {
 		// The summary that the site sends along with this report already covers links, clocks and the sites below.
 		inSummary := slices.Contains([]string{"parent", "topology", "sites", "clock"}, f.Name)
-		reportedAsBlindSpot := f.Name == "capture" && f.State == telemetry.Degraded // the loop over the blind spots adds it
+		// the loop over the blind spots adds it
+		reportedAsBlindSpot := f.Name == "capture" && f.State == telemetry.Degraded
 		// Skip healthy checks and those that are reported elsewhere. If the ledger refuses writes, the switch above has
 		// already reported the cause of failed ledger and intake checks.
 		reportedAsRefusal := refusal != nil && (f.Name == sitehealth.Ledger || f.Name == "intake")

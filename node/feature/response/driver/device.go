@@ -39,7 +39,8 @@ func (d *Device) Check() error {
 		}
 	}
 	for name, defaultValue := range d.Profile.Settings {
-		if value := cmp.Or(d.Settings[name], defaultValue); !safeWord.MatchString(value) || len(value) > maxExtractedBytes {
+		if value := cmp.Or(d.Settings[name],
+			defaultValue); !safeWord.MatchString(value) || len(value) > maxExtractedBytes {
 			return fmt.Errorf("the setting %s wants one word of letters, digits and _.:/+=@-", name)
 		}
 	}

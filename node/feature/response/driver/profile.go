@@ -36,11 +36,12 @@ type Profile struct {
 	Prompt      string            `yaml:"prompt"`   // pattern of the last line while a shell waits for input
 	Error       string            `yaml:"error"`    // pattern that marks a response as a refusal
 	BusyPattern string            `yaml:"busy"`     // pattern that marks a response as "try again later"
-	Signing     string            `yaml:"sign"`     // how requests are authenticated: basic, alibaba, huawei, or tencent/SERVICE
-	Headers     map[string]string `yaml:"headers"`
-	Open        []Step            `yaml:"open"`  // steps that log in and turn off paging
-	Close       []Step            `yaml:"close"` // steps that log out
-	Acts        map[string]Act    `yaml:"acts"`
+	// how requests are authenticated: basic, alibaba, huawei, or tencent/SERVICE
+	Signing string            `yaml:"sign"`
+	Headers map[string]string `yaml:"headers"`
+	Open    []Step            `yaml:"open"`  // steps that log in and turn off paging
+	Close   []Step            `yaml:"close"` // steps that log out
+	Acts    map[string]Act    `yaml:"acts"`
 
 	prompt, refusal, busy *regexp.Regexp
 }
@@ -49,11 +50,12 @@ type Profile struct {
 type Act struct {
 	// Find holds read-only steps. The values that they extract from responses (see Step.Keep) are available to all
 	// other steps, even after a restart.
-	Find       []Step        `yaml:"find"`
-	Do         []Step        `yaml:"do"`
-	Check      Check         `yaml:"check"`
-	Undo       []Step        `yaml:"undo"`
-	Lease      time.Duration `yaml:"lease"`  // upper bound of ${seconds}, the duration given to the device; Do is repeated before it ends
+	Find  []Step `yaml:"find"`
+	Do    []Step `yaml:"do"`
+	Check Check  `yaml:"check"`
+	Undo  []Step `yaml:"undo"`
+	// upper bound of ${seconds}, the duration given to the device; Do is repeated before it ends
+	Lease      time.Duration `yaml:"lease"`
 	SettleTime time.Duration `yaml:"settle"` // how long a change may take to become visible
 }
 
@@ -81,8 +83,9 @@ type Step struct {
 // Absent is set, a response that matches neither pattern is an error. If it is empty, any response that does not match
 // Present means that the action is not in force.
 type Check struct {
-	Step     `yaml:",inline"`
-	Selector string `yaml:"at"` // optional; Present is matched only against the values that it selects, joined by commas
+	Step `yaml:",inline"`
+	// optional; Present is matched only against the values that it selects, joined by commas
+	Selector string `yaml:"at"`
 	Present  string `yaml:"present"`
 	Absent   string `yaml:"absent"` // may also match a refusal; if empty, every response that does not match Present
 }
@@ -134,7 +137,8 @@ func (p *Profile) check() (err error) {
 	switch {
 	case !slices.Contains([]string{ViaSSH, ViaShell, ViaHTTP, ViaScript, ViaAgent}, p.Via):
 		return fmt.Errorf("via is ssh, shell, http, script or agent, not %q", p.Via)
-	case !slices.Contains([]string{"", "basic", "alibaba", "huawei"}, p.Signing) && !strings.HasPrefix(p.Signing, "tencent/"):
+	case !slices.Contains([]string{"", "basic", "alibaba", "huawei"}, p.Signing) &&
+		!strings.HasPrefix(p.Signing, "tencent/"):
 		return fmt.Errorf("sign is basic, alibaba, huawei or tencent/SERVICE, not %q", p.Signing)
 	case p.Via == ViaShell && p.Prompt == "":
 		return errors.New("a shell profile requires prompt")

@@ -249,7 +249,8 @@ func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Va
 		e.Error = err.Error()
 		return "", err
 	}
-	profileStep, _ := v.fillStep(Step{Headers: s.profile.Headers}) // ignore the error: during login, the token for these headers is not known yet
+	// ignore the error: during login, the token for these headers is not known yet
+	profileStep, _ := v.fillStep(Step{Headers: s.profile.Headers})
 	maps.Copy(profileStep.Headers, step.Headers)
 	step.Headers = profileStep.Headers
 

@@ -100,7 +100,8 @@ func (m *Module) open(h *module.Host) error {
 	m.Counter("fengsui_linkage_troubles_total", "Acts that failed, could not be undone, or were held back.",
 		m.svc.Failures.Load)
 	m.Counter("fengsui_linkage_orders_held_total",
-		"Orders that had to wait because their alert came from logs, or for two-person approval.", m.svc.HeldOrders.Load)
+		"Orders that had to wait because their alert came from logs, or for two-person approval.",
+		m.svc.HeldOrders.Load)
 	// Services start in ascending Order and stop in reverse, and Why gives the reason for the position. This service
 	// proposes ledger commands and writes to cases. Budget is its shutdown timeout.
 	m.Lifecycle.Add(lifecycle.Service{

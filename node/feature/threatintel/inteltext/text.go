@@ -169,7 +169,8 @@ func (te Text) Details(d threatintel.Details) (out string) {
 	return out +
 		"\n" +
 		// Hunted lists the sites that have searched their stored events for the indicator.
-		te.Line("%s; stored events were searched at: %s", first, cmp.Or(strings.Join(d.SearchedSites, " "), te.T("no site"))) +
+		te.Line("%s; stored events were searched at: %s", first,
+			cmp.Or(strings.Join(d.SearchedSites, " "), te.T("no site"))) +
 		table(te, d.Sightings, []string{"site", "first", "last", "stored", "hits", "today"},
 			func(s threatintel.Sighting) []any {
 				return []any{

@@ -32,7 +32,8 @@ const (
 // index groups the reports by the ID of their item (an indicator or a lesson), oldest first. If this site also shares
 // the item, its own report comes last.
 type index struct {
-	changes       [2]uint64 // change counters of the reports and of the outbox (the items that this site shares) when the index was built
+	// change counters of the reports and of the outbox (the items that this site shares) when the index was built
+	changes       [2]uint64
 	byID          map[string][]*report
 	prefixLengths []int // prefix lengths of the reported networks
 }

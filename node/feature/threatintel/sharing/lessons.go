@@ -204,7 +204,8 @@ func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
 			if err != nil {
 				d.report.State, d.report.InForce, d.report.Reason = wire.StateRefused, 0, fmt.Sprintf("%.300s", err)
 			}
-			if st.Issuer == s.cfg.Site { // this site's own policy: its lessons are read from the document store, which has them sooner
+			// this site's own policy: its lessons are read from the document store, which has them sooner
+			if st.Issuer == s.cfg.Site {
 				d.lessons = nil
 			}
 		}

@@ -122,9 +122,10 @@ func New(cfg Config) *Service {
 // bookmark records how far the site has sent its outbox, or how far it has read one kind of record.
 type bookmark struct {
 	docstore.Head
-	Position     uint64           `json:"position,omitempty"`
-	Route        string           `json:"route,omitempty"` // the parent and the certificate when the whole outbox was last sent
-	LastFullSend time.Time        `json:"began,omitzero"`  // when the whole outbox was last sent
+	Position uint64 `json:"position,omitempty"`
+	// the parent and the certificate when the whole outbox was last sent
+	Route        string           `json:"route,omitempty"`
+	LastFullSend time.Time        `json:"began,omitzero"` // when the whole outbox was last sent
 	Refused      []RefusedReports `json:"refused,omitempty"`
 }
 

@@ -115,7 +115,9 @@ func intelContent(e command.Env, name string, compress bool) (content []byte, re
 //
 // The action calls values after the flags have been parsed, so values may also fill in fields of d from the flags and
 // arguments.
-func intelDecisionAction(f *command.Flags, d *threatintel.Decision, doneWord string, values func() []string) command.Action {
+func intelDecisionAction(
+	f *command.Flags, d *threatintel.Decision, doneWord string, values func() []string,
+) command.Action {
 	return func(ctx context.Context, c *api.Client) error {
 		f.Rows("")
 		// Each iteration stores the next value in d.
@@ -188,9 +190,10 @@ func intelRemoveCommand() command.Command {
 		`What sources report about the value is kept; "intel dismiss" overrides them.
 
     fengsui intel remove 203.0.113.150:3333`, func(f *command.Flags) command.Action {
-			withdraw := intelDecisionAction(f, &threatintel.Decision{Act: threatintel.Withdraw}, "withdrawn", func() []string {
-				return f.Args
-			})
+			withdraw := intelDecisionAction(f, &threatintel.Decision{Act: threatintel.Withdraw},
+				"withdrawn", func() []string {
+					return f.Args
+				})
 			return func(ctx context.Context, c *api.Client) error {
 				if err := f.Confirm(
 					"What was added, tagged or dismissed by hand for %s will be withdrawn, here and at every site below.",

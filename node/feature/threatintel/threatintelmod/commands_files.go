@@ -166,7 +166,8 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 		})
 	}
 	e.Printf("%sobjects: %s\nfor sensors: %s\n%sNothing was stored.\n",
-		readingLines(e, readings), CountsByName(e, objectCounts), CountsByName(e, sensorValueCounts), LossLines(e, omitted.List()))
+		readingLines(e, readings), CountsByName(e, objectCounts), CountsByName(e, sensorValueCounts),
+		LossLines(e, omitted.List()))
 	return nil
 }
 
@@ -227,7 +228,8 @@ func (f *intelFlags) write(c *threat.Collection, format, out string) ([]document
 		if err == nil {
 			err = os.MkdirAll(out, 0o750)
 		}
-		for _, name := range slices.Sorted(maps.Keys(files)) { // in sorted order, the feed's manifest is written after the events that it lists
+		// in sorted order, the feed's manifest is written after the events that it lists
+		for _, name := range slices.Sorted(maps.Keys(files)) {
 			if err == nil {
 				err = os.WriteFile(filepath.Join(out, name), files[name], 0o640)
 			}
@@ -260,7 +262,8 @@ func rowSummaryLines(e command.Env, rows flat.Account, summary *table.Summary) s
 		return ""
 	}
 	lines := []string{
-		e.Sprintf("rows: %d, read: %d, skipped in whole or in part: %d", rows.Rows, rows.Rows-rows.Skipped, rows.Skipped),
+		e.Sprintf("rows: %d, read: %d, skipped in whole or in part: %d", rows.Rows, rows.Rows-rows.Skipped,
+			rows.Skipped),
 	}
 	if summary != nil {
 		var headings []string

@@ -135,7 +135,8 @@ func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, emit fu
 			// Stop at the end that was read above, so that a flood of alerts does not keep the other work waiting.
 			return position < end
 		})
-	if errors.Is(err, records.ErrIncomplete) { // the reader has already reported the damaged file that made the read incomplete
+	// the reader has already reported the damaged file that made the read incomplete
+	if errors.Is(err, records.ErrIncomplete) {
 		err = nil
 	}
 	return next, err

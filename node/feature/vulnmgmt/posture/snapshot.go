@@ -71,12 +71,13 @@ type hop struct {
 type snapshot struct {
 	scope           string
 	at, cachedUntil time.Time
-	partial         bool              // the list of alerts is incomplete
-	ranking         *vulnmgmt.Ranking // its cache already holds every vulnerability definition, so using it modifies nothing
-	assets          []*assetState     // highest risk first
-	byKey           map[assetKey]*assetState
-	paths           [][]hop
-	censuses        censuses
+	partial         bool // the list of alerts is incomplete
+	// its cache already holds every vulnerability definition, so using it modifies nothing
+	ranking  *vulnmgmt.Ranking
+	assets   []*assetState // highest risk first
+	byKey    map[assetKey]*assetState
+	paths    [][]hop
+	censuses censuses
 }
 
 // A snapshot of at least cacheMinAssets assets is slow to build, so it is cached for cacheTTL.

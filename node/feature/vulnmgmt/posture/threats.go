@@ -90,7 +90,12 @@ func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) 
 		}
 		for vulnerability := range snap.vulnerabilities(s) {
 			if isPotentialThreat(vulnerability, s, signatures[vulnerability.Number]) {
-				potential.add(s, Threat{Kind: "flaw", Value: vulnerability.Number, Title: vulnerability.Title, TitleZH: vulnerability.TitleZH})
+				potential.add(s, Threat{
+					Kind:    "flaw",
+					Value:   vulnerability.Number,
+					Title:   vulnerability.Title,
+					TitleZH: vulnerability.TitleZH,
+				})
 			}
 		}
 	}

@@ -39,10 +39,11 @@ var (
 
 // Attachment is a file that a page links to, as it was last read.
 type Attachment struct {
-	URL         string    `json:"url"`
-	Page        string    `json:"page"`
-	Name        string    `json:"name,omitempty"`  // not the file's name, but the extension that marks it as a document
-	Unconfirmed bool      `json:"guess,omitempty"` // the link is only a guess: no response has shown yet that it leads to a file
+	URL  string `json:"url"`
+	Page string `json:"page"`
+	Name string `json:"name,omitempty"` // not the file's name, but the extension that marks it as a document
+	// the link is only a guess: no response has shown yet that it leads to a file
+	Unconfirmed bool      `json:"guess,omitempty"`
 	LastAttempt time.Time `json:"tried,omitzero"`
 	Sum         []byte    `json:"sum,omitempty"` // hash of content that need not be read again
 	// LeakCounts gives the counts of the personal data, such as ID numbers, in the file. It is "" if nothing leaks.
@@ -149,7 +150,9 @@ func collectRefs(p *webpage.Page) []webpage.Ref {
 //
 // If p is not the front page but a page linked from it, a few links of unknown type are recorded too, as guesses.
 // frontLinks holds the URLs that the front page links to.
-func (c Checker) discoverAttachments(address string, p *webpage.Page, frontLinks map[string]bool, known *PageResources) {
+func (c Checker) discoverAttachments(
+	address string, p *webpage.Page, frontLinks map[string]bool, known *PageResources,
+) {
 	const guessesMax = 8
 	const maxURLBytes = 1000
 	linked := map[string]bool{}

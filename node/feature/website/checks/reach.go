@@ -39,7 +39,8 @@ func ReachabilitySigns(a *fetch.Answer, now time.Time) (signs []webpage.Sign) {
 	}
 	switch netErr, isNetErr := errors.AsType[*net.OpError](a.Err); {
 	case isNetErr:
-		add(Down, "the connection fails", "连接失败", netErr.Err) // The inner error omits the local port, which differs for each connection.
+		// The inner error omits the local port, which differs for each connection.
+		add(Down, "the connection fails", "连接失败", netErr.Err)
 	case a.Err != nil:
 		add(Down, "no whole page comes", "取不到完整页面", a.Err)
 	case slices.Contains([]int{401, 403, 412, 429, 521}, a.Status): // firewalls use the last three to challenge bots

@@ -22,7 +22,10 @@ type Parsers struct {
 
 // NewParsers returns a Parsers with all slots free.
 func NewParsers() *Parsers {
-	return &Parsers{parseSlots: make(chan struct{}, maxConcurrentParses), attachmentSlots: make(chan struct{}, maxConcurrentReads)}
+	return &Parsers{
+		parseSlots:      make(chan struct{}, maxConcurrentParses),
+		attachmentSlots: make(chan struct{}, maxConcurrentReads),
+	}
 }
 
 // Waits returns how many pages had to wait for a slot.

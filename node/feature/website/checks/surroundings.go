@@ -199,7 +199,9 @@ func (c Checker) CheckLinks(ctx context.Context, p *webpage.Page, known *PageRes
 		frontLinks[link] = true
 	}
 	// Forget the attachments of pages that are no longer linked, unless they are still queued.
-	known.removeAttachments(func(a Attachment) bool { return !frontLinks[a.Page] && a.UnreadReason != errQueued.Error() })
+	known.removeAttachments(func(a Attachment) bool {
+		return !frontLinks[a.Page] && a.UnreadReason != errQueued.Error()
+	})
 	if len(known.Attachments) < attachmentsMax {
 		known.OverflowPage = ""
 	}

@@ -103,7 +103,8 @@ func showMasked(e command.Env, original, maskedEvent *event.Event) error {
 	// A list occupies several entries of fields. End returns the index after the whole value.
 	for i := 0; i < len(fields); i = original.End(i) {
 		name := original.NameOf(&fields[i])
-		if masked := maskedEvent.TextOf(name); fields[i].Name() != event.EventOriginal && masked != original.TextOf(name) {
+		if masked := maskedEvent.TextOf(name); fields[i].Name() != event.EventOriginal &&
+			masked != original.TextOf(name) {
 			if masked == "" {
 				masked = e.T("(left out)")
 			}

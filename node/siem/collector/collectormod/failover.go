@@ -20,7 +20,8 @@ func (m *Module) openFailover() {
 		Grace:     failover.Grace,
 		Logger:    m.Log.With("part", "logs"),
 		WaitCurrent: func(ctx context.Context) error {
-			if n := len(m.mesh.Voters()); n == 1 || n == 2 { // with one or two voters, every quorum includes this node, so it cannot have missed a commit
+			// with one or two voters, every quorum includes this node, so it cannot have missed a commit
+			if n := len(m.mesh.Voters()); n == 1 || n == 2 {
 				return nil
 			}
 			return m.Cluster.Catchup(ctx)

@@ -59,7 +59,8 @@ func (m *Module) openCollector() error {
 	}
 	// The collector reads the journal back after a crash, so that it does not collect the last lines of files twice.
 	cfg.History = m.events.Journal
-	cfg.TLS = func() (*tls.Config, error) { return m.CA.TLS() } // deferred: it needs the ledger, which has no leader yet
+	// deferred: it needs the ledger, which has no leader yet
+	cfg.TLS = func() (*tls.Config, error) { return m.CA.TLS() }
 	// Tag each event with the network zones, locations, assets and threat indicators of its addresses.
 	cfg.Address = func(e *event.Event) {
 		m.enrich.Zones.Tag(e)

@@ -115,7 +115,9 @@ Each rule that matched is one line: level, events, files, id, title.
 				if err != nil {
 					return command.Usagef("--until: %v", err)
 				}
-				hasUnknownStore := slices.ContainsFunc(stores, func(s string) bool { return s != "logs" && s != "events" })
+				hasUnknownStore := slices.ContainsFunc(stores, func(s string) bool {
+					return s != "logs" && s != "events"
+				})
 				if hasUnknownStore || len(cfg.Logs) > 0 {
 					return command.Usagef("--in wants logs, events or both, and no --logs")
 				}

@@ -160,7 +160,8 @@ func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, 
 	t.Stream = make([]Chunk, len(shown))
 	remaining := budget(shownMax)
 	for n := range shown {
-		i := (alertIndex - from + n) % len(shown) // Render the alert's chunk and those after it first, because the budget of shown bytes may run out.
+		// Render the alert's chunk and those after it first, because the budget of shown bytes may run out.
+		i := (alertIndex - from + n) % len(shown)
 		ch := shown[i]
 		t.Stream[i] = Chunk{
 			FromClient: ch.dir == flow.ToServer,

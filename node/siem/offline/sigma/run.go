@@ -177,7 +177,8 @@ func (r *run) evaluateEvent(e *event.Event) {
 	}
 }
 
-// correlateBuffered feeds the buffered events to the correlations in time order, records their findings, and empties the buffer.
+// correlateBuffered feeds the buffered events to the correlations in time order, records their findings, and empties
+// the buffer.
 func (r *run) correlateBuffered() {
 	order := make([]int, r.buffered.Len())
 	times := make([]int64, r.buffered.Len())

@@ -111,7 +111,8 @@ func (m *Module) Resume(ctx context.Context, r ResumeRequest) (out api.Balance, 
 	isTopSite := m.Parent() == nil
 	all, err := m.Reader.Balance(isTopSite)
 	for _, balance := range all.Streams {
-		if balance.Origin == stream.Origin.String() && balance.Epoch == stream.Epoch && balance.Class == stream.Class.Word() {
+		if balance.Origin == stream.Origin.String() && balance.Epoch == stream.Epoch &&
+			balance.Class == stream.Class.Word() {
 			out = balance
 		}
 	}

@@ -116,7 +116,8 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 		return r, nil, command.Usagef("--until: %v", err)
 	}
 	_, utcOffset := time.Now().In(zone).Zone()
-	r.Offset = -time.Duration(utcOffset) * time.Second // shifts the time buckets of --each, so that days begin at midnight in zone
+	// shifts the time buckets of --each, so that days begin at midnight in zone
+	r.Offset = -time.Duration(utcOffset) * time.Second
 	switch {
 	case !slices.Contains([]string{"alerts", "events", "logs"}, r.Store):
 		return r, nil, command.Usagef("--in %s: want alerts, events or logs", r.Store)
@@ -190,7 +191,8 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 	} else if err = showAnswer(e, &request, &r, zone); err == nil {
 		err = showSites(e, &request, &r)
 	}
-	if err == nil && e.Format() != "" && !request.Count { // -o FORMAT prints only the rows, so report the status of the sites separately
+	// -o FORMAT prints only the rows, so report the status of the sites separately
+	if err == nil && e.Format() != "" && !request.Count {
 		err = showSites(e, &request, &r)
 	}
 	if err == nil && *f.strict { // checked here rather than by the node, so that the results are still shown

@@ -68,7 +68,8 @@ func checkComplete(page *api.QueryResult) error {
 // alertFields converts an alert to the field names used in searches. Every field is always present, because the first
 // page determines a table's columns.
 func alertFields(a *api.Alert) map[string]string {
-	number := func(n uint64) string { return strings.TrimPrefix(strconv.FormatUint(n, 10), "0") } // 0 becomes ""; no other number starts with 0
+	// 0 becomes ""; no other number starts with 0
+	number := func(n uint64) string { return strings.TrimPrefix(strconv.FormatUint(n, 10), "0") }
 	return map[string]string{
 		"@timestamp": a.When().UTC().Format(time.RFC3339Nano),
 		"event.id":   a.ID,

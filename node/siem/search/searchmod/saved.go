@@ -11,7 +11,11 @@ import (
 )
 
 func (m *Module) savedSearches() *savedsearch.Service {
-	return &savedsearch.Service{Ledger: m.Table(schema.TableSearches), Sealer: m.Cred.Sealer, WaitApplied: m.WaitApplied}
+	return &savedsearch.Service{
+		Ledger:      m.Table(schema.TableSearches),
+		Sealer:      m.Cred.Sealer,
+		WaitApplied: m.WaitApplied,
+	}
 }
 
 // Saved lists the caller's saved searches, and the shared ones.

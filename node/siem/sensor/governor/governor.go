@@ -70,8 +70,9 @@ type Config struct {
 // These constants control when the load level changes and when memory is released.
 const (
 	sampleInterval   = time.Second
-	riseAfterSamples = 2  // consecutive samples above a limit that raise the level
-	fallAfterSamples = 10 // consecutive samples that lower the level, with CPU below fallBelowShare of its limit and memory within its limit
+	riseAfterSamples = 2 // consecutive samples above a limit that raise the level
+	// consecutive samples that lower the level, with CPU below fallBelowShare of its limit and memory within its limit
+	fallAfterSamples = 10
 	fallBelowShare   = 0.8
 	// softLimitShare is the share of the memory limit that is set as the runtime's soft limit, so that GC runs before
 	// the limit is reached.

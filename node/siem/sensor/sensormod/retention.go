@@ -20,9 +20,10 @@ import (
 const EvidenceDir = "evidence"
 
 const (
-	reviewInterval      = time.Minute      // how often incidents are looked up and losses are logged
-	decisionsTimeout    = 3 * time.Second  // how long the evidence writer waits for triage and cases
-	lossWarningDuration = 20 * time.Minute // how long a loss keeps the health check degraded; longer than monitoring waits before it reports such a check
+	reviewInterval   = time.Minute     // how often incidents are looked up and losses are logged
+	decisionsTimeout = 3 * time.Second // how long the evidence writer waits for triage and cases
+	// how long a loss keeps the health check degraded; longer than monitoring waits before it reports such a check
+	lossWarningDuration = 20 * time.Minute
 )
 
 const noSpaceMessage = "evidence has no room: close alert groups, or raise evidence.bytes"

@@ -27,7 +27,8 @@ type Note struct {
 
 // Result lists the items that were restored and those that were not.
 type Result struct {
-	Observations int `json:"observations"` // number of this site's observations, such as discovered assets and vulnerabilities
+	// number of this site's observations, such as discovered assets and vulnerabilities
+	Observations int `json:"observations"`
 	// Files and Settings are the numbers of restored files and configuration settings.
 	Files    int    `json:"files"`
 	Settings int    `json:"settings"`

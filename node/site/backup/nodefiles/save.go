@@ -151,7 +151,8 @@ func (i *nodeInfo) addReferencedFiles(files map[string]string) {
 func (i *nodeInfo) addFile(w *backup.Writer, item, path string) error {
 	file, err := os.Open(path)
 	if err != nil {
-		if !errors.Is(err, fs.ErrNotExist) { // a listed file may not exist, for example because a newer file has just replaced it
+		// a listed file may not exist, for example because a newer file has just replaced it
+		if !errors.Is(err, fs.ErrNotExist) {
 			i.ReadErrors = append(i.ReadErrors, err.Error())
 		}
 		return nil
@@ -168,7 +169,8 @@ func (i *nodeInfo) addFile(w *backup.Writer, item, path string) error {
 // filesIn lists the regular files at and below the roots, except those still being written.
 func filesIn(roots ...string) (list []string) {
 	for _, root := range roots {
-		_ = filepath.WalkDir(root, func(path string, e fs.DirEntry, err error) error { // the callback always returns nil
+		// the callback always returns nil
+		_ = filepath.WalkDir(root, func(path string, e fs.DirEntry, err error) error {
 			if err == nil && !e.IsDir() && !strings.HasSuffix(path, ".tmp") {
 				list = append(list, path)
 			}

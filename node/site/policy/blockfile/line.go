@@ -97,7 +97,8 @@ func parseLine(s string) (e parsedLine, err error) {
 	if isComment(s) {
 		return e, nil
 	}
-	if strings.HasPrefix(s, "ip ") || strings.HasPrefix(s, "cidr ") { // an indicator list names addresses to watch, which must not be blocked by mistake
+	// an indicator list names addresses to watch, which must not be blocked by mistake
+	if strings.HasPrefix(s, "ip ") || strings.HasPrefix(s, "cidr ") {
 		return e, fmt.Errorf("%.60q is a line of an indicator list: to block it, write only the address", s)
 	}
 	s = s[len(numbering.FindString(s)):]
@@ -252,7 +253,8 @@ func (l *parsedLine) check() error {
 			"table headings, and name one with --column HEADING=address")
 	}
 	word := doNotBlockWords.FindString(remark)
-	if !addressLike.MatchString(remark) { // if the remark has its own address, a word for "victim" refers to that address
+	// if the remark has its own address, a word for "victim" refers to that address
+	if !addressLike.MatchString(remark) {
 		word = cmp.Or(word, victimWords.FindString(remark))
 	}
 	if word != "" {

@@ -26,7 +26,10 @@ type member struct {
 // say who owns an address.
 func parseHomeNet(definition string, vars map[string]string) (h homeNet) {
 	definition = cmp.Or(vars["HOME_NET"], definition)
-	set, err := address.Parse(definition, func(name string) (string, bool) { value, ok := vars[name]; return value, ok })
+	set, err := address.Parse(definition, func(name string) (string, bool) {
+		value, ok := vars[name]
+		return value, ok
+	})
 	if err != nil || set.Contains(netip.IPv4Unspecified()) {
 		return h
 	}
@@ -38,7 +41,9 @@ func parseHomeNet(definition string, vars map[string]string) (h homeNet) {
 // collectMembers collects the members that a definition lists, following its variables. It includes negated members.
 // seen prevents duplicates and cycles.
 func (h *homeNet) collectMembers(definition string, vars map[string]string, seen map[string]bool) {
-	for text := range strings.FieldsFuncSeq(definition, func(r rune) bool { return strings.ContainsRune("[],! \t\r\n", r) }) {
+	for text := range strings.FieldsFuncSeq(definition, func(r rune) bool {
+		return strings.ContainsRune("[],! \t\r\n", r)
+	}) {
 		if seen[text] {
 			continue
 		}

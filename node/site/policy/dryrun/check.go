@@ -14,8 +14,10 @@ import (
 
 // Runner checks and tests drafts of rules.
 type Runner struct {
-	Options signature.Options // Options holds the site's rule variables. Its Names field must be nil, because otherwise all drafts would share one table of flowbit names.
-	HomeNet func() string     // overrides the HomeNet of Options; may be nil
+	// Options holds the site's rule variables. Its Names field must be nil, because otherwise all drafts would share
+	// one table of flowbit names.
+	Options signature.Options
+	HomeNet func() string // overrides the HomeNet of Options; may be nil
 	// running is held by Try, so that only one dry run is in progress at a time.
 	running sync.Mutex
 }

@@ -29,16 +29,19 @@ type Editor struct {
 	Issue    func(context.Context, api.PolicyRequest) (api.Policy, error)
 	// Builtin returns the built-in rules that are in force.
 	Builtin func() ([]signature.Source, []sigma.File)
-	Values  map[string][]string        // values of placeholders in Sigma rules
-	Formats map[string]listfile.Format // Formats holds the table format of each kind of policy that may be imported from a table.
+	Values  map[string][]string // values of placeholders in Sigma rules
+	// Formats holds the table format of each kind of policy that may be imported from a table.
+	Formats map[string]listfile.Format
 	// Checks holds the validation of each kind of policy, which runs before signing. A request's force option does not
 	// skip it.
 	Checks map[string]func(name string, body []byte) error
 	// Coverage returns the index of the site's own addresses.
 	Coverage func() (*coverage.Index, error)
 
-	mu              sync.Mutex
-	cachedOverrides *layer // cachedOverrides holds the site's overrides (local changes to individual rules) with their most recently computed effects.
+	mu sync.Mutex
+	// cachedOverrides holds the site's overrides (local changes to individual rules) with their most recently computed
+	// effects.
+	cachedOverrides *layer
 }
 
 // versionText returns the text of a version. If the body cannot be decoded, the text is empty and there is no error.

@@ -38,7 +38,8 @@ func SortOverrides(docs []policy.Document, store issue.Store, tree *topology.Lin
 			}
 		}
 		history, err := store.DocumentInfo(issue.Key{Issuer: issuer, Kind: d.Kind, Name: d.Name})
-		if err == nil && issue.TermsOf(history.Version(d.Version).GetHeader()).Mandatory { // a draft is not stored, so it is not mandatory
+		// a draft is not stored, so it is not mandatory
+		if err == nil && issue.TermsOf(history.Version(d.Version).GetHeader()).Mandatory {
 			// This moves mandatory policies after all others, and reverses their order.
 			rank[d.Key] = 2*len(docs) - rank[d.Key]
 		}

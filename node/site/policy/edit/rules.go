@@ -99,7 +99,8 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 			}
 		}
 	}
-	set, _ := signature.Compile(toCompile, overrides.options) // a rule that does not compile is still listed, without a level
+	// a rule that does not compile is still listed, without a level
+	set, _ := signature.Compile(toCompile, overrides.options)
 	set.Rules(func(m *signature.Meta) {
 		i, _ := strconv.Atoi(m.File)
 		r := &out.Rules[i]
@@ -116,7 +117,8 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, err error) {
 	text := dryrun.OneLine(r.Text)
 	sid := sidOf(text)
-	if !r.Off || sid == 0 { // check the syntax, except when switching a rule off: that must work for an invalid rule too
+	// check the syntax, except when switching a rule off: that must work for an invalid rule too
+	if !r.Off || sid == 0 {
 		if err := e.Runner.Refusal(r.Text); err != nil {
 			return none, err
 		}

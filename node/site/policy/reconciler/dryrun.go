@@ -25,7 +25,8 @@ type Runner struct {
 	// NewInspector returns an inspector that applies the policies that Builder has installed. If NewInspector is nil, a
 	// check only builds the draft and never installs it. In that case Builder can safely be the node's live builder.
 	NewInspector func(emit func(*alert.Alert)) pipeline.Inspector
-	Cost         func(context.Context) (uint64, error) // Cost returns the matching steps per packet of the installed policies. It is nil if their cost is negligible.
+	// Cost returns the matching steps per packet of the installed policies. It is nil if their cost is negligible.
+	Cost func(context.Context) (uint64, error)
 }
 
 // CheckDraft builds a draft together with the other policies in force, as if it had been issued. It changes nothing on

@@ -32,7 +32,8 @@ func (svc *Service) Drift(ctx context.Context) (out api.PolicyDrift, err error) 
 	}); err != nil {
 		return out, err
 	}
-	replies, missing, err := svc.querySites(ctx, reconciler.Query{Ask: reconciler.AskRunning}, reader.sites, queryTimeout)
+	replies, missing, err := svc.querySites(ctx, reconciler.Query{Ask: reconciler.AskRunning}, reader.sites,
+		queryTimeout)
 	out.Findings = []api.DriftFinding{}
 	for site, reason := range missing {
 		out.Findings = append(out.Findings, api.DriftFinding{Site: site, Finding: "unknown", Detail: reason})
@@ -88,7 +89,8 @@ func findDrift(
 	contentDiffers := issued != nil && !bytes.Equal(issued.Header.BodyDigest, running.Digest)
 	switch {
 	case running.IneffectiveReason != "":
-		return "untrue", fmt.Sprintf("version %d has no effect: %s", running.Version, wire.Clip(running.IneffectiveReason))
+		return "untrue", fmt.Sprintf("version %d has no effect: %s", running.Version,
+			wire.Clip(running.IneffectiveReason))
 	case running.Version > newest || contentDiffers:
 		return "stray", runsText + ", which is not one that this site knows"
 	// A site that the newest version does not target must run no version. The exception is the newest version's Base:

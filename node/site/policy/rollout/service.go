@@ -184,7 +184,9 @@ func (svc *Service) isKnownOnlyBelow(kind, name string) bool {
 
 // Act performs an action on a policy. verb is pause or resume for a roll-out, withdraw, hold (pin this site to a
 // version) or release (end the hold).
-func (svc *Service) Act(ctx context.Context, verb, kind, name string, act api.PolicyAction) (none api.Policy, err error) {
+func (svc *Service) Act(
+	ctx context.Context, verb, kind, name string, act api.PolicyAction,
+) (none api.Policy, err error) {
 	if verb == "hold" || verb == "release" {
 		return svc.setHold(ctx, verb == "hold", kind, name, act)
 	}

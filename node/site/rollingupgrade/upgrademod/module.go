@@ -138,7 +138,8 @@ func nodesToUpgrade(s api.TopologySite) (list []rollingupgrade.Progress) {
 		return nil
 	}
 	for _, m := range s.Nodes {
-		version, _, _ := strings.Cut(m.Version, " ") // a node of the product's first release has a remark after its version number
+		// a node of the product's first release has a remark after its version number
+		version, _, _ := strings.Cut(m.Version, " ")
 		list = append(list, rollingupgrade.Progress{
 			Site:    s.Site,
 			Node:    m.Name,

@@ -71,7 +71,8 @@ func (p *printer) addSite(s api.TopologySite, branch, stem string) {
 	if !s.Since.IsZero() {
 		since = beijing.Format(s.Since, "01-02 15:04:05")
 	}
-	alerts := s.Counts["alert"] + s.Counts["alarm"] // the most severe alerts are counted in the separate record class "alarm"
+	// the most severe alerts are counted in the separate record class "alarm"
+	alerts := s.Counts["alert"] + s.Counts["alarm"]
 	p.Row(branch+s.Site, s.Name, terminal.Word(s.Link), since, formatOffset(s.ClockOffset), s.Backlog, alerts,
 		s.Version,
 		formatNodes(p.tr, s),

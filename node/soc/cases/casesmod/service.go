@@ -37,7 +37,8 @@ func (m *Module) openCases() error {
 		return err
 	}
 	vault := archive.New(filepath.Join(m.Config.Data, catalogueFile), caseJournal{m}, m.Cred.Sealer)
-	vault.Damaged = func() { _ = m.Inventory.Quarantine(catalogueFile) } // The archive calls Damaged to set a corrupt index aside. If quarantining fails, the archive deletes the file.
+	// The archive calls Damaged to set a corrupt index aside. If quarantining fails, the archive deletes the file.
+	vault.Damaged = func() { _ = m.Inventory.Quarantine(catalogueFile) }
 	m.Engine = cases.New(cases.Config{
 		// The log holds the events of all cases, and is exchanged with other sites. Lasting means that its entries
 		// never expire.

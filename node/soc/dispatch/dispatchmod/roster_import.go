@@ -136,7 +136,8 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 						return err
 					}
 				}
-				if r != nil && !request.DryRun { // send a JSON roster through SetRoster, which nodes of earlier releases support too
+				// send a JSON roster through SetRoster, which nodes of earlier releases support too
+				if r != nil && !request.DryRun {
 					return SetRoster.Do(ctx, c, api.BodyOf(*r))
 				}
 				result, err := ImportRoster.Call(ctx, c, api.BodyOf(request))

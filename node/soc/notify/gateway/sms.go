@@ -169,7 +169,8 @@ var masRefusals = map[string]string{
 // sendMAS submits a plain message: JSON in base64, with an MD5 over its fields and the secret. The secret itself is not
 // sent.
 func (g *Gateway) sendMAS(ctx context.Context, number, text string) error {
-	text = strings.ToValidUTF8(text, "\uFFFD")                                     // JSON encoding would replace invalid bytes, so do that first to make the MAC match the text sent.
+	// JSON encoding would replace invalid bytes, so do that first to make the MAC match the text sent.
+	text = strings.ToValidUTF8(text, "\uFFFD")
 	mac := md5.Sum([]byte(g.Company + g.User + g.Secret + number + text + g.Sign)) //nolint:gosec // MAS prescribes it
 	request, err := json.Marshal(map[string]string{
 		"ecName":    g.Company,

@@ -51,7 +51,9 @@ type Case struct {
 	Units  []string          // the units (organizations) involved; each must meet its obligations separately
 	Modes  map[string]Span
 	Events []Event
-	Since  time.Time // for registers (records that are due periodically): deadlines before this time are waived; zero starts at the day, month or year of the first event
+	// for registers (records that are due periodically): deadlines before this time are waived; zero starts at the day,
+	// month or year of the first event
+	Since time.Time
 }
 
 // evaluator holds an emergency plan, a calendar and the events of a case, sorted by time. The plan's terms have an

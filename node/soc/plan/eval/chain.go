@@ -125,7 +125,8 @@ func (ev *evaluator) refuseChain(i int) (roleRefusal, orderRefusal *Refusal) {
 	})
 	if matched < 0 {
 		expected := positions[0]
-		if expected.stepIndex == len(c.Steps) { // the event is the chain's final action, so name any signature that is missing
+		// the event is the chain's final action, so name any signature that is missing
+		if expected.stepIndex == len(c.Steps) {
 			for n, s := range c.Steps {
 				if isPrerequisite(s.Event.EN) && !ev.isSigned(c, subject, n, i) {
 					return newRefusal(WrongRole, c.Clause, ev.describeStep(s)), nil

@@ -30,10 +30,11 @@ type View struct {
 
 // Verdict records whether an event met its deadline.
 type Verdict struct {
-	Late    bool
-	LateBy  time.Duration // how late
-	Days    int           // days late, for a deadline that ends with a day
-	Unclear bool          // the event is so close to the deadline that the clock error of its site leaves the outcome uncertain
+	Late   bool
+	LateBy time.Duration // how late
+	Days   int           // days late, for a deadline that ends with a day
+	// the event is so close to the deadline that the clock error of its site leaves the outcome uncertain
+	Unclear bool
 	ClockID string
 }
 

@@ -81,7 +81,8 @@ func Of(p *plan.Plan) *Outline {
 		row := Row{Name: dutyText(p, c.What, c.Via), Timed: c.Within.Word == ""}
 		if len(c.After) > 0 {
 			after := localize(p, "event", c.After[0].Event)
-			row.Note = join("，", ", ", BilingualText{after.ZH + "后", "once " + after.EN}, localize(p, "role", c.From...))
+			row.Note = join("，", ", ", BilingualText{after.ZH + "后", "once " + after.EN},
+				localize(p, "role", c.From...))
 		}
 		// May means that reporting to the roles in To is a right, not a duty.
 		if c.May {
@@ -157,7 +158,9 @@ func (o *Outline) addCriterion(p *plan.Plan, r plan.Row, rule int) {
 		row.Name = fact.Name
 		// A condition either lists the accepted values (In) or sets a numeric minimum (Least).
 		if len(c.In) > 0 {
-			accepted := slices.DeleteFunc(slices.Clone(fact.Values), func(word BilingualText) bool { return !c.Holds(word.EN) })
+			accepted := slices.DeleteFunc(slices.Clone(fact.Values), func(word BilingualText) bool {
+				return !c.Holds(word.EN)
+			})
 			answer = join("或", " or ", accepted...)
 		} else {
 			answer = BilingualText{ZH: fmt.Sprint(c.Least, " 以上"), EN: fmt.Sprint(c.Least, " or more")}

@@ -46,9 +46,10 @@ type Result struct {
 type Query struct {
 	Name    string  `json:"name"`
 	Seconds float64 `json:"seconds"`
-	CPU     float64 `json:"engine_cpu_seconds"` // if the cores are otherwise idle, Seconds is about this value divided by their number
-	Ratio   float64 `json:"ratio"`
-	Found   uint64  `json:"found"`
+	// if the cores are otherwise idle, Seconds is about this value divided by their number
+	CPU   float64 `json:"engine_cpu_seconds"`
+	Ratio float64 `json:"ratio"`
+	Found uint64  `json:"found"`
 }
 
 const (

@@ -103,7 +103,9 @@ func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 	if to.Next < from.Next || to.Stored < from.Stored { // a new journal restarts its numbering
 		from, days = to, nil
 	}
-	if days == nil { // This is the first count. Events from before the record began, such as those of an earlier release, are taken as the baseline.
+	// This is the first count. Events from before the record began, such as those of an earlier release, are taken as
+	// the baseline.
+	if days == nil {
 		days = map[string]Day{}
 		if _, err := r.addCounts(ctx, c, days, 0, from.Next); err != nil {
 			return err

@@ -338,7 +338,8 @@ func (e *expander) expandComparison(name string, start int) {
 
 // expandValue consumes the condition on a field, and widens it if it is a word, a phrase, a prefix or a network.
 func (e *expander) expandValue(name string, negated bool) {
-	if e.peek(1).is("(", "[") && e.current().is(filterFunctions()...) { // a filter function such as in(…); a space may precede the bracket
+	// a filter function such as in(…); a space may precede the bracket
+	if e.peek(1).is("(", "[") && e.current().is(filterFunctions()...) {
 		e.mayMatchWordsField = e.mayMatchWordsField || name == ""
 		e.pos++
 		e.skipBrackets()

@@ -20,7 +20,8 @@ const indexedWordsMax = 4
 func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) {
 	original := OriginalInput(text)
 	expansion := Expand(original)
-	if original == text || expansion.Text != text { // Give up if Expand changed nothing, or if text was expanded by another release that expands differently.
+	// Give up if Expand changed nothing, or if text was expanded by another release that expands differently.
+	if original == text || expansion.Text != text {
 		return "", false
 	}
 	e := &expander{

@@ -128,7 +128,8 @@ func backupDay(
 		return err
 	}
 	entries, err := os.ReadDir(target)
-	for _, e := range entries { // Remove the files of parts that no longer exist, because the engine has merged them since the last backup.
+	// Remove the files of parts that no longer exist, because the engine has merged them since the last backup.
+	for _, e := range entries {
 		if !slices.Contains(wantedFiles, e.Name()) {
 			err = errors.Join(err, os.Remove(filepath.Join(target, e.Name())))
 		}

@@ -14,7 +14,8 @@ func lockEngine(path string) (release func(), acquired bool) {
 	if err != nil {
 		return func() {}, errors.Is(err, fs.ErrNotExist)
 	}
-	release = func() { // unlock before closing: a child process that is starting briefly shares the open file, and would keep the lock
+	// unlock before closing: a child process that is starting briefly shares the open file, and would keep the lock
+	release = func() {
 		_ = syscall.Flock(int(f.Fd()), syscall.LOCK_UN)
 		_ = f.Close()
 	}

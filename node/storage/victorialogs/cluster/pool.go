@@ -45,7 +45,8 @@ type Config struct {
 	Version         string            // version of the engine's insert protocol
 	Merger          http.RoundTripper // the local engine that merges search results
 	Logger          *slog.Logger
-	Clock           *clockguard.Guard // while this clock is trusted, its time is sent to the storage nodes; nil = never sent
+	// while this clock is trusted, its time is sent to the storage nodes; nil = never sent
+	Clock *clockguard.Guard
 
 	Second   bool   // this pool is the second of two copies
 	OtherDir string // Dir of the other copy's pool, even if that copy is not in use now
@@ -61,7 +62,8 @@ type Pool struct {
 	checkRequests  chan chan struct{} // requests a check; the channel sent is closed when the check ends
 	firstCheckDone chan struct{}      // closed after the first check
 	firstCheckOnce sync.Once
-	lackingMask    func() uint8 // returns a bit for each of the two copies that may lack this node's events; set by NewCopies
+	// returns a bit for each of the two copies that may lack this node's events; set by NewCopies
+	lackingMask func() uint8
 
 	mu      sync.Mutex
 	members []*member
@@ -327,7 +329,8 @@ func (p *Pool) checkMember(ctx context.Context, m *member) {
 			return
 		}
 		p.markDown(m, err)
-		if errors.Is(err, context.DeadlineExceeded) { // reconnecting could time out too, and searches wait for this check
+		// reconnecting could time out too, and searches wait for this check
+		if errors.Is(err, context.DeadlineExceeded) {
 			return
 		}
 	}

@@ -32,12 +32,14 @@ var key = cloudsign.Key{ID: "reader", Secret: "a secret for a test"}
 // limits.
 type Server struct {
 	provider.Access
-	answers map[string]json.RawMessage // canned responses, keyed by service, action and, for later pages, the page token
+	// canned responses, keyed by service, action and, for later pages, the page token
+	answers map[string]json.RawMessage
 
-	mu                 sync.Mutex
-	auditEvents        []provider.AuditEvent
-	shouldThrottle     func(action string) bool
-	calls              map[string]int // call counts per action and second (for rate limits), and per nonce (to detect replays)
+	mu             sync.Mutex
+	auditEvents    []provider.AuditEvent
+	shouldThrottle func(action string) bool
+	// call counts per action and second (for rate limits), and per nonce (to detect replays)
+	calls              map[string]int
 	callsOverRateLimit int
 }
 
