@@ -1,26 +1,28 @@
 import type { Words } from '..'
 
+// Texts of the alert list's grouping, filter and bulk actions; an alert group is the alerts of one rule, source and
+// target on one day.
 export default {
   alertlist: {
     total: ['{0} 组，归并为 {1} 行', '{0} groups in {1} rows'],
     others: ['另 {n} 条规则', 'and 1 more rule | and {n} more rules'],
     alongside: [
       '同一请求另有 {n} 组告警，此处的操作一并生效。',
-      'The same request raised {n} more. Actions here apply to them too.',
+      'The same request raised {n} more. Actions here also apply to them.',
     ],
     fold: ['合并同一请求的告警', 'One row per request'],
-    unfold: ['展开或收起同一请求的告警', 'Show or hide the other rules of a request'],
-    more: ['加载更多（已显示 {n} 行，共 {all} 行）', 'Show more ({n} of {all})'],
+    unfold: ['展开或收起同一请求的告警', 'Expand or collapse alerts from the same request'],
+    more: ['加载更多（已显示 {n} 行，共 {all} 行）', 'Load more ({n} of {all})'],
     words_help: [
       '筛选范围是所选时段内的告警名称、规则号、资产名称、IP、IP:端口和网段。URL 等其他条件请用“检索”。',
-      'The filter takes names, rules, assets, IP, IP:port and networks, within the period. For URLs and other fields use Search.',
+      'Filter the selected period by alert name, rule ID, asset name, IP, IP:port or network. For URLs and other fields, use Search.',
     ],
     no_asset: ['未关联资产', 'No asset'],
     and: ['；', '; '],
     references: ['参考资料', 'References'],
     by_class: [
       '以上是该类规则的通用说明，请结合证据研判。',
-      'This holds for the class of the rule; judge by the evidence.',
+      'This is general guidance for this class of rule. Check the evidence when you triage.',
     ],
     by: {
       title: ['分组', 'Group by'],
@@ -31,36 +33,40 @@ export default {
       asset: ['按资产', 'By asset'],
     },
     column: {
-      level: ['最高级别', 'Top level'],
+      level: ['最高级别', 'Max severity'],
       groups: ['告警组', 'Groups'],
       outcome: ['最严重结果', 'Worst outcome'],
       last: ['最近告警', 'Latest'],
     },
     all: {
-      title: ['批量处置', 'Act on all'],
-      head: ['符合筛选条件的全部 {n} 组', 'All {n} that match the filter'],
+      title: ['批量处置', 'Bulk actions'],
+      head: ['符合筛选条件的全部 {n} 组', 'All {n} matching groups'],
       ask: ['对全部 {n} 组执行“{verb}”？', '{verb}: all {n} groups?'],
       then: [
         '将作用于符合当前筛选条件的 {n} 组，含尚未加载的，不含此后新增的。一次最多 {limit} 组，完成后可撤销。',
-        'This applies to the {n} groups that match the filter now, loaded or not. The limit is {limit} at once. It can be undone.',
+        'This applies to all {n} groups that currently match the filter, including those not loaded yet. The limit is {limit} at a time. You can undo it.',
       ],
       too_many: [
         '符合条件的有 {n} 组，超过一次 {limit} 组的上限，请缩小筛选范围',
-        '{n} groups match, over the limit of {limit} at once. Narrow the filter',
+        '{n} groups match, but the limit is {limit} at a time. Narrow the filter',
       ],
       progress: ['已处理 {n} 组，共 {all} 组', '{n} of {all} done'],
     },
+    // The confirmation of a block, and warnings keyed by the state of blocking at the affected sites.
     block: {
       ask: ['封禁以下 {what}？', 'Block these {what}?'],
-      then: ['封禁 24 小时，可随时撤销。', 'They are blocked for 24 hours. It can be undone.'],
+      then: ['封禁 24 小时，可随时撤销。', 'They will be blocked for 24 hours. You can undo this at any time.'],
       some_own: [
         '其中 {n} 个是本单位地址或已登记资产，封禁 24 小时期间其业务会中断。',
-        'Of these, {n} belong to the site, and their services stop for 24 hours.',
+        'Internal addresses or registered assets among them: {n}. Their services will be interrupted for 24 hours.',
       ],
       off: ['{places}未开启封禁，流量不会被拦截', 'blocking is off in {places}, so no traffic is dropped there'],
-      failing: ['{places}的封禁功能异常，流量可能未被拦截', 'blocking fails in {places}, so traffic may still pass'],
-      offline: ['{places}失联，恢复后才能收到', '{places} is offline, and gets the order when it is back'],
-      unknown: ['无法确认{places}是否已开启封禁', 'it is not known whether blocking is on in {places}'],
+      failing: [
+        '{places}的封禁功能异常，流量可能未被拦截',
+        'blocking is failing in {places}, so traffic may still get through',
+      ],
+      offline: ['{places}失联，恢复后才能收到', '{places} is offline and will receive the block when it reconnects'],
+      unknown: ['无法确认{places}是否已开启封禁', 'cannot confirm that blocking is enabled in {places}'],
     },
   },
 } satisfies Words

@@ -1,38 +1,40 @@
 import type { Words } from '..'
 
+// Texts of the Attacks page, which links related alert groups into attack chains.
 export default {
   attacks: {
     title: ['攻击链', 'Attacks'],
     breaches: ['{n} 条疑似攻击成功', '{n} with signs of a breach'],
     ratio: [
       '原始告警 {alerts} 条，归并后另余 {loose} 组，压缩比 {ratio} : 1',
-      '{alerts} alerts → these attacks and {loose} groups ({ratio} : 1)',
+      '{alerts} alerts reduced to these attacks and {loose} other groups ({ratio} : 1)',
     ],
     size: ['{n} 条告警，{open} 组无人处理', '{n} alerts, {open} open'],
     victims: ['受害目标', 'Victims'],
     raised: [
       '经过 {n} 个阶段且已进入内部，等级高于其中任何一条',
-      'More severe than any of its alerts: {n} stages, and inside',
+      'Rated higher than its alerts: it spans {n} stages and reached the internal network',
     ],
     all: ['全部攻击链', 'All attacks'],
     some_steps: [
       '此处及按钮仅涉及 {all} 组中的 {n} 组，完整内容见下方列表',
-      'These, and the buttons, cover {n} of {all} groups; the list below has all',
+      'This view and its actions cover {n} of {all} groups. See the full list below',
     ],
     gravest: ['只列出最严重的 {n} 条', 'Only the {n} most severe are listed'],
     similar: {
       title: ['其他来源的相似攻击', 'Similar attacks from other sources'],
-      payload: ['载荷相似度 {n}%', 'payload {n}% alike'],
+      payload: ['载荷相似度 {n}%', 'payload {n}% similar'],
       tool: ['相同工具：{tool}', 'same tool: {tool}'],
-      rules: ['命中规则重合 {n}%', '{n}% of the same rules'],
-      more: ['共 {all} 个来源，仅列出最相似的 {n} 个', 'The {n} most similar of {all} sources'],
+      rules: ['命中规则重合 {n}%', '{n}% rule overlap'],
+      more: ['共 {all} 个来源，仅列出最相似的 {n} 个', 'Showing the {n} most similar of {all} sources'],
     },
+    // Keyed by the API's values of an attack stage.
     stage: {
       reconnaissance: ['侦察', 'Recon'],
-      access: ['尝试入侵', 'Access'],
+      access: ['尝试入侵', 'Initial access'],
       execution: ['执行', 'Execution'],
       foothold: ['驻留', 'Persistence'],
-      control: ['远程控制', 'Control'],
+      control: ['远程控制', 'Remote control'],
       movement: ['横向移动', 'Lateral movement'],
       exfiltration: ['窃取数据', 'Exfiltration'],
       impact: ['破坏', 'Impact'],

@@ -1,12 +1,13 @@
 import type { Words } from '..'
 
+// Texts of the warning shown when a block, an isolation or a block list covers internal addresses or registered assets.
 export default {
   covers: {
     assets: [
       '{entries} 个条目涉及内部地址，覆盖 {assets} 项已登记资产',
-      'Entries that cover internal addresses: {entries}. Registered assets: {assets}',
+      'Entries covering internal addresses: {entries}. Registered assets affected: {assets}',
     ],
-    networks: ['{entries} 个条目涉及内部地址', 'Entries that cover internal addresses: {entries}'],
+    networks: ['{entries} 个条目涉及内部地址', 'Entries covering internal addresses: {entries}'],
     one: ['{address} 是内部地址或已登记资产', '{address} is an internal address or a registered asset'],
     line: ['第 {n} 行', 'line {n}'],
     network: {
@@ -15,16 +16,20 @@ export default {
       private: ['私有网段 {network}', 'private network {network}'],
     },
     asset: ['{name}（{address}，{site}）', '{name} ({address}, {site})'],
-    more_assets: ['等 {n} 项资产', '{n} assets in all'],
+    more_assets: ['等 {n} 项资产', '{n} assets in total'],
     more_entries: ['另有 {n} 个条目', 'and {n} more entries'],
     confirm: {
       block: [
         '已核实，确认封禁以上地址；相关业务将中断',
-        'Block these addresses, and interrupt the services that use them',
+        'Block these addresses. I understand that their services will be interrupted',
       ],
-      isolate: ['已核实，确认隔离该主机；相关业务将中断', 'Isolate this host, and interrupt the services that use it'],
+      isolate: [
+        '已核实，确认隔离该主机；相关业务将中断',
+        'Isolate this host. I understand that its services will be interrupted',
+      ],
     },
-    unconfirmed: ['请先核实并勾选确认', 'Check the address, and tick the confirmation first'],
+    unconfirmed: ['请先核实并勾选确认', 'Verify the address and select the confirmation checkbox first'],
+    // A changed entry that another block list also covers.
     held: {
       removed: ['移除，但仍由 {lists} 覆盖', 'removed, but still covered by {lists}'],
       added: ['新增，已由 {lists} 覆盖', 'added, already covered by {lists}'],
@@ -32,7 +37,7 @@ export default {
     },
     adds_up: [
       '不同名称的名单叠加生效，其他名单不受影响。',
-      'Lists of different names add up: the others stay in force.',
+      'Lists with different names apply together. Other lists are not affected.',
     ],
   },
 } satisfies Words

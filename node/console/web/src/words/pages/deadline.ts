@@ -1,10 +1,12 @@
 import type { Words } from '..'
 
+// Texts of small shared components: the deadline timer, progress steps, level flags and form fields.
 export default {
+  // Partly keyed by the timer's state: `running` counts down to a deadline, `counting` counts up without one.
   deadline: {
     days: ['{d} 天 {h} 时', '{d} d {h} h'],
     running: ['还剩 {time}', '{time} left'],
-    counting: ['已用 {time}', '{time} so far'],
+    counting: ['已用 {time}', '{time} elapsed'],
     over: ['超 {time}', '+{time}'],
     late: ['迟 {time}', '{time} late'],
     due: ['{at} 到期', 'due {at}'],
@@ -16,9 +18,9 @@ export default {
   step: {
     done: ['已办', 'done'],
     now: ['现在', 'now'],
-    later: ['未开始', 'to come'],
+    later: ['未开始', 'not started'],
     missed: ['未响应', 'missed'],
-    path: ['所在位置', 'Where this page lies'],
+    path: ['所在位置', 'Breadcrumb'],
   },
   flag: {
     none: ['未定级', 'not graded'],
@@ -26,6 +28,6 @@ export default {
     colour: { 1: ['红色', 'Red'], 2: ['橙色', 'Orange'], 3: ['黄色', 'Yellow'], 4: ['蓝色', 'Blue'] },
   },
   form_field: {
-    gap: ['待填写', 'not written yet'],
+    gap: ['待填写', 'not filled in'],
   },
 } satisfies Words

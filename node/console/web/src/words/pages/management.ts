@@ -1,11 +1,12 @@
 import type { Words } from '..'
 
+// Texts of the Management page, which compares key figures with the previous period and ranks the regions.
 export default {
   management: {
     title: ['管理视图', 'Management'],
-    more: ['按统计期查看各地排名和趋势', 'Trends and the ranking of regions'],
-    heading: ['{site}网络安全运行情况', 'Security operations of {site}'],
-    alone: ['{site}本级', '{site} alone'],
+    more: ['按统计期查看各地排名和趋势', 'View trends and regional rankings'],
+    heading: ['{site}网络安全运行情况', 'Security operations in {site}'],
+    alone: ['{site}本级', '{site} only'],
     covers: [
       '统计期 {from} 至 {until}；对比上期 {earlier} 至 {then}。',
       'From {from} to {until}, compared with {earlier} to {then}.',
@@ -13,19 +14,19 @@ export default {
     print: ['打印', 'Print'],
     partial: [
       '告警组过多或事件库未应答，待处置数和认领用时可能不全',
-      'Some alert groups could not be counted: Unassigned and Time to assign may be short',
+      'Some alert groups could not be counted, so Unassigned and Time to assign may be incomplete',
     ],
-    was: ['上期', 'Before'],
-    expired: ['上期数据已过保存期限', 'The period before has expired'],
+    was: ['上期', 'Previous'],
+    expired: ['上期数据已过保存期限', 'Data for the previous period has expired'],
     change: { same: ['持平', 'unchanged'], more: ['增加 {by}', 'up {by}'], less: ['减少 {by}', 'down {by}'] },
     daily: {
-      now: ['本期每日高危以上告警（条）', 'High and critical alerts a day'],
-      before: ['上期每日高危以上告警（条）', 'The same in the period before'],
+      now: ['本期每日高危以上告警（条）', 'High and critical alerts per day'],
+      before: ['上期每日高危以上告警（条）', 'Previous period, per day'],
     },
-    ranking: ['各地排名', 'Regions ranked'],
+    ranking: ['各地排名', 'Regional ranking'],
     order: [
       '点击表头排序，问题突出的在前；点击地区查看其下级',
-      'A heading sorts, the worst first. A region opens its own regions.',
+      'Click a column header to sort, worst first. Click a region to drill down.',
     ],
     figure: {
       alerts: ['告警（条）', 'Alerts'],
@@ -45,9 +46,9 @@ export default {
     },
     method: [
       '平均认领用时：告警组从首条告警到首次认领、封禁、标记误报或办结的用时，不含尚未认领的。漏洞修复率：已修复 ÷（已修复 + 待修复）。监测覆盖：在线且有采集源的站点数 / 站点总数。漏洞修复率、态势得分（越高越好）和监测覆盖为当前值，不随统计期变化。',
-      "Time to assign runs from a group's first alert until it is assigned, blocked, marked false or closed; groups that still wait are " +
-        'left out. Remediation rate is fixed ÷ (fixed + open). Coverage is the sites that are online and have a source, of all sites. These' +
-        ' last two and the posture score (higher is better) are as of now, whatever the period.',
+      'Time to assign runs from a group’s first alert until it is first assigned, blocked, marked as a false positive or closed; ' +
+        'unassigned groups are excluded. Remediation rate is fixed ÷ (fixed + open). Coverage is the share of sites that are online and ' +
+        'have a data source. Remediation rate, posture score (higher is better) and coverage are current values, regardless of the period.',
     ],
   },
 } satisfies Words

@@ -1,20 +1,21 @@
 import type { Words } from '..'
 
+// Texts of the Health page, which lists the state that each site reports.
 export default {
   site_health: {
     title: ['健康', 'Health'],
-    tree: ['拓扑', 'Tree'],
+    tree: ['拓扑', 'Topology'],
     site: ['站点', 'Site'],
     state: {
       all: ['全部', 'All'],
-      stuck: ['阻塞', 'Stuck'],
-      blind: ['有盲区', 'Blind'],
+      stuck: ['阻塞', 'Stalled'],
+      blind: ['有盲区', 'Blind spots'],
       degraded: ['降级', 'Degraded'],
       no_blocking: ['不能封禁', 'Cannot block'],
       unknown: ['未知', 'Unknown'],
       ok: ['正常', 'OK'],
     },
-    waiting: ['等待入库', 'Waiting'],
+    waiting: ['等待入库', 'Ingest backlog'],
     captures: ['流量来源', 'Capture sources'],
     inputs: ['日志接入', 'Log inputs'],
     rules: ['规则', 'Rules'],
@@ -25,9 +26,9 @@ export default {
       failing: ['故障', 'failing'],
       unknown: ['未知', 'unknown'],
     },
-    problems: ['问题', 'Problems'],
-    stale: ['站点不在线，以下是最后一次上报', 'Not online: this is its last report'],
+    problems: ['问题', 'Issues'],
+    stale: ['站点不在线，以下是最后一次上报', 'Site offline. Showing its last report'],
     silent: ['未上报：失联、版本较旧或是第三方平台', 'No report: offline, an older release or a third-party platform'],
-    copy: ['{status}，取自本级副本', '{status}, from the copy here'],
+    copy: ['{status}，取自本级副本', '{status}, from the local copy'],
   },
 } satisfies Words

@@ -1,21 +1,23 @@
 import type { Words } from '..'
 
+// Texts for the table of where each kind of data is stored, and for the coverage of the required network areas by
+// probes (capture points).
 export default {
   stores: {
-    title: ['本站各类数据', 'The data of this site'],
-    partial: ['统计不完整 {why}', 'Not counted in full. {why}'],
+    title: ['本站各类数据', 'Data at this site'],
+    partial: ['统计不完整 {why}', 'Counts are incomplete. {why}'],
     column: {
-      class: ['类别', 'Class'],
+      class: ['类别', 'Category'],
       store: ['存储', 'Store'],
       nodes: ['分布', 'Nodes'],
-      days: ['保存期限', 'Kept'],
+      days: ['保存期限', 'Retention'],
       count: ['数量', 'Count'],
     },
     class: {
       traffic: ['流量元数据', 'Traffic metadata'],
       logs: ['安全日志', 'Logs'],
       telemetry: ['遥测数据', 'Telemetry'],
-      device_alerts: ['设备告警', 'Alerts of devices'],
+      device_alerts: ['设备告警', 'Device alerts'],
       packets: ['原始报文（PCAP）', 'Packet captures'],
       alerts: ['告警', 'Alerts'],
       incidents: ['安全事件', 'Incidents'],
@@ -34,34 +36,35 @@ export default {
     placement: {
       sharded: ['按节点分片', 'Sharded by node'],
       cluster: ['外部集群', 'External cluster'],
-      replicated: ['各节点全量副本', 'A copy on every node'],
+      replicated: ['各节点全量副本', 'Replicated on every node'],
     },
+    // Which items a count includes.
     counted: { day: ['24 小时内', 'in 24 hours'], open: ['未办结', 'open'], unfixed: ['待修复', 'open'] },
   },
   coverage: {
-    help: ['每个区域至少需要一个正在采集的探针', 'Each area needs a probe that captures'],
-    no_probes: ['尚无镜像网口或下级探针。', 'There is no mirror interface or probe site yet.'],
-    cables: ['探针接线', 'Cables of probes'],
+    help: ['每个区域至少需要一个正在采集的探针', 'Each area needs at least one active probe'],
+    no_probes: ['尚无镜像网口或下级探针。', 'No mirror interfaces or child probes yet.'],
+    cables: ['探针接线', 'Probe cabling'],
     mirror: ['镜像口', 'Mirror port'],
-    column: { probe: ['探针', 'Probe'], state: ['状态', 'State'], areas: ['监测区域', 'Watches'] },
+    column: { probe: ['探针', 'Probe'], state: ['状态', 'State'], areas: ['监测区域', 'Monitored areas'] },
     area: {
-      wan: ['下级广域网接入区', 'Lines of the tier below'],
+      wan: ['下级广域网接入区', 'WAN links to child sites'],
       man: ['城域网接入区', 'Metropolitan network'],
       cloud: ['政务云平台', 'Government cloud'],
     },
     state: {
       met: ['已覆盖', 'covered'],
-      missing: ['探针未在采集', 'its probes capture nothing'],
+      missing: ['探针未在采集', 'probes not capturing'],
       unknown: ['状态未知', 'unknown'],
-      none: ['未登记探针', 'no probe is assigned'],
+      none: ['未登记探针', 'no probe assigned'],
     },
     probe: {
       up: ['采集中', 'capturing'],
-      unplugged: ['网线断开', 'cable pulled'],
+      unplugged: ['网线断开', 'cable disconnected'],
       silent: ['无流量', 'no traffic'],
-      failed: ['网口故障', 'interface fails'],
+      failed: ['网口故障', 'interface failure'],
       offline: ['离线', 'offline'],
-      idle: ['未采集流量', 'captures nothing'],
+      idle: ['未采集流量', 'not capturing'],
       unknown: ['未知', 'unknown'],
     },
   },

@@ -1,19 +1,21 @@
 import type { Words } from '..'
 
+// Texts for the threat Overview page and for the categories that alerts are classified by.
 export default {
   threats: {
     title: ['总览', 'Overview'],
-    span: ['时间范围', 'Time'],
+    span: ['时间范围', 'Time range'],
     spans: { '1h': ['1 小时', '1 hour'], '24h': ['24 小时', '24 hours'], '7d': ['7 天', '7 days'] },
-    sentence: ['近 {span}有 {n} 组告警', 'Groups of alerts in {span}: {n}'],
-    quiet: ['该时段无告警', 'No alert in this time'],
+    sentence: ['近 {span}有 {n} 组告警', 'Alert groups in the last {span}: {n}'],
+    quiet: ['该时段无告警', 'No alerts in this time range'],
     counted: [
       '含已处理的。故障和资产变动不属于四类威胁。',
-      'Handled ones count too. Faults and changes of assets are none of the four threats.',
+      'Includes handled alerts. Faults and asset changes are not among the four threat categories.',
     ],
-    partial: ['{at} 之前的不全。', 'Before {at} some are missing.'],
+    partial: ['{at} 之前的不全。', 'Data before {at} is incomplete.'],
   },
   category: {
+    // The four classifications. Each has a group below, keyed by the API's values.
     by: {
       threat: ['威胁类别', 'Threat'],
       cause: ['告警原因', 'Cause'],
@@ -23,9 +25,9 @@ export default {
     threat: {
       malware: ['有害程序', 'Malware'],
       attack: ['网络攻击', 'Network attacks'],
-      data: ['数据攻击', 'Attacks on data'],
+      data: ['数据攻击', 'Data attacks'],
       violation: ['违规操作', 'Violations'],
-      other: ['故障与变动', 'Faults, changes'],
+      other: ['故障与变动', 'Faults and changes'],
     },
     cause: {
       vulnerability: ['漏洞', 'Vulnerability'],
@@ -41,7 +43,7 @@ export default {
       host: ['主机系统', 'Host'],
       database: ['数据库系统', 'Database'],
       application: ['应用程序', 'Application'],
-      management: ['网管系统', 'Management'],
+      management: ['网管系统', 'Network management'],
       logs: ['日志服务器', 'Log server'],
     },
     watch: {

@@ -1,22 +1,20 @@
 import type { Words } from '..'
 
+// Texts of the ticket list and the ticket page; a ticket asks a unit (a monitored organisation) to fix something.
 export default {
   tickets: {
-    open: [
-      '没有在办的工单 | 1 张工单未办结 | {n} 张工单未办结',
-      'No ticket is open | 1 ticket is open | {n} tickets are open',
-    ],
+    open: ['没有在办的工单 | 1 张工单未办结 | {n} 张工单未办结', 'No open tickets | 1 open ticket | {n} open tickets'],
     for_unit: [
       '没有待整改的工单 | 1 张工单待整改 | {n} 张工单待整改',
-      'No ticket waits for you | 1 ticket waits for you | {n} tickets wait for you',
+      'No tickets need your action | 1 ticket needs your action | {n} tickets need your action',
     ],
     for_centre: [
       '这一页没有等运营中心办的。 | 这一页有 1 张等发出、复测或结案。 | 这一页有 {n} 张等发出、复测或结案。',
-      'None on this page waits for the centre. | 1 on this page is to be sent, retested or closed. | {n} on this page are to be sent, retested or closed.',
+      'None on this page needs action from the operations centre. | 1 on this page needs to be sent, retested or closed. | {n} on this page need to be sent, retested or closed.',
     ],
     others: [
       '改好后申请复测，通过才算办结。 | 另有 1 张在等分析员，不用你处理。 | 另有 {n} 张在等分析员，不用你处理。',
-      'When it is fixed, ask for a retest. | 1 more waits for an analyst, not for you. | {n} more wait for an analyst, not for you.',
+      'Request a retest once the issue is fixed. | 1 more is waiting for an analyst; no action needed. | {n} more are waiting for an analyst; no action needed.',
     ],
     all: ['全部工单', 'All tickets'],
     no_units: [
@@ -25,58 +23,62 @@ export default {
     ],
     way: {
       inbox: ['站内通知', 'inbox'],
-      phone: ['电话', 'telephone'],
+      phone: ['电话', 'phone'],
       sms: ['短信', 'SMS'],
-      mail: ['邮件', 'mail'],
+      mail: ['邮件', 'email'],
       webhook: ['Webhook', 'webhook'],
       file: ['文件', 'file'],
     },
+    // Who is notified of a ticket, before and after it is sent.
     reach: {
-      title: ['通知结果', 'Who was notified'],
+      title: ['通知结果', 'Notification status'],
       to: ['接收人', 'Recipients'],
       missed: ['未通知到任何人', 'Nobody was notified'],
       unsent: {
-        pending: ['将通知{unit}的以下人员：', 'These people of {unit} will be notified:'],
+        pending: ['将通知{unit}的以下人员：', 'These people at {unit} will be notified:'],
         nobody: [
           '无人会收到通知：{unit}没有可通过账号、短信或邮件通知的人员。',
-          'Nobody will be notified: {unit} has no person whom an account, SMS or mail reaches.',
+          'Nobody will be notified: no one at {unit} can be reached by inbox, SMS or email.',
         ],
         below: [
           '由{site}按其通讯录通知{unit}，结果将显示在工单上。',
-          '{site} notifies {unit} by its own directory, and the ticket will show the result.',
+          '{site} will notify {unit} using its own directory. The result will appear on the ticket.',
         ],
       },
       sent: {
-        pending: ['{unit}尚无通知结果。', 'It is not known yet whether {unit} was notified.'],
+        pending: ['{unit}尚无通知结果。', 'No notification result for {unit} yet.'],
         reached: ['已通知到{unit}。', '{unit} was notified.'],
         nobody: [
           '未通知到任何人：{unit}没有可通过账号、短信或邮件通知的人员。',
-          'Nobody was notified: {unit} has no person whom an account, SMS or mail reaches.',
+          'Nobody was notified: no one at {unit} can be reached by inbox, SMS or email.',
         ],
         failed: [
           '未通知到任何人：发往{unit}的通知全部发送失败。',
-          'Nobody was notified: every delivery to {unit} has failed.',
+          'Nobody was notified: all deliveries to {unit} failed.',
         ],
       },
-      advice: ['整改时限已开始计算，请电话通知该单位。', 'The deadline is running: telephone the unit.'],
+      advice: [
+        '整改时限已开始计算，请电话通知该单位。',
+        'The remediation deadline has started. Notify the unit by phone.',
+      ],
       via: ['{way}', '{way}'],
       waiting: ['{way}待发送', '{way} pending'],
       failed: ['{way}发送失败', '{way} failed'],
-      no_way: ['无账号，也无可用通道', 'no account and no channel'],
-      call: ['记录电话通知', 'Log a call to the unit'],
-      deliveries: ['查看通知记录', 'See the deliveries'],
+      no_way: ['无账号，也无可用通道', 'no account or available channel'],
+      call: ['记录电话通知', 'Log phone notification'],
+      deliveries: ['查看通知记录', 'View deliveries'],
     },
     by_unit: ['各单位整改', 'Remediation by unit'],
-    assets: ['我的资产', 'Our assets'],
-    how: ['整改要求', 'What to do'],
+    assets: ['我的资产', 'My assets'],
+    how: ['整改要求', 'Required actions'],
     retest: ['复测', 'Retest'],
-    retest_help: ['通过才能办结', 'it closes when one is passed'],
-    passed: ['第 {n} 次通过', 'No. {n} passed'],
-    failed: ['第 {n} 次未通过', 'No. {n} failed'],
-    not_asked: ['第 {n} 次，等单位申请', 'No. {n}, when the unit asks'],
-    asked: ['第 {n} 次，已申请，等分析员', 'No. {n} is asked for'],
+    retest_help: ['通过才能办结', 'must pass before the ticket can be closed'],
+    passed: ['第 {n} 次通过', 'Retest {n} passed'],
+    failed: ['第 {n} 次未通过', 'Retest {n} failed'],
+    not_asked: ['第 {n} 次，等单位申请', 'Retest {n}: not requested yet'],
+    asked: ['第 {n} 次，已申请，等分析员', 'Retest {n}: awaiting analyst'],
     talk_unit: ['留言', 'Comments'],
     talk_centre: ['留言', 'Comments'],
-    write: ['留言将记入工单', 'It stays on the ticket'],
+    write: ['留言将记入工单', 'Comments are saved to the ticket'],
   },
 } satisfies Words

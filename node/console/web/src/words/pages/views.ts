@@ -1,11 +1,13 @@
 import type { Words } from '..'
 
+// Texts for the manager's view of the Situation page, the alerts-by-system chart, the spread path of an attack and the
+// advanced alert filters.
 export default {
   manage: {
-    heading: ['{site}监测运行概况', 'Monitoring in {site}'],
-    month: ['近 30 天告警', 'Alerts of 30 days'],
-    handling: ['24 小时告警组处置情况', 'Handling of alert groups, 24 hours'],
-    sites: ['站点健康', 'Health of sites'],
+    heading: ['{site}监测运行概况', 'Monitoring overview for {site}'],
+    month: ['近 30 天告警', 'Alerts, last 30 days'],
+    handling: ['24 小时告警组处置情况', 'Alert group handling, last 24 hours'],
+    sites: ['站点健康', 'Site health'],
     modules: ['功能模块', 'Modules'],
   },
   by_system: {
@@ -14,15 +16,15 @@ export default {
     none: ['未关联业务系统', 'No system'],
     rest: ['其他业务系统', 'Other systems'],
   },
-  spread: { title: ['扩散路径', 'Spread'], start: ['起点', 'Origin'] },
+  spread: { title: ['扩散路径', 'Spread path'], start: ['起点', 'Origin'] },
   criteria: {
     more: ['地址、业务系统、次数', 'Address, system, count'],
-    any_class: ['全部类型', 'Any class'],
+    any_class: ['全部类型', 'Any type'],
     any_level: ['全部等级', 'Any level'],
     source: ['源 IP 或网段', 'Source IP or network'],
     target: ['目的 IP 或网段', 'Target IP or network'],
     asset: ['资产名称', 'Asset'],
     system: ['业务系统', 'Business system'],
-    min_count: ['告警次数不少于', 'Count at least'],
+    min_count: ['告警次数不少于', 'Minimum count'],
   },
 } satisfies Words
