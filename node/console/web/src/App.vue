@@ -7,6 +7,10 @@ import { hasRight, session } from './session'
 
 const NotFound = defineAsyncComponent(() => import('./pages/NotFound.vue'))
 const route = useRoute()
+/**
+ * The frame is the navigation around a page. It is left out before login, and on pages that need no login
+ * (`meta.open`).
+ */
 const withoutFrame = computed(() => route.meta.open || !session.me)
 const missingRight = computed(() => (route.meta.right && !hasRight(route.meta.right) ? route.meta.right : undefined))
 </script>

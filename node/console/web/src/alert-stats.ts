@@ -14,7 +14,7 @@ import { formatAge, toBeijingTime, formatCount } from './words/format'
 export type AlertStats = Schemas['Situation']
 const { t } = i18n.global
 
-/** Polls the alert statistics of the given origins, or of all origins. */
+/** Polls the alert statistics of the given origins (the sites that raised the alerts), or of all sites. */
 export function useAlertStats(origins: () => string[] | undefined) {
   const querySerializer = { array: { style: 'form', explode: false } } as const
   return useLoad(
@@ -41,25 +41,30 @@ export function countByLevel(stats: AlertStats | undefined, span: 'hour' | 'day'
 export const alertsLink = (query: Record<string, string | string[] | undefined>) =>
   hasRight('alerts') ? { path: '/alerts', query } : undefined
 
-/** Builds a chart of the `levels` most severe levels for each hour or day, with the most severe on top. */
+/**
+ * Builds a stacked chart with one bar for each hour or day. It shows the `levelCount` most severe levels, with the most
+ * severe on top.
+ */
 export function buildAlertChart(
   periods: Schemas['Period'][],
   step: 'hour' | 'day',
-  levels = 4,
+  levelCount = 4,
 ): { series: Series[]; bars: Bar[] } {
-  const shown = [...Array(levels).keys()].reverse()
-  const severity = levels < 4 ? shown.map((i) => String(i + 1)) : undefined
+  const levelIndexes = [...Array(levelCount).keys()].reverse()
+  const severityFilter = levelCount < 4 ? levelIndexes.map((i) => String(i + 1)) : undefined
+  const timeOfDay = (at: string) => toBeijingTime(at).slice(11, 16)
+  const monthAndDay = (at: string) => toBeijingTime(at).slice(5, 10)
   return {
-    series: shown.map((i) => ({ name: t(`severity.${i + 1}`), tone: levelTones[i]! })),
+    series: levelIndexes.map((i) => ({ name: t(`severity.${i + 1}`), tone: levelTones[i]! })),
     bars: periods.map((p, k) => ({
-      label: step === 'hour' ? toBeijingTime(p.at).slice(11, 16) : toBeijingTime(p.at).slice(5, 10),
-      values: shown.map((i) => p.levels[i] ?? 0),
-      to: alertsLink({ from: p.at, to: periods[k + 1]?.at, severity }),
+      label: step === 'hour' ? timeOfDay(p.at) : monthAndDay(p.at),
+      values: levelIndexes.map((i) => p.levels[i] ?? 0),
+      to: alertsLink({ from: p.at, to: periods[k + 1]?.at, severity: severityFilter }),
     })),
   }
 }
 
-/** An item that a diagram shows below a site: a child site or a zone. */
+/** An item that a diagram shows below a site: a child site or a network zone. */
 export interface Place {
   key: string
   name: string
@@ -76,25 +81,31 @@ export interface Place {
 /** Counts the unclaimed alert groups of a level, at a site and below it. */
 export function countUnclaimed(site: TreeSite, level: number): number {
   const codes = allSites(site).map((s) => s.site)
-  return sum(
-    (unclaimedGroups.value?.sites ?? []).filter((w) => w.level === level && codes.includes(w.site)).map((w) => w.count),
-  )
+  const counts = unclaimedGroups.value?.sites ?? []
+  return sum(counts.filter((c) => c.level === level && codes.includes(c.site)).map((c) => c.count))
 }
 
+/**
+ * Describes the problem with a site or with its link to its parent, or returns ''. The state "well" means that the link
+ * is up and has no backlog. `clock_off` means that the site's clock differs too much from its parent's.
+ */
 export function linkProblemOf(site: TreeSite): string {
   const state = stateOf(site)
   if (state === 'well' && site.health.state === 'stuck') return t('site_health.state.stuck')
   if (state === 'well') return site.clock_off ? t('line.clock') : ''
-  return t(`line.${site.link === 'unknown' ? site.link : state}`, {
+  // A link is unknown if the site lies below an offline site.
+  const problem = site.link === 'unknown' ? 'unknown' : state
+  return t(`line.${problem}`, {
     time: formatAge(site.since),
     n: formatCount(totalCounts(reconciliationOf(site)).pending),
   })
 }
 
+/** Returns the child sites of a site as places. `linkTo` builds the link for a site code. */
 export function placesBelow(
   site: TreeSite,
   stats: AlertStats | undefined,
-  to: (code: string) => RouteLocationRaw,
+  linkTo: (code: string) => RouteLocationRaw,
 ): Place[] {
   return childrenOf(site).map((s) => ({
     key: s.site,
@@ -103,24 +114,28 @@ export function placesBelow(
     linkProblem: linkProblemOf(s),
     load: sum(countByLevel(stats, 'hour', s)),
     critical: countUnclaimed(s, 1),
-    to: to(s.site),
+    to: linkTo(s.site),
   }))
 }
 
-/** Returns the zones of a site without children: those with alerts, and the `known` ones without. */
+/**
+ * Returns the network zones of the site `code` as places, for a site without children. It includes the zones that have
+ * alerts and the `known` zones.
+ */
 export function zonesOf(stats: AlertStats | undefined, code: string | undefined, known: string[] = []): Place[] {
-  const loads = new Map(stats?.zones.map((z) => [z.value, z.count]))
-  // The node sends the zone only for the first few unclaimed groups.
+  const alertsByZone = new Map(stats?.zones.map((z) => [z.value, z.count]))
+  // The node names the zone only for the first few unclaimed groups (`first`). The critical groups can be counted by
+  // zone only if all of them are among those.
   const criticalGroups = unclaimedGroups.value?.first.filter((g) => g.origin === code && g.level === 1) ?? []
-  const allZonesKnown =
-    criticalGroups.length === (unclaimedGroups.value?.sites.find((w) => w.site === code && w.level === 1)?.count ?? 0)
-  return [...new Set([...known, ...[...loads.keys()].sort()])].map((name) => ({
+  const criticalTotal = unclaimedGroups.value?.sites.find((c) => c.site === code && c.level === 1)?.count ?? 0
+  const allZonesKnown = criticalGroups.length === criticalTotal
+  return [...new Set([...known, ...[...alertsByZone.keys()].sort()])].map((name) => ({
     key: name,
     name,
     state: 'well',
     linkProblem: '',
-    load: loads.get(name) ?? 0,
+    load: alertsByZone.get(name) ?? 0,
     critical: allZonesKnown ? criticalGroups.filter((g) => g.zone === name).length : undefined,
-    to: alertsLink({ scope: `${code}!`, zone: name, from: stats?.since }),
+    to: alertsLink({ scope: `${code}!`, zone: name, from: stats?.since }), // "!" excludes the sites below
   }))
 }

@@ -7,7 +7,10 @@ import { localizedWording } from './words/wording'
 
 export type BlindSpot = Schemas['BlindSpot']
 
-/** Reasons why this node may miss attacks, worst first. They are loaded with the tree, so no page reports a healthy state before they are known. */
+/**
+ * Reasons why this node may miss attacks, worst first. They are loaded together with the tree of sites, so no page
+ * reports a healthy state before they are known.
+ */
 export const blindSpots = computed(() => (tree.status?.blind_spots ?? []).filter((s) => s.severity !== 'note'))
 
 /** The blind spots that prevent alerts from being raised. */
@@ -15,7 +18,9 @@ export const detectionGaps = computed(() =>
   blindSpots.value.filter((s) => s.severity === 'blind' && !['no_notification', 'nobody_on_duty'].includes(s.id)),
 )
 
-/** Returns the page on which a blind spot can be fixed, if the user may open it. */
+/**
+ * Returns the page on which a blind spot can be fixed, if the user may open it. `verb` selects the label of the link.
+ */
 export function remedyOf(s: BlindSpot): { verb: string; to: string } | undefined {
   const sensors = { verb: 'sensors', to: '/sensors' }
   switch (s.id) {

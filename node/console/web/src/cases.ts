@@ -10,7 +10,11 @@ import { translateValue } from './words/node'
 import { planWord, readablePlanText } from './plan-labels'
 import { toBeijingTime } from './words/format'
 
-// State and helpers for incidents, warnings and tickets, shared by all pages.
+// State and helpers for cases, shared by all pages.
+//
+// A case is an incident, a warning, a ticket, or a period (a time of heightened protection, or an exercise).
+// The plan is the emergency response plan. It defines the terms and the clocks (deadlines) of cases.
+// A unit is an organization that the site's security centre monitors.
 
 export type CaseRow = Schemas['CaseRow']
 export type Clock = Schemas['CaseClock']
@@ -59,10 +63,11 @@ export function watchCases() {
 /** Reports whether the user works at the site's security centre rather than for one unit. */
 export const isStaff = () => hasRight('alerts')
 
+/** Returns the navigation section that lists the cases of a kind. */
 export const sectionOf = (kind: string) => (kind === 'period' ? 'warnings' : `${kind}s`)
 export const casePath = (c: Pick<CaseRow, 'kind' | 'number'>) => `/${sectionOf(c.kind)}/${c.number}`
 
-/** Formats a term of the plan for use within a sentence. `formatTerms` formats a list, and `formatTermHeading` capitalizes a term. */
+/** Formats a term of the plan for use within a sentence. */
 export const formatTerm = (w?: PlanTerm) => (w ? planWord(w) : '')
 export const formatTerms = (words: PlanTerm[] = []) => words.map(formatTerm).join(i18n.global.t('word.comma'))
 /** Formats the grading answers that determine a level. */
@@ -74,7 +79,7 @@ export const joinParts = (...parts: unknown[]) => parts.filter(Boolean).join(' �
 
 export const formatCaseLevel = (l?: Schemas['CaseLevel']) =>
   l ? i18n.global.t('cases.level', { key: l.key, name: readablePlanText(l.name, 'level') }) : i18n.global.t('flag.none')
-/** Formats the type and the dates of a key period or exercise. */
+/** Formats the type (`mode`) and the dates of a period. */
 export const formatPeriodDates = (c: CaseRow) =>
   c.mode
     ? `${translateValue('warnings.mode', c.mode)} ${[c.from, c.until].map((day) => toBeijingTime(day ?? '').slice(5, 10)).join(' – ')}`
@@ -89,6 +94,7 @@ export const formatObligation = (c: Clock) =>
 export const formatClockParties = (c: Clock) =>
   [formatTermHeading(c.from), formatTerms(c.to)].filter(Boolean).join(' → ')
 
+/** `alarm` is when a clock without a due time turns red. `again` is when the next progress report is expected. */
 export function deadlineTimesOf(c: Clock): DeadlineTimes {
   return { start: c.start ?? '', due: c.due, alarm: c.alarm ?? c.again, done: c.done, paused: c.state === 'paused' }
 }
@@ -97,6 +103,7 @@ const urgentWithinMs = 4 * 3_600_000 // later deadlines are left to the next shi
 
 /** Reports whether a clock needs attention now. */
 export function isUrgent(c: Clock): boolean {
+  // The state "running" counts down to a due time, with `ms` left. The state "counting" has no due time.
   const status = deadlineStatus(deadlineTimesOf(c), now.value)
   return (
     status.red ||
@@ -105,12 +112,17 @@ export function isUrgent(c: Clock): boolean {
   )
 }
 
-/** Counts the cases that wait for the user in a navigation section. A ticket waits for its unit while its clock runs, and for the centre otherwise. */
-export function countWaitingCases(rail: string): number {
-  if (rail === 'tickets' && isStaff() && !hasRight('triage')) return 0
+/**
+ * Counts the cases that wait for the user in a navigation section. While a ticket's clock runs, the ticket waits for
+ * its unit. While the clock is paused, it waits for the security centre.
+ */
+export function countWaitingCases(section: string): number {
+  if (section === 'tickets' && isStaff() && !hasRight('triage')) return 0
   const ticketStateOfOtherParty = isStaff() ? 'running' : 'paused'
-  const waitsForUser = (c: Clock) => (rail === 'tickets' ? c.state !== ticketStateOfOtherParty : isUrgent(c))
+  const waitsForUser = (c: Clock) => (section === 'tickets' ? c.state !== ticketStateOfOtherParty : isUrgent(c))
   return new Set(
-    openClocks.value.filter((d) => sectionOf(d.case.kind) === rail && waitsForUser(d.clock)).map((d) => d.case.number),
+    openClocks.value
+      .filter((d) => sectionOf(d.case.kind) === section && waitsForUser(d.clock))
+      .map((d) => d.case.number),
   ).size
 }

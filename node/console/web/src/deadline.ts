@@ -9,6 +9,10 @@ export interface DeadlineTimes {
 }
 
 export interface DeadlineStatus {
+  /**
+   * `running`: the deadline is ahead. `counting`: there is no time limit. `over`: the deadline has passed and the task
+   * is not done. `met` and `late`: the task was done in time, or too late.
+   */
   state: 'running' | 'counting' | 'paused' | 'over' | 'met' | 'late'
   /** Milliseconds: the time left while running, the time overdue when over or late, and otherwise the time since the start. */
   ms: number
@@ -18,19 +22,19 @@ export interface DeadlineStatus {
 }
 
 /** Returns the status of a deadline at the time `now`. It turns red when less than a third of the time is left. */
-export function deadlineStatus(m: DeadlineTimes, now: number): DeadlineStatus {
-  if (m.paused) return { state: 'paused', ms: 0, part: 0, red: false }
-  const elapsed = Math.max(0, (m.done ? Date.parse(m.done) : now) - Date.parse(m.start))
-  if (!m.due)
+export function deadlineStatus(times: DeadlineTimes, now: number): DeadlineStatus {
+  if (times.paused) return { state: 'paused', ms: 0, part: 0, red: false }
+  const elapsed = Math.max(0, (times.done ? Date.parse(times.done) : now) - Date.parse(times.start))
+  if (!times.due)
     return {
-      state: m.done ? 'met' : 'counting',
+      state: times.done ? 'met' : 'counting',
       ms: elapsed,
       part: 0,
-      red: !m.done && !!m.alarm && now >= Date.parse(m.alarm),
+      red: !times.done && !!times.alarm && now >= Date.parse(times.alarm),
     }
-  const allowed = Math.max(1, Date.parse(m.due) - Date.parse(m.start))
-  if (elapsed > allowed) return { state: m.done ? 'late' : 'over', ms: elapsed - allowed, part: 1, red: true }
+  const allowed = Math.max(1, Date.parse(times.due) - Date.parse(times.start))
+  if (elapsed > allowed) return { state: times.done ? 'late' : 'over', ms: elapsed - allowed, part: 1, red: true }
   const part = elapsed / allowed
-  if (m.done) return { state: 'met', ms: elapsed, part, red: false }
+  if (times.done) return { state: 'met', ms: elapsed, part, red: false }
   return { state: 'running', ms: allowed - elapsed, part, red: part > 2 / 3 }
 }

@@ -1,12 +1,16 @@
 import type { Schemas } from './api/client'
 
-/** produced = delivered + shed + pending */
+/**
+ * Accounts for the records that a site sends up to its parent: produced = delivered + shed + pending. Shed records were
+ * dropped because of a quota.
+ */
 export interface RecordCounts {
   produced: number
   delivered: number
   shed: number
   pending: number
 }
+/** The counts for one class of records, such as alerts or audit entries. */
 type ClassCounts = RecordCounts & { class: string }
 export const countNames = ['produced', 'delivered', 'shed', 'pending'] as const
 
@@ -18,7 +22,10 @@ export function totalCounts(counts: RecordCounts[]): RecordCounts {
 
 // The order in which a link sends record classes (cascade/wire/class.go). Other classes follow these.
 const classPriority = ['warning', 'incident', 'ticket', 'alarm', 'alert', 'audit', 'authentication']
-const rank = (name: string) => classPriority.indexOf(name) + 1 || classPriority.length + 1
+function rank(name: string) {
+  const index = classPriority.indexOf(name)
+  return index < 0 ? classPriority.length : index
+}
 
 /** Sums the counts by record class, the most urgent class first. */
 export function byClass(counts: ClassCounts[]): ClassCounts[] {
@@ -26,11 +33,17 @@ export function byClass(counts: ClassCounts[]): ClassCounts[] {
   return classes.map((name) => ({ class: name, ...totalCounts(counts.filter((a) => a.class === name)) }))
 }
 
-/** Reconciles an origin with this site: compares the counts that the origin last reported with its streams in this site's ledger. */
+/**
+ * Works out how many records of an origin (the site that produced them) have reached this site. `reported` holds the
+ * number that the origin says it has produced, by class. `streams` holds this site's own counts of that origin's
+ * records. Records that are reported but not yet known here are pending.
+ */
 export function countsFromOrigin(reported: Record<string, number>, streams: Schemas['Balance'][]): ClassCounts[] {
-  return [...new Set([...Object.keys(reported), ...streams.map((l) => l.class)])].map((name) => {
-    const here = totalCounts(streams.filter((l) => l.class === name))
-    const produced = Math.max(reported[name] ?? 0, here.produced) // records can arrive before the report that counts them
+  const classes = new Set([...Object.keys(reported), ...streams.map((stream) => stream.class)])
+  return [...classes].map((name) => {
+    const here = totalCounts(streams.filter((stream) => stream.class === name))
+    // Records can arrive before the report that counts them.
+    const produced = Math.max(reported[name] ?? 0, here.produced)
     return {
       class: name,
       produced,

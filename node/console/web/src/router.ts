@@ -7,11 +7,13 @@ declare module 'vue-router' {
   interface RouteMeta {
     /** The page can be opened without logging in. */
     open?: boolean
+    /** The right that a user needs to open the page. "look" is the right to view the site without alert details. */
     right?: string
+    /** The section of the navigation rail that the page belongs to. */
     rail?: string
     /** The translation key of the page's tab within its navigation section (`rail`). */
     tab?: string
-    /** The tab is hidden from a unit's users. */
+    /** The tab is only for the staff of the security centre, not for the users of a monitored unit. */
     staff?: boolean
     /** The page fills the screen, without the frame. */
     fullScreen?: boolean
@@ -22,7 +24,10 @@ const Cases = () => import('./pages/Cases.vue')
 const NotFound = () => import('./pages/NotFound.vue')
 const CaseDocument = () => import('./pages/CaseDocument.vue')
 
-/** Every page has a route. `right` is required to open it: other users do not see it in the navigation, and its URL shows them which role it needs. */
+/**
+ * Every page has a route. A user who lacks the page's `right` does not see the page in the navigation. If that user
+ * opens its URL, the console shows which role is needed.
+ */
 const routes: RouteRecordRaw[] = [
   { path: '/login', name: 'login', component: () => import('./pages/Login.vue'), meta: { open: true } },
   { path: '/welcome', name: 'welcome', component: () => import('./pages/Welcome.vue'), meta: { open: true } },
@@ -392,18 +397,22 @@ export function homePath(): string {
   return first ? first.path.replace(/\/:.*$/, '') : '/me'
 }
 
+// Send the user to the login page if needed, and then to the welcome page. `todo` lists the steps that an account must
+// complete first: setting a password and binding a second factor.
 router.beforeEach(async (to) => {
   if (!session.known) await refreshSession()
-  if (to.meta.open) return to.name === 'login' && session.me && !session.me.todo.length ? homePath() : true
+  const isAccountReady = !!session.me && !session.me.todo.length
+  if (to.meta.open) return to.name === 'login' && isAccountReady ? homePath() : true
   if (!session.me) return { name: 'login', query: { back: to.fullPath } }
   if (session.me.todo.length) return { name: 'welcome' }
   return to.path === '/' ? homePath() : true
 })
 
-// Carry the scope over to the next page, except on back navigation, where the URL has already changed before the page.
+// Carry the scope (the selected site) over to the next page, except on back navigation.
+// On back navigation, the browser's URL has already changed when this guard runs.
 router.beforeEach((to, from) => {
   const { scope } = from.query
-  const back = router.options.history.location === to.fullPath
-  if (!scope || back || to.path === from.path || to.meta.open || 'scope' in to.query) return true
+  const isBackNavigation = router.options.history.location === to.fullPath
+  if (!scope || isBackNavigation || to.path === from.path || to.meta.open || 'scope' in to.query) return true
   return { path: to.path, hash: to.hash, query: { ...to.query, scope } }
 })

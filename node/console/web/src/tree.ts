@@ -4,13 +4,19 @@ import { countsFromOrigin, byClass, totalCounts } from './reconciliation'
 import { recordResponse } from './live'
 import { i18n } from './words'
 
+/**
+ * A site of the tree. Its `site` is its code. Its `link` is `online`, `offline`, `never` (it has never connected),
+ * `unknown` (a site above it is not online) or `self` (it is this site).
+ */
 export type TreeSite = Schemas['TopologySite']
+/** The state of a site's link: healthy, with a backlog of records, offline, or not known. */
 export type LinkState = 'well' | 'behind' | 'offline' | 'none'
 
 /** This site, all sites below it, and its link to the parent, as last reported by the node. */
 export const tree = shallowReactive({
   root: null as TreeSite | null,
   status: null as Schemas['Status'] | null,
+  // A stream is the sequence of records of one class that one site, its origin, has produced.
   streams: [] as Schemas['Balance'][],
 })
 
@@ -43,10 +49,11 @@ export function tierOf(code: string) {
 export const nameOf = (code: string) =>
   siteOf(code)?.name || (code === tree.root?.parent ? i18n.global.t(`tier.above.${tierOf(code)}`) : code)
 
-/** Returns the name of a site after that of its parent, such as 广州市 · 天河区. */
+/** Returns the name of a site preceded by its parent's name, such as 广州市 · 天河区. This site is omitted as a parent. */
 export function placeOf(code: string): string {
   const names = pathTo(code).map((s) => nameOf(s.site))
-  return names.slice(1).slice(-2).join(' · ') || nameOf(code)
+  const namesBelowThisSite = names.slice(1)
+  return namesBelowThisSite.slice(-2).join(' · ') || nameOf(code)
 }
 
 /** When this site lost the link to its parent; undefined while the link is up. */
@@ -60,17 +67,25 @@ export function offlineSitesBelow(site: TreeSite | null): TreeSite[] {
   return childrenOf(site).flatMap((c) => (c.link === 'offline' ? [c] : offlineSitesBelow(c)))
 }
 
-const streamsOf = (code: string) => tree.streams.filter((l) => l.origin === code)
+const streamsOf = (code: string) => tree.streams.filter((stream) => stream.origin === code)
+/** For each site, its record counts by class: the counts that it reported, compared with the records received here. */
 const countsBySite = computed(
   () => new Map(allSites().map((s) => [s.site, countsFromOrigin(s.counts ?? {}, streamsOf(s.site))])),
 )
 const countsOf = (sites: TreeSite[]) => sites.flatMap((s) => countsBySite.value.get(s.site) ?? [])
 
-/** Returns the reconciliation of a site and all below it: for delivery to this site or, for this site itself, to its parent. */
-export const reconciliationOf = (site: TreeSite) =>
-  byClass(site.link === 'self' && site.parent ? tree.streams : countsOf(allSites(site)))
+/**
+ * Returns how many records of each class were produced, delivered, dropped and are pending, for a site and all sites
+ * below it. The counts describe delivery to this site. If `site` is this site and has a parent, they describe delivery
+ * to that parent.
+ */
+export function reconciliationOf(site: TreeSite) {
+  const deliversToParent = site.link === 'self' && site.parent
+  return byClass(deliversToParent ? tree.streams : countsOf(allSites(site)))
+}
 
-const backlogThreshold = 1000 // records; any busy link has fewer in flight
+/** The number of pending records from which a link is behind. A link that is merely busy has fewer. */
+const backlogThreshold = 1000
 
 export function stateOf(site: TreeSite): LinkState {
   if (site.link === 'self') return 'well'
@@ -89,17 +104,18 @@ export function watchTree(): () => void {
   let timer = 0
   let stopped = false
   async function refresh() {
-    const o = { headers: backgroundHeaders, signal: AbortSignal.timeout(15_000) }
+    const options = { headers: backgroundHeaders, signal: AbortSignal.timeout(15_000) }
     try {
       const [root, status, { lanes: streams }] = await Promise.all([
-        unwrap(client.GET('/api/v1/topology', o)),
-        unwrap(client.GET('/api/v1/status', o)),
-        unwrap(client.GET('/api/v1/ledger/balance', o)),
+        unwrap(client.GET('/api/v1/topology', options)),
+        unwrap(client.GET('/api/v1/status', options)),
+        unwrap(client.GET('/api/v1/ledger/balance', options)),
       ])
       Object.assign(tree, { root, status, streams })
       if (!stopped) recordResponse()
     } catch (e) {
-      if (!stopped && e instanceof Problem && e.code === 'locked') recordResponse() // after any other error, the top bar reports stale data
+      // A locked session still proves that the node responds. After any other error, the top bar reports stale data.
+      if (!stopped && e instanceof Problem && e.code === 'locked') recordResponse()
     }
     if (!stopped) timer = window.setTimeout(refresh, 3000)
   }
@@ -108,6 +124,6 @@ export function watchTree(): () => void {
   return () => {
     stopped = true
     clearTimeout(timer)
-    recordResponse(false)
+    recordResponse(false) // no more responses are expected
   }
 }

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { BellRing, Fingerprint } from '@lucide/vue'
-import { onBeforeUnmount, onMounted, onUnmounted, ref } from 'vue'
+import { computed, onBeforeUnmount, onMounted, onUnmounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { client, unwrap } from '../api/client'
 import { subscribeToAlerts, live } from '../live'
@@ -11,13 +11,17 @@ import { logOut, refreshSession, hasRight, session } from '../session'
 import { formatCount } from '../words/format'
 import Logo from './Logo.vue'
 
-/** The lock screen of an idle session, unlocked with one factor. The page behind it keeps its state but cannot be read: the screen covers dialogs too. */
+/**
+ * The lock screen of an idle session. One factor unlocks it. The page behind it keeps its state but cannot be read. The
+ * screen is a modal dialog, so that it also covers other dialogs.
+ */
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const dialog = ref<HTMLDialogElement>()
 /** The secret that the user types to unlock the session. */
 const proof = ref('')
 const newAlertCount = ref(0)
+/** Whether the user handles alerts. `todo` lists the account setup steps that must be completed first. */
 const onDuty = hasRight('triage') && !session.me?.todo.length
 
 const showLockScreen = () => dialog.value?.showModal()
@@ -25,6 +29,10 @@ const previouslyFocused = document.activeElement as HTMLElement | null
 onMounted(showLockScreen)
 onUnmounted(() => previouslyFocused?.focus())
 if (onDuty) onBeforeUnmount(subscribeToAlerts((fresh) => (newAlertCount.value += fresh.length)))
+const alertStatus = computed(() => {
+  if (live.broken) return t('lock.deaf') // the alert stream is interrupted
+  return newAlertCount.value ? t('lock.alerts', { n: formatCount(newAlertCount.value) }) : t('lock.listening')
+})
 
 const unlockWithProof = () => unwrap(client.POST('/api/v1/me/wake', { body: { proof: proof.value } }))
 const unlockWithPasskey = async () =>
@@ -55,6 +63,7 @@ async function unlock(sendFactor: () => Promise<unknown>) {
       </p>
       <h1 id="locked-title" class="title">{{ t('lock.title') }}</h1>
       <p class="second">{{ t('lock.help') }}</p>
+      <!-- A user from a site above has no password here, and unlocks with a pass from that site. -->
       <label class="labelled">
         {{ t(session.me?.source === 'above' ? 'lock.pass' : 'lock.proof') }}
         <input v-model="proof" type="password" autocomplete="off" required />
@@ -75,11 +84,7 @@ async function unlock(sendFactor: () => Promise<unknown>) {
       </p>
       <p v-if="onDuty" class="inline bell" :class="live.broken || newAlertCount ? 'bad' : 'second'" role="status">
         <BellRing class="icon" aria-hidden="true" />
-        {{
-          t(live.broken ? 'lock.deaf' : newAlertCount ? 'lock.alerts' : 'lock.listening', {
-            n: formatCount(newAlertCount),
-          })
-        }}
+        {{ alertStatus }}
       </p>
     </form>
   </dialog>

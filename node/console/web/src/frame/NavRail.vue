@@ -14,8 +14,8 @@ import { hasRight, session } from '../session'
 import { unclaimedGroups } from '../polling'
 
 /**
- * The navigation rail: the pages that the user may open, with counts of waiting items. On a phone it is a bottom bar that shows the first five until
- * expanded.
+ * The navigation rail: the sections that the user may open, with counts of waiting items. On a phone it is a bottom bar
+ * that shows the first five sections until it is expanded.
  */
 const { t } = useI18n()
 const route = useRoute()
@@ -23,12 +23,14 @@ const router = useRouter()
 const { data: requests } = useLoad(async (o) => (hasRight('roles') ? unwrap(client.GET('/api/v1/requests', o)) : []), {
   every: 10_000,
 })
+/** Counts the approval requests that wait for this user. The user's own (`asked.number`) need another approver. */
 const countUndecidedRequests = () =>
   requests.value?.filter((r) => r.state === 'waiting' && r.asked.number !== session.me?.number).length
-const badgeCountOf = (name: string) =>
-  (name === 'alerts' && hasRight('triage') && unclaimedGroups.value?.count) ||
-  (name === 'admin' && countUndecidedRequests()) ||
-  countWaitingCases(name)
+function badgeCountOf(section: string) {
+  const unclaimedAlertCount = section === 'alerts' && hasRight('triage') && unclaimedGroups.value?.count
+  const requestCount = section === 'admin' && countUndecidedRequests()
+  return unclaimedAlertCount || requestCount || countWaitingCases(section)
+}
 function badgeTitleKeyOf(section: string) {
   if (section === 'admin') return 'requests.for_you'
   return section === 'alerts' ? 'top.waiting' : 'cases.waiting'
@@ -36,8 +38,10 @@ function badgeTitleKeyOf(section: string) {
 const collapsedItemCount = 5
 const open = ref(false)
 useKeys(
-  navSections.value.flatMap((w) =>
-    w.key ? [{ keys: [w.key], labelKey: `keys.${w.name}`, handler: () => router.push(w.to) }] : [],
+  navSections.value.flatMap((section) =>
+    section.key
+      ? [{ keys: [section.key], labelKey: `keys.${section.name}`, handler: () => router.push(section.to) }]
+      : [],
   ),
 )
 </script>
@@ -47,17 +51,21 @@ useKeys(
     <RouterLink class="mark wide-only" :to="homePath()" :aria-label="t('name')" :aria-current="false">
       <Logo />
     </RouterLink>
-    <template v-for="(w, i) in navSections" :key="w.name">
-      <hr v-if="i && navSections[i - 1]!.group !== w.group" class="wide-only" />
+    <template v-for="(section, i) in navSections" :key="section.name">
+      <hr v-if="i && navSections[i - 1]!.group !== section.group" class="wide-only" />
       <RouterLink
         :class="{ 'wide-only': !open && i >= collapsedItemCount }"
-        :to="w.to"
-        :aria-current="route.meta.rail === w.name && 'page'"
+        :to="section.to"
+        :aria-current="route.meta.rail === section.name && 'page'"
       >
-        <component :is="w.icon" class="icon" aria-hidden="true" />
-        {{ t(`rail.${w.name}`) }}
-        <b v-if="badgeCountOf(w.name)" class="badge" :title="t(badgeTitleKeyOf(w.name), { n: badgeCountOf(w.name) })">
-          {{ badgeCountOf(w.name) > 99 ? '99+' : badgeCountOf(w.name) }}
+        <component :is="section.icon" class="icon" aria-hidden="true" />
+        {{ t(`rail.${section.name}`) }}
+        <b
+          v-if="badgeCountOf(section.name)"
+          class="badge"
+          :title="t(badgeTitleKeyOf(section.name), { n: badgeCountOf(section.name) })"
+        >
+          {{ badgeCountOf(section.name) > 99 ? '99+' : badgeCountOf(section.name) }}
         </b>
       </RouterLink>
     </template>

@@ -10,8 +10,9 @@ import SiteStatusBars from '../parts/SiteStatusBars.vue'
 import { childrenOf, disconnectedSince, nameOf, pathTo, childStatesOf, tierOf, type TreeSite } from '../tree'
 
 /**
- * The scope selector: the path from this site down to the scope, and the state of the sites below it. A name moves the scope up, and the menu moves it
- * down.
+ * Selects the scope, which is the part of the tree whose data the pages show. It shows the path from this site down to
+ * the selected site, and the state of that site's children. A click on a name in the path selects that site, and the
+ * menu selects a child. A site's code followed by "!" selects it `alone`, without the sites below it.
  */
 const { root } = defineProps<{ root: TreeSite }>()
 const { t } = useI18n()

@@ -23,6 +23,10 @@ import { router } from '../router'
 import { hasRight } from '../session'
 import { i18n } from '../words'
 
+/**
+ * The sections of the navigation rail (the side bar), with their keyboard shortcuts. A route names its section in
+ * `meta.rail`.
+ */
 const sections = [
   { name: 'situation', icon: Radar, group: 'watch', key: 'g s' },
   { name: 'alerts', icon: Siren, group: 'watch', key: 'g a' },
@@ -49,7 +53,9 @@ export const navSections = computed(() =>
       (r) => r.meta?.rail === section.name && (!r.meta.right || hasRight(r.meta.right)),
     )
     const page = pages.find((r) => r.name === section.name) ?? pages[0]
-    return page ? [{ ...section, to: page.path.replace(/\/:.*$/, '') }] : []
+    if (!page) return []
+    const pathWithoutParams = page.path.replace(/\/:.*$/, '')
+    return [{ ...section, to: pathWithoutParams }]
   }),
 )
 
@@ -70,19 +76,22 @@ const titles: Record<string, string> = {
 export function findPagesByName(text: string) {
   const { t } = i18n.global
   const q = text.toLowerCase()
-  const sectionLinks = navSections.value.map((w) => ({
-    icon: w.icon,
-    label: t(`rail.${w.name}`),
-    note: w.key?.toUpperCase(),
-    to: w.to,
-    name: w.name,
+  const sectionLinks = navSections.value.map((section) => ({
+    icon: section.icon,
+    label: t(`rail.${section.name}`),
+    note: section.key?.toUpperCase(),
+    to: section.to,
+    name: section.name,
   }))
   if (!q) return sectionLinks
   const pageLinks = router.options.routes.flatMap(({ path, meta }) => {
-    const to = path.replace(/\/:[^/]*\?$/, '')
+    const to = path.replace(/\/:[^/]*\?$/, '') // without an optional last parameter
     const title = meta?.tab ?? titles[to]
-    if (!title || (meta?.right && !hasRight(meta.right)) || (meta?.staff && !hasRight('alerts'))) return []
-    const icon = sections.find((w) => w.name === meta?.rail)?.icon ?? ArrowRight
+    const lacksRight = meta?.right && !hasRight(meta.right)
+    // The right "alerts" distinguishes the security centre's staff from the users of monitored organisations.
+    const isHiddenFromNonStaff = meta?.staff && !hasRight('alerts')
+    if (!title || lacksRight || isHiddenFromNonStaff) return []
+    const icon = sections.find((section) => section.name === meta?.rail)?.icon ?? ArrowRight
     return { icon, label: t(title), note: meta?.rail && t(`rail.${meta.rail}`), to, name: '' }
   })
   const all = [...sectionLinks, ...pageLinks]

@@ -31,17 +31,25 @@ import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { formatCount } from '../words/format'
 
-/** The list of alert groups, with the details of one group and the triage actions. */
+/**
+ * The list of alert groups, with the details of one group and the triage actions. A group combines alike alerts.
+ *
+ * The groups that come from one request can be folded under the first of them, the lead. The list can also be grouped
+ * by a field such as the rule. It then shows buckets: one row for each value of that field.
+ */
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
 const { filter, query, narrowed, clear } = useAlertFilter()
-const view = useListLayout()
+const layout = useListLayout()
 const table = useTemplateRef<InstanceType<typeof AlertTable>>('table')
 
 const cursor = ref('') // the group that shortcuts act on
 const selected = reactive(new Set<string>())
-const [paused, hovered, scrolled, unfolded] = [ref(false), ref(false), ref(false), ref(false)]
+const paused = ref(false)
+const hovered = ref(false)
+const scrolled = ref(false)
+const facetsOpen = ref(false) // on a narrow screen, where the facets are hidden by default
 /** Whether the rows must not move, because the user has paused the list or is working in it. */
 const rowsFrozen = computed(
   () => paused.value || hovered.value || scrolled.value || !!cursor.value || selected.size > 0,
@@ -52,14 +60,14 @@ const {
   buckets,
   total,
   folding,
-  listing,
-  shownFor,
+  listing, // the response for the first page, with the totals and facets
+  shownFor: shownQueryKey, // identifies the filter and layout for which the rows were loaded
   busy,
   error,
-  waiting,
+  waiting: newGroupCount, // new groups that are not shown yet
   indexOf,
   groupOf,
-  more,
+  more: loadMore,
   showNewest,
   refresh,
 } = list
@@ -86,7 +94,7 @@ watch(
   () => openGroup.value?.id,
   (id) => id && (cursor.value = id),
 )
-watch([() => openGroup.value?.id, shownFor], ([id]) => id && folding.reveal(id))
+watch([() => openGroup.value?.id, shownQueryKey], ([id]) => id && folding.reveal(id))
 
 function useMedia(condition: string) {
   const media = matchMedia(condition)
@@ -134,10 +142,14 @@ function select(index: number, extendRange: boolean) {
   const from = extendRange ? selectionAnchor : index
   selectionAnchor = index
   const idsOf = (g: Group) => folding.withFoldedGroups([g]).map((one) => one.id)
-  const { id } = rows.value[index] ?? {}
-  if (!extendRange && id && selected.has(id))
-    return [...idsOf(rows.value[index]!), folding.leadOf(id)].forEach((one) => selected.delete(one))
-  for (const ids of rows.value.slice(Math.min(from, index), Math.max(from, index) + 1).map(idsOf)) {
+  const clicked = rows.value[index]
+  if (!extendRange && clicked && selected.has(clicked.id)) {
+    // The lead is deselected too, because an action on it would include this group.
+    for (const id of [...idsOf(clicked), folding.leadOf(clicked.id)]) selected.delete(id)
+    return
+  }
+  const rowsInRange = rows.value.slice(Math.min(from, index), Math.max(from, index) + 1)
+  for (const ids of rowsInRange.map(idsOf)) {
     if (selected.size + ids.length > maxBulkGroups) break
     ids.forEach((one) => selected.add(one))
   }
@@ -153,7 +165,7 @@ function jumpToNewest() {
   cursor.value = openGroup.value?.id ?? ''
   table.value?.top()
 }
-watch(shownFor, () => {
+watch(shownQueryKey, () => {
   scrolled.value = hovered.value = false // the table that set these flags may be unmounted
   jumpToNewest()
 })
@@ -168,8 +180,13 @@ function handleEscape() {
   if (selected.size) selected.clear()
   else if (openId.value) closePanel()
   else if (cursor.value) cursor.value = ''
-  else if (filter.bucket) view.open('')
+  else if (filter.bucket) layout.open('') // back to all buckets
 }
+
+const emptyListHelp = computed(() => {
+  if (filter.q) return t('alertlist.words_help')
+  return narrowed.value ? '' : noAlertsText(t('alerts.none_help'))
+})
 
 const isCursorOnRow = () => cursorIndex.value >= 0
 useKeys([
@@ -202,7 +219,7 @@ useKeys([
 </script>
 
 <template>
-  <div class="alerts" :class="{ unfolded }">
+  <div class="alerts" :class="{ unfolded: facetsOpen }">
     <Facets :counts="listing?.facets" @leave="table?.focus()" />
     <div class="list">
       <ListHeader
@@ -212,7 +229,7 @@ useKeys([
         :narrow
         @all="triage.beginAll($event, query())"
       >
-        <button class="button small unfold" :aria-expanded="unfolded" @click="unfolded = !unfolded">
+        <button class="button small unfold" :aria-expanded="facetsOpen" @click="facetsOpen = !facetsOpen">
           {{ t('alerts.filter') }}
         </button>
       </ListHeader>
@@ -225,21 +242,21 @@ useKeys([
         <EmptyState
           v-else-if="listing && !rows.length && !buckets.length"
           :title="t(narrowed ? 'alerts.no_match' : 'alerts.none')"
-          :help="filter.q ? t('alertlist.words_help') : narrowed ? '' : noAlertsText(t('alerts.none_help'))"
+          :help="emptyListHelp"
         >
           <button v-if="narrowed" class="link" @click="clear">{{ t('alerts.clear_all') }}</button>
         </EmptyState>
-        <button v-if="waiting" class="waiting button small" @click="jumpToNewest">
-          {{ t('alerts.waiting', { n: waiting }) }}
+        <button v-if="newGroupCount" class="waiting button small" @click="jumpToNewest">
+          {{ t('alerts.waiting', { n: newGroupCount }) }}
         </button>
       </div>
       <Buckets
         v-if="buckets.length"
-        :key="shownFor"
+        :key="shownQueryKey"
         :buckets
         :total
         :narrow
-        @load-more="more"
+        @load-more="loadMore"
         @scrolled="scrolled = $event"
         @pointerenter="hovered = true"
         @pointerleave="hovered = false"
@@ -257,7 +274,7 @@ useKeys([
         @open="moveCursorTo($event, true)"
         @select="select"
         @select-all="selectAll"
-        @load-more="more"
+        @load-more="loadMore"
         @scrolled="scrolled = $event"
         @pointerenter="hovered = true"
         @pointerleave="hovered = false"

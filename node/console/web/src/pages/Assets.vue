@@ -27,7 +27,12 @@ import { formatList } from './dispatch/dispatch'
 import Pager from './dispatch/Pager.vue'
 import ImportExport from './dispatch/ImportExport.vue'
 
-/** The registered and discovered assets of this site and those below, with a detail panel for any address. */
+/**
+ * The registered and discovered assets of this site and those below, with a detail panel for any address.
+ *
+ * In a row, `asset` is the entry in the register and `machine` is the host as discovered on the network. Either can be
+ * absent. `weak` summarizes the vulnerabilities. "cii" stands for critical information infrastructure.
+ */
 const { t } = useI18n()
 const { scope, site } = useScope()
 const mainFilters = ['all', 'exposed', 'targeted', 'unclaimed'] as const
@@ -63,15 +68,22 @@ const { data, error, reload } = useLoad(
 const editing = ref<Partial<Schemas['DirectoryAsset']>>()
 const rows = computed(() => data.value?.rows ?? [])
 const selectedIndex = computed(() => rows.value.findIndex((r) => r.ip === ip.value && r.site === selectedSite.value))
+/** The code of the site in scope, if it is below this site. */
 const lowerSiteCode = computed(() => (site.value?.site === tree.root?.site ? undefined : site.value?.site))
 const filterOptionsOf = (values: readonly (typeof only.value)[]) =>
   values
     .filter((value) => value !== 'targeted' || hasRight('alerts'))
     .map((value) => ({ value, label: `${t(`assets.only.${value}`)} ${formatCount(data.value?.counts[value])}` }))
-const describeOwner = (r: InventoryRow) =>
-  [nameOf(r.site), r.asset ? r.unit : r.unit && t('found.network', { unit: r.unit }), r.asset?.owner]
-    .filter(Boolean)
-    .join(' · ')
+function describeOwner(r: InventoryRow) {
+  // For an unregistered address, `unit` is the owner of its network.
+  const unit = r.asset ? r.unit : r.unit && t('found.network', { unit: r.unit })
+  return [nameOf(r.site), unit, r.asset?.owner].filter(Boolean).join(' · ')
+}
+/** Returns the system that an asset belongs to or, for an unregistered address, its status. */
+function describeSystem(r: InventoryRow) {
+  if (r.asset) return r.asset.system || '—'
+  return t(r.standing === 'shadow' ? 'assets.only.shadow' : 'assets.only.unclaimed')
+}
 /** The node stores the last-seen time to the hour. */
 const formatLastSeen = (last: string) =>
   serverTime() - Date.parse(last) < 3_600_000 ? t('found.lately') : formatMinute(last)
@@ -156,11 +168,7 @@ const columns = computed(() => [
       </td>
       <td>
         <span :class="r.standing === 'shadow' ? 'warn' : { second: !r.asset }">
-          {{
-            r.asset
-              ? r.asset.system || '—'
-              : t(r.standing === 'shadow' ? 'assets.only.shadow' : 'assets.only.unclaimed')
-          }}
+          {{ describeSystem(r) }}
         </span>
         <p class="note">{{ describeOwner(r) }}</p>
         <p v-if="r.unapproved" class="note warn">{{ t('assets.only.unapproved') }}</p>

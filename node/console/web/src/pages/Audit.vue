@@ -18,9 +18,12 @@ import AuditExport from './people/AuditExport.vue'
 import AuditChains from './people/AuditChains.vue'
 import { parseBeijingTime, formatRoles } from './people/people'
 
-type Line = Schemas['AuditLine']
+type AuditEntry = Schemas['AuditLine']
 
-/** The audit log, and the proof that it has not been altered. */
+/**
+ * The audit log, and the proof that it has not been altered. The API calls an entry a "line". An entry's `position`
+ * orders the whole log, and its `seq` is its number at the site that recorded it.
+ */
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
@@ -35,23 +38,28 @@ const before = useParam('before')
 const searchInput = ref<HTMLInputElement>()
 const limit = 200
 
-const range = computed(() => ({
+/** The filter that the list and the summary share. */
+const sharedFilter = computed(() => ({
   site: site.value || undefined,
   q: searchText.value || undefined,
   ...(day.value && { since: parseBeijingTime(`${day.value}T00:00`), until: parseBeijingTime(`${day.value}T24:00`) }),
 }))
 const query = computed(() => ({
-  ...range.value,
+  ...sharedFilter.value,
   limit,
   topic: topic.value === 'all' ? undefined : topic.value,
   before: Number(before.value) || undefined,
 }))
 // The response always includes the English text, so a change of language needs no new request.
-const chinese = { 'Accept-Language': 'zh' }
-const { data: lines, error } = useLoad(
+const chineseHeader = { 'Accept-Language': 'zh' }
+const { data: entries, error } = useLoad(
   (o) =>
     unwrap(
-      client.GET('/api/v1/audit', { ...o, headers: { ...o.headers, ...chinese }, params: { query: query.value } }),
+      client.GET('/api/v1/audit', {
+        ...o,
+        headers: { ...o.headers, ...chineseHeader },
+        params: { query: query.value },
+      }),
     ),
   {
     watch: () => query.value,
@@ -59,54 +67,66 @@ const { data: lines, error } = useLoad(
   },
 )
 const { data: summary, refresh: refreshSummary } = useLoad(
-  (o) => unwrap(client.GET('/api/v1/audit/summary', { ...o, params: { query: range.value } })),
+  (o) => unwrap(client.GET('/api/v1/audit/summary', { ...o, params: { query: sharedFilter.value } })),
   {
-    watch: () => range.value,
+    watch: () => sharedFilter.value,
     every: 30_000,
   },
 )
-const options = computed(() =>
-  topics.map((value) => ({
-    value,
-    label: `${t(`audit.topic.${value}`)} ${formatCount(value === 'all' ? summary.value?.lines : summary.value?.topics[value])}`,
-  })),
+const countOfTopic = (name: string) => (name === 'all' ? summary.value?.lines : summary.value?.topics[name])
+const topicOptions = computed(() =>
+  topics.map((value) => ({ value, label: `${t(`audit.topic.${value}`)} ${formatCount(countOfTopic(value))}` })),
 )
 
-/** Formats an entry in the user's language. For a site below, only numbers are known, because names stay at the site that recorded them. */
-function formatEntry(l: Line) {
-  const [kind = '', n = ''] = l.actor.split(' ')
+/** Shortens "login Full Name" to "Full Name". The login name is kept if no full name follows it. */
+const withoutLoginName = (name: string) => name.replace(/^\S+ (?!by token)/, '')
+
+/**
+ * Formats an entry in the user's language. Names stay at the site that recorded them, so a user of a site below is
+ * shown by number. `describeAuditEntry` adds the actor's `name`, the action (`verb`), its object and details (`about`),
+ * and the `result`.
+ */
+function formatEntry(entry: AuditEntry) {
+  // An actor is written like "user 12". An empty actor is the system itself, whose message key is `part`.
+  const [actorKind = '', actorNumber = ''] = entry.actor.split(' ')
+  const isUser = actorKind === 'user'
   // Each site has its own hash chain, and this site's comes first.
-  const chain = summary.value?.chains.find((c) => c.site === l.site)
+  const chain = summary.value?.chains.find((c) => c.site === entry.site)
   const isFromLowerSite = chain !== summary.value?.chains[0]
-  const text = describeAuditEntry(l)
-  const who =
-    kind === 'user' && text.name ? text.name.replace(/^\S+ (?!by token)/, '') : t(`audit.${kind || 'part'}`, { n })
+  const text = describeAuditEntry(entry)
+  const actorLabel =
+    isUser && text.name ? withoutLoginName(text.name) : t(`audit.${actorKind || 'part'}`, { n: actorNumber })
   return {
-    ...l,
+    ...entry,
     ...text,
-    who,
-    office: kind === 'user' ? formatRoles(l.roles) : text.name,
-    place: chain?.name ?? l.site,
-    where: isFromLowerSite ? chain?.name : l.from,
+    actorLabel,
+    actorNote: isUser ? formatRoles(entry.roles) : text.name,
+    siteName: chain?.name ?? entry.site,
+    // `from` is the actor's IP address, which only the actor's own site knows.
+    origin: isFromLowerSite ? chain?.name : entry.from,
   }
 }
-const rows = computed(() => lines.value?.map(formatEntry) ?? [])
+const rows = computed(() => entries.value?.map(formatEntry) ?? [])
 
-const position = computed(() => Number(route.params.seq) || 0)
-const { data: chosen } = useLoad(
+/** The position of the selected entry, or 0. The route calls it `seq`. */
+const selectedPosition = computed(() => Number(route.params.seq) || 0)
+const { data: rawSelectedEntry } = useLoad(
   async (o) => {
-    const listed = lines.value?.find((l) => l.position === position.value)
-    if (listed || !position.value) return listed
-    return (
-      await unwrap(client.GET('/api/v1/audit', { ...o, params: { query: { before: position.value + 1, limit: 1 } } }))
-    ).find((l) => l.position === position.value)
+    const listed = entries.value?.find((entry) => entry.position === selectedPosition.value)
+    if (listed || !selectedPosition.value) return listed
+    // The entry is not on this page of the log, so it is fetched by itself.
+    const singleEntryQuery = { before: selectedPosition.value + 1, limit: 1 }
+    const fetched = await unwrap(client.GET('/api/v1/audit', { ...o, params: { query: singleEntryQuery } }))
+    return fetched.find((entry) => entry.position === selectedPosition.value)
   },
-  { watch: () => position.value },
+  { watch: () => selectedPosition.value },
 )
-const selectedEntry = computed(() => chosen.value && formatEntry(chosen.value))
-const selectEntry = (l?: Line) => router.replace({ path: l ? `/audit/${l.position}` : '/audit', query: route.query })
+const selectedEntry = computed(() => rawSelectedEntry.value && formatEntry(rawSelectedEntry.value))
+const selectEntry = (entry?: AuditEntry) =>
+  router.replace({ path: entry ? `/audit/${entry.position}` : '/audit', query: route.query })
 async function moveSelection(by: number) {
-  await selectEntry(rows.value[rows.value.findIndex((l) => l.position === position.value) + by] ?? chosen.value)
+  const index = rows.value.findIndex((entry) => entry.position === selectedPosition.value)
+  await selectEntry(rows.value[index + by] ?? rawSelectedEntry.value)
   document.querySelector<HTMLElement>('.row[aria-selected=true]')?.focus()
 }
 useKeys([
@@ -115,6 +135,15 @@ useKeys([
   { keys: ['/'], labelKey: 'audit.find', handler: () => searchInput.value?.focus() },
   { keys: ['Escape'], labelKey: 'word.close', handler: () => selectEntry() },
 ])
+/** Formats a time to the second. The date is omitted while the list shows a single day. */
+function formatRowTime(at: string) {
+  const dateAndTime = toBeijingTime(at).slice(0, 19).replace('T', ' ')
+  return day.value ? dateAndTime.slice(11) : dateAndTime
+}
+/** Links to the page of the log that starts ten positions after an entry. */
+const surroundingEntriesLink = (entry: { at: string; position: number }) => ({
+  query: { topic: 'all', day: toBeijingTime(entry.at).slice(0, 10), before: entry.position + 11 },
+})
 const abbreviateHash = (hash: string) => `${hash.slice(0, 8)}…${hash.slice(-8)}`
 const columns = computed(() => [
   { label: t('audit.time'), width: day.value ? '96px' : '176px' },
@@ -150,7 +179,7 @@ const columns = computed(() => [
       <div class="head acts topics">
         <SegmentedControl
           v-model="topic"
-          :options="options"
+          :options="topicOptions"
           :label="t('audit.what')"
           @update:model-value="before = ''"
         />
@@ -168,31 +197,27 @@ const columns = computed(() => [
       <ErrorMessage :text="error" />
       <DataTable
         v-if="rows.length"
-        v-slot="{ row: l }"
+        v-slot="{ row: entry }"
         :columns
         :rows
         row-key="position"
-        :selected="(l) => position === l.position"
+        :selected="(entry) => selectedPosition === entry.position"
         focusable
         @pick="selectEntry"
       >
         <td class="second">
-          {{
-            toBeijingTime(l.at)
-              .slice(day ? 11 : 0, 19)
-              .replace('T', ' ')
-          }}
+          {{ formatRowTime(entry.at) }}
         </td>
         <td>
-          {{ l.who }}
-          <span class="note">{{ l.office }}</span>
+          {{ entry.actorLabel }}
+          <span class="note">{{ entry.actorNote }}</span>
         </td>
-        <td>{{ l.verb }}</td>
-        <td class="second">{{ l.about || '—' }}</td>
-        <td class="second">{{ l.where || '—' }}</td>
-        <td class="number" :class="l.result === 'ok' ? 'second' : 'bad'">{{ t(`audit.${l.result}`) }}</td>
+        <td>{{ entry.verb }}</td>
+        <td class="second">{{ entry.about || '—' }}</td>
+        <td class="second">{{ entry.origin || '—' }}</td>
+        <td class="number" :class="entry.result === 'ok' ? 'second' : 'bad'">{{ t(`audit.${entry.result}`) }}</td>
       </DataTable>
-      <EmptyState v-else-if="lines" :title="t('audit.none')">
+      <EmptyState v-else-if="entries" :title="t('audit.none')">
         <RouterLink to="/audit?topic=all&day=">{{ t('audit.everything') }}</RouterLink>
       </EmptyState>
       <p class="head">
@@ -213,18 +238,9 @@ const columns = computed(() => [
         <header class="head">
           <h2 class="region">{{ t('audit.chosen') }}</h2>
           <span class="note clip">
-            {{ t('audit.seq', { site: selectedEntry.place, n: formatCount(selectedEntry.seq) }) }}
+            {{ t('audit.seq', { site: selectedEntry.siteName, n: formatCount(selectedEntry.seq) }) }}
           </span>
-          <RouterLink
-            class="link end"
-            :to="{
-              query: {
-                topic: 'all',
-                day: toBeijingTime(selectedEntry.at).slice(0, 10),
-                before: selectedEntry.position + 11,
-              },
-            }"
-          >
+          <RouterLink class="link end" :to="surroundingEntriesLink(selectedEntry)">
             {{ t('audit.around') }}
           </RouterLink>
         </header>
@@ -233,7 +249,7 @@ const columns = computed(() => [
           <dd>{{ toBeijingTime(selectedEntry.at).replace('T', ' ') }} +08:00</dd>
           <dt>{{ t('audit.who') }}</dt>
           <dd>
-            {{ selectedEntry.name || selectedEntry.who }}
+            {{ selectedEntry.name || selectedEntry.actorLabel }}
             <span class="note">{{ formatRoles(selectedEntry.roles) }}</span>
           </dd>
           <dt>{{ t('audit.what') }}</dt>
@@ -249,9 +265,10 @@ const columns = computed(() => [
             <template v-else>{{ selectedEntry.about || '—' }}</template>
           </dd>
           <dt>{{ t('audit.from') }}</dt>
-          <dd>{{ selectedEntry.where || '—' }}</dd>
+          <dd>{{ selectedEntry.origin || '—' }}</dd>
           <dt>{{ t('audit.result') }}</dt>
           <dd>{{ t(`audit.${selectedEntry.result}`) }}</dd>
+          <!-- The head of the hash chain after and before the batch that contains the entry. -->
           <dt>{{ t('audit.after') }}</dt>
           <dd class="mono" :title="selectedEntry.after">{{ abbreviateHash(selectedEntry.after) }}</dd>
           <dt>{{ t('audit.before') }}</dt>

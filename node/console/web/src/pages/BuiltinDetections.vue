@@ -24,7 +24,7 @@ import Guidance from './policies/Guidance.vue'
 
 type Detection = Schemas['BuiltinDetection']
 
-/** The detections that come with the program, and their switches. */
+/** Lists the detections that are built into the program, and lets the user switch them on or off. */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) =>
   unwrap(client.GET('/api/v1/builtin', { ...o, params: { query: { select: 'all' } } })),
@@ -32,6 +32,7 @@ const { data, error, reload } = useLoad((o) =>
 const all = computed(() => data.value?.detections ?? [])
 const countEnabled = (list: Detection[]) => list.filter((d) => d.on).length
 
+/** The top-level groups of detections. Each part is divided into categories. */
 const parts = ['all', 'signatures', 'web', 'scenarios', 'sigma'] as const
 const part = useEnumParam('part', parts)
 const categoryParam = useParam('category')
@@ -52,14 +53,18 @@ const shown = computed(() => {
 })
 const id = useSelectedRow('id', () => shown.value.map((d) => d.id))
 const chosen = computed(() => all.value.find((d) => d.id === id.value))
+/** `off_by` is the policy that switches a detection off, written ISSUER/builtin/NAME. The issuer is a site code. */
 const describeDisabled = (d: Detection) =>
   d.off_by ? t('builtin.off_by', { site: nameOf(d.off_by.split('/')[0]!) }) : t('builtin.state.off')
 
 // A part or a category is switched by name, so that the setting also covers detections that later versions add to it.
-const selection = computed(() =>
-  text.value.trim() ? shown.value.map((d) => d.id) : [category.value ? `${part.value}/${category.value}` : part.value],
-)
+const selection = computed(() => {
+  if (text.value.trim()) return shown.value.map((d) => d.id)
+  return [category.value ? `${part.value}/${category.value}` : part.value]
+})
+/** The change that awaits confirmation. `select` names the detections, and `n` counts them. */
 const pendingChange = shallowRef<{ on: boolean; select: string[]; n: number }>()
+/** Whether the change also applies to the sites below. */
 const subtree = ref(false)
 const action = useAction()
 function askToConfirm(on: boolean, select: string[], n: number) {
@@ -70,6 +75,7 @@ function askToConfirm(on: boolean, select: string[], n: number) {
 const applyChange = ({ on, select }: { on: boolean; select: string[] }) =>
   action.run(async () => {
     const after = await unwrap(client.POST('/api/v1/builtin', { body: { on, select, subtree: subtree.value } }))
+    // Another policy can keep a detection switched off.
     const unchangedCount = after.detections.filter((d) => d.on !== on).length
     toast(
       unchangedCount

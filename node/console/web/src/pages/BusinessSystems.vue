@@ -20,7 +20,10 @@ import SystemPanel from './business/SystemPanel.vue'
 import TracePanel from './business/TracePanel.vue'
 import Usage from './business/Usage.vue'
 
-/** The business systems in scope. For the selected system it shows who reads which resource, with its alerts or a trace beside it. */
+/**
+ * The business systems of the sites in scope. For the selected system it shows who reads which resource. The side
+ * panel shows the system's alerts, or a trace: the investigation of a data leak.
+ */
 const { t } = useI18n()
 const { covers } = useScope()
 const span = useEnumParam('days', ['7', '1', '30'])
@@ -36,19 +39,24 @@ const { data, error } = useLoad(
   },
 )
 
-const id = useParam('system')
+const chosenKey = useParam('system')
+/**
+ * One row for each system. `acts` counts the operations in it, `rows` the data rows that were read, and `sensitive`
+ * the sensitive ones among those. `last` is the time of the last operation.
+ */
 const rows = computed(
   () => data.value?.filter((s) => covers(s.site)).map((s) => ({ ...s, key: `${s.site}/${s.name}` })) ?? [],
 )
-const chosen = computed(() => rows.value.find((r) => r.key === id.value) ?? rows.value[0])
+const chosen = computed(() => rows.value.find((r) => r.key === chosenKey.value) ?? rows.value[0])
 const { traceQuery, setTraceQuery } = useTraceQuery()
 
+/** Selects a system and sets the trace. Without arguments it keeps the system and closes the trace. */
 function selectSystem(key = chosen.value?.key ?? '', newTraceQuery = {}) {
-  id.value = key
+  chosenKey.value = key
   setTraceQuery(newTraceQuery)
 }
 const moveSelection = (by: number) => selectSystem(rows.value[rows.value.indexOf(chosen.value!) + by]?.key)
-useListKeys(moveSelection, selectSystem)
+useListKeys(moveSelection, selectSystem) // as the close handler, `selectSystem` closes the trace
 const columns = computed(() => [
   { label: t('business.system'), width: '30%' },
   ...['acts', 'rows', 'sensitive_rows', 'alerts', 'last'].map((name) => ({

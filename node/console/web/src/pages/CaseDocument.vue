@@ -8,12 +8,16 @@ import DocumentEditor from './cases/DocumentEditor.vue'
 import { useParam } from '../url-state'
 import PageHeader from '../parts/PageHeader.vue'
 
-/** A document of a case: the draft named by `?form=`, or the sent report named by `?sent=`. */
+/**
+ * A document of a case. `?sent=` shows the sent report with that ID. Otherwise the page edits the draft of the form
+ * that `?form=` names, or shows the last report sent on that form if there is no draft.
+ */
 const { number } = defineProps<{ number: string }>()
 const { t } = useI18n()
 const caseDetails = provideCaseDetails(() => number)
 const [formName, sentReportId] = [useParam('form'), useParam('sent')]
-const isRequestedForm = (form: { en: string }) => !formName.value || form.en === formName.value
+/** The English name of a form is its ID. Without `?form=`, every form matches. */
+const isRequestedForm = (name: { en: string }) => !formName.value || name.en === formName.value
 const form = computed(() =>
   sentReportId.value ? undefined : caseDetails.view?.forms?.find((f) => isRequestedForm(f.name)),
 )

@@ -26,17 +26,27 @@ import ErrorMessage from '../parts/ErrorMessage.vue'
 import { placeOf } from '../tree'
 import { formatMinute } from '../words/time'
 
-/** The incidents, warnings or key periods in scope, each with its next obligation. */
+/**
+ * Lists the cases of one `kind`: incidents, warnings or key periods (times of heightened protection). Each row shows
+ * the next obligation of its case, which is the open deadline that ends first (`urgent`).
+ */
 const { kind } = defineProps<{ kind: CaseKind }>()
 const { t } = useI18n()
 const router = useRouter()
+/**
+ * The rows and their filters. `list.text` is the search text, and `list.show` is the selected one of `list.options`.
+ */
 const list = useCaseList(() => kind)
-const opening = ref(false)
+const creatingCase = ref(false)
 const [searchInput, tableBody] = [ref<HTMLElement>(), ref<HTMLElement>()]
 
+/** Formats the first source, target and asset of an incident. Returns false for other kinds of case. */
 const describeEndpoints = (c: CaseRow) =>
   kind === 'incident' &&
   joinParts([c.source_ips?.[0], c.target_ips?.[0]].filter(Boolean).join(' → '), c.asset_names?.[0])
+
+/** Staff of the security centre may create any case. A user of a monitored organisation may only report an incident. */
+const mayCreateCase = computed(() => isStaff() || kind === 'incident')
 
 function moveFocus(by: number) {
   const links = [...(tableBody.value?.querySelectorAll('a') ?? [])]
@@ -61,7 +71,7 @@ useKeys([
         :aria-label="t('cases.find')"
       />
       <SegmentedControl v-model="list.show" :options="list.options" :label="t('alerts.filter')" />
-      <button v-if="isStaff() || kind === 'incident'" class="button main" @click="opening = true">
+      <button v-if="mayCreateCase" class="button main" @click="creatingCase = true">
         {{ t(`cases.open.${kind}`) }}…
       </button>
     </Tabs>
@@ -119,7 +129,7 @@ useKeys([
       </table>
       <ListFooter :list :kind />
     </div>
-    <NewCaseDialog v-if="opening" :kind @close="opening = false" />
+    <NewCaseDialog v-if="creatingCase" :kind @close="creatingCase = false" />
   </div>
 </template>
 

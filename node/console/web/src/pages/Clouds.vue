@@ -22,14 +22,20 @@ import CloudSidebar from './assets/CloudSidebar.vue'
 import { formatTimeOfDay, optionsOf } from './dispatch/dispatch'
 import { translateServerText } from '../words/node'
 
-/** Cloud activity of the last 24 hours in four views, by platform, tenant or VPC. A unit's users see only their own tenants. */
+/**
+ * Cloud activity of the last 24 hours, grouped by platform, tenant or VPC. The four views are kinds of traffic: at the
+ * boundary, within a VPC, between VPCs, and management. A unit's users see only their own tenants.
+ *
+ * In `Stats`, `alerts` counts by severity with critical first, and `public` counts public instances. `unread` means
+ * that the cloud's API could not be read the last time. `data.rough` means that not everything is counted.
+ */
 type Stats = Schemas['CloudFigures']
 const { t } = useI18n()
-const pivots = ['tenants', 'vpcs', 'platforms'] as const
-const groupBy = useEnumParam('by', pivots)
+const groupings = ['tenants', 'vpcs', 'platforms'] as const
+const groupBy = useEnumParam('by', groupings)
 const filter = reactive({
   scope: useScope().scope,
-  within: useParam('within'),
+  within: useParam('within'), // the key of the platform, tenant or VPC that the page is narrowed to
   view: useEnumParam('view', ['', 'boundary', 'in-vpc', 'inter-vpc', 'management']),
 })
 const query = () => ({ ...filter, view: filter.view || undefined })
@@ -39,10 +45,12 @@ const { data, error } = useLoad((o) => unwrap(client.GET(path, { ...o, params: {
   watch: query,
 })
 
-const countAlerts = (f: Stats) => f.alerts.reduce((a, b) => a + b)
+const countAlerts = (stats: Stats) => stats.alerts.reduce((a, b) => a + b)
 /** Returns the most severe level that has alerts, where 1 is critical, or 0 if there is no alert. */
-const worstLevelOf = (f: Stats) => f.alerts.findIndex(Boolean) + 1
-const chosen = computed(() => pivots.flatMap((p) => data.value?.[p] ?? []).find((f) => f.key === filter.within))
+const worstLevelOf = (stats: Stats) => stats.alerts.findIndex(Boolean) + 1
+const narrowedTo = computed(() =>
+  groupings.flatMap((by) => data.value?.[by] ?? []).find((stats) => stats.key === filter.within),
+)
 const series = computed(() => levelTones.map((tone, i) => ({ tone, name: t(`severity.${i + 1}`) })))
 const bars = computed(
   () => data.value?.hours.map((h) => ({ label: formatTimeOfDay(h.at), values: [...h.levels].reverse() })) ?? [],
@@ -57,6 +65,10 @@ const columns = computed(() => [
   ...optionsOf('clouds', ['machines', 'public', 'flows', 'bytes']).map((o) => ({ label: o.label, number: true })),
   ...series.value.map((s) => ({ label: s.name, number: true })),
 ])
+function alertCountClass(count: number, levelIndex: number) {
+  const isCritical = levelIndex === 0
+  return count ? { figure: true, bad: isCritical } : 'note'
+}
 </script>
 
 <template>
@@ -108,39 +120,34 @@ const columns = computed(() => [
         <SegmentedControl
           v-model="groupBy"
           :label="t('office.show')"
-          :options="pivots.map((value) => ({ value, label: `${t(`clouds.by.${value}`)} ${data![value].length}` }))"
+          :options="groupings.map((value) => ({ value, label: `${t(`clouds.by.${value}`)} ${data![value].length}` }))"
         />
         <button v-if="filter.within" class="button small" @click="filter.within = ''">
-          {{ t('clouds.within', { name: chosen?.name ?? filter.within }) }}
+          {{ t('clouds.within', { name: narrowedTo?.name ?? filter.within }) }}
           <X class="icon" aria-hidden="true" />
         </button>
       </div>
-      <DataTable v-slot="{ row: f }" class="list" :columns :rows="data[groupBy]" row-key="key" @pick="drillDownTo">
+      <DataTable v-slot="{ row: stats }" class="list" :columns :rows="data[groupBy]" row-key="key" @pick="drillDownTo">
         <td>
-          <button>{{ f.name }}</button>
+          <button>{{ stats.name }}</button>
           <p class="note">
-            {{ f.note }}
-            <b v-if="f.unread" class="bad">{{ t('clouds.unread') }}</b>
+            {{ stats.note }}
+            <b v-if="stats.unread" class="bad">{{ t('clouds.unread') }}</b>
           </p>
         </td>
         <td
           v-for="(n, i) in [
-            formatCount(f.instances),
-            formatCount(f.public),
-            formatCount(f.flows),
-            formatBytes(f.bytes),
+            formatCount(stats.instances),
+            formatCount(stats.public),
+            formatCount(stats.flows),
+            formatBytes(stats.bytes),
           ]"
           :key="i"
           class="number second"
         >
           {{ n }}
         </td>
-        <td
-          v-for="(n, i) in f.alerts"
-          :key="levelTones[i]"
-          class="number"
-          :class="n ? { figure: true, bad: !i } : 'note'"
-        >
+        <td v-for="(n, i) in stats.alerts" :key="levelTones[i]" class="number" :class="alertCountClass(n, i)">
           {{ n ? formatCount(n) : '—' }}
         </td>
       </DataTable>

@@ -17,7 +17,12 @@ import { i18n } from '../words'
 import { toBeijingTime } from '../words/format'
 import { localizedWording } from '../words/wording'
 
-/** The clauses of three standards, each with the live value that proves compliance or with the missing requirement. */
+/**
+ * Shows the clauses of three standards: MLPS level 3 ("mlps"), cryptography ("crypto") and T/DSAG ("dsag").
+ *
+ * A clause's `demand` is its requirement, and its `findings` are the node's checks of it. Its state is "met", "missing"
+ * (not met) or "unknown". The side panel shows the selected clause and exports a report.
+ */
 const { t } = useI18n()
 const { data, error, busy } = useLoad((o) => unwrap(client.GET('/api/v1/compliance', { ...o })), { every: 60_000 })
 const filters = ['all', 'missing', 'unknown'] as const
@@ -27,7 +32,7 @@ const clause = useParam('clause')
 const clauses = computed(
   () =>
     data.value?.standards.flatMap((standard) =>
-      standard.clauses.map((c) => ({ ...c, standard, id: `${standard.id} ${c.number}`, first: c.findings[0]! })),
+      standard.clauses.map((c) => ({ ...c, standard, id: `${standard.id} ${c.number}`, firstFinding: c.findings[0]! })),
     ) ?? [],
 )
 const clausesInState = (state: string) => clauses.value.filter((c) => state === 'all' || c.state === state)
@@ -52,15 +57,15 @@ useKeys([
 ])
 
 type Request = Required<Schemas['ComplianceRequest']>
-const standard = ref<Request['standard']>('')
-const format = ref<Request['format']>('html')
+const exportStandard = ref<Request['standard']>('')
+const exportFormat = ref<Request['format']>('html')
 const exportOptionsOf = <T extends string>(...values: T[]) =>
   values.map((value) => ({ value, label: t(`compliance.short.${value || 'all'}`) }))
-const { run, error: saveError } = useAction()
+const { run, error: exportError } = useAction()
 async function exportReport() {
   const file = await unwrap(
     client.POST('/api/v1/compliance/export', {
-      body: { standard: standard.value, format: format.value, language: i18n.global.locale.value },
+      body: { standard: exportStandard.value, format: exportFormat.value, language: i18n.global.locale.value },
     }),
   )
   download(file.name, new Blob([file.text]))
@@ -128,8 +133,8 @@ async function exportReport() {
               <button :tabindex="c === chosen ? 0 : -1">{{ c.number }}</button>
             </td>
             <td class="demand clip">{{ localizedWording(c.demand) }}</td>
-            <td class="evidence clip">{{ localizedWording(c.first.evidence) }}</td>
-            <td class="second">{{ toBeijingTime(c.first.at).slice(11, 16) }}</td>
+            <td class="evidence clip">{{ localizedWording(c.firstFinding.evidence) }}</td>
+            <td class="second">{{ toBeijingTime(c.firstFinding.at).slice(11, 16) }}</td>
             <td class="number">
               <b v-if="c.state === 'missing'" class="bad">{{ t('compliance.state.missing') }}</b>
               <ComplianceIcon v-else :state="c.state" />
@@ -171,12 +176,12 @@ async function exportReport() {
       <ContentSection :title="t('compliance.inspector')">
         <p class="choices">
           <SegmentedControl
-            v-model="standard"
+            v-model="exportStandard"
             :label="t('compliance.standard')"
             :options="exportOptionsOf('', 'mlps', 'crypto', 'dsag')"
           />
           <SegmentedControl
-            v-model="format"
+            v-model="exportFormat"
             :label="t('compliance.format')"
             :options="exportOptionsOf('html', 'csv')"
           />
@@ -187,10 +192,14 @@ async function exportReport() {
         <p>
           <button class="button" @click="run(exportReport)">
             <FileDown class="icon" aria-hidden="true" />
-            {{ t('compliance.export', { n: clauses.filter((c) => !standard || c.standard.id === standard).length }) }}
+            {{
+              t('compliance.export', {
+                n: clauses.filter((c) => !exportStandard || c.standard.id === exportStandard).length,
+              })
+            }}
           </button>
         </p>
-        <ErrorMessage :text="saveError" />
+        <ErrorMessage :text="exportError" />
       </ContentSection>
       <ContentSection
         v-if="missingHardwareClauses.length"

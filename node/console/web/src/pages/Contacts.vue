@@ -19,7 +19,12 @@ import { dayOf, formatList, optionsOf, localized, useContacts } from './dispatch
 import Pager from './dispatch/Pager.vue'
 import ImportExport from './dispatch/ImportExport.vue'
 
-/** The directory of units and persons, with the holders of each role of the plan beside it. */
+/**
+ * The directory of units (organisations) and persons. The side panel shows who holds each role of the emergency plan.
+ *
+ * Each unit registers a leader and a responder with the sites above. A person's `filed` says which of the two the
+ * person is, and `data.unfiled` lists the units that lack one.
+ */
 type Unit = Schemas['DirectoryUnit']
 type Person = Schemas['DirectoryPerson']
 const { t } = useI18n()
@@ -31,15 +36,24 @@ const { data, error, reload, person, unitName, unitOptions, personOptions } = us
 const editable = computed(() => hasRight('users') && !lowerSiteCode.value)
 const editing = ref<Partial<Unit & Person>>()
 
+/**
+ * The roles of the plan. `ours` is true if this site must fill the role. `lack` is 'nobody' if it has no holder, and
+ * 'deputy' if its only holder has no deputy.
+ */
 const roles = computed(
   () => data.value?.roles.map((r) => ({ ...r, value: r.role, label: localized({ zh: r.zh, en: r.role }) })) ?? [],
 )
 const vacantRoleCount = computed(() => roles.value.filter((r) => r.lack === 'nobody').length)
+const rolesSummary = computed(() => {
+  const n = vacantRoleCount.value
+  if (lowerSiteCode.value) return t('contacts.below', { n })
+  return t(n ? 'contacts.vacant' : 'contacts.filled', { n })
+})
 const rolesOf = (entry: Unit | Person) =>
   formatList(entry.roles?.map((role) => roles.value.find((r) => r.role === role)?.label ?? role))
 /** Lists the persons who are registered as a unit's leader or as its responder. */
-const namesFiledAs = (u: Unit, as: string) =>
-  formatList(data.value?.persons.filter((p) => p.unit === u.id && p.filed === as).map((p) => p.name))
+const namesFiledAs = (u: Unit, position: string) =>
+  formatList(data.value?.persons.filter((p) => p.unit === u.id && p.filed === position).map((p) => p.name))
 /** Returns the day on which an absent person is back, or '' if the person is not away. */
 const returnDayOf = (p: Person) => (p.back && Date.parse(p.back) > serverTime() ? dayOf(p.back) : '')
 
@@ -77,9 +91,9 @@ const fields = computed((): Record<typeof kind.value, Field[]> => {
       { name: 'account' },
       { name: 'language', options: optionsOf('contacts.language', ['zh', 'en']) },
       rolesField,
-      { name: 'logins', type: 'list', example: 'benefits:li.na' },
+      { name: 'logins', type: 'list', example: 'benefits:li.na' }, // in business systems, as system:account
       { name: 'deputy', options: personOptions.value },
-      { name: 'back', type: 'date' },
+      { name: 'back', type: 'date' }, // the day on which an absent person returns
     ],
   }
 })
@@ -159,8 +173,8 @@ const headings = computed(() => [
         </td>
       </template>
       <template v-else>
-        <td v-for="as in ['leader', 'responder']" :key="as" :class="{ warn: !namesFiledAs(e, as) }">
-          {{ namesFiledAs(e, as) || (e.parent ? '' : t('contacts.not_filed')) }}
+        <td v-for="position in ['leader', 'responder']" :key="position" :class="{ warn: !namesFiledAs(e, position) }">
+          {{ namesFiledAs(e, position) || (e.parent ? '' : t('contacts.not_filed')) }}
         </td>
         <td class="note">{{ rolesOf(e) }}</td>
         <td class="second">{{ formatList(e.networks) }}</td>
@@ -183,11 +197,7 @@ const headings = computed(() => [
     <template #side>
       <ContentSection :title="t('contacts.roles')">
         <p v-if="data" class="second" :class="{ bad: vacantRoleCount }">
-          {{
-            t(lowerSiteCode ? 'contacts.below' : vacantRoleCount ? 'contacts.vacant' : 'contacts.filled', {
-              n: vacantRoleCount,
-            })
-          }}
+          {{ rolesSummary }}
         </p>
         <div v-for="r in roles.filter((r) => r.ours || r.persons.length)" :key="r.role">
           {{ r.label }}

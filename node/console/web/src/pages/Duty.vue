@@ -22,7 +22,12 @@ import RosterForm from './dispatch/RosterForm.vue'
 import RosterImport from './dispatch/RosterImport.vue'
 import WeekRoster from './dispatch/WeekRoster.vue'
 
-/** The duty roster for now and this week, the handover log, and the calls in progress. */
+/**
+ * The duty roster for now and this week, the handover log, and the escalation calls in progress.
+ *
+ * In the API, a watch is one shift on one day, and `overview.now` is the current one. A seat is one post of a watch
+ * with the person who holds it. A seat's `instead` means that the person is a substitute.
+ */
 const { t } = useI18n()
 const week = useParam('week')
 const query = () => ({ week: week.value ? `${week.value}T12:00:00+08:00` : undefined })
@@ -35,9 +40,11 @@ const {
   watch: query,
 })
 const { person, unitName, personOptions } = useContacts()
-const staffedPosts = computed(() => overview.value?.now?.seats.map((s) => ({ ...s, who: person(s.person) })))
-const formatTimeLeft = (w: DutyShift) =>
-  formatDuration(Math.max(0, Math.ceil((Date.parse(w.end) - now.value) / 60_000)) * 60_000)
+const currentSeats = computed(() => overview.value?.now?.seats.map((s) => ({ ...s, contact: person(s.person) })))
+function formatTimeLeft(shift: DutyShift) {
+  const minutesLeft = Math.max(0, Math.ceil((Date.parse(shift.end) - now.value) / 60_000))
+  return formatDuration(minutesLeft * 60_000)
+}
 
 const editingRoster = ref(false)
 const importFile = shallowRef<File>()
@@ -90,20 +97,20 @@ const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swa
     </header>
     <ErrorMessage :text="error" />
     <template v-if="overview">
-      <EmptyState v-if="!staffedPosts" :title="t('duty.none')" :help="t('duty.none_help')">
+      <EmptyState v-if="!currentSeats" :title="t('duty.none')" :help="t('duty.none_help')">
         <RouterLink class="figure" to="/assets/contacts">{{ t('contacts.title') }}</RouterLink>
       </EmptyState>
       <ul v-else class="seats">
-        <li v-for="s in staffedPosts" :key="s.post">
+        <li v-for="s in currentSeats" :key="s.post">
           <p class="note">{{ t(`duty.post.${s.post}`) }}</p>
           <p class="inline">
             <b class="page-title" :class="{ bad: !s.name }">{{ s.name ?? t('duty.gap') }}</b>
-            <span v-if="s.who?.account === session.me?.name" class="tag">{{ t('duty.you') }}</span>
+            <span v-if="s.contact?.account === session.me?.name" class="tag">{{ t('duty.you') }}</span>
             <span v-if="s.instead" class="tag">{{ t('duty.instead') }}</span>
           </p>
-          <p class="note second">{{ unitName(s.who?.unit) }} {{ s.who?.title }}</p>
-          <a v-if="s.who?.phone" class="spread" :href="`tel:${s.who.phone}`">
-            <span class="note">{{ s.who.phone }}</span>
+          <p class="note second">{{ unitName(s.contact?.unit) }} {{ s.contact?.title }}</p>
+          <a v-if="s.contact?.phone" class="spread" :href="`tel:${s.contact.phone}`">
+            <span class="note">{{ s.contact.phone }}</span>
             <Phone class="icon" aria-hidden="true" />
           </a>
         </li>

@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useEnumParam, useParam } from '../url-state'
-import { client, unwrap } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { sum } from '../alert-stats'
 import { useSelectedRow, useOffset } from '../list'
 import { readAsBase64, useAction, useLoad } from '../load'
@@ -23,47 +23,61 @@ import { formatMinute } from '../words/time'
 import { localized } from './dispatch/dispatch'
 import Pager from './dispatch/Pager.vue'
 
-/** Analysed file samples, each with the reasons for its verdict, part by part. */
+/**
+ * Lists the analysed file samples, which the API calls specimens. The side panel shows the report of the selected
+ * sample. A report has one part for the file itself and one for each file inside it, and each part lists the weighted
+ * reasons for the verdict.
+ */
 const { t } = useI18n()
 const verdicts = ['all', 'malicious', 'suspicious', 'unknown', 'clean'] as const
 const verdictFilter = useEnumParam('verdict', verdicts)
-const text = useParam('text')
+const searchText = useParam('text')
+const isFiltered = computed(() => !!searchText.value || verdictFilter.value !== 'all')
 const pageSize = 100
-const offset = useOffset(() => [verdictFilter.value, text.value])
+const offset = useOffset(() => [verdictFilter.value, searchText.value])
 const query = () => ({
   verdict: verdictFilter.value === 'all' ? undefined : verdictFilter.value,
-  text: text.value,
+  text: searchText.value,
   offset: offset.value,
   limit: pageSize,
 })
+// `data.traffic` is true if this node analyses files from traffic and mail, and `data.missed` counts the files that it
+// could not analyse. In each file, `last` is the latest sighting and `why` is a reason for the verdict.
 const { data, error, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/specimens', { ...o, params: { query: query() } })),
   { every: 5000, watch: query },
 )
-const sha256 = useSelectedRow('file', () => data.value?.files?.map((f) => f.sha256))
-const { data: chosen, error: sampleError } = useLoad(
+const selectedSha256 = useSelectedRow('file', () => data.value?.files?.map((f) => f.sha256))
+// `sample.seen` counts the sightings, and `sample.akin` lists similar files. In a part, `unread` says why the part was
+// not read to its end, and `tlsh` is its similarity hash.
+const { data: sample, error: sampleError } = useLoad(
   async (o) =>
-    sha256.value
-      ? unwrap(client.GET('/api/v1/specimens/{sha256}', { ...o, params: { path: { sha256: sha256.value } } }))
+    selectedSha256.value
+      ? unwrap(client.GET('/api/v1/specimens/{sha256}', { ...o, params: { path: { sha256: selectedSha256.value } } }))
       : undefined,
-  { every: 5000, watch: () => sha256.value },
+  { every: 5000, watch: () => selectedSha256.value },
 )
-const tone = (verdict: string) => ({ malicious: 'bad', suspicious: 'warn' })[verdict] ?? 'second'
-const verdictCount = (verdict: string) =>
-  formatCount(verdict === 'all' ? sum(Object.values(data.value?.verdicts ?? {})) : (data.value?.verdicts[verdict] ?? 0))
-const label = (verdict: string) => `${t(`specimens.verdict.${verdict}`)} ${verdictCount(verdict)}`
+const verdictClass = (verdict: string) => ({ malicious: 'bad', suspicious: 'warn' })[verdict] ?? 'second'
+function verdictCount(verdict: string) {
+  const counts = data.value?.verdicts ?? {}
+  return formatCount(verdict === 'all' ? sum(Object.values(counts)) : counts[verdict])
+}
+const filterLabel = (verdict: string) => `${t(`specimens.verdict.${verdict}`)} ${verdictCount(verdict)}`
 
 const { run, busy, error: actionError } = useAction()
 const maxSampleBytes = 32 << 20
 async function uploadSample(file: File) {
   if (!file.size || file.size > maxSampleBytes) return (actionError.value = t('specimens.size'))
   await run(async () => {
-    sha256.value = (
-      await unwrap(client.POST('/api/v1/specimens', { body: { name: file.name, content: await readAsBase64(file) } }))
-    ).sha256
+    const body = { name: file.name, content: await readAsBase64(file) }
+    const analysed = await unwrap(client.POST('/api/v1/specimens', { body }))
+    selectedSha256.value = analysed.sha256
     await reload()
   })
 }
+/** Formats the ATT&CK technique of a reason and the words that were found in the file. */
+const formatReasonDetails = (reason: Schemas['SpecimenReason']) =>
+  [reason.technique ?? [], reason.words ?? []].flat().join(' · ')
 const columns = computed(() => [
   t('specimens.column.file'),
   t('specimens.column.verdict'),
@@ -85,25 +99,38 @@ const columns = computed(() => [
       <SegmentedControl
         v-model="verdictFilter"
         :label="t('specimens.column.verdict')"
-        :options="verdicts.map((value) => ({ value, label: label(value) }))"
+        :options="verdicts.map((value) => ({ value, label: filterLabel(value) }))"
       />
-      <input v-model.lazy="text" type="search" :aria-label="t('specimens.find')" :placeholder="t('specimens.find')" />
+      <input
+        v-model.lazy="searchText"
+        type="search"
+        :aria-label="t('specimens.find')"
+        :placeholder="t('specimens.find')"
+      />
       <span class="push note" role="status">{{ busy ? t('specimens.busy') : '' }}</span>
       <FilePicker v-if="hasRight('triage')" @picked="uploadSample">{{ t('specimens.hand_in') }}</FilePicker>
     </div>
     <ErrorMessage :text="actionError || error || sampleError" />
     <EmptyState
       v-if="data && !data.total"
-      :title="t(text || verdictFilter !== 'all' ? 'specimens.no_match' : 'specimens.none')"
+      :title="t(isFiltered ? 'specimens.no_match' : 'specimens.none')"
       :help="t('specimens.none_help')"
     />
-    <DataTable v-else v-model="sha256" v-slot="{ row: f }" class="list" :columns :rows="data?.files" row-key="sha256">
+    <DataTable
+      v-else
+      v-model="selectedSha256"
+      v-slot="{ row: f }"
+      class="list"
+      :columns
+      :rows="data?.files"
+      row-key="sha256"
+    >
       <td>
         <button>{{ f.last.name || f.sha256.slice(0, 12) }}</button>
         <p class="note">{{ formatBytes(f.size) }} · {{ f.sha256.slice(0, 12) }}</p>
       </td>
       <td>
-        <span :class="tone(f.verdict)">{{ t(`specimens.verdict.${f.verdict}`) }} {{ f.family }}</span>
+        <span :class="verdictClass(f.verdict)">{{ t(`specimens.verdict.${f.verdict}`) }} {{ f.family }}</span>
         <p v-if="f.why" class="note">{{ localized(f.why) }}</p>
       </td>
       <td class="second">
@@ -112,23 +139,23 @@ const columns = computed(() => [
       </td>
     </DataTable>
     <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />
-    <template v-if="chosen" #side>
+    <template v-if="sample" #side>
       <ContentSection>
-        <p class="spread" :class="tone(chosen.report.verdict)">
+        <p class="spread" :class="verdictClass(sample.report.verdict)">
           {{
-            t('specimens.score', { verdict: t(`specimens.verdict.${chosen.report.verdict}`), n: chosen.report.score })
+            t('specimens.score', { verdict: t(`specimens.verdict.${sample.report.verdict}`), n: sample.report.score })
           }}
-          <CloseButton @click="sha256 = ''" />
+          <CloseButton @click="selectedSha256 = ''" />
         </p>
-        <h2 class="title">{{ chosen.report.parts[0]?.name || chosen.sha256.slice(0, 12) }}</h2>
-        <p class="note mono">{{ chosen.sha256 }}</p>
+        <h2 class="title">{{ sample.report.parts[0]?.name || sample.sha256.slice(0, 12) }}</h2>
+        <p class="note mono">{{ sample.sha256 }}</p>
         <p class="note">{{ t('specimens.static') }}</p>
       </ContentSection>
       <ContentSection
         :title="t('specimens.parts')"
-        :note="t('specimens.shown', { n: chosen.report.parts.length, all: chosen.report.count })"
+        :note="t('specimens.shown', { n: sample.report.parts.length, all: sample.report.count })"
       >
-        <div v-for="(p, i) in chosen.report.parts" :key="i" class="part" :style="{ marginLeft: `${12 * p.depth}px` }">
+        <div v-for="(p, i) in sample.report.parts" :key="i" class="part" :style="{ marginLeft: `${12 * p.depth}px` }">
           {{ p.name }}
           <p class="note">{{ formatBytes(p.size) }} · {{ p.type }}</p>
           <p v-if="p.unread" class="note warn">{{ translateValue('specimens.unread', p.unread) }}</p>
@@ -136,7 +163,7 @@ const columns = computed(() => [
             <b class="number">+{{ r.weight }}</b>
             <div>
               {{ localized(r) }}
-              <p class="note mono">{{ [r.technique ?? [], r.words ?? []].flat().join(' · ') }}</p>
+              <p class="note mono">{{ formatReasonDetails(r) }}</p>
             </div>
           </div>
           <p v-if="p.tlsh && p.reasons" class="note mono">TLSH {{ p.tlsh }}</p>
@@ -144,16 +171,16 @@ const columns = computed(() => [
       </ContentSection>
       <ContentSection
         :title="t('specimens.seen')"
-        :note="t('specimens.times', { n: formatCount(chosen.seen), first: formatMinute(chosen.first) })"
+        :note="t('specimens.times', { n: formatCount(sample.seen), first: formatMinute(sample.first) })"
       >
-        <p v-for="s in chosen.sightings" :key="s.at" class="second">
+        <p v-for="s in sample.sightings" :key="s.at" class="second">
           {{ formatMinute(s.at) }} · {{ t(`specimens.from.${s.from}`) }} {{ s.where }} · {{ s.name }}
         </p>
       </ContentSection>
-      <ContentSection v-if="chosen.akin" :title="t('specimens.akin')">
-        <p v-for="f in chosen.akin" :key="f.sha256" class="spread">
-          <button class="link" @click="sha256 = f.sha256">{{ f.last.name || f.sha256.slice(0, 12) }}</button>
-          <span :class="tone(f.verdict)">{{ t(`specimens.verdict.${f.verdict}`) }}</span>
+      <ContentSection v-if="sample.akin" :title="t('specimens.akin')">
+        <p v-for="f in sample.akin" :key="f.sha256" class="spread">
+          <button class="link" @click="selectedSha256 = f.sha256">{{ f.last.name || f.sha256.slice(0, 12) }}</button>
+          <span :class="verdictClass(f.verdict)">{{ t(`specimens.verdict.${f.verdict}`) }}</span>
         </p>
       </ContentSection>
     </template>

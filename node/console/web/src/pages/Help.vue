@@ -15,7 +15,11 @@ import { tree } from '../tree'
 
 const Manual = defineAsyncComponent(() => import('./help/Manual.vue'))
 
-/** Help: the meaning of symbols, procedures, shortcuts, query syntax and the manual. It is embedded in the program, so a disconnected site has it too. */
+/**
+ * The help page. Its topics are the meaning of symbols ("signs"), the procedures for common situations ("when"),
+ * keyboard shortcuts, query syntax and the manual. The help is embedded in the program, so a disconnected site has it
+ * too.
+ */
 const { t } = useI18n()
 const topics = ['signs', 'when', 'keys', 'search', 'manual'] as const
 const topic = useEnumParam('topic', topics)
@@ -25,8 +29,9 @@ const exampleSites = (['well', 'well', 'behind', 'offline', 'none'] as const).ma
   name: '',
   state,
 }))
-const procedures = ['critical', 'incident', 'below', 'above', 'grey', 'refused', 'locked']
-const keys = {
+/** Each situation has a title under `help.when` and a procedure under `help.then`. */
+const situations = ['critical', 'incident', 'below', 'above', 'grey', 'refused', 'locked']
+const shortcuts = {
   title: '?',
   find: 'Ctrl K',
   situation: 'G S',
@@ -44,7 +49,7 @@ const keys = {
   undo: 'Z',
   sibling: '[ ]',
 }
-const queries = {
+const exampleQueries = {
   word: 'actuator',
   exact: 'source.ip=198.51.100.88',
   network: 'destination.ip:10.0.0.0/8',
@@ -90,15 +95,15 @@ const queries = {
       <dd>{{ t('help.signs.books') }}</dd>
     </dl>
     <dl v-else-if="topic === 'when'">
-      <template v-for="c in procedures" :key="c">
+      <template v-for="situation in situations" :key="situation">
         <dt>
-          <b>{{ t(`help.when.${c}`) }}</b>
+          <b>{{ t(`help.when.${situation}`) }}</b>
         </dt>
-        <dd>{{ t(`help.then.${c}`) }}</dd>
+        <dd>{{ t(`help.then.${situation}`) }}</dd>
       </template>
     </dl>
     <dl v-else-if="topic === 'keys'">
-      <template v-for="(key, name) in keys" :key="name">
+      <template v-for="(key, name) in shortcuts" :key="name">
         <dt>
           <kbd>{{ key }}</kbd>
         </dt>
@@ -106,7 +111,7 @@ const queries = {
       </template>
     </dl>
     <dl v-else>
-      <template v-for="(q, name) in queries" :key="name">
+      <template v-for="(q, name) in exampleQueries" :key="name">
         <dt>{{ t(`help.search.${name}`) }}</dt>
         <dd>
           <OptionalLink class="mono" :to="hasRight('alerts') ? { path: '/search', query: { q } } : undefined">

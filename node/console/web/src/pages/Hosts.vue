@@ -23,11 +23,15 @@ import Updates from './hosts/Updates.vue'
 /** Hosts with an agent: their overall state, the shortcomings of each, and the updates sent to them. */
 const { t } = useI18n()
 const views = { hosts: HostList, updates: Updates, baseline: Baseline }
-const names = ['hosts', 'updates', 'baseline'] as const
-const view = useEnumParam('view', names)
+const viewNames = ['hosts', 'updates', 'baseline'] as const
+const view = useEnumParam('view', viewNames)
 const host = useParam('host')
 const inviting = ref(false)
 const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/fleet', o)), { every: 2000 })
+/**
+ * The statistics of this site's own hosts. `sound`, `fair` and `poor` count the hosts with a high, medium and low
+ * score. `in_use` counts those with a vulnerability in a running program.
+ */
 const ownFleet = computed(() => data.value?.here)
 </script>
 
@@ -53,7 +57,7 @@ const ownFleet = computed(() => data.value?.here)
       <SegmentedControl
         v-model="view"
         :label="t('hosts.title')"
-        :options="names.map((value) => ({ value, label: t(`hosts.view.${value}`) }))"
+        :options="viewNames.map((value) => ({ value, label: t(`hosts.view.${value}`) }))"
       />
     </component>
     <HostsBelow v-if="data?.below && view === 'hosts'" :fleets="data.below" />

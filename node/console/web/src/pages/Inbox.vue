@@ -10,7 +10,10 @@ import { translateValue } from '../words/node'
 import { formatMinute } from '../words/time'
 import { localized } from './dispatch/dispatch'
 
-/** The user's notifications. A message is never marked as read merely because it was on screen. */
+/**
+ * The user's notifications. A message is never marked as read merely because it was on screen. An `awaited` message
+ * needs a confirmation, and `answer` says who confirmed it and when.
+ */
 type Item = Schemas['NotifyItem']
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/me/inbox', o)), { every: 3000 })

@@ -34,34 +34,38 @@ import { placeOf, tree } from '../tree'
 import { translateValue } from '../words/node'
 import { formatDateTime } from '../words/time'
 
-/** One incident: obligations on the left, the timeline in the middle, and assignments on the right. */
+/**
+ * One incident: obligations on the left, the timeline in the middle, and assignments on the right.
+ *
+ * An offer is an action that the node allows on the case, named after the event that it records. `caseDetails.offered`
+ * finds one, and `begin` starts it. `beginOwn` starts a built-in event and asks for the listed fields.
+ */
 const { number } = defineProps<{ number: string }>()
 const { t } = useI18n()
 const caseDetails = provideCaseDetails(() => number)
 const isOwnCase = computed(() => caseDetails.view?.site === tree.root?.site)
-const regrade = computed(() => caseDetails.offered('regraded'))
+const regradeOffer = computed(() => caseDetails.offered('regraded'))
 
-/** The primary button, in order of priority: verification, the earliest deadline, the user's own approval step, then the steps towards archiving. */
+/**
+ * The primary button, in order of priority: verification, the earliest deadline, the user's own approval step, then the
+ * steps towards archiving. `about` names the subject of the action in its dialog.
+ */
 const primaryAction = computed(() => {
-  const verify = caseDetails.offered('verified', 'graded')
-  const clock = caseDetails.view?.clocks?.find(
+  const verifyOffer = caseDetails.offered('verified', 'graded')
+  const urgentObligation = caseDetails.view?.clocks?.find(
     (c) => isOwnCase.value && !c.done && c.offer && !isBlocked(c.offer) && isUrgent(c),
   )
   const step = nextStep(caseDetails.view!)
-  if (verify) return { offer: verify }
-  if (clock?.offer) return { offer: clock.offer, about: formatClockParties(clock) }
+  if (verifyOffer) return { offer: verifyOffer }
+  if (urgentObligation?.offer) return { offer: urgentObligation.offer, about: formatClockParties(urgentObligation) }
+  // A `foreign` offer belongs to a role that the user does not hold. `chains` are the approval chains.
   if (step?.offer && !step.offer.foreign) {
     const subject = caseDetails.view?.chains?.find((c) => c.steps.includes(step))?.subject
     return { offer: step.offer, about: joinParts(formatTermHeading(subject), formatTermHeading(step.role)) }
   }
-  const closingOffer =
-    isOwnCase.value &&
-    caseDetails.offered(
-      'disposal finished',
-      'review finished',
-      'closed',
-      ...(caseDetails.view?.stage.en === 'archive' ? ['retested'] : []),
-    )
+  const closingEvents = ['disposal finished', 'review finished', 'closed']
+  if (caseDetails.view?.stage.en === 'archive') closingEvents.push('retested')
+  const closingOffer = isOwnCase.value && caseDetails.offered(...closingEvents)
   return closingOffer && { offer: closingOffer }
 })
 
@@ -77,6 +81,7 @@ const facts = (v: CaseView) =>
     asset: joinParts(v.asset?.name, v.address),
     origin: v.source && translateValue('cases.source', v.source),
     informant: v.informant,
+    // The level that the plan's grading table recommends, with its reasons.
     because:
       v.level &&
       v.advice?.level &&
@@ -84,6 +89,11 @@ const facts = (v: CaseView) =>
   }).filter(([, value]) => value)
 
 const warnUsers = () => caseDetails.beginOwn('users warned', ['text'])
+const logCall = () => caseDetails.beginOwn('called', ['text', 'answered'])
+const recordDecision = () => caseDetails.beginOwn('decided', ['text'])
+const addAttackPathHop = () => caseDetails.beginOwn('hop added', ['text', 'source', 'target'])
+/** A site above records that the incident was falsified or withheld. */
+const recordReportingFault = () => caseDetails.beginOwn('faulted', ['finding', 'reason'])
 const addNote = () => caseDetails.beginOwn('noted', ['text'])
 useKeys([
   {
@@ -100,6 +110,7 @@ useKeys([
     <PageHeader :title="view.title" :crumbs="crumbs(view)">
       <template #sign><LevelFlag :level="view.level?.rank" /></template>
       <template #tags>
+        <!-- Only a dismissed case has an `outcome`, such as a false alarm. -->
         <span class="tag">{{ view.outcome ? formatTermHeading(view.stage) : formatCaseLevel(view.level) }}</span>
         <b v-if="view.drill" class="tag">{{ t('cases.drill') }}</b>
       </template>
@@ -113,24 +124,20 @@ useKeys([
           {{ t('cases.verb.noted') }}
           <kbd>N</kbd>
         </button>
-        <button v-if="regrade" class="button" @click="caseDetails.begin(regrade, t('cases.regrade_help'))">
+        <button v-if="regradeOffer" class="button" @click="caseDetails.begin(regradeOffer, t('cases.regrade_help'))">
           <ArrowUpNarrowWide class="icon" aria-hidden="true" />
-          {{ offerLabel(regrade) }}…
+          {{ offerLabel(regradeOffer) }}…
         </button>
         <button v-if="!isStaff() && !view.closed" class="button" @click="warnUsers">
           {{ t('cases.verb.users warned') }}…
         </button>
         <MoreActionsMenu :view>
           <button v-if="isOwnCase && view.unit" @click="warnUsers">{{ t('cases.verb.users warned') }}…</button>
-          <button @click="caseDetails.beginOwn('called', ['text', 'answered'])">{{ t('cases.other_call') }}…</button>
-          <button @click="caseDetails.beginOwn('decided', ['text'])">{{ t('cases.verb.decided') }}…</button>
-          <button @click="caseDetails.beginOwn('hop added', ['text', 'source', 'target'])">
-            {{ t('cases.verb.hop added') }}…
-          </button>
+          <button @click="logCall">{{ t('cases.other_call') }}…</button>
+          <button @click="recordDecision">{{ t('cases.verb.decided') }}…</button>
+          <button @click="addAttackPathHop">{{ t('cases.verb.hop added') }}…</button>
           <template #also-when-closed>
-            <button v-if="!isOwnCase" @click="caseDetails.beginOwn('faulted', ['finding', 'reason'])">
-              {{ t('cases.verb.faulted') }}…
-            </button>
+            <button v-if="!isOwnCase" @click="recordReportingFault">{{ t('cases.verb.faulted') }}…</button>
           </template>
         </MoreActionsMenu>
         <button
@@ -165,6 +172,7 @@ useKeys([
             </template>
           </dl>
         </ContentSection>
+        <!-- `like` lists closed incidents of the same class. -->
         <ContentSection v-if="view.like?.length" :title="t('cases.like')" :note="t('cases.like_help')">
           <RouterLink v-for="c in view.like" :key="c.number" class="case-item like" :to="casePath(c)">
             <LevelFlag :level="c.level?.rank" />

@@ -26,7 +26,12 @@ import { daysLeft, formatExpiry, summarizeIndicator, formatIndicatorKind, source
 import IssuedIndicators from './intel/IssuedIndicators.vue'
 import IndicatorPanel from './intel/IndicatorPanel.vue'
 
-/** Threat intelligence: the indicators, with those seen in the tree of sites first, and the details of one indicator. */
+/**
+ * The list of threat indicators, and the details of one. Indicators that were seen at this site or below come first.
+ *
+ * In the response, `in_force` counts the active indicators and `today` those seen today. `cut` means that the search
+ * ran out of time, and `unevaluated` counts the patterns beyond the limit that the node evaluates.
+ */
 const { t } = useI18n()
 const { scope } = useScope()
 const views = ['all', 'today', 'blocked', 'expiring', 'disputed', 'issued'] as const
@@ -38,7 +43,7 @@ const filter = reactive({
   tag: useParam('tag'),
   source: useParam('source'),
 })
-const key = useParam('key')
+const selectedKey = useParam('key')
 const offset = useOffset(() => filter)
 const pageSize = 100
 const query = () => ({
@@ -69,25 +74,31 @@ const adding = ref(false)
 const showsFilterBar = ref(false)
 const hasFilters = computed(() => !!(filter.type || filter.tag || filter.source))
 const rows = computed(() => data.value?.rows ?? [])
-const selectedIndex = computed(() => rows.value.findIndex((r) => r.key === key.value))
-const countOf = (view: (typeof views)[number]) =>
-  view === 'all' ? '' : formatCount(view === 'issued' ? issued.value?.total : data.value?.[view])
+const selectedIndex = computed(() => rows.value.findIndex((r) => r.key === selectedKey.value))
+function countOf(view: (typeof views)[number]) {
+  if (view === 'all') return ''
+  return formatCount(view === 'issued' ? issued.value?.total : data.value?.[view])
+}
 const options = computed(() =>
   views.map((value) => ({ value, label: `${t(`intel.view.${value}`)} ${countOf(value)}` })),
 )
 /** When the intelligence store has nothing to show, the indicators from policies are shown instead. */
-const showsIssued = computed(
-  () =>
-    filter.view === 'issued' ||
-    (filter.view === 'all' && !hasFilters.value && !!data.value && !rows.value.length && !!issued.value?.matched),
-)
+const showsIssued = computed(() => {
+  if (filter.view === 'issued') return true
+  const isUnfiltered = filter.view === 'all' && !hasFilters.value
+  const storeHasNoRows = !!data.value && !rows.value.length
+  return isUnfiltered && storeHasNoRows && !!issued.value?.matched
+})
 const hasNextPage = computed(() =>
   showsIssued.value ? offset.value + pageSize < (issued.value?.matched ?? 0) : data.value?.more,
 )
+// Of a source, `claims` counts its unexpired statements about indicators, and `heard` is the time of its last update.
+// A `silent` source has not been updated for too long. The source 'hand' holds the indicators that users entered.
 const activeSources = computed(() => sources.value?.filter((s) => s.claims && s.heard) ?? [])
 const failingSourceNames = computed(() => sources.value?.filter((s) => s.silent || s.error).map((s) => s.name) ?? [])
-const moveSelection = (by: number) => (key.value = rows.value[selectedIndex.value + by]?.key ?? key.value)
-useListKeys(moveSelection, () => (key.value = ''))
+const moveSelection = (by: number) =>
+  (selectedKey.value = rows.value[selectedIndex.value + by]?.key ?? selectedKey.value)
+useListKeys(moveSelection, () => (selectedKey.value = ''))
 const columns = computed(() => [
   t('intel.indicator'),
   { label: t('intel.last_seen'), width: '140px' },
@@ -172,7 +183,7 @@ const columns = computed(() => [
       <EmptyState v-else :title="t('intel.none')" :help="t('intel.none_help')" />
       <CloudVerdicts v-if="filter.q" :key="filter.q" :value="filter.q" />
     </template>
-    <DataTable v-else v-model="key" v-slot="{ row: r }" class="list" :columns :rows row-key="key">
+    <DataTable v-else v-model="selectedKey" v-slot="{ row: r }" class="list" :columns :rows row-key="key">
       <td>
         <p class="what">
           <button class="clip" :title="r.value">{{ r.value }}</button>
@@ -219,15 +230,15 @@ const columns = computed(() => [
         }}
       </RouterLink>
     </footer>
-    <AddIndicatorDialog v-if="adding" @added="key = $event" @done="reload" @close="adding = false" />
-    <template v-if="key" #side>
+    <AddIndicatorDialog v-if="adding" @added="selectedKey = $event" @done="reload" @close="adding = false" />
+    <template v-if="selectedKey" #side>
       <IndicatorPanel
-        :id="key"
-        :key
+        :id="selectedKey"
+        :key="selectedKey"
         :place="selectedIndex < 0 ? '' : `${selectedIndex + 1} / ${rows.length}`"
         @step="moveSelection"
         @done="reload"
-        @close="key = ''"
+        @close="selectedKey = ''"
       />
     </template>
   </SplitView>

@@ -21,8 +21,14 @@ import { indicatorLink, trimmed } from './intel/intel'
 import SharedIndicators from './intel/SharedIndicators.vue'
 import EditDialog, { type Field } from './dispatch/EditDialog.vue'
 
-/** Candidate indicators reported by the sites below. The side panel shows one candidate, or the rules and this site's own reports. */
-interface Draft {
+// Lists the threat indicators that sites have reported, as candidates for this site's intelligence library. The side
+// panel shows the selected candidate, or else the sharing rules and the indicators that this site has shared.
+
+/**
+ * The form for the sharing rules. A candidate is adopted automatically when `sites` independent sites report it, or
+ * when one of the `trusted` sites does. Each flag makes this site share one kind of its own findings automatically.
+ */
+interface RulesDraft {
   sites: number
   trusted: string[]
   alert: boolean
@@ -31,17 +37,19 @@ interface Draft {
 }
 const { t, locale } = useI18n()
 const { run, busy, error: actionError } = useAction()
-const views = ['all', 'new', 'adopted', 'rejected', 'held'] as const
-const filter = reactive({ view: useEnumParam('state', views), q: useParam('q') })
-const key = useParam('key')
+/** A "held" candidate is held back to prevent false alarms. */
+const stateFilters = ['all', 'new', 'adopted', 'rejected', 'held'] as const
+const filter = reactive({ state: useEnumParam('state', stateFilters), q: useParam('q') })
+const selectedKey = useParam('key')
 const offset = useOffset(() => filter)
 const pageSize = 100
 const query = () => ({
   q: filter.q,
-  state: filter.view === 'all' ? undefined : filter.view,
+  state: filter.state === 'all' ? undefined : filter.state,
   skip: offset.value,
   limit: pageSize,
 })
+// `data.refused` counts, for each child site, the reports that were refused, for example because they were forged.
 const { data, error, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/intel/candidates', { ...o, params: { query: query() } })),
   {
@@ -52,26 +60,36 @@ const { data, error, reload } = useLoad(
 const { data: rules, reload: reloadRules } = useLoad((o) => unwrap(client.GET('/api/v1/intel/sharing', o)), {
   every: 30_000,
 })
-const chosen = computed(() => data.value?.rows.find((c) => c.key === key.value))
+/**
+ * The selected candidate. `why` is the reason for holding it back. `rule` is the rule that adopted it automatically,
+ * and `by` is the user who adopted or rejected it. In a sighting, `hits` counts the matches since the indicator became
+ * known, and `stored` those in earlier events.
+ */
+const candidate = computed(() => data.value?.rows.find((c) => c.key === selectedKey.value))
+/** A user can also adopt a candidate that a rule has already adopted, but not one that is held back. */
+const isAdoptable = (c: Schemas['IntelCandidate']) => !c.why && (c.state !== 'adopted' || !!c.rule)
 const options = computed(() =>
-  views.map((value) => ({ value, label: `${t(`sharing.state.${value}`)} ${data.value?.states[value] ?? ''}` })),
+  stateFilters.map((value) => ({ value, label: `${t(`sharing.state.${value}`)} ${data.value?.states[value] ?? ''}` })),
 )
 const decide = (act: 'adopt' | 'reject') =>
-  run(() => unwrap(client.POST('/api/v1/intel/candidates', { body: { key: key.value, act } })).then(reload))
+  run(() => unwrap(client.POST('/api/v1/intel/candidates', { body: { key: selectedKey.value, act } })).then(reload))
 const describeReport = (r: Schemas['IntelReport']) =>
   (locale.value === 'zh' && r.title_zh) || r.title || r.description || r.source
 
 const findingKinds = ['alert', 'honeypot', 'file'] as const
-const editing = shallowRef<Partial<Draft>>()
+const rulesDraft = shallowRef<Partial<RulesDraft>>()
 const fields: Field[] = [
   { name: 'sites', type: 'number', required: true },
   { name: 'trusted', type: 'list', example: '440106, 440300' },
   ...findingKinds.map((name): Field => ({ name, type: 'checkbox' })),
 ]
+/** The API stores the opposite of the form's flags: `withhold` lists the kinds that are not shared automatically. */
 const autoReportedKinds = computed(() => findingKinds.filter((name) => !rules.value?.withhold?.includes(name)))
-const editRules = () =>
-  (editing.value = { ...rules.value, ...Object.fromEntries(autoReportedKinds.value.map((name) => [name, true])) })
-const save = (d: Draft) =>
+function editRules() {
+  const flags = Object.fromEntries(autoReportedKinds.value.map((name) => [name, true]))
+  rulesDraft.value = { ...rules.value, ...flags }
+}
+const save = (d: RulesDraft) =>
   unwrap(
     client.PUT('/api/v1/intel/sharing', {
       body: { sites: d.sites, trusted: trimmed(d.trusted), withhold: findingKinds.filter((name) => !d[name]) },
@@ -89,7 +107,7 @@ const columns = computed(() => [
   <SplitView :side="t('sharing.candidates')" :width="460">
     <Tabs />
     <div class="bar">
-      <SegmentedControl v-model="filter.view" :label="t('office.show')" :options />
+      <SegmentedControl v-model="filter.state" :label="t('office.show')" :options />
       <input
         v-model.lazy.trim="filter.q"
         class="push"
@@ -103,7 +121,7 @@ const columns = computed(() => [
       {{ t('sharing.refused', { ...r, child: nameOf(r.child) }) }}
     </p>
     <EmptyState v-if="data?.rows.length === 0" :title="t('sharing.none')" :help="t('sharing.none_help')" />
-    <DataTable v-else v-model="key" v-slot="{ row: c }" class="list" :columns :rows="data?.rows" row-key="key">
+    <DataTable v-else v-model="selectedKey" v-slot="{ row: c }" class="list" :columns :rows="data?.rows" row-key="key">
       <td>
         <button class="clip" :title="c.value">{{ c.value }}</button>
         <p class="note clip">{{ c.name || c.family || t(`sharing.basis.${c.reports[0]!.basis}`) }}</p>
@@ -119,49 +137,45 @@ const columns = computed(() => [
       </button>
     </p>
     <EditDialog
-      v-if="editing"
+      v-if="rulesDraft"
       :title="t('sharing.rules')"
       :help="t('sharing.rules_help')"
       label-group="sharing.form"
-      :value="editing"
+      :value="rulesDraft"
       :fields
       :save
       @done="reloadRules"
-      @close="editing = undefined"
+      @close="rulesDraft = undefined"
     />
-    <template v-if="chosen" #side>
+    <template v-if="candidate" #side>
       <ContentSection>
         <p class="spread second">
-          {{ t(`sharing.state.${chosen.state}`) }} {{ chosen.rule ? t(`sharing.rule.${chosen.rule}`) : chosen.by }}
-          <CloseButton @click="key = ''" />
+          {{ t(`sharing.state.${candidate.state}`) }}
+          {{ candidate.rule ? t(`sharing.rule.${candidate.rule}`) : candidate.by }}
+          <CloseButton @click="selectedKey = ''" />
         </p>
-        <h2 class="title">{{ chosen.value }}</h2>
-        <p v-if="chosen.why" class="warn">{{ t('intel.means.held', { why: chosen.why }) }}</p>
-        <p v-else-if="chosen.state !== 'rejected'" class="second">
-          {{ t(chosen.alert_only ? 'sharing.alert_only' : 'sharing.adopt_help') }}
+        <h2 class="title">{{ candidate.value }}</h2>
+        <p v-if="candidate.why" class="warn">{{ t('intel.means.held', { why: candidate.why }) }}</p>
+        <p v-else-if="candidate.state !== 'rejected'" class="second">
+          {{ t(candidate.alert_only ? 'sharing.alert_only' : 'sharing.adopt_help') }}
         </p>
         <p class="inline">
           <template v-if="hasRight('triage')">
-            <button
-              v-if="!chosen.why && (chosen.state !== 'adopted' || chosen.rule)"
-              class="button main"
-              :disabled="busy"
-              @click="decide('adopt')"
-            >
+            <button v-if="isAdoptable(candidate)" class="button main" :disabled="busy" @click="decide('adopt')">
               {{ t('sharing.adopt') }}
             </button>
-            <button v-if="chosen.state !== 'rejected'" class="button" :disabled="busy" @click="decide('reject')">
+            <button v-if="candidate.state !== 'rejected'" class="button" :disabled="busy" @click="decide('reject')">
               {{ t('sharing.reject') }}
             </button>
           </template>
-          <RouterLink v-if="chosen.state === 'adopted'" class="button" :to="indicatorLink(chosen.key)">
+          <RouterLink v-if="candidate.state === 'adopted'" class="button" :to="indicatorLink(candidate.key)">
             {{ t('sharing.in_library') }}
           </RouterLink>
         </p>
         <ErrorMessage :text="actionError" />
       </ContentSection>
       <ContentSection :title="t('sharing.reports')" :note="t('sharing.signed')">
-        <div v-for="r in chosen.reports" :key="r.origin">
+        <div v-for="r in candidate.reports" :key="r.origin">
           <p class="spread">
             {{ nameOf(r.origin) }} · {{ t(`sharing.basis.${r.basis}`) }} · {{ t('intel.field.confidence') }}
             {{ r.confidence }}
@@ -174,11 +188,11 @@ const columns = computed(() => [
         </div>
       </ContentSection>
       <ContentSection :title="t('intel.trail')">
-        <p v-for="s in chosen.sightings" :key="s.site" class="spread">
+        <p v-for="s in candidate.sightings" :key="s.site" class="spread">
           {{ nameOf(s.site!) }} ×{{ formatCount(s.hits + s.stored) }}
           <span class="note">{{ formatMinute(s.first) }} – {{ formatMinute(s.last) }}</span>
         </p>
-        <p v-if="!chosen.sightings" class="note">{{ t('sharing.unseen') }}</p>
+        <p v-if="!candidate.sightings" class="note">{{ t('sharing.unseen') }}</p>
       </ContentSection>
     </template>
     <template v-else #side>

@@ -17,39 +17,44 @@ import { nameOf } from '../tree'
 import { formatMinute } from '../words/time'
 import EditDialog, { type Field } from './dispatch/EditDialog.vue'
 
-/** Lessons from closed incidents: this site's own, those from below, and those from above. */
 type Lesson = Schemas['Lesson']
+
+/**
+ * The lessons learned from closed incidents. A lesson is identified by the number of its case. This site can edit its
+ * `own` lessons and read those `received` from above. It adopts or rejects the lessons from sites below; an adopted
+ * lesson is passed down. `revised` means that the author has changed a lesson since it was adopted.
+ */
 const { t } = useI18n()
 const { run, busy, error: actionError } = useAction()
-const q = useParam('q')
-const key = useParam('case')
+const searchText = useParam('q')
+const selectedCase = useParam('case')
 const { data, error, reload } = useLoad(
-  (o) => unwrap(client.GET('/api/v1/lessons', { ...o, params: { query: { q: q.value, limit: 200 } } })),
+  (o) => unwrap(client.GET('/api/v1/lessons', { ...o, params: { query: { q: searchText.value, limit: 200 } } })),
   {
     every: 5000,
-    watch: () => q.value,
+    watch: () => searchText.value,
   },
 )
-const chosen = computed(() => data.value?.rows.find((l) => l.case === key.value))
-const texts = ['summary', 'cause', 'handling', 'advice'] as const
+const chosen = computed(() => data.value?.rows.find((l) => l.case === selectedCase.value))
+const textFields = ['summary', 'cause', 'handling', 'advice'] as const
 const editing = shallowRef<Partial<Lesson>>()
 const fields: Field[] = [
   { name: 'case', required: true, example: '440106-2026-0042' },
   { name: 'title' },
-  ...texts.map((name): Field => ({ name, type: 'long', required: name === 'advice' })),
+  ...textFields.map((name): Field => ({ name, type: 'long', required: name === 'advice' })),
 ]
 const edit = (l: Lesson) =>
   (editing.value = {
     case: l.case,
     title: l.title,
     class: l.class,
-    ...Object.fromEntries(texts.map((name) => [name, l[name]])),
+    ...Object.fromEntries(textFields.map((name) => [name, l[name]])),
   })
 const save = (body: Lesson) => unwrap(client.POST('/api/v1/lessons', { body }))
 const remove = () =>
   unwrap(client.DELETE('/api/v1/lessons/{case}', { params: { path: { case: editing.value!.case! } } }))
 const decide = (act: 'adopt' | 'reject') =>
-  run(() => unwrap(client.POST('/api/v1/lessons/decisions', { body: { key: key.value, act } })).then(reload))
+  run(() => unwrap(client.POST('/api/v1/lessons/decisions', { body: { key: selectedCase.value, act } })).then(reload))
 const columns = computed(() => [
   { label: t('sharing.lesson.title'), width: '46%' },
   t('sharing.origin'),
@@ -65,7 +70,7 @@ const columns = computed(() => [
     </Tabs>
     <div class="bar">
       <input
-        v-model.lazy.trim="q"
+        v-model.lazy.trim="searchText"
         type="search"
         :aria-label="t('sharing.find_lesson')"
         :placeholder="t('sharing.find_lesson')"
@@ -76,7 +81,15 @@ const columns = computed(() => [
     </div>
     <ErrorMessage :text="error" />
     <EmptyState v-if="data?.rows.length === 0" :title="t('sharing.no_lesson')" :help="t('sharing.write_help')" />
-    <DataTable v-else v-model="key" v-slot="{ row: l }" class="list" :columns :rows="data?.rows" row-key="case">
+    <DataTable
+      v-else
+      v-model="selectedCase"
+      v-slot="{ row: l }"
+      class="list"
+      :columns
+      :rows="data?.rows"
+      row-key="case"
+    >
       <td>
         <button class="clip">{{ l.title || l.case }}</button>
         <p class="note clip">{{ l.case }} {{ l.class }}</p>
@@ -101,7 +114,7 @@ const columns = computed(() => [
       <ContentSection>
         <p class="spread second">
           {{ nameOf(chosen.origin) }} · {{ chosen.case }} · {{ t(`sharing.state.${chosen.state}`) }}
-          <CloseButton @click="key = ''" />
+          <CloseButton @click="selectedCase = ''" />
         </p>
         <h2 class="title">{{ chosen.title }}</h2>
         <p v-if="chosen.revised" class="warn">{{ t('sharing.revised') }}</p>
@@ -123,7 +136,7 @@ const columns = computed(() => [
         </p>
         <ErrorMessage :text="actionError" />
       </ContentSection>
-      <ContentSection v-for="name in texts" :key="name" :title="t(`sharing.lesson.${name}`)">
+      <ContentSection v-for="name in textFields" :key="name" :title="t(`sharing.lesson.${name}`)">
         <p class="text">{{ chosen[name] || '—' }}</p>
       </ContentSection>
     </template>

@@ -23,7 +23,17 @@ import ImportResult from './intel/ImportResult.vue'
 import EditDialog, { type Field } from './dispatch/EditDialog.vue'
 import { translateServerText } from '../words/node'
 
-/** The intelligence sources and their status. The side panel shows the nine intelligence categories or one source. */
+/**
+ * The threat intelligence sources and their status. The side panel shows one source, or else the number of indicators
+ * of each type.
+ *
+ * Fields of a source:
+ * - `claims` counts its statements about indicators that have not expired.
+ * - `trust` is how often it is right, in per cent.
+ * - `heard` is the time of its last update, and `last` is the result of that update.
+ * - `silent` is true if it has not been updated for too long.
+ * - `mine` is true if it belongs to this site.
+ */
 type Draft = Schemas['IntelSource']
 const { t } = useI18n()
 const { run, busy, error: actionError } = useAction()
@@ -32,15 +42,23 @@ const { data: indicatorStats } = useLoad(
   (o) => unwrap(client.GET('/api/v1/intel', { ...o, params: { query: { limit: 1 } } })),
   { watch: () => data.value },
 )
-const id = useParam('source')
+const chosenId = useParam('source')
 const idOf = (s: IntelSource) => `${s.site}/${s.name}`
-const chosen = computed(() => data.value?.find((s) => idOf(s) === id.value))
+const chosen = computed(() => data.value?.find((s) => idOf(s) === chosenId.value))
+/** The sources that the node keeps by itself have names such as '@adopted'. */
+const isBuiltIn = (s: IntelSource) => s.name.startsWith('@')
 const editing = ref<Partial<Draft>>()
+// Cloud sources are lookup services, and feeds are pulled on a schedule. The kind 'own' lists the site's own domains
+// and networks, which never become indicators. The kind 'hand' holds the indicators that users entered.
 const cloudKinds = ['threatbook', 'virustotal']
 const feedKinds = ['taxii', 'misp-feed', 'url', 'warninglist']
 const formats = { stix: 'STIX 2.1', gbt36643: 'GB/T 36643', misp: 'MISP', csv: 'CSV' }
 const taxiiDiscoveryUrl = `${location.origin}/taxii2/`
 
+/**
+ * Returns the form's fields for a kind of source. `header` is the HTTP header that carries the secret, `roots` holds
+ * root certificates in PEM, and `hours` is the interval between pulls.
+ */
 function fields({ kind = '' }: Draft): Field[] {
   const isNew = !editing.value?.name
   const options = [...feedKinds, 'file', 'own', ...cloudKinds].map((value) => ({
@@ -109,6 +127,7 @@ async function exportIndicators(format: keyof typeof formats) {
     }),
   )
 }
+const sourceLabel = (name: string) => (name === 'hand' ? t('intel.sort.hand') : name)
 const columns = computed(() => [
   { label: t('intel.source'), width: '42%' },
   t('intel.site'),
@@ -134,12 +153,12 @@ const columns = computed(() => [
       :rows="data"
       :row-key="idOf"
       :selected="(s) => s === chosen"
-      @pick="(s) => (id = idOf(s))"
+      @pick="(s) => (chosenId = idOf(s))"
     >
       <td>
         <button>{{ sourceName(s.site, s.name) }}</button>
         <p class="note clip" :class="{ bad: s.error }">
-          {{ s.name.startsWith('@') ? '' : t(`intel.sort.${s.kind}`) }}
+          {{ isBuiltIn(s) ? '' : t(`intel.sort.${s.kind}`) }}
           {{ translateServerText(s.error) || s.url || formatNames(s.own ?? []) }}
         </p>
       </td>
@@ -170,7 +189,7 @@ const columns = computed(() => [
       <ContentSection>
         <p class="spread second">
           {{ t(`intel.sort.${chosen.kind}`) }}
-          <CloseButton @click="id = ''" />
+          <CloseButton @click="chosenId = ''" />
         </p>
         <h2 class="title">{{ sourceName(chosen.site, chosen.name) }}</h2>
         <p class="second">
@@ -225,20 +244,16 @@ const columns = computed(() => [
     <template v-else #side>
       <ContentSection :title="t('intel.libraries')">
         <RouterLink
-          v-for="x in indicatorStats?.types"
-          :key="x.type"
+          v-for="typeCount in indicatorStats?.types"
+          :key="typeCount.type"
           class="plain library"
-          :to="{ path: '/intel', query: { type: x.type } }"
+          :to="{ path: '/intel', query: { type: typeCount.type } }"
         >
-          {{ t(`intel.type.${x.type}`) }}
+          {{ t(`intel.type.${typeCount.type}`) }}
           <span class="note clip">
-            {{
-              x.sources
-                ? formatNames(x.sources.map((name) => (name === 'hand' ? t('intel.sort.hand') : name)))
-                : t('intel.no_source')
-            }}
+            {{ typeCount.sources ? formatNames(typeCount.sources.map(sourceLabel)) : t('intel.no_source') }}
           </span>
-          {{ formatCount(x.count) }}
+          {{ formatCount(typeCount.count) }}
         </RouterLink>
       </ContentSection>
       <ContentSection :title="t('intel.sharing')">

@@ -19,7 +19,10 @@ import { passkeysSupported, signWithPasskey } from './people/passkey'
 
 type Step = Schemas['LoginStep']
 
-/** The login page: a password with a captcha and then a second factor, a visitor's pass, or an identity provider. */
+/**
+ * The login page. A user logs in with a password and a captcha followed by a second factor, or through an identity
+ * provider. A user of a site above logs in with a pass, which is a token from that site.
+ */
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
@@ -31,11 +34,13 @@ const {
   reload: reloadCaptcha,
 } = useLoad((o) => unwrap(client.GET('/api/v1/login/picture', o)))
 
+/** The user's input. `letters` is the solution of the captcha, and `code` is a one-time or recovery code. */
 const typed = reactive({ name: '', password: '', letters: '', code: '', pass: '' })
+/** The node's response to a correct password: the user's `kinds` of factor, and a `ticket` for the next request. */
 const secondStep = ref<Step>()
 const factorMethod = ref<Way>('code')
-const recovery = ref(false)
-const usesVisitorPass = ref(false)
+const usesRecoveryCode = ref(false)
+const usesPass = ref(false)
 const triesLeft = ref('')
 const form = ref<HTMLFormElement>()
 const isHttps = location.protocol === 'https:'
@@ -60,21 +65,24 @@ const focus = () => nextTick(() => form.value?.querySelector<HTMLElement>(':inva
 function startOver(keepPassword = false) {
   Object.assign(typed, { letters: '', password: keepPassword ? typed.password : '' })
   secondStep.value = undefined
-  recovery.value = false
+  usesRecoveryCode.value = false
   void reloadCaptcha()
 }
 function handleRefusal(e: Problem): never {
   triesLeft.value = /(\d+) tries left/.exec(e.message)?.[1] ?? ''
   typed.code = ''
-  if (!secondStep.value || e.code === 'login') startOver(e.hint === 'picture')
+  const isCaptchaWrong = e.hint === 'picture'
+  // In the second step, the code `login` means that the user must log in again.
+  if (!secondStep.value || e.code === 'login') startOver(isCaptchaWrong)
   throw e
 }
 async function runLoginStep(call: () => Promise<Step>) {
   await run(async () => {
-    const next = await call().catch(handleRefusal)
-    if (next.next === 'code') {
-      secondStep.value = next
-      factorMethod.value = methodOf(next.kinds?.[0])
+    const step = await call().catch(handleRefusal)
+    const needsSecondFactor = step.next === 'code'
+    if (needsSecondFactor) {
+      secondStep.value = step
+      factorMethod.value = methodOf(step.kinds?.[0])
       return
     }
     await refreshSession()
@@ -87,19 +95,19 @@ async function runLoginStep(call: () => Promise<Step>) {
 
 function submitCredentials() {
   const { name, password, letters, pass } = typed
-  if (usesVisitorPass.value) return unwrap(client.POST('/api/v1/login/pass', { body: { pass } }))
+  if (usesPass.value) return unwrap(client.POST('/api/v1/login/pass', { body: { pass } }))
   return unwrap(client.POST('/api/v1/login', { body: { name, password, letters, picture: captcha.value?.id ?? '' } }))
 }
 async function submitSecondFactor() {
   const body = { ticket: secondStep.value?.ticket ?? '' }
-  if (recovery.value || factorMethod.value === 'code')
+  if (usesRecoveryCode.value || factorMethod.value === 'code')
     return unwrap(client.POST('/api/v1/login/code', { body: { ...body, code: typed.code } }))
   if (factorMethod.value === 'certificate') return unwrap(client.POST('/api/v1/login/certificate', { body }))
   const signed = await signWithPasskey(await unwrap(client.POST('/api/v1/login/challenge', { body })))
   return unwrap(client.POST('/api/v1/login/passkey', { body: { ...body, ...signed } }))
 }
 function setRecoveryMode(byRecovery: boolean) {
-  recovery.value = byRecovery
+  usesRecoveryCode.value = byRecovery
   typed.code = error.value = ''
   void focus()
 }
@@ -131,10 +139,10 @@ onMounted(async () => {
     </template>
     <form v-if="!secondStep" ref="form" @submit.prevent="runLoginStep(submitCredentials)">
       <header>
-        <p v-if="!usesVisitorPass" class="note">{{ t('login.step', { n: 1 }) }}</p>
-        <h1>{{ t(usesVisitorPass ? 'login.visit' : 'login.title') }}</h1>
+        <p v-if="!usesPass" class="note">{{ t('login.step', { n: 1 }) }}</p>
+        <h1>{{ t(usesPass ? 'login.visit' : 'login.title') }}</h1>
       </header>
-      <label v-if="usesVisitorPass" class="labelled">
+      <label v-if="usesPass" class="labelled">
         {{ t('login.pass') }}
         <textarea v-model.trim="typed.pass" class="mono" rows="5" spellcheck="false" required />
       </label>
@@ -171,13 +179,13 @@ onMounted(async () => {
         </p>
       </template>
       <ErrorMessage :text="error || captchaError" />
-      <button class="button main large" :disabled="busy">{{ t(usesVisitorPass ? 'login.in' : 'login.next') }}</button>
+      <button class="button main large" :disabled="busy">{{ t(usesPass ? 'login.in' : 'login.next') }}</button>
       <button v-if="loginOptions?.provider" type="button" class="button large" @click="run(redirectToProvider)">
         {{ t('login.provider', { name: loginOptions.provider }) }}
       </button>
       <p class="spread">
-        <button type="button" class="link" @click="usesVisitorPass = !usesVisitorPass">
-          {{ t(usesVisitorPass ? 'login.own' : 'login.visit') }}
+        <button type="button" class="link" @click="usesPass = !usesPass">
+          {{ t(usesPass ? 'login.own' : 'login.visit') }}
         </button>
         <span class="note">{{ lockoutNote }}</span>
       </p>
@@ -185,7 +193,7 @@ onMounted(async () => {
     <form v-else ref="form" @submit.prevent="runLoginStep(submitSecondFactor)">
       <header>
         <p class="note">{{ t('login.step', { n: 2 }) }}</p>
-        <h1>{{ t(`login.second.${recovery ? 'recovery' : factorMethod}`) }}</h1>
+        <h1>{{ t(`login.second.${usesRecoveryCode ? 'recovery' : factorMethod}`) }}</h1>
       </header>
       <p class="who">
         <i aria-hidden="true">{{ userName.slice(0, 1) }}</i>
@@ -195,7 +203,7 @@ onMounted(async () => {
         </span>
         <button type="button" class="link" @click="startOver()">{{ t('login.someone_else') }}</button>
       </p>
-      <template v-if="recovery">
+      <template v-if="usesRecoveryCode">
         <label class="labelled">
           {{ t('factor.recovery') }}
           <input v-model="typed.code" class="mono" autocomplete="off" spellcheck="false" required />
@@ -224,8 +232,8 @@ onMounted(async () => {
       </template>
       <ErrorMessage :text="error" />
       <p class="spread">
-        <button type="button" class="link" @click="setRecoveryMode(!recovery)">
-          {{ t(recovery ? 'login.by_factor' : 'login.recovery') }}
+        <button type="button" class="link" @click="setRecoveryMode(!usesRecoveryCode)">
+          {{ t(usesRecoveryCode ? 'login.by_factor' : 'login.recovery') }}
         </button>
         <span class="note">{{ lockoutNote }}</span>
       </p>

@@ -46,35 +46,37 @@ const periodsText = computed(() => {
   })
 })
 
-const trends = computed(() =>
-  ['alerts', 'high', 'unassigned', 'wait', 'incidents', 'late'].map((name) => {
-    const { now, before } = data.value!
-    const isWait = name === 'wait'
-    const value = isWait ? meanClaimWaitMs : (c: Counts) => c[name] ?? 0
-    const format = isWait ? formatDuration : formatCount
-    const measure = isWait ? 'taken' : name
-    const expired = !!before.kept && name !== 'incidents' && name !== 'late' // expired data would look like a rise
-    const [current, previous] = [value(now.total), expired ? undefined : value(before.total)]
-    const change = current === undefined || previous === undefined ? undefined : changeOf(current, previous)
-    return {
-      name,
-      expired,
-      is: {
-        text: current === undefined ? '–' : format(current),
-        to: current ? drillDownLink(now, measure) : undefined,
-      },
-      was: {
-        text: previous === undefined ? '–' : format(previous),
-        to: previous ? drillDownLink(before, measure) : undefined,
-      },
-      change:
-        change &&
-        t(`management.change.${change.way}`, {
-          by: change.share === undefined ? format(current!) : formatPercent(change.share),
-        }),
-    }
-  }),
-)
+/**
+ * Returns one measure's value in this period and in the one before, and the change between them. 'high' counts high
+ * and critical alerts, 'wait' is the mean time until an alert group is claimed, and 'late' counts tickets that missed
+ * a deadline.
+ */
+function trendOf(name: string) {
+  const { now, before } = data.value!
+  const isWait = name === 'wait'
+  const valueOf = isWait ? meanClaimWaitMs : (counts: Counts) => counts[name] ?? 0
+  const format = isWait ? formatDuration : formatCount
+  const linkedMeasure = isWait ? 'taken' : name // the wait links to the claimed groups
+  // `kept` is set if some alerts of a period may have expired. Comparing with such a period would show a false rise.
+  const dependsOnAlerts = name !== 'incidents' && name !== 'late'
+  const expired = !!before.kept && dependsOnAlerts
+  const current = valueOf(now.total)
+  const previous = expired ? undefined : valueOf(before.total)
+
+  const cellOf = (value: number | undefined, stats: typeof now) => ({
+    text: value === undefined ? '–' : format(value),
+    to: value ? drillDownLink(stats, linkedMeasure) : undefined,
+  })
+  function describeChange() {
+    if (current === undefined || previous === undefined) return undefined
+    const { way: direction, share } = changeOf(current, previous)
+    // A change from zero has no percentage, so the new value is shown.
+    return t(`management.change.${direction}`, { by: share === undefined ? format(current) : formatPercent(share) })
+  }
+  return { name, expired, current: cellOf(current, now), previous: cellOf(previous, before), change: describeChange() }
+}
+const trends = computed(() => ['alerts', 'high', 'unassigned', 'wait', 'incidents', 'late'].map(trendOf))
+/** The periods that get a daily chart. The earlier one is left out if its alerts may have expired. */
 const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : (['before', 'now'] as const)))
 </script>
 
@@ -98,16 +100,16 @@ const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : ([
           <p v-if="data.partial" class="bad">{{ t('management.partial') }}</p>
         </div>
         <dl>
-          <div v-for="f in trends" :key="f.name" :data-trend="f.name">
-            <dt class="second">{{ t(`management.figure.${f.name}`) }}</dt>
+          <div v-for="trend in trends" :key="trend.name" :data-trend="trend.name">
+            <dt class="second">{{ t(`management.figure.${trend.name}`) }}</dt>
             <dd class="large">
-              <OptionalLink class="counted" :to="f.is.to">{{ f.is.text }}</OptionalLink>
+              <OptionalLink class="counted" :to="trend.current.to">{{ trend.current.text }}</OptionalLink>
             </dd>
-            <dd v-if="f.expired" class="note">{{ t('management.expired') }}</dd>
+            <dd v-if="trend.expired" class="note">{{ t('management.expired') }}</dd>
             <dd v-else class="note">
               {{ t('management.was') }}
-              <OptionalLink class="counted" :to="f.was.to">{{ f.was.text }}</OptionalLink>
-              {{ f.change && `· ${f.change}` }}
+              <OptionalLink class="counted" :to="trend.previous.to">{{ trend.previous.text }}</OptionalLink>
+              {{ trend.change && `· ${trend.change}` }}
             </dd>
           </div>
         </dl>

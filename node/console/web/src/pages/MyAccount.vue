@@ -21,33 +21,39 @@ import ApprovalRequests from './people/ApprovalRequests.vue'
 import OneTimeSecret from './people/OneTimeSecret.vue'
 import Tokens from './people/Tokens.vue'
 
-/** The user's own account: authentication factors, sessions and API tokens. */
+/**
+ * The user's own account: authentication factors, sessions and API tokens. `session.me.source` is set for an external
+ * account: 'ldap', 'oidc', or 'above' for a user from a higher site. Such an account has no password or tokens here.
+ */
 const { t } = useI18n()
 const { run, error } = useAction()
-const changes = ref(0) // password changes, which end sessions and tokens
+/** Counts the completed forms. A password change ends sessions and tokens, so both lists reload when this changes. */
+const credentialChanges = ref(0)
 const { data: sessions, reload } = useLoad((o) => unwrap(client.GET('/api/v1/me/sessions', o)), {
   every: 10_000,
-  watch: () => changes.value,
+  watch: () => credentialChanges.value,
 })
 const openForm = ref<'password' | 'factor'>()
 const factorToRemove = ref('')
-const renewing = ref(false)
+const confirmingNewCodes = ref(false)
 const secret = ref<{ title: string; lines: string[] }>()
-const site = ref('')
+const passSiteCode = ref('')
 
 const showSecret = (title: string, lines: string[]) => (secret.value = lines.length ? { title, lines } : undefined)
-function finishForm(codes: string[] = []) {
+function finishForm(recoveryCodes: string[] = []) {
   toast(t(`me.did.${openForm.value}`))
-  showSecret('welcome.recovery_help', codes)
+  showSecret('welcome.recovery_help', recoveryCodes)
   openForm.value = undefined
-  changes.value++
+  credentialChanges.value++
 }
 const endSession = (id: string) =>
   run(() => unwrap(client.DELETE('/api/v1/me/sessions/{id}', { params: { path: { id } } })).then(reload))
-const createVisitorPass = () =>
-  run(async () =>
-    showSecret('me.pass_made', [(await unwrap(client.POST('/api/v1/me/passes', { body: { site: site.value } }))).pass]),
-  )
+/** Creates a pass: a one-time secret with which the user logs in at the console of a lower site. */
+const createPass = () =>
+  run(async () => {
+    const { pass } = await unwrap(client.POST('/api/v1/me/passes', { body: { site: passSiteCode.value } }))
+    showSecret('me.pass_made', [pass])
+  })
 async function removeFactor() {
   const removed = await run(async () => {
     await unwrap(client.DELETE('/api/v1/me/factors/{id}', { params: { path: { id: factorToRemove.value } } }))
@@ -58,7 +64,7 @@ async function removeFactor() {
 const renewRecoveryCodes = () =>
   run(async () => {
     showSecret('welcome.recovery_help', (await unwrap(client.POST('/api/v1/me/recovery'))).codes)
-    renewing.value = false
+    confirmingNewCodes.value = false
     await refreshSession()
   })
 </script>
@@ -79,7 +85,7 @@ const renewRecoveryCodes = () =>
           {{ t('me.password') }}…
         </button>
       </header>
-      <ErrorMessage v-if="!factorToRemove && !renewing" :text="error" />
+      <ErrorMessage v-if="!factorToRemove && !confirmingNewCodes" :text="error" />
       <OwnAlerts v-if="hasRight('own')" />
       <header class="head">
         <h2 class="region">{{ t('me.factors') }}</h2>
@@ -104,7 +110,7 @@ const renewRecoveryCodes = () =>
               {{ t('me.codes', { n: session.me.recovery_codes }) }}
             </td>
             <td class="number">
-              <button class="button small" @click="renewing = true">{{ t('me.renew') }}…</button>
+              <button class="button small" @click="confirmingNewCodes = true">{{ t('me.renew') }}…</button>
             </td>
           </tr>
         </tbody>
@@ -124,7 +130,7 @@ const renewRecoveryCodes = () =>
       </DataTable>
       <Tokens
         v-if="!session.me.source"
-        :key="changes"
+        :key="credentialChanges"
         :rights="session.me.rights"
         @created="showSecret('me.token_made', [$event])"
       />
@@ -149,12 +155,18 @@ const renewRecoveryCodes = () =>
         <form
           v-if="session.me.source !== 'above' && (tree.root?.children.length || hasRight('audit'))"
           class="block"
-          @submit.prevent="createVisitorPass"
+          @submit.prevent="createPass"
         >
           <h2 class="region">{{ t('me.visit') }}</h2>
           <p class="second">{{ t('me.visit_help') }}</p>
           <p class="head">
-            <input v-model.trim="site" list="below" :aria-label="t('me.site')" :placeholder="t('me.site')" required />
+            <input
+              v-model.trim="passSiteCode"
+              list="below"
+              :aria-label="t('me.site')"
+              :placeholder="t('me.site')"
+              required
+            />
             <button class="button">{{ t('me.pass') }}</button>
           </p>
           <datalist id="below">
@@ -173,12 +185,12 @@ const renewRecoveryCodes = () =>
       @cancel="factorToRemove = ''"
     />
     <ConfirmDialog
-      v-if="renewing"
+      v-if="confirmingNewCodes"
       :title="t('me.renew_ask')"
       :confirm-label="t('me.renew')"
       :error="error"
       @confirmed="renewRecoveryCodes"
-      @cancel="renewing = false"
+      @cancel="confirmingNewCodes = false"
     />
   </div>
 </template>

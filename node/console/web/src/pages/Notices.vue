@@ -18,31 +18,32 @@ import { formatList, localized, type Notice } from './dispatch/dispatch'
 import Pager from './dispatch/Pager.vue'
 import DeliveryLog from './dispatch/DeliveryLog.vue'
 
-/** The delivery status of every notification. */
+/**
+ * Lists every notification with its delivery status. A notification is sent in `rounds`, each to further people, until
+ * one of them confirms it. Its `for` names the addressee, such as a duty post, an organisation (`unit`) or a role.
+ */
 const { t } = useI18n()
-const selections = ['all', 'calling', 'troubled', 'test'] as const
-const only = useEnumParam('only', selections)
-const id = useParam('notice')
+/** "calling" selects the notifications that await confirmation, and "troubled" those that need attention. */
+const filters = ['all', 'calling', 'troubled', 'test'] as const
+const filter = useEnumParam('only', filters)
+const selectedId = useParam('notice')
 const pageSize = 100
-const offset = useOffset(() => only.value)
-const query = () => ({ only: only.value === 'all' ? undefined : only.value, offset: offset.value, limit: pageSize })
+const offset = useOffset(() => filter.value)
+const query = () => ({ only: filter.value === 'all' ? undefined : filter.value, offset: offset.value, limit: pageSize })
 const { data, error } = useLoad(
   (o) => unwrap(client.GET('/api/v1/notify/notices', { ...o, params: { query: query() } })),
   { every: 2000, watch: query },
 )
-const chosen = computed(() => data.value?.notices.find((n) => n.id === id.value))
-const notifiedNames = (n: Notice) => formatList(n.rounds.flatMap((r) => (r.at && r.people) || []).map((p) => p.name))
-const listChannels = (n: Notice, failing: boolean) =>
-  formatList([
-    ...new Set(
-      n.rounds
-        .flatMap((r) => r.deliveries ?? [])
-        .filter((d) => (failing ? d.error : d.state === 'accepted'))
-        .map((d) => d.channel),
-    ),
-  ])
-const acceptedChannels = (n: Notice) => listChannels(n, false)
-const failingChannels = (n: Notice) => listChannels(n, true)
+const selectedNotice = computed(() => data.value?.notices.find((n) => n.id === selectedId.value))
+function notifiedNames(notice: Notice) {
+  const startedRounds = notice.rounds.filter((round) => round.at)
+  return formatList(startedRounds.flatMap((round) => round.people ?? []).map((person) => person.name))
+}
+const deliveriesOf = (notice: Notice) => notice.rounds.flatMap((round) => round.deliveries ?? [])
+const formatChannels = (deliveries: ReturnType<typeof deliveriesOf>) =>
+  formatList([...new Set(deliveries.map((d) => d.channel))])
+const acceptedChannels = (notice: Notice) => formatChannels(deliveriesOf(notice).filter((d) => d.state === 'accepted'))
+const failingChannels = (notice: Notice) => formatChannels(deliveriesOf(notice).filter((d) => d.error))
 const columns = computed(() => [
   { label: t('notices.column.what'), width: '44%' },
   t('notices.column.whom'),
@@ -57,10 +58,10 @@ const columns = computed(() => [
       <h1 class="page-title">{{ t('notices.title') }}</h1>
       <RouterLink to="/duty">{{ t('duty.title') }}</RouterLink>
       <SegmentedControl
-        v-model="only"
+        v-model="filter"
         class="push"
         :label="t('office.show')"
-        :options="selections.map((value) => ({ value, label: t(`notices.only.${value}`) }))"
+        :options="filters.map((value) => ({ value, label: t(`notices.only.${value}`) }))"
       />
     </header>
     <ErrorMessage :text="error" />
@@ -72,8 +73,8 @@ const columns = computed(() => [
       :columns
       :rows="data?.notices"
       row-key="id"
-      :selected="(n) => n === chosen"
-      @pick="(n) => (id = n.id!)"
+      :selected="(n) => n === selectedNotice"
+      @pick="(n) => (selectedId = n.id!)"
     >
       <td>
         <button>{{ localized(n.title) }}</button>
@@ -96,20 +97,20 @@ const columns = computed(() => [
       </td>
     </DataTable>
     <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />
-    <template v-if="chosen" #side>
+    <template v-if="selectedNotice" #side>
       <ContentSection>
         <p class="spread second">
-          {{ formatDateTime(chosen.at) }}
-          <CloseButton @click="id = ''" />
+          {{ formatDateTime(selectedNotice.at) }}
+          <CloseButton @click="selectedId = ''" />
         </p>
-        <h2 class="page-title">{{ localized(chosen.title) }}</h2>
-        <p class="second">{{ localized(chosen.body) }}</p>
-        <p v-if="chosen.link">
-          <RouterLink class="button" :to="chosen.link">{{ t('inbox.open') }}</RouterLink>
+        <h2 class="page-title">{{ localized(selectedNotice.title) }}</h2>
+        <p class="second">{{ localized(selectedNotice.body) }}</p>
+        <p v-if="selectedNotice.link">
+          <RouterLink class="button" :to="selectedNotice.link">{{ t('inbox.open') }}</RouterLink>
         </p>
       </ContentSection>
       <ContentSection :title="t('notices.receipt')">
-        <DeliveryLog :notice="chosen" />
+        <DeliveryLog :notice="selectedNotice" />
         <p class="note">{{ t('notices.proof') }}</p>
       </ContentSection>
     </template>

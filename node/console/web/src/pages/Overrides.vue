@@ -17,16 +17,29 @@ import OverrideDialog from './policies/OverrideDialog.vue'
 import { changeOverrides, describeOverride, removeOverride } from './policies/overrides'
 import { encodeFiles, mayChangePolicy } from './policies/policy'
 
-/** The local changes to rules that are in force at this site, in the order in which they apply. */
+/**
+ * Lists the rule overrides that are in force at this site, in the order in which they apply. An override disables,
+ * enables or changes the detection rules that its `selector` selects.
+ *
+ * `matched` counts the selected rules. Of these, `kept` are disabled but still run silently because other rules need
+ * them, and `failed` are unchanged because the engine would refuse the result.
+ */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/rule-overrides', o)))
 const { run, busy, error: actionError } = useAction()
-const q = useParam('q')
-const shownMax = 500
-const found = computed(() => data.value?.filter((o) => o.text.toLowerCase().includes(q.value.toLowerCase())) ?? [])
+const searchText = useParam('q')
+const maxRows = 500
+const matchingOverrides = computed(
+  () => data.value?.filter((o) => o.text.toLowerCase().includes(searchText.value.toLowerCase())) ?? [],
+)
 const adding = ref(false)
 const files = shallowRef<File[]>([])
+const isRuleId = (selector: string) => /^\d+$/.test(selector)
 
+function cancelImport() {
+  files.value = []
+  actionError.value = ''
+}
 async function importFiles() {
   const { added } = await changeOverrides({ files: await encodeFiles(files.value) })
   files.value = []
@@ -42,7 +55,7 @@ async function importFiles() {
       <h1 class="page-title">{{ t('overrides.title') }}</h1>
       <p class="second">{{ t('overrides.order') }}</p>
       <input
-        v-model="q"
+        v-model="searchText"
         class="push"
         type="search"
         :aria-label="t('overrides.find')"
@@ -65,9 +78,9 @@ async function importFiles() {
         </tr>
       </thead>
       <tbody>
-        <tr v-for="(o, i) in found.slice(0, shownMax)" :key="i">
+        <tr v-for="(o, i) in matchingOverrides.slice(0, maxRows)" :key="i">
           <td class="mono">
-            <RouterLink v-if="/^\d+$/.test(o.selector)" :to="`/policies/rules/sid/${o.selector}`">
+            <RouterLink v-if="isRuleId(o.selector)" :to="`/policies/rules/sid/${o.selector}`">
               {{ o.selector }}
             </RouterLink>
             <template v-else>{{ o.selector }}</template>
@@ -97,8 +110,10 @@ async function importFiles() {
             </span>
           </td>
         </tr>
-        <tr v-if="found.length > shownMax">
-          <td colspan="5" class="note">{{ t('rules.more', { n: formatCount(found.length - shownMax) }) }}</td>
+        <tr v-if="matchingOverrides.length > maxRows">
+          <td colspan="5" class="note">
+            {{ t('rules.more', { n: formatCount(matchingOverrides.length - maxRows) }) }}
+          </td>
         </tr>
       </tbody>
     </table>
@@ -111,7 +126,7 @@ async function importFiles() {
       :ready="!busy"
       :error="actionError"
       @confirmed="run(importFiles)"
-      @cancel="((files = []), (actionError = ''))"
+      @cancel="cancelImport"
     />
   </div>
 </template>

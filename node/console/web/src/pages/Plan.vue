@@ -25,7 +25,18 @@ import { nameOf, tree } from '../tree'
 import { formatDateTime } from '../words/time'
 import { localizedWording } from '../words/wording'
 
-/** The emergency plan in force, an earlier version or a draft. Each can be shown as tables, tried on an example, and compared with its predecessor. */
+/**
+ * The emergency plan in force, an earlier version or a draft. Each can be shown as tables, tried on an example
+ * incident, and compared with its predecessor.
+ *
+ * The node's response (`plan`) contains:
+ * - `outline`: the plan's text and tables.
+ * - `trial`: the result for the example incident.
+ * - `issuer`: the site that issued the plan; absent for the plan from the node's configuration.
+ * - `calendar`: the last day for which holidays are known.
+ * - `before`: the version that `changes` compares it with.
+ * - `vacant`: the roles that nobody at this site holds.
+ */
 const { t } = useI18n()
 const views = ['table', 'text'] as const
 const view = useEnumParam('view', views)
@@ -67,6 +78,11 @@ const draftIsValid = computed(
     !error.value &&
     !plan.value?.mistakes,
 )
+const statusLabel = computed(() => {
+  if (draft.value) return t('periodic.state.draft')
+  return t(plan.value?.in_force ? 'plan.in_force' : 'plan.earlier')
+})
+const endsWithin60Days = (lastDay: string) => Date.parse(lastDay) < serverTime() + 60 * 86_400_000
 
 function startDraft() {
   const { outline, issuer, name, versions } = plan.value!
@@ -75,6 +91,7 @@ function startDraft() {
   draft.value = {
     text,
     name: name ?? 'emergency',
+    // A site can replace only a plan that it issued itself.
     replaces: issuer === tree.root?.site ? versions?.[0]?.version : undefined,
   }
   view.value = 'text'
@@ -90,7 +107,8 @@ const downloadDraft = () => download('plan.yaml', new Blob([draft.value!.text]))
 function discardDraft() {
   const discarded = draft.value
   draft.value = null
-  toast(t('plan.abandoned'), async () => void (draft.value = discarded))
+  const undo = async () => void (draft.value = discarded)
+  toast(t('plan.abandoned'), undo)
 }
 
 const confirmingIssue = ref(false)
@@ -99,6 +117,7 @@ async function issue() {
   const { text, ...document } = draft.value!
   await unwrap(
     client.POST('/api/v1/policies', {
+      // `shrink` allows the new version to be much shorter than the one that it replaces.
       body: { ...document, kind: 'plan', body: await encodeBase64(new Blob([text])), shrink: true },
     }),
   )
@@ -123,11 +142,11 @@ async function issue() {
         <template #tags>
           <span class="tag">
             {{ t('periodic.version', { n: plan.outline.version }) }} ·
-            {{ t(draft ? 'periodic.state.draft' : plan.in_force ? 'plan.in_force' : 'plan.earlier') }}
+            {{ statusLabel }}
           </span>
         </template>
         {{ plan.issuer ? t('plan.from', { site: nameOf(plan.issuer) }) : t('plan.configured') }}
-        <span :class="{ warn: Date.parse(plan.calendar) < serverTime() + 60 * 86_400_000 }">
+        <span :class="{ warn: endsWithin60Days(plan.calendar) }">
           {{ t('plan.calendar', { day: plan.calendar }) }}
         </span>
         <template #end>

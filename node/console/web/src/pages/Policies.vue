@@ -22,9 +22,11 @@ const { t } = useI18n()
 const { data: policies, error } = useLoad((o) => unwrap(client.GET('/api/v1/policies', { ...o })), { every: 3000 })
 const drift = useParam('drift')
 const issuing = ref(false)
+// A policy's `sites` counts its target sites by state, such as "applied" or "refused".
 const countAppliedSites = (p: Policy) => p.sites?.applied ?? 0
 const countTargetSites = (p: Policy) => Object.values(p.sites ?? {}).reduce((a, b) => a + b, 0)
 const laggingStatesOf = (p: Policy) => policyStates.filter((s) => s !== 'applied' && p.sites?.[s])
+const countFullyApplied = (list: Policy[]) => list.filter((p) => !laggingStatesOf(p).length).length
 const columns = computed(() => [
   ...['created', 'name', 'version', 'issuer', 'targets'].map((h) => t(`policies.${h}`)),
   { label: t('policies.size'), number: true },
@@ -41,7 +43,7 @@ const columns = computed(() => [
           policies &&
           t('policies.summary', {
             n: policies.length,
-            whole: policies.filter((p) => !laggingStatesOf(p).length).length,
+            whole: countFullyApplied(policies),
           })
         }}
       </p>

@@ -31,10 +31,14 @@ import RollbackDialog from './policies/RollbackDialog.vue'
 import PolicyActions from './policies/PolicyActions.vue'
 import RolloutWaves from './policies/RolloutWaves.vue'
 
-/** The distribution of one policy: the sites where it is in force, those where it is not and why, and its changes. */
+/**
+ * Shows how one policy is distributed: the sites where it is in force, the sites where it is not and why, and its
+ * changes. A policy is a versioned document, such as a rule set or a blocklist, that one site (the issuer) sends to the
+ * sites below it.
+ */
 const { kind, name } = defineProps<{ kind: string; name: string }>()
 const { t } = useI18n()
-const { covers } = useScope()
+const { covers: isInScope } = useScope()
 const issuer = useParam('issuer')
 const comparedVersion = useParam('from')
 const showsAllChanges = useParam('all')
@@ -45,9 +49,12 @@ const {
   reload,
 } = useLoad((o) => statusOf(policyId.value, o), { every: 1000, watch: () => policyId.value })
 const policy = computed(() => status.value?.policy)
-const rollout = computed(() =>
-  policy.value?.rollout?.version === policy.value?.version ? policy.value?.rollout : undefined,
-)
+/** The staged rollout of the current version, if it has one. Its `base` is the version that it replaces. */
+const rollout = computed(() => {
+  const latest = policy.value?.rollout
+  return latest?.version === policy.value?.version ? latest : undefined
+})
+const maxCollapsedChanges = 12
 const { data: changes, error: changesError } = useLoad(
   async (o) => {
     if (!policy.value) return undefined
@@ -65,8 +72,8 @@ const { data: changes, error: changesError } = useLoad(
   { watch: () => [policy.value?.created, comparedVersion.value] },
 )
 
-const sites = computed(() => status.value?.sites.filter((s) => covers(s.site)) ?? [])
-const applied = computed(() => sitesInStates(sites.value, 'applied'))
+const sites = computed(() => status.value?.sites.filter((s) => isInScope(s.site)) ?? [])
+const sitesInForce = computed(() => sitesInStates(sites.value, 'applied'))
 const sitesByReceipt = computed(() =>
   sites.value.filter((s) => s.received).sort((a, b) => Date.parse(a.received!) - Date.parse(b.received!)),
 )
@@ -75,20 +82,31 @@ function formatDeliveryTime(i: number) {
   const time = formatLatency(policy.value!.created, sitesByReceipt.value.at(i)?.received ?? '')
   return time ? t('policies.received_in', { time }) : '—'
 }
+const medianSiteIndex = computed(() => Math.ceil(sites.value.length / 2) - 1)
+/** A remark on the policy's state, for example that it is held, withdrawn or being rolled out. */
 const notice = computed(() => policy.value && noticeOf(policy.value))
-// An abandoned version is not offered as a rollback target.
+/**
+ * A rollback returns to the version that the changes are compared with. It is not offered if that version is the one
+ * whose rollout was abandoned.
+ */
 const canRollBack = computed(() => !!changes.value?.from && changes.value.from !== policy.value?.rollout?.version)
 
-const openDialog = ref<'issue' | 'back'>()
+/** The conditions under which a policy was issued, each after a separator. */
+const termsSuffix = computed(() =>
+  (policy.value ? describeTerms(policy.value.terms) : []).map((term) => ` · ${term}`).join(''),
+)
+
+const openDialog = ref<'issue' | 'rollback'>()
 function closeDialogAndReload() {
   openDialog.value = undefined
   void reload()
 }
 const { run, error: downloadError } = useAction()
 const downloadPolicy = () =>
-  run(async () =>
-    download(`${name}-v${policy.value!.version}.txt`, new Blob([await fetchPolicyContent(policyId.value)])),
-  )
+  run(async () => {
+    const fileName = `${name}-v${policy.value!.version}.txt`
+    return download(fileName, new Blob([await fetchPolicyContent(policyId.value)]))
+  })
 </script>
 
 <template>
@@ -116,7 +134,7 @@ const downloadPolicy = () =>
           <button
             v-if="mayChangePolicy(policy) && changes && canRollBack"
             class="button bad"
-            @click="openDialog = 'back'"
+            @click="openDialog = 'rollback'"
           >
             <Undo2 class="icon" aria-hidden="true" />
             {{ t('policies.back', { to: changes.from }) }}…
@@ -128,15 +146,15 @@ const downloadPolicy = () =>
         <p class="second">
           {{ t('policies.issued', { by: nameOf(policy.issuer), at: formatTime(policy.created) }) }} ·
           {{ changes && t('policies.sum', { ...changes, n: formatCount(changes.entries_after) }) }}
-          {{ ['', ...describeTerms(policy.terms)].join(' · ') }}
+          {{ termsSuffix }}
           <b v-if="notice" class="notice" :class="notice.tone">{{ notice.text }}</b>
         </p>
         <RolloutWaves v-if="rollout" :rollout="rollout" :sites="sites" />
         <p v-else class="spread progress">
           <b>{{ policy.targets.map(nameOf).join(t('word.comma')) || t('policies.everywhere') }}</b>
-          <span role="status">{{ t('policies.in_force', { n: applied.length, all: sites.length }) }}</span>
+          <span role="status">{{ t('policies.in_force', { n: sitesInForce.length, all: sites.length }) }}</span>
         </p>
-        <Meter v-if="!rollout" :fraction="applied.length / sites.length" tone="accent" />
+        <Meter v-if="!rollout" :fraction="sitesInForce.length / sites.length" tone="accent" />
       </template>
     </header>
     <SplitView v-if="status && policy" :side="t('policies.lagging')" :width="360">
@@ -147,7 +165,7 @@ const downloadPolicy = () =>
       >
         <template #end>
           <button
-            v-if="changes && changes.changes.length > 12"
+            v-if="changes && changes.changes.length > maxCollapsedChanges"
             class="link"
             @click="showsAllChanges = showsAllChanges ? '' : '1'"
           >
@@ -155,7 +173,7 @@ const downloadPolicy = () =>
           </button>
         </template>
         <ErrorMessage :text="changesError" />
-        <Changes v-if="changes" :changes="changes" :limit="showsAllChanges ? Infinity : 12" />
+        <Changes v-if="changes" :changes="changes" :limit="showsAllChanges ? Infinity : maxCollapsedChanges" />
       </ContentSection>
       <template #side>
         <LaggingSites :sites="sites" />
@@ -163,7 +181,7 @@ const downloadPolicy = () =>
         <ContentSection :title="t('policies.speed')">
           <dl>
             <dt>{{ t('policies.half') }}</dt>
-            <dd>{{ formatDeliveryTime(Math.ceil(sites.length / 2) - 1) }}</dd>
+            <dd>{{ formatDeliveryTime(medianSiteIndex) }}</dd>
             <dt>{{ t('policies.slowest') }}</dt>
             <dd>{{ nameOf(sitesByReceipt.at(-1)?.site ?? '') }} {{ formatDeliveryTime(-1) }}</dd>
             <dt>{{ t('policies.signature') }}</dt>
@@ -187,7 +205,7 @@ const downloadPolicy = () =>
     </SplitView>
     <IssuePolicyDialog v-if="openDialog === 'issue'" :after="policy" @done="closeDialogAndReload" />
     <RollbackDialog
-      v-if="openDialog === 'back' && policy && changes"
+      v-if="openDialog === 'rollback' && policy && changes"
       :policy="policy"
       :to="changes.from"
       @done="closeDialogAndReload"

@@ -21,11 +21,18 @@ import { formatDateTime } from '../words/time'
 import { localizedWording } from '../words/wording'
 import { displayName } from '../words/node'
 
-/** The registers that the plan requires a site to keep. Their names, columns and cycles all come from the plan. */
+/**
+ * The registers (record books) that the emergency plan requires a site to keep. Their names, columns and cycles all
+ * come from the plan.
+ *
+ * Of a register, `what` is its name, `clause` cites the plan, and `clocks` are its open deadlines. Some registers hold
+ * versions of the plan itself. There, a record's `plan` names the version, and `unfiled` means that the plan in force
+ * is not the newest one recorded.
+ */
 const props = defineProps<{ id?: string }>()
 const { t } = useI18n()
 const { scope } = useScope()
-const site = computed(() => scope.value.replace('!', ''))
+const site = computed(() => scope.value.replace('!', '')) // a final "!" in the scope means the site alone
 const isOwnSite = computed(() => !site.value || site.value === tree.root?.site)
 const registersRequest = useLoad(
   (o) => unwrap(client.GET('/api/v1/registers', { ...o, params: { query: { site: site.value } } })),
@@ -39,35 +46,34 @@ const nextDueTimeOf = (r: Schemas['CaseRegister']) => Date.parse(r.clocks?.[0]?.
 const registersByDueTime = computed(() =>
   [...(registersRequest.data.value ?? [])].sort((a, b) => nextDueTimeOf(a) - nextDueTimeOf(b)),
 )
-const chosen = computed(() => props.id || registersRequest.data.value?.[0]?.id)
+const chosenId = computed(() => props.id || registersRequest.data.value?.[0]?.id)
 const { data: register, error } = useLoad(
   async (o) =>
-    chosen.value
+    chosenId.value
       ? unwrap(
           client.GET('/api/v1/registers/{id}', {
             ...o,
-            params: { path: { id: chosen.value }, query: { site: site.value } },
+            params: { path: { id: chosenId.value }, query: { site: site.value } },
           }),
         )
       : undefined,
-  { watch: () => [chosen.value, site.value] },
+  { watch: () => [chosenId.value, site.value] },
 )
-const formatDue = (c: Schemas['CaseClock']) =>
-  c.due
-    ? t(c.state === 'overdue' ? 'register.overdue' : 'register.due', {
-        at: formatDateTime(c.due).replace(' 23:59', ''),
-      })
-    : ''
+/** Formats a deadline. One at the end of a day is shown as the date alone. */
+function formatDue(clock: Schemas['CaseClock']) {
+  if (!clock.due) return ''
+  const at = formatDateTime(clock.due).replace(' 23:59', '')
+  return t(clock.state === 'overdue' ? 'register.overdue' : 'register.due', { at })
+}
 
 /** The record being edited. `said` holds parameters for the node, such as the ID of the record that it replaces. */
 const entry = ref<{ said?: Record<string, string>; fields: Record<string, string>; text: string }>()
 const { run, busy, error: actionError } = useAction()
-const add = (c?: Schemas['CaseClock']) =>
-  (entry.value = {
-    said: c?.offer?.entry.said,
-    fields: { ...c?.offer?.entry.fields },
-    text: c?.offer?.entry.text ?? '',
-  })
+/** Opens the form for a new record. For a deadline, the form starts with the values that the node proposes. */
+function add(clock?: Schemas['CaseClock']) {
+  const proposed = clock?.offer?.entry
+  entry.value = { said: proposed?.said, fields: { ...proposed?.fields }, text: proposed?.text ?? '' }
+}
 const correct = (r: Schemas['CaseRecord']) =>
   (entry.value = { said: { replaces: r.id }, fields: { ...r.fields }, text: r.text ?? '' })
 const entryHasContent = computed(() =>
@@ -84,7 +90,7 @@ async function save() {
   toast(t('register.added'))
   await registersRequest.refresh()
 }
-const { run: runApproval, busy: approving, error: decisionError } = useAction()
+const { run: runApproval, busy: approving, error: approvalError } = useAction()
 async function approve(r: Schemas['CaseRecord']) {
   const body = { what: 'register entry', said: { replaces: r.id, approves: 'true' } }
   register.value = await unwrap(
@@ -107,14 +113,14 @@ const columns = computed(() => [
 <template>
   <div class="registers">
     <Tabs />
-    <ErrorMessage :text="registersRequest.error.value || error || decisionError" />
+    <ErrorMessage :text="registersRequest.error.value || error || approvalError" />
     <div class="columns">
       <nav :aria-label="t('register.title')">
         <RouterLink
           v-for="r in registersByDueTime"
           :key="r.id"
           class="plain spread"
-          :class="{ chosen: r.id === chosen }"
+          :class="{ chosen: r.id === chosenId }"
           :to="`/reports/registers/${r.id}`"
         >
           <span>

@@ -11,7 +11,7 @@ import SectionEditor from './reports/SectionEditor.vue'
 import Risk from './reports/Risk.vue'
 import ReportSidebar from './reports/ReportSidebar.vue'
 import { submitReportAction, printUrl, type Report, type ReportRequest } from './reports/report'
-import { client, unwrap } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { useAction, useLoad } from '../load'
 import DataTable from '../parts/DataTable.vue'
 import PageHeader from '../parts/PageHeader.vue'
@@ -22,7 +22,12 @@ import { formatCount } from '../words/format'
 import { formatDateTime } from '../words/time'
 import { localizedWording } from '../words/wording'
 
-/** One periodic report: its sections and attachments, and the actions that take it from draft to issue. */
+/**
+ * One periodic report: its sections and attachments, and the actions that take it from draft to issue.
+ *
+ * In the API, `figures` holds the report's statistics, and `may` lists the actions that the user may take now. A
+ * section's `gap` is the reason why it keeps the report from being submitted.
+ */
 const { id } = defineProps<{ id: string }>()
 const { t, locale } = useI18n()
 const router = useRouter()
@@ -36,13 +41,16 @@ const {
 })
 const { data: allReports } = useLoad((o) => unwrap(client.GET('/api/v1/reports', o)), { watch: () => id })
 const { run, busy, error: actionError } = useAction()
-const passages = useTemplateRef<InstanceType<typeof SectionEditor>[]>('passages')
+const sectionEditors = useTemplateRef<InstanceType<typeof SectionEditor>[]>('sectionEditors')
 const actionToConfirm = ref<ReportRequest['action']>()
 const currentSection = ref('overview')
 
 const isOwnReport = computed(() => report.value?.site === tree.root?.site)
 const incompleteSectionCount = computed(() => report.value?.sections.filter((s) => s.gap).length)
-const actions = computed(() => (report.value?.may ?? []).filter((a) => a !== 'recount') as ReportRequest['action'][])
+/** The actions in the header. The button that recounts the statistics is in the sidebar. */
+const headerActions = computed(
+  () => (report.value?.may ?? []).filter((a) => a !== 'recount') as ReportRequest['action'][],
+)
 const relatedReports = computed(() =>
   allReports.value
     ?.filter((r) => r.id !== id && r.site === report.value?.site && r.period.kind === report.value.period.kind)
@@ -50,6 +58,7 @@ const relatedReports = computed(() =>
 )
 const numeral = (i: number) => (locale.value === 'zh' ? '一二三四五六七八九十'[i] : i + 1)
 const periodText = computed(() => {
+  // `period.to` is exclusive. `until` is the time up to which the statistics were counted. The slices drop the year.
   const { period, until } = report.value!.figures
   const days = {
     from: formatDateTime(period.from).slice(5, 10),
@@ -67,6 +76,17 @@ const sectionCounts = computed<Record<string, string | number | undefined>>(() =
     fixes: `${formatCount(total['closed'])} / ${formatCount(total['tickets'])}`,
   }
 })
+const openTicketCount = computed(() => {
+  const { total } = report.value!.figures
+  return (total['tickets'] ?? 0) - (total['closed'] ?? 0)
+})
+
+/** A report's ID is its site's code, a hyphen and the ID of its period, such as 440106-2026-12. */
+const periodIdOf = (entry: Schemas['ReportEntry']) => entry.id.slice(entry.site.length + 1)
+function describeReportState({ state, receivers, receipts }: Schemas['ReportEntry']) {
+  if (state === 'issued' && receivers) return t('periodic.read_by', { n: receipts ?? 0, all: receivers })
+  return t(`periodic.state.${state}`)
+}
 
 function scrollToSection(section: string) {
   currentSection.value = section
@@ -78,11 +98,13 @@ async function showUpdatedReport(next: Report) {
   report.value = next
   void refresh() // an older response may still be in flight
 }
+const needsDialog = (action: ReportRequest['action']) => !['recount', 'send', 'read'].includes(action)
 async function startAction(action: ReportRequest['action']) {
-  if (['recount', 'send', 'read'].includes(action))
+  if (!needsDialog(action))
     return run(async () => showUpdatedReport(await submitReportAction(report.value!, { action })))
-  const unsaved = await Promise.all(passages.value!.map((p) => p.finish()))
-  if (!unsaved.includes(true)) actionToConfirm.value = action
+  // `finish` saves a section, and resolves to true if the save failed.
+  const saveFailures = await Promise.all(sectionEditors.value!.map((editor) => editor.finish()))
+  if (!saveFailures.includes(true)) actionToConfirm.value = action
 }
 </script>
 
@@ -106,14 +128,14 @@ async function startAction(action: ReportRequest['action']) {
             {{ t('periodic.preview') }}
           </a>
           <button
-            v-for="a in actions"
+            v-for="a in headerActions"
             :key="a"
             class="button"
             :class="{ main: !['discard', 'return', 'correct'].includes(a) }"
             :disabled="busy || (a === 'submit' && !!incompleteSectionCount)"
             @click="startAction(a)"
           >
-            {{ t(`periodic.action.${a}`) + (a === 'read' || a === 'send' ? '' : '…') }}
+            {{ t(`periodic.action.${a}`) + (needsDialog(a) ? '…' : '') }}
           </button>
           <span v-if="incompleteSectionCount" class="second">
             {{ t('periodic.gaps', { n: incompleteSectionCount }) }}
@@ -139,13 +161,9 @@ async function startAction(action: ReportRequest['action']) {
           </button>
           <h2 v-if="relatedReports?.length" class="region">{{ t('periodic.others') }}</h2>
           <RouterLink v-for="r in relatedReports" :key="r.id" class="plain" :to="`/reports/${r.id}`">
-            {{ periodName(r.id.slice(r.site.length + 1)) }}
+            {{ periodName(periodIdOf(r)) }}
             <span class="note">
-              {{
-                r.state === 'issued' && r.receivers
-                  ? t('periodic.read_by', { n: r.receipts ?? 0, all: r.receivers })
-                  : t(`periodic.state.${r.state}`)
-              }}
+              {{ describeReportState(r) }}
             </span>
           </RouterLink>
         </nav>
@@ -158,7 +176,7 @@ async function startAction(action: ReportRequest['action']) {
             @focusin="currentSection = s.id"
           >
             <SectionEditor
-              ref="passages"
+              ref="sectionEditors"
               :report
               :section="s"
               :linked="isOwnReport"
@@ -180,7 +198,7 @@ async function startAction(action: ReportRequest['action']) {
             <CaseTable
               v-else-if="s.id === 'fixes'"
               :items="report.figures.pending"
-              :all="(report.figures.total['tickets'] ?? 0) - (report.figures.total['closed'] ?? 0)"
+              :all="openTicketCount"
               :linked="isOwnReport"
             />
             <p v-else-if="s.id === 'risks'" class="note">

@@ -15,12 +15,15 @@ import ErrorMessage from '../parts/ErrorMessage.vue'
 import { nameOf, placeOf, offlineSitesBelow } from '../tree'
 import { formatNames } from '../words/format'
 
-/** The reporting record of authorities and units: late, missing, false and withheld reports, each linked to its incidents. */
+/**
+ * Shows how well each authority and unit met its duty to report incidents. A unit is an organisation that a site
+ * monitors. Each row counts the reports of one of them (`who`) by outcome, and links to the incidents with a violation.
+ */
 const { t } = useI18n()
 const { scope, site } = useScope()
-const spans = ['30', '90', '365'] as const
-const days = useEnumParam('days', spans)
-const options = computed(() => spans.map((n) => ({ value: n, label: t('word.ago_d', { n }) })))
+const dayCounts = ['30', '90', '365'] as const
+const days = useEnumParam('days', dayCounts)
+const options = computed(() => dayCounts.map((n) => ({ value: n, label: t('word.ago_d', { n }) })))
 const query = () => ({
   scope: scope.value || undefined,
   from: new Date(serverTime() - Number(days.value) * 86_400_000).toJSON(),
@@ -33,15 +36,21 @@ const { data: rows, error } = useLoad(
   },
 )
 
+/** A "delayed" report was sent in time but received after the deadline, so it counts as compliant. */
 const compliantOutcomes = ['on_time', 'delayed'] as const
-const faults = ['late', 'missing', 'false', 'withheld'] as const
-const total = (names: typeof compliantOutcomes | typeof faults) =>
+const violations = ['late', 'missing', 'false', 'withheld'] as const
+const countReports = (names: typeof compliantOutcomes | typeof violations) =>
   sum((rows.value ?? []).flatMap((r) => names.map((name) => r[name] ?? 0)))
 const offlineSiteNames = computed(() => offlineSitesBelow(site.value).map((s) => nameOf(s.site)))
+const headline = computed(() => {
+  if (!rows.value?.length) return t('conduct.none')
+  // `sound` is the message's placeholder for compliant reports. The last argument selects the plural form.
+  return t('conduct.sentence', { sound: countReports(compliantOutcomes) }, countReports(violations))
+})
 const columns = computed(() => [
   t('cases.ask.site'),
   t('cases.ask.unit'),
-  ...[...compliantOutcomes, ...faults].map((name) => ({ label: t(`conduct.${name}`), number: true })),
+  ...[...compliantOutcomes, ...violations].map((name) => ({ label: t(`conduct.${name}`), number: true })),
   { label: t('class.incident'), class: 'cases' },
 ])
 </script>
@@ -52,9 +61,7 @@ const columns = computed(() => [
     <ErrorMessage :text="error" />
     <div v-if="rows" class="opening">
       <h2 class="title">
-        {{
-          rows.length ? t('conduct.sentence', { sound: total(compliantOutcomes) }, total(faults)) : t('conduct.none')
-        }}
+        {{ headline }}
       </h2>
       <p class="second">
         {{
@@ -71,7 +78,13 @@ const columns = computed(() => [
       <td v-for="name in compliantOutcomes" :key="name" class="number" :class="{ note: !r[name] }">
         {{ r[name] ?? 0 }}
       </td>
-      <td v-for="name in faults" :key="name" class="number" :class="r[name] ? 'bad figure' : 'note'" :data-fault="name">
+      <td
+        v-for="name in violations"
+        :key="name"
+        class="number"
+        :class="r[name] ? 'bad figure' : 'note'"
+        :data-fault="name"
+      >
         {{ r[name] ?? 0 }}
       </td>
       <td class="cases">

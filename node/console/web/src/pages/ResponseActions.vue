@@ -24,7 +24,13 @@ import { displayName } from '../words/node'
 
 type Device = Schemas['LinkageDevice']
 
-/** Response orders sent to third-party devices. The side panel shows the devices and the plan's rules, or one order. */
+/**
+ * Response orders, which tell a third-party device to block an address or isolate a host. The API calls this feature
+ * "linkage". The side panel shows one order, or else the devices and the emergency plan's rules for automatic orders.
+ *
+ * Of an order, `act` is the action and `trouble` is set if the device does not follow it. `asked`, `decided` and
+ * `began` are the times at which it was requested, decided and put into effect.
+ */
 const { t } = useI18n()
 const q = useParam('q')
 const limit = 200
@@ -36,11 +42,16 @@ const { data, error, reload } = useLoad(
   },
 )
 const orders = computed(() => data.value?.orders ?? [])
+/**
+ * A `dry` device only shows the commands that it would get. A `leased` device ends its actions by itself when it loses
+ * the connection.
+ */
 const devices = computed(() => data.value?.devices ?? [])
-const editing = ref<Device>()
+const editedDevice = ref<Device>()
+/** Set while the order form is open. `trial` is the device to test, if the order is a test. */
 const ordering = ref<{ trial?: Device }>()
 
-const id = useSelectedRow('order', () => orders.value.map((o) => o.id!))
+const orderId = useSelectedRow('order', () => orders.value.map((o) => o.id!))
 const columns = computed(() => [
   { label: t('word.time'), width: '14%' },
   t('linkage.order'),
@@ -48,10 +59,15 @@ const columns = computed(() => [
   { label: t('linkage.standing'), width: '20%' },
   { label: t('linkage.left'), width: '14%', number: true },
 ])
+function stateClassOf(order: Schemas['LinkageOrder']) {
+  if (order.trouble) return 'bad'
+  if (order.state === 'waiting') return 'warn'
+  return order.ended ? 'second' : 'figure'
+}
 </script>
 
 <template>
-  <SplitView :side="t(id ? 'linkage.order' : 'linkage.devices')" :width="id ? 560 : 420">
+  <SplitView :side="t(orderId ? 'linkage.order' : 'linkage.devices')" :width="orderId ? 560 : 420">
     <Tabs>
       <AddButton v-if="hasRight('triage') && devices.length" @click="ordering = {}">{{ t('linkage.give') }}</AddButton>
     </Tabs>
@@ -74,7 +90,7 @@ const columns = computed(() => [
       :title="t(q ? 'linkage.no_match' : 'linkage.none')"
       :help="q ? '' : t('linkage.none_help')"
     />
-    <DataTable v-else v-model="id" v-slot="{ row: o }" class="list" :columns :rows="orders" row-key="id">
+    <DataTable v-else v-model="orderId" v-slot="{ row: o }" class="list" :columns :rows="orders" row-key="id">
       <td class="second">{{ formatTime(o.asked) }}</td>
       <td>
         <button :class="{ figure: !o.ended }">{{ t(`linkage.act.${o.act}`) }} {{ o.target }}</button>
@@ -85,7 +101,7 @@ const columns = computed(() => [
         <p class="note">{{ displayName(o.by) || t('linkage.by_rule', { id: o.rule }) }}</p>
       </td>
       <td>
-        <span :class="o.trouble ? 'bad' : o.state === 'waiting' ? 'warn' : o.ended ? 'second' : 'figure'">
+        <span :class="stateClassOf(o)">
           {{ t(`linkage.state.${o.state}`) }}
         </span>
         <p v-if="o.trouble" class="note">{{ t('linkage.not_followed') }}</p>
@@ -93,22 +109,22 @@ const columns = computed(() => [
       </td>
       <td class="number">{{ o.state === 'active' ? formatCountdown(Math.max(0, Date.parse(o.until) - now)) : '—' }}</td>
     </DataTable>
-    <DeviceForm v-if="editing" :device="editing" @done="reload" @close="editing = undefined" />
+    <DeviceForm v-if="editedDevice" :device="editedDevice" @done="reload" @close="editedDevice = undefined" />
     <OrderForm
       v-if="ordering"
       :devices
       :trial="ordering.trial"
-      @submitted="id = $event"
+      @submitted="orderId = $event"
       @done="reload"
       @close="ordering = undefined"
     />
 
     <template #side>
-      <OrderPanel v-if="id" :id :key="id" @done="reload" @close="id = ''" />
+      <OrderPanel v-if="orderId" :id="orderId" :key="orderId" @done="reload" @close="orderId = ''" />
       <template v-else-if="data">
         <ContentSection :title="t('linkage.devices')">
           <template #end>
-            <button v-if="hasRight('issue')" class="link" @click="editing = { profile: 'nftables' }">
+            <button v-if="hasRight('issue')" class="link" @click="editedDevice = { profile: 'nftables' }">
               {{ t('linkage.add') }}
             </button>
           </template>
@@ -122,7 +138,7 @@ const columns = computed(() => [
               </span>
               <span v-if="hasRight('issue')" class="inline">
                 <button class="button small quiet" @click="ordering = { trial: d }">{{ t('linkage.try') }}</button>
-                <button class="button small quiet" @click="editing = d">{{ t('linkage.edit') }}</button>
+                <button class="button small quiet" @click="editedDevice = d">{{ t('linkage.edit') }}</button>
               </span>
             </p>
             <p class="note">

@@ -17,19 +17,22 @@ import { nameOf } from '../tree'
 import { formatCount, formatNames, alertTitle } from '../words/format'
 import RuleEditor from './policies/RuleEditor.vue'
 
-/** The rules of all rule sets, with an editor for one of them. */
+/**
+ * Lists the detection rules of all rule sets, beside an editor for the selected rule. `sid` is the ID of that rule, or
+ * "new" for a new rule.
+ */
 const { sid } = defineProps<{ sid?: string }>()
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
 const q = useParam('q')
 const state = useEnumParam('state', ['', 'on', 'off'])
-const typed = ref(q.value)
+const typedSearch = ref(q.value)
 let debounceTimer = 0
-watch(q, (now) => (typed.value = now))
-watch(typed, (now) => {
+watch(q, (text) => (typedSearch.value = text))
+watch(typedSearch, (text) => {
   clearTimeout(debounceTimer)
-  debounceTimer = window.setTimeout(() => (q.value = now), 250)
+  debounceTimer = window.setTimeout(() => (q.value = text), 250)
 })
 onScopeDispose(() => clearTimeout(debounceTimer))
 
@@ -59,7 +62,9 @@ const ruleRequest = useLoad(
     watch: () => sid,
   },
 )
+/** If several rules have the selected ID, an enabled one is preferred. */
 const rule = computed(() => ruleRequest.data.value?.rules.find((r) => !r.off) ?? ruleRequest.data.value?.rules[0])
+/** The packet capture on which rules are tested. It is kept here so that it outlives the editor of one rule. */
 const capture = shallowRef<File>()
 
 const maxCountedRules = 1000
@@ -80,20 +85,22 @@ const unansweredSites = computed(
 function formatHits(id: number): string {
   if (!hitsLastDay.value) return ''
   const { top = [], complete } = hitsLastDay.value
-  const n = top.find((v) => v.value === String(id))?.count
-  if (complete && (n || top.length < maxCountedRules)) return formatCount(n)
-  return n ? `≥ ${formatCount(n)}` : ''
+  const count = top.find((v) => v.value === String(id))?.count
+  // A rule that is absent from `top` has no hits, unless that list was cut off at its limit.
+  const isExact = complete && (count || top.length < maxCountedRules)
+  if (isExact) return formatCount(count)
+  return count ? `≥ ${formatCount(count)}` : ''
 }
 
-const addressOf = (id: number | string) => ({ path: `/policies/rules/sid/${id}`, query: route.query })
+const ruleLink = (id: number | string) => ({ path: `/policies/rules/sid/${id}`, query: route.query })
 async function showIssuedRule(id: string) {
-  await router.replace(addressOf(id))
+  await router.replace(ruleLink(id))
   await Promise.all([reload(), ruleRequest.reload()])
 }
 function moveSelection(by: number) {
   const rules = list.value?.rules ?? []
   const next = rules[rules.findIndex((r) => r.sid === Number(sid)) + by]
-  if (next) void router.replace(addressOf(next.sid))
+  if (next) void router.replace(ruleLink(next.sid))
 }
 const searchInput = ref<HTMLInputElement>()
 useKeys([
@@ -110,14 +117,14 @@ useKeys([
         <div class="spread">
           <h1 class="page-title">{{ t('rules.title') }}</h1>
           <span class="second total">{{ list && t('rules.total', { n: formatCount(list.total) }) }}</span>
-          <RouterLink class="button small" :to="addressOf('new')">
+          <RouterLink class="button small" :to="ruleLink('new')">
             <Plus class="icon" aria-hidden="true" />
             {{ t('rules.write') }}
           </RouterLink>
         </div>
         <input
           ref="searchInput"
-          v-model="typed"
+          v-model="typedSearch"
           type="search"
           maxlength="200"
           :aria-label="t('rules.find')"
@@ -135,7 +142,7 @@ useKeys([
       </p>
       <ul>
         <li v-for="(r, i) in list?.rules" :key="i">
-          <RouterLink class="plain" :class="{ chosen: r.sid === Number(sid) }" :to="addressOf(r.sid)">
+          <RouterLink class="plain" :class="{ chosen: r.sid === Number(sid) }" :to="ruleLink(r.sid)">
             <SeverityIcon :severity="r.level" />
             <span class="clip name">{{ alertTitle(r) || r.text }}</span>
             <span>{{ r.off ? t('rules.off') : formatHits(r.sid) }}</span>

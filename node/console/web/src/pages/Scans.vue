@@ -20,14 +20,20 @@ import { splitItems } from './assets/assets'
 import EditDialog, { type Field } from './dispatch/EditDialog.vue'
 import { dayOf, formatList, optionsOf } from './dispatch/dispatch'
 
-/** This site's scans, and the authorisations that every scan requires. */
+/**
+ * This site's network scans, and the authorisations that every scan requires. The API type of an authorisation is
+ * `Permit`.
+ *
+ * A round is one run of a scan. It has tried `passed` of `total` addresses. `answered` of them replied, and `new` were
+ * unknown machines.
+ */
 type Scan = Schemas['InventoryScan']
 type Permit = Schemas['Permit']
 const { t } = useI18n()
 const { data: scans, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/scans', o)), { every: 2000 })
 const {
   data: permits,
-  error: loadError,
+  error: permitsError,
   reload: reloadPermits,
 } = useLoad((o) => unwrap(client.GET('/api/v1/authorisations', o)))
 
@@ -36,7 +42,7 @@ const editedScan = ref<Partial<Scan> | undefined>(target.value ? { targets: [tar
 const scanFields: Field[] = [
   { name: 'targets', type: 'list', required: true, wide: true, example: '10.106.8.0/24' },
   { name: 'ports', example: 'common,8000-8100' },
-  { name: 'every', type: 'number', example: '168' },
+  { name: 'every', type: 'number', example: '168' }, // hours between rounds; empty for a single round
   { name: 'nmap', type: 'checkbox' },
 ]
 const startScan = (s: Scan) =>
@@ -46,14 +52,14 @@ const deleteScan = () =>
 
 const editedPermit = ref<Partial<Permit>>()
 const permitFields = (): Field[] => [
-  { name: 'reference', required: true },
+  { name: 'reference', required: true }, // number or title of the written authorisation
   { name: 'granted_by', required: true },
   { name: 'targets', type: 'list', required: true, wide: true, example: '10.106.0.0/16, *.example.gov.cn' },
   { name: 'exclude', type: 'list', wide: true },
   { name: 'purposes', type: 'several', options: optionsOf('permits.purpose', ['inventory', 'weaknesses', 'data']) },
   { name: 'until', type: 'date', required: true },
   { name: 'hours', example: '22:00-06:00' },
-  { name: 'rate', type: 'number', required: true },
+  { name: 'rate', type: 'number', required: true }, // probes per second, at most
 ]
 const savePermit = (p: Permit) =>
   unwrap(
@@ -85,38 +91,45 @@ const columns = computed(() => [
     <EmptyState v-if="scans?.length === 0" :title="t('scans.none')" :help="t('scans.help')" />
     <DataTable
       v-else
-      v-slot="{ row: { scan: s, round: r, next } }"
+      v-slot="{ row: { scan, round, next } }"
       class="list"
       :columns
       :rows="scans"
-      :row-key="({ scan: s }) => s.id"
-      :row-attrs="({ round: r }) => ({ 'data-state': r.state })"
+      :row-key="({ scan }) => scan.id"
+      :row-attrs="({ round }) => ({ 'data-state': round.state })"
     >
       <td>
-        <button v-if="hasRight('triage')" class="link" @click="editedScan = s">{{ formatNames(s.targets) }}</button>
-        <template v-else>{{ formatNames(s.targets) }}</template>
-        <p class="note">{{ formatList([s.ports?.replace('common', t('scans.common')), s.nmap && 'nmap']) }}</p>
+        <button v-if="hasRight('triage')" class="link" @click="editedScan = scan">
+          {{ formatNames(scan.targets) }}
+        </button>
+        <template v-else>{{ formatNames(scan.targets) }}</template>
+        <p class="note">{{ formatList([scan.ports?.replace('common', t('scans.common')), scan.nmap && 'nmap']) }}</p>
       </td>
       <td>
-        <span :class="{ bad: r.state === 'failed' }">
-          {{ t(`scans.state.${r.state}`) }} {{ r.ended && formatMinute(r.ended) }}
+        <span :class="{ bad: round.state === 'failed' }">
+          {{ t(`scans.state.${round.state}`) }} {{ round.ended && formatMinute(round.ended) }}
         </span>
-        <Meter v-if="r.state === 'running'" :fraction="r.passed / r.total" tone="accent" />
+        <Meter v-if="round.state === 'running'" :fraction="round.passed / round.total" tone="accent" />
         <p class="note">
           {{
-            r.why || t('scans.passed', { n: formatCount(r.passed), total: formatCount(r.total), excluded: r.excluded })
+            round.why ||
+            t('scans.passed', {
+              n: formatCount(round.passed),
+              total: formatCount(round.total),
+              excluded: round.excluded,
+            })
           }}
         </p>
       </td>
       <td>
-        {{ t('scans.answered', { n: formatCount(r.answered) }) }}
-        <p v-if="r.new" class="note">
-          <RouterLink to="/assets?only=unclaimed">{{ t('scans.new', { n: formatCount(r.new) }) }}</RouterLink>
+        {{ t('scans.answered', { n: formatCount(round.answered) }) }}
+        <p v-if="round.new" class="note">
+          <RouterLink to="/assets?only=unclaimed">{{ t('scans.new', { n: formatCount(round.new) }) }}</RouterLink>
         </p>
       </td>
       <td class="number second">
         {{ next && formatMinute(next) }}
-        <p class="note">{{ s.every ? t('scans.each', { n: s.every }) : t('scans.once') }}</p>
+        <p class="note">{{ scan.every ? t('scans.each', { n: scan.every }) : t('scans.once') }}</p>
       </td>
     </DataTable>
     <EditDialog
@@ -155,7 +168,7 @@ const columns = computed(() => [
           </button>
         </template>
         <p class="second">{{ t('permits.help') }}</p>
-        <ErrorMessage :text="loadError" />
+        <ErrorMessage :text="permitsError" />
       </ContentSection>
       <ContentSection v-for="p in permits" :key="p.id">
         <p class="spread">

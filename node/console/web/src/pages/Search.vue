@@ -27,10 +27,14 @@ import { valueLabel } from '../words/event-values'
 import { translateServerText } from '../words/node'
 import { formatAge, toBeijingTime, formatCount, formatNames } from '../words/format'
 
-/** Runs one query on this site and all below it, and shows which sites did not answer. */
+/** The search page. It runs one query on this site and all sites below it, and shows which sites did not answer. */
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
+/**
+ * The query and its results. `text` is the submitted query, and `expr` is that query plus the facet filters. `missing`
+ * lists the sites that did not answer. `hasPipes` is true if the query has processing stages after "|".
+ */
 const search = useSearch()
 const typedQuery = ref('')
 const exporting = ref(false)
@@ -52,10 +56,12 @@ function labelRangeOf(stepMs: number) {
   return [5, 16] // MM-DD HH:mm
 }
 const bars = computed(() => {
-  const { step = 0, bars = [] } = search.histogram ?? {}
+  const { step = 0, bars: counts = [] } = search.histogram ?? {}
   const [start, end] = labelRangeOf(step)
-  return bars.map((b) => ({ label: toBeijingTime(b.at).slice(start, end).replace('T', ' '), values: [b.n] }))
+  return counts.map((b) => ({ label: toBeijingTime(b.at).slice(start, end).replace('T', ' '), values: [b.n] }))
 })
+/** Formats a duration, as the age that time 0 has at time `stepMs`. */
+const formatBarWidth = (stepMs: number) => formatAge(0, stepMs)
 function zoom(first: number, last: number) {
   const { step, bars } = search.histogram!
   void pushQuery({ from: new Date(bars[first]!.at).toISOString(), to: new Date(bars[last]!.at + step).toISOString() })
@@ -67,7 +73,10 @@ const valuesOf = (field: string) =>
     label: field === 'event.severity' ? t(`severity.${5 - Number(v.value)}`) : valueLabel(field, v.value),
   }))
 
-/** The link holds absolute times, because "the last hour" would be a different hour tomorrow. */
+/**
+ * Copies a link to this search. The link holds absolute times, because "the last hour" would be a different hour
+ * tomorrow.
+ */
 async function share() {
   const { href } = router.resolve({
     query: { ...route.query, span: undefined, from: search.lastRequest?.since, to: search.lastRequest?.until },
@@ -151,7 +160,7 @@ async function share() {
         <BarChart
           v-if="search.rows.length && !search.hasPipes"
           :title="t('search.histogram')"
-          :note="search.histogram && t('search.step', { time: formatAge(0, search.histogram.step) })"
+          :note="search.histogram && t('search.step', { time: formatBarWidth(search.histogram.step) })"
           :series="[{ name: t(`search.in.${search.store}`), tone: 'low' }]"
           :bars="bars"
           :height="88"

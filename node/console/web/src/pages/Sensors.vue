@@ -25,8 +25,13 @@ import FeedPanel from './sensors/FeedPanel.vue'
 import SelfTest from './sensors/SelfTest.vue'
 import Stores from './sensors/Stores.vue'
 
-/** The sources of this node's packets and logs: a matrix of zones and collection methods, with the feeds of the selected cell below it. */
 type Feed = Schemas['Feed']
+
+/**
+ * The sources of this node's packets and logs, which the API calls feeds. The default view is a matrix of collection
+ * methods and network zones, with the feeds of the selected cell below it. The node lists only the busiest feeds;
+ * `more` counts the others.
+ */
 const { t } = useI18n()
 const views = [
   'zones',
@@ -36,13 +41,14 @@ const views = [
   ...(hasRight('system') ? (['settings', 'test'] as const) : []),
 ] as const
 const view = useEnumParam('view', views)
-const cell = useParam('cell')
-const id = useParam('feed')
+/** The selected cell of the matrix, as "kind:zone". */
+const selectedCell = useParam('cell')
+const selectedId = useParam('feed')
 const { data, error } = useLoad(
-  (o) => unwrap(client.GET('/api/v1/feeds', { ...o, params: { query: { id: id.value } } })),
+  (o) => unwrap(client.GET('/api/v1/feeds', { ...o, params: { query: { id: selectedId.value } } })),
   {
     every: 3000,
-    watch: () => id.value,
+    watch: () => selectedId.value,
   },
 )
 
@@ -56,6 +62,7 @@ watch(empty, (isEmpty, wasEmpty) => {
   if (firstSourceAdded && hasRight('system') && !viewNeedsNoSource.value) view.value = 'settings'
 })
 const countDead = (list: Feed[]) => list.filter((f) => f.state === 'silent' || f.state === 'failed').length
+/** Counts the feeds that are losing packets or lines. */
 const countLosing = (list: Feed[]) => list.filter((f) => f.state === 'losing').length
 const formatRate = (n: number) => (n && n < 10 ? n.toFixed(1) : formatCount(Math.round(n)))
 const barStateByFeedState = {
@@ -71,7 +78,8 @@ const statusBarsOf = (list: Feed[]) =>
 
 const zones = computed(() => {
   const named = data.value?.zones ?? []
-  return !named.length || feeds.value.some((f) => f.kind !== 'capture' && !f.zone) ? [...named, ''] : named
+  const hasColumnWithoutZone = !named.length || feeds.value.some((f) => f.kind !== 'capture' && !f.zone)
+  return hasColumnWithoutZone ? [...named, ''] : named
 })
 const cellOf = (f: Pick<Feed, 'kind' | 'zone'>) => `${f.kind}:${f.zone ?? ''}`
 
@@ -84,16 +92,24 @@ const rows = computed(() =>
       .map((key) => ({ key, feeds: feeds.value.filter((f) => cellOf(f) === key) })),
   })),
 )
-const feedOfSelectedCell = computed(() => view.value === 'zones' && feeds.value.find((f) => cellOf(f) === cell.value))
-const listed = computed(() => feeds.value.filter((f) => !feedOfSelectedCell.value || cellOf(f) === cell.value))
-const faults = computed(() => (tree.status?.blind_spots ?? []).filter((s) => s.source))
-const chosen = computed(() => feeds.value.find((f) => f.id === id.value))
+/** Any one feed of the selected cell. It gives the kind and zone for the list's title. */
+const feedOfSelectedCell = computed(
+  () => view.value === 'zones' && feeds.value.find((f) => cellOf(f) === selectedCell.value),
+)
+const listTitle = computed(() => {
+  const feed = feedOfSelectedCell.value
+  return feed ? `${feed.zone ?? ''} ${translateValue('sensors.kinds', feed.kind)}` : t('sensors.all')
+})
+const listed = computed(() => feeds.value.filter((f) => !feedOfSelectedCell.value || cellOf(f) === selectedCell.value))
+/** The reasons why attacks may be missed that concern a particular source. */
+const sourceBlindSpots = computed(() => (tree.status?.blind_spots ?? []).filter((s) => s.source))
+const selectedFeed = computed(() => feeds.value.find((f) => f.id === selectedId.value))
 const moveSelection = (by: number) =>
-  (id.value = listed.value[listed.value.indexOf(chosen.value!) + by]?.id ?? id.value)
+  (selectedId.value = listed.value[listed.value.indexOf(selectedFeed.value!) + by]?.id ?? selectedId.value)
 useKeys([
   { keys: ['j', 'ArrowDown'], labelKey: 'sensors.next', handler: () => moveSelection(1) },
   { keys: ['k', 'ArrowUp'], labelKey: 'sensors.previous', handler: () => moveSelection(-1) },
-  { keys: ['Escape'], labelKey: 'word.close', handler: () => (id.value = '') },
+  { keys: ['Escape'], labelKey: 'word.close', handler: () => (selectedId.value = '') },
 ])
 const columns = computed(() => [
   ...['source', 'kind', 'state'].map((h) => t(`sensors.${h}`)),
@@ -115,7 +131,9 @@ const columns = computed(() => [
       />
     </header>
     <ErrorMessage :text="error" />
-    <ContentSection v-if="faults.length" :title="t('blind.title')"><BlindSpots :spots="faults" /></ContentSection>
+    <ContentSection v-if="sourceBlindSpots.length" :title="t('blind.title')">
+      <BlindSpots :spots="sourceBlindSpots" />
+    </ContentSection>
     <EmptyState
       v-if="empty && !viewNeedsNoSource"
       :title="t('sensors.none')"
@@ -144,7 +162,11 @@ const columns = computed(() => [
               {{ translateValue('sensors.kinds', r.kind) }}
             </td>
             <td v-for="c in r.cells" :key="c.key" :colspan="zones.length / r.cells.length" class="note">
-              <button v-if="c.feeds.length" :aria-pressed="cell === c.key" @click="cell = cell === c.key ? '' : c.key">
+              <button
+                v-if="c.feeds.length"
+                :aria-pressed="selectedCell === c.key"
+                @click="selectedCell = selectedCell === c.key ? '' : c.key"
+              >
                 <SiteStatusBars v-if="c.feeds.length <= 14" :sites="statusBarsOf(c.feeds)" />
                 <span v-else>{{ c.feeds.length }}</span>
                 <b v-if="countDead(c.feeds)" class="bad">{{ t('sensors.dead', { n: countDead(c.feeds) }) }}</b>
@@ -165,11 +187,7 @@ const columns = computed(() => [
         </tbody>
       </table>
       <ContentSection
-        :title="
-          feedOfSelectedCell
-            ? `${feedOfSelectedCell.zone ?? ''} ${translateValue('sensors.kinds', feedOfSelectedCell.kind)}`
-            : t('sensors.all')
-        "
+        :title="listTitle"
         :note="data.more ? t('sensors.more', { n: data.more }) : String(listed.length)"
       >
         <DataTable
@@ -177,8 +195,8 @@ const columns = computed(() => [
           :columns
           :rows="listed"
           row-key="id"
-          :selected="(f) => f === chosen"
-          @pick="(f) => (id = f.id)"
+          :selected="(f) => f === selectedFeed"
+          @pick="(f) => (selectedId = f.id)"
         >
           <td>
             <button class="name clip">{{ f.asset || feedName(f) }}</button>
@@ -195,8 +213,8 @@ const columns = computed(() => [
         </DataTable>
       </ContentSection>
     </template>
-    <template v-if="chosen && data && ['zones', 'list'].includes(view)" #side>
-      <FeedPanel :feed="chosen" :seconds="data.step_ns / 1e9" @close="id = ''" />
+    <template v-if="selectedFeed && data && ['zones', 'list'].includes(view)" #side>
+      <FeedPanel :feed="selectedFeed" :seconds="data.step_ns / 1e9" @close="selectedId = ''" />
     </template>
   </SplitView>
 </template>

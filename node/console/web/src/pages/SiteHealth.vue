@@ -11,17 +11,23 @@ import { translateServerText } from '../words/node'
 import { formatCount } from '../words/format'
 import { localizedWording } from '../words/wording'
 
-/** Every site's health as it last reported, the worst first. */
+/**
+ * Every site's health as it last reported, the worst first.
+ *
+ * In `health`, `enforcement` is the state of blocking, and `stale` means that the site is not online. `reported` is
+ * false for a site that sends no metrics, such as a third-party platform. The state 'blind' means that the site may
+ * miss attacks.
+ */
 const { t } = useI18n()
 const { site, covers } = useScope()
 const statesWorstFirst = ['stuck', 'blind', 'degraded', 'unknown', 'ok']
-const kinds = ['all', 'stuck', 'blind', 'degraded', 'no_blocking', 'unknown'] as const
-const only = useEnumParam('only', kinds)
+const filters = ['all', 'stuck', 'blind', 'degraded', 'no_blocking', 'unknown'] as const
+const only = useEnumParam('only', filters)
 
-function matchesFilter({ health: h }: TreeSite, kind: (typeof kinds)[number]): boolean {
-  if (kind === 'no_blocking')
+function matchesFilter({ health: h }: TreeSite, filter: (typeof filters)[number]): boolean {
+  if (filter === 'no_blocking')
     return h.enforcement === 'off' || h.enforcement === 'failing' || h.problems.some((p) => p.id === 'block lists')
-  return kind === 'all' || h.state === kind || (!h.stale && h.problems.some((p) => p.level === kind))
+  return filter === 'all' || h.state === filter || (!h.stale && h.problems.some((p) => p.level === filter))
 }
 const sites = computed(() => allSites(site.value).filter((s) => covers(s.site)))
 const rows = computed(() =>
@@ -30,11 +36,12 @@ const rows = computed(() =>
     .sort((a, b) => statesWorstFirst.indexOf(a.health.state) - statesWorstFirst.indexOf(b.health.state)),
 )
 const options = computed(() =>
-  kinds.map((value) => ({
+  filters.map((value) => ({
     value,
     label: `${t(`site_health.state.${value}`)} ${sites.value.filter((s) => matchesFilter(s, value)).length}`,
   })),
 )
+/** The numbers of waiting records, running capture sources, running log inputs and rules in force. */
 const metrics = ['waiting', 'captures', 'inputs', 'rules'] as const
 const columns = computed(() => [
   t('site_health.site'),

@@ -31,15 +31,32 @@ import DropdownMenu from '../parts/DropdownMenu.vue'
 import PlaceTable from '../parts/PlaceTable.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
-import { disconnectedSince, allSites, nameOf, siteOf, stateOf, tierOf, tree, isUnreachable } from '../tree'
+import {
+  disconnectedSince,
+  allSites,
+  nameOf,
+  siteOf,
+  stateOf,
+  tierOf,
+  tree,
+  isUnreachable,
+  type TreeSite,
+} from '../tree'
 import { formatTime } from '../words/format'
 
-/** The tree of sites, and the details of one site: its link to the parent, the sites below it, and its reconciliation. */
+/**
+ * The tree of sites, and the details of one site: its link to the parent, the sites below it, and its reconciliation.
+ * The reconciliation compares the records that were produced with those that were delivered.
+ *
+ * A site's `link` is 'self' for this site, and 'unknown' for one behind an offline site. A `foreign` site is a
+ * third-party platform, and a `drained` site accepts no children.
+ */
 const { t } = useI18n()
 const route = useRoute()
 const scope = useScope()
 const showsTable = useParam('table')
 const inviting = useParam('invite')
+/** The action that waits for confirmation in a dialog, such as approving or revoking a site. */
 const decision = shallowRef<SiteDecision>()
 const reparentAction = shallowRef<'move' | 'backup'>()
 
@@ -54,14 +71,17 @@ const { data: coverage } = useLoad(async (o) => (isOwnSite() ? unwrap(client.GET
   every: 3000,
   watch: isOwnSite,
 })
+/** The connections from the site's mirror ports to its capture sources. */
 const cables = computed(() => (site.value ? cablesOf(site.value, coverage.value?.probes) : []))
 
+/** The parts of the site that the diagram shows: its child sites, or its network zones if it has no children. */
 const places = computed(() =>
   site.value?.children.length
     ? placesBelow(site.value, stats.value, (c) => `/sites/${c}`)
     : zonesOf(stats.value, code.value),
 )
 const joinRequests = computed(() => (registrations.value ?? []).filter((s) => s.state === 'pending'))
+/** One action for each halted stream of records. A halted stream accepts nothing until an operator resumes it. */
 const resumeDecisions = computed(() =>
   tree.streams.filter((l) => l.halted && codes.value.includes(l.origin)).map(resumeStreamDecision),
 )
@@ -69,8 +89,8 @@ const revocable = computed(
   () => hasRight('sites') && registrations.value?.some((s) => s.site === code.value && s.state === 'approved'),
 )
 /**
- * Whether this site is the top of the tree and the shown site is at least two tiers below it, so that it can be
- * moved.
+ * Whether the shown site can be given another parent. Only the top site may do that, and only for a site at least two
+ * tiers below it.
  */
 const movable = computed(
   () =>
@@ -79,28 +99,32 @@ const movable = computed(
     !site.value?.foreign &&
     tierOf(code.value) > tierOf(tree.root?.site ?? '') + 1,
 )
-const linkStatusText = computed(() => {
-  const s = site.value!
-  if (s.place && !isUnreachable(s)) {
-    const { parent, next, former } = s.place
-    if (s.role === 'backup' || s.role === 'direct')
-      return t(`sites.says.${s.role}`, { at: formatTime(s.since), parent: nameOf(parent), other: nameOf(s.parent!) })
-    if (next || former)
-      return t(next ? 'sites.says.moving' : 'sites.says.moved', {
-        parent: nameOf(parent),
-        other: nameOf(next ?? former!),
-      })
+/**
+ * Describes a site that is not simply connected to its assigned parent, or returns undefined.
+ *
+ * `place` holds the assignment: the `parent`, the `next` parent during a move, and the `former` parent after one.
+ * `shown.parent` is the site that it is connected to now. `role` is 'backup' if that site is the backup parent, and
+ * 'direct' if it is the top site, which takes only urgent records.
+ */
+function describeRerouting(shown: TreeSite) {
+  if (!shown.place || isUnreachable(shown)) return undefined
+  const { next, former } = shown.place
+  const parent = nameOf(shown.place.parent)
+  if (shown.role === 'backup' || shown.role === 'direct')
+    return t(`sites.says.${shown.role}`, { at: formatTime(shown.since), parent, other: nameOf(shown.parent!) })
+  if (next) return t('sites.says.moving', { parent, other: nameOf(next) })
+  if (former) return t('sites.says.moved', { parent, other: nameOf(former) })
+  return undefined
+}
+function describeLink(shown: TreeSite) {
+  if (shown.link === 'self') {
+    if (disconnectedSince.value) return t('sites.says.cut', { at: formatTime(disconnectedSince.value) })
+    return t(shown.parent ? 'sites.says.self' : 'sites.says.top')
   }
-  if (s.link === 'self')
-    return disconnectedSince.value
-      ? t('sites.says.cut', { at: formatTime(disconnectedSince.value) })
-      : t(s.parent ? 'sites.says.self' : 'sites.says.top')
-  const parent = s.parent ?? ''
-  return t(`sites.says.${s.link === 'unknown' ? 'hidden' : stateOf(s)}`, {
-    at: formatTime(s.since),
-    parent: nameOf(parent),
-  })
-})
+  const state = shown.link === 'unknown' ? 'hidden' : stateOf(shown)
+  return t(`sites.says.${state}`, { at: formatTime(shown.since), parent: nameOf(shown.parent ?? '') })
+}
+const linkStatusText = computed(() => describeRerouting(site.value!) ?? describeLink(site.value!))
 </script>
 
 <template>

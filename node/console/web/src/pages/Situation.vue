@@ -13,7 +13,10 @@ import EmptyState from '../parts/EmptyState.vue'
 import { session } from '../session'
 import { tree } from '../tree'
 
-/** The home page of a site, with views for duty officers, management and leaders. */
+/**
+ * The home page of a site, with views for duty officers, managers (`manage`) and leaders (`brief`). The wall display
+ * (`wall`) is a page of its own.
+ */
 const { t } = useI18n()
 const router = useRouter()
 const situation = useSituation()

@@ -24,7 +24,10 @@ import Receivers from './sites/Receivers.vue'
 import Availability from './system/Availability.vue'
 import StorageNodes from './system/StorageNodes.vue'
 
-/** The machines of this site, and the health checks of the node that serves the console. */
+/**
+ * The system page: the nodes of this site, their storage, queues, certificates and backups, and the health checks of
+ * the node that serves the console. A check's state is `met`, `missing` (failed) or `unknown`.
+ */
 const { t } = useI18n()
 const { data, error, reload } = useLoad(
   async (o) => {
@@ -42,7 +45,11 @@ const daysTo = (at: string) => Math.floor((Date.parse(at) - serverTime()) / 86_4
 const formatLifetime = (days: number) =>
   days < 730 ? t('system.days', { n: days }) : t('system.years', { n: Math.round(days / 365) })
 const diskSizeOf = (v: Schemas['Vitals']) => v.disk_used_bytes + v.disk_free_bytes
+/** Returns the CPU, memory and disk usage, in that order. `Vitals` are the measurements that a node reports. */
 const usagePercentagesOf = (v: Schemas['Vitals']) => [v.cpu, v.memory, (100 * v.disk_used_bytes) / (diskSizeOf(v) || 1)]
+
+const diskColumnIndex = 2
+const certificateWarningDays = 14
 
 const nodes = computed(
   () =>
@@ -66,46 +73,55 @@ const clusterSummary = computed(() => {
   const alive = nodes.value.filter((n) => n.alive).length
   return t(availabilityKeyOf(total, alive), { n: total, on: alive }) + t(quorumKeyOf(spare), { spare })
 })
+/** The results of the health checks, the failed ones first. */
 const findings = computed(() =>
   ['missing', 'unknown', 'met'].flatMap((state) => data.value?.findings.filter((f) => f.state === state) ?? []),
 )
-const faults = computed(() => findings.value.filter((f) => f.state === 'missing'))
+const failedChecks = computed(() => findings.value.filter((f) => f.state === 'missing'))
+/** The colour of the i-th kind of storage. Each is lighter than the one before. */
 const shade = (i: number) => `color-mix(in srgb, var(--low) ${100 - 19 * i}%, var(--surface))`
 
-/** The node's queues. `numbers` holds the pending, delivered and dropped counts, in that order. */
+/** The node's queues. `counts` holds the pending, delivered and dropped (`shed`) records, in that order. */
 const queues = computed(() => {
   if (!data.value) return []
   const { pipeline, events, parent } = data.value.status
+  // A stream is the sequence of records of one class from one site.
   const streams = parent ? data.value.reconciliation.lanes : []
-  const queuesToParent = [...new Set(streams.map((l) => l.class))].map((c) => {
-    const classStreams = streams.filter((l) => l.class === c)
+  const queuesToParent = [...new Set(streams.map((stream) => stream.class))].map((recordClass) => {
+    const classStreams = streams.filter((stream) => stream.class === recordClass)
     return {
-      what: translateValue('class', c),
-      to: t('system.parent', { site: nameOf(parent!.site) }),
-      numbers: (['pending', 'delivered', 'shed'] as const).map((k) => sum(classStreams.map((l) => l[k]))),
+      content: translateValue('class', recordClass),
+      destination: t('system.parent', { site: nameOf(parent!.site) }),
+      counts: (['pending', 'delivered', 'shed'] as const).map((k) => sum(classStreams.map((stream) => stream[k]))),
     }
   })
   return [
     {
-      what: t('system.detected'),
-      to: t('system.shelf.ledger'),
-      numbers: [pipeline.queued + pipeline.spooled, pipeline.committed, pipeline.shed],
+      content: t('system.detected'),
+      destination: t('system.shelf.ledger'),
+      counts: [pipeline.queued + pipeline.spooled, pipeline.committed, pipeline.shed],
     },
     ...queuesToParent,
     ...events.classes.map((c) => ({
-      what: translateValue('system.events', c.class),
-      to: t('system.shelf.store'),
-      numbers: [c.waiting, c.stored, c.refused + c.missed],
+      content: translateValue('system.events', c.class),
+      destination: t('system.shelf.store'),
+      counts: [c.waiting, c.stored, c.refused + c.missed],
     })),
   ]
 })
+const droppedCountIndex = 2
 
 const downloadDiagnostics = () =>
   download(
     `doctor-${data.value!.status.site}-${data.value!.status.node}.json`,
     new Blob([JSON.stringify(data.value, null, 2)]),
   )
+/** The directory typed in the backup dialog; undefined while the dialog is closed. */
 const backupDirectory = ref<string>()
+/** Proposes the directory that contains the last backup. A backup's `note` is its path. */
+function openBackupDialog() {
+  backupDirectory.value = data.value!.backups[0]?.note.replace(/\/[^/]*$/, '') ?? ''
+}
 const { run, busy, error: actionError } = useAction()
 async function createBackup() {
   await unwrap(client.POST('/api/v1/backups', { body: { to: backupDirectory.value! } }))
@@ -147,8 +163,12 @@ const queueColumns = computed(() => [
             </p>
             <p v-else class="second">
               {{ t('system.up', { node: data.status.node, span: formatAge(data.status.started) }) }}
-              <b v-if="faults.length" class="warn">
-                {{ t('system.faults', { names: faults.map((f) => localizedWording(f.title)).join(t('word.comma')) }) }}
+              <b v-if="failedChecks.length" class="warn">
+                {{
+                  t('system.faults', {
+                    names: failedChecks.map((f) => localizedWording(f.title)).join(t('word.comma')),
+                  })
+                }}
               </b>
             </p>
           </div>
@@ -162,11 +182,11 @@ const queueColumns = computed(() => [
             </span>
           </td>
           <template v-if="n.vitals">
-            <td v-for="(share, i) in usagePercentagesOf(n.vitals)" :key="i">
+            <td v-for="(percent, i) in usagePercentagesOf(n.vitals)" :key="i">
               <span class="inline">
-                <span class="share">{{ share.toFixed(0) }}%</span>
-                <Meter :fraction="share / 100" :tone="share < 90 ? 'low' : 'medium'" />
-                <span v-if="i === 2" class="note">
+                <span class="share">{{ percent.toFixed(0) }}%</span>
+                <Meter :fraction="percent / 100" :tone="percent < 90 ? 'low' : 'medium'" />
+                <span v-if="i === diskColumnIndex" class="note">
                   {{ formatBytes(n.vitals.disk_used_bytes) }} / {{ formatBytes(diskSizeOf(n.vitals)) }}
                 </span>
               </span>
@@ -174,7 +194,7 @@ const queueColumns = computed(() => [
             <td class="number second">
               {{ n.name === data.status.node ? '—' : `${(n.vitals.offset_ns / 1e6).toFixed(1)} ms` }}
             </td>
-            <td class="number" :class="daysTo(n.vitals.certificate) < 14 ? 'warn' : 'second'">
+            <td class="number" :class="daysTo(n.vitals.certificate) < certificateWarningDays ? 'warn' : 'second'">
               {{ t('system.days', { n: daysTo(n.vitals.certificate) }) }}
             </td>
           </template>
@@ -217,10 +237,20 @@ const queueColumns = computed(() => [
       <StorageNodes />
       <Availability />
       <ContentSection class="dense" :title="t('system.queues')" :note="t('system.queues_help')">
-        <DataTable v-slot="{ row: q }" :columns="queueColumns" :rows="queues" :row-key="(q) => q.what + q.to">
-          <td>{{ q.what }}</td>
-          <td class="second">{{ q.to }}</td>
-          <td v-for="(n, i) in q.numbers" :key="i" class="number" :class="{ second: !n, bad: n && i === 2 }">
+        <DataTable
+          v-slot="{ row: q }"
+          :columns="queueColumns"
+          :rows="queues"
+          :row-key="(q) => q.content + q.destination"
+        >
+          <td>{{ q.content }}</td>
+          <td class="second">{{ q.destination }}</td>
+          <td
+            v-for="(n, i) in q.counts"
+            :key="i"
+            class="number"
+            :class="{ second: !n, bad: n && i === droppedCountIndex }"
+          >
             {{ formatCount(n) }}
           </td>
         </DataTable>
@@ -266,16 +296,14 @@ const queueColumns = computed(() => [
         <p v-for="c in data.certificates" :key="c.kind" class="expiry">
           {{ t(`system.of.${c.kind}`) }}
           <span class="second">{{ toBeijingTime(c.until).slice(0, 10) }}</span>
-          <span class="number" :class="daysTo(c.until) < 14 ? 'warn' : 'second'">
+          <span class="number" :class="daysTo(c.until) < certificateWarningDays ? 'warn' : 'second'">
             {{ formatLifetime(daysTo(c.until)) }}
           </span>
         </p>
       </ContentSection>
       <ContentSection :title="t('system.backups')">
         <template #end>
-          <button class="link" @click="backupDirectory = data.backups[0]?.note.replace(/\/[^/]*$/, '') ?? ''">
-            {{ t('system.backup') }}…
-          </button>
+          <button class="link" @click="openBackupDialog">{{ t('system.backup') }}…</button>
         </template>
         <dl v-for="b in data.backups" :key="b.at" :title="b.note">
           <dt>{{ formatTime(b.at) }}</dt>

@@ -15,12 +15,18 @@ import { formatTime, formatCount } from '../words/format'
 import EditDialog, { type Field } from './dispatch/EditDialog.vue'
 import { optionsOf, useContacts } from './dispatch/dispatch'
 
-/** This site's cloud tenants, and the result of the last read of each. */
+/**
+ * Lists this site's cloud tenants, with the result of the last read of each tenant's cloud API (`reading`).
+ *
+ * Only a saved tenant has a `version`. `reading.of` is the version that was read, and `reading.acts` counts the log
+ * records collected so far.
+ */
 type Tenant = Schemas['CloudTenant']
 const { t } = useI18n()
 const { unitName, unitOptions } = useContacts()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/clouds/tenants', o)), { every: 3000 })
 const editing = ref<Partial<Tenant>>()
+/** The VPCs of the tenant that is being edited, each with its networks as one text. */
 const vpcs = ref<(Omit<Schemas['CloudVPC'], 'networks'> & { networks?: string })[]>([])
 
 function edit(tenant: Partial<Tenant>) {
@@ -33,7 +39,7 @@ const credentialFields = (draft: Tenant): Field[] => [
   { name: 'secret', type: 'password' },
   ...(draft.provider === 'huawei' ? [{ name: 'project', required: true }] : []),
   { name: 'endpoint', example: 'https://{service}.cloud.example.gov.cn' },
-  ...(draft.endpoint ? [{ name: 'roots', type: 'long' as const }] : []),
+  ...(draft.endpoint ? [{ name: 'roots', type: 'long' as const }] : []), // root certificates in PEM
 ]
 const fields = (draft: Tenant): Field[] => [
   ...(draft.version ? [] : [{ name: 'id', required: true, example: 'school' }]),
@@ -44,8 +50,8 @@ const fields = (draft: Tenant): Field[] => [
   ...(draft.provider ? credentialFields(draft) : []),
 ]
 function save(tenant: Tenant) {
-  const described = vpcs.value.map((v) => ({ ...v, vni: v.vni || 0, networks: v.networks?.match(/[^\s,，]+/g) ?? [] }))
-  return unwrap(client.POST('/api/v1/clouds/tenants', { body: { ...tenant, vpcs: described } }))
+  const parsedVpcs = vpcs.value.map((v) => ({ ...v, vni: v.vni || 0, networks: v.networks?.match(/[^\s,，]+/g) ?? [] }))
+  return unwrap(client.POST('/api/v1/clouds/tenants', { body: { ...tenant, vpcs: parsedVpcs } }))
 }
 const remove = () =>
   unwrap(client.DELETE('/api/v1/clouds/tenants/{id}', { params: { path: { id: editing.value!.id! } } }))

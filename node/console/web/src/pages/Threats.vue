@@ -16,11 +16,14 @@ import { formatMinute } from '../words/time'
 import { useAlertFilter } from './alerts/filter'
 import AlertsBySystem from './situation/AlertsBySystem.vue'
 
-/** The five kinds of monitoring and the four kinds of threats. Each count links to the list of alerts with the matching filter. */
+/**
+ * Counts the alert groups for each of five kinds of monitoring (`watch` in the API) and four kinds of threat. Each
+ * count links to the list of alerts with the matching filter.
+ */
 const { t } = useI18n()
 const { filter, range } = useAlertFilter()
 const spans = ['1h', '24h', '7d'] as const
-const span = useEnumParam('span', ['24h', '1h', '7d'])
+const span = useEnumParam('span', ['24h', '1h', '7d']) // the first is the default
 const monitoringKinds = ['event', 'weakness', 'entity', 'intel', 'endpoint'] as const
 const threatKinds = ['malware', 'attack', 'data', 'violation'] as const
 const { data, error } = useLoad(
@@ -35,12 +38,13 @@ const { data, error } = useLoad(
   { every: 30_000, watch: () => [filter.scope, span.value] },
 )
 const alertsLink = (query: object) => ({ path: '/alerts', query: { span: span.value, ...query } })
-const levels = [3, 2, 1, 0]
+/** Indexes into a bar's `levels`, from low (3) to critical (0). */
+const levelIndexes = [3, 2, 1, 0]
 const chart = (threat: string, bars: Schemas['TriageBar'][]) => ({
-  series: levels.map((i) => ({ name: t(`severity.${i + 1}`), tone: levelTones[i]! })),
+  series: levelIndexes.map((i) => ({ name: t(`severity.${i + 1}`), tone: levelTones[i]! })),
   bars: bars.map((b, k) => ({
     label: span.value === '7d' ? toBeijingTime(b.at).slice(5, 10) : toBeijingTime(b.at).slice(11, 16),
-    values: levels.map((i) => b.levels[i] ?? 0),
+    values: levelIndexes.map((i) => b.levels[i] ?? 0),
     to: alertsLink({ threat, from: b.at, to: bars[k + 1]?.at }),
   })),
 })

@@ -23,15 +23,21 @@ import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { formatMinute, formatDuration } from '../words/time'
 
-/** The list of tickets, with one of them open. It is the home page of a unit's users, to whom the node sends only that unit's tickets. */
+/**
+ * The list of tickets, with one of them open. The staff of the security centre send a ticket to a unit, which is an
+ * organisation that they monitor. This is the home page of a unit's users, who get only their unit's tickets. A
+ * ticket's `urgent` is its earliest open deadline.
+ */
 const { number = '' } = defineProps<{ number?: string }>()
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
 const list = useCaseList(() => 'ticket')
 const caseDetails = provideCaseDetails(() => number)
-watch([() => caseDetails.view?.stage.en, () => caseDetails.view?.reach?.state], list.refresh) // keep the list consistent with the open ticket
-const opening = ref(false)
+// Refresh the list when the stage or the delivery state of the open ticket changes.
+watch([() => caseDetails.view?.stage.en, () => caseDetails.view?.reach?.state], list.refresh)
+const creatingTicket = ref(false)
+// The `own` right lets a unit's users see the assets and cloud tenants of their unit.
 const { data: ownAssets } = useLoad(async (o) =>
   hasRight('own') ? unwrap(client.GET('/api/v1/assets/mine', o)) : undefined,
 )
@@ -40,15 +46,20 @@ const { data: clouds } = useLoad(async (o) =>
 )
 
 /** Reports whether the next step is the user's: a unit does the fix, and the centre does everything else. */
-const isUsersTurn = (c: CaseRow) => !c.closed && (isUndelivered(c) || (c.stage.en === 'fix') !== isStaff())
+function isUsersTurn(c: CaseRow) {
+  if (c.closed) return false
+  if (isUndelivered(c)) return true
+  const awaitsFix = c.stage.en === 'fix'
+  return isStaff() ? !awaitsFix : awaitsFix
+}
 const dueTimeOf = (c: CaseRow) => Date.parse(c.urgent?.due ?? '') || Number.MAX_SAFE_INTEGER
 const rows = computed(() =>
   list.rows.toSorted((a, b) => Number(isUsersTurn(b)) - Number(isUsersTurn(a)) || dueTimeOf(a) - dueTimeOf(b)),
 )
-const waiting = computed(() => rows.value.filter(isUsersTurn))
+const awaitingUser = computed(() => rows.value.filter(isUsersTurn))
 const nextDeadline = computed(() =>
-  !isStaff() && waiting.value[0]?.urgent?.due
-    ? deadlineStatus(deadlineTimesOf(waiting.value[0].urgent), now.value)
+  !isStaff() && awaitingUser.value[0]?.urgent?.due
+    ? deadlineStatus(deadlineTimesOf(awaitingUser.value[0].urgent), now.value)
     : undefined,
 )
 
@@ -63,14 +74,12 @@ useKeys([
   { keys: ['j'], labelKey: 'keys.next', handler: () => moveSelection(1) },
   { keys: ['k'], labelKey: 'keys.previous', handler: () => moveSelection(-1) },
 ])
-const describeStatus = (c: CaseRow) =>
-  joinParts(
-    isStaff() && c.unit?.name,
-    formatTermHeading(c.stage),
-    c.closed
-      ? formatMinute(c.closed)
-      : c.stage.en === 'fix' && c.urgent?.due && t('deadline.due', { at: formatMinute(c.urgent.due) }),
-  )
+/** Describes when a ticket was closed, or when its fix is due. */
+function describeTime(c: CaseRow) {
+  if (c.closed) return formatMinute(c.closed)
+  return c.stage.en === 'fix' && c.urgent?.due ? t('deadline.due', { at: formatMinute(c.urgent.due) }) : ''
+}
+const describeStatus = (c: CaseRow) => joinParts(isStaff() && c.unit?.name, formatTermHeading(c.stage), describeTime(c))
 </script>
 
 <template>
@@ -88,7 +97,7 @@ const describeStatus = (c: CaseRow) =>
       <div v-if="list.page">
         <h1 class="title">
           <span>
-            {{ t(isStaff() ? 'tickets.open' : 'tickets.for_unit', isStaff() ? list.page.open : waiting.length) }}
+            {{ t(isStaff() ? 'tickets.open' : 'tickets.for_unit', isStaff() ? list.page.open : awaitingUser.length) }}
           </span>
           <i18n-t
             v-if="nextDeadline"
@@ -103,7 +112,9 @@ const describeStatus = (c: CaseRow) =>
         </h1>
         <p class="second">
           {{
-            isStaff() ? t('tickets.for_centre', waiting.length) : t('tickets.others', list.page.open - waiting.length)
+            isStaff()
+              ? t('tickets.for_centre', awaitingUser.length)
+              : t('tickets.others', list.page.open - awaitingUser.length)
           }}
         </p>
       </div>
@@ -116,7 +127,7 @@ const describeStatus = (c: CaseRow) =>
           :aria-label="t('cases.find')"
         />
         <SegmentedControl v-model="list.show" :options="list.options" :label="t('alerts.filter')" />
-        <button v-if="isStaff()" class="button" @click="opening = true">{{ t('cases.open.ticket') }}…</button>
+        <button v-if="isStaff()" class="button" @click="creatingTicket = true">{{ t('cases.open.ticket') }}…</button>
       </div>
     </header>
     <ErrorMessage :text="list.error" />
@@ -147,7 +158,7 @@ const describeStatus = (c: CaseRow) =>
       </nav>
       <CasePage v-slot="{ view }"><Ticket :key="view.number" :view /></CasePage>
     </div>
-    <NewCaseDialog v-if="opening" kind="ticket" @close="opening = false" />
+    <NewCaseDialog v-if="creatingTicket" kind="ticket" @close="creatingTicket = false" />
   </div>
 </template>
 

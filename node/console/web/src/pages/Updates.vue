@@ -30,15 +30,17 @@ type Settings = Schemas['UpdateSettings'] & { name: string }
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/updates', o)), { every: 3000 })
 const { run, busy, error: actionError } = useAction()
-const name = useParam('source')
-const chosen = computed(() => data.value?.sources.find((s) => s.name === name.value))
+const chosenName = useParam('source')
+const chosen = computed(() => data.value?.sources.find((s) => s.name === chosenName.value))
 const enabling = ref<Source>()
 const editing = ref<Partial<Settings>>()
-/** Returns a source's translated title, or else its own. `translateValue` returns the name if it has no translation. */
-const titleOf = (s: Source) =>
-  translateValue('updates.titles', s.name) === s.name ? (s.title ?? s.name) : translateValue('updates.titles', s.name)
-const licenceOf = (s: Source) =>
-  translateValue('updates.terms', s.name) === s.name ? s.licence : translateValue('updates.terms', s.name)
+/** Translates a text about a source. `translateValue` returns the name itself if there is no translation. */
+function translatedOrUndefined(group: string, s: Source) {
+  const text = translateValue(group, s.name)
+  return text === s.name ? undefined : text
+}
+const titleOf = (s: Source) => translatedOrUndefined('updates.titles', s) ?? s.title ?? s.name
+const licenceOf = (s: Source) => translatedOrUndefined('updates.terms', s) ?? s.licence
 const sourceParams = (source: string) => ({ params: { path: { name: source } } })
 const save = ({ name: source, ...body }: Settings) =>
   unwrap(client.POST('/api/v1/updates/sources/{name}', { ...sourceParams(source), body }))
@@ -48,13 +50,17 @@ const contentLinkOf = (s: Source) =>
     ? { path: '/intel', query: { source: s.name } }
     : policyLink({ ...s, issuer: tree.root?.site ?? '' })
 
+/**
+ * Returns the fields of the settings form. `hours` is the interval between updates, and `roots` holds root
+ * certificates in PEM. With `at_once`, an update goes to all sites together instead of in waves.
+ */
 function fields(): Field[] {
   const kinds = ['ruleset', 'sigma', 'catalog', 'indicators'].map((value) => ({
     value,
     label: t(`updates.kind.${value}`),
   }))
   const isNew = !editing.value?.name
-  const list: Field[] = [
+  const commonFields: Field[] = [
     { name: 'url', wide: true, required: isNew, example: isNew ? 'https://' : t('updates.form.stays') },
     { name: 'hours', type: 'number', required: true },
     { name: 'proxy', example: 'http://' },
@@ -67,11 +73,11 @@ function fields(): Field[] {
     return [
       { name: 'name', required: true, example: 'provincial-cert' },
       { name: 'kind', required: true, options: kinds },
-      ...list,
+      ...commonFields,
     ]
-  return !chosen.value?.custom && (chosen.value?.own_url || chosen.value?.proxy)
-    ? [...list, { name: 'default_url', type: 'checkbox' }]
-    : list
+  // A built-in source that was given another URL or a proxy can be reset to the publisher's address.
+  const canResetUrl = !chosen.value?.custom && (chosen.value?.own_url || chosen.value?.proxy)
+  return canResetUrl ? [...commonFields, { name: 'default_url', type: 'checkbox' }] : commonFields
 }
 
 async function setEnabled(s: Source, enabled: boolean) {
@@ -80,8 +86,9 @@ async function setEnabled(s: Source, enabled: boolean) {
   await reload()
 }
 
+/** Updates a source now. With `acceptShrinkage`, the update is taken even if it is much smaller than the last one. */
 async function pull(s: Source, acceptShrinkage = false) {
-  name.value = s.name
+  chosenName.value = s.name
   const result = await unwrap(
     client.POST('/api/v1/updates/sources/{name}/pull', { ...sourceParams(s.name), body: { shrink: acceptShrinkage } }),
   ).finally(reload)
@@ -114,7 +121,7 @@ const columns = computed(() => [
       :rows="data.sources"
       row-key="name"
       :selected="(s) => s === chosen"
-      @pick="(s) => (name = s.name)"
+      @pick="(s) => (chosenName = s.name)"
     >
       <td>
         <button>{{ titleOf(s) }}</button>
@@ -173,7 +180,7 @@ const columns = computed(() => [
       <ContentSection v-if="chosen">
         <p class="spread second">
           {{ chosen.name }}
-          <CloseButton @click="name = ''" />
+          <CloseButton @click="chosenName = ''" />
         </p>
         <h2 class="title">{{ titleOf(chosen) }}</h2>
         <p class="note long">{{ chosen.url }}</p>

@@ -47,17 +47,24 @@ const users = computed(() => data.value?.[0] ?? [])
 const roleList = computed(() => data.value?.[1])
 const groups = computed(() => data.value?.[2] ?? [])
 const chosen = computed(() => users.value.find((u) => String(u.number) === route.params.number))
-const grantable = computed(
+/** The roles that this page can grant. `builtInRoles` has those of them that the site has not defined itself. */
+const grantableRoles = computed(
   () => roleList.value?.roles.map((r) => r.role).filter((r) => r !== 'security' && r !== 'auditor') ?? [],
 )
-const builtIn = computed(() =>
-  grantable.value.filter((role) => !roleList.value?.roles.find((r) => r.role === role)?.custom),
+const builtInRoles = computed(() =>
+  grantableRoles.value.filter((role) => !roleList.value?.roles.find((r) => r.role === role)?.custom),
 )
 const countHolders = (role: string) =>
   users.value.filter((u) => u.roles.includes(role) && !u.stopped && !isPast(u.until)).length
+/** The administrative roles that have fewer than two holders. */
 const understaffedRoles = computed(() => exclusiveRoles.filter((o) => countHolders(o) < 2))
 
-/** Returns the status of an account. A lower rank needs attention sooner. */
+/**
+ * Returns the status of an account. A lower rank needs attention sooner.
+ *
+ * `stopped` is the reason that the account is disabled. `unused` means that it is locked for inactivity, and `fresh`
+ * that its password must be changed.
+ */
 function accountStatusOf(u: User): { text: string; rank: number; tone?: string } {
   if (u.stopped) return { text: t('users.stopped', { why: u.stopped }), rank: 4 }
   if (isPast(u.until)) return { text: t('users.ended', { at: formatTime(u.until!) }), rank: 4 }
@@ -68,10 +75,13 @@ function accountStatusOf(u: User): { text: string; rank: number; tone?: string }
   if (u.until) return { text: t('users.ends', { at: formatTime(u.until) }), rank: 2 }
   return u.sessions ? { text: t('users.on'), rank: 2 } : { text: t('users.off'), rank: 3 }
 }
+/**
+ * Lists an account's second factors. The `source` "above" means that the user logs in with a pass from a site above.
+ */
 const factorsOf = (u: User) =>
   formatList([...new Set(u.factors.map((f) => translateValue('factor', f.kind)))]) ||
   (u.source === 'above' ? t('factor.pass') : '')
-const found = computed(() =>
+const matchingUsers = computed(() =>
   users.value
     .filter((u) =>
       [u.name, u.full, u.unit, formatRoles(u.roles), ...u.groups]
@@ -84,8 +94,8 @@ const found = computed(() =>
 )
 
 const choose = (u: User) => router.replace({ path: `/admin/users/${u.number}`, query: route.query })
-function handleChange(made?: Schemas['FirstPassword']) {
-  if (made?.password) initialPassword.value = made
+function handleChange(created?: Schemas['FirstPassword']) {
+  if (created?.password) initialPassword.value = created
   editing.value = undefined
   void reload()
 }
@@ -122,14 +132,18 @@ const columns = computed(() => [
           <span class="note">
             {{ t('users.people', { n: users.length, on: users.filter((u) => u.sessions).length }) }}
           </span>
-          <button v-if="found.length > collapsedRowCount" class="link end" @click="showsAll = showsAll ? '' : '1'">
-            {{ showsAll ? t('word.less') : t('users.more', { n: found.length - collapsedRowCount }) }}
+          <button
+            v-if="matchingUsers.length > collapsedRowCount"
+            class="link end"
+            @click="showsAll = showsAll ? '' : '1'"
+          >
+            {{ showsAll ? t('word.less') : t('users.more', { n: matchingUsers.length - collapsedRowCount }) }}
           </button>
         </header>
         <DataTable
           v-slot="{ row: u }"
           :columns
-          :rows="showsAll ? found : found.slice(0, collapsedRowCount)"
+          :rows="showsAll ? matchingUsers : matchingUsers.slice(0, collapsedRowCount)"
           row-key="number"
           :selected="(u) => chosen?.number === u.number"
           focusable
@@ -143,11 +157,11 @@ const columns = computed(() => [
           <td class="second">{{ u.from || '—' }}</td>
           <td class="number" :class="u.tone ?? 'second'">{{ u.text }}</td>
         </DataTable>
-        <p v-if="!found.length" class="nothing">{{ t('users.nobody') }}</p>
+        <p v-if="!matchingUsers.length" class="nothing">{{ t('users.nobody') }}</p>
         <RoleMatrix :list="roleList" :holders="countHolders" />
         <SiteRoles :list="roleList" :holders="countHolders" @changed="reload" />
-        <Groups :groups="groups" :users="users" :roles="grantable" @changed="reload" />
-        <Visitors v-if="tree.root?.parent" :parent="tree.root.parent" :roles="builtIn" />
+        <Groups :groups="groups" :users="users" :roles="grantableRoles" @changed="reload" />
+        <Visitors v-if="tree.root?.parent" :parent="tree.root.parent" :roles="builtInRoles" />
       </template>
     </div>
     <div class="side">
@@ -182,7 +196,7 @@ const columns = computed(() => [
     <UserForm
       v-if="editing"
       :user="editing === 'chosen' ? chosen : undefined"
-      :roles="grantable"
+      :roles="grantableRoles"
       :groups="groups.map((g) => g.name)"
       @done="handleChange"
     />

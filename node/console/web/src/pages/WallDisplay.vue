@@ -21,12 +21,15 @@ import { useSharedPolling } from '../polling'
 import { formatTime, formatCount } from '../words/format'
 
 /**
- * The duty view for a wall display: alert volume, locations and required actions. It is laid out at 1280 × 720 and scaled, so 12 px here are 36 px at
- * 4K.
+ * The duty view for a wall display: alert volume, locations and required actions. It is laid out at 1280 × 720 and
+ * scaled to the screen, so 12 px here are 36 px at 4K.
  */
 const { t } = useI18n()
 useDark()
 useSharedPolling()
+// In `situation`, `hour` counts the alerts of the last hour, and `limits` notes the data that this count omits.
+// `median` is the median delivery time of alerts. `land` is the map. `zoned` means that network zones are shown instead
+// of child sites.
 const situation = useSituation()
 
 const scaleToFit = () => Math.min(innerWidth / 1280, innerHeight / 720)
@@ -38,7 +41,8 @@ onBeforeUnmount(() => removeEventListener('resize', resize))
 // To prevent burn-in, the content moves around a square, one step every ten minutes.
 const shift = computed(() => ['0 0', '2px 0', '2px 2px', '0 2px'][Math.floor(now.value / 600_000) % 4])
 
-// A wall display gets no input, so it keeps its own session active, but only for a read-only account.
+// A wall display gets no input, so it keeps its session active with a periodic request.
+// It does so only for a read-only account, whose sole role is "leader".
 if (session.me?.roles.join() === 'leader')
   useLoad(({ signal }) => client.GET('/api/v1/status', { signal }), { every: 30_000 })
 </script>

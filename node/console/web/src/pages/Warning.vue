@@ -31,7 +31,14 @@ import { tree } from '../tree'
 import { formatNames } from '../words/format'
 import { formatMinute, formatDuration } from '../words/time'
 
-/** A warning or a key period: its content, its confirmations, and the actions that it triggered at the sites below. */
+/**
+ * The page of a warning or of a key period (a time of heightened protection, or an exercise). It shows the content, the
+ * confirmations of the receivers, and the tasks that they have done.
+ *
+ * The response plan decides which actions are possible. Each possible action is an "offer": `caseDetails.offered` looks
+ * one up by the name of its event, and `caseDetails.begin` starts it. `caseDetails.beginOwn` starts a built-in event,
+ * and asks the user for the listed values.
+ */
 const { number } = defineProps<{ number: string }>()
 const { t } = useI18n()
 const caseDetails = provideCaseDetails(() => number)
@@ -39,11 +46,15 @@ const { site } = useScope()
 const receivers = computed(() => receiversAt(site.value, caseDetails.view))
 const unconfirmedNames = computed(() => receivers.value.filter((r) => !r.confirmed).map((r) => r.name))
 const confirmMsLeft = computed(() => Date.parse(caseDetails.view?.confirm_by ?? '') - now.value)
+/** The last document that was sent, which holds the current content of the warning. */
 const latestReport = computed(() => caseDetails.view?.reports?.at(-1))
+/** This site's draft of the document. */
 const draft = computed(() => caseDetails.view?.forms?.[0])
 const hasDone = (task: string) => (r: { done?: string[] }) => r.done?.includes(task)
 
+/** The action that proposes another colour (level) for a warning that is in force. */
 const proposalOffer = computed(() => (caseDetails.view?.active ? caseDetails.offered('warning proposed') : undefined))
+/** The action of the main button: confirm the warning, take the next approval step, remind receivers, or issue it. */
 const primaryOffer = computed(
   () =>
     caseDetails.offered('confirmed') ??
@@ -51,15 +62,28 @@ const primaryOffer = computed(
     caseDetails.offered(unconfirmedNames.value.length ? 'reminded' : 'warning issued'),
 )
 
-/** When the plan requires a proposal first, proposing the colour already in force proposes the end of the warning. */
-function endWarning(v: CaseView) {
+/**
+ * Ends the warning. If the plan does not yet offer that, the end is proposed instead. A proposal of the colour that is
+ * already in force means that the warning should end.
+ */
+function endWarning(view: CaseView) {
+  const clearOffer = caseDetails.offered('warning cleared')
+  if (clearOffer) return caseDetails.begin(clearOffer)
   const proposal = {
     ...proposalOffer.value!,
-    ask: [],
-    entry: { what: 'warning proposed', said: { colour: v.colour!.en } },
+    ask: [], // the user has no values to enter, because `said` already holds the colour
+    entry: { what: 'warning proposed', said: { colour: view.colour!.en } },
   }
-  const offer = caseDetails.offered('warning cleared')
-  caseDetails.begin(offer ?? proposal, undefined, offer ? undefined : t('warnings.propose_end'))
+  caseDetails.begin(proposal, undefined, t('warnings.propose_end'))
+}
+/** Describes since when the warning is in force, or else its stage, and how many receivers have confirmed it. */
+function describeStatus(view: CaseView) {
+  const stage =
+    view.active && view.level && view.sent
+      ? t('warnings.since', { at: formatMinute(view.sent) })
+      : formatTermHeading(view.stage)
+  const all = receivers.value.length
+  return joinParts(stage, all && t('warnings.confirmed', { n: all - unconfirmedNames.value.length, all }))
 }
 const listCrumbOf = (v: CaseView) =>
   v.kind === 'period'
@@ -75,15 +99,7 @@ const listCrumbOf = (v: CaseView) =>
         <span class="tag">{{ formatPeriodDates(view) || formatCaseLevel(view.level) }}</span>
         <b v-if="view.drill" class="tag">{{ t('cases.drill') }}</b>
       </template>
-      {{
-        joinParts(
-          view.active && view.level && view.sent
-            ? t('warnings.since', { at: formatMinute(view.sent) })
-            : formatTermHeading(view.stage),
-          receivers.length &&
-            t('warnings.confirmed', { n: receivers.length - unconfirmedNames.length, all: receivers.length }),
-        )
-      }}
+      {{ describeStatus(view) }}
       <template v-if="unconfirmedNames.length && (!view.closed || view.kind === 'warning')">
         ·
         <b>{{ t('warnings.silent', { names: formatNames(unconfirmedNames, 2) }) }}</b>

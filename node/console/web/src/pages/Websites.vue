@@ -26,22 +26,27 @@ import { formatAvailability, formatMilliseconds, stateTone } from './websites/we
 import WebsiteForm from './websites/WebsiteForm.vue'
 import WebsitePanel from './websites/WebsitePanel.vue'
 
-/** Availability and safety of all websites of a scope, the worst first. */
+/**
+ * Lists the availability and safety of the monitored websites, the worst first. "Site" always means an installation of
+ * this product, never a website.
+ */
 const { t } = useI18n()
 const { site } = useScope()
-const selections = ['all', 'unsafe', 'unreachable'] as const
-const only = useEnumParam('only', selections)
-const q = useParam('q')
+const filters = ['all', 'unsafe', 'unreachable'] as const
+const filter = useEnumParam('only', filters)
+const searchText = useParam('q')
 const pageSize = 100
 const scope = computed(() => site.value?.site)
-const offset = useOffset(() => [q.value, only.value, scope.value])
+const offset = useOffset(() => [searchText.value, filter.value, scope.value])
 const query = () => ({
   scope: scope.value,
-  q: q.value,
-  only: only.value === 'all' ? undefined : only.value,
+  q: searchText.value,
+  only: filter.value === 'all' ? undefined : filter.value,
   offset: offset.value,
   limit: pageSize,
 })
+// `data.all` counts all websites, `data.matching` those that pass the filters, and `data.reach` those in each state of
+// reachability.
 const { data, error, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/websites', { ...o, params: { query: query() } })),
   { every: 3000, watch: query },
@@ -49,18 +54,29 @@ const { data, error, reload } = useLoad(
 
 const editing = ref<Partial<Schemas['WebsiteEntry']>>()
 const checkingUrl = ref(false)
+/**
+ * One row for each website. Its less evident fields:
+ * - `owner`: the site that registered it.
+ * - `unit`: the organisation that is responsible for it.
+ * - `troubles`: the kinds of safety problem that were found.
+ * - `unread`: the number of attachments that were not read completely.
+ * - `vantages`: the sites that probe it, each with its result (`reach`).
+ * - `took_ns`: its response time, which is absent until a probe reaches it.
+ */
 const rows = computed(() => data.value?.rows.map((r) => ({ ...r, key: `${r.owner}/${r.id}` })) ?? [])
-const chosen = useSelectedRow('website', () => rows.value.map((r) => r.key))
-const showsPanel = computed(() => chosen.value && hasRight('alerts'))
+const selectedKey = useSelectedRow('website', () => rows.value.map((r) => r.key))
+const showsPanel = computed(() => selectedKey.value && hasRight('alerts'))
+const countSuccessfulProbes = (website: Schemas['WebsiteRow']) =>
+  website.vantages.filter((v) => v.reach === 'up').length
 const columns = computed(() => [
   t('websites.website'),
   !showsPanel.value && { label: t('websites.entry.unit'), width: '180px' },
   { label: t('websites.safety'), width: '180px' },
   { label: t('websites.availability'), width: '128px' },
-  { label: t('websites.day'), width: '180px' },
-  !showsPanel.value && { label: t('websites.month'), width: '128px', number: true },
-  !showsPanel.value && { label: t('websites.took'), width: '128px', number: true },
-  !showsPanel.value && { label: t('websites.until'), width: '128px', number: true },
+  { label: t('websites.day'), width: '180px' }, // uptime in the last 24 hours
+  !showsPanel.value && { label: t('websites.month'), width: '128px', number: true }, // 30-day availability
+  !showsPanel.value && { label: t('websites.took'), width: '128px', number: true }, // response time
+  !showsPanel.value && { label: t('websites.until'), width: '128px', number: true }, // certificate expiry
 ])
 </script>
 
@@ -69,19 +85,26 @@ const columns = computed(() => [
     <Tabs />
     <PageSummary v-if="data?.all" :text="t('websites.watched', { n: formatCount(data.all) })">
       <b v-if="data.unsafe" class="bad">{{ t('websites.are.unsafe', { n: data.unsafe }) }}</b>
-      <template v-for="r in ['down', 'partly', 'unknown'] as const" :key="r">
-        <b v-if="data.reach[r]" :class="stateTone[r]">{{ t(`websites.are.${r}`, { n: data.reach[r] }) }}</b>
+      <template v-for="state in ['down', 'partly', 'unknown'] as const" :key="state">
+        <b v-if="data.reach[state]" :class="stateTone[state]">
+          {{ t(`websites.are.${state}`, { n: data.reach[state] }) }}
+        </b>
       </template>
       <span>{{ t('websites.month') }} {{ formatAvailability(data) }}</span>
       <OfflineNotice />
     </PageSummary>
     <div class="bar">
       <SegmentedControl
-        v-model="only"
+        v-model="filter"
         :label="t('office.show')"
-        :options="selections.map((value) => ({ value, label: t(`websites.only.${value}`) }))"
+        :options="filters.map((value) => ({ value, label: t(`websites.only.${value}`) }))"
       />
-      <input v-model.lazy.trim="q" type="search" :aria-label="t('websites.find')" :placeholder="t('websites.find')" />
+      <input
+        v-model.lazy.trim="searchText"
+        type="search"
+        :aria-label="t('websites.find')"
+        :placeholder="t('websites.find')"
+      />
       <template v-if="hasRight('triage')">
         <button class="button small push" @click="checkingUrl = true">{{ t('websites.judge') }}…</button>
         <AddButton @click="editing = {}">{{ t('websites.add') }}</AddButton>
@@ -93,7 +116,7 @@ const columns = computed(() => [
       :title="t('websites.none')"
       :help="data.all ? undefined : t('websites.none_help')"
     />
-    <DataTable v-else v-model="chosen" v-slot="{ row: r }" class="list" :columns :rows row-key="key">
+    <DataTable v-else v-model="selectedKey" v-slot="{ row: r }" class="list" :columns :rows row-key="key">
       <td>
         <button>{{ r.name || r.id }}</button>
         <p class="note">{{ r.id }} · {{ r.url }}</p>
@@ -113,7 +136,7 @@ const columns = computed(() => [
       <td>
         <span :class="stateTone[r.reach]">{{ t(`websites.reach.${r.reach}`) }}</span>
         <p class="note">
-          {{ t('websites.reached', { n: r.vantages.filter((v) => v.reach === 'up').length, of: r.vantages.length }) }}
+          {{ t('websites.reached', { n: countSuccessfulProbes(r), of: r.vantages.length }) }}
         </p>
       </td>
       <td><Uptime :hours="r.hours" /></td>
@@ -124,10 +147,16 @@ const columns = computed(() => [
       </template>
     </DataTable>
     <Pager v-model="offset" :total="data?.matching ?? 0" :size="pageSize" />
-    <WebsiteForm v-if="editing" :entry="editing" @done="reload" @removed="chosen = ''" @close="editing = undefined" />
+    <WebsiteForm
+      v-if="editing"
+      :entry="editing"
+      @done="reload"
+      @removed="selectedKey = ''"
+      @close="editing = undefined"
+    />
     <UrlCheck v-if="checkingUrl" @close="checkingUrl = false" />
     <template v-if="showsPanel" #side>
-      <WebsitePanel :key="chosen" :website-key="chosen" @edit="editing = $event" @close="chosen = ''" />
+      <WebsitePanel :key="selectedKey" :website-key="selectedKey" @edit="editing = $event" @close="selectedKey = ''" />
     </template>
   </SplitView>
 </template>

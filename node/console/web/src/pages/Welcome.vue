@@ -18,34 +18,45 @@ import OneTimeSecret from './people/OneTimeSecret.vue'
 /** Makes the user set a password and a second factor before anything else. It is reached from a single-use link or at the first login. */
 const { t } = useI18n()
 const router = useRouter()
-const loggedIn = ref(false)
+/** Whether the user was logged in, with steps left to complete, when the page opened. */
+const isOnboarding = ref(false)
 const linkExpired = ref(false)
 const recoveryCodes = ref<string[]>([])
+/**
+ * The steps that the account still has to complete: "password" and "factor". The last step, "go", opens the console.
+ */
 const todo = computed(() => session.me?.todo ?? [])
 const currentStep = computed(() => todo.value[0] ?? 'go')
 const steps = ['password', 'factor', 'go']
 const isDone = (step: string) => step !== 'go' && !todo.value.includes(step)
 
 const { data: treePreview } = useLoad(
-  async (o) => (loggedIn.value && session.me ? unwrap(client.GET('/api/v1/me/glimpse', o)) : undefined),
+  async (o) => (isOnboarding.value && session.me ? unwrap(client.GET('/api/v1/me/glimpse', o)) : undefined),
   {
     every: 2000,
-    watch: () => loggedIn.value,
+    watch: () => isOnboarding.value,
   },
 )
+/** The sites for the artwork, or undefined if this site has no children. */
 const tree = computed(() => ((treePreview.value?.sites.length ?? 0) > 1 ? treePreview.value : undefined))
-const { data: setup, busy } = useLoad(async (o) => (loggedIn.value && !todo.value.length ? loadSetup(o) : undefined), {
-  watch: () => [loggedIn.value, currentStep.value],
-})
-/** Whether this is a site without children whose setup checklist is incomplete. It is assumed to be until that is known. */
+const { data: setup, busy } = useLoad(
+  async (o) => (isOnboarding.value && !todo.value.length ? loadSetup(o) : undefined),
+  {
+    watch: () => [isOnboarding.value, currentStep.value],
+  },
+)
+/**
+ * Whether to offer the setup checklist: the site has no children, and its checklist is incomplete. While the checklist
+ * loads, it counts as incomplete.
+ */
 const needsSetup = computed(() => hasRight('system') && !tree.value && (busy.value || !setup.value?.complete))
 
 onMounted(async () => {
   const link = location.hash.slice(1)
   await router.replace('/welcome') // remove the single-use link from the URL
   if (link) await unwrap(client.POST('/api/v1/login/link', { body: { link } })).catch(() => (linkExpired.value = true))
-  loggedIn.value = !!(await refreshSession())?.todo.length
-  if (!loggedIn.value && !linkExpired.value) await router.replace(homePath())
+  isOnboarding.value = !!(await refreshSession())?.todo.length
+  if (!isOnboarding.value && !linkExpired.value) await router.replace(homePath())
 })
 </script>
 
@@ -60,7 +71,7 @@ onMounted(async () => {
       />
       <BeaconArtwork v-else :title="t('motto')" :help="session.me ? t('purpose', { site: session.me.site }) : ''" />
     </template>
-    <div v-if="loggedIn && session.me">
+    <div v-if="isOnboarding && session.me">
       <h1>{{ t(`welcome.left${todo.length}`) }}</h1>
       <p class="second">
         {{ t('welcome.who') }}
@@ -122,7 +133,7 @@ onMounted(async () => {
       </ol>
       <LockScreen v-if="session.locked" />
     </div>
-    <div v-else-if="linkExpired || loggedIn">
+    <div v-else-if="linkExpired || isOnboarding">
       <h1>{{ t('welcome.link_over') }}</h1>
       <p class="second">{{ t('welcome.link_help') }}</p>
       <p class="go">

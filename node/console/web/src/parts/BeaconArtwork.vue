@@ -5,8 +5,11 @@ import type { Schemas } from '../api/client'
 import { formatTime, formatCount } from '../words/format'
 
 /**
- * Artwork of hills with beacon towers. With `tree`, the towers are its sites, and fires mark the path of the newest alert. Without it, it is only
- * decoration.
+ * Artwork of hills with beacon towers. Without `tree`, it is only decoration.
+ *
+ * With `tree`, each tower is a site. Fires mark the path of the newest alert, which was raised at the site `origin` at
+ * the time `detected`. The footer shows the alerts received, their median delivery time (`climb_ms`), the number
+ * dropped (`shed`), and how many nodes have `applied` the newest policy.
  */
 const { tree } = defineProps<{ title: string; help: string; tree?: Schemas['Glimpse'] }>()
 const { t } = useI18n()
@@ -17,10 +20,12 @@ interface Tower {
   name: string
   note?: string
   lit: boolean
-  cut?: boolean
+  offline?: boolean
+  /** The tower of the parent site. */
   above?: Tower
 }
 const width = 772
+/** The vertical position and the scale of the towers of each tier, from the farthest hill to the nearest. */
 const tiers = [
   { y: 262, size: 0.55 },
   { y: 408, size: 0.72 },
@@ -38,10 +43,14 @@ function decorativeTowers(): Tower[] {
   return [province, city, { x: 520, tier: 2, name: t('login.tier.county'), lit: true, above: city }]
 }
 
-/** There is space for two sites below each site, so those with activity are shown. */
+/**
+ * Lays out a tower for each site. Only two children fit below a site, so those on the alert's path come first, then
+ * those that are offline.
+ */
 function towersOf({ sites, origin, detected }: Schemas['Glimpse']): Tower[] {
   const alertPath = new Set<string>()
-  for (let at = origin; at && !alertPath.has(at); at = sites.find((s) => s.site === at)?.parent) alertPath.add(at)
+  const parentOf = (code: string) => sites.find((s) => s.site === code)?.parent
+  for (let code = origin; code && !alertPath.has(code); code = parentOf(code)) alertPath.add(code)
   const priorityOf = (s: Schemas['GlimpseSite']) => 2 * Number(alertPath.has(s.site)) + Number(!s.online)
   function layOutTowers(
     s: Schemas['GlimpseSite'],
@@ -59,7 +68,7 @@ function towersOf({ sites, origin, detected }: Schemas['Glimpse']): Tower[] {
       name: s.name || s.site,
       note,
       lit: alertPath.has(s.site),
-      cut: !s.online,
+      offline: !s.online,
       above,
     }
     const below = sites
@@ -76,9 +85,11 @@ const towers = computed(() =>
   (tree ? towersOf(tree) : decorativeTowers()).map((tower) => ({ ...tower, ...tiers[tower.tier]! })),
 )
 
+/** Returns the SVG curve from a tower to the tower of its parent. */
 function signalPath(from: Tower, to: Tower) {
-  const [y, top] = [tiers[from.tier]!.y - (from.lit ? 48 : 12), tiers[to.tier]!.y + 34]
-  return `M${from.x} ${y}Q${from.x + (to.x - from.x) / 5} ${top} ${to.x + 28 * Math.sign(from.x - to.x)} ${top}`
+  const startY = tiers[from.tier]!.y - (from.lit ? 48 : 12) // above the fire, if there is one
+  const endY = tiers[to.tier]!.y + 34
+  return `M${from.x} ${startY}Q${from.x + (to.x - from.x) / 5} ${endY} ${to.x + 28 * Math.sign(from.x - to.x)} ${endY}`
 }
 </script>
 
@@ -91,7 +102,7 @@ function signalPath(from: Tower, to: Tower) {
       :aria-label="towers.map((p) => `${p.name} ${p.note ?? ''}`).join(', ')"
     >
       <g v-for="(hill, tier) in hills" :key="tier" :class="`tier${tier}`">
-        <g v-for="p in towers.filter((p) => p.tier === tier)" :key="p.x" :class="{ lit: p.lit, cut: p.cut }">
+        <g v-for="p in towers.filter((p) => p.tier === tier)" :key="p.x" :class="{ lit: p.lit, cut: p.offline }">
           <path v-if="p.above" class="way" :d="signalPath(p, p.above)" />
           <g :transform="`translate(${p.x} ${p.y}) scale(${p.size})`">
             <path class="tower" d="M-27 0h9v7h6V0h9v7h6V0h9v7h6V0h9v20h-2l9 110h-68l9-110h-2z" />

@@ -10,8 +10,10 @@ withDefaults(
     consequences?: string[]
     confirmLabel: string
     error?: string
+    /** If false, the confirm button is disabled. */
     ready?: boolean
     danger?: boolean
+    /** A text that the user must type to enable the confirm button. */
     confirm?: string
   }>(),
   {

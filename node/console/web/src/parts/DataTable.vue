@@ -5,7 +5,7 @@ interface Column {
   label: string
   /** A CSS width. */
   width?: string
-  /** A page's scoped styles reach the head only with `:deep`. */
+  /** The CSS class of the header cell. A page's scoped styles need `:deep` to match it. */
   class?: string
   /** Aligned to the right. */
   number?: boolean
@@ -21,11 +21,11 @@ const { columns, rowKey, selected, pickable, onPick } = defineProps<{
   rows?: readonly Row[] | null
   /** A field or a function. The default is the row's index. */
   rowKey?: keyof Row | ((row: Row) => string | number | undefined)
-  /** Marks the selected row, where `v-model` does not fit. */
+  /** Reports whether a row is selected. It is used only without `v-model`. */
   selected?: (row: Row, index: number) => boolean
-  /** Which rows can be picked. The default is all, given `v-model` or `@pick`. */
+  /** Reports whether a row can be picked. By default all rows can, if the table has `v-model` or `@pick`. */
   pickable?: (row: Row) => unknown
-  /** Rows take the focus and Enter picks one: for rows without a button or link. */
+  /** Makes the rows focusable, so that Enter picks one. Set it if the rows contain no button or link. */
   focusable?: boolean
   /** Further attributes of a row. */
   rowAttrs?: (row: Row) => Record<string, unknown>

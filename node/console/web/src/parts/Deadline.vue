@@ -8,39 +8,47 @@ import { deadlineStatus, type DeadlineTimes } from '../deadline'
 import { formatDeadline, formatMinute } from '../words/time'
 
 /**
- * The time left, in large digits above a progress bar. `small` shows only the digits, for a row. `verdict` replaces the text on the right. Digits
- * without a bar are labelled as counting up or down, unless they are `bare` because their row has that label.
+ * Shows the time left until a deadline, in large digits above a progress bar. Without `due` there is no time limit: the
+ * state is "counting", and the elapsed time is shown.
  */
-const props = defineProps<DeadlineTimes & { small?: boolean; bare?: boolean; verdict?: string }>()
+const props = defineProps<
+  DeadlineTimes & {
+    /** Show only the digits, for use in a row. */
+    small?: boolean
+    /** Omit the label that says whether the digits count up or down. */
+    bare?: boolean
+    /** Replaces the text on the right. */
+    verdict?: string
+  }
+>()
 const { t } = useI18n()
 const status = computed(() => deadlineStatus(props, now.value))
 const timeText = computed(() => {
   const { state } = status.value
-  const unclear = state === 'counting' || (state === 'running' && props.small)
-  return unclear && !props.bare
-    ? t(`deadline.${state}`, { time: formatDeadline(status.value) })
-    : formatDeadline(status.value)
+  const time = formatDeadline(status.value)
+  // Without a progress bar, the digits alone do not show whether they count up or down.
+  const needsLabel = state === 'counting' || (state === 'running' && props.small)
+  return needsLabel && !props.bare ? t(`deadline.${state}`, { time }) : time
 })
 const sideText = computed(() => {
-  if (props.done)
-    return t(props.due && status.value.state === 'met' ? 'deadline.met' : 'deadline.done', {
-      at: formatMinute(props.done),
-    })
+  if (props.done) {
+    const metTimeLimit = props.due && status.value.state === 'met'
+    return t(metTimeLimit ? 'deadline.met' : 'deadline.done', { at: formatMinute(props.done) })
+  }
   if (props.paused) return ''
   return props.due
     ? t('deadline.due', { at: formatMinute(props.due) })
     : t('deadline.since', { at: formatMinute(props.start) })
 })
+/** Whether an open deadline is less than a day away, or less than a day overdue. */
+const isNear = computed(() => !props.done && !props.paused && !!props.due && status.value.ms < 86_400_000)
 </script>
 
 <template>
   <span v-if="small" class="face" :class="[status.state, { bad: status.red }]" :title="sideText">{{ timeText }}</span>
   <div v-else class="deadline">
     <p class="spread">
-      <b
-        class="face"
-        :class="[status.state, { bad: status.red, near: !done && !paused && due && status.ms < 86_400_000 }]"
-      >
+      <b class="face" :class="[status.state, { bad: status.red, near: isNear }]">
         {{ timeText }}
       </b>
       <span class="note inline">

@@ -3,18 +3,21 @@ import { useI18n } from 'vue-i18n'
 import { countNames, type RecordCounts } from '../reconciliation'
 import { formatCount } from '../words/format'
 
-/** The four counts of a reconciliation, shown even when they are 0. */
+/**
+ * Shows the record counts as an equation: produced = delivered + shed (dropped) + pending. A count of 0 is shown too.
+ * The last two counts are highlighted unless they are 0.
+ */
 defineProps<{ totals: RecordCounts }>()
 const { t } = useI18n()
 </script>
 
 <template>
   <p class="balance">
-    <template v-for="(term, i) in countNames" :key="term">
-      <span v-if="i" class="note">{{ i === 1 ? '=' : '+' }}</span>
+    <template v-for="(name, i) in countNames" :key="name">
+      <span v-if="i > 0" class="note">{{ i === 1 ? '=' : '+' }}</span>
       <span>
-        <b :class="{ warn: i > 1 && totals[term] }">{{ formatCount(totals[term]) }}</b>
-        <span class="note">{{ t(`books.${term}`) }}</span>
+        <b :class="{ warn: i > 1 && totals[name] }">{{ formatCount(totals[name]) }}</b>
+        <span class="note">{{ t(`books.${name}`) }}</span>
       </span>
     </template>
   </p>

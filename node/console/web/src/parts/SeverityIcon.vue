@@ -2,22 +2,24 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 
-/** The severity of an alert as one to four flames. Severity 1 is the worst, as in Suricata. */
+/** The severity of an alert as one to four lit bars. Severity 1 is the worst, as in Suricata. */
 const props = defineProps<{ severity: number; showLabel?: boolean }>()
 const { t } = useI18n()
-const litFlames = computed(() => Math.max(1, 5 - Math.min(4, props.severity || 4)))
-const name = computed(() => ['low', 'medium', 'high', 'critical'][litFlames.value - 1])
+/** The severity from 1 to 4. A missing or greater value counts as 4. */
+const level = computed(() => Math.min(4, props.severity || 4))
+const litBars = computed(() => 5 - level.value)
+const name = computed(() => ['critical', 'high', 'medium', 'low'][level.value - 1])
 </script>
 
 <template>
   <span
     class="fires"
     :class="name"
-    :aria-label="showLabel ? undefined : t(`severity.${5 - litFlames}`)"
+    :aria-label="showLabel ? undefined : t(`severity.${level}`)"
     :role="showLabel ? undefined : 'img'"
   >
-    <i v-for="n in 4" :key="n" :class="{ lit: n <= litFlames }" aria-hidden="true" />
-    <span v-if="showLabel" class="word">{{ t(`severity.${5 - litFlames}`) }}</span>
+    <i v-for="n in 4" :key="n" :class="{ lit: n <= litBars }" aria-hidden="true" />
+    <span v-if="showLabel" class="word">{{ t(`severity.${level}`) }}</span>
   </span>
 </template>
 

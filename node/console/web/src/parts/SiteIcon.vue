@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The icon of a site: a ring with one dot for each node, or three dots for a quorum. */
+/** The icon of a site: a ring with one dot for a single node, three dots for a cluster, or a cross when offline. */
 defineProps<{ nodes: number; state?: 'well' | 'behind' | 'offline'; size?: number }>()
 </script>
 

@@ -2,11 +2,16 @@
 import StepMark, { type StepState } from './StepMark.vue'
 import { formatMinute } from '../words/time'
 
+/** One step of the list. It need not be a signature. */
 export interface Signature {
+  /** The name of the step. */
   what: string
   state: StepState
+  /** The person who takes the step. */
   who?: string
+  /** The role or organisation of that person. */
   office?: string
+  /** When the step was taken. */
   at?: string
 }
 

@@ -4,7 +4,10 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { hasRight } from '../session'
 
-/** The title of a navigation section, and tabs for those of its pages whose route has a `tab`. A single tab is shown only with `always`. */
+/**
+ * The title of a navigation section, and a tab for each of its pages. In a route's `meta`, `rail` names the section and
+ * `tab` is the message key of the tab. If there is only one tab, it is hidden unless `always` is set.
+ */
 defineProps<{ always?: boolean }>()
 const { t } = useI18n()
 const route = useRoute()
@@ -15,16 +18,17 @@ const pages = computed(() =>
       meta?.tab &&
       meta.rail === route.meta.rail &&
       (!meta.right || hasRight(meta.right)) &&
-      (!meta.staff || hasRight('alerts')),
+      (!meta.staff || hasRight('alerts')), // the staff of the security centre have this right
   ),
 )
+const withoutParams = (routePath: string) => routePath.replace(/\/:.*$/, '')
 </script>
 
 <template>
   <header>
     <h1 class="page-title">{{ t(`rail.${route.meta.rail}`) }}</h1>
     <nav v-if="always || pages.length > 1" :aria-label="t(`rail.${route.meta.rail}`)">
-      <RouterLink v-for="p in pages" :key="p.path" :to="p.path.replace(/\/:.*$/, '')">{{ t(p.meta!.tab!) }}</RouterLink>
+      <RouterLink v-for="p in pages" :key="p.path" :to="withoutParams(p.path)">{{ t(p.meta!.tab!) }}</RouterLink>
     </nav>
     <span class="end inline"><slot /></span>
   </header>

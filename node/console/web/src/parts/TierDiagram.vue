@@ -10,18 +10,28 @@ import type { Place } from '../alert-stats'
 import { reconciliationOf, disconnectedSince, nameOf, siteOf, stateOf, isUnreachable, type TreeSite } from '../tree'
 import { formatTime, formatCount } from '../words/format'
 
-/** Three tiers around one site: its parent on top, and its children or zones below. The width of a line shows its load. */
+/**
+ * Draws three tiers around one site: its parent on top, and its children or zones (`places`) below. The width of a line
+ * shows the place's `load`, which is its number of alerts in the last hour.
+ */
 const { site, places } = defineProps<{ site: TreeSite; places: Place[]; pulses?: Pulse[] }>()
 const { t } = useI18n()
+/** How many records the site has produced, how many were delivered upward, and how many are pending. */
 const reconciliation = computed(() => totalCounts(reconciliationOf(site)))
 const offlineSince = computed(() => {
+  // The link "self" marks the site that serves this console.
   if (site.link === 'self') return disconnectedSince.value
   return isUnreachable(site) ? site.since : undefined
 })
 const state = computed(() => stateOf(site))
 const leader = computed(() => site.nodes.find((n) => n.leader)?.name)
 const maxLoad = computed(() => Math.max(1, ...places.map((p) => p.load)))
+const deliveryNote = computed(() => {
+  if (offlineSince.value) return t('ladder.last', { at: formatTime(offlineSince.value) })
+  return reconciliation.value.pending ? '' : t('ladder.all')
+})
 
+/** Returns the SVG curve from the place at index `i` up to the site. */
 function curve(i: number): string {
   const x = (800 * (i + 0.5)) / places.length
   return `M${x} 80C${x} 20 400 60 400 0`
@@ -40,13 +50,7 @@ function curve(i: number): string {
         <p>
           {{ t('ladder.delivered', { n: formatCount(reconciliation.delivered) }) }}
           <span class="note">
-            {{
-              offlineSince
-                ? t('ladder.last', { at: formatTime(offlineSince) })
-                : reconciliation.pending
-                  ? ''
-                  : t('ladder.all')
-            }}
+            {{ deliveryNote }}
           </span>
         </p>
       </div>

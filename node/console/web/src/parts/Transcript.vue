@@ -1,8 +1,10 @@
 <script setup lang="ts">
 export interface Turn {
   label: string
+  /** The input that was sent. */
   said: string
   answer?: string
+  /** Whether the label is shown in the colour for errors. */
   grave?: boolean
 }
 

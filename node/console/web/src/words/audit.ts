@@ -7,7 +7,7 @@ type Line = Schemas['AuditLine']
 
 const t = (key: string, values: Record<string, unknown> = {}) => i18n.global.t(key, values)
 
-/** Translates the factors with which a user logged in. */
+/** Translates the factors with which a user logged in. A "pass" is a login credential from a site above. */
 export const describeFactors = (text: string) =>
   text
     .replace('recovery code', 'recovery')
@@ -16,9 +16,15 @@ export const describeFactors = (text: string) =>
     .map((name) => translateValue('factor', name))
     .join(t('word.comma'))
 
-const kinds = { issue: 301, disclosure: 530, search: 531, event: 532 }
+/** The numbers of the ledger commands whose audit entries need special formatting. */
+const kinds = {
+  issue: 301, // a policy was issued
+  disclosure: 530, // restricted data was shown
+  search: 531, // logs were searched, or events exported
+  event: 532, // an event that changes nothing, such as a refused call
+}
 
-/** Splits the stored English text into an action and its detail. */
+/** Splits the stored English text (`what`) into an action and its detail. */
 function inEnglish({ kind, what = '', object, name, refused }: Line): Schemas['AuditText'] {
   const [, head = '', rest = ''] =
     /^(searched for|traced|logged in|session unlocked|[^:,;]*)[:,;]? ?(.*)$/s.exec(what) ?? []
@@ -29,18 +35,30 @@ function inEnglish({ kind, what = '', object, name, refused }: Line): Schemas['A
   return { ...line, action: head, detail: rest }
 }
 
+/** Replaces the UTC timestamps in a text with Beijing time. */
+const convertTimestamps = (text?: string) =>
+  text?.replace(/\d{4}-\d\d-\d\dT[\d:]{8}Z/g, (at) => toBeijingTime(at).slice(0, 16).replace('T', ' ') || at)
+
+function resultOf(l: Line) {
+  const isUnauthenticated = l.actor === 'stranger'
+  if (isUnauthenticated) return 'failed'
+  return l.refused ? 'refused' : 'ok'
+}
+
 /** Formats an audit entry in the user's language. The node sends the Chinese text with the entry. */
 export function describeAuditEntry(l: Line) {
   const text = (i18n.global.locale.value === 'zh' && l.zh) || inEnglish(l)
-  const object = l.object === l.actor ? '' : (l.whom?.replace(/^\S+ /, '') ?? text.object) // omitted for the actor's own account
+  // If the object is an account, `whom` is its login name followed by its full name.
+  const fullName = l.whom?.replace(/^\S+ /, '')
+  const isOwnAccount = l.object === l.actor
+  const object = isOwnAccount ? '' : (fullName ?? text.object)
+  // Text that the user typed is shown unchanged.
   const quotesUser = l.kind === kinds.disclosure || l.kind === kinds.search
-  const detail = quotesUser
-    ? text.detail
-    : text.detail?.replace(/\d{4}-\d\d-\d\dT[\d:]{8}Z/g, (at) => toBeijingTime(at).slice(0, 16).replace('T', ' ') || at)
+  const detail = quotesUser ? text.detail : convertTimestamps(text.detail)
   return {
     name: text.name,
     verb: text.action || t('deed.command', { n: l.kind }),
     about: [object, detail, text.refused].filter(Boolean).join(t('deed.pause')),
-    result: l.actor === 'stranger' ? 'failed' : l.refused ? 'refused' : 'ok',
+    result: resultOf(l),
   }
 }

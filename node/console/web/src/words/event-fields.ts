@@ -1,8 +1,11 @@
 import { i18n } from '.'
 
 /*
- * Chinese labels for the fields of docs/fields.md. A group maps each field prefix to the start of its labels, followed by lines of "rest of the name"
- * and "rest of the label". In English, the field name itself is shown.
+ * Chinese labels for the fields of docs/fields.md. In English, the field name itself is shown.
+ *
+ * A group starts with a map from field name prefixes to label prefixes. Each following line is a comma-separated list
+ * of items. An item is the rest of a field name, a space, and the rest of its label. For example,
+ * [{ 'agent.': '代理' }, 'name 名称, id 编号'] labels agent.name as 代理名称 and agent.id as 代理编号.
  */
 const groups: [prefixes: Record<string, string>, ...lines: string[]][] = [
   [
@@ -303,5 +306,5 @@ for (const [prefixes, ...lines] of groups)
       labels.set(prefix + item.slice(0, gap), join(head, item.slice(gap + 1)))
     }
 
-/** A sender's own fields have no label, and keep their names. */
+/** Returns the label of a field. A field without one, such as a log sender's custom field, keeps its name. */
 export const fieldLabel = (name: string) => (i18n.global.locale.value === 'zh' && labels.get(name)) || name

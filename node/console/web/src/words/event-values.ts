@@ -3,58 +3,63 @@ import { fieldLabel } from './event-fields'
 import { categoryLabel } from './node'
 
 /* Chinese labels for the fixed values of event fields. Queries use the stored value, and product names are not translated. */
-const table = (text: string) =>
+
+/** Parses comma-separated items of the form "value label" into a map from value to label. */
+const parseLabels = (text: string) =>
   new Map(text.split(/,\s*/).map((item) => [item.slice(0, item.indexOf(' ')), item.slice(item.indexOf(' ') + 1)]))
 
 const protocols = `http HTTP, http2 HTTP/2, dns DNS, tls TLS, tlcp TLCP, ssh SSH, ftp FTP, ftp-data FTP 传输, smtp SMTP, imap IMAP, pop3 POP3, smb SMB,
   dcerpc DCERPC, krb5 Kerberos, ldap LDAP, rdp RDP, rfb VNC, telnet Telnet, tftp TFTP, nfs NFS, ntp NTP, dhcp DHCP, snmp SNMP, sip SIP, ike IKE, irc IRC,
   quic QUIC, mqtt MQTT, modbus Modbus, dnp3 DNP3, enip ENIP, websocket WebSocket, bittorrent-dht DHT, mysql MySQL, pgsql PostgreSQL, mssql SQL Server,
   tns Oracle, redis Redis, mongodb MongoDB, tcp TCP, udp UDP, icmp ICMP, ipv6-icmp ICMPv6, ipv4 IPv4, ipv6 IPv6`
-const kinds = `flow 会话, fileinfo 文件, alert 告警, asset 资产变动, cloud 云审计, agent 主机代理, syslog 系统日志, file 日志文件, journald 主机日志,
+const otherDatasets = `flow 会话, fileinfo 文件, alert 告警, asset 资产变动, cloud 云审计, agent 主机代理, syslog 系统日志, file 日志文件, journald 主机日志,
   netflow 流量记录, snmptrap 设备告警, kafka 消息队列, sql 数据库表, wef Windows 事件, sftp 远程文件, smb 共享文件, windows Windows 事件, auditd Linux 审计, sshd SSH 登录,
   nginx Nginx, apache Apache, iis IIS, iptables 主机防火墙, cron 计划任务, sudo 提权命令, pam PAM 认证, systemd 系统服务, shadow 账号管理,
   json JSON 日志, access-json 访问日志, pairs 通用日志, colons 通用日志, words 通用日志, sentence 通用日志, structured-data 通用日志`
-const outcomes = table('success 成功, failure 失败, unknown 未知, attempt 尝试, failed 失败, likely_succeeded 疑似成功')
-const directions = table(
+const outcomes = parseLabels(
+  'success 成功, failure 失败, unknown 未知, attempt 尝试, failed 失败, likely_succeeded 疑似成功',
+)
+const directions = parseLabels(
   'inbound 入站, outbound 出站, internal 内部, external 外部, to_server 发往服务端, to_client 发往客户端, north-south 南北向, east-west 东西向',
 )
-const acts =
-  table(`allow 放行, allowed 放行, permit 放行, accept 放行, pass 放行, deny 拒绝, denied 拒绝, reject 拒绝, drop 丢弃, block 封禁, blocked 封禁,
+const actions =
+  parseLabels(`allow 放行, allowed 放行, permit 放行, accept 放行, pass 放行, deny 拒绝, denied 拒绝, reject 拒绝, drop 丢弃, block 封禁, blocked 封禁,
   alert 告警, login 登录, logout 退出, password 口令认证, publickey 公钥认证, start 开始, end 结束, info 信息, connection 连接, access 访问, change 变更,
   creation 创建, deletion 删除, error 错误, log-cleared 清除日志, port_opened 端口开放, port_closed 端口关闭, found 首次发现, unregistered 未登记资产,
   shadow 影子资产, moved 地址变更, replaced 地址被占用, offline 下线, online 上线, service_changed 服务变更, print_changed 指纹变更, exposed 对互联网开放`)
 
-const values: Record<string, Map<string, string>> = {
-  'event.dataset': table(`${protocols}, ${kinds}`),
+const labelsByField: Record<string, Map<string, string>> = {
+  'event.dataset': parseLabels(`${protocols}, ${otherDatasets}`),
   'event.outcome': outcomes,
   'fengsui.db.outcome': outcomes,
   'fengsui.alert.outcome': outcomes,
-  'event.action': acts,
-  'event.type': acts,
-  'event.kind': table('event 事件, alert 告警, state 状态, metric 指标'),
-  'event.severity': table('0 无, 1 低危, 2 中危, 3 高危, 4 危急'),
+  'event.action': actions,
+  'event.type': actions,
+  'event.kind': parseLabels('event 事件, alert 告警, state 状态, metric 指标'),
+  'event.severity': parseLabels('0 无, 1 低危, 2 中危, 3 高危, 4 危急'),
   'event.category':
-    table(`authentication 认证, network 网络, intrusion_detection 入侵检测, host 主机, configuration 配置, web 网站, malware 恶意代码,
+    parseLabels(`authentication 认证, network 网络, intrusion_detection 入侵检测, host 主机, configuration 配置, web 网站, malware 恶意代码,
     iam 账号管理, file 文件, email 邮件, session 会话, process 进程, database 数据库, vulnerability 漏洞, threat 威胁, registry 注册表`),
-  'network.protocol': table(protocols),
-  'network.transport': table(protocols),
-  'network.type': table(protocols),
+  'network.protocol': parseLabels(protocols),
+  'network.transport': parseLabels(protocols),
+  'network.type': parseLabels(protocols),
   'network.direction': directions,
   'fengsui.zone.direction': directions,
   'fengsui.file.direction': directions,
-  'fengsui.zone.class': table('boundary 边界, management 管理区, in-vpc VPC 内, inter-vpc VPC 间'),
-  'fengsui.file.state': table('closed 完整, truncated 截断'),
-  'fengsui.flow.state': table('new 新建, established 已建立, closed 已关闭'),
-  'dns.type': table('query 查询, answer 应答'),
-  'dns.response_code': table('NOERROR 成功, NXDOMAIN 不存在, SERVFAIL 失败, REFUSED 拒绝'),
+  'fengsui.zone.class': parseLabels('boundary 边界, management 管理区, in-vpc VPC 内, inter-vpc VPC 间'),
+  'fengsui.file.state': parseLabels('closed 完整, truncated 截断'),
+  'fengsui.flow.state': parseLabels('new 新建, established 已建立, closed 已关闭'),
+  'dns.type': parseLabels('query 查询, answer 应答'),
+  'dns.response_code': parseLabels('NOERROR 成功, NXDOMAIN 不存在, SERVFAIL 失败, REFUSED 拒绝'),
 }
-const truth = table('true 是, false 否')
+const booleanLabels = parseLabels('true 是, false 否')
 
+/** Returns the label of a field's value, or the value itself if it has no label in the user's language. */
 export function valueLabel(field: string, value = ''): string {
   if (field === 'rule.category') return categoryLabel(value)
-  return (
-    (i18n.global.locale.value === 'zh' &&
-      (values[field]?.get(value) ?? (fieldLabel(field).includes('是否') && truth.get(value)))) ||
-    value
-  )
+  if (i18n.global.locale.value !== 'zh') return value
+  const label = labelsByField[field]?.get(value)
+  if (label) return label
+  const isBooleanField = fieldLabel(field).includes('是否') // 是否 means "whether"
+  return (isBooleanField && booleanLabels.get(value)) || value
 }

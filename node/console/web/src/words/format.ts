@@ -4,6 +4,7 @@ import { i18n } from '.'
 
 const t = (key: string, values?: Record<string, unknown>) => i18n.global.t(key, values ?? {})
 
+/** Matches the node's English messages about weak passwords. Each name is a message key under `welcome.weak`. */
 const weakPasswordPatterns = {
   short: /has (\d+) letters, want at least (\d+)/,
   classes: /has (\d) of four.*want (\d)/,
@@ -16,13 +17,17 @@ const weakPasswordPatterns = {
 /** Returns the node's own description of a problem, with its hint, in the user's language. */
 export function errorDetailOf(e: Problem): string {
   if (i18n.global.locale.value === 'zh' && e.zh) return e.zh.hint ? `${e.zh.detail}（${e.zh.hint}）` : e.zh.detail
-  return e.hint && e.code !== 'denied' && !/\p{Script=Han}/u.test(e.hint) ? `${e.message} (${e.hint})` : e.message
+  // The hint of a denied login is a code, and a Chinese hint does not belong in an English message.
+  const showsHint = e.hint && e.code !== 'denied' && !/\p{Script=Han}/u.test(e.hint)
+  return showsHint ? `${e.message} (${e.hint})` : e.message
 }
 
 /** Fully translates the errors that any user may meet at login or when setting a password. */
 function describeAuthProblem(e: Problem): string | undefined {
   const { code, hint, message } = e
+  // The hint names the login step that failed. "others" is a login through an identity provider or a site above.
   if (code === 'denied') return hint === 'others' ? errorDetailOf(e) : t(`login.denied.${hint}`)
+  // The action now awaits a second person's approval, and the message holds the number of the request.
   if (code === 'second_person') return t('requests.filed', { n: /\d+/.exec(message)?.[0] })
   const until = /^locked until (\S+)/.exec(message)?.[1]
   if (until) return t('login.locked', { at: formatTime(until) })
@@ -47,14 +52,18 @@ export function describeError(e: unknown): string {
     'conflict',
     'refused',
   ].includes(e.code)
-  const head = t(`problem.${known ? e.code : 'other'}`)
-  return e.message ? `${head}${i18n.global.locale.value === 'zh' ? '：' : ': '}${errorDetailOf(e)}` : head
+  const summary = t(`problem.${known ? e.code : 'other'}`)
+  if (!e.message) return summary
+  const colon = i18n.global.locale.value === 'zh' ? '：' : ': '
+  return `${summary}${colon}${errorDetailOf(e)}`
 }
 
 /** How far Beijing time is ahead of UTC. */
 export const beijingOffsetMs = 8 * 3_600_000
 
-/** Formats a time as 2026-12-17T14:32:06.000 in Beijing time, in any browser time zone, so that 14:32 means the same at all three tiers. */
+/**
+ * Formats a time as 2026-12-17T14:32:06.000. It always uses Beijing time, so that a time means the same at every site.
+ */
 export const toBeijingTime = (at: string | number | Date) =>
   new Date(new Date(at).getTime() + beijingOffsetMs).toJSON()?.slice(0, -1) ?? ''
 
@@ -62,8 +71,11 @@ export const toBeijingTime = (at: string | number | Date) =>
 export function formatTime(at: string | number | Date, millis = false): string {
   const text = toBeijingTime(at)
   const today = toBeijingTime(serverTime())
-  if (text.startsWith(today.slice(0, 10))) return text.slice(11, millis ? 23 : 19)
-  return text.startsWith(today.slice(0, 4)) ? text.slice(5, millis ? 19 : 16).replace('T', ' ') : text.slice(0, 10)
+  const isToday = text.startsWith(today.slice(0, 10))
+  const isThisYear = text.startsWith(today.slice(0, 4))
+  if (isToday) return text.slice(11, millis ? 23 : 19) // 14:32:06.000 or 14:32:06
+  if (isThisYear) return text.slice(5, millis ? 19 : 16).replace('T', ' ') // 12-17 14:32:06 or 12-17 14:32
+  return text.slice(0, 10) // 2026-12-17
 }
 
 /** Formats how long ago a time was, in one unit. */
@@ -82,11 +94,9 @@ export const formatCount = (n: number | undefined) => (n ?? 0).toLocaleString('e
 export function formatLatency(from: string, to: string): string {
   const ms = new Date(to).getTime() - new Date(from).getTime()
   if (!Number.isFinite(ms) || ms < 0) return ''
-  return ms < 1000
-    ? `${Math.round(ms)} ms`
-    : ms < 60_000
-      ? `${(ms / 1000).toFixed(1)} s`
-      : formatAge(from, new Date(to).getTime())
+  if (ms < 1000) return `${Math.round(ms)} ms`
+  if (ms < 60_000) return `${(ms / 1000).toFixed(1)} s`
+  return formatAge(from, new Date(to).getTime())
 }
 
 /** Formats a number for an axis: 1.5万, 15K. */
@@ -103,13 +113,10 @@ export function formatBytes(n: number): string {
 /** Lists up to `limit` names, with a count if there are more. */
 export function formatNames(names: string[], limit = 3): string {
   const shown = names.slice(0, limit).join(t('word.comma'))
-  return names.length > limit
-    ? t('word.some', {
-        names: i18n.global.locale.value === 'zh' ? shown.replace(/\w$/, '$& ') : shown,
-        all: names.length,
-        more: names.length - limit,
-      })
-    : shown
+  if (names.length <= limit) return shown
+  // Chinese text follows the names directly, so a final Latin letter or digit needs a space after it.
+  const spaced = i18n.global.locale.value === 'zh' ? shown.replace(/\w$/, '$& ') : shown
+  return t('word.some', { names: spaced, all: names.length, more: names.length - limit })
 }
 
 /** Returns the title of an alert's rule. In Chinese it is the Chinese title, if the rule set has one (`metadata: title_zh …`). */

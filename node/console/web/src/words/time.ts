@@ -22,7 +22,7 @@ export function formatDuration(ms: number): string {
   const first = units.findIndex(([unit, n]) => n || unit === 's')
   return units
     .slice(first, first + 2)
-    .filter(([, n], i) => n || !i)
+    .filter(([, n], i) => n || i === 0) // omit the second unit if it is zero
     .map(([unit, n]) => t(`word.ago_${unit}`, { n }))
     .join(' ')
 }
@@ -30,13 +30,18 @@ export function formatDuration(ms: number): string {
 /** Formats a running clock: 5:54, 1:12:54, or days and hours from one day on. */
 export function formatCountdown(ms: number): string {
   const { d, h, m, s } = split(ms)
-  return d ? t('deadline.days', { d, h }) : h ? `${h}:${padTwo(m)}:${padTwo(s)}` : `${m}:${padTwo(s)}`
+  if (d) return t('deadline.days', { d, h })
+  return h ? `${h}:${padTwo(m)}:${padTwo(s)}` : `${m}:${padTwo(s)}`
 }
 
-/** Formats the main text of a deadline. A completed deadline omits the seconds. */
+/**
+ * Formats the main text of a deadline. The state 'met' means completed in time, 'late' completed too late, and 'over'
+ * overdue and not completed. A completed deadline omits the seconds, unless it shows less than a minute.
+ */
 export function formatDeadline({ state, ms }: DeadlineStatus): string {
   if (state === 'paused') return t('deadline.paused')
-  const time =
-    state === 'met' || state === 'late' ? formatDuration(ms < 60_000 ? ms : ms - (ms % 60_000)) : formatCountdown(ms)
+  const isCompleted = state === 'met' || state === 'late'
+  const roundedMs = ms < 60_000 ? ms : ms - (ms % 60_000)
+  const time = isCompleted ? formatDuration(roundedMs) : formatCountdown(ms)
   return state === 'over' || state === 'late' ? t(`deadline.${state}`, { time }) : time
 }

@@ -8,16 +8,27 @@ import { hasRight } from '../../session'
 import { tierOf, tree } from '../../tree'
 import { formatTime } from '../../words/format'
 
-/** The actions taken on a group, at any tier, and who took them. */
+/**
+ * The actions taken on an alert group at any site, and who took them. `origin` is the site that raised the alerts. An
+ * action's `order` is the order that it issued, such as a block.
+ */
 defineProps<{ actions: Schemas['TriageAct'][]; origin: string }>()
 defineEmits<{ undo: [act: string] }>()
 const { t, te } = useI18n()
 function actionKeyOf(a: Schemas['TriageAct']) {
+  // A claim is `late` if a user at another site had claimed the group first.
   if (a.late) return 'alerts.act.late'
   return a.isolate ? 'alerts.act.isolate' : `alerts.act.${a.verb}`
 }
+/** An action that the console has no message for is shown by its raw verb. */
+function describeAction(a: Schemas['TriageAct']) {
+  if (!te(`alerts.act.${a.verb}`)) return a.verb
+  return t(actionKeyOf(a), { to: formatPerson(a.to), source: a.order?.source })
+}
+/** Tiers are numbered from the top, so a smaller number is a higher site. */
+const wasTakenAtThisTierOrBelow = (a: Schemas['TriageAct']) => tierOf(tree.root?.site ?? '') <= tierOf(a.by.site)
 const undoable = (a: Schemas['TriageAct']) =>
-  hasRight('triage') && !a.undone && a.verb !== 'undo' && tierOf(tree.root?.site ?? '') <= tierOf(a.by.site)
+  hasRight('triage') && !a.undone && a.verb !== 'undo' && wasTakenAtThisTierOrBelow(a)
 </script>
 
 <template>
@@ -27,14 +38,7 @@ const undoable = (a: Schemas['TriageAct']) =>
       <div>
         <component :is="a.undone ? 's' : 'span'">
           {{ formatPerson(a.by) }}
-          {{
-            te(`alerts.act.${a.verb}`)
-              ? t(actionKeyOf(a), {
-                  to: formatPerson(a.to),
-                  source: a.order?.source,
-                })
-              : a.verb
-          }}
+          {{ describeAction(a) }}
         </component>
         <p v-if="a.text" class="second text">{{ a.text }}</p>
         <OrderStatus v-if="a.order && !a.undone && Date.parse(a.order.until) > now" :act="a" :origin />

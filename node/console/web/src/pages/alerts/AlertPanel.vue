@@ -35,12 +35,19 @@ import RequestSummary from '../evidence/RequestSummary.vue'
 import EvidenceViewer from '../evidence/EvidenceViewer.vue'
 import { entityOf } from '../../words/node'
 
-/** The details of one group: attacker, victim and outcome, available actions, evidence, detection reason, history and delivery. */
+/** The details of one alert group: attacker, victim and outcome, available actions, evidence, detection reason, history and delivery. */
 const {
   group: g,
   detail,
   triage,
-} = defineProps<{ group: Group; detail?: Schemas['AlertGroup']; place: string; error: string; triage: TriageActions }>()
+} = defineProps<{
+  group: Group
+  detail?: Schemas['AlertGroup']
+  /** The group's position in the list, such as "3 / 120". */
+  place: string
+  error: string
+  triage: TriageActions
+}>()
 defineEmits<{ step: [by: number]; case: [CaseKind]; close: [] }>()
 const { t } = useI18n()
 
@@ -71,16 +78,17 @@ const summary = computed(() => {
     g.asset && t('alerts.verdict.asset', { name: g.asset }),
   ].join('')
 })
+/** The action of the main button. To "take" a group is to claim it, and the state "false" marks a false positive. */
 const primaryVerb = computed<Verb>(() => {
   if (g.state === 'false' || g.state === 'done') return 'reopen'
   return g.state === 'taken' && isMe(g.holder) ? 'close' : 'take'
 })
 const begin = (verb: Verb, address?: string) => triage.begin(verb, [g], address)
-const address = computed(() => addressToBlock(g))
-const blocked = computed(() => g.blocked_address === address.value)
+const blockTarget = computed(() => addressToBlock(g))
+const blocked = computed(() => g.blocked_address === blockTarget.value)
 // Roles may be unknown or wrong, so the user may block the other endpoint too.
 const otherEndpoints = computed(() =>
-  [g.source, g.target].filter((end): end is string => !!end && end !== address.value && end !== hostToIsolate(g)),
+  [g.source, g.target].filter((end): end is string => !!end && end !== blockTarget.value && end !== hostToIsolate(g)),
 )
 
 async function copyLink() {
@@ -123,8 +131,8 @@ async function copyLink() {
             <kbd v-if="primaryVerb !== 'reopen'">{{ primaryVerb === 'take' ? 'A' : 'C' }}</kbd>
           </button>
           <button class="button" @click="begin('hand')">{{ t('alerts.verb.hand') }}…</button>
-          <button v-if="address" class="button" :disabled="blocked" @click="begin('block')">
-            {{ t(blocked ? 'alerts.block.done' : 'alerts.block.address', { address }) }}
+          <button v-if="blockTarget" class="button" :disabled="blocked" @click="begin('block')">
+            {{ t(blocked ? 'alerts.block.done' : 'alerts.block.address', { address: blockTarget }) }}
           </button>
           <button v-if="hostToIsolate(g)" class="button" :disabled="!!g.isolated" @click="begin('isolate')">
             {{ g.isolated ? t('alerts.isolated') : `${t('alerts.verb.isolate')}…` }}

@@ -20,7 +20,12 @@ import { nameOf, placeOf } from '../../tree'
 import { formatTime, formatCount, formatLatency } from '../../words/format'
 import { entityOf } from '../../words/node'
 
-/** One group, or the first of the groups that one request raised. It is a row of the wide table, or a two-line card. */
+/**
+ * One alert group in the list. With `narrow` it is a compact two-line entry, and otherwise a row of the wide table.
+ *
+ * The groups that one request raised are folded under the first of them, which gets the others in `foldedGroups`. When
+ * they are `unfolded`, each has its own `nested` row.
+ */
 const { group: g, foldedGroups } = defineProps<{
   group: Group
   foldedGroups: Group[]
@@ -32,10 +37,11 @@ const { group: g, foldedGroups } = defineProps<{
 }>()
 defineEmits<{ open: []; select: [upTo: boolean]; unfold: [] }>()
 const { t } = useI18n()
+/** The number of sites on the alert's path, for the delivery column ("road"). */
 const tiers = computed(() => sitesFromOrigin(g.origin).length)
 /**
- * The time that the alert took from its origin to this site. `formatLatency` takes two times, so it gets the epoch
- * as the start.
+ * The time that the alert took from its origin to this site (`climb_ns`). `formatLatency` takes two times, so it gets
+ * the epoch as the start.
  */
 const deliveryTime = computed(() =>
   g.climb_ns ? formatLatency(new Date(0).toJSON(), new Date(g.climb_ns / 1e6).toJSON()) : '',
@@ -47,7 +53,10 @@ const worstOutcome = computed(() => ({
 }))
 const succeeded = computed(() => worstOutcome.value.outcome === 'likely_succeeded')
 
-/** The two endpoints with their assets. Without roles they are labelled only as source and target. */
+/**
+ * The cells of the attacker and victim columns, each as [address, caption]. The caption is the name of the asset. If
+ * the roles are unknown, the columns hold the source and the target, and the captions say so.
+ */
 const endpoints = computed(() =>
   hasRoles(g)
     ? {
@@ -62,7 +71,7 @@ const endpoints = computed(() =>
         ],
       },
 )
-const cardSummary = computed(() =>
+const compactSummary = computed(() =>
   g.attacker && g.asset && !g.attacker_asset
     ? `${g.attacker} → ${formatTarget(g)}`
     : formatParties(g) || formatTarget(g),
@@ -87,7 +96,7 @@ const cardSummary = computed(() =>
       <p class="inline note">
         <span>{{ formatTime(g.last) }}</span>
         <span class="clip ends">
-          {{ [cardSummary, columns.includes('site') && nameOf(g.origin)].filter(Boolean).join(' · ') }}
+          {{ [compactSummary, columns.includes('site') && nameOf(g.origin)].filter(Boolean).join(' · ') }}
         </span>
         <span v-if="g.state !== 'open'" class="clip second">{{ formatTriageState(g) }}</span>
         <button

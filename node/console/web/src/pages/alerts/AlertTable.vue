@@ -8,19 +8,22 @@ import AlertRow from './AlertRow.vue'
 import type { Folding } from './rows'
 import SortHeading from './SortHeading.vue'
 
-/** The virtualized table of groups: only visible rows are rendered. */
+/** The virtualized table of alert groups: only visible rows are rendered. */
 const props = defineProps<{
   rows: Group[]
   total: number
   /** The index of the row under the keyboard cursor, or -1. */
   activeIndex: number
   selected: Set<string>
+  /** Whether each group is a compact two-line entry instead of a row of columns. */
   narrow: boolean
   columns: string[]
+  /** The groups that one request raised are folded under the first of them. */
   folding: Folding
 }>()
 const emit = defineEmits<{
   open: [index: number]
+  /** With `upTo` (a shift-click), the selection extends to this row. */
   select: [index: number, upTo: boolean]
   selectAll: []
   loadMore: []
@@ -31,6 +34,7 @@ const box = useTemplateRef('box')
 
 const headHeight = 30
 const prefetchRows = 100 // more rows are loaded this many rows before the end
+// The column "what" is the title of the alert.
 const headings = computed(() => ['time', 'level', 'what', ...props.columns])
 const grid = computed(() =>
   props.narrow ? 'minmax(0, 1fr)' : ['16px', ...headings.value.map((c) => columnTracks[c])].join(' '),
@@ -47,9 +51,9 @@ const virtualizer = useVirtualizer(
 )
 const items = computed(() => virtualizer.value.getVirtualItems().filter((item) => item.index < props.rows.length))
 
-watch([() => props.narrow, () => props.activeIndex], ([narrow, at], [wasNarrow]) => {
+watch([() => props.narrow, () => props.activeIndex], ([narrow, activeIndex], [wasNarrow]) => {
   if (narrow !== wasNarrow) virtualizer.value.measure()
-  if (at >= 0) requestAnimationFrame(() => virtualizer.value.scrollToIndex(at))
+  if (activeIndex >= 0) requestAnimationFrame(() => virtualizer.value.scrollToIndex(activeIndex))
 })
 function reportScroll() {
   emit('scrolled', box.value!.scrollTop > 0)

@@ -11,6 +11,7 @@ const boxWidth = 150
 const boxHeight = 44
 const columnGap = 60
 const rowHeight = 56
+/** The hosts with their grid positions. The layout puts each host in `step`, and the preceding host in `from`. */
 const hosts = computed(() => layOutAttack(attack))
 type Place = { column: number; row: number }
 const x = (p: Place) => 1 + p.column * (boxWidth + columnGap)
@@ -21,6 +22,7 @@ const size = computed(() => ({
 }))
 const arrowPath = (from: Place, to: Place) =>
   `M${x(from) + boxWidth} ${y(from) + boxHeight / 2} h${columnGap / 2} V${y(to) + boxHeight / 2} H${x(to)} m-7 -4 l7 4 l-7 4`
+/** Describes a host by the attack `step` that first reached it. The host where the attack began has no step. */
 const caption = ({ order, step }: (typeof hosts.value)[number]['step']) =>
   step
     ? [`${order}.`, formatTime(step.first), step.stage && t(`attacks.stage.${step.stage}`)].filter(Boolean).join(' ')

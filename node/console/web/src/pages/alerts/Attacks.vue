@@ -16,7 +16,14 @@ import { entityOf } from '../../words/node'
 
 type Attack = Schemas['TriageAttack']
 
-/** The attacks in which at least one group matches the filter. Selecting an attack shows its steps in order and narrows the list below to it. */
+/**
+ * Lists the attacks that match the alert filter. An attack is a series of related alert groups, which are its `steps`.
+ * It matches if any of its groups does. Selecting an attack shows its steps in order, and narrows the alert list below
+ * this component to them.
+ *
+ * In an attack, `open` counts the unclaimed groups, and `raised` means that the attack is more severe than any one of
+ * its groups.
+ */
 defineEmits<{ open: [id: string]; take: [Group[]]; incident: [Group[]] }>()
 const { t } = useI18n()
 const { filter, query } = useAlertFilter()
@@ -29,7 +36,7 @@ watch(
     cleanUp(() => clearTimeout(timer))
   },
 )
-// Choosing an attack narrows the list below, and not this one.
+// `filter.attack` narrows only the alert list, so it is left out of this query.
 const { data: listing, error } = useLoad(
   (o) => unwrap(client.GET('/api/v1/triage/attacks', { ...o, params: { query: { ...query(), attack: undefined } } })),
   {
@@ -37,18 +44,30 @@ const { data: listing, error } = useLoad(
     watch: () => ({ ...filter, q: debouncedSearch.value, attack: '' }),
   },
 )
-const unfolded = ref(!!filter.attack)
-const chosen = computed(() => listing.value?.attacks.find((a) => a.steps.some((g) => g.id === filter.attack)))
+const expanded = ref(!!filter.attack)
+const selectedAttack = computed(() => listing.value?.attacks.find((a) => a.steps.some((g) => g.id === filter.attack)))
+/**
+ * Formats the mean number of alerts in each item that a user must review. An item is one of the `total` attacks, or one
+ * of the `loose` groups, which belong to no attack.
+ */
 const alertsPerItem = ({ alerts, total, loose }: Schemas['TriageAttacks']) =>
   (alerts / Math.max(total + loose, 1)).toFixed(1)
 const joinWithArrow = (...ends: (string | undefined)[]) => ends.filter(Boolean).join(' → ')
-const parties = (a: Attack) => joinWithArrow(formatNames(a.attackers ?? [], 1), formatNames(a.victims ?? [], 1))
-const stage = (name?: string) => (name ? t(`attacks.stage.${name}`) : '–')
+const formatParties = (a: Attack) => joinWithArrow(formatNames(a.attackers ?? [], 1), formatNames(a.victims ?? [], 1))
+const stageLabel = (name?: string) => (name ? t(`attacks.stage.${name}`) : '–')
 
 /** Sorts the most severe step first, because an incident is named after the first of its groups. */
 const stepsBySeverity = (a: Attack) => [...a.steps].sort((x, y) => x.level - y.level)
 
-/** Merges consecutive equal steps, so that a scan of forty machines takes one line. */
+// If a group's attacker and victim are unknown, the source and target of its packets are shown instead. A group without
+// a target address may be about another entity, such as an account.
+const attackerOf = (g: Group) => (hasRoles(g) ? g.attacker : g.source)
+function victimOf(g: Group) {
+  const address = hasRoles(g) ? g.victim : g.target
+  return address ?? (g.entity && entityOf(g.entity))
+}
+
+/** Merges consecutive steps with the same alert message, so that a scan of forty machines takes one line. */
 function mergeSteps(a: Attack) {
   const runs: Group[][] = []
   for (const g of a.steps) {
@@ -58,13 +77,11 @@ function mergeSteps(a: Attack) {
   return runs.map((run) => {
     const listDistinct = (valueOf: (g: Group) => string | undefined, maxNames: number) =>
       formatNames([...new Set(run.flatMap((g) => valueOf(g) ?? []))], maxNames)
-    const [from, to] = [
-      listDistinct((g) => (hasRoles(g) ? g.attacker : g.source), 1),
-      listDistinct((g) => (hasRoles(g) ? g.victim : g.target) ?? (g.entity && entityOf(g.entity)), 1),
-    ]
+    const from = listDistinct(attackerOf, 1)
+    const to = listDistinct(victimOf, 1)
     return {
       ...run[0]!,
-      ends: joinWithArrow(from, to),
+      parties: joinWithArrow(from, to),
       sites: listDistinct((g) => nameOf(g.origin), 2),
       count: run.reduce((n, g) => n + g.count, 0),
     }
@@ -74,8 +91,8 @@ function mergeSteps(a: Attack) {
 
 <template>
   <section class="attacks" :aria-label="t('attacks.title')">
-    <button class="sum" :aria-expanded="unfolded" :disabled="!listing?.total" @click="unfolded = !unfolded">
-      <component :is="unfolded ? ChevronDown : ChevronRight" class="icon" aria-hidden="true" />
+    <button class="sum" :aria-expanded="expanded" :disabled="!listing?.total" @click="expanded = !expanded">
+      <component :is="expanded ? ChevronDown : ChevronRight" class="icon" aria-hidden="true" />
       <b>{{ t('attacks.title') }} {{ listing && formatCount(listing.total) }}</b>
       <span v-if="listing?.breaches" class="bad">
         {{ t('attacks.breaches', { n: formatCount(listing.breaches) }) }}
@@ -90,17 +107,21 @@ function mergeSteps(a: Attack) {
         }}
       </span>
     </button>
-    <ErrorMessage :text="unfolded ? error : ''" />
-    <ul v-if="unfolded && listing?.total">
-      <li v-for="a in chosen ? [chosen] : listing.attacks" :key="a.id">
-        <button class="attack" :aria-expanded="a === chosen" @click="filter.attack = a === chosen ? '' : a.id">
+    <ErrorMessage :text="expanded ? error : ''" />
+    <ul v-if="expanded && listing?.total">
+      <li v-for="a in selectedAttack ? [selectedAttack] : listing.attacks" :key="a.id">
+        <button
+          class="attack"
+          :aria-expanded="a === selectedAttack"
+          @click="filter.attack = a === selectedAttack ? '' : a.id"
+        >
           <SeverityIcon :severity="a.level" show-label />
-          <span class="mono clip">{{ parties(a) }}</span>
-          <span class="way clip">{{ a.stages.map(stage).join(' › ') }}</span>
+          <span class="mono clip">{{ formatParties(a) }}</span>
+          <span class="way clip">{{ a.stages.map(stageLabel).join(' › ') }}</span>
           <span v-if="a.outcome === 'likely_succeeded'" class="bad">{{ formatOutcome(a) }}</span>
           <span class="second">{{ t('attacks.size', { n: formatCount(a.alerts), open: formatCount(a.open) }) }}</span>
         </button>
-        <div v-if="a === chosen" class="story">
+        <div v-if="a === selectedAttack" class="story">
           <p class="about">
             <span class="second">{{ t('attacks.victims') }}</span>
             <span v-for="victim in a.victims" :key="victim" class="tag mono">{{ victim }}</span>
@@ -120,9 +141,9 @@ function mergeSteps(a: Attack) {
             <li v-for="g in mergeSteps(a)" :key="g.id">
               <button class="move" @click="$emit('open', g.id)">
                 <span class="mono second">{{ formatTime(g.first) }}</span>
-                <span class="clip">{{ stage(g.stage) }}</span>
+                <span class="clip">{{ stageLabel(g.stage) }}</span>
                 <span class="clip">{{ groupTitle(g) }}</span>
-                <span class="mono second clip">{{ g.ends }}</span>
+                <span class="mono second clip">{{ g.parties }}</span>
                 <span class="second clip">{{ g.sites }} ×{{ formatCount(g.count) }}</span>
               </button>
             </li>
@@ -132,7 +153,7 @@ function mergeSteps(a: Attack) {
           </p>
         </div>
       </li>
-      <li v-if="!chosen && listing.total > listing.attacks.length" class="story note">
+      <li v-if="!selectedAttack && listing.total > listing.attacks.length" class="story note">
         {{ t('attacks.gravest', { n: listing.attacks.length }) }}
       </li>
     </ul>

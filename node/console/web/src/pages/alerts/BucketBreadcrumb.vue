@@ -6,7 +6,10 @@ import { useAlertFilter } from './filter'
 import { groupTitle, type Group } from './group'
 import { useListLayout } from './list-layout'
 
-/** Shows which bucket the list is narrowed to, with a link back to all buckets. */
+/**
+ * Shows which bucket the list is narrowed to, with a link back to all buckets. A bucket holds the alert groups of one
+ * rule, attacker, victim or asset. `first` is the first group in it.
+ */
 const { first } = defineProps<{ first?: Group }>()
 const { t } = useI18n()
 const { filter } = useAlertFilter()
@@ -14,11 +17,8 @@ const view = useListLayout()
 const name = computed(() => {
   // A bucket's ID has the form grouping:site:value.
   const [, by, value] = /^(\w+):[^:]*:(.*)/s.exec(filter.bucket) ?? []
-  return (
-    (by === 'rule' && first && groupTitle(first)) ||
-    value ||
-    t(by === 'asset' ? 'alertlist.no_asset' : 'alerts.roles.unknown')
-  )
+  const ruleTitle = by === 'rule' && first && groupTitle(first)
+  return ruleTitle || value || t(by === 'asset' ? 'alertlist.no_asset' : 'alerts.roles.unknown')
 })
 </script>
 

@@ -9,17 +9,23 @@ import SeverityIcon from '../../parts/SeverityIcon.vue'
 import { nameOf, tree } from '../../tree'
 import { formatTime, formatCount } from '../../words/format'
 
-/** The groups counted by rule, attacker, victim or asset. A click opens one bucket into its groups. */
+/**
+ * A table of buckets. A bucket combines the alert groups that share one rule, attacker, victim or asset, and its ID
+ * starts with that kind, as in "rule:". A click on a bucket lists its groups.
+ */
 defineProps<{ buckets: Bucket[]; total: number; narrow: boolean }>()
 defineEmits<{ loadMore: []; scrolled: [boolean] }>()
 const { t } = useI18n()
-const view = useListLayout()
+const layout = useListLayout()
 
-/** Describes the asset at a bucket's address, and its site. */
-function describeAsset({ id, site, value, newest: g }: Bucket) {
+/** Returns the message key for the heading of the name column. */
+const nameHeadingKey = () => `alerts.column.${!layout.by || layout.by === 'rule' ? 'what' : layout.by}`
+
+/** Describes the asset at a bucket's address. The asset's site is named too if there is more than one site. */
+function describeAsset({ id, site, value, newest: newestGroup }: Bucket) {
   let asset: string | undefined
-  if (value && id.startsWith('attacker:')) asset = g.attacker_asset
-  else if (value && id.startsWith('victim:')) asset = g.victim_asset
+  if (value && id.startsWith('attacker:')) asset = newestGroup.attacker_asset
+  else if (value && id.startsWith('victim:')) asset = newestGroup.victim_asset
   return [asset, site && tree.root?.children?.length && nameOf(site)].filter(Boolean).join(' · ')
 }
 </script>
@@ -30,10 +36,10 @@ function describeAsset({ id, site, value, newest: g }: Bucket) {
     :class="{ narrow }"
     @scroll.passive="$emit('scrolled', ($event.target as Element).scrollTop > 0)"
   >
-    <div role="table" :aria-label="t(`alertlist.by.${view.by || 'title'}`)" :aria-rowcount="total + 1">
+    <div role="table" :aria-label="t(`alertlist.by.${layout.by || 'title'}`)" :aria-rowcount="total + 1">
       <div class="head note" role="row">
         <SortHeading sort="level" :label="t(narrow ? 'alerts.column.level' : 'alertlist.column.level')" />
-        <SortHeading sort="name" :label="t(`alerts.column.${view.by === 'rule' ? 'what' : view.by || 'what'}`)" />
+        <SortHeading sort="name" :label="t(nameHeadingKey())" />
         <SortHeading sort="groups" class="number" :label="t('alertlist.column.groups')" />
         <template v-if="!narrow">
           <SortHeading sort="open" class="number" :label="t('alerts.state.open')" />
@@ -42,13 +48,13 @@ function describeAsset({ id, site, value, newest: g }: Bucket) {
           <SortHeading sort="time" :label="t('alertlist.column.last')" />
         </template>
       </div>
-      <div v-for="b in buckets" :key="b.id" class="bucket" role="row" @click="view.open(b.id)">
+      <div v-for="b in buckets" :key="b.id" class="bucket" role="row" @click="layout.open(b.id)">
         <span role="cell"><SeverityIcon :severity="b.level" :show-label="!narrow" /></span>
         <span role="cell">
           <button class="name">
             <RuleTitle v-if="b.id.startsWith('rule:')" :group="b.newest" />
             <span v-else class="clip" :class="{ second: !b.value }">
-              {{ b.value || t(view.by === 'asset' ? 'alertlist.no_asset' : 'alerts.roles.unknown') }}
+              {{ b.value || t(layout.by === 'asset' ? 'alertlist.no_asset' : 'alerts.roles.unknown') }}
             </span>
             <span v-if="describeAsset(b)" class="note clip">{{ describeAsset(b) }}</span>
           </button>

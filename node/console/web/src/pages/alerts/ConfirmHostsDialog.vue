@@ -4,21 +4,24 @@ import { useI18n } from 'vue-i18n'
 import type { Host } from './triage-actions'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 
-/** Asks for confirmation before several addresses, or any of the site's own, are blocked. It lists the addresses and their assets. */
+/**
+ * Asks for confirmation before several addresses, or any of the site's own, are blocked. It lists the addresses and
+ * their assets. `verb` is `block` or `isolate`. `doubt` is a warning that the action may have no effect.
+ */
 const { verb, hosts } = defineProps<{ verb: string; hosts: Host[]; doubt: string; error: string }>()
 defineEmits<{ confirm: []; cancel: [] }>()
 const { t } = useI18n()
-const what = computed(() => (hosts.length === 1 ? hosts[0]!.address : t('alerts.addresses', { n: hosts.length })))
+const subject = computed(() => (hosts.length === 1 ? hosts[0]!.address : t('alerts.addresses', { n: hosts.length })))
 const ownHostCount = computed(() => hosts.filter((h) => h.own).length)
 const heading = computed(() =>
-  t(ownHostCount.value === hosts.length ? `alerts.confirm.${verb}` : 'alertlist.block.ask', { what: what.value }),
+  t(ownHostCount.value === hosts.length ? `alerts.confirm.${verb}` : 'alertlist.block.ask', { what: subject.value }),
 )
 </script>
 
 <template>
   <ConfirmDialog
     :title="heading"
-    :confirm-label="t(`alerts.confirm.${verb}_verb`, { what })"
+    :confirm-label="t(`alerts.confirm.${verb}_verb`, { what: subject })"
     :error
     danger
     @confirmed="$emit('confirm')"

@@ -18,39 +18,50 @@ import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { nameOf, tree } from '../../tree'
 import { formatTime, formatCount, formatNames } from '../../words/format'
 
-/** Asks for the inputs of a decision: a reason, a note or an assignee. Before an action on all matching groups, it shows their number. */
+/**
+ * Asks for the inputs of a triage decision about alert groups: a reason, a note or an assignee. `verb` is the decision,
+ * where "false" marks a false alarm and "hand" hands the groups over. `matches` is set if the decision applies to all
+ * groups that match the filter. The dialog then shows their number.
+ */
 const { verb, ids, groups, matches } = defineProps<DecisionPrompt & { error: string; progress: string }>()
 const emit = defineEmits<{ answer: [Omit<Decision, 'groups'>]; cancel: [] }>()
 const { t } = useI18n()
 const text = ref('')
+/** For a false alarm, the addresses for which the rule is silenced: the source, the target, or the pair. */
 const suppress = ref<Decision['suppress'] | ''>('')
-const days = ref(30)
+const suppressDays = ref(30)
 const assignee = ref<Person>()
 
 const colleagues = useLoad(async (o) => (verb === 'hand' ? unwrap(client.GET('/api/v1/triage/people', o)) : []))
+/** The codes of the sites that raised the groups. */
 const origins = computed(() => [...new Set(ids.map(originOf))])
 const hasTextField = computed(() => verb === 'false' || verb === 'note' || verb === 'hand')
+/** Groups can be handed to a colleague, or to a site that is at or above the origins of all of them. */
 const possibleAssignees = computed(() => {
-  const sites = [...sitesFromOrigin(origins.value[0]!), tree.root?.parent ?? ''].filter(
-    (site) => site && origins.value.every((origin) => siteContains(site, origin)),
-  )
+  const sitesUpToParent = [...sitesFromOrigin(origins.value[0]!), tree.root?.parent ?? '']
+  const sites = sitesUpToParent.filter((site) => site && origins.value.every((origin) => siteContains(site, origin)))
   return [...(colleagues.data.value ?? []), ...sites.map((site) => ({ site }))].filter((p) => !isMe(p))
 })
 const originNames = computed(() => formatNames(origins.value.map(nameOf)))
 
-/** A suppression applies to the packets' source and target, and either may be the victim, so both are named. */
+/**
+ * Formats the addresses that a suppression option would apply to, if there is only one group. The addresses are spelled
+ * out because either the source or the target may be the victim.
+ */
 function formatSuppressedEndpoints(suppressBy: string) {
-  const [g, second] = groups
-  if (second || !suppressBy) return ''
-  const list = [suppressBy !== 'target' && g?.source, suppressBy !== 'source' && g?.target].filter(Boolean)
-  return list.length ? ` (${list.join(' → ')})` : ''
+  if (groups.length > 1 || !suppressBy) return ''
+  const [group] = groups
+  const source = suppressBy !== 'target' && group?.source
+  const target = suppressBy !== 'source' && group?.target
+  const addresses = [source, target].filter(Boolean)
+  return addresses.length ? ` (${addresses.join(' → ')})` : ''
 }
 function answer() {
   emit('answer', {
     verb,
     text: text.value,
     to: assignee.value,
-    ...(suppress.value && { suppress: suppress.value, hours: days.value * 24 }),
+    ...(suppress.value && { suppress: suppress.value, hours: suppressDays.value * 24 }),
   })
 }
 function submitOnEnter(e: KeyboardEvent) {
@@ -109,7 +120,7 @@ function submitOnEnter(e: KeyboardEvent) {
     </label>
     <label v-if="suppress" class="labelled">
       {{ t('alerts.suppress.days') }}
-      <input v-model="days" type="number" min="1" max="90" required />
+      <input v-model="suppressDays" type="number" min="1" max="90" required />
       <span class="note">{{ t('alerts.suppress.then', { places: originNames }) }}</span>
     </label>
     <p v-if="progress" class="note" role="status">{{ progress }}</p>

@@ -1,19 +1,26 @@
 <script setup lang="ts">
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { TriageActions } from './triage-actions'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 
-/** Shows the other groups that a decision affects, and why the last decision failed. If a colleague acted first, it offers to proceed anyway. */
-defineProps<{ triage: TriageActions }>()
+/**
+ * Feedback on triage decisions about alert groups. It shows how many other groups a decision on the open group affects,
+ * and why the last decision failed. If a colleague has claimed the group, a button repeats the refused action
+ * (`contestedVerb`) and overrides the claim.
+ */
+const { triage } = defineProps<{ triage: TriageActions }>()
 const { t } = useI18n()
+const isDialogOpen = computed(() => !!(triage.prompt || triage.confirming))
+const failure = computed(() => triage.error || triage.refusal)
 </script>
 
 <template>
   <p v-if="triage.otherAffectedCount" class="note alongside">
     {{ t('alertlist.alongside', { n: triage.otherAffectedCount }) }}
   </p>
-  <div v-if="!triage.prompt && !triage.confirming && (triage.error || triage.refusal)" class="refused spread">
-    <ErrorMessage :text="triage.error || triage.refusal" />
+  <div v-if="!isDialogOpen && failure" class="refused spread">
+    <ErrorMessage :text="failure" />
     <button v-if="triage.contestedVerb" class="button small" @click="triage.overrideClaim()">
       {{ t('alerts.insist', { verb: t(`alerts.verb.${triage.contestedVerb}`) }) }}
     </button>

@@ -7,47 +7,53 @@ import { nameOf } from '../../tree'
 import { formatTime, formatCount, formatLatency } from '../../words/format'
 
 /**
- * The delivery of an alert up the tree. A record carries only the times of its origin and of this site, so the commit time at a site in between is
- * unknown.
+ * Shows the steps by which an alert travelled from the site that raised it (its origin) up to this site. An alert
+ * carries only the times of its origin and of this site, so the sites in between have no time. If the name of a
+ * `parent` site is given, a last step shows the delivery to it.
  */
-const { alert: a, parent } = defineProps<{ alert: Schemas['PlacedAlert']; parent?: string }>()
+const { alert, parent } = defineProps<{ alert: Schemas['PlacedAlert']; parent?: string }>()
 const { t } = useI18n()
 
+/** Formats the time since the detection, such as "+ 19 ms", or returns '' if it is unknown. */
+function formatDelay(at: string) {
+  const delay = formatLatency(alert.detected, at)
+  return delay && `+ ${delay}`
+}
+
+const detectionStep = () => ({
+  at: formatTime(alert.detected, true),
+  text: t('alerts.road.seen', { site: nameOf(alert.origin) }),
+  note: [t('alerts.road.sensor', { name: alert.sensor }), alert.zone].filter(Boolean).join(' · '),
+  state: '',
+})
+
+/** Returns the step at which a site stored the alert. `route` runs from the origin to this site. */
+function storageStep(site: string, index: number, route: string[]) {
+  const text = t('alerts.road.committed', { site: nameOf(site) })
+  const isThisSite = index === route.length - 1
+  const isOrigin = index === 0
+  if (isThisSite) return { at: formatDelay(alert.received), text, note: t('alerts.road.here'), state: 'here' }
+  if (isOrigin) {
+    const note = t('alerts.road.number', { n: formatCount(alert.seq) })
+    return { at: formatDelay(alert.committed), text, note, state: '' }
+  }
+  return { at: '', text, note: t('alerts.road.relayed'), state: '' }
+}
+
 const steps = computed(() => {
-  const formatDelay = (at: string) => formatLatency(a.detected, at).replace(/^./, '+ $&')
-  const sensorNote = [t('alerts.road.sensor', { name: a.sensor }), a.zone].filter(Boolean).join(' · ')
-  const list = [
-    {
-      at: formatTime(a.detected, true),
-      what: t('alerts.road.seen', { site: nameOf(a.origin) }),
-      note: sensorNote,
-      state: '',
-    },
-  ]
-  sitesFromOrigin(a.origin).forEach((site, i, all) => {
-    const what = t('alerts.road.committed', { site: nameOf(site) })
-    if (i === all.length - 1)
-      list.push({ at: formatDelay(a.received), what, note: t('alerts.road.here'), state: 'here' })
-    else if (i === 0)
-      list.push({
-        at: formatDelay(a.committed),
-        what,
-        note: t('alerts.road.number', { n: formatCount(a.seq) }),
-        state: '',
-      })
-    else list.push({ at: '', what, note: t('alerts.road.relayed'), state: '' })
-  })
-  const state = a.delivered ? 'delivered' : 'pending'
-  return parent ? [...list, { at: '', what: t(`alerts.road.${state}`), note: parent, state }] : list
+  const upToThisSite = [detectionStep(), ...sitesFromOrigin(alert.origin).map(storageStep)]
+  if (!parent) return upToThisSite
+  const state = alert.delivered ? 'delivered' : 'pending'
+  return [...upToThisSite, { at: '', text: t(`alerts.road.${state}`), note: parent, state }]
 })
 </script>
 
 <template>
   <ol>
-    <li v-for="s in steps" :key="s.what" :class="s.state">
+    <li v-for="s in steps" :key="s.text" :class="s.state">
       <span class="second number">{{ s.at }}</span>
       <i />
-      <span class="what">{{ s.what }}</span>
+      <span class="what">{{ s.text }}</span>
       <span class="why clip">{{ s.note }}</span>
     </li>
   </ol>

@@ -19,57 +19,69 @@ import { formatBytes } from '../../words/format'
 import AlertWebsite from '../websites/AlertWebsite.vue'
 import { entityOf } from '../../words/node'
 
-/** Why an alert was raised, its endpoints, and related items. */
-const {
-  alert: a,
-  group,
-  exhibit,
-} = defineProps<{
+/** Explains why an alert was raised, and shows its endpoints and links to related items. */
+const { alert, group, builtin, exhibit } = defineProps<{
   alert: Schemas['PlacedAlert']
+  /** The ID of the alert's group. */
   group: string
+  /** The built-in detection that raised the alert, if any. */
   builtin?: Schemas['BuiltinDetection']
+  /**
+   * The alert's evidence, once it is loaded: the captured packets, the rule's text and the places where the rule
+   * matches (`hits`).
+   */
   exhibit?: Schemas['Exhibit']
 }>()
 const { t, locale } = useI18n()
-// A feature links from its alerts to its page with an AlertLink.vue in its folder, so it can be removed without a change here.
+// An optional feature can add a link to its own page by providing an AlertLink.vue in its folder. The glob finds these
+// files, so removing a feature needs no change here.
 const featureLinks = import.meta.glob<Component>('../*/AlertLink.vue', { eager: true, import: 'default' })
-const rule = useLoad(async (o) =>
+const ruleRequest = useLoad(async (o) =>
   hasRight('policies')
     ? unwrap(client.GET('/api/v1/triage/groups/{id}/rule', { ...o, params: { path: { id: group } } }))
     : undefined,
 )
 
-const ruleText = computed(() => exhibit?.rule || rule.data.value?.text || '')
+const ruleText = computed(() => exhibit?.rule || ruleRequest.data.value?.text || '')
 const sessionSummary = computed(() => {
-  const e = exhibit
-  const protocols = [a.proto, a.app_proto]
+  const protocols = [alert.proto, alert.app_proto]
     .filter((p) => p && p !== 'unknown')
     .join(' / ')
     .toUpperCase()
-  if (!e?.capture) return protocols
-  const [sent, received] = e.packets.map((n, i) => t('alerts.flow.amount', { n, bytes: formatBytes(e.bytes[i]!) }))
-  return t('alerts.flow.figures', { protocols, sent, received, seconds: (e.span_ns / 1e9).toFixed(2) })
+  if (!exhibit?.capture) return protocols
+  // `packets` and `bytes` each hold two counts: from the client and from the server.
+  const [sent, received] = exhibit.packets.map((n, i) =>
+    t('alerts.flow.amount', { n, bytes: formatBytes(exhibit.bytes[i]!) }),
+  )
+  return t('alerts.flow.figures', { protocols, sent, received, seconds: (exhibit.span_ns / 1e9).toFixed(2) })
 })
 /** The rows of the flow's table, each as [translation key, text, address to link to]. */
-const facts = computed(() =>
+const flowRows = computed(() =>
   [
-    ['column.source', formatEndpoint(a.src_ip, a.src_port), a.src_ip],
-    ['column.target', formatEndpoint(a.dest_ip, a.dest_port), a.dest_ip],
-    ['flow.asset', [a.asset, a.unit, entityOf(a.entity)].filter(Boolean).join(' · ')],
+    ['column.source', formatEndpoint(alert.src_ip, alert.src_port), alert.src_ip],
+    ['column.target', formatEndpoint(alert.dest_ip, alert.dest_port), alert.dest_ip],
+    ['flow.asset', [alert.asset, alert.unit, entityOf(alert.entity)].filter(Boolean).join(' · ')],
     ['flow.session', sessionSummary.value],
-    ['flow.replay', replayNote(a, true)],
+    ['flow.replay', replayNote(alert, true)],
   ].filter(([, value]) => value),
 )
-const suspect = computed(() => a.attacker || a.src_ip)
-const system = computed(() => a.metadata?.business_system?.[0])
-const traceable = computed(() => system.value && a.events?.length && a.origin === tree.root?.site)
+const suspectAddress = computed(() => alert.attacker || alert.src_ip)
+const businessSystem = computed(() => alert.metadata?.business_system?.[0])
+/**
+ * A trace finds out who accessed which data in a business system. It needs the alert's events, and runs only at the
+ * site that raised the alert.
+ */
+const isTraceable = computed(() => businessSystem.value && alert.events?.length && alert.origin === tree.root?.site)
+/** The reasons that the detector gave, in the user's language. */
+const reasons = computed(() => alert.metadata?.[locale.value === 'zh' ? 'why_zh' : 'why'])
+const lacksExplanation = computed(() => !ruleText.value && !ruleRequest.busy.value && !alert.metadata?.why && !builtin)
 </script>
 
 <template>
   <section>
     <header class="spread">
       <h3>{{ t('alerts.why.title') }}</h3>
-      <RouterLink v-if="a.sid && rule.data.value?.text" :to="`/policies/rules/sid/${a.sid}`">
+      <RouterLink v-if="alert.sid && ruleRequest.data.value?.text" :to="`/policies/rules/sid/${alert.sid}`">
         {{ t('alerts.why.open') }}
       </RouterLink>
       <RouterLink
@@ -80,53 +92,53 @@ const traceable = computed(() => system.value && a.events?.length && a.origin ==
       </RouterLink>
     </header>
     <Guidance v-if="builtin" :detection="builtin" />
-    <ClassGuidance :alert="a" />
-    <p v-for="reason in a.metadata?.[locale === 'zh' ? 'why_zh' : 'why']" :key="reason" class="reason">
+    <ClassGuidance :alert="alert" />
+    <p v-for="reason in reasons" :key="reason" class="reason">
       {{ escapeText(reason) }}
     </p>
-    <RuleMatch :rule="ruleText" :signature="!!a.sid" :hits="exhibit?.hits" />
-    <ErrorMessage :text="rule.error.value" />
-    <p v-if="!ruleText && !rule.busy.value && !a.metadata?.why && !builtin" class="second">
-      {{ a.indicator ? t('alerts.why.indicator', { name: a.indicator }) : a.msg }}
+    <RuleMatch :rule="ruleText" :signature="!!alert.sid" :hits="exhibit?.hits" />
+    <ErrorMessage :text="ruleRequest.error.value" />
+    <p v-if="lacksExplanation" class="second">
+      {{ alert.indicator ? t('alerts.why.indicator', { name: alert.indicator }) : alert.msg }}
     </p>
-    <IntelVerdict v-if="a.detector === 'intel' && a.indicator && hasRight('alerts')" :value="a.indicator" />
-    <p v-if="a.line" class="line mono">{{ escapeText(a.line) }}</p>
-    <component :is="link" v-for="(link, file) in featureLinks" :key="file" :alert="a" />
-    <p v-if="a.sid && exhibit && !exhibit.hits" class="note after">{{ t('alerts.why.no_bytes') }}</p>
+    <IntelVerdict v-if="alert.detector === 'intel' && alert.indicator && hasRight('alerts')" :value="alert.indicator" />
+    <p v-if="alert.line" class="line mono">{{ escapeText(alert.line) }}</p>
+    <component :is="link" v-for="(link, file) in featureLinks" :key="file" :alert="alert" />
+    <p v-if="alert.sid && exhibit && !exhibit.hits" class="note after">{{ t('alerts.why.no_bytes') }}</p>
   </section>
-  <section v-if="facts.length">
+  <section v-if="flowRows.length">
     <header>
       <h3>{{ t('alerts.flow.title') }}</h3>
     </header>
     <dl>
-      <template v-for="[name, value, ip] in facts" :key="name">
+      <template v-for="[name, value, ip] in flowRows" :key="name">
         <dt>{{ t(`alerts.${name}`) }}</dt>
         <dd v-if="ip">
-          <RouterLink :to="addressLink(ip, a.origin)">{{ value }}</RouterLink>
+          <RouterLink :to="addressLink(ip, alert.origin)">{{ value }}</RouterLink>
         </dd>
         <dd v-else>{{ value }}</dd>
       </template>
     </dl>
   </section>
-  <section v-if="a.detector === 'website' || traceable || suspect" class="evidence">
+  <section v-if="alert.detector === 'website' || isTraceable || suspectAddress" class="evidence">
     <header>
-      <h3>{{ t(a.detector === 'website' ? 'alerts.evidence.title' : 'evidence.related') }}</h3>
+      <h3>{{ t(alert.detector === 'website' ? 'alerts.evidence.title' : 'evidence.related') }}</h3>
     </header>
-    <AlertWebsite v-if="a.detector === 'website'" :alert="a" />
-    <p v-if="traceable" class="item">
+    <AlertWebsite v-if="alert.detector === 'website'" :alert="alert" />
+    <p v-if="isTraceable" class="item">
       <Footprints class="icon" aria-hidden="true" />
       {{ t('business.trace.lead') }}
       <RouterLink
         class="link"
-        :to="{ path: '/watch/business', query: { system: `${a.origin}/${system}`, alert: a.id } }"
+        :to="{ path: '/watch/business', query: { system: `${alert.origin}/${businessSystem}`, alert: alert.id } }"
       >
         {{ t('business.trace.title') }}
       </RouterLink>
     </p>
-    <p v-if="suspect" class="item">
+    <p v-if="suspectAddress" class="item">
       <Waypoints class="icon" aria-hidden="true" />
-      {{ t('alerts.evidence.related', { source: suspect }) }}
-      <RouterLink class="link" :to="{ path: '/alerts', query: { q: suspect, span: '7d' } }">
+      {{ t('alerts.evidence.related', { source: suspectAddress }) }}
+      <RouterLink class="link" :to="{ path: '/alerts', query: { q: suspectAddress, span: '7d' } }">
         {{ t('alerts.evidence.show') }}
       </RouterLink>
     </p>

@@ -20,14 +20,21 @@ import { toast } from '../../toast'
 import { nameOf, siteOf, isUnreachable } from '../../tree'
 import { toBeijingTime, formatTime, formatCount, formatNames } from '../../words/format'
 
-/** The header of the list: the total, the data that the total omits, and the distribution over time. */
+/**
+ * The header of the alert list: the total, the controls, warnings about missing data, and a histogram over time. The
+ * `held` model pauses the list. The `all` event asks for a triage action (a verb) on all matching alert groups.
+ */
 const { listing } = defineProps<{ listing?: Schemas['TriageListing']; narrow: boolean }>()
 const held = defineModel<boolean>('held', { required: true })
 const columns = defineModel<string[]>('columns', { required: true })
 defineEmits<{ all: [(typeof selectAllVerbs)[number]] }>()
 const { t } = useI18n()
 const { filter, query } = useAlertFilter()
-const view = useListLayout()
+/**
+ * The arrangement of the list. `by` is the field that it is grouped by, and `buckets` is true while the list shows one
+ * row for each value of that field. `fold` puts the alert groups of one request into one row.
+ */
+const layout = useListLayout()
 const { codes } = useScope()
 
 const offlineSiteNames = computed(() => codes.value.filter((code) => isUnreachable(siteOf(code))).map(nameOf))
@@ -37,11 +44,13 @@ const series = computed(() =>
 const bars = computed(() => {
   const hours = listing ? (Date.parse(listing.to) - Date.parse(listing.from)) / 3_600_000 : 0
   // A label is a slice of an ISO timestamp, with the date for long ranges and the seconds for short ones.
-  const start = hours > 25 ? 5 : 11
-  const end = hours < 0.9 ? 19 : 16
-  const label = (at: string) => toBeijingTime(at).slice(start, end).replace('T', ' ')
+  const sliceStart = hours > 25 ? 5 : 11 // from MM-DD, or from HH
+  const sliceEnd = hours < 0.9 ? 19 : 16 // up to ss, or up to mm
+  const label = (at: string) => toBeijingTime(at).slice(sliceStart, sliceEnd).replace('T', ' ')
+  // `levels` has the critical count first, whereas `series` has it last.
   return listing?.bars.map((b) => ({ label: label(b.at), values: [...b.levels].reverse() })) ?? []
 })
+/** Narrows the time range to the bars from index `first` to `last`. */
 const zoom = (first: number, last: number) =>
   Object.assign(filter, { from: listing!.bars[first]!.at, to: listing!.bars[last + 1]?.at ?? filter.to })
 
@@ -49,7 +58,7 @@ const { run, error } = useAction()
 async function exportCsv() {
   const { groups, total } = await unwrap(
     client.GET('/api/v1/triage/export', {
-      params: { query: { ...query(), ...(!view.buckets && view.sorting()), limit: 10_000 } },
+      params: { query: { ...query(), ...(!layout.buckets && layout.sorting()), limit: 10_000 } },
     }),
   )
   download('alerts.csv', new Blob([toCsv(toSpreadsheetRows(groups))], { type: 'text/csv' }))
@@ -76,14 +85,14 @@ async function exportCsv() {
       <DropdownMenu class="button small">
         <template #button>
           <Layers class="icon" aria-hidden="true" />
-          {{ t(view.by ? `alertlist.by.${view.by}` : 'alertlist.by.title') }}
+          {{ t(layout.by ? `alertlist.by.${layout.by}` : 'alertlist.by.title') }}
         </template>
-        <button v-for="by in groupings" :key="by" :aria-pressed="view.by === by" @click="view.groupBy(by)">
+        <button v-for="by in groupings" :key="by" :aria-pressed="layout.by === by" @click="layout.groupBy(by)">
           {{ t(`alertlist.by.${by || 'none'}`) }}
         </button>
         <hr />
         <label class="inline">
-          <input v-model="view.fold" type="checkbox" />
+          <input v-model="layout.fold" type="checkbox" />
           {{ t('alertlist.fold') }}
         </label>
       </DropdownMenu>
@@ -102,7 +111,7 @@ async function exportCsv() {
             {{ t(`alerts.verb.${verb}`) }}…
           </button>
         </DropdownMenu>
-        <DropdownMenu v-if="!view.buckets" class="button small">
+        <DropdownMenu v-if="!layout.buckets" class="button small">
           <template #button>
             <Columns3 class="icon" aria-hidden="true" />
             {{ t('alerts.columns') }}

@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import CapturedContent from '../evidence/CapturedContent.vue'
 
-/** The rule, and the bytes that it matched. */
+/** Shows the rule that raised an alert, and the bytes that it matched. `signature` is true for a network signature. */
 const {
   rule,
   signature,
@@ -28,6 +28,10 @@ const lines = computed(() => {
 })
 
 const toHex = (text: string) => Array.from(text, (c) => c.charCodeAt(0).toString(16).padStart(2, '0')).join('')
+/**
+ * Converts a hit to a hex dump. `data` holds the bytes around the match in Base64, and `from` and `to` delimit the
+ * match.
+ */
 function excerpt({ data, from, to, offset }: Schemas['ExhibitHit']) {
   const bytes = atob(data)
   const spans = [bytes.slice(0, from), bytes.slice(from, to), bytes.slice(to)].map((part, i) => ({

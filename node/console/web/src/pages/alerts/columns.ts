@@ -5,7 +5,7 @@ import { useListParam } from '../../url-state'
 /** The columns that the user can show or hide. `road` is the alert's delivery up the tree of sites. */
 export const optionalColumns = ['attacker', 'victim', 'outcome', 'asset', 'site', 'state', 'count', 'rule', 'road']
 
-/** The grid track of each column. The title takes the remaining width. */
+/** The CSS grid track of each column. The title (`what`) takes the remaining width. */
 export const columnTracks: Record<string, string> = {
   time: '78px',
   level: '56px',
@@ -21,9 +21,12 @@ export const columnTracks: Record<string, string> = {
   road: '84px',
 }
 
-/** Reports whether a column is shown by default: not when it is empty or equal in every row. The asset is shown under its address. */
+/**
+ * Reports whether a column is shown by default, which requires that some row has a value worth showing in it. Columns
+ * without a test here are hidden by default. The asset, for example, already appears under its address.
+ */
 function isShownByDefault(column: string, rows: Group[]): boolean {
-  const hasValue: Record<string, (g: Group) => unknown> = {
+  const isWorthShowing: Record<string, (g: Group) => unknown> = {
     attacker: (g) => g.attacker || g.source,
     victim: (g) => g.victim || g.target || g.entity || g.asset,
     outcome: (g) => g.outcome,
@@ -31,10 +34,13 @@ function isShownByDefault(column: string, rows: Group[]): boolean {
     count: (g) => g.count > 1,
     state: () => true, // it shows the result of every action
   }
-  return column in hasValue && rows.some(hasValue[column]!)
+  return column in isWorthShowing && rows.some(isWorthShowing[column]!)
 }
 
-/** The columns of the wide table. The user's choices are stored in the URL. */
+/**
+ * Returns the visible optional columns, as a writable list. The URL stores only the user's explicit choices, in `hide`
+ * and `show`. The other columns follow the default.
+ */
 export function useColumns(rows: Ref<Group[]>) {
   const [hidden, shown] = [useListParam('hide'), useListParam('show')]
   const visibleColumns = computed(() =>
@@ -45,6 +51,7 @@ export function useColumns(rows: Ref<Group[]>) {
   return computed({
     get: () => visibleColumns.value,
     set(wanted: string[]) {
+      // A column that the user has just toggled gets an explicit choice. The others keep their state.
       const changed = optionalColumns.filter((c) => wanted.includes(c) !== visibleColumns.value.includes(c))
       hidden.value = optionalColumns.filter((c) =>
         changed.includes(c) ? !wanted.includes(c) : hidden.value.includes(c),

@@ -6,24 +6,27 @@ import { serverTime } from '../../clock'
 /** The length of each relative time range, in hours. */
 export const timeRangeHours = { '1h': 1, '24h': 24, '7d': 7 * 24, '30d': 30 * 24, '180d': 180 * 24 }
 
-/** The filter of the list. It is stored in the URL, so all components of the page share it. */
+/**
+ * The filter of the alert list. It is stored in the URL, so all components of the page share it. `narrowed` is true if
+ * any criterion other than the scope and the time range is set.
+ */
 export function useAlertFilter() {
   const filter = reactive({
     scope: useParam('scope'),
     span: useEnumParam('span', ['24h', '1h', '7d', '30d', '180d']),
     from: useParam('from'),
     to: useParam('to'),
-    q: useParam('q'),
-    attack: useParam('attack'),
-    mine: useParam('mine'),
-    bucket: useParam('bucket'),
+    q: useParam('q'), // words to search for
+    attack: useParam('attack'), // the ID of a group; selects all groups of the same attack
+    mine: useParam('mine'), // only the groups that are assigned to the user
+    bucket: useParam('bucket'), // the ID of one row of the grouped list, such as one rule or attacker
     source: useParam('source'),
     target: useParam('target'),
-    system: useParam('system'),
+    system: useParam('system'), // a business system
     min_count: useParam('min_count'),
     level: useListParam('severity'),
     state: useListParam('state'),
-    kind: useListParam('kind'),
+    kind: useListParam('kind'), // alert categories
     site: useListParam('site'),
     zone: useListParam('zone'),
     threat: useListParam('threat'),
@@ -52,13 +55,12 @@ export function useAlertFilter() {
     watch: [],
     outcome: [],
   }
-  const range = () => ({
-    scope: filter.scope || undefined,
-    from:
-      filter.from ||
-      new Date((Date.parse(filter.to) || serverTime()) - timeRangeHours[filter.span] * 3_600_000).toISOString(),
-    to: filter.to || undefined,
-  })
+  function startTime() {
+    if (filter.from) return filter.from
+    const endMs = Date.parse(filter.to) || serverTime()
+    return new Date(endMs - timeRangeHours[filter.span] * 3_600_000).toISOString()
+  }
+  const range = () => ({ scope: filter.scope || undefined, from: startTime(), to: filter.to || undefined })
   const query = () => ({
     ...range(),
     q: filter.q || undefined,

@@ -4,6 +4,11 @@ import { allSites, nameOf, siteOf, tree } from '../../tree'
 import { i18n } from '../../words'
 import { displayName, entityOf } from '../../words/node'
 
+/**
+ * A group of related alerts, which is triaged as one. `source` and `target` are the endpoints of the packets.
+ * `attacker` and `victim` are the roles in the attack, and are absent if unknown. `entity` is a subject that is not an
+ * address, such as a user.
+ */
 export type Group = Schemas['TriageGroup']
 export type Person = Schemas['TriagePerson']
 export type Decision = Schemas['TriageDecision']
@@ -30,7 +35,7 @@ export function formatEndpoint(ip = '', port?: number) {
 
 export const hasRoles = (g: Group) => !!(g.attacker || g.victim)
 
-/** The victim, with its port where it is the target of the packets. */
+/** Formats the victim. The port belongs to `target`, so it is added only if the victim is that endpoint. */
 export const formatVictim = (g: Group) => (g.victim === g.target ? formatEndpoint(g.victim, g.port) : g.victim)
 
 /** Returns the target of the attack, by name if it has one. */
@@ -68,13 +73,17 @@ export const isMe = (p?: Person) => !!p && p.site === tree.root?.site && (!p.nam
 export const formatTriageState = (g: Group) =>
   i18n.global.t(`alerts.standing.${g.state}`, { who: formatPerson(g.holder) })
 
-/** Reports whether `site` contains `other`. It uses the tree if `other` is in it, because a moved county keeps its code. Otherwise it compares the codes. */
+/**
+ * Reports whether `other` is `site` or a site below it. The tree decides if `other` is in it, because a county that
+ * moves keeps its code. Otherwise the codes decide: without its trailing pairs of zeros, a site's code is a prefix of
+ * the codes below it.
+ */
 export function siteContains(site: string, other: string): boolean {
   const parent = siteOf(other)?.parent
   return site === other || (parent ? siteContains(site, parent) : other.startsWith(site.replace(/(00)+$/, '')))
 }
 
-/** The codes of the sites from where an alert was raised up to this one. */
+/** Returns the codes of the sites on an alert's path, from its origin up to this site. */
 export function sitesFromOrigin(origin: string): string[] {
   const above = allSites().filter((s) => s.site !== origin && siteContains(s.site, origin))
   return [origin, ...above.map((s) => s.site).reverse()]

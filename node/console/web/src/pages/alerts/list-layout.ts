@@ -20,15 +20,18 @@ const bucketSorts = ['level', 'time', 'count', 'outcome', 'name', 'groups', 'ope
 const descendingByDefault = ['time', 'level', 'count', 'outcome', 'groups', 'open']
 const chineseSortKeys = { title: 'title_zh', name: 'name_zh' } as const
 
-/** The arrangement of the list: its order, its grouping, and whether one request is one row. It is stored in the URL. */
+/**
+ * The layout of the alert list, which is stored in the URL.
+ *
+ * A row is normally a group of alerts. With a grouping (`by`), the rows are buckets: each holds the groups of one rule,
+ * attacker, victim or asset. With `fold`, the groups that one request raised share a row.
+ */
 export function useListLayout() {
   const by = useEnumParam('by', groupings)
-  const [sortParam, orderParam, foldParam, bucket] = [
-    useParam('sort'),
-    useParam('order'),
-    useParam('fold', '1'),
-    useParam('bucket'),
-  ]
+  const sortParam = useParam('sort')
+  const orderParam = useParam('order')
+  const foldParam = useParam('fold', '1')
+  const bucket = useParam('bucket')
   const showsBuckets = computed(() => !!by.value && !bucket.value)
   const sorts = computed(() => (showsBuckets.value ? bucketSorts : rowSorts))
   const sort = computed(() => sorts.value.find((s) => s === sortParam.value) ?? sorts.value[0])
@@ -36,15 +39,11 @@ export function useListLayout() {
   const order = computed(() => (['asc', 'desc'] as const).find((o) => o === orderParam.value) ?? defaultOrder.value)
   const fold = computed({ get: () => foldParam.value !== '0', set: (on) => (foldParam.value = on ? '1' : '0') })
 
+  /** Returns the API's sort parameters. In Chinese, titles and names are sorted by their Chinese text. */
   function sorting() {
     const column = sort.value
-    return {
-      sort:
-        i18n.global.locale.value === 'zh' && (column === 'title' || column === 'name')
-          ? chineseSortKeys[column]
-          : column,
-      order: order.value,
-    }
+    const usesChineseText = i18n.global.locale.value === 'zh' && (column === 'title' || column === 'name')
+    return { sort: usesChineseText ? chineseSortKeys[column] : column, order: order.value }
   }
   /** Opens a bucket, or returns to all buckets for ''. Buckets and groups have different columns, so the sort order is reset. */
   function open(id: string) {
@@ -67,8 +66,8 @@ export function useListLayout() {
       orderParam.value = reverses ? reversedOrder : ''
       sortParam.value = column === sorts.value[0] ? '' : column
     },
-    groupBy(what: (typeof groupings)[number]) {
-      by.value = what
+    groupBy(grouping: (typeof groupings)[number]) {
+      by.value = grouping
       open('')
     },
   })

@@ -7,38 +7,44 @@ import { subscribeToAlerts } from '../../live'
 import { useAction, useLoad } from '../../load'
 import { session } from '../../session'
 
+/** A row of the list while it is grouped by rule, attacker, victim or asset. It summarizes several alert groups. */
 export type Bucket = Schemas['TriageBucket']
 export type Folding = ReturnType<typeof useLoadedPages>['folding']
 type Page = Pick<Schemas['TriageListing'], 'groups' | 'folded' | 'buckets'>
 
 const firstPageSize = 200
 const maxPageSize = 5000
-const pollIntervalMs = 3000 // milliseconds until colleagues' decisions show; new alerts do not wait for this poll
+/** The poll shows the decisions of other users. New alerts trigger a refresh of their own. */
+const pollIntervalMs = 3000
 
 const groupsOf = (page: Page) => page.groups.flatMap((g) => [g, ...(page.folded?.[g.id] ?? [])])
 
-/** The loaded pages. The groups of one request are folded under the first of them, the lead, and are rows only while the lead is unfolded. */
+/**
+ * Holds the loaded pages of the alert list. Several alert groups can come from the same captured request. The first of
+ * them is the lead, and the others are folded under it. Folded groups are rows only while their lead is unfolded.
+ */
 export function useLoadedPages() {
   const topLevelIds = shallowRef<string[]>([])
   const buckets = shallowRef<Bucket[]>([])
   const unfolded = shallowReactive(new Set<string>())
-  // These maps are not reactive, because they may hold 100 000 entries. Every reader must also read `changes`.
+  // These maps are not reactive, because they may hold 100 000 entries. `revision` counts their changes instead,
+  // and every reader must read it to be updated.
   const groups = new Map<string, Group>()
   const foldedIdsByLead = new Map<string, string[]>()
-  const leadIds = new Map<string, string>()
-  const changes = ref(0)
+  const leadIdByFoldedId = new Map<string, string>()
+  const revision = ref(0)
 
-  const groupOf = (id: string) => (changes.value ? groups.get(id) : undefined)
+  const groupOf = (id: string) => (revision.value ? groups.get(id) : undefined)
   const ids = computed(() =>
     unfolded.size
       ? topLevelIds.value.flatMap((id) => (unfolded.has(id) ? [id, ...(foldedIdsByLead.get(id) ?? [])] : id))
       : topLevelIds.value,
   )
   const indexById = computed(() => new Map(ids.value.map((id, i) => [id, i])))
-  const rows = computed(() => (changes.value ? ids.value.map((id) => groups.get(id)!) : []))
+  const rows = computed(() => (revision.value ? ids.value.map((id) => groups.get(id)!) : []))
   const foldedUnder = (id: string) =>
-    (changes.value ? (foldedIdsByLead.get(id) ?? []) : []).map((other) => groups.get(other)!)
-  const leadOf = (id: string) => leadIds.get(id) ?? id
+    (revision.value ? (foldedIdsByLead.get(id) ?? []) : []).map((other) => groups.get(other)!)
+  const leadOf = (id: string) => leadIdByFoldedId.get(id) ?? id
 
   return {
     rows,
@@ -48,91 +54,101 @@ export function useLoadedPages() {
     /** How many rows unfolding has added. */
     added: computed(() => ids.value.length - topLevelIds.value.length),
     clear() {
-      for (const map of [groups, foldedIdsByLead, leadIds]) map.clear()
+      for (const map of [groups, foldedIdsByLead, leadIdByFoldedId]) map.clear()
       topLevelIds.value = []
       buckets.value = []
     },
     append(page: Page) {
-      const fresh = page.groups.flatMap((g) => {
-        const [lead, ...rest] = [g, ...(page.folded?.[g.id] ?? [])].filter((one) => !groups.has(one.id))
+      // A group that an earlier page contained is skipped. If it was the lead, the next group becomes the lead.
+      const newLeadIds = page.groups.flatMap((g) => {
+        const [lead, ...rest] = [g, ...(page.folded?.[g.id] ?? [])].filter((group) => !groups.has(group.id))
         if (!lead) return []
-        for (const one of [lead, ...rest]) groups.set(one.id, one)
-        for (const one of rest) leadIds.set(one.id, lead.id)
+        for (const group of [lead, ...rest]) groups.set(group.id, group)
+        for (const group of rest) leadIdByFoldedId.set(group.id, lead.id)
         if (rest.length)
           foldedIdsByLead.set(
             lead.id,
-            rest.map((one) => one.id),
+            rest.map((group) => group.id),
           )
         return lead.id
       })
-      const known = new Set(buckets.value.map((b) => b.id))
-      topLevelIds.value = topLevelIds.value.concat(fresh)
-      buckets.value = buckets.value.concat(page.buckets?.filter((b) => !known.has(b.id)) ?? [])
-      changes.value++
+      const knownBucketIds = new Set(buckets.value.map((b) => b.id))
+      topLevelIds.value = topLevelIds.value.concat(newLeadIds)
+      buckets.value = buckets.value.concat(page.buckets?.filter((b) => !knownBucketIds.has(b.id)) ?? [])
+      revision.value++
     },
     update(current: Group[]) {
       for (const g of current) if (groups.has(g.id)) groups.set(g.id, g)
-      changes.value++
+      revision.value++
     },
     folding: reactive({
       unfolded,
       foldedUnder,
       leadOf,
       /** Reports whether a group is folded under a lead. */
-      isNested: (id: string) => leadIds.has(id),
+      isNested: (id: string) => leadIdByFoldedId.has(id),
       toggle(id: string) {
         if (unfolded.has(id)) unfolded.delete(id)
         else if (foldedIdsByLead.has(id)) unfolded.add(id)
       },
       reveal(id: string) {
-        if (leadIds.has(id)) unfolded.add(leadOf(id))
+        if (leadIdByFoldedId.has(id)) unfolded.add(leadOf(id))
       },
       /** Returns the groups that an action on some rows affects: a lead includes all groups folded under it. */
-      withFoldedGroups: (list: Group[]) => [
-        ...new Map(list.flatMap((g) => [g, ...foldedUnder(g.id)]).map((g) => [g.id, g])).values(),
-      ],
+      withFoldedGroups(list: Group[]) {
+        const withDuplicates = list.flatMap((g) => [g, ...foldedUnder(g.id)])
+        return [...new Map(withDuplicates.map((g) => [g.id, g])).values()]
+      },
     }),
   }
 }
 
-/** The rows or buckets of the list. While `still` is true, no row moves: visible groups are updated in place, and new ones are only counted. */
-export function useAlertRows(still: Ref<boolean>, visibleIds: () => string[]) {
+/**
+ * Loads the rows or buckets of the alert list. While `frozen` is true, no row moves: visible groups are updated in
+ * place, and new ones are only counted.
+ */
+export function useAlertRows(frozen: Ref<boolean>, visibleIds: () => string[]) {
   const { filter, range, query } = useAlertFilter()
-  const view = useListLayout()
+  const layout = useListLayout()
   const loaded = useLoadedPages()
   const { rows, buckets } = loaded
   const nextPageCursor = ref<string>()
-  // The filter and view, as JSON, for which the shown rows were loaded.
-  const shownFor = ref('')
-  const currentQueryKey = () => JSON.stringify([filter, view.query()])
+  // The filter and layout, as JSON, for which the shown rows were loaded.
+  const shownQueryKey = ref('')
+  const currentQueryKey = () => JSON.stringify([filter, layout.query()])
+  // New alerts do not trigger a refresh before this time.
   let noRefreshUntil = 0
 
   const firstPageRequest = useLoad(
     async (o) => {
-      const [askedFor, began] = [currentQueryKey(), Date.now()]
+      const [queryKey, began] = [currentQueryKey(), Date.now()]
       noRefreshUntil = Infinity
       try {
         return {
           ...(await unwrap(
             client.GET('/api/v1/triage/groups', {
               ...o,
-              params: { query: { ...query(), ...view.query(), limit: firstPageSize } },
+              params: { query: { ...query(), ...layout.query(), limit: firstPageSize } },
             }),
           )),
-          askedFor,
+          askedFor: queryKey,
         }
       } finally {
-        noRefreshUntil = Date.now() + 4 * (Date.now() - began) // in an alert flood, a page keeps the node busy for at most a fifth of the time
+        // Pause four times as long as the request took. In an alert flood, this list then keeps the node busy for at
+        // most a fifth of the time.
+        noRefreshUntil = Date.now() + 4 * (Date.now() - began)
       }
     },
     { every: pollIntervalMs, watch: currentQueryKey },
   )
   const visibleRowsRequest = useLoad(
     async (o) => {
-      const id = still.value ? visibleIds().slice(0, 100) : []
-      return id.length
-        ? (await unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), id } } }))).groups
-        : []
+      const ids = frozen.value ? visibleIds().slice(0, 100) : []
+      if (!ids.length) return []
+      const listing = await unwrap(
+        client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), id: ids } } }),
+      )
+      return listing.groups
     },
     { every: pollIntervalMs },
   )
@@ -142,24 +158,24 @@ export function useAlertRows(still: Ref<boolean>, visibleIds: () => string[]) {
     loaded.clear()
     loaded.append(firstPageRequest.data.value)
     nextPageCursor.value = firstPageRequest.data.value.next
-    shownFor.value = firstPageRequest.data.value.askedFor
+    shownQueryKey.value = firstPageRequest.data.value.askedFor
   }
   const isEmpty = () => !rows.value.length && !buckets.value.length
-  watch([firstPageRequest.data, still], ([listing]) => {
-    if (!still.value || isEmpty() || listing?.askedFor !== shownFor.value) showNewest()
+  watch([firstPageRequest.data, frozen], ([listing]) => {
+    if (!frozen.value || isEmpty() || listing?.askedFor !== shownQueryKey.value) showNewest()
   })
   watch(visibleRowsRequest.data, (groups = []) => groups.length && loaded.update(groups))
 
   const nextPageAction = useAction()
   async function loadNextPage() {
-    const [after, askedFor] = [nextPageCursor.value, currentQueryKey()]
-    if (!after || askedFor !== shownFor.value) return
+    const [after, queryKey] = [nextPageCursor.value, currentQueryKey()]
+    if (!after || queryKey !== shownQueryKey.value) return
     await nextPageAction.run(async () => {
       const limit = Math.min(Math.max(2 * rows.value.length, firstPageSize), maxPageSize)
       const page = await unwrap(
-        client.GET('/api/v1/triage/groups', { params: { query: { ...query(), ...view.query(), after, limit } } }),
+        client.GET('/api/v1/triage/groups', { params: { query: { ...query(), ...layout.query(), after, limit } } }),
       )
-      if (after !== nextPageCursor.value || askedFor !== shownFor.value) return // the list was reloaded meanwhile
+      if (after !== nextPageCursor.value || queryKey !== shownQueryKey.value) return // the list was reloaded meanwhile
       loaded.append(page)
       nextPageCursor.value = page.next
     })
@@ -176,8 +192,12 @@ export function useAlertRows(still: Ref<boolean>, visibleIds: () => string[]) {
 
   return {
     ...loaded,
-    shownFor,
+    shownFor: shownQueryKey,
     listing: firstPageRequest.data,
+    /**
+     * The number of rows in all pages. The node sends `rows` when it folds or buckets groups, and `total` counts
+     * groups.
+     */
     total: computed(
       () => (firstPageRequest.data.value?.rows ?? firstPageRequest.data.value?.total ?? 0) + loaded.added.value,
     ),
@@ -186,7 +206,8 @@ export function useAlertRows(still: Ref<boolean>, visibleIds: () => string[]) {
     /** The number of new groups that are not shown yet. */
     waiting: computed(() => {
       if (!firstPageRequest.data.value) return 0
-      const newestFirst = view.sort === 'time' && view.order === 'desc'
+      const newestFirst = layout.sort === 'time' && layout.order === 'desc'
+      // A group that is older than the last loaded row is not new: it belongs to a later page.
       const oldest = nextPageCursor.value && newestFirst ? Date.parse(rows.value.at(-1)?.last ?? '') : -Infinity
       const n = groupsOf(firstPageRequest.data.value).filter(
         (g) => !loaded.groupOf(g.id) && Date.parse(g.last) > oldest,

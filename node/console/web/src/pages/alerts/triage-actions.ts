@@ -9,26 +9,32 @@ import { nameOf, siteOf, isUnreachable } from '../../tree'
 import { formatCount, formatNames } from '../../words/format'
 import { translateServerText } from '../../words/server-text'
 
-/** How many groups one call may name. */
+/** The maximum number of alert groups in one API request. */
 export const maxBulkGroups = 500
 
+/** The key for each action (verb). `take` claims a group, `false` marks a false positive, and `hand` reassigns it. */
 export const verbShortcuts = { take: 'a', false: 'f', block: 'b', note: 'n', hand: 'h', close: 'c' }
 
 /** The actions allowed on all groups that match a filter. None of them blocks traffic or suppresses a rule. */
 export const selectAllVerbs = ['take', 'close', 'false', 'note', 'hand'] as const
 
+/** An action with its options, without the groups that it applies to. */
 type Details = Omit<Decision, 'groups'>
+/** A completed action on one group. It is needed to undo that action. */
 type Receipt = Schemas['TriageReceipt']
 type Refusal = Schemas['TriageRefusal']
 export interface Host {
   address: string
   asset?: string
+  /** Whether the address belongs to the site's own network. */
   own: boolean
 }
+/** The state of the dialog that asks for an action's input, such as a note or an assignee. */
 export interface DecisionPrompt {
   verb: Verb
   ids: string[]
   groups: Group[]
+  /** Set if the action applies to all groups that match the filter. Groups before the time `partial` are missing. */
   matches?: { limit: number; partial?: string }
   /** The actions that were completed before the submission failed. */
   done?: Receipt[]
@@ -42,8 +48,9 @@ const splitIntoBatches = <T>(list: T[]) =>
   )
 
 /**
- * Returns the hosts that an action would block, the site's own first. The node knows more of the site's own hosts and refuses them with the code
- * `confirm`. Asking first avoids a second approval.
+ * Returns the hosts that an action would block, the site's own first, so that the user can confirm them in advance. The
+ * node may recognise more hosts as the site's own, and refuses those with the code `confirm`. The action must then be
+ * sent again, and may need approval again.
  */
 function hostsOf(verb: Verb, groups: Group[]): Host[] {
   return distinctHosts(
@@ -57,6 +64,7 @@ function hostsOf(verb: Verb, groups: Group[]): Host[] {
 
 /** Returns one host for each address, the site's own first. An address is the site's own if any entry says so. */
 function distinctHosts(hosts: Host[]): Host[] {
+  // The map keeps the last entry for each address.
   const ownLast = hosts.sort((a, b) => Number(a.own) - Number(b.own))
   const byAddress = new Map(ownLast.map((h) => [h.address, h]))
   return [...byAddress.values()].sort((a, b) => Number(b.own) - Number(a.own))
@@ -64,25 +72,36 @@ function distinctHosts(hosts: Host[]): Host[] {
 
 /** Runs triage actions on groups: immediately if no input is needed, otherwise after a dialog. Every action can be undone. */
 export function useTriageActions(list: {
+  /** Reloads the list. */
   changed: () => unknown
   /** Adds the groups that are folded under the given ones. */
   withFoldedGroups: (groups: Group[]) => Group[]
+  /** Returns the group whose panel is open. */
   open: () => Group | undefined
 }) {
   const { t } = useI18n()
   const { run, error } = useAction()
   const prompt = shallowRef<DecisionPrompt>()
+  /** The refusals of the last action. `ids` lists the groups that were refused because another user holds them. */
   const lastRefusals = shallowRef<{ details: Details; ids: string[]; refused: Refusal[] }>()
+  /** The state of the dialog that confirms the hosts to block. `doubt` says why the block may have no effect. */
   const confirming = shallowRef<{ details: Details; ids: string[]; hosts: Host[]; doubt: string; done: Receipt[] }>()
   const progress = ref('')
   let queueTail = Promise.resolve(true)
 
   /** Key presses can come faster than commits, so actions are queued and none is lost. */
   const enqueue = (action: () => Promise<unknown>) => (queueTail = queueTail.then(() => run(action)))
-  /** A confirmation applies to the dialog that was shown when it was given. A double click must not confirm the dialog that its first click opened. */
-  function enqueueAnswer<T>(shown: ShallowRef<T | undefined>, action: (asked: T) => Promise<unknown>) {
-    const asked = shown.value
-    return (queueTail = queueTail.then(() => !!asked && asked === shown.value && run(() => action(asked))))
+  /**
+   * Queues the submission of a dialog. It is dropped if the dialog has closed or changed by its turn. Otherwise the
+   * second click of a double click could confirm a dialog that the first click opened.
+   */
+  function enqueueAnswer<T>(dialog: ShallowRef<T | undefined>, action: (submitted: T) => Promise<unknown>) {
+    const submitted = dialog.value
+    queueTail = queueTail.then(() => {
+      if (!submitted || submitted !== dialog.value) return false
+      return run(() => action(submitted))
+    })
+    return queueTail
   }
 
   async function undo(receipts: Receipt[]) {
@@ -123,34 +142,43 @@ export function useTriageActions(list: {
     toast([doneText, doubt].filter(Boolean).join(t('alertlist.and')), () => undo(done), { warning: !!doubt })
   }
 
-  /** `asked` is the dialog being submitted; another may open meanwhile. One undo also reverts the actions that were completed earlier. */
-  async function submitDecision(details: Details, ids: string[], asked?: { done?: Receipt[] }) {
-    const doneEarlier = asked?.done ?? []
+  /**
+   * Sends an action for the groups `ids` in batches, and reports the result. `submittedDialog` is the state of the
+   * dialog that the action came from; the user may close it or open another meanwhile. Its `done` lists the actions of
+   * earlier attempts, so that one undo reverts those too.
+   */
+  async function submitDecision(details: Details, ids: string[], submittedDialog?: { done?: Receipt[] }) {
+    const doneEarlier = submittedDialog?.done ?? []
     // Returns the ref of the submitted dialog, if that dialog is still open.
-    const dialog = () => asked && [prompt, confirming].find((shown) => shown.value === asked)
+    const findOpenDialog = () =>
+      submittedDialog && [prompt, confirming].find((shown) => shown.value === submittedDialog)
     const path = blocksTraffic(details.verb) || details.suppress ? '/api/v1/triage/orders' : '/api/v1/triage/acts'
     const done = [...doneEarlier]
     const refusals: Refusal[] = []
-    let sent = 0
+    let sentCount = 0
     try {
       for (const groups of splitIntoBatches(ids)) {
-        if (sent && asked && !dialog()) break // cancelled
+        const cancelled = submittedDialog && !findOpenDialog()
+        if (sentCount && cancelled) break
         if (ids.length > maxBulkGroups)
-          progress.value = t('alertlist.all.progress', { n: formatCount(sent), all: formatCount(ids.length) })
+          progress.value = t('alertlist.all.progress', { n: formatCount(sentCount), all: formatCount(ids.length) })
         const outcome = await unwrap(client.POST(path, { body: { ...details, groups } }))
         done.push(...outcome.done)
         refusals.push(...outcome.refused)
-        sent += groups.length
+        sentCount += groups.length
       }
     } catch (e) {
-      if (sent && prompt.value && prompt.value === asked) prompt.value = { ...prompt.value, ids: ids.slice(sent), done } // only the remaining groups are retried
+      // The dialog stays open, and a retry sends only the remaining groups.
+      if (sentCount && prompt.value && prompt.value === submittedDialog)
+        prompt.value = { ...prompt.value, ids: ids.slice(sentCount), done }
       throw e
     } finally {
       progress.value = ''
-      if (done.length > doneEarlier.length) showToast(details, done) // even if a later batch fails, so that completed actions can be undone
+      // The toast is shown even if a later batch fails, so that the completed actions can be undone.
+      if (done.length > doneEarlier.length) showToast(details, done)
     }
-    const answered = dialog()
-    if (answered) answered.value = undefined
+    const dialogToClose = findOpenDialog()
+    if (dialogToClose) dialogToClose.value = undefined
     const unconfirmed = refusals.filter((r) => r.code === 'confirm')
     const refused = refusals.filter((r) => r.code !== 'confirm')
     if (unconfirmed.length) {
@@ -193,12 +221,14 @@ export function useTriageActions(list: {
     contestedVerb: computed(() => (lastRefusals.value?.ids.length ? lastRefusals.value.details.verb : undefined)),
     /** The number of other groups affected by a decision on the open group. */
     otherAffectedCount: computed(() => Math.max(0, list.withFoldedGroups([list.open()].filter((g) => !!g)).length - 1)),
+    /** Starts an action on some rows. `address` is the address to block, if the user has already chosen one. */
     begin(verb: Verb, rows: Group[], address?: string) {
       dismiss()
       const groups = list.withFoldedGroups(rows)
       const ids = groups.map((g) => g.id)
       const hosts = address || !blocksTraffic(verb) ? [] : hostsOf(verb, groups)
-      if (verb === 'false' || verb === 'note' || verb === 'hand') prompt.value = { verb, ids, groups }
+      const needsInput = verb === 'false' || verb === 'note' || verb === 'hand'
+      if (needsInput) prompt.value = { verb, ids, groups }
       else if (hosts.length > 1 || hosts[0]?.own) askToConfirm({ verb }, ids, hosts)
       else void enqueue(() => submitDecision({ verb, address }, ids))
     },
@@ -212,6 +242,7 @@ export function useTriageActions(list: {
           limit,
           partial,
         } = await unwrap(client.GET('/api/v1/triage/matches', { params: { query } }))
+        // If more groups match than `limit`, the node returns only their `total`.
         if (ids.length) prompt.value = { verb, ids, groups: [], matches: { limit, partial } }
         else
           error.value = total
@@ -219,14 +250,15 @@ export function useTriageActions(list: {
             : t('alerts.no_match')
       }),
     confirm: () =>
-      enqueueAnswer(confirming, (asked) =>
+      enqueueAnswer(confirming, (submittedDialog) =>
         submitDecision(
-          { ...asked.details, confirm: asked.hosts.filter((h) => h.own).map((h) => h.address) },
-          asked.ids,
-          asked,
+          { ...submittedDialog.details, confirm: submittedDialog.hosts.filter((h) => h.own).map((h) => h.address) },
+          submittedDialog.ids,
+          submittedDialog,
         ),
       ),
-    answer: (details: Details) => enqueueAnswer(prompt, (asked) => submitDecision(details, asked.ids, asked)),
+    answer: (details: Details) =>
+      enqueueAnswer(prompt, (submittedDialog) => submitDecision(details, submittedDialog.ids, submittedDialog)),
     /** Repeats the refused action, overriding the other user's claim. */
     overrideClaim: () =>
       enqueueAnswer(lastRefusals, ({ details, ids }) => submitDecision({ ...details, over: true }, ids)),

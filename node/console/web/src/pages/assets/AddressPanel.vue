@@ -24,22 +24,34 @@ import { formatTime, formatCount } from '../../words/format'
 import { formatDateTime } from '../../words/time'
 
 /**
- * The details of an address. An internal one shows its asset, services, alerts, vulnerabilities, logins and connections. An external one shows its
- * threat, verdict, logins and when it was first seen.
+ * The details of an IP address. For an internal address it shows the asset, services, alerts, vulnerabilities, logins
+ * and connections. For an external address it shows the threat, verdict, logins and when it was first seen.
  */
 const { ip, scope } = defineProps<{ ip: string; scope: string }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
+/**
+ * Loads the profile of the address. `inside` is true for an internal address. `groups` counts its alert groups of the
+ * last day, and `elsewhere` lists the other sites that have an asset with this address.
+ */
 const loadProfile = (o: CallOptions) =>
   unwrap(client.GET('/api/v1/inventory/{ip}', { ...o, params: { path: { ip }, query: { scope } } }))
-const { data: page, error: loadError, reload } = useLoad(loadProfile, { every: 10_000 })
-const row = computed(() => page.value?.row)
+const { data: profile, error: loadError, reload } = useLoad(loadProfile, { every: 10_000 })
+/**
+ * The inventory row. `asset` is the entry that a user has registered, and `machine` is the host that was discovered on
+ * the network. `standing` is 'known' if both exist. `twins` are further registered assets that are the same machine.
+ */
+const row = computed(() => profile.value?.row)
 const registeredAsset = computed(() => row.value?.asset)
 const canEdit = computed(() => row.value && row.value.site === tree.root?.site && hasRight('triage'))
 const { data: contacts } = useContacts(() => row.value?.site ?? '')
-const unit = computed(() => contacts.value?.units.find((u) => u.name === row.value?.unit)?.id)
-const people = computed(() => contacts.value?.persons.filter((p) => p.filed && p.unit && p.unit === unit.value) ?? [])
+/** The unit is the organisation that owns the asset. */
+const unitId = computed(() => contacts.value?.units.find((u) => u.name === row.value?.unit)?.id)
+/** The persons to call. `filed` says whether a person is registered as the unit's leader or as its responder. */
+const unitContacts = computed(
+  () => contacts.value?.persons.filter((p) => p.filed && p.unit && p.unit === unitId.value) ?? [],
+)
 
 async function loadOpenCases(o: CallOptions) {
   if (!hasRight('cases')) return
@@ -50,7 +62,8 @@ async function loadOpenCases(o: CallOptions) {
 }
 const { data: openCases } = useLoad(loadOpenCases)
 const incident = computed(() => openCases.value?.find((c) => c.kind === 'incident'))
-const severeAlertCount = computed(() => page.value?.alerts.filter((g) => g.level <= 2 && g.state === 'open').length)
+const severeAlertCount = computed(() => profile.value?.alerts.filter((g) => g.level <= 2 && g.state === 'open').length)
+/** Pairs of a translation key and a value. Empty values are left out. */
 const facts = computed(() => {
   const { asset, machine, twins, unit } = row.value ?? {}
   return Object.entries({
@@ -71,6 +84,16 @@ const facts = computed(() => {
     'found.first': machine && formatDateTime(machine.first),
   }).filter(([, value]) => value)
 })
+const registrationText = computed(() => {
+  const asset = registeredAsset.value
+  if (!row.value || !asset) return ''
+  const { site } = row.value
+  return t(site === tree.root?.site ? 'assets.version' : 'assets.filed', {
+    n: asset.version,
+    at: formatDateTime(asset.changed!),
+    site: nameOf(site),
+  })
+})
 
 const editing = ref<Partial<Schemas['DirectoryAsset']>>()
 const registerAsset = () =>
@@ -78,13 +101,14 @@ const registerAsset = () =>
     ip,
     name: row.value?.machine?.names?.[0],
     place: row.value?.machine?.zone,
-    unit: unit.value,
+    unit: unitId.value,
     importance: 'general',
   })
 function reloadAndNotify() {
   void reload()
   emit('done')
 }
+/** Saves the asset unchanged, which records that a user has checked the entry. */
 async function markAsChecked() {
   await unwrap(client.POST('/api/v1/directory/assets', { body: registeredAsset.value! }))
   toast(t('assets.was_checked'))
@@ -101,7 +125,7 @@ async function forgetMachine() {
   <ContentSection>
     <p class="spread second">
       <span class="inline">
-        {{ page && !row ? t(page.inside ? 'found.vacant' : 'found.outside') : ip }}
+        {{ profile && !row ? t(profile.inside ? 'found.vacant' : 'found.outside') : ip }}
         <span v-if="registeredAsset" class="tag">
           {{ t(`assets.importance.${registeredAsset.importance || 'general'}`) }}
         </span>
@@ -112,20 +136,12 @@ async function forgetMachine() {
         <CloseButton @click="emit('close')" />
       </span>
     </p>
-    <template v-if="page">
+    <template v-if="profile">
       <h2 class="title">{{ row ? assetTitle(row) : ip }}</h2>
       <p class="second">
         <b v-if="severeAlertCount" class="bad">{{ t('assets.grave', { n: severeAlertCount }) }}</b>
         {{ row && row.standing !== 'known' ? t(`found.standing.${row.standing}`) : '' }}
-        {{
-          row && registeredAsset
-            ? t(row.site === tree.root?.site ? 'assets.version' : 'assets.filed', {
-                n: registeredAsset.version,
-                at: formatDateTime(registeredAsset.changed!),
-                site: nameOf(row.site),
-              })
-            : ''
-        }}
+        {{ registrationText }}
       </p>
       <p class="inline wraps">
         <button v-if="canEdit && !registeredAsset" class="button main" @click="registerAsset">
@@ -137,7 +153,7 @@ async function forgetMachine() {
         <RouterLink
           v-if="hasRight('alerts')"
           class="button"
-          :to="{ path: '/search', query: { scope, in: 'events', span: '24h', q: page.searches.traffic } }"
+          :to="{ path: '/search', query: { scope, in: 'events', span: '24h', q: profile.searches.traffic } }"
         >
           {{ t('assets.traffic') }}
         </RouterLink>
@@ -147,16 +163,16 @@ async function forgetMachine() {
         </template>
         <button v-else-if="canEdit" class="button" @click="run(forgetMachine)">{{ t('found.forget') }}</button>
       </p>
-      <p v-if="page.elsewhere" class="inline wraps note">
+      <p v-if="profile.elsewhere" class="inline wraps note">
         {{ t('found.elsewhere') }}
-        <RouterLink v-for="site in page.elsewhere" :key="site" :to="addressLink(ip, site)">
+        <RouterLink v-for="site in profile.elsewhere" :key="site" :to="addressLink(ip, site)">
           {{ nameOf(site) }}
         </RouterLink>
       </p>
     </template>
     <ErrorMessage :text="error || loadError" />
   </ContentSection>
-  <div v-if="page" class="blocks">
+  <div v-if="profile" class="blocks">
     <ContentSection v-if="row">
       <ul class="facts">
         <li v-for="[name, value] in facts" :key="name">
@@ -167,19 +183,19 @@ async function forgetMachine() {
     </ContentSection>
     <Services v-if="row" :row :scannable="!!canEdit" />
     <template v-if="hasRight('alerts')">
-      <ContentSection v-if="!page.inside" :title="t('found.verdict')">
+      <ContentSection v-if="!profile.inside" :title="t('found.verdict')">
         <Verdict :value="ip">
           <p class="note">{{ t('found.unlisted') }}</p>
         </Verdict>
       </ContentSection>
-      <ContentSection class="alerts" :title="t('rail.alerts')" :note="t('assets.day', { n: page.groups })">
+      <ContentSection class="alerts" :title="t('rail.alerts')" :note="t('assets.day', { n: profile.groups })">
         <template #end>
-          <RouterLink v-if="page.groups" :to="{ path: '/alerts', query: { scope, q: ip } }">
+          <RouterLink v-if="profile.groups" :to="{ path: '/alerts', query: { scope, q: ip } }">
             {{ t('assets.alerts') }}
           </RouterLink>
         </template>
         <RouterLink
-          v-for="g in page.alerts.slice(0, row ? 4 : 8)"
+          v-for="g in profile.alerts.slice(0, row ? 4 : 8)"
           :key="g.id"
           class="plain line"
           :to="`/alerts/${g.id}`"
@@ -190,7 +206,7 @@ async function forgetMachine() {
         </RouterLink>
       </ContentSection>
       <HostVulnerabilities v-if="row" :site="row.site" :host="ip" />
-      <StoredEvents :page />
+      <StoredEvents :page="profile" />
     </template>
     <ContentSection v-if="openCases?.length" :title="t('assets.cases')">
       <RouterLink v-for="c in openCases" :key="c.number" class="line" :to="casePath(c)">
@@ -199,8 +215,8 @@ async function forgetMachine() {
         <span class="note">{{ formatTermHeading(c.stage) }}</span>
       </RouterLink>
     </ContentSection>
-    <ContentSection v-if="people.length" :title="t('assets.call')" :note="row?.unit">
-      <p v-for="p in people" :key="p.id" class="line">
+    <ContentSection v-if="unitContacts.length" :title="t('assets.call')" :note="row?.unit">
+      <p v-for="p in unitContacts" :key="p.id" class="line">
         <span class="second">{{ t(`contacts.filed.${p.filed}`) }}</span>
         <span>{{ p.name }} {{ p.title }}</span>
         <a v-if="p.phone" :href="`tel:${p.phone}`">{{ p.phone }}</a>

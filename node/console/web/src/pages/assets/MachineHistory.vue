@@ -8,12 +8,15 @@ import { formatTime } from '../../words/format'
 /** The changes of a machine, and the attributes that identify it. */
 const { machine } = defineProps<{ machine: Schemas['FoundMachine'] }>()
 const { t } = useI18n()
-const describeChange = ({ what, port = '', from, to }: Schemas['FoundTurn']) =>
-  what === 'found' ? t(`found.source.${to}`) : `${port} ${[from, to].filter(Boolean).join(' → ')}`
+/**
+ * Describes a change, whose kind is in `what`. For the first discovery ('found'), `to` says how the machine was found.
+ */
+const describeChange = ({ what: kind, port = '', from, to }: Schemas['FoundTurn']) =>
+  kind === 'found' ? t(`found.source.${to}`) : `${port} ${[from, to].filter(Boolean).join(' → ')}`
 const fingerprints = () => [
-  ...(machine.marks ?? []),
-  ...(machine.prints ?? []),
-  ...(machine.services ?? []).flatMap((s) => (s.print ? `${s.port} ${s.print}` : [])),
+  ...(machine.marks ?? []), // unique IDs, such as the MAC address
+  ...(machine.prints ?? []), // fingerprints as a client, such as JA3
+  ...(machine.services ?? []).flatMap((s) => (s.print ? `${s.port} ${s.print}` : [])), // fingerprints of its services
 ]
 </script>
 
@@ -23,14 +26,14 @@ const fingerprints = () => [
     :title="t('found.history')"
     :note="formatList(machine.sources?.map((s) => t(`found.source.${s}`)))"
   >
-    <p v-for="(turn, i) in machine.history?.toReversed()" :key="i" class="line">
-      <span class="second">{{ t(`found.turn.${turn.what}`) }}</span>
-      <span>{{ describeChange(turn) }}</span>
-      <span class="note">{{ formatTime(turn.at) }}</span>
+    <p v-for="(change, i) in machine.history?.toReversed()" :key="i" class="line">
+      <span class="second">{{ t(`found.turn.${change.what}`) }}</span>
+      <span>{{ describeChange(change) }}</span>
+      <span class="note">{{ formatTime(change.at) }}</span>
     </p>
   </ContentSection>
   <ContentSection v-if="fingerprints().length" :title="t('found.prints')">
-    <p v-for="print in fingerprints()" :key="print" class="note mono">{{ print }}</p>
+    <p v-for="fingerprint in fingerprints()" :key="fingerprint" class="note mono">{{ fingerprint }}</p>
   </ContentSection>
 </template>
 

@@ -13,7 +13,11 @@ import { nameOf } from '../../tree'
 import { beijingOffsetMs, formatTime, formatCount, formatNames } from '../../words/format'
 import { formatDateTime } from '../../words/time'
 
-/** A summary of the stored events of an address. It is loaded only once, because every search is audited. */
+/**
+ * Summarizes the stored events of an IP address. It shows the logins, and then the peers of an internal address
+ * (`page.inside`) or the first sighting of an external one. `page.searches` holds the queries. They run only once,
+ * because every search is audited.
+ */
 const { page } = defineProps<{ page: Schemas['InventoryProfile'] }>()
 const { t } = useI18n()
 const maxShownRows = 4
@@ -22,34 +26,31 @@ const now = serverTime()
 
 async function search(o: CallOptions) {
   const { scope, logins, peers, traffic } = page.searches
-  const missing = new Set<string>()
+  const unansweredSites = new Set<string>()
   const daysAgo = (n: number) => new Date(now - n * dayMs).toISOString()
-  async function find(expr: string, more: Partial<Schemas['QueryRequest']>) {
+  async function find(expr: string, overrides: Partial<Schemas['QueryRequest']>) {
     const found = await runQuery(
-      { expr, scope, store: 'events', since: daysAgo(1), deadline_ns: timeoutSeconds * 1e9, ...more },
+      { expr, scope, store: 'events', since: daysAgo(1), deadline_ns: timeoutSeconds * 1e9, ...overrides },
       o,
     )
-    for (const s of found.sites) if (s.status !== 'answered') missing.add(nameOf(s.site))
+    for (const s of found.sites) if (s.status !== 'answered') unansweredSites.add(nameOf(s.site))
     return found
   }
   async function loadPeers() {
-    const top = { top: 'destination.ip', limit: maxPeers }
-    const today = (await find(peers, top)).top ?? []
-    const before = (await find(peers, { ...top, since: daysAgo(7), until: daysAgo(1) })).top ?? []
-    const hasFullHistory = before.length > 0 && before.length < maxPeers // without a complete history, no peer counts as new
-    return today
-      .map((p) => ({ ...p, fresh: hasFullHistory && !before.some((b) => b.value === p.value) }))
-      .sort((a, b) => Number(b.fresh) - Number(a.fresh))
+    const topDestinations = { top: 'destination.ip', limit: maxPeers }
+    const lastDayPeers = (await find(peers, topDestinations)).top ?? []
+    const earlierPeers = (await find(peers, { ...topDestinations, since: daysAgo(7), until: daysAgo(1) })).top ?? []
+    // A peer is new if the six days before did not have it. If their list is empty or truncated, no peer is new.
+    const hasFullHistory = earlierPeers.length > 0 && earlierPeers.length < maxPeers
+    return lastDayPeers
+      .map((p) => ({ ...p, isNew: hasFullHistory && !earlierPeers.some((b) => b.value === p.value) }))
+      .sort((a, b) => Number(b.isNew) - Number(a.isNew))
   }
-  const loadDailyCounts = async () =>
-    (
-      await find(traffic, {
-        since: daysAgo(180),
-        until: daysAgo(0),
-        step_ns: dayMs * 1e6,
-        offset_ns: -beijingOffsetMs * 1e6,
-      })
-    ).steps ?? []
+  async function loadDailyCounts() {
+    const dailySteps = { step_ns: dayMs * 1e6, offset_ns: -beijingOffsetMs * 1e6 } // days begin at Beijing midnight
+    const found = await find(traffic, { since: daysAgo(180), until: daysAgo(0), ...dailySteps })
+    return found.steps ?? []
+  }
   const loginsInLogs = await find(logins, { store: 'logs', limit: maxShownRows })
   const loginsInTraffic = await find(logins, { limit: maxShownRows })
   return {
@@ -59,7 +60,7 @@ async function search(o: CallOptions) {
     matched: loginsInLogs.matched + loginsInTraffic.matched,
     peers: page.inside ? await loadPeers() : [],
     days: page.inside ? [] : (await loadDailyCounts()).filter((s) => s.count),
-    missing: [...missing],
+    missing: [...unansweredSites],
   }
 }
 const { data, error } = useLoad(search)
@@ -69,7 +70,8 @@ const { data, error } = useLoad(search)
  */
 const firstSeenText = computed(() => {
   const day = data.value?.days[0]?.at
-  return page.met && (!day || dayOf(page.met.first) <= dayOf(day)) ? formatDateTime(page.met.first) : day && dayOf(day)
+  if (page.met && (!day || dayOf(page.met.first) <= dayOf(day))) return formatDateTime(page.met.first)
+  return day && dayOf(day)
 })
 function describeLogin(e: Record<string, string>) {
   const outcome = e['event.outcome'] ?? e['fengsui.db.outcome']
@@ -110,7 +112,7 @@ function describeLogin(e: Record<string, string>) {
       class="plain line"
       :to="addressLink(p.value, page.row?.site)"
     >
-      <b class="bad">{{ p.fresh ? t('found.new') : '' }}</b>
+      <b class="bad">{{ p.isNew ? t('found.new') : '' }}</b>
       <span>{{ p.value }}</span>
       <span class="note">{{ t('found.flows', { n: formatCount(p.count) }) }}</span>
     </RouterLink>

@@ -11,7 +11,11 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf, tree } from '../../tree'
 import { formatTime, formatCount, alertTitle } from '../../words/format'
 
-/** One system: its newest alerts, and the form that starts a trace. */
+/**
+ * The side panel of one monitored business system: its activity, its newest alerts, and the form that starts a trace. A
+ * trace finds out who accessed which data. It can only be started at the system's own site. `system.acts` counts
+ * operations, and `system.rows` counts the data rows that they read.
+ */
 const { system, days } = defineProps<{ system: Schemas['BusinessSystem']; days: number }>()
 defineEmits<{ trace: [TraceQuery] }>()
 const { t, locale } = useI18n()
@@ -25,13 +29,15 @@ async function loadAlerts(o: CallOptions) {
       params: { query: { q, origin: system.site, since: startOfLastDays(days), newest: true, limit: 50 } },
     }),
   )
-  return page.alerts.filter((a) => a.metadata?.business_system?.includes(system.name)) // the search also matches the name as a word within longer names
+  // The search also matches longer names that contain this name as a word, so keep only exact matches.
+  return page.alerts.filter((a) => a.metadata?.business_system?.includes(system.name))
 }
 const { data, error } = useLoad(loadAlerts, { every: 60_000, watch: () => [days, system.alerts] })
-const heading = (a: Alert) => alertTitle(a).replace(`${system.title}：`, '').replace(`${system.title}: `, '')
-const actor = (a: Alert) => [accountOf(a.entity), a.src_ip].filter(Boolean).join(' · ')
-const reason = (a: Alert) => a.metadata?.[locale.value === 'zh' ? 'why_zh' : 'why']?.join(' ')
+const titleWithoutSystem = (a: Alert) => alertTitle(a).replace(`${system.title}：`, '').replace(`${system.title}: `, '')
+const formatActor = (a: Alert) => [accountOf(a.entity), a.src_ip].filter(Boolean).join(' · ')
+const reasonOf = (a: Alert) => a.metadata?.[locale.value === 'zh' ? 'why_zh' : 'why']?.join(' ')
 
+/** A trace starts from a leaked value ("clue"), an account or an address. */
 const traceStartKinds = ['clue', 'account', 'address'] as const
 const traceStartKind = ref<(typeof traceStartKinds)[number]>('clue')
 const text = ref('')
@@ -78,10 +84,10 @@ const text = ref('')
       <SeverityIcon :severity="a.level" />
       <div>
         <RouterLink class="plain" :to="`/alerts/${a.id}`">
-          <b>{{ heading(a) }}</b>
+          <b>{{ titleWithoutSystem(a) }}</b>
         </RouterLink>
-        <p class="second">{{ reason(a) }}</p>
-        <p class="note">{{ formatTime(a.time) }} {{ actor(a) }}</p>
+        <p class="second">{{ reasonOf(a) }}</p>
+        <p class="note">{{ formatTime(a.time) }} {{ formatActor(a) }}</p>
       </div>
       <button v-if="isOwnSystem && a.events?.length" class="button small" @click="$emit('trace', { alert: a.id })">
         {{ t('business.trace.title') }}

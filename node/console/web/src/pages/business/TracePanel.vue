@@ -13,7 +13,13 @@ import { hasRight } from '../../session'
 import { toast } from '../../toast'
 import { toBeijingTime, formatTime, formatCount } from '../../words/format'
 
-/** A trace: the sessions with their users and machines, the facts that could not be determined, and access to its evidence package. */
+/**
+ * Shows the trace of a data leak in a business system: the sessions involved, with their users and machines. It can
+ * export an evidence package.
+ *
+ * `gaps` are the facts that could not be determined. `acts` counts operations, and `rows` counts the data rows read.
+ * `program` marks a session of a program rather than a person. `asked` marks a step that the query led to.
+ */
 const { traceQuery, days } = defineProps<{ traceQuery: TraceQuery; days: number }>()
 defineEmits<{ close: [] }>()
 const { t } = useI18n()
@@ -24,23 +30,23 @@ const { data, error, busy } = useLoad((o) => unwrap(client.POST('/api/v1/busines
 
 const joinParts = (...parts: (string | false | undefined)[]) => parts.filter(Boolean).join(' · ')
 const verdict = computed(() => {
-  const [s, ...others] = data.value?.sessions.filter((s) => s.account && !s.program) ?? []
-  if (!s) return t('business.trace.nobody')
+  const [session, ...others] = data.value?.sessions.filter((s) => s.account && !s.program) ?? []
+  if (!session) return t('business.trace.nobody')
   if (others.length) return t('business.trace.several', { n: others.length + 1 })
-  const where = s.machines.map((m) => m.host || m.asset || m.address).join(', ') || '?'
-  return t(s.inferred ? 'business.trace.likely' : 'business.trace.one', {
-    who: s.account,
+  const where = session.machines.map((m) => m.host || m.asset || m.address).join(', ') || '?'
+  return t(session.inferred ? 'business.trace.likely' : 'business.trace.one', {
+    who: session.account,
     where,
-    rows: formatCount(s.rows),
+    rows: formatCount(session.rows),
   })
 })
-const searchLinkOf = (x: Schemas['LeakStep']) => ({
+const searchLinkOf = (step: Schemas['LeakStep']) => ({
   path: '/search',
   query: {
-    in: x.store,
-    q: `event.id:=${x.event}`,
-    from: new Date(Date.parse(x.at) - 60_000).toJSON(),
-    to: new Date(Date.parse(x.at) + 60_000).toJSON(),
+    in: step.store,
+    q: `event.id:=${step.event}`,
+    from: new Date(Date.parse(step.at) - 60_000).toJSON(),
+    to: new Date(Date.parse(step.at) + 60_000).toJSON(),
   },
 })
 
@@ -116,26 +122,26 @@ async function exportEvidence() {
     <h3 class="region">{{ t('business.trace.course') }}</h3>
     <ol>
       <li
-        v-for="(x, k) in s.steps"
+        v-for="(step, k) in s.steps"
         :key="k"
         class="step"
-        :class="{ asked: x.asked && !traceQuery.account && !traceQuery.address }"
+        :class="{ asked: step.asked && !traceQuery.account && !traceQuery.address }"
       >
-        <RouterLink :to="searchLinkOf(x)">{{ toBeijingTime(x.at).slice(11, 19) }}</RouterLink>
+        <RouterLink :to="searchLinkOf(step)">{{ toBeijingTime(step.at).slice(11, 19) }}</RouterLink>
         <span>
-          {{ t(`business.verb.${x.verb}`) }} {{ x.resource }}
-          <span v-if="x.acts > 1" class="second">×{{ formatCount(x.acts) }}</span>
-          <span v-if="x.table || x.refused" class="tag">
+          {{ t(`business.verb.${step.verb}`) }} {{ step.resource }}
+          <span v-if="step.acts > 1" class="second">×{{ formatCount(step.acts) }}</span>
+          <span v-if="step.table || step.refused" class="tag">
             {{
               joinParts(
-                x.table && t('business.table'),
-                x.inferred && t('business.trace.guess'),
-                x.refused && t('business.trace.refused'),
+                step.table && t('business.table'),
+                step.inferred && t('business.trace.guess'),
+                step.refused && t('business.trace.refused'),
               )
             }}
           </span>
         </span>
-        <span v-if="x.rows">{{ t('business.trace.rows', { n: formatCount(x.rows) }) }}</span>
+        <span v-if="step.rows">{{ t('business.trace.rows', { n: formatCount(step.rows) }) }}</span>
       </li>
     </ol>
   </ContentSection>

@@ -14,7 +14,13 @@ import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { formatCount } from '../../words/format'
 
-/** Which accounts read which resources of one system, and at which hours. */
+/**
+ * Shows which accounts read which resources of one business system, and at which hours. The diagram joins readers on
+ * the left to resources on the right. A curve is wider the more data rows were read.
+ *
+ * In the response, `acts` counts all operations, and each of `uses` holds the totals of one reader on one resource.
+ * `named` is false if only roles are known, because account names stay at their own site.
+ */
 const { system, days } = defineProps<{ system: Schemas['BusinessSystem']; days: number }>()
 defineEmits<{ trace: [TraceQuery] }>()
 const { t } = useI18n()
@@ -30,17 +36,22 @@ const { data, error } = useLoad(
   { watch: () => [days, system.acts] },
 )
 const maxEntriesPerSide = 11
+/** Each side of the diagram is a list of ends. An end without `use` combines the `count` entries that did not fit. */
 const graph = computed(() => buildFlows(data.value?.uses ?? [], maxEntriesPerSide))
-const hours = computed(() => data.value?.hours.map((n, hour) => ({ label: `${hour}:00`, values: [n] })) ?? [])
-const height = computed(() => 36 * Math.max(graph.value.readers.length, graph.value.resources.length))
+const hourBars = computed(() => data.value?.hours.map((n, hour) => ({ label: `${hour}:00`, values: [n] })) ?? [])
+const entryHeightPx = 36
+const height = computed(() => entryHeightPx * Math.max(graph.value.readers.length, graph.value.resources.length))
 const maxRows = computed(() => Math.max(1, ...graph.value.flows.map((f) => f.rows)))
 
-function curvePathOf(f: Flow) {
-  const [a, b] = [(f.from + 0.5) / graph.value.readers.length, (f.to + 0.5) / graph.value.resources.length].map(
-    (part) => part * height.value,
-  )
-  return `M0 ${a}C50 ${a} 50 ${b} 100 ${b}`
+const centreYOf = (index: number, entryCount: number) => ((index + 0.5) / entryCount) * height.value
+/** Returns the SVG curve of a flow. `from` is the index of its reader, and `to` is the index of its resource. */
+function curvePathOf(flow: Flow) {
+  const readerY = centreYOf(flow.from, graph.value.readers.length)
+  const resourceY = centreYOf(flow.to, graph.value.resources.length)
+  return `M0 ${readerY}C50 ${readerY} 50 ${resourceY} 100 ${resourceY}`
 }
+/** Returns a width from 1 to 20 pixels. */
+const strokeWidthOf = (flow: Flow) => 1 + 19 * Math.sqrt(flow.rows / maxRows.value)
 const hoveredEnd = ref<FlowEndpoint>()
 const isDimmed = (f: Flow) =>
   hoveredEnd.value &&
@@ -95,7 +106,7 @@ const columns = computed(() => [
             v-for="(f, i) in graph.flows"
             :key="i"
             :d="curvePathOf(f)"
-            :stroke-width="1 + 19 * Math.sqrt(f.rows / maxRows)"
+            :stroke-width="strokeWidthOf(f)"
             :class="{ alarmed: f.alerts, faint: isDimmed(f) }"
           />
         </svg>
@@ -120,7 +131,7 @@ const columns = computed(() => [
       <BarChart
         :title="t('business.hours')"
         :series="[{ name: t('business.acts'), tone: 'low' }]"
-        :bars="hours"
+        :bars="hourBars"
         :height="96"
         :ticks="8"
         axis

@@ -6,7 +6,10 @@ import { toBeijingTime } from '../../words/format'
 
 export type TraceQuery = Schemas['LeakQuestion']
 
-/** The subject of a trace. The clue is personal data, so it is the only part kept out of the URL and the browser's history. */
+/**
+ * Holds the subject of a trace, which investigates a data leak in a business system. The subject is an alert, an
+ * account, an address or a clue. The clue is personal data, so it is kept out of the URL and the browser's history.
+ */
 export function useTraceQuery() {
   const parts = Object.entries({
     alert: useParam('alert'),
@@ -24,7 +27,9 @@ export function useTraceQuery() {
   return { traceQuery, setTraceQuery }
 }
 
-/** Returns the query for an actor, which is an address when the log names no account. */
+/**
+ * Returns the query for an actor. An actor is an account name, or an IPv4 or IPv6 address if the log names no account.
+ */
 export const queryForActor = (actor: string): TraceQuery =>
   /^(\d+\.){3}\d+$|:.*:/.test(actor) ? { address: actor } : { account: actor }
 
@@ -32,5 +37,5 @@ export const queryForActor = (actor: string): TraceQuery =>
 export const startOfLastDays = (days: number) =>
   `${toBeijingTime(serverTime() - (days - 1) * 86_400_000).slice(0, 10)}T00:00:00+08:00`
 
-/** The account in the entity of a business system's alert. */
+/** Extracts the account from the `entity` of a business system's alert, which reads "user:ACCOUNT, system:…". */
 export const accountOf = (entity = '') => /^user:(.*), system:/.exec(entity)?.[1]

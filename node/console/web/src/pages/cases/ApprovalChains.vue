@@ -2,12 +2,15 @@
 import { useI18n } from 'vue-i18n'
 import type { CaseView } from './case-details'
 import ApprovalSteps from './ApprovalSteps.vue'
+import type { Schemas } from '../../api/client'
 import { formatTermHeading } from '../../cases'
 import ContentSection from '../../parts/ContentSection.vue'
 
-/** The approval chains of a case. A chain that needs no action now is collapsed. */
+/** The approval chains of a case. If there are several, those that need no action now are collapsed. */
 defineProps<{ view: CaseView }>()
 const { t } = useI18n()
+/** A step's `offer` is the action on it, and a `refusal` says why that action is not allowed yet. */
+const needsAction = (chain: Schemas['CaseChain']) => chain.steps.some((s) => s.offer && !s.offer.refusal)
 </script>
 
 <template>
@@ -16,7 +19,7 @@ const { t } = useI18n()
       v-for="c in view.chains"
       :key="c.subject.en"
       :data-chain="c.subject.en"
-      :open="view.chains.length === 1 || c.steps.some((s) => s.offer && !s.offer.refusal)"
+      :open="view.chains.length === 1 || needsAction(c)"
     >
       <summary>
         <b>{{ formatTermHeading(c.subject) }}</b>

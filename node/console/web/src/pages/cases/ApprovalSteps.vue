@@ -8,8 +8,11 @@ import { formatTermHeading, joinParts } from '../../cases'
 import StepList from '../../parts/StepList.vue'
 
 /**
- * The steps of an approval chain: who has approved, and who is next. Another authority's approval by phone is recorded here, with its signature still
- * due.
+ * The steps of an approval chain: who has approved, and who is next.
+ *
+ * A step's `offer` is the action that the node allows on it. A `foreign` offer belongs to a role that the user does not
+ * hold. The user then records an approval that was given by telephone or on paper, and `stated` names the person who
+ * gave it. An `unsigned` step still needs a signature.
  */
 const { steps, subject } = defineProps<{ steps: Schemas['CaseStep'][]; subject: string }>()
 const { t } = useI18n()

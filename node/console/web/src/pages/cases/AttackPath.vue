@@ -10,24 +10,32 @@ import { formatMinute } from '../../words/time'
 type Hop = Schemas['CaseHop']
 
 /**
- * The path of an attack. A hop that starts where the previous one ended continues on the same line, up to two hops a line. An asset's reply to an
- * unknown address ends its line, because the attack did not continue from there through the attacker.
+ * Draws the path of an attack as hosts joined by arrows. Each hop is one arrow from a source to a target, labelled with
+ * its time and its method (`how`). The address that the case is about (`view.address`) is highlighted.
  */
 const { hops, view } = defineProps<{ hops: Hop[]; view: CaseView }>()
 const { t } = useI18n()
+/**
+ * The hops, arranged in lines of at most two. A hop continues a line if it starts where that line ends. A hop from a
+ * known asset to an unknown address ends its line: it is a reply to the attacker, and the attack does not continue
+ * through the attacker.
+ */
 const lines = computed(() => {
   const all: Hop[][] = []
   for (const hop of hops) {
-    const last = all.at(-1)
-    if (last?.length === 1 && last[0]!.target === hop.source && !goesToUnknownAddress(last[0]!)) last.push(hop)
+    const lastLine = all.at(-1)
+    const soleHop = lastLine?.length === 1 ? lastLine[0] : undefined
+    const continuesLine = soleHop && soleHop.target === hop.source && !goesToUnknownAddress(soleHop)
+    if (continuesLine) lastLine!.push(hop)
     else all.push([hop])
   }
   return all
 })
 const limit = ref(3)
-const assetAt = (address: string) =>
+const assetNameAt = (address: string) =>
   (address === view.address && view.asset?.name) || hops.find((h) => h.target === address && h.asset)?.asset
-const goesToUnknownAddress = (hop: Hop) => assetAt(hop.source) && !assetAt(hop.target)
+const goesToUnknownAddress = (hop: Hop) => assetNameAt(hop.source) && !assetNameAt(hop.target)
+/** Lists the hosts of a line, each with the hop that leads to it. The first host has none. */
 const hostsOnLine = (line: Hop[]) => [
   { address: line[0]!.source, hop: undefined },
   ...line.map((hop) => ({ address: hop.target, hop })),
@@ -47,8 +55,8 @@ const hostsOnLine = (line: Hop[]) => [
           <span class="clip" :title="hop.how">{{ hop.how }}</span>
         </OptionalLink>
         <p>
-          <b :class="{ bad: address === view.address }">{{ assetAt(address) ?? address }}</b>
-          <span v-if="assetAt(address)" class="note">{{ address }}</span>
+          <b :class="{ bad: address === view.address }">{{ assetNameAt(address) ?? address }}</b>
+          <span v-if="assetNameAt(address)" class="note">{{ address }}</span>
         </p>
       </template>
     </li>

@@ -3,15 +3,18 @@ import { ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { answerOf, type Checklist } from './checklist'
 
-/** Helps to answer one grading question. */
+/**
+ * A checklist that helps to grade an incident. The model is the answer to one of the grading criteria. Ticking any
+ * item sets that answer, and removing all ticks restores the previous one.
+ */
 const { list } = defineProps<{ list: Checklist }>()
 const answer = defineModel<string>()
 const { t } = useI18n()
 const ticked = ref<string[]>([])
-let before = answer.value
-watch(ticked, (now, earlier) => {
-  if (!earlier.length) before = answer.value
-  answer.value = answerOf(list, now, before)
+let answerBeforeTicks = answer.value
+watch(ticked, (currentTicks, previousTicks) => {
+  if (!previousTicks.length) answerBeforeTicks = answer.value
+  answer.value = answerOf(list, currentTicks, answerBeforeTicks)
 })
 </script>
 

@@ -31,14 +31,18 @@ import { formatTime, describeError } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
 /**
- * An official form beside its print preview. It saves automatically. Its one button goes to the first empty field, then through the approvals, and then
- * sends it.
+ * Edits an official form of a case beside its print preview, and saves it automatically. The main button first leads
+ * to the empty fields. It then starts each approval in turn, and finally sends the form.
+ *
+ * An offer is an action that the node allows on the case. Its `entry.what` names the event that it records, and
+ * `entry.by` the acting role. A clock is a deadline by which the role `from` must send a form to the roles `to`.
  */
 const { view, form } = defineProps<{ view: CaseView; form: CaseForm }>()
 const { t } = useI18n()
 const router = useRouter()
 const caseDetails = useCaseDetails()
-const [error, savedAt] = [ref(''), ref('')]
+const error = ref('')
+const savedAt = ref('')
 
 const params = { path: { number: view.number, form: form.name.en } }
 const draft = createDraft(
@@ -57,7 +61,8 @@ async function save(): Promise<boolean> {
   error.value = await draft.save().then(() => '', describeError)
   return !error.value
 }
-const timer = setInterval(save, 15_000) // also saved on leaving a field; every save stays in the ledger
+// The interval is long because the node keeps every save permanently. Leaving a field also saves.
+const timer = setInterval(save, 15_000)
 const warnIfUnsaved = (e: Event) => dirty.value && e.preventDefault()
 window.addEventListener('beforeunload', warnIfUnsaved)
 onScopeDispose(() => {
@@ -76,11 +81,13 @@ const fields = computed(() =>
 const emptyFieldNames = computed(() => form.fields.map((f) => f.name).filter((name) => !values.value[name]?.trim()))
 const clocks = computed(() => (view.clocks ?? []).filter((c) => !c.done && c.offer?.form === form.name.en))
 const recipients = computed(() => clocks.value.flatMap((c) => c.to ?? []))
+/** The event for which the editor was opened, such as 'notice sent'. */
 const purpose = useParam('for')
 
-/** The next approval, or else the send action. A report that no clock requires has no receiver yet. */
+/** The action of the main button: the next approval, or else sending the form. */
 const nextPrompt = computed<EntryPrompt>(() => {
-  const step = form.approvals?.find((s) => !s.at) ?? (view.kind === 'warning' ? nextStep(view) : undefined)
+  const pendingApproval = form.approvals?.find((s) => !s.at)
+  const step = pendingApproval ?? (view.kind === 'warning' ? nextStep(view) : undefined)
   if (step?.offer)
     return {
       ...step.offer,
@@ -90,6 +97,7 @@ const nextPrompt = computed<EntryPrompt>(() => {
   const offer = view.offers?.find((o) => o.form && o.entry.what === purpose.value) ?? form.send?.[0]
   if (offer && offer.entry.what !== 'reported') return { ...offer, title: offerLabel(offer) }
   const matchingClock = clocks.value.find((c) => c.from?.en === offer?.entry.by)
+  // If no deadline requires this report, there is no offer. The dialog then asks for the sender and the receiver.
   const voluntaryReport = {
     name: form.name,
     form: form.name.en,
@@ -106,7 +114,10 @@ const nextPrompt = computed<EntryPrompt>(() => {
 // Once the report has been sent to the last required receiver, return to the case.
 watch(
   () => view.reports?.length,
-  () => form.send?.some((o) => o.entry.what === 'reported') || router.push(casePath(view)),
+  () => {
+    const hasReportsLeft = form.send?.some((o) => o.entry.what === 'reported')
+    if (!hasReportsLeft) return router.push(casePath(view))
+  },
 )
 
 async function proceed() {

@@ -9,7 +9,10 @@ import { nameOf } from '../../tree'
 import { formatNames } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
-/** The documents of a case: drafts, and those that were sent. */
+/**
+ * Lists the documents of a case: those that were sent (`view.reports`), and the drafts (`view.forms`) of the others. A
+ * draft is `begun` once a user has written in it.
+ */
 const { view } = defineProps<{ view: CaseView }>()
 const { t } = useI18n()
 const drafts = computed(() =>

@@ -16,10 +16,20 @@ import { toBeijingTime } from '../../words/format'
 import { parseBeijingTime } from '../people/people'
 
 /**
- * Asks for the values that an offer (an action that the node allows) leaves open, and records the entry in the case. A field requested with a question
- * mark is optional.
+ * Asks for the values that an offer leaves open, and records the entry in the case. An offer is an action that the
+ * node allows. `offer.ask` lists the values to ask for, and a name that ends with "?" is optional.
+ *
+ * Fields of the entry:
+ * - `what` names the event, and `said` holds its parameters.
+ * - `by` is the acting role, and `to` lists the receiving roles.
+ * - `stated` names the person on whose behalf the user records it.
+ * - `at` is when the event happened.
  */
-const { prompt: offer, view } = defineProps<{ prompt: EntryPrompt; view: CaseView }>()
+const { prompt: offer, view } = defineProps<{
+  /** The offer, with an optional title and subject (`about`) for this dialog. */
+  prompt: EntryPrompt
+  view: CaseView
+}>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const { data: vocabulary, error } = useVocabulary(view.number)
@@ -27,12 +37,24 @@ const asksFor = (name: string) => offer.ask?.includes(name) ?? false
 const isCorrection = offer.entry.what === 'corrected'
 /** A `foreign` offer records the act of another party, which the user cannot sign. */
 const needsSignature = offer.sign && !offer.foreign
-const roleUndecided = !offer.entry.by && (asksFor('colour') || asksFor('by')) // the acting role depends on the answers
-const rolesToCall = asksFor('answered') ? offer.entry.to : offer.foreign && offer.entry.by && [offer.entry.by]
+/** Whether the acting role depends on the answers: the user chooses it, or it follows from a warning's colour. */
+const roleUndecided = !offer.entry.by && (asksFor('colour') || asksFor('by'))
+/** Returns the roles whose telephone numbers are shown. */
+function findRolesToCall() {
+  if (asksFor('answered')) return offer.entry.to // the entry records a call to its receivers
+  if (offer.foreign && offer.entry.by) return [offer.entry.by] // the user needs the word of the acting role
+  return undefined
+}
+const rolesToCall = findRolesToCall()
+const confirmLabel = computed(() => {
+  if (needsSignature) return t('cases.sign')
+  const sendsForm = offer.form && !offer.sign
+  return t(sendsForm ? 'cases.send' : 'cases.enter')
+})
 const title = computed(() => offer.title ?? offerLabel(offer))
 
 const formValues = reactive<Record<string, string | undefined>>({
-  ...(asksFor('facts') && view.facts),
+  ...(asksFor('facts') && view.facts), // the answers to the grading criteria
   ...(asksFor('class') && { class: view.class?.en }),
   ...(asksFor('level') && { level: view.level?.key }),
   ...offer.entry.said,
@@ -40,15 +62,17 @@ const formValues = reactive<Record<string, string | undefined>>({
 const text = ref(offer.entry.text ?? '')
 /** The person on whose behalf the user records the entry. */
 const statedBy = ref('')
-const at = ref(offer.entry.at ? toBeijingTime(offer.entry.at).slice(0, 19) : '')
+const eventTime = ref(offer.entry.at ? toBeijingTime(offer.entry.at).slice(0, 19) : '')
 
 const optionsOf = (...values: string[]) => values.map((value) => ({ value, label: t(`cases.value.${value}`) }))
 const roles = computed(() =>
   (vocabulary.value?.roles ?? []).map((r) => ({ value: r.name.en, label: formatTermHeading(r.name) })),
 )
+/** The options of each field that is a select. All other fields are free text. */
 const choices = computed<Record<string, { value: string; label: string }[]>>(() => ({
   level: (vocabulary.value?.levels ?? []).map((l) => ({ value: l.key, label: formatCaseLevel(l) })),
   colour: (vocabulary.value?.colours ?? []).map((c) => ({ value: c.en, label: formatTermHeading(c) })),
+  // The task or event that must come first. A task's text is in `do`.
   needs: [
     ...(view.tasks ?? [])
       .filter((task) => !task.done)
@@ -61,6 +85,7 @@ const choices = computed<Record<string, { value: string; label: string }[]>>(() 
   outcome: optionsOf('false alarm', 'handed over', 'withdrawn'),
   finding: optionsOf('false', 'withheld'),
 }))
+/** The plain fields of the form. 'facts', 'class' and 'text' are left out, because they have their own controls. */
 const fields = computed(() =>
   [...(offer.ask ?? []), ...(formValues.outcome === 'handed over' ? ['receiver'] : [])]
     .filter((name) => !['facts', 'class', 'text'].includes(name))
@@ -78,20 +103,24 @@ const freeTextValues = fields.value
 const unsent = keepUnsentInput([view.number, offer.entry, offer.ask], [text, statedBy, ...freeTextValues])
 
 async function submitEntry() {
-  const when = at.value ? parseBeijingTime(at.value) : undefined
-  const { by = offer.entry.by, to, ...rest } = formValues
-  const answers = Object.entries({
-    ...rest,
+  const time = eventTime.value ? parseBeijingTime(eventTime.value) : undefined
+  const { by = offer.entry.by, to, ...otherValues } = formValues
+  // In a correction, the time is the corrected value. It is then a parameter, and not the time of this entry.
+  const parameters = {
+    ...otherValues,
     until: formValues.until?.replace('T', ' '),
-    at: isCorrection && when,
-  }).filter(([, v]) => v)
-  const entry = {
+    at: isCorrection ? time : undefined,
+  }
+  const filledParameters = Object.entries(parameters).filter(([, value]) => value)
+  await caseDetails.enter({
     ...offer.entry,
-    said: Object.fromEntries(answers.map(([name, v]) => [name, String(v)])),
+    said: Object.fromEntries(filledParameters.map(([name, value]) => [name, String(value)])),
     text: text.value,
     stated: statedBy.value,
-  }
-  await caseDetails.enter({ ...entry, by, to: to ? [to] : offer.entry.to, at: isCorrection ? undefined : when })
+    by,
+    to: to ? [to] : offer.entry.to,
+    at: isCorrection ? undefined : time,
+  })
   unsent.sent()
 }
 </script>
@@ -100,7 +129,7 @@ async function submitEntry() {
   <SignDialog
     class="case-dialog"
     :title
-    :confirm-label="t(needsSignature ? 'cases.sign' : offer.form && !offer.sign ? 'cases.send' : 'cases.enter')"
+    :confirm-label="confirmLabel"
     :submit="submitEntry"
     @close="caseDetails.prompt = undefined"
   >
@@ -149,7 +178,7 @@ async function submitEntry() {
     </label>
     <EventTimeInput
       v-if="!needsSignature && !offer.form && isStaff()"
-      v-model="at"
+      v-model="eventTime"
       :label="t(isCorrection ? 'cases.when.right' : 'cases.when.title')"
     />
     <ErrorMessage :text="error" />

@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { displayName, useCaseDetails, type CaseView } from './case-details'
 import { client, Problem, unwrap } from '../../api/client'
 import { joinParts } from '../../cases'
-import { download, useAction } from '../../load'
+import { download, readAsBase64, useAction } from '../../load'
 import FilePicker from '../../parts/FilePicker.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
@@ -12,20 +12,15 @@ import { nameOf } from '../../tree'
 import { formatBytes } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
-/** Evidence and proof files. The digest is replicated with the case, but the content stays at the site that received it. */
+/**
+ * The files attached to a case. A file is identified by its SM3 digest, which is replicated with the case. The content
+ * stays at the site that received it, and `here` is true if that is this site.
+ */
 const { view } = defineProps<{ view: CaseView; title: string }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const { run, busy, error } = useAction()
 const bytesMax = 8 << 20
-
-const readAsBase64 = (file: File) =>
-  new Promise<string>((resolve, reject) => {
-    const reader = new FileReader()
-    reader.onload = () => resolve(String(reader.result).split(',')[1] ?? '')
-    reader.onerror = () => reject(reader.error)
-    reader.readAsDataURL(file)
-  })
 
 const uploadFiles = (files: Iterable<File> = []) =>
   run(async () => {
@@ -54,6 +49,11 @@ const downloadFile = (sm3: string) =>
       new Blob([Uint8Array.from(atob(content ?? ''), (c) => c.charCodeAt(0))], { type: 'application/octet-stream' }),
     )
   })
+
+/** Opens a dialog that asks for a reason and records the withdrawal. `said` holds the parameters of the case entry. */
+function withdrawFile(sm3: string, name: string) {
+  caseDetails.beginOwn('file withdrawn', ['reason'], { said: { sm3 } }, name)
+}
 </script>
 
 <template>
@@ -83,7 +83,7 @@ const downloadFile = (sm3: string) =>
             class="tool second"
             :aria-label="t('cases.verb.file withdrawn')"
             :title="t('cases.verb.file withdrawn')"
-            @click="caseDetails.beginOwn('file withdrawn', ['reason'], { said: { sm3: f.sm3 } }, f.name)"
+            @click="withdrawFile(f.sm3, f.name)"
           >
             <X :size="14" />
           </button>

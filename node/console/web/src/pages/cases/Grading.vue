@@ -10,19 +10,25 @@ import LevelFlag from '../../parts/LevelFlag.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { readablePlanText } from '../../plan-labels'
 
-/** The plan's grading questions, and the level that its table gives for the answers, with the reason. The level is only advice: the user decides. */
+/**
+ * Asks for the facts by which the emergency plan grades an incident, and shows the level that the plan recommends, with
+ * the reason. The user decides the level.
+ *
+ * `words` holds the plan's facts and their possible values, and `number` is the case's number. `answers` is keyed by
+ * the English name of each fact, and also holds the chosen `level`.
+ */
 const { words, number } = defineProps<{ words: Schemas['CaseVocabulary']; number: string }>()
 const answers = defineModel<Record<string, string | undefined>>({ required: true })
 const { t } = useI18n()
-const facts = computed(() =>
+const answeredFacts = computed(() =>
   Object.fromEntries(
     words.facts.map((f) => [f.name.en, String(answers.value[f.name.en] ?? '')]).filter(([, answer]) => answer),
   ),
 )
 const { data: advice, error } = useLoad(
-  (o) => unwrap(client.POST('/api/v1/cases/advice', { ...o, body: { case: number, facts: facts.value } })),
+  (o) => unwrap(client.POST('/api/v1/cases/advice', { ...o, body: { case: number, facts: answeredFacts.value } })),
   {
-    watch: () => facts.value,
+    watch: () => answeredFacts.value,
   },
 )
 // The level follows the advice until the user chooses another one.

@@ -5,7 +5,10 @@ import { isBlocked, refusalText, useCaseDetails, offerLabel, type CaseView } fro
 import { isStaff } from '../../cases'
 import DropdownMenu from '../../parts/DropdownMenu.vue'
 
-/** The remaining actions that the plan offers. An action that is not allowed yet shows the reason. */
+/**
+ * A menu of the further actions that the response plan offers on a case (`view.offers`). An action that is not allowed
+ * yet shows the reason. The security centre's staff also get the items of the slots and an export link.
+ */
 defineProps<{ view: CaseView }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
@@ -14,9 +17,9 @@ const caseDetails = useCaseDetails()
 <template>
   <DropdownMenu v-if="isStaff() || view.offers?.length" class="button" :label="t('cases.more')">
     <template #button><Ellipsis class="icon" /></template>
-    <button v-for="(o, i) in view.offers" :key="i" :disabled="isBlocked(o)" @click="caseDetails.begin(o)">
-      {{ offerLabel(o) }}…
-      <span v-if="isBlocked(o)" class="note clip" :title="refusalText(o)">{{ refusalText(o) }}</span>
+    <button v-for="(offer, i) in view.offers" :key="i" :disabled="isBlocked(offer)" @click="caseDetails.begin(offer)">
+      {{ offerLabel(offer) }}…
+      <span v-if="isBlocked(offer)" class="note clip" :title="refusalText(offer)">{{ refusalText(offer) }}</span>
     </button>
     <template v-if="isStaff()">
       <hr v-if="view.offers?.length" />

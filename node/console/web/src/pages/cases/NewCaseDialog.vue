@@ -16,7 +16,13 @@ import { childrenOf, allSites, pathTo, placeOf, tree } from '../../tree'
 import { groupTitle, type Group } from '../alerts/group'
 import { parseBeijingTime } from '../people/people'
 
-/** Opens a case, manually or from alerts. It asks for few fields, because an incident's clocks must not wait for a form. */
+/**
+ * Opens a case, manually or from the alert groups in `groups`. It asks for few fields, because the deadlines of an
+ * incident must not wait for a form.
+ *
+ * A case is an incident, a ticket for a unit (an organisation that the site serves), a warning, or a period. A period
+ * is a time of heightened readiness, such as a key period or an exercise. `drill` marks a practice case.
+ */
 const { kind, groups = [], drill } = defineProps<{ kind: CaseKind; groups?: Group[]; drill?: boolean }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
@@ -25,11 +31,15 @@ const { run, busy, error } = useAction()
 const { data: vocabulary } = useVocabulary()
 const groupsMax = 50
 const goesToLowerSites = kind === 'warning' || kind === 'period'
+/**
+ * The possible origins of the case. The API calls a vulnerability 'weakness', manual entry 'hand', and a higher site
+ * 'above'.
+ */
 const sources =
   kind === 'ticket' ? (['weakness', 'check'] as const) : (['hand', 'unit', 'public', 'department', 'above'] as const)
 const [firstGroup] = groups
 
-// Third-party platforms keep no cases, and fetch only the warnings.
+// A `foreign` site is a third-party platform. It keeps no cases, and fetches only the warnings.
 const sites = allSites().filter((s) => !s.foreign)
 const childSites = childrenOf(tree.root).filter((s) => !s.foreign || kind === 'warning')
 /** The lowest site that contains all the alerts. */
@@ -48,11 +58,15 @@ const newCase = reactive<Schemas['CaseOpening']>({
   ...(kind === 'ticket' && { severity: firstGroup?.level ?? 3 }),
   ...(kind === 'period' && { mode: 'key_period' }),
 })
-const [caseToJoin, occurred, from, until, tasks] = [ref(''), ref(''), ref(''), ref(''), ref('')]
-const unsent = keepUnsentInput(
-  [kind, !!drill, newCase.groups],
-  [toRef(newCase, 'title'), toRef(newCase, 'text'), tasks],
-)
+/** The number of an open case to which the alerts are added, or '' to open a new case. */
+const caseToJoin = ref('')
+const occurred = ref('')
+const from = ref('')
+const until = ref('')
+const tasks = ref('') // one task on each line
+const dialogKey = [kind, !!drill, newCase.groups]
+const unsent = keepUnsentInput(dialogKey, [toRef(newCase, 'title'), toRef(newCase, 'text'), tasks])
+/** The child sites that receive a warning or period. If it is empty, all of them do. */
 const targets = ref<string[]>([])
 
 const { data: directory } = useLoad(
@@ -68,6 +82,7 @@ const { data: openCases } = useLoad(
   async (call) =>
     firstGroup && unwrap(client.GET('/api/v1/cases', { ...call, params: { query: { kind, state: 'open' } } })),
 )
+/** The open cases that belong to the chosen site or to a site above it. */
 const joinable = computed(
   () => openCases.value?.rows.filter((c) => pathTo(newCase.site).some((s) => s.site === c.site)) ?? [],
 )
@@ -82,8 +97,12 @@ function send() {
       params: { path: { number: caseToJoin.value } },
       body: { what: 'alerts added', groups: newCase.groups },
     })
-  const time = (typed: string, rest = '') => (typed ? parseBeijingTime(typed + rest) : undefined)
-  const times = { occurred: time(occurred.value), from: time(from.value, 'T00:00'), until: time(until.value, 'T00:00') }
+  const parseTime = (typed: string, suffix = '') => (typed ? parseBeijingTime(typed + suffix) : undefined)
+  const times = {
+    occurred: parseTime(occurred.value),
+    from: parseTime(from.value, 'T00:00'),
+    until: parseTime(until.value, 'T00:00'),
+  }
   return client.POST('/api/v1/cases', {
     body: {
       ...newCase,
@@ -96,7 +115,7 @@ function send() {
 
 const submit = () =>
   run(async () => {
-    const view = await unwrap(send()).catch(rethrowLocalized)
+    const savedCase = await unwrap(send()).catch(rethrowLocalized)
     unsent.sent()
     // Opening a case from alerts claims them. If the claim fails they stay unclaimed, which is the safe outcome.
     const unclaimedIds = groups.filter((g) => g.state === 'open').map((g) => g.id)
@@ -104,9 +123,11 @@ const submit = () =>
       await unwrap(client.POST('/api/v1/triage/acts', { body: { verb: 'take', groups: unclaimedIds } })).catch(
         () => undefined,
       )
-    toast(t(caseToJoin.value ? 'cases.joined' : 'cases.opened', { number: view.number }))
-    const form = kind !== 'incident' && !view.sent && !newCase.unverified && view.forms?.[0]
-    await router.push(form ? formLink(view, form.name.en) : casePath(view))
+    toast(t(caseToJoin.value ? 'cases.joined' : 'cases.opened', { number: savedCase.number }))
+    // Continue in the case's first form if the case is ready to be sent but has not been sent yet.
+    const awaitsSending = kind !== 'incident' && !savedCase.sent && !newCase.unverified
+    const form = awaitsSending && savedCase.forms?.[0]
+    await router.push(form ? formLink(savedCase, form.name.en) : casePath(savedCase))
     emit('close')
   })
 </script>

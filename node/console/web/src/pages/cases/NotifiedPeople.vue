@@ -9,16 +9,24 @@ import { formatMinute } from '../../words/time'
 
 type Person = Schemas['CaseConfirmation']
 
-/** The people who were notified at this site. Those who have not confirmed come first. */
+/**
+ * The people at this site who were notified of a warning or a key period. Those who have not confirmed receipt come
+ * first. `via` is set for a person who confirmed by telephone.
+ */
 const { people } = defineProps<{ people: Person[] }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const sorted = computed(() => people.toSorted((a, b) => Number(!!a.confirmed) - Number(!!b.confirmed)))
 const columns = computed(() => [t('cases.ask.name'), t('cases.ask.unit'), t('word.time')])
 
+/**
+ * Opens the dialog that records a confirmation given by telephone. In the case entry, `what` is the event and `said`
+ * holds its parameters. `foreign` means that the user records the act of another party.
+ */
 function confirmByPhone(p: Person) {
   const entry = { what: 'confirmed', to: [p.code], said: { via: 'phone' } }
-  caseDetails.begin({ name: { zh: '确认收到', en: 'confirmed' }, entry, foreign: true }, p.name, t('warnings.by_phone'))
+  const action = { name: { zh: '确认收到', en: 'confirmed' }, entry, foreign: true }
+  caseDetails.begin(action, p.name, t('warnings.by_phone'))
 }
 </script>
 

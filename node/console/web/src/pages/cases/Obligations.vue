@@ -8,18 +8,34 @@ import Deadline from '../../parts/Deadline.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import { formatMinute } from '../../words/time'
 
-/** The obligations of a case, with parties and deadlines: open ones first, then completed ones with their result. */
+/**
+ * The obligations of a case, with parties and deadlines: open ones first, then completed ones with their result.
+ *
+ * The API calls an obligation with its deadline a clock. Its terse fields:
+ * - `offer`, `extend`: the actions that fulfil it and that extend it. An offer is an action that the node allows.
+ * - `may`: it is a right, not a duty.
+ * - `past`: it was restarted, or the case has ended.
+ * - `unproven`: it was sent, but there is no receipt yet.
+ * - `again`: when the next progress report is due.
+ * - `within`, `after`: the time limit, and the event from which it counts.
+ * - `clause`: the clause of the emergency plan that imposes it.
+ */
 const { view } = defineProps<{ view: CaseView }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const clocks = computed(() => view.clocks ?? [])
-const begin = (c: Clock) => caseDetails.begin(c.offer!, formatClockParties(c))
+const beginFulfilling = (c: Clock) => caseDetails.begin(c.offer!, formatClockParties(c))
 
-function verdict(c: Clock) {
+function verdictOf(c: Clock) {
+  // `delayed`: sent in time, but arrived late. `unclear`: too close to the deadline to tell, given the clock error.
   if (c.state === 'delayed' || c.state === 'unclear') return t(`cases.clock.${c.state}`)
   return c.may && !c.done ? t('cases.clock.may') : ''
 }
-const remarks = (c: Clock) =>
+function formatTimeLimit({ after, within }: Clock) {
+  if (!after) return formatTerm(within)
+  return t('cases.clock.within', { after: formatTerm(after), within: formatTerm(within) })
+}
+const remarksOf = (c: Clock) =>
   joinParts(
     c.received && t('cases.clock.received', { at: formatMinute(c.received) }),
     c.unproven && t('cases.clock.unproven'),
@@ -28,14 +44,15 @@ const remarks = (c: Clock) =>
     isBlocked(c.offer) && refusalText(c.offer),
   )
 
-// A link from the home page opens the obligation directly. This happens once, and not again on navigating back.
+// A link from the home page names an obligation in `?clock=`, and its action starts at once. The parameter is removed
+// first, so that navigating back does not start the action again.
 const router = useRouter()
 const { clock: linkedClockId, ...query } = useRoute().query
 onMounted(async () => {
   if (!linkedClockId) return
   await router.replace({ query })
-  const c = clocks.value.find((c) => c.id === linkedClockId && c.offer && !isBlocked(c.offer))
-  if (c) begin(c)
+  const linked = clocks.value.find((c) => c.id === linkedClockId && c.offer && !isBlocked(c.offer))
+  if (linked) beginFulfilling(linked)
 })
 </script>
 
@@ -47,25 +64,21 @@ onMounted(async () => {
           <b class="page-title bad">{{ t('cases.clock.missed') }}</b>
           <span v-if="c.due" class="note">{{ t('deadline.due', { at: formatMinute(c.due) }) }}</span>
         </p>
-        <Deadline v-else v-bind="deadlineTimesOf(c)" :verdict="verdict(c)" />
+        <Deadline v-else v-bind="deadlineTimesOf(c)" :verdict="verdictOf(c)" />
         <p class="spread">
           <b class="duty">{{ formatObligation(c) }}</b>
           <span class="note clip" :title="c.clause">
-            {{
-              c.after
-                ? t('cases.clock.within', { after: formatTerm(c.after), within: formatTerm(c.within) })
-                : formatTerm(c.within)
-            }}
+            {{ formatTimeLimit(c) }}
           </span>
         </p>
         <p class="spread last">
           <span class="note second">{{ formatClockParties(c) || c.clause }}</span>
           <button v-if="c.extend" class="link" @click="caseDetails.begin(c.extend)">{{ offerLabel(c.extend) }}…</button>
-          <button v-if="c.offer && !isBlocked(c.offer)" class="link" @click="begin(c)">
+          <button v-if="c.offer && !isBlocked(c.offer)" class="link" @click="beginFulfilling(c)">
             {{ offerLabel(c.offer) }}…
           </button>
         </p>
-        <p v-if="remarks(c)" class="note">{{ remarks(c) }}</p>
+        <p v-if="remarksOf(c)" class="note">{{ remarksOf(c) }}</p>
         <p v-for="r in c.receipts" :key="r.to.en" class="spread">
           <span class="note">
             {{ joinParts(formatTerm(r.to), r.at && t('cases.clock.receipt', { who: r.who, at: formatMinute(r.at) })) }}

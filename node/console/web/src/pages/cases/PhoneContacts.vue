@@ -5,7 +5,10 @@ import { useI18n } from 'vue-i18n'
 import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
 
-/** The people to call: the first holders of some roles of the plan, from the site's own directory. */
+/**
+ * Shows telephone links for the first three holders of each of the given roles of the emergency response plan. The
+ * numbers come from this site's contact directory.
+ */
 const { roles } = defineProps<{ roles: string[] }>()
 const { t } = useI18n()
 const { data } = useLoad((o) => unwrap(client.GET('/api/v1/directory', o)))

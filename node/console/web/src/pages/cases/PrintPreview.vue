@@ -8,11 +8,15 @@ import { toBeijingTime } from '../../words/format'
 /** The print preview of a form. It is always Chinese, regardless of the console's language. */
 defineProps<{
   view: CaseView
+  /** The name of the form. */
   form: PlanTerm
+  /** The recipients. */
   to: PlanTerm[]
   at: string
   values: Record<string, string>
+  /** In a step, `stated` names a person whose approval another user has recorded. */
   approvals?: Schemas['CaseStep'][]
+  /** The names of the fields to highlight as changed. */
   changed?: string[]
 }>()
 const { t } = useI18n()

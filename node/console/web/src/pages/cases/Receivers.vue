@@ -9,7 +9,10 @@ import ContentSection from '../../parts/ContentSection.vue'
 import { tree } from '../../tree'
 import { formatMinute } from '../../words/time'
 
-/** The confirmations of a warning. Receivers that have not confirmed come first, with an action to record a confirmation by phone. */
+/**
+ * Shows which receivers have confirmed a warning, with the unconfirmed ones first. A receiver is a child site or, if it
+ * has `unit`, an organisation that a site monitors. `below` lists the receivers to which it passed the warning on.
+ */
 const { receivers } = defineProps<{ receivers: Receiver[] }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
@@ -17,10 +20,18 @@ const sorted = computed(() => receivers.toSorted((a, b) => Number(!!a.confirmed)
 const formatConfirmedCount = (all: { confirmed?: string }[]) =>
   `${all.filter((r) => r.confirmed).length} / ${all.length}`
 
+/** Opens the dialog that records a confirmation that the receiver gave by phone. */
 function confirmByPhone(r: Receiver) {
+  // `what` is the type of the timeline entry, and `said` holds its values.
   const entry = { what: 'confirmed', to: [r.code], said: { via: 'phone' } }
-  caseDetails.begin({ name: { zh: '确认收到', en: 'confirmed' }, entry, foreign: true }, r.name, t('warnings.by_phone'))
+  // `foreign` means that the user acts for another person, so the dialog asks for that person's name.
+  const action = { name: { zh: '确认收到', en: 'confirmed' }, entry, foreign: true }
+  caseDetails.begin(action, r.name, t('warnings.by_phone'))
 }
+/** A confirmation by phone can be recorded for a site, or for a unit of this site. */
+const mayConfirmByPhone = (r: Receiver) => !r.unit || r.site === tree.root?.site
+
+/** Returns the message key for the status of a receiver that has not confirmed. */
 function unconfirmedKeyOf(r: Receiver) {
   if (r.delivered) return 'warnings.unconfirmed'
   return r.offline ? 'warnings.offline' : 'warnings.under_way'
@@ -57,7 +68,7 @@ const columns = computed(() => [
           {{ t(unconfirmedKeyOf(r)) }}
         </td>
         <td>
-          <button v-if="!r.unit || r.site === tree.root?.site" class="link" @click="confirmByPhone(r)">
+          <button v-if="mayConfirmByPhone(r)" class="link" @click="confirmByPhone(r)">
             {{ t('warnings.by_phone') }}…
           </button>
         </td>

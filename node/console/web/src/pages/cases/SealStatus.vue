@@ -4,7 +4,10 @@ import type { Schemas } from '../../api/client'
 import ContentSection from '../../parts/ContentSection.vue'
 import { nameOf } from '../../tree'
 
-/** Shows whether this site's copy of a closed case matches that of the site that closed it. */
+/**
+ * Shows whether this site's copy of a closed case matches that of the site that closed it. `seal.sm3` is the SM3 digest
+ * of the case's events at that site, and `seal.here` is their digest at this site.
+ */
 defineProps<{ seal: Schemas['CaseSeal'] }>()
 const { t } = useI18n()
 </script>

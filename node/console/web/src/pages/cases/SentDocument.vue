@@ -21,11 +21,17 @@ import ContentSection from '../../parts/ContentSection.vue'
 import { nameOf } from '../../tree'
 import { formatDateTime } from '../../words/time'
 
-/** A document as it was sent, with its approvers and recipients. */
-const { report } = defineProps<{ view: CaseView; report: Schemas['CaseReport'] }>()
+/**
+ * Shows a document of a case (`report`) as it was sent, with its approvals and receipts. `report.form` is the type of
+ * the document, and `report.offer` is the action with which the user can sign for it.
+ */
+const { view, report } = defineProps<{ view: CaseView; report: Schemas['CaseReport'] }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const values = computed(() => Object.fromEntries(report.fields.map((f) => [f.name, f.value])))
+/**
+ * The receipts as steps for `StepList`. A receipt with a person (`who`) is a signature, and any other is a delivery.
+ */
 const receipts = computed(() =>
   (report.receipts ?? []).map((r) => ({
     what: t(r.who ? 'cases.paper.signed_for' : 'cases.paper.delivered'),
@@ -35,6 +41,8 @@ const receipts = computed(() =>
     state: 'done' as const,
   })),
 )
+/** The document can be corrected if this site has a draft of the same form. */
+const isCorrectable = computed(() => view.forms?.some((f) => f.name.en === report.form.en))
 </script>
 
 <template>
@@ -52,11 +60,7 @@ const receipts = computed(() =>
     }}
     <template #end>
       <PrintMenu :number="view.number" :paper="report.id" />
-      <RouterLink
-        v-if="view.forms?.some((f) => f.name.en === report.form.en)"
-        class="button"
-        :to="formLink(view, report.form.en)"
-      >
+      <RouterLink v-if="isCorrectable" class="button" :to="formLink(view, report.form.en)">
         {{ t('cases.paper.correct') }}
       </RouterLink>
       <button v-if="report.offer" class="button main" @click="caseDetails.begin(report.offer)">

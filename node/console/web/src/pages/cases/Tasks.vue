@@ -13,10 +13,18 @@ import { formatMinute } from '../../words/time'
 
 type Task = Schemas['CaseTask']
 
-/** Removes the trailing ID, which the node uses to find a task's vulnerability but which means nothing to a reader. */
+/**
+ * Returns a task's text, which is in `do`. A trailing ID is removed: the node uses it to find the task's
+ * vulnerability, but it means nothing to a reader.
+ */
 const textOf = (task: Task) => formatTermHeading(task.do).replace(/ \[[a-z]{16}\]$/, '')
 
-/** The tasks of a case. A blocked task shows a lock and the reason. The slot is rendered below each task. */
+/**
+ * The tasks of a case. The slot is rendered below each task.
+ *
+ * A task's `offer` is the action that completes it. If that action is blocked, the task shows a lock and the reason.
+ * `act` is the response, such as a block, that the site's devices carry out when the task is completed.
+ */
 const { view } = defineProps<{ view: CaseView; title?: string }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
@@ -33,22 +41,33 @@ const describeStatus = (task: Task) =>
     ? joinParts(displayName(task.who), formatMinute(task.done))
     : joinParts(task.owner, task.due && t('deadline.due', { at: formatMinute(task.due) }), refusalText(task.offer))
 
-/** A reversible change is made immediately. A step of the plan needs confirmation. */
-function completeTask({ offer, id, do: what }: Task) {
-  if (offer?.entry.what === 'task done' && !offer.foreign)
-    void run(() => caseDetails.enter(offer.entry, { what: 'task reopened', said: { task: id } }))
-  else if (offer) caseDetails.begin(offer, formatTermHeading(what))
+/**
+ * Completes a task. An ordinary task is completed immediately, because that can be undone. A dialog opens for a step
+ * of the emergency plan, and for a task that belongs to another party's role (`foreign`).
+ */
+function completeTask({ offer, id, do: taskText }: Task) {
+  if (!offer) return
+  if (offer.entry.what === 'task done' && !offer.foreign) {
+    const undoEntry = { what: 'task reopened', said: { task: id } }
+    void run(() => caseDetails.enter(offer.entry, undoEntry))
+  } else caseDetails.begin(offer, formatTermHeading(taskText))
+}
+
+/** Opens the dialog for a new task. The list names its fields, and "?" marks the optional ones. */
+function addTask() {
+  caseDetails.beginOwn('task added', ['text', 'owner?', 'until?', 'needs?'])
+}
+
+function iconOf(task: Task) {
+  if (task.done) return SquareCheck
+  return isBlocked(task.offer) ? LockKeyhole : Square
 }
 </script>
 
 <template>
   <ContentSection :title="title ?? t('cases.task.title')" :note>
     <template #end>
-      <button
-        v-if="isStaff() && !view.closed"
-        class="link"
-        @click="caseDetails.beginOwn('task added', ['text', 'owner?', 'until?', 'needs?'])"
-      >
+      <button v-if="isStaff() && !view.closed" class="link" @click="addTask">
         {{ t('cases.add') }}
       </button>
     </template>
@@ -62,11 +81,7 @@ function completeTask({ offer, id, do: what }: Task) {
           :disabled="!!task.done || !task.offer || isBlocked(task.offer)"
           @click="completeTask(task)"
         >
-          <component
-            :is="task.done ? SquareCheck : isBlocked(task.offer) ? LockKeyhole : Square"
-            :size="18"
-            :stroke-width="1.6"
-          />
+          <component :is="iconOf(task)" :size="18" :stroke-width="1.6" />
         </button>
         <div>
           <p class="prose" :class="{ second: task.done }" :title="task.clause">{{ textOf(task) }}</p>

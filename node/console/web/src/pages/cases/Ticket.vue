@@ -20,12 +20,20 @@ import Stages from '../../parts/Stages.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import { formatMinute } from '../../words/time'
 
-/** One ticket, for the unit that has to fix it: the findings, the tasks, the proof and the retest. */
+/**
+ * Shows one ticket: the findings, the tasks of the unit that has to fix them, the proof and the retests.
+ *
+ * An offer is an action that the node allows on the ticket. The `en` text of an event, stage or result also serves as
+ * its ID. `view.reach` says who was notified of the ticket, and `view.reach_if_sent` who would be.
+ */
 const { view } = defineProps<{ view: CaseView }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
+/** The ticket's deadline. It is `past` if it was restarted or the ticket has ended. */
 const clock = computed(() => view.clocks?.[0])
+/** The latest version of the notice that was sent to the unit. */
 const notice = computed(() => view.reports?.at(-1))
+// In a timeline entry, `what` is the event and `said` holds the values that were entered with it.
 const retests = computed(() =>
   view.timeline
     .filter((l) => l.what.en === 'retested')
@@ -36,11 +44,14 @@ const verified = computed(
   () => view.timeline.findLast((l) => l.what.en === 'assessed')?.said?.['result']?.en === 'passed',
 )
 const draft = computed(() => (view.sent ? undefined : view.forms?.[0]))
-const primaryOffer = computed(() =>
-  isStaff()
-    ? caseDetails.offered(...(verified.value ? [] : ['assessed']), 'notice sent', 'closed', 'retested')
-    : isFixing.value && caseDetails.offered('retest asked for'),
-)
+/** The action of the main button: the first of the listed events that is on offer. */
+const primaryOffer = computed(() => {
+  if (!isStaff()) return isFixing.value && caseDetails.offered('retest asked for')
+  const assessment = verified.value ? [] : ['assessed']
+  return caseDetails.offered(...assessment, 'notice sent', 'closed', 'retested')
+})
+/** Opens the dialog that logs a telephone call to the unit. */
+const logCall = () => caseDetails.beginOwn('called', ['text', 'answered'])
 const showsTimeline = ref(false)
 
 /** The notice, without the fields that the page already shows. */
@@ -76,11 +87,7 @@ const details = computed(() => {
         :title="t(view.reach ? 'tickets.reach.title' : 'tickets.reach.to')"
       >
         <template #end>
-          <button
-            v-if="view.reach && view.reach.state !== 'reached' && !view.closed"
-            class="link"
-            @click="caseDetails.beginOwn('called', ['text', 'answered'])"
-          >
+          <button v-if="view.reach && view.reach.state !== 'reached' && !view.closed" class="link" @click="logCall">
             {{ t('tickets.reach.call') }}…
           </button>
         </template>

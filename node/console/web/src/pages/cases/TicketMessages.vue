@@ -2,26 +2,35 @@
 import { SendHorizontal } from '@lucide/vue'
 import { computed, ref, watchPostEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { displayName, useCaseDetails, type CaseView } from './case-details'
+import { displayName, useCaseDetails, type CaseLine, type CaseView } from './case-details'
 import { isStaff, joinParts } from '../../cases'
 import { useAction } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { formatMinute } from '../../words/time'
 
-/** The messages between the unit and the centre about a ticket. They are part of the record. */
+/**
+ * The conversation about a ticket between the security centre's staff and the unit, which is the organisation that must
+ * fix the problem. Each message is a "noted" event in the ticket's timeline.
+ */
 const { view } = defineProps<{ view: CaseView }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const { run, busy, error } = useAction()
 const title = computed(() => t(isStaff() ? 'tickets.talk_unit' : 'tickets.talk_centre'))
-const lines = computed(() => view.timeline.filter((l) => l.what.en === 'noted'))
-const newest = computed(() => lines.value.at(-1)?.id)
+const messages = computed(() => view.timeline.filter((message) => message.what.en === 'noted'))
+const newestId = computed(() => messages.value.at(-1)?.id)
 const list = ref<HTMLElement>()
-watchPostEffect(() => newest.value && list.value?.scrollTo(0, list.value.scrollHeight))
+// Scroll to the end when a message arrives.
+watchPostEffect(() => newestId.value && list.value?.scrollTo(0, list.value.scrollHeight))
+
+/** Staff see the centre's messages as their own, and a unit's users see the unit's messages as their own. */
+const isFromOwnSide = (message: CaseLine) => (isStaff() ? !message.of_unit : !!message.of_unit)
 
 const text = ref('')
 async function send() {
-  if (text.value && (await run(() => caseDetails.post({ what: 'noted', text: text.value })))) text.value = ''
+  if (!text.value) return
+  const sent = await run(() => caseDetails.post({ what: 'noted', text: text.value }))
+  if (sent) text.value = ''
 }
 </script>
 
@@ -29,9 +38,9 @@ async function send() {
   <section class="talk">
     <h2 class="region">{{ title }}</h2>
     <ol ref="list" tabindex="0" aria-live="polite">
-      <li v-for="l in lines" :key="l.id" :class="{ ours: !l.of_unit === isStaff() }">
-        <span class="note">{{ joinParts(displayName(l.who), formatMinute(l.at)) }}</span>
-        <p class="prose">{{ l.text }}</p>
+      <li v-for="message in messages" :key="message.id" :class="{ ours: isFromOwnSide(message) }">
+        <span class="note">{{ joinParts(displayName(message.who), formatMinute(message.at)) }}</span>
+        <p class="prose">{{ message.text }}</p>
       </li>
     </ol>
     <ErrorMessage :text="error" />

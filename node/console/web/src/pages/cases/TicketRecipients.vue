@@ -8,35 +8,43 @@ import { hasRight } from '../../session'
 import { nameOf, tree } from '../../tree'
 import { translateValue } from '../../words/node'
 
-/** The recipients that a ticket reached or, before it is `sent`, would reach. Only the ticket's own site knows their names. */
+/**
+ * Shows the people whom a ticket has reached. If it is not `sent` yet, shows those whom it would reach. Only the
+ * ticket's own site knows their names.
+ */
 const { view, sent } = defineProps<{ view: CaseView; sent?: boolean }>()
 const { t } = useI18n()
 const reach = computed(() => (sent ? view.reach : view.reach_if_sent))
-const missed = computed(() => reach.value?.state === 'nobody' || reach.value?.state === 'failed')
-const message = computed(() =>
-  t(`tickets.reach.${reach.value ? `${sent ? 'sent' : 'unsent'}.${reach.value.state}` : 'unsent.below'}`, {
-    unit: view.unit?.name,
-    site: nameOf(view.site),
-  }),
-)
-function describeDeliveries(p: Schemas['CaseRecipient']): string {
-  const labelsOf = (how: 'via' | 'waiting' | 'failed') =>
-    (p[how] ?? []).map((way) => t(`tickets.reach.${sent ? how : 'via'}`, { way: translateValue('tickets.way', way) }))
+const reachesNobody = computed(() => reach.value?.state === 'nobody' || reach.value?.state === 'failed')
+function messageKey() {
+  if (!reach.value) return 'tickets.reach.unsent.below' // a site below will notify the unit
+  return `tickets.reach.${sent ? 'sent' : 'unsent'}.${reach.value.state}`
+}
+const message = computed(() => t(messageKey(), { unit: view.unit?.name, site: nameOf(view.site) }))
+/**
+ * Lists a person's channels: those that have delivered the message (`via`), are `waiting` to, or have `failed`. Before
+ * the ticket is sent, the channels are named without a status.
+ */
+function describeDeliveries(person: Schemas['CaseRecipient']): string {
+  function labelsOf(status: 'via' | 'waiting' | 'failed') {
+    const key = `tickets.reach.${sent ? status : 'via'}`
+    return (person[status] ?? []).map((channel) => t(key, { way: translateValue('tickets.way', channel) }))
+  }
   return joinParts(...labelsOf('via'), ...labelsOf('waiting'), ...labelsOf('failed')) || t('tickets.reach.no_way')
 }
 </script>
 
 <template>
-  <div class="reach" :class="{ missed }">
-    <p :class="{ bad: missed }">
-      <component :is="missed ? 'b' : 'span'">{{ message }}</component>
-      {{ missed && sent && !view.closed ? t('tickets.reach.advice') : '' }}
+  <div class="reach" :class="{ missed: reachesNobody }">
+    <p :class="{ bad: reachesNobody }">
+      <component :is="reachesNobody ? 'b' : 'span'">{{ message }}</component>
+      {{ reachesNobody && sent && !view.closed ? t('tickets.reach.advice') : '' }}
     </p>
     <p v-for="(p, i) in reach?.people" :key="i" class="person">
       <b>{{ p.name }}</b>
       <span class="second">{{ describeDeliveries(p) }}</span>
     </p>
-    <template v-if="missed && hasRight('look') && view.site === tree.root?.site">
+    <template v-if="reachesNobody && hasRight('look') && view.site === tree.root?.site">
       <RouterLink v-if="reach?.state === 'failed'" class="link" to="/duty/notices">
         {{ t('tickets.reach.deliveries') }}
       </RouterLink>

@@ -10,36 +10,47 @@ import ContentSection from '../../parts/ContentSection.vue'
 import { nameOf, tree } from '../../tree'
 import { formatDateTime, formatMinute } from '../../words/time'
 
-/** The events of a case, newest first. Filtered to calls, it is the telephone log. */
+/**
+ * The events of a case, newest first. Filtered to calls, it is the telephone log.
+ *
+ * Each event is a `CaseLine`. Its `what` is the action, `said` holds the values that were entered with it, and `who` is
+ * the user, which is absent for an automatic event. Actions and values are bilingual terms, whose English text (`en`)
+ * also serves as their ID. An `objection` says why the response plan would now refuse the event.
+ */
 const { view } = defineProps<{ view: CaseView }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
-const isCall = (l: CaseLine) => l.what.en === 'called' || l.said?.['via']?.en === 'phone'
-function iconOf(l: CaseLine) {
-  if (isCall(l)) return Phone
-  if (l.who) return User
-  return { 'alerts added': ArrowUp, notified: Bell }[l.what.en] ?? Check
+const isCall = (event: CaseLine) => event.what.en === 'called' || event.said?.['via']?.en === 'phone'
+function iconOf(event: CaseLine) {
+  if (isCall(event)) return Phone
+  if (event.who) return User
+  return { 'alerts added': ArrowUp, notified: Bell }[event.what.en] ?? Check
 }
-const filters = { all: () => true, people: (l: CaseLine) => !!l.who, program: (l: CaseLine) => !l.who, calls: isCall }
-const names = ['all', 'people', 'program', 'calls'] as const
-const filter = useEnumParam('lines', names)
+const filters = {
+  all: () => true,
+  people: (event: CaseLine) => !!event.who,
+  program: (event: CaseLine) => !event.who,
+  calls: isCall,
+}
+const filterNames = ['all', 'people', 'program', 'calls'] as const
+const filter = useEnumParam('lines', filterNames)
 const options = computed(() =>
-  names.map((value) => ({
+  filterNames.map((value) => ({
     value,
     label: `${t(`cases.line.${value}`)} ${view.timeline.filter(filters[value]).length}`,
   })),
 )
-const lines = computed(() => view.timeline.filter(filters[filter.value]).reverse())
-const lateEntryMs = 120_000
+const events = computed(() => view.timeline.filter(filters[filter.value]).reverse())
 const limit = ref(200)
 
-/** Describes an event by its action (`what`), its recipients and the values that were entered with it (`said`). */
+/** Describes an event by its action, its recipients (`to`), its entered values and its free text. */
 function describeEvent({ what, said = {}, to, text }: CaseLine): string {
   if (what.en === 'noted') return text ?? ''
   const action = said['via']
     ? t('cases.line.via', { via: formatTerm(said['via']), what: formatTerm(what) })
     : formatTerm(what)
-  const answers = [
+  // The entered values that are shown, in this order. `colour` is the level of a warning.
+  const valueNames = [
     'subject',
     said['colour'] ? 'colour' : 'form',
     'level',
@@ -52,29 +63,44 @@ function describeEvent({ what, said = {}, to, text }: CaseLine): string {
     'vulnerability',
     'until',
     'reason',
-  ].map((name) => said[name]?.zh !== what.zh && formatTerm(said[name]))
-  const details = joinParts(formatTerms(to), ...answers, text)
+  ]
+  const repeatsAction = (name: string) => said[name]?.zh === what.zh
+  const values = valueNames.filter((name) => !repeatsAction(name)).map((name) => formatTerm(said[name]))
+  const details = joinParts(formatTerms(to), ...values, text)
   return capitalize(details && details !== action ? t('cases.colon', [action, details]) : action)
 }
 
-/** An entry that was recorded after the event is marked, because this may decide whether a report was on time. */
-const describeSource = (l: CaseLine) =>
-  joinParts(
-    nameOf(l.site),
-    formatTermHeading(l.by),
-    l.stated ? t('cases.line.stated', { who: displayName(l.who), stated: l.stated }) : displayName(l.who),
-    l.said?.['answered'] && t('cases.line.answered', { who: formatTerm(l.said['answered']) }),
-    l.who &&
-      Date.parse(l.entered) - Date.parse(l.at) > lateEntryMs &&
-      t('cases.line.entered', { at: formatMinute(l.entered) }),
-    l.corrected && t('cases.line.corrected'),
+const lateEntryMs = 120_000
+/** Reports whether a user recorded an event well after it happened. This may decide whether a report was on time. */
+const wasEnteredLate = (event: CaseLine) =>
+  !!event.who && Date.parse(event.entered) - Date.parse(event.at) > lateEntryMs
+
+/** Describes where an event was recorded, in which role (`by`) and by whom. */
+function describeSource(event: CaseLine) {
+  const user = displayName(event.who)
+  // `stated` names the person on whose word the user recorded the event.
+  const author = event.stated ? t('cases.line.stated', { who: user, stated: event.stated }) : user
+  const answeredBy = event.said?.['answered']
+  return joinParts(
+    nameOf(event.site),
+    formatTermHeading(event.by),
+    author,
+    answeredBy && t('cases.line.answered', { who: formatTerm(answeredBy) }),
+    wasEnteredLate(event) && t('cases.line.entered', { at: formatMinute(event.entered) }),
+    event.corrected && t('cases.line.corrected'),
   )
-/** The events whose times determine whether clocks were met. A document is corrected by a new version instead. */
+}
+
+/** The events whose times determine whether deadlines were met. Only their times can be corrected. */
 const timedEvents = ['occurred', 'discovered', 'verified', 'graded', 'regraded', 'reported', 'disposal finished']
-const correctable = (l: CaseLine) =>
-  isStaff() && !view.closed && l.site === tree.root?.site && timedEvents.includes(l.what.en) && !l.said?.['form']
-const correct = (l: CaseLine) =>
-  caseDetails.beginOwn('corrected', ['reason'], { at: l.at, said: { event: l.id } }, describeEvent(l))
+function isCorrectable(event: CaseLine) {
+  const isOfThisSite = event.site === tree.root?.site
+  const sentDocument = !!event.said?.['form'] // a document is corrected by sending a new version instead
+  return isStaff() && !view.closed && isOfThisSite && timedEvents.includes(event.what.en) && !sentDocument
+}
+/** Opens the dialog that corrects the time of an event and asks for a reason. */
+const beginCorrection = (event: CaseLine) =>
+  caseDetails.beginOwn('corrected', ['reason'], { at: event.at, said: { event: event.id } }, describeEvent(event))
 </script>
 
 <template>
@@ -82,23 +108,27 @@ const correct = (l: CaseLine) =>
     <template #end><SegmentedControl v-model="filter" :options :label="t('cases.line.title')" /></template>
     <slot />
     <ol class="timeline">
-      <li v-for="l in lines.slice(0, limit)" :key="l.id">
-        <time class="note second" :datetime="l.at" :title="formatDateTime(l.at)">{{ formatMinute(l.at) }}</time>
-        <span class="sign" :class="{ attack: iconOf(l) === ArrowUp }">
-          <component :is="iconOf(l)" :size="12" aria-hidden="true" />
+      <li v-for="event in events.slice(0, limit)" :key="event.id">
+        <time class="note second" :datetime="event.at" :title="formatDateTime(event.at)">
+          {{ formatMinute(event.at) }}
+        </time>
+        <span class="sign" :class="{ attack: iconOf(event) === ArrowUp }">
+          <component :is="iconOf(event)" :size="12" aria-hidden="true" />
         </span>
         <div>
-          <p class="prose">{{ describeEvent(l) }}</p>
-          <p class="note">{{ describeSource(l) }}</p>
-          <p v-if="l.objection" class="note warn">
-            {{ t('cases.line.objection', { why: refusalText({ refusal: l.objection }) }) }}
+          <p class="prose">{{ describeEvent(event) }}</p>
+          <p class="note">{{ describeSource(event) }}</p>
+          <p v-if="event.objection" class="note warn">
+            {{ t('cases.line.objection', { why: refusalText({ refusal: event.objection }) }) }}
           </p>
         </div>
-        <button v-if="correctable(l)" class="link" @click="correct(l)">{{ t('cases.verb.corrected') }}…</button>
+        <button v-if="isCorrectable(event)" class="link" @click="beginCorrection(event)">
+          {{ t('cases.verb.corrected') }}…
+        </button>
       </li>
     </ol>
-    <button v-if="lines.length > limit" class="link" @click="limit += 200">
-      {{ t('word.more', { n: lines.length - limit }) }}
+    <button v-if="events.length > limit" class="link" @click="limit += 200">
+      {{ t('word.more', { n: events.length - limit }) }}
     </button>
   </ContentSection>
 </template>

@@ -8,13 +8,17 @@ import { useAction, useLoad } from '../../load'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 
-/** The person in charge, and the working group with phone numbers. */
+/**
+ * The roles in charge of an incident, and the members of its working group with their phone numbers. Staff of the
+ * security centre can add a member by hand, or from a register: a list that the emergency plan requires the site to
+ * keep.
+ */
 const { view } = defineProps<{ view: CaseView }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const { run, error } = useAction()
 
-// Failures are ignored, because a site's own plan may define neither register.
+// Load the registers that have records. Failures are ignored, because a site's own plan may define neither register.
 const { data: registers } = useLoad(async (call) => {
   const ids = isStaff() && !view.closed ? ['teams', 'equipment'] : []
   const results = await Promise.allSettled(
@@ -22,6 +26,11 @@ const { data: registers } = useLoad(async (call) => {
   )
   return results.flatMap((r) => (r.status === 'fulfilled' && r.value.records?.length ? r.value : []))
 })
+
+// `beginOwn` opens the dialog that records an event in the case, and asks for the listed fields; "?" marks an optional
+// one. `enter` records an event without a dialog. `said` holds the values of the event.
+const addMember = () => caseDetails.beginOwn('member joined', ['name', 'duty?', 'office?', 'phone?'])
+const removeMember = (name: string) => caseDetails.beginOwn('member left', [], { said: { name } }, name)
 
 function addFromRegister(e: Event) {
   const select = e.target as HTMLSelectElement
@@ -34,11 +43,7 @@ function addFromRegister(e: Event) {
 <template>
   <ContentSection :title="t('cases.members')" :note="t('cases.people', view.members?.length ?? 0)">
     <template #end>
-      <button
-        v-if="isStaff() && !view.closed"
-        class="link"
-        @click="caseDetails.beginOwn('member joined', ['name', 'duty?', 'office?', 'phone?'])"
-      >
+      <button v-if="isStaff() && !view.closed" class="link" @click="addMember">
         {{ t('cases.add') }}
       </button>
     </template>
@@ -59,7 +64,7 @@ function addFromRegister(e: Event) {
           class="tool second"
           :aria-label="t('cases.verb.member left')"
           :title="t('cases.verb.member left')"
-          @click="caseDetails.beginOwn('member left', [], { said: { name } }, name)"
+          @click="removeMember(name)"
         >
           <X :size="14" />
         </button>
@@ -73,6 +78,7 @@ function addFromRegister(e: Event) {
     >
       <option value="">{{ t('cases.from_register') }}</option>
       <optgroup v-for="r in registers" :key="r.id" :label="formatTermHeading(r.what)">
+        <!-- A record is labelled with the value of its register's first field. -->
         <option v-for="record in r.records" :key="record.id" :value="`${r.id} ${record.id}`">
           {{ record.fields?.[r.fields?.[0] ?? ''] }}
         </option>

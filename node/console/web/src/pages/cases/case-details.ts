@@ -10,21 +10,28 @@ import { i18n } from '../../words'
 import { fieldName } from '../../words/fields'
 import './cases.css'
 
+// Terms used in this file:
+// - The plan is the site's emergency response plan. It defines the events, forms and deadlines of a case.
+// - An entry records one event in a case. `what` names the event, `said` holds its parameters, and `to` its receivers.
+// - An offer is an action that the node allows on a case. It holds the entry to record, and `ask` lists the values
+//   that the user must add. `refusal` says why the action is not possible yet.
+// - A clock is a deadline, and a chain is a sequence of steps such as approvals.
+
 export type CaseView = Schemas['CaseView']
 type Offer = Schemas['CaseOffer']
 export type CaseEntry = Schemas['CaseEntry']
 export type CaseForm = Schemas['CaseForm']
 export type CaseLine = Schemas['CaseLine']
 
-/** An offer (an action that the node allows on a case) as it is shown to the user. `about` names its subject. */
+/** An offer as it is shown to the user. `about` names its subject. */
 export type EntryPrompt = Offer & { about?: string; title?: string }
 
 export type CaseDetails = ReturnType<typeof createCaseDetails>
 const injectionKey: InjectionKey<CaseDetails> = Symbol('dossier')
 
 /**
- * Keeps one case current for a page and its components. The node decides which actions are offered; the page only asks for the values that are left
- * open.
+ * Keeps one case current for a page and its components. The node decides which actions are offered. The page only asks
+ * for the values that an offer leaves open.
  */
 export function provideCaseDetails(number: () => string): CaseDetails {
   const caseDetails = createCaseDetails(number)
@@ -51,6 +58,7 @@ function createCaseDetails(number: () => string) {
       ? t('cases.unknown', { number: number() })
       : loaded.error.value,
   )
+  /** The offer whose dialog is open. */
   const prompt = shallowRef<EntryPrompt>()
 
   /** Shows the case that a change returns. The refresh cancels any load that began before the change. */
@@ -60,14 +68,16 @@ function createCaseDetails(number: () => string) {
     void loaded.refresh()
     return fresh
   }
-  const post = (body: CaseEntry, to = params()) =>
-    change(unwrap(client.POST('/api/v1/cases/{number}/events', { params: to, body })))
+  const post = (body: CaseEntry, caseParams = params()) =>
+    change(unwrap(client.POST('/api/v1/cases/{number}/events', { params: caseParams, body })))
 
+  /** Records an entry and shows a toast. If `undo` is given, the toast can record it to reverse the entry. */
   async function enter(entry: CaseEntry, undo?: CaseEntry) {
-    const to = params()
+    const caseParams = params()
     const fresh = await post(entry)
-    if (entry.what === 'notice sent' && isUndelivered(fresh)) return // a success toast would suggest that the notice was delivered; the page shows the result
-    toast(t('cases.entered', to.path), undo && (() => post(undo, to)))
+    // A success toast would suggest that the notice was delivered. The page shows the result instead.
+    if (entry.what === 'notice sent' && isUndelivered(fresh)) return
+    toast(t('cases.entered', caseParams.path), undo && (() => post(undo, caseParams)))
   }
 
   /** Starts an offer. An offer that sends a document opens the editor of that document. */
@@ -81,7 +91,7 @@ function createCaseDetails(number: () => string) {
     begin({ name: { zh: what, en: what }, entry: { what, ...entry }, ask }, about)
   }
 
-  /** Returns the first of `events` that is offered and is blocked by nothing but its form. */
+  /** Returns the offer for the first of `events` that has one. Blocked offers (see `isBlocked`) are skipped. */
   function offered(...events: string[]): Offer | undefined {
     const all = view.value ? offersOf(view.value).filter((o) => !isBlocked(o)) : []
     return events.flatMap((what) => all.filter((o) => o.entry.what === what))[0]
@@ -90,14 +100,19 @@ function createCaseDetails(number: () => string) {
   return proxyRefs({ view, error, prompt, change, post, enter, begin, beginOwn, offered })
 }
 
+/** Reports whether an offer sends its form. An approval ('paper approved') has a form but does not send it. */
 const sendsDocument = (o: Offer) => !!o.form && o.entry.what !== 'paper approved'
 
+/** Returns all offers of a case, including those attached to its clocks, steps and tasks. */
 function offersOf(v: CaseView): Offer[] {
   const holders = [...(v.clocks ?? []), ...(v.chains ?? []).flatMap((c) => c.steps), ...(v.tasks ?? [])]
   return [...(v.offers ?? []), ...holders.flatMap((h) => h.offer ?? [])]
 }
 
-/** Rethrows a refusal by the plan in the user's language. Its Chinese text is in the hint. */
+/**
+ * Rethrows an error. If the plan refused an action and the language is Chinese, the message is replaced by the Chinese
+ * text, which the node sends in `hint`.
+ */
 export function rethrowLocalized(e: unknown): never {
   throw e instanceof Problem && e.code === 'refused' && e.hint && i18n.global.locale.value === 'zh'
     ? new Problem(e.code, e.hint)
@@ -111,13 +126,16 @@ export const formLink = (v: CaseView, form: string, more = {}) => ({
 export { displayName } from '../../words/node'
 export const formatFieldNames = (names: string[] = []) => names.map(fieldName).join(i18n.global.t('word.comma'))
 
-/** Returns the button label for an offer: a verb, whereas the plan names the completed event. An event that only this plan defines keeps its name. */
+/**
+ * Returns the button label for an offer. The plan names events in the past tense, so the label is a verb from the
+ * console's translations. An event without such a translation keeps its name from the plan.
+ */
 export function offerLabel(o: Offer): string {
   const { t, te } = i18n.global
   if (o.entry.what === 'reported' && o.form) return t('cases.write')
   const isPhoneReport = o.entry.said?.['via'] === 'phone' && o.entry.what === 'reported'
-  const name = `cases.verb.${isPhoneReport ? 'called' : o.entry.what}`
-  return te(name) ? t(name) : formatTermHeading(o.name)
+  const labelKey = `cases.verb.${isPhoneReport ? 'called' : o.entry.what}`
+  return te(labelKey) ? t(labelKey) : formatTermHeading(o.name)
 }
 
 /** Reports whether an offer is blocked by something that cannot be resolved on the page of its form. */
@@ -127,17 +145,26 @@ export function isBlocked(o?: Offer): boolean {
   return !resolvableInForm
 }
 
-/** Returns the next step of the case's approvals. Notification and filing steps do not block them. */
+/**
+ * Returns the next approval step of a case: the first step that is not done (`at`) and can be taken now. Steps that
+ * have receivers (`to`) are notifications or filings, and are skipped.
+ */
 export const nextStep = (v: CaseView) =>
-  v.chains?.flatMap((c) => c.steps).find((s) => !s.at && s.offer && !s.offer.entry.to && !isBlocked(s.offer))
+  v.chains
+    ?.flatMap((chain) => chain.steps)
+    .find((step) => !step.at && step.offer && !step.offer.entry.to && !isBlocked(step.offer))
 
-/** Explains why an offer is not allowed yet. */
+/**
+ * Explains why an offer is not allowed yet. In a refusal, `say` is the reason, `needs` is the event that must come
+ * first, and `missing` lists the empty fields of the form.
+ */
 export function refusalText(o?: Pick<Offer, 'refusal'>): string {
-  const r = o?.refusal
-  if (!r) return ''
-  if (r.needs && r.say.en === 'wrong order') return i18n.global.t('cases.waits_for', [formatTerm(r.needs)])
-  const needs = formatTerm(r.needs) || formatFieldNames(r.missing)
-  return capitalize(needs ? i18n.global.t('cases.colon', [formatTerm(r.say), needs]) : formatTerm(r.say))
+  const refusal = o?.refusal
+  if (!refusal) return ''
+  if (refusal.needs && refusal.say.en === 'wrong order')
+    return i18n.global.t('cases.waits_for', [formatTerm(refusal.needs)])
+  const needs = formatTerm(refusal.needs) || formatFieldNames(refusal.missing)
+  return capitalize(needs ? i18n.global.t('cases.colon', [formatTerm(refusal.say), needs]) : formatTerm(refusal.say))
 }
 
 /** Loads the choices that a case's plan defines, or those of the plan in force. */

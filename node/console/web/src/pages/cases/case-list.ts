@@ -13,8 +13,10 @@ export type CaseList = ReturnType<typeof useCaseList>
 export function useCaseList(kind: () => CaseKind) {
   const { t } = useI18n()
   const { scope } = useScope()
-  const names = ['all', 'open', 'closed', 'drill'] as const
-  const [show, text, after] = [useEnumParam('show', names), useParam('q'), useParam('after')]
+  const views = ['all', 'open', 'closed', 'drill'] as const
+  const show = useEnumParam('show', views)
+  const text = useParam('q')
+  const after = useParam('after') // the paging cursor; '' is the first page
   const criteria = reactive({
     class: useParam('class'),
     level: useParam('level'),
@@ -34,17 +36,19 @@ export function useCaseList(kind: () => CaseKind) {
     target: criteria.target || undefined,
     asset: criteria.asset || undefined,
   }))
-  watch(filter, () => after.value && (after.value = ''))
+  watch(filter, () => {
+    if (after.value) after.value = ''
+  })
   const query = () => ({ ...filter.value, after: after.value, limit: 100 })
   const { data, error, refresh } = useLoad(
     (o) => unwrap(client.GET('/api/v1/cases', { ...o, params: { query: query() } })),
     { every: 5000, watch: query },
   )
-  watch(lastToast, refresh)
+  watch(lastToast, refresh) // the user has just completed an action
 
   return proxyRefs({
     page: data,
-    /** The open ones first. */
+    /** The cases of the page, open ones first. */
     rows: computed(() =>
       (data.value?.rows ?? []).filter((c) => c.kind === kind()).sort((a, b) => Number(!!a.closed) - Number(!!b.closed)),
     ),
@@ -54,7 +58,7 @@ export function useCaseList(kind: () => CaseKind) {
     text,
     after,
     criteria,
-    options: computed(() => names.map((value) => ({ value, label: t(`cases.show.${value}`) }))),
+    options: computed(() => views.map((value) => ({ value, label: t(`cases.show.${value}`) }))),
     narrowed: computed(
       () => show.value !== 'all' || !!text.value || !!after.value || Object.values(criteria).some(Boolean),
     ),

@@ -1,8 +1,13 @@
-/** A checklist in which any one tick determines the answer to a grading question. */
+/**
+ * A checklist that helps to grade an incident. The response plan grades an incident by "facts", each of which has a
+ * fixed set of answers. Ticking any item of the checklist sets one fact to one answer.
+ */
 export interface Checklist {
   name: 'sector' | 'consequence'
   items: string[]
+  /** The name of the fact in the plan. */
   fact: string
+  /** The answer that a tick gives to that fact. */
   answer: string
   /** More severe answers, which a tick does not change. */
   keeps: string[]
@@ -10,6 +15,7 @@ export interface Checklist {
 
 export const checklists: Checklist[] = [
   {
+    // A system in any of these sectors is critical information infrastructure ("cii").
     name: 'sector',
     items: ['communications', 'energy', 'transport', 'water', 'finance', 'services', 'government'],
     fact: 'object',
@@ -17,6 +23,7 @@ export const checklists: Checklist[] = [
     keeps: [],
   },
   {
+    // Data is important and sensitive if its leak, loss or change could cause harm in any of these areas.
     name: 'consequence',
     items: [
       'defence',
@@ -41,5 +48,7 @@ export const checklistsFor = (facts: { name: { en: string }; values?: { en: stri
   checklists.filter((c) => facts.some((f) => f.name.en === c.fact && f.values?.some((v) => v.en === c.answer)))
 
 /** Returns the answer that follows from the ticks. `before` is the answer from before the first tick. */
-export const answerOf = (c: Checklist, ticked: string[], before?: string) =>
-  ticked.length && !c.keeps.includes(before ?? '') ? c.answer : before
+export function answerOf(checklist: Checklist, ticked: string[], before?: string) {
+  const isAlreadyMoreSevere = checklist.keeps.includes(before ?? '')
+  return ticked.length && !isAlreadyMoreSevere ? checklist.answer : before
+}

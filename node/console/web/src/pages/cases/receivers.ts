@@ -11,14 +11,19 @@ export type Receiver = Schemas['CaseReceiver'] & {
   below: Schemas['CaseReceiver'][]
 }
 
-/** Returns the direct receivers of a warning at a site: its child sites, then its own units. */
+/**
+ * Returns the direct receivers of a warning at a site: its child sites, then its own units. A unit is an organisation
+ * that the site monitors. An entry of `view.receivers` without `unit` stands for a site itself.
+ */
 export function receiversAt(site: TreeSite | null, view?: CaseView): Receiver[] {
   const all = view?.receivers ?? []
   const sites = childrenOf(site).flatMap((child) => {
-    const within = new Set(allSites(child).map((s) => s.site))
-    const own = all.find((r) => r.site === child.site && !r.unit)
-    const below = all.filter((r) => r !== own && within.has(r.site))
-    return own ? { ...own, code: child.site, name: nameOf(child.site), offline: isUnreachable(child), below } : []
+    const subtreeCodes = new Set(allSites(child).map((s) => s.site))
+    const childReceiver = all.find((r) => r.site === child.site && !r.unit)
+    const below = all.filter((r) => r !== childReceiver && subtreeCodes.has(r.site))
+    return childReceiver
+      ? { ...childReceiver, code: child.site, name: nameOf(child.site), offline: isUnreachable(child), below }
+      : []
   })
   const units = all.flatMap((r) =>
     r.unit && r.site === site?.site ? { ...r, code: r.unit.id, name: r.unit.name, offline: false, below: [] } : [],
@@ -26,9 +31,12 @@ export function receiversAt(site: TreeSite | null, view?: CaseView): Receiver[] 
   return [...sites, ...units]
 }
 
-/** Returns the status of each receiver, according to whether `has` is true for it. */
-export const receiverStatuses = (receivers: Receiver[], has: (r: Receiver) => unknown) =>
+/**
+ * Returns the receivers as entries for `SiteStatusBars`. A receiver is "well" if `isDone` is true for it, and otherwise
+ * "offline" or "none".
+ */
+export const receiverStatuses = (receivers: Receiver[], isDone: (r: Receiver) => unknown) =>
   receivers.map((r) => {
-    const otherwise = r.offline ? 'offline' : 'none'
-    return { code: r.code, name: r.name, state: has(r) ? 'well' : otherwise } as const
+    const pendingState = r.offline ? 'offline' : 'none'
+    return { code: r.code, name: r.name, state: isDone(r) ? 'well' : pendingState } as const
   })

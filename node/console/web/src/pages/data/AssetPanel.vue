@@ -14,7 +14,10 @@ import { hasRight } from '../../session'
 import { formatCount } from '../../words/format'
 import { formatDateTime } from '../../words/time'
 
-/** One data asset: its grade and each field's class, with the reasons. */
+/**
+ * Shows one data asset: its sensitivity grade, its vulnerabilities (`flaws`), and the class of data in each field. Each
+ * grade and class comes with its reason, and a user can correct it.
+ */
 const { id } = defineProps<{ id: string; classes: DataClass[] }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
@@ -25,12 +28,20 @@ const {
 } = useLoad((o) => unwrap(client.GET('/api/v1/data/assets/{id}', { ...o, params: { path: { id } } })), {
   every: 10_000,
 })
+/** The field that is being corrected. A field without a name stands for the whole asset. */
 const correcting = ref<Schemas['DataField']>()
 
 const describeCorrection = (fix?: Schemas['DataCorrection']) => fix && t('data.why.person', { reason: fix.reason })
+/** Explains a field's class: by a user's correction, or by its `basis`, such as its name or sampled values. */
 const describeBasis = (f: Schemas['DataField']) =>
   describeCorrection(f.correction) ??
   (f.basis && t(`data.why.${f.basis}`, { n: formatCount(f.matched ?? 1), all: f.sampled }))
+
+function describeGrade(a: Schemas['DataAsset']) {
+  // `bulk` means that the grade was raised because the asset holds the data of many people.
+  if (a.bulk) return t('data.graded.bulk')
+  return t(a.grade ? 'data.graded.fields' : 'data.graded.none')
+}
 
 async function reloadAndNotify() {
   emit('done')
@@ -54,10 +65,7 @@ async function reloadAndNotify() {
       <h2 class="title">{{ asset.name }}</h2>
       <p class="second">
         <Grade :grade="asset.grade" />
-        {{
-          describeCorrection(asset.correction) ??
-          t(`data.graded.${asset.bulk ? 'bulk' : asset.grade ? 'fields' : 'none'}`)
-        }}
+        {{ describeCorrection(asset.correction) ?? describeGrade(asset) }}
       </p>
       <p v-if="asset.unread" class="warn">{{ t('data.unread_note', { why: t(`data.unread.${asset.unread}`) }) }}</p>
       <p class="inline">

@@ -18,7 +18,12 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { tree } from '../../tree'
 import { formatCount } from '../../words/format'
 
-/** The tables, files and endpoints of this site. */
+/**
+ * The catalog of this site's data assets: database tables, files and endpoints.
+ *
+ * An asset's `grade` is its sensitivity, and its `classes` are the kinds of data in it. `flaws` are its
+ * vulnerabilities. `unread` is the reason if it could not be read in full.
+ */
 defineProps<{ classes: DataClass[] }>()
 const { t } = useI18n()
 const selections = ['all', 'table', 'file', 'endpoint', 'weak', 'unread', 'ungraded'] as const
@@ -29,13 +34,13 @@ const filter = reactive({
   only: useEnumParam('only', selections),
 })
 const offset = useOffset(() => filter)
-const size = 100
+const pageSize = 100
 const query = () => ({
   ...filter,
   grade: Number(filter.grade),
   only: filter.only === 'all' ? undefined : filter.only,
   offset: offset.value,
-  limit: size,
+  limit: pageSize,
 })
 const { data, error, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/data/assets', { ...o, params: { query: query() } })),
@@ -88,7 +93,7 @@ const columns = computed(() => [
       </td>
       <td class="number second">{{ a.rows ? formatCount(a.rows) : '' }}</td>
     </DataTable>
-    <Pager v-model="offset" :total="data?.total ?? 0" :size="size" />
+    <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />
     <template v-if="id" #side>
       <AssetPanel :id="id" :key="id" :classes="classes" @done="reload" @close="id = ''" />
     </template>

@@ -8,7 +8,10 @@ import DataTable from '../../parts/DataTable.vue'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import SplitView from '../../parts/SplitView.vue'
 
-/** The data classes in force, and how each is recognised. */
+/**
+ * The classes of sensitive data in force, and how each is recognised: by its values (a built-in `form` or a
+ * `pattern`), by words in the names of `columns`, or by `phrases` in documents.
+ */
 defineProps<{ classes: DataClass[] }>()
 const { t } = useI18n()
 const columns = computed(() => [

@@ -4,19 +4,23 @@ import { classOptions, gradeOptions, type DataClass } from './data'
 import EditDialog, { type Field } from '../dispatch/EditDialog.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 
-/** Corrects the classification of a field. A field without a name means the whole asset. */
+/**
+ * Corrects the data class and the sensitivity grade of a field (a column) of a data asset. If the field has no name,
+ * the correction applies to the whole asset.
+ */
 const { asset, field, classes } = defineProps<{
   asset: Schemas['DataAsset']
   field: Schemas['DataField']
   classes: DataClass[]
 }>()
 const { t } = useI18n()
-const earlier = field.correction
+const existingCorrection = field.correction
 const draft = {
   class: field.class,
-  grade: earlier?.grade?.toString(),
-  everywhere: !!earlier && !earlier.asset,
-  reason: earlier?.reason ?? '',
+  grade: existingCorrection?.grade?.toString(),
+  // A correction without an asset applies to every column of this name.
+  everywhere: !!existingCorrection && !existingCorrection.asset,
+  reason: existingCorrection?.reason ?? '',
 }
 const fields = (): Field[] => [
   ...(field.name ? [{ name: 'class', options: classOptions(classes) }] : []),
@@ -26,14 +30,15 @@ const fields = (): Field[] => [
 ]
 
 const withdraw = () =>
-  unwrap(client.DELETE('/api/v1/data/corrections/{id}', { params: { path: { id: earlier!.id! } } }))
+  unwrap(client.DELETE('/api/v1/data/corrections/{id}', { params: { path: { id: existingCorrection!.id! } } }))
 async function save({ everywhere, grade, ...rest }: typeof draft) {
   await unwrap(
     client.POST('/api/v1/data/corrections', {
       body: { ...rest, grade: Number(grade ?? 0), field: field.name, asset: everywhere ? '' : asset.id },
     }),
   )
-  if (everywhere && earlier?.asset) await withdraw() // otherwise it would hide the wider correction
+  // A correction for this asset alone would take precedence over the new one, so it is withdrawn.
+  if (everywhere && existingCorrection?.asset) await withdraw()
 }
 </script>
 
@@ -45,6 +50,6 @@ async function save({ everywhere, grade, ...rest }: typeof draft) {
     :value="draft"
     :fields="fields"
     :save="save"
-    :remove="earlier && withdraw"
+    :remove="existingCorrection && withdraw"
   />
 </template>

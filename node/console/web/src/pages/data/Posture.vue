@@ -27,45 +27,62 @@ import { nameOf, tree } from '../../tree'
 import { translateValue } from '../../words/node'
 import { formatTime, formatCount } from '../../words/format'
 
-/** The threats, assets and vulnerabilities of the data in scope, and the alerts with their type, level and asset. */
+/**
+ * The overview of data security: three totals, the newest alerts, and rankings of the data assets. A data asset is
+ * found by scanning a source, such as a database. Each site keeps its own catalogue of assets.
+ *
+ * The less evident fields of `posture`:
+ * - `threats`: the number of open alert groups. `levels` counts them from critical to low.
+ * - `grades`: the number of assets by sensitivity, from 0 (ungraded) to 4.
+ * - `classes`: the number of assets by class of data.
+ * - `flaws`: the number of vulnerabilities by type.
+ * - `unread`: the number of assets that were not read completely.
+ * - `missed`: the number of API calls that this node could not analyse.
+ * - `partial`: older alerts are missing.
+ */
 const { posture, classes, span } = defineProps<{ posture: Posture; classes: DataClass[]; span: string }>()
 const { t } = useI18n()
 const { scope } = useScope()
 const stalledSourceCount = computed(() => posture.sources.filter(isStalled).length)
-const bySite = computed(() => {
+const sensitiveAssetsBySite = computed(() => {
   const counts: Record<string, number> = {}
   for (const s of posture.sources) counts[s.site] = (counts[s.site] ?? 0) + countSensitiveAssets(s)
   return counts
 })
 const includesLowerSites = computed(() => posture.sources.some((s) => s.site !== tree.root?.site))
+/** Reports whether an alert's asset is in this site's catalogue. An asset's path begins with the name of its source. */
 const isInOwnCatalog = (a: Posture['alerts'][number]) =>
   a.site === tree.root?.site && posture.sources.some((s) => s.name === a.asset.split('/')[0])
 
-// Catalogues stay at their sites, so a count that includes other sites' assets links to their sources.
-const toAssets = (query?: Record<string, string>) =>
+// This site cannot list the assets of other sites. A count that includes them links to the list of sources instead.
+const assetsLink = (query?: Record<string, string>) =>
   includesLowerSites.value ? viewLink('sources') : viewLink('assets', query)
 const topEntries = (counts: Record<string, number> = {}) =>
   Object.entries(counts)
     .sort((a, b) => b[1] - a[1])
     .slice(0, 8)
-const grades = computed(() =>
+const gradeBars = computed(() =>
   posture.grades
-    .map((n, g) => ({ label: t(`data.grades.${g}`), n, to: toAssets(g ? { grade: String(g) } : { only: 'ungraded' }) }))
+    .map((n, grade) => ({
+      label: t(`data.grades.${grade}`),
+      n,
+      to: assetsLink(grade ? { grade: String(grade) } : { only: 'ungraded' }),
+    }))
     .reverse(),
 )
-const kinds = computed(() =>
-  topEntries(posture.classes).map(([id, n]) => ({ label: className(classes, id), n, to: toAssets({ class: id }) })),
+const classBars = computed(() =>
+  topEntries(posture.classes).map(([id, n]) => ({ label: className(classes, id), n, to: assetsLink({ class: id }) })),
 )
-const vulnerabilities = computed(() =>
+const vulnerabilityBars = computed(() =>
   topEntries(posture.flaws).map(([type, n]) => ({
     label: translateValue('data.flaws', type),
     n,
     tone: 'high' as const,
-    to: toAssets({ only: 'weak' }),
+    to: assetsLink({ only: 'weak' }),
   })),
 )
-const sites = computed(() =>
-  topEntries(bySite.value).map(([code, n]) => ({
+const siteBars = computed(() =>
+  topEntries(sensitiveAssetsBySite.value).map(([code, n]) => ({
     label: nameOf(code),
     n,
     to: viewLink('sources', { scope: `${code}!` }),
@@ -85,13 +102,13 @@ const tiles = computed(() => ({
     name: t('data.view.assets'),
     n: posture.assets,
     note: t('data.assets_note', { n: countSensitiveAssets(posture), unread: posture.unread }),
-    to: toAssets(),
+    to: assetsLink(),
   },
   weaknesses: {
     name: t('data.weaknesses'),
     n: sum(Object.values(posture.flaws ?? {})),
     note: t('data.weaknesses_note'),
-    to: toAssets({ only: 'weak' }),
+    to: assetsLink({ only: 'weak' }),
   },
 }))
 const columns = computed(() => [
@@ -107,7 +124,7 @@ const columns = computed(() => [
   <SplitView :side="t('data.figures')">
     <PageSummary :text="t(posture.threats ? 'data.waiting' : 'data.calm', { n: formatCount(posture.threats) })">
       <template v-if="posture.sources.length">
-        {{ t('data.basis', { n: posture.sources.length, sites: Object.keys(bySite).length }) }}
+        {{ t('data.basis', { n: posture.sources.length, sites: Object.keys(sensitiveAssetsBySite).length }) }}
       </template>
       <OptionalLink v-else :to="viewLink('sources')">{{ t('data.no_sources') }}</OptionalLink>
       <OptionalLink v-if="stalledSourceCount" class="figure warn" :to="viewLink('sources')">
@@ -149,13 +166,15 @@ const columns = computed(() => [
       </DataTable>
     </ContentSection>
     <template #side>
-      <ContentSection :title="t('data.by_grade')"><RankedBars :lines="grades" /></ContentSection>
-      <ContentSection v-if="kinds.length" :title="t('data.by_class')"><RankedBars :lines="kinds" /></ContentSection>
-      <ContentSection v-if="vulnerabilities.length" :title="t('data.weaknesses')">
-        <RankedBars :lines="vulnerabilities" />
+      <ContentSection :title="t('data.by_grade')"><RankedBars :lines="gradeBars" /></ContentSection>
+      <ContentSection v-if="classBars.length" :title="t('data.by_class')">
+        <RankedBars :lines="classBars" />
+      </ContentSection>
+      <ContentSection v-if="vulnerabilityBars.length" :title="t('data.weaknesses')">
+        <RankedBars :lines="vulnerabilityBars" />
       </ContentSection>
       <ContentSection v-if="includesLowerSites" :title="t('data.by_site')">
-        <RankedBars :lines="sites" />
+        <RankedBars :lines="siteBars" />
       </ContentSection>
     </template>
   </SplitView>

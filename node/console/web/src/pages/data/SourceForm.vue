@@ -7,10 +7,16 @@ import { client, unwrap, type Schemas } from '../../api/client'
 
 type Source = Schemas['DataSource']
 
-/** Adds or edits a source. It shows only the fields that the source's kind needs. */
+/**
+ * Adds or edits a data source: a database, share, folder or API that is checked for sensitive data. The form shows
+ * only the fields that the kind of source needs.
+ *
+ * `days` is the interval between scans. `ceiling` is the highest sensitivity grade that the source may hold without
+ * raising an alert.
+ */
 const { source } = defineProps<{ source: Partial<Source> }>()
 const { t } = useI18n()
-const examples = {
+const addressExamples = {
   postgresql: '10.6.8.20:5432',
   mysql: '10.6.8.20:3306',
   sqlserver: '10.6.8.20:1433',
@@ -21,15 +27,15 @@ const examples = {
 }
 
 function fields({ kind }: Source): Field[] {
-  const login = kind !== 'api' && kind !== 'folder'
+  const needsLogin = kind !== 'api' && kind !== 'folder'
   const all: (Field | false)[] = [
     !source.id && { name: 'id', required: true },
-    !source.id && { name: 'kind', required: true, options: optionsOf('data.kinds', Object.keys(examples)) },
-    { name: 'address', required: true, example: examples[kind], wide: !login },
-    login && { name: 'database', required: kind !== 'mysql' },
-    login && { name: 'user' },
-    login && { name: 'password', type: 'password' },
-    login && kind !== 'smb' && { name: 'tls', type: 'checkbox' },
+    !source.id && { name: 'kind', required: true, options: optionsOf('data.kinds', Object.keys(addressExamples)) },
+    { name: 'address', required: true, example: addressExamples[kind], wide: !needsLogin },
+    needsLogin && { name: 'database', required: kind !== 'mysql' },
+    needsLogin && { name: 'user' },
+    needsLogin && { name: 'password', type: 'password' },
+    needsLogin && kind !== 'smb' && { name: 'tls', type: 'checkbox' },
     kind !== 'api' && { name: 'days', type: 'number', required: true },
     kind !== 'api' && { name: 'ceiling', options: gradeOptions() },
     { name: 'exclude', type: 'list', wide: true, example: kind === 'api' ? '/open/*' : '*_log, tmp' },

@@ -18,27 +18,34 @@ import { translateServerText, translateValue } from '../../words/node'
 import { formatCount } from '../../words/format'
 import { formatDateTime } from '../../words/time'
 
-/** The data sources of this site and those below, and the result of the last scan of each. */
+/**
+ * The data sources of this site and those below, and the result of the last scan of each for sensitive data. In a
+ * summary, `read` counts the tables or files that were scanned, and `flaws` counts the vulnerabilities of an API.
+ */
 const { summaries } = defineProps<{ summaries: Schemas['DataSummary'][] }>()
 const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
 const {
-  data: own,
+  data: localSources,
   error: loadError,
   reload,
 } = useLoad((o) => unwrap(client.GET('/api/v1/data/sources', o)), { every: 10_000 })
 const { run, error } = useAction()
+/** Only a source of this site has `settings`, so only those sources can be edited or scanned here. */
 const rows = computed(() =>
-  summaries.map((s) => ({ ...s, own: own.value?.find((o) => o.id === s.name && s.site === tree.root?.site) })),
+  summaries.map((s) => ({
+    ...s,
+    settings: localSources.value?.find((o) => o.id === s.name && s.site === tree.root?.site),
+  })),
 )
 const editing = ref<Partial<Schemas['DataSource']>>()
 
-async function changed() {
+async function reloadAndNotify() {
   emit('done')
   await reload()
 }
-const search = (id: string) =>
-  run(() => unwrap(client.POST('/api/v1/data/sources/{id}/search', { params: { path: { id } } })).then(changed))
+const startScan = (id: string) =>
+  run(() => unwrap(client.POST('/api/v1/data/sources/{id}/search', { params: { path: { id } } })).then(reloadAndNotify))
 const columns = computed(() => [
   t('data.source.id'),
   t('data.type'),
@@ -62,16 +69,20 @@ const columns = computed(() => [
     <EmptyState v-if="!rows.length" :title="t('data.no_sources')" />
     <DataTable v-else v-slot="{ row: s }" class="list" :columns :rows :row-key="(s) => s.site + s.name">
       <td>
-        <OptionalLink :to="s.own && viewLink('assets', { q: `${s.name}/` })">{{ s.name }}</OptionalLink>
+        <OptionalLink :to="s.settings && viewLink('assets', { q: `${s.name}/` })">{{ s.name }}</OptionalLink>
         <p class="note">{{ nameOf(s.site) }}</p>
       </td>
       <td>
         {{ translateValue('data.kinds', s.kind) }}
-        <p class="note">{{ s.own?.address }}</p>
+        <p class="note">{{ s.settings?.address }}</p>
       </td>
       <td>
         <p :class="isStalled(s) ? 'warn' : 'second'">{{ t(`data.states.${s.state}`, { n: formatCount(s.read) }) }}</p>
-        <RouterLink v-if="s.own && s.state === 'unauthorised'" to="/assets/scans" :title="translateServerText(s.error)">
+        <RouterLink
+          v-if="s.settings && s.state === 'unauthorised'"
+          to="/assets/scans"
+          :title="translateServerText(s.error)"
+        >
           {{ t('data.authorise') }}
         </RouterLink>
         <p v-else class="note">{{ s.ended && formatDateTime(s.ended) }} {{ translateServerText(s.error) }}</p>
@@ -83,13 +94,15 @@ const columns = computed(() => [
       <td class="number">{{ formatCount(countSensitiveAssets(s)) }}</td>
       <td class="number">{{ s.kind === 'api' ? formatCount(sum(Object.values(s.flaws ?? {}))) : '—' }}</td>
       <td class="number">
-        <span v-if="s.own && hasRight('triage')" class="inline">
-          <button v-if="s.kind !== 'api'" class="button small" @click="search(s.name)">{{ t('data.search') }}</button>
-          <button class="button small" @click="editing = s.own">{{ t('data.edit') }}</button>
+        <span v-if="s.settings && hasRight('triage')" class="inline">
+          <button v-if="s.kind !== 'api'" class="button small" @click="startScan(s.name)">
+            {{ t('data.search') }}
+          </button>
+          <button class="button small" @click="editing = s.settings">{{ t('data.edit') }}</button>
         </span>
       </td>
     </DataTable>
-    <SourceForm v-if="editing" :source="editing" @done="changed" @close="editing = undefined" />
+    <SourceForm v-if="editing" :source="editing" @done="reloadAndNotify" @close="editing = undefined" />
   </SplitView>
 </template>
 

@@ -8,10 +8,13 @@ import { useLoad, type CallOptions } from '../../load'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 
-/** Key periods, exercises and drills that are open. Each is a case, with its checklist on its own page. */
+/**
+ * The open key periods (times of heightened readiness), exercises and drills. Each is a case, with a checklist on its
+ * own page. Key periods and exercises are cases of kind 'period'. A drill is started as an incident with `drill` set.
+ */
 const { t } = useI18n()
 const queries = [{ kind: 'period' }, { drill: true }] as const
-async function list(o: CallOptions) {
+async function loadOpenCases(o: CallOptions) {
   const pages = await Promise.all(
     queries.map((query) =>
       unwrap(client.GET('/api/v1/cases', { ...o, params: { query: { ...query, state: 'open' } } })),
@@ -19,15 +22,15 @@ async function list(o: CallOptions) {
   )
   return pages.flatMap((page) => page.rows)
 }
-const { data, error } = useLoad(list, { every: 15_000 })
-const opening = ref<'period' | 'incident'>()
+const { data, error } = useLoad(loadOpenCases, { every: 15_000 })
+const newCaseKind = ref<'period' | 'incident'>()
 </script>
 
 <template>
   <ContentSection class="modes" :title="t('duty.modes')">
     <template #end>
-      <button class="note link" @click="opening = 'period'">{{ t('duty.start_period') }}…</button>
-      <button class="note link" @click="opening = 'incident'">{{ t('duty.start_drill') }}…</button>
+      <button class="note link" @click="newCaseKind = 'period'">{{ t('duty.start_period') }}…</button>
+      <button class="note link" @click="newCaseKind = 'incident'">{{ t('duty.start_drill') }}…</button>
     </template>
     <ErrorMessage :text="error" />
     <div v-for="c in data" :key="c.number">
@@ -38,6 +41,11 @@ const opening = ref<'period' | 'incident'>()
       </p>
     </div>
     <p v-if="data && !data.length" class="second">{{ t('duty.no_mode') }}</p>
-    <NewCaseDialog v-if="opening" :kind="opening" :drill="opening === 'incident'" @close="opening = undefined" />
+    <NewCaseDialog
+      v-if="newCaseKind"
+      :kind="newCaseKind"
+      :drill="newCaseKind === 'incident'"
+      @close="newCaseKind = undefined"
+    />
   </ContentSection>
 </template>

@@ -4,18 +4,20 @@ import EditDialog, { type Field } from './EditDialog.vue'
 import { optionsOf, channelKinds } from './dispatch'
 import { client, unwrap, type Schemas } from '../../api/client'
 
-/** A new channel, or changes to one. */
+/** A dialog that adds or edits a notification channel. Only a saved channel has a `version`. */
 type Channel = Schemas['NotifyChannel']
 const { channel } = defineProps<{ channel: Partial<Channel> }>()
 const { t } = useI18n()
 
 const secret: Field = { name: 'secret', type: 'password' }
+/** The root certificates of the gateway, in PEM. */
 const roots: Field = { name: 'roots', type: 'long' }
 const body: Field = {
   name: 'body',
   type: 'long',
   example: '{"mobile": "{phone}", "content": "{text}", "key": "{secret}"}',
 }
+/** For each kind of channel: an example address, followed by the fields of that kind. */
 const forms: Record<Channel['kind'], [example: string, ...Field[]]> = {
   sms: ['https://sms.example.gov.cn/send'],
   mail: [
@@ -32,9 +34,11 @@ const forms: Record<Channel['kind'], [example: string, ...Field[]]> = {
 }
 function smsFields(c: Channel): Field[] {
   const protocol: Field = { name: 'protocol', options: optionsOf('channels.protocol', ['mas']), wide: true }
+  // "mas" is China Mobile's cloud MAS gateway. Any other gateway gets the request template in `body`.
   if (c.protocol === 'mas')
     return [protocol, ...['company', 'sign', 'user'].map((name) => ({ name, required: true })), secret, roots]
-  // `expect` is required only for a new channel, so that a stored channel without it can still be switched on and off.
+  // `expect` is a text that only a successful response contains. It is required only for a new channel, so that a
+  // stored channel without it can still be switched on and off.
   return [
     protocol,
     { name: 'user' },

@@ -5,7 +5,12 @@ import type { Schemas } from '../../api/client'
 import StepMark, { type StepState } from '../../parts/StepMark.vue'
 import { formatMinute } from '../../words/time'
 
-/** The delivery record of a notice: who was notified, when and by which channel, and who is next. */
+/**
+ * The delivery record of a notice: who was notified, when and by which channel, and who is next.
+ *
+ * A notice escalates in rounds until a recipient confirms it. A round without a time (`at`) has not begun, and `as` is
+ * the post in which its people are called. A person with an `account` also gets the notice in the console.
+ */
 type Round = Schemas['NotifyRound']
 const { notice } = defineProps<{ notice: Notice }>()
 const { t } = useI18n()
@@ -21,8 +26,10 @@ function stepStateOf(r: Round, i: number): StepState {
   const escalated = notice.rounds[i + 1]?.at
   return escalated ? 'missed' : stepStateByNoticeState[notice.state]
 }
+const hasSeveralPeople = (r: Round) => !!r.people?.[1]
+/** Returns the name of a delivery's recipient. A round with one person needs none, because its heading has the name. */
 const nameIfSeveral = (r: Round, person?: string) =>
-  r.people?.[1] && person ? r.people.find((p) => p.person === person)?.name : ''
+  hasSeveralPeople(r) && person ? r.people?.find((p) => p.person === person)?.name : ''
 </script>
 
 <template>
@@ -37,7 +44,7 @@ const nameIfSeveral = (r: Round, person?: string) =>
         <p v-if="!r.at" class="note">{{ t(notice.state === 'calling' ? 'notices.later' : 'notices.spared') }}</p>
         <template v-else>
           <p v-for="p in r.people?.filter((p) => p.account)" :key="p.account" class="note">
-            {{ r.people?.[1] && p.name }}
+            {{ hasSeveralPeople(r) ? p.name : '' }}
             {{ p.read ? t('notices.read', { at: formatMinute(p.read) }) : t('notices.unread') }}
           </p>
           <p v-for="(d, j) in r.deliveries" :key="j" class="note" :class="{ bad: d.error }">

@@ -20,6 +20,10 @@ const options = reactive({ overwrite: false, clear_empty: false })
 type Request = Omit<Schemas['TableImport'], 'content'>
 const send = async (request: Request) =>
   unwrap(client.POST(`/api/v1/directory/${kind}/import`, { body: { ...request, content: await content } }))
+/**
+ * A `trial` request stores nothing. In its response (`preview.answer`), `bad` counts the rejected rows and `faults`
+ * describes them.
+ */
 const preview = usePreview(
   () => options,
   (request) => send({ ...request, trial: true }),
@@ -27,10 +31,12 @@ const preview = usePreview(
 const store = async (request: Request) => emit('done', await send(request))
 
 const importedRowCount = computed(() => (preview.answer ? preview.answer.added + preview.answer.changed : 0))
+/** A fault without a row number is about the column headings. */
 const headingError = computed(() => preview.answer?.faults.find((f) => !f.row))
 const hasConflicts = computed(() => preview.answer?.faults.some((f) => f.code === 'conflict'))
 const keepsOldValues = computed(() => preview.answer?.notes?.some((n) => n.code === 'kept'))
-const columnOf = (name: string) =>
+/** Translates the name of a column. The name column of persons has its own label. */
+const columnLabel = (name: string) =>
   name && translateValue('entry', kind === 'persons' && name === 'name' ? 'person' : name)
 </script>
 
@@ -55,7 +61,7 @@ const columnOf = (name: string) =>
         {{
           t('office.change', {
             name: c.name,
-            column: columnOf(c.column),
+            column: columnLabel(c.column),
             from: c.from || t('office.empty'),
             to: c.to || t('office.empty'),
           })
@@ -72,7 +78,7 @@ const columnOf = (name: string) =>
         :label="t('office.bad', { n: answer.bad })"
       >
         <span :title="f.text">
-          {{ t(`office.fault.${f.code}`, { column: columnOf(f.column), value: f.value, text: f.text }) }}
+          {{ t(`office.fault.${f.code}`, { column: columnLabel(f.column), value: f.value, text: f.text }) }}
         </span>
       </ImportRemarks>
     </template>

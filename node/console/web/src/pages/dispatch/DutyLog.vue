@@ -13,21 +13,30 @@ import { nameOf, offlineSitesBelow, tree } from '../../tree'
 import { unclaimedGroups } from '../../polling'
 import { formatMinute } from '../../words/time'
 
-/** The duty log of a week. For the `isCurrentWeek` week it also shows the handover from the last shift and to the next. */
 type Note = Schemas['DutyNote']
+
+/**
+ * The duty log of a week. For the current week it also shows the handover from the previous shift and to the next.
+ *
+ * `overview.now` is the current shift and `overview.next` the next one. A "handover" note passes a task on to later
+ * shifts, and `done` is the time at which the task was finished. A "takeover" note records that a person has taken over
+ * the shift.
+ */
 const { overview } = defineProps<{ overview: Schemas['OfficeBoard']; isCurrentWeek: boolean }>()
 const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
 /** Reports whether a time is in the current shift. It is also true without a time, or when no shift is running. */
 const isInCurrentShift = (at?: string) => !at || !overview.now || Date.parse(at) >= Date.parse(overview.now.start)
+/** The tasks that are still open, or that were finished during the current shift. */
 const handoverNotes = computed(() =>
   overview.notes.filter((n) => n.kind === 'handover' && isInCurrentShift(n.done)).reverse(),
 )
-const takenBy = computed(() =>
-  formatList([
-    ...new Set(overview.notes.filter((n) => n.kind === 'takeover' && isInCurrentShift(n.at)).map((n) => n.by)),
-  ]),
-)
+/** The names of the people who have taken over the current shift. */
+const takenBy = computed(() => {
+  const takeovers = overview.notes.filter((n) => n.kind === 'takeover' && isInCurrentShift(n.at))
+  return formatList([...new Set(takeovers.map((n) => n.by))])
+})
+/** Two columns: the tasks from earlier shifts, and the tasks that this shift passes on. */
 const handoverColumns = computed(() => [
   {
     kind: 'takeover' as const,
@@ -41,23 +50,26 @@ const handoverColumns = computed(() => [
   },
 ])
 
-/** The earliest clock of each of the three most urgent cases. */
+/** The earliest deadline (clock) of each of the three most urgent cases. */
 const urgentClocks = computed(() =>
   openClocks.value
     .filter((d, i, all) => all.findIndex((other) => other.case.number === d.case.number) === i)
     .slice(0, 3),
 )
 
-const writing = ref<{ kind: Note['kind'] } | { kind: 'done'; note: Note }>()
-function write({ text }: { text: string }) {
-  const w = writing.value!
-  if (w.kind === 'done')
-    return unwrap(client.POST('/api/v1/duty/notes/{id}/done', { params: { path: { id: w.note.id! } }, body: { text } }))
-  return unwrap(client.POST('/api/v1/duty/notes', { body: { kind: w.kind, text } }))
+/** The open dialog, if any. It writes a new note of some kind, or marks a task as done. */
+const noteDialog = ref<{ kind: Note['kind'] } | { kind: 'done'; note: Note }>()
+function saveNote({ text }: { text: string }) {
+  const dialog = noteDialog.value!
+  if (dialog.kind === 'done')
+    return unwrap(
+      client.POST('/api/v1/duty/notes/{id}/done', { params: { path: { id: dialog.note.id! } }, body: { text } }),
+    )
+  return unwrap(client.POST('/api/v1/duty/notes', { body: { kind: dialog.kind, text } }))
 }
 useKeys(
   hasRight('triage')
-    ? [{ keys: ['n'], labelKey: 'duty.write.log', handler: () => (writing.value = { kind: 'log' }) }]
+    ? [{ keys: ['n'], labelKey: 'duty.write.log', handler: () => (noteDialog.value = { kind: 'log' }) }]
     : [],
 )
 </script>
@@ -65,26 +77,28 @@ useKeys(
 <template>
   <div v-if="isCurrentWeek" class="halves">
     <ContentSection
-      v-for="h in handoverColumns"
-      :key="h.kind"
-      :class="h.kind"
-      :title="t(`duty.half.${h.kind}`)"
-      :note="h.note"
+      v-for="column in handoverColumns"
+      :key="column.kind"
+      :class="column.kind"
+      :title="t(`duty.half.${column.kind}`)"
+      :note="column.note"
     >
       <template v-if="hasRight('triage')" #end>
-        <button class="note link" @click="writing = { kind: h.kind }">{{ t(`duty.write.${h.kind}`) }}</button>
+        <button class="note link" @click="noteDialog = { kind: column.kind }">
+          {{ t(`duty.write.${column.kind}`) }}
+        </button>
       </template>
-      <div v-for="(n, i) in h.list" :key="n.id" class="line">
+      <div v-for="(n, i) in column.list" :key="n.id" class="line">
         <span class="note">{{ i + 1 }}</span>
         <div>
           <component :is="n.done ? 's' : 'span'">{{ n.text }}</component>
           <p v-if="n.done" class="note">{{ formatMinute(n.done) }} {{ n.done_by }} · {{ n.outcome }}</p>
         </div>
-        <button v-if="!n.done && hasRight('triage')" class="note link" @click="writing = { kind: 'done', note: n }">
+        <button v-if="!n.done && hasRight('triage')" class="note link" @click="noteDialog = { kind: 'done', note: n }">
           {{ t('duty.write.done') }}
         </button>
       </div>
-      <template v-if="h.kind === 'handover'">
+      <template v-if="column.kind === 'handover'">
         <RouterLink v-for="d in urgentClocks" :key="d.case.number" :to="casePath(d.case)">
           {{ joinParts(d.case.title, formatObligation(d.clock), d.clock.due && formatMinute(d.clock.due)) }}
         </RouterLink>
@@ -96,12 +110,12 @@ useKeys(
         </RouterLink>
         <p class="note">{{ t('duty.by_itself') }}</p>
       </template>
-      <p v-else-if="!h.list.length" class="note">{{ t('duty.nothing') }}</p>
+      <p v-else-if="!column.list.length" class="note">{{ t('duty.nothing') }}</p>
     </ContentSection>
   </div>
   <ContentSection class="log" :title="t('duty.log')" :note="t('duty.lines', { n: overview.notes.length })">
     <template v-if="hasRight('triage')" #end>
-      <button class="button small" @click="writing = { kind: 'log' }">
+      <button class="button small" @click="noteDialog = { kind: 'log' }">
         <MessageSquarePlus class="icon" aria-hidden="true" />
         {{ t('duty.write.log') }}
         <kbd>N</kbd>
@@ -118,15 +132,15 @@ useKeys(
     </p>
   </ContentSection>
   <EditDialog
-    v-if="writing"
-    :title="t(`duty.write.${writing.kind}`)"
-    :help="writing.kind === 'done' ? writing.note.text : undefined"
+    v-if="noteDialog"
+    :title="t(`duty.write.${noteDialog.kind}`)"
+    :help="noteDialog.kind === 'done' ? noteDialog.note.text : undefined"
     label-group="duty.field"
     :value="{ text: '' }"
-    :fields="[{ name: 'text', type: 'long', required: writing.kind !== 'takeover' }]"
-    :save="write"
+    :fields="[{ name: 'text', type: 'long', required: noteDialog.kind !== 'takeover' }]"
+    :save="saveNote"
     @done="emit('done')"
-    @close="writing = undefined"
+    @close="noteDialog = undefined"
   />
 </template>
 

@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import EditDialog from './EditDialog.vue'
 import { formatList, localized, type Notice } from './dispatch'
 import DeliveryLog from './DeliveryLog.vue'
-import { client, unwrap } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { now } from '../../clock'
 import { useLoad } from '../../load'
 import OptionalLink from '../../parts/OptionalLink.vue'
@@ -14,7 +14,12 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { formatCountdown, formatMinute } from '../../words/time'
 
-/** The call that has waited longest, the escalation rules, and the last test call. */
+/**
+ * Shows the call that has waited longest, the escalation rules, and the result of the last test.
+ *
+ * A call is a notice that needs a confirmation (`confirm`). It goes to one person after another, in `rounds`, until one
+ * of them confirms it.
+ */
 const { t } = useI18n()
 const pollNotices = (only: 'calling' | 'test') =>
   useLoad((o) => unwrap(client.GET('/api/v1/notify/notices', { ...o, params: { query: { only } } })), { every: 4000 })
@@ -24,12 +29,22 @@ const { data: rules } = useLoad((o) => unwrap(client.GET('/api/v1/notify/rules',
 const longestCall = computed(
   () => calling.value?.notices.filter((n) => n.urgent).at(-1) ?? calling.value?.notices.at(-1),
 )
+/** The calls of the latest test. The notices of one test share a `key`. */
 const lastTestNotices = computed(
   () => tests.value?.notices.filter((n) => n.confirm).filter((n, _, all) => n.key === all[0]!.key) ?? [],
 )
 /** The test calls that got no answer, or had to be escalated to a second round. */
 const missedTestNotices = computed(() => lastTestNotices.value.filter((n) => !n.answer || n.rounds[1]?.at))
 
+/** The minutes of each escalation rule, by message key. The text of the rule "order" has no number. */
+const minutesByRule = (r: Schemas['NotifyRules']) => ({
+  urgent: r.wait_minutes,
+  other: r.patience_minutes,
+  order: 0,
+  below: r.climb_minutes, // the time that each tier below has to claim a critical alert
+})
+
+/** The call that the user is about to end. */
 const ending = ref<Notice>()
 const testing = ref(false)
 const endCall = (body: { text: string }) =>
@@ -76,15 +91,7 @@ const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))
       <RouterLink class="note link" to="/admin/notify">{{ t('channels.edit_rules') }}</RouterLink>
     </template>
     <dl>
-      <template
-        v-for="(n, name) in {
-          urgent: rules.wait_minutes,
-          other: rules.patience_minutes,
-          order: 0,
-          below: rules.climb_minutes,
-        }"
-        :key="name"
-      >
+      <template v-for="(n, name) in minutesByRule(rules)" :key="name">
         <dt>{{ t(`notices.rule.${name}`) }}</dt>
         <dd>{{ t(`notices.then.${name}`, { n }) }}</dd>
       </template>

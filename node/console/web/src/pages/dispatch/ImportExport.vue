@@ -15,7 +15,10 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { toast } from '../../toast'
 import type { Language } from '../../words'
 
-/** Imports and exports tables, and undoes an import. The entries filed by a site `below` can only be exported. */
+/**
+ * The buttons that import and export one `kind` of directory entries as a table, and that undo an import. `below` is
+ * the code of a lower site whose entries are being shown. Such entries can only be exported.
+ */
 const { kind, below } = defineProps<{ kind: Entries; below?: string }>()
 const emit = defineEmits<{ done: [] }>()
 const { t, locale } = useI18n()
@@ -23,8 +26,12 @@ const { run, error } = useAction()
 const { run: runUndo, busy: undoing, error: undoError } = useAction()
 const file = shallowRef<File>()
 const confirmingUndo = ref(false)
+/** The result of an undo that left some entries unchanged (`refused`). */
 const partialUndo = shallowRef<Schemas['DirectoryUndone']>()
 
+/**
+ * Reports an import's result. `bad` counts the invalid rows, and `undo` is the ID with which the import can be undone.
+ */
 function finishImport({ added, changed, bad, undo: id }: Schemas['DirectoryImported']) {
   const importedKind = kind // the page may show another kind by the time of the undo
   file.value = undefined
@@ -34,6 +41,11 @@ function finishImport({ added, changed, bad, undo: id }: Schemas['DirectoryImpor
   )
   emit('done')
 }
+function askToUndo() {
+  confirmingUndo.value = true
+  undoError.value = ''
+}
+/** Undoes the import with the given ID, or else the latest import. */
 async function undo(importedKind: Entries, id?: string) {
   const undone = await unwrap(client.POST(`/api/v1/directory/${importedKind}/import/undo`, { body: { id } }))
   confirmingUndo.value = false
@@ -48,8 +60,8 @@ const undoLatest = () =>
   })
 async function exportTable(format: 'xlsx' | 'csv') {
   const body = { format, site: below, language: locale.value as Language }
-  const file: unknown = await unwrap(client.POST(`/api/v1/directory/${kind}/export`, { body, parseAs: 'blob' }))
-  download(`${t(`office.entries.${kind}`)}${below ?? ''}.${format}`, file as Blob)
+  const exported: unknown = await unwrap(client.POST(`/api/v1/directory/${kind}/export`, { body, parseAs: 'blob' }))
+  download(`${t(`office.entries.${kind}`)}${below ?? ''}.${format}`, exported as Blob)
 }
 </script>
 
@@ -62,7 +74,7 @@ async function exportTable(format: 'xlsx' | 'csv') {
       class="tool"
       :aria-label="t('office.undo.latest')"
       :title="t('office.undo.latest')"
-      @click="((confirmingUndo = true), (undoError = ''))"
+      @click="askToUndo"
     >
       <Undo2 class="icon" aria-hidden="true" />
     </button>

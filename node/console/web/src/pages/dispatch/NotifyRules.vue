@@ -9,32 +9,44 @@ import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { toast } from '../../toast'
 
-/** The matrix of message kinds and delivery methods, and the timings. `present` lists the methods for which the site has a channel. */
 type Rules = Schemas['NotifyRules']
-defineProps<{ present: string[] }>()
+
+/**
+ * Edits the notification rules: which delivery methods are used for each kind of message, and the timings. The API
+ * calls a delivery method, such as SMS or mail, a "way". `present` lists the ways for which the site has a channel.
+ */
+const { present } = defineProps<{ present: string[] }>()
 const { t } = useI18n()
 const { data: rules, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/notify/rules', o)))
 const { run, error: actionError } = useAction()
 const editing = ref(false)
-const kinds = ['alert', 'clock', 'incident', 'warning', 'ticket', 'report', 'duty']
-const numbers = ['wait_minutes', 'patience_minutes', 'climb_minutes', 'cap'] as const
-const hours = ['quiet_from', 'quiet_until'] as const
+const messageKinds = ['alert', 'clock', 'incident', 'warning', 'ticket', 'report', 'duty'] // a clock is a deadline
+const numberFields = [
+  'wait_minutes', // the time to confirm an urgent message before the next person is called
+  'patience_minutes', // the same for any other message
+  'climb_minutes', // the time that each tier below has to claim a critical alert before this site is called
+  'cap', // the number of alerts of one level that are sent individually in ten minutes
+] as const
+const quietHourFields = ['quiet_from', 'quiet_until'] as const
 const requiredFields = (type: Field['type'], names: readonly string[]): Field[] =>
   names.map((name) => ({ name, type, required: true }))
 const fields = [
-  ...requiredFields('number', numbers),
-  ...requiredFields('time', hours),
-  { name: 'console', wide: true },
-  ...requiredFields('long', ['zh', 'en']),
+  ...requiredFields('number', numberFields),
+  ...requiredFields('time', quietHourFields),
+  { name: 'console', wide: true }, // the address with which links in messages begin
+  ...requiredFields('long', ['zh', 'en']), // the message template in each language
 ]
 
-const put = (body: Rules) => unwrap(client.PUT('/api/v1/notify/rules', { body }))
-const save = ({ zh, en, ...rest }: Rules & Rules['template']) => put({ ...rest, template: { zh, en } })
-const uses = (kind: string, way: string) => rules.value?.ways[kind]?.includes(way) ?? false
+const putRules = (body: Rules) => unwrap(client.PUT('/api/v1/notify/rules', { body }))
+const save = ({ zh, en, ...rest }: Rules & Rules['template']) => putRules({ ...rest, template: { zh, en } })
+const isEnabled = (kind: string, way: string) => rules.value?.ways[kind]?.includes(way) ?? false
+
+/** Reports whether a kind of message has no usable channel, so that it reaches only the console's inbox. */
+const isInboxOnly = (kind: string) => !present.some((way) => isEnabled(kind, way))
 
 async function toggle(kind: string, way: string) {
-  const enabledWays = channelKinds.filter((w) => (w === way ? !uses(kind, w) : uses(kind, w)))
-  await put({ ...rules.value!, ways: { ...rules.value!.ways, [kind]: enabledWays } }).finally(reload)
+  const enabledWays = channelKinds.filter((w) => (w === way ? !isEnabled(kind, w) : isEnabled(kind, w)))
+  await putRules({ ...rules.value!, ways: { ...rules.value!.ways, [kind]: enabledWays } }).finally(reload)
   toast(t('office.saved'))
 }
 </script>
@@ -53,17 +65,17 @@ async function toggle(kind: string, way: string) {
         </tr>
       </thead>
       <tbody>
-        <tr v-for="kind in kinds" :key="kind">
+        <tr v-for="kind in messageKinds" :key="kind">
           <td>
             {{ t(`notices.kind.${kind}`) }}
-            <span v-if="!present.some((way) => uses(kind, way))" class="note warn">{{ t('channels.lonely') }}</span>
+            <span v-if="isInboxOnly(kind)" class="note warn">{{ t('channels.lonely') }}</span>
           </td>
           <td class="second">{{ t('channels.always') }}</td>
           <td v-for="way in channelKinds" :key="way">
             <input
               type="checkbox"
               :class="{ absent: !present.includes(way) }"
-              :checked="uses(kind, way)"
+              :checked="isEnabled(kind, way)"
               :aria-label="`${t(`notices.kind.${kind}`)} ${t(`channels.way.${way}`)}`"
               @click.prevent="run(() => toggle(kind, way))"
             />
@@ -77,7 +89,7 @@ async function toggle(kind: string, way: string) {
       <button class="button small" @click="editing = true">{{ t('channels.edit_rules') }}</button>
     </template>
     <ul>
-      <li v-for="name in [...numbers, ...hours]" :key="name">
+      <li v-for="name in [...numberFields, ...quietHourFields]" :key="name">
         <b class="page-title">{{ rules[name] }}</b>
         <p class="note">{{ t(`channels.rule.${name}`) }}</p>
       </li>

@@ -7,8 +7,13 @@ import MultiSelect from './MultiSelect.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
 
-/** The roster from today on. Each list is rotated to begin with today's person, so that saving it unchanged changes nothing. */
 type Roster = Schemas['DutyRoster']
+
+/**
+ * Edits the duty roster from today on. Each shift has a `turn` for each post: a list of persons who serve one day each,
+ * counted from the roster's start date. The form moves that date to today. It rotates each list by as many days, so
+ * that saving without an edit keeps everyone's days.
+ */
 const { roster } = defineProps<{ roster?: Roster; people: Option[] }>()
 const { t } = useI18n()
 const today = dayOf(serverTime())
@@ -57,7 +62,7 @@ const save = (r: Roster) =>
           type="button"
           class="tool"
           :aria-label="t('office.remove')"
-          :disabled="!draft.shifts[1]"
+          :disabled="draft.shifts.length < 2"
           @click="draft.shifts.splice(i, 1)"
         >
           <X class="icon" />

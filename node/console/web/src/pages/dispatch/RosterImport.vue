@@ -11,7 +11,10 @@ import { usePreview } from '../../preview'
 import { toast } from '../../toast'
 import { translateServerText } from '../../words/node'
 
-/** Previews the import of a roster: the shifts that it would set, or the rows that prevent it from being applied. */
+/**
+ * Previews the import of a duty roster: the shifts that it would set, or the rows that prevent it from being applied.
+ * In the API, a watch is one shift on one day, and a seat is one post of a watch with the person who holds it.
+ */
 const { file } = defineProps<{ file: File }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
@@ -20,22 +23,30 @@ const content = readAsBase64(file)
 type Request = Omit<Schemas['RosterImport'], 'content'>
 const send = async (request: Request) =>
   unwrap(client.POST('/api/v1/duty/roster/import', { body: { ...request, content: await content } }))
+// This import has no options. With `trial`, the node reports the result and stores nothing.
 const preview = usePreview(
   () => ({}),
   (request) => send({ ...request, trial: true }),
 )
 async function store(request: Request) {
   const { applied } = await send(request)
-  if (!applied) return preview.retry() // the directory changed since the preview; a new preview names the affected rows
+  // The contact directory may have changed since the preview. A new preview names the affected rows.
+  if (!applied) return preview.retry()
   toast(t('duty.import.done'))
   emit('done')
   emit('close')
 }
 
-const staffed = computed(() =>
+const postsInRoster = computed(() =>
   dutyPosts.filter((post) => preview.answer?.watches.some((w) => w.seats.some((s) => s.post === post))),
 )
 const holderOf = (seat?: Schemas['DutySeat']) => seat && (seat.name ?? t('duty.gap'))
+
+/** A table of weekdays, or a JSON file, replaces the repeating roster. A table with dates sets only those days. */
+function describeEffect({ weekly, table, watches }: Schemas['RosterImported']) {
+  const repeats = weekly || !table
+  return t(repeats ? 'duty.import.repeats' : 'duty.import.sets', { n: watches.length })
+}
 </script>
 
 <template>
@@ -60,19 +71,21 @@ const holderOf = (seat?: Schemas['DutySeat']) => seat && (seat.name ?? t('duty.g
     </template>
     <template v-else>
       <p>
-        {{
-          t(answer.weekly || !answer.table ? 'duty.import.repeats' : 'duty.import.sets', { n: answer.watches.length })
-        }}
+        {{ describeEffect(answer) }}
       </p>
       <div class="watches" tabindex="0" role="group" :aria-label="t('duty.other_week')">
         <DataTable
           v-slot="{ row: w }"
-          :columns="[t('duty.import.start'), t('duty.import.shift'), ...staffed.map((post) => t(`duty.post.${post}`))]"
+          :columns="[
+            t('duty.import.start'),
+            t('duty.import.shift'),
+            ...postsInRoster.map((post) => t(`duty.post.${post}`)),
+          ]"
           :rows="answer.watches"
         >
           <td>{{ dayOf(w.start) }} {{ formatTimeOfDay(w.start) }}</td>
           <td>{{ w.shift }}</td>
-          <td v-for="post in staffed" :key="post">{{ holderOf(w.seats.find((s) => s.post === post)) }}</td>
+          <td v-for="post in postsInRoster" :key="post">{{ holderOf(w.seats.find((s) => s.post === post)) }}</td>
         </DataTable>
       </div>
     </template>

@@ -8,9 +8,14 @@ import { now } from '../../clock'
 import ContentSection from '../../parts/ContentSection.vue'
 import { hasRight } from '../../session'
 
-/** The matrix of shifts and posts by day of the week. A name in a future shift opens a swap. */
+/**
+ * One week of the duty roster, with a row for each post of each shift. A click on a name in a shift that has not ended
+ * starts a swap. In the API, a watch is one shift on one day, and a seat is one post of a watch with the person who
+ * holds it. `overview.now` is the current watch.
+ */
 const { overview } = defineProps<{ overview: Schemas['OfficeBoard'] }>()
 const emit = defineEmits<{ swap: [DutyShift, Schemas['DutySeat']] }>()
+/** The date of the shown week's Monday, or '' for the current week. */
 const week = defineModel<string>({ required: true })
 const { t, locale } = useI18n()
 const dayAfterMonday = (n: number) => dayOf(Date.parse(overview.monday) + n * dayMs)
@@ -23,6 +28,7 @@ function moveByDays(offset: number) {
   week.value = isCurrentWeek ? '' : dayAfterMonday(offset)
 }
 
+/** The sections of the table. Watches that start at the same time of day form one shift. */
 const shifts = computed(() =>
   [...new Set(overview.watches.map((w) => formatTimeOfDay(w.start)))].sort().map((start) => {
     const watches = overview.watches.filter((w) => formatTimeOfDay(w.start) === start)
@@ -41,6 +47,8 @@ const vacantSeats = computed(() =>
     .filter((w) => !isPast(w))
     .flatMap((w) => w.seats.filter((s) => !s.name).map((s) => ({ ...w, post: s.post }))),
 )
+const describeVacancy = (seat: { start: string; shift: string; post: string }) =>
+  t('duty.short', { day: weekday(dayOf(seat.start)), shift: seat.shift, post: t(`duty.post.${seat.post}`) })
 </script>
 
 <template>
@@ -50,13 +58,7 @@ const vacantSeats = computed(() =>
   >
     <template #end>
       <b v-if="vacantSeats[0]" class="note bad">
-        {{
-          t('duty.short', {
-            day: weekday(dayOf(vacantSeats[0].start)),
-            shift: vacantSeats[0].shift,
-            post: t(`duty.post.${vacantSeats[0].post}`),
-          })
-        }}
+        {{ describeVacancy(vacantSeats[0]) }}
         {{ vacantSeats[1] && t('word.more', { n: vacantSeats.length - 1 }) }}
       </b>
       <button class="tool" :aria-label="t('duty.earlier')" @click="moveByDays(-7)"><ChevronLeft class="icon" /></button>

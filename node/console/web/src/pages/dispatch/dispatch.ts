@@ -5,9 +5,12 @@ import { i18n } from '../../words'
 import { toBeijingTime } from '../../words/format'
 import { translateServerText } from '../../words/node'
 
+// Types and helpers for the duty roster, notifications and the contact directory.
+
 export type Notice = Schemas['NotifyNotice']
 /** One shift on one day, with the person at each post. */
 export type DutyShift = Schemas['DutyWatch']
+/** The kinds of entry in the directory. */
 export type Entries = 'units' | 'persons' | 'assets'
 export type Option = { value: string; label: string }
 
@@ -23,8 +26,10 @@ export const formatList = (texts: (string | false | undefined)[] = []) =>
   texts.filter(Boolean).join(i18n.global.t('word.comma'))
 export const optionsOf = (group: string, values: readonly string[]): Option[] =>
   values.map((value) => ({ value, label: i18n.global.t(`${group}.${value}`) }))
-export const officerOf = (watch?: DutyShift) => watch?.seats.find((s) => s.post === 'officer')?.name
+/** Returns the name of the duty officer of a shift. */
+export const officerOf = (shift?: DutyShift) => shift?.seats.find((s) => s.post === 'officer')?.name
 
+/** Patterns for the node's texts about common delivery failures, by their message key under `channels.failure`. */
 const failurePatterns = {
   inward: /own machine/,
   contact: /directory has no/,

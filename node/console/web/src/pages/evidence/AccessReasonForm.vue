@@ -10,6 +10,7 @@ const { evidence } = defineProps<{ evidence: Evidence; site: string }>()
 const emit = defineEmits<{ asked: [] }>()
 const { t } = useI18n()
 const why = ref(evidence.reason?.why ?? '')
+// A saved reason applies to one alert group or, if it has no `group`, to the whole shift.
 const forWholeShift = ref(!!evidence.reason && !evidence.reason.group)
 const field = useTemplateRef('field')
 useKeys([{ keys: ['e'], labelKey: 'alerts.keys.evidence', handler: () => field.value?.focus() }])

@@ -11,8 +11,11 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { toast } from '../../toast'
 import { rethrowLocalized } from '../cases/case-details'
 
-/** Attaches the capture and transcript to an incident: with one click if the alert is already in an incident, otherwise to the chosen one. */
-const { alert: a, group, fetched } = defineProps<{ alert: PlacedAlert; group: string; fetched: Schemas['Exhibit'] }>()
+/**
+ * Attaches an alert's evidence (`fetched`) to an incident, as a packet capture and its text transcript. If the alert's
+ * `group` already belongs to an incident, one click attaches the files to it. A menu offers the other open incidents.
+ */
+const { alert, group, fetched } = defineProps<{ alert: PlacedAlert; group: string; fetched: Schemas['Exhibit'] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const pollOpenIncidents = (group?: string) =>
@@ -22,21 +25,35 @@ const pollOpenIncidents = (group?: string) =>
   ).data
 const [incidentsOfGroup, allIncidents] = [pollOpenIncidents(group), pollOpenIncidents()]
 const linkedIncident = computed(() => incidentsOfGroup.value?.rows[0])
-const others = computed(() => allIncidents.value?.rows.filter((c) => c.number !== linkedIncident.value?.number) ?? [])
+const otherIncidents = computed(
+  () => allIncidents.value?.rows.filter((c) => c.number !== linkedIncident.value?.number) ?? [],
+)
 const attachedTo = ref('')
 
 const attach = (number: string) =>
   run(async () => {
-    const about = { id: a.id, site: a.origin, sm3: fetched.sm3 }
-    const text = new File(['\ufeff', transcriptFile(a, fetched)], '') // the byte order mark makes Windows read it as UTF-8
+    const labelValues = { id: alert.id, site: alert.origin, sm3: fetched.sm3 } // `sm3` is the hash of the capture
+    // The byte order mark makes Windows read the text as UTF-8.
+    const transcript = new File(['\ufeff', transcriptFile(alert, fetched)], '')
     const params = { path: { number } }
     // A case's record cannot be edited, so files that it already has are not added again.
     const { files = [] } = await unwrap(client.GET('/api/v1/cases/{number}', { params }))
-    const isStored = (name: string) => files.some((f) => f.sm3 === about.sm3) && files.some((f) => f.name === name)
-    for (const body of [
-      { name: `${a.id}.pcapng`, content: fetched.capture, sm3: fetched.sm3, text: t('evidence.file.capture', about) },
-      { name: `${a.id}.txt`, content: await readAsBase64(text), text: t('evidence.file.transcript', about) },
-    ])
+    const hasCapture = files.some((f) => f.sm3 === labelValues.sm3)
+    const isStored = (name: string) => hasCapture && files.some((f) => f.name === name)
+    const uploads = [
+      {
+        name: `${alert.id}.pcapng`,
+        content: fetched.capture,
+        sm3: fetched.sm3,
+        text: t('evidence.file.capture', labelValues),
+      },
+      {
+        name: `${alert.id}.txt`,
+        content: await readAsBase64(transcript),
+        text: t('evidence.file.transcript', labelValues),
+      },
+    ]
+    for (const body of uploads)
       if (!isStored(body.name))
         await unwrap(client.POST('/api/v1/cases/{number}/files', { params, body })).catch(rethrowLocalized)
     attachedTo.value = number
@@ -57,12 +74,12 @@ const attach = (number: string) =>
   >
     {{ t('evidence.attach_to', { number: linkedIncident.number }) }}
   </button>
-  <DropdownMenu v-if="others.length || !linkedIncident" class="button small" :disabled="busy" align-left>
+  <DropdownMenu v-if="otherIncidents.length || !linkedIncident" class="button small" :disabled="busy" align-left>
     <template #button>{{ t(linkedIncident ? 'evidence.attach_other' : 'evidence.attach') }}…</template>
-    <button v-for="c in others" :key="c.number" class="incident" @click="attach(c.number)">
+    <button v-for="c in otherIncidents" :key="c.number" class="incident" @click="attach(c.number)">
       <span class="clip">{{ joinParts(c.number, c.title) }}</span>
     </button>
-    <p v-if="!others.length" class="second incident">{{ t('evidence.no_incident') }}</p>
+    <p v-if="!otherIncidents.length" class="second incident">{{ t('evidence.no_incident') }}</p>
   </DropdownMenu>
   <ErrorMessage :text="error" />
 </template>

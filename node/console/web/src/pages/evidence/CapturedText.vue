@@ -1,7 +1,10 @@
 <script setup lang="ts">
 import type { TextRun } from './text'
 
-/** Captured text. It is only ever put into text nodes. */
+/**
+ * Shows text from captured traffic, and highlights the matches and the escaped invisible characters. The text is
+ * untrusted, so it is only ever put into text nodes.
+ */
 defineProps<{ runs: TextRun[] }>()
 </script>
 

@@ -18,7 +18,14 @@ import { hasRight } from '../../session'
 import { nameOf, siteOf, isUnreachable } from '../../tree'
 import { formatMinute } from '../../words/time'
 
-/** An alert's evidence: request and response or the stream, the packets, the log lines, and the events of its session. */
+/**
+ * An alert's evidence: the HTTP exchanges or the raw stream, the packets, the log lines, and the events of its
+ * session.
+ *
+ * The evidence stays at the site that raised the alert, and the user must give a reason to fetch it. `evidence.kept`
+ * is true if that site has stored any, and `evidence.fetched` holds it after the fetch. `group` is the ID of the
+ * alert's group.
+ */
 const { alert: a, evidence } = defineProps<{
   alert: PlacedAlert
   group: string
@@ -28,6 +35,7 @@ const { alert: a, evidence } = defineProps<{
 }>()
 const { t } = useI18n()
 const site = computed(() => nameOf(a.origin))
+/** The decoded content of the captured packets. */
 const transcript = computed(() => evidence.fetched?.transcript)
 
 const views = computed(() =>
@@ -47,30 +55,34 @@ const view = computed({
   set: (v) => (chosen.value = v),
 })
 
-// Scroll to the evidence after the user requests it.
+// Scroll to the evidence after the user requests it. The class `own` marks the part that belongs to this alert.
 const root = useTemplateRef('root')
-const asked = ref(false)
+const requestedByUser = ref(false)
 watch(transcript, async () => {
   await nextTick()
-  if (asked.value) root.value?.querySelector('.own .response, .chunk.own')?.scrollIntoView({ block: 'nearest' })
+  if (requestedByUser.value)
+    root.value?.querySelector('.own .response, .chunk.own')?.scrollIntoView({ block: 'nearest' })
 })
 
 const saveCapture = () => download(`${a.id}.pcapng`, new Blob([decodeCapture(evidence.fetched!)]))
 
 /** The number of selected characters that are passed to the decoder. */
 const selectionMax = 64 << 10
+/** The input of the decoder, or undefined while the decoder is closed. */
 const selection = ref<string>()
 let selectionTimer = 0
+/** Passes the selected text to the decoder if the selection starts in captured data of this viewer. */
+function copySelectionToDecoder() {
+  const current = getSelection()
+  if (!current || current.isCollapsed) return
+  const { anchorNode } = current
+  const anchorElement = anchorNode instanceof Element ? anchorNode : anchorNode?.parentElement
+  const capturedBlock = anchorElement?.closest('.captured')
+  if (capturedBlock && root.value?.contains(capturedBlock)) selection.value = current.toString().slice(0, selectionMax)
+}
 function rememberSelection() {
   clearTimeout(selectionTimer)
-  selectionTimer = window.setTimeout(() => {
-    const current = getSelection()
-    const from = (
-      current?.anchorNode instanceof Element ? current.anchorNode : current?.anchorNode?.parentElement
-    )?.closest('.captured')
-    if (current && !current.isCollapsed && from && root.value?.contains(from))
-      selection.value = current.toString().slice(0, selectionMax)
-  }, 200)
+  selectionTimer = window.setTimeout(copySelectionToDecoder, 200)
 }
 document.addEventListener('selectionchange', rememberSelection)
 onScopeDispose(() => document.removeEventListener('selectionchange', rememberSelection))
@@ -84,7 +96,7 @@ onScopeDispose(() => document.removeEventListener('selectionchange', rememberSel
       <p v-else-if="evidence.busy" class="second" role="status">
         {{ t(evidence.waiting ? 'evidence.waiting' : 'evidence.asking', { site }) }}
       </p>
-      <AccessReasonForm v-else :evidence :site @asked="asked = true" />
+      <AccessReasonForm v-else :evidence :site @asked="requestedByUser = true" />
       <ErrorMessage
         :text="
           evidence.error ||

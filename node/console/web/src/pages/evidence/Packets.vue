@@ -2,7 +2,10 @@
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 
-/** The packets of the capture. The session's endpoints are named once, above them. */
+/**
+ * The table of the packets in an alert's capture. The client and the server are named once, above the table. A packet's
+ * `alert` is true if it raised the alert, and its `payload` is a length.
+ */
 const { transcript } = defineProps<{ transcript: Schemas['Transcript'] }>()
 const { t } = useI18n()
 const secondsSinceStart = (at: string) => ((Date.parse(at) - Date.parse(transcript.packets[0]!.time)) / 1000).toFixed(3)

@@ -11,11 +11,17 @@ export type SessionEvents = ReturnType<typeof useSessionEvents>
 const eventsMax = 100
 const retryMs = 5000
 
+/**
+ * Returns a condition that both the source and the destination have one of `values`, so it matches either direction.
+ */
 const matchBothEnds = (field: string, values: unknown[]) =>
   ['source', 'destination'].map((end) => buildOneOfCondition(`${end}.${field}`, values.map(String))).join(' ')
 const addressFilter = (a: PlacedAlert) => matchBothEnds('ip', [a.src_ip, a.dest_ip])
 
-/** Only a flow's last event has its Community ID, but all have its number. Numbers start again at a restart, so addresses and ports are compared too. */
+/**
+ * Returns the search expression for the events of an alert's session. It uses the flow ID, because only the last event
+ * of a flow has the Community ID. Flow IDs are reused after a restart, so the addresses and ports must match too.
+ */
 function sessionFilter(a: PlacedAlert): string {
   const ports = a.src_port && a.dest_port && matchBothEnds('port', [a.src_port, a.dest_port])
   return [Number.isSafeInteger(a.flow_id) && `fengsui.flow.id:=${a.flow_id}`, addressFilter(a), ports]
@@ -32,15 +38,21 @@ const searchLink = (a: PlacedAlert, q: string) => ({
 export const sessionSearchLink = (a: PlacedAlert) => searchLink(a, sessionFilter(a))
 export const endpointsSearchLink = (a: PlacedAlert) => searchLink(a, addressFilter(a))
 
-/** Returns the packets' own time. The event of a replayed capture has it in addition to the time of the replay. */
+/**
+ * Returns the time of an event's packets. For a replayed capture, `@timestamp` is the time of the replay and
+ * `fengsui.time.claimed` is the original time.
+ */
 export const eventTimeOf = (e: Fields) => e['fengsui.time.claimed'] ?? e['@timestamp'] ?? ''
 /** Converts to microseconds, because one millisecond may hold several requests. */
 const toMicroseconds = (at: string) =>
   Math.floor(Date.parse(at) / 1000) * 1e6 + Math.floor(Number(`0${/\.\d+/.exec(at)?.[0] ?? ''}`) * 1e6)
 
 /**
- * Returns the last request that began before an alert. The packet that triggers the evaluation of a response may also be the one that starts the next
- * request.
+ * Returns the HTTP request that an alert belongs to: the last one that began before the alert. `among` in the result
+ * is the number of requests in the session.
+ *
+ * One packet can both trigger an alert on a response and start the next request. For such an alert, a request with
+ * exactly the alert's time is therefore used only if there is no earlier one.
  */
 export function findRequestBeforeAlert(
   events: Fields[],
@@ -49,23 +61,27 @@ export function findRequestBeforeAlert(
   const requests = events
     .filter((e) => e['http.request.method'])
     .sort((x, y) => toMicroseconds(eventTimeOf(x)) - toMicroseconds(eventTimeOf(y)))
-  const age = (e: Fields) => toMicroseconds(a.time) - toMicroseconds(eventTimeOf(e))
+  const microsBeforeAlert = (e: Fields) => toMicroseconds(a.time) - toMicroseconds(eventTimeOf(e))
   const isResponseAlert = (e: Fields) =>
     e['destination.ip'] === a.src_ip && e['destination.port'] === String(a.src_port)
-  const beganBeforeAlert = (e: Fields) => age(e) > 0 || (age(e) === 0 && !isResponseAlert(e))
-  const e = requests.findLast(beganBeforeAlert) ?? requests.find((e) => age(e) === 0)
-  const status = Number(e?.['http.response.status_code']) || undefined
-  if (!e || (a.http_status && status !== a.http_status)) return undefined
+  const beganBeforeAlert = (e: Fields) =>
+    microsBeforeAlert(e) > 0 || (microsBeforeAlert(e) === 0 && !isResponseAlert(e))
+  const request = requests.findLast(beganBeforeAlert) ?? requests.find((e) => microsBeforeAlert(e) === 0)
+  const status = Number(request?.['http.response.status_code']) || undefined
+  if (!request || (a.http_status && status !== a.http_status)) return undefined
   return {
-    method: e['http.request.method'],
-    url: maskEncrypted(e['url.original']),
-    host: maskEncrypted(e['url.domain']),
+    method: request['http.request.method'],
+    url: maskEncrypted(request['url.original']),
+    host: maskEncrypted(request['url.domain']),
     status,
     among: requests.length,
   }
 }
 
-/** Loads the stored events of an alert's session. No reason is required, because they are masked like any search result. */
+/**
+ * Loads the stored events of an alert's session. Unlike for raw evidence, the user need not give an access reason,
+ * because the events are masked like any search result.
+ */
 export function useSessionEvents(alert: () => PlacedAlert | undefined) {
   const rows = shallowRef<ResultRow[]>()
   const omittedCount = ref(0)
@@ -96,6 +112,7 @@ export function useSessionEvents(alert: () => PlacedAlert | undefined) {
     omittedCount.value = Math.max(answer.value.matched - rows.value.length, 0)
     partial.value = !answer.value.complete
     // Events take a few seconds to reach the store. Searches are audited, so repeat them no more than necessary.
+    // An HTTP session with several requests may still lack the request that the alert belongs to.
     const settled = a.app_proto === 'http' ? request.value?.among === 1 : rows.value.length > 0
     if (!settled && isFresh(a)) timer = window.setTimeout(() => load(a, backgroundHeaders), retryMs)
   }

@@ -10,21 +10,28 @@ import { describeError } from '../../words/format'
 export type PlacedAlert = Schemas['PlacedAlert']
 export type Evidence = ReturnType<typeof useEvidence>
 
-/** The delay before fetching, so that alerts that the user steps past in the list are neither fetched nor audited. */
+/** Every fetch is audited. This delay avoids a fetch for each alert that the user only steps past in the list. */
 export const fetchDelayMs = 300
-/** A node writes the packets 30 s after the alert, unless their flow has ended before. */
+/**
+ * Reports whether an alert is so new that its packets may not be stored yet. A node stores them when their flow ends,
+ * or at the latest 30 s after the alert.
+ */
 export const isFresh = (a: PlacedAlert) => serverTime() - Date.parse(a.received) < 60_000
 const retryMs = 4000
 
-/** An approval is valid for one fetch, so its result is kept for when the user returns. */
-let approved: { id: string; fetched: Schemas['Exhibit'] } | undefined
-watch(loginId, () => (approved = undefined), { flush: 'sync' })
+/** An approval is valid for only one fetch, so the result is kept in case the user returns to the alert. */
+let lastApproved: { id: string; fetched: Schemas['Exhibit'] } | undefined
+watch(loginId, () => (lastApproved = undefined), { flush: 'sync' })
 /** `rules.second` lists the actions that a second person must approve, and "raw" is the viewing of raw data. */
 const needsApproval = () => !!session.me?.rules.second?.includes('raw')
 
 export const decodeCapture = (e: Schemas['Exhibit']) => Uint8Array.from(atob(e.capture ?? ''), (c) => c.charCodeAt(0))
 
-/** Loads the evidence of an alert. It loads automatically while a reason is in force, unless each fetch would file a request for approval. */
+/**
+ * Loads the evidence of an alert, which the API calls an exhibit. A user must give a reason for viewing evidence, and
+ * that reason covers one alert group or the whole shift. While a reason covers the alert, the evidence loads
+ * automatically, unless each fetch needs a second person's approval.
+ */
 export function useEvidence(alert: () => PlacedAlert | undefined, group: () => string) {
   const fetched = shallowRef<Schemas['Exhibit']>()
   const busy = ref(false)
@@ -56,23 +63,30 @@ export function useEvidence(alert: () => PlacedAlert | undefined, group: () => s
     })
     const [answer] = await Promise.allSettled([unwrap(call)])
     if (signal.aborted) return
-    const code = answer.status === 'rejected' && answer.reason instanceof Problem ? answer.reason.code : ''
-    busy.value = waiting.value = code === 'not_found' && isFresh(a) && !needsApproval()
     if (answer.status === 'fulfilled') {
+      busy.value = waiting.value = false
       fetched.value = answer.value
-      if (needsApproval()) approved = { id: a.id, fetched: answer.value }
-    } else if (waiting.value) timer = window.setTimeout(load, retryMs)
-    else
-      error.value = i18n.global.te(`evidence.problem.${code}`)
-        ? i18n.global.t(`evidence.problem.${code}`, { site: nameOf(a.origin) })
-        : describeError(answer.reason)
+      if (needsApproval()) lastApproved = { id: a.id, fetched: answer.value }
+      return
+    }
+    const code = answer.reason instanceof Problem ? answer.reason.code : ''
+    const willRetry = code === 'not_found' && isFresh(a) && !needsApproval()
+    busy.value = waiting.value = willRetry
+    if (willRetry) {
+      timer = window.setTimeout(load, retryMs)
+      return
+    }
+    const messageKey = `evidence.problem.${code}`
+    error.value = i18n.global.te(messageKey)
+      ? i18n.global.t(messageKey, { site: nameOf(a.origin) })
+      : describeError(answer.reason)
   }
 
   watch(
     () => alert()?.id,
     (id) => {
       reset()
-      if (id && id === approved?.id) fetched.value = approved.fetched
+      if (id && id === lastApproved?.id) fetched.value = lastApproved.fetched
       else if (kept.value && hasRight('raw') && reason.value && !needsApproval()) {
         busy.value = true
         timer = window.setTimeout(load, fetchDelayMs)
@@ -89,6 +103,7 @@ export function useEvidence(alert: () => PlacedAlert | undefined, group: () => s
     error,
     kept,
     reason,
+    /** Records `text` as the user's reason, for the whole shift or only for this group, and loads the evidence. */
     fetch(text: string, forShift: boolean) {
       const reasonCoversShift = !reason.value?.group
       const isRepeated = text === reason.value?.why && forShift === reasonCoversShift
@@ -97,9 +112,10 @@ export function useEvidence(alert: () => PlacedAlert | undefined, group: () => s
       busy.value = true
       return load()
     },
+    /** Withdraws the reason and discards the loaded evidence. */
     withdraw() {
       if (reason.value) withdrawReason(reason.value)
-      approved = undefined
+      lastApproved = undefined
       reset()
     },
   })

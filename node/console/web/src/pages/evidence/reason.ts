@@ -10,25 +10,34 @@ export interface AccessReason {
   group?: string
 }
 
+/** The length of a work shift. No reason is valid for longer. */
 export const shiftHours = 8
 const reasonsMax = 200
 const storageKey = 'fengsui.reasons'
 
-/** Identifies one login of one user: no two sessions end at the same nanosecond. */
+/**
+ * Identifies one login of one user, by site, user number and the session's end time. No two sessions end at the same
+ * nanosecond.
+ */
 export const loginId = computed(() => (session.me ? `${session.me.site}/${session.me.number}/${session.me.until}` : ''))
 const reasons = shallowRef<AccessReason[]>([])
 
 function loadReasons() {
   try {
     const stored = JSON.parse(localStorage.getItem(storageKey) ?? '') as { login: string; reasons: AccessReason[] }
-    if (loginId.value && stored.login === loginId.value) return (reasons.value = [...stored.reasons])
+    if (loginId.value && stored.login === loginId.value) {
+      reasons.value = [...stored.reasons]
+      return
+    }
   } catch {
-    // there are none, or another version wrote them
+    // Nothing is stored, or another version of the console wrote a different format.
   }
   localStorage.removeItem(storageKey)
   reasons.value = []
 }
+// `session.known` becomes true once the console has asked the node who is logged in.
 watch([loginId, () => session.known], () => session.known && loadReasons(), { immediate: true, flush: 'sync' })
+// Follow the changes that other tabs make.
 window.addEventListener('storage', (e) => {
   if (e.key !== storageKey) return
   if (e.newValue) loadReasons()
@@ -46,7 +55,10 @@ export function reasonFor(group: string): AccessReason | undefined {
   return valid.find((r) => r.group === group) ?? valid.find((r) => !r.group)
 }
 
-/** Records a reason for one alert group or for the whole shift. It replaces the earlier reason for the same. */
+/**
+ * Records a reason for one alert group or for the whole shift. It replaces the group's earlier reason. A reason for
+ * the shift also replaces the earlier reason for the shift.
+ */
 export function recordReason(why: string, group: string, forShift: boolean) {
   const until = Math.min(serverTime() + shiftHours * 3_600_000, Date.parse(session.me?.until ?? '') || Infinity)
   const isReplaced = (r: AccessReason) => r.group === group || (forShift && !r.group)

@@ -2,9 +2,14 @@ import type { Schemas } from '../../api/client'
 import { i18n } from '../../words'
 import { toBeijingTime, formatBytes, formatTime, formatCount } from '../../words/format'
 
+/**
+ * A part of a captured session. `spans` hold its text, as hex digits if `hex` is set. They cover `shown` of its `bytes`
+ * bytes, starting at `offset`.
+ */
 export type Content = Schemas['TranscriptContent']
 export interface TextRun {
   text: string
+  /** The alert's rule matched this text. */
   match?: boolean
   /** The run represents invisible characters, or characters that would reorder the others. */
   escape?: boolean
@@ -22,7 +27,7 @@ const toEscapeSequences = (text: string) =>
     .map(escapeCodePoint)
     .join('')
 
-/** Captured text as it may be shown: control, bidirectional and invisible characters become escapes. */
+/** Makes captured text safe to show: control, bidirectional and invisible characters become escape sequences. */
 export const escapeRuns = (spans: TextRun[]): TextRun[] =>
   spans.flatMap(({ text, match }, n) =>
     text
@@ -36,18 +41,20 @@ export const escapeRuns = (spans: TextRun[]): TextRun[] =>
 const joinRuns = (list: TextRun[]) => list.map((run) => run.text).join('')
 export const escapeText = (text = '') => joinRuns(escapeRuns([{ text }]))
 
-/** A hex dump in three columns, so that each can be selected by itself. */
+/** Builds a hex dump as three separate columns, so that the user can select the text of each one alone. */
 export function hexDump({ spans, offset = 0 }: Pick<Content, 'spans' | 'offset'>, perLine: number) {
-  const [offsets, digits, letters]: [string[], TextRun[], TextRun[]] = [[], [], []]
-  let at = 0
+  const offsets: string[] = []
+  const digits: TextRun[] = []
+  const letters: TextRun[] = []
+  let byteCount = 0
   for (const { text, match } of spans) {
     const hexColumn = { text: '', match }
     const textColumn = { text: '', match }
     for (const pair of text.match(/../g) ?? []) {
-      if (at % perLine === 0) offsets.push(hex(offset + at, 4))
+      if (byteCount % perLine === 0) offsets.push(hex(offset + byteCount, 4))
       const byte = parseInt(pair, 16)
-      at++
-      const endsLine = at % perLine === 0
+      byteCount++
+      const endsLine = byteCount % perLine === 0
       hexColumn.text += pair + (endsLine ? '\n' : ' ')
       textColumn.text += (byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : '·') + (endsLine ? '\n' : '')
     }
@@ -57,6 +64,7 @@ export function hexDump({ spans, offset = 0 }: Pick<Content, 'spans' | 'offset'>
   return { offsets: offsets.join('\n'), digits, letters }
 }
 
+/** Formats the node's note on a transcript. An `incomplete` note with an amount `n` has its own message, `short`. */
 export const formatTranscriptNote = ({ code, n = 0 }: Schemas['TranscriptNote']) =>
   t(`evidence.note.${code === 'incomplete' && n ? 'short' : code}`, { n: formatCount(n), size: formatBytes(n) })
 
@@ -70,28 +78,33 @@ export const describeShownPart = (c: Content) =>
       })
     : ''
 
-function toPlainText(c: Content): string {
-  if (!c.hex)
-    return [joinRuns(escapeRuns(c.spans)), describeShownPart(c) && `[${describeShownPart(c)}]`]
-      .filter(Boolean)
-      .join('\n')
+function hexDumpLines(c: Content): string[] {
   const { offsets, digits, letters } = hexDump(c, 16)
-  const [hexColumn, textColumn] = [joinRuns(digits).split('\n'), joinRuns(letters).split('\n')]
-  return [
-    ...offsets.split('\n').map((at, i) => `${at}  ${hexColumn[i]?.padEnd(48)} ${textColumn[i]}`),
-    describeShownPart(c) && `[${describeShownPart(c)}]`,
-  ]
-    .filter(Boolean)
-    .join('\n')
+  const hexLines = joinRuns(digits).split('\n')
+  const textLines = joinRuns(letters).split('\n')
+  return offsets.split('\n').map((offset, i) => `${offset}  ${hexLines[i]?.padEnd(48)} ${textLines[i]}`)
+}
+
+function toPlainText(c: Content): string {
+  const lines = c.hex ? hexDumpLines(c) : [joinRuns(escapeRuns(c.spans))]
+  const shownPart = describeShownPart(c)
+  if (shownPart) lines.push(`[${shownPart}]`)
+  return lines.filter(Boolean).join('\n')
 }
 
 export const formatTimestamp = (at: string) => toBeijingTime(at).replace('T', ' ')
 
-/** Formats a time to the millisecond on any day, because a date alone is useless within a session. */
+/**
+ * Formats a time to the millisecond, with the date if it is not today. `formatTime` drops the milliseconds on other
+ * days; its result then contains the hyphen of a date.
+ */
 export const formatPreciseTime = (at: string) =>
   formatTime(at).includes('-') ? formatTimestamp(at) : formatTime(at, true)
 
-/** Formats an event behind an alert as one line. The probe's events have no text of their own. */
+/**
+ * Formats an event that led to an alert as one line. A log event has its original text. An event from captured traffic
+ * has none, so its main fields are shown.
+ */
 export function formatEventLine(e: Record<string, string>): string {
   const ends = [e['source.ip'], e['destination.ip']].filter(Boolean).join(' → ')
   const facts = [
@@ -104,8 +117,14 @@ export function formatEventLine(e: Record<string, string>): string {
   return escapeText(e['event.original'] || e.message || facts.filter(Boolean).join(' '))
 }
 
-/** The transcript as a text file, which names its capture by its digest. */
-export function transcriptFile(a: Schemas['PlacedAlert'], { transcript, sm3, hits = [] }: Schemas['Exhibit']): string {
+/**
+ * Formats an alert's transcript as a text file. The file identifies the packet capture by its SM3 digest. `hits` are
+ * the places where the rule matched.
+ */
+export function transcriptFile(
+  alert: Schemas['PlacedAlert'],
+  { transcript, sm3, hits = [] }: Schemas['Exhibit'],
+): string {
   const notes = (list: Schemas['TranscriptNote'][] = []) => list.map((n) => `[${formatTranscriptNote(n)}]`)
   const message = (title: string, m?: Schemas['TranscriptMessage']) => [
     `\n==== ${title} ====`,
@@ -114,10 +133,10 @@ export function transcriptFile(a: Schemas['PlacedAlert'], { transcript, sm3, hit
       : [`[${t('evidence.absent')}]`]),
   ]
   return [
-    escapeText(a.msg),
-    t('evidence.file.head', { id: a.id, site: a.origin, at: formatTimestamp(a.time) }),
+    escapeText(alert.msg),
+    t('evidence.file.head', { id: alert.id, site: alert.origin, at: formatTimestamp(alert.time) }),
     `${transcript?.client} → ${transcript?.server}  Community ID ${transcript?.community_id}`,
-    `${a.id}.pcapng  SM3 ${sm3}`,
+    `${alert.id}.pcapng  SM3 ${sm3}`,
     ...hits.map((h) => t('evidence.file.hit', { buffer: escapeText(h.buffer), option: escapeText(h.option) })),
     ...notes(transcript?.notes),
     ...(transcript?.exchanges ?? []).flatMap((e) => [

@@ -55,6 +55,12 @@ watch(language, (to) => {
   const translatedPage = pageInLanguage(pageParam.value, to)
   if (translatedPage !== pageParam.value && pages.has(translatedPage)) void router.replace(linkTo(translatedPage))
 })
+
+const errorText = computed(() => {
+  if (error.value) return t('help.manual.unread')
+  const isUnknownPage = shown.value && !shown.value.parts
+  return isUnknownPage ? t('help.manual.unknown') : ''
+})
 </script>
 
 <template>
@@ -62,7 +68,7 @@ watch(language, (to) => {
     <RouterLink v-if="pageParam" class="index" :to="linkTo()" :aria-current="false">
       {{ t('help.manual.index') }}
     </RouterLink>
-    <ErrorMessage :text="error ? t('help.manual.unread') : shown && !shown.parts ? t('help.manual.unknown') : ''" />
+    <ErrorMessage :text="errorText" />
     <article
       v-if="shown?.parts && !error"
       ref="article"

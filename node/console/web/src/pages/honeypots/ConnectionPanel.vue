@@ -11,7 +11,12 @@ import Transcript from '../../parts/Transcript.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { formatTime, formatLatency } from '../../words/format'
 
-/** One connection to a honeypot. Its transcript grows while the connection is open. */
+/**
+ * One connection to a honeypot. Its transcript grows while the connection is open.
+ *
+ * In the API, `decoy` is the honeypot and `deed` is the kind of attacker action. The connection's own `deed` is the
+ * most severe one. `more` counts the transcript lines that were not kept.
+ */
 const { id } = defineProps<{ id: string }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()

@@ -24,7 +24,13 @@ import EditDialog, { type Field } from '../dispatch/EditDialog.vue'
 
 type Honeypot = Schemas['DecoyDecoy']
 
-/** The connections to honeypots. The side panel shows the honeypots and their seven-day report, or one transcript. */
+/**
+ * The connections to honeypots. The side panel shows the transcript of one connection, or else the honeypots and their
+ * seven-day report.
+ *
+ * The API calls a honeypot `decoy` and a connection `touch`. A connection's `deed` is the most serious action in it,
+ * and `gist` is the start of the first line with that action.
+ */
 const { t } = useI18n()
 const q = useParam('q')
 const limit = 200
@@ -38,6 +44,10 @@ const { data: connections, error } = useLoad(
 )
 
 const editing = ref<Partial<Honeypot>>()
+/**
+ * Returns the form's fields. A honeypot without a `version` is new. `host` is the host name that it presents, and
+ * `ignore` lists addresses that raise no alert.
+ */
 const fields = (honeypot: Honeypot): Field[] => [
   ...(honeypot.version ? [] : [{ name: 'id', required: true }]),
   {
@@ -58,6 +68,10 @@ const save = (honeypot: Honeypot) =>
     }),
   )
 const remove = () => unwrap(client.DELETE('/api/v1/decoys/{id}', { params: { path: { id: editing.value!.id! } } }))
+/**
+ * Describes a honeypot's state: an error (`trouble`), switched off, no report from its node yet, or listening. A
+ * listening honeypot is confined by a system call filter, and may have its own namespaces as well.
+ */
 function describeState({ off, state }: Honeypot) {
   if (state?.trouble !== undefined) return state.trouble
   if (off) return t('decoys.state.off')
@@ -65,7 +79,7 @@ function describeState({ off, state }: Honeypot) {
   return t(state.namespaces ? 'decoys.state.cell' : 'decoys.state.filter')
 }
 
-const id = useSelectedRow('touch', () => connections.value?.map((connection) => connection.id))
+const connectionId = useSelectedRow('touch', () => connections.value?.map((connection) => connection.id))
 const columns = computed(() => [
   { label: t('word.time'), width: '13%' },
   { label: t('decoys.source'), width: '18%' },
@@ -75,7 +89,7 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <SplitView :side="t(id ? 'decoys.transcript' : 'decoys.title')" :width="480">
+  <SplitView :side="t(connectionId ? 'decoys.transcript' : 'decoys.title')" :width="480">
     <Tabs>
       <AddButton v-if="hasRight('issue')" @click="editing = { service: 'ssh' }">{{ t('decoys.add') }}</AddButton>
     </Tabs>
@@ -95,7 +109,15 @@ const columns = computed(() => [
       :title="t(q ? 'decoys.no_match' : 'decoys.none')"
       :help="q ? '' : t('decoys.none_help')"
     />
-    <DataTable v-else v-model="id" v-slot="{ row: connection }" class="list" :columns :rows="connections" row-key="id">
+    <DataTable
+      v-else
+      v-model="connectionId"
+      v-slot="{ row: connection }"
+      class="list"
+      :columns
+      :rows="connections"
+      row-key="id"
+    >
       <td class="second">{{ formatTime(connection.began) }}</td>
       <td>
         <button>{{ connection.source }}</button>
@@ -126,7 +148,7 @@ const columns = computed(() => [
     />
 
     <template #side>
-      <ConnectionPanel v-if="id" :id :key="id" @close="id = ''" />
+      <ConnectionPanel v-if="connectionId" :id="connectionId" :key="connectionId" @close="connectionId = ''" />
       <template v-else-if="honeypots">
         <WeeklyActivity v-if="honeypots.length || connections?.length" @source="q = $event" />
         <ContentSection :title="t('decoys.title')">

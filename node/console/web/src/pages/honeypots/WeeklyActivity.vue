@@ -13,7 +13,12 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { toBeijingTime, formatCount } from '../../words/format'
 
-/** Seven days of honeypot activity: the current period, or that of a report. */
+/**
+ * Shows seven days of honeypot activity: the current week, or that of a past report.
+ *
+ * In the API, `touches` counts connections, `deed` is the most severe action of a source, and `inside` refers to the
+ * site's own addresses.
+ */
 const emit = defineEmits<{ source: [address: string] }>()
 const { t } = useI18n()
 const id = useParam('report', 'current')

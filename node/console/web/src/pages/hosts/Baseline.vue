@@ -12,7 +12,11 @@ import { formatCount } from '../../words/format'
 import { localized } from '../dispatch/dispatch'
 import { severityLevel } from './hosts'
 
-/** The baseline checks for hosts, with the most frequently failed first. */
+/**
+ * Lists the configuration checks for hosts, with the most frequently failed first. In a check, `mend` is the line or
+ * command that fixes a failure, and `clause` is its requirement in GB/T 22239. `own` marks the checks that this site
+ * has written in YAML. `data.checked` counts the hosts on which each check has run.
+ */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/fleet/baseline', o)), { every: 10_000 })
 const rows = computed(() =>
@@ -25,7 +29,8 @@ const draft = ref<Schemas['FleetOwnChecks']>()
 const example =
   'skip: [umask]\nchecks:\n- id: banner\n  severity: low\n  title: {zh: 有登录提示, en: A banner}\n  files: [/etc/ssh/sshd_config]\n  has: ^Banner'
 async function save(body: Schemas['FleetOwnChecks']) {
-  if (await run(() => unwrap(client.PUT('/api/v1/fleet/baseline', { body })).then(reload))) draft.value = undefined
+  const saved = await run(() => unwrap(client.PUT('/api/v1/fleet/baseline', { body })).then(reload))
+  if (saved) draft.value = undefined
 }
 const columns = computed(() => [
   t('hosts.column.check'),

@@ -14,7 +14,13 @@ import Pager from '../dispatch/Pager.vue'
 import { scoreTone, stateTone } from './hosts'
 import ScoreTrend from './ScoreTrend.vue'
 
-/** The hosts of this site, the worst first. */
+/**
+ * The hosts of this site, the worst score first. A row counts the host's findings:
+ * - `lacks`: missing updates.
+ * - `in_use`: missing updates for a vulnerability in a running program.
+ * - `failed`: failed baseline checks.
+ * - `changed`: file changes that nobody has accepted.
+ */
 const { t } = useI18n()
 const states = Object.keys(stateTone) as Schemas['FleetRow']['state'][]
 const state = useEnumParam('state', ['', ...states])

@@ -17,11 +17,26 @@ import HostActions from './HostActions.vue'
 import { severityLevel, formatPorts, stateTone } from './hosts'
 import ScoreTrend from './ScoreTrend.vue'
 
-/** One host: its state, its actions, and every input of its score. */
+/**
+ * The side panel of one host that runs an agent: its state, its actions, and every input of its security score. `fleet`
+ * holds the settings of all agents: `pace_ns` is their reporting interval, and `events` is true if this node accepts
+ * their events.
+ */
 const props = defineProps<{ name: string; fleet: Schemas['FleetOverview'] }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const params = { path: { host: props.name } }
+/**
+ * The less evident fields of `host`:
+ * - `revoked`, `trouble`: why the host was revoked, or why it could not be isolated.
+ * - `costs`: the points that the score lost, by cause.
+ * - `missing`: the updates that it lacks, each from version `has` to version `to`. With `restart`, the update is
+ * installed but the old code still runs.
+ * - `checks`: the results of the baseline checks. `mend` is the line or command that fixes a failure.
+ * - `changes`: the changes to watched files, newest first. `changed` counts those that await acceptance.
+ * - `agent.hears`: how the agent observes processes and connections.
+ * - `agent.allows`: the actions that the host's owner permits.
+ */
 const {
   data: host,
   error,
@@ -32,10 +47,17 @@ const checksInState = (state: string) =>
     .filter((c) => c.state === state)
     .sort((a, b) => severityLevel(a.severity) - severityLevel(b.severity))
 const showAllChanges = ref(false)
-const changes = computed(() => host.value?.changes?.slice(0, showAllChanges.value ? undefined : 8) ?? [])
-/** Of the changes that no package made, the first `host.changed` await acceptance, and the rest are accepted. */
-const accepted = computed(() => host.value?.changes?.filter((c) => !c.package).slice(host.value.changed) ?? [])
+const shownChanges = computed(() => host.value?.changes?.slice(0, showAllChanges.value ? undefined : 8) ?? [])
+/**
+ * The file changes that a user has accepted. A change that a package update explains needs no acceptance. Of the other
+ * changes, the newest `host.changed` still await it.
+ */
+const acceptedChanges = computed(() => {
+  const unexplained = host.value?.changes?.filter((c) => !c.package) ?? []
+  return unexplained.slice(host.value?.changed)
+})
 const softwareFilter = ref('')
+// Without a search text, only the programs that listen on a port and the host's libraries are shown.
 const programs = computed(() =>
   host.value?.inventory?.programs?.filter((p) =>
     softwareFilter.value ? p.path.includes(softwareFilter.value) : p.ports,
@@ -47,6 +69,7 @@ const packages = computed(() =>
     : host.value?.libraries,
 )
 const { run, error: actionError } = useAction()
+/** `counted` is the total number of changes when the host was loaded. It tells the node which changes the user saw. */
 const acceptChanges = (counted: number) =>
   run(() => unwrap(client.POST('/api/v1/hosts/{host}/accept', { params, body: { counted } })).then(reload))
 </script>
@@ -121,18 +144,18 @@ const acceptChanges = (counted: number) =>
       <p v-if="host.agent.unwatched" class="warn">
         {{ t('hosts.unwatched', { n: formatCount(host.agent.unwatched) }) }}
       </p>
-      <details v-for="c in changes" :key="c.path + c.at">
+      <details v-for="c in shownChanges" :key="c.path + c.at">
         <summary>
           {{ c.path }}
           <span class="note">
             {{ formatMinute(c.at) }} ·
             {{ c.package ? t('hosts.by_package', { name: c.package }) : translateValue('hosts.change', c.what) }}
           </span>
-          <span v-if="accepted.includes(c)" class="note">{{ ' · ' + t('hosts.change_accepted') }}</span>
+          <span v-if="acceptedChanges.includes(c)" class="note">{{ ' · ' + t('hosts.change_accepted') }}</span>
         </summary>
         <p class="note mono">{{ c.before }} → {{ c.after }}</p>
       </details>
-      <p v-if="changes.length < (host.changes?.length ?? 0)">
+      <p v-if="shownChanges.length < (host.changes?.length ?? 0)">
         <button class="link" @click="showAllChanges = true">{{ t('hosts.all_changes') }}</button>
       </p>
     </ContentSection>

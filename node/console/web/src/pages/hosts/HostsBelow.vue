@@ -11,15 +11,16 @@ import { formatMinute } from '../../words/time'
 import { scoreTone } from './hosts'
 import ScoreTrend from './ScoreTrend.vue'
 
-/** The host statistics reported by the sites below, worst first. */
+/** The host statistics reported by the sites below, worst score first. A fleet is the set of hosts of one site. */
 const props = defineProps<{ fleets: Schemas['FleetFigures'][] }>()
 const { t } = useI18n()
-const { covers } = useScope()
-const rows = computed(() => props.fleets.filter((f) => f.trend && covers(f.site)).sort((a, b) => a.score - b.score))
-const counts = ['hosts', 'poor', 'in_use', 'isolated', 'silent'] as const
+const { covers: isInScope } = useScope()
+const rows = computed(() => props.fleets.filter((f) => f.trend && isInScope(f.site)).sort((a, b) => a.score - b.score))
+/** `poor` counts the hosts that score below 60. `in_use` counts those with a vulnerability in a running program. */
+const countFields = ['hosts', 'poor', 'in_use', 'isolated', 'silent'] as const
 const columns = computed(() => [
   ...['site', 'score', 'trend'].map((c) => t(`hosts.column.${c}`)),
-  ...[...counts, 'at'].map((c) => ({ label: t(`hosts.column.${c}`), number: true })),
+  ...[...countFields, 'at'].map((c) => ({ label: t(`hosts.column.${c}`), number: true })),
 ])
 </script>
 
@@ -29,7 +30,7 @@ const columns = computed(() => [
       <td>{{ nameOf(f.site) }}</td>
       <td :class="scoreTone(f.score)">{{ f.score }}</td>
       <td><ScoreTrend :points="f.trend" small /></td>
-      <td v-for="c in counts" :key="c" class="number">{{ formatCount(f[c]) }}</td>
+      <td v-for="c in countFields" :key="c" class="number">{{ formatCount(f[c]) }}</td>
       <td class="number second">{{ formatMinute(f.at) }}</td>
     </DataTable>
   </ContentSection>

@@ -7,11 +7,12 @@ import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import FilePicker from '../../parts/FilePicker.vue'
 import { severityLevel, splitItems, severities } from './hosts'
 
-/** Registers a patch or a library. */
+/** The dialog that registers an update for hosts: a patch, which is a package, or a library file. */
 const emit = defineEmits<{ close: []; created: [] }>()
 const { t } = useI18n()
 const { run, error, busy } = useAction()
 const form = reactive<Schemas['HostAnnounce']>({ kind: 'patch', name: '', to: '', severity: 'high' })
+/** The IDs of the vulnerabilities that the update fixes, as typed. */
 const fixes = ref('')
 const file = ref<File>()
 
@@ -22,15 +23,15 @@ function fillFormFromFile(chosen: File) {
   error.value = chosen.size > fileBytesMax ? t('hosts.too_large') : ''
   if (error.value) return
   file.value = chosen
-  const [, name, to, arch] =
-    /^(.+)_(.+)_(.+)\.deb$/.exec(chosen.name) ?? /^(.+)-([^-]+-[^-]+)\.(\w+)\.rpm$/.exec(chosen.name) ?? []
-  Object.assign(
-    form,
-    to ? { kind: 'patch', name, to: to.replace('%3a', ':'), arch } : { kind: 'library', name: chosen.name },
-  )
+  const debName = /^(.+)_(.+)_(.+)\.deb$/ // name_version_arch.deb
+  const rpmName = /^(.+)-([^-]+-[^-]+)\.(\w+)\.rpm$/ // name-version-release.arch.rpm
+  const [, name, version, arch] = debName.exec(chosen.name) ?? rpmName.exec(chosen.name) ?? []
+  // A Debian file name writes the colon of a version as %3a.
+  if (version) Object.assign(form, { kind: 'patch', name, to: version.replace('%3a', ':'), arch })
+  else Object.assign(form, { kind: 'library', name: chosen.name })
 }
 
-const announce = () =>
+const register = () =>
   run(async () => {
     await unwrap(
       client.POST('/api/v1/fleet/updates', {
@@ -49,7 +50,7 @@ const announce = () =>
     :confirm-label="t('hosts.announce')"
     :error="error"
     :ready="!busy"
-    @confirmed="announce"
+    @confirmed="register"
     @cancel="emit('close')"
   >
     <p class="inline">

@@ -9,6 +9,7 @@ import { formatDateTime, formatMinute } from '../../words/time'
 /** A score from 0 to 100 over time. It holds until it changes, so it is drawn in steps. */
 const { points = [], small } = defineProps<{ points?: Schemas['FleetPoint'][]; small?: boolean }>()
 const { t } = useI18n()
+/** Set in the URL when the user wants tables instead of charts. */
 const table = useParam('table')
 const stepPath = computed(() => {
   const times = points.map((p) => Date.parse(p.at))

@@ -14,35 +14,42 @@ import RegisterUpdateDialog from './RegisterUpdateDialog.vue'
 import { severityLevel, splitItems, minuteNs } from './hosts'
 import { translateServerText } from '../../words/node'
 
-/** Patches and libraries, and the progress of each. */
+/**
+ * Lists the patches and library updates for hosts, with the progress of each.
+ *
+ * A pushed update goes to a few `first` hosts (the state "trial"), and then to all hosts ("general"). `to` is the
+ * version that it installs, and `why` is the reason if it was halted. `declines` counts the hosts whose owners install
+ * updates themselves.
+ */
 type Update = Schemas['FleetProgress']
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/fleet/updates', o)), { every: 2000 })
 const { run, error: actionError } = useAction()
-const announcing = ref(false)
-const pendingAction = ref<{ what: 'push' | 'withdraw'; update: Update }>()
-const form = reactive({ first: '', minutes: 30 })
+const registering = ref(false)
+const pendingAction = ref<{ action: 'push' | 'withdraw'; update: Update }>()
+/** The hosts that get an update first, and how long they are watched before the others get it. */
+const form = reactive({ firstHosts: '', soakMinutes: 30 })
 const requestOptions = (u: Update) => ({ params: { path: { id: u.id! } } })
 const calls = {
   push: (u: Update) =>
     unwrap(
       client.POST('/api/v1/fleet/updates/{id}/push', {
         ...requestOptions(u),
-        body: { first: splitItems(form.first), soak_ns: form.minutes * minuteNs },
+        body: { first: splitItems(form.firstHosts), soak_ns: form.soakMinutes * minuteNs },
       }),
     ),
   halt: (u: Update) => unwrap(client.DELETE('/api/v1/fleet/updates/{id}/push', requestOptions(u))),
   withdraw: (u: Update) => unwrap(client.DELETE('/api/v1/fleet/updates/{id}', requestOptions(u))),
 }
-async function performAction(what: keyof typeof calls, update: Update) {
-  if (await run(() => calls[what](update).catch(handlePendingApproval).then(reload))) pendingAction.value = undefined
+async function performAction(action: keyof typeof calls, update: Update) {
+  if (await run(() => calls[action](update).catch(handlePendingApproval).then(reload))) pendingAction.value = undefined
 }
 </script>
 
 <template>
   <div class="bar">
     <slot />
-    <button v-if="hasRight('issue')" class="button small push" @click="announcing = true">
+    <button v-if="hasRight('issue')" class="button small push" @click="registering = true">
       {{ t('hosts.announce') }}
     </button>
   </div>
@@ -86,10 +93,10 @@ async function performAction(what: keyof typeof calls, update: Update) {
             >
               {{ t('hosts.halt') }}
             </button>
-            <button v-else-if="u.file" class="button small" @click="pendingAction = { what: 'push', update: u }">
+            <button v-else-if="u.file" class="button small" @click="pendingAction = { action: 'push', update: u }">
               {{ t('hosts.push') }}
             </button>
-            <button class="button small" @click="pendingAction = { what: 'withdraw', update: u }">
+            <button class="button small" @click="pendingAction = { action: 'withdraw', update: u }">
               {{ t('hosts.withdraw') }}
             </button>
           </span>
@@ -98,24 +105,24 @@ async function performAction(what: keyof typeof calls, update: Update) {
     </tbody>
   </table>
   <EmptyState v-else-if="data" :title="t('hosts.no_updates')" :help="t('hosts.announce_then')" />
-  <RegisterUpdateDialog v-if="announcing" @created="reload" @close="announcing = false" />
+  <RegisterUpdateDialog v-if="registering" @created="reload" @close="registering = false" />
   <ConfirmDialog
     v-if="pendingAction"
-    :title="`${t(`hosts.${pendingAction.what}`)} ${pendingAction.update.name} ${pendingAction.update.to}`"
-    :consequences="[t(`hosts.${pendingAction.what}_then`), t('hosts.stays')]"
-    :confirm-label="t(`hosts.${pendingAction.what}`)"
+    :title="`${t(`hosts.${pendingAction.action}`)} ${pendingAction.update.name} ${pendingAction.update.to}`"
+    :consequences="[t(`hosts.${pendingAction.action}_then`), t('hosts.stays')]"
+    :confirm-label="t(`hosts.${pendingAction.action}`)"
     :error="actionError"
-    @confirmed="performAction(pendingAction.what, pendingAction.update)"
+    @confirmed="performAction(pendingAction.action, pendingAction.update)"
     @cancel="pendingAction = undefined"
   >
-    <template v-if="pendingAction.what === 'push'">
+    <template v-if="pendingAction.action === 'push'">
       <label class="labelled">
         {{ t('hosts.first') }}
-        <input v-model="form.first" />
+        <input v-model="form.firstHosts" />
       </label>
       <label class="labelled">
         {{ t('hosts.soak') }}
-        <input v-model.number="form.minutes" type="number" min="0" max="10080" required />
+        <input v-model.number="form.soakMinutes" type="number" min="0" max="10080" required />
       </label>
     </template>
   </ConfirmDialog>

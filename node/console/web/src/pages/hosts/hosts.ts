@@ -6,8 +6,16 @@ export const minuteNs = 60e9
 /** Converts a severity to the number that SeverityIcon takes. */
 export const severityLevel = (severity: (typeof severities)[number]) => severities.indexOf(severity) + 1
 
-export const scoreTone = (score: number) => (score < 60 ? 'bad' : score < 85 ? 'warn' : '')
+/** Returns the CSS class for a host's score, where 100 is best. */
+export function scoreTone(score: number) {
+  if (score < 60) return 'bad'
+  return score < 85 ? 'warn' : ''
+}
 
+/**
+ * The CSS class for each state of a host; `second` is secondary text. `loose` means that the host's isolation was lost,
+ * and `waiting` that it has not reported yet.
+ */
 export const stateTone: Record<Schemas['FleetRow']['state'], string> = {
   online: 'second',
   silent: 'bad',

@@ -5,7 +5,7 @@ import { submitDecision, trimmed, threatTypes } from './intel'
 import EditDialog, { type Field } from '../dispatch/EditDialog.vue'
 import type { Schemas } from '../../api/client'
 
-/** The form for one indicator. */
+/** A dialog that adds one threat indicator. */
 type Draft = Schemas['IntelDecision']
 const emit = defineEmits<{ added: [key: string] }>()
 const { t } = useI18n()
@@ -20,10 +20,10 @@ const fields = computed((): Field[] => [
   { name: 'tags', type: 'list' },
   {
     name: 'tlp',
-    options: Object.entries({ red: 'tlp:red', strict: 'tlp:amber+strict' }).map(([word, value]) => ({
-      value,
-      label: t(`intel.light.${word}`),
-    })),
+    options: [
+      { value: 'tlp:red', label: t('intel.light.red') },
+      { value: 'tlp:amber+strict', label: t('intel.light.strict') },
+    ],
   },
   { name: 'description', wide: true },
   { name: 'share', type: 'checkbox' },

@@ -9,7 +9,10 @@ import { hasRight } from '../../session'
 import { nameOf, siteOf, isUnreachable, type LinkState } from '../../tree'
 import { formatNames } from '../../words/format'
 
-/** An entry of a block list: where it is in force, and which sites have seen the indicator since. */
+/**
+ * Shows at which sites a block list entry is in force, and which sites have seen its indicator since the entry was
+ * issued.
+ */
 const { block, seen = [] } = defineProps<{ block: Schemas['IntelBlock']; seen?: Schemas['IntelSighting'][] }>()
 const { t } = useI18n()
 const params = { path: { kind: 'blocklist', name: block.list }, query: { issuer: block.issuer } }
@@ -20,6 +23,9 @@ const { data } = useLoad(
     every: 5000,
   },
 )
+/**
+ * Maps a site's policy state to a link state, which `SiteStatusBars` draws. "well" means that the block is in force.
+ */
 function stateOf(s: Schemas['PolicySite']): LinkState {
   if (s.state === 'applied') return 'well'
   return isUnreachable(siteOf(s.site)) ? 'offline' : 'none'

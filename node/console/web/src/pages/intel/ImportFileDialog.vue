@@ -8,15 +8,21 @@ import ImportDialog from '../../parts/ImportDialog.vue'
 import { usePreview } from '../../preview'
 import { toast } from '../../toast'
 
-/** Previews the import of an intelligence file: the changes, and the parts that cannot be read. */
+/** Imports a threat intelligence file. It first previews the changes and the parts that cannot be read. */
 const { file } = defineProps<{ file: File }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
 const content = readAsBase64(file)
+/** The default name of the intelligence source, derived from the file name. */
 const source = file.name
   .split('.')[0]!
   .replace(/[^\p{L}\p{N}_-]+/gu, '-')
   .slice(0, 32)
+/**
+ * `as` is the type of the file: '' for a feed of indicators, 'warninglist' for harmless values, or 'sample' for a
+ * malicious file. `replace` removes the source's earlier indicators that the file lacks. `share` reports the source's
+ * indicators to the sites above.
+ */
 const options = reactive({ source, as: '' as Schemas['IntelImport']['as'], replace: false, share: false })
 
 type Request = Omit<Schemas['IntelImport'], 'body'>
@@ -24,7 +30,7 @@ const send = async (request: Request) =>
   unwrap(client.POST('/api/v1/intel/import', { body: { ...request, file: file.name, body: await content } }))
 const preview = usePreview(
   () => options,
-  (request) => send({ ...request, trial: true }),
+  (request) => send({ ...request, trial: true }), // a trial stores nothing
 )
 async function store(request: Request) {
   await send(request)

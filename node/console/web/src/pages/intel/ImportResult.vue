@@ -6,16 +6,20 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { translateServerText } from '../../words/node'
 import { formatCount } from '../../words/format'
 
-/** The changes made by an import or a pull, and the data that it could not import. */
+/**
+ * The result of importing or pulling threat indicators. `faults` are rows that could not be read, each with its
+ * `place` in the file. `losses` are kinds of data that were left out, each with a count and a reason.
+ */
 defineProps<{ update: Schemas['IntelUpdate'] }>()
 const { t, te } = useI18n()
 
-/** The translation key is made from the first clause of the node's English message. */
+/**
+ * Translates a reason that the node gives in English. The translation key is the first clause of the reason, without
+ * the prefix "held back: " and with underscores between the words.
+ */
 function translateReason(why: string): string {
-  const translationKey = `intel.why.${why
-    .replace(/^held back: |[:;"].*/g, '')
-    .trim()
-    .replace(/\W+/g, '_')}`
+  const firstClause = why.replace(/^held back: |[:;"].*/g, '').trim()
+  const translationKey = `intel.why.${firstClause.replace(/\W+/g, '_')}`
   return te(translationKey) ? t(translationKey, { why }) : translateServerText(why)
 }
 </script>

@@ -33,8 +33,15 @@ import { nameOf, tree } from '../../tree'
 import { formatTime, formatCount, formatNames } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
-/** One indicator: its sources, where it was first seen, its blocks and its alerts. */
 type Decision = Schemas['IntelDecision']
+
+/**
+ * The side panel of one threat indicator: its sources, where it was first seen, its blocks and its alerts. `place` is
+ * its position in the list, such as "3 / 40".
+ *
+ * The indicator's `voices` hold the verdict of each source. Its `sightings` say where it was seen, the earliest first.
+ * `kin` lists related indicators, and `search` is the query that finds its events.
+ */
 const { id } = defineProps<{ id: string; place: string }>()
 const emit = defineEmits<{ step: [by: number]; done: []; close: [] }>()
 const { t } = useI18n()
@@ -58,9 +65,10 @@ async function loadAlertGroups(o: CallOptions) {
 }
 const { data: groups } = useLoad(loadAlertGroups, { every: 5000, watch: () => indicator.value?.sightings })
 
-const deciding = ref<Decision>()
+/** The decision whose dialog is open. */
+const pendingDecision = ref<Decision>()
 const showWeights = ref(false)
-/** `voices` has the verdict of each source. This is the one that a user of this site entered. */
+/** The verdict that a user of this site entered by hand. */
 const ownManualEntry = computed(() =>
   indicator.value?.voices.find((v) => v.source === 'hand' && v.site === tree.root?.site),
 )
@@ -75,17 +83,25 @@ async function save(draft: Decision) {
   await submitDecision({ ...draft, tags: trimmed(draft.tags) })
   emit('done')
 }
+/** Only this site's own malicious verdict can be shared, and not if it is marked TLP:RED. */
+const mayShare = computed(() => {
+  const entry = ownManualEntry.value
+  return !!entry?.confidence && !entry.benign && entry.tlp !== 'tlp:red'
+})
 const share = () => shareIndicator({ key: id }).then(() => toast(t('sharing.shared')))
-/** Returns the action that restores a withdrawn decision. */
+/** Returns the action that restores a withdrawn decision. A decision without a confidence only added tags. */
 function restoringActOf({ benign, confidence }: Pick<Decision, 'confidence'> & { benign?: boolean }) {
   if (benign) return 'dismiss'
   return confidence ? 'add' : 'tag'
 }
 
 async function withdraw() {
-  const { site, source, trust, weight, ...decision } = ownManualEntry.value! // eslint-disable-line @typescript-eslint/no-unused-vars -- the rest is the decision
+  // The four named fields describe the source. The rest is the user's decision, which an undo submits again.
+  const { site, source, trust, weight, ...decision } = ownManualEntry.value! // eslint-disable-line @typescript-eslint/no-unused-vars -- omitted from the decision
   await save({ act: 'withdraw', value: id })
-  toast(t('intel.withdrawn'), () => save({ ...decision, act: restoringActOf(decision), value }))
+  const undo = () => save({ ...decision, act: restoringActOf(decision), value })
+  toast(t('intel.withdrawn'), undo)
+  // The indicator ceases to exist when its only verdict is withdrawn.
   if (indicator.value?.voices.length === 1) emit('close')
   else await reload()
 }
@@ -132,18 +148,14 @@ async function withdraw() {
           <button
             v-if="indicator.state !== 'dismissed'"
             class="button"
-            @click="deciding = { act: 'dismiss', value: id }"
+            @click="pendingDecision = { act: 'dismiss', value: id }"
           >
             {{ t('intel.dismiss') }}…
           </button>
-          <button class="button" @click="deciding = { act: 'tag', value: id, tags: ownManualEntry?.tags }">
+          <button class="button" @click="pendingDecision = { act: 'tag', value: id, tags: ownManualEntry?.tags }">
             {{ t('intel.tag') }}…
           </button>
-          <button
-            v-if="ownManualEntry?.confidence && !ownManualEntry.benign && ownManualEntry.tlp !== 'tlp:red'"
-            class="button"
-            @click="run(share)"
-          >
+          <button v-if="mayShare" class="button" @click="run(share)">
             {{ t('sharing.share') }}
           </button>
           <button v-if="ownManualEntry" class="button" @click="run(withdraw)">{{ t('intel.withdraw') }}</button>
@@ -228,20 +240,20 @@ async function withdraw() {
     <CloudVerdicts :value="id" />
   </div>
   <EditDialog
-    v-if="deciding"
-    :title="t(`intel.${deciding.act}`)"
-    :confirm-label="t(`intel.${deciding.act}`)"
-    :help="t(`intel.${deciding.act}_help`)"
+    v-if="pendingDecision"
+    :title="t(`intel.${pendingDecision.act}`)"
+    :confirm-label="t(`intel.${pendingDecision.act}`)"
+    :help="t(`intel.${pendingDecision.act}_help`)"
     label-group="intel.field"
-    :value="deciding"
+    :value="pendingDecision"
     :fields="[
-      deciding.act === 'tag'
+      pendingDecision.act === 'tag'
         ? { name: 'tags', type: 'list', wide: true }
         : { name: 'description', type: 'long', required: true },
     ]"
     :save
     @done="reload"
-    @close="deciding = undefined"
+    @close="pendingDecision = undefined"
   />
 </template>
 

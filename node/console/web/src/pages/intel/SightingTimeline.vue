@@ -10,22 +10,30 @@ import { nameOf } from '../../tree'
 import { formatCount, formatNames } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
-/** The sightings of an indicator, in order. They are evenly spaced, because a gap of a month may be next to one of a minute. */
+/**
+ * A timeline of the sites that have seen an indicator. Its points are evenly spaced, because a gap of a month may be
+ * next to a gap of a minute.
+ *
+ * Each sighting is one site. `hits` counts the matches since the indicator became known, and `stored` counts the
+ * matches in older stored events. `indicator.search` is the query for those events, and is absent if there is none.
+ */
 const { indicator } = defineProps<{ indicator: IndicatorDetails }>()
 const { t } = useI18n()
 const { codes } = useScope()
 const asTable = ref(false)
 const sightings = computed(() => indicator.sightings ?? [])
+/** The sites in scope that have not searched their stored events. `hunted` lists those that have. */
 const unsearched = computed(() => codes.value.filter((code) => !indicator.hunted?.includes(code)).map(nameOf))
+/** The first four sightings, the latest match if it is over a minute later, and the first block of the indicator. */
 const timeline = computed(() => {
-  const list = sightings.value
+  const points = sightings.value
     .slice(0, 4)
-    .map((s, i) => ({ label: nameOf(s.site!), at: Date.parse(s.first), sort: i ? '' : 'first' }))
+    .map((s, i) => ({ label: nameOf(s.site!), at: Date.parse(s.first), cssClass: i === 0 ? 'first' : '' }))
   const last = Math.max(...sightings.value.map((s) => Date.parse(s.last)))
-  if (last - list.at(-1)!.at > 60_000) list.push({ label: t('intel.latest'), at: last, sort: '' })
+  if (last - points.at(-1)!.at > 60_000) points.push({ label: t('intel.latest'), at: last, cssClass: '' })
   if (indicator.blocks)
-    list.push({ label: t('intel.block.issued'), at: Date.parse(indicator.blocks[0]!.issued), sort: 'block' })
-  return list.sort((a, b) => a.at - b.at)
+    points.push({ label: t('intel.block.issued'), at: Date.parse(indicator.blocks[0]!.issued), cssClass: 'block' })
+  return points.sort((a, b) => a.at - b.at)
 })
 const totals = computed(() => ({
   n: sightings.value.length,
@@ -54,7 +62,7 @@ const columns = computed(() => [
       <td class="number">{{ formatCount(s.hits) }}</td>
     </DataTable>
     <ol v-else-if="sightings.length">
-      <li v-for="(s, i) in timeline" :key="i" :class="s.sort">
+      <li v-for="(s, i) in timeline" :key="i" :class="s.cssClass">
         {{ s.label }}
         <i aria-hidden="true" />
         <span class="note">{{ formatMinute(s.at) }}</span>

@@ -29,6 +29,10 @@ export const indicatorValue = (key: string) => key.replace(/^\w+:(port:)?/, '')
 export const trimmed = (texts: string[] = []) => texts.map((text) => text.trim()).filter(Boolean)
 export const shareIndicator = (body: Schemas['IntelShare']) => unwrap(client.POST('/api/v1/intel/shared', { body }))
 
+/**
+ * Returns the display name of an intelligence source of a site. Three names are reserved: "hand" for indicators entered
+ * by hand, "@adopted" for those that the site has adopted, and "@unconfirmed" for those adopted for alerts only.
+ */
 export function sourceName(site: string, name: string): string {
   if (name === '@adopted' || name === '@unconfirmed')
     return t(`sharing.source.${name.slice(1)}`, { site: nameOf(site) })

@@ -10,51 +10,64 @@ import { translateValue } from '../../words/node'
 import { formatTime } from '../../words/format'
 import RequestCard from './RequestCard.vue'
 
-/** Requests that wait for an approver at the top, and the outcomes of earlier requests at the bottom. The page's other sections are between them. */
+/**
+ * The requests for a second person's approval. One request is shown in full above the slot, and the recent requests are
+ * listed below it. A request's `asked` says who made it and when; `asked.number` is that user's number.
+ */
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/requests', o)), { every: 5000 })
-const chosen = useParam('request')
+const selectedNumber = useParam('request')
 
 const all = computed(() => data.value ?? [])
 const isOwnRequest = (r: { asked: { number: number } }) => r.asked.number === session.me?.number
+/** The `roles` right allows a user to approve requests. */
+const mayApprove = () => hasRight('roles')
+/** The requests that wait for this user's decision, and the user's own that are waiting or have been approved. */
 const actionable = computed(() =>
-  all.value.filter(
-    (r) =>
-      (r.state === 'waiting' && (isOwnRequest(r) || hasRight('roles'))) || (r.state === 'agreed' && isOwnRequest(r)),
-  ),
+  all.value.filter((r) => {
+    if (r.state === 'waiting') return isOwnRequest(r) || mayApprove()
+    return r.state === 'agreed' && isOwnRequest(r)
+  }),
 )
-const shown = computed(() => all.value.find((r) => String(r.number) === chosen.value) ?? actionable.value.at(-1))
-const listed = computed(() => all.value.filter((r, i) => i < 8 || actionable.value.includes(r)))
+const shownRequest = computed(
+  () => all.value.find((r) => String(r.number) === selectedNumber.value) ?? actionable.value.at(-1),
+)
+const recentCount = 8
+const listedRequests = computed(() => all.value.filter((r, i) => i < recentCount || actionable.value.includes(r)))
+const heading = computed(() => {
+  const showsOwnRequest = shownRequest.value && isOwnRequest(shownRequest.value)
+  return t(mayApprove() && !showsOwnRequest ? 'requests.for_you' : 'requests.for_another')
+})
 
 async function showChangedRequest(number: number) {
-  chosen.value = String(number)
+  selectedNumber.value = String(number)
   emit('changed')
   await reload()
 }
 </script>
 
 <template>
-  <section v-if="shown || hasRight('roles')" class="block">
+  <section v-if="shownRequest || mayApprove()" class="block">
     <header class="head">
       <h2 class="region">
-        {{ t(hasRight('roles') && !(shown && isOwnRequest(shown)) ? 'requests.for_you' : 'requests.for_another') }}
+        {{ heading }}
       </h2>
       <span class="note">{{ t('requests.count', { n: actionable.length }) }}</span>
     </header>
-    <RequestCard v-if="shown" :key="shown.number" :request="shown" @changed="showChangedRequest" />
+    <RequestCard v-if="shownRequest" :key="shownRequest.number" :request="shownRequest" @changed="showChangedRequest" />
     <p v-else class="second">{{ t('requests.none') }}</p>
     <ErrorMessage :text="error" />
   </section>
   <slot />
-  <section v-if="listed.length" class="block">
+  <section v-if="listedRequests.length" class="block">
     <header class="head">
       <h2 class="region">{{ t('requests.lately') }}</h2>
       <span class="note end">{{ t('requests.count', { n: all.length }) }}</span>
     </header>
     <ul>
-      <li v-for="r in listed" :key="r.number">
-        <button class="head" @click="chosen = String(r.number)">
+      <li v-for="r in listedRequests" :key="r.number">
+        <button class="head" @click="selectedNumber = String(r.number)">
           <span class="note">{{ formatTime(r.asked.at) }}</span>
           <span class="clip">{{ r.asked.name }} {{ translateValue('call', r.operation) }}</span>
           <span class="note end" :class="{ bad: r.state === 'declined' || r.state === 'failed' }">

@@ -7,25 +7,32 @@ import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { formatTime, formatCount, formatNames } from '../../words/format'
 
-/** How far the audit log has been written, verified and receipted, for this site and those below. */
+/**
+ * Shows how many audit entries have been written, verified and receipted. Each site's entries form a hash chain: `own`
+ * is this site's, and `below` holds those of the sites below. A site above signs a receipt for the entries up to
+ * `receipt.through`, so that a later change to them can be detected. `top` means that there is no site above.
+ */
 const { own, below } = defineProps<{ own: Schemas['AuditChain']; below: Schemas['AuditChain'][] }>()
 const emit = defineEmits<{ checked: [] }>()
 const { t } = useI18n()
+// The result of verifying this site's chain: `holds` if it is intact, and otherwise the first `fault`. `lines` counts
+// the verified entries, and `given_up` those that lie in gaps of the chain.
 const {
   data: proof,
   error,
   busy,
   reload,
 } = useLoad(async (o) => ({ ...(await unwrap(client.GET('/api/v1/audit/proof', o))), at: serverTime() }))
-watch(proof, () => emit('checked')) // otherwise more entries could appear verified than written
+// The parent then reloads `own`. Otherwise more entries could appear verified than written.
+watch(proof, () => emit('checked'))
 
-const linksShown = 22
+const maxEntriesDrawn = 22
 /** The number of entries that the parent has signed a receipt for or, at the top site, that have been verified. */
 const anchoredCount = computed(() => Math.min(own.written, (own.top ? proof.value?.lines : own.receipt?.through) ?? 0))
 const newestEntryNumbers = computed(() =>
-  Array.from({ length: Math.min(linksShown, own.written) }, (_, i) => own.written - i).reverse(),
+  Array.from({ length: Math.min(maxEntriesDrawn, own.written) }, (_, i) => own.written - i).reverse(),
 )
-const disputed = computed(() => below.filter((c) => c.disputed).map((c) => c.name))
+const disputedSiteNames = computed(() => below.filter((c) => c.disputed).map((c) => c.name))
 const verdict = computed(() => {
   const p = proof.value
   if (!p) return t('audit.checking')
@@ -35,6 +42,12 @@ const verdict = computed(() => {
     gone: formatCount(p.given_up),
     fault: p.fault,
   })
+})
+const receiptNote = computed(() => {
+  const unanchoredCount = own.written - anchoredCount.value
+  const values = { n: formatCount(unanchoredCount) }
+  if (own.top) return t('audit.top', values)
+  return t(unanchoredCount > 0 ? 'audit.unsigned' : 'audit.signed', values)
 })
 </script>
 
@@ -73,11 +86,7 @@ const verdict = computed(() => {
       </template>
     </dl>
     <p class="note">
-      {{
-        t(own.top ? 'audit.top' : own.written > anchoredCount ? 'audit.unsigned' : 'audit.signed', {
-          n: formatCount(own.written - anchoredCount),
-        })
-      }}
+      {{ receiptNote }}
     </p>
   </section>
   <section v-if="below.length" class="block">
@@ -92,7 +101,9 @@ const verdict = computed(() => {
         :class="{ disputed: c.disputed }"
         :title="`${c.name} ${formatCount(c.written)}`"
       />
-      <b v-if="disputed.length" class="bad">{{ t('audit.disputed', { names: formatNames(disputed) }) }}</b>
+      <b v-if="disputedSiteNames.length" class="bad">
+        {{ t('audit.disputed', { names: formatNames(disputedSiteNames) }) }}
+      </b>
       <span v-else>{{ t('audit.agree', { n: below.length }) }}</span>
     </p>
   </section>

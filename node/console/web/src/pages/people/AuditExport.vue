@@ -13,6 +13,7 @@ const { day, site } = defineProps<{ day: string; site: string }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const span = ref<'day' | 'month' | 'other'>('day')
+/** 'fsx' is a proof file, which can be verified offline. */
 const format = ref<'csv' | 'fsx'>('csv')
 const spans = computed(() =>
   (['day', 'month', 'other'] as const).map((value) => ({ value, label: t(`audit.span.${value}`) })),
@@ -20,8 +21,10 @@ const spans = computed(() =>
 const formats = computed(() => (['csv', 'fsx'] as const).map((value) => ({ value, label: t(`audit.format.${value}`) })))
 const form = reactive({ open: false, first: '', last: '', why: '' })
 
-const openForm = () =>
-  Object.assign(form, { open: true, first: { day, month: `${day.slice(0, 8)}01`, other: '' }[span.value], last: day })
+function openForm() {
+  const firstDayBySpan = { day, month: `${day.slice(0, 8)}01`, other: '' }
+  Object.assign(form, { open: true, first: firstDayBySpan[span.value], last: day })
+}
 const save = () =>
   run(async () => {
     const body = {

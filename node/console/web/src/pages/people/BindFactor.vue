@@ -10,7 +10,10 @@ import { refreshSession } from '../../session'
 import FactorTabs, { type Way } from './FactorTabs.vue'
 import { createPasskey, passkeysSupported } from './passkey'
 
-/** Binds a second factor of any kind. The first one comes with recovery codes. */
+/**
+ * Adds a second factor to the user's account: one-time codes, a certificate or a passkey. For the account's first
+ * factor, the node returns recovery codes, which `bound` passes on.
+ */
 const emit = defineEmits<{ bound: [codes: string[]] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
@@ -19,11 +22,12 @@ const useSm3 = ref(false)
 const showSecret = ref(false)
 const code = ref('')
 
-const kind = computed(() => (useSm3.value ? 'totp-sm3' : 'totp'))
+const totpKind = computed(() => (useSm3.value ? 'totp-sm3' : 'totp'))
+// The node proposes a secret for the authenticator app, with the URL for its QR code.
 const { data: offer, error: offerError } = useLoad(
-  (o) => unwrap(client.POST('/api/v1/me/factors/offer', { ...o, body: { kind: kind.value } })),
+  (o) => unwrap(client.POST('/api/v1/me/factors/offer', { ...o, body: { kind: totpKind.value } })),
   {
-    watch: () => kind.value,
+    watch: () => totpKind.value,
   },
 )
 const qrCode = computed(() => {
@@ -39,7 +43,9 @@ const qrCode = computed(() => {
 const binders = {
   code: () =>
     unwrap(
-      client.POST('/api/v1/me/factors', { body: { kind: kind.value, secret: offer.value?.secret, code: code.value } }),
+      client.POST('/api/v1/me/factors', {
+        body: { kind: totpKind.value, secret: offer.value?.secret, code: code.value },
+      }),
     ),
   certificate: () => unwrap(client.POST('/api/v1/me/factors/certificate', { body: {} })),
   passkey: async () =>

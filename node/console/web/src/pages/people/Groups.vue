@@ -14,8 +14,9 @@ const { users } = defineProps<{ groups: Schemas['Group'][]; users: User[]; roles
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
-const form = ref<{ name: string; roles: string[]; external: string; networks: string; known: boolean }>()
-const removing = ref('')
+/** The group being edited. `external` is its group in LDAP or OIDC. `exists` is false for a new group. */
+const form = ref<{ name: string; roles: string[]; external: string; networks: string; exists: boolean }>()
+const nameToRemove = ref('')
 const members = (name: string) => users.filter((u) => u.groups.includes(name)).map(displayName)
 
 function edit(g?: Schemas['Group']) {
@@ -24,12 +25,12 @@ function edit(g?: Schemas['Group']) {
     roles: g?.roles ?? [],
     external: g?.external ?? '',
     networks: g?.networks?.join(' ') ?? '',
-    known: !!g,
+    exists: !!g,
   }
 }
 function close() {
   form.value = undefined
-  removing.value = error.value = ''
+  nameToRemove.value = error.value = ''
   emit('changed')
 }
 function save() {
@@ -44,7 +45,7 @@ function save() {
 }
 const remove = () =>
   run(() =>
-    unwrap(client.DELETE('/api/v1/groups/{name}', { params: { path: { name: removing.value } } }))
+    unwrap(client.DELETE('/api/v1/groups/{name}', { params: { path: { name: nameToRemove.value } } }))
       .catch(handlePendingApproval)
       .then(close),
   )
@@ -64,20 +65,20 @@ const remove = () =>
     <td class="number">
       <span v-if="hasRight('users')" class="inline">
         <button class="button small" @click="edit(g)">{{ t('users.change') }}</button>
-        <button class="button small" @click="removing = g.name">{{ t('groups.remove') }}…</button>
+        <button class="button small" @click="nameToRemove = g.name">{{ t('groups.remove') }}…</button>
       </span>
     </td>
   </DataTable>
   <p v-else class="nothing">{{ t('groups.none') }}</p>
   <ConfirmDialog
     v-if="form"
-    :title="form.known ? form.name : t('groups.add')"
+    :title="form.exists ? form.name : t('groups.add')"
     :confirm-label="t('users.save')"
     :error="error"
     @confirmed="save"
     @cancel="close"
   >
-    <label v-if="!form.known" class="labelled">
+    <label v-if="!form.exists" class="labelled">
       {{ t('groups.name') }}
       <input v-model.trim="form.name" required />
     </label>
@@ -97,9 +98,9 @@ const remove = () =>
     </label>
   </ConfirmDialog>
   <ConfirmDialog
-    v-if="removing"
-    :title="t('groups.remove_ask', { name: removing })"
-    :consequences="[t('groups.remove_then', { n: members(removing).length })]"
+    v-if="nameToRemove"
+    :title="t('groups.remove_ask', { name: nameToRemove })"
+    :consequences="[t('groups.remove_then', { n: members(nameToRemove).length })]"
     :confirm-label="t('groups.remove')"
     :error="error"
     danger

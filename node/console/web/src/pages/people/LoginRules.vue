@@ -12,8 +12,10 @@ import CheckboxGroup from './CheckboxGroup.vue'
 type Rules = Schemas['RoleList']['rules']
 
 /**
- * The site's rules for passwords, lockouts and sessions, and the actions that a second person must approve
- * (`second`).
+ * Shows and edits the site's rules for passwords, lockouts and sessions.
+ *
+ * In `list`, `bounds` holds the allowed range of each numeric rule, and `matters` lists the actions that can be made to
+ * need a second person's approval. `rules.second` lists those that do need it.
  */
 defineProps<{ list: Schemas['RoleList'] }>()
 const emit = defineEmits<{ changed: [] }>()
@@ -21,7 +23,8 @@ const { t } = useI18n()
 const { run, error } = useAction()
 const form = ref<Rules>()
 const { data: directories } = useLoad((o) => unwrap(client.GET('/api/v1/directories', o)))
-const sources = computed(() =>
+/** The sources of user accounts: the site's own, and any LDAP or OIDC provider. */
+const accountSources = computed(() =>
   [t('directories.own'), directories.value?.ldap?.url ?? '', directories.value?.oidc?.title ?? ''].filter(Boolean),
 )
 
@@ -55,7 +58,7 @@ const save = () =>
       <dd>{{ formatList(list.rules.second.map((m) => translateValue('users.matter', m))) || t('word.none') }}</dd>
       <dt>{{ t('directories.title') }}</dt>
       <dd>
-        {{ formatList(sources) }}
+        {{ formatList(accountSources) }}
       </dd>
     </dl>
     <ConfirmDialog

@@ -14,59 +14,83 @@ import { repeatApprovedCall, listCallFields, hasCompleteBody } from './approval-
 import { formatRoles } from './people'
 import OneTimeSecret from './OneTimeSecret.vue'
 
-/** One approval request: its exact effect, and who has signed it. */
+/**
+ * Shows one request for a second person's approval, with its exact effect and its progress. `request.asked` identifies
+ * the requester and `request.decided` the approver, each with a time. `request.remark` says why the request was
+ * declined or failed. The right "roles" allows a user to approve.
+ */
 const { request } = defineProps<{ request: Schemas['Request'] }>()
 const emit = defineEmits<{ changed: [number: number] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const params = { path: { number: request.number } }
 const { data } = useLoad((o) => unwrap(client.GET('/api/v1/requests/{number}', { ...o, params })))
+/** The API call that awaits approval. `data.whom` is the account that it concerns, if any. */
 const call = computed(() => data.value?.call)
 const isOwnRequest = computed(() => request.asked.number === session.me?.number)
-const pendingAction = ref<'decline' | 'explain'>()
-const text = ref('')
+const openDialog = ref<'decline' | 'explain'>()
+const reason = ref('')
+/** A password or link that the approved call returned. */
 const secret = ref('')
 
 async function runStep(action: () => Promise<unknown>) {
-  emit('changed', request.number) // so that this card stays when the request is no longer open
-  if (await run(action)) pendingAction.value = undefined
+  // This first event makes the parent keep the request on screen when it is no longer open.
+  emit('changed', request.number)
+  if (await run(action)) openDialog.value = undefined
   emit('changed', request.number)
 }
 const sendDecision = (verb: 'agree' | 'decline' | 'explain' | 'withdraw') =>
   runStep(() =>
     unwrap(
-      client.POST(`/api/v1/requests/{number}/${verb}`, { params, body: { text: pendingAction.value && text.value } }),
+      client.POST(`/api/v1/requests/{number}/${verb}`, { params, body: { text: openDialog.value && reason.value } }),
     ),
   )
 const carryOut = () => runStep(async () => (secret.value = await repeatApprovedCall(call.value!)))
 
-const signatures = computed(() => {
-  const { asked, decided, state } = request
-  const describeSignature = (by: Schemas['Signature']) => ({
-    who: by.number ? by.name : t('audit.operator'),
-    office: formatRoles(by.roles),
-    when: formatTime(by.at),
-  })
-  const awaitedApprover = {
-    who: hasRight('roles') && !isOwnRequest.value ? t('requests.you') : '',
-    office: formatRoles(['security']),
-    when: state === 'waiting' ? t('requests.waited', { time: formatAge(asked.at, now.value) }) : '',
-  }
-  const marks: Record<string, string> = { agreed: 'now', done: 'signed', failed: 'no' }
-  return [
-    { step: 'ask', mark: 'signed', ...describeSignature(asked) },
-    decided
-      ? { step: 'agree', mark: state === 'declined' ? 'no' : 'signed', ...describeSignature(decided) }
-      : { step: 'agree', mark: state === 'waiting' ? 'now' : '', ...awaitedApprover },
-    {
-      step: 'effect',
-      mark: marks[state],
-      who: call.value && (call.value.fetch || !hasCompleteBody(call.value)) ? asked.name : t('requests.itself'),
-      office: '',
-      when: state === 'waiting' ? '' : t(`requests.state.${state}`),
-    },
-  ]
+/** `mark` is the CSS class of a step's icon: 'signed' (done), 'no' (declined or failed), 'now' (current) or ''. */
+interface Step {
+  step: 'ask' | 'agree' | 'effect'
+  mark?: string
+  who: string
+  roles: string
+  when: string
+}
+const describeSignature = (by: Schemas['Signature']) => ({
+  who: by.number ? by.name : t('audit.operator'), // the operator has no user number
+  roles: formatRoles(by.roles),
+  when: formatTime(by.at),
 })
+function approvalStep(): Step {
+  const { asked, decided, state } = request
+  if (decided) return { step: 'agree', mark: state === 'declined' ? 'no' : 'signed', ...describeSignature(decided) }
+  const isWaiting = state === 'waiting'
+  return {
+    step: 'agree',
+    mark: isWaiting ? 'now' : '',
+    who: hasRight('roles') && !isOwnRequest.value ? t('requests.you') : '',
+    roles: formatRoles(['security']),
+    when: isWaiting ? t('requests.waited', { time: formatAge(asked.at, now.value) }) : '',
+  }
+}
+function executionStep(): Step {
+  const { asked, state } = request
+  const markByState: Record<string, string> = { agreed: 'now', done: 'signed', failed: 'no' }
+  // An approved call runs automatically, unless its response is for the requester (`fetch`) or its body was not
+  // stored in full. In those cases the requester repeats it.
+  const requesterRepeats = call.value && (call.value.fetch || !hasCompleteBody(call.value))
+  return {
+    step: 'effect',
+    mark: markByState[state],
+    who: requesterRepeats ? asked.name : t('requests.itself'),
+    roles: '',
+    when: state === 'waiting' ? '' : t(`requests.state.${state}`),
+  }
+}
+const steps = computed((): Step[] => [
+  { step: 'ask', mark: 'signed', ...describeSignature(request.asked) },
+  approvalStep(),
+  executionStep(),
+])
 </script>
 
 <template>
@@ -96,7 +120,7 @@ const signatures = computed(() => {
     </dl>
   </div>
   <p v-if="isOwnRequest && (request.state === 'waiting' || request.state === 'agreed')" class="acts">
-    <button v-if="request.state === 'waiting'" class="button" @click="pendingAction = 'explain'">
+    <button v-if="request.state === 'waiting'" class="button" @click="openDialog = 'explain'">
       {{ t('requests.explain') }}…
     </button>
     <button v-else-if="call && hasCompleteBody(call)" class="button main" :disabled="busy" @click="carryOut">
@@ -110,33 +134,33 @@ const signatures = computed(() => {
       <Check class="icon" aria-hidden="true" />
       {{ t('requests.agree') }}
     </button>
-    <button class="button" @click="pendingAction = 'decline'">{{ t('requests.decline') }}…</button>
+    <button class="button" @click="openDialog = 'decline'">{{ t('requests.decline') }}…</button>
   </p>
   <OneTimeSecret v-if="secret" :title="t('requests.secret')" :lines="[secret]" />
-  <ErrorMessage :text="pendingAction ? '' : error || (request.remark ?? '')" />
+  <ErrorMessage :text="openDialog ? '' : error || (request.remark ?? '')" />
   <ol>
-    <li v-for="s in signatures" :key="s.step" class="head">
+    <li v-for="s in steps" :key="s.step" class="head">
       <i :class="s.mark">
         <component :is="s.mark === 'no' ? X : Check" v-if="s.mark === 'signed' || s.mark === 'no'" aria-hidden="true" />
       </i>
       <span class="second">{{ t(`requests.step.${s.step}`) }}</span>
       <b v-if="s.who">{{ s.who }}</b>
-      <span class="note clip">{{ s.office }}</span>
+      <span class="note clip">{{ s.roles }}</span>
       <span class="note end">{{ s.when }}</span>
     </li>
   </ol>
   <p class="note">{{ t('requests.rule') }}</p>
   <ConfirmDialog
-    v-if="pendingAction"
-    :title="t(`requests.${pendingAction}`)"
-    :confirm-label="t(`requests.${pendingAction}`)"
+    v-if="openDialog"
+    :title="t(`requests.${openDialog}`)"
+    :confirm-label="t(`requests.${openDialog}`)"
     :error="error"
-    @confirmed="sendDecision(pendingAction)"
-    @cancel="pendingAction = undefined"
+    @confirmed="sendDecision(openDialog)"
+    @cancel="openDialog = undefined"
   >
     <label class="labelled">
       {{ t('users.why') }}
-      <input v-model="text" maxlength="500" required />
+      <input v-model="reason" maxlength="500" required />
     </label>
   </ConfirmDialog>
 </template>

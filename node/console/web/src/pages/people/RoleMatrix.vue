@@ -9,6 +9,7 @@ import { exclusiveRoles } from './people'
 /** The rights of each built-in role, as the node defines them. A right to read shares its row with the right to change. */
 const { list } = defineProps<{ list: Schemas['RoleList']; holders: (role: string) => number }>()
 const { t } = useI18n()
+/** Maps each right to change something to the right to read it. */
 const readRightOf: Record<string, string> = { users: 'people', issue: 'policies', triage: 'alerts', sites: 'look' }
 /** The name of each right in `rules.second`, the list of actions that a second person must approve. */
 const approvalClasses: Record<string, string> = {
@@ -26,6 +27,7 @@ const rows = computed(() => list.rights.filter((r) => !Object.values(readRightOf
  * ("reads") or none ("not").
  */
 function accessOf(right: string, heldRights: string[]) {
+  // The right "roles" belongs to the approvers. Its own use needs approval whenever any other action does.
   const needsApproval =
     right === 'roles' ? list.rules.second.length > 0 : list.rules.second.includes(approvalClasses[right] ?? '')
   if (heldRights.includes(right)) return needsApproval ? 'two' : 'may'

@@ -10,17 +10,20 @@ import { translateValue } from '../../words/node'
 import { handlePendingApproval, formatList, rethrowWithRightLabels } from './people'
 import CheckboxGroup from './CheckboxGroup.vue'
 
-/** The site's custom roles. Users cannot change a role that they hold. */
+/**
+ * The site's custom roles. Users cannot change a role that they hold. `holders` returns the number of users with a
+ * role.
+ */
 const { list } = defineProps<{ list: Schemas['RoleList']; holders: (role: string) => number }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
 const roles = computed(() => list.roles.filter((r) => r.custom))
-const form = ref<{ role: string; rights: string[]; description: string; known: boolean }>()
+const form = ref<{ role: string; rights: string[]; description: string; exists: boolean }>()
 const removing = ref('')
 
 function edit(r?: Schemas['RoleRights']) {
-  form.value = { role: r?.role ?? '', rights: r?.rights ?? [], description: r?.description ?? '', known: !!r }
+  form.value = { role: r?.role ?? '', rights: r?.rights ?? [], description: r?.description ?? '', exists: !!r }
 }
 function close() {
   form.value = undefined
@@ -28,9 +31,15 @@ function close() {
   emit('changed')
 }
 function save() {
-  const { role, rights, description, known } = form.value!
-  if (!known && list.roles.some((r) => r.role === role)) return void (error.value = t('site_roles.taken'))
-  if (!rights.length) return void (error.value = t('site_roles.no_rights'))
+  const { role, rights, description, exists } = form.value!
+  if (!exists && list.roles.some((r) => r.role === role)) {
+    error.value = t('site_roles.taken')
+    return
+  }
+  if (!rights.length) {
+    error.value = t('site_roles.no_rights')
+    return
+  }
   return run(() =>
     unwrap(client.POST('/api/v1/roles', { body: { role, rights, description } }))
       .catch(handlePendingApproval)
@@ -67,13 +76,13 @@ const remove = () =>
   <p v-else class="nothing">{{ t('site_roles.none') }}</p>
   <ConfirmDialog
     v-if="form"
-    :title="form.known ? form.role : t('site_roles.add')"
+    :title="form.exists ? form.role : t('site_roles.add')"
     :confirm-label="t('users.save')"
     :error="error"
     @confirmed="save"
     @cancel="close"
   >
-    <label v-if="!form.known" class="labelled">
+    <label v-if="!form.exists" class="labelled">
       {{ t('site_roles.name') }}
       <input v-model.trim="form.role" required />
     </label>

@@ -15,15 +15,15 @@ const { t } = useI18n()
 const { run, error } = useAction()
 const initial = {
   name: user?.name ?? '',
-  full: user?.full ?? '',
+  full: user?.full ?? '', // the full name
   unit: user?.unit ?? '',
   phone: user?.phone ?? '',
-  roles: user?.own_roles ?? [],
+  roles: user?.own_roles ?? [], // without the roles that come from groups
   groups: user?.groups ?? [],
   until: user?.until ? toBeijingTime(user.until).slice(0, 16) : '',
 }
 const form = reactive({ ...initial })
-const noExpiry = '0001-01-01T00:00:00Z'
+const noExpiry = '0001-01-01T00:00:00Z' // Go's zero time
 
 const save = () =>
   run(async () => {
@@ -31,11 +31,10 @@ const save = () =>
       Object.entries(form).filter(([name, value]) => String(value) !== String(initial[name as keyof typeof initial])),
     )
     if ('until' in body) body.until = form.until ? parseBeijingTime(form.until) : noExpiry
-    if (!user)
-      return emit(
-        'done',
-        await unwrap(client.POST('/api/v1/users', { body: { ...body, name: form.name } })).catch(handlePendingApproval),
-      )
+    if (!user) {
+      const request = client.POST('/api/v1/users', { body: { ...body, name: form.name } })
+      return emit('done', await unwrap(request).catch(handlePendingApproval))
+    }
     if (Object.keys(body).length)
       await unwrap(client.PATCH('/api/v1/users/{number}', { params: { path: { number: user.number } }, body })).catch(
         handlePendingApproval,
@@ -60,6 +59,7 @@ const save = () =>
       {{ t(`users.${f}`) }}
       <input v-model.trim="form[f]" autocomplete="off" />
     </label>
+    <!-- An account with a `source` comes from LDAP, an identity provider or a site above. -->
     <template v-if="!user?.source">
       <CheckboxGroup v-model="form.roles" :title="t('users.roles')" :values="roles" label-group="users.role" />
       <p class="note">{{ t('users.by_operator') }}</p>

@@ -10,7 +10,11 @@ import { toast } from '../../toast'
 import { formatTime } from '../../words/format'
 import { displayName, handlePendingApproval, formatList, isPast, formatRoles, type User } from './people'
 
-/** One account, and the administrator's actions on it. */
+/**
+ * One account, and the administrator's actions on it. `user.stopped` is the reason why the account is disabled.
+ * `user.locked` is the end of a lockout, and `user.unused` means that it is locked for inactivity. After a reset,
+ * `changed` passes on the new first password.
+ */
 const { user } = defineProps<{ user: User }>()
 const emit = defineEmits<{ changed: [made?: Schemas['FirstPassword']]; edit: [] }>()
 const { t } = useI18n()
@@ -20,8 +24,9 @@ const { data: sessions } = useLoad((o) => unwrap(client.GET('/api/v1/users/{numb
   watch: () => user.sessions,
 })
 const pendingAction = ref<'reset' | 'stop'>()
-const why = ref('')
+const stopReason = ref('')
 
+/** These roles supervise the administrator, so their accounts can be changed only on the node's command line. */
 const hasOversightRole = computed(() => user.roles.some((r) => r === 'security' || r === 'auditor'))
 const facts = computed(() =>
   Object.entries({
@@ -37,14 +42,16 @@ const facts = computed(() =>
 
 const calls = {
   unlock: () => unwrap(client.POST('/api/v1/users/{number}/unlock', { params })),
+  // Logs the user out of all sessions.
   out: () => unwrap(client.DELETE('/api/v1/users/{number}/sessions', { params })),
-  stop: () => unwrap(client.PATCH('/api/v1/users/{number}', { params, body: { stopped: why.value } })),
+  stop: () => unwrap(client.PATCH('/api/v1/users/{number}', { params, body: { stopped: stopReason.value } })),
   resume: () => unwrap(client.PATCH('/api/v1/users/{number}', { params, body: { stopped: '' } })),
   reset: async () => emit('changed', await unwrap(client.POST('/api/v1/users/{number}/reset', { params }))),
 }
 async function performAction(verb: keyof typeof calls) {
   const showToast = () => toast(t(`users.did.${verb}`, { name: displayName(user) }))
-  if (await run(() => calls[verb]().then(showToast, handlePendingApproval))) pendingAction.value = undefined
+  const succeeded = await run(() => calls[verb]().then(showToast, handlePendingApproval))
+  if (succeeded) pendingAction.value = undefined
   emit('changed')
 }
 </script>
@@ -92,7 +99,7 @@ async function performAction(verb: keyof typeof calls) {
     >
       <label v-if="pendingAction === 'stop'" class="labelled">
         {{ t('users.why') }}
-        <input v-model="why" maxlength="200" required />
+        <input v-model="stopReason" maxlength="200" required />
       </label>
     </ConfirmDialog>
     <ErrorMessage v-else :text="error" />

@@ -11,7 +11,10 @@ import { toBeijingTime, formatTime } from '../../words/format'
 import { handlePendingApproval, parseBeijingTime, formatRoles } from './people'
 import CheckboxGroup from './CheckboxGroup.vue'
 
-/** The visitors admitted from the sites above, with their roles and expiry. */
+/**
+ * Lists the admissions of this site. An admission lets a user of a site above log in here, with given roles and until a
+ * given time. An admission without a name applies to any user of that site.
+ */
 const { parent } = defineProps<{ parent: string; roles: string[] }>()
 const { t } = useI18n()
 const { run, error } = useAction()

@@ -4,6 +4,10 @@ import { i18n } from '../../words'
 import { translateValue } from '../../words/node'
 import { formatList, formatRoles } from './people'
 
+/**
+ * An API request that the node has stored until a second person approves it. `body` is Base64, `bytes` is the length of
+ * the original body, and `target` is the URL.
+ */
 type Call = Schemas['Call']
 
 const bytesOf = (base64 = '') => Uint8Array.from(atob(base64), (c) => c.charCodeAt(0))
@@ -17,6 +21,7 @@ function formatField(name: string, value: unknown): string {
   if (name === 'roles') return formatRoles(value as string[])
   if (name === 'rights') return formatList((value as string[]).map((r) => translateValue('users.right', r)))
   if (name === 'kind') return translateValue('requests.kind', value as string)
+  // `second` lists the kinds of change that need a second person's approval.
   if (name === 'second') return formatList((value as string[]).map((m) => translateValue('users.matter', m)))
   return typeof value === 'string' ? value : JSON.stringify(value)
 }
@@ -24,8 +29,10 @@ function formatField(name: string, value: unknown): string {
 /** Lists every field of a call, translated where possible. None is omitted, because the approver agrees to all of them. */
 export function listCallFields(call: Call): [name: string, value: string][] {
   const text = textOf(call.body) || '{}'
-  const label = (name: string) =>
-    translateValue(i18n.global.te(`users.bound.${name}`) ? 'users.bound' : 'requests.field', name)
+  function label(name: string) {
+    const isAccountRule = i18n.global.te(`users.bound.${name}`) // such as the minimum password length
+    return translateValue(isAccountRule ? 'users.bound' : 'requests.field', name)
+  }
   try {
     return Object.entries(JSON.parse(text) as object).map(([name, value]) => [
       label(name),
@@ -43,6 +50,7 @@ export async function repeatApprovedCall(call: Call): Promise<string> {
     body: bytesOf(call.body),
     headers: { 'Accept-Language': language(), 'Content-Type': 'application/json' },
   })
+  // `unwrap` expects a result of the API client, and throws its error. The plain response is given that shape.
   const answer = await unwrap(
     pendingResponse.then(async (response) => ({
       response,
@@ -51,10 +59,12 @@ export async function repeatApprovedCall(call: Call): Promise<string> {
     })),
   )
   const content = await answer.blob()
+  // An operation on an account, such as add-user or reset-user, returns a first password or a link token.
   if (call.operation.endsWith('-user')) {
     const { password, link } = JSON.parse(await content.text()) as { password: string; link?: string }
     return link ? `${location.origin}/welcome#${link}` : password
   }
-  download(/filename="(.+)"/.exec(answer.headers.get('Content-Disposition') ?? '')?.[1] ?? call.operation, content)
+  const fileName = /filename="(.+)"/.exec(answer.headers.get('Content-Disposition') ?? '')?.[1]
+  download(fileName ?? call.operation, content)
   return ''
 }

@@ -7,7 +7,7 @@ const pageSize = 20
 /** Loads the alerts of the user's unit a page at a time. A new search starts at the first page. */
 export function useOwnAlerts() {
   const search = ref('')
-  /** The `after` of each page from the second to the one that is shown. */
+  /** The cursor of each page, from the second page to the shown one. It is empty on the first page. */
   const cursors = ref<string[]>([])
   watch(search, () => (cursors.value = []), { flush: 'sync' })
 
@@ -15,14 +15,14 @@ export function useOwnAlerts() {
   const schedule = { every: 60_000, watch: () => query.value }
   const { data, error, busy } = useLoad(async (o) => {
     const page = await unwrap(client.GET('/api/v1/me/alerts', { ...o, params: { query: query.value } }))
-    // The node usually completes a partial list within seconds.
+    // The node usually completes a partial list within seconds. `useLoad` reads `every` again after each response.
     schedule.every = page.partial ? 5000 : 60_000
     return page
   }, schedule)
 
   function showNextPage() {
     const next = data.value?.next
-    // If a page fails to load, the one before it is still shown.
+    // After a page has failed to load, `data` is still the page before it. Its cursor must not be added twice.
     if (next && next !== cursors.value.at(-1)) cursors.value.push(next)
   }
   function showPreviousPage() {

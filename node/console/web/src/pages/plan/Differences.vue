@@ -4,10 +4,18 @@ import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import { localizedWording } from '../../words/wording'
 
-/** The settings that differ between two versions of a response plan. */
+/**
+ * The settings that differ between two versions of a response plan. In a change, `where` is the place of the setting in
+ * the plan. If the setting is a deadline, `about` describes its obligation.
+ */
 defineProps<{ title: string; changes: Schemas['PlanChange'][] }>()
 const { t } = useI18n()
 const limit = ref(6)
+
+function kindOf(change: Schemas['PlanChange']) {
+  if (!change.old) return 'added'
+  return change.new ? 'changed' : 'removed'
+}
 </script>
 
 <template>
@@ -21,12 +29,7 @@ const limit = ref(6)
         {{ t('plan.all_changes') }}
       </button>
     </div>
-    <p
-      v-for="c in changes.slice(0, limit)"
-      :key="c.where"
-      class="spread"
-      :class="c.old ? (c.new ? 'changed' : 'removed') : 'added'"
-    >
+    <p v-for="c in changes.slice(0, limit)" :key="c.where" class="spread" :class="kindOf(c)">
       <span>
         {{ c.about && localizedWording(c.about) }}
         <del v-if="c.old" class="second">{{ c.old }}</del>

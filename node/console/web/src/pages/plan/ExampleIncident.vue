@@ -9,16 +9,26 @@ import { formatMinute } from '../../words/time'
 import { translateServerText } from '../../words/server-text'
 import { localizedWording } from '../../words/wording'
 
-/** A form for an example incident, with the level and the deadlines that the response plan gives it (`trial`). */
+/**
+ * A form for trying out a response plan on an example incident. `outline` supplies the plan's incident classes and the
+ * facts by which it grades an incident.
+ *
+ * `trial` is the result: the level, the `clause` of the plan that decided it, and the deadlines (`clocks`). Each
+ * deadline says who (`from`) must do which action (`what`) towards whom (`to`). One without a `due` time shows the
+ * plan's wording instead (`soon`).
+ */
 defineProps<{ outline: Schemas['PlanOutline']; trial?: Schemas['PlanTrial'] }>()
 const example = defineModel<Schemas['PlanExample']>({ required: true })
 const { t } = useI18n()
 const timeFields = ['occurred', 'verified'] as const
 const valueOf = (e: Event) => (e.target as HTMLInputElement).value
-const setFact = (fact: string, e: Event) =>
-  (example.value = { ...example.value, facts: { ...example.value.facts, [fact]: valueOf(e) } })
-const setTime = (moment: string, e: Event) =>
-  valueOf(e) && (example.value = { ...example.value, [moment]: `${valueOf(e)}:00+08:00` })
+function setFact(fact: string, e: Event) {
+  example.value = { ...example.value, facts: { ...example.value.facts, [fact]: valueOf(e) } }
+}
+function setTime(field: string, e: Event) {
+  const beijingTime = valueOf(e)
+  if (beijingTime) example.value = { ...example.value, [field]: `${beijingTime}:00+08:00` }
+}
 </script>
 
 <template>
@@ -45,9 +55,13 @@ const setTime = (moment: string, e: Event) =>
         </select>
         <input v-else type="number" min="0" @change="setFact(f.name.en, $event)" />
       </label>
-      <label v-for="m in timeFields" :key="m">
-        <span>{{ t(`plan.${m}`) }}</span>
-        <input type="datetime-local" :value="toBeijingTime(example[m]).slice(0, 16)" @change="setTime(m, $event)" />
+      <label v-for="field in timeFields" :key="field">
+        <span>{{ t(`plan.${field}`) }}</span>
+        <input
+          type="datetime-local"
+          :value="toBeijingTime(example[field]).slice(0, 16)"
+          @change="setTime(field, $event)"
+        />
       </label>
       <p v-if="trial?.refused" class="bad" role="status">{{ translateServerText(trial.refused) }}</p>
       <template v-else-if="trial">
@@ -61,10 +75,10 @@ const setTime = (moment: string, e: Event) =>
           </div>
         </div>
         <h3 class="region">{{ t('plan.clocks') }}</h3>
-        <p v-for="(c, i) in trial.clocks" :key="i" class="owed" :title="localizedWording(c.to)">
-          <span>{{ localizedWording(c.what) }}</span>
-          <b>{{ c.due ? formatMinute(c.due) : localizedWording(c.soon) }}</b>
-          <span class="note number">{{ localizedWording(c.from) }}</span>
+        <p v-for="(deadline, i) in trial.clocks" :key="i" class="owed" :title="localizedWording(deadline.to)">
+          <span>{{ localizedWording(deadline.what) }}</span>
+          <b>{{ deadline.due ? formatMinute(deadline.due) : localizedWording(deadline.soon) }}</b>
+          <span class="note number">{{ localizedWording(deadline.from) }}</span>
         </p>
       </template>
     </div>

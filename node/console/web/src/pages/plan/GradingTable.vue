@@ -6,36 +6,44 @@ import LevelFlag from '../../parts/LevelFlag.vue'
 import { planWord, readablePlanText } from '../../plan-labels'
 
 /**
- * The plan's grading table, with levels rising from left to right. The example's column is tinted, the deciding cell is framed, and its steps are shown
- * below.
+ * The emergency plan as a table, with a column for each incident level, the most severe on the right. Its rows are the
+ * grading criteria, the time limits, and the final approver of each approval chain.
+ *
+ * `trial` is the result of grading an example incident. The column of its level is tinted, the cell that decided the
+ * level is framed, and its procedures are listed below the table.
  */
 const { outline, trial } = defineProps<{ outline: Schemas['PlanOutline']; trial?: Schemas['PlanTrial'] }>()
 const { t } = useI18n()
-const allTimes = ref(false)
-const allSteps = ref(false)
+const showsUntimedRows = ref(false)
+const showsAllProcedures = ref(false)
+/** The levels in column order. Rank 1 is the most severe. */
 const levels = computed(() => (outline.levels ?? []).map((name, i) => ({ name, rank: i + 1 })).reverse())
-const groups = computed(() => ({
+const rowsByGroup = computed(() => ({
   criteria: outline.criteria,
-  times: outline.times?.filter((r) => r.timed || allTimes.value),
+  // A row is `timed` if the plan gives a number for it, rather than words such as "promptly".
+  times: outline.times?.filter((r) => r.timed || showsUntimedRows.value),
   chains: outline.chains,
 }))
 const procedures = computed(() =>
-  outline.procedures?.filter((p) => allSteps.value || trial?.procedures?.includes(p.id)),
+  outline.procedures?.filter((p) => showsAllProcedures.value || trial?.procedures?.includes(p.id)),
 )
-const cells = (row: Schemas['PlanRow'], rank: number) => row.cells.filter((c) => c.level === rank)
+const cellsAt = (row: Schemas['PlanRow'], rank: number) => row.cells.filter((c) => c.level === rank)
+/** Joins the distinct texts (`say`) of a row's cells for one level. */
 const cellText = (row: Schemas['PlanRow'], rank: number) =>
-  [...new Set(cells(row, rank).map((c) => readablePlanText(c.say)))].join(' / ') || '–'
+  [...new Set(cellsAt(row, rank).map((c) => readablePlanText(c.say)))].join(' / ') || '–'
+const decidedTheLevel = (row: Schemas['PlanRow'], rank: number) =>
+  cellsAt(row, rank).some((c) => c.rule && c.rule === trial?.rule)
 </script>
 
 <template>
   <table>
-    <tbody v-for="(rows, group) in groups" :key="group">
+    <tbody v-for="(rows, group) in rowsByGroup" :key="group">
       <tr v-if="group !== 'chains'" class="head">
         <th>
           <span class="spread">
             <span class="region">{{ t(`plan.${group}`) }}</span>
-            <button v-if="group === 'times'" class="link note" @click="allTimes = !allTimes">
-              {{ t(allTimes ? 'plan.timed' : 'plan.untimed') }}
+            <button v-if="group === 'times'" class="link note" @click="showsUntimedRows = !showsUntimedRows">
+              {{ t(showsUntimedRows ? 'plan.timed' : 'plan.untimed') }}
             </button>
           </span>
         </th>
@@ -55,10 +63,10 @@ const cellText = (row: Schemas['PlanRow'], rank: number) =>
           v-for="l in levels"
           :key="l.rank"
           class="second"
-          :title="cells(row, l.rank)[0]?.clause"
+          :title="cellsAt(row, l.rank)[0]?.clause"
           :class="{
             applies: l.rank === trial?.level,
-            decides: cells(row, l.rank).some((c) => c.rule && c.rule === trial?.rule),
+            decides: decidedTheLevel(row, l.rank),
           }"
         >
           {{ cellText(row, l.rank) }}
@@ -67,8 +75,8 @@ const cellText = (row: Schemas['PlanRow'], rank: number) =>
     </tbody>
   </table>
   <div v-if="outline.procedures" class="procedures">
-    <button class="link note" @click="allSteps = !allSteps">
-      {{ allSteps ? t('plan.these_steps') : t('plan.all_steps', { n: outline.procedures.length }) }}
+    <button class="link note" @click="showsAllProcedures = !showsAllProcedures">
+      {{ showsAllProcedures ? t('plan.these_steps') : t('plan.all_steps', { n: outline.procedures.length }) }}
     </button>
     <template v-for="p in procedures" :key="p.id">
       <h2>

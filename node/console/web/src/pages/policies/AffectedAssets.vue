@@ -5,12 +5,16 @@ import type { Schemas } from '../../api/client'
 import { nameOf } from '../../tree'
 import { formatCount } from '../../words/format'
 
-/** The home networks and registered assets that a block would cut off. With `act` it asks for a confirmation. */
+/**
+ * Warns that a block would cut off the site's own networks or registered assets, and lists them. `covers.entries` holds
+ * the blocked addresses that overlap them. Given `act`, the user must confirm that action with a checkbox.
+ */
 const { covers } = defineProps<{ covers: Schemas['Coverage']; act?: 'block' | 'isolate' }>()
 const confirmed = defineModel<boolean>()
 const { t } = useI18n()
 const heading = computed(() => {
   const [first] = covers.entries
+  // An entry without a line number is a single address that does not come from a list.
   if (first && !first.line) return t('covers.one', { address: first.entry })
   return t(covers.asset_count ? 'covers.assets' : 'covers.networks', {
     entries: formatCount(covers.entry_count),

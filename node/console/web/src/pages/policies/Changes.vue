@@ -6,14 +6,18 @@ import { nameOf, tree } from '../../tree'
 import { formatCount, formatNames } from '../../words/format'
 import { diffRuleOptions } from './rule-text'
 
-/** The lines that were added, changed and removed. */
+/**
+ * The lines of a policy that were added, changed and removed. `sid` is set for a line that is a signature rule.
+ * `changes.to` is the new version, or 0 for a draft.
+ */
 const { changes, limit = Infinity } = defineProps<{ changes: Schemas['PolicyChanges']; limit?: number }>()
 const { t } = useI18n()
 const signs = { added: '+', changed: '~', removed: '−' }
 
 /**
- * Lists are combined, so a changed line has no effect while other lists (`held_by`) contain it. If that is so only
- * at some sites, `held_at` names them.
+ * Describes the effect of a change. A site combines all its lists, so changing a line has no effect while another list
+ * contains the same entry. `held_by` names those lists as ISSUER/NAME. If they apply only at some sites, `held_at`
+ * names the sites.
  */
 function effectOf({ held_by, held_at }: Schemas['PolicyChange'], changeKind: keyof typeof signs) {
   if (!held_by) return t(`policies.how.${changeKind}`)
@@ -36,35 +40,36 @@ const rows = computed(() =>
     const changeKind = changeKindOf(c)
     return {
       sid: c.sid,
-      how: changeKind,
+      changeKind,
       effect: effectOf(c, changeKind),
-      kept: !!c.held_by && !c.held_at,
+      hasNoEffect: !!c.held_by && !c.held_at,
       text,
-      brief: c.sid ? text.slice(text.indexOf('(') + 1, -1) : text,
-      parts: c.old && c.new ? diffRuleOptions(c.old, c.new) : undefined,
+      brief: c.sid ? text.slice(text.indexOf('(') + 1, -1) : text, // of a rule, only the options in parentheses
+      // `went` holds the removed options of a rule, and `came` the added ones.
+      diff: c.old && c.new ? diffRuleOptions(c.old, c.new) : undefined,
     }
   }),
 )
-const more = computed(() => changes.added + changes.changed + changes.removed - rows.value.length)
+const omittedCount = computed(() => changes.added + changes.changed + changes.removed - rows.value.length)
 </script>
 
 <template>
   <ul v-if="rows.length" class="changes">
-    <li v-for="(c, i) in rows" :key="i" :class="c.how">
-      <code aria-hidden="true">{{ c.kept ? '=' : signs[c.how] }}</code>
+    <li v-for="(c, i) in rows" :key="i" :class="c.changeKind">
+      <code aria-hidden="true">{{ c.hasNoEffect ? '=' : signs[c.changeKind] }}</code>
       <RouterLink v-if="c.sid && changes.to" class="mono plain" :to="`/policies/rules/sid/${c.sid}`">
         {{ c.sid }}
       </RouterLink>
-      <code v-if="c.parts" class="text" :title="c.text">
-        <del>{{ c.parts.went }}</del>
-        <ins>{{ c.parts.came }}</ins>
+      <code v-if="c.diff" class="text" :title="c.text">
+        <del>{{ c.diff.went }}</del>
+        <ins>{{ c.diff.came }}</ins>
       </code>
       <code v-else class="text clip" :title="c.text">{{ c.brief }}</code>
       <span class="second">{{ c.effect }}</span>
     </li>
   </ul>
   <p v-else class="second">{{ t('policies.same') }}</p>
-  <p v-if="more" class="note">{{ t('word.more', { n: formatCount(more) }) }}</p>
+  <p v-if="omittedCount" class="note">{{ t('word.more', { n: formatCount(omittedCount) }) }}</p>
 </template>
 
 <style scoped>

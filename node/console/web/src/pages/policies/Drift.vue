@@ -11,7 +11,14 @@ import { placeOf } from '../../tree'
 import { translateServerText } from '../../words/node'
 import { repairPolicies } from './policy'
 
-/** The nodes whose running policy, when queried, differs from the issued one. */
+/**
+ * Asks every node which policies it runs, and lists the differences from the issued policies. Each difference has a
+ * `finding`:
+ * - "untrue": the node runs something other than it has reported.
+ * - "behind": the node lacks the current version.
+ * - "stray": the node runs a policy that is not meant for it.
+ * - "unknown": the node did not answer.
+ */
 const { t } = useI18n()
 const { data: drift, error } = useLoad((o) => unwrap(client.GET('/api/v1/policy-drift', { ...o })), { every: 15_000 })
 const driftedSites = computed(() => [

@@ -8,15 +8,19 @@ import { nameOf } from '../../tree'
 import { translateServerText } from '../../words/node'
 import { formatCount, formatNames } from '../../words/format'
 
-/** The sites' assessment of a draft before it is signed, and its effect on their recent traffic. */
+/**
+ * Shows, before a policy is signed, which sites would accept it, refuse it or hold it back. For some kinds of policy
+ * the sites also make a dry run: they try it on their recent packets, and count the hits `before` and `after` the
+ * change.
+ */
 const { request } = defineProps<{ request: Schemas['PolicyRequest'] }>()
 const { t } = useI18n()
-const dry_run = ['ruleset', 'indicators', 'blocklist'].includes(request.kind)
+const supportsDryRun = ['ruleset', 'indicators', 'blocklist'].includes(request.kind)
 const {
   data: check,
   error,
   busy,
-} = useLoad((o) => unwrap(client.POST('/api/v1/policy-check', { ...o, body: { ...request, dry_run } })))
+} = useLoad((o) => unwrap(client.POST('/api/v1/policy-check', { ...o, body: { ...request, dry_run: supportsDryRun } })))
 const verdicts = computed(() =>
   (['accepts', 'refuses', 'holds', 'unknown'] as const)
     .map((state) => ({ state, sites: check.value?.sites.filter((s) => s.state === state) ?? [] }))
@@ -25,6 +29,7 @@ const verdicts = computed(() =>
 const dryRuns = computed(() => check.value?.sites.flatMap((s) => (s.dry_run?.packets ? s.dry_run : [])) ?? [])
 const formatTotal = (field: 'packets' | 'before' | 'after') =>
   formatCount(dryRuns.value.reduce((n, r) => n + r[field], 0))
+/** The three rules or entries (`what`) whose hit counts change most, as pairs of name and difference. */
 const largestHitChanges = computed(() => {
   const changes = new Map<string, number>()
   for (const h of dryRuns.value.flatMap((r) => r.hits ?? []))
@@ -56,9 +61,9 @@ const largestHitChanges = computed(() => {
         })
       }}
     </p>
-    <p v-else-if="check && dry_run" class="second">{{ t('rollout.no_traffic') }}</p>
-    <p v-for="[what, difference] in largestHitChanges" :key="what" class="spread second">
-      {{ what }}
+    <p v-else-if="check && supportsDryRun" class="second">{{ t('rollout.no_traffic') }}</p>
+    <p v-for="[name, difference] in largestHitChanges" :key="name" class="spread second">
+      {{ name }}
       <b>{{ difference > 0 ? '+' : '' }}{{ formatCount(difference) }}</b>
     </p>
   </div>

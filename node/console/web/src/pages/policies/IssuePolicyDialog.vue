@@ -34,7 +34,10 @@ import {
 import SkippedRules from './SkippedRules.vue'
 import CompileProgress from './CompileProgress.vue'
 
-/** Creates a policy or its next version: first the content, then a preview of the changes. */
+/**
+ * The dialog that issues a policy, which is a signed document that applies to this site and the sites below. The user
+ * enters the content, previews the changes, and signs. Given `after`, it issues the next version of that policy.
+ */
 const props = defineProps<{ after?: Policy; kind?: string }>()
 const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
@@ -58,88 +61,106 @@ const kinds = [
   'calendar',
   'catalog',
 ]
+/** The kinds that can be imported from a spreadsheet. */
 const tableKinds = ['blocklist', 'calendar', 'websites']
-const listKinds = ['blocklist', 'indicators', 'suppress']
-const editableBytes = 256 << 10
+/** The kinds of which all lists are in force together, so that a new list does not replace the others. */
+const additiveKinds = ['blocklist', 'indicators', 'suppress']
+const editableBytesMax = 256 << 10
 const uploadBytesMax = 32 << 20
 
-const previous = props.after // the version when the form opened; the node refuses if a newer one exists
+/** The version that was current when the dialog opened. The node refuses the new one if a later version exists. */
+const previous = props.after
 const form = reactive({
   kind: previous?.kind ?? props.kind ?? 'ruleset',
   name: previous?.name ?? '',
   targets: previous?.targets ?? [],
   text: '',
 })
+/** The conditions under which the policy applies. */
 const terms = ref({ ...previous?.terms })
-const plan = ref(previous?.rollout && defaultRolloutPlan()) // a policy that was rolled out in waves must not go to all sites at once by mistake
+/**
+ * The plan for a rollout in waves. It is preset if the previous version had one, so that the policy does not go to all
+ * sites at once by mistake.
+ */
+const rolloutPlan = ref(previous?.rollout && defaultRolloutPlan())
 const files = shallowRef<File[]>([])
 const tooLarge = computed(() => files.value.reduce((n, f) => n + f.size, 0) > uploadBytesMax)
 const addFile = (file: File) => (files.value = [...files.value.filter((f) => f.name !== file.name), file])
-const submitted = shallowRef<Schemas['PolicyRequest']>()
+const requestToPreview = shallowRef<Schemas['PolicyRequest']>()
 const preview = usePreview(
-  () => submitted.value,
+  () => requestToPreview.value,
   async (request) => ({ request, changes: await unwrap(client.POST('/api/v1/policy-preview', { body: request })) }),
 )
+/**
+ * The previewed request and its `changes`; undefined while the user edits. In `changes`:
+ * - `shrinks`: the policy would lose half or more of its entries.
+ * - `leaves`: the sites at which it would no longer be in force.
+ * - `account`: the counts and notes from converting the uploaded files.
+ * - `refusal`: the reason why the node would not sign it.
+ * - `from`: the version that it was compared with.
+ */
 const draft = computed(() => preview.answer)
 const lossConfirmed = ref(false)
-const cutOffConfirmed = ref(false)
-watch(draft, () => (lossConfirmed.value = cutOffConfirmed.value = false))
+const ownAddressesConfirmed = ref(false)
+watch(draft, () => (lossConfirmed.value = ownAddressesConfirmed.value = false))
 const { run, busy, error } = useAction()
 // Discard the preview on an edit. Otherwise an edit made while it loads would be shown but not signed.
-watch([form, files, terms, plan], () => (submitted.value = undefined), { deep: true })
+watch([form, files, terms, rolloutPlan], () => (requestToPreview.value = undefined), { deep: true })
 
-if (previous && previous.bytes <= editableBytes)
+if (previous && previous.bytes <= editableBytesMax)
   void run(async () => {
-    form.text = decodeText(await fetchPolicyContent(previous)) ?? '' // empty if the content is packed
+    form.text = decodeText(await fetchPolicyContent(previous)) ?? '' // empty if the content is not text
   })
 
 const describeTargets = (targets: string[]) =>
   targets.length ? t('policies.below', { names: formatNames(targets.map(nameOf)) }) : t('policies.everywhere')
 const consequences = computed(() => {
-  const c = draft.value?.changes
+  const changes = draft.value?.changes
+  if (!changes || refusal.value) return undefined
   const where = [describeTargets(form.targets), ...describeTerms(terms.value)].join(' · ')
-  return c && !refusal.value
-    ? [
-        t('policies.sum', { ...c, n: formatCount(c.entries_after) }),
-        t(plan.value ? 'rollout.goes' : 'policies.goes', { where }),
-      ]
-    : undefined
+  return [
+    t('policies.sum', { ...changes, n: formatCount(changes.entries_after) }),
+    t(rolloutPlan.value ? 'rollout.goes' : 'policies.goes', { where }),
+  ]
 })
 const losesEntriesOrSites = computed(() => !!draft.value?.changes.shrinks || !!draft.value?.changes.leaves)
 const refusal = computed(() => draft.value?.changes.refusal ?? '')
-const maySkip = computed(
+const maySkipRefusedRules = computed(
   () => refusal.value && ['ruleset', 'sigma'].includes(form.kind) && !draft.value?.request.skip_refused,
 )
 /** The site's own networks and assets that the draft would block. */
-const covers = computed(() => (refusal.value ? undefined : draft.value?.changes.covers))
+const blockedOwnAddresses = computed(() => (refusal.value ? undefined : draft.value?.changes.covers))
+// `preview.checked` is set once the current request has been previewed without an error.
 const signable = computed(
   () =>
     !!preview.checked &&
     !refusal.value &&
     (!losesEntriesOrSites.value || lossConfirmed.value) &&
-    (!covers.value || cutOffConfirmed.value),
+    (!blockedOwnAddresses.value || ownAddressesConfirmed.value),
 )
 const ready = computed(() => !busy.value && !preview.busy && (draft.value ? signable.value : !tooLarge.value))
 const isTable = computed(() => tableKinds.includes(form.kind))
 
-// The node may ask for a decision on columns that it detected correctly, and a select cannot choose its current value again.
+// The node may refuse a table until the user has assigned its columns; that refusal mentions the option --column. If
+// the detected assignment is already right, the user has nothing to change in the selects. A button therefore confirms
+// the detected columns.
 const detectedColumns = computed(
   () => draft.value?.changes.table?.columns.filter((c) => !Object.hasOwn(preview.columns, c.heading)) ?? [],
 )
-const mayConfirm = computed(() => refusal.value.includes('--column') && detectedColumns.value.length > 0)
+const mayConfirmColumns = computed(() => refusal.value.includes('--column') && detectedColumns.value.length > 0)
 const confirmColumns = () =>
   (preview.columns = {
     ...preview.columns,
     ...Object.fromEntries(detectedColumns.value.map((c) => [c.heading, c.field ?? ''])),
   })
 
-async function submit() {
-  submitted.value = {
+async function startPreview() {
+  requestToPreview.value = {
     kind: form.kind,
     name: form.name,
     targets: form.targets,
     terms: terms.value,
-    rollout: plan.value,
+    rollout: rolloutPlan.value,
     ...(files.value.length
       ? { files: await encodeFiles(files.value) }
       : { body: await encodeBase64(new Blob([form.text])) }),
@@ -149,38 +170,49 @@ async function submit() {
 async function issue() {
   if (!signable.value) return
   const { request, changes } = draft.value!
-  const p = await unwrap(
+  const issued = await unwrap(
     client.POST('/api/v1/policies', {
       body: {
         ...request,
         replaces: previous?.version ?? changes.from,
+        // These two confirm that the policy may lose half or all of its entries.
         shrink: lossConfirmed.value,
         empty: lossConfirmed.value,
       },
     }),
   )
-  toast(t('policies.done', { n: p.version }))
+  toast(t('policies.done', { n: issued.version }))
   emit('done')
-  await router.push(policyLink(p))
+  await router.push(policyLink(issued))
+}
+
+const dialogTitle = computed(() => {
+  if (draft.value) return t('policies.ask', { name: policyLabel({ ...form, issuer: '' }) })
+  return previous ? policyLabel(previous) : t('policies.fresh')
+})
+const conversionNotes = computed(() => draft.value?.changes.account?.notes?.map((text) => ({ text })) ?? [])
+/** Mistakes in rules are listed by themselves, so the node's reason is shown only if there are none. */
+const refusalText = computed(() =>
+  draft.value?.changes.mistakes?.length
+    ? t('updates.not_signed')
+    : t('updates.refusal', { why: translateServerText(refusal.value) }),
+)
+function describeMistake(mistake: Schemas['RuleMistake']) {
+  const position = t('word.place', mistake)
+  return position + t('policies.mistake', { what: `${mistake.keyword ?? ''} ${translateServerText(mistake.reason)}` })
 }
 </script>
 
 <template>
   <ConfirmDialog
     class="issue"
-    :title="
-      draft
-        ? t('policies.ask', { name: policyLabel({ ...form, issuer: '' }) })
-        : previous
-          ? policyLabel(previous)
-          : t('policies.fresh')
-    "
+    :title="dialogTitle"
     :consequences="consequences"
     :confirm-label="t(draft ? 'policies.sign' : 'policies.preview')"
     :ready="ready"
     :error="preview.error ? describeError(preview.error) : error"
-    :danger="losesEntriesOrSites || !!covers"
-    @confirmed="run(draft ? issue : submit)"
+    :danger="losesEntriesOrSites || !!blockedOwnAddresses"
+    @confirmed="run(draft ? issue : startPreview)"
     @cancel="emit('done')"
   >
     <template v-if="draft">
@@ -189,42 +221,34 @@ async function issue() {
         <p>{{ t('imports.account', draft.changes.account) }}</p>
         <ImportRemarks
           v-slot="{ row }"
-          :rows="draft.changes.account.notes?.map((text) => ({ text })) ?? []"
-          :total="(draft.changes.account.notes?.length ?? 0) + (draft.changes.account.more_notes ?? 0)"
+          :rows="conversionNotes"
+          :total="conversionNotes.length + (draft.changes.account.more_notes ?? 0)"
           :label="t('imports.account', draft.changes.account)"
         >
           {{ translateServerText(row.text) }}
         </ImportRemarks>
       </template>
       <Changes v-if="!refusal || draft.changes.changes.length" :changes="draft.changes" :limit="6" />
-      <p v-if="!refusal && listKinds.includes(form.kind)" class="note">{{ t('covers.adds_up') }}</p>
-      <AffectedAssets v-if="covers" v-model="cutOffConfirmed" :covers act="block" />
-      <ErrorMessage
-        v-for="m in draft.changes.mistakes?.slice(0, 3)"
-        :key="m.line"
-        :text="
-          t('word.place', m) + t('policies.mistake', { what: `${m.keyword ?? ''} ${translateServerText(m.reason)}` })
-        "
+      <p v-if="!refusal && additiveKinds.includes(form.kind)" class="note">{{ t('covers.adds_up') }}</p>
+      <AffectedAssets
+        v-if="blockedOwnAddresses"
+        v-model="ownAddressesConfirmed"
+        :covers="blockedOwnAddresses"
+        act="block"
       />
-      <ErrorMessage
-        v-if="refusal"
-        :text="
-          draft.changes.mistakes?.length
-            ? t('updates.not_signed')
-            : t('updates.refusal', { why: translateServerText(refusal) })
-        "
-      />
-      <p v-if="mayConfirm">
+      <ErrorMessage v-for="m in draft.changes.mistakes?.slice(0, 3)" :key="m.line" :text="describeMistake(m)" />
+      <ErrorMessage v-if="refusal" :text="refusalText" />
+      <p v-if="mayConfirmColumns">
         <button type="button" class="button small" :disabled="preview.busy" @click="confirmColumns">
           {{ t('imports.confirm') }}
         </button>
       </p>
-      <p v-if="maySkip">
+      <p v-if="maySkipRefusedRules">
         <button
           type="button"
           class="button small"
           :disabled="preview.busy"
-          @click="submitted = { ...submitted!, skip_refused: true }"
+          @click="requestToPreview = { ...requestToPreview!, skip_refused: true }"
         >
           {{ t('updates.skip') }}
         </button>
@@ -240,7 +264,7 @@ async function issue() {
         {{ t('policies.leaves', { names: formatNames(draft.changes.leaves.map(nameOf)) }) }}
       </label>
       <p>
-        <button type="button" class="link" :disabled="busy" @click="submitted = undefined">
+        <button type="button" class="link" :disabled="busy" @click="requestToPreview = undefined">
           {{ t('policies.edit') }}
         </button>
       </p>
@@ -297,7 +321,7 @@ async function issue() {
         </button>
       </p>
       <ErrorMessage :text="tooLarge ? t('updates.too_large', { size: formatBytes(uploadBytesMax) }) : ''" />
-      <RolloutPlanner v-model:terms="terms" v-model:plan="plan" />
+      <RolloutPlanner v-model:terms="terms" v-model:plan="rolloutPlan" />
     </template>
     <CompileProgress
       v-if="preview.busy || (busy && draft)"

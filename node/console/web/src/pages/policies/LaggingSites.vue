@@ -15,10 +15,14 @@ import { repairPolicies, sitesInStates, type PolicySiteStatus } from './policy'
 /** The sites where a policy is not in force, those that need attention first. Sites with the same status are grouped. */
 const { sites } = defineProps<{ sites: PolicySiteStatus[] }>()
 const { t } = useI18n()
-const table = useParam('table')
+const showsTable = useParam('table')
 const lagging = computed(() =>
   sitesInStates(sites, 'refused', 'held', 'unknown', 'issued', 'received', 'waiting', 'ended'),
 )
+/**
+ * The lagging sites, grouped by status. `holds` is the version that a site still runs. For an unknown state, `at` is
+ * the time since when it is unknown. `codes` lists the sites of a group.
+ */
 const groups = computed(() => {
   const groupByStatus = new Map<string, PolicySiteStatus & { codes: string[] }>()
   for (const s of lagging.value) {
@@ -29,7 +33,7 @@ const groups = computed(() => {
   return [...groupByStatus.values()]
 })
 
-// The nodes' messages about policy terms: see cascade/issue.
+// The English reasons that nodes give for not applying a policy (see cascade/issue), by their translation key.
 const reasonPatterns = {
   wave: /^for wave (\d+)$/,
   need: /^for (.+) version \d+$/,
@@ -41,11 +45,11 @@ const reasonPatterns = {
 function reasonOf({ state, reason }: PolicySiteStatus) {
   if (!reason) return t(state === 'unknown' ? 'policies.next.offline' : 'policies.next.pending')
   for (const [reasonKey, pattern] of Object.entries(reasonPatterns)) {
-    const [match, what = ''] = pattern.exec(reason) ?? []
-    if (match && state !== 'held')
-      return t(`rollout.because.${reasonKey}`, {
-        what: ['until', 'expired'].includes(reasonKey) ? formatTime(what) : nameOf(what),
-      })
+    const [match, captured = ''] = pattern.exec(reason) ?? []
+    if (!match || state === 'held') continue // the reason for a hold is a user's own text
+    const capturesTime = ['until', 'expired'].includes(reasonKey)
+    // `nameOf` turns a site code into its name, and returns any other text unchanged.
+    return t(`rollout.because.${reasonKey}`, { what: capturesTime ? formatTime(captured) : nameOf(captured) })
   }
   return translateServerText(reason)
 }
@@ -55,7 +59,7 @@ const { run, busy, error } = useAction()
 <template>
   <ContentSection :title="t('policies.lagging')" :note="String(lagging.length)">
     <template #end>
-      <button v-if="lagging.length > groups.length && !table" class="link" @click="table = '1'">
+      <button v-if="lagging.length > groups.length && !showsTable" class="link" @click="showsTable = '1'">
         {{ t('rollout.list') }}
       </button>
     </template>

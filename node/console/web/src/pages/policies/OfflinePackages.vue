@@ -14,25 +14,36 @@ import EditDialog from '../dispatch/EditDialog.vue'
 import { describeUpdateResult } from './updates'
 import CompileProgress from './CompileProgress.vue'
 
-/** Offline packages: the upload, its result, and the keys that may sign packages. */
+/**
+ * Uploads a signed package of updates, for sites that cannot download them, and shows the result. It also manages the
+ * keys that may sign packages. `updates.package` is when the last imported package was created.
+ */
 defineProps<{ updates: Schemas['Updates'] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const packageBytesMax = 64 << 20
 const file = shallowRef<File>()
+/** Whether the package may remove half or more of the entries of a rule set or list. */
 const allowShrink = ref(false)
 const results = shallowRef<Schemas['UpdateResult'][]>([])
 const addingKey = ref(false)
+/** Maps a part of the node's error message to the message key that explains the refusal. */
 const refusalKeyByMessage: Record<string, string> = {
   "package's key is not trusted": 'untrusted',
   'no update package': 'damaged',
   'package is older': 'older',
 }
-const refusal = ref('')
+const refusalKey = ref('')
+
+function refusalKeyOf(e: unknown) {
+  for (const [text, key] of Object.entries(refusalKeyByMessage))
+    if (e instanceof Problem && e.message.includes(text)) return key
+  return ''
+}
 
 async function upload() {
-  refusal.value = ''
+  refusalKey.value = ''
   try {
     results.value = await unwrap(
       client.POST('/api/v1/updates/package', {
@@ -40,8 +51,7 @@ async function upload() {
       }),
     )
   } catch (e) {
-    refusal.value =
-      Object.entries(refusalKeyByMessage).find(([text]) => e instanceof Problem && e.message.includes(text))?.[1] ?? ''
+    refusalKey.value = refusalKeyOf(e)
     throw e
   }
   close()
@@ -50,7 +60,7 @@ async function upload() {
 function close() {
   file.value = undefined
   allowShrink.value = false
-  error.value = refusal.value = ''
+  error.value = refusalKey.value = ''
 }
 const trust = (body: Schemas['UpdateKey']) => unwrap(client.POST('/api/v1/updates/keys', { body }))
 const distrust = (fingerprint: string) =>
@@ -80,7 +90,7 @@ const distrust = (fingerprint: string) =>
       :consequences="[`${file.name} · ${formatBytes(file.size)}`, t('updates.upload_then')]"
       :confirm-label="t('overrides.import_verb')"
       :ready="!busy && file.size <= packageBytesMax"
-      :error="refusal ? t(`updates.package_is.${refusal}`) : error"
+      :error="refusalKey ? t(`updates.package_is.${refusalKey}`) : error"
       @confirmed="run(upload)"
       @cancel="close"
     >

@@ -9,37 +9,45 @@ import { formatCount } from '../../words/format'
 import { changeOverrides, levels, type OverrideAction } from './overrides'
 import CompileProgress from './CompileProgress.vue'
 
-/** A new override for one rule, its file or its class. Without a `rule`, the user types the target. */
+/**
+ * The dialog that adds an override, which disables or enables rules, changes their alert level or limits their alert
+ * rate. Given a `rule`, the user applies it to that rule, to the rule's file (`group`) or to its class. Without a
+ * `rule`, the user types the selector.
+ */
 const { action, rule } = defineProps<{ action: OverrideAction; rule?: Schemas['TrafficRule'] }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
 const form = reactive({
   action,
   selector: String(rule?.sid ?? ''),
-  level: levels[(rule?.level || 4) - 1],
+  level: levels[(rule?.level || 4) - 1], // a rule's level runs from 1 (critical) to 4 (low)
+  // The next four fields are the options of a Suricata threshold.
   type: 'limit',
   track: 'by_src',
   count: 1,
   seconds: 300,
   note: '',
 })
-const scopes = computed(() =>
+const selectorOptions = computed(() =>
   [
     { value: String(rule?.sid), label: t('overrides.scope.rule', { sid: rule?.sid }) },
     rule?.group && { value: `group:${rule.group}`, label: t('overrides.scope.group', { name: rule.group }) },
     rule?.class && { value: `classtype:${rule.class}`, label: t('overrides.scope.class', { name: rule.class }) },
-  ].flatMap((s) => s || []),
+  ].flatMap((option) => option || []),
 )
 const { run, busy, error } = useAction()
 
-async function add() {
+/** Formats the form as a line of the override list: the action, the quoted selector, the argument and a comment. */
+function formatOverrideLine() {
   const threshold = `type ${form.type}, track ${form.track}, count ${form.count}, seconds ${form.seconds}`
-  const value = { disable: '', enable: '', level: form.level, threshold }[form.action]
-  const [added] = (
-    await changeOverrides({
-      add: [`${form.action} "${form.selector.replace(/[\\"]/g, '\\$&')}" ${value} # ${form.note}`],
-    })
-  ).added
+  const argumentByAction = { disable: '', enable: '', level: form.level, threshold }
+  const escapedSelector = form.selector.replace(/[\\"]/g, '\\$&')
+  return `${form.action} "${escapedSelector}" ${argumentByAction[form.action]} # ${form.note}`
+}
+
+async function add() {
+  const result = await changeOverrides({ add: [formatOverrideLine()] })
+  const [added] = result.added
   toast(
     added?.matched
       ? t('overrides.added', { n: formatCount(added.matched - (added.failed ?? 0)) })
@@ -72,7 +80,7 @@ async function add() {
     <label class="labelled">
       {{ t('overrides.selector') }}
       <select v-if="rule" v-model="form.selector" name="selector">
-        <option v-for="s in scopes" :key="s.value" :value="s.value">{{ s.label }}</option>
+        <option v-for="s in selectorOptions" :key="s.value" :value="s.value">{{ s.label }}</option>
       </select>
       <input v-else v-model.trim="form.selector" name="selector" required autocomplete="off" />
     </label>

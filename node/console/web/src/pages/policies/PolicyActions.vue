@@ -12,30 +12,36 @@ import { exceedsLimit, policyLabel, mayChangePolicy, policyParams, type Policy }
 
 type Verb = 'pause' | 'resume' | 'withdraw' | 'hold' | 'release'
 
-/** The actions for a policy in its current state: the issuer can pause, resume and withdraw it, and a site below can hold and release it. */
+/**
+ * The action buttons for a policy. The site that issued the policy can pause or resume its rollout, and withdraw it. A
+ * site below can hold the policy, which keeps that site on its current version, and can release the hold.
+ */
 const { policy } = defineProps<{ policy: Policy }>()
 const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
 const verbs = computed(() => {
-  const [own, state] = [mayChangePolicy(policy), policy.rollout?.state]
+  const isIssuer = mayChangePolicy(policy)
+  const state = policy.rollout?.state
   const offered: Record<Verb, boolean> = {
-    withdraw: own,
-    hold: !own && !policy.hold && policy.terms.binding !== 'mandatory',
+    withdraw: isIssuer,
+    hold: !isIssuer && !policy.hold && policy.terms.binding !== 'mandatory',
     release: !!policy.hold,
-    pause: own && state === 'running',
-    resume: own && state === 'paused',
+    pause: isIssuer && state === 'running',
+    resume: isIssuer && state === 'paused',
   }
   return hasRight('issue') && !policy.withdrawn ? (Object.keys(offered) as Verb[]).filter((v) => offered[v]) : []
 })
+/** Resuming needs confirmation only if one of the rollout's health measurements (`gate`) exceeds its limit. */
 const needsConfirmation = (verb: Verb) =>
   verb === 'withdraw' || verb === 'hold' || (verb === 'resume' && policy.rollout?.gate.some(exceedsLimit))
 const pendingVerb = ref<Verb>()
-const why = ref('')
+const holdReason = ref('')
 const { run, busy, error } = useAction()
 
 const performAction = (verb: Verb) =>
   run(async () => {
-    const body = { issuer: policy.issuer, why: why.value, version: verb === 'hold' ? 0 : policy.version }
+    // For a hold, version 0 means the version in force. Any other action names the version that the user saw.
+    const body = { issuer: policy.issuer, why: holdReason.value, version: verb === 'hold' ? 0 : policy.version }
     await unwrap(
       client.POST(`/api/v1/policies/{kind}/{name}/${verb}`, { params: { path: policyParams(policy).path }, body }),
     )
@@ -75,7 +81,7 @@ const performAction = (verb: Verb) =>
   >
     <label v-if="pendingVerb === 'hold'" class="labelled">
       {{ t('rollout.why') }}
-      <input v-model.trim="why" required maxlength="300" autocomplete="off" />
+      <input v-model.trim="holdReason" required maxlength="300" autocomplete="off" />
     </label>
   </ConfirmDialog>
 </template>

@@ -9,7 +9,7 @@ import { formatCount } from '../../words/format'
 import AffectedAssets from './AffectedAssets.vue'
 import { policyParams, type Policy } from './policy'
 
-/** The confirmation dialog for issuing earlier content again. */
+/** Confirms the rollback of a policy. The content of the earlier version `to` is issued again as a new version. */
 const props = defineProps<{ policy: Policy; to: number }>()
 const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
@@ -27,9 +27,16 @@ const consequences = computed(
       t('policies.sum', { ...changes.value, n: formatCount(changes.value.entries_after) }),
     ],
 )
+// Two effects need a confirmation of their own: the policy shrinks by half or more (`shrinks`), or it would block the
+// site's own networks or assets (`covers`).
 const shrinkConfirmed = ref(false)
 const cutOffConfirmed = ref(false)
 const { run, busy, error } = useAction()
+const ready = computed(() => {
+  if (!changes.value || busy.value) return false
+  const { shrinks, covers } = changes.value
+  return (!shrinks || shrinkConfirmed.value) && (!covers || cutOffConfirmed.value)
+})
 
 async function rollback() {
   const p = await unwrap(
@@ -49,7 +56,7 @@ async function rollback() {
     :title="t('policies.back_ask', { to })"
     :consequences="consequences"
     :confirm-label="t('policies.back', { to })"
-    :ready="!!changes && !busy && (!changes.shrinks || shrinkConfirmed) && (!changes.covers || cutOffConfirmed)"
+    :ready="ready"
     :error="error || loadError"
     @confirmed="run(rollback)"
     @cancel="emit('done')"

@@ -10,7 +10,10 @@ import { nameOf, tree } from '../../tree'
 import { formatNames } from '../../words/format'
 import { exceedsLimit, policyParams, type Policy, type Rollout } from './policy'
 
-/** The limits that a wave must meet, with the values that the sites report now or, once the gate has decided, the values at that time. */
+/**
+ * Shows the gate of a staged policy rollout: the limits that each wave of sites must meet before the rollout continues.
+ * While the gate is measuring, the values are live. Afterwards they are those on which it decided.
+ */
 const { policy, rollout } = defineProps<{ policy: Policy; rollout: Rollout }>()
 const { t } = useI18n()
 const isMeasuring = computed(

@@ -7,7 +7,15 @@ import { allSites, nameOf, placeOf } from '../../tree'
 import { toBeijingTime } from '../../words/format'
 import { formatExactDuration, minuteNs, defaultRolloutPlan } from './policy'
 
-/** The terms of a draft, and its waves. Labels, requirements and the start time are kept from the previous version. */
+/**
+ * Edits the terms and the rollout plan of a policy draft.
+ *
+ * The terms say which tiers get the policy, whether it is binding, and when it expires. The other terms (labels,
+ * requirements and the start time) are kept from the previous version.
+ *
+ * A staged rollout goes in waves: first to the canary sites, then to growing percentages of all sites (`shares`). Each
+ * wave is watched for `watch_ns` before the next begins.
+ */
 const terms = defineModel<Schemas['PolicyTerms']>('terms', { required: true })
 const plan = defineModel<Schemas['RolloutPlan'] | undefined>('plan')
 const { t } = useI18n()
@@ -19,7 +27,8 @@ const until = computed({
   get: () => (terms.value.until ? toBeijingTime(terms.value.until).slice(0, 16) : ''),
   set: (at) => (terms.value = { ...terms.value, until: at ? `${at}:00+08:00` : undefined }),
 })
-const others = computed(() => allSites().filter((s) => !s.foreign && !plan.value?.canaries?.includes(s.site)))
+/** The sites that can be added as canaries. A `foreign` site is a third-party platform. */
+const canaryCandidates = computed(() => allSites().filter((s) => !s.foreign && !plan.value?.canaries?.includes(s.site)))
 
 function addCanary(event: Event) {
   const select = event.target as HTMLSelectElement
@@ -66,7 +75,7 @@ function addCanary(event: Event) {
         {{ t('rollout.canaries') }}
         <select name="canary" @change="addCanary">
           <option value="">{{ t('rollout.add') }}</option>
-          <option v-for="s in others" :key="s.site" :value="s.site">{{ placeOf(s.site) }}</option>
+          <option v-for="s in canaryCandidates" :key="s.site" :value="s.site">{{ placeOf(s.site) }}</option>
         </select>
       </label>
       <label class="labelled">

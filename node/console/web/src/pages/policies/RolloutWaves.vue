@@ -7,7 +7,12 @@ import { nameOf } from '../../tree'
 import { formatTime, formatNames } from '../../words/format'
 import { formatExactDuration, sitesInStates, type PolicySiteStatus, type Rollout } from './policy'
 
-/** The waves of a roll-out from left to right. Each count includes the sites of earlier waves. */
+/**
+ * The waves of a policy's rollout, from left to right. Each count includes the sites of earlier waves.
+ *
+ * A wave's `share` is the percentage of all sites that it reaches. A share of 0 marks the canaries, the few sites that
+ * go first. `opened` is when the wave started, and `passed` is when it passed its health check.
+ */
 const { rollout, sites } = defineProps<{ rollout: Rollout; sites: PolicySiteStatus[] }>()
 const { t } = useI18n()
 
@@ -18,8 +23,8 @@ function describeWave(wave: Rollout['waves'][number], reached: PolicySiteStatus[
   if (!wave.opened) return t('rollout.later')
   const opened = formatTime(wave.opened)
   if (wave.passed) return t('rollout.passed', { opened, passed: formatTime(wave.passed) })
-  const n = sitesInStates(reached, 'issued', 'received', 'waiting').length
-  return t(n ? 'rollout.awaits' : 'rollout.watched', { opened, n, watch: observationTime })
+  const pendingCount = sitesInStates(reached, 'issued', 'received', 'waiting').length
+  return t(pendingCount ? 'rollout.awaits' : 'rollout.watched', { opened, n: pendingCount, watch: observationTime })
 }
 
 const waves = computed(() =>
@@ -30,6 +35,7 @@ const waves = computed(() =>
     return {
       ...wave,
       name,
+      // `n` of `all` sites have applied the version. The message 'policies.in_force' uses these names.
       n: sitesInStates(reached, 'applied').length,
       all: reached.length,
       description: describeWave(wave, reached),

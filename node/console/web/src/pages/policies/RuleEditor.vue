@@ -24,7 +24,14 @@ import RuleText from './RuleText.vue'
 import RuleSuppressions from './RuleSuppressions.vue'
 import { wrapRule } from './rule-text'
 
-/** The editor for an existing or new rule. The node checks the rule as it is typed; it can be tried on a capture and issued with its rule set. */
+/**
+ * The editor for a traffic rule, or for a new one if `rule` is absent. The node checks the rule as it is typed. The
+ * user can try it on a packet capture, and issue it in the next version of its rule set. `hits` is the formatted number
+ * of its alerts in the last day.
+ *
+ * In `rule`, `name`, `version` and `issuer` describe the rule set, and `group` is the file that the rule came from.
+ * `silent` means that the rule is off, but still runs without alerts because other rules need its flowbits.
+ */
 const { rule } = defineProps<{ rule?: Schemas['TrafficRule']; hits?: string }>()
 const capture = defineModel<File>('capture')
 const emit = defineEmits<{ issued: [sid: string] }>()
@@ -57,10 +64,14 @@ const mistake = computed(() =>
   debouncedText.value === text.value && !check.busy.value ? check.data.value?.[0] : undefined,
 )
 
+/** The result of the last test on a capture, with the rule text that was tested. */
 const trial = shallowRef<Schemas['Trial'] & { text: string }>()
 const { run: runTrial, busy: trying, error: trialError } = useAction()
 function tryOnCapture(file: File) {
-  if (file.size > captureBytesMax) return void (trialError.value = t('rules.large'))
+  if (file.size > captureBytesMax) {
+    trialError.value = t('rules.large')
+    return
+  }
   void runTrial(async () => {
     capture.value = file
     trial.value = undefined
@@ -70,8 +81,9 @@ function tryOnCapture(file: File) {
 }
 
 const ruleSet = rule && !rule.builtin ? { ...rule, kind: 'ruleset' } : undefined
+/** The state of the rule set at each site, and its versions. */
 const { data: status } = useLoad(async (o) => ruleSet && statusOf(ruleSet, o), { every: 3000 })
-const lagging = computed(() =>
+const sitesNotAppliedByState = computed(() =>
   policyStates
     .filter((state) => state !== 'applied')
     .map((state) => ({ state, sites: sitesInStates(status.value?.sites ?? [], state) }))
@@ -86,19 +98,28 @@ const whyNotIssuable = computed(() => {
   return changed.value ? '' : t('rules.unchanged')
 })
 const confirmingIssue = ref(false)
-const overriding = ref<OverrideAction>()
-const name = ref(rule?.name ?? 'local')
+const overrideAction = ref<OverrideAction>()
+const ruleSetName = ref(rule?.name ?? 'local')
 const { run, busy, error } = useAction()
 async function issue() {
   const edit = { text: text.value, off: rule?.commented }
-  const p = await unwrap(
-    client.POST('/api/v1/rules', { body: { ...edit, name: name.value, sid: rule?.sid, replaces: rule?.version } }),
+  const policy = await unwrap(
+    client.POST('/api/v1/rules', {
+      body: { ...edit, name: ruleSetName.value, sid: rule?.sid, replaces: rule?.version },
+    }),
   )
   sessionStorage.removeItem(draftKey)
   confirmingIssue.value = false
-  toast(t('policies.done', { n: p.version }))
-  emit('issued', /[;(]\s*sid\s*:\s*(\d+)/.exec(edit.text)?.[1] ?? '')
+  toast(t('policies.done', { n: policy.version }))
+  const issuedSid = /[;(]\s*sid\s*:\s*(\d+)/.exec(edit.text)?.[1] ?? ''
+  emit('issued', issuedSid)
 }
+
+const ruleIdentity = computed(() => {
+  if (!rule) return ''
+  const source = rule.builtin ? t('overrides.builtin') : `${rule.name} v${rule.version}`
+  return `${rule.sid}:${rule.rev} · ${source}`
+})
 </script>
 
 <template>
@@ -111,7 +132,7 @@ async function issue() {
             <button
               v-if="rule && hasRight('issue')"
               class="button"
-              @click="overriding = rule.off ? 'enable' : 'disable'"
+              @click="overrideAction = rule.off ? 'enable' : 'disable'"
             >
               {{ t(rule.off ? 'overrides.action.enable' : 'overrides.action.disable') }}…
             </button>
@@ -127,10 +148,7 @@ async function issue() {
         </div>
         <p class="spread">
           <span class="inline second">
-            {{
-              rule &&
-              `${rule.sid}:${rule.rev} · ${rule.builtin ? t('overrides.builtin') : `${rule.name} v${rule.version}`}`
-            }}
+            {{ ruleIdentity }}
             <span v-if="rule?.off" class="tag">{{ t('rules.off') }}</span>
             <button v-if="changed" class="link" @click="text = original">{{ t('rules.discard') }}</button>
           </span>
@@ -161,7 +179,7 @@ async function issue() {
     <ConfirmDialog
       v-if="confirmingIssue"
       :title="t('rules.ask.put')"
-      :consequences="[t('rules.then', { name }), ...(rule?.group ? [t('rules.edit_lost')] : [])]"
+      :consequences="[t('rules.then', { name: ruleSetName }), ...(rule?.group ? [t('rules.edit_lost')] : [])]"
       :confirm-label="t('rules.verb.put')"
       :ready="!busy"
       :error="error"
@@ -170,15 +188,15 @@ async function issue() {
     >
       <label v-if="!rule" class="labelled">
         {{ t('policies.kind.ruleset') }}
-        <input v-model.trim="name" required />
+        <input v-model.trim="ruleSetName" required />
       </label>
     </ConfirmDialog>
     <OverrideDialog
-      v-if="overriding"
-      :action="overriding"
+      v-if="overrideAction"
+      :action="overrideAction"
       :rule
       @done="emit('issued', String(rule?.sid))"
-      @close="overriding = undefined"
+      @close="overrideAction = undefined"
     />
     <template #side>
       <ContentSection v-if="rule" :title="t('overrides.local')">
@@ -201,7 +219,12 @@ async function issue() {
         <p v-else-if="!rule.overrides" class="second">{{ t('overrides.lasts') }}</p>
         <ErrorMessage :text="confirmingIssue ? '' : error" />
         <p v-if="hasRight('issue')" class="inline">
-          <button v-for="a in ['level', 'threshold'] as const" :key="a" class="button small" @click="overriding = a">
+          <button
+            v-for="a in ['level', 'threshold'] as const"
+            :key="a"
+            class="button small"
+            @click="overrideAction = a"
+          >
             {{ t(`overrides.action.${a}`) }}…
           </button>
         </p>
@@ -229,7 +252,7 @@ async function issue() {
         <p>
           {{ t('policies.in_force', { n: sitesInStates(status.sites, 'applied').length, all: status.sites.length }) }}
         </p>
-        <dl v-for="l in lagging" :key="l.state">
+        <dl v-for="l in sitesNotAppliedByState" :key="l.state">
           <dt :class="{ bad: ['refused', 'unknown'].includes(l.state) }">{{ t(`policies.said.${l.state}`) }}</dt>
           <dd>{{ formatNames(l.sites.map((s) => nameOf(s.site))) }}</dd>
         </dl>

@@ -9,26 +9,24 @@ import { nameOf } from '../../tree'
 import { formatTime } from '../../words/format'
 import { policyLink, fetchPolicyContent, type Policy } from './policy'
 
-/** Where a rule raises no alert: the suppressions of this site and those above that name it. */
+/**
+ * Lists the suppressions in force for the rule `sid`, issued by this site or a site above. A suppression silences the
+ * rule's alerts for a source and a target address.
+ */
 const { sid } = defineProps<{ sid: number }>()
 const { t } = useI18n()
+
+/** Returns the value of name=value in a line of a suppression list, unless it is in a # comment. */
+const valueIn = (line: string, name: string) => new RegExp(`^(?:[^#]* )?${name}="?([^\\s"]+)`).exec(line)?.[1] ?? ''
 
 async function entriesOf(policy: Policy) {
   const lines = new TextDecoder().decode(await fetchPolicyContent(policy)).split('\n')
   return lines.flatMap((line) => {
-    /** Returns the value of name=value in the line, unless it is in a comment. */
-    const value = (name: string) => new RegExp(`^(?:[^#]* )?${name}="?([^\\s"]+)`).exec(line)?.[1] ?? ''
-    const isInForce = value('rule') === String(sid) && !(Date.parse(value('until')) < serverTime())
-    return isInForce
-      ? [
-          {
-            policy,
-            site: value('site'),
-            until: value('until'),
-            ends: `${value('source') || '*'} → ${value('target') || '*'}`,
-          },
-        ]
-      : []
+    const until = valueIn(line, 'until')
+    const hasExpired = Date.parse(until) < serverTime() // false without `until`
+    if (valueIn(line, 'rule') !== String(sid) || hasExpired) return []
+    const endpoints = `${valueIn(line, 'source') || '*'} → ${valueIn(line, 'target') || '*'}`
+    return [{ policy, site: valueIn(line, 'site'), until, endpoints }]
   })
 }
 const { data: entries, error } = useLoad(async (o) => {
@@ -42,7 +40,7 @@ const { data: entries, error } = useLoad(async (o) => {
     <ErrorMessage :text="error" />
     <p v-if="entries?.length === 0" class="second">{{ t('rules.not_silenced') }}</p>
     <div v-for="(e, i) in entries" :key="i">
-      <RouterLink class="plain" :to="policyLink(e.policy)">{{ e.ends }}</RouterLink>
+      <RouterLink class="plain" :to="policyLink(e.policy)">{{ e.endpoints }}</RouterLink>
       <p class="note">
         {{ nameOf(e.site) || t('policies.everywhere') }} ·
         {{ e.until ? t('rules.until', { at: formatTime(e.until) }) : t('rules.for_ever') }}

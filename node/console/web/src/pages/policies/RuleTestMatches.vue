@@ -5,7 +5,13 @@ import type { Schemas } from '../../api/client'
 import DataTable from '../../parts/DataTable.vue'
 import { formatCount } from '../../words/format'
 
-/** The matches of a rule in a capture, before and after the edit. */
+/**
+ * Shows the matches of a rule in a test capture. A hit is flagged `before` if the rule matched before the edit, and
+ * `draft` if the edited rule matches.
+ *
+ * Without a match, `trial.miss` is the condition that failed where the rule came closest. `trial.cut` means that the
+ * test reached a limit and is incomplete.
+ */
 const { trial } = defineProps<{ trial: Schemas['Trial'] }>()
 const { t } = useI18n()
 const hitsShownPerKind = 3

@@ -6,19 +6,26 @@ import type { Schemas } from '../../api/client'
 import { splitAtColumn } from './rule-text'
 import { translateServerText } from '../../words/node'
 
-/** A plain text field with line numbers, changed lines and the error drawn behind it, so that input methods, undo and screen readers work natively. */
+/**
+ * An editor for the text of a rule. It is a plain textarea, so that input methods, undo and screen readers work
+ * natively. Line numbers, the highlight of changed lines and the underline of an error are drawn behind it.
+ *
+ * `mistake` is a syntax error that the node found. Its `instead` is the keyword that was probably meant.
+ */
 const { original, mistake } = defineProps<{ original: string; mistake?: Schemas['RuleMistake'] }>()
 const text = defineModel<string>({ required: true })
 const { t } = useI18n()
+/** The lines to draw. `parts` is the text before the wrong word, that word, and the text after it. */
 const lines = computed(() =>
   text.value.split('\n').map((line, i) => ({
     changed: original && !original.split('\n').includes(line),
     parts: mistake?.line === i + 1 ? splitAtColumn(line, mistake.column) : [line, '', ''],
   })),
 )
+/** Replaces the wrong word with the suggested keyword. */
 function applyFix() {
   text.value = lines.value
-    .map(({ parts: [before, word, after] }) => `${before}${word && mistake!.instead}${after}`)
+    .map(({ parts: [before, word, after] }) => `${before}${word ? mistake!.instead : ''}${after}`)
     .join('\n')
 }
 </script>

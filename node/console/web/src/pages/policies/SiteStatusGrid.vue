@@ -12,15 +12,18 @@ import { formatTime } from '../../words/format'
 import PolicyStateIcon from './PolicyStateIcon.vue'
 import { policyStates, sitesInStates, type PolicySiteStatus } from './policy'
 
-/** One cell for each site, in a row for each child with its descendants. The table view also names the nodes. */
+/**
+ * The state of a policy at each site, as a grid with one cell for each site. The cells are grouped in branches: one for
+ * this site alone, and one for each child with its descendants. The table view also shows the state of each node.
+ */
 const { sites, nodes } = defineProps<{ sites: PolicySiteStatus[]; nodes: Schemas['PolicyState'][] }>()
 const { t } = useI18n()
-const table = useParam('table')
+const showsTable = useParam('table')
 const branches = computed(() => {
   const byCode = new Map(sites.map((s) => [s.site, s]))
-  const tops = tree.root ? [{ ...tree.root, children: [] }, ...tree.root.children] : []
-  return tops
-    .map((top) => ({ code: top.site, sites: allSites(top).flatMap((s) => byCode.get(s.site) ?? []) }))
+  const branchRoots = tree.root ? [{ ...tree.root, children: [] }, ...tree.root.children] : []
+  return branchRoots
+    .map((root) => ({ code: root.site, sites: allSites(root).flatMap((s) => byCode.get(s.site) ?? []) }))
     .filter((b) => b.sites.length)
 })
 const legend = computed(() => policyStates.filter((s) => s === 'applied' || sitesInStates(sites, s).length))
@@ -39,7 +42,7 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <ContentSection :title="t('policies.sites')" :note="table ? '' : t('policies.cells')">
+  <ContentSection :title="t('policies.sites')" :note="showsTable ? '' : t('policies.cells')">
     <template #end>
       <span v-for="s in legend" :key="s" class="inline note legend">
         <PolicyStateIcon :state="s" />
@@ -48,7 +51,7 @@ const columns = computed(() => [
       </span>
       <TableToggle />
     </template>
-    <DataTable v-if="table" v-slot="{ row: s }" :columns :rows="sites" row-key="site">
+    <DataTable v-if="showsTable" v-slot="{ row: s }" :columns :rows="sites" row-key="site">
       <td>
         <RouterLink class="plain" :to="`/sites/${s.site}`">{{ placeOf(s.site) }}</RouterLink>
       </td>

@@ -2,7 +2,9 @@ import { client, unwrap, type Schemas } from '../../api/client'
 import { toast } from '../../toast'
 import { i18n } from '../../words'
 
+/** A change to the detection rules that it selects, such as disabling them or setting their level. */
 export type Override = Schemas['RuleOverride']
+/** The actions that the console can create. An existing override may also have another action, such as 'modify'. */
 export type OverrideAction = 'disable' | 'enable' | 'level' | 'threshold'
 
 const { t } = i18n.global
@@ -11,12 +13,17 @@ export const levels = ['critical', 'high', 'medium', 'low']
 export const changeOverrides = (body: Schemas['OverrideRequest']) =>
   unwrap(client.POST('/api/v1/rule-overrides', { body }))
 
+/** Parses a threshold in Suricata's syntax, such as "type limit, track by_src, count 1, seconds 60". */
+const parseThreshold = (text = '') => Object.fromEntries(text.split(', ').map((part) => part.split(' ')))
+
 /** Describes the effect of an override in the user's language. */
 export function describeOverride(o: Override): string {
-  const { type, track, count, seconds } = Object.fromEntries((o.value ?? '').split(', ').map((part) => part.split(' ')))
   if (o.action === 'level') return t('overrides.level_is', { level: t(`severity.${levels.indexOf(o.value!) + 1}`) })
-  if (o.action === 'threshold' && seconds)
-    return `${t(`overrides.track.${track}`)} · ${t(`overrides.type.${type}`, { count, seconds })}`
+  if (o.action === 'threshold') {
+    const { type, track, count, seconds } = parseThreshold(o.value)
+    if (seconds) return `${t(`overrides.track.${track}`)} · ${t(`overrides.type.${type}`, { count, seconds })}`
+  }
+  // 'modify' replaces the pattern in `value` with the text in `with`.
   if (o.action === 'modify') return `${t('overrides.action.modify')} ${o.value} → ${o.with ?? ''}`
   return `${t(`overrides.action.${o.action}`)} ${o.value ?? ''}`.trim()
 }

@@ -7,6 +7,7 @@ import { i18n } from '../../words'
 import { translateValue } from '../../words/node'
 import { formatTime, formatNames } from '../../words/format'
 
+/** A versioned document, such as a rule set or a block list, that one site (the issuer) distributes to other sites. */
 export type Policy = Schemas['Policy']
 /** The state of a policy at one site. */
 export type PolicySiteStatus = Schemas['PolicySite']
@@ -27,12 +28,20 @@ export const statusOf = (p: PolicyRef, o: CallOptions) =>
 /** Returns the sites that are in one of the wanted states, in the order of those states. */
 export const sitesInStates = (sites: PolicySiteStatus[], ...wanted: PolicySiteStatus['state'][]) =>
   wanted.flatMap((state) => sites.filter((s) => s.state === state))
+/**
+ * Reports whether a gate reading is over its limit. The gate is the health check that each wave of a rollout must
+ * pass.
+ */
 export const exceedsLimit = (r: Schemas['GateReading']) => r.value > r.limit
 
 const { t } = i18n.global
 
 /** One minute in nanoseconds. */
 export const minuteNs = 60e9
+/**
+ * Returns the default plan of a rollout. `canaries` are the sites that get a version first. `shares` are the
+ * percentages of all sites that the next waves reach, and `watch_ns` is how long each wave must stay healthy.
+ */
 export const defaultRolloutPlan = (): Schemas['RolloutPlan'] => ({
   canaries: [],
   shares: [25],
@@ -48,7 +57,10 @@ export function formatExactDuration(ns: number) {
   return t('rollout.unit.hours', { n: seconds / 3600 })
 }
 
-/** Describes where and when a policy is in force, apart from its targets. */
+/**
+ * Describes the conditions under which a policy is in force. `tiers` and `labels` select sites, and `needs` names
+ * policies that must be in force first. `binding` says whether a site must apply the policy or may replace it.
+ */
 export const describeTerms = ({ tiers = [], labels = [], needs = [], binding, from, until }: Policy['terms']) =>
   [
     ...tiers.map((tier) => t(`rollout.tier.${tier}`)),
@@ -59,11 +71,15 @@ export const describeTerms = ({ tiers = [], labels = [], needs = [], binding, fr
     ...needs.map((name) => t('rollout.needs', { name })),
   ].filter(Boolean)
 
-/** Returns a notice about a policy, if it needs one. */
+/**
+ * Returns a notice if a policy is held, withdrawn or has a rollout. A hold keeps this site on one version of the
+ * policy.
+ */
 export function noticeOf(p: Policy): { text: string; tone?: 'bad' | 'warn' } | undefined {
   if (p.hold) return { text: t('rollout.held', { version: 0, ...p.hold }), tone: 'warn' }
   if (!p.rollout) return p.withdrawn ? { text: t('rollout.done.withdraw') } : undefined
-  const [state, failure] = [t(`rollout.state.${p.rollout.state}`, p.rollout), p.rollout.gate.find(exceedsLimit)]
+  const state = t(`rollout.state.${p.rollout.state}`, p.rollout)
+  const failure = p.rollout.gate.find(exceedsLimit)
   if (!failure) return { text: state, tone: p.rollout.state === 'paused' ? 'warn' : undefined }
   return {
     text: t('rollout.failed', {
@@ -75,6 +91,7 @@ export function noticeOf(p: Policy): { text: string; tone?: 'bad' | 'warn' } | u
   }
 }
 
+/** Asks sites to try again to apply their policies. */
 export async function repairPolicies(sites: string[]) {
   await unwrap(client.POST('/api/v1/policy-repair', { body: { sites } }))
   toast(t('rollout.retried'))

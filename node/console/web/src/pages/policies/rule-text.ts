@@ -1,24 +1,29 @@
 /** Splits a rule into its header and options. A semicolon after a backslash does not end an option. */
 function partsOf(rule: string): string[] {
-  const open = rule.indexOf('(') + 1
-  return [rule.slice(0, open), ...(rule.slice(open).match(/(?:\\.|[^;])+;?(?:\s*\)$)?/g) ?? [])]
-    .map((p) => p.trim())
-    .filter(Boolean)
+  const optionsStart = rule.indexOf('(') + 1
+  // An option ends with its semicolon. The last option also takes the closing parenthesis.
+  const options = rule.slice(optionsStart).match(/(?:\\.|[^;])+;?(?:\s*\)$)?/g) ?? []
+  return [rule.slice(0, optionsStart), ...options].map((p) => p.trim()).filter(Boolean)
 }
 
 /** Breaks a rule into lines for reading. A modifier stays on the line of the option that it modifies. */
 export function wrapRule(rule: string): string {
   const modifier = /^(nocase|depth|offset|distance|within|fast_pattern|startswith|endswith|reference|rev)\b/
+  const separatorBefore = (option: string) => (modifier.test(option) ? ' ' : '\n  ')
   return partsOf(rule)
-    .map((p, i) => (i === 0 ? p : (modifier.test(p) ? ' ' : '\n  ') + p))
+    .map((part, i) => (i === 0 ? part : separatorBefore(part) + part))
     .join('')
 }
 
-/** Returns the removed and the added options, or all options if only their order differs. */
+/**
+ * Returns the removed options as `went` and the added ones as `came`. If only the order differs, it returns both rules
+ * whole.
+ */
 export function diffRuleOptions(before: string, after: string) {
-  const [a, b] = [partsOf(before), partsOf(after)]
-  const went = a.filter((p) => !b.includes(p)).join(' ')
-  const came = b.filter((p) => !a.includes(p)).join(' ')
+  const oldParts = partsOf(before)
+  const newParts = partsOf(after)
+  const went = oldParts.filter((p) => !newParts.includes(p)).join(' ')
+  const came = newParts.filter((p) => !oldParts.includes(p)).join(' ')
   return went || came ? { went, came } : { went: before, came: after }
 }
 

@@ -8,8 +8,11 @@ import OptionalLink from '../../parts/OptionalLink.vue'
 import { formatCount } from '../../words/format'
 
 /**
- * Counts by region or unit: the first few, the rest in one row, and the total. With `linked`, each number links to the items that it counts. `live` is
- * for regions counted now, which show their open vulnerabilities and link to their own statistics.
+ * A table of counts by region or by unit, as `of` selects. It shows the first `limit` rows, one row that sums the
+ * rest, and the total.
+ *
+ * With `linked`, each number links to the items that it counts. `live` means that the counts are current and not from
+ * a stored report. The rows then also show open vulnerabilities, and link to the statistics of their region.
  */
 const {
   stats,
@@ -21,19 +24,21 @@ const {
 const { t } = useI18n()
 const measures = computed(() => [
   'alerts',
-  'high',
-  ...(live ? ['findings'] : []),
-  'weaknesses',
-  'unfixed',
+  'high', // high and critical alerts
+  ...(live ? ['findings'] : []), // open vulnerabilities
+  'weaknesses', // tickets about vulnerabilities
+  'unfixed', // vulnerability tickets that are still open
   'tickets',
   'closed',
-  'late',
+  'late', // tickets that missed a deadline
   'incidents',
 ])
 const unfolded = ref(false)
 const allRows = computed(() => stats[of] ?? [])
+/** A single row beyond the limit is shown, because the row that sums the rest would take the same space. */
 const rowsShown = computed(() => (unfolded.value || allRows.value.length <= limit + 1 ? Infinity : limit))
 const foldedRows = computed(() => allRows.value.slice(rowsShown.value))
+/** Returns the link of a count in a row, or in the total if no row is given. A count of zero has no link. */
 const linkTo = (measure: string, row?: Schemas['StatsRow']) =>
   linked && (row?.counts ?? stats.total)[measure] ? drillDownLink(stats, measure, row) : undefined
 </script>

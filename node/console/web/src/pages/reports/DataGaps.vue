@@ -3,7 +3,10 @@ import { useI18n } from 'vue-i18n'
 import type { Stats } from './report'
 import { formatNames } from '../../words/format'
 
-/** The data that may be missing from the statistics. */
+/**
+ * Warns that the statistics may be incomplete. `missing` names the sites that did not answer in full. `kept` is the day
+ * before which alerts may have expired.
+ */
 defineProps<{ stats: Stats }>()
 const { t } = useI18n()
 </script>

@@ -6,11 +6,14 @@ import { useAction, useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { localizedWording } from '../../words/wording'
 
-/** The sheet of a yearly assessment. Recording it computes it again on the node. */
+/**
+ * Shows the performance indicators of a year. The button records them in the KPI register, for which the node computes
+ * them again. The `basis` of a percentage is its part and its whole.
+ */
 const { period } = defineProps<{ period: string }>()
 const { t } = useI18n()
 const router = useRouter()
-const { data: sheet, error } = useLoad(
+const { data: assessment, error } = useLoad(
   (o) => unwrap(client.GET('/api/v1/statistics/indicators', { ...o, params: { query: { period } } })),
   {
     watch: () => period,
@@ -27,11 +30,11 @@ async function record() {
   <section :aria-label="t('periodic.indicators')">
     <div class="spread">
       <h2 class="region">{{ t('periodic.indicators') }}</h2>
-      <button class="button" :disabled="!sheet || busy" @click="run(record)">{{ t('periodic.assess') }}</button>
+      <button class="button" :disabled="!assessment || busy" @click="run(record)">{{ t('periodic.assess') }}</button>
     </div>
     <ErrorMessage :text="error || actionError" />
     <div class="groups">
-      <dl v-for="g in sheet?.groups" :key="g.name.en">
+      <dl v-for="g in assessment?.groups" :key="g.name.en">
         <dt>
           <b>{{ localizedWording(g.name) }}</b>
         </dt>

@@ -7,9 +7,11 @@ import SegmentedControl from '../../parts/SegmentedControl.vue'
 import { toBeijingTime } from '../../words/format'
 
 /**
- * Chooses a period: a month, a week, a half year, a year, or a range of days (the kind "key"). A range is written
- * FIRST_LAST or FIRST_LAST_PURPOSE, and a daily report's period is one date. With `reports` the purpose can be
- * chosen too.
+ * Chooses a period: a month, a week, a half year, a year, or a range of days.
+ *
+ * A range has the kind "key", for a key period (a time of heightened protection). Its value is two dates joined by "_".
+ * With `reports`, the user also chooses the purpose of the range. A daily report has a single date. The purposes
+ * "first" (first threat analysis) and "accept" (acceptance) are appended to the range, after another "_".
  */
 const { reports } = defineProps<{ reports?: boolean }>()
 const period = defineModel<string>({ required: true })
@@ -24,7 +26,10 @@ const parts = computed(() => period.value.split('_'))
 const days = computed(() => parts.value.slice(0, 2))
 const purposes = ['key', 'daily', 'first', 'accept']
 const purpose = computed({
-  get: () => (parts.value.length === 1 ? 'daily' : (parts.value[2] ?? 'key')),
+  get() {
+    if (parts.value.length === 1) return 'daily'
+    return parts.value[2] ?? 'key'
+  },
   set(chosen: string) {
     const lastDay = days.value.at(-1)!
     const range = `${days.value[0]}_${lastDay}`

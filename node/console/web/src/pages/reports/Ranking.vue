@@ -16,6 +16,10 @@ import { formatDuration } from '../../words/time'
 type Row = Schemas['StatsRow']
 const { overview } = defineProps<{ overview: Schemas['StatsOverview'] }>()
 const { t } = useI18n()
+/**
+ * The columns. "wait" is the mean time to assign an alert group, and "late" counts overdue tickets. "level1" to
+ * "level4" and "ungraded" count incidents.
+ */
 const statistics = [
   'unassigned',
   'wait',
@@ -30,12 +34,12 @@ const statistics = [
   'score',
   'coverage',
 ] as const
-type Name = (typeof statistics)[number]
+type Statistic = (typeof statistics)[number]
 const sortBy = useEnumParam('by', statistics)
 const isMonitoring = (s: TreeSite) => !isUnreachable(s) && !s.health.stale && s.health.captures + s.health.inputs > 0
 
-/** Returns a statistic of `row`, or of the total if there is no row. */
-function cell(name: Name, row?: Row): { value?: number; text: string; to?: ReturnType<typeof drillDownLink> } {
+/** Returns a statistic of `row`, or of the total if there is no row. `overview.now` holds the current period. */
+function cell(name: Statistic, row?: Row): { value?: number; text: string; to?: ReturnType<typeof drillDownLink> } {
   const counts = row?.counts ?? overview.now.total
   const scope = row ? row.scope : (overview.now.scope ?? tree.root?.site)
   const makeCell = (value: number | undefined, format: (n: number) => string, to: ReturnType<typeof drillDownLink>) =>
@@ -64,12 +68,9 @@ function cell(name: Name, row?: Row): { value?: number; text: string; to?: Retur
   }
 }
 const cells = (row?: Row) => statistics.map((name) => ({ name, ...cell(name, row) }))
+const higherIsBetter = ['remediation', 'score', 'coverage']
 const rows = computed(() =>
-  sortWorstFirst(
-    overview.now.regions,
-    (r) => cell(sortBy.value, r).value,
-    ['remediation', 'score', 'coverage'].includes(sortBy.value),
-  ),
+  sortWorstFirst(overview.now.regions, (r) => cell(sortBy.value, r).value, higherIsBetter.includes(sortBy.value)),
 )
 </script>
 

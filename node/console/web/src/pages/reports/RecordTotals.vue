@@ -5,7 +5,12 @@ import type { Schemas } from '../../api/client'
 import DataTable from '../../parts/DataTable.vue'
 import { formatCount } from '../../words/format'
 
-/** The records of a register, counted by one field. Units and choices without a record are highlighted. */
+/**
+ * A table that counts the records of a register by the field `sums.by`. A value without any record is highlighted.
+ *
+ * If `sums.of` names a numeric field, the table also shows its mean and maximum. A row's `numbers` counts the records
+ * that have such a number. A row is `short` if its maximum does not exceed `sums.above`.
+ */
 const { sums } = defineProps<{ sums: Schemas['CaseRecordSums'] }>()
 const { t } = useI18n()
 const columns = computed(() => [

@@ -4,12 +4,16 @@ import { useI18n } from 'vue-i18n'
 import { submitReportAction, type Report, type ReportRequest } from './report'
 import SignDialog from '../../parts/SignDialog.vue'
 
-/** The confirmation dialog for a step of a report. It sends the digest that the report had when the dialog opened. */
+/**
+ * The confirmation dialog for an action on a periodic report. It sends the digest that the report had when the dialog
+ * opened, so that the user approves the text that they read.
+ */
 const { report, action } = defineProps<{ report: Report; action: ReportRequest['action'] }>()
 const emit = defineEmits<{ done: [Report] }>()
 const { t } = useI18n()
+// `issuer` is the office named on the report. `units` also sends the report to the units that the site monitors.
 const request = reactive({ action, digest: report.digest, issuer: report.issuer, units: false, reason: '' })
-const decide = async () => emit('done', await submitReportAction(report, request))
+const submitAction = async () => emit('done', await submitReportAction(report, request))
 </script>
 
 <template>
@@ -17,7 +21,7 @@ const decide = async () => emit('done', await submitReportAction(report, request
     :title="t('periodic.ask', { verb: t(`periodic.action.${action}`) })"
     :consequences="[t(`periodic.then.${action}`)]"
     :confirm-label="t(`periodic.action.${action}`)"
-    :submit="decide"
+    :submit="submitAction"
   >
     <template v-if="action === 'submit'">
       <label class="labelled">

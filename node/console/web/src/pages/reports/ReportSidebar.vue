@@ -14,7 +14,12 @@ import { formatMinute } from '../../words/time'
 import { localizedWording } from '../../words/wording'
 import { displayName } from '../../words/node'
 
-/** The side column of a report: whether its numbers are valid, who has signed it and who has read it. The slot is at the right of the first section. */
+/**
+ * The side column of a report: whether its numbers are valid, who has signed it and who has read it. The slot is at the
+ * right of the first section.
+ *
+ * `own` means that this site wrote the report. Only then does the node recount the report's numbers (`figures`).
+ */
 const { report, own } = defineProps<{ report: Report; own: boolean }>()
 const { t } = useI18n()
 const {
@@ -29,30 +34,33 @@ const {
   },
 )
 const findings = computed(() => {
-  const { numbers, differ = [], ties } = check.value ?? {}
-  const { missing = [], kept } = report.figures
-  const changes = differ.map(
+  const { numbers: comparedCount, differ: differences = [], ties: rowsAddUp } = check.value ?? {}
+  // Alerts from before the day `kept` may have expired.
+  const { missing: missingSites = [], kept } = report.figures
+  const changes = differences.map(
     (d) => `${d.row ?? ''} ${t(`periodic.measure.${d.measure}`)} ${formatCount(d.was)} → ${formatCount(d.is)}`,
   )
   const recountFindings = [
     {
-      well: !differ.length,
-      message: differ.length
+      ok: !differences.length,
+      message: differences.length
         ? t('periodic.differ', { which: formatNames(changes, 2) })
-        : t('periodic.equal', { n: formatCount(numbers) }),
+        : t('periodic.equal', { n: formatCount(comparedCount) }),
     },
-    { well: ties, message: t(ties ? 'periodic.ties' : 'periodic.untied') },
+    { ok: rowsAddUp, message: t(rowsAddUp ? 'periodic.ties' : 'periodic.untied') },
   ]
   return [
     ...(check.value && !busy.value ? recountFindings : []),
     {
-      well: !missing.length,
-      message: missing.length ? t('periodic.missing', { names: formatNames(missing) }) : t('periodic.whole'),
+      ok: !missingSites.length,
+      message: missingSites.length ? t('periodic.missing', { names: formatNames(missingSites) }) : t('periodic.whole'),
     },
-    ...(kept ? [{ well: false, message: t('periodic.expired', { day: kept }) }] : []),
-    ...report.sections.flatMap((s) => (s.gap ? { well: false, message: localizedWording(s.gap) } : [])),
+    ...(kept ? [{ ok: false, message: t('periodic.expired', { day: kept }) }] : []),
+    // A section's `gap` is a problem that keeps the report from being submitted.
+    ...report.sections.flatMap((s) => (s.gap ? { ok: false, message: localizedWording(s.gap) } : [])),
   ]
 })
+/** The three steps of approval. In a step, `what` is the label and `office` is the note beside the name. */
 const steps = computed(() =>
   ['submit', 'review', 'issue'].map((action, i) => {
     const step = report.steps?.[i]
@@ -80,8 +88,8 @@ const receiverCount = computed(() =>
     <template #note><slot /></template>
     <ul class="findings">
       <li v-if="busy" class="second">{{ t('periodic.counting') }}</li>
-      <li v-for="f in findings" :key="f.message" :class="{ second: f.well }">
-        <component :is="f.well ? Check : CircleDashed" class="icon" :class="{ bad: !f.well }" aria-hidden="true" />
+      <li v-for="f in findings" :key="f.message" :class="{ second: f.ok }">
+        <component :is="f.ok ? Check : CircleDashed" class="icon" :class="{ bad: !f.ok }" aria-hidden="true" />
         {{ f.message }}
       </li>
     </ul>

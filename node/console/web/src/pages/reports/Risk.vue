@@ -5,7 +5,10 @@ import type { Schemas } from '../../api/client'
 import DataTable from '../../parts/DataTable.vue'
 import { formatCount } from '../../words/format'
 
-/** The open vulnerabilities and the posture that a report has counted, by region and by unit. */
+/**
+ * Two tables of a report: the open vulnerabilities by region and by unit. A row's `levels` counts them by severity,
+ * critical first. Regions also show the score of their security posture.
+ */
 const { risk } = defineProps<{ risk: Schemas['StatsRisk'] }>()
 const { t } = useI18n()
 const tables = computed(() => [

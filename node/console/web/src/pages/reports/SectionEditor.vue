@@ -13,8 +13,11 @@ import { localizedWording } from '../../words/wording'
 import { displayName } from '../../words/node'
 
 /**
- * A section's heading and text. Input is saved automatically and stays in the field until the node has stored it. Typing `#` offers the report's
- * numbers.
+ * Shows and edits one section of a report. The text is saved automatically, and stays in the field until the node has
+ * stored it.
+ *
+ * The text can contain placeholders such as `{name}`, which show the report's statistics (`report.numbers`). Typing `#`
+ * suggests them. If `linked` is set, each value links to the records behind it.
  */
 const { report, section } = defineProps<{
   report: Report
@@ -27,10 +30,12 @@ const { t } = useI18n()
 const { run, error } = useAction()
 const id = useId()
 const field = ref<HTMLTextAreaElement>()
+// A section with a `gap` keeps the report from being submitted, so it opens for editing.
 const editing = ref(report.state === 'draft' && !!section.gap)
 const text = ref(section.body)
 const lastSaved = ref({ body: section.body, version: section.version })
 const dirty = computed(() => text.value !== lastSaved.value.body)
+/** The paragraphs, each split into plain text and placeholders. `number` is the statistic that a placeholder names. */
 const paragraphs = computed(() =>
   section.body
     .split('\n')
@@ -54,18 +59,27 @@ async function sendSection() {
   const savedReport = await unwrap(
     client.PUT('/api/v1/reports/{id}/sections/{section}', {
       params: { path },
+      // If another user has saved since the version `seen`, the node merges both texts and sets `merged`.
       body: { body, seen: lastSaved.value.version },
     }),
   )
   const savedSection = savedReport.sections.find((s) => s.id === section.id)!
-  if (text.value === body) text.value = savedSection.body
-  if (text.value === savedSection.body || !savedSection.merged) lastSaved.value = savedSection // otherwise the field lacks the other user's paragraphs, and the next save must merge again
+  const typedDuringSave = text.value !== body
+  if (!typedDuringSave) text.value = savedSection.body
+  // If the field lacks the other user's merged paragraphs, the old version is kept, so that the next save merges again.
+  const lacksMergedText = savedSection.merged && text.value !== savedSection.body
+  if (!lacksMergedText) lastSaved.value = savedSection
   emit('saved', savedReport)
 }
 let saving = Promise.resolve(true)
 /** Queues a save behind the one in progress, and resolves to whether it succeeded. */
 const save = () => (saving = saving.then(() => run(sendSection)))
-const finish = async () => (editing.value = !(await save()))
+/** Saves the text and closes the editor. If the save fails, the editor stays open and the result is true. */
+async function finish() {
+  const saved = await save()
+  editing.value = !saved
+  return !saved
+}
 defineExpose({ finish })
 
 const warnIfUnsaved = (e: Event) => dirty.value && e.preventDefault()
@@ -75,6 +89,7 @@ onBeforeUnmount(() => window.removeEventListener('beforeunload', warnIfUnsaved))
 onBeforeRouteLeave(mayLeave)
 onBeforeRouteUpdate(mayLeave)
 
+/** The `#` and the characters after it, up to the caret; undefined while no suggestions are wanted. */
 const typedHashtag = ref<string>()
 const selectedIndex = ref(0)
 const suggestions = computed(() =>
@@ -87,36 +102,40 @@ function onInput() {
   clearTimeout(autosaveTimer)
   autosaveTimer = window.setTimeout(save, 2000)
 }
+/** Inserts text at the caret. While suggestions are shown, it replaces the typed hashtag. */
 function insert(words: string) {
-  const f = field.value!
-  f.setRangeText(
-    words,
-    f.selectionStart - (suggestions.value.length ? typedHashtag.value!.length : 0),
-    f.selectionEnd,
-    'end',
-  )
-  f.focus()
-  text.value = f.value
+  const textarea = field.value!
+  const replacedLength = suggestions.value.length ? typedHashtag.value!.length : 0
+  textarea.setRangeText(words, textarea.selectionStart - replacedLength, textarea.selectionEnd, 'end')
+  textarea.focus()
+  text.value = textarea.value
   onInput()
 }
 function onSuggestionKey(e: KeyboardEvent) {
-  const n = suggestions.value.length
-  if (!n || e.isComposing) return
+  const count = suggestions.value.length
+  if (!count || e.isComposing) return
   if (e.key === 'Enter') insert(`{${suggestions.value[selectedIndex.value]!.name}}`)
-  else if (e.key === 'ArrowDown' || e.key === 'ArrowUp')
-    selectedIndex.value = (selectedIndex.value + (e.key === 'ArrowUp' ? n - 1 : 1)) % n
-  else return void (typedHashtag.value = undefined)
+  else if (e.key === 'ArrowDown') selectedIndex.value = (selectedIndex.value + 1) % count
+  else if (e.key === 'ArrowUp') selectedIndex.value = (selectedIndex.value + count - 1) % count
+  else {
+    typedHashtag.value = undefined // any other key closes the suggestions and keeps its normal effect
+    return
+  }
   e.preventDefault()
 }
+
+/** Names the last author. A text that nobody has saved was suggested by the node. */
+const authorNote = computed(() => {
+  if (section.at) return `${displayName(section.who)} ${formatMinute(section.at)}`
+  return section.body ? t('periodic.suggested') : ''
+})
 </script>
 
 <template>
   <div class="spread">
     <h2 class="page-title">{{ heading }}</h2>
     <span v-if="report.state === 'draft' && !editing" class="note inline">
-      {{
-        section.at ? `${displayName(section.who)} ${formatMinute(section.at)}` : section.body && t('periodic.suggested')
-      }}
+      {{ authorNote }}
       <button class="link" @click="edit">{{ t('periodic.edit') }}</button>
     </span>
   </div>

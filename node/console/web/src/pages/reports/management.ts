@@ -1,18 +1,22 @@
 import type { Schemas } from '../../api/client'
 
+/** The counters of one row of the statistics, by name. */
 export type Counts = Schemas['StatsRow']['counts']
 
-/** The mean wait of the alert groups that were claimed, in milliseconds. */
+/**
+ * The mean time until an alert group was claimed, in milliseconds. `taken` counts the claimed groups, and
+ * `take_seconds` is the sum of their waiting times.
+ */
 export const meanClaimWaitMs = (c: Counts) => (c.taken ? ((c.take_seconds ?? 0) * 1000) / c.taken : undefined)
 
-/** The share of vulnerabilities that are fixed. */
+/** The share of vulnerabilities that are fixed. `findings` counts those that are still open. */
 export const remediationRate = ({ fixed = 0, findings = 0 }: Counts) =>
   fixed + findings ? fixed / (fixed + findings) : undefined
 
-/** Formats a percentage, rounded down so that 100% means all. */
+/** Formats a share as a percentage, rounded down so that 100% means all. The 1e-9 absorbs floating-point error. */
 export const formatPercent = (share: number) => `${Math.floor(share * 1000 + 1e-9) / 10}%`
 
-/** Returns the change of a value. There is no relative change from zero. */
+/** Returns the direction (`way`) and the relative size (`share`) of a change. A change from zero has no `share`. */
 export function changeOf(now: number, before: number): { way: 'same' | 'more' | 'less'; share?: number } {
   const direction = now > before ? 'more' : 'less'
   return {

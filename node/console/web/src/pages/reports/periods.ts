@@ -1,5 +1,6 @@
 import { i18n } from '../../words'
 
+/** The kinds of reporting period. 'half' is a half-year, and 'key' is a key period: a time of heightened readiness. */
 export const periodKinds = ['month', 'week', 'half', 'year', 'key'] as const
 export type PeriodKind = (typeof periodKinds)[number]
 
@@ -14,15 +15,18 @@ function weekOf(day: Date): string {
   return `${year}-W${String(week).padStart(2, '0')}`
 }
 
-/** The names of the periods of a kind in the two years up to a day, the newest first. */
+/** Returns the name of the period that contains a day: 2026-W07, 2026-H1, 2026 or 2026-02. */
+function periodOf(kind: PeriodKind, day: Date): string {
+  if (kind === 'week') return weekOf(day)
+  if (kind === 'half') return `${day.getUTCFullYear()}-H${day.getUTCMonth() < 6 ? 1 : 2}`
+  return day.toJSON().slice(0, kind === 'year' ? 4 : 7)
+}
+
+/** Returns the names of the periods of one kind in the two years up to `today`, the newest first. */
 export function recentPeriods(kind: PeriodKind, today: string): string[] {
-  const names = Array.from({ length: 730 }, (_, daysAgo) => {
-    const day = new Date(Date.parse(today) - daysAgo * dayMs)
-    if (kind === 'week') return weekOf(day)
-    return kind === 'half'
-      ? `${day.getUTCFullYear()}-H${day.getUTCMonth() < 6 ? 1 : 2}`
-      : day.toJSON().slice(0, kind === 'year' ? 4 : 7)
-  })
+  const names = Array.from({ length: 730 }, (_, daysAgo) =>
+    periodOf(kind, new Date(Date.parse(today) - daysAgo * dayMs)),
+  )
   return [...new Set(names)]
 }
 

@@ -13,18 +13,25 @@ export const submitReportAction = (r: Report, body: ReportRequest) =>
 export const printUrl = (r: Report, format: string) =>
   `/api/v1/reports/${encodeURIComponent(r.id)}/print?format=${format}`
 
-/** Returns the link for a number: the same query that counted it. */
+/**
+ * Returns a link to the items behind one count of the statistics, or undefined if there is none to offer. `measure`
+ * names the count, and `row` is its table row. A row with a `scope` is a region. Any other row is a unit (a monitored
+ * organisation), and its `filter` is the query for its alerts.
+ */
 export function drillDownLink(stats: Stats, measure?: string, row?: Schemas['StatsRow']): RouteLocationRaw | undefined {
-  if (!measure || !hasRight('alerts') || row?.name === '') return
+  const isRemainderRow = row?.name === '' // the sum of all units that have no row of their own
+  if (!measure || !hasRight('alerts') || isRemainderRow) return
   const unit = row?.scope ? undefined : row
   const scope = row?.scope ?? stats.scope
+  // These two measures count vulnerabilities. "mended" is the API's state for a fixed one.
   if (measure === 'findings' || measure === 'fixed')
     return { path: '/risk/weaknesses', query: { scope, state: measure === 'fixed' ? 'mended' : undefined } }
   const query = { from: stats.period.from, to: stats.until, scope }
   if (measure === 'unassigned') return { path: '/alerts', query: { ...query, state: 'open' } }
+  // An alert counts as taken once a person has claimed it, marked it as a false alarm or closed it.
   if (measure === 'taken') return { path: '/alerts', query: { ...query, state: ['taken', 'false', 'done'] } }
-  if (measure !== 'alerts' && measure !== 'high')
-    return { path: '/reports/cases', query: { ...query, measure, unit: unit?.name } }
+  const countsCases = measure !== 'alerts' && measure !== 'high'
+  if (countsCases) return { path: '/reports/cases', query: { ...query, measure, unit: unit?.name } }
   if (unit && !unit.filter) return
   return {
     path: '/search',
@@ -38,10 +45,15 @@ export function drillDownLink(stats: Stats, measure?: string, row?: Schemas['Sta
 
 /** The high and critical alerts of each day, for `BarChart`. */
 export function buildDailyChart(stats: Stats) {
-  const startOfDay = (day: number) =>
-    new Date(Math.min(Date.parse(stats.period.from) + day * 86_400_000, Date.parse(stats.until))).toJSON()
-  const linkToDay = (day: number) =>
-    drillDownLink({ ...stats, period: { ...stats.period, from: startOfDay(day) }, until: startOfDay(day + 1) }, 'high')
+  /** Returns the start of the day at an index within the period, but no later than the end of the statistics. */
+  function startOfDay(day: number) {
+    const start = Date.parse(stats.period.from) + day * 86_400_000
+    return new Date(Math.min(start, Date.parse(stats.until))).toJSON()
+  }
+  function linkToDay(day: number) {
+    const statsOfDay = { ...stats, period: { ...stats.period, from: startOfDay(day) }, until: startOfDay(day + 1) }
+    return drillDownLink(statsOfDay, 'high')
+  }
   return {
     series: [{ name: i18n.global.t('periodic.measure.high'), tone: 'low' as const }],
     bars: stats.days?.map((d, i) => ({ label: d.name, values: [d.count], to: linkToDay(i) })) ?? [],

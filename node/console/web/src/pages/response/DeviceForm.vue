@@ -7,15 +7,21 @@ import { formatTermHeading } from '../../cases'
 import { useLoad } from '../../load'
 
 type Device = Schemas['LinkageDevice']
+/** `key` is an SSH private key. It has its own field in the form, and is saved as the device's `secret`. */
 type Draft = Device & { key?: string }
 
-/** The connection settings of a device. Its profile defines the fields. */
+/**
+ * The connection settings of a device that carries out response orders. A profile describes a type of device: how it
+ * is reached (`via`) and which extra settings it needs. A device without a shipped profile has its own in `text`, as
+ * YAML.
+ */
 const { device } = defineProps<{ device: Device }>()
 const { t } = useI18n()
 const { data: profiles } = useLoad((o) => unwrap(client.GET('/api/v1/linkage/profiles', o)))
 const profileOf = (edited: Draft) => profiles.value?.find((p) => p.name === edited.profile)
 const settings = reactive({ ...device.settings })
-const settingsOf = (edited: Draft) => (edited.profile ? profileOf(edited)?.settings : device.settings) ?? {}
+/** Returns the names of the extra settings, each with its default value. */
+const settingDefaultsOf = (edited: Draft) => (edited.profile ? profileOf(edited)?.settings : device.settings) ?? {}
 
 function fields(edited: Draft): Field[] {
   const via = profileOf(edited)?.via
@@ -31,9 +37,9 @@ function fields(edited: Draft): Field[] {
     via !== 'agent' && { name: 'user' },
     via !== 'agent' && { name: 'secret', type: 'password' },
     via !== 'agent' && via !== 'http' && { name: 'key', type: 'long' },
-    { name: 'networks', type: 'list', example: '10.106.0.0/16' },
-    { name: 'spare', type: 'list' },
-    { name: 'dry', type: 'checkbox' },
+    { name: 'networks', type: 'list', example: '10.106.0.0/16' }, // the device isolates only hosts of these networks
+    { name: 'spare', type: 'list' }, // addresses that it never acts against
+    { name: 'dry', type: 'checkbox' }, // a dry run: orders only show the commands that they would send
   ]
   return all.filter((f) => !!f)
 }
@@ -41,7 +47,7 @@ function fields(edited: Draft): Field[] {
 function save({ key, ...edited }: Draft) {
   const trimAll = (list?: string[]) => list?.map((text) => text.trim()).filter(Boolean)
   const filledSettings = Object.fromEntries(
-    Object.entries(settings).filter(([name, value]) => value && name in settingsOf(edited)),
+    Object.entries(settings).filter(([name, value]) => value && name in settingDefaultsOf(edited)),
   )
   const body = {
     ...edited,
@@ -67,7 +73,7 @@ const remove = () => unwrap(client.DELETE('/api/v1/linkage/devices/{id}', { para
     :remove="device.id ? remove : undefined"
   >
     <div class="settings">
-      <label v-for="(defaultValue, name) in settingsOf(draft)" :key="name" class="labelled">
+      <label v-for="(defaultValue, name) in settingDefaultsOf(draft)" :key="name" class="labelled">
         {{ t('linkage.setting', { name }) }}
         <input v-model.trim="settings[name]" :placeholder="defaultValue" :required="!defaultValue" />
       </label>

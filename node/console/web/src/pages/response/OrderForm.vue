@@ -10,16 +10,24 @@ import { formatDuration } from '../../words/time'
 type Device = Schemas['LinkageDevice']
 type Draft = Omit<Schemas['LinkageRequest'], 'for_ns'> & { minutes: string }
 
-/** A manual order or, with `trial`, a dry run for that device. */
+/**
+ * The form for an order that makes response devices, such as firewalls, block or isolate an address. If `trial` names a
+ * device, the form sends a dry run to that device instead, which changes nothing. The API calls this feature "linkage".
+ */
 const { devices, trial } = defineProps<{ devices: Device[]; trial?: Device }>()
 const emit = defineEmits<{ submitted: [id: string] }>()
 const { t } = useI18n()
-const acts = (['block', 'isolate'] as const).filter((act) =>
-  (trial ? [trial] : devices).some((d) => d.acts?.includes(act)),
+const usableDevices = trial ? [trial] : devices
+const supportedActions = (['block', 'isolate'] as const).filter((act) =>
+  usableDevices.some((d) => d.acts?.includes(act)),
 )
-const blank: Partial<Draft> = { act: acts[0], minutes: '60', reason: trial && t('linkage.try') }
+const initialDraft: Partial<Draft> = { act: supportedActions[0], minutes: '60', reason: trial && t('linkage.try') }
 const targetFields: Field[] = [
-  { name: 'act', required: true, options: acts.map((value) => ({ value, label: t(`linkage.act.${value}`) })) },
+  {
+    name: 'act',
+    required: true,
+    options: supportedActions.map((value) => ({ value, label: t(`linkage.act.${value}`) })),
+  },
   { name: 'target', required: true, example: '203.0.113.9' },
 ]
 const orderFields: Field[] = [
@@ -36,34 +44,41 @@ const orderFields: Field[] = [
   { name: 'dry', type: 'checkbox' },
 ]
 
+/**
+ * The last action and target that were checked. `covers` lists the site's own networks and assets that they would cut
+ * off, and is absent if there are none.
+ */
 const lastChecked = shallowRef<{ act: string; target: string; covers?: Schemas['Coverage'] }>()
 const confirmed = ref(false)
-/**
- * Returns the site's own networks and assets that a draft would cut off, if its action and target have been
- * checked.
- */
-const coversOf = (d: Partial<Draft>) =>
-  !d.dry && d.act === lastChecked.value?.act && d.target?.trim() === lastChecked.value?.target
-    ? lastChecked.value?.covers
-    : undefined
+/** Returns the `covers` of the last check, if that check was for this draft. A dry run cuts nothing off. */
+function affectedAssetsOf(draft: Partial<Draft>) {
+  if (draft.dry) return undefined
+  const checked = lastChecked.value
+  const isChecked = draft.act === checked?.act && draft.target?.trim() === checked?.target
+  return isChecked ? checked?.covers : undefined
+}
 
-/** An address of the site's own needs confirmation first. A confirmation applies only to that address and action. */
+/**
+ * Throws if the order would cut off the site's own networks or assets and the user has not yet confirmed that. A
+ * confirmation applies only to one action and target.
+ */
 async function requireConfirmation({ act, target }: Pick<Draft, 'act' | 'target'>) {
-  if (!coversOf({ act, target })) {
+  if (!affectedAssetsOf({ act, target })) {
     confirmed.value = false
     lastChecked.value = { act, target, covers: await fetchAffectedAssets(target) }
   }
+  // The empty name keeps the prefix "Error:" out of the dialog, because the message only asks for confirmation.
   if (lastChecked.value?.covers && !confirmed.value)
-    throw Object.assign(new Error(t('covers.unconfirmed')), { name: '' }) // a request for confirmation, not a failure
+    throw Object.assign(new Error(t('covers.unconfirmed')), { name: '' })
 }
 
 async function save({ minutes, ...draft }: Draft) {
   const body = { ...draft, target: draft.target.trim(), for_ns: Number(minutes) * 60e9 }
   if (!trial && !body.dry) await requireConfirmation(body)
-  const [first] = trial
+  const [firstOrder] = trial
     ? await unwrap(client.POST('/api/v1/linkage/devices/{id}/trials', { params: { path: { id: trial.id! } }, body }))
     : await unwrap(client.POST('/api/v1/linkage/orders', { body }))
-  emit('submitted', first!.id!)
+  emit('submitted', firstOrder!.id!)
 }
 </script>
 
@@ -74,10 +89,15 @@ async function save({ minutes, ...draft }: Draft) {
     :title="trial?.id ?? t('linkage.give')"
     :confirm-label="t(trial ? 'linkage.try' : 'linkage.give')"
     :help="t(trial ? 'linkage.try_help' : 'linkage.give_help')"
-    :value="blank"
+    :value="initialDraft"
     :fields="trial ? targetFields : [...targetFields, ...orderFields]"
     :save
   >
-    <AffectedAssets v-if="coversOf(draft)" v-model="confirmed" :covers="coversOf(draft)!" :act="draft.act" />
+    <AffectedAssets
+      v-if="affectedAssetsOf(draft)"
+      v-model="confirmed"
+      :covers="affectedAssetsOf(draft)!"
+      :act="draft.act"
+    />
   </EditDialog>
 </template>

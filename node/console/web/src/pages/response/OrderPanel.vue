@@ -17,7 +17,13 @@ import { formatLatency } from '../../words/format'
 import { formatDuration } from '../../words/time'
 import { displayName } from '../../words/node'
 
-/** One order: its reason, its approvers, and all responses of the device. */
+/**
+ * Shows one order to a device to block or isolate a target: its reason, its approvals, and the exchanges with the
+ * device (`said`).
+ *
+ * A `dry` order is a dry run. `theirs` means that the device had already applied the action for another party. `covers`
+ * holds the site's own assets that the order would cut off.
+ */
 const { id } = defineProps<{ id: string }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
@@ -35,10 +41,17 @@ const { data: covers } = useLoad(
   },
 )
 const { run, error } = useAction()
+/** How the user is about to end the order. "forget" stops the attempts to undo it on the device. */
 const ending = ref<'decline' | 'lift' | 'forget'>()
 
+/** The progress of the order. In a step, `what` is the label and `office` is the note beside the name. */
 const steps = computed<Signature[]>(() => {
   const o = order.value!
+  const beganStep = {
+    what: t('linkage.step.began'),
+    at: o.began,
+    office: o.began && t('linkage.took', { time: formatLatency(o.decided!, o.began) }),
+  }
   const all = [
     {
       what: t('linkage.step.asked'),
@@ -52,15 +65,7 @@ const steps = computed<Signature[]>(() => {
       who: displayName(a.who),
       office: formatTermHeading(a.role),
     })),
-    ...(o.dry
-      ? []
-      : [
-          {
-            what: t('linkage.step.began'),
-            at: o.began,
-            office: o.began && t('linkage.took', { time: formatLatency(o.decided!, o.began) }),
-          },
-        ]),
+    ...(o.dry ? [] : [beganStep]),
     {
       what: t('linkage.step.ended'),
       at: o.ended,
@@ -76,6 +81,7 @@ const steps = computed<Signature[]>(() => {
   }
   return all.map((step) => ({ ...step, state: stateOf(step) }))
 })
+/** The exchanges as a transcript. For a check, `shows` says whether the device has the entry. */
 const turns = computed(() =>
   order.value?.said?.map((e) => ({
     label: t(`linkage.phase.${e.dry ? 'would_' : ''}${e.shows ?? e.phase}`),

@@ -28,7 +28,13 @@ import { formatCount } from '../../words/format'
 
 type Asset = Schemas['PostureAsset']
 
-/** Assets by risk, each with its attack surface. */
+/**
+ * Lists the assets by risk, and shows the attack surface of the selected one.
+ *
+ * An asset's `marks` are flags, such as "exposed", "fallen" (compromised), "reachable" (on an attack path) and
+ * "surveyed" (scanned recently). `levels` counts its vulnerabilities by severity, critical first, and `worst` is the
+ * most urgent vulnerability.
+ */
 const { t, te } = useI18n()
 const filter = reactive({ scope: useScope().scope, q: useParam('q'), only: useParam('only') })
 const offset = useOffset(() => filter)
@@ -37,14 +43,17 @@ const { data, error } = useLoad(
   (o) => unwrap(client.GET('/api/v1/risk/assets', { ...o, params: { query: query() } })),
   { every: 15_000, watch: query },
 )
-const chosen = useSelectedRow('asset', () => data.value?.rows.map(assetKey))
-const asset = computed(() => data.value?.rows.find((a) => assetKey(a) === chosen.value))
+const selectedKey = useSelectedRow('asset', () => data.value?.rows.map(assetKey))
+const asset = computed(() => data.value?.rows.find((a) => assetKey(a) === selectedKey.value))
 
-const labelOf = (only: string) => t([`posture.input.${only}`, `risk.mark.${only}`].find((key) => te(key)) ?? 'risk.all')
+/** Returns the label of a value of the `only` filter. The value is an input of the posture score, or a mark. */
+const filterLabelOf = (only: string) =>
+  t([`posture.input.${only}`, `risk.mark.${only}`].find((key) => te(key)) ?? 'risk.all')
+// A link can set a filter that has no button of its own, so the current value is always included.
 const options = computed(() =>
   [...new Set(['', 'important', 'exposed', 'targeted', 'unregistered', filter.only])].map((value) => ({
     value,
-    label: labelOf(value),
+    label: filterLabelOf(value),
   })),
 )
 const describeMarks = (a: Asset, ...marks: string[]) =>
@@ -53,7 +62,8 @@ function nameOf(a: Asset) {
   const unregisteredKey = a.marks.includes('exposed') ? 'risk.shadow' : 'risk.mark.unregistered'
   return a.name ?? (a.marks.includes('unregistered') ? t(unregisteredKey) : a.host)
 }
-const alertsOf = (a: Asset) => ({
+/** Links to the alerts of an asset in the last seven days. A "!" after a site code excludes the sites below. */
+const alertsLinkOf = (a: Asset) => ({
   path: '/alerts',
   query: { scope: `${a.site}!`, q: a.host, from: new Date(Date.parse(data.value!.at) - 7 * 86_400_000).toJSON() },
 })
@@ -64,6 +74,11 @@ const columns = computed(() => [
   t('posture.part.threat'),
   { label: t('weakness.title'), width: '120px' },
 ])
+/** `grades` counts the assets of each of the five risk grades, lowest first. The last two are high and very high. */
+const countHighRisk = (grades: number[]) => sum(grades.slice(3))
+const describeGrades = (grades: number[]) =>
+  joinParts(...grades.map((n, i) => `${t(`risk.grade.${i + 1}`)} ${formatCount(n)}`).reverse())
+const worstLevelOf = (a: Asset) => a.levels.findIndex(Boolean) + 1
 </script>
 
 <template>
@@ -71,9 +86,9 @@ const columns = computed(() => [
     <Tabs />
     <RiskSummary
       v-if="data"
-      :text="t('risk.sentence', { n: formatCount(sum(data.grades.slice(3))), all: formatCount(data.total) })"
+      :text="t('risk.sentence', { n: formatCount(countHighRisk(data.grades)), all: formatCount(data.total) })"
     >
-      {{ joinParts(...data.grades.map((n, i) => `${t(`risk.grade.${i + 1}`)} ${formatCount(n)}`).reverse()) }}
+      {{ describeGrades(data.grades) }}
     </RiskSummary>
     <div class="bar">
       <SegmentedControl v-model="filter.only" :label="t('office.show')" :options />
@@ -99,7 +114,7 @@ const columns = computed(() => [
       :rows="data.rows"
       :row-key="assetKey"
       :selected="(a) => a === asset"
-      @pick="(a) => (chosen = assetKey(a))"
+      @pick="(a) => (selectedKey = assetKey(a))"
     >
       <td><RiskGrade :risk="a.rating?.risk" /></td>
       <td>
@@ -116,7 +131,7 @@ const columns = computed(() => [
         <p class="note">{{ describeMarks(a, 'exposed', 'reachable') }}</p>
       </td>
       <td>
-        <SeverityIcon v-if="a.worst" :severity="a.levels.findIndex(Boolean) + 1" show-label />
+        <SeverityIcon v-if="a.worst" :severity="worstLevelOf(a)" show-label />
         <p class="note">
           {{ a.worst || a.marks.includes('surveyed') ? t('risk.in_all', { n: sum(a.levels) }) : t('risk.not_looked') }}
         </p>
@@ -127,12 +142,12 @@ const columns = computed(() => [
       <ContentSection>
         <p class="spread second">
           {{ joinParts(asset.host, describeMarks(asset, 'important', 'data')) }}
-          <CloseButton @click="chosen = ''" />
+          <CloseButton @click="selectedKey = ''" />
         </p>
         <h2 class="title">{{ nameOf(asset) }}</h2>
         <p class="second">{{ describeMarks(asset, 'fallen', 'attacked', 'exposed', 'reachable', 'exploitable') }}</p>
         <p class="inline">
-          <RouterLink class="button" :to="alertsOf(asset)">{{ t('risk.see_alerts') }}</RouterLink>
+          <RouterLink class="button" :to="alertsLinkOf(asset)">{{ t('risk.see_alerts') }}</RouterLink>
           <RouterLink v-if="asset.marks.includes('reachable')" class="button" :to="`/risk/paths?scope=${asset.site}!`">
             {{ t('paths.title') }}
           </RouterLink>

@@ -20,21 +20,40 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { formatMinute } from '../../words/time'
 
-/** The assets that a warning concerns: vulnerable, attacked, compromised and fixed, now or at any earlier hour. */
+/**
+ * The assets that some vulnerabilities affect: which are vulnerable, attacked, compromised and fixed, now or at an
+ * earlier hour. The vulnerabilities are chosen by a package (an issued vulnerability catalogue), by a search text, or
+ * by a warning.
+ *
+ * In the response, `numbers` are the vulnerabilities' CVE, CNVD or CNNVD numbers, and an asset's `weakness` is its
+ * vulnerability record. Each of `hours` counts the assets that are `weak` (vulnerable), `attacked`, `fallen`
+ * (compromised) and `mended` (fixed).
+ */
 const { t } = useI18n()
 const { scope } = useScope()
 const [packageParam, q, warning] = [useParam('package'), useParam('q'), useParam('warning')]
 const { data: packages } = useLoad((o) => unwrap(client.GET('/api/v1/risk/packages', o)), { every: 10_000 })
+/**
+ * The chosen package, by default the first. A search text or a warning takes its place, so choosing a package clears
+ * both.
+ */
 const packageName = computed({
-  get: () => (q.value || warning.value ? '' : packageParam.value || (packages.value?.[0]?.name ?? '')),
-  set: (to) => ([packageParam.value, q.value, warning.value] = [to, '', '']),
+  get() {
+    if (q.value || warning.value) return ''
+    return packageParam.value || (packages.value?.[0]?.name ?? '')
+  },
+  set(name: string) {
+    packageParam.value = name
+    q.value = ''
+    warning.value = ''
+  },
 })
 const query = () => ({ scope: scope.value, package: packageName.value, q: q.value, warning: warning.value })
 const { data, error, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/risk/exposure', { ...o, params: { query: query() } })),
   { every: 5000, watch: query },
 )
-const chosen = useSelectedRow('weakness', () => data.value?.assets.flatMap((a) => a.weakness?.id ?? []))
+const chosenVulnerabilityId = useSelectedRow('weakness', () => data.value?.assets.flatMap((a) => a.weakness?.id ?? []))
 const issuing = ref(false)
 
 /** 0 is now, -1 the last full hour. */
@@ -77,7 +96,10 @@ const charts = computed(() => [
 </script>
 
 <template>
-  <SplitView :side="t(chosen ? 'weakness.title' : 'exposure.course')" :width="chosen ? 480 : 392">
+  <SplitView
+    :side="t(chosenVulnerabilityId ? 'weakness.title' : 'exposure.course')"
+    :width="chosenVulnerabilityId ? 480 : 392"
+  >
     <Tabs />
     <div class="bar">
       <select v-model="packageName" class="package" :aria-label="t('exposure.package')">
@@ -142,8 +164,8 @@ const charts = computed(() => [
             v-for="a in rows"
             :key="assetKey(a)"
             :class="{ row: a.weakness }"
-            :aria-selected="a.weakness?.id === chosen"
-            @click="chosen = a.weakness?.id ?? ''"
+            :aria-selected="a.weakness?.id === chosenVulnerabilityId"
+            @click="chosenVulnerabilityId = a.weakness?.id ?? ''"
           >
             <td>
               <component :is="a.weakness ? 'button' : 'span'">{{ a.name ?? t('risk.mark.unregistered') }}</component>
@@ -171,8 +193,14 @@ const charts = computed(() => [
       </ContentSection>
     </template>
     <IssuePolicyDialog v-if="issuing" kind="catalog" @done="issuing = false" />
-    <template v-if="chosen || data?.total" #side>
-      <VulnerabilityPanel v-if="chosen" :id="chosen" :key="chosen" @done="reload" @close="chosen = ''" />
+    <template v-if="chosenVulnerabilityId || data?.total" #side>
+      <VulnerabilityPanel
+        v-if="chosenVulnerabilityId"
+        :id="chosenVulnerabilityId"
+        :key="chosenVulnerabilityId"
+        @done="reload"
+        @close="chosenVulnerabilityId = ''"
+      />
       <ContentSection v-else class="course" :title="t('exposure.course')">
         <p v-for="{ a, milestone, at } in timeline" :key="assetKey(a) + milestone" class="turn">
           <span class="note">{{ formatMinute(at) }}</span>

@@ -4,7 +4,10 @@ import type { Schemas } from '../../api/client'
 import ImportRemarks from '../../parts/ImportRemarks.vue'
 import { translateServerText } from '../../words/node'
 
-/** The parts of a report that were not read. Gaps may hide findings, so they are shown expanded. */
+/**
+ * The parts of an imported vulnerability report that were not read. `gaps` may hide findings and keep the report from
+ * counting as a retest, so they are shown expanded. `losses` are the other kinds of unread content.
+ */
 defineProps<{ report: Schemas['WeaknessImported'] }>()
 const { t } = useI18n()
 </script>
@@ -14,12 +17,12 @@ const { t } = useI18n()
     <details v-if="report[kind]?.length" :open="kind === 'gaps'">
       <summary :class="{ warn: kind === 'gaps' }">{{ t(`weakness.${kind}`, { n: report[kind].length }) }}</summary>
       <ImportRemarks
-        v-slot="{ row: l }"
+        v-slot="{ row: remark }"
         :rows="report[kind]"
         :label="t(`weakness.${kind}`, { n: report[kind].length })"
       >
-        {{ l.count }} × {{ translateServerText(l.what) }}: {{ translateServerText(l.why) }}
-        <span class="second">{{ l.example }}</span>
+        {{ remark.count }} × {{ translateServerText(remark.what) }}: {{ translateServerText(remark.why) }}
+        <span class="second">{{ remark.example }}</span>
       </ImportRemarks>
     </details>
   </template>

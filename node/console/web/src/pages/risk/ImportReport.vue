@@ -10,21 +10,27 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { usePreview } from '../../preview'
 import { translateServerText } from '../../words/node'
 
-/** Imports a scanner's report: first a preview of its content and unreadable parts, then the result. */
+/** Imports a vulnerability scanner's report. It shows a preview first, and the result after the import. */
 const { file } = defineProps<{ file: File }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
 const content = readAsBase64(file)
+/**
+ * With `retest`, vulnerabilities that the same tool no longer finds on the scanned hosts are marked as fixed. `tool`
+ * and `hosts` name the scanner and the scanned hosts, in case the report does not.
+ */
 const form = reactive({ retest: false, tool: '', hosts: '' })
 const outcome = shallowRef<Schemas['WeaknessImported']>()
 
 type Request = Omit<Schemas['WeaknessUpload'], 'content'>
 const send = async (request: Request) =>
   unwrap(client.POST('/api/v1/weaknesses/import', { body: { ...request, content: await content } }))
-const preview = usePreview(
-  (): Request => (form.retest ? { ...form, hosts: form.hosts.split(/[\s,，、;；]+/).filter(Boolean) } : {}),
-  (request) => send({ ...request, trial: true }),
-)
+function importOptions(): Request {
+  if (!form.retest) return {}
+  return { ...form, hosts: form.hosts.split(/[\s,，、;；]+/).filter(Boolean) }
+}
+// A trial request stores nothing.
+const preview = usePreview(importOptions, (request) => send({ ...request, trial: true }))
 async function store(request: Request) {
   outcome.value = await send(request)
   emit('done')

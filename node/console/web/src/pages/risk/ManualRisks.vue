@@ -16,7 +16,11 @@ import { hasRight } from '../../session'
 
 type Entry = Schemas['PostureEntry']
 
-/** The risks that no tool detects, rated by the same matrices. */
+/**
+ * The register of risks that users enter by hand, because no tool detects them. The node rates them with the same risk
+ * matrices as detected risks. An entry's `weakness` describes the vulnerability, and `stale` means that a new
+ * assessment is due.
+ */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/risk/entries', o)))
 const editing = ref<Partial<Entry>>()
@@ -24,6 +28,10 @@ const newEntry: Partial<Entry> = {
   treatment: 'reduce',
   factors: { confidentiality: 3, integrity: 3, availability: 3, threat: 3, weakness: 3 },
 }
+/**
+ * The factors that the user grades from 1 to 5. The further factor `controls` is the number of grades by which existing
+ * controls reduce the vulnerability.
+ */
 const gradedFactors = ['confidentiality', 'integrity', 'availability', 'threat', 'weakness'] as const
 const fields = (): Field[] => [
   { name: 'asset', required: true },

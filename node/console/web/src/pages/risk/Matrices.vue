@@ -3,7 +3,12 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 
-/** The three risk matrices, with the cells that a rating used marked. */
+/**
+ * The three lookup matrices of a risk rating, with the row and column that the rating used highlighted.
+ *
+ * Threat and vulnerability (`weakness`) give the likelihood. Asset value and vulnerability give the loss. Loss and
+ * likelihood give the risk. Grades count from 1. The class `along` marks the used row, and `down` the used column.
+ */
 const { method, rating } = defineProps<{ method: Schemas['RiskMethod']; rating: Schemas['RiskRating'] }>()
 const { t } = useI18n()
 const steps = computed(

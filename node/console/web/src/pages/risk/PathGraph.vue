@@ -11,8 +11,18 @@ import OptionalLink from '../../parts/OptionalLink.vue'
 
 type Step = Schemas['PostureStep']
 
-/** Attack paths from left to right. A dashed line is a step that has not been observed. */
-const { paths } = defineProps<{ paths: Step[][]; chosen: string }>()
+/**
+ * Draws attack paths from left to right, with a box for each machine.
+ *
+ * A step's `how` says how the attacker reaches its machine. A path begins with "outside" (from the internet) or
+ * "fallen" (the machine is already compromised). A "neighbour" step, within one network segment, has not been observed
+ * and is dashed. `weakness` is the vulnerability that the step uses, and `others` counts further ones.
+ */
+const { paths } = defineProps<{
+  paths: Step[][]
+  /** The ID of the selected vulnerability. */
+  chosen: string
+}>()
 const { t } = useI18n()
 /** The size of a machine's box, the gaps `across` and `down` between boxes, and the `left` margin, in pixels. */
 const box = { width: 236, height: 76, across: 112, down: 20, left: 168 }

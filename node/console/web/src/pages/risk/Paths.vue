@@ -16,7 +16,12 @@ import SplitView from '../../parts/SplitView.vue'
 import Tabs from '../../parts/Tabs.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 
-/** The paths by which an attacker could reach important assets, and where to begin fixing. */
+/**
+ * Shows the paths by which an attacker could reach important assets, and where to begin fixing.
+ *
+ * In a step, `how` says how the attacker reaches the machine, `weakness` is the vulnerability used, and `paths` counts
+ * the paths through the machine. `unsurveyed` counts the assets that were not scanned recently.
+ */
 const { t } = useI18n()
 const { scope } = useScope()
 const table = useParam('table')
@@ -28,7 +33,8 @@ const { data, error, reload } = useLoad(
 const chosen = useSelectedRow('weakness', () => [
   ...new Set(data.value?.paths.flat().flatMap((s) => s.weakness?.id ?? [])),
 ])
-const first = computed(() => data.value?.paths[0]?.[0])
+/** The first step of the first path, which is the suggested place to begin. */
+const firstStep = computed(() => data.value?.paths[0]?.[0])
 </script>
 
 <template>
@@ -37,10 +43,14 @@ const first = computed(() => data.value?.paths[0]?.[0])
     <ErrorMessage :text="error" />
     <template v-if="data">
       <RiskSummary
-        :text="t(first ? 'paths.sentence' : 'paths.none', { n: data.total, all: data.important })"
+        :text="t(firstStep ? 'paths.sentence' : 'paths.none', { n: data.total, all: data.important })"
         :unsurveyed="data.unsurveyed"
       >
-        {{ first ? t('paths.begin', { name: first.name ?? first.host, n: first.paths }) : t('paths.by_now') }}
+        {{
+          firstStep
+            ? t('paths.begin', { name: firstStep.name ?? firstStep.host, n: firstStep.paths })
+            : t('paths.by_now')
+        }}
       </RiskSummary>
       <div class="bar">
         <span class="note">
@@ -50,7 +60,7 @@ const first = computed(() => data.value?.paths[0]?.[0])
         </span>
         <TableToggle class="push" icon />
       </div>
-      <EmptyState v-if="!first" :title="t('paths.empty')" :help="t('paths.empty_help')" />
+      <EmptyState v-if="!firstStep" :title="t('paths.empty')" :help="t('paths.empty_help')" />
       <table v-else-if="table" class="list">
         <thead>
           <tr>

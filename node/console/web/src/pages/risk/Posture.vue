@@ -5,6 +5,7 @@ import PostureBreakdown from './PostureBreakdown.vue'
 import { scoreTone, usePosture } from './risk'
 import RiskSummary from './RiskSummary.vue'
 import Threats from './Threats.vue'
+import type { Schemas } from '../../api/client'
 import { useParam } from '../../url-state'
 import { joinParts } from '../../cases'
 import BarChart from '../../parts/BarChart.vue'
@@ -21,29 +22,42 @@ import { nameOf } from '../../tree'
 import { formatCount } from '../../words/format'
 import { formatDateTime, formatMinute } from '../../words/time'
 
-/** The score in five parts, every input of it, and the sites side by side. */
+/**
+ * Shows the security score from 0 to 100, with its five parts, its trend and a comparison of the sites. The side panel
+ * lists the inputs of each part. `data.cycle.period` is set during a key period (a time of heightened protection), when
+ * the score is computed every hour.
+ */
 const { t } = useI18n()
 const { data, error } = usePosture()
-const part = useParam('part')
-const message = computed(() => {
+const highlightedPart = useParam('part')
+const summary = computed(() => {
   const [worst] = [...data.value!.parts].sort((a, b) => (a.score ?? 100) - (b.score ?? 100))
-  return t((worst?.score ?? 100) < 100 ? 'posture.sentence' : 'posture.flawless', {
+  const hasLostPoints = (worst?.score ?? 100) < 100
+  return t(hasLostPoints ? 'posture.sentence' : 'posture.flawless', {
     n: data.value!.score,
     part: t(`posture.part.${worst?.name}`),
   })
 })
-const bars = computed(() =>
+const trendBars = computed(() =>
   data.value!.trend.map((p) => ({
     label: data.value!.cycle.period ? formatMinute(p.at) : formatDateTime(p.at).slice(5, 10),
     values: [p.score],
   })),
 )
-const toAssets = (only: string, n: number) => (n && hasRight('alerts') ? `/risk/assets?only=${only}` : undefined)
-const scoreOf = (name: string) => t('posture.part_score', { part: t(`posture.part.${name}`) })
+const assetsLink = (only: string, n: number) => (n && hasRight('alerts') ? `/risk/assets?only=${only}` : undefined)
+const partScoreLabel = (name: string) => t('posture.part_score', { part: t(`posture.part.${name}`) })
+/**
+ * Formats the points that an input has lost. An input applies to `count` out of `among` assets, and is left out of the
+ * score if `among` is 0.
+ */
+function formatLostPoints({ among, lost }: Schemas['RiskInput']) {
+  if (!among) return '—'
+  return lost ? `−${lost}` : '0'
+}
 const columns = computed(() => [
   t('rail.sites'),
   { label: t('posture.score'), span: 2 },
-  ...(data.value?.parts ?? []).map((p) => ({ label: scoreOf(p.name), number: true })),
+  ...(data.value?.parts ?? []).map((p) => ({ label: partScoreLabel(p.name), number: true })),
   { label: t('posture.assets'), number: true },
 ])
 </script>
@@ -54,7 +68,7 @@ const columns = computed(() => [
     <ErrorMessage :text="error" />
     <EmptyState v-if="data && !data.assets" :title="t('posture.none')" :help="t('posture.none_help')" />
     <template v-else-if="data">
-      <RiskSummary :text="message" :partial="data.partial">
+      <RiskSummary :text="summary" :partial="data.partial">
         {{
           joinParts(
             t('posture.counted', { n: formatCount(data.assets), paths: data.paths }),
@@ -73,11 +87,11 @@ const columns = computed(() => [
           <PostureBreakdown :posture="data" />
         </div>
       </ContentSection>
-      <ContentSection v-if="bars.length > 1">
+      <ContentSection v-if="trendBars.length > 1">
         <BarChart
           :title="t('posture.trend')"
           :series="[{ name: t('posture.score'), tone: 'low' }]"
-          :bars
+          :bars="trendBars"
           :height="96"
           axis
         />
@@ -105,19 +119,19 @@ const columns = computed(() => [
       <ContentSection
         v-for="p in data.parts"
         :key="p.name"
-        :title="scoreOf(p.name)"
-        :class="{ chosen: p.name === part }"
+        :title="partScoreLabel(p.name)"
+        :class="{ chosen: p.name === highlightedPart }"
       >
         <template #end>
           <b class="region">{{ p.score ?? '—' }}</b>
         </template>
         <p v-for="i in p.inputs" :key="i.name" class="input" :class="{ second: !i.count }" :data-input="i.name">
           {{ t(`posture.input.${i.name}`) }}
-          <OptionalLink class="number" :class="{ figure: i.count }" :to="toAssets(i.name, i.count)">
+          <OptionalLink class="number" :class="{ figure: i.count }" :to="assetsLink(i.name, i.count)">
             {{ formatCount(i.count) }} / {{ formatCount(i.among) }}
           </OptionalLink>
           <span class="note number">{{ t('posture.points', i) }}</span>
-          <span class="number">{{ !i.among ? '—' : i.lost ? `−${i.lost}` : 0 }}</span>
+          <span class="number">{{ formatLostPoints(i) }}</span>
         </p>
       </ContentSection>
     </template>

@@ -3,7 +3,10 @@ import { useI18n } from 'vue-i18n'
 import { scoreTone, type Overview } from './risk'
 import Meter from '../../parts/Meter.vue'
 
-/** The five parts of the posture, and the change of each since yesterday. Each links to its inputs. */
+/**
+ * The five partial scores of the security posture, each with its change since yesterday. Each links to the page that
+ * shows its inputs.
+ */
 const { posture } = defineProps<{ posture: Overview }>()
 const { t } = useI18n()
 function change(i: number): string {

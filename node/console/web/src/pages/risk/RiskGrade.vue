@@ -2,13 +2,18 @@
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 
-/** A risk: its value and its label. */
+/** Shows the value of a risk and the name of its grade, from 1 (very low) to 5 (very high). */
 defineProps<{ risk?: Schemas['RiskCell'] }>()
 const { t } = useI18n()
+
+function toneOf(grade: number) {
+  if (grade > 3) return 'bad'
+  return grade === 3 ? 'warn' : 'second'
+}
 </script>
 
 <template>
-  <span v-if="risk" :class="risk.grade > 3 ? 'bad' : risk.grade === 3 ? 'warn' : 'second'">
+  <span v-if="risk" :class="toneOf(risk.grade)">
     <b>{{ risk.value }}</b>
     {{ t(`risk.grade.${risk.grade}`) }}
   </span>

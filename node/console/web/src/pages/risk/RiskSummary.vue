@@ -3,7 +3,10 @@ import { useI18n } from 'vue-i18n'
 import PageSummary from '../../parts/PageSummary.vue'
 import OfflineNotice from '../../parts/OfflineNotice.vue'
 
-/** The summary of a risk page, with a note on the assets and sites that its numbers omit. */
+/**
+ * The summary of a risk page, with notes on the data that its numbers omit. `unsurveyed` counts the assets that have
+ * not been surveyed for 30 days. `partial` means that some of the week's alerts could not be counted.
+ */
 defineProps<{ text: string; unsurveyed?: number; partial?: boolean }>()
 const { t } = useI18n()
 </script>

@@ -12,7 +12,11 @@ import { categoryLabel } from '../../words/node'
 
 type Threat = Schemas['PostureThreat']
 
-/** The threats that assets have already faced, beside those that they have not yet. */
+/**
+ * Two lists of threats side by side. `suffered` holds the alert categories that assets have already faced. `looming`
+ * holds the threats that they may face next: vulnerabilities (kind 'flaw') that are attacked elsewhere, and indicators
+ * that name an asset.
+ */
 const { t } = useI18n()
 const { scope } = useScope()
 const query = () => ({ scope: scope.value })
@@ -20,11 +24,11 @@ const { data, error } = useLoad(
   (o) => unwrap(client.GET('/api/v1/risk/threats', { ...o, params: { query: query() } })),
   { every: 30_000, watch: query },
 )
-const nameOf = (x: Threat) =>
-  x.kind === 'category'
-    ? categoryLabel(x.value) || t('weakness.rest')
-    : joinParts(x.value, pickLocalized(x.title_zh, x.title))
-function addressOf({ kind, value }: Threat) {
+const titleOf = (threat: Threat) =>
+  threat.kind === 'category'
+    ? categoryLabel(threat.value) || t('weakness.rest')
+    : joinParts(threat.value, pickLocalized(threat.title_zh, threat.title))
+function linkOf({ kind, value }: Threat) {
   if (kind === 'category')
     return { path: '/alerts', query: { kind: value, from: new Date(serverTime() - 7 * 86_400_000).toJSON() } }
   return { path: kind === 'flaw' ? '/risk/exposure' : '/intel', query: { q: value } }
@@ -38,9 +42,9 @@ function addressOf({ kind, value }: Threat) {
       <div v-for="(list, name) in data" :key="name" :class="name">
         <h2 class="region">{{ t(`posture.${name}`) }}</h2>
         <p class="note">{{ t(`posture.${name}_help`) }}</p>
-        <RouterLink v-for="x in list" :key="x.value" class="plain spread" :to="addressOf(x)">
-          {{ nameOf(x) }}
-          <span class="note">{{ t('posture.concerns', x) }}</span>
+        <RouterLink v-for="threat in list" :key="threat.value" class="plain spread" :to="linkOf(threat)">
+          {{ titleOf(threat) }}
+          <span class="note">{{ t('posture.concerns', threat) }}</span>
         </RouterLink>
         <p v-if="!list.length" class="spread second">{{ t('posture.no_threat') }}</p>
       </div>

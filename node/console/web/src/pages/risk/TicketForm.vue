@@ -5,7 +5,10 @@ import EditDialog, { type Field } from '../dispatch/EditDialog.vue'
 import { useContacts } from '../dispatch/dispatch'
 import { client, unwrap } from '../../api/client'
 
-/** Sends a unit a ticket for a vulnerability, optionally with the most urgent others of its host. */
+/**
+ * A dialog that sends a ticket for a vulnerability to the responsible unit. With the checkbox `others`, the ticket also
+ * covers the most urgent other open vulnerabilities of the same host.
+ */
 const { vulnerability } = defineProps<{ vulnerability: Vulnerability }>()
 const { t } = useI18n()
 const { unitOptions } = useContacts(() => vulnerability.site)
@@ -15,6 +18,7 @@ const fields = (): Field[] => [
 ]
 
 async function send({ unit, others }: { unit?: string; others?: boolean }) {
+  // A ticket holds at most 20 vulnerabilities. A "!" after a site code excludes the sites below.
   const query = { scope: `${vulnerability.site}!`, host: vulnerability.host, state: 'open', limit: 19 } as const
   const more = others ? (await unwrap(client.GET('/api/v1/weaknesses', { params: { query } }))).rows : []
   await unwrap(

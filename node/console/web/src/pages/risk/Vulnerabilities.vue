@@ -26,9 +26,16 @@ import { hasRight } from '../../session'
 import { formatCount } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
-/** Vulnerabilities in order of priority, or their counts by asset, zone or system. */
+/**
+ * Vulnerabilities in order of priority, or their counts by asset, zone or system.
+ *
+ * The API's terms: a 'weakness' is a vulnerability of any kind, and a 'flaw' is one in software. The state 'mended'
+ * means fixed, and 'false' is a false positive. `potential` marks a vulnerability that was only inferred from a
+ * version number.
+ */
 const { t } = useI18n()
 const states = ['open', 'ticketed', 'accepted', 'false', 'mended'] as const
+/** The values of the `only` filter, which narrows the list by exposure, severity or kind. */
 const selections = [
   'exploited',
   'exposed',
@@ -66,16 +73,20 @@ const { data, error, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/weaknesses', { ...o, params: { query: query() } })),
   { every: 10_000, watch: query },
 )
-const chosen = useSelectedRow('weakness', () => data.value?.rows.map((w) => w.id))
-const report = shallowRef<File>()
+const chosenId = useSelectedRow('weakness', () => data.value?.rows.map((w) => w.id))
+const importedFile = shallowRef<File>()
 
+/** Reports whether any filter other than the scope is set. */
 const isFiltered = () => Object.values({ ...filter(), scope: '' }).some(Boolean)
 const groupLabel = (value: string) => (value === '-' ? t('weakness.unassigned') : value)
+/** Switches from the counts to the list of one group's vulnerabilities. */
 function openGroup(g: Schemas['WeaknessGroup']) {
-  if (g.site) scope.value = `${g.site}!`
-  groupFilter[groupBy.value === 'zone' || groupBy.value === 'system' ? groupBy.value : 'host'] = g.value
+  if (g.site) scope.value = `${g.site}!` // "!" leaves out the sites below
+  const filterName = groupBy.value === 'zone' || groupBy.value === 'system' ? groupBy.value : 'host'
+  groupFilter[filterName] = g.value
   groupBy.value = 'list'
 }
+const criticalIndex = 0 // in a group's `levels`, which counts its vulnerabilities by severity
 const groupColumns = computed(() => [
   { label: t(`weakness.by.${groupBy.value}`), width: '36%' },
   { label: t('weakness.hosts'), number: true },
@@ -130,8 +141,8 @@ const columns = computed(() => [
           <X class="icon" aria-hidden="true" />
         </button>
       </template>
-      <span v-if="!chosen" class="inline push">
-        <FilePicker v-if="hasRight('triage')" @picked="report = $event">{{ t('weakness.import') }}</FilePicker>
+      <span v-if="!chosenId" class="inline push">
+        <FilePicker v-if="hasRight('triage')" @picked="importedFile = $event">{{ t('weakness.import') }}</FilePicker>
         <TemplateMenu v-if="hasRight('triage')" path="/api/v1/weaknesses/template" />
         <a class="button small" :href="downloadUrl('/weaknesses/table', filter())" download>
           <Download class="icon" aria-hidden="true" />
@@ -159,13 +170,13 @@ const columns = computed(() => [
         <template v-else>{{ t('weakness.rest') }}</template>
       </td>
       <td class="number second">{{ formatCount(g.hosts) }}</td>
-      <td v-for="(n, i) in g.levels" :key="i" class="number" :class="{ bad: n && !i, note: !n }">
+      <td v-for="(n, i) in g.levels" :key="i" class="number" :class="{ bad: n && i === criticalIndex, note: !n }">
         {{ formatCount(n) }}
       </td>
       <td class="number figure">{{ formatCount(sum(g.levels)) }}</td>
     </DataTable>
     <template v-else-if="data">
-      <DataTable v-model="chosen" v-slot="{ row: w }" class="list" :columns :rows="data.rows" row-key="id">
+      <DataTable v-model="chosenId" v-slot="{ row: w }" class="list" :columns :rows="data.rows" row-key="id">
         <td class="page-title">{{ w.priority }}</td>
         <td>
           <button>{{ vulnerabilityTitle(w) }}</button>
@@ -192,9 +203,9 @@ const columns = computed(() => [
       </DataTable>
       <Pager v-model="offset" :total="Math.min(data.total, 100 * pageSize)" :size="pageSize" />
     </template>
-    <ImportReport v-if="report" :file="report" @done="reload" @close="report = undefined" />
-    <template v-if="chosen" #side>
-      <VulnerabilityPanel :id="chosen" :key="chosen" @done="reload" @close="chosen = ''" />
+    <ImportReport v-if="importedFile" :file="importedFile" @done="reload" @close="importedFile = undefined" />
+    <template v-if="chosenId" #side>
+      <VulnerabilityPanel :id="chosenId" :key="chosenId" @done="reload" @close="chosenId = ''" />
     </template>
   </SplitView>
 </template>

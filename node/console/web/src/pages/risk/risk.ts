@@ -12,32 +12,44 @@ export const pageSize = 100
 
 /** Returns the text in the user's language, or the other if it is missing. */
 export const pickLocalized = (zh?: string, en?: string) => (i18n.global.locale.value === 'zh' ? zh || en : en || zh)
-export const vulnerabilityTitle = (w: Vulnerability) =>
-  (w.title === w.number && w.title_zh) || pickLocalized(w.title_zh, w.title)
+/** Returns the title in the user's language. If the English title is only the CVE or similar number, the Chinese one is preferred. */
+export function vulnerabilityTitle({ title, title_zh, number }: Vulnerability) {
+  if (title === number && title_zh) return title_zh
+  return pickLocalized(title_zh, title)
+}
 /** Converts a severity to a level from 1 (critical) to 4 (low or unknown). */
-export const vulnerabilityLevel = (w: Vulnerability) => ['critical', 'high', 'medium'].indexOf(w.severity) + 1 || 4
+export function vulnerabilityLevel({ severity }: Vulnerability) {
+  const index = ['critical', 'high', 'medium'].indexOf(severity)
+  return index < 0 ? 4 : index + 1
+}
 export function endpointOf({ host, port }: { host: string; port?: number }) {
   if (!port) return host
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 }
 export const assetKey = (a: Asset) => `${a.site}-${a.host}`
 
-/** The name of a site, unless it is this one. */
+/** Returns the name of a site, or false for the site that this console belongs to. */
 export const remoteSiteName = (site: string) => site !== tree.root?.site && nameOf(site)
 
-export const vulnerabilitiesLink = (a: Asset, weakness?: string) => ({
+/** Links to the vulnerabilities of an asset, and optionally selects one. "!" limits the scope to the site itself. */
+export const vulnerabilitiesLink = (a: Asset, vulnerabilityId?: string) => ({
   path: '/risk/weaknesses',
-  query: { scope: `${a.site}!`, host: a.host, weakness },
+  query: { scope: `${a.site}!`, host: a.host, weakness: vulnerabilityId },
 })
 
-/** Returns the colour for a score. Grey means healthy. */
-export const scoreTone = (score = 100) => (score < 50 ? 'critical' : score < 70 ? 'high' : 'low')
+/** Returns the colour for a score from 0 (worst) to 100. A healthy score gets 'low', which is grey. */
+export function scoreTone(score = 100) {
+  if (score < 50) return 'critical'
+  return score < 70 ? 'high' : 'low'
+}
 
 /** Returns the URL of a download, without empty parameters. */
 export function downloadUrl(path: string, query: Record<string, string | undefined>): string {
-  return `/api/v1${path}?${new URLSearchParams(Object.entries(query).filter((pair): pair is [string, string] => !!pair[1]))}`
+  const params = Object.entries(query).filter((pair): pair is [string, string] => !!pair[1])
+  return `/api/v1${path}?${new URLSearchParams(params)}`
 }
 
+/** Polls the security score and its breakdown for the sites that are selected in the URL. */
 export function usePosture() {
   const { scope } = useScope()
   return useLoad(

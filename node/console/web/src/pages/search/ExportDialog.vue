@@ -12,7 +12,10 @@ import { toast } from '../../toast'
 import { nameOf } from '../../tree'
 import { formatCount, formatNames } from '../../words/format'
 
-/** Exports all results as a file. A file cannot show which sites are missing, so the export is refused while any is. */
+/**
+ * Exports all results of a search as a file. The export is refused if a site did not answer, because the file could not
+ * show that its results are missing.
+ */
 const { search } = defineProps<{ search: SearchState }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
@@ -22,6 +25,7 @@ const formats = [
   { value: 'jsonl', label: 'JSON Lines' },
   { value: 'parquet', label: 'Parquet' },
 ] as const
+/** `clear` leaves personal data unmasked, and `why` is the reason for the export. */
 const options = reactive({ format: 'csv' as (typeof formats)[number]['value'], clear: false, why: '' })
 const missingSitesError = computed(() =>
   search.missing.length

@@ -13,18 +13,26 @@ import { fieldLabel } from '../../words/event-fields'
 import { valueLabel } from '../../words/event-values'
 import { toBeijingTime, formatTime } from '../../words/format'
 
-/** The result rows, with one of them open. A result computed by a pipe has the columns that the pipe produced. */
+/**
+ * The rows of a search result. One row at a time can be expanded to its details. If the query has pipes (processing
+ * stages after "|"), the table instead shows the columns that the pipes produced.
+ */
 const { search } = defineProps<{ search: SearchState }>()
 const emit = defineEmits<{ narrow: [condition: string] }>()
 const { t } = useI18n()
 const openRowId = useParam('row')
-const columns = useListParam('column')
-const computedColumns = computed(() => [...new Set(search.rows.flatMap((r) => Object.keys(r.fields)))])
+/** The fields that the user has added as columns. */
+const extraColumns = useListParam('column')
+const pipeColumns = computed(() => [...new Set(search.rows.flatMap((r) => Object.keys(r.fields)))])
 
 const toggleColumn = (name: string) =>
-  (columns.value = columns.value.includes(name) ? columns.value.filter((c) => c !== name) : [...columns.value, name])
-function target({ 'destination.ip': ip, 'destination.port': port, 'host.name': host }: Fields) {
-  return ip && port ? `${ip.includes(':') ? `[${ip}]` : ip}:${port}` : (ip ?? host)
+  (extraColumns.value = extraColumns.value.includes(name)
+    ? extraColumns.value.filter((c) => c !== name)
+    : [...extraColumns.value, name])
+function formatTarget({ 'destination.ip': ip, 'destination.port': port, 'host.name': host }: Fields) {
+  if (!ip || !port) return ip ?? host
+  const isIpv6 = ip.includes(':')
+  return isIpv6 ? `[${ip}]:${port}` : `${ip}:${port}`
 }
 /** Returns the first of `names` that a row has, formatted for display. */
 function firstOf(fields: Fields, ...names: string[]) {
@@ -48,12 +56,12 @@ useKeys([
   <table v-if="search.hasPipes" class="computed">
     <thead>
       <tr>
-        <th v-for="c in computedColumns" :key="c" :title="c">{{ fieldLabel(c) }}</th>
+        <th v-for="c in pipeColumns" :key="c" :title="c">{{ fieldLabel(c) }}</th>
       </tr>
     </thead>
     <tbody>
       <tr v-for="r in search.rows" :key="r.id">
-        <td v-for="c in computedColumns" :key="c">{{ firstOf(r.fields, c) }}</td>
+        <td v-for="c in pipeColumns" :key="c">{{ firstOf(r.fields, c) }}</td>
       </tr>
     </tbody>
   </table>
@@ -63,7 +71,7 @@ useKeys([
         <th v-for="c in ['time', 'site', 'kind', 'source', 'target', 'result']" :key="c" :class="c">
           {{ t(`search.head.${c}`) }}
         </th>
-        <th v-for="c in columns" :key="c">
+        <th v-for="c in extraColumns" :key="c">
           <button class="inline" :title="t('search.no_column', { name: fieldLabel(c) })" @click="toggleColumn(c)">
             <span class="clip">{{ fieldLabel(c) }}</span>
             <X class="icon" />
@@ -88,7 +96,7 @@ useKeys([
           <td class="clip">{{ nameOf(r.fields['fengsui.site'] ?? '') }}</td>
           <td class="clip second">{{ firstOf(r.fields, 'event.dataset', 'network.protocol', 'network.transport') }}</td>
           <td class="clip">{{ r.fields['source.ip'] }}</td>
-          <td class="clip">{{ target(r.fields) }}</td>
+          <td class="clip">{{ formatTarget(r.fields) }}</td>
           <td class="clip second">
             {{
               firstOf(
@@ -100,7 +108,7 @@ useKeys([
               )
             }}
           </td>
-          <td v-for="c in columns" :key="c" class="clip">{{ firstOf(r.fields, c) }}</td>
+          <td v-for="c in extraColumns" :key="c" class="clip">{{ firstOf(r.fields, c) }}</td>
           <td
             class="clip"
             :class="r.fields['url.original'] ? 'mono' : 'second'"
@@ -111,7 +119,7 @@ useKeys([
           </td>
         </tr>
         <tr v-if="openRowId === r.id" class="opened">
-          <td :colspan="7 + columns.length">
+          <td :colspan="7 + extraColumns.length">
             <RowDetails :row="r" :store="search.store" @narrow="emit('narrow', $event)" @column="toggleColumn" />
           </td>
         </tr>

@@ -18,7 +18,8 @@ const emit = defineEmits<{ narrow: [condition: string]; column: [field: string] 
 const { t } = useI18n()
 const { run, error } = useAction()
 const decryptedFields = shallowRef<Fields>()
-const why = ref<string>()
+/** The reason for revealing encrypted values. It is undefined while the dialog is closed. */
+const reason = ref<string>()
 
 const names = computed(() =>
   Object.keys(row.fields)
@@ -39,11 +40,11 @@ const condition = (name: string) => buildOneOfCondition(name, [row.fields[name]!
 async function unmask() {
   if (store === 'alerts') return
   const { events } = await unwrap(
-    client.POST('/api/v1/events/unmask', { body: { store, events: [row.id], why: why.value! } }),
+    client.POST('/api/v1/events/unmask', { body: { store, events: [row.id], why: reason.value! } }),
   )
   if (!events[0]) throw new Problem('not_found', t('search.gone'))
   decryptedFields.value = events[0]
-  why.value = undefined
+  reason.value = undefined
 }
 </script>
 
@@ -85,7 +86,7 @@ async function unmask() {
       <button
         v-else-if="hasEncryptedValues && hasRight('raw') && row.fields['fengsui.site'] === tree.root?.site"
         class="button small"
-        @click="why = ''"
+        @click="reason = ''"
       >
         <Eye class="icon" />
         {{ t('search.unmask') }}…
@@ -93,17 +94,17 @@ async function unmask() {
       <span v-else-if="hasEncryptedValues" class="note">{{ t('search.sealed') }}</span>
     </p>
     <ConfirmDialog
-      v-if="why !== undefined"
+      v-if="reason !== undefined"
       :title="t('search.unmask')"
       :consequences="[t('search.unmask_audited')]"
       :confirm-label="t('search.unmask')"
       :error="error"
       @confirmed="run(unmask)"
-      @cancel="why = undefined"
+      @cancel="reason = undefined"
     >
       <label class="labelled">
         {{ t('search.why') }}
-        <input v-model.trim="why" required maxlength="500" />
+        <input v-model.trim="reason" required maxlength="500" />
       </label>
     </ConfirmDialog>
   </div>

@@ -20,14 +20,22 @@ const { data: list, error: loadError, reload } = useLoad((o) => unwrap(client.GE
 const { run, error } = useAction()
 const draft = ref<{ name: string; shared: boolean }>()
 
-function addressOf(s: Saved) {
-  const spanMs = (s.span_ns ?? 0) / 1e6
-  const span = timeRanges.find((x) => parseSpanMs(x) === spanMs) ?? (spanMs ? `${Math.ceil(spanMs / 60_000)}m` : '366d')
-  const isThisSiteOnly = !s.scope || s.scope === 'site'
-  const namedScope = s.scope === 'subtree' ? undefined : s.scope
-  const scope = isThisSiteOnly ? `${tree.root?.site}!` : namedScope
-  return { path: '/search', query: { q: s.expr, in: s.store || 'alerts', span, scope } }
+/** Converts a saved time span to the `span` parameter. A span of 0 means all stored data, and becomes 366 days. */
+function spanParamOf(saved: Saved) {
+  const spanMs = (saved.span_ns ?? 0) / 1e6
+  const preset = timeRanges.find((range) => parseSpanMs(range) === spanMs)
+  if (preset) return preset
+  return spanMs ? `${Math.ceil(spanMs / 60_000)}m` : '366d'
 }
+/** Converts a saved scope (`site`, `subtree` or a site's code) to the `scope` parameter. */
+function scopeParamOf({ scope }: Saved) {
+  if (!scope || scope === 'site') return `${tree.root?.site}!` // "!" excludes the sites below
+  return scope === 'subtree' ? undefined : scope
+}
+const linkTo = (saved: Saved) => ({
+  path: '/search',
+  query: { q: saved.expr, in: saved.store || 'alerts', span: spanParamOf(saved), scope: scopeParamOf(saved) },
+})
 const storeSearch = (body: Saved) => unwrap(client.POST('/api/v1/searches', { body })).then(reload)
 
 async function save() {
@@ -46,7 +54,8 @@ async function save() {
 async function deleteSearch(s: Saved) {
   await unwrap(client.DELETE('/api/v1/searches/{id}', { params: { path: { id: s.id! } } }))
   await reload()
-  toast(t('search.saved.forgotten', { name: s.name }), () => storeSearch({ ...s, id: undefined }))
+  const undo = () => storeSearch({ ...s, id: undefined })
+  toast(t('search.saved.forgotten', { name: s.name }), undo)
 }
 </script>
 
@@ -59,7 +68,7 @@ async function deleteSearch(s: Saved) {
     </button>
     <hr v-if="list?.length" />
     <p v-for="s in list" :key="s.id">
-      <RouterLink class="plain clip name" :to="addressOf(s)" :title="s.expr">{{ s.name }}</RouterLink>
+      <RouterLink class="plain clip name" :to="linkTo(s)" :title="s.expr">{{ s.name }}</RouterLink>
       <span v-if="s.shared" class="tag">{{ t('search.saved.shared') }}</span>
       <button
         v-if="s.mine"

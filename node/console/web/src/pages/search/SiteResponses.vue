@@ -15,10 +15,11 @@ import { formatCount } from '../../words/format'
 type Answer = Schemas['SiteAnswer']
 
 /**
- * The sites that were queried, those that did not answer first. If there are many, counties are counted with their city. Clicking a name narrows the
- * search to it.
+ * Lists the sites that were queried. Those that did not answer come first. If there are many sites, counties are
+ * counted with their city. Clicking a name narrows the search to that site.
  */
 const { answers } = defineProps<{ answers: Answer[] }>()
+/** Whether to repeat the search when an offline site is back. */
 const follow = defineModel<boolean>('follow', { required: true })
 const { t } = useI18n()
 const route = useRoute()
@@ -26,6 +27,10 @@ const { site } = useScope()
 const linesShownMax = 7
 const showAll = ref(false)
 
+/**
+ * Builds the line of one site from its answers and those of the sites counted with it. The state is "well" if all
+ * answered in full, "behind" if the answers are incomplete, and "offline" if none answered.
+ */
 function lineOf(code: string, list: Answer[]) {
   const failed = list.filter((a) => a.status !== 'answered')
   const ownFailure = failed.find((a) => a.site === code)
@@ -36,8 +41,9 @@ function lineOf(code: string, list: Answer[]) {
   let note = took
   if (ownFailure) note = t(`search.status.${ownFailure.status}`)
   else if (failed.length) note = t('search.some', { n: list.length - failed.length, of: list.length })
+  // `from_copy` means that a copy of the site's alerts was searched instead of the site itself.
   const copied = list.some((a) => a.from_copy)
-  const to = { query: { ...route.query, scope: list.length > 1 ? code : `${code}!` } }
+  const to = { query: { ...route.query, scope: list.length > 1 ? code : `${code}!` } } // "!" excludes the sites below
   return {
     code,
     name: nameOf(code),
@@ -50,8 +56,11 @@ function lineOf(code: string, list: Answer[]) {
   }
 }
 const lines = computed(() => {
-  const groupCodeOf = (a: Answer) =>
-    (answers.length > linesShownMax && pathTo(a.site).find((s) => s.parent === site.value?.site)?.site) || a.site
+  function groupCodeOf(a: Answer) {
+    if (answers.length <= linesShownMax) return a.site
+    const directChild = pathTo(a.site).find((s) => s.parent === site.value?.site)
+    return directChild?.site || a.site
+  }
   return [...new Set(answers.map(groupCodeOf))].sort().map((code) =>
     lineOf(
       code,

@@ -7,22 +7,26 @@ import { serverTime } from '../../clock'
 import DropdownMenu from '../../parts/DropdownMenu.vue'
 import { formatAge, toBeijingTime, formatTime } from '../../words/format'
 
-/** The time range of a search: relative to now, or between two times in Beijing time. */
+/**
+ * The menu for the time range of a search. The range is either `span` back from now, such as "24h", or `from` to `to`.
+ * The user types those two in Beijing time.
+ */
 const span = defineModel<string>('span', { required: true })
 const from = defineModel<string>('from', { required: true })
 const to = defineModel<string>('to', { required: true })
 const { t } = useI18n()
+const minutePrecisionLength = 'YYYY-MM-DDTHH:mm'.length
 const typed = reactive({ from: '', to: '' })
 const label = computed(() => {
   if (from.value) return `${formatTime(from.value)} – ${to.value ? formatTime(to.value) : t('search.now')}`
-  return timeRanges.includes(span.value)
-    ? t(`search.span.${span.value}`)
-    : t('search.last', { time: formatAge(0, parseSpanMs(span.value)) })
+  if (timeRanges.includes(span.value)) return t(`search.span.${span.value}`)
+  // The age of time 0 at time n is the duration n.
+  return t('search.last', { time: formatAge(0, parseSpanMs(span.value)) })
 })
 
 function prefill() {
-  typed.from = toBeijingTime(from.value || serverTime() - parseSpanMs(span.value)).slice(0, 16)
-  typed.to = toBeijingTime(to.value || serverTime()).slice(0, 16)
+  typed.from = toBeijingTime(from.value || serverTime() - parseSpanMs(span.value)).slice(0, minutePrecisionLength)
+  typed.to = toBeijingTime(to.value || serverTime()).slice(0, minutePrecisionLength)
 }
 function chooseRelativeRange(length: string) {
   span.value = length

@@ -28,7 +28,7 @@ export function parseSpanMs(span: string): number {
   return Number(n) * { m: 60_000, h: 3_600_000, d: 86_400_000 }[unit]!
 }
 
-/** A round step, in milliseconds, that cuts a time into at most 100 bars. */
+/** Returns a round bar width, in milliseconds, that divides a time span into at most 100 histogram bars. */
 function stepOf(lengthMs: number) {
   const barsMax = 100
   const dayMs = 86_400_000
@@ -36,7 +36,10 @@ function stepOf(lengthMs: number) {
   return roundStepsMs.find((step) => lengthMs <= step * barsMax) ?? dayMs * Math.ceil(lengthMs / (dayMs * barsMax))
 }
 
-/** The node runs two queries of a user at a time, and needs a moment to notice that one was cancelled, so this retries. */
+/**
+ * Runs a query, and retries while the node is busy. The node runs only two queries per user at a time, and needs a
+ * moment to notice that one was cancelled.
+ */
 export async function runQuery(body: Request, o?: CallOptions, tries = 10): Promise<Result> {
   try {
     return await unwrap(client.POST('/api/v1/query', { ...o, body }))
@@ -57,6 +60,7 @@ export function useSearch() {
   const to = useParam('to')
   const facetFilters = useListParam('only') // field=value
 
+  /** Returns the values that are selected in the facet of a field. `choose` replaces them. */
   const chosen = (field: string) =>
     facetFilters.value.filter((x) => x.startsWith(`${field}=`)).map((x) => x.slice(field.length + 1))
   const choose = (field: string, values: string[]) =>
@@ -65,6 +69,7 @@ export function useSearch() {
       ...values.map((v) => `${field}=${v}`),
     ])
   const fields = computed(() => facetFields[store.value])
+  /** Returns the query text with the facet filters added, except the filter of `field`. */
   const exprWithout = (field?: string) =>
     addConditions(
       text.value,
@@ -109,9 +114,9 @@ export function useSearch() {
     const first = since - (since % step)
     const times = Array.from({ length: Math.ceil((until - first) / step) }, (_, i) => first + i * step)
     histogram.value = { step, bars: times.map((at) => ({ at, n: counts.get(at) ?? 0 })) }
-    for (const top of fields.value) {
-      const values = await runQuery({ ...body, expr: exprWithout(top), top, limit: 15 }, o)
-      facets.value[top] = (values.top ?? []).filter((v) => v.value)
+    for (const field of fields.value) {
+      const response = await runQuery({ ...body, expr: exprWithout(field), top: field, limit: 15 }, o)
+      facets.value[field] = (response.top ?? []).filter((v) => v.value)
     }
   }
   const load = useLoad(runSearch, {
@@ -120,6 +125,7 @@ export function useSearch() {
 
   const result = computed(() => pages.value[0])
   const rows = computed(() => pages.value.flatMap(toResultRows))
+  /** The sites that did not answer in full, each listed once. */
   const missing = computed(() => [
     ...new Map(
       pages.value
@@ -128,6 +134,7 @@ export function useSearch() {
         .map((s) => [s.site, s]),
     ).values(),
   ])
+  /** The cursor of the next page, if one may be loaded. */
   const next = computed(() => (rows.value.length < maxRows ? pages.value.at(-1)?.next : undefined))
   const paging = useAction()
   const loadMore = () =>
@@ -137,8 +144,10 @@ export function useSearch() {
       if (body === lastRequest.value) pages.value = [...pages.value, nextPage]
     })
 
-  // A site can be online shortly before it accepts queries, so check on every update of the tree, not only when the site's state changes.
+  /** Whether to repeat the search when an offline site is back. */
   const follow = ref(true)
+  // A site can be online shortly before it accepts queries. The check therefore runs on every update of the tree,
+  // which replaces `site`. A `foreign` site is a third-party platform.
   watch(site, () => {
     const isBackOnline = (s: Schemas['SiteAnswer']) =>
       s.status === 'offline' && siteOf(s.site)?.link === 'online' && !siteOf(s.site)?.foreign
@@ -146,10 +155,10 @@ export function useSearch() {
   })
 
   const error = computed(() => load.error.value || paging.error.value)
-  const address = { text, store, span, from, to, scope, ticked: facetFilters, chosen, choose }
+  const urlState = { text, store, span, from, to, scope, ticked: facetFilters, chosen, choose }
   return proxyRefs({
     ...load,
-    ...address,
+    ...urlState,
     error,
     expr,
     hasPipes,

@@ -13,24 +13,29 @@ import { toast } from '../../toast'
 import { translateServerText, translateValue } from '../../words/node'
 import { formatCount } from '../../words/format'
 
-/** The capture sources or the log inputs of this node, to add, change and remove. */
+/**
+ * Lists this node's collectors of one `kind`, and lets the user add, change and remove them. The kinds are packet
+ * capture "sources" and log "inputs". A collector whose `origin` is "file" comes from the configuration file and cannot
+ * be changed here. An "unused" collector is stored but does not run.
+ */
 const { kind, settings } = defineProps<{ kind: CollectorKind; settings: Schemas['Settings'] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
-const list = computed(() => settings[kind])
-const editing = ref<{ one?: Collected }>()
-const removing = ref('')
+const collectors = computed(() => settings[kind])
+/** Set while the form is open. It has no `collector` when a new one is being added. */
+const editing = ref<{ collector?: Collected }>()
+const nameToRemove = ref('')
 const previewedName = ref('')
 
 // A source or input that was just added shows its packets or lines immediately.
-watch(
-  list,
-  (now, before) =>
-    (previewedName.value = now.find((c) => !before.some((b) => b.name === c.name))?.name ?? previewedName.value),
-)
+watch(collectors, (current, previous) => {
+  const added = current.find((c) => !previous.some((p) => p.name === c.name))
+  if (added) previewedName.value = added.name
+})
 
-function describeOrigin({ name, settings: s }: Collected) {
+/** Describes where a collector reads from. Each type of input has its own setting for that. */
+function describeLocation({ name, settings: s }: Collected) {
   if (kind === 'sources') return [s.interface ?? s.pcap, s.filter].filter((text) => text && text !== name).join(' · ')
   const place = s.listen ?? s.paths ?? s.units ?? s.address ?? s.brokers ?? s.targets
   return [
@@ -41,17 +46,17 @@ function describeOrigin({ name, settings: s }: Collected) {
     .filter(Boolean)
     .join(' · ')
 }
-const editable = (c: Collected) => kind === 'sources' || String(c.settings.type) in inputTypes
+const isEditable = (c: Collected) => kind === 'sources' || String(c.settings.type) in inputTypes
 
 function close() {
   editing.value = undefined
-  removing.value = error.value = ''
+  nameToRemove.value = error.value = ''
   emit('changed')
 }
 const remove = () =>
   run(async () => {
     await unwrapSettingsChange(
-      client.DELETE(`/api/v1/settings/${kind}/{name}`, { params: { path: { name: removing.value } } }),
+      client.DELETE(`/api/v1/settings/${kind}/{name}`, { params: { path: { name: nameToRemove.value } } }),
     )
     toast(t('office.removed'))
     close()
@@ -60,10 +65,10 @@ const remove = () =>
 
 <template>
   <div class="collected" :class="kind">
-    <div v-for="c in list" :key="c.origin + c.name" class="one">
+    <div v-for="c in collectors" :key="c.origin + c.name" class="one">
       <div class="line">
         <b class="clip name">{{ c.name }}</b>
-        <span class="second clip where" :title="describeOrigin(c)">{{ describeOrigin(c) }}</span>
+        <span class="second clip where" :title="describeLocation(c)">{{ describeLocation(c) }}</span>
         <span :class="c.error ? 'bad' : 'second'">{{ translateValue('collect.state', c.state) }}</span>
         <span class="second number">{{ t(`collect.${kind}.count`, { n: formatCount(c.count) }) }}</span>
         <span class="inline tools">
@@ -79,10 +84,10 @@ const remove = () =>
             {{ t(`collect.${kind}.newest`) }}
           </button>
           <template v-if="c.origin !== 'file'">
-            <button v-if="editable(c)" class="button small" @click="editing = { one: c }">
+            <button v-if="isEditable(c)" class="button small" @click="editing = { collector: c }">
               {{ t('office.edit') }}
             </button>
-            <button class="button small" @click="removing = c.name">{{ t('office.remove') }}</button>
+            <button class="button small" @click="nameToRemove = c.name">{{ t('office.remove') }}</button>
           </template>
         </span>
       </div>
@@ -90,23 +95,23 @@ const remove = () =>
       <InputPreview v-if="previewedName === c.name && c.state !== 'unused'" :kind :name="c.name" />
     </div>
     <p>
-      <button class="button add" :class="{ main: !list.length }" @click="editing = {}">
+      <button class="button add" :class="{ main: !collectors.length }" @click="editing = {}">
         <Plus class="icon" aria-hidden="true" />
         {{ t(`collect.${kind}.add`) }}
       </button>
     </p>
-    <SourceForm v-if="editing && kind === 'sources'" :source="editing.one" @close="close" />
+    <SourceForm v-if="editing && kind === 'sources'" :source="editing.collector" @close="close" />
     <InputForm
       v-else-if="editing"
-      :input="editing.one"
+      :input="editing.collector"
       :directories="settings.log_directories"
-      :names="list.map((c) => c.name)"
+      :names="collectors.map((c) => c.name)"
       @close="close"
     />
     <ConfirmDialog
-      v-if="removing"
+      v-if="nameToRemove"
       danger
-      :title="t('collect.remove', { name: removing })"
+      :title="t('collect.remove', { name: nameToRemove })"
       :consequences="[t(`collect.${kind}.remove_then`), t('collect.remove_stays')]"
       :confirm-label="t('office.remove')"
       :error

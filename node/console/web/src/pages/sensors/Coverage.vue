@@ -13,16 +13,19 @@ import { nameOf } from '../../tree'
 type Probe = Schemas['ProbeState']
 type Area = Schemas['AreaCoverage']['area']
 
-/** Which probe watches which area: of this site, and of the regions below that have only probes. */
+/**
+ * Assigns probes (capture sources) to the network areas that they monitor. It covers this site, and those regions
+ * below it that have only probes.
+ */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/coverage', o)), { every: 5000 })
 const { run, busy, error: actionError } = useAction()
-/** Changes after each attempt, so that a checkbox is re-rendered after a refused change. */
-const attempts = ref(0)
+/** The key of the table. It changes after a refused change, so that the checkbox is rendered again in its old state. */
+const failedAttempts = ref(0)
 async function toggle(p: Probe, area: Area) {
   const areas = p.areas.includes(area) ? p.areas.filter((a) => a !== area) : [...p.areas, area]
-  if (!(await run(() => unwrap(client.PUT('/api/v1/coverage', { body: { probe: p.id, areas } })).then(reload))))
-    attempts.value++
+  const saved = await run(() => unwrap(client.PUT('/api/v1/coverage', { body: { probe: p.id, areas } })).then(reload))
+  if (!saved) failedAttempts.value++
 }
 const columns = computed(() => ['probe', 'state', 'areas'].map((h) => t(`coverage.column.${h}`)))
 const probesOf = (region: string) => data.value?.probes.filter((p) => p.region === region) ?? []
@@ -35,7 +38,7 @@ const probesOf = (region: string) => data.value?.probes.filter((p) => p.region =
     <DataTable
       v-if="probesOf(r.region).length"
       v-slot="{ row: p }"
-      :key="attempts"
+      :key="failedAttempts"
       :columns
       :rows="probesOf(r.region)"
       row-key="id"

@@ -10,13 +10,20 @@ import { toast } from '../../toast'
 import { tree } from '../../tree'
 import { formatBytes, formatTime, formatCount } from '../../words/format'
 
-/** Whether the packets behind alerts are kept. */
+/**
+ * Lets the user choose whether the packets behind alerts are kept. `evidence.origin` is "file" if the configuration
+ * file has fixed the setting, and "default" if no choice has been made yet.
+ */
 defineProps<{ evidence: Schemas['EvidenceSetting'] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
-const kept = computed(() => tree.status?.evidence)
-const set = (choice: string) =>
+/**
+ * The status of the packet store. `not_kept` counts the alerts whose packets could not be stored. `displaced` counts
+ * the files of open alerts or incidents that were deleted because the store was full.
+ */
+const storage = computed(() => tree.status?.evidence)
+const saveChoice = (choice: string) =>
   run(async () => {
     await unwrapSettingsChange(client.PUT('/api/v1/settings/evidence', { body: { keep: choice === 'on' } }))
     toast(t('office.saved'))
@@ -31,30 +38,30 @@ const set = (choice: string) =>
       <span class="tag" :title="t('collect.from_file_help')">{{ t('collect.from_file') }}</span>
     </p>
     <p v-else-if="evidence.origin === 'default'" class="inline">
-      <button class="button main" @click="set('on')">{{ t('collect.evidence.on') }}</button>
-      <button class="button" @click="set('off')">{{ t('collect.evidence.off') }}</button>
+      <button class="button main" @click="saveChoice('on')">{{ t('collect.evidence.on') }}</button>
+      <button class="button" @click="saveChoice('off')">{{ t('collect.evidence.off') }}</button>
     </p>
     <SegmentedControl
       v-else
       :model-value="evidence.keep ? 'on' : 'off'"
       :label="t('collect.evidence.title')"
       :options="['on', 'off'].map((value) => ({ value, label: t(`collect.evidence.${value}`) }))"
-      @update:model-value="set"
+      @update:model-value="saveChoice"
     />
-    <p v-if="kept?.oldest" class="note">
+    <p v-if="storage?.oldest" class="note">
       {{
         t('collect.evidence.reach', {
-          used: formatBytes(kept.bytes),
-          most: formatBytes(kept.bytes_max ?? 0),
-          oldest: formatTime(kept.oldest),
+          used: formatBytes(storage.bytes),
+          most: formatBytes(storage.bytes_max ?? 0),
+          oldest: formatTime(storage.oldest),
         })
       }}
     </p>
-    <p v-if="kept?.not_kept" class="note bad">
-      {{ t('collect.evidence.not_kept', { n: formatCount(kept.not_kept) }) }}
+    <p v-if="storage?.not_kept" class="note bad">
+      {{ t('collect.evidence.not_kept', { n: formatCount(storage.not_kept) }) }}
     </p>
-    <p v-if="kept?.displaced" class="note bad">
-      {{ t('collect.evidence.displaced', { n: formatCount(kept.displaced) }) }}
+    <p v-if="storage?.displaced" class="note bad">
+      {{ t('collect.evidence.displaced', { n: formatCount(storage.displaced) }) }}
     </p>
     <ErrorMessage :text="error" />
   </div>

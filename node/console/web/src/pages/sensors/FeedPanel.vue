@@ -14,7 +14,12 @@ import { hasRight } from '../../session'
 import { translateServerText } from '../../words/node'
 import { formatAge, formatTime, formatCount } from '../../words/format'
 
-/** One probe or sender: its recent input, how that was processed, and the work that the node sheds under load. */
+/**
+ * Shows one feed, which is a packet capture probe or a sender of logs. The chart has a bar for every `seconds` seconds.
+ *
+ * Each packet or log line counts as `read`, `unread` (kept, but in an unknown format) or `lost`. For a probe, the panel
+ * also lists the seven load levels. At each higher level, the node inspects less of the traffic.
+ */
 const { feed, seconds } = defineProps<{ feed: Schemas['Feed']; seconds: number }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()

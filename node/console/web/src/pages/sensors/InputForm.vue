@@ -8,11 +8,15 @@ import { toast } from '../../toast'
 import { translateValue } from '../../words/node'
 import OneTimeSecret from '../people/OneTimeSecret.vue'
 
-/** A log input. The form shows the keys that people usually set; others that the input has stay as they are. */
+/**
+ * Adds or edits a log input. The form shows the common settings, and keeps the input's other settings unchanged.
+ * `directories` lists where log files may be read, and `names` holds the input names that are already taken.
+ */
 const { input, directories, names } = defineProps<{ input?: Collected; directories: string[]; names: string[] }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
+/** The settings that are lists, which the form shows as one item on each line. `units` are systemd units. */
 const listKeys = ['paths', 'units']
 const asText = (settings: Record<string, unknown>) =>
   Object.fromEntries(
@@ -31,6 +35,7 @@ const token = ref(input ? '' : newToken())
 const fileContent = ref('')
 /** The setting that names a file whose content is typed into the form, for the input types that have one. */
 const fileKey = computed(() => ({ wef: 'clients', snmptrap: 'secrets_file' })[type.value])
+/** The default name: the first of syslog, syslog-2, syslog-3 and so on that is not taken. */
 const unusedName = computed(() =>
   Array.from({ length: 99 }, (_, i) => type.value + (i ? `-${i + 1}` : '')).find((name) => !names.includes(name)),
 )
@@ -45,7 +50,12 @@ const save = () =>
   run(async () => {
     const values: Record<string, unknown> = { ...form.value, name: form.value.name || input?.name || unusedName.value }
     for (const key of listKeys)
-      if (hasSetting(key)) values[key] = (form.value[key] ?? '').split('\n').flatMap((line) => line.trim() || [])
+      if (hasSetting(key))
+        values[key] = (form.value[key] ?? '')
+          .split('\n')
+          .map((line) => line.trim())
+          .filter(Boolean)
+    // Accept the full-width colon of a Chinese keyboard. A port without an address listens on all interfaces.
     if (hasSetting('listen')) values.listen = form.value.listen!.replace('：', ':').replace(/^:?(\d+)$/, '0.0.0.0:$1')
     if (hasSetting('tls') && !supportsTls.value) values.tls = false
     const files: Record<string, string> = {}

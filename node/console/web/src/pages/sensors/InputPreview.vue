@@ -7,16 +7,25 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { formatBytes, formatTime } from '../../words/format'
 
-/** The newest packets of a source or lines of an input: proof that the right traffic arrives. */
+/**
+ * Shows the newest packets of a capture source, or the newest lines of a log input, so that the user can check that the
+ * right traffic arrives.
+ */
 const { kind, name } = defineProps<{ kind: CollectorKind; name: string }>()
 const { t } = useI18n()
-const formatEndpoint = (ip = '', port = 0) => (port ? `${ip.includes(':') ? `[${ip}]` : ip}:${port}` : ip)
+function formatEndpoint(ip = '', port = 0) {
+  if (!port) return ip
+  const isIpv6 = ip.includes(':')
+  return isIpv6 ? `[${ip}]:${port}` : `${ip}:${port}`
+}
 
 async function loadRows(o: CallOptions) {
   const options = { ...o, params: { path: { name } } }
   if (!hasRight('alerts')) return
   if (kind === 'inputs') return unwrap(client.GET('/api/v1/settings/inputs/{name}/lines', options))
-  return (await unwrap(client.GET('/api/v1/settings/sources/{name}/packets', options))).map((p) => ({
+  const packets = await unwrap(client.GET('/api/v1/settings/sources/{name}/packets', options))
+  // A packet is given the shape of a log line, with its protocol in the sender's column.
+  return packets.map((p) => ({
     time: p.time,
     sender: p.protocol,
     text: [

@@ -9,7 +9,10 @@ import DataTable from '../../parts/DataTable.vue'
 import { toast } from '../../toast'
 import { formatCount } from '../../words/format'
 
-/** Chooses one of the machine's interfaces. How many packets each receives shows which is the mirror port. */
+/**
+ * A dialog that adds or edits a capture source on one of the machine's network interfaces. It shows the packet rate of
+ * each interface, so that the user can recognize the mirror port.
+ */
 const { source } = defineProps<{ source?: Collected }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()

@@ -11,7 +11,10 @@ import { hasRight } from '../../session'
 import { translateServerText } from '../../words/node'
 import { formatCount } from '../../words/format'
 
-/** Every class of data that the site holds. Each count links to its data. */
+/**
+ * Every class of data that the site holds, and where it is stored. Each count links to its data. `placement` says how
+ * the data is spread over the nodes, and `days` is how long it is kept.
+ */
 const { t } = useI18n()
 const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/stores', o)), { every: 60_000 })
 const pages: Record<string, string> = {
@@ -26,6 +29,12 @@ const pages: Record<string, string> = {
 function pageOf(c: Schemas['StoredClass']) {
   if (!hasRight('alerts') || (c.class === 'incidents' && !hasRight('cases'))) return undefined
   return c.query ? { path: '/search', query: { in: c.store, q: c.query, span: '24h' } } : pages[c.class]
+}
+/** Returns the words before a count that covers only the last day or only the open items. */
+function countPrefixOf(c: Schemas['StoredClass']) {
+  if (c.counted === 'all') return ''
+  const counted = c.class === 'vulnerabilities' ? 'unfixed' : c.counted
+  return t(`stores.counted.${counted}`) + ' '
 }
 const columns = computed(() => [
   ...['class', 'store', 'nodes'].map((h) => t(`stores.column.${h}`)),
@@ -51,11 +60,7 @@ const columns = computed(() => [
       <td class="number second">{{ c.days ? t('system.days', { n: c.days }) : '—' }}</td>
       <td class="number">
         <span class="note">
-          {{
-            c.counted === 'all'
-              ? ''
-              : t(`stores.counted.${c.class === 'vulnerabilities' ? 'unfixed' : c.counted}`) + ' '
-          }}
+          {{ countPrefixOf(c) }}
         </span>
         <OptionalLink :to="pageOf(c)">{{ formatCount(c.count) }}</OptionalLink>
       </td>

@@ -3,6 +3,7 @@ import { useLoad } from '../../load'
 import { hasRight } from '../../session'
 import { i18n } from '../../words'
 
+/** A configured collector: a source, which captures packets, or an input, which receives logs. */
 export type Collected = Schemas['Collected']
 export type CollectorKind = 'sources' | 'inputs'
 
@@ -10,7 +11,10 @@ export type CollectorKind = 'sources' | 'inputs'
 export const useCollectionSettings = () =>
   useLoad(async (o) => (hasRight('system') ? unwrap(client.GET('/api/v1/settings', o)) : undefined), { every: 3000 })
 
-/** The inputs that the console may set, with the keys that its form shows. The node keeps the others as they are. */
+/**
+ * The input types that the console can configure. Each has the settings that its form shows, with their defaults. The
+ * node leaves an input's other settings unchanged.
+ */
 export const inputTypes: Record<string, Record<string, string | boolean>> = {
   syslog: { listen: '0.0.0.0:514', protocol: 'udp', tls: false },
   file: { paths: '', start: 'end' },
@@ -24,6 +28,7 @@ export const inputTypes: Record<string, Record<string, string | boolean>> = {
   zeek: { paths: '', start: 'end' },
 }
 
+/** Patterns for the node's error texts, by their message key under `collect.cause`. */
 const causes = {
   no_right: /capturing (\S+): no right to capture/,
   no_interface: /capturing (\S+): no such interface/,

@@ -9,13 +9,17 @@ import { displayName, formatRoles } from '../people/people'
 import OneTimeSecret from '../people/OneTimeSecret.vue'
 import UserForm from '../people/UserForm.vue'
 
-/** The site's accounts, the drawbacks of one account for everything, and the tasks that no account may do yet. */
+/**
+ * The accounts step of the setup checklist. It lists the enabled accounts and lets the user add one. It warns if one
+ * account has both the system and the security role, if none has the security role, or if none may triage alerts.
+ */
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/users', o)))
 const users = computed(() => data.value?.filter((u) => !u.stopped) ?? [])
 const someUserHasRoles = (...roles: string[]) =>
   users.value.some((u) => roles.every((r) => u.roles.some((own) => own === r)))
+/** The roles that the form offers for a new account. */
 const roles = computed(() => [
   'system',
   ...(hasRight('roles') ? ['security', 'auditor'] : []),
@@ -26,9 +30,9 @@ const roles = computed(() => [
 const adding = ref(false)
 const newAccount = ref<Schemas['FirstPassword']>()
 
-function done(first?: Schemas['FirstPassword']) {
+function closeForm(created?: Schemas['FirstPassword']) {
   adding.value = false
-  newAccount.value = first ?? newAccount.value
+  newAccount.value = created ?? newAccount.value
   reload()
   emit('changed')
 }
@@ -63,7 +67,7 @@ function done(first?: Schemas['FirstPassword']) {
   <p>
     <button class="button" @click="adding = true">{{ t('setup.account.add') }}</button>
   </p>
-  <UserForm v-if="adding" :roles :groups="[]" @done="done" />
+  <UserForm v-if="adding" :roles :groups="[]" @done="closeForm" />
 </template>
 
 <style scoped>

@@ -10,7 +10,10 @@ import ChannelForm from '../dispatch/ChannelForm.vue'
 import EditDialog from '../dispatch/EditDialog.vue'
 import { dayOf, formatList, useContacts } from '../dispatch/dispatch'
 
-/** An alert reaches a person when there is a channel and a person is on duty. A site's only officer is on duty around the clock. */
+/**
+ * The setup step for notifications. An alert can reach a person only if there is a notification channel and a person is
+ * on duty. This step lets the user add a channel and go on duty.
+ */
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const {
@@ -24,20 +27,20 @@ const openDialog = ref<'channel' | 'duty'>()
 const enabledChannels = computed(() => channels.value?.filter((s) => !s.channel.off).map((s) => s.channel.id) ?? [])
 const ownContact = computed(() => contacts.value?.persons.find((p) => p.account === session.me?.name))
 
+/** Returns the message key for a missing roster. A user who cannot create one is told who can. */
 const noRosterKey = () => (hasRight('triage') ? 'setup.notification.no_roster' : 'setup.notification.others')
 
+/** Saves the user's contact details, and creates a roster in which the user is the duty officer around the clock. */
 async function takeDuty(person: Schemas['DirectoryPerson']) {
-  const { id } = await unwrap(
-    client.POST('/api/v1/directory/persons', {
-      body: { ...person, ...(ownContact.value && { id: ownContact.value.id, version: ownContact.value.version }) },
-    }),
-  )
+  // With an ID and a version, the request updates the user's existing contact instead of creating one.
+  const existing = ownContact.value && { id: ownContact.value.id, version: ownContact.value.version }
+  const { id } = await unwrap(client.POST('/api/v1/directory/persons', { body: { ...person, ...existing } }))
   const shifts = [
     { name: t('setup.notification.all_day'), start: '00:00', turns: [{ post: 'officer' as const, persons: [id!] }] },
   ]
   await unwrap(client.PUT('/api/v1/duty/roster', { body: { from: dayOf(serverTime()), shifts } }))
 }
-function done() {
+function reloadAll() {
   for (const reload of [reloadChannels, reloadDuty, reloadContacts]) reload()
   emit('changed')
 }
@@ -74,7 +77,7 @@ function done() {
   <ChannelForm
     v-if="openDialog === 'channel'"
     :channel="{ kind: 'sms' }"
-    @done="done"
+    @done="reloadAll"
     @close="openDialog = undefined"
   />
   <EditDialog
@@ -89,7 +92,7 @@ function done() {
       { name: 'mail', type: 'email' },
     ]"
     :save="takeDuty"
-    @done="done"
+    @done="reloadAll"
     @close="openDialog = undefined"
   />
 </template>

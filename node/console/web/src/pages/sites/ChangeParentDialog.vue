@@ -7,21 +7,31 @@ import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { toast } from '../../toast'
 import { allSites, nameOf, tierOf, tree, isUnreachable, type TreeSite } from '../../tree'
 
-/** Gives a site another parent or a backup parent. */
+/**
+ * The dialog that moves a site to another parent, or sets the backup parent that substitutes for an unreachable parent.
+ * `site.place` is the position that the site was ordered to take; `place.next` is the destination of a move in
+ * progress.
+ */
 const { site, verb } = defineProps<{ site: TreeSite; verb: 'move' | 'backup' }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
-const parent = site.place?.parent ?? site.parent
+const currentParent = site.place?.parent ?? site.parent
 const newParent = ref((verb === 'backup' && site.place?.backup) || '')
+/** Whether the site sends urgent data directly to the top site when no parent responds. */
 const direct = ref(verb === 'backup' && !!site.place?.direct)
-const textOf = (what: string) => t(`sites.${verb}.${what}`, { name: nameOf(site.site), parent: nameOf(parent ?? '') })
+const textOf = (key: string) =>
+  t(`sites.${verb}.${key}`, { name: nameOf(site.site), parent: nameOf(currentParent ?? '') })
 
+/**
+ * A parent must be reachable and of a higher tier, which has a smaller number. It cannot be a site that only monitors
+ * (`probe`), a third-party platform (`foreign`), or a site that accepts no children (`drained`).
+ */
 const canBeParent = (s: TreeSite) =>
   tierOf(s.site) < tierOf(site.site) && !isUnreachable(s) && !s.probe && !s.foreign && !s.place?.drained
 // The current parent is offered during a move; choosing it cancels the move.
 const parents = computed(() =>
-  allSites().filter((s) => canBeParent(s) && (s.site !== parent || (verb === 'move' && site.place?.next))),
+  allSites().filter((s) => canBeParent(s) && (s.site !== currentParent || (verb === 'move' && site.place?.next))),
 )
 
 async function sendOrder() {
@@ -51,7 +61,7 @@ async function sendOrder() {
         <option v-for="s in parents" :key="s.site" :value="s.site">{{ nameOf(s.site) }} {{ s.site }}</option>
       </select>
     </label>
-    <label v-if="verb === 'backup' && parent !== tree.root?.site" class="inline">
+    <label v-if="verb === 'backup' && currentParent !== tree.root?.site" class="inline">
       <input v-model="direct" type="checkbox" />
       {{ t('sites.direct') }}
     </label>

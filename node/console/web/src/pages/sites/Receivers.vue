@@ -10,11 +10,15 @@ import { formatCount } from '../../words/format'
 /** The systems of other departments to which this node forwards alerts and events. */
 defineProps<{ receivers: Schemas['ShareStatus'][] }>()
 const { t } = useI18n()
-const numbers = ['sent', 'left', 'refused', 'missed'] as const
+/**
+ * `left` counts the records that the receiver's filter excluded, `refused` those that it rejected, and `missed` those
+ * that were deleted before it could receive them.
+ */
+const countFields = ['sent', 'left', 'refused', 'missed'] as const
 const columns = computed(() => [
   t('receivers.name'),
   t('receivers.state'),
-  ...numbers.map((n) => ({ label: t(`receivers.${n}`), number: true })),
+  ...countFields.map((n) => ({ label: t(`receivers.${n}`), number: true })),
 ])
 </script>
 
@@ -28,7 +32,7 @@ const columns = computed(() => [
       <td :class="r.error ? 'bad' : 'second'" :title="translateServerText(r.error)">
         {{ translateServerText(r.error) || t('receivers.well') }}
       </td>
-      <td v-for="n in numbers" :key="n" class="number" :class="{ second: !r[n] }">{{ formatCount(r[n]) }}</td>
+      <td v-for="n in countFields" :key="n" class="number" :class="{ second: !r[n] }">{{ formatCount(r[n]) }}</td>
     </DataTable>
     <p v-else class="second">{{ t('receivers.none') }}</p>
   </ContentSection>

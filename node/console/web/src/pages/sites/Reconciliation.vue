@@ -10,23 +10,34 @@ import { reconciliationOf, nameOf, offlineSitesBelow, isUnreachable, type TreeSi
 import { translateValue } from '../../words/node'
 import { formatCount } from '../../words/format'
 
-/** The reconciliation of a site and all below it, by record class, in the order in which the classes are sent. */
+/**
+ * Shows whether the records of a site and all sites below it have been delivered. The four `countNames` satisfy
+ * produced = delivered + shed + pending, where shed records were dropped. The table has one row for each class of
+ * record, in the order in which the classes are sent.
+ */
 const { site } = defineProps<{ site: TreeSite }>()
 const { t } = useI18n()
 const reconciliation = computed(() => reconciliationOf(site))
 const sums = computed(() => totalCounts(reconciliation.value))
+/** Says where the records are delivered to, or how current the counts are. `link` is 'self' for this site. */
 const note = computed(() => {
   if (site.link === 'self' && site.parent) return t('books.to', { site: nameOf(site.parent) })
   if (isUnreachable(site)) return t('books.as_of')
   return t(offlineSitesBelow(site).length ? 'books.partly' : 'books.here')
 })
+/** Critical and high alerts are sent in the class 'alarm', and the others in 'alert'. */
 const severitiesByClass: Record<string, string[]> = { alarm: ['1', '2'], alert: ['3', '4'] }
 const alertsLinkOf = (name: string) =>
   severitiesByClass[name] && alertsLink({ scope: site.site, severity: severitiesByClass[name], span: '30d' })
 const columns = computed(() => [
   { label: t('books.order'), span: 2 },
-  ...countNames.map((term) => ({ label: t(`books.${term}`), number: true })),
+  ...countNames.map((name) => ({ label: t(`books.${name}`), number: true })),
 ])
+const deliveryStates = countNames.slice(1) // all but 'produced'
+function countClass(name: string, count: number) {
+  if (!count) return 'second'
+  return { warn: name === 'shed' || name === 'pending' }
+}
 </script>
 
 <template>
@@ -37,20 +48,20 @@ const columns = computed(() => [
         <span class="note">{{ note }}</span>
       </div>
       <p class="shares whole">
-        <i v-for="term in countNames.slice(1)" :key="term" :class="term" :style="{ flex: sums[term] }" />
+        <i v-for="name in deliveryStates" :key="name" :class="name" :style="{ flex: sums[name] }" />
       </p>
     </div>
-    <DataTable v-if="reconciliation.length" v-slot="{ row: b }" :columns :rows="reconciliation" row-key="class">
+    <DataTable v-if="reconciliation.length" v-slot="{ row: counts }" :columns :rows="reconciliation" row-key="class">
       <td>
-        <OptionalLink :to="alertsLinkOf(b.class)">{{ translateValue('class', b.class) }}</OptionalLink>
+        <OptionalLink :to="alertsLinkOf(counts.class)">{{ translateValue('class', counts.class) }}</OptionalLink>
       </td>
       <td class="wide">
         <p class="shares">
-          <i v-for="term in countNames.slice(1)" :key="term" :class="term" :style="{ flex: b[term] }" />
+          <i v-for="name in deliveryStates" :key="name" :class="name" :style="{ flex: counts[name] }" />
         </p>
       </td>
-      <td v-for="(term, i) in countNames" :key="term" class="number" :class="!b[term] ? 'second' : i > 1 && 'warn'">
-        {{ formatCount(b[term]) }}
+      <td v-for="name in countNames" :key="name" class="number" :class="countClass(name, counts[name])">
+        {{ formatCount(counts[name]) }}
       </td>
     </DataTable>
   </section>

@@ -9,47 +9,61 @@ import { disconnectedSince, allSites, nameOf, offlineSitesBelow, tree, isUnreach
 import { translateServerText } from '../../words/node'
 import { formatTime, formatCount } from '../../words/format'
 
-/** A site's nodes, its link to the parent, and the latest events at and below it. */
+/**
+ * Shows a site's nodes, its link to its parent, and the latest events at and below it. `register` lists the sites that
+ * have asked to join, each with the decision about it.
+ */
 const { site, register } = defineProps<{ site: TreeSite; register: Schemas['Site'][] }>()
 const emit = defineEmits<{ decide: [SiteDecision] }>()
 const { t } = useI18n()
 const isThisSite = computed(() => site.link === 'self')
 const removable = computed(() => isThisSite.value && hasRight('system') && site.nodes.length > 1)
 
+const msPerUnit = { h: 3_600_000, min: 60_000, s: 1000 }
+/** Formats the difference from the parent's clock in the largest unit that fits. `clock_off` means that it is too large. */
 function formatClockOffset(ms: number): string {
-  const [unit, size] = Object.entries({ h: 3_600_000, min: 60_000, s: 1000 }).find(
-    ([, size]) => Math.abs(ms) >= size,
-  ) ?? ['ms', 1]
+  const [unit, size] = Object.entries(msPerUnit).find(([, unitMs]) => Math.abs(ms) >= unitMs) ?? ['ms', 1]
   const text = `${(ms / size).toLocaleString('en', { signDisplay: 'exceptZero', maximumFractionDigits: 1 })} ${unit}`
   return site.clock_off ? t('sites.clock_off', { text }) : text
 }
 
+function nodeStateKey(node: Schemas['TopologyNode']) {
+  if (isUnreachable(site)) return 'sites.unseen'
+  return node.alive ? 'sites.alive' : 'sites.gone'
+}
+
+/** The facts about the link that have a value, as [name, text]. */
 const linkFacts = computed(() => {
   const parent = isThisSite.value ? tree.status?.parent : undefined
   const facts = {
     peer: [nameOf(site.parent ?? ''), parent?.addr].filter(Boolean).join(' '),
+    // A `foreign` site is a third-party platform. All other links use the Chinese SM ciphers.
     cipher: site.foreign ? 'HTTPS' : t('sites.line.sm'),
     offset: site.offset_ns !== undefined && formatClockOffset(site.offset_ns / 1e6),
     backlog: !site.foreign && formatCount(site.backlog ?? 0),
+    // The backup parent, and whether the site may report directly to a higher tier.
     backup: [nameOf(site.place?.backup ?? ''), site.place?.direct && t('sites.direct')].filter(Boolean).join(' · '),
-    key: site.key?.replace(/.{8}/g, '$& '),
+    key: site.key?.replace(/.{8}/g, '$& '), // the key's fingerprint, in groups of eight
+    // `trouble` says why the site has not moved to its new parent.
     error: site.trouble || (disconnectedSince.value && translateServerText(parent?.error)),
   }
   return Object.entries(facts).filter(([, text]) => text)
 })
 const recentEvents = computed(() => {
-  const changed = isUnreachable(site)
+  const sitesWithLinkEvent = isUnreachable(site)
     ? [site]
     : [...allSites(site).filter((s) => s.link === 'online'), ...offlineSitesBelow(site)]
-  const decided = register.filter((s) => s.state !== 'pending' && (isThisSite.value || s.site === site.site))
-  const all = [
-    ...changed.map((s) => ({ at: s.since, text: t(`sites.event.${s.link}`, { name: nameOf(s.site) }) })),
-    ...decided.map((s) => ({
-      at: s.decided,
-      text: `${t(`sites.event.${s.state}`, { name: s.name || s.site })} ${(s.state !== 'moved' && s.reason) || ''}`,
-    })),
-  ]
-  return all.sort((a, b) => Date.parse(b.at) - Date.parse(a.at)).slice(0, 8)
+  const linkEvents = sitesWithLinkEvent.map((s) => ({
+    at: s.since,
+    text: t(`sites.event.${s.link}`, { name: nameOf(s.site) }),
+  }))
+  const decidedSites = register.filter((s) => s.state !== 'pending' && (isThisSite.value || s.site === site.site))
+  const decisionEvents = decidedSites.map((s) => {
+    const decision = t(`sites.event.${s.state}`, { name: s.name || s.site })
+    const reason = s.state === 'moved' ? '' : (s.reason ?? '')
+    return { at: s.decided, text: `${decision} ${reason}` }
+  })
+  return [...linkEvents, ...decisionEvents].sort((a, b) => Date.parse(b.at) - Date.parse(a.at)).slice(0, 8)
 })
 </script>
 
@@ -67,7 +81,7 @@ const recentEvents = computed(() => {
       <span class="second clip">{{ n.addr }}</span>
       <span v-if="n.version !== site.version" class="tag">{{ n.version }}</span>
       <span :class="{ bad: !n.alive }">
-        {{ t(isUnreachable(site) ? 'sites.unseen' : n.alive ? 'sites.alive' : 'sites.gone') }}
+        {{ t(nodeStateKey(n)) }}
       </span>
       <button v-if="removable" class="link" @click="emit('decide', removeNodeDecision(site, n.name))">
         {{ t('sites.remove.verb') }}…

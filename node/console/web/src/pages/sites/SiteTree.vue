@@ -7,7 +7,10 @@ import { useKeys } from '../../keys'
 import SiteStatusBars from '../../parts/SiteStatusBars.vue'
 import { childrenOf, allSites, nameOf, pathTo, offlineSitesBelow, siteOf, stateOf, type TreeSite } from '../../tree'
 
-/** The tree as a list, sites with problems first. A large tree is expanded only along the path to the selected site. */
+/**
+ * The tree of sites as a list, sites with problems first. `chosen` is the code of the selected site. A large tree is
+ * expanded only along the path to that site.
+ */
 const { root, chosen } = defineProps<{ root: TreeSite; chosen: string }>()
 const { t } = useI18n()
 const router = useRouter()
@@ -15,24 +18,32 @@ const input = ref<HTMLInputElement>()
 const filter = ref('')
 const isLarge = computed(() => allSites(root).length > 20)
 
-const problemRank = (s: TreeSite) =>
-  ({ offline: 3, behind: 2, none: 0, well: Number(offlineSitesBelow(s).length > 0) })[stateOf(s)]
+/** Ranks a site: 3 if it is offline, 2 if it has a backlog, 1 if a site below it is offline, and otherwise 0. */
+function problemRank(s: TreeSite): number {
+  const state = stateOf(s)
+  if (state === 'offline') return 3
+  if (state === 'behind') return 2
+  return state === 'well' && offlineSitesBelow(s).length > 0 ? 1 : 0
+}
 const childrenWorstFirst = (s?: TreeSite) => childrenOf(s).sort((a, b) => problemRank(b) - problemRank(a))
-const visibleSubtree = (s: TreeSite): TreeSite[] => [
-  s,
-  ...(!isLarge.value || s === root || pathTo(chosen).includes(s) ? childrenWorstFirst(s).flatMap(visibleSubtree) : []),
-]
+const isExpanded = (s: TreeSite) => !isLarge.value || s === root || pathTo(chosen).includes(s)
+const visibleSubtree = (s: TreeSite): TreeSite[] =>
+  isExpanded(s) ? [s, ...childrenWorstFirst(s).flatMap(visibleSubtree)] : [s]
 const sites = computed(() =>
   filter.value ? allSites(root).filter((s) => `${s.site} ${s.name}`.includes(filter.value)) : visibleSubtree(root),
 )
 
 function noteOf(s: TreeSite): string {
-  if (s === root || !s.children.length) return linkProblemOf(s) || s.site
-  return (
-    linkProblemOf(s) ||
-    (problemRank(s) ? t('sites.silent', offlineSitesBelow(s).length) : t('sites.below', s.children.length))
-  )
+  const linkProblem = linkProblemOf(s)
+  if (linkProblem) return linkProblem
+  if (s === root || !s.children.length) return s.site
+  return problemRank(s) ? t('sites.silent', offlineSitesBelow(s).length) : t('sites.below', s.children.length)
 }
+function noteClassOf(s: TreeSite) {
+  if (s === root || problemRank(s) === 0) return ''
+  return stateOf(s) === 'behind' ? 'warn' : 'bad'
+}
+const siblingsOfChosen = () => childrenWorstFirst(siteOf(siteOf(chosen)?.parent ?? ''))
 function moveSelection(list: TreeSite[], by: number) {
   const next = list[list.findIndex((s) => s.site === chosen) + by]
   if (next) void router.push(`/sites/${next.site}`)
@@ -43,7 +54,7 @@ useKeys([
   {
     keys: ['[', ']'],
     labelKey: 'keys.sibling',
-    handler: (e) => moveSelection(childrenWorstFirst(siteOf(siteOf(chosen)?.parent ?? '')), e.key === ']' ? 1 : -1),
+    handler: (e) => moveSelection(siblingsOfChosen(), e.key === ']' ? 1 : -1),
   },
   { keys: ['/'], labelKey: 'keys.filter', handler: () => input.value?.select(), when: () => isLarge.value },
 ])
@@ -72,7 +83,7 @@ useKeys([
       <component :is="s === root ? 'b' : 'span'" class="clip" :class="{ bad: s.link === 'offline' }">
         {{ nameOf(s.site) }}
       </component>
-      <span class="note" :class="s !== root && problemRank(s) > 0 && (stateOf(s) === 'behind' ? 'warn' : 'bad')">
+      <span class="note" :class="noteClassOf(s)">
         {{ noteOf(s) }}
       </span>
     </RouterLink>

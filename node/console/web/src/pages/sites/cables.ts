@@ -1,6 +1,9 @@
 import type { Schemas } from '../../api/client'
 
-/** The connection from a mirror port to its capture source. */
+/**
+ * A line in a site's diagram, from a switch's mirror port to the node or site that captures its traffic. `from` and
+ * `to` are the labels of its ends.
+ */
 export interface Cable {
   from: string
   to: string
@@ -8,26 +11,31 @@ export interface Cable {
 }
 
 /**
- * Returns the cables of a site. This site knows each of its own. A site below reports how many are capturing, and the first that is dead. Nothing is
- * known of an unreachable site, so none of its cables is drawn as working.
+ * Returns the cables of a site.
+ *
+ * For this site (`link` is "self"), there is one cable for each of its `probes`. A site below reports only how many
+ * sources are capturing, and the first source that gets no traffic. Its other sources are drawn as one cable. If its
+ * report is `stale` because the site is unreachable, all its cables are drawn as offline.
  */
-export function cablesOf(site: Schemas['TopologySite'], own: Schemas['ProbeState'][] = []): Cable[] {
-  if (site.link === 'self')
-    return own.map((p) =>
+export function cablesOf(site: Schemas['TopologySite'], probes: Schemas['ProbeState'][] = []): Cable[] {
+  if (site.link === 'self') {
+    // A probe without a node is a separate probe site.
+    return probes.map((p) =>
       p.node ? { from: p.name, to: p.node, state: p.state } : { from: '', to: p.name, state: p.state },
     )
+  }
   const { captures, problems, stale } = site.health
-  const dead = problems.filter((p) => p.id === 'no_traffic' && p.level === 'blind')
-  const cables: Cable[] = dead.map((p) => ({
+  const silentSources = problems.filter((p) => p.id === 'no_traffic' && p.level === 'blind')
+  const cables: Cable[] = silentSources.map((p) => ({
     from: p.detail ?? '',
     to: p.node ?? site.name,
     state: stale ? 'offline' : 'silent',
   }))
-  // A site reports only its first dead cable, so the state of the others is unknown once there is one.
-  const stateOfOthers = dead.length ? 'unknown' : 'up'
-  if (captures > dead.length)
+  // A site reports only its first silent source, so the state of the others is unknown once there is one.
+  const stateOfOthers = silentSources.length ? 'unknown' : 'up'
+  if (captures > silentSources.length)
     cables.push({
-      from: `× ${captures - dead.length}`,
+      from: `× ${captures - silentSources.length}`,
       to: site.name,
       state: stale ? 'offline' : stateOfOthers,
     })

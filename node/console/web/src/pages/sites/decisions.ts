@@ -53,6 +53,10 @@ export const removeNodeDecision = (s: TreeSite, node: string): SiteDecision => (
     unwrap(client.DELETE('/api/v1/nodes/{node}', { params: { path: { node }, query: { reason } } })),
 })
 
+/**
+ * Resumes a halted stream, which carries one class of records from one origin site. `disputed` is the number of the
+ * record at which the origin's signed history differs from the copy here. The API calls the stream's ID `lane`.
+ */
 export const resumeStreamDecision = (stream: Schemas['Balance']): SiteDecision => ({
   kind: 'resume',
   name: `${nameOf(stream.origin)} · ${translateValue('class', stream.class)}`,

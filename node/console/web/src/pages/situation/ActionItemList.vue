@@ -11,14 +11,20 @@ import Meter from '../../parts/Meter.vue'
 import { unclaimedGroups } from '../../polling'
 import { formatAge } from '../../words/format'
 
-/** The five most urgent items that need a person, and a count of the rest. Without `showActions` there are no buttons. */
+/**
+ * Lists the five most urgent items that need a person (`needs`), and counts the rest. Each item shows its deadline
+ * (`clock`) or how long it has waited. Without `showActions` there are no buttons.
+ */
 const { needs } = defineProps<{ needs: ActionItem[]; showActions?: boolean }>()
 const { t } = useI18n()
-const all = ref(false)
-const shown = computed(() => (all.value ? needs : needs.slice(0, 5)))
+const showsAll = ref(false)
+const shown = computed(() => (showsAll.value ? needs : needs.slice(0, 5)))
+
+/** The list is known to be empty only after the unclaimed alert groups have loaded. */
+const isLoaded = computed(() => !!unclaimedGroups.value)
 
 /** Formats the wait as a running clock (4:12) for ten minutes, and as a duration after that. */
-function waited(since: string): string {
+function formatWait(since: string): string {
   const s = Math.max(0, Math.round((now.value - Date.parse(since)) / 1000))
   return s < 600 ? `${Math.floor(s / 60)}:${String(s % 60).padStart(2, '0')}` : formatAge(since, now.value)
 }
@@ -27,42 +33,42 @@ function waited(since: string): string {
 <template>
   <div class="needs">
     <ul v-if="needs.length">
-      <li v-for="(n, i) in shown" :key="n.key">
+      <li v-for="(item, i) in shown" :key="item.key">
         <p>
-          <b class="lead" :class="{ bad: n.urgent }">
-            <Deadline v-if="n.clock" v-bind="n.clock" small bare />
-            <template v-else-if="n.since">{{ waited(n.since) }}</template>
+          <b class="lead" :class="{ bad: item.urgent }">
+            <Deadline v-if="item.clock" v-bind="item.clock" small bare />
+            <template v-else-if="item.since">{{ formatWait(item.since) }}</template>
             <TriangleAlert v-else class="icon" aria-hidden="true" />
           </b>
-          <span class="note">{{ n.state }}</span>
+          <span class="note">{{ item.state }}</span>
         </p>
         <p>
-          <b :id="`need-${i}`" :class="{ clip: n.clock }" :title="n.title">{{ n.title }}</b>
-          <span class="note second clip" :title="n.help">{{ n.help }}</span>
+          <b :id="`need-${i}`" :class="{ clip: item.clock }" :title="item.title">{{ item.title }}</b>
+          <span class="note second clip" :title="item.help">{{ item.help }}</span>
           <Meter
-            v-if="n.clock?.due"
-            :fraction="deadlineStatus(n.clock, now).part"
-            :tone="n.urgent ? 'critical' : 'low'"
+            v-if="item.clock?.due"
+            :fraction="deadlineStatus(item.clock, now).part"
+            :tone="item.urgent ? 'critical' : 'low'"
           />
         </p>
         <RouterLink
-          v-if="showActions && n.to"
+          v-if="showActions && item.to"
           class="button small"
-          :class="{ main: !i }"
-          :to="n.to"
+          :class="{ main: i === 0 }"
+          :to="item.to"
           :aria-describedby="`need-${i}`"
         >
-          {{ n.verb ?? t('needs.look') }}
+          {{ item.verb ?? t('needs.look') }}
         </RouterLink>
       </li>
     </ul>
-    <EmptyState v-else-if="unclaimedGroups" :title="t('needs.none')" :help="t('needs.none_help')" />
+    <EmptyState v-else-if="isLoaded" :title="t('needs.none')" :help="t('needs.none_help')" />
     <component
       :is="showActions ? 'button' : 'p'"
       v-if="shown.length < needs.length"
       class="more"
       :class="{ link: showActions }"
-      @click="all = true"
+      @click="showsAll = true"
     >
       {{ t('word.more', { n: needs.length - shown.length }) }}
     </component>

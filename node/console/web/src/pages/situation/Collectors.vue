@@ -8,10 +8,13 @@ import SiteStatusBars from '../../parts/SiteStatusBars.vue'
 
 type Feed = Schemas['Feed']
 
-/** This node's sensors by kind, in a table aligned below the zones of the diagram in the slot. Sensors without a zone are listed beside their kind. */
+/**
+ * A table of this node's sensors (feeds, in the API), with a row for each kind. Its columns line up with the network
+ * zones of the diagram in the slot. The first column holds the name of the kind and the sensors without a zone.
+ */
 const { sensors, zones } = defineProps<{ sensors: Schemas['Feeds']; zones: Place[] }>()
 const { t } = useI18n()
-const states = {
+const barStateByFeedState = {
   well: 'well',
   done: 'well',
   losing: 'behind',
@@ -21,21 +24,29 @@ const states = {
 } as const
 const kindOf = (f: Feed) => (f.kind === 'capture' || f.kind === 'agent' ? f.kind : 'logs')
 
-function cell(kind: string, zone: string) {
-  const all = sensors.feeds
+const maxBarsPerCell = 8
+
+/** Returns the number of sensors in a cell, and status bars for the first few, with the unhealthy ones first. */
+function buildCell(kind: string, zone: string) {
+  const bars = sensors.feeds
     .filter((f) => kindOf(f) === kind && (f.zone ?? '') === zone)
-    .map((f) => ({ code: f.id, name: feedName(f), state: states[f.state] }))
+    .map((f) => ({ code: f.id, name: feedName(f), state: barStateByFeedState[f.state] }))
   return {
-    n: all.length,
-    roll: all.sort((a, b) => Number(a.state === 'well') - Number(b.state === 'well')).slice(0, 8),
+    count: bars.length,
+    bars: bars.sort((a, b) => Number(a.state === 'well') - Number(b.state === 'well')).slice(0, maxBarsPerCell),
   }
 }
 const rows = computed(() =>
   ['capture', 'logs', 'agent'].map((kind) => ({
     kind,
-    cells: ['', ...zones.map((z) => z.key)].map((zone) => cell(kind, zone)),
+    cells: ['', ...zones.map((z) => z.key)].map((zone) => buildCell(kind, zone)),
   })),
 )
+
+function cellLabel(kind: string, column: number, sensorCount: number) {
+  if (column === 0) return t(`situation.sensors.${kind}`)
+  return sensorCount ? '' : '—'
+}
 </script>
 
 <template>
@@ -50,10 +61,10 @@ const rows = computed(() =>
             class="second clip"
             :title="zones[i - 1]?.name ?? t('sensors.no_zone')"
           >
-            {{ !i ? t(`situation.sensors.${r.kind}`) : c.n ? '' : '—' }}
-            <RouterLink v-if="c.n" class="plain inline" to="/sensors">
-              <SiteStatusBars :sites="c.roll" />
-              {{ c.n }}
+            {{ cellLabel(r.kind, i, c.count) }}
+            <RouterLink v-if="c.count" class="plain inline" to="/sensors">
+              <SiteStatusBars :sites="c.bars" />
+              {{ c.count }}
             </RouterLink>
           </td>
         </tr>

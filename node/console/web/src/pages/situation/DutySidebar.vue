@@ -20,37 +20,57 @@ import { reconciliationOf, nameOf, offlineSitesBelow, isUnreachable, type TreeSi
 import { categoryLabel, translateValue } from '../../words/node'
 import { formatTime, formatCount } from '../../words/format'
 
-/** The right column of the duty view: required actions, then the reconciliation, then a breakdown of the alerts. */
+/**
+ * The right column of the duty officer's view: required actions, then the reconciliation, then a breakdown of the
+ * alerts.
+ *
+ * In `situation`, `needs` lists the required actions, `own` is true if the selected site is this site, and `cut` is set
+ * while this site has lost the link to its parent.
+ */
 const { situation, site, stats } = defineProps<{ situation: Situation; site: TreeSite; stats: AlertStats }>()
 const { t } = useI18n()
+/**
+ * For each class of record, how many were produced, delivered, dropped and are still pending. Its messages and CSS
+ * class are named `books`.
+ */
 const reconciliation = computed(() => reconciliationOf(site))
-const queued = computed(() => reconciliation.value.filter((b) => b.pending))
+const queuedClasses = computed(() => reconciliation.value.filter((b) => b.pending))
 const reconciliationNote = computed(() => {
   if (situation.own && site.parent) return t('books.to', { site: nameOf(site.parent) })
   return t(isUnreachable(site) || offlineSitesBelow(site).length ? 'books.partly' : 'books.here')
 })
 
 const { data: posture } = usePosture()
-const { covers } = useScope()
+const { covers: isInScope } = useScope()
+/** The four soonest deadlines (clocks) of tickets in the selected scope. */
 const ticketDeadlines = computed(() =>
-  openClocks.value.filter((d) => d.case.kind === 'ticket' && covers(d.case.site)).slice(0, 4),
+  openClocks.value.filter((d) => d.case.kind === 'ticket' && isInScope(d.case.site)).slice(0, 4),
 )
 
-const aspects = ['kinds', 'attackers', 'victims'] as const
-const aspect = useEnumParam('most', aspects)
-const options = computed(() =>
-  aspects.slice(0, hasRight('alerts') ? 3 : 1).map((value) => ({ value, label: t(`situation.${value}`) })),
-)
-const topValues = computed(() =>
-  stats[aspect.value].slice(0, 5).map(({ value, count: n }) => ({
+/** Alerts can be ranked by category ("kinds"), by attacker or by victim. Addresses need the right to see alerts. */
+const rankings = ['kinds', 'attackers', 'victims'] as const
+const ranking = useEnumParam('most', rankings)
+const options = computed(() => {
+  const permitted = rankings.filter((name) => name === 'kinds' || hasRight('alerts'))
+  return permitted.map((value) => ({ value, label: t(`situation.${value}`) }))
+})
+const topValues = computed(() => {
+  const filterParam = ranking.value === 'kinds' ? 'kind' : 'q'
+  return stats[ranking.value].slice(0, 5).map(({ value, count }) => ({
     label: categoryLabel(value),
-    n,
-    to: alertsLink({ [aspect.value === 'kinds' ? 'kind' : 'q']: value, from: stats.since }),
-  })),
-)
-const policies = computed(() =>
+    n: count,
+    to: alertsLink({ [filterParam]: value, from: stats.since }),
+  }))
+})
+/** `stats.rough` means that the ranked counts are only lower bounds. */
+const rankingNote = computed(() => t(stats.rough ? 'situation.rough' : 'search.span.1h'))
+const newestPolicies = computed(() =>
   [...(situation.policies ?? [])].sort((a, b) => Date.parse(b.created) - Date.parse(a.created)).slice(0, 3),
 )
+const showsPolicies = computed(() => {
+  const hasRoom = !situation.cut && situation.needs.length < 4
+  return situation.own && hasRoom && newestPolicies.value.length > 0
+})
 </script>
 
 <template>
@@ -65,8 +85,8 @@ const policies = computed(() =>
         <ReconciliationTotals :totals="totalCounts(reconciliation)" />
       </RouterLink>
     </SideSection>
-    <SideSection v-if="situation.cut && queued.length" :title="t('situation.queue')">
-      <RouterLink v-for="(b, i) in queued" :key="b.class" class="plain line" to="/sites">
+    <SideSection v-if="situation.cut && queuedClasses.length" :title="t('situation.queue')">
+      <RouterLink v-for="(b, i) in queuedClasses" :key="b.class" class="plain line" to="/sites">
         <span class="note">{{ i + 1 }}</span>
         <span>{{ translateValue('class', b.class) }}</span>
         <b>{{ formatCount(b.pending) }}</b>
@@ -83,30 +103,27 @@ const policies = computed(() =>
         <RouterLink to="/tickets">{{ t('word.all') }}</RouterLink>
       </template>
       <RouterLink
-        v-for="{ case: c, clock: k } in ticketDeadlines"
-        :key="c.number + k.id"
+        v-for="{ case: ticket, clock } in ticketDeadlines"
+        :key="ticket.number + clock.id"
         class="plain line"
-        :to="casePath(c)"
+        :to="casePath(ticket)"
       >
-        <span>{{ c.unit?.name }}</span>
-        <span class="clip second">{{ c.title }}</span>
-        <Deadline v-bind="deadlineTimesOf(k)" small />
+        <span>{{ ticket.unit?.name }}</span>
+        <span class="clip second">{{ ticket.title }}</span>
+        <Deadline v-bind="deadlineTimesOf(clock)" small />
       </RouterLink>
     </SideSection>
     <SideSection :title="t('situation.levels')" :note="t('search.span.24h')">
       <AlertsByLevel :stats="stats" />
     </SideSection>
-    <SideSection :note="t(stats.rough ? 'situation.rough' : 'search.span.1h')">
-      <template #title><SegmentedControl v-model="aspect" :options="options" :label="t('situation.most')" /></template>
+    <SideSection :note="rankingNote">
+      <template #title><SegmentedControl v-model="ranking" :options="options" :label="t('situation.most')" /></template>
       <RankedBars class="most" :lines="topValues" />
       <p v-if="!topValues.length" class="note">{{ t('situation.quiet') }}</p>
     </SideSection>
-    <SideSection
-      v-if="situation.own && !situation.cut && situation.needs.length < 4 && policies.length"
-      :title="t('situation.policies')"
-    >
+    <SideSection v-if="showsPolicies" :title="t('situation.policies')">
       <RouterLink
-        v-for="p in policies"
+        v-for="p in newestPolicies"
         :key="p.issuer + p.kind + p.name"
         class="plain line"
         :to="`/policies/${p.kind}/${encodeURIComponent(p.name)}`"

@@ -25,13 +25,26 @@ import { hasRight } from '../../session'
 import { tree, type TreeSite } from '../../tree'
 import { formatCount } from '../../words/format'
 
-/** The home view for duty officers, the same at every tier. Items that need a person come before the general situation. */
+/**
+ * The home view for duty officers: a summary, a map or diagram of the sites, the latest alerts, and a sidebar with the
+ * items that need attention.
+ *
+ * The terse members of `situation`:
+ * - `zoned`: the view shows the site's network zones instead of the sites below it.
+ * - `places`: those zones or sites.
+ * - `cut`: when this site lost the link to its parent.
+ * - `land`: the map of the site's area, if there is one.
+ * - `pulses`: the animations that run along the diagram's links.
+ * - `hour`: the number of alerts in the last hour.
+ * - `limits`: a note on the data that the numbers omit.
+ * - `median`: the median delivery time of the latest alerts.
+ */
 const { situation, site } = defineProps<{ situation: Situation; site: TreeSite; stats: AlertStats }>()
 const { t } = useI18n()
-const table = useParam('table')
+const showsTable = useParam('table')
 const shownMap = computed(() => !situation.zoned && !situation.cut && situation.land)
 
-// Rows never move while the user is about to click one.
+// The list of latest alerts is frozen while it is paused, hovered or focused, so that no row moves before a click.
 const paused = ref(false)
 const hovered = ref(false)
 const focused = ref(false)
@@ -77,8 +90,8 @@ useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (paused.value = !p
           <slot />
         </div>
       </div>
-      <div class="scene" :class="{ mapped: shownMap && !table }">
-        <div v-if="table" class="listed"><PlaceTable :places="situation.places" /></div>
+      <div class="scene" :class="{ mapped: shownMap && !showsTable }">
+        <div v-if="showsTable" class="listed"><PlaceTable :places="situation.places" /></div>
         <LandMap
           v-else-if="shownMap"
           :land="shownMap"
@@ -101,7 +114,7 @@ useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (paused.value = !p
           :status="tree.status"
           :health="situation.health"
         />
-        <HourlyAlerts v-else class="hours" :class="{ beside: table }" :stats="stats" :height="56" />
+        <HourlyAlerts v-else class="hours" :class="{ beside: showsTable }" :stats="stats" :height="56" />
       </div>
       <section v-if="hasRight('alerts')" class="live">
         <div class="inline">

@@ -13,7 +13,13 @@ import { formatCount } from '../../words/format'
 
 type Point = { x: number; y: number }
 
-/** The map of a site with its children at their locations. Each place is a link, and an area without a site stays empty. */
+/**
+ * The map of a site, with its children at their locations.
+ *
+ * `land` holds the outlines of the areas, and `land.review` is the map's official review number (审图号). `places` are the
+ * child sites: each is a link, and its `load` is its number of alerts in the last hour. An area without a site stays
+ * empty.
+ */
 const { land, places } = defineProps<{
   land: Land
   site: TreeSite
@@ -33,16 +39,23 @@ const areas = computed(() => land.places.map((area) => ({ ...area, place: places
 const unmapped = computed(() => places.filter((p) => !land.places.some((area) => area.code === p.key)))
 const maxLoad = computed(() => Math.max(1, ...places.map((p) => p.load)))
 /** An offline area is hatched. Shade 1 is for an area without a site, and shades 2 to 5 show the load. */
-const fill = (p?: Place) =>
-  p?.state === 'offline' ? 'url(#unknown)' : `var(--land${p ? 2 + Math.round((3 * p.load) / maxLoad.value) : 1})`
+function fill(p?: Place) {
+  if (p?.state === 'offline') return 'url(#unknown)'
+  const shade = p ? 2 + Math.round((3 * p.load) / maxLoad.value) : 1
+  return `var(--land${shade})`
+}
 
-// The site itself is drawn slightly above its first city, where there is space for its name.
+// The hub is the site itself. It is drawn slightly above its first city, where there is space for its name.
 const hub = computed(() => ({ x: land.places[0]!.x - 56, y: land.places[0]!.y - 48 }))
 const toPixels = (p: Point) => ({ x: p.x * scale.value, y: p.y * scale.value })
 const positionStyle = (p: Point) => ({ left: `${p.x}px`, top: `${p.y}px` })
 const curveToHub = (p: Point) =>
   `M${p.x} ${p.y}Q${(p.x + hub.value.x) / 2} ${(p.y + hub.value.y) / 2 - Math.abs(p.x - hub.value.x) / 7} ${hub.value.x} ${hub.value.y}`
 
+/**
+ * The marker of each child site, in pixels. `w` and `h` are the size of its label, `r` is its radius, `d` is its curve
+ * to the hub, and `labelOffset` is the label's position relative to the marker.
+ */
 const marks = computed(() => {
   const list = areas.value.flatMap(({ place, ...area }) => {
     if (!place) return []
@@ -56,8 +69,12 @@ const marks = computed(() => {
     return [{ ...place, ...toPixels(area), ...size, text, d: curveToHub(area) }]
   })
   const { x, y } = toPixels(hub.value)
-  const labelBoxes = placeLabels(list, { x: x - 22, y: y - 34, w: 44, h: 48 })
-  return list.map((mark, i) => ({ ...mark, beside: { x: labelBoxes[i]!.x - mark.x, y: labelBoxes[i]!.y - mark.y } }))
+  const hubBox = { x: x - 22, y: y - 34, w: 44, h: 48 }
+  const labelBoxes = placeLabels(list, hubBox)
+  return list.map((mark, i) => ({
+    ...mark,
+    labelOffset: { x: labelBoxes[i]!.x - mark.x, y: labelBoxes[i]!.y - mark.y },
+  }))
 })
 </script>
 
@@ -92,7 +109,11 @@ const marks = computed(() => {
         :style="positionStyle(m)"
       >
         <PlaceMarker class="sign" :state="m.state" :critical="m.critical" :size="9" />
-        <span class="name" :class="{ bad: m.state === 'offline', grave: m.critical }" :style="positionStyle(m.beside)">
+        <span
+          class="name"
+          :class="{ bad: m.state === 'offline', grave: m.critical }"
+          :style="positionStyle(m.labelOffset)"
+        >
           {{ m.text }}
           <br />
           {{ m.linkProblem }}

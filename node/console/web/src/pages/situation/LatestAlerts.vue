@@ -10,16 +10,25 @@ import { disconnectedSince, pathTo, placeOf, tree } from '../../tree'
 import { formatTime, formatCount, formatLatency, alertTitle } from '../../words/format'
 import { entityOf } from '../../words/node'
 
-/** The newest alerts, each with its delivery progress up the tree. `discreet` hides the victims. */
+/**
+ * The newest alerts, each with its delivery progress up the tree of sites. With `zoned`, a row shows the alert's
+ * network zone instead of its site. `discreet` hides the victims.
+ */
 defineProps<{ alerts: Alert[]; zoned: boolean; discreet?: boolean }>()
 const { t } = useI18n()
 const router = useRouter()
 
+/**
+ * Returns how far an alert has travelled from the site that raised it (`origin`). It has reached `reached` of `tiers`
+ * sites, and the last tier is this site's parent if there is one. `took` is the delay until it arrived here.
+ */
 function deliveryOf(a: Alert) {
   const tiersToThisSite = pathTo(a.origin).length || 1
   const took = formatLatency(a.detected, a.received)
   if (!tree.root?.parent) return { tiers: tiersToThisSite, reached: tiersToThisSite, took }
-  const stream = tree.streams.find((l) => l.origin === a.origin && l.epoch === a.epoch && l.class === a.class)
+  // Records go to the parent in numbered streams, one for each origin, epoch and class. The parent has every record
+  // except the last `pending` ones, so the alert's number (`seq`) shows whether it has arrived.
+  const stream = tree.streams.find((s) => s.origin === a.origin && s.epoch === a.epoch && s.class === a.class)
   const reachedParent = !!stream && a.seq <= stream.produced - stream.pending
   return {
     tiers: tiersToThisSite + 1,

@@ -24,10 +24,18 @@ import { childrenOf, nameOf, type TreeSite } from '../../tree'
 import { unclaimedGroups } from '../../polling'
 import { formatAge, formatCount } from '../../words/format'
 
-/** The view for leaders: a summary, one key number, the trend and the open items. */
+/**
+ * The home view for leaders: a summary, the number of critical and high alerts, the trend and the open items.
+ *
+ * In `situation`, `needs` lists the items that need attention, and `limits` is a note on the data that the numbers
+ * omit. `own` means that the scope is this site. `zoned` means that `places` are network zones instead of sites; a
+ * place's `load` is its number of alerts in the last hour.
+ */
 const { situation, site, stats } = defineProps<{ situation: Situation; site: TreeSite; stats: AlertStats }>()
 const { t } = useI18n()
+// The security posture is a score of up to 100 for the risk of the assets.
 const { data: posture } = usePosture()
+/** The start of the last 24 hours, for the links to the alert list. */
 const from = computed(() => stats.hours[0]?.at)
 const dayCountsByLevel = computed(() => countByLevel(stats, 'day'))
 const countCriticalAndHigh = (levels: number[]) => sum(levels.slice(0, 2))
@@ -55,19 +63,20 @@ const { data: incidents, error } = useLoad(
           params: { query: { kind: 'incident', scope: scope.value || undefined, state, limit } },
         }),
       )
-    const [open, closed] = await Promise.all([list('open', 200), list('closed', 4)])
-    return {
-      open: open.open,
-      rows: [...open.rows.sort((a, b) => (a.level?.rank ?? 99) - (b.level?.rank ?? 99)), ...closed.rows],
-    }
+    const [openPage, closedPage] = await Promise.all([list('open', 200), list('closed', 4)])
+    // Rank 1 is the most severe level. Ungraded incidents come last.
+    const openRows = openPage.rows.sort((a, b) => (a.level?.rank ?? 99) - (b.level?.rank ?? 99))
+    const openCount = openPage.open
+    return { open: openCount, rows: [...openRows, ...closedPage.rows] }
   },
   { every: 10_000, watch: () => scope.value },
 )
-const sentence = computed(() => {
+const headline = computed(() => {
   const graded = incidents.value?.rows.filter((c) => c.level && !c.closed) ?? []
   if (graded[0])
     return t('brief.handling', { site: nameOf(site.site), level: formatTerm(graded[0].level?.name) }, graded.length)
   if (situation.own && detectionGaps.value.length) return t('blind.opening', situation.needs.length)
+  // The number of urgent items is not known until the unclaimed alert groups have loaded.
   return unclaimedGroups.value
     ? t('brief.sentence', { site: nameOf(site.site) }, urgentCount.value)
     : t('situation.asking')
@@ -78,7 +87,7 @@ const sentence = computed(() => {
   <div class="brief">
     <div class="spread opening">
       <div>
-        <h1>{{ sentence }}</h1>
+        <h1>{{ headline }}</h1>
         <p class="second">{{ situation.limits || t('brief.whole') }}</p>
         <RouterLink v-if="hasRight('cases') && hasRight('alerts')" class="link" to="/reports/management">
           {{ t('management.more') }}

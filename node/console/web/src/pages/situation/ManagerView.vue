@@ -16,10 +16,15 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { allSites, nameOf, type TreeSite } from '../../tree'
 
-/** The view for managers of the monitoring: whether alerts are handled, where they occur, and whether sites and probes work. */
+/**
+ * The home view for managers. It shows whether alerts are handled, where they occur, and whether sites and probes work.
+ * `situation.limits` is a note on the data that the numbers omit. `situation.needs` lists the items that need
+ * attention.
+ */
 const { situation, site, stats } = defineProps<{ situation: Situation; site: TreeSite; stats: AlertStats }>()
 const { t } = useI18n()
 const { scope } = useScope()
+// Only the counts of the response are used (`total` and `facets`), so one alert group is enough.
 const { data: groups, error } = useLoad(
   async (o) =>
     hasRight('alerts')
@@ -32,24 +37,26 @@ const { data: groups, error } = useLoad(
       : null,
   { every: 30_000, watch: () => scope.value },
 )
-const handling = computed(() =>
+/** The bars for the alert groups that are unassigned, claimed, reassigned, closed and false positives. */
+const groupCountsByState = computed(() =>
   ['open', 'taken', 'handed', 'done', 'false'].map((state) => ({
     label: t(`alerts.state.${state}`),
     n: groups.value?.facets['state']?.find((v) => v.value === state)?.count ?? 0,
     to: alertsLink({ state }),
   })),
 )
-const health = computed(() =>
+const siteCountsByHealth = computed(() =>
   ['ok', 'degraded', 'blind', 'stuck', 'unknown']
     .map((state) => ({
       label: t(`site_health.state.${state}`),
-      n: allSites(site).filter((x) => x.health.state === state).length,
+      n: allSites(site).filter((s) => s.health.state === state).length,
       to: '/sites/health',
     }))
-    .filter((line) => line.n),
+    .filter((bar) => bar.n > 0),
 )
 const { data: coverage } = useLoad((o) => unwrap(client.GET('/api/v1/coverage', o)), { every: 10_000 })
-const region = computed(() => coverage.value?.regions.find((r) => r.region === site.site))
+/** The network areas that this site must monitor, and their probes. `site.site` is the code of the site. */
+const regionCoverage = computed(() => coverage.value?.regions.find((r) => r.region === site.site))
 </script>
 
 <template>
@@ -72,7 +79,7 @@ const region = computed(() => coverage.value?.regions.find((r) => r.region === s
       </section>
       <section v-if="groups">
         <h2 class="region">{{ t('manage.handling') }}</h2>
-        <RankedBars v-if="groups.total" :lines="handling" />
+        <RankedBars v-if="groups.total" :lines="groupCountsByState" />
         <p v-else class="second">{{ t('situation.none') }}</p>
       </section>
       <AlertsBySystem v-if="hasRight('alerts')" :limit="6" />
@@ -82,12 +89,12 @@ const region = computed(() => coverage.value?.regions.find((r) => r.region === s
       </section>
       <section>
         <h2 class="region">{{ t('manage.sites') }}</h2>
-        <RankedBars :lines="health" />
-        <template v-if="region">
+        <RankedBars :lines="siteCountsByHealth" />
+        <template v-if="regionCoverage">
           <h2 class="region coverage">
             <RouterLink to="/sensors?view=coverage">{{ t('sensors.view.coverage') }}</RouterLink>
           </h2>
-          <RequiredAreas :region />
+          <RequiredAreas :region="regionCoverage" />
         </template>
       </section>
     </div>

@@ -8,13 +8,15 @@ import { formatCount } from '../../words/format'
 /** The functions that continue while the link to the parent is down, each with the result of the node's own check. */
 const { status, health } = defineProps<{ status: Schemas['Status']; health: Schemas['Health'] }>()
 const { t } = useI18n()
+/** The number in the help text of each function, by the name of its health check. The last two texts have none. */
+const countByCheck = computed(() => ({
+  capture: status.detection.signatures,
+  enforcement: status.detection.blocked,
+  ledger: 0,
+  disk: 0,
+}))
 const lines = computed(() =>
-  Object.entries({
-    capture: status.detection.signatures,
-    enforcement: status.detection.blocked,
-    ledger: 0,
-    disk: 0,
-  }).map(([name, n]) => {
+  Object.entries(countByCheck.value).map(([name, n]) => {
     const fault = health.checks.find((c) => c.name === name && c.status !== 'ok')
     return {
       name,

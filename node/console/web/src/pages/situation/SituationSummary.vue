@@ -10,9 +10,16 @@ import { unclaimedGroups } from '../../polling'
 import { formatAge } from '../../words/format'
 import { formatDuration } from '../../words/time'
 
-/** The summary sentence: that the link is down, or how many items need a person. It reports that none does only when that is known. */
+/**
+ * The headline of the situation page. It says that the link to the parent site is down, or how many items need
+ * attention.
+ *
+ * `situation.needs` lists those items, most urgent first. `situation.cut` is the time at which the link was lost.
+ * `situation.own` is true if the page shows this site rather than one below it.
+ */
 const { situation } = defineProps<{ situation: Situation }>()
 const { t } = useI18n()
+/** The status of the most urgent item's deadline (`clock`), if it has a due time. */
 const firstDeadline = computed(() =>
   situation.needs[0]?.clock?.due ? deadlineStatus(situation.needs[0].clock, now.value) : undefined,
 )
@@ -52,6 +59,7 @@ const firstDeadline = computed(() =>
       </template>
     </i18n-t>
     <template v-else>
+      <!-- "Nothing needs attention" must not appear before the unclaimed alert groups have loaded. -->
       {{ unclaimedGroups ? t('situation.needs', situation.needs.length) : t('situation.asking') }}
     </template>
   </h1>

@@ -33,14 +33,15 @@ export interface ActionItem {
   to?: RouteLocationRaw
 }
 
-const deadlineOf = (n: ActionItem) => Date.parse(n.clock?.due ?? n.clock?.alarm ?? '') || Number.MAX_SAFE_INTEGER
-const waitStartOf = (n: ActionItem) => (n.since ? Date.parse(n.since) : Number.MAX_SAFE_INTEGER)
+const deadlineOf = (item: ActionItem) =>
+  Date.parse(item.clock?.due ?? item.clock?.alarm ?? '') || Number.MAX_SAFE_INTEGER
+const waitStartOf = (item: ActionItem) => (item.since ? Date.parse(item.since) : Number.MAX_SAFE_INTEGER)
 
 /** The items in scope that need a person: urgent ones first, then by time left, then by time waited. */
 export function useActionItems() {
   const { t } = useI18n()
   const { site, alone, covers } = useScope()
-  const every = 10_000
+  const every = 10_000 // the polling interval, in milliseconds
   const { data: health } = useLoad((o) => unwrap(client.GET('/api/v1/health', o)), { every })
   const { data: policies } = useLoad(
     async (o) => (hasRight('policies') ? unwrap(client.GET('/api/v1/policies', o)) : []),
@@ -53,7 +54,7 @@ export function useActionItems() {
     },
   )
 
-  function unclaimedAlertNeeds(level: number): ActionItem[] {
+  function unclaimedAlertItems(level: number): ActionItem[] {
     const sites = (unclaimedGroups.value?.sites ?? [])
       .filter((w) => w.level === level && covers(w.site))
       .sort((a, b) => b.count - a.count)
@@ -75,8 +76,11 @@ export function useActionItems() {
     ]
   }
 
-  /** Returns each urgent clock of this site's own cases, and the first of each case below. Tickets have their own section. */
-  function deadlineNeeds(): ActionItem[] {
+  /**
+   * Returns an item for each urgent clock (deadline) of the cases that this site handles. A case of a site below gets
+   * one item, for its first urgent clock. Tickets are left out, because they have their own section.
+   */
+  function deadlineItems(): ActionItem[] {
     const isHandledHere = (code: string) => code === tree.root?.site || !siteOf(code) // a warning from above is this site's to handle
     return openClocks.value
       .filter((d) => d.case.kind !== 'ticket' && covers(d.case.site) && isUrgent(d.clock))
@@ -103,11 +107,11 @@ export function useActionItems() {
   }
 
   /** The sites in scope that cannot be reached. */
-  const silent = computed(() => {
+  const unreachableSites = computed(() => {
     if (site.value && isUnreachable(site.value)) return [site.value]
     return alone.value ? [] : offlineSitesBelow(site.value)
   })
-  const offlineNeed = (code: string, since: string, help: string, to: string): ActionItem => ({
+  const offlineItem = (code: string, since: string, help: string, to: string): ActionItem => ({
     key: code,
     urgent: true,
     since,
@@ -116,17 +120,17 @@ export function useActionItems() {
     help,
     to,
   })
-  const offlineSiteNeeds = () =>
-    silent.value.map((s) =>
-      offlineNeed(s.site, s.since, t('needs.behind_it', allSites(s).length - 1), `/sites/${s.site}`),
+  const offlineSiteItems = () =>
+    unreachableSites.value.map((s) =>
+      offlineItem(s.site, s.since, t('needs.behind_it', allSites(s).length - 1), `/sites/${s.site}`),
     )
-  const parentLinkNeeds = () =>
+  const parentLinkItems = () =>
     disconnectedSince.value
-      ? [offlineNeed(tree.root?.parent ?? '', disconnectedSince.value, t('needs.phone'), '/sites')]
+      ? [offlineItem(tree.root?.parent ?? '', disconnectedSince.value, t('needs.phone'), '/sites')]
       : []
 
   const isOwnPausedRollout = (p: Policy) => p.rollout?.state === 'paused' && p.issuer === tree.root?.site
-  const policyNeeds = () =>
+  const policyItems = () =>
     (policies.value ?? [])
       .filter((p) => p.states?.['refused'] || isOwnPausedRollout(p))
       .map<ActionItem>((p) => ({
@@ -140,7 +144,7 @@ export function useActionItems() {
           : t('needs.refused_by', { name: p.name, n: p.states?.['refused'] }),
         to: `/policies/${p.kind}/${encodeURIComponent(p.name)}`,
       }))
-  const enrolmentNeeds = () =>
+  const enrolmentItems = () =>
     (registeredSites.value ?? [])
       .filter((s) => s.state === 'pending')
       .map<ActionItem>((s) => ({
@@ -152,7 +156,8 @@ export function useActionItems() {
         help: t('needs.compare'),
         to: '/sites',
       }))
-  const blindSpotNeeds = () =>
+  /** A blind spot is a reason why this node may miss attacks. */
+  const blindSpotItems = () =>
     blindSpots.value.map<ActionItem>((s) => {
       const remedy = remedyOf(s)
       return {
@@ -165,7 +170,7 @@ export function useActionItems() {
         to: remedy?.to,
       }
     })
-  const healthNeeds = () =>
+  const healthItems = () =>
     (health.value?.checks ?? [])
       .filter((c) => c.status !== 'ok' && !(c.name === 'parent' && disconnectedSince.value))
       .map<ActionItem>((c) => ({
@@ -177,20 +182,20 @@ export function useActionItems() {
         to: hasRight('system') ? '/admin/system' : undefined,
       }))
 
-  const needs = computed(() => {
-    const own =
+  const items = computed(() => {
+    const ownSiteItems =
       site.value === tree.root
-        ? [...parentLinkNeeds(), ...blindSpotNeeds(), ...policyNeeds(), ...enrolmentNeeds(), ...healthNeeds()]
+        ? [...parentLinkItems(), ...blindSpotItems(), ...policyItems(), ...enrolmentItems(), ...healthItems()]
         : []
     return [
-      ...deadlineNeeds(),
-      ...unclaimedAlertNeeds(1),
-      ...unclaimedAlertNeeds(2),
-      ...offlineSiteNeeds(),
-      ...own,
+      ...deadlineItems(),
+      ...unclaimedAlertItems(1),
+      ...unclaimedAlertItems(2),
+      ...offlineSiteItems(),
+      ...ownSiteItems,
     ].sort(
       (a, b) => Number(b.urgent) - Number(a.urgent) || deadlineOf(a) - deadlineOf(b) || waitStartOf(a) - waitStartOf(b),
     )
   })
-  return { needs, silent, health, policies }
+  return { needs: items, silent: unreachableSites, health, policies }
 }

@@ -1,3 +1,5 @@
+// Places the labels on the map of sites. The hub is the icon of the parent site, to which each place has a line.
+
 export interface Box {
   x: number
   y: number

@@ -17,19 +17,25 @@ const mapLoaders = import.meta.glob<Land>('../../../maps/*.geojson', { import: '
 
 export type Situation = ReturnType<typeof useSituation>
 
-/** All data of the scope for the duty, leader and wall views. It comes from one place, so that their numbers agree. */
+/**
+ * Loads the data of the home views and the wall display. They all use this function, so that their numbers agree. The
+ * data covers the scope: the site selected in the top bar, with the sites below it unless `alone` is set.
+ */
 export function useSituation() {
   const { t } = useI18n()
-  const { scope, site, alone, codes, covers } = useScope()
+  const { scope, site, alone, codes, covers: isInScope } = useScope()
+  /** The codes of the sites whose alerts are counted, or undefined for all sites. */
   const origins = () => (scope.value && site.value ? codes.value : undefined)
   const { data: stats, error } = useAlertStats(origins)
-  const { needs, silent, health, policies } = useActionItems()
+  // `needs` lists the items that need a person's attention.
+  const { needs, silent: unreachableSites, health, policies } = useActionItems()
   const { pulses, pulse } = usePulses()
 
   /** Whether the scope is this site. */
   const own = computed(() => site.value === tree.root)
   /** Whether the diagram shows the site's network zones instead of the sites below it. */
   const zoned = computed(() => alone.value || !site.value?.children.length)
+  /** The map of the site's area, or null if the console has none. */
   const { data: land } = useLoad(
     async () => (await mapLoaders[`../../../maps/${site.value?.site}.geojson`]?.()) ?? null,
     {
@@ -41,19 +47,29 @@ export function useSituation() {
     every: 10_000,
     watch: showsSensors,
   })
+  /** The zones or child sites that the diagram shows. */
   const places = computed(() =>
     zoned.value
       ? zonesOf(stats.value, site.value?.site, sensors.value?.zones)
       : placesBelow(site.value!, stats.value, (code) => ({ path: '/situation', query: { scope: code } })),
   )
 
-  const latest = useLatest(origins, covers, (a) => {
-    if (a.level <= 2) pulse(zoned.value ? a.zone : pathTo(a.origin).find((s) => s.parent === site.value?.site)?.site)
+  /** Returns the key of the place from which an alert came: its zone, or the child site on the path to its origin. */
+  function placeKeyOf(alert: Alert) {
+    if (zoned.value) return alert.zone
+    return pathTo(alert.origin).find((s) => s.parent === site.value?.site)?.site
+  }
+  const latest = useLatest(origins, isInScope, (alert) => {
+    const isCriticalOrHigh = alert.level <= 2
+    if (isCriticalOrHigh) pulse(placeKeyOf(alert))
   })
   // A new version of a policy sends a pulse down to every reachable place.
   watch(
     () => policies.value?.map((p) => p.version).join(),
-    (_, before) => before !== undefined && places.value.forEach((p) => p.state !== 'offline' && pulse(p.key, true)),
+    (_, previousVersions) => {
+      if (previousVersions === undefined) return // the first load
+      for (const place of places.value) if (place.state !== 'offline') pulse(place.key, true)
+    },
   )
 
   /** The median time from detection to this site's ledger for the latest alerts, in milliseconds. */
@@ -64,16 +80,13 @@ export function useSituation() {
 
   /** Notes on the data that the numbers omit. */
   const limits = computed(() => {
-    const without =
-      silent.value.length && t('situation.without', { sites: formatNames(silent.value.map((s) => nameOf(s.site))) })
-    const behind = places.value.filter((p) => p.state === 'behind').map((p) => p.name)
-    return [
-      without,
-      behind.length && t('situation.behind', { sites: formatNames(behind) }),
-      stats.value?.counting && t('situation.counting'),
-    ]
-      .filter(Boolean)
-      .join(' · ')
+    const unreachableNames = unreachableSites.value.map((s) => nameOf(s.site))
+    const backloggedNames = places.value.filter((p) => p.state === 'behind').map((p) => p.name)
+    const notes: string[] = []
+    if (unreachableNames.length) notes.push(t('situation.without', { sites: formatNames(unreachableNames) }))
+    if (backloggedNames.length) notes.push(t('situation.behind', { sites: formatNames(backloggedNames) }))
+    if (stats.value?.counting) notes.push(t('situation.counting'))
+    return notes.join(' · ')
   })
   /** When this site lost the link to its parent, if the scope is this site. */
   const cut = computed(() => (own.value ? disconnectedSince.value : undefined))
@@ -100,35 +113,41 @@ export function useSituation() {
   })
 }
 
-/** The newest alerts of some origins, from the ledger and then from the stream. */
+/**
+ * Returns the newest alerts of the given sites. The stored alerts are loaded first, and the live stream adds later
+ * ones.
+ */
 function useLatest(
   origins: () => string[] | undefined,
-  covers: (code: string) => boolean,
+  isInScope: (code: string) => boolean,
   onArrival: (a: Alert) => void,
 ) {
   const limit = 50
   const streamed = shallowRef<Alert[]>([])
   if (!hasRight('alerts')) return streamed
-  const q = () => origins() && `fengsui.site:in(${origins()})`
+  const siteFilter = () => origins() && `fengsui.site:in(${origins()})`
   const { data } = useLoad(
-    (o) => unwrap(client.GET('/api/v1/alerts', { ...o, params: { query: { newest: true, limit, q: q() } } })),
-    { watch: q },
+    (o) => unwrap(client.GET('/api/v1/alerts', { ...o, params: { query: { newest: true, limit, q: siteFilter() } } })),
+    { watch: siteFilter },
   )
   const stop = subscribeToAlerts((fresh) => {
-    const ours = fresh.filter((a) => covers(a.origin)).slice(0, limit)
-    streamed.value = [...ours, ...streamed.value].slice(0, limit)
-    ours.forEach(onArrival)
+    const freshInScope = fresh.filter((a) => isInScope(a.origin)).slice(0, limit)
+    streamed.value = [...freshInScope, ...streamed.value].slice(0, limit)
+    freshInScope.forEach(onArrival)
   })
   onScopeDispose(stop)
   return computed(() => {
     const alertById = new Map([...streamed.value, ...(data.value?.alerts ?? [])].map((a) => [a.id, a]))
     return [...alertById.values()]
-      .filter((a) => covers(a.origin))
+      .filter((a) => isInScope(a.origin))
       .sort((a, b) => Date.parse(listedTimeOf(b)) - Date.parse(listedTimeOf(a)))
   })
 }
 
-/** Each link shows one pulse at a time, so that a burst of alerts does not flood the diagram. */
+/**
+ * A pulse is an animation along the link to a place: upwards for an alert, `down` for a policy. Each link shows one
+ * pulse at a time, so that a burst of alerts does not flood the diagram.
+ */
 function usePulses() {
   const pulses = shallowRef<Pulse[]>([])
   let nextId = 0

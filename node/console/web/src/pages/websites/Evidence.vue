@@ -9,7 +9,13 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
 import { formatTime } from '../../words/format'
 
-/** A page before and after a change. Its screenshot arrives later than the rest, with the browser's next visit. */
+/**
+ * The evidence of a change to a monitored web page: screenshots from before and after, and the changed lines.
+ *
+ * `site` is the site that made the check. `visited` is when its browser last loaded the page; the evidence is reloaded
+ * when that changes, because the second screenshot arrives later than the rest. `past` means that the problem has
+ * ended; the reasons for the verdict (`signs`) are shown only then.
+ */
 const { site, id, visited } = defineProps<{ site: string; id: string; visited?: string; past: boolean }>()
 const { t } = useI18n()
 const { data, error } = useLoad(

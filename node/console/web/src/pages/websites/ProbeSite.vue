@@ -8,7 +8,12 @@ import { formatTime } from '../../words/format'
 import { dayOf } from '../dispatch/dispatch'
 import { translateServerText } from '../../words/node'
 
-/** The last round of checks from one probe site. */
+/**
+ * The last check of a monitored website from one probe site, which is a Fengsui site that runs the checks.
+ *
+ * `reach` says whether the website was reachable, and `sighting` holds the measurements. There, `names` are the DNS
+ * answers of each resolver, and `unread` are the attachments that could not be read in full.
+ */
 defineProps<{ site: string; reach: Schemas['WebsiteVantage']['reach']; sighting?: Schemas['WebsiteSighting'] }>()
 const { t } = useI18n()
 const phases = ['dns', 'connect', 'tls', 'wait', 'transfer'] as const

@@ -5,7 +5,13 @@ import type { Schemas } from '../../api/client'
 import { sum } from '../../alert-stats'
 import { formatDateTime } from '../../words/time'
 
-/** One bar for each hour, the current hour last. A bar with failed checks is taller, so that it can be recognised without colour. */
+/**
+ * The availability of a website: one bar for each hour, the current hour last. A bar with failed checks is taller, so
+ * that it can be recognised without colour.
+ *
+ * `hours.rounds` and `hours.failed` count the checks of each hour, starting at the hour `newest` and going back. The
+ * style sheet reverses that order.
+ */
 const { hours } = defineProps<{ hours: Schemas['WebsiteSeries'] }>()
 const { t } = useI18n()
 const bars = computed(() =>
@@ -13,7 +19,8 @@ const bars = computed(() =>
     const failed = hours.failed?.[i] ?? 0
     const at = formatDateTime(new Date(Date.parse(hours.newest!) - i * 3_600_000).toJSON())
     return {
-      state: { looked: rounds, failed, all: failed && failed === rounds },
+      // `looked`: the website was checked in this hour. `all`: every check failed.
+      classes: { looked: rounds, failed, all: failed && failed === rounds },
       title: `${at} ${t('websites.failed', { rounds, failed })}`,
     }
   }),
@@ -26,7 +33,7 @@ const bars = computed(() =>
     role="img"
     :aria-label="t('websites.failed', { rounds: sum(hours.rounds ?? []), failed: sum(hours.failed ?? []) })"
   >
-    <i v-for="b in bars" :key="b.title" :class="b.state" :title="b.title" />
+    <i v-for="b in bars" :key="b.title" :class="b.classes" :title="b.title" />
   </span>
 </template>
 

@@ -7,17 +7,22 @@ import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 
-/** Has the node open any URL, and shows the verdict and everything that the page did. */
+/** Asks the node to open a URL in a browser, and shows whether the page is harmful. */
 defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const url = ref('')
-const found = ref<Schemas['WebsiteJudgement']>()
-const tone = { harmful: 'bad', suspicious: 'warn', unknown: 'warn', clean: '' }
+/**
+ * In the result, `signs` are the reasons for the verdict, and `partial` says why the page did not finish loading.
+ * `trace` lists the page's requests. A request is `inward` if it was refused because it went to an internal address,
+ * and `program` if its response was an executable.
+ */
+const result = ref<Schemas['WebsiteJudgement']>()
+const classByVerdict = { harmful: 'bad', suspicious: 'warn', unknown: 'warn', clean: '' }
 
 async function checkUrl() {
-  found.value = undefined
-  found.value = await unwrap(client.POST('/api/v1/urls/judge', { body: { url: url.value } }))
+  result.value = undefined
+  result.value = await unwrap(client.POST('/api/v1/urls/judge', { body: { url: url.value } }))
 }
 </script>
 
@@ -35,24 +40,24 @@ async function checkUrl() {
       {{ t('websites.judge_help') }}
       <input v-model.trim="url" name="url" type="url" placeholder="https://" required autocomplete="off" />
     </label>
-    <template v-if="found">
+    <template v-if="result">
       <div class="verdict spread" role="status">
         <div>
-          <p class="title" :class="tone[found.verdict]">{{ t(`websites.verdict.${found.verdict}`) }}</p>
-          <p>{{ found.title }}</p>
-          <p class="note">{{ found.url }}</p>
-          <p v-if="found.partial" class="warn">{{ found.partial }}</p>
+          <p class="title" :class="classByVerdict[result.verdict]">{{ t(`websites.verdict.${result.verdict}`) }}</p>
+          <p>{{ result.title }}</p>
+          <p class="note">{{ result.url }}</p>
+          <p v-if="result.partial" class="warn">{{ result.partial }}</p>
         </div>
-        <img v-if="found.picture" :src="jpeg(found.picture)" :alt="found.url" />
+        <img v-if="result.picture" :src="jpeg(result.picture)" :alt="result.url" />
       </div>
-      <VerdictReason v-for="(s, i) in found.signs" :key="i" :sign="s" :calm="!s.weight" />
-      <details v-if="found.trace" :open="found.trace.length < 10">
-        <summary>{{ t('websites.trace', { n: found.trace.length }) }}</summary>
-        <p v-for="(s, i) in found.trace" :key="i" class="step">
-          <span class="note">{{ s.type }}</span>
-          <code>{{ s.url }}</code>
-          <span :class="s.inward || s.program ? 'bad' : 'second'" :title="s.error">
-            {{ s.inward ? t('websites.inward') : s.status || '—' }}
+      <VerdictReason v-for="(sign, i) in result.signs" :key="i" :sign :calm="!sign.weight" />
+      <details v-if="result.trace" :open="result.trace.length < 10">
+        <summary>{{ t('websites.trace', { n: result.trace.length }) }}</summary>
+        <p v-for="(request, i) in result.trace" :key="i" class="step">
+          <span class="note">{{ request.type }}</span>
+          <code>{{ request.url }}</code>
+          <span :class="request.inward || request.program ? 'bad' : 'second'" :title="request.error">
+            {{ request.inward ? t('websites.inward') : request.status || '—' }}
           </span>
         </p>
       </details>

@@ -2,7 +2,10 @@
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 
-/** One reason for a verdict. The text that it quotes is controlled by an attacker and is never rendered as a link. */
+/**
+ * One reason for the verdict on a website. `sign` is the observation, and `calm` marks one that is harmless by itself.
+ * `sign.subject` quotes text that an attacker may control, so it is never rendered as a link.
+ */
 defineProps<{ sign: Schemas['WebsiteSign']; calm?: boolean }>()
 const { t, locale } = useI18n()
 </script>

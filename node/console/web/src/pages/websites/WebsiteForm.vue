@@ -14,26 +14,29 @@ const fields: Field[] = [
   ...(entry.id ? [] : [{ name: 'id', required: true, example: '4401060001' }]),
   { name: 'name', required: true },
   { name: 'unit' },
-  { name: 'every', type: 'number', example: '300' },
+  { name: 'every', type: 'number', example: '300' }, // seconds between checks
+  // The Fengsui sites that run the checks.
   { name: 'from', type: 'several', options: allSites().map((s) => ({ value: s.site, label: placeOf(s.site) })) },
-  { name: 'expect' },
-  { name: 'trusted', type: 'list' },
-  { name: 'addresses', type: 'list' },
+  { name: 'expect' }, // words that the page must show
+  { name: 'trusted', type: 'list' }, // domains that do not count as foreign to the website
+  { name: 'addresses', type: 'list' }, // networks to which its name may resolve
   { name: 'resolvers', type: 'list', example: '114.114.114.114, 223.5.5.5' },
-  { name: 'inside', type: 'checkbox' },
+  { name: 'inside', type: 'checkbox' }, // the website is in an internal network
   { name: 'paused', type: 'checkbox' },
 ]
+/** Trims the items of a list and drops the empty ones. Any other empty value becomes undefined. */
 const normalize = (value: Entry[keyof Entry]) =>
   Array.isArray(value) ? value.map((v) => v.trim()).filter(Boolean) : value || undefined
 
 async function save(draft: Entry) {
   const { id, url } = draft
+  // Saving an existing ID would overwrite that website, so a new ID is checked first.
   if (!entry.id) {
     const { rows } = await unwrap(client.GET('/api/v1/websites', { params: { query: { q: id } } }))
     if (rows.some((r) => r.id === id && r.owner === tree.root?.site)) throw new Problem('refused', t('websites.taken'))
   }
-  const typed = Object.fromEntries(fields.map((f) => [f.name, normalize(draft[f.name as keyof Entry])]))
-  await unwrap(client.POST('/api/v1/websites', { body: { websites: [{ ...typed, id, url }] } }))
+  const formValues = Object.fromEntries(fields.map((f) => [f.name, normalize(draft[f.name as keyof Entry])]))
+  await unwrap(client.POST('/api/v1/websites', { body: { websites: [{ ...formValues, id, url }] } }))
 }
 async function remove() {
   await unwrap(client.DELETE('/api/v1/websites/{id}', { params: { path: { id: entry.id! } } }))

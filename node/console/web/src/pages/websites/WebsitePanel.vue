@@ -21,7 +21,10 @@ import { formatTime, formatNames } from '../../words/format'
 import { formatDateTime } from '../../words/time'
 import { translateServerText } from '../../words/node'
 
-/** One website, named as owner/id: its problems, the evidence, and the result from each probe site. */
+/**
+ * Shows one monitored website: its problems, the evidence, and the result from each probe site. A probe site is a site
+ * of this platform that checks the website. `websiteKey` has the form owner/id, where the owner is a site code.
+ */
 const { websiteKey } = defineProps<{ websiteKey: string }>()
 const emit = defineEmits<{ edit: [Website]; close: [] }>()
 const { t, locale } = useI18n()
@@ -36,35 +39,42 @@ const { data: website, error: loadError } = useLoad(
 )
 
 const findings = computed(() => (website.value ? findingsOf(website.value) : []))
-const acceptable = computed(() => findings.value.filter((f) => f.lens !== 'reach' && f.lens !== 'checkup'))
-/** The latest results from each probe site (`vantages`). */
-const sightings = computed(
+/**
+ * The findings that a user can accept as normal. `lens` is the kind of check that produced a finding. Findings of
+ * reachability checks ("reach") and vulnerability scans ("checkup") cannot be accepted.
+ */
+const acceptableFindings = computed(() => findings.value.filter((f) => f.lens !== 'reach' && f.lens !== 'checkup'))
+/** The latest result (`sighting`) from each probe site (`vantages`). */
+const probeResults = computed(
   () => website.value?.vantages.flatMap((v) => (v.sighting ? { ...v.sighting, site: v.site } : [])) ?? [],
 )
-const checkupSighting = computed(() => sightings.value.find((s) => s.checkups) ?? sightings.value[0])
+/** The result whose vulnerability scans (`checkups`) are shown. `forbidden` is the reason if no scan is allowed now. */
+const scanResult = computed(() => probeResults.value.find((s) => s.checkups) ?? probeResults.value[0])
+/** The past and ongoing problems from all probe sites, newest first. An ongoing problem has no `until`. */
 const episodes = computed(() =>
-  sightings.value
+  probeResults.value
     .flatMap((s) => s.episodes?.map((e) => ({ ...e, site: s.site })) ?? [])
     .sort((a, b) => Date.parse(b.since) - Date.parse(a.since)),
 )
 
-/** The evidence that the URL names as website/probe site/id, or else that of the ongoing problem. */
+/** Names the evidence to show, as website ID/probe site/evidence ID. */
 const evidenceParam = useParam('evidence')
+/** The evidence that the URL names, or else that of the oldest ongoing problem. */
 const evidence = computed(() => {
-  const open = episodes.value.filter((e) => e.evidence && !e.until)
+  const ongoing = episodes.value.filter((e) => e.evidence && !e.until)
   const [websiteId, site, evidenceId] = evidenceParam.value.split('/')
-  const e = websiteId === id ? { site, evidence: evidenceId } : open.at(-1)
+  const e = websiteId === id ? { site, evidence: evidenceId } : ongoing.at(-1)
   if (!e?.site || !e.evidence) return undefined
   return {
     site: e.site,
     id: e.evidence,
-    past: !open.some((o) => o.evidence === e.evidence),
-    visited: sightings.value.find((s) => s.site === e.site)?.browser?.at,
+    past: !ongoing.some((o) => o.evidence === e.evidence),
+    visited: probeResults.value.find((s) => s.site === e.site)?.browser?.at,
   }
 })
 
 /** Only the findings that the dialog showed are accepted, and none that arrived since. */
-const accepting = ref<typeof acceptable.value>()
+const accepting = ref<typeof acceptableFindings.value>()
 async function accept() {
   await unwrap(
     client.POST('/api/v1/websites/{id}/accept', { params, body: { findings: accepting.value!.flatMap((f) => f.ids) } }),
@@ -103,7 +113,7 @@ async function check() {
         </RouterLink>
         <template v-if="owner === tree.root?.site && hasRight('triage')">
           <button class="button" @click="run(check)">{{ t('websites.check') }}</button>
-          <button v-if="acceptable.length" class="button" @click="accepting = acceptable">
+          <button v-if="acceptableFindings.length" class="button" @click="accepting = acceptableFindings">
             {{ t('websites.accept') }}…
           </button>
           <button class="button" @click="emit('edit', website)">{{ t('assets.edit') }}</button>
@@ -120,19 +130,17 @@ async function check() {
   <Evidence v-if="evidence" :key="evidence.id" v-bind="evidence" />
   <ProbeSite v-for="v in website?.vantages" :key="v.site" v-bind="v" />
   <ContentSection
-    v-if="checkupSighting?.checkups || checkupSighting?.forbidden"
+    v-if="scanResult?.checkups || scanResult?.forbidden"
     :title="t('websites.checkups')"
-    :note="
-      checkupSighting.next_checkup && t('websites.next_checkup', { at: formatDateTime(checkupSighting.next_checkup) })
-    "
+    :note="scanResult.next_checkup && t('websites.next_checkup', { at: formatDateTime(scanResult.next_checkup) })"
   >
-    <p v-if="checkupSighting.forbidden" class="second inline" :title="checkupSighting.forbidden">
+    <p v-if="scanResult.forbidden" class="second inline" :title="scanResult.forbidden">
       {{ t('websites.forbidden') }}
-      <RouterLink v-if="checkupSighting.site === tree.root?.site" class="button small" to="/assets/scans">
+      <RouterLink v-if="scanResult.site === tree.root?.site" class="button small" to="/assets/scans">
         {{ t('websites.authorise') }}
       </RouterLink>
     </p>
-    <details v-for="(c, i) in checkupSighting.checkups" :key="c.at" :open="!i">
+    <details v-for="(c, i) in scanResult.checkups" :key="c.at" :open="!i">
       <summary>{{ formatDateTime(c.at) }} {{ t('websites.checkup', { ...c, n: c.weaknesses?.length ?? 0 }) }}</summary>
       <p v-if="c.error" class="warn">{{ translateServerText(c.error) }}</p>
       <p v-for="x in c.weaknesses" :key="x.id + x.path" class="line">
