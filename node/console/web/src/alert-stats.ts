@@ -92,10 +92,10 @@ export function countUnclaimed(site: TreeSite, level: number): number {
 export function linkProblemOf(site: TreeSite): string {
   const state = stateOf(site)
   if (state === 'well' && site.health.state === 'stuck') return t('site_health.state.stuck')
-  if (state === 'well') return site.clock_off ? t('line.clock') : ''
+  if (state === 'well') return site.clock_off ? t('link_status.clock_skew') : ''
   // A link is unknown if the site lies below an offline site.
   const problem = site.link === 'unknown' ? 'unknown' : state
-  return t(`line.${problem}`, {
+  return t(`link_status.${problem}`, {
     time: formatAge(site.since),
     n: formatCount(totalCounts(reconciliationOf(site)).pending),
   })

@@ -40,6 +40,8 @@ export function remedyOf(s: BlindSpot): { verb: string; to: string } | undefined
 export function noAlertsText(usual: string): string {
   const { t } = i18n.global
   return detectionGaps.value.length
-    ? t('blind.no_alerts', { why: detectionGaps.value.map((s) => localizedWording(s.title)).join(t('word.comma')) })
+    ? t('blind_spots.no_alerts', {
+        why: detectionGaps.value.map((s) => localizedWording(s.title)).join(t('word.comma')),
+      })
     : usual
 }

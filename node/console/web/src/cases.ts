@@ -78,7 +78,9 @@ export const formatTermHeading = (w?: PlanTerm) => capitalize(formatTerm(w))
 export const joinParts = (...parts: unknown[]) => parts.filter(Boolean).join(' · ')
 
 export const formatCaseLevel = (l?: Schemas['CaseLevel']) =>
-  l ? i18n.global.t('cases.level', { key: l.key, name: readablePlanText(l.name, 'level') }) : i18n.global.t('flag.none')
+  l
+    ? i18n.global.t('cases.level', { key: l.key, name: readablePlanText(l.name, 'level') })
+    : i18n.global.t('level_flag.none')
 /** Formats the type (`mode`) and the dates of a period. */
 export const formatPeriodDates = (c: CaseRow) =>
   c.mode
@@ -88,7 +90,9 @@ export const formatPeriodDates = (c: CaseRow) =>
 /** Formats the action that a clock requires, such as 电话报告 (report by phone). */
 export const formatObligation = (c: Clock) =>
   capitalize(
-    c.via ? i18n.global.t('cases.by_way', { via: formatTerm(c.via), what: formatTerm(c.what) }) : formatTerm(c.what),
+    c.via
+      ? i18n.global.t('cases.action_via', { via: formatTerm(c.via), what: formatTerm(c.what) })
+      : formatTerm(c.what),
   )
 /** Formats who has to act and towards whom, as "from → to". */
 export const formatClockParties = (c: Clock) =>

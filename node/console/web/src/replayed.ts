@@ -10,5 +10,7 @@ export const listedTimeOf = (a: Timed) => (a.metadata?.fengsui_replay ? a.detect
 /** Returns a note with the original time of a replayed capture, or '' for other alerts. */
 export function replayNote(a: Timed, named = false): string {
   const name = a.metadata?.fengsui_replay?.[0]
-  return name ? i18n.global.t(named ? 'replayed.of' : 'replayed.note', { name, at: formatDateTime(a.time) }) : ''
+  return name
+    ? i18n.global.t(named ? 'replay.description' : 'replay.captured_at', { name, at: formatDateTime(a.time) })
+    : ''
 }

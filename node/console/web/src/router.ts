@@ -78,12 +78,12 @@ const routes: RouteRecordRaw[] = [
   {
     path: '/incidents/linkage',
     component: () => import('./pages/ResponseActions.vue'),
-    meta: { right: 'alerts', rail: 'incidents', tab: 'linkage.title' },
+    meta: { right: 'alerts', rail: 'incidents', tab: 'response_actions.title' },
   },
   {
     path: '/incidents/conduct',
     component: () => import('./pages/ReportingRecord.vue'),
-    meta: { right: 'cases', rail: 'incidents', tab: 'conduct.title' },
+    meta: { right: 'cases', rail: 'incidents', tab: 'reporting_record.title' },
   },
   {
     path: '/incidents/:number',
@@ -164,7 +164,7 @@ const routes: RouteRecordRaw[] = [
     path: '/sites/:code?',
     name: 'sites',
     component: () => import('./pages/Sites.vue'),
-    meta: { right: 'look', rail: 'sites', tab: 'site_health.tree' },
+    meta: { right: 'look', rail: 'sites', tab: 'site_health.topology' },
   },
   {
     path: '/sites/health',
@@ -180,7 +180,7 @@ const routes: RouteRecordRaw[] = [
   {
     path: '/risk/weaknesses',
     component: () => import('./pages/risk/Vulnerabilities.vue'),
-    meta: { right: 'alerts', rail: 'risk', tab: 'weakness.title' },
+    meta: { right: 'alerts', rail: 'risk', tab: 'vulnerabilities.title' },
   },
   {
     path: '/risk/assets',
@@ -368,12 +368,12 @@ const routes: RouteRecordRaw[] = [
   {
     path: '/watch/decoys',
     component: () => import('./pages/honeypots/Honeypots.vue'),
-    meta: { right: 'alerts', rail: 'watch', tab: 'decoys.title' },
+    meta: { right: 'alerts', rail: 'watch', tab: 'honeypots.title' },
   },
   {
     path: '/watch/files',
     component: () => import('./pages/FileSamples.vue'),
-    meta: { right: 'alerts', rail: 'watch', tab: 'specimens.title' },
+    meta: { right: 'alerts', rail: 'watch', tab: 'file_samples.title' },
   },
   { path: '/duty', name: 'duty', component: () => import('./pages/Duty.vue'), meta: { right: 'look' } },
   { path: '/duty/notices', name: 'notices', component: () => import('./pages/Notices.vue'), meta: { right: 'look' } },

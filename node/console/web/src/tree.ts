@@ -47,7 +47,7 @@ export function tierOf(code: string) {
 
 /** Returns the name of a site. Only the names of the sites below are known, so the parent is named by its tier. */
 export const nameOf = (code: string) =>
-  siteOf(code)?.name || (code === tree.root?.parent ? i18n.global.t(`tier.above.${tierOf(code)}`) : code)
+  siteOf(code)?.name || (code === tree.root?.parent ? i18n.global.t(`tier.platform_name.${tierOf(code)}`) : code)
 
 /** Returns the name of a site preceded by its parent's name, such as 广州市 · 天河区. This site is omitted as a parent. */
 export function placeOf(code: string): string {

@@ -63,17 +63,17 @@ onBeforeUnmount(() => {
 <template>
   <button v-if="blocked" class="inline warn" @click="playTone()">
     <BellOff class="icon" />
-    {{ t('top.sound.allow') }}
+    {{ t('top_bar.sound.allow') }}
   </button>
   <DropdownMenu
     v-else
     class="tool"
     :class="{ warn: muted }"
-    :label="muted ? t('top.sound.muted', { until: formatTime(mutedUntil) }) : t('top.sound.title')"
+    :label="muted ? t('top_bar.sound.muted', { until: formatTime(mutedUntil) }) : t('top_bar.sound.title')"
   >
     <template #button><component :is="muted ? BellOff : Bell" class="icon" /></template>
-    <button @click="playTone()">{{ t('top.sound.try') }}</button>
-    <button v-if="muted" @click="mutedUntil = 0">{{ t('top.sound.on') }}</button>
-    <button v-else @click="mutedUntil = now + 15 * 60_000">{{ t('top.sound.mute') }}</button>
+    <button @click="playTone()">{{ t('top_bar.sound.test') }}</button>
+    <button v-if="muted" @click="mutedUntil = 0">{{ t('top_bar.sound.unmute') }}</button>
+    <button v-else @click="mutedUntil = now + 15 * 60_000">{{ t('top_bar.sound.mute') }}</button>
   </DropdownMenu>
 </template>

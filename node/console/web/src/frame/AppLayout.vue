@@ -48,30 +48,32 @@ onBeforeUnmount(() => (document.title = t('name')))
 <template>
   <div class="frame" :class="{ stale: live.broken }">
     <header>
-      <button class="skip button" @click="main?.focus()">{{ t('top.skip') }}</button>
+      <button class="skip button" @click="main?.focus()">{{ t('top_bar.skip_to_content') }}</button>
       <ScopeSelector v-if="tree.root && hasRight('look')" :root="tree.root" />
       <b v-else class="region clip">{{ session.me?.site }}</b>
       <CommandPalette class="middle" />
       <div class="news">
         <SetupLink />
         <WarningBanner />
-        <b class="broken bad" role="status">{{ live.broken ? t('top.broken', { at: formatTime(live.last) }) : '' }}</b>
+        <b class="broken bad" role="status">
+          {{ live.broken ? t('top_bar.live_updates_lost', { at: formatTime(live.last) }) : '' }}
+        </b>
       </div>
       <DutyIndicator />
       <Clock class="region time wide-only" />
       <AlarmSound v-if="hasRight('triage')" />
       <button
         class="tool wide-only"
-        :lang="t('top.other_language')"
-        :aria-label="t('top.language_to')"
+        :lang="t('top_bar.other_language')"
+        :aria-label="t('top_bar.switch_language')"
         @click="switchLanguage"
       >
-        {{ t('top.language') }}
+        {{ t('top_bar.language') }}
       </button>
       <button
         class="tool wide-only"
-        :aria-label="t(`top.theme.${otherTheme}`)"
-        :title="t(`top.theme.${otherTheme}`)"
+        :aria-label="t(`top_bar.theme.${otherTheme}`)"
+        :title="t(`top_bar.theme.${otherTheme}`)"
         @click="chooseTheme(otherTheme)"
       >
         <component :is="isDark ? Sun : Moon" class="icon" />
@@ -87,7 +89,7 @@ onBeforeUnmount(() => (document.title = t('name')))
         <hr />
         <RouterLink to="/me">
           <User class="icon" />
-          {{ t('top.mine') }}
+          {{ t('top_bar.my_account') }}
         </RouterLink>
         <RouterLink v-if="hasRight('look')" class="phone-only" to="/duty">
           <CalendarClock class="icon" />
@@ -95,11 +97,11 @@ onBeforeUnmount(() => (document.title = t('name')))
         </RouterLink>
         <button class="phone-only" @click="switchLanguage">
           <Languages class="icon" />
-          {{ t('top.language') }}
+          {{ t('top_bar.language') }}
         </button>
         <button class="phone-only" @click="chooseTheme(otherTheme)">
           <component :is="isDark ? Sun : Moon" class="icon" />
-          {{ t(`top.theme.${otherTheme}`) }}
+          {{ t(`top_bar.theme.${otherTheme}`) }}
         </button>
         <button class="wide-only" @click="keys?.show()">
           <Keyboard class="icon" />
@@ -107,7 +109,7 @@ onBeforeUnmount(() => (document.title = t('name')))
         </button>
         <button @click="logOut">
           <LogOut class="icon" />
-          {{ t('top.leave') }}
+          {{ t('top_bar.log_out') }}
         </button>
       </DropdownMenu>
     </header>

@@ -8,5 +8,7 @@ const { t } = useI18n()
 </script>
 
 <template>
-  <time :title="t('top.clock', { day: toBeijingTime(now).slice(0, 10) })">{{ toBeijingTime(now).slice(11, 19) }}</time>
+  <time :title="t('top_bar.clock', { day: toBeijingTime(now).slice(0, 10) })">
+    {{ toBeijingTime(now).slice(11, 19) }}
+  </time>
 </template>

@@ -25,17 +25,17 @@ const results = computed(() => {
   const stores = q && hasRight('alerts') ? ['events', 'logs', 'alerts'] : []
   const caseSections = navSections.value.filter((w) => q && ['incidents', 'tickets'].includes(w.name))
   return [
-    ...(caseNumber ? [{ icon: Hash, label: caseNumber, note: t('frame.case'), to: `/cases/${caseNumber}` }] : []),
+    ...(caseNumber ? [{ icon: Hash, label: caseNumber, note: t('frame.open_case'), to: `/cases/${caseNumber}` }] : []),
     ...findPagesByName(q),
     ...sites.slice(0, 6).map((s) => ({ icon: Network, label: placeOf(s.site), note: s.site, to: `/sites/${s.site}` })),
     ...stores.map((store) => ({
       icon: Search,
       label: q,
-      note: t(`search.in.${store}`),
+      note: t(`search.store.${store}`),
       to: { path: '/search', query: { q, in: store, span: '24h' } },
     })),
     ...(isAddress(q) && hasRight('look')
-      ? [{ icon: Server, label: q, note: t('found.page'), to: addressLink(q) }]
+      ? [{ icon: Server, label: q, note: t('discovery.address_details'), to: addressLink(q) }]
       : []),
     ...caseSections.map((w) => ({
       icon: w.icon,
@@ -75,7 +75,7 @@ useKeys([{ keys: ['Ctrl K'], labelKey: 'keys.find', handler: () => input.value?.
       :aria-expanded="showsResults"
       :aria-activedescendant="showsResults ? `found-${activeIndex}` : undefined"
       :aria-label="t('keys.find')"
-      :placeholder="t(hasRight('alerts') ? 'top.find' : 'keys.find')"
+      :placeholder="t(hasRight('alerts') ? 'top_bar.search_placeholder' : 'keys.find')"
       @focus="open = true"
       @blur="open = false"
       @keydown.down.prevent="move(1)"

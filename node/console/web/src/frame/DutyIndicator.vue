@@ -23,7 +23,7 @@ watch(lastToast, (done) => done && Promise.all([refresh(), refreshOverview()]))
 
 <template>
   <RouterLink v-if="overview" class="second on-duty wide-only" to="/duty">
-    {{ t('duty.title') }} {{ overview.now && (officerOf(overview.now) ?? t('duty.gap')) }}
+    {{ t('duty.title') }} {{ overview.now && (officerOf(overview.now) ?? t('duty.vacant')) }}
   </RouterLink>
   <RouterLink class="tool plain" to="/inbox" :title="t('inbox.title')">
     <Inbox class="icon" aria-hidden="true" />

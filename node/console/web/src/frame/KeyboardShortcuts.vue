@@ -35,7 +35,7 @@ defineExpose({ show })
       <p class="spread">
         <label class="inline">
           <input v-model="singleKeyShortcutsOn" type="checkbox" />
-          {{ t('keys.letters') }}
+          {{ t('keys.enable_single_key') }}
         </label>
         <button class="button">{{ t('word.close') }}</button>
       </p>

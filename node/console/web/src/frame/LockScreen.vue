@@ -30,8 +30,8 @@ onMounted(showLockScreen)
 onUnmounted(() => previouslyFocused?.focus())
 if (onDuty) onBeforeUnmount(subscribeToAlerts((fresh) => (newAlertCount.value += fresh.length)))
 const alertStatus = computed(() => {
-  if (live.broken) return t('lock.deaf') // the alert stream is interrupted
-  return newAlertCount.value ? t('lock.alerts', { n: formatCount(newAlertCount.value) }) : t('lock.listening')
+  if (live.broken) return t('lock.disconnected') // the alert stream is interrupted
+  return newAlertCount.value ? t('lock.new_alerts', { n: formatCount(newAlertCount.value) }) : t('lock.still_receiving')
 })
 
 const unlockWithProof = () => unwrap(client.POST('/api/v1/me/wake', { body: { proof: proof.value } }))
@@ -65,12 +65,12 @@ async function unlock(sendFactor: () => Promise<unknown>) {
       <p class="second">{{ t('lock.help') }}</p>
       <!-- A user from a site above has no password here, and unlocks with a pass from that site. -->
       <label class="labelled">
-        {{ t(session.me?.source === 'above' ? 'lock.pass' : 'lock.proof') }}
+        {{ t(session.me?.source === 'above' ? 'lock.pass_or_code' : 'lock.password_or_code') }}
         <input v-model="proof" type="password" autocomplete="off" required />
       </label>
       <ErrorMessage :text="error" />
       <p class="buttons">
-        <button class="button main" :disabled="busy">{{ t('lock.open') }}</button>
+        <button class="button main" :disabled="busy">{{ t('lock.unlock') }}</button>
         <button
           v-if="passkeysSupported && session.me?.factors.some((f) => f.kind === 'passkey')"
           type="button"
@@ -78,9 +78,9 @@ async function unlock(sendFactor: () => Promise<unknown>) {
           @click="unlock(unlockWithPasskey)"
         >
           <Fingerprint class="icon" aria-hidden="true" />
-          {{ t('login.way.passkey') }}
+          {{ t('login.method.passkey') }}
         </button>
-        <button type="button" class="link" @click="logOut">{{ t('lock.leave') }}</button>
+        <button type="button" class="link" @click="logOut">{{ t('lock.switch_account') }}</button>
       </p>
       <p v-if="onDuty" class="inline bell" :class="live.broken || newAlertCount ? 'bad' : 'second'" role="status">
         <BellRing class="icon" aria-hidden="true" />

@@ -32,8 +32,8 @@ function badgeCountOf(section: string) {
   return unclaimedAlertCount || requestCount || countWaitingCases(section)
 }
 function badgeTitleKeyOf(section: string) {
-  if (section === 'admin') return 'requests.for_you'
-  return section === 'alerts' ? 'top.waiting' : 'cases.waiting'
+  if (section === 'admin') return 'requests.awaiting_you'
+  return section === 'alerts' ? 'top_bar.unassigned_count' : 'cases.pending_count'
 }
 const collapsedItemCount = 5
 const open = ref(false)

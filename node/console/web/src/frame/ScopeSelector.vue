@@ -45,11 +45,15 @@ useKeys([{ keys: ['[', ']'], labelKey: 'keys.sibling', handler: moveToSibling, w
       <ChevronRight class="icon second wide-only" aria-hidden="true" />
       <DropdownMenu class="inline" align-left>
         <template #button>
-          <span :class="{ 'visually-hidden': isPhone && !alone }">{{ t(alone ? 'top.alone' : 'top.all') }}</span>
+          <span :class="{ 'visually-hidden': isPhone && !alone }">
+            {{ t(alone ? 'top_bar.scope_this_site' : 'top_bar.scope_all_sites') }}
+          </span>
           <ChevronsUpDown class="icon second" aria-hidden="true" />
         </template>
-        <button :aria-pressed="!alone" @click="setScope(currentSite.site)">{{ t('top.all') }}</button>
-        <button :aria-pressed="alone" @click="setScope(`${currentSite.site}!`)">{{ t('top.alone') }}</button>
+        <button :aria-pressed="!alone" @click="setScope(currentSite.site)">{{ t('top_bar.scope_all_sites') }}</button>
+        <button :aria-pressed="alone" @click="setScope(`${currentSite.site}!`)">
+          {{ t('top_bar.scope_this_site') }}
+        </button>
         <hr />
         <button v-for="s in childStates" :key="s.code" @click="setScope(s.code)">
           <SiteStatusBars :sites="[s]" aria-hidden="true" />
@@ -69,7 +73,7 @@ useKeys([{ keys: ['[', ']'], labelKey: 'keys.sibling', handler: moveToSibling, w
     </template>
     <RouterLink v-if="disconnectedSince" class="inline apart bad" to="/sites">
       <Unplug class="icon" aria-hidden="true" />
-      <b :class="{ 'visually-hidden': isPhone }">{{ t('top.cut') }}</b>
+      <b :class="{ 'visually-hidden': isPhone }">{{ t('top_bar.parent_offline') }}</b>
     </RouterLink>
   </div>
 </template>

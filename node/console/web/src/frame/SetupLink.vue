@@ -12,6 +12,6 @@ useLoad(loadSetup, { every: 30_000 })
 <template>
   <RouterLink v-if="setup && !setup.complete" class="inline" to="/setup">
     <ListChecks class="icon" aria-hidden="true" />
-    {{ t('setup.short', setupProgress()) }}
+    {{ t('setup.badge', setupProgress()) }}
   </RouterLink>
 </template>

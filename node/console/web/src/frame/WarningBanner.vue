@@ -15,6 +15,6 @@ const { t } = useI18n()
     :title="warningsInForce[0].title"
   >
     <LevelFlag :level="warningsInForce[0].level?.rank" warning />
-    {{ t('warnings.in_force', warningsInForce.length) }}
+    {{ t('warnings.active_count', warningsInForce.length) }}
   </RouterLink>
 </template>

@@ -66,9 +66,9 @@ const titles: Record<string, string> = {
   '/policies/updates': 'updates.title',
   '/setup': 'setup.title',
   '/duty': 'duty.title',
-  '/duty/notices': 'notices.title',
+  '/duty/notices': 'deliveries.title',
   '/inbox': 'inbox.title',
-  '/me': 'top.mine',
+  '/me': 'top_bar.my_account',
   '/help': 'help.title',
 }
 

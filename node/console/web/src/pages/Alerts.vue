@@ -184,25 +184,35 @@ function handleEscape() {
 }
 
 const emptyListHelp = computed(() => {
-  if (filter.q) return t('alertlist.words_help')
+  if (filter.q) return t('alert_list.filter_help')
   return narrowed.value ? '' : noAlertsText(t('alerts.none_help'))
 })
 
 const isCursorOnRow = () => cursorIndex.value >= 0
 useKeys([
-  { keys: ['j', 'ArrowDown'], labelKey: 'alerts.keys.next', handler: () => moveCursorTo(cursorIndex.value + 1) },
-  { keys: ['k', 'ArrowUp'], labelKey: 'alerts.keys.previous', handler: () => moveCursorTo(cursorIndex.value - 1) },
-  { keys: ['Enter'], labelKey: 'alerts.keys.open', handler: () => moveCursorTo(cursorIndex.value, true) },
-  { keys: ['Escape'], labelKey: 'alerts.keys.back', handler: handleEscape },
-  { keys: ['x'], labelKey: 'alerts.keys.select', when: isCursorOnRow, handler: () => select(cursorIndex.value, false) },
+  { keys: ['j', 'ArrowDown'], labelKey: 'alerts.shortcuts.next', handler: () => moveCursorTo(cursorIndex.value + 1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'alerts.shortcuts.previous', handler: () => moveCursorTo(cursorIndex.value - 1) },
+  { keys: ['Enter'], labelKey: 'alerts.shortcuts.open', handler: () => moveCursorTo(cursorIndex.value, true) },
+  { keys: ['Escape'], labelKey: 'alerts.shortcuts.back', handler: handleEscape },
+  {
+    keys: ['x'],
+    labelKey: 'alerts.shortcuts.select',
+    when: isCursorOnRow,
+    handler: () => select(cursorIndex.value, false),
+  },
   {
     keys: ['Shift X'],
-    labelKey: 'alerts.keys.select_to',
+    labelKey: 'alerts.shortcuts.select_range',
     when: isCursorOnRow,
     handler: () => select(cursorIndex.value, true),
   },
-  { keys: ['o'], labelKey: 'alertlist.unfold', when: isCursorOnRow, handler: () => folding.toggle(cursor.value) },
-  { keys: ['.'], labelKey: 'alerts.keys.hold', handler: () => (paused.value = !paused.value) },
+  {
+    keys: ['o'],
+    labelKey: 'alert_list.toggle_request_alerts',
+    when: isCursorOnRow,
+    handler: () => folding.toggle(cursor.value),
+  },
+  { keys: ['.'], labelKey: 'alerts.shortcuts.pause', handler: () => (paused.value = !paused.value) },
   {
     keys: ['i'],
     labelKey: 'cases.from_alerts.incident',
@@ -211,7 +221,7 @@ useKeys([
   },
   ...Object.entries(hasRight('triage') ? verbShortcuts : {}).map(([verb, key]) => ({
     keys: [key],
-    labelKey: `alerts.verb.${verb}`,
+    labelKey: `alerts.action.${verb}`,
     when: () => actionTargets.value.length > 0,
     handler: () => triage.begin(verb as Verb, actionTargets.value),
   })),
@@ -238,7 +248,7 @@ useKeys([
       <div class="notices">
         <ErrorMessage :text="error || (openGroup ? '' : detailRequest.error.value)" />
         <DecisionFeedback v-if="!openGroup" :triage="triage" />
-        <Progress v-if="busy" :title="t('alerts.gathering')" />
+        <Progress v-if="busy" :title="t('alerts.grouping')" />
         <EmptyState
           v-else-if="listing && !rows.length && !buckets.length"
           :title="t(narrowed ? 'alerts.no_match' : 'alerts.none')"

@@ -73,20 +73,20 @@ const lowerSiteCode = computed(() => (site.value?.site === tree.root?.site ? und
 const filterOptionsOf = (values: readonly (typeof only.value)[]) =>
   values
     .filter((value) => value !== 'targeted' || hasRight('alerts'))
-    .map((value) => ({ value, label: `${t(`assets.only.${value}`)} ${formatCount(data.value?.counts[value])}` }))
+    .map((value) => ({ value, label: `${t(`assets.filter.${value}`)} ${formatCount(data.value?.counts[value])}` }))
 function describeOwner(r: InventoryRow) {
   // For an unregistered address, `unit` is the owner of its network.
-  const unit = r.asset ? r.unit : r.unit && t('found.network', { unit: r.unit })
+  const unit = r.asset ? r.unit : r.unit && t('discovery.network', { unit: r.unit })
   return [nameOf(r.site), unit, r.asset?.owner].filter(Boolean).join(' · ')
 }
 /** Returns the system that an asset belongs to or, for an unregistered address, its status. */
 function describeSystem(r: InventoryRow) {
   if (r.asset) return r.asset.system || '—'
-  return t(r.standing === 'shadow' ? 'assets.only.shadow' : 'assets.only.unclaimed')
+  return t(r.standing === 'shadow' ? 'assets.filter.shadow' : 'assets.filter.unclaimed')
 }
 /** The node stores the last-seen time to the hour. */
 const formatLastSeen = (last: string) =>
-  serverTime() - Date.parse(last) < 3_600_000 ? t('found.lately') : formatMinute(last)
+  serverTime() - Date.parse(last) < 3_600_000 ? t('discovery.last_hour') : formatMinute(last)
 function describeServices({ machine }: InventoryRow) {
   const all = machine?.services ?? []
   return all.length === 1
@@ -104,11 +104,11 @@ function moveSelection(by: number) {
 useListKeys(moveSelection, selectRow)
 const columns = computed(() => [
   t('assets.asset'),
-  t('assets.whose'),
+  t('assets.system_and_owner'),
   { label: t('entry.importance'), width: '12%' },
-  { label: t('found.serves'), width: '15%' },
-  hasRight('alerts') && { label: t('found.weakest'), width: '15%' },
-  { label: t('found.seen'), width: '12%', number: true },
+  { label: t('discovery.column_services'), width: '15%' },
+  hasRight('alerts') && { label: t('discovery.worst_vulnerability'), width: '15%' },
+  { label: t('discovery.last_seen'), width: '12%', number: true },
 ])
 </script>
 
@@ -121,35 +121,35 @@ const columns = computed(() => [
       </template>
     </Tabs>
     <div class="bar">
-      <SegmentedControl v-model="only" :label="t('office.show')" :options="filterOptionsOf(mainFilters)" />
+      <SegmentedControl v-model="only" :label="t('editing.show')" :options="filterOptionsOf(mainFilters)" />
       <input
         v-model.lazy.trim="filter.q"
         class="push"
         type="search"
-        :aria-label="t('assets.find')"
-        :placeholder="t('assets.find')"
+        :aria-label="t('assets.search_placeholder')"
+        :placeholder="t('assets.search_placeholder')"
       />
       <button class="button small quiet" :aria-expanded="showsFilterBar" @click="showsFilterBar = !showsFilterBar">
         <ListFilter class="icon" aria-hidden="true" />
-        {{ t('found.filter') }}
+        {{ t('discovery.filter') }}
       </button>
       <OfflineNotice />
     </div>
     <div v-if="showsFilterBar" class="bar">
-      <SegmentedControl v-model="only" :label="t('found.more')" :options="filterOptionsOf(extraFilters)" />
-      <select v-for="by in groupings" :key="by" v-model="filter[by]" :aria-label="t(`assets.by.${by}`)">
-        <option value="">{{ t(`assets.by.${by}`) }}</option>
+      <SegmentedControl v-model="only" :label="t('discovery.more_filters')" :options="filterOptionsOf(extraFilters)" />
+      <select v-for="by in groupings" :key="by" v-model="filter[by]" :aria-label="t(`assets.filter_all.${by}`)">
+        <option value="">{{ t(`assets.filter_all.${by}`) }}</option>
         <option v-if="filter[by] && !data?.total">{{ filter[by] }}</option>
         <option v-for="g in data?.groups[by]?.filter((g) => g.value)" :key="g.value" :value="g.value">
           {{ g.value }} {{ formatCount(g.count) }}
         </option>
       </select>
     </div>
-    <p class="bar note">{{ t('assets.counted') }}</p>
+    <p class="bar note">{{ t('assets.count_note') }}</p>
     <ErrorMessage :text="error" />
     <EmptyState
       v-if="data && !data.total"
-      :title="t(filtered ? 'assets.none' : 'assets.empty')"
+      :title="t(filtered ? 'assets.no_match' : 'assets.empty')"
       :help="t('assets.none_help')"
     />
     <DataTable
@@ -171,32 +171,32 @@ const columns = computed(() => [
           {{ describeSystem(r) }}
         </span>
         <p class="note">{{ describeOwner(r) }}</p>
-        <p v-if="r.unapproved" class="note warn">{{ t('assets.only.unapproved') }}</p>
+        <p v-if="r.unapproved" class="note warn">{{ t('assets.filter.unapproved') }}</p>
       </td>
       <td v-if="r.asset">
         <span :class="r.asset.importance === 'general' ? 'second' : 'figure'">
           {{ t(`assets.importance.${r.asset.importance || 'general'}`) }}
         </span>
         <p class="note">
-          {{ formatList([r.asset.cii && t('assets.only.cii'), r.overdue && t('assets.only.overdue')]) }}
+          {{ formatList([r.asset.cii && t('assets.filter.cii'), r.overdue && t('assets.filter.overdue')]) }}
         </p>
       </td>
-      <td v-else class="second">{{ t('found.undecided') }}</td>
+      <td v-else class="second">{{ t('discovery.undecided') }}</td>
       <td class="second">
-        {{ r.machine ? describeServices(r) || t('found.nothing') : '—' }}
-        <p v-if="r.machine?.services?.some((s) => s.exposed)" class="note">{{ t('assets.only.exposed') }}</p>
+        {{ r.machine ? describeServices(r) || t('discovery.nothing') : '—' }}
+        <p v-if="r.machine?.services?.some((s) => s.exposed)" class="note">{{ t('assets.filter.exposed') }}</p>
       </td>
       <td v-if="hasRight('alerts')">
         <template v-if="r.weak">
           <SeverityIcon :severity="r.weak.level" show-label />
-          <p v-if="r.weak.count > 1" class="note">{{ t('found.in_all', { n: r.weak.count }) }}</p>
+          <p v-if="r.weak.count > 1" class="note">{{ t('discovery.finding_count', { n: r.weak.count }) }}</p>
         </template>
         <span v-else class="note">—</span>
       </td>
       <td class="number second">
-        {{ r.machine ? formatLastSeen(r.machine.last) : t('found.unseen') }}
-        <p v-if="isUnreachable(siteOf(r.site))" class="note bad">{{ t('found.cut') }}</p>
-        <p v-else-if="r.machine?.offline" class="note warn">{{ t('found.turn.offline') }}</p>
+        {{ r.machine ? formatLastSeen(r.machine.last) : t('discovery.never_seen') }}
+        <p v-if="isUnreachable(siteOf(r.site))" class="note bad">{{ t('discovery.site_offline') }}</p>
+        <p v-else-if="r.machine?.offline" class="note warn">{{ t('discovery.change.offline') }}</p>
       </td>
     </DataTable>
     <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />

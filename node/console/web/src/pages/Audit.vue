@@ -147,10 +147,10 @@ const surroundingEntriesLink = (entry: { at: string; position: number }) => ({
 const abbreviateHash = (hash: string) => `${hash.slice(0, 8)}…${hash.slice(-8)}`
 const columns = computed(() => [
   { label: t('audit.time'), width: day.value ? '96px' : '176px' },
-  { label: t('audit.who'), width: '17%' },
-  { label: t('audit.what'), width: '16%' },
+  { label: t('audit.column_user'), width: '17%' },
+  { label: t('audit.column_action'), width: '16%' },
   t('audit.object'),
-  { label: t('audit.from'), width: '104px' },
+  { label: t('audit.source_address'), width: '104px' },
   { label: t('audit.result'), width: '76px', number: true },
 ])
 </script>
@@ -162,7 +162,7 @@ const columns = computed(() => [
         <h1 class="lead">{{ t('audit.title') }}</h1>
         <span v-if="summary" class="second clip">
           {{
-            t('audit.sum', {
+            t('audit.summary', {
               day: day === today ? t('audit.today') : day,
               n: formatCount(summary.lines),
               refused: formatCount(summary.topics['refused']),
@@ -180,7 +180,7 @@ const columns = computed(() => [
         <SegmentedControl
           v-model="topic"
           :options="topicOptions"
-          :label="t('audit.what')"
+          :label="t('audit.column_action')"
           @update:model-value="before = ''"
         />
         <span class="filter end">
@@ -218,7 +218,7 @@ const columns = computed(() => [
         <td class="number" :class="entry.result === 'ok' ? 'second' : 'bad'">{{ t(`audit.${entry.result}`) }}</td>
       </DataTable>
       <EmptyState v-else-if="entries" :title="t('audit.none')">
-        <RouterLink to="/audit?topic=all&day=">{{ t('audit.everything') }}</RouterLink>
+        <RouterLink to="/audit?topic=all&day=">{{ t('audit.show_all') }}</RouterLink>
       </EmptyState>
       <p class="head">
         <button v-if="before" class="button" @click="before = ''">{{ t('audit.newest') }}</button>
@@ -236,9 +236,9 @@ const columns = computed(() => [
       />
       <section v-if="selectedEntry" class="block">
         <header class="head">
-          <h2 class="region">{{ t('audit.chosen') }}</h2>
+          <h2 class="region">{{ t('audit.selected') }}</h2>
           <span class="note clip">
-            {{ t('audit.seq', { site: selectedEntry.siteName, n: formatCount(selectedEntry.seq) }) }}
+            {{ t('audit.sequence_number', { site: selectedEntry.siteName, n: formatCount(selectedEntry.seq) }) }}
           </span>
           <RouterLink class="link end" :to="surroundingEntriesLink(selectedEntry)">
             {{ t('audit.around') }}
@@ -247,12 +247,12 @@ const columns = computed(() => [
         <dl class="facts">
           <dt>{{ t('audit.time') }}</dt>
           <dd>{{ toBeijingTime(selectedEntry.at).replace('T', ' ') }} +08:00</dd>
-          <dt>{{ t('audit.who') }}</dt>
+          <dt>{{ t('audit.column_user') }}</dt>
           <dd>
             {{ selectedEntry.name || selectedEntry.actorLabel }}
             <span class="note">{{ formatRoles(selectedEntry.roles) }}</span>
           </dd>
-          <dt>{{ t('audit.what') }}</dt>
+          <dt>{{ t('audit.column_action') }}</dt>
           <dd>{{ selectedEntry.verb }}</dd>
           <dt>{{ t('audit.object') }}</dt>
           <dd>
@@ -264,12 +264,12 @@ const columns = computed(() => [
             </RouterLink>
             <template v-else>{{ selectedEntry.about || '—' }}</template>
           </dd>
-          <dt>{{ t('audit.from') }}</dt>
+          <dt>{{ t('audit.source_address') }}</dt>
           <dd>{{ selectedEntry.origin || '—' }}</dd>
           <dt>{{ t('audit.result') }}</dt>
           <dd>{{ t(`audit.${selectedEntry.result}`) }}</dd>
           <!-- The head of the hash chain after and before the batch that contains the entry. -->
-          <dt>{{ t('audit.after') }}</dt>
+          <dt>{{ t('audit.hash') }}</dt>
           <dd class="mono" :title="selectedEntry.after">{{ abbreviateHash(selectedEntry.after) }}</dd>
           <dt>{{ t('audit.before') }}</dt>
           <dd class="mono" :title="selectedEntry.before">{{ abbreviateHash(selectedEntry.before) }}</dd>

@@ -55,7 +55,7 @@ const id = useSelectedRow('id', () => shown.value.map((d) => d.id))
 const chosen = computed(() => all.value.find((d) => d.id === id.value))
 /** `off_by` is the policy that switches a detection off, written ISSUER/builtin/NAME. The issuer is a site code. */
 const describeDisabled = (d: Detection) =>
-  d.off_by ? t('builtin.off_by', { site: nameOf(d.off_by.split('/')[0]!) }) : t('builtin.state.off')
+  d.off_by ? t('builtin.disabled_by', { site: nameOf(d.off_by.split('/')[0]!) }) : t('builtin.state.off')
 
 // A part or a category is switched by name, so that the setting also covers detections that later versions add to it.
 const selection = computed(() => {
@@ -79,7 +79,7 @@ const applyChange = ({ on, select }: { on: boolean; select: string[] }) =>
     const unchangedCount = after.detections.filter((d) => d.on !== on).length
     toast(
       unchangedCount
-        ? t('builtin.held', { n: unchangedCount })
+        ? t('builtin.still_disabled', { n: unchangedCount })
         : t(on ? 'builtin.done.on' : 'builtin.done.off', { n: after.detections.length }),
     )
     pendingChange.value = undefined
@@ -100,8 +100,8 @@ const columns = computed(() => [
       v-if="data"
       :text="
         data.state === 'offered'
-          ? t('builtin.offered')
-          : t('builtin.sentence', { on: countEnabled(all), all: all.length })
+          ? t('builtin.not_enabled')
+          : t('builtin.summary', { on: countEnabled(all), all: all.length })
       "
     >
       {{ t('builtin.version', { version: data.version, digest: data.digest }) }}
@@ -116,18 +116,23 @@ const columns = computed(() => [
         <option value="">{{ t('builtin.part.all') }}</option>
         <option v-for="c in categories" :key="c" :value="c">{{ translateValue('builtin.category', c) }}</option>
       </select>
-      <input v-model.lazy="text" type="search" :aria-label="t('builtin.find')" :placeholder="t('builtin.find')" />
+      <input
+        v-model.lazy="text"
+        type="search"
+        :aria-label="t('builtin.search_placeholder')"
+        :placeholder="t('builtin.search_placeholder')"
+      />
       <span class="push" />
       <template v-if="hasRight('issue')">
         <button v-if="countEnabled(shown)" class="button" @click="askToConfirm(false, selection, shown.length)">
-          {{ t('builtin.these.off', { n: shown.length }) }}…
+          {{ t('builtin.bulk_action.off', { n: shown.length }) }}…
         </button>
         <button
           v-if="countEnabled(shown) < shown.length"
           class="button main"
           @click="askToConfirm(true, selection, shown.length)"
         >
-          {{ t('builtin.these.on', { n: shown.length }) }}…
+          {{ t('builtin.bulk_action.on', { n: shown.length }) }}…
         </button>
       </template>
     </div>
@@ -143,9 +148,9 @@ const columns = computed(() => [
     </DataTable>
     <ConfirmDialog
       v-if="pendingChange"
-      :title="t(pendingChange.on ? 'builtin.these.on' : 'builtin.these.off', { n: pendingChange.n })"
-      :consequences="[t(pendingChange.on ? 'builtin.then.on' : 'builtin.then.off')]"
-      :confirm-label="t(pendingChange.on ? 'builtin.verb.on' : 'builtin.verb.off')"
+      :title="t(pendingChange.on ? 'builtin.bulk_action.on' : 'builtin.bulk_action.off', { n: pendingChange.n })"
+      :consequences="[t(pendingChange.on ? 'builtin.confirm_text.on' : 'builtin.confirm_text.off')]"
+      :confirm-label="t(pendingChange.on ? 'builtin.action.on' : 'builtin.action.off')"
       :danger="!pendingChange.on"
       :ready="!action.busy.value"
       :error="action.error.value"
@@ -154,7 +159,7 @@ const columns = computed(() => [
     >
       <label v-if="tree.root?.children?.length" class="inline">
         <input v-model="subtree" type="checkbox" />
-        {{ t('builtin.subtree') }}
+        {{ t('builtin.apply_to_child_sites') }}
       </label>
     </ConfirmDialog>
     <template v-if="chosen" #side>
@@ -171,7 +176,7 @@ const columns = computed(() => [
         <p class="spread">
           <span :class="{ warn: !chosen.on }">{{ chosen.on ? t('builtin.state.on') : describeDisabled(chosen) }}</span>
           <button v-if="hasRight('issue')" class="button" @click="askToConfirm(!chosen.on, [chosen.id], 1)">
-            {{ t(chosen.on ? 'builtin.verb.off' : 'builtin.verb.on') }}…
+            {{ t(chosen.on ? 'builtin.action.off' : 'builtin.action.on') }}…
           </button>
         </p>
       </ContentSection>

@@ -68,7 +68,7 @@ const columns = computed(() => [
 
 <template>
   <SplitView :side="t(traceQuery ? 'business.trace.title' : 'business.system')" :width="460">
-    <Tabs><SegmentedControl v-model="span" :label="t('business.span')" :options="spans" /></Tabs>
+    <Tabs><SegmentedControl v-model="span" :label="t('business.time_range')" :options="spans" /></Tabs>
     <ErrorMessage :text="error" />
     <EmptyState v-if="data && !rows.length" :title="t('business.none')" :help="t('business.none_help')" />
     <template v-else-if="chosen">
@@ -99,7 +99,7 @@ const columns = computed(() => [
           <td v-for="(n, i) in [r.acts, r.rows, r.sensitive]" :key="i" class="number second">{{ formatCount(n) }}</td>
           <td class="number" :class="r.alerts ? 'bad figure' : 'second'">{{ formatCount(r.alerts) }}</td>
           <td class="number" :class="r.last ? 'second' : 'warn'">
-            {{ r.last ? formatTime(r.last) : t('business.unheard') }}
+            {{ r.last ? formatTime(r.last) : t('business.no_events') }}
           </td>
         </DataTable>
       </div>

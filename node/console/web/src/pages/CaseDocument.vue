@@ -32,6 +32,6 @@ const report = computed(() =>
   <CasePage v-slot="{ view }">
     <DocumentEditor v-if="form" :key="form.name.en" :view :form />
     <SentDocument v-else-if="report" :view :report />
-    <PageHeader v-else :title="t('cases.paper.none')" :crumbs="breadcrumbsOf(view)" />
+    <PageHeader v-else :title="t('cases.document.not_found')" :crumbs="breadcrumbsOf(view)" />
   </CasePage>
 </template>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { ref } from 'vue'
+import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import IncidentFilter from './cases/IncidentFilter.vue'
@@ -67,12 +67,12 @@ useKeys([
         v-model.lazy.trim="list.text"
         type="search"
         maxlength="200"
-        :placeholder="t('cases.find')"
-        :aria-label="t('cases.find')"
+        :placeholder="t('cases.search_placeholder')"
+        :aria-label="t('cases.search_placeholder')"
       />
       <SegmentedControl v-model="list.show" :options="list.options" :label="t('alerts.filter')" />
       <button v-if="mayCreateCase" class="button main" @click="creatingCase = true">
-        {{ t(`cases.open.${kind}`) }}…
+        {{ t(`cases.create.${kind}`) }}…
       </button>
     </Tabs>
     <ErrorMessage :text="list.error" />
@@ -82,9 +82,9 @@ useKeys([
         <thead>
           <tr>
             <th>{{ t('word.time') }}</th>
-            <th>{{ t('cases.ask.title') }}</th>
-            <th>{{ t('cases.ask.site') }}</th>
-            <th>{{ t('cases.next') }}</th>
+            <th>{{ t('cases.field.title') }}</th>
+            <th>{{ t('cases.field.site') }}</th>
+            <th>{{ t('cases.next_deadline') }}</th>
             <th>{{ t('cases.stage') }}</th>
           </tr>
         </thead>
@@ -122,7 +122,7 @@ useKeys([
             </td>
             <td>
               {{ formatTermHeading(c.stage) }}
-              <p v-if="c.late" class="note bad">{{ t('cases.late', c.late) }}</p>
+              <p v-if="c.late" class="note bad">{{ t('cases.missed_deadlines', c.late) }}</p>
             </td>
           </tr>
         </tbody>

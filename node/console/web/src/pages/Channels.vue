@@ -35,17 +35,17 @@ const columns = computed(() => [
   t('channels.field.id'),
   { label: t('channels.field.address'), width: '40%' },
   ...['accepted', 'waiting', 'failed'].map((c) => ({ label: t(`channels.${c}`), number: true })),
-  { label: t('office.edit'), hidden: true },
+  { label: t('editing.edit'), hidden: true },
 ])
 </script>
 
 <template>
   <SplitView side="">
     <Tabs>
-      <RouterLink to="/duty/notices">{{ t('notices.title') }}</RouterLink>
+      <RouterLink to="/duty/notices">{{ t('deliveries.title') }}</RouterLink>
     </Tabs>
     <ErrorMessage :text="error" />
-    <ContentSection :title="t('channels.title')" :note="t('channels.day')">
+    <ContentSection :title="t('channels.title')" :note="t('channels.last_24_hours')">
       <template #end>
         <AddButton @click="editing = { kind: 'sms' }">{{ t('channels.add') }}</AddButton>
       </template>
@@ -61,7 +61,7 @@ const columns = computed(() => [
         <td>
           {{ c.id }}
           <span v-if="c.off" class="tag">{{ t('channels.field.off') }}</span>
-          <p class="note">{{ t(`channels.way.${c.kind}`) }}</p>
+          <p class="note">{{ t(`channels.type.${c.kind}`) }}</p>
         </td>
         <td>
           <code class="second">{{ c.address }}</code>
@@ -73,7 +73,7 @@ const columns = computed(() => [
         <td class="number">
           <span class="inline">
             <button class="button small" @click="testedChannelId = c.id!">{{ t('channels.test') }}</button>
-            <button class="button small" @click="editing = c">{{ t('office.edit') }}</button>
+            <button class="button small" @click="editing = c">{{ t('editing.edit') }}</button>
           </span>
         </td>
       </DataTable>

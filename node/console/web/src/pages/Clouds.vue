@@ -75,7 +75,7 @@ function alertCountClass(count: number, levelIndex: number) {
   <SplitView :side="t('rail.alerts')">
     <Tabs v-if="hasRight('look')"><OfflineNotice /></Tabs>
     <header v-else class="bar">
-      <h1 class="page-title">{{ t('clouds.mine') }}</h1>
+      <h1 class="page-title">{{ t('clouds.own_title') }}</h1>
     </header>
     <ErrorMessage :text="error || translateServerText(data?.trouble)" />
     <EmptyState
@@ -97,7 +97,7 @@ function alertCountClass(count: number, levelIndex: number) {
           </span>
           <span class="note">
             {{
-              t('clouds.sum', {
+              t('clouds.summary', {
                 machines: formatCount(v.instances),
                 flows: formatCount(v.flows),
                 bytes: formatBytes(v.bytes),
@@ -108,8 +108,8 @@ function alertCountClass(count: number, levelIndex: number) {
       </div>
       <ContentSection>
         <BarChart
-          :title="t('clouds.hours')"
-          :note="data.rough ? t('clouds.rough') : ''"
+          :title="t('clouds.alerts_24h')"
+          :note="data.rough ? t('clouds.partial_count') : ''"
           :series="[...series].reverse()"
           :bars
           :height="90"
@@ -119,7 +119,7 @@ function alertCountClass(count: number, levelIndex: number) {
       <div class="bar">
         <SegmentedControl
           v-model="groupBy"
-          :label="t('office.show')"
+          :label="t('editing.show')"
           :options="groupings.map((value) => ({ value, label: `${t(`clouds.by.${value}`)} ${data![value].length}` }))"
         />
         <button v-if="filter.within" class="button small" @click="filter.within = ''">

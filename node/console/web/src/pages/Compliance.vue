@@ -60,7 +60,7 @@ type Request = Required<Schemas['ComplianceRequest']>
 const exportStandard = ref<Request['standard']>('')
 const exportFormat = ref<Request['format']>('html')
 const exportOptionsOf = <T extends string>(...values: T[]) =>
-  values.map((value) => ({ value, label: t(`compliance.short.${value || 'all'}`) }))
+  values.map((value) => ({ value, label: t(`compliance.short_name.${value || 'all'}`) }))
 const { run, error: exportError } = useAction()
 async function exportReport() {
   const file = await unwrap(
@@ -77,9 +77,12 @@ async function exportReport() {
     <Tabs>
       <SegmentedControl
         v-model="stateFilter"
-        :label="t('compliance.verdict')"
+        :label="t('compliance.result')"
         :options="
-          filters.map((value) => ({ value, label: `${t(`compliance.show.${value}`)} ${clausesInState(value).length}` }))
+          filters.map((value) => ({
+            value,
+            label: `${t(`compliance.filter.${value}`)} ${clausesInState(value).length}`,
+          }))
         "
       />
     </Tabs>
@@ -87,25 +90,25 @@ async function exportReport() {
     <ContentSection v-if="busy"><Progress :title="t('compliance.checking')" /></ContentSection>
     <ContentSection v-if="data">
       <div>
-        <i18n-t keypath="compliance.sentence" tag="h2" class="title" scope="global">
+        <i18n-t keypath="compliance.summary" tag="h2" class="title" scope="global">
           <template #all>{{ clauses.length }}</template>
           <template #met>{{ clausesInState('met').length }}</template>
           <template #missing>
             <span :class="{ bad: clausesInState('missing').length }">
-              {{ t('compliance.lacking', { n: clausesInState('missing').length }) }}
+              {{ t('compliance.missing_count', { n: clausesInState('missing').length }) }}
             </span>
           </template>
         </i18n-t>
-        <p class="second">{{ t('compliance.limits', { n: clausesInState('unknown').length, node: data.node }) }}</p>
+        <p class="second">{{ t('compliance.scope_note', { n: clausesInState('unknown').length, node: data.node }) }}</p>
       </div>
       <table>
         <thead>
           <tr>
             <th>{{ t('compliance.clause') }}</th>
-            <th>{{ t('compliance.demand') }}</th>
+            <th>{{ t('compliance.requirement') }}</th>
             <th>{{ t('compliance.evidence') }}</th>
             <th>{{ t('compliance.checked') }}</th>
-            <th class="number">{{ t('compliance.verdict') }}</th>
+            <th class="number">{{ t('compliance.result') }}</th>
           </tr>
         </thead>
         <tbody v-for="s in data.standards" :key="s.id">
@@ -157,9 +160,9 @@ async function exportReport() {
           </span>
         </p>
         <h2 class="title">{{ localizedWording(chosen.demand) }}</h2>
-        <p class="second">{{ t(`compliance.means.${chosen.state}`) }}</p>
+        <p class="second">{{ t(`compliance.state_help.${chosen.state}`) }}</p>
       </ContentSection>
-      <ContentSection :title="t('compliance.looked')">
+      <ContentSection :title="t('compliance.checks')">
         <div v-for="f in chosen.findings" :key="f.id">
           <p class="inline">
             <ComplianceIcon :state="f.state" />
@@ -168,12 +171,12 @@ async function exportReport() {
           <p class="note found" :class="{ bad: f.state === 'missing' }">{{ localizedWording(f.evidence) }}</p>
         </div>
       </ContentSection>
-      <ContentSection v-if="chosen.state !== 'met'" :title="t('compliance.advice')">
+      <ContentSection v-if="chosen.state !== 'met'" :title="t('compliance.remediation')">
         <p v-for="f in chosen.findings.filter((f) => f.state !== 'met')" :key="f.id" class="advice">
           {{ localizedWording(f.advice) }}
         </p>
       </ContentSection>
-      <ContentSection :title="t('compliance.inspector')">
+      <ContentSection :title="t('compliance.inspection_documents')">
         <p class="choices">
           <SegmentedControl
             v-model="exportStandard"
@@ -187,7 +190,7 @@ async function exportReport() {
           />
         </p>
         <ul class="second">
-          <li v-for="k in ['whole', 'nameless', 'signed']" :key="k">{{ t(`compliance.file.${k}`) }}</li>
+          <li v-for="k in ['whole', 'nameless', 'signed']" :key="k">{{ t(`compliance.export_notes.${k}`) }}</li>
         </ul>
         <p>
           <button class="button" @click="run(exportReport)">

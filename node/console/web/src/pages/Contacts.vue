@@ -46,7 +46,7 @@ const roles = computed(
 const vacantRoleCount = computed(() => roles.value.filter((r) => r.lack === 'nobody').length)
 const rolesSummary = computed(() => {
   const n = vacantRoleCount.value
-  if (lowerSiteCode.value) return t('contacts.below', { n })
+  if (lowerSiteCode.value) return t('contacts.child_site_note', { n })
   return t(n ? 'contacts.vacant' : 'contacts.filled', { n })
 })
 const rolesOf = (entry: Unit | Person) =>
@@ -85,7 +85,7 @@ const fields = computed((): Record<typeof kind.value, Field[]> => {
       nameField,
       { name: 'unit', options: unitOptions.value },
       { name: 'title' },
-      { name: 'filed', options: optionsOf('contacts.filed', ['leader', 'responder']) },
+      { name: 'filed', options: optionsOf('contacts.registered_as', ['leader', 'responder']) },
       { name: 'phone', type: 'tel' },
       { name: 'mail', type: 'email' },
       { name: 'account' },
@@ -120,20 +120,20 @@ const headings = computed(() => [
     <div class="bar">
       <SegmentedControl
         v-model="kind"
-        :label="t('office.show')"
+        :label="t('editing.show')"
         :options="
-          kinds.map((value) => ({ value, label: `${t(`office.entries.${value}`)} ${data?.[value].length ?? 0}` }))
+          kinds.map((value) => ({ value, label: `${t(`editing.entries.${value}`)} ${data?.[value].length ?? 0}` }))
         "
       />
       <button v-if="data?.unfiled.length" class="warn" @click="kind = 'units'">
-        {{ t('contacts.unfiled', { n: data.unfiled.length }) }}
+        {{ t('contacts.incomplete_units', { n: data.unfiled.length }) }}
       </button>
       <input
         v-model.trim="q"
         class="push"
         type="search"
-        :aria-label="t('contacts.find')"
-        :placeholder="t('contacts.find')"
+        :aria-label="t('contacts.search_placeholder')"
+        :placeholder="t('contacts.search_placeholder')"
       />
       <select v-if="data && data.sites.length > 1" v-model="lowerSiteCode" :aria-label="t('rail.sites')">
         <option v-for="code in data.sites" :key="code" :value="code === tree.root?.site ? '' : code">
@@ -166,7 +166,7 @@ const headings = computed(() => [
           {{ e.phone }}
           <p class="note">{{ e.mail }}</p>
         </td>
-        <td class="second">{{ e.filed && t(`contacts.filed.${e.filed}`) }}</td>
+        <td class="second">{{ e.filed && t(`contacts.registered_as.${e.filed}`) }}</td>
         <td class="second">
           {{ person(e.deputy)?.name }}
           <p v-if="returnDayOf(e)" class="note warn">{{ t('contacts.away', { day: returnDayOf(e) }) }}</p>
@@ -174,7 +174,7 @@ const headings = computed(() => [
       </template>
       <template v-else>
         <td v-for="position in ['leader', 'responder']" :key="position" :class="{ warn: !namesFiledAs(e, position) }">
-          {{ namesFiledAs(e, position) || (e.parent ? '' : t('contacts.not_filed')) }}
+          {{ namesFiledAs(e, position) || (e.parent ? '' : t('contacts.not_registered')) }}
         </td>
         <td class="note">{{ rolesOf(e) }}</td>
         <td class="second">{{ formatList(e.networks) }}</td>
@@ -204,7 +204,7 @@ const headings = computed(() => [
           <p class="note">
             {{ formatList(r.persons.slice(0, 4).map((id) => person(id)?.name)) }}
             {{ r.persons.length > 4 ? t('word.more', { n: r.persons.length - 4 }) : '' }}
-            <b v-if="r.lack" :class="r.lack === 'nobody' ? 'bad' : 'warn'">{{ t(`contacts.lack.${r.lack}`) }}</b>
+            <b v-if="r.lack" :class="r.lack === 'nobody' ? 'bad' : 'warn'">{{ t(`contacts.role_gap.${r.lack}`) }}</b>
           </p>
         </div>
       </ContentSection>

@@ -39,7 +39,7 @@ const { data, error } = useLoad(
       :title="`${t(`periodic.measure.${measure}`)} ${data ? formatCount(data.count) : ''}`"
       :crumbs="[{ text: t('rail.reports'), to: '/reports' }, { text: unit || site?.name || scope }]"
     >
-      {{ t('periodic.opened', { from: formatDateTime(from), to: formatDateTime(to) }) }}
+      {{ t('periodic.cases_opened', { from: formatDateTime(from), to: formatDateTime(to) }) }}
     </PageHeader>
     <div class="sheet">
       <ErrorMessage :text="error" />

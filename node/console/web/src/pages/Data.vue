@@ -40,13 +40,13 @@ const { data: classes, error: loadError } = useLoad((o) => unwrap(client.GET('/a
   <div class="data">
     <Tabs />
     <div class="bar">
-      <SegmentedControl v-model="view" :label="t('office.show')" :options="optionsOf('data.view', views)" />
+      <SegmentedControl v-model="view" :label="t('editing.show')" :options="optionsOf('data.view', views)" />
       <SegmentedControl
         v-if="view === 'posture'"
         v-model="span"
         class="push"
         :label="t('word.time')"
-        :options="optionsOf('data.span', ['24h', '7d', '30d'])"
+        :options="optionsOf('data.time_range', ['24h', '7d', '30d'])"
       />
     </div>
     <ErrorMessage :text="error || loadError" />

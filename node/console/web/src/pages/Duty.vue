@@ -64,13 +64,13 @@ const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swa
 </script>
 
 <template>
-  <SplitView :side="t('notices.calling')" :width="380">
+  <SplitView :side="t('deliveries.calling')" :width="380">
     <header class="spread">
       <h1 class="page-title">{{ t('duty.title') }}</h1>
       <p class="second">
         {{
           overview?.now &&
-          t('duty.now', {
+          t('duty.current_shift', {
             shift: overview.now.shift,
             from: formatTimeOfDay(overview.now.start),
             to: formatTimeOfDay(overview.now.end),
@@ -89,9 +89,9 @@ const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swa
         </button>
         <button class="button small" @click="editingRoster = true">
           <CalendarCog class="icon" aria-hidden="true" />
-          {{ t('duty.plan') }}
+          {{ t('duty.roster') }}
         </button>
-        <FilePicker @picked="importFile = $event">{{ t('office.import') }}</FilePicker>
+        <FilePicker @picked="importFile = $event">{{ t('editing.import') }}</FilePicker>
         <TemplateMenu path="/api/v1/duty/roster/template" />
       </template>
     </header>
@@ -104,9 +104,9 @@ const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swa
         <li v-for="s in currentSeats" :key="s.post">
           <p class="note">{{ t(`duty.post.${s.post}`) }}</p>
           <p class="inline">
-            <b class="page-title" :class="{ bad: !s.name }">{{ s.name ?? t('duty.gap') }}</b>
+            <b class="page-title" :class="{ bad: !s.name }">{{ s.name ?? t('duty.vacant') }}</b>
             <span v-if="s.contact?.account === session.me?.name" class="tag">{{ t('duty.you') }}</span>
-            <span v-if="s.instead" class="tag">{{ t('duty.instead') }}</span>
+            <span v-if="s.instead" class="tag">{{ t('duty.substitute') }}</span>
           </p>
           <p class="note second">{{ unitName(s.contact?.unit) }} {{ s.contact?.title }}</p>
           <a v-if="s.contact?.phone" class="spread" :href="`tel:${s.contact.phone}`">

@@ -62,12 +62,12 @@ function verdictCount(verdict: string) {
   const counts = data.value?.verdicts ?? {}
   return formatCount(verdict === 'all' ? sum(Object.values(counts)) : counts[verdict])
 }
-const filterLabel = (verdict: string) => `${t(`specimens.verdict.${verdict}`)} ${verdictCount(verdict)}`
+const filterLabel = (verdict: string) => `${t(`file_samples.verdict.${verdict}`)} ${verdictCount(verdict)}`
 
 const { run, busy, error: actionError } = useAction()
 const maxSampleBytes = 32 << 20
 async function uploadSample(file: File) {
-  if (!file.size || file.size > maxSampleBytes) return (actionError.value = t('specimens.size'))
+  if (!file.size || file.size > maxSampleBytes) return (actionError.value = t('file_samples.size_error'))
   await run(async () => {
     const body = { name: file.name, content: await readAsBase64(file) }
     const analysed = await unwrap(client.POST('/api/v1/specimens', { body }))
@@ -79,42 +79,42 @@ async function uploadSample(file: File) {
 const formatReasonDetails = (reason: Schemas['SpecimenReason']) =>
   [reason.technique ?? [], reason.words ?? []].flat().join(' · ')
 const columns = computed(() => [
-  t('specimens.column.file'),
-  t('specimens.column.verdict'),
-  { label: t('specimens.column.last'), width: '26%' },
+  t('file_samples.column.file'),
+  t('file_samples.column.verdict'),
+  { label: t('file_samples.column.last'), width: '26%' },
 ])
 </script>
 
 <template>
-  <SplitView :side="t('specimens.report')" :width="440">
+  <SplitView :side="t('file_samples.report')" :width="440">
     <Tabs />
     <PageSummary
       v-if="data"
-      :text="t('specimens.sentence', { all: verdictCount('all'), n: verdictCount('malicious') })"
+      :text="t('file_samples.summary', { all: verdictCount('all'), n: verdictCount('malicious') })"
     >
-      <span v-if="!data.traffic">{{ t('specimens.off') }}</span>
-      <span v-if="data.missed" class="warn">{{ t('specimens.missed', { n: formatCount(data.missed) }) }}</span>
+      <span v-if="!data.traffic">{{ t('file_samples.analysis_disabled') }}</span>
+      <span v-if="data.missed" class="warn">{{ t('file_samples.not_analysed', { n: formatCount(data.missed) }) }}</span>
     </PageSummary>
     <div class="bar">
       <SegmentedControl
         v-model="verdictFilter"
-        :label="t('specimens.column.verdict')"
+        :label="t('file_samples.column.verdict')"
         :options="verdicts.map((value) => ({ value, label: filterLabel(value) }))"
       />
       <input
         v-model.lazy="searchText"
         type="search"
-        :aria-label="t('specimens.find')"
-        :placeholder="t('specimens.find')"
+        :aria-label="t('file_samples.search_placeholder')"
+        :placeholder="t('file_samples.search_placeholder')"
       />
-      <span class="push note" role="status">{{ busy ? t('specimens.busy') : '' }}</span>
-      <FilePicker v-if="hasRight('triage')" @picked="uploadSample">{{ t('specimens.hand_in') }}</FilePicker>
+      <span class="push note" role="status">{{ busy ? t('file_samples.analysing') : '' }}</span>
+      <FilePicker v-if="hasRight('triage')" @picked="uploadSample">{{ t('file_samples.submit') }}</FilePicker>
     </div>
     <ErrorMessage :text="actionError || error || sampleError" />
     <EmptyState
       v-if="data && !data.total"
-      :title="t(isFiltered ? 'specimens.no_match' : 'specimens.none')"
-      :help="t('specimens.none_help')"
+      :title="t(isFiltered ? 'file_samples.no_match' : 'file_samples.none')"
+      :help="t('file_samples.none_help')"
     />
     <DataTable
       v-else
@@ -130,12 +130,12 @@ const columns = computed(() => [
         <p class="note">{{ formatBytes(f.size) }} · {{ f.sha256.slice(0, 12) }}</p>
       </td>
       <td>
-        <span :class="verdictClass(f.verdict)">{{ t(`specimens.verdict.${f.verdict}`) }} {{ f.family }}</span>
+        <span :class="verdictClass(f.verdict)">{{ t(`file_samples.verdict.${f.verdict}`) }} {{ f.family }}</span>
         <p v-if="f.why" class="note">{{ localized(f.why) }}</p>
       </td>
       <td class="second">
         {{ formatMinute(f.last.at) }}
-        <p class="note">{{ t(`specimens.from.${f.last.from}`) }} {{ f.last.where }}</p>
+        <p class="note">{{ t(`file_samples.source.${f.last.from}`) }} {{ f.last.where }}</p>
       </td>
     </DataTable>
     <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />
@@ -143,22 +143,25 @@ const columns = computed(() => [
       <ContentSection>
         <p class="spread" :class="verdictClass(sample.report.verdict)">
           {{
-            t('specimens.score', { verdict: t(`specimens.verdict.${sample.report.verdict}`), n: sample.report.score })
+            t('file_samples.score', {
+              verdict: t(`file_samples.verdict.${sample.report.verdict}`),
+              n: sample.report.score,
+            })
           }}
           <CloseButton @click="selectedSha256 = ''" />
         </p>
         <h2 class="title">{{ sample.report.parts[0]?.name || sample.sha256.slice(0, 12) }}</h2>
         <p class="note mono">{{ sample.sha256 }}</p>
-        <p class="note">{{ t('specimens.static') }}</p>
+        <p class="note">{{ t('file_samples.score_help') }}</p>
       </ContentSection>
       <ContentSection
-        :title="t('specimens.parts')"
-        :note="t('specimens.shown', { n: sample.report.parts.length, all: sample.report.count })"
+        :title="t('file_samples.structure')"
+        :note="t('file_samples.shown', { n: sample.report.parts.length, all: sample.report.count })"
       >
         <div v-for="(p, i) in sample.report.parts" :key="i" class="part" :style="{ marginLeft: `${12 * p.depth}px` }">
           {{ p.name }}
           <p class="note">{{ formatBytes(p.size) }} · {{ p.type }}</p>
-          <p v-if="p.unread" class="note warn">{{ translateValue('specimens.unread', p.unread) }}</p>
+          <p v-if="p.unread" class="note warn">{{ translateValue('file_samples.incomplete_reason', p.unread) }}</p>
           <div v-for="r in p.reasons" :key="r.trait" class="reason">
             <b class="number">+{{ r.weight }}</b>
             <div>
@@ -170,17 +173,17 @@ const columns = computed(() => [
         </div>
       </ContentSection>
       <ContentSection
-        :title="t('specimens.seen')"
-        :note="t('specimens.times', { n: formatCount(sample.seen), first: formatMinute(sample.first) })"
+        :title="t('file_samples.sightings')"
+        :note="t('file_samples.sighting_count', { n: formatCount(sample.seen), first: formatMinute(sample.first) })"
       >
         <p v-for="s in sample.sightings" :key="s.at" class="second">
-          {{ formatMinute(s.at) }} · {{ t(`specimens.from.${s.from}`) }} {{ s.where }} · {{ s.name }}
+          {{ formatMinute(s.at) }} · {{ t(`file_samples.source.${s.from}`) }} {{ s.where }} · {{ s.name }}
         </p>
       </ContentSection>
-      <ContentSection v-if="sample.akin" :title="t('specimens.akin')">
+      <ContentSection v-if="sample.akin" :title="t('file_samples.similar')">
         <p v-for="f in sample.akin" :key="f.sha256" class="spread">
           <button class="link" @click="selectedSha256 = f.sha256">{{ f.last.name || f.sha256.slice(0, 12) }}</button>
-          <span :class="verdictClass(f.verdict)">{{ t(`specimens.verdict.${f.verdict}`) }}</span>
+          <span :class="verdictClass(f.verdict)">{{ t(`file_samples.verdict.${f.verdict}`) }}</span>
         </p>
       </ContentSection>
     </template>

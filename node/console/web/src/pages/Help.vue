@@ -29,7 +29,7 @@ const exampleSites = (['well', 'well', 'behind', 'offline', 'none'] as const).ma
   name: '',
   state,
 }))
-/** Each situation has a title under `help.when` and a procedure under `help.then`. */
+/** Each situation has a title under `help.situation` and a procedure under `help.advice`. */
 const situations = ['critical', 'incident', 'below', 'above', 'grey', 'refused', 'locked']
 const shortcuts = {
   title: '?',
@@ -68,38 +68,41 @@ const exampleQueries = {
       <SegmentedControl v-model="topic" :options="options" :label="t('help.title')" />
       <span class="note">{{ t('name') }} {{ tree.status?.version }}</span>
     </div>
-    <p v-if="topic !== 'manual'" class="second">{{ t(`help.about.${topic}`) }}</p>
+    <p v-if="topic !== 'manual'" class="second">{{ t(`help.intro.${topic}`) }}</p>
     <Manual v-if="topic === 'manual'" />
     <dl v-else-if="topic === 'signs'">
       <dt><SeverityIcon v-for="level in [4, 3, 2, 1]" :key="level" :severity="level" show-label /></dt>
-      <dd>{{ t('help.signs.fires') }}</dd>
+      <dd>{{ t('help.legend.severity_bars') }}</dd>
       <dt><LevelFlag v-for="level in [4, 3, 2, 1]" :key="level" :level /></dt>
-      <dd>{{ t('help.signs.flag') }}</dd>
+      <dd>{{ t('help.legend.flag') }}</dd>
       <dt>
         <DeliveryDots :tiers="3" :reached="3" took="19 ms" />
-        <DeliveryDots :tiers="3" :reached="2" :took="t('books.pending')" />
+        <DeliveryDots :tiers="3" :reached="2" :took="t('reconciliation.pending')" />
       </dt>
-      <dd>{{ t('help.signs.road') }}</dd>
+      <dd>{{ t('help.legend.delivery_progress') }}</dd>
       <dt><SiteStatusBars :sites="exampleSites" tall aria-hidden="true" /></dt>
-      <dd>{{ t('help.signs.roll') }}</dd>
+      <dd>{{ t('help.legend.site_status_bars') }}</dd>
       <dt>
         <SiteIcon :nodes="3" :size="30" />
         <SiteIcon :nodes="1" :size="30" />
         <SiteIcon :nodes="3" state="behind" :size="30" />
         <SiteIcon :nodes="3" state="offline" :size="30" />
       </dt>
-      <dd>{{ t('help.signs.site') }}</dd>
+      <dd>{{ t('help.legend.site') }}</dd>
       <dt><PlaceMarker state="well" :critical="2" :size="9" /></dt>
-      <dd>{{ t('help.signs.ring') }}</dd>
-      <dt>{{ t('books.produced') }} = {{ t('books.delivered') }} + {{ t('books.shed') }} + {{ t('books.pending') }}</dt>
-      <dd>{{ t('help.signs.books') }}</dd>
+      <dd>{{ t('help.legend.critical_ring') }}</dd>
+      <dt>
+        {{ t('reconciliation.produced') }} = {{ t('reconciliation.delivered') }} + {{ t('reconciliation.shed') }} +
+        {{ t('reconciliation.pending') }}
+      </dt>
+      <dd>{{ t('help.legend.reconciliation') }}</dd>
     </dl>
     <dl v-else-if="topic === 'when'">
       <template v-for="situation in situations" :key="situation">
         <dt>
-          <b>{{ t(`help.when.${situation}`) }}</b>
+          <b>{{ t(`help.situation.${situation}`) }}</b>
         </dt>
-        <dd>{{ t(`help.then.${situation}`) }}</dd>
+        <dd>{{ t(`help.advice.${situation}`) }}</dd>
       </template>
     </dl>
     <dl v-else-if="topic === 'keys'">

@@ -38,17 +38,17 @@ const ownFleet = computed(() => data.value?.here)
 <template>
   <SplitView :side="t('hosts.column.host')" :width="460">
     <Tabs>
-      <AddButton v-if="hasRight('issue')" @click="inviting = true">{{ t('hosts.invite') }}</AddButton>
+      <AddButton v-if="hasRight('issue')" @click="inviting = true">{{ t('hosts.add_hosts') }}</AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
     <div v-if="ownFleet && ownFleet.sound + ownFleet.fair + ownFleet.poor" class="fleet">
-      <p :title="t('hosts.formula')">
+      <p :title="t('hosts.score_formula')">
         <b class="score" :class="scoreTone(ownFleet.score)">{{ ownFleet.score }}</b>
         <span class="note">{{ t('hosts.fleet_score') }}</span>
       </p>
       <div>
-        <h2 class="title">{{ t(ownFleet.in_use ? 'hosts.lead_in_use' : 'hosts.lead', { ...ownFleet }) }}</h2>
-        <p class="second">{{ t('hosts.tally', { ...ownFleet }) }}</p>
+        <h2 class="title">{{ t(ownFleet.in_use ? 'hosts.summary_vulnerable' : 'hosts.summary', { ...ownFleet }) }}</h2>
+        <p class="second">{{ t('hosts.status_counts', { ...ownFleet }) }}</p>
         <p class="note"><TableToggle /></p>
       </div>
       <ScoreTrend :points="ownFleet.trend" />

@@ -23,12 +23,12 @@ const markRead = (items: Item[]) =>
 
 async function readAll() {
   await markRead(data.value!.items)
-  toast(t('inbox.all_read'))
+  toast(t('inbox.marked_all_read'))
   await reload()
 }
 async function confirm({ id }: Item) {
   await unwrap(client.POST('/api/v1/me/inbox/{id}/confirm', { params: { path: { id } } }))
-  toast(t('inbox.confirmed'))
+  toast(t('inbox.acknowledged'))
   await reload()
 }
 </script>
@@ -38,9 +38,9 @@ async function confirm({ id }: Item) {
     <header class="bar">
       <h1 class="page-title">{{ t('inbox.title') }}</h1>
       <span v-if="data" class="second">{{ t('inbox.unread', { n: data.unread }) }}</span>
-      <b v-if="data?.awaited" class="bad">{{ t('inbox.awaited', { n: data.awaited }) }}</b>
+      <b v-if="data?.awaited" class="bad">{{ t('inbox.to_acknowledge', { n: data.awaited }) }}</b>
       <button class="button small push" :disabled="!data?.unread" @click="run(readAll)">
-        {{ t('inbox.read_all') }}
+        {{ t('inbox.mark_all_read') }}
       </button>
     </header>
     <ErrorMessage :text="error || actionError" />
@@ -49,17 +49,17 @@ async function confirm({ id }: Item) {
       <li v-for="i in data?.items" :key="i.id" class="spread" :class="{ unread: !i.read }">
         <span class="note when">
           <span>{{ formatMinute(i.at) }}</span>
-          <span>{{ translateValue('notices.kind', i.kind) }}</span>
+          <span>{{ translateValue('deliveries.kind', i.kind) }}</span>
         </span>
         <div>
           <span :class="{ figure: !i.read }">{{ localized(i.title) }}</span>
           <p class="note body">{{ localized(i.body) }}</p>
         </div>
         <span v-if="i.answer" class="note">
-          {{ t('notices.answer', { by: i.answer.by, at: formatMinute(i.answer.at) }) }}
+          {{ t('deliveries.acknowledged_by', { by: i.answer.by, at: formatMinute(i.answer.at) }) }}
         </span>
         <button v-if="i.awaited" class="button small main" @click="run(() => confirm(i))">
-          {{ t('inbox.confirm') }}
+          {{ t('inbox.acknowledge') }}
         </button>
         <RouterLink v-if="i.link" class="button small" :to="i.link" @click="run(() => markRead([i]))">
           {{ t('inbox.open') }}

@@ -98,7 +98,7 @@ const addNote = () => caseDetails.beginOwn('noted', ['text'])
 useKeys([
   {
     keys: ['n'],
-    labelKey: 'cases.verb.noted',
+    labelKey: 'cases.action.noted',
     when: () => !!caseDetails.view && !caseDetails.view.closed,
     handler: addNote,
   },
@@ -121,7 +121,7 @@ useKeys([
         </span>
         <button v-else class="button" @click="addNote">
           <MessageSquarePlus class="icon" aria-hidden="true" />
-          {{ t('cases.verb.noted') }}
+          {{ t('cases.action.noted') }}
           <kbd>N</kbd>
         </button>
         <button v-if="regradeOffer" class="button" @click="caseDetails.begin(regradeOffer, t('cases.regrade_help'))">
@@ -133,11 +133,11 @@ useKeys([
         </button>
         <MoreActionsMenu :view>
           <button v-if="isOwnCase && view.unit" @click="warnUsers">{{ t('cases.verb.users warned') }}…</button>
-          <button @click="logCall">{{ t('cases.other_call') }}…</button>
-          <button @click="recordDecision">{{ t('cases.verb.decided') }}…</button>
+          <button @click="logCall">{{ t('cases.log_other_call') }}…</button>
+          <button @click="recordDecision">{{ t('cases.action.decided') }}…</button>
           <button @click="addAttackPathHop">{{ t('cases.verb.hop added') }}…</button>
           <template #also-when-closed>
-            <button v-if="!isOwnCase" @click="recordReportingFault">{{ t('cases.verb.faulted') }}…</button>
+            <button v-if="!isOwnCase" @click="recordReportingFault">{{ t('cases.action.faulted') }}…</button>
           </template>
         </MoreActionsMenu>
         <button
@@ -163,17 +163,17 @@ useKeys([
         <Vulnerabilities v-if="isStaff()" :view />
         <SealStatus v-if="view.seal" :seal="view.seal" />
         <Files :view :title="t('cases.file.evidence')" />
-        <ContentSection :title="t('cases.facts')">
+        <ContentSection :title="t('cases.overview')">
           <p v-if="view.text" class="prose">{{ view.text }}</p>
           <dl>
             <template v-for="[name, value] in facts(view)" :key="name">
-              <dt>{{ t(`cases.ask.${name}`) }}</dt>
+              <dt>{{ t(`cases.field.${name}`) }}</dt>
               <dd>{{ value }}</dd>
             </template>
           </dl>
         </ContentSection>
         <!-- `like` lists closed incidents of the same class. -->
-        <ContentSection v-if="view.like?.length" :title="t('cases.like')" :note="t('cases.like_help')">
+        <ContentSection v-if="view.like?.length" :title="t('cases.similar')" :note="t('cases.similar_help')">
           <RouterLink v-for="c in view.like" :key="c.number" class="case-item like" :to="casePath(c)">
             <LevelFlag :level="c.level?.rank" />
             {{ c.title }}

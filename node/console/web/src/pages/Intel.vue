@@ -105,14 +105,14 @@ const columns = computed(() => [
   { label: t('intel.field.confidence'), width: '108px' },
   { label: t('intel.today'), width: '68px', number: true },
   { label: t('intel.expires'), width: '92px', number: true },
-  { label: t('intel.use'), width: '92px', number: true },
+  { label: t('intel.action'), width: '92px', number: true },
 ])
 </script>
 
 <template>
   <SplitView :side="t('intel.indicator')" :width="540">
     <Tabs>
-      <i18n-t v-if="data" keypath="intel.sum" tag="span" class="second sum" scope="global">
+      <i18n-t v-if="data" keypath="intel.summary" tag="span" class="second sum" scope="global">
         <template #n>
           <b>{{ formatCount(data.in_force) }}</b>
         </template>
@@ -129,7 +129,7 @@ const columns = computed(() => [
       </template>
     </Tabs>
     <div class="bar">
-      <SegmentedControl v-model="filter.view" :label="t('office.show')" :options />
+      <SegmentedControl v-model="filter.view" :label="t('editing.show')" :options />
       <input
         v-model.lazy.trim="filter.q"
         class="push"
@@ -143,7 +143,7 @@ const columns = computed(() => [
         @click="showsFilterBar = !showsFilterBar"
       >
         <ListFilter class="icon" aria-hidden="true" />
-        {{ t('intel.narrow') }}
+        {{ t('intel.filter') }}
       </button>
       <OfflineNotice />
     </div>
@@ -157,7 +157,7 @@ const columns = computed(() => [
       <select v-model="filter.source" :aria-label="t('intel.source')">
         <option value="">{{ t('intel.source') }}</option>
         <option v-for="name in new Set(activeSources.map((s) => s.name))" :key="name" :value="name">
-          {{ name === 'hand' ? t('intel.sort.hand') : name }}
+          {{ name === 'hand' ? t('intel.source_type.hand') : name }}
         </option>
       </select>
       <input
@@ -206,14 +206,16 @@ const columns = computed(() => [
     </DataTable>
     <footer class="note">
       <p v-if="offset || hasNextPage" class="inline">
-        <button class="button small" :disabled="!offset" @click="offset -= pageSize">{{ t('office.previous') }}</button>
+        <button class="button small" :disabled="!offset" @click="offset -= pageSize">
+          {{ t('editing.previous') }}
+        </button>
         <button class="button small" :disabled="!hasNextPage" @click="offset += pageSize">
-          {{ t('office.next') }}
+          {{ t('editing.next') }}
         </button>
       </p>
       <p v-if="filter.q && !showsIssued && issued?.matched">
         <button class="link" @click="filter.view = 'issued'">
-          {{ t('intel.issued.also', { n: formatCount(issued.matched) }) }}
+          {{ t('intel.issued.more_matches', { n: formatCount(issued.matched) }) }}
         </button>
       </p>
       <p v-if="data?.cut" class="warn">{{ t('intel.cut') }}</p>
@@ -224,7 +226,7 @@ const columns = computed(() => [
       <RouterLink v-else-if="activeSources.length" class="plain inline" to="/intel/sources">
         <RefreshCw class="icon" aria-hidden="true" />
         {{
-          t('intel.feeding', {
+          t('intel.last_updates', {
             names: formatNames(activeSources.map((s) => `${sourceName(s.site, s.name)} ${formatMinute(s.heard!)}`)),
           })
         }}

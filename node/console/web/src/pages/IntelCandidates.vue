@@ -107,7 +107,7 @@ const columns = computed(() => [
   <SplitView :side="t('sharing.candidates')" :width="460">
     <Tabs />
     <div class="bar">
-      <SegmentedControl v-model="filter.state" :label="t('office.show')" :options />
+      <SegmentedControl v-model="filter.state" :label="t('editing.show')" :options />
       <input
         v-model.lazy.trim="filter.q"
         class="push"
@@ -131,9 +131,9 @@ const columns = computed(() => [
       <td class="number" :class="{ second: c.state !== 'new' }">{{ t(`sharing.state.${c.state}`) }}</td>
     </DataTable>
     <p v-if="data && data.total > pageSize" class="bar">
-      <button class="button small" :disabled="!offset" @click="offset -= pageSize">{{ t('office.previous') }}</button>
+      <button class="button small" :disabled="!offset" @click="offset -= pageSize">{{ t('editing.previous') }}</button>
       <button class="button small" :disabled="offset + pageSize >= data.total" @click="offset += pageSize">
-        {{ t('office.next') }}
+        {{ t('editing.next') }}
       </button>
     </p>
     <EditDialog
@@ -151,11 +151,11 @@ const columns = computed(() => [
       <ContentSection>
         <p class="spread second">
           {{ t(`sharing.state.${candidate.state}`) }}
-          {{ candidate.rule ? t(`sharing.rule.${candidate.rule}`) : candidate.by }}
+          {{ candidate.rule ? t(`sharing.adopted_by_rule.${candidate.rule}`) : candidate.by }}
           <CloseButton @click="selectedKey = ''" />
         </p>
         <h2 class="title">{{ candidate.value }}</h2>
-        <p v-if="candidate.why" class="warn">{{ t('intel.means.held', { why: candidate.why }) }}</p>
+        <p v-if="candidate.why" class="warn">{{ t('intel.state_help.held', { why: candidate.why }) }}</p>
         <p v-else-if="candidate.state !== 'rejected'" class="second">
           {{ t(candidate.alert_only ? 'sharing.alert_only' : 'sharing.adopt_help') }}
         </p>
@@ -169,12 +169,12 @@ const columns = computed(() => [
             </button>
           </template>
           <RouterLink v-if="candidate.state === 'adopted'" class="button" :to="indicatorLink(candidate.key)">
-            {{ t('sharing.in_library') }}
+            {{ t('sharing.view_in_library') }}
           </RouterLink>
         </p>
         <ErrorMessage :text="actionError" />
       </ContentSection>
-      <ContentSection :title="t('sharing.reports')" :note="t('sharing.signed')">
+      <ContentSection :title="t('sharing.reports')" :note="t('sharing.signatures_verified')">
         <div v-for="r in candidate.reports" :key="r.origin">
           <p class="spread">
             {{ nameOf(r.origin) }} · {{ t(`sharing.basis.${r.basis}`) }} · {{ t('intel.field.confidence') }}
@@ -187,12 +187,12 @@ const columns = computed(() => [
           <p v-else class="note">{{ describeReport(r) }}</p>
         </div>
       </ContentSection>
-      <ContentSection :title="t('intel.trail')">
+      <ContentSection :title="t('intel.sightings')">
         <p v-for="s in candidate.sightings" :key="s.site" class="spread">
           {{ nameOf(s.site!) }} ×{{ formatCount(s.hits + s.stored) }}
           <span class="note">{{ formatMinute(s.first) }} – {{ formatMinute(s.last) }}</span>
         </p>
-        <p v-if="!candidate.sightings" class="note">{{ t('sharing.unseen') }}</p>
+        <p v-if="!candidate.sightings" class="note">{{ t('sharing.no_hits') }}</p>
       </ContentSection>
     </template>
     <template v-else #side>
@@ -200,14 +200,16 @@ const columns = computed(() => [
         <template v-if="hasRight('issue')" #end>
           <button class="link" @click="editRules">{{ t('assets.edit') }}</button>
         </template>
-        <p v-if="rules.sites">{{ t('sharing.by_sites', { n: rules.sites }) }}</p>
+        <p v-if="rules.sites">{{ t('sharing.site_threshold', { n: rules.sites }) }}</p>
         <p v-if="rules.trusted">
-          {{ t('sharing.by_trusted', { sites: formatNames(rules.trusted.map((code) => nameOf(code))) }) }}
+          {{ t('sharing.trusted_sites', { sites: formatNames(rules.trusted.map((code) => nameOf(code))) }) }}
         </p>
         <p v-if="!rules.sites && !rules.trusted" class="second">{{ t('sharing.no_rule') }}</p>
         <p v-if="autoReportedKinds.length" class="second">
           {{
-            t('sharing.automatic', { list: formatNames(autoReportedKinds.map((name) => t(`sharing.basis.${name}`))) })
+            t('sharing.shared_automatically', {
+              list: formatNames(autoReportedKinds.map((name) => t(`sharing.basis.${name}`))),
+            })
           }}
         </p>
       </ContentSection>

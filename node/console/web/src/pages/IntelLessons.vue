@@ -66,21 +66,21 @@ const columns = computed(() => [
 <template>
   <SplitView :side="t('sharing.lessons')" :width="520">
     <Tabs>
-      <AddButton v-if="hasRight('triage')" @click="editing = {}">{{ t('sharing.write') }}</AddButton>
+      <AddButton v-if="hasRight('triage')" @click="editing = {}">{{ t('sharing.write_lesson') }}</AddButton>
     </Tabs>
     <div class="bar">
       <input
         v-model.lazy.trim="searchText"
         type="search"
-        :aria-label="t('sharing.find_lesson')"
-        :placeholder="t('sharing.find_lesson')"
+        :aria-label="t('sharing.search_lessons')"
+        :placeholder="t('sharing.search_lessons')"
       />
       <span v-if="data && data.total > data.rows.length" class="note">
         {{ t('sharing.more', { n: data.rows.length, of: data.total }) }}
       </span>
     </div>
     <ErrorMessage :text="error" />
-    <EmptyState v-if="data?.rows.length === 0" :title="t('sharing.no_lesson')" :help="t('sharing.write_help')" />
+    <EmptyState v-if="data?.rows.length === 0" :title="t('sharing.no_lesson')" :help="t('sharing.write_lesson_help')" />
     <DataTable
       v-else
       v-model="selectedCase"
@@ -100,8 +100,8 @@ const columns = computed(() => [
     </DataTable>
     <EditDialog
       v-if="editing"
-      :title="t('sharing.write')"
-      :help="t('sharing.write_help')"
+      :title="t('sharing.write_lesson')"
+      :help="t('sharing.write_lesson_help')"
       label-group="sharing.lesson"
       :value="editing"
       :fields

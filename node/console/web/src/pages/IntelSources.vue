@@ -63,7 +63,7 @@ function fields({ kind = '' }: Draft): Field[] {
   const isNew = !editing.value?.name
   const options = [...feedKinds, 'file', 'own', ...cloudKinds].map((value) => ({
     value,
-    label: t(`intel.sort.${value}`),
+    label: t(`intel.source_type.${value}`),
   }))
   const list: Field[] = isNew
     ? [
@@ -75,7 +75,7 @@ function fields({ kind = '' }: Draft): Field[] {
     return [...list, { name: 'own', type: 'long', required: true, example: 'gd.gov.cn, 203.0.113.0/24' }]
   if (kind !== 'file')
     list.push(
-      { name: 'url', wide: true, example: isNew ? 'https://' : t('intel.form.stays') },
+      { name: 'url', wide: true, example: isNew ? 'https://' : t('intel.form.url_help') },
       { name: 'secret', type: 'password' },
       { name: 'proxy' },
     )
@@ -121,13 +121,13 @@ async function exportIndicators(format: keyof typeof formats) {
     new Blob([Uint8Array.from(atob(content), (c) => c.charCodeAt(0))]),
   )
   toast(
-    t(losses ? 'intel.exported_less' : 'intel.exported', {
+    t(losses ? 'intel.exported_partly' : 'intel.exported', {
       n: formatCount(indicators),
       lost: formatNames(losses?.map((l) => l.what) ?? []),
     }),
   )
 }
-const sourceLabel = (name: string) => (name === 'hand' ? t('intel.sort.hand') : name)
+const sourceLabel = (name: string) => (name === 'hand' ? t('intel.source_type.hand') : name)
 const columns = computed(() => [
   { label: t('intel.source'), width: '42%' },
   t('intel.site'),
@@ -158,7 +158,7 @@ const columns = computed(() => [
       <td>
         <button>{{ sourceName(s.site, s.name) }}</button>
         <p class="note clip" :class="{ bad: s.error }">
-          {{ isBuiltIn(s) ? '' : t(`intel.sort.${s.kind}`) }}
+          {{ isBuiltIn(s) ? '' : t(`intel.source_type.${s.kind}`) }}
           {{ translateServerText(s.error) || s.url || formatNames(s.own ?? []) }}
         </p>
       </td>
@@ -188,20 +188,20 @@ const columns = computed(() => [
     <template v-if="chosen" #side>
       <ContentSection>
         <p class="spread second">
-          {{ t(`intel.sort.${chosen.kind}`) }}
+          {{ t(`intel.source_type.${chosen.kind}`) }}
           <CloseButton @click="chosenId = ''" />
         </p>
         <h2 class="title">{{ sourceName(chosen.site, chosen.name) }}</h2>
         <p class="second">
           {{
             chosen.parts
-              ? t('intel.parts', { n: chosen.parts, size: formatBytes(chosen.bytes) })
+              ? t('intel.size_note', { n: chosen.parts, size: formatBytes(chosen.bytes) })
               : chosen.own?.join(', ')
           }}
         </p>
         <p class="inline wrap">
           <RouterLink v-if="chosen.claims" class="button main" :to="{ path: '/intel', query: { source: chosen.name } }">
-            {{ t('intel.its') }}
+            {{ t('intel.view_indicators') }}
           </RouterLink>
           <template v-if="chosen.mine && chosen.kind !== 'hand' && hasRight('issue')">
             <button
@@ -210,7 +210,7 @@ const columns = computed(() => [
               :disabled="busy"
               @click="run(pull)"
             >
-              {{ t(busy ? 'intel.reading' : 'intel.pull') }}
+              {{ t(busy ? 'intel.reading' : 'intel.update_now') }}
             </button>
             <button v-if="chosen.last" class="button" @click="run(undoLastUpdate)">{{ t('intel.undo') }}</button>
             <button

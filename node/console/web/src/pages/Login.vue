@@ -56,7 +56,7 @@ const codeSecondsLeft = computed(() => 30 - (Math.floor(now.value / 1000) % 30))
 const lockoutNote = computed(
   () =>
     loginOptions.value &&
-    t(triesLeft.value ? 'login.tries' : 'login.lock_rule', { ...loginOptions.value, left: triesLeft.value }),
+    t(triesLeft.value ? 'login.attempts_left' : 'login.lock_rule', { ...loginOptions.value, left: triesLeft.value }),
 )
 
 /** Moves the focus to the control that is needed next. */
@@ -140,10 +140,10 @@ onMounted(async () => {
     <form v-if="!secondStep" ref="form" @submit.prevent="runLoginStep(submitCredentials)">
       <header>
         <p v-if="!usesPass" class="note">{{ t('login.step', { n: 1 }) }}</p>
-        <h1>{{ t(usesPass ? 'login.visit' : 'login.title') }}</h1>
+        <h1>{{ t(usesPass ? 'login.with_pass' : 'login.title') }}</h1>
       </header>
       <label v-if="usesPass" class="labelled">
-        {{ t('login.pass') }}
+        {{ t('login.pass_help') }}
         <textarea v-model.trim="typed.pass" class="mono" rows="5" spellcheck="false" required />
       </label>
       <template v-else>
@@ -156,21 +156,21 @@ onMounted(async () => {
           <input id="password" v-model="typed.password" type="password" autocomplete="current-password" required />
         </label>
         <p>
-          <label for="letters">{{ t('login.letters') }}</label>
+          <label for="letters">{{ t('login.captcha') }}</label>
           <span class="picture">
             <input id="letters" v-model="typed.letters" inputmode="numeric" autocomplete="off" required />
             <img
               v-if="captcha"
               :src="'data:image/png;base64,' + captcha.png"
-              :alt="t('login.picture')"
+              :alt="t('login.captcha_alt')"
               width="160"
               height="56"
             />
             <button
               type="button"
               class="button"
-              :aria-label="t('login.another')"
-              :title="t('login.another')"
+              :aria-label="t('login.new_captcha')"
+              :title="t('login.new_captcha')"
               @click="reloadCaptcha"
             >
               <RefreshCw class="icon" />
@@ -179,13 +179,13 @@ onMounted(async () => {
         </p>
       </template>
       <ErrorMessage :text="error || captchaError" />
-      <button class="button main large" :disabled="busy">{{ t(usesPass ? 'login.in' : 'login.next') }}</button>
+      <button class="button main large" :disabled="busy">{{ t(usesPass ? 'login.submit' : 'login.next') }}</button>
       <button v-if="loginOptions?.provider" type="button" class="button large" @click="run(redirectToProvider)">
-        {{ t('login.provider', { name: loginOptions.provider }) }}
+        {{ t('login.with_provider', { name: loginOptions.provider }) }}
       </button>
       <p class="spread">
         <button type="button" class="link" @click="usesPass = !usesPass">
-          {{ t(usesPass ? 'login.own' : 'login.visit') }}
+          {{ t(usesPass ? 'login.with_local_account' : 'login.with_pass') }}
         </button>
         <span class="note">{{ lockoutNote }}</span>
       </p>
@@ -193,47 +193,51 @@ onMounted(async () => {
     <form v-else ref="form" @submit.prevent="runLoginStep(submitSecondFactor)">
       <header>
         <p class="note">{{ t('login.step', { n: 2 }) }}</p>
-        <h1>{{ t(`login.second.${usesRecoveryCode ? 'recovery' : factorMethod}`) }}</h1>
+        <h1>{{ t(`login.second_step.${usesRecoveryCode ? 'recovery' : factorMethod}`) }}</h1>
       </header>
       <p class="who">
         <i aria-hidden="true">{{ userName.slice(0, 1) }}</i>
         <span>
           {{ userName }}
-          <span class="note">{{ t('login.passed') }}</span>
+          <span class="note">{{ t('login.first_step_done') }}</span>
         </span>
-        <button type="button" class="link" @click="startOver()">{{ t('login.someone_else') }}</button>
+        <button type="button" class="link" @click="startOver()">{{ t('login.switch_account') }}</button>
       </p>
       <template v-if="usesRecoveryCode">
         <label class="labelled">
           {{ t('factor.recovery') }}
           <input v-model="typed.code" class="mono" autocomplete="off" spellcheck="false" required />
         </label>
-        <button class="button main large" :disabled="busy">{{ t('login.in') }}</button>
+        <button class="button main large" :disabled="busy">{{ t('login.submit') }}</button>
       </template>
       <template v-else>
         <FactorTabs v-model="factorMethod" class="tabs" @update:model-value="setRecoveryMode(false)" />
-        <p v-if="!methodIsEnrolled" class="second">{{ t('login.not_bound') }}</p>
-        <p v-else-if="factorMethod === 'passkey' && !passkeysSupported" class="second">{{ t('login.no_passkeys') }}</p>
+        <p v-if="!methodIsEnrolled" class="second">{{ t('login.method_not_set_up') }}</p>
+        <p v-else-if="factorMethod === 'passkey' && !passkeysSupported" class="second">
+          {{ t('login.passkeys_need_host_name') }}
+        </p>
         <div v-else class="proof">
           <CodeInput
             v-if="factorMethod === 'code'"
             v-model="typed.code"
-            :label="t('login.second.code')"
+            :label="t('login.second_step.code')"
             :invalid="!!error"
             @complete="runLoginStep(submitSecondFactor)"
           />
-          <button v-else class="button main large" :disabled="busy">{{ t(`login.second.${factorMethod}`) }}</button>
+          <button v-else class="button main large" :disabled="busy">
+            {{ t(`login.second_step.${factorMethod}`) }}
+          </button>
           <p class="second">{{ t(`login.help.${factorMethod}`) }}</p>
           <div v-if="factorMethod === 'code'" class="note seconds">
             <Meter :fraction="codeSecondsLeft / 30" />
-            {{ t('login.seconds', { n: codeSecondsLeft }) }}
+            {{ t('login.code_countdown', { n: codeSecondsLeft }) }}
           </div>
         </div>
       </template>
       <ErrorMessage :text="error" />
       <p class="spread">
         <button type="button" class="link" @click="setRecoveryMode(!usesRecoveryCode)">
-          {{ t(usesRecoveryCode ? 'login.by_factor' : 'login.recovery') }}
+          {{ t(usesRecoveryCode ? 'login.use_second_factor' : 'login.recovery') }}
         </button>
         <span class="note">{{ lockoutNote }}</span>
       </p>
@@ -241,10 +245,10 @@ onMounted(async () => {
     <template #foot>
       <p class="inline">
         <component :is="isHttps ? ShieldCheck : ShieldOff" class="icon" aria-hidden="true" />
-        {{ t(isHttps ? 'login.safe' : 'login.plain') }}
+        {{ t(isHttps ? 'login.encrypted' : 'login.unencrypted') }}
       </p>
       <p v-if="secondStep?.last_login" class="second">
-        {{ t('login.last', { at: formatTime(secondStep.last_login), from: secondStep.last_from }) }}
+        {{ t('login.last_login', { at: formatTime(secondStep.last_login), from: secondStep.last_from }) }}
       </p>
     </template>
   </LoginLayout>

@@ -33,12 +33,12 @@ const print = useLightPrint()
 
 const scopeName = computed(() => {
   const name = nameOf(site.value?.site ?? '')
-  return alone.value && site.value?.children.length ? t('management.alone', { site: name }) : name
+  return alone.value && site.value?.children.length ? t('management.this_site_only', { site: name }) : name
 })
 const formatInclusiveEnd = (until: string) => formatDateTime(Date.parse(until) - 1)
 const periodsText = computed(() => {
   const { now, before } = data.value!
-  return t('management.covers', {
+  return t('management.period', {
     from: formatDateTime(now.period.from),
     until: formatInclusiveEnd(now.until),
     earlier: formatDateTime(before.period.from),
@@ -91,7 +91,7 @@ const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : ([
     </Tabs>
     <div class="sheet">
       <ErrorMessage v-if="error" :text="error" />
-      <p v-else-if="busy" class="second" role="status">{{ t('periodic.counting') }}</p>
+      <p v-else-if="busy" class="second" role="status">{{ t('periodic.loading') }}</p>
       <template v-else-if="data">
         <div>
           <h2 class="title">{{ t('management.heading', { site: scopeName }) }}</h2>
@@ -101,13 +101,13 @@ const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : ([
         </div>
         <dl>
           <div v-for="trend in trends" :key="trend.name" :data-trend="trend.name">
-            <dt class="second">{{ t(`management.figure.${trend.name}`) }}</dt>
+            <dt class="second">{{ t(`management.metric.${trend.name}`) }}</dt>
             <dd class="large">
               <OptionalLink class="counted" :to="trend.current.to">{{ trend.current.text }}</OptionalLink>
             </dd>
             <dd v-if="trend.expired" class="note">{{ t('management.expired') }}</dd>
             <dd v-else class="note">
-              {{ t('management.was') }}
+              {{ t('management.previous') }}
               <OptionalLink class="counted" :to="trend.previous.to">{{ trend.previous.text }}</OptionalLink>
               {{ trend.change && `· ${trend.change}` }}
             </dd>
@@ -126,11 +126,11 @@ const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : ([
         <section>
           <h2 class="region">
             {{ t('management.ranking') }}
-            <span class="note screen">{{ t('management.order') }}</span>
+            <span class="note screen">{{ t('management.ranking_help') }}</span>
           </h2>
           <Ranking :overview="data" />
         </section>
-        <p class="note">{{ t('management.method') }}</p>
+        <p class="note">{{ t('management.calculation_help') }}</p>
       </template>
     </div>
   </div>

@@ -41,7 +41,7 @@ const passSiteCode = ref('')
 
 const showSecret = (title: string, lines: string[]) => (secret.value = lines.length ? { title, lines } : undefined)
 function finishForm(recoveryCodes: string[] = []) {
-  toast(t(`me.did.${openForm.value}`))
+  toast(t(`me.success.${openForm.value}`))
   showSecret('welcome.recovery_help', recoveryCodes)
   openForm.value = undefined
   credentialChanges.value++
@@ -52,7 +52,7 @@ const endSession = (id: string) =>
 const createPass = () =>
   run(async () => {
     const { pass } = await unwrap(client.POST('/api/v1/me/passes', { body: { site: passSiteCode.value } }))
-    showSecret('me.pass_made', [pass])
+    showSecret('me.pass_created', [pass])
   })
 async function removeFactor() {
   const removed = await run(async () => {
@@ -96,21 +96,21 @@ const renewRecoveryCodes = () =>
         <tbody>
           <tr v-for="f in session.me.factors" :key="f.id">
             <td>{{ translateValue('factor', f.kind) }}</td>
-            <td class="second">{{ t('me.bound', { at: formatTime(f.added) }) }}</td>
+            <td class="second">{{ t('me.added_at', { at: formatTime(f.added) }) }}</td>
             <td class="second">{{ f.name }}</td>
             <td class="number">
               <button v-if="session.me.factors.length > 1" class="button small" @click="factorToRemove = f.id">
-                {{ t('me.drop') }}…
+                {{ t('me.remove') }}…
               </button>
             </td>
           </tr>
           <tr>
             <td>{{ t('factor.recovery') }}</td>
             <td colspan="2" :class="session.me.recovery_codes < 3 ? 'warn' : 'second'">
-              {{ t('me.codes', { n: session.me.recovery_codes }) }}
+              {{ t('me.codes_left', { n: session.me.recovery_codes }) }}
             </td>
             <td class="number">
-              <button class="button small" @click="confirmingNewCodes = true">{{ t('me.renew') }}…</button>
+              <button class="button small" @click="confirmingNewCodes = true">{{ t('me.regenerate') }}…</button>
             </td>
           </tr>
         </tbody>
@@ -124,15 +124,15 @@ const renewRecoveryCodes = () =>
         <td class="second">{{ describeFactors(s.factors) }}</td>
         <td class="second">{{ formatTime(s.began) }} – {{ formatTime(s.until) }}</td>
         <td class="number">
-          <span v-if="s.this" class="second">{{ t('me.this') }}</span>
-          <button v-else class="button small" @click="endSession(s.id)">{{ t('me.end') }}</button>
+          <span v-if="s.this" class="second">{{ t('me.current_session') }}</span>
+          <button v-else class="button small" @click="endSession(s.id)">{{ t('me.end_session') }}</button>
         </td>
       </DataTable>
       <Tokens
         v-if="!session.me.source"
         :key="credentialChanges"
         :rights="session.me.rights"
-        @created="showSecret('me.token_made', [$event])"
+        @created="showSecret('me.token_created', [$event])"
       />
     </div>
     <div class="side">
@@ -167,7 +167,7 @@ const renewRecoveryCodes = () =>
               :placeholder="t('me.site')"
               required
             />
-            <button class="button">{{ t('me.pass') }}</button>
+            <button class="button">{{ t('me.get_pass') }}</button>
           </p>
           <datalist id="below">
             <option v-for="s in allSites().slice(1)" :key="s.site" :value="s.site">{{ s.name }}</option>
@@ -177,8 +177,8 @@ const renewRecoveryCodes = () =>
     </div>
     <ConfirmDialog
       v-if="factorToRemove"
-      :title="t('me.drop_ask')"
-      :confirm-label="t('me.drop')"
+      :title="t('me.confirm_remove')"
+      :confirm-label="t('me.remove')"
       :error="error"
       danger
       @confirmed="removeFactor"
@@ -186,8 +186,8 @@ const renewRecoveryCodes = () =>
     />
     <ConfirmDialog
       v-if="confirmingNewCodes"
-      :title="t('me.renew_ask')"
-      :confirm-label="t('me.renew')"
+      :title="t('me.confirm_regenerate')"
+      :confirm-label="t('me.regenerate')"
       :error="error"
       @confirmed="renewRecoveryCodes"
       @cancel="confirmingNewCodes = false"

@@ -20,11 +20,11 @@ const rolesWithRight = computed(() =>
 
 <template>
   <div class="nowhere">
-    <h1 class="title">{{ t(right ? 'frame.denied' : 'frame.unknown') }}</h1>
+    <h1 class="title">{{ t(right ? 'frame.access_denied' : 'frame.not_found') }}</h1>
     <p v-if="right">
-      {{ t('frame.needs', { roles: formatRoles(rolesWithRight), own: formatRoles(session.me?.roles) }) }}
+      {{ t('frame.roles_required', { roles: formatRoles(rolesWithRight), own: formatRoles(session.me?.roles) }) }}
     </p>
-    <p v-else>{{ t('frame.no_page', { path: route.path }) }}</p>
+    <p v-else>{{ t('frame.not_found_help', { path: route.path }) }}</p>
     <RouterLink class="button" :to="homePath()">{{ t('frame.home') }}</RouterLink>
   </div>
 </template>

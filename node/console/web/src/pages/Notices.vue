@@ -45,27 +45,27 @@ const formatChannels = (deliveries: ReturnType<typeof deliveriesOf>) =>
 const acceptedChannels = (notice: Notice) => formatChannels(deliveriesOf(notice).filter((d) => d.state === 'accepted'))
 const failingChannels = (notice: Notice) => formatChannels(deliveriesOf(notice).filter((d) => d.error))
 const columns = computed(() => [
-  { label: t('notices.column.what'), width: '44%' },
-  t('notices.column.whom'),
-  t('notices.column.accepted'),
-  t('notices.column.state'),
+  { label: t('deliveries.column.subject'), width: '44%' },
+  t('deliveries.column.recipient'),
+  t('deliveries.column.accepted'),
+  t('deliveries.column.state'),
 ])
 </script>
 
 <template>
-  <SplitView :side="t('notices.receipt')" :width="420">
+  <SplitView :side="t('deliveries.receipt')" :width="420">
     <header class="bar">
-      <h1 class="page-title">{{ t('notices.title') }}</h1>
+      <h1 class="page-title">{{ t('deliveries.title') }}</h1>
       <RouterLink to="/duty">{{ t('duty.title') }}</RouterLink>
       <SegmentedControl
         v-model="filter"
         class="push"
-        :label="t('office.show')"
-        :options="filters.map((value) => ({ value, label: t(`notices.only.${value}`) }))"
+        :label="t('editing.show')"
+        :options="filters.map((value) => ({ value, label: t(`deliveries.filter.${value}`) }))"
       />
     </header>
     <ErrorMessage :text="error" />
-    <EmptyState v-if="data && !data.total" :title="t('notices.none')" :help="t('notices.none_help')" />
+    <EmptyState v-if="data && !data.total" :title="t('deliveries.none')" :help="t('deliveries.none_help')" />
     <DataTable
       v-else
       v-slot="{ row: n }"
@@ -78,7 +78,7 @@ const columns = computed(() => [
     >
       <td>
         <button>{{ localized(n.title) }}</button>
-        <p class="note">{{ formatMinute(n.at) }} · {{ translateValue('notices.kind', n.kind) }}</p>
+        <p class="note">{{ formatMinute(n.at) }} · {{ translateValue('deliveries.kind', n.kind) }}</p>
       </td>
       <td>
         {{ notifiedNames(n) }}
@@ -86,13 +86,15 @@ const columns = computed(() => [
       </td>
       <td class="second">
         {{ acceptedChannels(n) || '—' }}
-        <p v-if="failingChannels(n)" class="note bad">{{ t('notices.failing', { channels: failingChannels(n) }) }}</p>
+        <p v-if="failingChannels(n)" class="note bad">
+          {{ t('deliveries.failed_channels', { channels: failingChannels(n) }) }}
+        </p>
       </td>
       <td
         class="second"
         :class="{ warn: n.state === 'calling', bad: n.state === 'unanswered' || n.state === 'nobody' }"
       >
-        {{ t(`notices.state.${n.state}`) }}
+        {{ t(`deliveries.state.${n.state}`) }}
         <p class="note">{{ n.answer?.by }}</p>
       </td>
     </DataTable>
@@ -109,9 +111,9 @@ const columns = computed(() => [
           <RouterLink class="button" :to="selectedNotice.link">{{ t('inbox.open') }}</RouterLink>
         </p>
       </ContentSection>
-      <ContentSection :title="t('notices.receipt')">
+      <ContentSection :title="t('deliveries.receipt')">
         <DeliveryLog :notice="selectedNotice" />
-        <p class="note">{{ t('notices.proof') }}</p>
+        <p class="note">{{ t('deliveries.acknowledgement_help') }}</p>
       </ContentSection>
     </template>
   </SplitView>

@@ -53,7 +53,7 @@ async function importFiles() {
     <header class="bar">
       <RouterLink to="/policies">{{ t('policies.title') }}</RouterLink>
       <h1 class="page-title">{{ t('overrides.title') }}</h1>
-      <p class="second">{{ t('overrides.order') }}</p>
+      <p class="second">{{ t('overrides.order_note') }}</p>
       <input
         v-model="searchText"
         class="push"
@@ -120,9 +120,9 @@ async function importFiles() {
     <OverrideDialog v-if="adding" action="disable" @done="reload" @close="adding = false" />
     <ConfirmDialog
       v-if="files.length"
-      :title="t('overrides.import_ask')"
+      :title="t('overrides.confirm_import')"
       :consequences="[files.map((f) => f.name).join(t('word.comma')), t('overrides.reach')]"
-      :confirm-label="t('overrides.import_verb')"
+      :confirm-label="t('overrides.import_button')"
       :ready="!busy"
       :error="actionError"
       @confirmed="run(importFiles)"

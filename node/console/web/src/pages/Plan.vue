@@ -80,7 +80,7 @@ const draftIsValid = computed(
 )
 const statusLabel = computed(() => {
   if (draft.value) return t('periodic.state.draft')
-  return t(plan.value?.in_force ? 'plan.in_force' : 'plan.earlier')
+  return t(plan.value?.in_force ? 'plan.in_force' : 'plan.not_in_force')
 })
 const endsWithin60Days = (lastDay: string) => Date.parse(lastDay) < serverTime() + 60 * 86_400_000
 
@@ -108,7 +108,7 @@ function discardDraft() {
   const discarded = draft.value
   draft.value = null
   const undo = async () => void (draft.value = discarded)
-  toast(t('plan.abandoned'), undo)
+  toast(t('plan.discarded'), undo)
 }
 
 const confirmingIssue = ref(false)
@@ -145,7 +145,7 @@ async function issue() {
             {{ statusLabel }}
           </span>
         </template>
-        {{ plan.issuer ? t('plan.from', { site: nameOf(plan.issuer) }) : t('plan.configured') }}
+        {{ plan.issuer ? t('plan.issued_by', { site: nameOf(plan.issuer) }) : t('plan.from_configuration') }}
         <span :class="{ warn: endsWithin60Days(plan.calendar) }">
           {{ t('plan.calendar', { day: plan.calendar }) }}
         </span>
@@ -160,7 +160,7 @@ async function issue() {
             {{ t('plan.draft', { n: plan.outline.version + 1 }) }}
           </button>
           <template v-else>
-            <button class="button" @click="discardDraft">{{ t('plan.abandon') }}</button>
+            <button class="button" @click="discardDraft">{{ t('plan.discard') }}</button>
             <button
               v-if="hasRight('issue')"
               class="button main"
@@ -169,17 +169,17 @@ async function issue() {
             >
               {{ t('plan.issue') }}…
             </button>
-            <span v-if="plan.mistakes" class="bad">{{ t('plan.mistakes', { n: plan.mistakes.length }) }}</span>
-            <span v-else-if="!hasRight('issue')" class="second">{{ t('plan.who_issues') }}</span>
+            <span v-if="plan.mistakes" class="bad">{{ t('plan.error_count', { n: plan.mistakes.length }) }}</span>
+            <span v-else-if="!hasRight('issue')" class="second">{{ t('plan.no_permission') }}</span>
           </template>
         </template>
       </PageHeader>
-      <SplitView class="body" :side="t('plan.try')" :width="364">
+      <SplitView class="body" :side="t('plan.try_example')" :width="364">
         <GradingTable v-if="view === 'table' && !plan.mistakes" :outline="plan.outline" :trial="plan.trial" />
         <div v-else-if="draft" class="source">
           <p class="inline">
             <FilePicker @picked="loadDraftFile">{{ t('plan.open') }}</FilePicker>
-            <button class="button small" @click="downloadDraft">{{ t('plan.save') }}</button>
+            <button class="button small" @click="downloadDraft">{{ t('plan.save_as_file') }}</button>
           </p>
           <ErrorMessage :text="fileError" />
           <textarea
@@ -200,7 +200,7 @@ async function issue() {
           />
         </div>
         <pre v-else class="source mono">{{ plan.outline.text }}</pre>
-        <Differences v-if="plan.changes" :title="t('plan.since', { n: plan.before })" :changes="plan.changes" />
+        <Differences v-if="plan.changes" :title="t('plan.changes_since', { n: plan.before })" :changes="plan.changes" />
         <template #side>
           <ExampleIncident v-model="example" :outline="plan.outline" :trial="plan.trial" />
           <SideSection :title="t('plan.versions')">
@@ -213,20 +213,25 @@ async function issue() {
               </RouterLink>
             </template>
             <p v-for="v in plan.versions" :key="v.version" class="spread version">
-              <RouterLink :to="{ query: { version: v.version } }">{{ t('plan.nth', { n: v.version }) }}</RouterLink>
+              <RouterLink :to="{ query: { version: v.version } }">
+                {{ t('plan.release_number', { n: v.version }) }}
+              </RouterLink>
               <span class="note">{{ formatDateTime(v.at) }}</span>
             </p>
-            <p v-if="!plan.versions" class="second">{{ t('plan.never') }}</p>
+            <p v-if="!plan.versions" class="second">{{ t('plan.never_issued') }}</p>
           </SideSection>
-          <SideSection v-if="plan.vacant" :title="t('plan.vacant')">
+          <SideSection v-if="plan.vacant" :title="t('plan.vacant_roles')">
             <p class="warn">{{ plan.vacant.map(localizedWording).join(t('word.comma')) }}</p>
           </SideSection>
         </template>
       </SplitView>
       <ConfirmDialog
         v-if="confirmingIssue"
-        :title="t('plan.ask', { n: plan.outline.version })"
-        :consequences="[t('plan.then.reach', { n: plan.changes?.length ?? 0 }), t('plan.then.cases')]"
+        :title="t('plan.confirm_title', { n: plan.outline.version })"
+        :consequences="[
+          t('plan.confirm_text.scope', { n: plan.changes?.length ?? 0 }),
+          t('plan.confirm_text.open_cases'),
+        ]"
         :confirm-label="t('plan.issue')"
         :error="actionError"
         :ready="!busy"

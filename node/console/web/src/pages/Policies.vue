@@ -57,11 +57,11 @@ const columns = computed(() => [
       <RouterLink class="button" to="/policies/overrides">{{ t('overrides.title') }}</RouterLink>
       <RouterLink class="button" to="/policies/rules">
         <Search class="icon" aria-hidden="true" />
-        {{ t('policies.find') }}
+        {{ t('policies.find_rule') }}
       </RouterLink>
       <button v-if="hasRight('issue')" class="button main" @click="issuing = true">
         <Plus class="icon" aria-hidden="true" />
-        {{ t('policies.fresh') }}…
+        {{ t('policies.create') }}…
       </button>
     </header>
     <ErrorMessage :text="error" />
@@ -92,7 +92,7 @@ const columns = computed(() => [
         <span class="reach">
           <span v-for="s in laggingStatesOf(p)" :key="s" class="inline" :class="{ bad: s === 'refused' }">
             <PolicyStateIcon :state="s" />
-            {{ t(`policies.said.${s}`) }} {{ p.sites?.[s] }}
+            {{ t(`policies.site_state.${s}`) }} {{ p.sites?.[s] }}
           </span>
           <Meter :fraction="countAppliedSites(p) / countTargetSites(p)" />
           {{ countAppliedSites(p) }} / {{ countTargetSites(p) }}

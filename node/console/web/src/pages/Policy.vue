@@ -120,7 +120,7 @@ const downloadPolicy = () =>
       <div class="spread">
         <h1 class="title clip">
           {{ policyLabel(policyId) }} {{ policy && `v${policy.version}`
-          }}{{ changes?.title && t('policies.titled', changes) }}
+          }}{{ changes?.title && t('policies.title_suffix', changes) }}
         </h1>
         <div v-if="policy" class="inline">
           <button class="button" @click="downloadPolicy">
@@ -137,7 +137,7 @@ const downloadPolicy = () =>
             @click="openDialog = 'rollback'"
           >
             <Undo2 class="icon" aria-hidden="true" />
-            {{ t('policies.back', { to: changes.from }) }}…
+            {{ t('policies.revert', { to: changes.from }) }}…
           </button>
         </div>
       </div>
@@ -145,23 +145,23 @@ const downloadPolicy = () =>
       <template v-if="policy">
         <p class="second">
           {{ t('policies.issued', { by: nameOf(policy.issuer), at: formatTime(policy.created) }) }} ·
-          {{ changes && t('policies.sum', { ...changes, n: formatCount(changes.entries_after) }) }}
+          {{ changes && t('policies.change_summary', { ...changes, n: formatCount(changes.entries_after) }) }}
           {{ termsSuffix }}
           <b v-if="notice" class="notice" :class="notice.tone">{{ notice.text }}</b>
         </p>
         <RolloutWaves v-if="rollout" :rollout="rollout" :sites="sites" />
         <p v-else class="spread progress">
           <b>{{ policy.targets.map(nameOf).join(t('word.comma')) || t('policies.everywhere') }}</b>
-          <span role="status">{{ t('policies.in_force', { n: sitesInForce.length, all: sites.length }) }}</span>
+          <span role="status">{{ t('policies.active_count', { n: sitesInForce.length, all: sites.length }) }}</span>
         </p>
         <Meter v-if="!rollout" :fraction="sitesInForce.length / sites.length" tone="accent" />
       </template>
     </header>
-    <SplitView v-if="status && policy" :side="t('policies.lagging')" :width="360">
+    <SplitView v-if="status && policy" :side="t('policies.not_active')" :width="360">
       <SiteStatusGrid :sites="sites" :nodes="status.nodes" />
       <ContentSection
         :title="t('policies.changes')"
-        :note="changes?.from ? `v${changes.from} → v${changes.to}` : t('policies.first')"
+        :note="changes?.from ? `v${changes.from} → v${changes.to}` : t('policies.no_earlier_version')"
       >
         <template #end>
           <button
@@ -194,7 +194,7 @@ const downloadPolicy = () =>
           <p v-for="v in status.versions" :key="v.version" class="version">
             <b>v{{ v.version }}</b>
             <span class="second">{{ formatTime(v.created) }} · {{ formatBytes(v.bytes) }}</span>
-            <span v-if="v.version === policy.version" class="note">{{ t('policies.newest') }}</span>
+            <span v-if="v.version === policy.version" class="note">{{ t('policies.current') }}</span>
             <span v-else-if="v.version === changes?.from" class="note">{{ t('policies.compared') }}</span>
             <button v-else class="link" @click="comparedVersion = String(v.version)">
               {{ t('policies.compare', v) }}

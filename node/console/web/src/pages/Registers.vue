@@ -102,11 +102,11 @@ const showsStateColumn = computed(
     !!register.value?.approval || !!register.value?.records?.some((r) => r.missing || r.expired || r.changes || r.plan),
 )
 const columns = computed(() => [
-  t('register.at'),
+  t('register.recorded_at'),
   ...(register.value?.fields ?? []),
-  t('register.text'),
+  t('register.note'),
   showsStateColumn.value && t('register.state'),
-  t('register.who'),
+  t('register.recorded_by'),
 ])
 </script>
 
@@ -157,14 +157,14 @@ const columns = computed(() => [
             </button>
           </p>
         </div>
-        <p v-if="register.unfiled" class="owed warn">{{ t('register.unfiled') }}</p>
+        <p v-if="register.unfiled" class="owed warn">{{ t('register.plan_not_filed') }}</p>
         <p v-for="(c, i) in register.clocks" :key="i" class="spread owed">
           <span>
-            {{ c.period ?? t('register.next') }} {{ c.from && localizedWording(c.from) }}
+            {{ c.period ?? t('register.next_due') }} {{ c.from && localizedWording(c.from) }}
             <b :class="{ bad: c.state === 'overdue' }">{{ formatDue(c) }}</b>
           </span>
           <button v-if="isOwnSite && (c.period || register.clocks!.length > 1)" class="link" @click="add(c)">
-            {{ t('register.for_this') }}
+            {{ t('register.record_item') }}
           </button>
         </p>
         <template v-if="register.records">
@@ -185,7 +185,7 @@ const columns = computed(() => [
             <p v-if="r.missing" class="warn">{{ t('register.missing', { fields: formatList(r.missing) }) }}</p>
             <p v-else-if="r.approved">{{ t('register.approved', { who: displayName(r.approver) }) }}</p>
             <p v-else-if="register.approval" class="inline">
-              <span class="warn">{{ t('register.waiting') }}</span>
+              <span class="warn">{{ t('register.awaiting_approval') }}</span>
               <button
                 v-if="isOwnSite && hasRight('alerts') && r.who?.name !== session.me?.name"
                 class="link"
@@ -231,7 +231,7 @@ const columns = computed(() => [
     >
       <RecordForm v-model="entry.fields" :columns="register.columns ?? []" />
       <label class="labelled">
-        {{ t('register.text') }}
+        {{ t('register.note') }}
         <textarea v-model="entry.text" rows="2" maxlength="4000" />
       </label>
     </ConfirmDialog>

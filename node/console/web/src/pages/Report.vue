@@ -138,7 +138,7 @@ async function startAction(action: ReportRequest['action']) {
             {{ t(`periodic.action.${a}`) + (needsDialog(a) ? '…' : '') }}
           </button>
           <span v-if="incompleteSectionCount" class="second">
-            {{ t('periodic.gaps', { n: incompleteSectionCount }) }}
+            {{ t('periodic.sections_left', { n: incompleteSectionCount }) }}
           </span>
         </template>
       </PageHeader>
@@ -159,7 +159,7 @@ async function startAction(action: ReportRequest['action']) {
               <Check :size="14" aria-hidden="true" />
             </span>
           </button>
-          <h2 v-if="relatedReports?.length" class="region">{{ t('periodic.others') }}</h2>
+          <h2 v-if="relatedReports?.length" class="region">{{ t('periodic.past_issues') }}</h2>
           <RouterLink v-for="r in relatedReports" :key="r.id" class="plain" :to="`/reports/${r.id}`">
             {{ periodName(periodIdOf(r)) }}
             <span class="note">
@@ -212,7 +212,7 @@ async function startAction(action: ReportRequest['action']) {
               <td v-for="(cell, k) in row" :key="k">{{ cell }}</td>
             </DataTable>
             <p v-if="a.count > a.rows.length" class="note">
-              {{ t('periodic.first_of', { all: a.count, n: a.rows.length }) }}
+              {{ t('periodic.showing_first', { all: a.count, n: a.rows.length }) }}
             </p>
           </section>
           <template #side>
@@ -223,7 +223,7 @@ async function startAction(action: ReportRequest['action']) {
                 :disabled="busy"
                 @click="startAction('recount')"
               >
-                {{ t(busy ? 'periodic.counting' : 'periodic.action.recount') }}
+                {{ t(busy ? 'periodic.loading' : 'periodic.action.recount') }}
               </button>
             </ReportSidebar>
           </template>

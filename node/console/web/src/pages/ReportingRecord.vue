@@ -43,14 +43,14 @@ const countReports = (names: typeof compliantOutcomes | typeof violations) =>
   sum((rows.value ?? []).flatMap((r) => names.map((name) => r[name] ?? 0)))
 const offlineSiteNames = computed(() => offlineSitesBelow(site.value).map((s) => nameOf(s.site)))
 const headline = computed(() => {
-  if (!rows.value?.length) return t('conduct.none')
+  if (!rows.value?.length) return t('reporting_record.none')
   // `sound` is the message's placeholder for compliant reports. The last argument selects the plural form.
-  return t('conduct.sentence', { sound: countReports(compliantOutcomes) }, countReports(violations))
+  return t('reporting_record.summary', { sound: countReports(compliantOutcomes) }, countReports(violations))
 })
 const columns = computed(() => [
-  t('cases.ask.site'),
-  t('cases.ask.unit'),
-  ...[...compliantOutcomes, ...violations].map((name) => ({ label: t(`conduct.${name}`), number: true })),
+  t('cases.field.site'),
+  t('cases.field.unit'),
+  ...[...compliantOutcomes, ...violations].map((name) => ({ label: t(`reporting_record.${name}`), number: true })),
   { label: t('class.incident'), class: 'cases' },
 ])
 </script>
@@ -66,8 +66,8 @@ const columns = computed(() => [
       <p class="second">
         {{
           joinParts(
-            t('conduct.help'),
-            offlineSiteNames.length && t('conduct.silent', { sites: formatNames(offlineSiteNames) }),
+            t('reporting_record.help'),
+            offlineSiteNames.length && t('reporting_record.silent', { sites: formatNames(offlineSiteNames) }),
           )
         }}
       </p>

@@ -45,7 +45,7 @@ const columns = computed(() =>
       <template v-if="hasRight('alerts')">
         <PeriodPicker v-model="period" reports />
         <button class="button main" :disabled="busy" @click="createReport">
-          {{ t(busy ? 'periodic.counting' : 'periodic.begin') }}
+          {{ t(busy ? 'periodic.loading' : 'periodic.create') }}
         </button>
       </template>
     </Tabs>
@@ -73,7 +73,7 @@ const columns = computed(() =>
     <EmptyState
       v-else-if="list"
       :title="t('periodic.none')"
-      :help="t(hasRight('alerts') && issuerFilter === 'here' ? 'periodic.none_help' : 'periodic.none_sent')"
+      :help="t(hasRight('alerts') && issuerFilter === 'here' ? 'periodic.none_help' : 'periodic.none_received')"
     />
   </div>
 </template>

@@ -54,10 +54,10 @@ const ordering = ref<{ trial?: Device }>()
 const orderId = useSelectedRow('order', () => orders.value.map((o) => o.id!))
 const columns = computed(() => [
   { label: t('word.time'), width: '14%' },
-  t('linkage.order'),
-  { label: t('linkage.device_by'), width: '20%' },
-  { label: t('linkage.standing'), width: '20%' },
-  { label: t('linkage.left'), width: '14%', number: true },
+  t('response_actions.order'),
+  { label: t('response_actions.device_by'), width: '20%' },
+  { label: t('response_actions.column_state'), width: '20%' },
+  { label: t('response_actions.time_left'), width: '14%', number: true },
 ])
 function stateClassOf(order: Schemas['LinkageOrder']) {
   if (order.trouble) return 'bad'
@@ -67,45 +67,51 @@ function stateClassOf(order: Schemas['LinkageOrder']) {
 </script>
 
 <template>
-  <SplitView :side="t(orderId ? 'linkage.order' : 'linkage.devices')" :width="orderId ? 560 : 420">
+  <SplitView :side="t(orderId ? 'response_actions.order' : 'response_actions.devices')" :width="orderId ? 560 : 420">
     <Tabs>
-      <AddButton v-if="hasRight('triage') && devices.length" @click="ordering = {}">{{ t('linkage.give') }}</AddButton>
+      <AddButton v-if="hasRight('triage') && devices.length" @click="ordering = {}">
+        {{ t('response_actions.create') }}
+      </AddButton>
     </Tabs>
     <div v-if="data" class="bar">
-      <b v-if="data.troubled" class="bad">{{ t('linkage.troubled', { n: data.troubled }) }}</b>
-      <b v-if="data.states.waiting" class="warn">{{ t('linkage.waiting', { n: data.states.waiting }) }}</b>
-      <span class="second">{{ t('linkage.summary', { n: data.states.active ?? 0, devices: devices.length }) }}</span>
-      <span v-if="orders.length === limit" class="note">{{ t('linkage.first', { n: limit }) }}</span>
+      <b v-if="data.troubled" class="bad">{{ t('response_actions.troubled', { n: data.troubled }) }}</b>
+      <b v-if="data.states.waiting" class="warn">{{ t('response_actions.waiting', { n: data.states.waiting }) }}</b>
+      <span class="second">
+        {{ t('response_actions.summary', { n: data.states.active ?? 0, devices: devices.length }) }}
+      </span>
+      <span v-if="orders.length === limit" class="note">{{ t('response_actions.first', { n: limit }) }}</span>
       <input
         v-model.lazy.trim="q"
         class="push"
         type="search"
-        :aria-label="t('linkage.find')"
-        :placeholder="t('linkage.find')"
+        :aria-label="t('response_actions.find')"
+        :placeholder="t('response_actions.find')"
       />
     </div>
     <ErrorMessage :text="error" />
     <EmptyState
       v-if="data && !orders.length"
-      :title="t(q ? 'linkage.no_match' : 'linkage.none')"
-      :help="q ? '' : t('linkage.none_help')"
+      :title="t(q ? 'response_actions.no_match' : 'response_actions.none')"
+      :help="q ? '' : t('response_actions.none_help')"
     />
     <DataTable v-else v-model="orderId" v-slot="{ row: o }" class="list" :columns :rows="orders" row-key="id">
       <td class="second">{{ formatTime(o.asked) }}</td>
       <td>
-        <button :class="{ figure: !o.ended }">{{ t(`linkage.act.${o.act}`) }} {{ o.target }}</button>
+        <button :class="{ figure: !o.ended }">{{ t(`response_actions.action.${o.act}`) }} {{ o.target }}</button>
         <p class="note">{{ o.reason }}</p>
       </td>
       <td>
         {{ o.device }}
-        <p class="note">{{ displayName(o.by) || t('linkage.by_rule', { id: o.rule }) }}</p>
+        <p class="note">{{ displayName(o.by) || t('response_actions.by_rule', { id: o.rule }) }}</p>
       </td>
       <td>
         <span :class="stateClassOf(o)">
-          {{ t(`linkage.state.${o.state}`) }}
+          {{ t(`response_actions.state.${o.state}`) }}
         </span>
-        <p v-if="o.trouble" class="note">{{ t('linkage.not_followed') }}</p>
-        <p v-else-if="o.began" class="note">{{ t('linkage.took', { time: formatLatency(o.decided!, o.began) }) }}</p>
+        <p v-if="o.trouble" class="note">{{ t('response_actions.not_applied') }}</p>
+        <p v-else-if="o.began" class="note">
+          {{ t('response_actions.confirmed_in', { time: formatLatency(o.decided!, o.began) }) }}
+        </p>
       </td>
       <td class="number">{{ o.state === 'active' ? formatCountdown(Math.max(0, Date.parse(o.until) - now)) : '—' }}</td>
     </DataTable>
@@ -122,46 +128,57 @@ function stateClassOf(order: Schemas['LinkageOrder']) {
     <template #side>
       <OrderPanel v-if="orderId" :id="orderId" :key="orderId" @done="reload" @close="orderId = ''" />
       <template v-else-if="data">
-        <ContentSection :title="t('linkage.devices')">
+        <ContentSection :title="t('response_actions.devices')">
           <template #end>
             <button v-if="hasRight('issue')" class="link" @click="editedDevice = { profile: 'nftables' }">
-              {{ t('linkage.add') }}
+              {{ t('response_actions.add') }}
             </button>
           </template>
-          <p v-if="!devices.length" class="note">{{ t('linkage.no_devices') }}</p>
+          <p v-if="!devices.length" class="note">{{ t('response_actions.no_devices') }}</p>
           <div v-for="d in devices" :key="d.id" class="device">
             <p class="spread">
               <span class="inline">
                 <b>{{ d.id }}</b>
-                <span v-for="act in d.acts" :key="act" class="tag">{{ t(`linkage.act.${act}`) }}</span>
-                <span v-if="d.dry" class="warn">{{ t('linkage.dry') }}</span>
+                <span v-for="act in d.acts" :key="act" class="tag">{{ t(`response_actions.action.${act}`) }}</span>
+                <span v-if="d.dry" class="warn">{{ t('response_actions.dry_run_only') }}</span>
               </span>
               <span v-if="hasRight('issue')" class="inline">
-                <button class="button small quiet" @click="ordering = { trial: d }">{{ t('linkage.try') }}</button>
-                <button class="button small quiet" @click="editedDevice = d">{{ t('linkage.edit') }}</button>
+                <button class="button small quiet" @click="ordering = { trial: d }">
+                  {{ t('response_actions.dry_run') }}
+                </button>
+                <button class="button small quiet" @click="editedDevice = d">{{ t('response_actions.edit') }}</button>
               </span>
             </p>
             <p class="note">
-              {{ joinParts(d.profile, d.address, t(d.leased ? 'linkage.leased' : 'linkage.unleased')) }}
+              {{
+                joinParts(
+                  d.profile,
+                  d.address,
+                  t(d.leased ? 'response_actions.lifts_when_offline' : 'response_actions.keeps_when_offline'),
+                )
+              }}
             </p>
           </div>
         </ContentSection>
-        <ContentSection :title="t('linkage.rules')">
+        <ContentSection :title="t('response_actions.rules')">
           <template #end>
-            <RouterLink to="/incidents/plans">{{ t('linkage.plan') }}</RouterLink>
+            <RouterLink to="/incidents/plans">{{ t('response_actions.view_plan') }}</RouterLink>
           </template>
-          <p v-if="!data.rules.length" class="note">{{ t('linkage.no_rules') }}</p>
+          <p v-if="!data.rules.length" class="note">{{ t('response_actions.no_rules') }}</p>
           <div v-for="r in data.rules" :key="r.id" class="rule">
             <p>
-              {{ formatTermHeading(r.when) }} → {{ t(`linkage.act.${r.act}`) }} {{ formatDuration(r.for_ns / 1e6) }}
+              {{ formatTermHeading(r.when) }} → {{ t(`response_actions.action.${r.act}`) }}
+              {{ formatDuration(r.for_ns / 1e6) }}
             </p>
             <p class="note">
               {{
                 joinParts(
                   r.id,
                   ...(r.devices ?? []),
-                  r.approve ? t('linkage.approver', { who: formatTerms(r.approve) }) : t('linkage.at_once'),
-                  r.dry && t('linkage.dry'),
+                  r.approve
+                    ? t('response_actions.approver', { who: formatTerms(r.approve) })
+                    : t('response_actions.no_approval'),
+                  r.dry && t('response_actions.dry_run_only'),
                   r.clause,
                 )
               }}

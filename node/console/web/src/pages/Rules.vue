@@ -116,10 +116,10 @@ useKeys([
       <header>
         <div class="spread">
           <h1 class="page-title">{{ t('rules.title') }}</h1>
-          <span class="second total">{{ list && t('rules.total', { n: formatCount(list.total) }) }}</span>
+          <span class="second total">{{ list && t('rules.enabled_count', { n: formatCount(list.total) }) }}</span>
           <RouterLink class="button small" :to="ruleLink('new')">
             <Plus class="icon" aria-hidden="true" />
-            {{ t('rules.write') }}
+            {{ t('rules.create') }}
           </RouterLink>
         </div>
         <input
@@ -135,10 +135,10 @@ useKeys([
       </header>
       <p class="spread note columns">
         <span v-if="unansweredSites.length" class="warn">
-          {{ t('rules.without', { names: formatNames(unansweredSites, 1) }) }}
+          {{ t('rules.incomplete_response', { names: formatNames(unansweredSites, 1) }) }}
         </span>
         <span v-else>{{ t('rules.title') }}</span>
-        <span v-if="hitsLastDay">{{ t('rules.hits') }}</span>
+        <span v-if="hitsLastDay">{{ t('rules.alerts_24h') }}</span>
       </p>
       <ul>
         <li v-for="(r, i) in list?.rules" :key="i">
@@ -167,7 +167,7 @@ useKeys([
       @issued="showIssuedRule"
     />
     <div v-else-if="!ruleRequest.busy.value">
-      <EmptyState :title="t(sid ? 'rules.unknown' : 'rules.pick', { sid })" :help="t('rules.pick_help')" />
+      <EmptyState :title="t(sid ? 'rules.unknown' : 'rules.select', { sid })" :help="t('rules.select_help')" />
     </div>
   </div>
 </template>

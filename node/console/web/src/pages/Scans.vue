@@ -78,7 +78,7 @@ const columns = computed(() => [
   t('scans.targets'),
   t('scans.round'),
   t('scans.result'),
-  { label: t('scans.next'), number: true },
+  { label: t('scans.next_run'), number: true },
 ])
 </script>
 
@@ -129,7 +129,7 @@ const columns = computed(() => [
       </td>
       <td class="number second">
         {{ next && formatMinute(next) }}
-        <p class="note">{{ scan.every ? t('scans.each', { n: scan.every }) : t('scans.once') }}</p>
+        <p class="note">{{ scan.every ? t('scans.interval', { n: scan.every }) : t('scans.once') }}</p>
       </td>
     </DataTable>
     <EditDialog
@@ -174,7 +174,7 @@ const columns = computed(() => [
         <p class="spread">
           <b>{{ p.reference }}</b>
           <button v-if="hasRight('issue')" class="link" @click="editedPermit = { ...p, until: dayOf(p.until) }">
-            {{ t('permits.change') }}
+            {{ t('permits.edit') }}
           </button>
         </p>
         <p>{{ formatList(p.targets) }}</p>
@@ -184,7 +184,7 @@ const columns = computed(() => [
           <dt>{{ t('permits.purposes') }}</dt>
           <dd>{{ formatList(p.purposes.map((purpose) => t(`permits.purpose.${purpose}`))) }}</dd>
           <dt>{{ t('permits.hours') }}</dt>
-          <dd>{{ p.hours ?? t('permits.always') }} · {{ t('permits.pace', { n: p.rate }) }}</dd>
+          <dd>{{ p.hours ?? t('permits.all_day') }} · {{ t('permits.rate_value', { n: p.rate }) }}</dd>
           <dt>{{ t('permits.granted_by') }}</dt>
           <dd>{{ p.granted_by }}</dd>
           <dt>{{ t('permits.until') }}</dt>

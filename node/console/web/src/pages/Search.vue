@@ -93,8 +93,8 @@ async function share() {
       <div class="question">
         <SegmentedControl
           v-model="search.store"
-          :options="stores.map((value) => ({ value, label: t(`search.in.${value}`) }))"
-          :label="t('search.where')"
+          :options="stores.map((value) => ({ value, label: t(`search.store.${value}`) }))"
+          :label="t('search.store_label')"
         />
         <QueryInput v-model="typedQuery" form="question" :invalid="!!syntaxError">
           <SavedSearches :search="search" />
@@ -102,7 +102,7 @@ async function share() {
         <TimeRangeMenu v-model:span="search.span" v-model:from="search.from" v-model:to="search.to" class="tall" />
         <form id="question" @submit.prevent="submit">
           <button class="button main tall">
-            {{ t('search.ask') }}
+            {{ t('search.submit') }}
             <kbd aria-hidden="true">Enter</kbd>
           </button>
         </form>
@@ -117,8 +117,8 @@ async function share() {
         <ErrorMessage v-else :text="search.error || sharing.error.value || translateServerText(refusal)" />
         <Progress
           v-if="search.busy && !search.result"
-          :title="t('search.asking')"
-          :note="t('search.deadline', { n: timeoutSeconds })"
+          :title="t('search.searching')"
+          :note="t('search.timeout', { n: timeoutSeconds })"
           @cancel="search.cancel"
         />
         <div v-if="search.result && !syntaxError" class="summary">
@@ -128,16 +128,16 @@ async function share() {
             </b>
             <span class="second">
               {{
-                t('search.took', {
+                t('search.duration', {
                   n: search.result.sites.length - search.missing.length,
                   ms: formatCount(Math.round(search.result.elapsed_ns / 1e6)),
                 })
               }}
             </span>
             <span v-if="search.missing.length" class="bad">
-              {{ t('search.missing', { sites: formatNames(search.missing.map((s) => nameOf(s.site))) }) }}
+              {{ t('search.incomplete', { sites: formatNames(search.missing.map((s) => nameOf(s.site))) }) }}
             </span>
-            <span v-if="search.hasPipes" class="warn">{{ t('search.piped') }}</span>
+            <span v-if="search.hasPipes" class="warn">{{ t('search.local_statistics') }}</span>
           </p>
           <button class="link inline" @click="sharing.run(share)">
             <Share2 class="icon" />
@@ -145,7 +145,7 @@ async function share() {
           </button>
           <button v-if="search.rows.length" class="link inline" @click="exporting = true">
             <Download class="icon" />
-            {{ t('search.export.verb') }}…
+            {{ t('search.export.confirm') }}…
           </button>
         </div>
         <p
@@ -155,13 +155,13 @@ async function share() {
           role="status"
         >
           {{ t(`search.warning.${w.code}`, { term: w.term }) }}
-          <template v-if="w.suggestion">{{ t('search.warning.instead', { text: w.suggestion }) }}</template>
+          <template v-if="w.suggestion">{{ t('search.warning.suggestion', { text: w.suggestion }) }}</template>
         </p>
         <BarChart
           v-if="search.rows.length && !search.hasPipes"
           :title="t('search.histogram')"
-          :note="search.histogram && t('search.step', { time: formatBarWidth(search.histogram.step) })"
-          :series="[{ name: t(`search.in.${search.store}`), tone: 'low' }]"
+          :note="search.histogram && t('search.histogram_help', { time: formatBarWidth(search.histogram.step) })"
+          :series="[{ name: t(`search.store.${search.store}`), tone: 'low' }]"
           :bars="bars"
           :height="88"
           :ticks="7"
@@ -169,11 +169,11 @@ async function share() {
           @range="zoom"
         />
       </div>
-      <div v-if="search.rows.length" class="answer" tabindex="0" role="group" :aria-label="t('search.rows')">
+      <div v-if="search.rows.length" class="answer" tabindex="0" role="group" :aria-label="t('search.results')">
         <ResultTable :search="search" @narrow="pushQuery({ q: addConditions(search.text, [$event]) })" />
         <p v-if="!search.hasPipes && search.rows.length < (search.result?.matched ?? 0)" class="inline end">
-          <span class="note">{{ t('search.newest', { n: formatCount(search.rows.length) }) }}</span>
-          <button v-if="search.next" class="button small" @click="search.loadMore">{{ t('search.older') }}</button>
+          <span class="note">{{ t('search.showing_latest', { n: formatCount(search.rows.length) }) }}</span>
+          <button v-if="search.next" class="button small" @click="search.loadMore">{{ t('search.load_older') }}</button>
         </p>
       </div>
       <EmptyState v-else-if="search.result && !syntaxError" :title="t('search.none')" :help="t('search.none_help')">
@@ -186,7 +186,7 @@ async function share() {
       <SiteResponses v-if="search.result" v-model:follow="search.follow" :answers="search.result.sites" />
       <SideSection :title="t('search.facets')">
         <template #note>
-          <RouterLink to="/help?topic=search">{{ t('search.language') }}</RouterLink>
+          <RouterLink to="/help?topic=search">{{ t('search.syntax_help') }}</RouterLink>
         </template>
         <Facet
           v-for="f in search.fields"

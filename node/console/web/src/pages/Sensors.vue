@@ -122,7 +122,7 @@ const columns = computed(() => [
     <header>
       <h1 class="page-title">{{ t('sensors.title') }}</h1>
       <span v-if="data" class="second">{{ t('sensors.summary', { n: feeds.length + data.more }) }}</span>
-      <b v-if="countDead(feeds)" class="bad">{{ t('sensors.dead', { n: countDead(feeds) }) }}</b>
+      <b v-if="countDead(feeds)" class="bad">{{ t('sensors.no_data_count', { n: countDead(feeds) }) }}</b>
       <b v-if="countLosing(feeds)" class="warn">{{ t('sensors.losing', { n: countLosing(feeds) }) }}</b>
       <SegmentedControl
         v-model="view"
@@ -131,13 +131,13 @@ const columns = computed(() => [
       />
     </header>
     <ErrorMessage :text="error" />
-    <ContentSection v-if="sourceBlindSpots.length" :title="t('blind.title')">
+    <ContentSection v-if="sourceBlindSpots.length" :title="t('blind_spots.title')">
       <BlindSpots :spots="sourceBlindSpots" />
     </ContentSection>
     <EmptyState
       v-if="empty && !viewNeedsNoSource"
       :title="t('sensors.none')"
-      :help="t(hasRight('system') ? 'sensors.none_add' : 'sensors.none_help')"
+      :help="t(hasRight('system') ? 'sensors.none_help_admin' : 'sensors.none_help')"
     >
       <RouterLink v-if="hasRight('system')" to="/setup">{{ t('setup.title') }}</RouterLink>
     </EmptyState>
@@ -169,7 +169,7 @@ const columns = computed(() => [
               >
                 <SiteStatusBars v-if="c.feeds.length <= 14" :sites="statusBarsOf(c.feeds)" />
                 <span v-else>{{ c.feeds.length }}</span>
-                <b v-if="countDead(c.feeds)" class="bad">{{ t('sensors.dead', { n: countDead(c.feeds) }) }}</b>
+                <b v-if="countDead(c.feeds)" class="bad">{{ t('sensors.no_data_count', { n: countDead(c.feeds) }) }}</b>
                 <b v-else-if="countLosing(c.feeds)" class="warn">
                   {{ t('sensors.losing', { n: countLosing(c.feeds) }) }}
                 </b>

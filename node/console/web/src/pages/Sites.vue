@@ -111,18 +111,18 @@ function describeRerouting(shown: TreeSite) {
   const { next, former } = shown.place
   const parent = nameOf(shown.place.parent)
   if (shown.role === 'backup' || shown.role === 'direct')
-    return t(`sites.says.${shown.role}`, { at: formatTime(shown.since), parent, other: nameOf(shown.parent!) })
-  if (next) return t('sites.says.moving', { parent, other: nameOf(next) })
-  if (former) return t('sites.says.moved', { parent, other: nameOf(former) })
+    return t(`sites.status_text.${shown.role}`, { at: formatTime(shown.since), parent, other: nameOf(shown.parent!) })
+  if (next) return t('sites.status_text.moving', { parent, other: nameOf(next) })
+  if (former) return t('sites.status_text.moved', { parent, other: nameOf(former) })
   return undefined
 }
 function describeLink(shown: TreeSite) {
   if (shown.link === 'self') {
-    if (disconnectedSince.value) return t('sites.says.cut', { at: formatTime(disconnectedSince.value) })
-    return t(shown.parent ? 'sites.says.self' : 'sites.says.top')
+    if (disconnectedSince.value) return t('sites.status_text.cut', { at: formatTime(disconnectedSince.value) })
+    return t(shown.parent ? 'sites.status_text.self' : 'sites.status_text.top')
   }
   const state = shown.link === 'unknown' ? 'hidden' : stateOf(shown)
-  return t(`sites.says.${state}`, { at: formatTime(shown.since), parent: nameOf(shown.parent ?? '') })
+  return t(`sites.status_text.${state}`, { at: formatTime(shown.since), parent: nameOf(shown.parent ?? '') })
 }
 const linkStatusText = computed(() => describeRerouting(site.value!) ?? describeLink(site.value!))
 </script>
@@ -142,7 +142,7 @@ const linkStatusText = computed(() => describeRerouting(site.value!) ?? describe
     </div>
     <div class="one">
       <p v-for="s in joinRequests" :key="s.site" class="waits">
-        <b>{{ t('needs.joins', { site: s.name || s.site }) }}</b>
+        <b>{{ t('action_items.join_request', { site: s.name || s.site }) }}</b>
         <span class="second">{{ s.site }} · {{ formatTime(s.requested) }}</span>
         <template v-if="hasRight('sites')">
           <button class="button small" @click="decision = rejectSiteDecision(s)">{{ t('sites.reject.verb') }}…</button>

@@ -46,7 +46,7 @@ const choose = (to: string) => (to === 'wall' ? router.push('/situation/wall') :
     />
   </component>
   <EmptyState v-else-if="tree.root && !situation.site" :title="t('sites.unknown', { code: scope })">
-    <button class="link" @click="scope = ''">{{ t('top.all') }}</button>
+    <button class="link" @click="scope = ''">{{ t('top_bar.scope_all_sites') }}</button>
   </EmptyState>
   <EmptyState v-else-if="situation.error" :title="situation.error" />
 </template>

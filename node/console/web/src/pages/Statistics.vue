@@ -37,12 +37,12 @@ const meanTimeKinds = ['detect', 'respond', 'close'] as const
     <Tabs><PeriodPicker v-model="period" /></Tabs>
     <div class="sheet">
       <ErrorMessage v-if="error" :text="error" />
-      <p v-else-if="busy" class="second" role="status">{{ t('periodic.counting') }}</p>
+      <p v-else-if="busy" class="second" role="status">{{ t('periodic.loading') }}</p>
       <template v-else-if="stats">
         <DataGaps :stats />
         <dl>
           <div v-for="m in meanTimeKinds" :key="m">
-            <dt class="note">{{ t(`periodic.mean.${m}`, { n: formatCount(stats[m].cases) }) }}</dt>
+            <dt class="note">{{ t(`periodic.mean_time.${m}`, { n: formatCount(stats[m].cases) }) }}</dt>
             <dd class="title">{{ stats[m].cases ? formatDuration(stats[m].minutes * 60_000) : '–' }}</dd>
           </div>
         </dl>

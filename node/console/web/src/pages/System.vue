@@ -57,13 +57,13 @@ const nodes = computed(
     [],
 )
 function availabilityKeyOf(total: number, alive: number) {
-  if (total === 1) return 'system.one'
-  return alive === total ? 'system.all' : 'system.some'
+  if (total === 1) return 'system.single_node'
+  return alive === total ? 'system.all_online' : 'system.some_online'
 }
 /** `spare` is the number of voters that can fail before the site loses its quorum. */
 function quorumKeyOf(spare: number) {
-  if (spare > 0) return 'system.spare'
-  return spare < 0 ? 'system.minority' : 'system.no_spare'
+  if (spare > 0) return 'system.fault_tolerance'
+  return spare < 0 ? 'system.no_quorum' : 'system.no_redundancy'
 }
 const clusterSummary = computed(() => {
   const voters = nodes.value.filter((n) => n.voter)
@@ -97,14 +97,14 @@ const queues = computed(() => {
   })
   return [
     {
-      content: t('system.detected'),
-      destination: t('system.shelf.ledger'),
+      content: t('system.local_alerts'),
+      destination: t('system.storage_kind.ledger'),
       counts: [pipeline.queued + pipeline.spooled, pipeline.committed, pipeline.shed],
     },
     ...queuesToParent,
     ...events.classes.map((c) => ({
       content: translateValue('system.events', c.class),
-      destination: t('system.shelf.store'),
+      destination: t('system.storage_kind.store'),
       counts: [c.waiting, c.stored, c.refused + c.missed],
     })),
   ]
@@ -148,7 +148,7 @@ const queueColumns = computed(() => [
     <Tabs>
       <button v-if="data" class="button small" @click="downloadDiagnostics">
         <FileDown class="icon" aria-hidden="true" />
-        {{ t('system.save') }}
+        {{ t('system.diagnostics') }}
       </button>
     </Tabs>
     <ErrorMessage :text="error" />
@@ -162,7 +162,7 @@ const queueColumns = computed(() => [
               {{ t('system.readonly', { why: translateServerText(data.status.read_only) }) }}
             </p>
             <p v-else class="second">
-              {{ t('system.up', { node: data.status.node, span: formatAge(data.status.started) }) }}
+              {{ t('system.uptime', { node: data.status.node, span: formatAge(data.status.started) }) }}
               <b v-if="failedChecks.length" class="warn">
                 {{
                   t('system.faults', {
@@ -198,10 +198,10 @@ const queueColumns = computed(() => [
               {{ t('system.days', { n: daysTo(n.vitals.certificate) }) }}
             </td>
           </template>
-          <td v-else colspan="5" class="bad">{{ t('system.silent') }}</td>
+          <td v-else colspan="5" class="bad">{{ t('system.not_responding') }}</td>
         </DataTable>
       </ContentSection>
-      <ContentSection v-if="data.modules" class="dense" :title="t('manage.modules')" :note="data.status.node">
+      <ContentSection v-if="data.modules" class="dense" :title="t('manager_view.modules')" :note="data.status.node">
         <DataTable v-slot="{ row: m }" :rows="data.modules" row-key="id">
           <td>
             <span class="inline">
@@ -217,7 +217,12 @@ const queueColumns = computed(() => [
       <ContentSection
         class="dense"
         :title="t('system.storage')"
-        :note="t('system.stored', { node: data.status.node, size: formatBytes(sum(data.storage.map((s) => s.bytes))) })"
+        :note="
+          t('system.storage_total', {
+            node: data.status.node,
+            size: formatBytes(sum(data.storage.map((s) => s.bytes))),
+          })
+        "
       >
         <p class="stack" aria-hidden="true">
           <i v-for="(s, i) in data.storage" :key="s.kind" :style="{ flexGrow: s.bytes, background: shade(i) }" />
@@ -226,10 +231,10 @@ const queueColumns = computed(() => [
           <td>
             <span class="inline">
               <i class="key" :style="{ background: shade(i) }" />
-              {{ t(`system.shelf.${s.kind}`) }}
+              {{ t(`system.storage_kind.${s.kind}`) }}
             </span>
           </td>
-          <td class="note">{{ t(`system.holds.${s.kind}`) }}</td>
+          <td class="note">{{ t(`system.storage_contents.${s.kind}`) }}</td>
           <td class="number second">{{ s.days ? t('system.days', { n: s.days }) : '—' }}</td>
           <td class="number">{{ formatBytes(s.bytes) }}</td>
         </DataTable>
@@ -259,8 +264,8 @@ const queueColumns = computed(() => [
     </template>
     <ConfirmDialog
       v-if="backupDirectory !== undefined"
-      :title="t('system.backup_ask')"
-      :confirm-label="t('system.backup')"
+      :title="t('system.backup_title')"
+      :confirm-label="t('system.back_up_now')"
       :ready="!busy"
       :error="actionError"
       @confirmed="run(createBackup)"
@@ -294,7 +299,7 @@ const queueColumns = computed(() => [
       </ContentSection>
       <ContentSection :title="t('system.certificates')">
         <p v-for="c in data.certificates" :key="c.kind" class="expiry">
-          {{ t(`system.of.${c.kind}`) }}
+          {{ t(`system.certificate_kind.${c.kind}`) }}
           <span class="second">{{ toBeijingTime(c.until).slice(0, 10) }}</span>
           <span class="number" :class="daysTo(c.until) < certificateWarningDays ? 'warn' : 'second'">
             {{ formatLifetime(daysTo(c.until)) }}
@@ -303,11 +308,11 @@ const queueColumns = computed(() => [
       </ContentSection>
       <ContentSection :title="t('system.backups')">
         <template #end>
-          <button class="link" @click="openBackupDialog">{{ t('system.backup') }}…</button>
+          <button class="link" @click="openBackupDialog">{{ t('system.back_up_now') }}…</button>
         </template>
         <dl v-for="b in data.backups" :key="b.at" :title="b.note">
           <dt>{{ formatTime(b.at) }}</dt>
-          <dd>{{ t('system.copied', { size: formatBytes(b.state_bytes), n: b.segments }) }}</dd>
+          <dd>{{ t('system.backup_contents', { size: formatBytes(b.state_bytes), n: b.segments }) }}</dd>
         </dl>
         <p v-if="!data.backups.length" class="second">{{ t('system.no_backup') }}</p>
       </ContentSection>

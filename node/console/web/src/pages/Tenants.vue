@@ -46,7 +46,7 @@ const fields = (draft: Tenant): Field[] => [
   { name: 'name', required: true },
   { name: 'platform', required: true },
   { name: 'unit', options: unitOptions.value },
-  { name: 'provider', options: optionsOf('tenants.maker', ['alibaba', 'huawei', 'tencent']) },
+  { name: 'provider', options: optionsOf('tenants.provider_name', ['alibaba', 'huawei', 'tencent']) },
   ...(draft.provider ? credentialFields(draft) : []),
 ]
 function save(tenant: Tenant) {
@@ -80,7 +80,7 @@ const columns = computed(() => optionsOf('tenants', ['name', 'platform', 'unit',
       </td>
       <td>
         {{ tenant.platform }}
-        <p class="note">{{ t(`tenants.maker.${tenant.provider || 'none'}`) }} {{ tenant.region }}</p>
+        <p class="note">{{ t(`tenants.provider_name.${tenant.provider || 'none'}`) }} {{ tenant.region }}</p>
       </td>
       <td class="second">{{ unitName(tenant.unit) || '—' }}</td>
       <td v-if="!tenant.provider" class="second">—</td>
@@ -115,7 +115,7 @@ const columns = computed(() => optionsOf('tenants', ['name', 'platform', 'unit',
           <input v-model="v.management" type="checkbox" />
           {{ t('clouds.view.management') }}
         </label>
-        <button type="button" class="tool" :aria-label="t('office.remove')" @click="vpcs.splice(i, 1)">
+        <button type="button" class="tool" :aria-label="t('editing.remove')" @click="vpcs.splice(i, 1)">
           <X class="icon" />
         </button>
       </p>

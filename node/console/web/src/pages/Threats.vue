@@ -57,21 +57,21 @@ const title = (g: Schemas['TriageGroup']) =>
     <Tabs>
       <SegmentedControl
         v-model="span"
-        :label="t('threats.span')"
-        :options="spans.map((value) => ({ value, label: t(`threats.spans.${value}`) }))"
+        :label="t('threats.time_range')"
+        :options="spans.map((value) => ({ value, label: t(`threats.time_ranges.${value}`) }))"
       />
     </Tabs>
     <ErrorMessage :text="error" />
     <PageSummary
       v-if="data"
       :text="
-        t('threats.sentence', {
-          span: t(`threats.spans.${span}`),
+        t('threats.summary', {
+          span: t(`threats.time_ranges.${span}`),
           n: formatCount(sum(data.watches.map((w) => w.total))),
         })
       "
     >
-      {{ t('threats.counted') }}
+      {{ t('threats.count_note') }}
       <span v-if="data.watches[0]?.partial" class="warn">
         {{ t('threats.partial', { at: formatMinute(data.watches[0].partial) }) }}
       </span>
@@ -81,7 +81,7 @@ const title = (g: Schemas['TriageGroup']) =>
       <section v-for="w in data.watches" :key="w.watch" :class="w.watch">
         <h2 class="region">{{ t(`category.watch.${w.watch}`) }}</h2>
         <RouterLink class="figure title" :to="alertsLink({ watch: w.watch })">{{ formatCount(w.total) }}</RouterLink>
-        <p v-if="!w.total" class="note">{{ t('threats.quiet') }}</p>
+        <p v-if="!w.total" class="note">{{ t('threats.no_alerts') }}</p>
         <RouterLink v-for="g in w.groups" :key="g.id" class="newest" :to="`/alerts/${g.id}`">
           <p class="clip" :title="title(g)">{{ title(g) }}</p>
           <p class="note inline">

@@ -97,12 +97,17 @@ const describeStatus = (c: CaseRow) => joinParts(isStaff() && c.unit?.name, form
       <div v-if="list.page">
         <h1 class="title">
           <span>
-            {{ t(isStaff() ? 'tickets.open' : 'tickets.for_unit', isStaff() ? list.page.open : awaitingUser.length) }}
+            {{
+              t(
+                isStaff() ? 'tickets.open_count' : 'tickets.awaiting_unit',
+                isStaff() ? list.page.open : awaitingUser.length,
+              )
+            }}
           </span>
           <i18n-t
             v-if="nextDeadline"
             tag="span"
-            :keypath="nextDeadline.state === 'over' ? 'warnings.over' : 'warnings.left'"
+            :keypath="nextDeadline.state === 'over' ? 'warnings.overdue' : 'warnings.time_left'"
             scope="global"
           >
             <template #time>
@@ -113,8 +118,8 @@ const describeStatus = (c: CaseRow) => joinParts(isStaff() && c.unit?.name, form
         <p class="second">
           {{
             isStaff()
-              ? t('tickets.for_centre', awaitingUser.length)
-              : t('tickets.others', list.page.open - awaitingUser.length)
+              ? t('tickets.awaiting_centre', awaitingUser.length)
+              : t('tickets.awaiting_analyst', list.page.open - awaitingUser.length)
           }}
         </p>
       </div>
@@ -123,11 +128,11 @@ const describeStatus = (c: CaseRow) => joinParts(isStaff() && c.unit?.name, form
           v-model.lazy.trim="list.text"
           type="search"
           maxlength="200"
-          :placeholder="t('cases.find')"
-          :aria-label="t('cases.find')"
+          :placeholder="t('cases.search_placeholder')"
+          :aria-label="t('cases.search_placeholder')"
         />
         <SegmentedControl v-model="list.show" :options="list.options" :label="t('alerts.filter')" />
-        <button v-if="isStaff()" class="button" @click="creatingTicket = true">{{ t('cases.open.ticket') }}…</button>
+        <button v-if="isStaff()" class="button" @click="creatingTicket = true">{{ t('cases.create.ticket') }}…</button>
       </div>
     </header>
     <ErrorMessage :text="list.error" />
@@ -139,12 +144,12 @@ const describeStatus = (c: CaseRow) => joinParts(isStaff() && c.unit?.name, form
           <div>
             <component :is="isUsersTurn(c) ? 'b' : 'span'" class="prose">{{ c.title }}</component>
             <p class="note" :class="{ bad: c.urgent?.state === 'overdue' }">{{ describeStatus(c) }}</p>
-            <p v-if="!c.closed && isUndelivered(c)" class="note bad">{{ t('tickets.reach.missed') }}</p>
+            <p v-if="!c.closed && isUndelivered(c)" class="note bad">{{ t('tickets.notification.missed') }}</p>
           </div>
         </RouterLink>
         <ListFooter :list kind="ticket" />
         <ContentSection v-if="clouds?.tenants.length">
-          <RouterLink to="/me/clouds">{{ t('clouds.mine') }}</RouterLink>
+          <RouterLink to="/me/clouds">{{ t('clouds.own_title') }}</RouterLink>
         </ContentSection>
         <ContentSection v-if="ownAssets?.total" :title="t('tickets.assets')" :note="String(ownAssets.total)">
           <p v-for="{ asset } in ownAssets.assets" :key="asset.id" class="spread">

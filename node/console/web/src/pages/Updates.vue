@@ -61,7 +61,7 @@ function fields(): Field[] {
   }))
   const isNew = !editing.value?.name
   const commonFields: Field[] = [
-    { name: 'url', wide: true, required: isNew, example: isNew ? 'https://' : t('updates.form.stays') },
+    { name: 'url', wide: true, required: isNew, example: isNew ? 'https://' : t('updates.form.keep_hint') },
     { name: 'hours', type: 'number', required: true },
     { name: 'proxy', example: 'http://' },
     { name: 'user' },
@@ -96,7 +96,7 @@ async function pull(s: Source, acceptShrinkage = false) {
 }
 const columns = computed(() => [
   { label: t('updates.source'), width: '38%' },
-  { label: t('updates.state'), width: '110px' },
+  { label: t('updates.schedule'), width: '110px' },
   t('updates.last'),
   hasRight('issue') && { label: t('updates.actions'), width: '190px' },
 ])
@@ -107,7 +107,7 @@ const columns = computed(() => [
     <header class="bar">
       <RouterLink to="/policies">{{ t('policies.title') }}</RouterLink>
       <h1 class="page-title">{{ t('updates.title') }}</h1>
-      <p class="second">{{ t('updates.lead') }}</p>
+      <p class="second">{{ t('updates.intro') }}</p>
       <AddButton v-if="hasRight('issue')" class="push" @click="editing = { kind: 'ruleset', hours: 24, enabled: true }">
         {{ t('updates.add') }}
       </AddButton>
@@ -146,17 +146,17 @@ const columns = computed(() => [
             {{ t(s.enabled ? 'updates.disable' : 'updates.enable') }}
           </button>
           <button v-if="s.enabled" class="button small" :disabled="busy || s.running" @click="run(() => pull(s))">
-            {{ t('updates.now') }}
+            {{ t('updates.update_now') }}
           </button>
         </span>
       </td>
     </DataTable>
     <ConfirmDialog
       v-if="enabling"
-      :title="t('updates.enable_ask', { name: titleOf(enabling) })"
+      :title="t('updates.confirm_enable', { name: titleOf(enabling) })"
       :consequences="[
-        t('updates.fetches', { url: enabling.url ?? '—', n: enabling.hours }),
-        t(enabling.at_once || enabling.kind === 'indicators' ? 'updates.goes_at_once' : 'updates.goes_staged'),
+        t('updates.download_note', { url: enabling.url ?? '—', n: enabling.hours }),
+        t(enabling.at_once || enabling.kind === 'indicators' ? 'updates.immediate_note' : 'updates.staged_note'),
         ...(enabling.licence ? [`${t('updates.licence')}: ${licenceOf(enabling)}`] : []),
       ]"
       :confirm-label="t('updates.enable')"
@@ -185,7 +185,7 @@ const columns = computed(() => [
         <h2 class="title">{{ titleOf(chosen) }}</h2>
         <p class="note long">{{ chosen.url }}</p>
         <dl v-if="chosen.updated">
-          <dt>{{ t('updates.in_force') }}</dt>
+          <dt>{{ t('updates.current_content') }}</dt>
           <dd>
             <RouterLink :to="contentLinkOf(chosen)">
               {{ t('updates.entries', { n: formatCount(chosen.entries), at: formatMinute(chosen.updated) }) }}
@@ -193,14 +193,14 @@ const columns = computed(() => [
           </dd>
         </dl>
         <dl v-if="chosen.next">
-          <dt>{{ t('updates.next') }}</dt>
+          <dt>{{ t('updates.next_update') }}</dt>
           <dd>{{ formatMinute(chosen.next) }}</dd>
         </dl>
         <CompileProgress v-if="chosen.running" :title="t('updates.running')" />
         <template v-else-if="chosen.last">
           <ErrorMessage
             v-if="chosen.last.error"
-            :text="t('updates.untouched', { result: describeUpdateResult(chosen.last) })"
+            :text="t('updates.version_kept', { result: describeUpdateResult(chosen.last) })"
           />
           <p class="note long">{{ translateServerText(chosen.last.error) }}</p>
           <SkippedRules :skipped="chosen.last.skipped" />
@@ -218,7 +218,7 @@ const columns = computed(() => [
             :disabled="busy"
             @click="run(() => pull(chosen!, true))"
           >
-            {{ t('updates.accept') }}
+            {{ t('updates.update_anyway') }}
           </button>
         </p>
       </ContentSection>

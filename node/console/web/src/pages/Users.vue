@@ -68,11 +68,11 @@ const understaffedRoles = computed(() => exclusiveRoles.filter((o) => countHolde
 function accountStatusOf(u: User): { text: string; rank: number; tone?: string } {
   if (u.stopped) return { text: t('users.stopped', { why: u.stopped }), rank: 4 }
   if (isPast(u.until)) return { text: t('users.ended', { at: formatTime(u.until!) }), rank: 4 }
-  if (u.unused) return { text: t('users.unused'), rank: 0, tone: 'bad' }
+  if (u.unused) return { text: t('users.locked_inactive'), rank: 0, tone: 'bad' }
   if (u.locked && !isPast(u.locked))
     return { text: t('users.locked', { at: formatTime(u.locked) }), rank: 0, tone: 'bad' }
-  if (u.fresh) return { text: t('users.fresh'), rank: 1, tone: 'warn' }
-  if (u.until) return { text: t('users.ends', { at: formatTime(u.until) }), rank: 2 }
+  if (u.fresh) return { text: t('users.must_change_password'), rank: 1, tone: 'warn' }
+  if (u.until) return { text: t('users.expires_at', { at: formatTime(u.until) }), rank: 2 }
   return u.sessions ? { text: t('users.on'), rank: 2 } : { text: t('users.off'), rank: 3 }
 }
 /**
@@ -103,9 +103,9 @@ const columns = computed(() => [
   t('users.full'),
   { label: t('users.unit'), width: '17.5%' },
   { label: t('users.roles'), width: '17.5%' },
-  t('users.factor'),
-  t('users.seen'),
-  t('users.from'),
+  t('users.two_factor'),
+  t('users.last_login'),
+  t('users.source_address'),
   { label: t('users.state'), width: '17.5%', number: true },
 ])
 </script>
@@ -150,7 +150,9 @@ const columns = computed(() => [
           @pick="choose"
         >
           <td :class="{ strong: u.tone }">{{ displayName(u) }}</td>
-          <td class="second">{{ u.source === 'above' ? t('users.sent', { site: u.unit }) : u.unit || '—' }}</td>
+          <td class="second">
+            {{ u.source === 'above' ? t('users.visiting_from', { site: u.unit }) : u.unit || '—' }}
+          </td>
           <td>{{ formatRoles(u.roles) }}</td>
           <td :class="factorsOf(u) ? 'second' : 'warn'">{{ factorsOf(u) || t('users.no_factor') }}</td>
           <td class="second">{{ u.seen ? formatTime(u.seen) : t('users.never') }}</td>
@@ -175,8 +177,8 @@ const columns = computed(() => [
       <ApprovalRequests v-if="roleList" @changed="reload">
         <section class="block">
           <header class="head">
-            <h2 class="region">{{ t('users.apart') }}</h2>
-            <span class="note end">{{ t('users.apart_when') }}</span>
+            <h2 class="region">{{ t('users.separation') }}</h2>
+            <span class="note end">{{ t('users.separation_note') }}</span>
           </header>
           <p class="apart">
             <template v-for="(o, i) in exclusiveRoles" :key="o">
@@ -186,7 +188,9 @@ const columns = computed(() => [
           </p>
           <p :class="understaffedRoles.length ? 'warn' : 'second'">
             {{
-              understaffedRoles.length ? t('users.thin', { roles: formatRoles(understaffedRoles) }) : t('users.manned')
+              understaffedRoles.length
+                ? t('users.roles_understaffed', { roles: formatRoles(understaffedRoles) })
+                : t('users.roles_staffed')
             }}
           </p>
         </section>

@@ -53,14 +53,14 @@ if (session.me?.roles.join() === 'leader')
       <div class="first">
         <RouterLink class="plain inline" to="/situation" :aria-label="t('wall.back')"><Logo /></RouterLink>
         <h1 v-if="live.broken || situation.error" class="title bad" role="alert">
-          {{ live.broken ? t('top.broken', { at: formatTime(live.last) }) : situation.error }}
+          {{ live.broken ? t('top_bar.live_updates_lost', { at: formatTime(live.last) }) : situation.error }}
         </h1>
         <SituationSummary v-else :situation="situation" />
         <Clock class="title time" />
       </div>
       <template v-if="situation.site && situation.stats">
         <dl>
-          <dt>{{ t('places.load') }}</dt>
+          <dt>{{ t('places.alerts_last_hour') }}</dt>
           <dd>
             <b>{{ formatCount(situation.hour) }}</b>
             <p>{{ situation.limits }}</p>
@@ -73,7 +73,7 @@ if (session.me?.roles.join() === 'leader')
             </dd>
           </template>
           <template v-if="situation.median !== undefined">
-            <dt>{{ t('wall.median') }}</dt>
+            <dt>{{ t('wall.median_latency') }}</dt>
             <dd>
               <b>{{ formatCount(situation.median) }}</b>
               ms
@@ -97,8 +97,8 @@ if (session.me?.roles.join() === 'leader')
         </div>
         <section>
           <h2 class="spread">
-            <b>{{ t('situation.levels') }}</b>
-            <span class="second">{{ t('search.span.24h') }}</span>
+            <b>{{ t('situation.by_severity') }}</b>
+            <span class="second">{{ t('search.time_range.24h') }}</span>
           </h2>
           <AlertsByLevel :stats="situation.stats" />
         </section>

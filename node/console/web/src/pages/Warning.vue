@@ -74,16 +74,16 @@ function endWarning(view: CaseView) {
     ask: [], // the user has no values to enter, because `said` already holds the colour
     entry: { what: 'warning proposed', said: { colour: view.colour!.en } },
   }
-  caseDetails.begin(proposal, undefined, t('warnings.propose_end'))
+  caseDetails.begin(proposal, undefined, t('warnings.propose_clear'))
 }
 /** Describes since when the warning is in force, or else its stage, and how many receivers have confirmed it. */
 function describeStatus(view: CaseView) {
   const stage =
     view.active && view.level && view.sent
-      ? t('warnings.since', { at: formatMinute(view.sent) })
+      ? t('warnings.active_since', { at: formatMinute(view.sent) })
       : formatTermHeading(view.stage)
   const all = receivers.value.length
-  return joinParts(stage, all && t('warnings.confirmed', { n: all - unconfirmedNames.value.length, all }))
+  return joinParts(stage, all && t('warnings.acknowledged_count', { n: all - unconfirmedNames.value.length, all }))
 }
 const listCrumbOf = (v: CaseView) =>
   v.kind === 'period'
@@ -102,19 +102,21 @@ const listCrumbOf = (v: CaseView) =>
       {{ describeStatus(view) }}
       <template v-if="unconfirmedNames.length && (!view.closed || view.kind === 'warning')">
         ·
-        <b>{{ t('warnings.silent', { names: formatNames(unconfirmedNames, 2) }) }}</b>
+        <b>{{ t('warnings.awaiting', { names: formatNames(unconfirmedNames, 2) }) }}</b>
         <span v-if="confirmMsLeft" :class="{ bad: confirmMsLeft < 0 }">
           {{
-            t(confirmMsLeft < 0 ? 'warnings.over' : 'warnings.left', { time: formatDuration(Math.abs(confirmMsLeft)) })
+            t(confirmMsLeft < 0 ? 'warnings.overdue' : 'warnings.time_left', {
+              time: formatDuration(Math.abs(confirmMsLeft)),
+            })
           }}
         </span>
       </template>
       <template #end>
         <PrintMenu v-if="latestReport" :number :paper="latestReport.id" />
         <template v-if="proposalOffer">
-          <button class="button" @click="caseDetails.begin(proposalOffer, undefined, t('warnings.change'))">
+          <button class="button" @click="caseDetails.begin(proposalOffer, undefined, t('warnings.change_level'))">
             <ArrowUpNarrowWide class="icon" aria-hidden="true" />
-            {{ t('warnings.change') }}…
+            {{ t('warnings.change_level') }}…
           </button>
           <button class="button" @click="endWarning(view)">
             <FlagOff class="icon" aria-hidden="true" />
@@ -126,10 +128,10 @@ const listCrumbOf = (v: CaseView) =>
           class="button"
           @click="caseDetails.beginOwn('noted', ['text'])"
         >
-          {{ t('cases.verb.noted') }}…
+          {{ t('cases.action.noted') }}…
         </button>
         <MoreActionsMenu :view>
-          <button @click="caseDetails.beginOwn('noted', ['text'])">{{ t('cases.verb.noted') }}…</button>
+          <button @click="caseDetails.beginOwn('noted', ['text'])">{{ t('cases.action.noted') }}…</button>
           <button v-if="draft" @click="caseDetails.beginOwn('public drafted', ['text'], { text: view.public?.text })">
             {{ t('cases.verb.public drafted') }}…
           </button>
@@ -144,16 +146,16 @@ const listCrumbOf = (v: CaseView) =>
         <ContentSection
           v-if="latestReport || draft"
           :title="t('warnings.content')"
-          :note="latestReport ? t('cases.paper.version', { n: latestReport.version }) : t('cases.paper.draft')"
+          :note="latestReport ? t('cases.document.version', { n: latestReport.version }) : t('cases.document.draft')"
         >
           <template #end>
             <RouterLink v-if="!latestReport && draft" class="link" :to="formLink(view, draft.name.en)">
-              {{ t('cases.paper.go_on') }}
+              {{ t('cases.document.continue') }}
             </RouterLink>
           </template>
           <NoticeFields :fields="(latestReport ?? draft)!.fields" />
         </ContentSection>
-        <ContentSection v-if="view.text" :title="t(`cases.about.${view.kind}`)">
+        <ContentSection v-if="view.text" :title="t(`cases.description_label.${view.kind}`)">
           <p class="prose">{{ view.text }}</p>
         </ContentSection>
         <ContentSection v-if="view.summary" :title="t('warnings.summary')">
@@ -161,8 +163,8 @@ const listCrumbOf = (v: CaseView) =>
         </ContentSection>
         <ContentSection
           v-if="view.mode === 'exercise' && isStaff() && view.site === tree.root?.site"
-          :title="t('warnings.attackers')"
-          :note="t('warnings.attackers_help')"
+          :title="t('warnings.red_team')"
+          :note="t('warnings.red_team_help')"
         >
           <template #end>
             <button
@@ -176,7 +178,7 @@ const listCrumbOf = (v: CaseView) =>
           <p class="prose">{{ view.attackers?.join(t('word.comma')) }}</p>
           <AttackPath v-if="view.path?.length" :hops="view.path" :view />
         </ContentSection>
-        <Files v-if="view.kind === 'period'" :view :title="t('cases.file.proof')" />
+        <Files v-if="view.kind === 'period'" :view :title="t('cases.file.supporting_documents')" />
         <ContentSection v-if="view.indicators" :title="t('warnings.indicators')">
           <OptionalLink
             :to="hasRight('policies') ? `/policies/indicators/${encodeURIComponent(view.indicators)}` : undefined"
@@ -186,8 +188,8 @@ const listCrumbOf = (v: CaseView) =>
         </ContentSection>
         <ContentSection
           v-if="view.public"
-          :title="t('warnings.public')"
-          :note="view.public.approval?.at ? '' : t('warnings.not_public')"
+          :title="t('warnings.public_statement')"
+          :note="view.public.approval?.at ? '' : t('warnings.not_approved')"
         >
           <p class="prose">{{ view.public.text }}</p>
           <ApprovalSteps v-if="view.public.approval" :steps="[view.public.approval]" :subject="view.public.text" />
@@ -205,7 +207,7 @@ const listCrumbOf = (v: CaseView) =>
           <p v-if="receivers.length" class="spread">
             <SiteStatusBars :sites="receiverStatuses(receivers, hasDone(task.id))" />
             <span class="note done">
-              {{ t('warnings.done', { n: receivers.filter(hasDone(task.id)).length, all: receivers.length }) }}
+              {{ t('warnings.done_count', { n: receivers.filter(hasDone(task.id)).length, all: receivers.length }) }}
             </span>
           </p>
         </Tasks>

@@ -71,12 +71,12 @@ const countSuccessfulProbes = (website: Schemas['WebsiteRow']) =>
 const columns = computed(() => [
   t('websites.website'),
   !showsPanel.value && { label: t('websites.entry.unit'), width: '180px' },
-  { label: t('websites.safety'), width: '180px' },
+  { label: t('websites.security'), width: '180px' },
   { label: t('websites.availability'), width: '128px' },
   { label: t('websites.day'), width: '180px' }, // uptime in the last 24 hours
   !showsPanel.value && { label: t('websites.month'), width: '128px', number: true }, // 30-day availability
-  !showsPanel.value && { label: t('websites.took'), width: '128px', number: true }, // response time
-  !showsPanel.value && { label: t('websites.until'), width: '128px', number: true }, // certificate expiry
+  !showsPanel.value && { label: t('websites.response_time'), width: '128px', number: true }, // response time
+  !showsPanel.value && { label: t('websites.certificate_expiry'), width: '128px', number: true }, // certificate expiry
 ])
 </script>
 
@@ -84,10 +84,10 @@ const columns = computed(() => [
   <SplitView :side="t('websites.website')" :width="500">
     <Tabs />
     <PageSummary v-if="data?.all" :text="t('websites.watched', { n: formatCount(data.all) })">
-      <b v-if="data.unsafe" class="bad">{{ t('websites.are.unsafe', { n: data.unsafe }) }}</b>
+      <b v-if="data.unsafe" class="bad">{{ t('websites.status_count.unsafe', { n: data.unsafe }) }}</b>
       <template v-for="state in ['down', 'partly', 'unknown'] as const" :key="state">
         <b v-if="data.reach[state]" :class="stateTone[state]">
-          {{ t(`websites.are.${state}`, { n: data.reach[state] }) }}
+          {{ t(`websites.status_count.${state}`, { n: data.reach[state] }) }}
         </b>
       </template>
       <span>{{ t('websites.month') }} {{ formatAvailability(data) }}</span>
@@ -96,8 +96,8 @@ const columns = computed(() => [
     <div class="bar">
       <SegmentedControl
         v-model="filter"
-        :label="t('office.show')"
-        :options="filters.map((value) => ({ value, label: t(`websites.only.${value}`) }))"
+        :label="t('editing.show')"
+        :options="filters.map((value) => ({ value, label: t(`websites.filter.${value}`) }))"
       />
       <input
         v-model.lazy.trim="searchText"
@@ -106,7 +106,7 @@ const columns = computed(() => [
         :placeholder="t('websites.find')"
       />
       <template v-if="hasRight('triage')">
-        <button class="button small push" @click="checkingUrl = true">{{ t('websites.judge') }}…</button>
+        <button class="button small push" @click="checkingUrl = true">{{ t('websites.analyse_url') }}…</button>
         <AddButton @click="editing = {}">{{ t('websites.add') }}</AddButton>
       </template>
     </div>
@@ -123,14 +123,14 @@ const columns = computed(() => [
       </td>
       <td v-if="!showsPanel" class="second">
         {{ r.unit }}
-        <p class="note">{{ t('websites.entered', { site: nameOf(r.owner) }) }}</p>
+        <p class="note">{{ t('websites.added_by', { site: nameOf(r.owner) }) }}</p>
       </td>
       <td>
         <span v-if="r.troubles && r.level" class="inline">
           <SeverityIcon :severity="r.level" />
           <b>{{ formatList(r.troubles.map((k) => t(`websites.kind.${k}`))) }}</b>
         </span>
-        <span v-else-if="!r.unread" class="second">{{ r.took_ns ? t('websites.sound') : '—' }}</span>
+        <span v-else-if="!r.unread" class="second">{{ r.took_ns ? t('websites.no_issues') : '—' }}</span>
         <p v-if="r.unread" class="warn">{{ t('websites.unread_count', { n: r.unread }) }}</p>
       </td>
       <td>

@@ -66,7 +66,7 @@ onMounted(async () => {
       <BeaconArtwork
         v-if="tree"
         :tree="tree"
-        :title="t('welcome.alive')"
+        :title="t('welcome.sites_running')"
         :help="t('welcome.sites', { site: session.me?.site, n: tree.sites.length - 1 })"
       />
       <BeaconArtwork v-else :title="t('motto')" :help="session.me ? t('purpose', { site: session.me.site }) : ''" />
@@ -74,7 +74,7 @@ onMounted(async () => {
     <div v-if="isOnboarding && session.me">
       <h1>{{ t(`welcome.left${todo.length}`) }}</h1>
       <p class="second">
-        {{ t('welcome.who') }}
+        {{ t('welcome.account') }}
         <b>{{ session.me.name }}</b>
       </p>
       <ol>
@@ -107,7 +107,7 @@ onMounted(async () => {
               @click="router.replace('/setup')"
             >
               <ListChecks class="icon" aria-hidden="true" />
-              {{ t('welcome.setup') }}
+              {{ t('welcome.start_setup') }}
             </button>
             <button
               class="button"
@@ -116,7 +116,7 @@ onMounted(async () => {
               @click="router.replace(homePath())"
             >
               <Play class="icon" aria-hidden="true" />
-              {{ t('welcome.enter') }}
+              {{ t('welcome.open_console') }}
             </button>
             <button
               v-if="hasRight('system') && !needsSetup"
@@ -125,16 +125,16 @@ onMounted(async () => {
               @click="router.replace('/sensors')"
             >
               <RadioTower class="icon" aria-hidden="true" />
-              {{ t('welcome.sensors') }}
+              {{ t('welcome.view_sensors') }}
             </button>
-            <span v-if="currentStep !== step" class="note">{{ t('welcome.not_yet') }}</span>
+            <span v-if="currentStep !== step" class="note">{{ t('welcome.step_locked') }}</span>
           </p>
         </li>
       </ol>
       <LockScreen v-if="session.locked" />
     </div>
     <div v-else-if="linkExpired || isOnboarding">
-      <h1>{{ t('welcome.link_over') }}</h1>
+      <h1>{{ t('welcome.link_expired') }}</h1>
       <p class="second">{{ t('welcome.link_help') }}</p>
       <p class="go">
         <RouterLink class="button" to="/login">{{ t('login.title') }}</RouterLink>
@@ -143,7 +143,7 @@ onMounted(async () => {
     <template #foot>
       <p class="inline">
         <ShieldCheck class="icon" aria-hidden="true" />
-        {{ t('welcome.sealed') }}
+        {{ t('welcome.storage_note') }}
       </p>
     </template>
   </LoginLayout>

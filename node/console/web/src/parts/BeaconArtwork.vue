@@ -61,7 +61,7 @@ function towersOf({ sites, origin, detected }: Schemas['Glimpse']): Tower[] {
   ): Tower[] {
     let note = ''
     if (!s.online) note = t('welcome.cut')
-    else if (s.site === origin && detected) note = t('welcome.seen', { at: formatTime(detected) })
+    else if (s.site === origin && detected) note = t('welcome.detected_at', { at: formatTime(detected) })
     const tower = {
       x: left + availableWidth / 2,
       tier,
@@ -126,15 +126,15 @@ function signalPath(from: Tower, to: Tower) {
     </svg>
     <dl v-if="tree">
       <div>
-        <dt>{{ t('welcome.arrived') }}</dt>
+        <dt>{{ t('welcome.alerts_received') }}</dt>
         <dd>{{ formatCount(tree.alerts) }}</dd>
       </div>
       <div v-if="tree.origin">
-        <dt>{{ t('welcome.median') }}</dt>
+        <dt>{{ t('welcome.median_latency') }}</dt>
         <dd>{{ t('welcome.ms', { n: formatCount(Math.round(tree.climb_ms)) }) }}</dd>
       </div>
       <div>
-        <dt>{{ t('welcome.shed') }}</dt>
+        <dt>{{ t('welcome.dropped') }}</dt>
         <dd>{{ formatCount(tree.shed) }}</dd>
       </div>
       <div v-if="tree.issued">

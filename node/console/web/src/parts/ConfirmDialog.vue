@@ -40,7 +40,7 @@ onUnmounted(() => opener?.focus())
       </ul>
       <slot />
       <label v-if="confirm" class="labelled">
-        {{ t('word.confirm', { text: confirm }) }}
+        {{ t('word.type_to_confirm', { text: confirm }) }}
         <input v-model.trim="typed" autocomplete="off" />
       </label>
       <ErrorMessage :text="error ?? ''" />

@@ -37,7 +37,7 @@ function typed(name: string, value: string) {
           :name="f.name"
           :value="values[f.name]"
           :readonly
-          :placeholder="f.optional ? '' : t('form_field.gap')"
+          :placeholder="f.optional ? '' : t('form_field.empty')"
           :aria-invalid="gaps && !f.optional && !values[f.name]?.trim()"
           @input="typed(f.name, ($event.target as HTMLTextAreaElement).value)"
           @blur="emit('leave', f.name)"

@@ -24,7 +24,7 @@ function show(first: number, last: number) {
 
 <template>
   <BarChart
-    :title="t('situation.hours')"
+    :title="t('situation.alerts_24h')"
     :note="t('situation.peak', { n: formatCount(maxCount) })"
     :series="chart.series"
     :bars="bars"

@@ -7,8 +7,8 @@ const { level = 0, warning } = defineProps<{ level?: number; warning?: boolean }
 const { t, locale } = useI18n()
 const numeral = computed(() => ['', 'I', 'II', 'III', 'IV', 'V'][level] ?? String(level))
 const label = computed(() => {
-  if (!level) return t('flag.none')
-  return warning ? t(`flag.colour.${level}`) : t('flag.level', { level: numeral.value })
+  if (!level) return t('level_flag.none')
+  return warning ? t(`level_flag.colour.${level}`) : t('level_flag.level', { level: numeral.value })
 })
 </script>
 

@@ -16,6 +16,6 @@ const offlineSites = computed(() => {
 
 <template>
   <span v-if="offlineSites.length" class="bad">
-    {{ t('word.silent_sites', { sites: formatNames(offlineSites.map((s) => nameOf(s.site))) }) }}
+    {{ t('word.offline_sites', { sites: formatNames(offlineSites.map((s) => nameOf(s.site))) }) }}
   </span>
 </template>

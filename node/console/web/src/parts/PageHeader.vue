@@ -15,7 +15,7 @@ const { t } = useI18n()
   <header class="object-head">
     <div class="spread">
       <div class="words">
-        <nav class="note line" :aria-label="t('step.path')">
+        <nav class="note line" :aria-label="t('step.breadcrumb')">
           <template v-for="(c, i) in crumbs" :key="i">
             <ChevronRight v-if="i" :size="12" aria-hidden="true" />
             <OptionalLink class="plain" :to="c.to">{{ c.text }}</OptionalLink>

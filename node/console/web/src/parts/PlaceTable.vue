@@ -11,8 +11,8 @@ defineProps<{ places: Place[] }>()
 const { t } = useI18n()
 const columns = computed(() => [
   t('places.name'),
-  t('places.line'),
-  { label: t('places.load'), number: true },
+  t('places.link'),
+  { label: t('places.alerts_last_hour'), number: true },
   { label: t('places.critical'), number: true },
 ])
 </script>
@@ -22,7 +22,9 @@ const columns = computed(() => [
     <td>
       <OptionalLink :to="p.to">{{ p.name }}</OptionalLink>
     </td>
-    <td :class="{ bad: p.state === 'offline', warn: p.state === 'behind' }">{{ p.linkProblem || t('line.well') }}</td>
+    <td :class="{ bad: p.state === 'offline', warn: p.state === 'behind' }">
+      {{ p.linkProblem || t('link_status.well') }}
+    </td>
     <td class="number">{{ formatCount(p.load) }}</td>
     <td class="number" :class="{ bad: p.critical }">{{ p.critical ?? '—' }}</td>
   </DataTable>

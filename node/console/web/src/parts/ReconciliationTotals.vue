@@ -17,7 +17,7 @@ const { t } = useI18n()
       <span v-if="i > 0" class="note">{{ i === 1 ? '=' : '+' }}</span>
       <span>
         <b :class="{ warn: i > 1 && totals[name] }">{{ formatCount(totals[name]) }}</b>
-        <span class="note">{{ t(`books.${name}`) }}</span>
+        <span class="note">{{ t(`reconciliation.${name}`) }}</span>
       </span>
     </template>
   </p>

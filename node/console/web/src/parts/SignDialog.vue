@@ -73,7 +73,7 @@ const sign = (unlock: () => Promise<unknown>) =>
           class="link"
           @click="sign(unlockWithPasskey)"
         >
-          {{ t('login.way.passkey') }}
+          {{ t('login.method.passkey') }}
         </button>
       </p>
     </template>

@@ -18,7 +18,7 @@ const { t } = useI18n()
       sites
         .filter((s) => s.state !== 'well')
         .map((s) => s.name)
-        .join(', ') || t('word.well')
+        .join(', ') || t('word.all_normal')
     "
   >
     <i v-for="s in sites" :key="s.code" :class="s.state" :title="s.name" />

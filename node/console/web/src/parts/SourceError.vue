@@ -20,7 +20,7 @@ const parts = computed(() => {
     <pre
       class="mono"
     ><span class="line">{{ line }}</span>{{ parts.before }}<u class="bad">{{ parts.word }}</u>{{ parts.after }}</pre>
-    <ErrorMessage :text="t('word.place', { line, column }) + text" />
+    <ErrorMessage :text="t('word.line_and_column', { line, column }) + text" />
   </div>
 </template>
 

@@ -62,8 +62,8 @@ test('what was skipped is told in both languages', async () => {
   const [zh, en] = [(await render({ skipped })).text, (await render({ skipped }, {}, 'en')).text]
   expect(zh).toMatch(/第 1 行\s*表头上方的标题\s*资产台账.*工作表“卫健局”第 30 行\s*重复的表头/)
   expect(zh).toContain('工作表“旧表”未读取：它是隐藏的')
-  expect(en).toContain('Sheet “说明” is left out')
-  expect(en).toContain('Required fields without a column: name')
+  expect(en).toContain('Sheet “说明” was skipped')
+  expect(en).toContain('Required fields not mapped: name')
   expect(zh + en).not.toContain('imports.')
 })
 

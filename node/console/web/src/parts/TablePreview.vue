@@ -36,8 +36,10 @@ function choose(heading: string, e: Event) {
     <p class="inline">
       <b>{{ t('imports.mapping') }}</b>
       <span class="second">{{ t('imports.read', { format, n: table.rows }) }}</span>
-      <span v-if="ignored" class="warn">{{ t('imports.ignored', { n: ignored }) }}</span>
-      <button v-if="corrections.size" type="button" class="link" @click="mapping = {}">{{ t('imports.reset') }}</button>
+      <span v-if="ignored" class="warn">{{ t('imports.ignored_columns', { n: ignored }) }}</span>
+      <button v-if="corrections.size" type="button" class="link" @click="mapping = {}">
+        {{ t('imports.reset_mapping') }}
+      </button>
     </p>
     <div class="columns">
       <DataTable
@@ -55,7 +57,7 @@ function choose(heading: string, e: Event) {
           <select
             :value="c.field"
             :class="{ warn: !c.field }"
-            :aria-label="t('imports.field_of', c)"
+            :aria-label="t('imports.import_column_as', c)"
             @change="choose(c.heading, $event)"
           >
             <option value="">{{ t('imports.ignore') }}</option>
@@ -70,11 +72,11 @@ function choose(heading: string, e: Event) {
       </DataTable>
     </div>
     <p v-if="missing.length" class="bad">{{ t('imports.missing', { names: missing.join(t('word.comma')) }) }}</p>
-    <p v-for="s in sheets" :key="s.sheet" class="warn">{{ t(`imports.skip.${s.code}`, { sheet: s.sheet }) }}</p>
+    <p v-for="s in sheets" :key="s.sheet" class="warn">{{ t(`imports.skip_reason.${s.code}`, { sheet: s.sheet }) }}</p>
     <details v-if="rows.length">
       <summary class="second">{{ t('imports.skipped', { n: rows.filter((s) => s.code !== 'more').length }) }}</summary>
       <ImportRemarks v-slot="{ row: s }" :rows :label="t('imports.skipped', { n: rows.length })">
-        {{ t(`imports.skip.${s.code}`) }}
+        {{ t(`imports.skip_reason.${s.code}`) }}
         <span class="second">{{ s.text }}</span>
       </ImportRemarks>
     </details>

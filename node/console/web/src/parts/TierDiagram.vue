@@ -27,8 +27,8 @@ const state = computed(() => stateOf(site))
 const leader = computed(() => site.nodes.find((n) => n.leader)?.name)
 const maxLoad = computed(() => Math.max(1, ...places.map((p) => p.load)))
 const deliveryNote = computed(() => {
-  if (offlineSince.value) return t('ladder.last', { at: formatTime(offlineSince.value) })
-  return reconciliation.value.pending ? '' : t('ladder.all')
+  if (offlineSince.value) return t('tier_diagram.unknown_since', { at: formatTime(offlineSince.value) })
+  return reconciliation.value.pending ? '' : t('tier_diagram.none_pending')
 })
 
 /** Returns the SVG curve from the place at index `i` up to the site. */
@@ -48,7 +48,7 @@ function curve(i: number): string {
           :class="{ far: offlineSince && site.link === 'self' }"
         />
         <p>
-          {{ t('ladder.delivered', { n: formatCount(reconciliation.delivered) }) }}
+          {{ t('tier_diagram.delivered', { n: formatCount(reconciliation.delivered) }) }}
           <span class="note">
             {{ deliveryNote }}
           </span>
@@ -60,9 +60,11 @@ function curve(i: number): string {
         <span v-else />
         <p v-if="offlineSince || reconciliation.pending">
           <b :class="{ warn: reconciliation.pending }">
-            {{ t('line.behind', { n: formatCount(reconciliation.pending) }) }}
+            {{ t('link_status.behind', { n: formatCount(reconciliation.pending) }) }}
           </b>
-          <span v-if="offlineSince" class="note">{{ t(site.link === 'self' ? 'ladder.retries' : 'books.as_of') }}</span>
+          <span v-if="offlineSince" class="note">
+            {{ t(site.link === 'self' ? 'tier_diagram.reconnecting' : 'reconciliation.as_of') }}
+          </span>
         </p>
       </div>
     </template>
@@ -70,8 +72,8 @@ function curve(i: number): string {
       <b class="region">{{ nameOf(site.site) }}</b>
       <SiteIcon :nodes="site.nodes.length" :state="state === 'none' ? undefined : state" :size="48" />
       <p>
-        {{ t('ladder.produced', { n: formatCount(reconciliation.produced) }) }}
-        <span v-if="leader" class="note">{{ t('ladder.nodes', { n: site.nodes.length, leader }) }}</span>
+        {{ t('tier_diagram.produced', { n: formatCount(reconciliation.produced) }) }}
+        <span v-if="leader" class="note">{{ t('tier_diagram.nodes', { n: site.nodes.length, leader }) }}</span>
       </p>
     </div>
     <template v-if="places.length">
@@ -91,7 +93,7 @@ function curve(i: number): string {
             <PlaceMarker :state="p.state" :critical="p.critical" :size="13" />
             <span class="name clip" :class="{ bad: p.state === 'offline' }">{{ p.name }}</span>
             <span v-if="places.length <= 12" class="note">
-              {{ p.linkProblem || t('ladder.rate', { n: formatCount(p.load) }) }}
+              {{ p.linkProblem || t('tier_diagram.rate', { n: formatCount(p.load) }) }}
             </span>
           </OptionalLink>
         </li>

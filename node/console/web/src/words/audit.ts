@@ -29,9 +29,9 @@ function inEnglish({ kind, what = '', object, name, refused }: Line): Schemas['A
   const [, head = '', rest = ''] =
     /^(searched for|traced|logged in|session unlocked|[^:,;]*)[:,;]? ?(.*)$/s.exec(what) ?? []
   const line = { object, name, refused: refused?.replace(/^\w+$/, (code) => code.replaceAll('_', ' ')) }
-  if (kind === kinds.issue) return { ...line, action: translateValue('call', 'issue-policy'), detail: what }
+  if (kind === kinds.issue) return { ...line, action: translateValue('operation', 'issue-policy'), detail: what }
   if (kind === kinds.event && head === 'call')
-    return { ...line, action: rest.replace(/^\S+/, (call) => translateValue('call', call)) }
+    return { ...line, action: rest.replace(/^\S+/, (call) => translateValue('operation', call)) }
   return { ...line, action: head, detail: rest }
 }
 
@@ -57,8 +57,8 @@ export function describeAuditEntry(l: Line) {
   const detail = quotesUser ? text.detail : convertTimestamps(text.detail)
   return {
     name: text.name,
-    verb: text.action || t('deed.command', { n: l.kind }),
-    about: [object, detail, text.refused].filter(Boolean).join(t('deed.pause')),
+    verb: text.action || t('audit_entry.command', { n: l.kind }),
+    about: [object, detail, text.refused].filter(Boolean).join(t('audit_entry.separator')),
     result: resultOf(l),
   }
 }

@@ -56,4 +56,4 @@ export const fieldName = (name: string) => (i18n.global.locale.value === 'en' &&
 
 /** Describes the source of a field's value: for 资产.单位, the assets. */
 export const sourceName = (source = '') =>
-  source && i18n.global.t('cases.paper.from', { source: fieldName(source.split('.')[0]!) })
+  source && i18n.global.t('cases.document.value_source', { source: fieldName(source.split('.')[0]!) })

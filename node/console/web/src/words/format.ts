@@ -28,7 +28,7 @@ function describeAuthProblem(e: Problem): string | undefined {
   // The hint names the login step that failed. "others" is a login through an identity provider or a site above.
   if (code === 'denied') return hint === 'others' ? errorDetailOf(e) : t(`login.denied.${hint}`)
   // The action now awaits a second person's approval, and the message holds the number of the request.
-  if (code === 'second_person') return t('requests.filed', { n: /\d+/.exec(message)?.[0] })
+  if (code === 'second_person') return t('requests.submitted', { n: /\d+/.exec(message)?.[0] })
   const until = /^locked until (\S+)/.exec(message)?.[1]
   if (until) return t('login.locked', { at: formatTime(until) })
   for (const [name, pattern] of Object.entries(weakPasswordPatterns)) {
@@ -116,7 +116,7 @@ export function formatNames(names: string[], limit = 3): string {
   if (names.length <= limit) return shown
   // Chinese text follows the names directly, so a final Latin letter or digit needs a space after it.
   const spaced = i18n.global.locale.value === 'zh' ? shown.replace(/\w$/, '$& ') : shown
-  return t('word.some', { names: spaced, all: names.length, more: names.length - limit })
+  return t('word.names_and_more', { names: spaced, all: names.length, more: names.length - limit })
 }
 
 /** Returns the title of an alert's rule. In Chinese it is the Chinese title, if the rule set has one (`metadata: title_zh …`). */

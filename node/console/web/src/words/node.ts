@@ -94,4 +94,4 @@ export const entityOf = (entity = ''): string =>
 
 /** Returns the display name of an actor. The command line has no account and is shown as the operator. */
 export const displayName = (p?: { name?: string; full?: string }): string =>
-  p?.name === '(operator)' ? i18n.global.t('cases.operator') : p?.full || p?.name || ''
+  p?.name === '(operator)' ? i18n.global.t('cases.command_line') : p?.full || p?.name || ''

@@ -30,7 +30,7 @@ export function formatDuration(ms: number): string {
 /** Formats a running clock: 5:54, 1:12:54, or days and hours from one day on. */
 export function formatCountdown(ms: number): string {
   const { d, h, m, s } = split(ms)
-  if (d) return t('deadline.days', { d, h })
+  if (d) return t('deadline.days_and_hours', { d, h })
   return h ? `${h}:${padTwo(m)}:${padTwo(s)}` : `${m}:${padTwo(s)}`
 }
 

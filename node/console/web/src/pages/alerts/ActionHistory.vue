@@ -17,12 +17,12 @@ defineEmits<{ undo: [act: string] }>()
 const { t, te } = useI18n()
 function actionKeyOf(a: Schemas['TriageAct']) {
   // A claim is `late` if a user at another site had claimed the group first.
-  if (a.late) return 'alerts.act.late'
-  return a.isolate ? 'alerts.act.isolate' : `alerts.act.${a.verb}`
+  if (a.late) return 'alerts.history.late'
+  return a.isolate ? 'alerts.history.isolate' : `alerts.history.${a.verb}`
 }
 /** An action that the console has no message for is shown by its raw verb. */
 function describeAction(a: Schemas['TriageAct']) {
-  if (!te(`alerts.act.${a.verb}`)) return a.verb
+  if (!te(`alerts.history.${a.verb}`)) return a.verb
   return t(actionKeyOf(a), { to: formatPerson(a.to), source: a.order?.source })
 }
 /** Tiers are numbered from the top, so a smaller number is a higher site. */

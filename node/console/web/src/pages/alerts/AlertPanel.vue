@@ -66,16 +66,16 @@ const events = useSessionEvents(() => displayed.value?.alert)
 const summary = computed(() => {
   const target = formatEndpoint(g.target, g.port) || entityOf(g.entity)
   const parties =
-    g.source && target ? t('alerts.verdict.between', { source: g.source, target }) : g.source || target || ''
+    g.source && target ? t('alerts.summary.parties', { source: g.source, target }) : g.source || target || ''
   const span = formatAge(g.first, Math.max(Date.parse(g.last), Date.parse(g.first) + 1000))
   return [
-    t(g.count > 1 ? 'alerts.verdict.many' : 'alerts.verdict.once', {
+    t(g.count > 1 ? 'alerts.summary.many' : 'alerts.summary.once', {
       parties,
       span,
       n: formatCount(g.count),
       place: placeOf(g.origin),
     }),
-    g.asset && t('alerts.verdict.asset', { name: g.asset }),
+    g.asset && t('alerts.summary.asset', { name: g.asset }),
   ].join('')
 })
 /** The action of the main button. To "take" a group is to claim it, and the state "false" marks a false positive. */
@@ -104,13 +104,17 @@ async function copyLink() {
         <SeverityIcon :severity="g.level" show-label />
         <span class="rule clip">{{ g.rule ? t('alerts.rule', { id: g.rule }) : g.indicator }}</span>
         <span class="note">{{ place }}</span>
-        <button :aria-label="t('alerts.keys.previous')" :title="t('alerts.keys.previous')" @click="$emit('step', -1)">
+        <button
+          :aria-label="t('alerts.shortcuts.previous')"
+          :title="t('alerts.shortcuts.previous')"
+          @click="$emit('step', -1)"
+        >
           <ChevronUp class="icon" />
         </button>
-        <button :aria-label="t('alerts.keys.next')" :title="t('alerts.keys.next')" @click="$emit('step', 1)">
+        <button :aria-label="t('alerts.shortcuts.next')" :title="t('alerts.shortcuts.next')" @click="$emit('step', 1)">
           <ChevronDown class="icon" />
         </button>
-        <button :aria-label="t('alerts.copy')" :title="t('alerts.copy')" @click="copyLink">
+        <button :aria-label="t('alerts.copy_link')" :title="t('alerts.copy_link')" @click="copyLink">
           <Link class="icon" />
         </button>
         <button :aria-label="t('word.close')" :title="t('word.close')" @click="$emit('close')">
@@ -127,26 +131,26 @@ async function copyLink() {
       <div v-if="hasRight('triage') || hasRight('cases')" class="actions">
         <template v-if="hasRight('triage')">
           <button class="button" :class="{ main: primaryVerb !== 'reopen' }" @click="begin(primaryVerb)">
-            {{ t(`alerts.verb.${primaryVerb}`) }}
+            {{ t(`alerts.action.${primaryVerb}`) }}
             <kbd v-if="primaryVerb !== 'reopen'">{{ primaryVerb === 'take' ? 'A' : 'C' }}</kbd>
           </button>
-          <button class="button" @click="begin('hand')">{{ t('alerts.verb.hand') }}…</button>
+          <button class="button" @click="begin('hand')">{{ t('alerts.action.hand') }}…</button>
           <button v-if="blockTarget" class="button" :disabled="blocked" @click="begin('block')">
             {{ t(blocked ? 'alerts.block.done' : 'alerts.block.address', { address: blockTarget }) }}
           </button>
           <button v-if="hostToIsolate(g)" class="button" :disabled="!!g.isolated" @click="begin('isolate')">
-            {{ g.isolated ? t('alerts.isolated') : `${t('alerts.verb.isolate')}…` }}
+            {{ g.isolated ? t('alerts.isolated') : `${t('alerts.action.isolate')}…` }}
           </button>
-          <button class="button" @click="begin('false')">{{ t('alerts.verb.false') }}…</button>
-          <DropdownMenu class="button" :label="t('alerts.further')">
+          <button class="button" @click="begin('false')">{{ t('alerts.action.false') }}…</button>
+          <DropdownMenu class="button" :label="t('alerts.more_actions')">
             <template #button><Ellipsis class="icon" /></template>
-            <button @click="begin('note')">{{ t('alerts.verb.note') }}…</button>
+            <button @click="begin('note')">{{ t('alerts.action.note') }}…</button>
             <button v-for="end in otherEndpoints" :key="end" @click="begin('block', end)">
               {{ t('alerts.block.address', { address: end }) }}
             </button>
-            <button v-if="primaryVerb === 'take'" @click="begin('close')">{{ t('alerts.verb.close') }}</button>
+            <button v-if="primaryVerb === 'take'" @click="begin('close')">{{ t('alerts.action.close') }}</button>
             <button v-if="primaryVerb !== 'reopen' && g.holder" @click="begin('reopen')">
-              {{ t('alerts.verb.reopen') }}
+              {{ t('alerts.action.reopen') }}
             </button>
           </DropdownMenu>
         </template>
@@ -165,7 +169,7 @@ async function copyLink() {
       />
       <section v-if="detail.acts.length">
         <header>
-          <h3>{{ t('alerts.course') }}</h3>
+          <h3>{{ t('alerts.activity') }}</h3>
         </header>
         <ActionHistory :actions="detail.acts" :origin="g.origin" @undo="triage.undo(g.id, $event)" />
       </section>
@@ -179,10 +183,10 @@ async function copyLink() {
       <SimilarSources :key="`similar ${g.id}`" :group="g.id" />
       <section>
         <header>
-          <h3>{{ t('alerts.road.title') }}</h3>
+          <h3>{{ t('alerts.delivery.title') }}</h3>
         </header>
         <DeliveryPath v-if="detail.alert" :alert="detail.alert" :parent="detail.parent" />
-        <p v-else class="note">{{ t('alerts.road.gone') }}</p>
+        <p v-else class="note">{{ t('alerts.delivery.record_expired') }}</p>
       </section>
     </div>
   </aside>

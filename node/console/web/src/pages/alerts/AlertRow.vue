@@ -106,13 +106,13 @@ const compactSummary = computed(() =>
           :aria-expanded="unfolded"
           @click.stop="$emit('unfold')"
         >
-          {{ t('alertlist.others', foldedGroups.length) }}
+          {{ t('alert_list.more_rules', foldedGroups.length) }}
         </button>
       </p>
     </div>
     <template v-else>
       <span role="gridcell" class="pick" @click.stop="$emit('select', $event.shiftKey)">
-        <input type="checkbox" tabindex="-1" :checked="selected" :aria-label="t('alerts.keys.select')" />
+        <input type="checkbox" tabindex="-1" :checked="selected" :aria-label="t('alerts.shortcuts.select')" />
       </span>
       <span role="gridcell" class="second">{{ formatTime(g.last) }}</span>
       <span role="gridcell"><SeverityIcon :severity="g.level" :show-label="$i18n.locale === 'zh'" /></span>
@@ -125,7 +125,7 @@ const compactSummary = computed(() =>
           :aria-expanded="unfolded"
           @click.stop="$emit('unfold')"
         >
-          {{ t('alertlist.others', foldedGroups.length) }}
+          {{ t('alert_list.more_rules', foldedGroups.length) }}
           <component :is="unfolded ? ChevronDown : ChevronRight" class="icon" aria-hidden="true" />
         </button>
       </span>

@@ -7,7 +7,7 @@ import { entityOf } from '../../words/node'
 /** The attacker, the victim and the outcome. */
 const { group: g } = defineProps<{ group: Group }>()
 const { t } = useI18n()
-const internalHostLabel = (inside?: boolean, asset?: string) => (inside ? asset || t('alerts.roles.inside') : '')
+const internalHostLabel = (inside?: boolean, asset?: string) => (inside ? asset || t('alerts.roles.internal') : '')
 const victim = computed(() => g.victim || (g.attacker && entityOf(g.entity)))
 </script>
 
@@ -30,7 +30,7 @@ const victim = computed(() => g.victim || (g.attacker && entityOf(g.entity)))
       </dd>
       <dd class="note">
         <RouterLink v-if="g.outcome_from" class="link" :to="`/alerts/${g.outcome_from}`">
-          {{ t('alerts.roles.followed') }}
+          {{ t('alerts.roles.from_later_alert') }}
         </RouterLink>
         <template v-else-if="g.http_status">HTTP {{ g.http_status }}</template>
       </dd>

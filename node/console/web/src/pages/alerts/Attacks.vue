@@ -99,7 +99,7 @@ function mergeSteps(a: Attack) {
       </span>
       <span v-if="listing?.alerts" class="second clip">
         {{
-          t('attacks.ratio', {
+          t('attacks.reduction_ratio', {
             alerts: formatCount(listing.alerts),
             loose: formatCount(listing.loose),
             ratio: alertsPerItem(listing),
@@ -119,7 +119,9 @@ function mergeSteps(a: Attack) {
           <span class="mono clip">{{ formatParties(a) }}</span>
           <span class="way clip">{{ a.stages.map(stageLabel).join(' › ') }}</span>
           <span v-if="a.outcome === 'likely_succeeded'" class="bad">{{ formatOutcome(a) }}</span>
-          <span class="second">{{ t('attacks.size', { n: formatCount(a.alerts), open: formatCount(a.open) }) }}</span>
+          <span class="second">
+            {{ t('attacks.alert_counts', { n: formatCount(a.alerts), open: formatCount(a.open) }) }}
+          </span>
         </button>
         <div v-if="a === selectedAttack" class="story">
           <p class="about">
@@ -127,9 +129,9 @@ function mergeSteps(a: Attack) {
             <span v-for="victim in a.victims" :key="victim" class="tag mono">{{ victim }}</span>
             <span v-if="a.techniques" class="second">ATT&amp;CK</span>
             <span v-for="technique in a.techniques" :key="technique" class="tag mono">{{ technique }}</span>
-            <span class="way second">{{ a.raised ? t('attacks.raised', { n: a.stages.length }) : '' }}</span>
+            <span class="way second">{{ a.raised ? t('attacks.severity_raised', { n: a.stages.length }) : '' }}</span>
             <button v-if="hasRight('triage') && a.open" class="button small" @click="$emit('take', a.steps)">
-              {{ t('alerts.verb.take') }}
+              {{ t('alerts.action.take') }}
             </button>
             <button v-if="hasRight('cases')" class="button small" @click="$emit('incident', stepsBySeverity(a))">
               {{ t('cases.from_alerts.incident') }}
@@ -149,12 +151,12 @@ function mergeSteps(a: Attack) {
             </li>
           </ol>
           <p v-if="a.groups > a.steps.length" class="note">
-            {{ t('attacks.some_steps', { n: a.steps.length, all: formatCount(a.groups) }) }}
+            {{ t('attacks.partial_steps', { n: a.steps.length, all: formatCount(a.groups) }) }}
           </p>
         </div>
       </li>
       <li v-if="!selectedAttack && listing.total > listing.attacks.length" class="story note">
-        {{ t('attacks.gravest', { n: listing.attacks.length }) }}
+        {{ t('attacks.most_severe_only', { n: listing.attacks.length }) }}
       </li>
     </ul>
   </section>

@@ -18,7 +18,7 @@ const name = computed(() => {
   // A bucket's ID has the form grouping:site:value.
   const [, by, value] = /^(\w+):[^:]*:(.*)/s.exec(filter.bucket) ?? []
   const ruleTitle = by === 'rule' && first && groupTitle(first)
-  return ruleTitle || value || t(by === 'asset' ? 'alertlist.no_asset' : 'alerts.roles.unknown')
+  return ruleTitle || value || t(by === 'asset' ? 'alert_list.no_asset' : 'alerts.roles.unknown')
 })
 </script>
 
@@ -26,7 +26,7 @@ const name = computed(() => {
   <p class="open-bucket">
     <button class="link inline" @click="view.open('')">
       <ChevronLeft class="icon" aria-hidden="true" />
-      {{ t(`alertlist.by.${view.by || 'none'}`) }}
+      {{ t(`alert_list.group_by.${view.by || 'none'}`) }}
     </button>
     <b class="clip">{{ name }}</b>
   </p>

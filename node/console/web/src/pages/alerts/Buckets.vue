@@ -36,16 +36,16 @@ function describeAsset({ id, site, value, newest: newestGroup }: Bucket) {
     :class="{ narrow }"
     @scroll.passive="$emit('scrolled', ($event.target as Element).scrollTop > 0)"
   >
-    <div role="table" :aria-label="t(`alertlist.by.${layout.by || 'title'}`)" :aria-rowcount="total + 1">
+    <div role="table" :aria-label="t(`alert_list.group_by.${layout.by || 'title'}`)" :aria-rowcount="total + 1">
       <div class="head note" role="row">
-        <SortHeading sort="level" :label="t(narrow ? 'alerts.column.level' : 'alertlist.column.level')" />
+        <SortHeading sort="level" :label="t(narrow ? 'alerts.column.level' : 'alert_list.column.level')" />
         <SortHeading sort="name" :label="t(nameHeadingKey())" />
-        <SortHeading sort="groups" class="number" :label="t('alertlist.column.groups')" />
+        <SortHeading sort="groups" class="number" :label="t('alert_list.column.groups')" />
         <template v-if="!narrow">
           <SortHeading sort="open" class="number" :label="t('alerts.state.open')" />
           <SortHeading sort="count" class="number" :label="t('alerts.column.count')" />
-          <SortHeading sort="outcome" class="apart" :label="t('alertlist.column.outcome')" />
-          <SortHeading sort="time" :label="t('alertlist.column.last')" />
+          <SortHeading sort="outcome" class="apart" :label="t('alert_list.column.outcome')" />
+          <SortHeading sort="time" :label="t('alert_list.column.last')" />
         </template>
       </div>
       <div v-for="b in buckets" :key="b.id" class="bucket" role="row" @click="layout.open(b.id)">
@@ -54,7 +54,7 @@ function describeAsset({ id, site, value, newest: newestGroup }: Bucket) {
           <button class="name">
             <RuleTitle v-if="b.id.startsWith('rule:')" :group="b.newest" />
             <span v-else class="clip" :class="{ second: !b.value }">
-              {{ b.value || t(layout.by === 'asset' ? 'alertlist.no_asset' : 'alerts.roles.unknown') }}
+              {{ b.value || t(layout.by === 'asset' ? 'alert_list.no_asset' : 'alerts.roles.unknown') }}
             </span>
             <span v-if="describeAsset(b)" class="note clip">{{ describeAsset(b) }}</span>
           </button>
@@ -71,7 +71,7 @@ function describeAsset({ id, site, value, newest: newestGroup }: Bucket) {
       </div>
     </div>
     <button v-if="buckets.length < total" class="link more" @click="$emit('loadMore')">
-      {{ t('alertlist.more', { n: formatCount(buckets.length), all: formatCount(total) }) }}
+      {{ t('alert_list.load_more', { n: formatCount(buckets.length), all: formatCount(total) }) }}
     </button>
   </div>
 </template>

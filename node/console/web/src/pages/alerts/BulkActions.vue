@@ -15,7 +15,7 @@ const icons = { take: UserCheck, false: ThumbsDown, hand: Forward, block: Shield
 const addresses = computed(() => [...new Set(groups.flatMap((g) => addressToBlock(g) ?? []))])
 function label(verb: Verb) {
   const [address, ...more] = addresses.value
-  if (verb !== 'block' || !address) return t(`alerts.verb.${verb}`)
+  if (verb !== 'block' || !address) return t(`alerts.action.${verb}`)
   return t('alerts.block.address', { address: more.length ? t('alerts.addresses', { n: more.length + 1 }) : address })
 }
 </script>
@@ -23,7 +23,7 @@ function label(verb: Verb) {
 <template>
   <div class="bulk floating">
     <b role="status">
-      {{ t(groups.length < maxBulkGroups ? 'alerts.selected' : 'alerts.selected_most', { n: groups.length }) }}
+      {{ t(groups.length < maxBulkGroups ? 'alerts.selected' : 'alerts.selected_max', { n: groups.length }) }}
     </b>
     <template v-if="hasRight('triage')">
       <button v-for="(icon, verb) in icons" :key="verb" class="button small" @click="$emit('begin', verb)">

@@ -33,11 +33,11 @@ const label = (r: Schemas['RuleReference']) => (r.kind === 'url' || r.kind === '
       <dt>{{ t('builtin.advice') }}</dt>
       <dd>
         {{ localized(data.advice) }}
-        <p class="note">{{ t('alertlist.by_class') }}</p>
+        <p class="note">{{ t('alert_list.generic_guidance') }}</p>
       </dd>
     </template>
     <template v-if="references.length">
-      <dt>{{ t('alertlist.references') }}</dt>
+      <dt>{{ t('alert_list.references') }}</dt>
       <dd>
         <p v-for="r in references" :key="r.kind + r.name" class="clip reference" :title="r.url">
           <a v-if="r.url" :href="r.url" target="_blank" rel="noopener noreferrer">{{ label(r) }}</a>

@@ -14,7 +14,9 @@ const { t } = useI18n()
 const subject = computed(() => (hosts.length === 1 ? hosts[0]!.address : t('alerts.addresses', { n: hosts.length })))
 const ownHostCount = computed(() => hosts.filter((h) => h.own).length)
 const heading = computed(() =>
-  t(ownHostCount.value === hosts.length ? `alerts.confirm.${verb}` : 'alertlist.block.ask', { what: subject.value }),
+  t(ownHostCount.value === hosts.length ? `alerts.confirm.${verb}` : 'alert_list.block.confirm_title', {
+    what: subject.value,
+  }),
 )
 </script>
 
@@ -35,7 +37,9 @@ const heading = computed(() =>
     </ul>
     <p v-if="ownHostCount === hosts.length" class="second">{{ t(`alerts.confirm.${verb}_then`) }}</p>
     <p v-else :class="ownHostCount ? 'bad' : 'second'">
-      {{ t(ownHostCount ? 'alertlist.block.some_own' : 'alertlist.block.then', { n: ownHostCount }) }}
+      {{
+        t(ownHostCount ? 'alert_list.block.includes_internal' : 'alert_list.block.confirm_text', { n: ownHostCount })
+      }}
     </p>
     <p v-if="doubt" class="warn">{{ doubt }}</p>
   </ConfirmDialog>

@@ -76,10 +76,10 @@ function submitOnEnter(e: KeyboardEvent) {
   <ConfirmDialog
     :title="
       matches
-        ? t('alertlist.all.ask', { verb: t(`alerts.verb.${verb}`), n: formatCount(ids.length) })
-        : t(`alerts.ask.${verb}`)
+        ? t('alert_list.bulk.confirm_title', { verb: t(`alerts.action.${verb}`), n: formatCount(ids.length) })
+        : t(`alerts.dialog.${verb}`)
     "
-    :confirm-label="t(`alerts.verb.${verb}`)"
+    :confirm-label="t(`alerts.action.${verb}`)"
     :error="error || colleagues.error.value"
     :ready="!progress"
     @confirmed="answer"
@@ -87,7 +87,7 @@ function submitOnEnter(e: KeyboardEvent) {
   >
     <template v-if="matches">
       <p class="second">
-        {{ t('alertlist.all.then', { n: formatCount(ids.length), limit: formatCount(matches.limit) }) }}
+        {{ t('alert_list.bulk.confirm_text', { n: formatCount(ids.length), limit: formatCount(matches.limit) }) }}
       </p>
       <p v-if="matches.partial" class="warn">{{ t('alerts.partial', { at: formatTime(matches.partial) }) }}</p>
     </template>
@@ -95,13 +95,13 @@ function submitOnEnter(e: KeyboardEvent) {
       {{ groups.length > 1 ? t('alerts.selected', { n: groups.length }) : groupTitle(groups[0]!) }}
     </p>
     <label v-if="verb === 'hand'" class="labelled">
-      {{ t('alerts.ask.to') }}
+      {{ t('alerts.dialog.to') }}
       <select v-model="assignee" required>
         <option v-for="p in possibleAssignees" :key="JSON.stringify(p)" :value="p">{{ formatPerson(p) }}</option>
       </select>
     </label>
     <label v-if="hasTextField" class="labelled">
-      {{ t(`alerts.ask.${verb}_text`) }}
+      {{ t(`alerts.dialog.${verb}_text`) }}
       <textarea
         v-model.trim="text"
         rows="3"
@@ -121,7 +121,7 @@ function submitOnEnter(e: KeyboardEvent) {
     <label v-if="suppress" class="labelled">
       {{ t('alerts.suppress.days') }}
       <input v-model="suppressDays" type="number" min="1" max="90" required />
-      <span class="note">{{ t('alerts.suppress.then', { places: originNames }) }}</span>
+      <span class="note">{{ t('alerts.suppress.effect', { places: originNames }) }}</span>
     </label>
     <p v-if="progress" class="note" role="status">{{ progress }}</p>
   </ConfirmDialog>

@@ -17,12 +17,12 @@ const failure = computed(() => triage.error || triage.refusal)
 
 <template>
   <p v-if="triage.otherAffectedCount" class="note alongside">
-    {{ t('alertlist.alongside', { n: triage.otherAffectedCount }) }}
+    {{ t('alert_list.same_request', { n: triage.otherAffectedCount }) }}
   </p>
   <div v-if="!isDialogOpen && failure" class="refused spread">
     <ErrorMessage :text="failure" />
     <button v-if="triage.contestedVerb" class="button small" @click="triage.overrideClaim()">
-      {{ t('alerts.insist', { verb: t(`alerts.verb.${triage.contestedVerb}`) }) }}
+      {{ t('alerts.do_anyway', { verb: t(`alerts.action.${triage.contestedVerb}`) }) }}
     </button>
   </div>
 </template>

@@ -22,29 +22,29 @@ function formatDelay(at: string) {
 
 const detectionStep = () => ({
   at: formatTime(alert.detected, true),
-  text: t('alerts.road.seen', { site: nameOf(alert.origin) }),
-  note: [t('alerts.road.sensor', { name: alert.sensor }), alert.zone].filter(Boolean).join(' · '),
+  text: t('alerts.delivery.seen', { site: nameOf(alert.origin) }),
+  note: [t('alerts.delivery.sensor', { name: alert.sensor }), alert.zone].filter(Boolean).join(' · '),
   state: '',
 })
 
 /** Returns the step at which a site stored the alert. `route` runs from the origin to this site. */
 function storageStep(site: string, index: number, route: string[]) {
-  const text = t('alerts.road.committed', { site: nameOf(site) })
+  const text = t('alerts.delivery.committed', { site: nameOf(site) })
   const isThisSite = index === route.length - 1
   const isOrigin = index === 0
-  if (isThisSite) return { at: formatDelay(alert.received), text, note: t('alerts.road.here'), state: 'here' }
+  if (isThisSite) return { at: formatDelay(alert.received), text, note: t('alerts.delivery.here'), state: 'here' }
   if (isOrigin) {
-    const note = t('alerts.road.number', { n: formatCount(alert.seq) })
+    const note = t('alerts.delivery.number', { n: formatCount(alert.seq) })
     return { at: formatDelay(alert.committed), text, note, state: '' }
   }
-  return { at: '', text, note: t('alerts.road.relayed'), state: '' }
+  return { at: '', text, note: t('alerts.delivery.relayed'), state: '' }
 }
 
 const steps = computed(() => {
   const upToThisSite = [detectionStep(), ...sitesFromOrigin(alert.origin).map(storageStep)]
   if (!parent) return upToThisSite
   const state = alert.delivered ? 'delivered' : 'pending'
-  return [...upToThisSite, { at: '', text: t(`alerts.road.${state}`), note: parent, state }]
+  return [...upToThisSite, { at: '', text: t(`alerts.delivery.${state}`), note: parent, state }]
 })
 </script>
 

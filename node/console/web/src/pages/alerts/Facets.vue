@@ -16,7 +16,7 @@ const emit = defineEmits<{ leave: [] }>()
 const { t } = useI18n()
 const { filter, narrowed, clear } = useAlertFilter()
 const field = useTemplateRef('field')
-useKeys([{ keys: ['/'], labelKey: 'alerts.keys.filter', handler: () => field.value?.select() }])
+useKeys([{ keys: ['/'], labelKey: 'alerts.shortcuts.filter', handler: () => field.value?.select() }])
 
 const categoryFacets = ['threat', 'cause', 'device', 'watch'] as const
 const criteria = ['source', 'target', 'system', 'min_count'] as const
@@ -54,7 +54,7 @@ const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
       </details>
       <label v-if="hasRight('triage')" class="inline">
         <input v-model="filter.mine" type="checkbox" true-value="1" false-value="" />
-        {{ t('alerts.mine') }}
+        {{ t('alerts.mine_only') }}
       </label>
     </header>
     <Facet
@@ -77,7 +77,12 @@ const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
       :values="countsInOrder('outcome', ['likely_succeeded', 'attempt', 'failed'])"
       :label-of="(value) => t(`alerts.outcome.${value}`)"
     />
-    <Facet v-model="filter.kind" :title="t('alerts.kind')" :values="counts.kind ?? []" :label-of="categoryLabel" />
+    <Facet
+      v-model="filter.kind"
+      :title="t('alerts.rule_class')"
+      :values="counts.kind ?? []"
+      :label-of="categoryLabel"
+    />
     <Facet v-model="filter.site" :title="t('alerts.column.site')" :values="counts.site ?? []" :label-of="nameOf" />
     <Facet v-model="filter.zone" :title="t('alerts.zone')" :values="counts.zone ?? []" />
     <Facet

@@ -53,7 +53,7 @@ const sessionSummary = computed(() => {
   const [sent, received] = exhibit.packets.map((n, i) =>
     t('alerts.flow.amount', { n, bytes: formatBytes(exhibit.bytes[i]!) }),
   )
-  return t('alerts.flow.figures', { protocols, sent, received, seconds: (exhibit.span_ns / 1e9).toFixed(2) })
+  return t('alerts.flow.summary', { protocols, sent, received, seconds: (exhibit.span_ns / 1e9).toFixed(2) })
 })
 /** The rows of the flow's table, each as [translation key, text, address to link to]. */
 const flowRows = computed(() =>
@@ -82,13 +82,13 @@ const lacksExplanation = computed(() => !ruleText.value && !ruleRequest.busy.val
     <header class="spread">
       <h3>{{ t('alerts.why.title') }}</h3>
       <RouterLink v-if="alert.sid && ruleRequest.data.value?.text" :to="`/policies/rules/sid/${alert.sid}`">
-        {{ t('alerts.why.open') }}
+        {{ t('alerts.why.open_rule') }}
       </RouterLink>
       <RouterLink
         v-else-if="builtin && hasRight('policies')"
         :to="{ path: '/policies/builtin', query: { text: builtin.id, id: builtin.id } }"
       >
-        {{ t('alerts.why.open') }}
+        {{ t('alerts.why.open_rule') }}
       </RouterLink>
     </header>
     <Guidance v-if="builtin" :detection="builtin" />
@@ -127,7 +127,7 @@ const lacksExplanation = computed(() => !ruleText.value && !ruleRequest.busy.val
     <AlertWebsite v-if="alert.detector === 'website'" :alert="alert" />
     <p v-if="isTraceable" class="item">
       <Footprints class="icon" aria-hidden="true" />
-      {{ t('business.trace.lead') }}
+      {{ t('business.trace.subtitle') }}
       <RouterLink
         class="link"
         :to="{ path: '/watch/business', query: { system: `${alert.origin}/${businessSystem}`, alert: alert.id } }"

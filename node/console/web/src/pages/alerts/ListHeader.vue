@@ -73,7 +73,7 @@ async function exportCsv() {
       <p class="second clip total">
         <i18n-t
           v-if="listing"
-          :keypath="listing.rows && listing.rows < listing.total ? 'alertlist.total' : 'alerts.total'"
+          :keypath="listing.rows && listing.rows < listing.total ? 'alert_list.total' : 'alerts.total'"
           scope="global"
         >
           <b>{{ formatCount(listing.total) }}</b>
@@ -85,30 +85,30 @@ async function exportCsv() {
       <DropdownMenu class="button small">
         <template #button>
           <Layers class="icon" aria-hidden="true" />
-          {{ t(layout.by ? `alertlist.by.${layout.by}` : 'alertlist.by.title') }}
+          {{ t(layout.by ? `alert_list.group_by.${layout.by}` : 'alert_list.group_by.title') }}
         </template>
         <button v-for="by in groupings" :key="by" :aria-pressed="layout.by === by" @click="layout.groupBy(by)">
-          {{ t(`alertlist.by.${by || 'none'}`) }}
+          {{ t(`alert_list.group_by.${by || 'none'}`) }}
         </button>
         <hr />
         <label class="inline">
           <input v-model="layout.fold" type="checkbox" />
-          {{ t('alertlist.fold') }}
+          {{ t('alert_list.merge_by_request') }}
         </label>
       </DropdownMenu>
       <button class="button small pause" @click="held = !held">
         <component :is="held ? Play : Pause" class="icon" aria-hidden="true" />
-        {{ t(held ? 'alerts.go' : 'alerts.hold') }}
+        {{ t(held ? 'alerts.resume' : 'alerts.pause') }}
       </button>
       <template v-if="!narrow">
         <DropdownMenu v-if="hasRight('triage')" class="button small" :disabled="!listing?.total">
           <template #button>
             <ListChecks class="icon" aria-hidden="true" />
-            {{ t('alertlist.all.title') }}
+            {{ t('alert_list.bulk.title') }}
           </template>
-          <p class="note">{{ t('alertlist.all.head', { n: formatCount(listing?.total) }) }}</p>
+          <p class="note">{{ t('alert_list.bulk.heading', { n: formatCount(listing?.total) }) }}</p>
           <button v-for="verb in selectAllVerbs" :key="verb" @click="$emit('all', verb)">
-            {{ t(`alerts.verb.${verb}`) }}…
+            {{ t(`alerts.action.${verb}`) }}…
           </button>
         </DropdownMenu>
         <DropdownMenu v-if="!layout.buckets" class="button small">

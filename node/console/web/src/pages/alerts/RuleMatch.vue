@@ -51,7 +51,7 @@ function excerpt({ data, from, to, offset }: Schemas['ExhibitHit']) {
   <pre v-else-if="rule" class="rule mono">{{ rule }}</pre>
   <figure v-for="(hit, i) in hits" :key="i">
     <figcaption class="note second">
-      {{ t('alerts.why.hit', { buffer: hit.buffer, at: hit.offset + hit.from, n: hit.to - hit.from }) }}
+      {{ t('alerts.why.matched_bytes', { buffer: hit.buffer, at: hit.offset + hit.from, n: hit.to - hit.from }) }}
     </figcaption>
     <div class="bytes"><CapturedContent :content="excerpt(hit)" :label="hit.option" /></div>
   </figure>

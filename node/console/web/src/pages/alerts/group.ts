@@ -71,7 +71,7 @@ export const isMe = (p?: Person) => !!p && p.site === tree.root?.site && (!p.nam
 
 /** Formats a group's triage state, with the user who holds it. */
 export const formatTriageState = (g: Group) =>
-  i18n.global.t(`alerts.standing.${g.state}`, { who: formatPerson(g.holder) })
+  i18n.global.t(`alerts.state_with_assignee.${g.state}`, { who: formatPerson(g.holder) })
 
 /**
  * Reports whether `other` is `site` or a site below it. The tree decides if `other` is in it, because a county that

@@ -126,20 +126,20 @@ export function useTriageActions(list: {
     }))
     return reasons
       .flatMap(({ state, places }) =>
-        places.length ? t(`alertlist.block.${state}`, { places: formatNames(places) }) : [],
+        places.length ? t(`alert_list.block.${state}`, { places: formatNames(places) }) : [],
       )
-      .join(t('alertlist.and'))
+      .join(t('alert_list.separator'))
   }
 
   function showToast({ verb, to }: Details, done: Receipt[]) {
     const addresses = [...new Set(done.flatMap((d) => d.address ?? []))]
-    const doneText = t(`alerts.did.${verb}`, {
+    const doneText = t(`alerts.action_done.${verb}`, {
       n: formatCount(done.length),
       what: formatNames(addresses),
       who: formatPerson(to),
     })
     const doubt = blocksTraffic(verb) && describeBlockDoubts(done.map((d) => d.group))
-    toast([doneText, doubt].filter(Boolean).join(t('alertlist.and')), () => undo(done), { warning: !!doubt })
+    toast([doneText, doubt].filter(Boolean).join(t('alert_list.separator')), () => undo(done), { warning: !!doubt })
   }
 
   /**
@@ -161,7 +161,7 @@ export function useTriageActions(list: {
         const cancelled = submittedDialog && !findOpenDialog()
         if (sentCount && cancelled) break
         if (ids.length > maxBulkGroups)
-          progress.value = t('alertlist.all.progress', { n: formatCount(sentCount), all: formatCount(ids.length) })
+          progress.value = t('alert_list.bulk.progress', { n: formatCount(sentCount), all: formatCount(ids.length) })
         const outcome = await unwrap(client.POST(path, { body: { ...details, groups } }))
         done.push(...outcome.done)
         refusals.push(...outcome.refused)
@@ -246,7 +246,7 @@ export function useTriageActions(list: {
         if (ids.length) prompt.value = { verb, ids, groups: [], matches: { limit, partial } }
         else
           error.value = total
-            ? t('alertlist.all.too_many', { n: formatCount(total), limit: formatCount(limit) })
+            ? t('alert_list.bulk.too_many', { n: formatCount(total), limit: formatCount(limit) })
             : t('alerts.no_match')
       }),
     confirm: () =>

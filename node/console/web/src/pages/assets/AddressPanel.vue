@@ -72,23 +72,23 @@ const facts = computed(() => {
     'entry.system': asset?.system,
     'entry.owner': asset?.owner,
     'entry.unit': unit,
-    'entry.data': formatList(asset?.data?.map((d) => t(`assets.data.${d}`))),
+    'entry.data': formatList(asset?.data?.map((d) => t(`assets.data_label.${d}`))),
     'entry.tags': formatList(asset?.tags),
-    'found.os': machine?.os,
-    'found.zone': machine?.zone,
-    'found.names': formatList(machine?.names?.slice(0, 3)),
-    'found.addresses': formatList(
+    'discovery.os': machine?.os,
+    'discovery.zone': machine?.zone,
+    'discovery.host_names': formatList(machine?.names?.slice(0, 3)),
+    'discovery.other_addresses': formatList(
       [...new Set([asset?.ip, ...(machine?.addresses ?? [])])].filter((other) => other !== ip),
     ),
-    'found.twins': formatList(twins?.map((twin) => twin.name)),
-    'found.first': machine && formatDateTime(machine.first),
+    'discovery.also_registered_as': formatList(twins?.map((twin) => twin.name)),
+    'discovery.first_seen': machine && formatDateTime(machine.first),
   }).filter(([, value]) => value)
 })
 const registrationText = computed(() => {
   const asset = registeredAsset.value
   if (!row.value || !asset) return ''
   const { site } = row.value
-  return t(site === tree.root?.site ? 'assets.version' : 'assets.filed', {
+  return t(site === tree.root?.site ? 'assets.version' : 'assets.version_from_child', {
     n: asset.version,
     at: formatDateTime(asset.changed!),
     site: nameOf(site),
@@ -111,12 +111,12 @@ function reloadAndNotify() {
 /** Saves the asset unchanged, which records that a user has checked the entry. */
 async function markAsChecked() {
   await unwrap(client.POST('/api/v1/directory/assets', { body: registeredAsset.value! }))
-  toast(t('assets.was_checked'))
+  toast(t('assets.details_confirmed'))
   reloadAndNotify()
 }
 async function forgetMachine() {
   await unwrap(client.DELETE('/api/v1/inventory/{ip}', { params: { path: { ip } } }))
-  toast(t('found.forgotten'))
+  toast(t('discovery.removed'))
   reloadAndNotify()
 }
 </script>
@@ -125,11 +125,11 @@ async function forgetMachine() {
   <ContentSection>
     <p class="spread second">
       <span class="inline">
-        {{ profile && !row ? t(profile.inside ? 'found.vacant' : 'found.outside') : ip }}
+        {{ profile && !row ? t(profile.inside ? 'discovery.no_host' : 'discovery.external') : ip }}
         <span v-if="registeredAsset" class="tag">
           {{ t(`assets.importance.${registeredAsset.importance || 'general'}`) }}
         </span>
-        <span v-if="registeredAsset?.cii" class="tag">{{ t('assets.only.cii') }}</span>
+        <span v-if="registeredAsset?.cii" class="tag">{{ t('assets.filter.cii') }}</span>
       </span>
       <span class="inline">
         <slot />
@@ -139,16 +139,16 @@ async function forgetMachine() {
     <template v-if="profile">
       <h2 class="title">{{ row ? assetTitle(row) : ip }}</h2>
       <p class="second">
-        <b v-if="severeAlertCount" class="bad">{{ t('assets.grave', { n: severeAlertCount }) }}</b>
-        {{ row && row.standing !== 'known' ? t(`found.standing.${row.standing}`) : '' }}
+        <b v-if="severeAlertCount" class="bad">{{ t('assets.severe_alerts', { n: severeAlertCount }) }}</b>
+        {{ row && row.standing !== 'known' ? t(`discovery.status_help.${row.standing}`) : '' }}
         {{ registrationText }}
       </p>
       <p class="inline wraps">
         <button v-if="canEdit && !registeredAsset" class="button main" @click="registerAsset">
-          {{ t('found.claim') }}
+          {{ t('discovery.claim') }}
         </button>
         <RouterLink v-else-if="incident" class="button main" :to="casePath(incident)">
-          {{ t('found.incident') }}
+          {{ t('discovery.open_incident') }}
         </RouterLink>
         <RouterLink
           v-if="hasRight('alerts')"
@@ -159,12 +159,12 @@ async function forgetMachine() {
         </RouterLink>
         <template v-if="canEdit && registeredAsset">
           <button class="button" @click="editing = registeredAsset">{{ t('assets.edit') }}</button>
-          <button class="button" @click="run(markAsChecked)">{{ t('assets.check') }}</button>
+          <button class="button" @click="run(markAsChecked)">{{ t('assets.confirm_details') }}</button>
         </template>
-        <button v-else-if="canEdit" class="button" @click="run(forgetMachine)">{{ t('found.forget') }}</button>
+        <button v-else-if="canEdit" class="button" @click="run(forgetMachine)">{{ t('discovery.remove') }}</button>
       </p>
       <p v-if="profile.elsewhere" class="inline wraps note">
-        {{ t('found.elsewhere') }}
+        {{ t('discovery.same_address') }}
         <RouterLink v-for="site in profile.elsewhere" :key="site" :to="addressLink(ip, site)">
           {{ nameOf(site) }}
         </RouterLink>
@@ -183,12 +183,12 @@ async function forgetMachine() {
     </ContentSection>
     <Services v-if="row" :row :scannable="!!canEdit" />
     <template v-if="hasRight('alerts')">
-      <ContentSection v-if="!profile.inside" :title="t('found.verdict')">
+      <ContentSection v-if="!profile.inside" :title="t('discovery.intel_verdict')">
         <Verdict :value="ip">
-          <p class="note">{{ t('found.unlisted') }}</p>
+          <p class="note">{{ t('discovery.not_in_intel') }}</p>
         </Verdict>
       </ContentSection>
-      <ContentSection class="alerts" :title="t('rail.alerts')" :note="t('assets.day', { n: profile.groups })">
+      <ContentSection class="alerts" :title="t('rail.alerts')" :note="t('assets.groups_24h', { n: profile.groups })">
         <template #end>
           <RouterLink v-if="profile.groups" :to="{ path: '/alerts', query: { scope, q: ip } }">
             {{ t('assets.alerts') }}
@@ -215,9 +215,9 @@ async function forgetMachine() {
         <span class="note">{{ formatTermHeading(c.stage) }}</span>
       </RouterLink>
     </ContentSection>
-    <ContentSection v-if="unitContacts.length" :title="t('assets.call')" :note="row?.unit">
+    <ContentSection v-if="unitContacts.length" :title="t('assets.emergency_contacts')" :note="row?.unit">
       <p v-for="p in unitContacts" :key="p.id" class="line">
-        <span class="second">{{ t(`contacts.filed.${p.filed}`) }}</span>
+        <span class="second">{{ t(`contacts.registered_as.${p.filed}`) }}</span>
         <span>{{ p.name }} {{ p.title }}</span>
         <a v-if="p.phone" :href="`tel:${p.phone}`">{{ p.phone }}</a>
       </p>

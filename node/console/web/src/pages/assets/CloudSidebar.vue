@@ -19,7 +19,7 @@ const rankedLinesOf = (groups: Schemas['DirectoryGroup'][]) =>
 </script>
 
 <template>
-  <ContentSection :title="t('clouds.latest')">
+  <ContentSection :title="t('clouds.latest_alerts')">
     <OptionalLink
       v-for="a in posture.latest.slice(0, 6)"
       :key="a.id"
@@ -34,7 +34,7 @@ const rankedLinesOf = (groups: Schemas['DirectoryGroup'][]) =>
       </span>
       <span class="note">{{ formatTime(a.at) }}</span>
     </OptionalLink>
-    <p v-if="!posture.latest.length" class="note">{{ t('clouds.quiet') }}</p>
+    <p v-if="!posture.latest.length" class="note">{{ t('clouds.no_alerts') }}</p>
   </ContentSection>
   <ContentSection v-for="end in nonEmptyRankings()" :key="end" :title="t(`clouds.${end}`)">
     <RankedBars class="addresses" :lines="rankedLinesOf(posture[end])" />

@@ -12,7 +12,7 @@ const { t } = useI18n()
  * Describes a change, whose kind is in `what`. For the first discovery ('found'), `to` says how the machine was found.
  */
 const describeChange = ({ what: kind, port = '', from, to }: Schemas['FoundTurn']) =>
-  kind === 'found' ? t(`found.source.${to}`) : `${port} ${[from, to].filter(Boolean).join(' → ')}`
+  kind === 'found' ? t(`discovery.source.${to}`) : `${port} ${[from, to].filter(Boolean).join(' → ')}`
 const fingerprints = () => [
   ...(machine.marks ?? []), // unique IDs, such as the MAC address
   ...(machine.prints ?? []), // fingerprints as a client, such as JA3
@@ -23,16 +23,16 @@ const fingerprints = () => [
 <template>
   <ContentSection
     class="history"
-    :title="t('found.history')"
-    :note="formatList(machine.sources?.map((s) => t(`found.source.${s}`)))"
+    :title="t('discovery.history')"
+    :note="formatList(machine.sources?.map((s) => t(`discovery.source.${s}`)))"
   >
     <p v-for="(change, i) in machine.history?.toReversed()" :key="i" class="line">
-      <span class="second">{{ t(`found.turn.${change.what}`) }}</span>
+      <span class="second">{{ t(`discovery.change.${change.what}`) }}</span>
       <span>{{ describeChange(change) }}</span>
       <span class="note">{{ formatTime(change.at) }}</span>
     </p>
   </ContentSection>
-  <ContentSection v-if="fingerprints().length" :title="t('found.prints')">
+  <ContentSection v-if="fingerprints().length" :title="t('discovery.fingerprints')">
     <p v-for="fingerprint in fingerprints()" :key="fingerprint" class="note mono">{{ fingerprint }}</p>
   </ContentSection>
 </template>

@@ -13,8 +13,12 @@ const { t } = useI18n()
 <template>
   <ContentSection
     class="services"
-    :title="t('found.services')"
-    :note="row.machine?.scanned ? t('found.scanned', { at: formatMinute(row.machine.scanned) }) : t('found.unscanned')"
+    :title="t('discovery.services')"
+    :note="
+      row.machine?.scanned
+        ? t('discovery.scanned', { at: formatMinute(row.machine.scanned) })
+        : t('discovery.unscanned')
+    "
   >
     <template #end>
       <RouterLink v-if="scannable" :to="{ path: '/assets/scans', query: { target: row.ip } }">
@@ -23,13 +27,13 @@ const { t } = useI18n()
     </template>
     <p v-for="s in row.machine?.services" :key="s.port + s.transport" class="line">
       <span>{{ s.port }}{{ s.transport === 'udp' ? '/udp' : '' }}</span>
-      <span>{{ softwareOf(s) || t('found.unknown') }}</span>
-      <span v-if="s.exposed" class="note warn">{{ t('found.exposed') }}</span>
+      <span>{{ softwareOf(s) || t('discovery.unidentified') }}</span>
+      <span v-if="s.exposed" class="note warn">{{ t('discovery.exposed') }}</span>
       <span v-else-if="s.clients" class="note" :title="s.clients.join(' ')">
-        {{ s.clients.length > 2 ? t('found.inward') : formatNames(s.clients) }}
+        {{ s.clients.length > 2 ? t('discovery.internal_only') : formatNames(s.clients) }}
       </span>
     </p>
-    <p v-if="!row.machine?.services" class="note">{{ t('found.no_services') }}</p>
+    <p v-if="!row.machine?.services" class="note">{{ t('discovery.no_services') }}</p>
   </ContentSection>
 </template>
 

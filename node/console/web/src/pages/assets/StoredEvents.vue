@@ -78,8 +78,8 @@ function describeLogin(e: Record<string, string>) {
   const other = page.inside ? e['source.ip'] : (e['destination.ip'] ?? e['host.name'])
   return [
     e['event.dataset'],
-    other && t(page.inside ? 'found.from' : 'found.to', { ip: other }),
-    outcome === 'failure' && t('found.failed'),
+    other && t(page.inside ? 'discovery.from' : 'discovery.to', { ip: other }),
+    outcome === 'failure' && t('discovery.failed'),
   ]
     .filter(Boolean)
     .join(' · ')
@@ -89,11 +89,13 @@ function describeLogin(e: Record<string, string>) {
 <template>
   <ContentSection
     class="logins"
-    :title="t(page.inside ? 'found.logins' : 'found.logins_inward')"
-    :note="data && t('found.times', { n: formatCount(data.matched) })"
+    :title="t(page.inside ? 'discovery.logins' : 'discovery.internal_logins')"
+    :note="data && t('discovery.login_count', { n: formatCount(data.matched) })"
   >
     <ErrorMessage :text="error" />
-    <p v-if="data?.missing.length" class="note warn">{{ t('found.missing', { sites: formatNames(data.missing) }) }}</p>
+    <p v-if="data?.missing.length" class="note warn">
+      {{ t('discovery.incomplete', { sites: formatNames(data.missing) }) }}
+    </p>
     <p v-for="(e, i) in data?.logins.slice(0, maxShownRows)" :key="i" class="line">
       <span>{{ e['user.name'] ?? e['fengsui.db.user'] ?? '—' }}</span>
       <span>{{ describeLogin(e) }}</span>
@@ -103,8 +105,10 @@ function describeLogin(e: Record<string, string>) {
   <ContentSection
     v-if="page.inside"
     class="peers"
-    :title="t('found.peers')"
-    :note="data && t('found.places', { n: data.peers.length < maxPeers ? data.peers.length : `${maxPeers}+` })"
+    :title="t('discovery.outbound')"
+    :note="
+      data && t('discovery.destination_count', { n: data.peers.length < maxPeers ? data.peers.length : `${maxPeers}+` })
+    "
   >
     <RouterLink
       v-for="p in data?.peers.slice(0, maxShownRows)"
@@ -112,19 +116,19 @@ function describeLogin(e: Record<string, string>) {
       class="plain line"
       :to="addressLink(p.value, page.row?.site)"
     >
-      <b class="bad">{{ p.isNew ? t('found.new') : '' }}</b>
+      <b class="bad">{{ p.isNew ? t('discovery.new') : '' }}</b>
       <span>{{ p.value }}</span>
-      <span class="note">{{ t('found.flows', { n: formatCount(p.count) }) }}</span>
+      <span class="note">{{ t('discovery.flows', { n: formatCount(p.count) }) }}</span>
     </RouterLink>
   </ContentSection>
   <ContentSection
     v-else
     class="first"
-    :title="t('found.first')"
-    :note="data && t('found.days', { n: data.days.length })"
+    :title="t('discovery.first_seen')"
+    :note="data && t('discovery.active_days', { n: data.days.length })"
   >
     <p v-if="firstSeenText">{{ firstSeenText }}</p>
-    <p v-else-if="data" class="note">{{ t('found.never') }}</p>
+    <p v-else-if="data" class="note">{{ t('discovery.address_never_seen') }}</p>
   </ContentSection>
 </template>
 

@@ -16,7 +16,8 @@ const protocols: Record<string, string> = {
 
 export const protocolOf = ({ protocol = '' }: Service) => protocols[protocol] ?? protocol.toUpperCase()
 export const softwareOf = (s: Service) => (s.product ? `${s.product} ${s.version ?? ''}` : protocolOf(s))
-export const assetTitle = (r: InventoryRow) => r.asset?.name ?? r.machine?.names?.[0] ?? i18n.global.t('found.nameless')
+export const assetTitle = (r: InventoryRow) =>
+  r.asset?.name ?? r.machine?.names?.[0] ?? i18n.global.t('discovery.unregistered')
 export const isAddress = (text: string) => /^(\d{1,3}(\.\d{1,3}){3}|[\da-f]*:[\da-f]*:[\da-f:]*)$/i.test(text)
 
 /** Returns a link to the details of an address at a site. */

@@ -49,7 +49,7 @@ const text = ref('')
     <h2 class="title">{{ system.title }}</h2>
     <p class="second">
       {{
-        t('business.sentence', {
+        t('business.system_summary', {
           acts: formatCount(system.acts),
           rows: formatCount(system.rows),
           sensitive: formatCount(system.sensitive),
@@ -75,11 +75,11 @@ const text = ref('')
       />
       <button class="button main">{{ t('business.trace.find') }}</button>
     </form>
-    <p v-else class="second">{{ t('business.trace.there', { site: nameOf(system.site) }) }}</p>
+    <p v-else class="second">{{ t('business.trace.other_site', { site: nameOf(system.site) }) }}</p>
   </ContentSection>
-  <ContentSection :title="t('business.newest')">
+  <ContentSection :title="t('business.latest_alerts')">
     <ErrorMessage :text="error" />
-    <p v-if="data && !data.length" class="second">{{ t('business.calm') }}</p>
+    <p v-if="data && !data.length" class="second">{{ t('business.no_anomalies') }}</p>
     <div v-for="a in data" :key="a.id" class="alert">
       <SeverityIcon :severity="a.level" />
       <div>

@@ -58,7 +58,7 @@ const isDimmed = (f: Flow) =>
   hoveredEnd.value !== graph.value.readers[f.from] &&
   hoveredEnd.value !== graph.value.resources[f.to]
 const readerNameOf = (u: Schemas['BusinessUse']) => u.account || u.role || t('business.unnamed')
-const resourceNameOf = (u: Schemas['BusinessUse']) => u.resource || t('business.undescribed')
+const resourceNameOf = (u: Schemas['BusinessUse']) => u.resource || t('business.other_pages')
 const columns = computed(() => [
   ...['reader', 'resource'].map((name) => t(`business.${name}`)),
   ...['reads', 'rows', 'changes', 'alerts'].map((name) => ({ label: t(`business.${name}`), number: true })),
@@ -67,9 +67,12 @@ const columns = computed(() => [
 
 <template>
   <ErrorMessage :text="error" />
-  <EmptyState v-if="data && !data.acts" :title="t('business.idle')" :help="t('business.idle_help')" />
+  <EmptyState v-if="data && !data.acts" :title="t('business.idle')" :help="t('business.no_activity_help')" />
   <template v-else-if="data">
-    <ContentSection :title="t('business.graph')" :note="t(data.named ? 'business.graph_note' : 'business.by_role')">
+    <ContentSection
+      :title="t('business.graph')"
+      :note="t(data.named ? 'business.graph_note' : 'business.graph_note_by_role')"
+    >
       <template #end><TableToggle icon /></template>
       <DataTable v-if="showsTable" v-slot="{ row: u }" class="list uses" :columns :rows="data.uses">
         <td>{{ readerNameOf(u) }}</td>
@@ -129,7 +132,7 @@ const columns = computed(() => [
     </ContentSection>
     <ContentSection>
       <BarChart
-        :title="t('business.hours')"
+        :title="t('business.by_hour')"
         :series="[{ name: t('business.acts'), tone: 'low' }]"
         :bars="hourBars"
         :height="96"

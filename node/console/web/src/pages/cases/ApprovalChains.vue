@@ -14,7 +14,7 @@ const needsAction = (chain: Schemas['CaseChain']) => chain.steps.some((s) => s.o
 </script>
 
 <template>
-  <ContentSection v-if="view.chains?.length" :title="t('cases.chains')">
+  <ContentSection v-if="view.chains?.length" :title="t('cases.approvals')">
     <details
       v-for="c in view.chains"
       :key="c.subject.en"

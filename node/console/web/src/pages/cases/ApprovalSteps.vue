@@ -22,7 +22,7 @@ function stateOf(s: Schemas['CaseStep']): 'done' | 'now' | 'later' {
   return s.offer && !isBlocked(s.offer) ? 'now' : 'later'
 }
 function buttonLabelOf(offer: Schemas['CaseOffer']) {
-  if (offer.foreign) return t('cases.state')
+  if (offer.foreign) return t('cases.record_on_behalf')
   return offer.sign ? t('cases.sign') : offerLabel(offer)
 }
 const shown = computed(() =>

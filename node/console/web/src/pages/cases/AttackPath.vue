@@ -43,7 +43,7 @@ const hostsOnLine = (line: Hop[]) => [
 </script>
 
 <template>
-  <ol class="path" :aria-label="t('cases.path')">
+  <ol class="path" :aria-label="t('cases.attack_path')">
     <li v-for="(line, i) in lines.slice(0, limit)" :key="i">
       <template v-for="({ address, hop }, j) in hostsOnLine(line)" :key="j">
         <OptionalLink

@@ -69,7 +69,7 @@ onScopeDispose(() => {
   clearInterval(timer)
   window.removeEventListener('beforeunload', warnIfUnsaved)
 })
-onBeforeRouteLeave(async () => (await save()) || window.confirm(t('cases.paper.abandon')))
+onBeforeRouteLeave(async () => (await save()) || window.confirm(t('cases.document.confirm_leave')))
 
 const fields = computed(() =>
   form.fields.map((f) => ({
@@ -131,42 +131,44 @@ async function proceed() {
 
 <template>
   <PageHeader :title="formatTermHeading(form.name)" :crumbs="breadcrumbsOf(view)">
-    <i18n-t v-if="emptyFieldNames.length" keypath="cases.paper.gaps" scope="global">
+    <i18n-t v-if="emptyFieldNames.length" keypath="cases.document.incomplete" scope="global">
       <template #n>{{ fields.length - emptyFieldNames.length }}</template>
       <template #fields>
         <b class="bad">{{ formatFieldNames(emptyFieldNames) }}</b>
       </template>
     </i18n-t>
-    <template v-else>{{ t('cases.paper.whole', { n: fields.length }) }}</template>
-    {{ recipients.length ? t('cases.paper.goes', { to: formatTerms(recipients) }) : '' }}
+    <template v-else>{{ t('cases.document.complete', { n: fields.length }) }}</template>
+    {{ recipients.length ? t('cases.document.recipients', { to: formatTerms(recipients) }) : '' }}
     <template #end>
       <Deadline v-if="clocks[0]" class="owed" v-bind="deadlineTimesOf(clocks[0])" />
       <PrintMenu :number="view.number" :paper="form.name.en" />
       <button class="button main" @click="proceed">
-        {{ emptyFieldNames.length ? t('cases.paper.fill') : `${nextPrompt.title}…` }}
+        {{ emptyFieldNames.length ? t('cases.document.complete_required') : `${nextPrompt.title}…` }}
       </button>
     </template>
   </PageHeader>
   <ErrorMessage :text="error" />
   <div class="case-columns">
     <div>
-      <ContentSection :title="t('cases.paper.fields')" :note="t('cases.paper.fields_help')">
+      <ContentSection :title="t('cases.document.form')" :note="t('cases.document.form_help')">
         <template #end>
           <span class="note saved" role="status">
-            {{ dirty ? t('cases.paper.unsaved') : savedAt && t('cases.paper.saved', { at: formatTime(savedAt) }) }}
+            {{
+              dirty ? t('cases.document.unsaved') : savedAt && t('cases.document.saved', { at: formatTime(savedAt) })
+            }}
           </span>
         </template>
         <FormFields v-slot="{ field }" :model-value="values" :fields gaps @typed="draft.type" @leave="save">
-          <p v-if="field.merged" class="note warn">{{ t('cases.paper.merged') }}</p>
+          <p v-if="field.merged" class="note warn">{{ t('cases.document.edit_conflict') }}</p>
         </FormFields>
       </ContentSection>
     </div>
     <div class="desk" tabindex="0">
-      <ContentSection :title="t('cases.paper.preview')" :note="form.clause">
+      <ContentSection :title="t('cases.document.preview')" :note="form.clause">
         <PrintPreview :view :form="form.name" :to="recipients" :at="view.now" :values :approvals="form.approvals" />
         <template v-if="form.approvals?.length">
           <ApprovalSteps :steps="form.approvals" :subject="formatTermHeading(form.name)" />
-          <p class="note">{{ t('cases.paper.anew') }}</p>
+          <p class="note">{{ t('cases.document.sign_again_help') }}</p>
         </template>
       </ContentSection>
     </div>

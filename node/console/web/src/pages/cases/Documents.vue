@@ -22,40 +22,42 @@ const receivers = (receipts: { site: string }[] = []) => formatNames([...new Set
 </script>
 
 <template>
-  <ContentSection v-if="drafts.length || view.reports?.length" :title="t('cases.paper.title')">
+  <ContentSection v-if="drafts.length || view.reports?.length" :title="t('cases.document.title')">
     <ul class="papers">
       <li v-for="r in view.reports?.toReversed()" :key="r.id" class="case-item">
         <FileCheck class="icon" aria-hidden="true" />
         <div>
           <p class="inline">
             <b>{{ formatTermHeading(r.form) }}</b>
-            <span v-if="r.version > 1" class="tag">{{ t('cases.paper.version', { n: r.version }) }}</span>
+            <span v-if="r.version > 1" class="tag">{{ t('cases.document.version', { n: r.version }) }}</span>
           </p>
           <p class="note">
             {{
               joinParts(
                 formatMinute(r.at),
                 formatTerms(r.to),
-                r.receipts?.length && t('cases.paper.received', { sites: receivers(r.receipts) }),
+                r.receipts?.length && t('cases.document.received', { sites: receivers(r.receipts) }),
               )
             }}
           </p>
         </div>
-        <RouterLink class="link" :to="formLink(view, r.form.en, { sent: r.id })">{{ t('needs.look') }}</RouterLink>
+        <RouterLink class="link" :to="formLink(view, r.form.en, { sent: r.id })">
+          {{ t('action_items.view') }}
+        </RouterLink>
       </li>
       <li v-for="f in drafts" :key="f.name.en" class="case-item" :class="{ second: !f.begun }">
         <FilePen class="icon" aria-hidden="true" />
         <div>
           <p class="inline">
             <component :is="f.begun ? 'b' : 'span'">{{ formatTermHeading(f.name) }}</component>
-            <span v-if="f.begun" class="tag">{{ t('cases.paper.draft') }}</span>
+            <span v-if="f.begun" class="tag">{{ t('cases.document.draft') }}</span>
           </p>
           <p v-if="f.begun && f.missing?.length" class="note bad">
-            {{ t('cases.paper.lacks', { fields: formatFieldNames(f.missing) }) }}
+            {{ t('cases.document.missing_fields', { fields: formatFieldNames(f.missing) }) }}
           </p>
         </div>
         <RouterLink class="link" :to="formLink(view, f.name.en)">
-          {{ t(f.begun ? 'cases.paper.go_on' : 'cases.paper.begin') }}
+          {{ t(f.begun ? 'cases.document.continue' : 'cases.document.start') }}
         </RouterLink>
       </li>
     </ul>

@@ -49,7 +49,7 @@ const rolesToCall = findRolesToCall()
 const confirmLabel = computed(() => {
   if (needsSignature) return t('cases.sign')
   const sendsForm = offer.form && !offer.sign
-  return t(sendsForm ? 'cases.send' : 'cases.enter')
+  return t(sendsForm ? 'cases.send' : 'cases.record')
 })
 const title = computed(() => offer.title ?? offerLabel(offer))
 
@@ -64,7 +64,7 @@ const text = ref(offer.entry.text ?? '')
 const statedBy = ref('')
 const eventTime = ref(offer.entry.at ? toBeijingTime(offer.entry.at).slice(0, 19) : '')
 
-const optionsOf = (...values: string[]) => values.map((value) => ({ value, label: t(`cases.value.${value}`) }))
+const optionsOf = (...values: string[]) => values.map((value) => ({ value, label: t(`cases.option.${value}`) }))
 const roles = computed(() =>
   (vocabulary.value?.roles ?? []).map((r) => ({ value: r.name.en, label: formatTermHeading(r.name) })),
 )
@@ -134,12 +134,12 @@ async function submitEntry() {
     @close="caseDetails.prompt = undefined"
   >
     <p class="second prose">{{ offer.about || view.title }}</p>
-    <p v-if="unsent.restored" class="note">{{ t('cases.draft_kept') }}</p>
+    <p v-if="unsent.restored" class="note">{{ t('cases.draft_restored') }}</p>
     <TicketRecipients v-if="offer.entry.what === 'notice sent'" :view />
     <PhoneContacts v-if="isStaff() && rolesToCall" :roles="rolesToCall" />
-    <p v-if="['closed', 'dismissed'].includes(offer.entry.what)" class="warn">{{ t('cases.final') }}</p>
+    <p v-if="['closed', 'dismissed'].includes(offer.entry.what)" class="warn">{{ t('cases.read_only_warning') }}</p>
     <label v-if="asksFor('text')" class="labelled">
-      {{ t('cases.ask.text') }}
+      {{ t('cases.field.text') }}
       <textarea v-model.trim="text" name="text" rows="3" maxlength="4000" required />
     </label>
     <IncidentClassSelect v-if="asksFor('class')" v-model="formValues.class" :classes="vocabulary?.classes" required />
@@ -151,7 +151,7 @@ async function submitEntry() {
     />
     <div v-if="fields.length" :class="{ pair: fields.length > 1 }">
       <label v-for="{ name, required } in fields" :key="name" class="labelled">
-        {{ translateValue('cases.ask', name) }}
+        {{ translateValue('cases.field', name) }}
         <select v-if="choices[name]" v-model="formValues[name]" :name :required>
           <option v-if="!required" :value="undefined">{{ t('word.none') }}</option>
           <option v-for="c in choices[name]" :key="c.value" :value="c.value">{{ c.label }}</option>
@@ -168,18 +168,18 @@ async function submitEntry() {
       </label>
     </div>
     <label v-if="offer.foreign || roleUndecided" class="labelled">
-      {{ roleUndecided ? t('cases.ask.stated_if') : t('cases.ask.stated', { office: roleName }) }}
+      {{ roleUndecided ? t('cases.field.stated_if') : t('cases.field.stated', { office: roleName }) }}
       <input v-model.trim="statedBy" name="stated" maxlength="100" :required="!roleUndecided" />
-      <span class="note">{{ t(offer.sign ? 'cases.stated_unsigned' : 'cases.stated_help') }}</span>
+      <span class="note">{{ t(offer.sign ? 'cases.verbal_approval_help' : 'cases.on_behalf_help') }}</span>
     </label>
     <label v-if="!asksFor('text') && !asksFor('reason')" class="labelled">
-      {{ t('cases.ask.remark') }}
+      {{ t('cases.field.remark') }}
       <input v-model.trim="text" name="text" maxlength="4000" autocomplete="off" />
     </label>
     <EventTimeInput
       v-if="!needsSignature && !offer.form && isStaff()"
       v-model="eventTime"
-      :label="t(isCorrection ? 'cases.when.right' : 'cases.when.title')"
+      :label="t(isCorrection ? 'cases.time.corrected' : 'cases.time.title')"
     />
     <ErrorMessage :text="error" />
   </SignDialog>

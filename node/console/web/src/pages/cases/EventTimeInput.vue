@@ -9,7 +9,7 @@ import { toBeijingTime } from '../../words/format'
 defineProps<{ label: string }>()
 const at = defineModel<string>({ required: true })
 const { t } = useI18n()
-const options = computed(() => ['now', 'earlier'].map((value) => ({ value, label: t(`cases.when.${value}`) })))
+const options = computed(() => ['now', 'earlier'].map((value) => ({ value, label: t(`cases.time.${value}`) })))
 const mode = ref(at.value ? 'earlier' : 'now')
 
 function choose(to: string) {

@@ -27,7 +27,7 @@ const uploadFiles = (files: Iterable<File> = []) =>
     const params = { path: { number: view.number } }
     for (const file of [...files]) {
       if (file.size > bytesMax)
-        throw new Problem('refused', t('cases.file.large', { name: file.name, size: formatBytes(file.size) }))
+        throw new Problem('refused', t('cases.file.too_large', { name: file.name, size: formatBytes(file.size) }))
       await caseDetails.change(
         unwrap(
           client.POST('/api/v1/cases/{number}/files', {
@@ -57,7 +57,11 @@ function withdrawFile(sm3: string, name: string) {
 </script>
 
 <template>
-  <ContentSection v-if="!view.closed || view.files?.length" :title :note="view.closed ? '' : t('cases.file.limit')">
+  <ContentSection
+    v-if="!view.closed || view.files?.length"
+    :title
+    :note="view.closed ? '' : t('cases.file.size_limit')"
+  >
     <ul v-if="view.files?.length" class="files">
       <li v-for="f in view.files" :key="f.sm3" class="case-item">
         <FileDigit class="icon" aria-hidden="true" />
@@ -70,7 +74,7 @@ function withdrawFile(sm3: string, name: string) {
                 displayName(f.who),
                 formatMinute(f.at),
                 f.text,
-                !f.here && t('cases.file.kept', { site: nameOf(f.site) }),
+                !f.here && t('cases.file.stored_at', { site: nameOf(f.site) }),
               )
             }}
           </p>
@@ -96,8 +100,8 @@ function withdrawFile(sm3: string, name: string) {
       @dragover.prevent
       @drop.prevent="uploadFiles($event.dataTransfer?.files)"
     >
-      <span role="status">{{ t(busy ? 'cases.file.sending' : 'cases.file.drop') }}</span>
-      <FilePicker v-if="!busy" @picked="uploadFiles([$event])">{{ t('cases.file.pick') }}</FilePicker>
+      <span role="status">{{ t(busy ? 'cases.file.uploading' : 'cases.file.drop') }}</span>
+      <FilePicker v-if="!busy" @picked="uploadFiles([$event])">{{ t('cases.file.choose') }}</FilePicker>
     </p>
     <ErrorMessage :text="error" />
   </ContentSection>

@@ -47,7 +47,7 @@ const yesOrNo = [
       {{ capitalize(readablePlanText(f.name)) }}
       <input v-if="f.kind === 'number'" v-model="answers[f.name.en]" :name="f.name.en" type="number" min="0" />
       <select v-else v-model="answers[f.name.en]" :name="f.name.en">
-        <option :value="undefined">{{ t('cases.not_known') }}</option>
+        <option :value="undefined">{{ t('cases.unverified') }}</option>
         <option v-for="v in f.values ?? yesOrNo" :key="v.en" :value="v.en">
           {{ capitalize(readablePlanText(v)) }}
         </option>
@@ -58,10 +58,10 @@ const yesOrNo = [
   <div v-if="advice?.level" class="advice case-item" role="status">
     <LevelFlag :level="advice.level.rank" />
     <div>
-      <b>{{ t('cases.advice', { level: formatCaseLevel(advice.level) }) }}</b>
+      <b>{{ t('cases.suggested_level', { level: formatCaseLevel(advice.level) }) }}</b>
       <p class="note">{{ joinParts(formatGradingReasons(advice.because), advice.clause) }}</p>
       <p v-if="advice.unanswered" class="note warn">
-        {{ t('cases.unanswered', [formatGradingReasons(advice.unanswered)]) }}
+        {{ t('cases.open_questions', [formatGradingReasons(advice.unanswered)]) }}
       </p>
     </div>
   </div>

@@ -11,9 +11,9 @@ const { t } = useI18n()
 
 <template>
   <label class="labelled">
-    {{ t('cases.ask.class') }}
+    {{ t('cases.field.class') }}
     <select v-model="chosen" name="class" :required>
-      <option v-if="!required" :value="undefined">{{ t('cases.not_known') }}</option>
+      <option v-if="!required" :value="undefined">{{ t('cases.unverified') }}</option>
       <optgroup v-for="family in classes" :key="family.name.en" :label="formatTermHeading(family.name)">
         <option v-for="c in family.values ?? [family.name]" :key="c.en" :value="c.en">
           {{ formatTermHeading(c) }}

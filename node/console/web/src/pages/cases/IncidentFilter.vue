@@ -14,7 +14,7 @@ const texts = ['source', 'target', 'asset'] as const
 
 <template>
   <p class="filter" role="group" :aria-label="t('alerts.filter')">
-    <select v-model="criteria.class" :aria-label="t('cases.ask.class')">
+    <select v-model="criteria.class" :aria-label="t('cases.field.class')">
       <option value="">{{ t('criteria.any_class') }}</option>
       <optgroup v-for="family in plan?.classes" :key="family.name.en" :label="formatTermHeading(family.name)">
         <option v-for="c in family.values ?? [family.name]" :key="c.en" :value="c.en">

@@ -15,7 +15,7 @@ const caseDetails = useCaseDetails()
 </script>
 
 <template>
-  <DropdownMenu v-if="isStaff() || view.offers?.length" class="button" :label="t('cases.more')">
+  <DropdownMenu v-if="isStaff() || view.offers?.length" class="button" :label="t('cases.more_actions')">
     <template #button><Ellipsis class="icon" /></template>
     <button v-for="(offer, i) in view.offers" :key="i" :disabled="isBlocked(offer)" @click="caseDetails.begin(offer)">
       {{ offerLabel(offer) }}…

@@ -123,7 +123,7 @@ const submit = () =>
       await unwrap(client.POST('/api/v1/triage/acts', { body: { verb: 'take', groups: unclaimedIds } })).catch(
         () => undefined,
       )
-    toast(t(caseToJoin.value ? 'cases.joined' : 'cases.opened', { number: savedCase.number }))
+    toast(t(caseToJoin.value ? 'cases.alerts_added' : 'cases.created', { number: savedCase.number }))
     // Continue in the case's first form if the case is ready to be sent but has not been sent yet.
     const awaitsSending = kind !== 'incident' && !savedCase.sent && !newCase.unverified
     const form = awaitsSending && savedCase.forms?.[0]
@@ -135,22 +135,22 @@ const submit = () =>
 <template>
   <ConfirmDialog
     class="case-dialog"
-    :title="t(`cases.open.${kind}`)"
-    :confirm-label="t(caseToJoin ? 'cases.join' : `cases.open.${kind}`)"
+    :title="t(`cases.create.${kind}`)"
+    :confirm-label="t(caseToJoin ? 'cases.add_alerts' : `cases.create.${kind}`)"
     :error="groups.length > groupsMax ? t('cases.too_many', { n: groupsMax }) : error"
     :ready="!busy && groups.length <= groupsMax"
     @confirmed="submit"
     @cancel="emit('close')"
   >
-    <p v-if="firstGroup" class="second">{{ t('cases.of_groups', groups.length) }}</p>
-    <p v-if="unsent.restored" class="note">{{ t('cases.draft_kept') }}</p>
+    <p v-if="firstGroup" class="second">{{ t('cases.from_alert_groups', groups.length) }}</p>
+    <p v-if="unsent.restored" class="note">{{ t('cases.draft_restored') }}</p>
     <template v-if="!caseToJoin">
       <label class="labelled">
-        {{ t('cases.ask.title') }}
+        {{ t('cases.field.title') }}
         <input v-model.trim="newCase.title" name="title" maxlength="200" autocomplete="off" required />
       </label>
       <label class="labelled">
-        {{ t(`cases.about.${newCase.mode === 'special_check' ? newCase.mode : kind}`) }}
+        {{ t(`cases.description_label.${newCase.mode === 'special_check' ? newCase.mode : kind}`) }}
         <textarea
           v-model.trim="newCase.text"
           name="text"
@@ -161,53 +161,53 @@ const submit = () =>
       </label>
       <label v-if="newCase.text && (kind === 'ticket' || kind === 'warning')" class="inline">
         <input v-model="newCase.unverified" name="verified" type="checkbox" :true-value="false" :false-value="true" />
-        {{ t('cases.verified') }}
+        {{ t('cases.analyst_verified') }}
       </label>
       <div v-if="isStaff()" class="pair">
         <template v-if="!goesToLowerSites && !firstGroup">
           <label class="labelled">
-            {{ t('cases.ask.origin') }}
+            {{ t('cases.field.origin') }}
             <select v-model="newCase.source" name="source">
               <option v-for="s in sources" :key="s" :value="s">{{ t(`cases.source.${s}`) }}</option>
             </select>
           </label>
           <label v-if="kind === 'incident' && newCase.source !== 'hand'" class="labelled">
-            {{ t('cases.ask.informant') }}
+            {{ t('cases.field.informant') }}
             <input v-model.trim="newCase.informant" name="informant" maxlength="200" autocomplete="off" />
           </label>
           <label v-if="sites.length > 1" class="labelled">
-            {{ t('cases.ask.site') }}
+            {{ t('cases.field.site') }}
             <select v-model="newCase.site" name="site" @change="newCase.unit = ''">
               <option v-for="s in sites" :key="s.site" :value="s.site">{{ placeOf(s.site) }}</option>
             </select>
           </label>
           <label class="labelled">
-            {{ t('cases.ask.address') }}
+            {{ t('cases.field.address') }}
             <input v-model.trim="newCase.address" name="address" maxlength="64" />
           </label>
         </template>
         <label v-if="!goesToLowerSites" class="labelled">
-          {{ t('cases.ask.unit') }}
+          {{ t('cases.field.unit') }}
           <select
             v-if="!noUnits"
             v-model="newCase.unit"
             name="unit"
             :required="kind === 'ticket' && !firstGroup && !newCase.address"
           >
-            <option value="">{{ t('cases.owner') }}</option>
+            <option value="">{{ t('cases.address_owner') }}</option>
             <option v-for="u in directory?.units" :key="u.id" :value="u.id">{{ u.name }}</option>
           </select>
           <input v-else v-model.trim="newCase.unit" name="unit" maxlength="100" />
         </label>
         <IncidentClassSelect v-if="kind !== 'period'" v-model="newCase.class" :classes="vocabulary?.classes" />
         <label v-if="kind === 'ticket'" class="labelled">
-          {{ t('cases.ask.severity') }}
+          {{ t('cases.field.severity') }}
           <select v-model="newCase.severity" name="severity">
             <option v-for="n in 4" :key="n" :value="n">{{ t(`severity.${n}`) }}</option>
           </select>
         </label>
         <label v-if="kind === 'warning'" class="labelled">
-          {{ t('cases.ask.colour') }}
+          {{ t('cases.field.colour') }}
           <select v-model="newCase.colour" name="colour" required>
             <option v-for="c in vocabulary?.colours" :key="c.en" :value="c.en">{{ formatTermHeading(c) }}</option>
           </select>
@@ -229,7 +229,7 @@ const submit = () =>
             <input v-model="until" name="until" type="date" :min="from" required />
           </label>
           <label class="labelled">
-            {{ t('cases.ask.class') }}
+            {{ t('cases.field.class') }}
             <select v-model="newCase.mode" name="mode">
               <option v-for="m in ['key_period', 'exercise', 'special_check']" :key="m" :value="m">
                 {{ t(`warnings.mode.${m}`) }}
@@ -239,18 +239,18 @@ const submit = () =>
         </template>
       </div>
       <label v-else class="labelled">
-        {{ t('cases.ask.address') }}
+        {{ t('cases.field.address') }}
         <input v-model.trim="newCase.address" name="address" maxlength="64" />
       </label>
       <p v-if="kind === 'ticket' && noUnits" class="warn">
         {{ t('tickets.no_units') }}
-        <RouterLink to="/assets/contacts" @click="emit('close')">{{ t('cases.to_directory') }}</RouterLink>
+        <RouterLink to="/assets/contacts" @click="emit('close')">{{ t('cases.open_directory') }}</RouterLink>
       </p>
       <label v-if="kind !== 'incident'" class="labelled">
-        {{ t('cases.ask.tasks') }}
+        {{ t('cases.field.tasks') }}
         <textarea v-model="tasks" name="tasks" rows="3" />
       </label>
-      <EventTimeInput v-else-if="!firstGroup" v-model="occurred" :label="t('cases.when.occurred')" />
+      <EventTimeInput v-else-if="!firstGroup" v-model="occurred" :label="t('cases.time.occurred')" />
       <fieldset v-if="goesToLowerSites && childSites.length">
         <legend class="second">{{ t('warnings.targets') }}</legend>
         <label v-for="s in childSites" :key="s.site" class="inline">
@@ -260,13 +260,13 @@ const submit = () =>
       </fieldset>
       <label v-if="isStaff()" class="inline">
         <input v-model="newCase.drill" name="drill" type="checkbox" />
-        {{ t('cases.as_drill') }}
+        {{ t('cases.mark_as_drill') }}
       </label>
     </template>
     <label v-if="joinable.length" class="labelled">
-      {{ t('cases.or_join') }}
+      {{ t('cases.add_to_existing') }}
       <select v-model="caseToJoin" name="into">
-        <option value="">{{ t('cases.a_new_one') }}</option>
+        <option value="">{{ t('cases.create_new') }}</option>
         <option v-for="c in joinable" :key="c.number" :value="c.number">{{ joinParts(c.number, c.title) }}</option>
       </select>
     </label>

@@ -11,7 +11,7 @@ const { t } = useI18n()
   <ul class="fields">
     <li v-for="f in fields" :key="f.name">
       <span class="name">{{ fieldName(f.name) }}</span>
-      <span class="prose" :class="{ bad: !f.value }">{{ f.value || t('form_field.gap') }}</span>
+      <span class="prose" :class="{ bad: !f.value }">{{ f.value || t('form_field.empty') }}</span>
     </li>
   </ul>
 </template>

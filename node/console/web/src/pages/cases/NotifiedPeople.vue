@@ -17,7 +17,7 @@ const { people } = defineProps<{ people: Person[] }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const sorted = computed(() => people.toSorted((a, b) => Number(!!a.confirmed) - Number(!!b.confirmed)))
-const columns = computed(() => [t('cases.ask.name'), t('cases.ask.unit'), t('word.time')])
+const columns = computed(() => [t('cases.field.name'), t('cases.field.unit'), t('word.time')])
 
 /**
  * Opens the dialog that records a confirmation given by telephone. In the case entry, `what` is the event and `said`
@@ -32,7 +32,7 @@ function confirmByPhone(p: Person) {
 
 <template>
   <ContentSection
-    :title="t('warnings.people')"
+    :title="t('warnings.local_acknowledgements')"
     :note="`${people.filter((p) => p.confirmed).length} / ${people.length}`"
   >
     <DataTable v-slot="{ row: p }" :columns :rows="sorted" row-key="code">
@@ -40,7 +40,7 @@ function confirmByPhone(p: Person) {
       <td class="second">{{ p.unit }}</td>
       <td v-if="p.confirmed" class="second">
         {{ formatMinute(p.confirmed) }}
-        <span v-if="p.via" class="tag">{{ t('cases.ask.phone') }}</span>
+        <span v-if="p.via" class="tag">{{ t('cases.field.phone') }}</span>
       </td>
       <td v-else>
         <button class="link" @click="confirmByPhone(p)">{{ t('warnings.by_phone') }}…</button>

@@ -28,19 +28,19 @@ const beginFulfilling = (c: Clock) => caseDetails.begin(c.offer!, formatClockPar
 
 function verdictOf(c: Clock) {
   // `delayed`: sent in time, but arrived late. `unclear`: too close to the deadline to tell, given the clock error.
-  if (c.state === 'delayed' || c.state === 'unclear') return t(`cases.clock.${c.state}`)
-  return c.may && !c.done ? t('cases.clock.may') : ''
+  if (c.state === 'delayed' || c.state === 'unclear') return t(`cases.deadline.${c.state}`)
+  return c.may && !c.done ? t('cases.deadline.optional') : ''
 }
 function formatTimeLimit({ after, within }: Clock) {
   if (!after) return formatTerm(within)
-  return t('cases.clock.within', { after: formatTerm(after), within: formatTerm(within) })
+  return t('cases.deadline.within', { after: formatTerm(after), within: formatTerm(within) })
 }
 const remarksOf = (c: Clock) =>
   joinParts(
-    c.received && t('cases.clock.received', { at: formatMinute(c.received) }),
-    c.unproven && t('cases.clock.unproven'),
-    c.again && t('cases.clock.again', { at: formatMinute(c.again) }),
-    c.provisional && t('cases.clock.provisional'),
+    c.received && t('cases.deadline.received', { at: formatMinute(c.received) }),
+    c.unproven && t('cases.deadline.no_receipt'),
+    c.again && t('cases.deadline.next_report', { at: formatMinute(c.again) }),
+    c.provisional && t('cases.deadline.provisional'),
     isBlocked(c.offer) && refusalText(c.offer),
   )
 
@@ -57,11 +57,14 @@ onMounted(async () => {
 </script>
 
 <template>
-  <ContentSection :title="t('cases.clock.title')" :note="t('cases.clock.by_plan', { version: view.plan.version })">
+  <ContentSection
+    :title="t('cases.deadline.title')"
+    :note="t('cases.deadline.plan_version', { version: view.plan.version })"
+  >
     <ul class="clocks">
       <li v-for="(c, i) in clocks" :key="i" :data-clock="c.id">
         <p v-if="c.past && !c.done" class="spread">
-          <b class="page-title bad">{{ t('cases.clock.missed') }}</b>
+          <b class="page-title bad">{{ t('cases.deadline.missed') }}</b>
           <span v-if="c.due" class="note">{{ t('deadline.due', { at: formatMinute(c.due) }) }}</span>
         </p>
         <Deadline v-else v-bind="deadlineTimesOf(c)" :verdict="verdictOf(c)" />
@@ -81,7 +84,12 @@ onMounted(async () => {
         <p v-if="remarksOf(c)" class="note">{{ remarksOf(c) }}</p>
         <p v-for="r in c.receipts" :key="r.to.en" class="spread">
           <span class="note">
-            {{ joinParts(formatTerm(r.to), r.at && t('cases.clock.receipt', { who: r.who, at: formatMinute(r.at) })) }}
+            {{
+              joinParts(
+                formatTerm(r.to),
+                r.at && t('cases.deadline.acknowledged', { who: r.who, at: formatMinute(r.at) }),
+              )
+            }}
           </span>
           <button v-if="r.offer" class="link" @click="caseDetails.begin(r.offer, formatTerm(r.to))">
             {{ offerLabel(r.offer) }}…
@@ -89,7 +97,7 @@ onMounted(async () => {
         </p>
       </li>
     </ul>
-    <p v-if="!clocks.length" class="note">{{ t('cases.clock.none') }}</p>
+    <p v-if="!clocks.length" class="note">{{ t('cases.deadline.none') }}</p>
   </ContentSection>
 </template>
 

@@ -30,7 +30,7 @@ const persons = computed(() => {
   </p>
   <p v-else-if="data" class="warn no-phone">
     {{ t('cases.no_phone') }}
-    <RouterLink to="/assets/contacts">{{ t('cases.to_directory') }}</RouterLink>
+    <RouterLink to="/assets/contacts">{{ t('cases.open_directory') }}</RouterLink>
   </p>
 </template>
 

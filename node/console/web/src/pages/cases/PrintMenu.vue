@@ -12,7 +12,7 @@ const { t } = useI18n()
   <DropdownMenu class="button">
     <template #button>
       <FileDown class="icon" aria-hidden="true" />
-      {{ t('cases.paper.print') }}
+      {{ t('cases.document.print') }}
     </template>
     <a
       v-for="format in ['pdf', 'docx']"

@@ -35,14 +35,14 @@ const day = (at: string) => toBeijingTime(at).replace(/^(\d+)-0?(\d+)-0?(\d+).*/
         <dt>{{ name }}</dt>
         <dd class="prose" :class="{ changed: changed?.includes(name) }">
           <template v-if="value.trim()">{{ value }}</template>
-          <mark v-else>{{ t('form_field.gap') }}</mark>
+          <mark v-else>{{ t('form_field.empty') }}</mark>
         </dd>
       </template>
     </dl>
     <p class="spread">
       <span v-for="(s, i) in approvals" :key="i">
         {{ s.what.zh }}：{{ s.stated || displayName(s.who) }}
-        <mark v-if="!s.at">{{ t('cases.paper.to_sign') }}</mark>
+        <mark v-if="!s.at">{{ t('cases.document.unsigned') }}</mark>
       </span>
     </p>
   </article>

@@ -33,20 +33,20 @@ const mayConfirmByPhone = (r: Receiver) => !r.unit || r.site === tree.root?.site
 
 /** Returns the message key for the status of a receiver that has not confirmed. */
 function unconfirmedKeyOf(r: Receiver) {
-  if (r.delivered) return 'warnings.unconfirmed'
-  return r.offline ? 'warnings.offline' : 'warnings.under_way'
+  if (r.delivered) return 'warnings.not_acknowledged'
+  return r.offline ? 'warnings.offline' : 'warnings.in_transit'
 }
 const columns = computed(() => [
-  t('cases.ask.unit'),
-  t('warnings.confirmer'),
+  t('cases.field.unit'),
+  t('warnings.acknowledged_by'),
   t('word.time'),
   t('warnings.reminded'),
-  { label: t('warnings.below'), number: true },
+  { label: t('warnings.child_sites'), number: true },
 ])
 </script>
 
 <template>
-  <ContentSection class="receivers" :title="t('warnings.who')" :note="formatConfirmedCount(receivers)">
+  <ContentSection class="receivers" :title="t('warnings.acknowledgements')" :note="formatConfirmedCount(receivers)">
     <SiteStatusBars :sites="receiverStatuses(receivers, (r) => r.confirmed)" />
     <DataTable
       v-slot="{ row: r }"
@@ -59,7 +59,7 @@ const columns = computed(() => [
       <template v-if="r.confirmed">
         <td class="second">
           {{ displayName({ name: r.who }) }}
-          <span v-if="r.via" class="tag">{{ t('cases.ask.phone') }}</span>
+          <span v-if="r.via" class="tag">{{ t('cases.field.phone') }}</span>
         </td>
         <td class="second">{{ formatMinute(r.confirmed) }}</td>
       </template>

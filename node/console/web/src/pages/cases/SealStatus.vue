@@ -13,9 +13,13 @@ const { t } = useI18n()
 </script>
 
 <template>
-  <ContentSection :title="t('cases.seal.title')">
-    <p v-if="seal.here === seal.sm3">{{ t('cases.seal.same', { n: seal.events, site: nameOf(seal.site) }) }}</p>
-    <p v-else class="bad">{{ t('cases.seal.differs', { missing: seal.missing ?? 0, site: nameOf(seal.site) }) }}</p>
+  <ContentSection :title="t('cases.archive_check.title')">
+    <p v-if="seal.here === seal.sm3">
+      {{ t('cases.archive_check.matches', { n: seal.events, site: nameOf(seal.site) }) }}
+    </p>
+    <p v-else class="bad">
+      {{ t('cases.archive_check.differs', { missing: seal.missing ?? 0, site: nameOf(seal.site) }) }}
+    </p>
     <p class="note clip" :title="seal.sm3">SM3 {{ seal.sm3 }}</p>
   </ContentSection>
 </template>

@@ -34,7 +34,7 @@ const values = computed(() => Object.fromEntries(report.fields.map((f) => [f.nam
  */
 const receipts = computed(() =>
   (report.receipts ?? []).map((r) => ({
-    what: t(r.who ? 'cases.paper.signed_for' : 'cases.paper.delivered'),
+    what: t(r.who ? 'cases.document.acknowledged' : 'cases.document.delivered'),
     who: displayName(r.who),
     office: nameOf(r.site),
     at: r.at,
@@ -48,20 +48,20 @@ const isCorrectable = computed(() => view.forms?.some((f) => f.name.en === repor
 <template>
   <PageHeader :title="formatTermHeading(report.form)" :crumbs="breadcrumbsOf(view)">
     <template #tags>
-      <span class="tag">{{ t('cases.paper.version', { n: report.version }) }}</span>
+      <span class="tag">{{ t('cases.document.version', { n: report.version }) }}</span>
     </template>
     {{
       joinParts(
         formatDateTime(report.at),
         formatTermHeading(report.by),
         displayName(report.who),
-        report.changed?.length && t('cases.paper.changed', { fields: formatFieldNames(report.changed) }),
+        report.changed?.length && t('cases.document.changed', { fields: formatFieldNames(report.changed) }),
       )
     }}
     <template #end>
       <PrintMenu :number="view.number" :paper="report.id" />
       <RouterLink v-if="isCorrectable" class="button" :to="formLink(view, report.form.en)">
-        {{ t('cases.paper.correct') }}
+        {{ t('cases.document.new_version') }}
       </RouterLink>
       <button v-if="report.offer" class="button main" @click="caseDetails.begin(report.offer)">
         {{ offerLabel(report.offer) }}…
@@ -70,7 +70,7 @@ const isCorrectable = computed(() => view.forms?.some((f) => f.name.en === repor
   </PageHeader>
   <div class="case-columns">
     <div class="desk" tabindex="0">
-      <h2 class="visually-hidden">{{ t('cases.paper.preview') }}</h2>
+      <h2 class="visually-hidden">{{ t('cases.document.preview') }}</h2>
       <PrintPreview
         :view
         :form="report.form"
@@ -82,12 +82,12 @@ const isCorrectable = computed(() => view.forms?.some((f) => f.name.en === repor
       />
     </div>
     <div tabindex="0">
-      <ContentSection v-if="report.approvals?.length" :title="t('cases.chains')">
+      <ContentSection v-if="report.approvals?.length" :title="t('cases.approvals')">
         <ApprovalSteps :steps="report.approvals" :subject="formatTermHeading(report.form)" />
       </ContentSection>
-      <ContentSection :title="t('cases.paper.receipts')">
+      <ContentSection :title="t('cases.document.receipts')">
         <StepList v-if="receipts.length" :steps="receipts" />
-        <p v-else class="note">{{ t('cases.clock.unproven') }}</p>
+        <p v-else class="note">{{ t('cases.deadline.no_receipt') }}</p>
       </ContentSection>
     </div>
   </div>

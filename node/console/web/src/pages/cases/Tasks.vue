@@ -89,7 +89,7 @@ function iconOf(task: Task) {
             {{ describeStatus(task) }}
           </p>
           <RouterLink v-if="task.act" class="note" :to="{ path: '/incidents/linkage', query: { q: view.number } }">
-            {{ t(task.done ? 'linkage.of_case' : `linkage.on_tick.${task.act}`) }}
+            {{ t(task.done ? 'response_actions.view_case_orders' : `response_actions.task_hint.${task.act}`) }}
           </RouterLink>
           <slot :task />
         </div>

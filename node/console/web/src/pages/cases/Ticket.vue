@@ -84,28 +84,28 @@ const details = computed(() => {
       </div>
       <ContentSection
         v-if="view.sent ? view.reach : view.reach_if_sent"
-        :title="t(view.reach ? 'tickets.reach.title' : 'tickets.reach.to')"
+        :title="t(view.reach ? 'tickets.notification.title' : 'tickets.notification.recipients')"
       >
         <template #end>
           <button v-if="view.reach && view.reach.state !== 'reached' && !view.closed" class="link" @click="logCall">
-            {{ t('tickets.reach.call') }}…
+            {{ t('tickets.notification.log_call') }}…
           </button>
         </template>
         <TicketRecipients :view :sent="!!view.reach" />
       </ContentSection>
-      <ContentSection :title="t('cases.about.ticket')" :note="view.asset?.name">
+      <ContentSection :title="t('cases.description_label.ticket')" :note="view.asset?.name">
         <p v-if="view.text" class="prose reading">{{ view.text }}</p>
         <NoticeFields v-if="details" :fields="details" />
       </ContentSection>
-      <Tasks :view :title="t('tickets.how')" />
-      <Files :view :title="t('cases.file.proof')" />
+      <Tasks :view :title="t('tickets.required_actions')" />
+      <Files :view :title="t('cases.file.supporting_documents')" />
       <ContentSection class="foot">
         <div class="inline acts">
           <button v-if="primaryOffer" class="button main" @click="caseDetails.begin(primaryOffer)">
             {{ offerLabel(primaryOffer) }}…
           </button>
           <RouterLink v-else-if="draft" class="button main" :to="formLink(view, draft.name.en)">
-            {{ t('cases.paper.go_on') }}
+            {{ t('cases.document.continue') }}
           </RouterLink>
           <button v-if="clock?.extend" class="button" @click="caseDetails.begin(clock.extend)">
             {{ offerLabel(clock.extend) }}…
@@ -113,7 +113,7 @@ const details = computed(() => {
           <PrintMenu v-if="notice" :number="view.number" :paper="notice.id" align-left />
           <MoreActionsMenu v-if="isStaff()" :view align-left />
           <button class="link" :aria-expanded="showsTimeline" @click="showsTimeline = !showsTimeline">
-            {{ t(showsTimeline ? 'word.less' : 'cases.line.title') }}
+            {{ t(showsTimeline ? 'word.less' : 'cases.timeline.title') }}
           </button>
         </div>
       </ContentSection>
@@ -130,14 +130,14 @@ const details = computed(() => {
               aria-hidden="true"
             />
             <div>
-              {{ t(r.passed ? 'tickets.passed' : 'tickets.failed', { n: i + 1 }) }}
+              {{ t(r.passed ? 'tickets.retest_passed' : 'tickets.retest_failed', { n: i + 1 }) }}
               <p class="note prose">{{ r.text }}</p>
             </div>
             <span class="note">{{ formatMinute(r.at) }}</span>
           </li>
           <li v-if="isFixing || view.stage.en === 'retest'" class="case-item second">
             <CircleDashed class="icon" aria-hidden="true" />
-            {{ t(isFixing ? 'tickets.not_asked' : 'tickets.asked', { n: retests.length + 1 }) }}
+            {{ t(isFixing ? 'tickets.retest_not_requested' : 'tickets.retest_requested', { n: retests.length + 1 }) }}
           </li>
         </ol>
       </ContentSection>

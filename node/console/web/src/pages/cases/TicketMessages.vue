@@ -16,7 +16,7 @@ const { view } = defineProps<{ view: CaseView }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const { run, busy, error } = useAction()
-const title = computed(() => t(isStaff() ? 'tickets.talk_unit' : 'tickets.talk_centre'))
+const title = computed(() => t(isStaff() ? 'tickets.comments_for_staff' : 'tickets.comments_for_unit'))
 const messages = computed(() => view.timeline.filter((message) => message.what.en === 'noted'))
 const newestId = computed(() => messages.value.at(-1)?.id)
 const list = ref<HTMLElement>()
@@ -51,7 +51,7 @@ async function send() {
         autocomplete="off"
         :readonly="busy"
         :aria-label="title"
-        :placeholder="t('tickets.write')"
+        :placeholder="t('tickets.comment_placeholder')"
       />
       <button class="tool" :aria-label="t('cases.send')" :title="t('cases.send')">
         <SendHorizontal class="icon" />

@@ -17,8 +17,8 @@ const { t } = useI18n()
 const reach = computed(() => (sent ? view.reach : view.reach_if_sent))
 const reachesNobody = computed(() => reach.value?.state === 'nobody' || reach.value?.state === 'failed')
 function messageKey() {
-  if (!reach.value) return 'tickets.reach.unsent.below' // a site below will notify the unit
-  return `tickets.reach.${sent ? 'sent' : 'unsent'}.${reach.value.state}`
+  if (!reach.value) return 'tickets.notification.unsent.below' // a site below will notify the unit
+  return `tickets.notification.${sent ? 'sent' : 'unsent'}.${reach.value.state}`
 }
 const message = computed(() => t(messageKey(), { unit: view.unit?.name, site: nameOf(view.site) }))
 /**
@@ -27,10 +27,13 @@ const message = computed(() => t(messageKey(), { unit: view.unit?.name, site: na
  */
 function describeDeliveries(person: Schemas['CaseRecipient']): string {
   function labelsOf(status: 'via' | 'waiting' | 'failed') {
-    const key = `tickets.reach.${sent ? status : 'via'}`
-    return (person[status] ?? []).map((channel) => t(key, { way: translateValue('tickets.way', channel) }))
+    const key = `tickets.notification.${sent ? status : 'via'}`
+    return (person[status] ?? []).map((channel) => t(key, { way: translateValue('tickets.channel', channel) }))
   }
-  return joinParts(...labelsOf('via'), ...labelsOf('waiting'), ...labelsOf('failed')) || t('tickets.reach.no_way')
+  return (
+    joinParts(...labelsOf('via'), ...labelsOf('waiting'), ...labelsOf('failed')) ||
+    t('tickets.notification.unreachable')
+  )
 }
 </script>
 
@@ -38,7 +41,7 @@ function describeDeliveries(person: Schemas['CaseRecipient']): string {
   <div class="reach" :class="{ missed: reachesNobody }">
     <p :class="{ bad: reachesNobody }">
       <component :is="reachesNobody ? 'b' : 'span'">{{ message }}</component>
-      {{ reachesNobody && sent && !view.closed ? t('tickets.reach.advice') : '' }}
+      {{ reachesNobody && sent && !view.closed ? t('tickets.notification.phone_advice') : '' }}
     </p>
     <p v-for="(p, i) in reach?.people" :key="i" class="person">
       <b>{{ p.name }}</b>
@@ -46,9 +49,9 @@ function describeDeliveries(person: Schemas['CaseRecipient']): string {
     </p>
     <template v-if="reachesNobody && hasRight('look') && view.site === tree.root?.site">
       <RouterLink v-if="reach?.state === 'failed'" class="link" to="/duty/notices">
-        {{ t('tickets.reach.deliveries') }}
+        {{ t('tickets.notification.deliveries') }}
       </RouterLink>
-      <RouterLink v-else class="link" to="/assets/contacts">{{ t('cases.to_directory') }}</RouterLink>
+      <RouterLink v-else class="link" to="/assets/contacts">{{ t('cases.open_directory') }}</RouterLink>
     </template>
   </div>
 </template>

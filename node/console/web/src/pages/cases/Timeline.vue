@@ -37,7 +37,7 @@ const filter = useEnumParam('lines', filterNames)
 const options = computed(() =>
   filterNames.map((value) => ({
     value,
-    label: `${t(`cases.line.${value}`)} ${view.timeline.filter(filters[value]).length}`,
+    label: `${t(`cases.timeline.${value}`)} ${view.timeline.filter(filters[value]).length}`,
   })),
 )
 const events = computed(() => view.timeline.filter(filters[filter.value]).reverse())
@@ -47,7 +47,7 @@ const limit = ref(200)
 function describeEvent({ what, said = {}, to, text }: CaseLine): string {
   if (what.en === 'noted') return text ?? ''
   const action = said['via']
-    ? t('cases.line.via', { via: formatTerm(said['via']), what: formatTerm(what) })
+    ? t('cases.timeline.via', { via: formatTerm(said['via']), what: formatTerm(what) })
     : formatTerm(what)
   // The entered values that are shown, in this order. `colour` is the level of a warning.
   const valueNames = [
@@ -67,7 +67,7 @@ function describeEvent({ what, said = {}, to, text }: CaseLine): string {
   const repeatsAction = (name: string) => said[name]?.zh === what.zh
   const values = valueNames.filter((name) => !repeatsAction(name)).map((name) => formatTerm(said[name]))
   const details = joinParts(formatTerms(to), ...values, text)
-  return capitalize(details && details !== action ? t('cases.colon', [action, details]) : action)
+  return capitalize(details && details !== action ? t('cases.label_value', [action, details]) : action)
 }
 
 const lateEntryMs = 120_000
@@ -79,15 +79,15 @@ const wasEnteredLate = (event: CaseLine) =>
 function describeSource(event: CaseLine) {
   const user = displayName(event.who)
   // `stated` names the person on whose word the user recorded the event.
-  const author = event.stated ? t('cases.line.stated', { who: user, stated: event.stated }) : user
+  const author = event.stated ? t('cases.timeline.stated', { who: user, stated: event.stated }) : user
   const answeredBy = event.said?.['answered']
   return joinParts(
     nameOf(event.site),
     formatTermHeading(event.by),
     author,
-    answeredBy && t('cases.line.answered', { who: formatTerm(answeredBy) }),
-    wasEnteredLate(event) && t('cases.line.entered', { at: formatMinute(event.entered) }),
-    event.corrected && t('cases.line.corrected'),
+    answeredBy && t('cases.timeline.answered', { who: formatTerm(answeredBy) }),
+    wasEnteredLate(event) && t('cases.timeline.recorded_at', { at: formatMinute(event.entered) }),
+    event.corrected && t('cases.timeline.corrected'),
   )
 }
 
@@ -104,8 +104,8 @@ const beginCorrection = (event: CaseLine) =>
 </script>
 
 <template>
-  <ContentSection :title="t('cases.line.title')">
-    <template #end><SegmentedControl v-model="filter" :options :label="t('cases.line.title')" /></template>
+  <ContentSection :title="t('cases.timeline.title')">
+    <template #end><SegmentedControl v-model="filter" :options :label="t('cases.timeline.title')" /></template>
     <slot />
     <ol class="timeline">
       <li v-for="event in events.slice(0, limit)" :key="event.id">
@@ -119,11 +119,11 @@ const beginCorrection = (event: CaseLine) =>
           <p class="prose">{{ describeEvent(event) }}</p>
           <p class="note">{{ describeSource(event) }}</p>
           <p v-if="event.objection" class="note warn">
-            {{ t('cases.line.objection', { why: refusalText({ refusal: event.objection }) }) }}
+            {{ t('cases.timeline.objection', { why: refusalText({ refusal: event.objection }) }) }}
           </p>
         </div>
         <button v-if="isCorrectable(event)" class="link" @click="beginCorrection(event)">
-          {{ t('cases.verb.corrected') }}…
+          {{ t('cases.action.corrected') }}…
         </button>
       </li>
     </ol>

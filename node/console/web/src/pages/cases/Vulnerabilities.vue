@@ -16,8 +16,8 @@ const recordRetest = (name: string) =>
   caseDetails.beginOwn('retested', ['result'], { said: { vulnerability: name } }, name)
 
 function describeRetest({ passed, retested }: Schemas['CaseVulnerability']) {
-  if (passed) return t('cases.value.passed')
-  return t(retested ? 'cases.value.failed' : 'cases.not_retested')
+  if (passed) return t('cases.option.passed')
+  return t(retested ? 'cases.option.failed' : 'cases.not_retested')
 }
 </script>
 
@@ -33,7 +33,7 @@ function describeRetest({ passed, retested }: Schemas['CaseVulnerability']) {
       <span class="note" :class="{ bad: v.retested && !v.passed }">
         {{ describeRetest(v) }}
       </span>
-      <button v-if="!view.closed" class="link" @click="recordRetest(v.name)">{{ t('cases.verb.retested') }}…</button>
+      <button v-if="!view.closed" class="link" @click="recordRetest(v.name)">{{ t('cases.action.retested') }}…</button>
     </p>
   </ContentSection>
 </template>

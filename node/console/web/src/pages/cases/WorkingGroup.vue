@@ -41,14 +41,14 @@ function addFromRegister(e: Event) {
 </script>
 
 <template>
-  <ContentSection :title="t('cases.members')" :note="t('cases.people', view.members?.length ?? 0)">
+  <ContentSection :title="t('cases.working_group')" :note="t('cases.member_count', view.members?.length ?? 0)">
     <template #end>
       <button v-if="isStaff() && !view.closed" class="link" @click="addMember">
         {{ t('cases.add') }}
       </button>
     </template>
     <p v-if="view.in_charge" class="spread">
-      <span class="tag">{{ t(view.in_charge.emergency ? 'cases.emergency' : 'cases.standing') }}</span>
+      <span class="tag">{{ t(view.in_charge.emergency ? 'cases.emergency_body' : 'cases.standing_body') }}</span>
       <span class="clip" :title="formatTerms(view.in_charge.roles)">{{ formatTerms(view.in_charge.roles) }}</span>
     </p>
     <ul v-if="view.members?.length">

@@ -55,7 +55,7 @@ function createCaseDetails(number: () => string) {
   const view = computed(() => (loaded.data.value?.number === number() ? loaded.data.value : undefined))
   const error = computed(() =>
     (loaded.rawError.value as Problem)?.code === 'not_found'
-      ? t('cases.unknown', { number: number() })
+      ? t('cases.not_found', { number: number() })
       : loaded.error.value,
   )
   /** The offer whose dialog is open. */
@@ -77,7 +77,7 @@ function createCaseDetails(number: () => string) {
     const fresh = await post(entry)
     // A success toast would suggest that the notice was delivered. The page shows the result instead.
     if (entry.what === 'notice sent' && isUndelivered(fresh)) return
-    toast(t('cases.entered', caseParams.path), undo && (() => post(undo, caseParams)))
+    toast(t('cases.recorded', caseParams.path), undo && (() => post(undo, caseParams)))
   }
 
   /** Starts an offer. An offer that sends a document opens the editor of that document. */
@@ -134,7 +134,7 @@ export function offerLabel(o: Offer): string {
   const { t, te } = i18n.global
   if (o.entry.what === 'reported' && o.form) return t('cases.write')
   const isPhoneReport = o.entry.said?.['via'] === 'phone' && o.entry.what === 'reported'
-  const labelKey = `cases.verb.${isPhoneReport ? 'called' : o.entry.what}`
+  const labelKey = `cases.action.${isPhoneReport ? 'called' : o.entry.what}`
   return te(labelKey) ? t(labelKey) : formatTermHeading(o.name)
 }
 
@@ -162,9 +162,11 @@ export function refusalText(o?: Pick<Offer, 'refusal'>): string {
   const refusal = o?.refusal
   if (!refusal) return ''
   if (refusal.needs && refusal.say.en === 'wrong order')
-    return i18n.global.t('cases.waits_for', [formatTerm(refusal.needs)])
+    return i18n.global.t('cases.prerequisites', [formatTerm(refusal.needs)])
   const needs = formatTerm(refusal.needs) || formatFieldNames(refusal.missing)
-  return capitalize(needs ? i18n.global.t('cases.colon', [formatTerm(refusal.say), needs]) : formatTerm(refusal.say))
+  return capitalize(
+    needs ? i18n.global.t('cases.label_value', [formatTerm(refusal.say), needs]) : formatTerm(refusal.say),
+  )
 }
 
 /** Loads the choices that a case's plan defines, or those of the plan in force. */

@@ -58,7 +58,7 @@ export function useCaseList(kind: () => CaseKind) {
     text,
     after,
     criteria,
-    options: computed(() => views.map((value) => ({ value, label: t(`cases.show.${value}`) }))),
+    options: computed(() => views.map((value) => ({ value, label: t(`cases.filter.${value}`) }))),
     narrowed: computed(
       () => show.value !== 'all' || !!text.value || !!after.value || Object.values(criteria).some(Boolean),
     ),

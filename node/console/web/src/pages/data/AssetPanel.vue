@@ -31,16 +31,17 @@ const {
 /** The field that is being corrected. A field without a name stands for the whole asset. */
 const correcting = ref<Schemas['DataField']>()
 
-const describeCorrection = (fix?: Schemas['DataCorrection']) => fix && t('data.why.person', { reason: fix.reason })
+const describeCorrection = (fix?: Schemas['DataCorrection']) =>
+  fix && t('data.class_reason.person', { reason: fix.reason })
 /** Explains a field's class: by a user's correction, or by its `basis`, such as its name or sampled values. */
 const describeBasis = (f: Schemas['DataField']) =>
   describeCorrection(f.correction) ??
-  (f.basis && t(`data.why.${f.basis}`, { n: formatCount(f.matched ?? 1), all: f.sampled }))
+  (f.basis && t(`data.class_reason.${f.basis}`, { n: formatCount(f.matched ?? 1), all: f.sampled }))
 
 function describeGrade(a: Schemas['DataAsset']) {
   // `bulk` means that the grade was raised because the asset holds the data of many people.
-  if (a.bulk) return t('data.graded.bulk')
-  return t(a.grade ? 'data.graded.fields' : 'data.graded.none')
+  if (a.bulk) return t('data.grade_reason.bulk')
+  return t(a.grade ? 'data.grade_reason.fields' : 'data.grade_reason.none')
 }
 
 async function reloadAndNotify() {
@@ -55,7 +56,9 @@ async function reloadAndNotify() {
       <span>
         {{
           asset &&
-          [asset.source, t(`data.only.${asset.kind}`), t('data.seen', { at: formatDateTime(asset.seen) })].join(' · ')
+          [asset.source, t(`data.only.${asset.kind}`), t('data.last_seen', { at: formatDateTime(asset.seen) })].join(
+            ' · ',
+          )
         }}
       </span>
       <CloseButton @click="emit('close')" />
@@ -92,7 +95,7 @@ async function reloadAndNotify() {
     <p v-for="f in asset.flaws" :key="f.type" class="spread">
       <span class="inline">
         <SeverityIcon :severity="f.level" />
-        {{ t(`data.flaws.${f.type}`) }}
+        {{ t(`data.vulnerability_type.${f.type}`) }}
         <code class="second">{{ f.parameter }}</code>
       </span>
       <span class="note">{{ formatDateTime(f.since) }}</span>
@@ -110,7 +113,7 @@ async function reloadAndNotify() {
         <button
           v-if="hasRight('triage')"
           class="button small quiet"
-          :aria-label="t('data.correct_it', { name: f.name })"
+          :aria-label="t('data.correct_title', { name: f.name })"
           @click="correcting = f"
         >
           {{ t('data.correct') }}

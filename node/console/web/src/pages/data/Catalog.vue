@@ -52,7 +52,7 @@ const columns = computed(() => [
   { label: t('data.asset'), width: '36%' },
   { label: t('data.grade'), width: '132px' },
   t('data.class'),
-  t('data.trouble'),
+  t('data.issues'),
   { label: t('data.rows'), width: '100px', number: true },
 ])
 </script>
@@ -87,7 +87,7 @@ const columns = computed(() => [
       <td>
         <p v-for="f in a.flaws" :key="f.type">
           <SeverityIcon :severity="f.level" />
-          {{ t(`data.flaws.${f.type}`) }}
+          {{ t(`data.vulnerability_type.${f.type}`) }}
         </p>
         <span v-if="a.unread" class="warn">{{ t(`data.unread.${a.unread}`) }}</span>
       </td>

@@ -17,7 +17,7 @@ const { t } = useI18n()
 const columns = computed(() => [
   { label: t('data.class'), width: '16%' },
   { label: t('data.grade'), width: '16%' },
-  t('data.known_by'),
+  t('data.identified_by'),
 ])
 </script>
 
@@ -33,9 +33,9 @@ const columns = computed(() => [
       <td>
         {{
           formatList([
-            (c.form || c.pattern) && t('data.by.values'),
-            c.columns && t('data.by.columns'),
-            c.phrases && t('data.by.phrases'),
+            (c.form || c.pattern) && t('data.identifier.values'),
+            c.columns && t('data.identifier.columns'),
+            c.phrases && t('data.identifier.phrases'),
           ])
         }}
         <p class="note" translate="no">{{ formatList([...(c.columns ?? []), ...(c.phrases ?? [])]) }}</p>

@@ -45,7 +45,7 @@ async function save({ everywhere, grade, ...rest }: typeof draft) {
 <template>
   <EditDialog
     label-group="data.correction"
-    :title="t('data.correct_it', { name: field.name || asset.name })"
+    :title="t('data.correct_title', { name: field.name || asset.name })"
     :help="t('data.correct_help')"
     :value="draft"
     :fields="fields"

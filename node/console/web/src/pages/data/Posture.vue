@@ -75,7 +75,7 @@ const classBars = computed(() =>
 )
 const vulnerabilityBars = computed(() =>
   topEntries(posture.flaws).map(([type, n]) => ({
-    label: translateValue('data.flaws', type),
+    label: translateValue('data.vulnerability_type', type),
     n,
     tone: 'high' as const,
     to: assetsLink({ only: 'weak' }),
@@ -107,7 +107,7 @@ const tiles = computed(() => ({
   weaknesses: {
     name: t('data.weaknesses'),
     n: sum(Object.values(posture.flaws ?? {})),
-    note: t('data.weaknesses_note'),
+    note: t('data.vulnerabilities_note'),
     to: assetsLink({ only: 'weak' }),
   },
 }))
@@ -116,23 +116,25 @@ const columns = computed(() => [
   { label: t('data.level'), width: '100px' },
   { label: t('data.type'), width: '24%' },
   t('data.asset'),
-  { label: t('data.who'), width: '140px' },
+  { label: t('data.accessed_by'), width: '140px' },
 ])
 </script>
 
 <template>
-  <SplitView :side="t('data.figures')">
-    <PageSummary :text="t(posture.threats ? 'data.waiting' : 'data.calm', { n: formatCount(posture.threats) })">
+  <SplitView :side="t('data.statistics')">
+    <PageSummary
+      :text="t(posture.threats ? 'data.waiting' : 'data.no_open_alerts', { n: formatCount(posture.threats) })"
+    >
       <template v-if="posture.sources.length">
         {{ t('data.basis', { n: posture.sources.length, sites: Object.keys(sensitiveAssetsBySite).length }) }}
       </template>
       <OptionalLink v-else :to="viewLink('sources')">{{ t('data.no_sources') }}</OptionalLink>
       <OptionalLink v-if="stalledSourceCount" class="figure warn" :to="viewLink('sources')">
-        {{ t('data.unsearched', { n: stalledSourceCount }) }}
+        {{ t('data.unscanned_sources', { n: stalledSourceCount }) }}
       </OptionalLink>
       <OfflineNotice />
       <span v-if="posture.partial" class="warn">{{ t('data.partial') }}</span>
-      <span v-if="posture.missed" class="warn">{{ t('data.missed', { n: formatCount(posture.missed) }) }}</span>
+      <span v-if="posture.missed" class="warn">{{ t('data.missed_calls', { n: formatCount(posture.missed) }) }}</span>
     </PageSummary>
     <div class="tiles">
       <OptionalLink v-for="(tile, key) in tiles" :key="key" class="plain" :class="key" :to="tile.to">
@@ -145,7 +147,7 @@ const columns = computed(() => [
     <ContentSection
       v-else
       :title="t('data.alerts')"
-      :note="posture.threats > posture.alerts.length ? t('data.newest', { n: posture.alerts.length }) : ''"
+      :note="posture.threats > posture.alerts.length ? t('data.latest_count', { n: posture.alerts.length }) : ''"
     >
       <DataTable v-slot="{ row: a }" class="list" :columns :rows="posture.alerts" row-key="group">
         <td class="second">{{ formatTime(a.last) }}</td>

@@ -83,7 +83,7 @@ const columns = computed(() => [
           to="/assets/scans"
           :title="translateServerText(s.error)"
         >
-          {{ t('data.authorise') }}
+          {{ t('data.view_authorisations') }}
         </RouterLink>
         <p v-else class="note">{{ s.ended && formatDateTime(s.ended) }} {{ translateServerText(s.error) }}</p>
       </td>
@@ -96,7 +96,7 @@ const columns = computed(() => [
       <td class="number">
         <span v-if="s.settings && hasRight('triage')" class="inline">
           <button v-if="s.kind !== 'api'" class="button small" @click="startScan(s.name)">
-            {{ t('data.search') }}
+            {{ t('data.scan_now') }}
           </button>
           <button class="button small" @click="editing = s.settings">{{ t('data.edit') }}</button>
         </span>

@@ -27,7 +27,7 @@ const newCaseKind = ref<'period' | 'incident'>()
 </script>
 
 <template>
-  <ContentSection class="modes" :title="t('duty.modes')">
+  <ContentSection class="modes" :title="t('duty.periods_and_drills')">
     <template #end>
       <button class="note link" @click="newCaseKind = 'period'">{{ t('duty.start_period') }}…</button>
       <button class="note link" @click="newCaseKind = 'incident'">{{ t('duty.start_drill') }}…</button>
@@ -37,10 +37,10 @@ const newCaseKind = ref<'period' | 'incident'>()
       <RouterLink :to="casePath(c)">{{ c.title }}</RouterLink>
       <p class="note">
         {{ c.drill ? t('duty.drill') : formatPeriodDates(c) }} · {{ formatTermHeading(c.stage) }}
-        <b v-if="c.late" class="bad">{{ t('duty.late', { n: c.late }) }}</b>
+        <b v-if="c.late" class="bad">{{ t('duty.overdue_count', { n: c.late }) }}</b>
       </p>
     </div>
-    <p v-if="data && !data.length" class="second">{{ t('duty.no_mode') }}</p>
+    <p v-if="data && !data.length" class="second">{{ t('duty.normal_duty') }}</p>
     <NewCaseDialog
       v-if="newCaseKind"
       :kind="newCaseKind"

@@ -18,7 +18,7 @@ const fields = (): Field[] => [
     options: optionsOf('assets.importance', ['general', 'important', 'especially_important']),
   },
   { name: 'cii', type: 'checkbox' },
-  { name: 'data', type: 'several', options: optionsOf('assets.data', ['state_secret', 'sensitive', 'key_data']) },
+  { name: 'data', type: 'several', options: optionsOf('assets.data_label', ['state_secret', 'sensitive', 'key_data']) },
   { name: 'tags', type: 'list', wide: true },
 ]
 const save = (body: Asset) => unwrap(client.POST('/api/v1/directory/assets', { body }))

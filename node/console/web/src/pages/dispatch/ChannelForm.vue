@@ -53,7 +53,7 @@ function fields(c: Channel): Field[] {
   const more = c.kind === 'sms' ? smsFields(c) : rest
   const newChannelFields = [
     { name: 'id', required: true },
-    { name: 'kind', required: true, options: optionsOf('channels.way', channelKinds) },
+    { name: 'kind', required: true, options: optionsOf('channels.type', channelKinds) },
   ]
   return [
     ...(c.version ? [] : newChannelFields),
@@ -69,7 +69,7 @@ const remove = () => unwrap(client.DELETE('/api/v1/notify/channels/{id}', { para
 <template>
   <EditDialog
     :title="channel.id ?? t('channels.add')"
-    :help="t('channels.help')"
+    :help="t('channels.secret_help')"
     label-group="channels.field"
     :value="channel"
     :fields="fields"

@@ -38,22 +38,24 @@ const nameIfSeveral = (r: Round, person?: string) =>
       <StepMark :state="stepStateOf(r, i)" />
       <div>
         <span :class="{ figure: stepStateOf(r, i) === 'now' }">
-          {{ formatList(r.people?.map((p) => p.name)) || t('notices.state.nobody') }}
+          {{ formatList(r.people?.map((p) => p.name)) || t('deliveries.state.nobody') }}
         </span>
         <span v-if="r.as" class="note as">{{ t(`duty.post.${r.as}`) }}</span>
-        <p v-if="!r.at" class="note">{{ t(notice.state === 'calling' ? 'notices.later' : 'notices.spared') }}</p>
+        <p v-if="!r.at" class="note">
+          {{ t(notice.state === 'calling' ? 'deliveries.called_if_unacknowledged' : 'deliveries.not_called') }}
+        </p>
         <template v-else>
           <p v-for="p in r.people?.filter((p) => p.account)" :key="p.account" class="note">
             {{ hasSeveralPeople(r) ? p.name : '' }}
-            {{ p.read ? t('notices.read', { at: formatMinute(p.read) }) : t('notices.unread') }}
+            {{ p.read ? t('deliveries.read', { at: formatMinute(p.read) }) : t('deliveries.unread') }}
           </p>
           <p v-for="(d, j) in r.deliveries" :key="j" class="note" :class="{ bad: d.error }">
             {{ nameIfSeveral(r, d.person) }}
-            {{ t(`notices.delivery.${d.state}`, { channel: d.channel, at: formatMinute(d.at), n: d.tries }) }}
+            {{ t(`deliveries.channel_state.${d.state}`, { channel: d.channel, at: formatMinute(d.at), n: d.tries }) }}
             {{ describeDeliveryFailure(d.error) }}
           </p>
           <p v-if="r.people && !r.deliveries && !r.people.some((p) => p.account)" class="note warn">
-            {{ t('notices.no_way') }}
+            {{ t('deliveries.unreachable') }}
           </p>
         </template>
       </div>
@@ -61,7 +63,8 @@ const nameIfSeveral = (r: Round, person?: string) =>
     </li>
   </ol>
   <p v-if="notice.answer">
-    {{ t('notices.answer', { by: notice.answer.by, at: formatMinute(notice.answer.at) }) }} {{ notice.answer.note }}
+    {{ t('deliveries.acknowledged_by', { by: notice.answer.by, at: formatMinute(notice.answer.at) }) }}
+    {{ notice.answer.note }}
   </p>
 </template>
 

@@ -45,7 +45,7 @@ const columnLabel = (name: string) =>
     v-slot="{ answer }"
     v-model:columns="preview.columns"
     :title="file.name"
-    :confirm-label="t('office.import_rows', { n: importedRowCount })"
+    :confirm-label="t('editing.import_rows', { n: importedRowCount })"
     :preview
     :storable="importedRowCount > 0"
     :danger="options.overwrite || options.clear_empty"
@@ -53,42 +53,46 @@ const columnLabel = (name: string) =>
     @close="emit('close')"
   >
     <ErrorMessage v-if="headingError" :text="translateServerText(headingError.text)" />
-    <p v-else>{{ t('office.trial', { added: answer.added, changed: answer.changed, unchanged: answer.unchanged }) }}</p>
-    <p v-for="n in answer.notes" :key="n.code" class="second">{{ t(`office.note.${n.code}`, { n: n.count }) }}</p>
+    <p v-else>
+      {{ t('editing.preview_summary', { added: answer.added, changed: answer.changed, unchanged: answer.unchanged }) }}
+    </p>
+    <p v-for="n in answer.notes" :key="n.code" class="second">
+      {{ t(`editing.import_note.${n.code}`, { n: n.count }) }}
+    </p>
     <details v-if="answer.changes?.length" :open="options.overwrite || options.clear_empty">
-      <summary>{{ t('office.changes') }}</summary>
-      <ImportRemarks v-slot="{ row: c }" :rows="answer.changes" :label="t('office.changes')">
+      <summary>{{ t('editing.changes') }}</summary>
+      <ImportRemarks v-slot="{ row: c }" :rows="answer.changes" :label="t('editing.changes')">
         {{
-          t('office.change', {
+          t('editing.change', {
             name: c.name,
             column: columnLabel(c.column),
-            from: c.from || t('office.empty'),
-            to: c.to || t('office.empty'),
+            from: c.from || t('editing.empty'),
+            to: c.to || t('editing.empty'),
           })
         }}
       </ImportRemarks>
     </details>
     <template v-if="answer.bad && !headingError">
-      <b class="bad">{{ t('office.bad', { n: answer.bad }) }}</b>
+      <b class="bad">{{ t('editing.invalid_rows', { n: answer.bad }) }}</b>
       <ImportRemarks
         v-slot="{ row: f }"
         class="faults"
         :rows="answer.faults"
         :total="answer.bad"
-        :label="t('office.bad', { n: answer.bad })"
+        :label="t('editing.invalid_rows', { n: answer.bad })"
       >
         <span :title="f.text">
-          {{ t(`office.fault.${f.code}`, { column: columnLabel(f.column), value: f.value, text: f.text }) }}
+          {{ t(`editing.row_error.${f.code}`, { column: columnLabel(f.column), value: f.value, text: f.text }) }}
         </span>
       </ImportRemarks>
     </template>
     <label v-if="hasConflicts || options.overwrite" class="inline">
       <input v-model="options.overwrite" type="checkbox" name="overwrite" />
-      {{ t('office.overwrite') }}
+      {{ t('editing.overwrite') }}
     </label>
     <label v-if="keepsOldValues || options.clear_empty" class="inline">
       <input v-model="options.clear_empty" type="checkbox" name="clear_empty" />
-      {{ t('office.clear_empty') }}
+      {{ t('editing.clear_empty') }}
     </label>
   </ImportDialog>
 </template>

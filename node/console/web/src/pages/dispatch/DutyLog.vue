@@ -40,12 +40,12 @@ const takenBy = computed(() => {
 const handoverColumns = computed(() => [
   {
     kind: 'takeover' as const,
-    note: takenBy.value ? t('duty.taken', { by: takenBy.value }) : t('duty.not_taken'),
+    note: takenBy.value ? t('duty.acknowledged_by', { by: takenBy.value }) : t('duty.not_acknowledged'),
     list: handoverNotes.value.filter((n) => !isInCurrentShift(n.at)),
   },
   {
     kind: 'handover' as const,
-    note: overview.next && `${officerOf(overview.next) ?? t('duty.gap')} ${formatTimeOfDay(overview.next.start)}`,
+    note: overview.next && `${officerOf(overview.next) ?? t('duty.vacant')} ${formatTimeOfDay(overview.next.start)}`,
     list: handoverNotes.value.filter((n) => isInCurrentShift(n.at)),
   },
 ])
@@ -69,7 +69,7 @@ function saveNote({ text }: { text: string }) {
 }
 useKeys(
   hasRight('triage')
-    ? [{ keys: ['n'], labelKey: 'duty.write.log', handler: () => (noteDialog.value = { kind: 'log' }) }]
+    ? [{ keys: ['n'], labelKey: 'duty.log_action.log', handler: () => (noteDialog.value = { kind: 'log' }) }]
     : [],
 )
 </script>
@@ -80,12 +80,12 @@ useKeys(
       v-for="column in handoverColumns"
       :key="column.kind"
       :class="column.kind"
-      :title="t(`duty.half.${column.kind}`)"
+      :title="t(`duty.handover_section.${column.kind}`)"
       :note="column.note"
     >
       <template v-if="hasRight('triage')" #end>
         <button class="note link" @click="noteDialog = { kind: column.kind }">
-          {{ t(`duty.write.${column.kind}`) }}
+          {{ t(`duty.log_action.${column.kind}`) }}
         </button>
       </template>
       <div v-for="(n, i) in column.list" :key="n.id" class="line">
@@ -95,7 +95,7 @@ useKeys(
           <p v-if="n.done" class="note">{{ formatMinute(n.done) }} {{ n.done_by }} · {{ n.outcome }}</p>
         </div>
         <button v-if="!n.done && hasRight('triage')" class="note link" @click="noteDialog = { kind: 'done', note: n }">
-          {{ t('duty.write.done') }}
+          {{ t('duty.log_action.done') }}
         </button>
       </div>
       <template v-if="column.kind === 'handover'">
@@ -103,37 +103,37 @@ useKeys(
           {{ joinParts(d.case.title, formatObligation(d.clock), d.clock.due && formatMinute(d.clock.due)) }}
         </RouterLink>
         <RouterLink v-if="unclaimedGroups?.count" to="/alerts?state=open">
-          {{ t('duty.waiting', { n: unclaimedGroups.count }) }}
+          {{ t('duty.unassigned_alerts', { n: unclaimedGroups.count }) }}
         </RouterLink>
         <RouterLink v-for="s in offlineSitesBelow(tree.root)" :key="s.site" :to="`/sites/${s.site}`">
-          {{ t('duty.silent', { site: nameOf(s.site) }) }}
+          {{ t('duty.site_offline', { site: nameOf(s.site) }) }}
         </RouterLink>
-        <p class="note">{{ t('duty.by_itself') }}</p>
+        <p class="note">{{ t('duty.carry_over_help') }}</p>
       </template>
-      <p v-else-if="!column.list.length" class="note">{{ t('duty.nothing') }}</p>
+      <p v-else-if="!column.list.length" class="note">{{ t('duty.no_open_items') }}</p>
     </ContentSection>
   </div>
-  <ContentSection class="log" :title="t('duty.log')" :note="t('duty.lines', { n: overview.notes.length })">
+  <ContentSection class="log" :title="t('duty.log')" :note="t('duty.entry_count', { n: overview.notes.length })">
     <template v-if="hasRight('triage')" #end>
       <button class="button small" @click="noteDialog = { kind: 'log' }">
         <MessageSquarePlus class="icon" aria-hidden="true" />
-        {{ t('duty.write.log') }}
+        {{ t('duty.log_action.log') }}
         <kbd>N</kbd>
       </button>
     </template>
     <p v-for="n in overview.notes" :key="n.id" class="line">
       <span class="second">{{ formatMinute(n.at) }}</span>
       <span>
-        <span v-if="n.kind !== 'log'" class="tag">{{ t(`duty.kind.${n.kind}`) }}</span>
+        <span v-if="n.kind !== 'log'" class="tag">{{ t(`duty.log_kind.${n.kind}`) }}</span>
         {{ n.text }}
         <span class="note">{{ n.outcome }}</span>
       </span>
-      <span class="note">{{ n.by === '(operator)' ? t('duty.operator') : n.by }}</span>
+      <span class="note">{{ n.by === '(operator)' ? t('duty.command_line') : n.by }}</span>
     </p>
   </ContentSection>
   <EditDialog
     v-if="noteDialog"
-    :title="t(`duty.write.${noteDialog.kind}`)"
+    :title="t(`duty.log_action.${noteDialog.kind}`)"
     :help="noteDialog.kind === 'done' ? noteDialog.note.text : undefined"
     label-group="duty.field"
     :value="{ text: '' }"

@@ -55,10 +55,10 @@ async function runAndClose(action: () => Promise<unknown>, message: string) {
   <ConfirmDialog
     class="edit"
     :title="title"
-    :confirm-label="confirmLabel ?? t('office.save')"
+    :confirm-label="confirmLabel ?? t('editing.save')"
     :error="error"
     :ready="!busy"
-    @confirmed="runAndClose(() => save(editedValue()), t(confirmLabel ? 'office.done' : 'office.saved'))"
+    @confirmed="runAndClose(() => save(editedValue()), t(confirmLabel ? 'editing.done' : 'editing.saved'))"
     @cancel="emit('close')"
   >
     <p v-if="help" class="second">{{ help }}</p>
@@ -110,9 +110,9 @@ async function runAndClose(action: () => Promise<unknown>, message: string) {
       v-if="remove"
       type="button"
       class="button danger remove"
-      @click="confirmingRemoval ? runAndClose(remove, t('office.removed')) : (confirmingRemoval = true)"
+      @click="confirmingRemoval ? runAndClose(remove, t('editing.removed')) : (confirmingRemoval = true)"
     >
-      {{ t(confirmingRemoval ? 'office.really' : 'office.remove') }}
+      {{ t(confirmingRemoval ? 'editing.confirm_remove' : 'editing.remove') }}
     </button>
   </ConfirmDialog>
 </template>

@@ -53,11 +53,11 @@ const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))
 </script>
 
 <template>
-  <ContentSection class="call" :title="t('notices.calling')">
+  <ContentSection class="call" :title="t('deliveries.calling')">
     <template v-if="longestCall && hasRight('triage')" #end>
       <button class="button small" @click="ending = longestCall">
         <PhoneOff class="icon" aria-hidden="true" />
-        {{ t('notices.end') }}
+        {{ t('deliveries.stop_calling') }}
       </button>
     </template>
     <ErrorMessage :text="error" />
@@ -72,49 +72,54 @@ const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))
         </b>
         <span class="note">
           {{
-            t(longestCall.rounds.at(-1)!.at ? 'notices.last' : 'notices.next', { at: formatMinute(longestCall.next!) })
+            t(longestCall.rounds.at(-1)!.at ? 'deliveries.last_recipient' : 'deliveries.escalates_at', {
+              at: formatMinute(longestCall.next!),
+            })
           }}
         </span>
       </p>
       <DeliveryLog :notice="longestCall" />
     </template>
-    <p v-else-if="calling" class="second">{{ t('notices.quiet') }}</p>
+    <p v-else-if="calling" class="second">{{ t('deliveries.no_calls') }}</p>
     <p class="spread">
-      <RouterLink to="/duty/notices">{{ t('notices.title') }}</RouterLink>
+      <RouterLink to="/duty/notices">{{ t('deliveries.title') }}</RouterLink>
       <RouterLink v-if="calling && calling.total > 1" to="/duty/notices?only=calling">
-        {{ t('notices.more', { n: calling.total - 1 }) }}
+        {{ t('deliveries.more_calls', { n: calling.total - 1 }) }}
       </RouterLink>
     </p>
   </ContentSection>
-  <ContentSection v-if="rules" :title="t('notices.rules')">
+  <ContentSection v-if="rules" :title="t('deliveries.escalation')">
     <template v-if="hasRight('system')" #end>
       <RouterLink class="note link" to="/admin/notify">{{ t('channels.edit_rules') }}</RouterLink>
     </template>
     <dl>
       <template v-for="(n, name) in minutesByRule(rules)" :key="name">
-        <dt>{{ t(`notices.rule.${name}`) }}</dt>
-        <dd>{{ t(`notices.then.${name}`, { n }) }}</dd>
+        <dt>{{ t(`deliveries.escalation_rule.${name}`) }}</dt>
+        <dd>{{ t(`deliveries.escalation_action.${name}`, { n }) }}</dd>
       </template>
     </dl>
   </ContentSection>
   <ContentSection
     class="test"
-    :title="t('notices.last_test')"
+    :title="t('deliveries.last_test')"
     :note="lastTestNotices[0] && formatMinute(lastTestNotices[0].at)"
   >
     <template v-if="hasRight('triage') || hasRight('system')" #end>
-      <button class="note link" @click="testing = true">{{ t('notices.test') }}…</button>
+      <button class="note link" @click="testing = true">{{ t('deliveries.test') }}…</button>
     </template>
     <p class="second">
       {{
         lastTestNotices[0]
-          ? t('notices.reached', { n: lastTestNotices.length - missedTestNotices.length, all: lastTestNotices.length })
-          : t('notices.never')
+          ? t('deliveries.test_result', {
+              n: lastTestNotices.length - missedTestNotices.length,
+              all: lastTestNotices.length,
+            })
+          : t('deliveries.never_tested')
       }}
       <RouterLink v-if="missedTestNotices[0]" class="figure" to="/duty/notices?only=test">
         {{
-          t('notices.silent', {
-            names: formatList(missedTestNotices.map((n) => n.rounds[0]?.people?.[0]?.name ?? t('duty.gap'))),
+          t('deliveries.no_response', {
+            names: formatList(missedTestNotices.map((n) => n.rounds[0]?.people?.[0]?.name ?? t('duty.vacant'))),
           })
         }}
       </RouterLink>
@@ -122,10 +127,10 @@ const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))
   </ContentSection>
   <EditDialog
     v-if="ending"
-    :title="t('notices.end')"
-    :confirm-label="t('notices.end')"
+    :title="t('deliveries.stop_calling')"
+    :confirm-label="t('deliveries.stop_calling')"
     :help="localized(ending.title)"
-    label-group="notices.field"
+    label-group="deliveries.field"
     :value="{ text: '' }"
     :fields="[{ name: 'text', required: true, wide: true }]"
     :save="endCall"
@@ -134,9 +139,9 @@ const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))
   />
   <EditDialog
     v-if="testing"
-    :title="t('notices.test')"
-    :confirm-label="t('notices.test')"
-    :help="t('notices.test_help')"
+    :title="t('deliveries.test')"
+    :confirm-label="t('deliveries.test')"
+    :help="t('deliveries.test_help')"
     label-group=""
     :value="{}"
     :fields="[]"

@@ -36,7 +36,7 @@ function finishImport({ added, changed, bad, undo: id }: Schemas['DirectoryImpor
   const importedKind = kind // the page may show another kind by the time of the undo
   file.value = undefined
   toast(
-    t(bad ? 'office.imported_partly' : 'office.imported', { n: added + changed, bad }),
+    t(bad ? 'editing.imported_partly' : 'editing.imported', { n: added + changed, bad }),
     id ? () => undo(importedKind, id) : undefined,
   )
   emit('done')
@@ -50,30 +50,30 @@ async function undo(importedKind: Entries, id?: string) {
   const undone = await unwrap(client.POST(`/api/v1/directory/${importedKind}/import/undo`, { body: { id } }))
   confirmingUndo.value = false
   partialUndo.value = undone.refused ? undone : undefined
-  toast(t(undone.refused ? 'office.undo.partly' : 'office.undo.done', undone))
+  toast(t(undone.refused ? 'editing.undo.partly' : 'editing.undo.done', undone))
   emit('done')
 }
 const undoLatest = () =>
   undo(kind).catch((e: unknown) => {
     if (!(e instanceof Problem && e.status === 404)) throw e
-    undoError.value = t('office.undo.none')
+    undoError.value = t('editing.undo.none')
   })
 async function exportTable(format: 'xlsx' | 'csv') {
   const body = { format, site: below, language: locale.value as Language }
   const exported: unknown = await unwrap(client.POST(`/api/v1/directory/${kind}/export`, { body, parseAs: 'blob' }))
-  download(`${t(`office.entries.${kind}`)}${below ?? ''}.${format}`, exported as Blob)
+  download(`${t(`editing.entries.${kind}`)}${below ?? ''}.${format}`, exported as Blob)
 }
 </script>
 
 <template>
   <ErrorMessage :text="error" />
   <template v-if="!below">
-    <FilePicker @picked="file = $event">{{ t('office.import') }}</FilePicker>
+    <FilePicker @picked="file = $event">{{ t('editing.import') }}</FilePicker>
     <button
       type="button"
       class="tool"
-      :aria-label="t('office.undo.latest')"
-      :title="t('office.undo.latest')"
+      :aria-label="t('editing.undo.latest')"
+      :title="t('editing.undo.latest')"
       @click="askToUndo"
     >
       <Undo2 class="icon" aria-hidden="true" />
@@ -83,17 +83,17 @@ async function exportTable(format: 'xlsx' | 'csv') {
   <DropdownMenu class="button small">
     <template #button>
       <Download class="icon" aria-hidden="true" />
-      {{ t('office.export') }}
+      {{ t('editing.export') }}
     </template>
-    <p class="note">{{ below ? t('office.export_below', { site: below }) : t('office.export_own') }}</p>
+    <p class="note">{{ below ? t('editing.export_child', { site: below }) : t('editing.export_own') }}</p>
     <button @click="run(() => exportTable('xlsx'))">Excel (XLSX)</button>
     <button @click="run(() => exportTable('csv'))">CSV</button>
   </DropdownMenu>
   <DirectoryImport v-if="file" :key="kind" :kind :file @done="finishImport" @close="file = undefined" />
   <ConfirmDialog
     v-if="confirmingUndo"
-    :title="t('office.undo.latest')"
-    :consequences="[t('office.undo.which', { kind: t(`office.entries.${kind}`) }), t('office.undo.effect')]"
+    :title="t('editing.undo.latest')"
+    :consequences="[t('editing.undo.scope', { kind: t(`editing.entries.${kind}`) }), t('editing.undo.effect')]"
     :confirm-label="t('word.undo')"
     :error="undoError"
     :ready="!undoing"
@@ -103,7 +103,7 @@ async function exportTable(format: 'xlsx' | 'csv') {
   />
   <ConfirmDialog
     v-if="partialUndo"
-    :title="t('office.undo.partly', partialUndo)"
+    :title="t('editing.undo.partly', partialUndo)"
     :confirm-label="t('word.close')"
     @confirmed="partialUndo = undefined"
     @cancel="partialUndo = undefined"
@@ -112,9 +112,9 @@ async function exportTable(format: 'xlsx' | 'csv') {
       v-slot="{ row: r }"
       :rows="partialUndo.refusals"
       :total="partialUndo.refused"
-      :label="t('office.undo.partly', partialUndo)"
+      :label="t('editing.undo.partly', partialUndo)"
     >
-      <span :title="r.text">{{ t(`office.undo.refusal.${r.code}`, r) }}</span>
+      <span :title="r.text">{{ t(`editing.undo.refusal.${r.code}`, r) }}</span>
     </ImportRemarks>
   </ConfirmDialog>
 </template>

@@ -23,14 +23,14 @@ function add(e: Event) {
       :key="i"
       type="button"
       class="tag inline"
-      :title="t('office.remove')"
+      :title="t('editing.remove')"
       @click="chosen = chosen.filter((_, j) => j !== i)"
     >
       {{ labelOf(value) }}
       <X :size="12" aria-hidden="true" />
     </button>
     <select :aria-label="label" @change="add">
-      <option disabled selected>{{ t('office.add') }}…</option>
+      <option disabled selected>{{ t('editing.add') }}…</option>
       <option
         v-for="o in options"
         :key="o.value"

@@ -47,28 +47,28 @@ const isInboxOnly = (kind: string) => !present.some((way) => isEnabled(kind, way
 async function toggle(kind: string, way: string) {
   const enabledWays = channelKinds.filter((w) => (w === way ? !isEnabled(kind, w) : isEnabled(kind, w)))
   await putRules({ ...rules.value!, ways: { ...rules.value!.ways, [kind]: enabledWays } }).finally(reload)
-  toast(t('office.saved'))
+  toast(t('editing.saved'))
 }
 </script>
 
 <template>
-  <ContentSection :title="t('channels.ways')" :note="t('channels.two')">
+  <ContentSection :title="t('channels.routing')" :note="t('channels.routing_help')">
     <ErrorMessage :text="error || actionError" />
     <table v-if="rules" class="ways">
       <thead>
         <tr>
-          <th>{{ t('notices.column.what') }}</th>
-          <th>{{ t('channels.way.page') }}</th>
+          <th>{{ t('deliveries.column.subject') }}</th>
+          <th>{{ t('channels.type.page') }}</th>
           <th v-for="way in channelKinds" :key="way">
-            {{ t(`channels.way.${way}`) }} {{ present.includes(way) ? '' : t('channels.absent') }}
+            {{ t(`channels.type.${way}`) }} {{ present.includes(way) ? '' : t('channels.not_configured') }}
           </th>
         </tr>
       </thead>
       <tbody>
         <tr v-for="kind in messageKinds" :key="kind">
           <td>
-            {{ t(`notices.kind.${kind}`) }}
-            <span v-if="isInboxOnly(kind)" class="note warn">{{ t('channels.lonely') }}</span>
+            {{ t(`deliveries.kind.${kind}`) }}
+            <span v-if="isInboxOnly(kind)" class="note warn">{{ t('channels.inbox_only') }}</span>
           </td>
           <td class="second">{{ t('channels.always') }}</td>
           <td v-for="way in channelKinds" :key="way">
@@ -76,7 +76,7 @@ async function toggle(kind: string, way: string) {
               type="checkbox"
               :class="{ absent: !present.includes(way) }"
               :checked="isEnabled(kind, way)"
-              :aria-label="`${t(`notices.kind.${kind}`)} ${t(`channels.way.${way}`)}`"
+              :aria-label="`${t(`deliveries.kind.${kind}`)} ${t(`channels.type.${way}`)}`"
               @click.prevent="run(() => toggle(kind, way))"
             />
           </td>
@@ -84,7 +84,7 @@ async function toggle(kind: string, way: string) {
       </tbody>
     </table>
   </ContentSection>
-  <ContentSection v-if="rules" :title="t('channels.times')">
+  <ContentSection v-if="rules" :title="t('channels.rules_title')">
     <template #end>
       <button class="button small" @click="editing = true">{{ t('channels.edit_rules') }}</button>
     </template>
@@ -96,7 +96,7 @@ async function toggle(kind: string, way: string) {
     </ul>
     <EditDialog
       v-if="editing"
-      :title="t('channels.times')"
+      :title="t('channels.rules_title')"
       label-group="channels.rule"
       :value="{ ...rules, ...rules.template }"
       :fields="fields"

@@ -11,10 +11,10 @@ const { t } = useI18n()
 <template>
   <p v-if="total > size || offset" class="inline second">
     <button class="button small" :disabled="!offset" @click="offset = Math.max(0, offset - size)">
-      {{ t('office.previous') }}
+      {{ t('editing.previous') }}
     </button>
     <button class="button small" :disabled="offset + size >= total" @click="offset += size">
-      {{ t('office.next') }}
+      {{ t('editing.next') }}
     </button>
     {{ formatCount(offset + 1) }}–{{ formatCount(Math.min(offset + size, total)) }} / {{ formatCount(total) }}
   </p>

@@ -26,8 +26,8 @@ const makeShift = (name: string, start: string, turns: Schemas['DutyTurn'][] = [
   turns: dutyPosts.map((post) => ({ post, persons: rotateToToday(turns.find((turn) => turn.post === post)?.persons) })),
 })
 const shifts = roster?.shifts.map((s) => makeShift(s.name, s.start, s.turns)) ?? [
-  makeShift(t('duty.day'), '08:00'),
-  makeShift(t('duty.night'), '20:00'),
+  makeShift(t('duty.day_shift'), '08:00'),
+  makeShift(t('duty.night_shift'), '20:00'),
 ]
 
 const save = (r: Roster) =>
@@ -41,8 +41,8 @@ const save = (r: Roster) =>
 <template>
   <EditDialog
     v-slot="{ draft }"
-    :title="t('duty.plan')"
-    :help="t('duty.plan_help')"
+    :title="t('duty.roster')"
+    :help="t('duty.roster_help')"
     label-group="duty.field"
     :value="{ ...roster, from, shifts }"
     :fields="[{ name: 'from', type: 'date', required: true }]"
@@ -61,7 +61,7 @@ const save = (r: Roster) =>
         <button
           type="button"
           class="tool"
-          :aria-label="t('office.remove')"
+          :aria-label="t('editing.remove')"
           :disabled="draft.shifts.length < 2"
           @click="draft.shifts.splice(i, 1)"
         >
@@ -74,7 +74,7 @@ const save = (r: Roster) =>
           v-model="turn.persons"
           allow-repeats
           :label="`${s.name} ${t(`duty.post.${turn.post}`)}`"
-          :options="[...people, { value: '', label: t('duty.gap') }]"
+          :options="[...people, { value: '', label: t('duty.vacant') }]"
         />
       </template>
     </div>

@@ -40,12 +40,12 @@ async function store(request: Request) {
 const postsInRoster = computed(() =>
   dutyPosts.filter((post) => preview.answer?.watches.some((w) => w.seats.some((s) => s.post === post))),
 )
-const holderOf = (seat?: Schemas['DutySeat']) => seat && (seat.name ?? t('duty.gap'))
+const holderOf = (seat?: Schemas['DutySeat']) => seat && (seat.name ?? t('duty.vacant'))
 
 /** A table of weekdays, or a JSON file, replaces the repeating roster. A table with dates sets only those days. */
 function describeEffect({ weekly, table, watches }: Schemas['RosterImported']) {
   const repeats = weekly || !table
-  return t(repeats ? 'duty.import.repeats' : 'duty.import.sets', { n: watches.length })
+  return t(repeats ? 'duty.import.repeats' : 'duty.import.sets_shifts', { n: watches.length })
 }
 </script>
 
@@ -61,8 +61,8 @@ function describeEffect({ weekly, table, watches }: Schemas['RosterImported']) {
     @close="emit('close')"
   >
     <template v-if="answer.faults.length">
-      <b class="bad">{{ t('duty.import.bad') }}</b>
-      <ImportRemarks v-slot="{ row: f }" class="faults" :rows="answer.faults" :label="t('duty.import.bad')">
+      <b class="bad">{{ t('duty.import.has_errors') }}</b>
+      <ImportRemarks v-slot="{ row: f }" class="faults" :rows="answer.faults" :label="t('duty.import.has_errors')">
         <span v-if="f.column || f.value">
           {{ t(f.value ? 'duty.import.cell' : 'duty.import.column', { column: f.column, value: f.value }) }}
         </span>
@@ -73,7 +73,7 @@ function describeEffect({ weekly, table, watches }: Schemas['RosterImported']) {
       <p>
         {{ describeEffect(answer) }}
       </p>
-      <div class="watches" tabindex="0" role="group" :aria-label="t('duty.other_week')">
+      <div class="watches" tabindex="0" role="group" :aria-label="t('duty.roster_table')">
         <DataTable
           v-slot="{ row: w }"
           :columns="[

@@ -48,12 +48,12 @@ const vacantSeats = computed(() =>
     .flatMap((w) => w.seats.filter((s) => !s.name).map((s) => ({ ...w, post: s.post }))),
 )
 const describeVacancy = (seat: { start: string; shift: string; post: string }) =>
-  t('duty.short', { day: weekday(dayOf(seat.start)), shift: seat.shift, post: t(`duty.post.${seat.post}`) })
+  t('duty.vacancy', { day: weekday(dayOf(seat.start)), shift: seat.shift, post: t(`duty.post.${seat.post}`) })
 </script>
 
 <template>
   <ContentSection
-    :title="t(week ? 'duty.other_week' : 'duty.week')"
+    :title="t(week ? 'duty.roster_table' : 'duty.this_week')"
     :note="`${dayAfterMonday(0)} – ${dayAfterMonday(6).slice(5)}`"
   >
     <template #end>
@@ -61,8 +61,12 @@ const describeVacancy = (seat: { start: string; shift: string; post: string }) =
         {{ describeVacancy(vacantSeats[0]) }}
         {{ vacantSeats[1] && t('word.more', { n: vacantSeats.length - 1 }) }}
       </b>
-      <button class="tool" :aria-label="t('duty.earlier')" @click="moveByDays(-7)"><ChevronLeft class="icon" /></button>
-      <button class="tool" :aria-label="t('duty.later')" @click="moveByDays(7)"><ChevronRight class="icon" /></button>
+      <button class="tool" :aria-label="t('duty.previous_week')" @click="moveByDays(-7)">
+        <ChevronLeft class="icon" />
+      </button>
+      <button class="tool" :aria-label="t('duty.next_week')" @click="moveByDays(7)">
+        <ChevronRight class="icon" />
+      </button>
     </template>
     <table class="week">
       <thead>
@@ -91,7 +95,7 @@ const describeVacancy = (seat: { start: string; shift: string; post: string }) =
             }"
           >
             <button v-if="seat" :disabled="isPast(watch) || !hasRight('triage')" @click="emit('swap', watch!, seat)">
-              {{ seat.name ?? t('duty.gap') }}
+              {{ seat.name ?? t('duty.vacant') }}
             </button>
           </td>
         </tr>

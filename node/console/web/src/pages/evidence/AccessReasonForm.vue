@@ -13,7 +13,7 @@ const why = ref(evidence.reason?.why ?? '')
 // A saved reason applies to one alert group or, if it has no `group`, to the whole shift.
 const forWholeShift = ref(!!evidence.reason && !evidence.reason.group)
 const field = useTemplateRef('field')
-useKeys([{ keys: ['e'], labelKey: 'alerts.keys.evidence', handler: () => field.value?.focus() }])
+useKeys([{ keys: ['e'], labelKey: 'alerts.shortcuts.evidence', handler: () => field.value?.focus() }])
 
 function submit() {
   field.value?.blur() // re-enables the list's shortcuts
@@ -40,7 +40,7 @@ function submit() {
     </button>
     <label class="inline">
       <input v-model="forWholeShift" type="checkbox" />
-      {{ t('evidence.for_shift', { hours: shiftHours }) }}
+      {{ t('evidence.reuse_reason', { hours: shiftHours }) }}
     </label>
     <p class="note">{{ t('evidence.audited', { site }) }}</p>
   </form>

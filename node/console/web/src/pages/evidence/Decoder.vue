@@ -57,7 +57,7 @@ function decode(encoding: Encoding) {
     <template v-if="steps.length">
       <p class="note spread">
         {{ steps.map((s) => t(`evidence.decode.${s.encoding}`)).join(' → ') }}
-        <button class="link" @click="truncateSteps(-1)">{{ t('evidence.decode.back') }}</button>
+        <button class="link" @click="truncateSteps(-1)">{{ t('evidence.decode.undo') }}</button>
       </p>
       <output class="mono" tabindex="0"><CapturedText :runs="result" /></output>
     </template>

@@ -46,7 +46,7 @@ const back = () =>
       <RequestSummary :evidence :events />
     </div>
     <EvidenceViewer v-if="data && alert" :key="alert.id" :alert :group="data.group.id" :evidence :events wide />
-    <p v-else-if="data" class="note">{{ t('alerts.road.gone') }}</p>
+    <p v-else-if="data" class="note">{{ t('alerts.delivery.record_expired') }}</p>
   </div>
 </template>
 

@@ -92,9 +92,9 @@ onScopeDispose(() => document.removeEventListener('selectionchange', rememberSel
   <section ref="root" class="viewer" :aria-label="t('evidence.title')">
     <template v-if="!evidence.fetched">
       <p v-if="!evidence.kept" class="note">{{ t('evidence.none', { site }) }}</p>
-      <p v-else-if="!hasRight('raw')" class="note">{{ t('evidence.not_yours', { site }) }}</p>
+      <p v-else-if="!hasRight('raw')" class="note">{{ t('evidence.role_required', { site }) }}</p>
       <p v-else-if="evidence.busy" class="second" role="status">
-        {{ t(evidence.waiting ? 'evidence.waiting' : 'evidence.asking', { site }) }}
+        {{ t(evidence.waiting ? 'evidence.waiting' : 'evidence.fetching', { site }) }}
       </p>
       <AccessReasonForm v-else :evidence :site @asked="requestedByUser = true" />
       <ErrorMessage
@@ -108,7 +108,7 @@ onScopeDispose(() => document.removeEventListener('selectionchange', rememberSel
       <SegmentedControl v-if="views.length > 1" v-model="view" :options="views" :label="t('evidence.title')" />
       <h3 v-else>{{ views[0]!.label }}</h3>
       <RouterLink v-if="transcript && !wide" class="widen" :to="`/alerts/${a.id}/evidence`">
-        {{ t('evidence.widen') }}
+        {{ t('evidence.wide_view') }}
       </RouterLink>
     </div>
     <Exchanges v-if="view === 'http'" :exchanges="transcript!.exchanges!" :wide />
@@ -131,7 +131,7 @@ onScopeDispose(() => document.removeEventListener('selectionchange', rememberSel
     <template v-if="evidence.fetched">
       <div class="acts">
         <AttachToIncident v-if="transcript && hasRight('cases')" :alert="a" :group :fetched="evidence.fetched" />
-        <button v-if="transcript" class="button small" @click="saveCapture">{{ t('evidence.save') }}</button>
+        <button v-if="transcript" class="button small" @click="saveCapture">{{ t('evidence.download') }}</button>
         <button
           v-if="selection === undefined"
           class="button small"
@@ -146,7 +146,7 @@ onScopeDispose(() => document.removeEventListener('selectionchange', rememberSel
         <template v-if="evidence.reason">
           ·
           {{
-            t(evidence.reason.group ? 'evidence.of_alert' : 'evidence.of_shift', {
+            t(evidence.reason.group ? 'evidence.alert_reason' : 'evidence.shift_reason', {
               why: evidence.reason.why,
               until: formatMinute(evidence.reason.until),
             })

@@ -20,7 +20,7 @@ function toggle(index: number) {
 
 <template>
   <template v-for="(e, i) in exchanges" :key="e.number">
-    <p v-if="i === 1" class="note">{{ t('evidence.others', { own: exchanges[0]!.number }) }}</p>
+    <p v-if="i === 1" class="note">{{ t('evidence.other_requests', { own: exchanges[0]!.number }) }}</p>
     <button v-if="i > 0" class="other mono" :aria-expanded="opened.has(i)" @click="toggle(i)">
       <span class="note">{{ e.number }}</span>
       <span class="link clip">{{ escapeText(e.method) }} {{ escapeText(e.url) }}</span>

@@ -17,7 +17,7 @@ const showsHeaders = ref(wide || !!m?.headers.spans.some((s) => s.match) || (sid
 const facts = computed(() =>
   [
     m?.body.bytes && formatBytes(m.body.bytes),
-    m?.encoding && t('evidence.unpacked', { encoding: escapeText(m.encoding) }),
+    m?.encoding && t('evidence.decompressed', { encoding: escapeText(m.encoding) }),
     m?.body.charset?.toUpperCase(),
   ]
     .filter(Boolean)

@@ -18,7 +18,7 @@ function directionOf({ source, destination }: Schemas['TranscriptPacket']) {
 
 <template>
   <p class="second ends">
-    {{ t('evidence.ends', { client: transcript.client, server: transcript.server }) }} · Community ID
+    {{ t('evidence.endpoints', { client: transcript.client, server: transcript.server }) }} · Community ID
     {{ transcript.community_id }}
   </p>
   <div class="packets" role="group" tabindex="0" :aria-label="t('evidence.view.packets')">
@@ -34,7 +34,7 @@ function directionOf({ source, destination }: Schemas['TranscriptPacket']) {
         <tr v-for="(p, i) in transcript.packets" :key="i" :class="{ own: p.alert }">
           <td>
             {{ i + 1 }}
-            <b v-if="p.alert">{{ t('evidence.raised') }}</b>
+            <b v-if="p.alert">{{ t('evidence.alert_marker') }}</b>
           </td>
           <td>{{ secondsSinceStart(p.time) }}</td>
           <td>{{ directionOf(p) }}</td>

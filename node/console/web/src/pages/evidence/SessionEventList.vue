@@ -34,8 +34,8 @@ function kindOf({ fields }: ResultRow) {
   <p v-else-if="events.rows && !events.rows.length" class="second">{{ t('evidence.events.none') }}</p>
   <p v-if="events.more" class="note">{{ t('evidence.events.more', { n: formatCount(events.more) }) }}</p>
   <p class="links">
-    <RouterLink :to="sessionSearchLink(alert)">{{ t('evidence.events.session') }}</RouterLink>
-    <RouterLink :to="endpointsSearchLink(alert)">{{ t('evidence.events.between') }}</RouterLink>
+    <RouterLink :to="sessionSearchLink(alert)">{{ t('evidence.events.search_session') }}</RouterLink>
+    <RouterLink :to="endpointsSearchLink(alert)">{{ t('evidence.events.search_between') }}</RouterLink>
   </p>
 </template>
 

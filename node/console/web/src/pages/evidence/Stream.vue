@@ -32,7 +32,7 @@ const directionOf = (c: Schemas['TranscriptChunk']) =>
           .filter(Boolean)
           .join(' · ')
       }}
-      <span v-if="c.alert" class="tag">{{ t('evidence.raised') }}</span>
+      <span v-if="c.alert" class="tag">{{ t('evidence.alert_marker') }}</span>
     </p>
     <CapturedContent v-if="c.content.bytes" :content="c.content" :label="directionOf(c)" />
   </div>

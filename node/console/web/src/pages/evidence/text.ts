@@ -71,7 +71,7 @@ export const formatTranscriptNote = ({ code, n = 0 }: Schemas['TranscriptNote'])
 /** Describes which part of the content is shown. Returns '' if all of it is. */
 export const describeShownPart = (c: Content) =>
   c.shown < c.bytes
-    ? t('evidence.part', {
+    ? t('evidence.byte_range', {
         from: formatCount((c.offset ?? 0) + 1),
         to: formatCount((c.offset ?? 0) + c.shown),
         all: formatCount(c.bytes),
@@ -134,10 +134,10 @@ export function transcriptFile(
   ]
   return [
     escapeText(alert.msg),
-    t('evidence.file.head', { id: alert.id, site: alert.origin, at: formatTimestamp(alert.time) }),
+    t('evidence.file.header', { id: alert.id, site: alert.origin, at: formatTimestamp(alert.time) }),
     `${transcript?.client} → ${transcript?.server}  Community ID ${transcript?.community_id}`,
     `${alert.id}.pcapng  SM3 ${sm3}`,
-    ...hits.map((h) => t('evidence.file.hit', { buffer: escapeText(h.buffer), option: escapeText(h.option) })),
+    ...hits.map((h) => t('evidence.file.match', { buffer: escapeText(h.buffer), option: escapeText(h.option) })),
     ...notes(transcript?.notes),
     ...(transcript?.exchanges ?? []).flatMap((e) => [
       ...message(`${t('evidence.request')} ${e.number}`, e.request),

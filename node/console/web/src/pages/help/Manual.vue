@@ -57,9 +57,9 @@ watch(language, (to) => {
 })
 
 const errorText = computed(() => {
-  if (error.value) return t('help.manual.unread')
+  if (error.value) return t('help.manual.load_failed')
   const isUnknownPage = shown.value && !shown.value.parts
-  return isUnknownPage ? t('help.manual.unknown') : ''
+  return isUnknownPage ? t('help.manual.not_found') : ''
 })
 </script>
 

@@ -16,6 +16,6 @@ const { t } = useI18n()
     v-if="alert.metadata?.touch && alert.origin === tree.root?.site"
     :to="{ path: '/watch/decoys', query: { touch: alert.metadata.touch[0] } }"
   >
-    {{ t('decoys.transcript') }}
+    {{ t('honeypots.transcript') }}
   </RouterLink>
 </template>

@@ -26,7 +26,7 @@ const { data: connection, error } = useLoad(
 )
 const turns = computed(() =>
   connection.value?.lines?.map((l) => ({
-    label: t(`decoys.deed.${l.deed}`),
+    label: t(`honeypots.activity.${l.deed}`),
     said: l.text,
     answer: l.answer,
     grave: levelByAction[l.deed] === 1,
@@ -48,7 +48,7 @@ const turns = computed(() =>
       <h2 class="title">{{ connection.source }}</h2>
       <p class="second">
         {{
-          t(connection.ended ? 'decoys.stayed' : 'decoys.stays', {
+          t(connection.ended ? 'honeypots.session_ended' : 'honeypots.session_open', {
             at: formatTime(connection.began),
             time: connection.ended && formatLatency(connection.began, connection.ended),
           })
@@ -56,21 +56,21 @@ const turns = computed(() =>
       </p>
       <p class="inline">
         <RouterLink class="button main" :to="{ path: '/alerts', query: { q: connection.source } }">
-          {{ t('decoys.alerts') }}
+          {{ t('honeypots.view_alerts') }}
         </RouterLink>
         <RouterLink
           class="button"
           :to="{ path: '/search', query: { in: 'events', q: `source.ip:='${connection.source}'` } }"
         >
-          {{ t('decoys.traffic') }}
+          {{ t('honeypots.search_traffic') }}
         </RouterLink>
       </p>
     </template>
     <ErrorMessage :text="error" />
   </ContentSection>
-  <ContentSection v-if="connection" :title="t('decoys.transcript')" :note="t('decoys.played')">
+  <ContentSection v-if="connection" :title="t('honeypots.transcript')" :note="t('honeypots.emulated_note')">
     <Transcript v-if="turns" :turns />
-    <p v-else class="note">{{ t('decoys.mute') }}</p>
-    <p v-if="connection.more" class="note">{{ t('decoys.more', { n: connection.more }) }}</p>
+    <p v-else class="note">{{ t('honeypots.no_data_sent') }}</p>
+    <p v-if="connection.more" class="note">{{ t('honeypots.lines_not_saved', { n: connection.more }) }}</p>
   </ContentSection>
 </template>

@@ -74,40 +74,45 @@ const remove = () => unwrap(client.DELETE('/api/v1/decoys/{id}', { params: { pat
  */
 function describeState({ off, state }: Honeypot) {
   if (state?.trouble !== undefined) return state.trouble
-  if (off) return t('decoys.state.off')
-  if (!state) return t('decoys.state.silent')
-  return t(state.namespaces ? 'decoys.state.cell' : 'decoys.state.filter')
+  if (off) return t('honeypots.state.off')
+  if (!state) return t('honeypots.state.no_response')
+  return t(state.namespaces ? 'honeypots.state.full_sandbox' : 'honeypots.state.seccomp_only')
 }
 
 const connectionId = useSelectedRow('touch', () => connections.value?.map((connection) => connection.id))
 const columns = computed(() => [
   { label: t('word.time'), width: '13%' },
-  { label: t('decoys.source'), width: '18%' },
-  { label: t('decoys.decoy'), width: '18%' },
-  t('decoys.furthest'),
+  { label: t('honeypots.source'), width: '18%' },
+  { label: t('honeypots.honeypot'), width: '18%' },
+  t('honeypots.attack_stage'),
 ])
 </script>
 
 <template>
-  <SplitView :side="t(connectionId ? 'decoys.transcript' : 'decoys.title')" :width="480">
+  <SplitView :side="t(connectionId ? 'honeypots.transcript' : 'honeypots.title')" :width="480">
     <Tabs>
-      <AddButton v-if="hasRight('issue')" @click="editing = { service: 'ssh' }">{{ t('decoys.add') }}</AddButton>
+      <AddButton v-if="hasRight('issue')" @click="editing = { service: 'ssh' }">{{ t('honeypots.add') }}</AddButton>
     </Tabs>
     <PageSummary
       v-if="honeypots"
-      :text="t('decoys.summary', { n: honeypots.filter((honeypot) => honeypot.state?.address).length })"
+      :text="t('honeypots.summary', { n: honeypots.filter((honeypot) => honeypot.state?.address).length })"
     >
-      {{ t('decoys.alarms') }}
+      {{ t('honeypots.always_alerts') }}
     </PageSummary>
     <div class="bar">
-      <input v-model.lazy.trim="q" type="search" :aria-label="t('decoys.find')" :placeholder="t('decoys.find')" />
-      <span v-if="connections?.length === limit" class="note">{{ t('decoys.newest', { n: limit }) }}</span>
+      <input
+        v-model.lazy.trim="q"
+        type="search"
+        :aria-label="t('honeypots.search_placeholder')"
+        :placeholder="t('honeypots.search_placeholder')"
+      />
+      <span v-if="connections?.length === limit" class="note">{{ t('honeypots.latest_only', { n: limit }) }}</span>
     </div>
     <ErrorMessage :text="error" />
     <EmptyState
       v-if="connections && !connections.length"
-      :title="t(q ? 'decoys.no_match' : 'decoys.none')"
-      :help="q ? '' : t('decoys.none_help')"
+      :title="t(q ? 'honeypots.no_match' : 'honeypots.none')"
+      :help="q ? '' : t('honeypots.none_help')"
     />
     <DataTable
       v-else
@@ -129,16 +134,16 @@ const columns = computed(() => [
       <td>
         <span class="inline">
           <SeverityIcon :severity="levelByAction[connection.deed]" />
-          {{ t(`decoys.deed.${connection.deed}`) }}
+          {{ t(`honeypots.activity.${connection.deed}`) }}
         </span>
         <p class="note mono">{{ connection.gist }}</p>
       </td>
     </DataTable>
     <EditDialog
       v-if="editing"
-      label-group="decoys.field"
-      :title="editing.id ?? t('decoys.add')"
-      :help="t('decoys.add_help')"
+      label-group="honeypots.field"
+      :title="editing.id ?? t('honeypots.add')"
+      :help="t('honeypots.add_help')"
       :value="editing"
       :fields
       :save
@@ -151,8 +156,8 @@ const columns = computed(() => [
       <ConnectionPanel v-if="connectionId" :id="connectionId" :key="connectionId" @close="connectionId = ''" />
       <template v-else-if="honeypots">
         <WeeklyActivity v-if="honeypots.length || connections?.length" @source="q = $event" />
-        <ContentSection :title="t('decoys.title')">
-          <p v-if="!honeypots.length" class="note">{{ t('decoys.no_decoys') }}</p>
+        <ContentSection :title="t('honeypots.title')">
+          <p v-if="!honeypots.length" class="note">{{ t('honeypots.none_deployed') }}</p>
           <div v-for="honeypot in honeypots" :key="honeypot.id" class="decoy">
             <p class="spread">
               <span class="inline">
@@ -160,7 +165,7 @@ const columns = computed(() => [
                 <span class="tag">{{ serviceLabels[honeypot.service] }}</span>
               </span>
               <button v-if="hasRight('issue')" class="button small quiet" @click="editing = honeypot">
-                {{ t('decoys.edit') }}
+                {{ t('honeypots.edit') }}
               </button>
             </p>
             <p class="note" :class="{ bad: honeypot.state?.trouble }">

@@ -38,8 +38,8 @@ const bars = computed(() => report.value?.days.map((n, i) => ({ label: formatDay
 <template>
   <ContentSection
     class="hunt"
-    :title="t('decoys.report')"
-    :note="report?.id === 'current' ? t('decoys.due', { day: formatDay(6) }) : ''"
+    :title="t('honeypots.weekly_report')"
+    :note="report?.id === 'current' ? t('honeypots.report_due', { day: formatDay(6) }) : ''"
   >
     <template #end>
       <template v-if="report && hasRight('cases')">
@@ -53,19 +53,19 @@ const bars = computed(() => report.value?.days.map((n, i) => ({ label: formatDay
         </a>
       </template>
     </template>
-    <select v-if="pastReports?.length" v-model="id" :aria-label="t('decoys.report')">
-      <option value="current">{{ t('decoys.current') }}</option>
-      <option v-for="r in pastReports" :key="r.id" :value="r.id">{{ t('decoys.from', { day: r.id }) }}</option>
+    <select v-if="pastReports?.length" v-model="id" :aria-label="t('honeypots.weekly_report')">
+      <option value="current">{{ t('honeypots.current_week') }}</option>
+      <option v-for="r in pastReports" :key="r.id" :value="r.id">{{ t('honeypots.week_from', { day: r.id }) }}</option>
     </select>
     <ErrorMessage :text="error" />
     <template v-if="report">
       <p>
-        {{ t('decoys.sum', { n: formatCount(report.touches), addresses: formatCount(report.addresses) }) }}
-        <b v-if="report.inside" class="bad">{{ t('decoys.insiders', { n: report.inside }) }}</b>
+        {{ t('honeypots.totals', { n: formatCount(report.touches), addresses: formatCount(report.addresses) }) }}
+        <b v-if="report.inside" class="bad">{{ t('honeypots.internal_sources', { n: report.inside }) }}</b>
       </p>
       <BarChart
-        :title="t('decoys.daily')"
-        :series="[{ name: t('decoys.touches'), tone: 'low' }]"
+        :title="t('honeypots.daily_connections')"
+        :series="[{ name: t('honeypots.connections'), tone: 'low' }]"
         :bars
         :ticks="7"
         axis
@@ -74,7 +74,9 @@ const bars = computed(() => report.value?.days.map((n, i) => ({ label: formatDay
         <span class="inline">
           <SeverityIcon :severity="levelByAction[s.deed]" />
           <button class="link" @click="emit('source', s.address)">{{ s.address }}</button>
-          <span class="note">{{ joinParts(s.inside && t('decoys.inside'), s.asset, t(`decoys.deed.${s.deed}`)) }}</span>
+          <span class="note">
+            {{ joinParts(s.inside && t('honeypots.internal'), s.asset, t(`honeypots.activity.${s.deed}`)) }}
+          </span>
         </span>
         <span class="second">×{{ formatCount(s.touches) }}</span>
       </p>

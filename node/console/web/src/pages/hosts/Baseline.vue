@@ -34,7 +34,7 @@ async function save(body: Schemas['FleetOwnChecks']) {
 }
 const columns = computed(() => [
   t('hosts.column.check'),
-  t('hosts.column.mend'),
+  t('hosts.column.remediation'),
   { label: t('hosts.column.clause'), width: '120px' },
   { label: t('hosts.column.severity'), width: '120px' },
   { label: t('hosts.column.failing'), width: '120px', number: true },
@@ -45,7 +45,7 @@ const columns = computed(() => [
   <div class="bar">
     <slot />
     <button v-if="data && hasRight('issue')" class="button small push" @click="draft = { ...data.own }">
-      {{ t('hosts.own_checks') }}
+      {{ t('hosts.custom_checks') }}
     </button>
   </div>
   <ErrorMessage :text="error" />
@@ -55,7 +55,7 @@ const columns = computed(() => [
       <p class="note mono">{{ c.id }}</p>
     </td>
     <td class="mono second">{{ c.mend }}</td>
-    <td class="second">{{ c.own ? t('hosts.own_checks') : c.clause }}</td>
+    <td class="second">{{ c.own ? t('hosts.custom_checks') : c.clause }}</td>
     <td><SeverityIcon :severity="severityLevel(c.severity)" show-label /></td>
     <td class="number">
       <RouterLink v-if="c.failing" :to="{ query: { fails: c.id } }">{{ formatCount(c.failing) }}</RouterLink>
@@ -64,8 +64,8 @@ const columns = computed(() => [
   </DataTable>
   <ConfirmDialog
     v-if="draft"
-    :title="t('hosts.own_checks')"
-    :consequences="[t('hosts.own_then')]"
+    :title="t('hosts.custom_checks')"
+    :consequences="[t('hosts.custom_checks_help')]"
     :confirm-label="t('hosts.save')"
     :error="actionError"
     @confirmed="save(draft)"

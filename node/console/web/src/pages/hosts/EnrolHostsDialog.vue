@@ -27,18 +27,18 @@ async function createOrSaveToken() {
 
 <template>
   <ConfirmDialog
-    :title="t('hosts.invite')"
-    :confirm-label="t(token ? 'hosts.save_token' : 'hosts.make_token')"
+    :title="t('hosts.add_hosts')"
+    :confirm-label="t(token ? 'hosts.save_token' : 'hosts.create_token')"
     :error="error"
     @confirmed="createOrSaveToken"
     @cancel="emit('close')"
   >
     <template v-if="token">
       <label class="labelled">
-        {{ t('hosts.token') }}
+        {{ t('hosts.token_help') }}
         <textarea class="mono" rows="5" readonly :value="token" />
       </label>
-      <p>{{ t('hosts.on_each') }}</p>
+      <p>{{ t('hosts.install_help') }}</p>
       <p class="mono">
         fengsui agent enrol token.txt
         <br />
@@ -55,7 +55,7 @@ async function createOrSaveToken() {
         <input v-model.trim="body.group" maxlength="64" />
       </label>
       <p v-for="i in openTokens" :key="i.id" class="spread note">
-        {{ i.group }} {{ t('hosts.token_open', { n: i.left, at: formatDateTime(i.until) }) }}
+        {{ i.group }} {{ t('hosts.token_remaining', { n: i.left, at: formatDateTime(i.until) }) }}
         <button type="button" class="button small" @click="revokeToken(i.id!)">{{ t('hosts.withdraw') }}</button>
       </p>
     </template>

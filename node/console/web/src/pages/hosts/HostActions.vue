@@ -49,11 +49,11 @@ async function performAction(what: keyof typeof calls) {
       :disabled="!mayIsolate"
       @click="pendingAction = 'isolate'"
     >
-      {{ t(host.isolation ? 'hosts.isolate_anew' : 'hosts.isolate') }}
+      {{ t(host.isolation ? 'hosts.isolate_again' : 'hosts.isolate') }}
     </button>
     <button class="button" @click="pendingAction = 'revoke'">{{ t('hosts.revoke') }}</button>
   </p>
-  <p v-if="!mayIsolate && !host.revoked" class="note">{{ t('hosts.not_allowed') }}</p>
+  <p v-if="!mayIsolate && !host.revoked" class="note">{{ t('hosts.isolation_not_allowed') }}</p>
   <ConfirmDialog
     v-if="pendingAction"
     :title="`${t(`hosts.${pendingAction}`)} ${host.name}`"

@@ -41,7 +41,7 @@ const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/hosts', { ...o
 })
 const host = useSelectedRow('host', () => data.value?.rows?.map((h) => h.name))
 const otherFindings = (h: Schemas['FleetRow']) =>
-  (['failed', 'changed'] as const).filter((k) => h[k]).map((k) => t(`hosts.has.${k}`, { n: h[k] }))
+  (['failed', 'changed'] as const).filter((k) => h[k]).map((k) => t(`hosts.finding_count.${k}`, { n: h[k] }))
 const columns = computed(() => [
   t('hosts.column.host'),
   { label: t('hosts.column.system'), width: '28%' },
@@ -56,7 +56,7 @@ const columns = computed(() => [
   <div class="bar">
     <slot />
     <button v-if="missingUpdate || failedCheck" class="button small" @click="missingUpdate = failedCheck = ''">
-      {{ failedCheck ? t('hosts.only_failing', { check: failedCheck }) : t('hosts.only_lacking') }}
+      {{ failedCheck ? t('hosts.only_failing', { check: failedCheck }) : t('hosts.only_missing_update') }}
       <X class="icon" aria-hidden="true" />
     </button>
     <input
@@ -95,8 +95,8 @@ const columns = computed(() => [
     </td>
     <td><ScoreTrend v-if="h.scored" :points="h.trend" small /></td>
     <td>
-      <b v-if="h.in_use" class="bad">{{ t('hosts.has.in_use', { n: h.in_use }) }}</b>
-      <span v-else-if="h.lacks">{{ t('hosts.has.lacks', { n: h.lacks }) }}</span>
+      <b v-if="h.in_use" class="bad">{{ t('hosts.finding_count.in_use', { n: h.in_use }) }}</b>
+      <span v-else-if="h.lacks">{{ t('hosts.finding_count.lacks', { n: h.lacks }) }}</span>
       <p class="note">{{ otherFindings(h).join(' · ') }}</p>
     </td>
     <td>
@@ -104,7 +104,7 @@ const columns = computed(() => [
       <p v-if="h.seen" class="note">{{ formatMinute(h.seen) }}</p>
     </td>
   </DataTable>
-  <EmptyState v-else-if="text || state || missingUpdate || failedCheck" :title="t('hosts.none_found')" />
+  <EmptyState v-else-if="text || state || missingUpdate || failedCheck" :title="t('hosts.no_match')" />
   <EmptyState v-else-if="data" :title="t('hosts.none')" :help="t('hosts.none_help')" />
   <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />
 </template>

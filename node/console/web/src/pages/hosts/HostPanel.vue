@@ -102,7 +102,7 @@ const acceptChanges = (counted: number) =>
   </ContentSection>
   <template v-if="host">
     <ContentSection v-if="host.scored" :title="`${t('hosts.column.score')} ${host.score}`">
-      <p class="note">{{ t('hosts.costs', { ...host.costs }) }}</p>
+      <p class="note">{{ t('hosts.score_breakdown', { ...host.costs }) }}</p>
       <ScoreTrend :points="host.trend" />
     </ContentSection>
     <ContentSection v-if="host.missing" class="missing" :title="t('hosts.missing')">
@@ -123,7 +123,9 @@ const acceptChanges = (counted: number) =>
     <ContentSection
       v-if="host.checks"
       :title="t('hosts.view.baseline')"
-      :note="t('hosts.checked', { passed: checksInState('passed').length, absent: checksInState('absent').length })"
+      :note="
+        t('hosts.check_summary', { passed: checksInState('passed').length, absent: checksInState('absent').length })
+      "
     >
       <div v-for="c in [...checksInState('failed'), ...checksInState('unreadable')]" :key="c.id" class="item">
         <SeverityIcon :severity="severityLevel(c.severity)" />
@@ -142,7 +144,7 @@ const acceptChanges = (counted: number) =>
       </template>
       <ErrorMessage :text="actionError" />
       <p v-if="host.agent.unwatched" class="warn">
-        {{ t('hosts.unwatched', { n: formatCount(host.agent.unwatched) }) }}
+        {{ t('hosts.unmonitored_files', { n: formatCount(host.agent.unwatched) }) }}
       </p>
       <details v-for="c in shownChanges" :key="c.path + c.at">
         <summary>
@@ -151,7 +153,7 @@ const acceptChanges = (counted: number) =>
             {{ formatMinute(c.at) }} ·
             {{ c.package ? t('hosts.by_package', { name: c.package }) : translateValue('hosts.change', c.what) }}
           </span>
-          <span v-if="acceptedChanges.includes(c)" class="note">{{ ' · ' + t('hosts.change_accepted') }}</span>
+          <span v-if="acceptedChanges.includes(c)" class="note">{{ ' · ' + t('hosts.change_acknowledged') }}</span>
         </summary>
         <p class="note mono">{{ c.before }} → {{ c.after }}</p>
       </details>
@@ -186,11 +188,11 @@ const acceptChanges = (counted: number) =>
         </RouterLink>
       </template>
       <dl>
-        <dt>{{ t('hosts.allows') }}</dt>
+        <dt>{{ t('hosts.owner_allows') }}</dt>
         <dd>{{ host.agent.allows?.map((a) => translateValue('hosts.kind', a)).join(' · ') ?? '–' }}</dd>
-        <dt>{{ t('hosts.hears') }}</dt>
-        <dd>{{ translateValue('hosts.way', host.agent.hears || 'off') }}</dd>
-        <dt>{{ t('hosts.from') }}</dt>
+        <dt>{{ t('hosts.process_monitoring') }}</dt>
+        <dd>{{ translateValue('hosts.monitoring_method', host.agent.hears || 'off') }}</dd>
+        <dt>{{ t('hosts.source_address') }}</dt>
         <dd>{{ host.from }}</dd>
         <dt>{{ t('hosts.key_until') }}</dt>
         <dd>{{ formatDateTime(host.key_until) }}</dd>

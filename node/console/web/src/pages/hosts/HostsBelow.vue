@@ -25,7 +25,7 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <ContentSection class="below" :title="t('hosts.below')" :note="t('hosts.below_note')">
+  <ContentSection class="below" :title="t('hosts.child_sites')" :note="t('hosts.child_sites_note')">
     <DataTable v-slot="{ row: f }" :columns :rows row-key="site">
       <td>{{ nameOf(f.site) }}</td>
       <td :class="scoreTone(f.score)">{{ f.score }}</td>

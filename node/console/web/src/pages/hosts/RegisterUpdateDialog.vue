@@ -45,16 +45,16 @@ const register = () =>
 
 <template>
   <ConfirmDialog
-    :title="t('hosts.announce')"
-    :consequences="[t('hosts.announce_then')]"
-    :confirm-label="t('hosts.announce')"
+    :title="t('hosts.publish')"
+    :consequences="[t('hosts.publish_help')]"
+    :confirm-label="t('hosts.publish')"
     :error="error"
     :ready="!busy"
     @confirmed="register"
     @cancel="emit('close')"
   >
     <p class="inline">
-      <FilePicker @picked="fillFormFromFile">{{ t('hosts.pick') }}</FilePicker>
+      <FilePicker @picked="fillFormFromFile">{{ t('hosts.choose_file') }}</FilePicker>
       <span class="note">{{ file?.name ?? t('hosts.no_file') }}</span>
     </p>
     <div class="two">
@@ -75,7 +75,7 @@ const register = () =>
         <input v-model.trim="form.name" required />
       </label>
       <label class="labelled">
-        {{ t('hosts.field.to') }}
+        {{ t('hosts.field.version') }}
         <input v-model.trim="form.to" required />
       </label>
       <label class="labelled">

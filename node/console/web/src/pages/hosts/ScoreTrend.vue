@@ -37,7 +37,7 @@ const stepPath = computed(() => {
       viewBox="0 0 100 100"
       preserveAspectRatio="none"
       role="img"
-      :aria-label="t('hosts.went', { from: points[0].score, to: points.at(-1)?.score })"
+      :aria-label="t('hosts.score_change', { from: points[0].score, to: points.at(-1)?.score })"
     >
       <path class="area" :d="`${stepPath}V100H0Z`" />
       <path v-if="!small" class="rule" d="M0 0H100M0 40H100" />

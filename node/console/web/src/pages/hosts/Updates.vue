@@ -50,7 +50,7 @@ async function performAction(action: keyof typeof calls, update: Update) {
   <div class="bar">
     <slot />
     <button v-if="hasRight('issue')" class="button small push" @click="registering = true">
-      {{ t('hosts.announce') }}
+      {{ t('hosts.publish') }}
     </button>
   </div>
   <ErrorMessage :text="error || (pendingAction ? '' : actionError)" />
@@ -75,7 +75,7 @@ async function performAction(action: keyof typeof calls, update: Update) {
         <td>
           <span :class="{ bad: u.state === 'halted' }">{{ t(`hosts.stage.${u.state}`) }}</span>
           <p v-if="u.first" class="note">
-            {{ u.why || t('hosts.went_first', { hosts: Object.keys(u.first).join(', ') }) }}
+            {{ u.why || t('hosts.canary_list', { hosts: Object.keys(u.first).join(', ') }) }}
           </p>
           <p v-else-if="!u.file" class="note">{{ t('hosts.no_file') }}</p>
         </td>
@@ -104,12 +104,12 @@ async function performAction(action: keyof typeof calls, update: Update) {
       </tr>
     </tbody>
   </table>
-  <EmptyState v-else-if="data" :title="t('hosts.no_updates')" :help="t('hosts.announce_then')" />
+  <EmptyState v-else-if="data" :title="t('hosts.no_updates')" :help="t('hosts.publish_help')" />
   <RegisterUpdateDialog v-if="registering" @created="reload" @close="registering = false" />
   <ConfirmDialog
     v-if="pendingAction"
     :title="`${t(`hosts.${pendingAction.action}`)} ${pendingAction.update.name} ${pendingAction.update.to}`"
-    :consequences="[t(`hosts.${pendingAction.action}_then`), t('hosts.stays')]"
+    :consequences="[t(`hosts.${pendingAction.action}_then`), t('hosts.no_rollback')]"
     :confirm-label="t(`hosts.${pendingAction.action}`)"
     :error="actionError"
     @confirmed="performAction(pendingAction.action, pendingAction.update)"
@@ -121,7 +121,7 @@ async function performAction(action: keyof typeof calls, update: Update) {
         <input v-model="form.firstHosts" />
       </label>
       <label class="labelled">
-        {{ t('hosts.soak') }}
+        {{ t('hosts.observation_minutes') }}
         <input v-model.number="form.soakMinutes" type="number" min="0" max="10080" required />
       </label>
     </template>

@@ -21,8 +21,8 @@ const fields = computed((): Field[] => [
   {
     name: 'tlp',
     options: [
-      { value: 'tlp:red', label: t('intel.light.red') },
-      { value: 'tlp:amber+strict', label: t('intel.light.strict') },
+      { value: 'tlp:red', label: t('intel.tlp.red') },
+      { value: 'tlp:amber+strict', label: t('intel.tlp.strict') },
     ],
   },
   { name: 'description', wide: true },
@@ -43,7 +43,7 @@ async function save(draft: Draft) {
   <EditDialog
     :title="t('intel.add_title')"
     :help="t('intel.add_help')"
-    :confirm-label="t('intel.add_verb')"
+    :confirm-label="t('intel.add_confirm')"
     label-group="intel.field"
     :value="blank"
     :fields

@@ -46,7 +46,7 @@ const sitesWithLaterSighting = computed(() =>
   <ContentSection :title="t('intel.block.title')" :note="t('intel.block.note', block)">
     <template v-if="data" #end>
       <RouterLink :to="{ path: `/policies/blocklist/${block.list}`, query: params.query }">
-        {{ t('intel.block.open') }}
+        {{ t('intel.block.view_list') }}
       </RouterLink>
     </template>
     <p v-if="siteStates.length" class="inline">
@@ -55,15 +55,15 @@ const sitesWithLaterSighting = computed(() =>
     </p>
     <ul class="facts">
       <li v-if="sitesWithoutBlock.length">
-        <span class="second">{{ t('intel.block.lacking') }}</span>
+        <span class="second">{{ t('intel.block.not_applied') }}</span>
         <span class="bad">{{ formatNames(sitesWithoutBlock) }}</span>
       </li>
       <li>
         <span class="second">{{ t('intel.block.since') }}</span>
         {{
           sitesWithLaterSighting.length
-            ? t('intel.block.still', { sites: formatNames(sitesWithLaterSighting) })
-            : t('intel.block.quiet')
+            ? t('intel.block.still_seen', { sites: formatNames(sitesWithLaterSighting) })
+            : t('intel.block.no_hits')
         }}
       </li>
     </ul>

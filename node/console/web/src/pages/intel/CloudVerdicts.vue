@@ -20,7 +20,7 @@ const ask = async () => (answers.value = await unwrap(client.POST('/api/v1/intel
   <ContentSection v-if="hasRight('triage')" :title="t('intel.cloud.title')" :note="t('intel.cloud.note')">
     <template #end>
       <button class="link" :disabled="busy" @click="run(ask)">
-        {{ t(busy ? 'intel.cloud.asking' : 'intel.cloud.ask') }}
+        {{ t(busy ? 'intel.cloud.looking_up' : 'intel.cloud.look_up') }}
       </button>
     </template>
     <ErrorMessage :text="error" />
@@ -34,7 +34,7 @@ const ask = async () => (answers.value = await unwrap(client.POST('/api/v1/intel
         </span>
       </li>
       <li v-for="f in a.facts" :key="f.topic">
-        <span class="second">{{ t(`intel.topic.${f.topic}`) }}</span>
+        <span class="second">{{ t(`intel.cloud_fact.${f.topic}`) }}</span>
         {{ f.values.join(', ') }}
       </li>
     </ul>

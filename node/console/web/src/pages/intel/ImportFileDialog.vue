@@ -58,10 +58,10 @@ async function store(request: Request) {
           <input v-model.trim.lazy="options.source" name="source" required />
         </label>
         <label class="labelled">
-          {{ t('intel.as.label') }}
+          {{ t('intel.file_type.label') }}
           <select v-model="options.as" @change="preview.columns = {}">
             <option v-for="as in ['', 'warninglist', 'sample']" :key="as" :value="as">
-              {{ t(`intel.as.${as || 'feed'}`) }}
+              {{ t(`intel.file_type.${as || 'feed'}`) }}
             </option>
           </select>
         </label>

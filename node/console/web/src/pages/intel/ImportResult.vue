@@ -25,19 +25,19 @@ function translateReason(why: string): string {
 </script>
 
 <template>
-  <ErrorMessage v-if="update.refusal" :text="t('imports.refusal', { why: translateServerText(update.refusal) })" />
+  <ErrorMessage v-if="update.refusal" :text="t('imports.rejected', { why: translateServerText(update.refusal) })" />
   <p v-else class="outcome">
     {{ update.format === 'warninglist' ? t('intel.list_read') : t('intel.outcome', update) }}
   </p>
   <p v-if="update.incomplete" class="warn">{{ t('intel.incomplete') }}</p>
   <details v-if="update.faults?.length">
-    <summary>{{ t('intel.rows', { rows: 0, skipped: 0, ...update }) }}</summary>
-    <ImportRemarks v-slot="{ row: f }" :rows="update.faults" :total="update.skipped" :label="t('intel.losses')">
+    <summary>{{ t('intel.rows_read', { rows: 0, skipped: 0, ...update }) }}</summary>
+    <ImportRemarks v-slot="{ row: f }" :rows="update.faults" :total="update.skipped" :label="t('intel.not_imported')">
       <span class="second">{{ translateServerText(f.place) }}</span>
       {{ f.value }}: {{ translateReason(f.text) }}
     </ImportRemarks>
   </details>
-  <ul v-if="update.losses" tabindex="0" :aria-label="t('intel.losses')">
+  <ul v-if="update.losses" tabindex="0" :aria-label="t('intel.not_imported')">
     <li v-for="(l, i) in update.losses" :key="i">
       <span class="number">{{ formatCount(l.count) }}</span>
       <span>

@@ -131,7 +131,7 @@ async function withdraw() {
       <p class="second verdict">
         <b v-if="firstSeen" class="bad">
           {{
-            t(daysSinceFirstSeen > 0 ? 'intel.first_days' : 'intel.first_at', {
+            t(daysSinceFirstSeen > 0 ? 'intel.first_seen_days' : 'intel.first_seen_at', {
               n: daysSinceFirstSeen,
               at: formatMinute(firstSeen),
               sites: formatNames(indicator.sightings!.map((s) => nameOf(s.site!))),
@@ -139,7 +139,7 @@ async function withdraw() {
           }}
         </b>
         <template v-else>{{ t('intel.unseen') }}</template>
-        {{ t(`intel.means.${indicator.state}`, { why: indicator.why }) }}
+        {{ t(`intel.state_help.${indicator.state}`, { why: indicator.why }) }}
         <template v-if="indicator.alert_only">{{ t('sharing.alert_only') }}</template>
       </p>
       <p class="inline wrap">
@@ -171,13 +171,13 @@ async function withdraw() {
         <b class="title">{{ indicator.confidence ?? 0 }}</b>
         <span class="note grow">
           {{ t(`intel.grade.${indicator.grade}`) }}{{ t('intel.comma')
-          }}{{ t(indicator.disputed ? 'intel.view.disputed' : 'intel.weighed') }}
+          }}{{ t(indicator.disputed ? 'intel.view.disputed' : 'intel.weighted') }}
         </span>
         <button class="link" :aria-expanded="showWeights" @click="showWeights = !showWeights">
-          {{ t('intel.how') }}
+          {{ t('intel.calculation') }}
         </button>
       </div>
-      <p v-if="showWeights" class="second">{{ t('intel.how_text') }}</p>
+      <p v-if="showWeights" class="second">{{ t('intel.calculation_help') }}</p>
       <div v-for="v in indicator.voices" :key="v.site + v.source" class="voice">
         <div>
           {{ sourceName(v.site, v.source) }}
@@ -202,7 +202,11 @@ async function withdraw() {
       :block
       :seen="indicator.sightings"
     />
-    <ContentSection v-if="groups?.length" :title="t('intel.alerts')" :note="t('assets.day', { n: groups.length })">
+    <ContentSection
+      v-if="groups?.length"
+      :title="t('intel.alerts')"
+      :note="t('assets.groups_24h', { n: groups.length })"
+    >
       <template #end>
         <RouterLink :to="{ path: '/alerts', query: { q: value.slice(0, 200) } }">{{ t('intel.view.all') }}</RouterLink>
       </template>
@@ -213,7 +217,7 @@ async function withdraw() {
         <span class="second">{{ nameOf(g.origin) }} ×{{ formatCount(g.count) }}</span>
       </RouterLink>
     </ContentSection>
-    <ContentSection :title="t('intel.about')">
+    <ContentSection :title="t('intel.background')">
       <ul class="facts">
         <li>
           <span class="second">{{ t('intel.field.type') }}</span>
@@ -228,7 +232,7 @@ async function withdraw() {
           {{ formatExpiry(indicator) }}
         </li>
         <li v-if="indicator.kin" class="wide">
-          <span class="second">{{ t('intel.kin') }}</span>
+          <span class="second">{{ t('intel.related') }}</span>
           <span class="inline wrap">
             <RouterLink v-for="other in indicator.kin" :key="other" :to="indicatorLink(other)">
               {{ indicatorValue(other) }}

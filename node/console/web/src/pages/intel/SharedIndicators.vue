@@ -21,23 +21,24 @@ const { data, error, reload } = useLoad(
 )
 const note = computed(
   () =>
-    data.value && t(data.value.parent ? 'sharing.total' : 'sharing.no_parent', { n: formatCount(data.value.total) }),
+    data.value &&
+    t(data.value.parent ? 'sharing.total' : 'sharing.total_no_parent', { n: formatCount(data.value.total) }),
 )
 const withdraw = (key: string) =>
   run(() => unwrap(client.POST('/api/v1/intel/shared', { body: { key, withdraw: true } })).then(reload))
 </script>
 
 <template>
-  <ContentSection :title="t('sharing.ours')" :note>
+  <ContentSection :title="t('sharing.shared_by_this_site')" :note>
     <input
       v-if="q || (data?.total ?? 0) > 20"
       v-model.lazy.trim="q"
       type="search"
-      :aria-label="t('sharing.find_ours')"
-      :placeholder="t('sharing.find_ours')"
+      :aria-label="t('sharing.search_shared')"
+      :placeholder="t('sharing.search_shared')"
     />
     <ErrorMessage :text="error || actionError" />
-    <p v-if="data?.left_out" class="warn">{{ t('sharing.left_out', { n: data.left_out }) }}</p>
+    <p v-if="data?.left_out" class="warn">{{ t('sharing.not_shared', { n: data.left_out }) }}</p>
     <p v-for="r in data?.rows" :key="r.key" class="spread">
       <span class="clip" :title="r.value">{{ r.value }} · {{ t(`sharing.basis.${r.evidence.basis}`) }}</span>
       <button v-if="hasRight('triage')" class="link" :disabled="busy" @click="withdraw(r.key)">

@@ -44,13 +44,17 @@ const columns = computed(() => [
   t('intel.site'),
   t('intel.first_seen'),
   t('intel.last_seen'),
-  { label: t('intel.stored'), number: true },
+  { label: t('intel.past_matches'), number: true },
   { label: t('intel.hits'), number: true },
 ])
 </script>
 
 <template>
-  <ContentSection class="trail" :title="t('intel.trail')" :note="sightings.length ? t('intel.trail_note', totals) : ''">
+  <ContentSection
+    class="trail"
+    :title="t('intel.sightings')"
+    :note="sightings.length ? t('intel.sightings_note', totals) : ''"
+  >
     <template v-if="sightings.length" #end>
       <button class="link" :aria-pressed="asTable" @click="asTable = !asTable">{{ t('intel.as_table') }}</button>
     </template>
@@ -68,7 +72,7 @@ const columns = computed(() => [
         <span class="note">{{ formatMinute(s.at) }}</span>
       </li>
     </ol>
-    <p v-if="!indicator.search" class="note">{{ t('intel.unhuntable') }}</p>
+    <p v-if="!indicator.search" class="note">{{ t('intel.not_searchable') }}</p>
     <p v-else-if="unsearched.length" class="note warn">
       {{ t('intel.unsearched', { sites: formatNames(unsearched) }) }}
     </p>

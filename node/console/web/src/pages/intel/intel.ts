@@ -36,7 +36,7 @@ export const shareIndicator = (body: Schemas['IntelShare']) => unwrap(client.POS
 export function sourceName(site: string, name: string): string {
   if (name === '@adopted' || name === '@unconfirmed')
     return t(`sharing.source.${name.slice(1)}`, { site: nameOf(site) })
-  return name === 'hand' ? t('intel.by_hand', { site: nameOf(site) }) : name
+  return name === 'hand' ? t('intel.entered_manually', { site: nameOf(site) }) : name
 }
 
 export function formatIndicatorKind({ kind = '' }: Pick<IntelEntry, 'kind'>): string {

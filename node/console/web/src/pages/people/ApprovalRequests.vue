@@ -37,7 +37,7 @@ const recentCount = 8
 const listedRequests = computed(() => all.value.filter((r, i) => i < recentCount || actionable.value.includes(r)))
 const heading = computed(() => {
   const showsOwnRequest = shownRequest.value && isOwnRequest(shownRequest.value)
-  return t(mayApprove() && !showsOwnRequest ? 'requests.for_you' : 'requests.for_another')
+  return t(mayApprove() && !showsOwnRequest ? 'requests.awaiting_you' : 'requests.needs_approval')
 })
 
 async function showChangedRequest(number: number) {
@@ -62,14 +62,14 @@ async function showChangedRequest(number: number) {
   <slot />
   <section v-if="listedRequests.length" class="block">
     <header class="head">
-      <h2 class="region">{{ t('requests.lately') }}</h2>
+      <h2 class="region">{{ t('requests.recent') }}</h2>
       <span class="note end">{{ t('requests.count', { n: all.length }) }}</span>
     </header>
     <ul>
       <li v-for="r in listedRequests" :key="r.number">
         <button class="head" @click="selectedNumber = String(r.number)">
           <span class="note">{{ formatTime(r.asked.at) }}</span>
-          <span class="clip">{{ r.asked.name }} {{ translateValue('call', r.operation) }}</span>
+          <span class="clip">{{ r.asked.name }} {{ translateValue('operation', r.operation) }}</span>
           <span class="note end" :class="{ bad: r.state === 'declined' || r.state === 'failed' }">
             {{ t(`requests.state.${r.state}`) }}
           </span>

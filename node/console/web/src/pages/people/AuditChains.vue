@@ -35,8 +35,8 @@ const newestEntryNumbers = computed(() =>
 const disputedSiteNames = computed(() => below.filter((c) => c.disputed).map((c) => c.name))
 const verdict = computed(() => {
   const p = proof.value
-  if (!p) return t('audit.checking')
-  const intactKey = p.given_up ? 'audit.gaps' : 'audit.holds'
+  if (!p) return t('audit.verifying')
+  const intactKey = p.given_up ? 'audit.intact_with_gaps' : 'audit.holds'
   return t(p.holds ? intactKey : 'audit.broken', {
     n: formatCount(p.lines),
     gone: formatCount(p.given_up),
@@ -46,8 +46,8 @@ const verdict = computed(() => {
 const receiptNote = computed(() => {
   const unanchoredCount = own.written - anchoredCount.value
   const values = { n: formatCount(unanchoredCount) }
-  if (own.top) return t('audit.top', values)
-  return t(unanchoredCount > 0 ? 'audit.unsigned' : 'audit.signed', values)
+  if (own.top) return t('audit.no_parent', values)
+  return t(unanchoredCount > 0 ? 'audit.partly_acknowledged' : 'audit.all_acknowledged', values)
 })
 </script>
 
@@ -56,7 +56,7 @@ const receiptNote = computed(() => {
     <header class="head">
       <h2 class="region">{{ t('audit.chain') }}</h2>
       <button class="link end" :disabled="busy" @click="reload">
-        {{ t(busy ? 'audit.checking' : 'audit.verify') }}
+        {{ t(busy ? 'audit.verifying' : 'audit.verify') }}
       </button>
     </header>
     <ErrorMessage v-if="error" :text="error" />
@@ -71,14 +71,14 @@ const receiptNote = computed(() => {
         <span class="note">{{ own.name }}</span>
       </dd>
       <template v-if="proof?.holds">
-        <dt>{{ t('audit.checked') }}</dt>
+        <dt>{{ t('audit.verified') }}</dt>
         <dd>
           <b>{{ formatCount(proof.lines) }}</b>
           <span class="note">{{ formatTime(proof.at) }} · SM3</span>
         </dd>
       </template>
       <template v-if="own.receipt">
-        <dt>{{ t('audit.receipt') }}</dt>
+        <dt>{{ t('audit.acknowledged') }}</dt>
         <dd>
           <b>{{ formatCount(own.receipt.through) }}</b>
           <span class="note">{{ formatTime(own.receipt.at) }} · {{ own.receipt.by }} SM2</span>
@@ -91,8 +91,10 @@ const receiptNote = computed(() => {
   </section>
   <section v-if="below.length" class="block">
     <header class="head">
-      <h2 class="region">{{ t('audit.below') }}</h2>
-      <span class="note end">{{ t('audit.lines', { n: formatCount(below.reduce((n, c) => n + c.written, 0)) }) }}</span>
+      <h2 class="region">{{ t('audit.child_chains') }}</h2>
+      <span class="note end">
+        {{ t('audit.received_count', { n: formatCount(below.reduce((n, c) => n + c.written, 0)) }) }}
+      </span>
     </header>
     <p class="roll">
       <i
@@ -104,7 +106,7 @@ const receiptNote = computed(() => {
       <b v-if="disputedSiteNames.length" class="bad">
         {{ t('audit.disputed', { names: formatNames(disputedSiteNames) }) }}
       </b>
-      <span v-else>{{ t('audit.agree', { n: below.length }) }}</span>
+      <span v-else>{{ t('audit.child_chains_valid', { n: below.length }) }}</span>
     </p>
   </section>
 </template>

@@ -16,7 +16,7 @@ const span = ref<'day' | 'month' | 'other'>('day')
 /** 'fsx' is a proof file, which can be verified offline. */
 const format = ref<'csv' | 'fsx'>('csv')
 const spans = computed(() =>
-  (['day', 'month', 'other'] as const).map((value) => ({ value, label: t(`audit.span.${value}`) })),
+  (['day', 'month', 'other'] as const).map((value) => ({ value, label: t(`audit.export_range.${value}`) })),
 )
 const formats = computed(() => (['csv', 'fsx'] as const).map((value) => ({ value, label: t(`audit.format.${value}`) })))
 const form = reactive({ open: false, first: '', last: '', why: '' })
@@ -54,14 +54,14 @@ const save = () =>
     <p class="note">{{ t('audit.export_help') }}</p>
     <ConfirmDialog
       v-if="form.open"
-      :title="t('call.export-audit')"
+      :title="t('operation.export-audit')"
       :confirm-label="t(busy ? 'word.loading' : 'audit.export')"
       :error="error"
       @confirmed="save"
       @cancel="form.open = false"
     >
       <label class="labelled">
-        {{ t('users.why') }}
+        {{ t('users.reason') }}
         <input v-model="form.why" maxlength="160" required />
       </label>
       <div class="two">
@@ -70,7 +70,7 @@ const save = () =>
           <input v-model="form.first" type="date" required />
         </label>
         <label v-if="format === 'csv'" class="labelled">
-          {{ t('audit.last') }}
+          {{ t('audit.end_date') }}
           <input v-model="form.last" type="date" :min="form.first" required />
         </label>
       </div>

@@ -68,12 +68,18 @@ async function bind() {
   <div class="bind">
     <FactorTabs v-model="factorType" @update:model-value="error = ''" />
     <div v-if="factorType === 'code' && offer" class="scan">
-      <svg :viewBox="`-3 -3 ${qrCode.size + 6} ${qrCode.size + 6}`" role="img" :aria-label="t('welcome.square')">
+      <svg :viewBox="`-3 -3 ${qrCode.size + 6} ${qrCode.size + 6}`" role="img" :aria-label="t('welcome.qr_code')">
         <path :d="qrCode.path" />
       </svg>
       <div>
         <p>{{ t('welcome.help.code') }}</p>
-        <CodeInput v-model="code" class="small" :label="t('login.second.code')" :invalid="!!error" @complete="bind" />
+        <CodeInput
+          v-model="code"
+          class="small"
+          :label="t('login.second_step.code')"
+          :invalid="!!error"
+          @complete="bind"
+        />
         <code v-if="showSecret" class="secret">{{ offer.secret }}</code>
         <button v-else type="button" class="link" @click="showSecret = true">{{ t('welcome.cannot_scan') }}</button>
         <label class="inline note">
@@ -82,12 +88,14 @@ async function bind() {
         </label>
       </div>
     </div>
-    <p v-else-if="factorType === 'passkey' && !passkeysSupported" class="second">{{ t('login.no_passkeys') }}</p>
+    <p v-else-if="factorType === 'passkey' && !passkeysSupported" class="second">
+      {{ t('login.passkeys_need_host_name') }}
+    </p>
     <template v-else-if="factorType !== 'code'">
       <p>{{ t(`welcome.help.${factorType}`) }}</p>
       <p>
         <button type="button" class="button main" :disabled="busy" @click="bind">
-          {{ t(`welcome.bind.${factorType}`) }}
+          {{ t(`welcome.register.${factorType}`) }}
         </button>
       </p>
     </template>

@@ -11,7 +11,7 @@ const icons = { code: Smartphone, certificate: KeyRound, passkey: Fingerprint }
 </script>
 
 <template>
-  <div class="ways" role="group" :aria-label="t('users.factor')">
+  <div class="ways" role="group" :aria-label="t('users.two_factor')">
     <button
       v-for="(icon, name) in icons"
       :key="name"
@@ -21,7 +21,7 @@ const icons = { code: Smartphone, certificate: KeyRound, passkey: Fingerprint }
       @click="way = name"
     >
       <component :is="icon" class="icon" aria-hidden="true" />
-      {{ t(`login.way.${name}`) }}
+      {{ t(`login.method.${name}`) }}
     </button>
   </div>
 </template>

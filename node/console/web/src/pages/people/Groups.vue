@@ -64,7 +64,7 @@ const remove = () =>
     <td class="second">{{ [g.external, ...(g.networks ?? [])].join(' ') }}</td>
     <td class="number">
       <span v-if="hasRight('users')" class="inline">
-        <button class="button small" @click="edit(g)">{{ t('users.change') }}</button>
+        <button class="button small" @click="edit(g)">{{ t('users.edit') }}</button>
         <button class="button small" @click="nameToRemove = g.name">{{ t('groups.remove') }}…</button>
       </span>
     </td>
@@ -99,8 +99,8 @@ const remove = () =>
   </ConfirmDialog>
   <ConfirmDialog
     v-if="nameToRemove"
-    :title="t('groups.remove_ask', { name: nameToRemove })"
-    :consequences="[t('groups.remove_then', { n: members(nameToRemove).length })]"
+    :title="t('groups.remove_title', { name: nameToRemove })"
+    :consequences="[t('groups.remove_text', { n: members(nameToRemove).length })]"
     :confirm-label="t('groups.remove')"
     :error="error"
     danger

@@ -25,7 +25,9 @@ const form = ref<Rules>()
 const { data: directories } = useLoad((o) => unwrap(client.GET('/api/v1/directories', o)))
 /** The sources of user accounts: the site's own, and any LDAP or OIDC provider. */
 const accountSources = computed(() =>
-  [t('directories.own'), directories.value?.ldap?.url ?? '', directories.value?.oidc?.title ?? ''].filter(Boolean),
+  [t('account_sources.this_site'), directories.value?.ldap?.url ?? '', directories.value?.oidc?.title ?? ''].filter(
+    Boolean,
+  ),
 )
 
 function close() {
@@ -46,17 +48,19 @@ const save = () =>
     <header class="head">
       <h2 class="region">{{ t('users.rules') }}</h2>
       <button v-if="hasRight('roles')" class="link end" @click="form = { ...list.rules }">
-        {{ t('users.change') }}
+        {{ t('users.edit') }}
       </button>
     </header>
     <dl class="facts">
       <template v-for="rule in ['password', 'failures', 'idle', 'unused']" :key="rule">
         <dt>{{ t(`users.rule.${rule}`, list.rules) }}</dt>
-        <dd>{{ t(`users.ruled.${rule}`, list.rules) }}</dd>
+        <dd>{{ t(`users.rule_effect.${rule}`, list.rules) }}</dd>
       </template>
-      <dt>{{ t('users.bound.second') }}</dt>
-      <dd>{{ formatList(list.rules.second.map((m) => translateValue('users.matter', m))) || t('word.none') }}</dd>
-      <dt>{{ t('directories.title') }}</dt>
+      <dt>{{ t('users.rule_field.second') }}</dt>
+      <dd>
+        {{ formatList(list.rules.second.map((m) => translateValue('users.approval_category', m))) || t('word.none') }}
+      </dd>
+      <dt>{{ t('account_sources.title') }}</dt>
       <dd>
         {{ formatList(accountSources) }}
       </dd>
@@ -69,11 +73,11 @@ const save = () =>
       @confirmed="save"
       @cancel="close"
     >
-      <p class="note">{{ t('users.floors') }}</p>
+      <p class="note">{{ t('users.limits_help') }}</p>
       <div class="two">
         <label v-for="b in list.bounds" :key="b.name" class="labelled">
           <span class="spread">
-            {{ t(`users.bound.${b.name}`) }}
+            {{ t(`users.rule_field.${b.name}`) }}
             <span class="note">{{ b.least }}–{{ b.most }}</span>
           </span>
           <input v-model.number="form[b.name as keyof Rules]" type="number" :min="b.least" :max="b.most" required />
@@ -81,11 +85,11 @@ const save = () =>
       </div>
       <CheckboxGroup
         v-model="form.second"
-        :title="t('users.bound.second')"
+        :title="t('users.rule_field.second')"
         :values="list.matters"
-        label-group="users.matter"
+        label-group="users.approval_category"
       />
-      <p v-if="form.second.length" class="note">{{ t('users.second_help') }}</p>
+      <p v-if="form.second.length" class="note">{{ t('users.approval_help') }}</p>
     </ConfirmDialog>
   </section>
 </template>

@@ -14,7 +14,7 @@ const typed = reactive({ old: '', fresh: '', again: '' })
 
 async function save() {
   if (typed.fresh !== typed.again) {
-    error.value = t('welcome.differs')
+    error.value = t('welcome.mismatch')
     return
   }
   await run(async () => {

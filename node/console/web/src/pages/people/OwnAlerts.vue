@@ -43,9 +43,9 @@ const emptyText = computed(() => {
   <p v-else-if="own && !own.partial" class="nothing">{{ emptyText }}</p>
   <p v-if="own && (own.next || pageNumber > 1)" class="pages inline second">
     <button class="button small" :disabled="busy || pageNumber === 1" @click="showPreviousPage">
-      {{ t('office.previous') }}
+      {{ t('editing.previous') }}
     </button>
-    <button class="button small" :disabled="busy || !own.next" @click="showNextPage">{{ t('office.next') }}</button>
+    <button class="button small" :disabled="busy || !own.next" @click="showNextPage">{{ t('editing.next') }}</button>
     {{ t('me.alerts_page', { page: pageNumber, n: formatCount(own.total) }) }}
   </p>
 </template>

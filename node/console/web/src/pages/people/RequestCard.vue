@@ -81,7 +81,7 @@ function executionStep(): Step {
   return {
     step: 'effect',
     mark: markByState[state],
-    who: requesterRepeats ? asked.name : t('requests.itself'),
+    who: requesterRepeats ? asked.name : t('requests.automatic'),
     roles: '',
     when: state === 'waiting' ? '' : t(`requests.state.${state}`),
   }
@@ -96,13 +96,13 @@ const steps = computed((): Step[] => [
 <template>
   <div>
     <h3 class="lead">
-      {{ t('requests.wants', { who: request.asked.name, what: translateValue('call', request.operation) }) }}
+      {{ t('requests.summary', { who: request.asked.name, what: translateValue('operation', request.operation) }) }}
     </h3>
-    <p class="second">{{ request.why ? t('requests.why', { why: request.why }) : t('requests.no_why') }}</p>
+    <p class="second">{{ request.why ? t('requests.why', { why: request.why }) : t('requests.no_reason') }}</p>
   </div>
-  <div v-if="call" class="well" tabindex="0" role="group" :aria-label="t('requests.then')">
+  <div v-if="call" class="well" tabindex="0" role="group" :aria-label="t('requests.action_preview')">
     <p class="spread">
-      <b>{{ t('requests.then') }}</b>
+      <b>{{ t('requests.action_preview') }}</b>
       <code class="note target">{{ call.method }} {{ call.target.replace('/api/v1', '') }}</code>
     </p>
     <p v-if="!hasCompleteBody(call)" class="warn target">
@@ -124,9 +124,9 @@ const steps = computed((): Step[] => [
       {{ t('requests.explain') }}…
     </button>
     <button v-else-if="call && hasCompleteBody(call)" class="button main" :disabled="busy" @click="carryOut">
-      {{ t('requests.carry_out') }}
+      {{ t('requests.run_now') }}
     </button>
-    <span v-else class="second">{{ t('requests.again') }}</span>
+    <span v-else class="second">{{ t('requests.resubmit_help') }}</span>
     <button class="button" :disabled="busy" @click="sendDecision('withdraw')">{{ t('requests.withdraw') }}</button>
   </p>
   <p v-else-if="call && request.state === 'waiting' && hasRight('roles')" class="acts">
@@ -136,7 +136,7 @@ const steps = computed((): Step[] => [
     </button>
     <button class="button" @click="openDialog = 'decline'">{{ t('requests.decline') }}…</button>
   </p>
-  <OneTimeSecret v-if="secret" :title="t('requests.secret')" :lines="[secret]" />
+  <OneTimeSecret v-if="secret" :title="t('requests.secret_help')" :lines="[secret]" />
   <ErrorMessage :text="openDialog ? '' : error || (request.remark ?? '')" />
   <ol>
     <li v-for="s in steps" :key="s.step" class="head">
@@ -159,7 +159,7 @@ const steps = computed((): Step[] => [
     @cancel="openDialog = undefined"
   >
     <label class="labelled">
-      {{ t('users.why') }}
+      {{ t('users.reason') }}
       <input v-model="reason" maxlength="500" required />
     </label>
   </ConfirmDialog>

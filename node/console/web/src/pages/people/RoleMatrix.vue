@@ -38,15 +38,15 @@ function accessOf(right: string, heldRights: string[]) {
 
 <template>
   <header class="head">
-    <h2 class="region">{{ t('users.may') }}</h2>
-    <span class="note clip">{{ t('users.three') }}</span>
+    <h2 class="region">{{ t('users.role_permissions') }}</h2>
+    <span class="note clip">{{ t('users.separated_roles_note') }}</span>
     <span class="note inline end">
       <i class="is-may"><Check aria-hidden="true" /></i>
-      {{ t('users.cell.may') }}
+      {{ t('users.access.may') }}
     </span>
     <span class="note inline">
-      <i class="is-two">{{ t('users.cell.two') }}</i>
-      {{ t('users.takes_two') }}
+      <i class="is-two">{{ t('users.access.two') }}</i>
+      {{ t('users.needs_approval') }}
     </span>
   </header>
   <table class="matrix">
@@ -63,10 +63,10 @@ function accessOf(right: string, heldRights: string[]) {
       <tr v-for="right in rows" :key="right">
         <th scope="row">{{ translateValue('users.right', right) }}</th>
         <td v-for="{ role, rights } in roles" :key="role" :class="{ tint: exclusiveRoles.includes(role) }">
-          <i v-if="accessOf(right, rights) === 'may'" class="is-may" role="img" :aria-label="t('users.cell.may')">
+          <i v-if="accessOf(right, rights) === 'may'" class="is-may" role="img" :aria-label="t('users.access.may')">
             <Check aria-hidden="true" />
           </i>
-          <i v-else :class="`is-${accessOf(right, rights)}`">{{ t(`users.cell.${accessOf(right, rights)}`) }}</i>
+          <i v-else :class="`is-${accessOf(right, rights)}`">{{ t(`users.access.${accessOf(right, rights)}`) }}</i>
         </td>
       </tr>
     </tbody>

@@ -33,11 +33,11 @@ function close() {
 function save() {
   const { role, rights, description, exists } = form.value!
   if (!exists && list.roles.some((r) => r.role === role)) {
-    error.value = t('site_roles.taken')
+    error.value = t('site_roles.name_exists')
     return
   }
   if (!rights.length) {
-    error.value = t('site_roles.no_rights')
+    error.value = t('site_roles.no_permissions')
     return
   }
   return run(() =>
@@ -65,10 +65,10 @@ const remove = () =>
     <td>{{ r.role }}</td>
     <td>{{ formatList(r.rights.map((right) => translateValue('users.right', right))) }}</td>
     <td class="second">{{ r.description || '—' }}</td>
-    <td class="second">{{ t('site_roles.holders', { n: holders(r.role) }) }}</td>
+    <td class="second">{{ t('site_roles.user_count', { n: holders(r.role) }) }}</td>
     <td class="number">
       <span v-if="hasRight('roles') && !session.me?.roles.includes(r.role)" class="inline">
-        <button class="button small" @click="edit(r)">{{ t('users.change') }}</button>
+        <button class="button small" @click="edit(r)">{{ t('users.edit') }}</button>
         <button class="button small" @click="removing = r.role">{{ t('groups.remove') }}…</button>
       </span>
     </td>
@@ -88,11 +88,11 @@ const remove = () =>
     </label>
     <CheckboxGroup
       v-model="form.rights"
-      :title="t('site_roles.rights')"
+      :title="t('site_roles.permissions')"
       :values="list.site_rights ?? []"
       label-group="users.right"
     />
-    <p class="note">{{ t('site_roles.limits') }}</p>
+    <p class="note">{{ t('site_roles.permissions_help') }}</p>
     <label class="labelled">
       {{ t('site_roles.description') }}
       <input v-model.trim="form.description" maxlength="200" />
@@ -100,8 +100,8 @@ const remove = () =>
   </ConfirmDialog>
   <ConfirmDialog
     v-if="removing"
-    :title="t('site_roles.remove_ask', { name: removing })"
-    :consequences="[t('site_roles.remove_then')]"
+    :title="t('site_roles.remove_title', { name: removing })"
+    :consequences="[t('site_roles.remove_text')]"
     :confirm-label="t('groups.remove')"
     :error="error"
     danger

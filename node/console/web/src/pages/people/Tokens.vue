@@ -35,7 +35,7 @@ const revokeToken = (id: string) =>
   <header class="head">
     <h2 class="region">{{ t('me.tokens') }}</h2>
     <span class="note clip">{{ t('me.tokens_help') }}</span>
-    <button class="link end" @click="form = { name: '', rights: [], days: 30 }">{{ t('me.make_token') }}…</button>
+    <button class="link end" @click="form = { name: '', rights: [], days: 30 }">{{ t('me.create_token') }}…</button>
   </header>
   <DataTable v-if="tokens?.length" v-slot="{ row: token }" :rows="tokens" row-key="id">
     <td>
@@ -43,31 +43,36 @@ const revokeToken = (id: string) =>
       <span v-if="token.certificate" class="tag">{{ t('factor.certificate') }}</span>
     </td>
     <td class="second">{{ formatList(token.rights.map((r) => translateValue('users.right', r))) }}</td>
-    <td class="second">{{ t('users.ends', { at: formatTime(token.until) }) }}</td>
+    <td class="second">{{ t('users.expires_at', { at: formatTime(token.until) }) }}</td>
     <td class="number">
-      <button class="button small" @click="revokeToken(token.id)">{{ t('me.end') }}</button>
+      <button class="button small" @click="revokeToken(token.id)">{{ t('me.end_session') }}</button>
     </td>
   </DataTable>
   <p v-else class="nothing">{{ t('me.no_tokens') }}</p>
   <ConfirmDialog
     v-if="form"
-    :title="t('me.make_token')"
-    :confirm-label="t('me.make_token')"
+    :title="t('me.create_token')"
+    :confirm-label="t('me.create_token')"
     :error="error"
     @confirmed="createToken"
     @cancel="form = undefined"
   >
     <label class="labelled">
-      {{ t('me.token_for') }}
+      {{ t('me.token_purpose') }}
       <input v-model.trim="form.name" maxlength="64" required />
     </label>
-    <CheckboxGroup v-model="form.rights" :title="t('me.token_may')" :values="rights" label-group="users.right" />
+    <CheckboxGroup
+      v-model="form.rights"
+      :title="t('me.token_permissions')"
+      :values="rights"
+      label-group="users.right"
+    />
     <label class="labelled">
       {{ t('me.token_days') }}
       <input v-model.number="form.days" type="number" min="1" max="365" required />
     </label>
     <label class="labelled">
-      {{ t('me.token_request') }}
+      {{ t('me.certificate_request') }}
       <textarea v-model.trim="form.request" class="mono" />
     </label>
   </ConfirmDialog>

@@ -62,7 +62,7 @@ const save = () =>
     <!-- An account with a `source` comes from LDAP, an identity provider or a site above. -->
     <template v-if="!user?.source">
       <CheckboxGroup v-model="form.roles" :title="t('users.roles')" :values="roles" label-group="users.role" />
-      <p class="note">{{ t('users.by_operator') }}</p>
+      <p class="note">{{ t('users.managed_on_node') }}</p>
       <CheckboxGroup v-model="form.groups" :title="t('groups.title')" :values="groups" />
       <label class="labelled">
         {{ t('users.until') }}

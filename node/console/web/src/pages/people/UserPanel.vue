@@ -35,7 +35,7 @@ const facts = computed(() =>
     'users.phone': user.phone,
     'users.roles': formatRoles(user.roles),
     'groups.title': formatList(user.groups),
-    'users.vouched': user.source && t(`users.source.${user.source}`),
+    'users.account_source': user.source && t(`users.source.${user.source}`),
     'users.sessions': formatList(sessions.value?.map((s) => `${s.from} (${formatTime(s.began)})`) ?? []),
   }).filter(([, value]) => value),
 )
@@ -49,7 +49,7 @@ const calls = {
   reset: async () => emit('changed', await unwrap(client.POST('/api/v1/users/{number}/reset', { params }))),
 }
 async function performAction(verb: keyof typeof calls) {
-  const showToast = () => toast(t(`users.did.${verb}`, { name: displayName(user) }))
+  const showToast = () => toast(t(`users.done.${verb}`, { name: displayName(user) }))
   const succeeded = await run(() => calls[verb]().then(showToast, handlePendingApproval))
   if (succeeded) pendingAction.value = undefined
   emit('changed')
@@ -71,7 +71,7 @@ async function performAction(verb: keyof typeof calls) {
       </template>
     </dl>
     <p v-if="hasRight('users')" class="acts">
-      <span v-if="hasOversightRole" class="note">{{ t('users.by_operator') }}</span>
+      <span v-if="hasOversightRole" class="note">{{ t('users.managed_on_node') }}</span>
       <template v-else>
         <button
           v-if="user.unused || (user.locked && !isPast(user.locked))"
@@ -81,7 +81,7 @@ async function performAction(verb: keyof typeof calls) {
           {{ t('users.unlock') }}
         </button>
         <button v-if="user.sessions" class="button" @click="performAction('out')">{{ t('users.out') }}</button>
-        <button class="button" @click="emit('edit')">{{ t('users.change') }}</button>
+        <button class="button" @click="emit('edit')">{{ t('users.edit') }}</button>
         <button class="button" @click="pendingAction = 'reset'">{{ t('users.reset') }}…</button>
         <button v-if="user.stopped" class="button" @click="performAction('resume')">{{ t('users.resume') }}</button>
         <button v-else class="button danger" @click="pendingAction = 'stop'">{{ t('users.stop') }}…</button>
@@ -98,7 +98,7 @@ async function performAction(verb: keyof typeof calls) {
       @cancel="pendingAction = undefined"
     >
       <label v-if="pendingAction === 'stop'" class="labelled">
-        {{ t('users.why') }}
+        {{ t('users.reason') }}
         <input v-model="stopReason" maxlength="200" required />
       </label>
     </ConfirmDialog>

@@ -37,22 +37,24 @@ const endAdmission = (id = '') =>
   <header class="head">
     <h2 class="region">{{ t('visitors.title') }}</h2>
     <span class="note clip">{{ t('visitors.help') }}</span>
-    <button v-if="hasRight('users')" class="link end" @click="openForm">{{ t('visitors.admit') }}…</button>
+    <button v-if="hasRight('users')" class="link end" @click="openForm">{{ t('visitors.grant') }}…</button>
   </header>
   <DataTable v-if="admissions?.length" v-slot="{ row: a }" :rows="admissions" row-key="id">
-    <td>{{ a.name || t('visitors.whoever') }}</td>
+    <td>{{ a.name || t('visitors.anyone_with_role') }}</td>
     <td>{{ formatRoles(a.roles) }}</td>
     <td class="second">{{ a.site }}</td>
-    <td class="second">{{ t('users.ends', { at: formatTime(a.until) }) }}</td>
+    <td class="second">{{ t('users.expires_at', { at: formatTime(a.until) }) }}</td>
     <td class="number">
-      <button v-if="hasRight('users')" class="button small" @click="endAdmission(a.id)">{{ t('visitors.end') }}</button>
+      <button v-if="hasRight('users')" class="button small" @click="endAdmission(a.id)">
+        {{ t('visitors.revoke') }}
+      </button>
     </td>
   </DataTable>
   <p v-else class="nothing">{{ t('visitors.none') }}</p>
   <ConfirmDialog
     v-if="form"
-    :title="t('visitors.admit')"
-    :confirm-label="t('visitors.admit')"
+    :title="t('visitors.grant')"
+    :confirm-label="t('visitors.grant')"
     :error="error"
     @confirmed="admit"
     @cancel="form = undefined"

@@ -20,9 +20,9 @@ function formatField(name: string, value: unknown): string {
   if (name === 'body') return textOf(value as string).trimEnd() // the body of a policy
   if (name === 'roles') return formatRoles(value as string[])
   if (name === 'rights') return formatList((value as string[]).map((r) => translateValue('users.right', r)))
-  if (name === 'kind') return translateValue('requests.kind', value as string)
+  if (name === 'kind') return translateValue('requests.policy_kind', value as string)
   // `second` lists the kinds of change that need a second person's approval.
-  if (name === 'second') return formatList((value as string[]).map((m) => translateValue('users.matter', m)))
+  if (name === 'second') return formatList((value as string[]).map((m) => translateValue('users.approval_category', m)))
   return typeof value === 'string' ? value : JSON.stringify(value)
 }
 
@@ -30,8 +30,8 @@ function formatField(name: string, value: unknown): string {
 export function listCallFields(call: Call): [name: string, value: string][] {
   const text = textOf(call.body) || '{}'
   function label(name: string) {
-    const isAccountRule = i18n.global.te(`users.bound.${name}`) // such as the minimum password length
-    return translateValue(isAccountRule ? 'users.bound' : 'requests.field', name)
+    const isAccountRule = i18n.global.te(`users.rule_field.${name}`) // such as the minimum password length
+    return translateValue(isAccountRule ? 'users.rule_field' : 'requests.field', name)
   }
   try {
     return Object.entries(JSON.parse(text) as object).map(([name, value]) => [

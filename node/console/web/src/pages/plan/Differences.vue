@@ -23,7 +23,7 @@ function kindOf(change: Schemas['PlanChange']) {
     <div class="spread">
       <h2 class="inline">
         <span class="region">{{ title }}</span>
-        <span class="note">{{ t('plan.places', { n: changes.length }) }}</span>
+        <span class="note">{{ t('plan.change_count', { n: changes.length }) }}</span>
       </h2>
       <button v-if="changes.length > limit" class="link note" @click="limit = Infinity">
         {{ t('plan.all_changes') }}

@@ -32,10 +32,10 @@ function setTime(field: string, e: Event) {
 </script>
 
 <template>
-  <SideSection :title="t('plan.try')">
+  <SideSection :title="t('plan.try_example')">
     <div class="example">
       <label v-if="outline.classes">
-        <span>{{ t('plan.what') }}</span>
+        <span>{{ t('plan.category') }}</span>
         <select name="class" :value="example.facts['class']" @change="setFact('class', $event)">
           <optgroup v-for="g in outline.classes" :key="g.name.en" :label="localizedWording(g.name)">
             <option v-for="v in g.values" :key="v.en" :value="v.en">{{ localizedWording(v) }}</option>
@@ -69,12 +69,12 @@ function setTime(field: string, e: Event) {
           <LevelFlag :level="trial.level" />
           <div>
             <p class="page-title">
-              {{ trial.level ? readablePlanText(outline.levels![trial.level - 1]!, 'level') : t('flag.none') }}
+              {{ trial.level ? readablePlanText(outline.levels![trial.level - 1]!, 'level') : t('level_flag.none') }}
             </p>
-            <p v-if="trial.clause" class="note">{{ t('plan.because', { clause: trial.clause }) }}</p>
+            <p v-if="trial.clause" class="note">{{ t('plan.based_on', { clause: trial.clause }) }}</p>
           </div>
         </div>
-        <h3 class="region">{{ t('plan.clocks') }}</h3>
+        <h3 class="region">{{ t('plan.example_deadlines') }}</h3>
         <p v-for="(deadline, i) in trial.clocks" :key="i" class="owed" :title="localizedWording(deadline.to)">
           <span>{{ localizedWording(deadline.what) }}</span>
           <b>{{ deadline.due ? formatMinute(deadline.due) : localizedWording(deadline.soon) }}</b>

@@ -43,7 +43,7 @@ const decidedTheLevel = (row: Schemas['PlanRow'], rank: number) =>
           <span class="spread">
             <span class="region">{{ t(`plan.${group}`) }}</span>
             <button v-if="group === 'times'" class="link note" @click="showsUntimedRows = !showsUntimedRows">
-              {{ t(showsUntimedRows ? 'plan.timed' : 'plan.untimed') }}
+              {{ t(showsUntimedRows ? 'plan.show_timed_only' : 'plan.show_untimed') }}
             </button>
           </span>
         </th>
@@ -76,7 +76,7 @@ const decidedTheLevel = (row: Schemas['PlanRow'], rank: number) =>
   </table>
   <div v-if="outline.procedures" class="procedures">
     <button class="link note" @click="showsAllProcedures = !showsAllProcedures">
-      {{ showsAllProcedures ? t('plan.these_steps') : t('plan.all_steps', { n: outline.procedures.length }) }}
+      {{ showsAllProcedures ? t('plan.example_steps') : t('plan.all_steps', { n: outline.procedures.length }) }}
     </button>
     <template v-for="p in procedures" :key="p.id">
       <h2>

@@ -15,18 +15,18 @@ const { t } = useI18n()
 const heading = computed(() => {
   const [first] = covers.entries
   // An entry without a line number is a single address that does not come from a list.
-  if (first && !first.line) return t('covers.one', { address: first.entry })
-  return t(covers.asset_count ? 'covers.assets' : 'covers.networks', {
+  if (first && !first.line) return t('block_impact.single_address', { address: first.entry })
+  return t(covers.asset_count ? 'block_impact.assets_summary' : 'block_impact.networks_summary', {
     entries: formatCount(covers.entry_count),
     assets: formatCount(covers.asset_count),
   })
 })
 const assetsOf = ({ assets = [], asset_count }: Schemas['CoveredEntry']) => [
-  ...assets.map((a) => t('covers.asset', { ...a, site: nameOf(a.site) })),
-  ...(asset_count > assets.length ? [t('covers.more_assets', { n: formatCount(asset_count) })] : []),
+  ...assets.map((a) => t('block_impact.asset', { ...a, site: nameOf(a.site) })),
+  ...(asset_count > assets.length ? [t('block_impact.more_assets', { n: formatCount(asset_count) })] : []),
 ]
 const networksOf = ({ networks = [] }: Schemas['CoveredEntry']) =>
-  networks.map((n) => t(`covers.network.${n.kind}`, { ...n, site: nameOf(n.site ?? '') }))
+  networks.map((n) => t(`block_impact.network.${n.kind}`, { ...n, site: nameOf(n.site ?? '') }))
 </script>
 
 <template>
@@ -38,18 +38,18 @@ const networksOf = ({ networks = [] }: Schemas['CoveredEntry']) =>
       <div v-for="e in covers.entries" :key="e.entry">
         <p v-if="e.line">
           <b class="mono bad">{{ e.entry }}</b>
-          {{ t('covers.line', { n: e.line }) }}
+          {{ t('block_impact.line', { n: e.line }) }}
         </p>
         <p v-if="e.asset_count" class="bad">{{ assetsOf(e).join(' · ') }}</p>
         <p v-if="e.networks" class="second">{{ networksOf(e).join(' · ') }}</p>
       </div>
       <p v-if="covers.entry_count > covers.entries.length">
-        {{ t('covers.more_entries', { n: formatCount(covers.entry_count - covers.entries.length) }) }}
+        {{ t('block_impact.more_entries', { n: formatCount(covers.entry_count - covers.entries.length) }) }}
       </p>
     </div>
     <label v-if="act" class="inline bad">
       <input v-model="confirmed" type="checkbox" />
-      {{ t(`covers.confirm.${act}`) }}
+      {{ t(`block_impact.confirm.${act}`) }}
     </label>
   </div>
 </template>

@@ -20,13 +20,13 @@ const signs = { added: '+', changed: '~', removed: '−' }
  * names the sites.
  */
 function effectOf({ held_by, held_at }: Schemas['PolicyChange'], changeKind: keyof typeof signs) {
-  if (!held_by) return t(`policies.how.${changeKind}`)
+  if (!held_by) return t(`policies.change_type.${changeKind}`)
   const lists = held_by
     .map((key) => key.split('/'))
     .map(([issuer, name]) => (issuer === tree.root?.site ? name! : `${nameOf(issuer!)} ${name}`))
   return (
-    t(`covers.held.${changeKind}`, { lists: formatNames(lists, 2) }) +
-    (held_at ? t('covers.held.at', { sites: formatNames(held_at.map(nameOf), 2) }) : '')
+    t(`block_impact.overlap.${changeKind}`, { lists: formatNames(lists, 2) }) +
+    (held_at ? t('block_impact.overlap.only_at_sites', { sites: formatNames(held_at.map(nameOf), 2) }) : '')
   )
 }
 function changeKindOf(change: Schemas['PolicyChange']): keyof typeof signs {
@@ -68,7 +68,7 @@ const omittedCount = computed(() => changes.added + changes.changed + changes.re
       <span class="second">{{ c.effect }}</span>
     </li>
   </ul>
-  <p v-else class="second">{{ t('policies.same') }}</p>
+  <p v-else class="second">{{ t('policies.no_changes') }}</p>
   <p v-if="omittedCount" class="note">{{ t('word.more', { n: formatCount(omittedCount) }) }}</p>
 </template>
 

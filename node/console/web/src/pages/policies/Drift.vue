@@ -25,14 +25,16 @@ const driftedSites = computed(() => [
   ...new Set(drift.value?.findings.filter((f) => f.finding !== 'unknown').map((f) => f.site)),
 ])
 const { run, busy, error: repairError } = useAction()
-const columns = computed(() => [t('policies.site'), t('policies.name'), t('policies.state'), t('rollout.why')])
+const columns = computed(() => [t('policies.site'), t('policies.name'), t('policies.state'), t('rollout.reason')])
 </script>
 
 <template>
   <ContentSection
     class="drift"
     :title="t('rollout.drift')"
-    :note="drift ? t('rollout.drift_sum', { nodes: drift.nodes, n: drift.findings.length }) : t('rollout.asking')"
+    :note="
+      drift ? t('rollout.drift_summary', { nodes: drift.nodes, n: drift.findings.length }) : t('rollout.querying_nodes')
+    "
   >
     <template #end>
       <button
@@ -48,7 +50,7 @@ const columns = computed(() => [t('policies.site'), t('policies.name'), t('polic
     <DataTable v-if="drift?.findings.length" v-slot="{ row: f }" :columns :rows="drift.findings">
       <td>{{ placeOf(f.site) }} {{ f.node }}</td>
       <td>{{ f.document }}</td>
-      <td :class="{ bad: ['untrue', 'stray'].includes(f.finding) }">{{ t(`rollout.finding.${f.finding}`) }}</td>
+      <td :class="{ bad: ['untrue', 'stray'].includes(f.finding) }">{{ t(`rollout.drift_finding.${f.finding}`) }}</td>
       <td class="second detail">{{ translateServerText(f.detail) }}</td>
     </DataTable>
   </ContentSection>

@@ -40,7 +40,7 @@ const largestHitChanges = computed(() => {
 
 <template>
   <div class="foresight" role="status">
-    <p v-if="busy" class="second">{{ t('rollout.trying') }}</p>
+    <p v-if="busy" class="second">{{ t('rollout.testing') }}</p>
     <ErrorMessage :text="error" />
     <p v-for="v in verdicts" :key="v.state" :class="{ bad: v.state === 'refuses' }">
       {{
@@ -53,7 +53,7 @@ const largestHitChanges = computed(() => {
     </p>
     <p v-if="dryRuns.length">
       {{
-        t('rollout.tried', {
+        t('rollout.test_result', {
           n: dryRuns.length,
           packets: formatTotal('packets'),
           before: formatTotal('before'),

@@ -113,14 +113,14 @@ if (previous && previous.bytes <= editableBytesMax)
   })
 
 const describeTargets = (targets: string[]) =>
-  targets.length ? t('policies.below', { names: formatNames(targets.map(nameOf)) }) : t('policies.everywhere')
+  targets.length ? t('policies.with_children', { names: formatNames(targets.map(nameOf)) }) : t('policies.everywhere')
 const consequences = computed(() => {
   const changes = draft.value?.changes
   if (!changes || refusal.value) return undefined
   const where = [describeTargets(form.targets), ...describeTerms(terms.value)].join(' · ')
   return [
-    t('policies.sum', { ...changes, n: formatCount(changes.entries_after) }),
-    t(rolloutPlan.value ? 'rollout.goes' : 'policies.goes', { where }),
+    t('policies.change_summary', { ...changes, n: formatCount(changes.entries_after) }),
+    t(rolloutPlan.value ? 'rollout.recipients' : 'policies.recipients', { where }),
   ]
 })
 const losesEntriesOrSites = computed(() => !!draft.value?.changes.shrinks || !!draft.value?.changes.leaves)
@@ -181,25 +181,27 @@ async function issue() {
       },
     }),
   )
-  toast(t('policies.done', { n: issued.version }))
+  toast(t('policies.issue_done', { n: issued.version }))
   emit('done')
   await router.push(policyLink(issued))
 }
 
 const dialogTitle = computed(() => {
-  if (draft.value) return t('policies.ask', { name: policyLabel({ ...form, issuer: '' }) })
-  return previous ? policyLabel(previous) : t('policies.fresh')
+  if (draft.value) return t('policies.confirm_issue', { name: policyLabel({ ...form, issuer: '' }) })
+  return previous ? policyLabel(previous) : t('policies.create')
 })
 const conversionNotes = computed(() => draft.value?.changes.account?.notes?.map((text) => ({ text })) ?? [])
 /** Mistakes in rules are listed by themselves, so the node's reason is shown only if there are none. */
 const refusalText = computed(() =>
   draft.value?.changes.mistakes?.length
-    ? t('updates.not_signed')
+    ? t('updates.has_errors')
     : t('updates.refusal', { why: translateServerText(refusal.value) }),
 )
 function describeMistake(mistake: Schemas['RuleMistake']) {
-  const position = t('word.place', mistake)
-  return position + t('policies.mistake', { what: `${mistake.keyword ?? ''} ${translateServerText(mistake.reason)}` })
+  const position = t('word.line_and_column', mistake)
+  return (
+    position + t('policies.rule_error', { what: `${mistake.keyword ?? ''} ${translateServerText(mistake.reason)}` })
+  )
 }
 </script>
 
@@ -208,7 +210,7 @@ function describeMistake(mistake: Schemas['RuleMistake']) {
     class="issue"
     :title="dialogTitle"
     :consequences="consequences"
-    :confirm-label="t(draft ? 'policies.sign' : 'policies.preview')"
+    :confirm-label="t(draft ? 'policies.issue_button' : 'policies.preview')"
     :ready="ready"
     :error="preview.error ? describeError(preview.error) : error"
     :danger="losesEntriesOrSites || !!blockedOwnAddresses"
@@ -229,7 +231,7 @@ function describeMistake(mistake: Schemas['RuleMistake']) {
         </ImportRemarks>
       </template>
       <Changes v-if="!refusal || draft.changes.changes.length" :changes="draft.changes" :limit="6" />
-      <p v-if="!refusal && additiveKinds.includes(form.kind)" class="note">{{ t('covers.adds_up') }}</p>
+      <p v-if="!refusal && additiveKinds.includes(form.kind)" class="note">{{ t('block_impact.lists_combine') }}</p>
       <AffectedAssets
         v-if="blockedOwnAddresses"
         v-model="ownAddressesConfirmed"
@@ -257,22 +259,22 @@ function describeMistake(mistake: Schemas['RuleMistake']) {
       <ImpactPreview v-if="preview.checked && !refusal" :request="draft.request" />
       <label v-if="draft.changes.shrinks" class="inline bad">
         <input v-model="lossConfirmed" type="checkbox" />
-        {{ t('policies.shrinks', draft.changes) }}
+        {{ t('policies.confirm_shrink', draft.changes) }}
       </label>
       <label v-if="draft.changes.leaves" class="inline bad">
         <input v-model="lossConfirmed" type="checkbox" />
-        {{ t('policies.leaves', { names: formatNames(draft.changes.leaves.map(nameOf)) }) }}
+        {{ t('policies.confirm_fewer_targets', { names: formatNames(draft.changes.leaves.map(nameOf)) }) }}
       </label>
       <p>
         <button type="button" class="link" :disabled="busy" @click="requestToPreview = undefined">
-          {{ t('policies.edit') }}
+          {{ t('policies.back_to_edit') }}
         </button>
       </p>
     </template>
     <template v-else>
       <template v-if="!previous">
         <label class="labelled">
-          {{ t('policies.which') }}
+          {{ t('policies.kind_label') }}
           <select v-model="form.kind" name="kind">
             <option v-for="k in kinds" :key="k" :value="k">{{ t(`policies.kind.${k}`) }}</option>
           </select>
@@ -304,7 +306,7 @@ function describeMistake(mistake: Schemas['RuleMistake']) {
         />
       </label>
       <div class="inline">
-        <FilePicker multiple @picked="addFile">{{ t('policies.choose') }}</FilePicker>
+        <FilePicker multiple @picked="addFile">{{ t('policies.choose_files') }}</FilePicker>
         <TemplateMenu v-if="isTable" :path="`/api/v1/policy-templates/${form.kind}`" align-left />
         <span class="note">{{ t(isTable ? 'imports.formats' : 'updates.formats') }}</span>
       </div>
@@ -325,7 +327,7 @@ function describeMistake(mistake: Schemas['RuleMistake']) {
     </template>
     <CompileProgress
       v-if="preview.busy || (busy && draft)"
-      :title="t(preview.busy ? 'updates.checking' : 'updates.signing')"
+      :title="t(preview.busy ? 'updates.validating' : 'updates.issuing')"
     />
   </ConfirmDialog>
 </template>

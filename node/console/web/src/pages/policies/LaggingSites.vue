@@ -43,13 +43,13 @@ const reasonPatterns = {
   overridden: /^overridden by (\d+)/,
 }
 function reasonOf({ state, reason }: PolicySiteStatus) {
-  if (!reason) return t(state === 'unknown' ? 'policies.next.offline' : 'policies.next.pending')
+  if (!reason) return t(state === 'unknown' ? 'policies.lag_reason.offline' : 'policies.lag_reason.pending')
   for (const [reasonKey, pattern] of Object.entries(reasonPatterns)) {
     const [match, captured = ''] = pattern.exec(reason) ?? []
     if (!match || state === 'held') continue // the reason for a hold is a user's own text
     const capturesTime = ['until', 'expired'].includes(reasonKey)
     // `nameOf` turns a site code into its name, and returns any other text unchanged.
-    return t(`rollout.because.${reasonKey}`, { what: capturesTime ? formatTime(captured) : nameOf(captured) })
+    return t(`rollout.inactive_reason.${reasonKey}`, { what: capturesTime ? formatTime(captured) : nameOf(captured) })
   }
   return translateServerText(reason)
 }
@@ -57,13 +57,13 @@ const { run, busy, error } = useAction()
 </script>
 
 <template>
-  <ContentSection :title="t('policies.lagging')" :note="String(lagging.length)">
+  <ContentSection :title="t('policies.not_active')" :note="String(lagging.length)">
     <template #end>
       <button v-if="lagging.length > groups.length && !showsTable" class="link" @click="showsTable = '1'">
-        {{ t('rollout.list') }}
+        {{ t('rollout.list_sites') }}
       </button>
     </template>
-    <p v-if="!lagging.length" class="second">{{ t(sites.length ? 'policies.whole' : 'policies.nobody') }}</p>
+    <p v-if="!lagging.length" class="second">{{ t(sites.length ? 'policies.whole' : 'policies.no_target_sites') }}</p>
     <ErrorMessage :text="error" />
   </ContentSection>
   <ContentSection v-for="g in groups" :key="g.site" class="lagging">
@@ -73,10 +73,11 @@ const { run, busy, error } = useAction()
         <b>{{ g.codes.length > 1 ? formatNames(g.codes.map(nameOf), 2) : placeOf(g.site) }}</b>
       </RouterLink>
       <span class="note when">
-        {{ t(`policies.said.${g.state}`) }} {{ g.at && (g.state === 'unknown' ? formatAge(g.at) : formatTime(g.at)) }}
+        {{ t(`policies.site_state.${g.state}`) }}
+        {{ g.at && (g.state === 'unknown' ? formatAge(g.at) : formatTime(g.at)) }}
       </span>
     </p>
-    <p class="second">{{ g.holds && t('policies.holds', g) }}{{ reasonOf(g) }}</p>
+    <p class="second">{{ g.holds && t('policies.still_on_version', g) }}{{ reasonOf(g) }}</p>
     <p v-if="g.state === 'refused' && hasRight('issue')">
       <button class="button small main" :disabled="busy" @click="run(() => repairPolicies(g.codes))">
         {{ t('rollout.retry') }}

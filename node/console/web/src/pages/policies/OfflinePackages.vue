@@ -77,7 +77,7 @@ const distrust = (fingerprint: string) =>
     <p class="second">{{ t('updates.offline_help') }}</p>
     <code class="long">fengsui updates pack et-open sigmahq cisa-kev epss --key updates.key --out updates.tar.zst</code>
     <dl v-if="updates.package">
-      <dt>{{ t('updates.package') }}</dt>
+      <dt>{{ t('updates.package_created') }}</dt>
       <dd>{{ formatDateTime(updates.package) }}</dd>
     </dl>
     <dl v-for="r in results" :key="r.source">
@@ -86,11 +86,11 @@ const distrust = (fingerprint: string) =>
     </dl>
     <ConfirmDialog
       v-if="file"
-      :title="t('updates.upload_ask')"
-      :consequences="[`${file.name} · ${formatBytes(file.size)}`, t('updates.upload_then')]"
-      :confirm-label="t('overrides.import_verb')"
+      :title="t('updates.confirm_upload')"
+      :consequences="[`${file.name} · ${formatBytes(file.size)}`, t('updates.upload_effect')]"
+      :confirm-label="t('overrides.import_button')"
       :ready="!busy && file.size <= packageBytesMax"
-      :error="refusalKey ? t(`updates.package_is.${refusalKey}`) : error"
+      :error="refusalKey ? t(`updates.package_error.${refusalKey}`) : error"
       @confirmed="run(upload)"
       @cancel="close"
     >
@@ -101,19 +101,21 @@ const distrust = (fingerprint: string) =>
       <ErrorMessage
         :text="file.size > packageBytesMax ? t('updates.too_large', { size: formatBytes(packageBytesMax) }) : ''"
       />
-      <CompileProgress v-if="busy" :title="t('updates.checking')" />
+      <CompileProgress v-if="busy" :title="t('updates.validating')" />
     </ConfirmDialog>
   </ContentSection>
-  <ContentSection :title="t('updates.keys')">
+  <ContentSection :title="t('updates.trusted_keys')">
     <template #end>
-      <button v-if="hasRight('issue')" class="button small" @click="addingKey = true">{{ t('updates.trust') }}</button>
+      <button v-if="hasRight('issue')" class="button small" @click="addingKey = true">
+        {{ t('updates.add_key') }}
+      </button>
     </template>
     <p v-if="!updates.keys.length" class="second">{{ t('updates.no_key') }}</p>
     <div v-for="k in updates.keys" :key="k.fingerprint">
       <p class="spread">
         <span>{{ k.note }}</span>
         <button v-if="hasRight('issue')" class="link" :disabled="busy" @click="run(() => distrust(k.fingerprint))">
-          {{ t('updates.distrust') }}
+          {{ t('updates.remove_key') }}
         </button>
       </p>
       <code class="note long">{{ k.fingerprint }}</code>
@@ -121,8 +123,8 @@ const distrust = (fingerprint: string) =>
     <ErrorMessage :text="file ? '' : error" />
     <EditDialog
       v-if="addingKey"
-      :title="t('updates.trust')"
-      :help="t('updates.trust_help')"
+      :title="t('updates.add_key')"
+      :help="t('updates.add_key_help')"
       label-group="updates.form"
       :value="{}"
       :fields="[

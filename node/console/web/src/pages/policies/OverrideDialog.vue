@@ -61,8 +61,8 @@ async function add() {
 <template>
   <ConfirmDialog
     class="override"
-    :title="rule ? t(`overrides.ask.${action}`) : t('overrides.add')"
-    :consequences="[t('overrides.reach'), t('overrides.lasts')]"
+    :title="rule ? t(`overrides.dialog_title.${action}`) : t('overrides.add')"
+    :consequences="[t('overrides.reach'), t('overrides.persistence_note')]"
     :confirm-label="t(`overrides.action.${form.action}`)"
     :ready="!busy"
     :error
@@ -97,7 +97,7 @@ async function add() {
         <input v-model="form[n]" :name="n" type="number" min="1" max="1000000" required />
       </label>
       <label class="labelled">
-        {{ t('overrides.per') }}
+        {{ t('overrides.track_label') }}
         <select v-model="form.track" name="track">
           <option v-for="x in ['by_src', 'by_dst', 'by_both', 'by_rule']" :key="x" :value="x">
             {{ t(`overrides.track.${x}`) }}
@@ -105,7 +105,7 @@ async function add() {
         </select>
       </label>
       <label class="labelled">
-        {{ t('overrides.how') }}
+        {{ t('overrides.type_label') }}
         <select v-model="form.type" name="type">
           <option v-for="x in ['limit', 'both', 'threshold']" :key="x" :value="x">
             {{ t(`overrides.type.${x}`, { count: form.count, seconds: form.seconds }) }}
@@ -117,7 +117,7 @@ async function add() {
       {{ t('overrides.note') }}
       <input v-model.trim="form.note" name="note" maxlength="200" autocomplete="off" />
     </label>
-    <CompileProgress v-if="busy" :title="t('updates.signing')" />
+    <CompileProgress v-if="busy" :title="t('updates.issuing')" />
   </ConfirmDialog>
 </template>
 

@@ -45,7 +45,7 @@ const performAction = (verb: Verb) =>
     await unwrap(
       client.POST(`/api/v1/policies/{kind}/{name}/${verb}`, { params: { path: policyParams(policy).path }, body }),
     )
-    toast(t(`rollout.done.${verb}`))
+    toast(t(`rollout.action_done.${verb}`))
     pendingVerb.value = undefined
     emit('done')
   })
@@ -66,13 +66,13 @@ const performAction = (verb: Verb) =>
       class="icon"
       aria-hidden="true"
     />
-    {{ t(`rollout.verb.${v}`) }}{{ needsConfirmation(v) ? '…' : '' }}
+    {{ t(`rollout.action.${v}`) }}{{ needsConfirmation(v) ? '…' : '' }}
   </button>
   <ConfirmDialog
     v-if="pendingVerb"
-    :title="t('rollout.ask', { verb: t(`rollout.verb.${pendingVerb}`), name: policyLabel(policy) })"
-    :consequences="[t(`rollout.then.${pendingVerb}`)]"
-    :confirm-label="t(`rollout.verb.${pendingVerb}`)"
+    :title="t('rollout.confirm_title', { verb: t(`rollout.action.${pendingVerb}`), name: policyLabel(policy) })"
+    :consequences="[t(`rollout.action_effect.${pendingVerb}`)]"
+    :confirm-label="t(`rollout.action.${pendingVerb}`)"
     :danger="pendingVerb !== 'hold'"
     :ready="!busy"
     :error="error"
@@ -80,7 +80,7 @@ const performAction = (verb: Verb) =>
     @cancel="pendingVerb = undefined"
   >
     <label v-if="pendingVerb === 'hold'" class="labelled">
-      {{ t('rollout.why') }}
+      {{ t('rollout.reason') }}
       <input v-model.trim="holdReason" required maxlength="300" autocomplete="off" />
     </label>
   </ConfirmDialog>

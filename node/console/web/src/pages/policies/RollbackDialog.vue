@@ -23,8 +23,8 @@ const { data: changes, error: loadError } = useLoad((o) =>
 const consequences = computed(
   () =>
     changes.value && [
-      t('policies.back_as', { to, next: from + 1 }),
-      t('policies.sum', { ...changes.value, n: formatCount(changes.value.entries_after) }),
+      t('policies.revert_effect', { to, next: from + 1 }),
+      t('policies.change_summary', { ...changes.value, n: formatCount(changes.value.entries_after) }),
     ],
 )
 // Two effects need a confirmation of their own: the policy shrinks by half or more (`shrinks`), or it would block the
@@ -45,7 +45,7 @@ async function rollback() {
       body: { to, replaces: from, shrink: shrinkConfirmed.value },
     }),
   )
-  toast(t('policies.done', { n: p.version }))
+  toast(t('policies.issue_done', { n: p.version }))
   emit('done')
 }
 </script>
@@ -53,9 +53,9 @@ async function rollback() {
 <template>
   <ConfirmDialog
     danger
-    :title="t('policies.back_ask', { to })"
+    :title="t('policies.confirm_revert', { to })"
     :consequences="consequences"
-    :confirm-label="t('policies.back', { to })"
+    :confirm-label="t('policies.revert', { to })"
     :ready="ready"
     :error="error || loadError"
     @confirmed="run(rollback)"
@@ -64,7 +64,7 @@ async function rollback() {
     <AffectedAssets v-if="changes?.covers" v-model="cutOffConfirmed" :covers="changes.covers" act="block" />
     <label v-if="changes?.shrinks" class="inline bad">
       <input v-model="shrinkConfirmed" type="checkbox" />
-      {{ t('policies.shrinks', changes) }}
+      {{ t('policies.confirm_shrink', changes) }}
     </label>
   </ConfirmDialog>
 </template>

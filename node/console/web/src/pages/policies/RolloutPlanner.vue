@@ -53,7 +53,7 @@ function addCanary(event: Event) {
       </select>
     </label>
     <label class="labelled">
-      {{ t('rollout.binds') }}
+      {{ t('rollout.binding_label') }}
       <select v-model="terms.binding">
         <option v-for="b in [undefined, 'mandatory', 'default']" :key="String(b)" :value="b">
           {{ t(`rollout.binding.${b ?? 'plain'}`) }}
@@ -61,7 +61,7 @@ function addCanary(event: Event) {
       </select>
     </label>
     <label class="labelled">
-      {{ t('rollout.valid') }}
+      {{ t('rollout.valid_until') }}
       <input v-model="until" type="datetime-local" />
     </label>
   </div>
@@ -87,7 +87,7 @@ function addCanary(event: Event) {
         </select>
       </label>
       <label class="labelled">
-        {{ t('rollout.watch') }}
+        {{ t('rollout.observation_period') }}
         <select v-model="plan.watch_ns">
           <option v-for="m in [1, 5, 30, 240, 1440]" :key="m" :value="m * minuteNs">
             {{ formatExactDuration(m * minuteNs) }}

@@ -19,23 +19,30 @@ const { t } = useI18n()
 function describeWave(wave: Rollout['waves'][number], reached: PolicySiteStatus[]) {
   const observationTime = formatExactDuration(rollout.watch_ns)
   if (!wave.share)
-    return t('rollout.canaries_are', { names: formatNames(reached.map((s) => nameOf(s.site))), watch: observationTime })
-  if (!wave.opened) return t('rollout.later')
+    return t('rollout.canary_summary', {
+      names: formatNames(reached.map((s) => nameOf(s.site))),
+      watch: observationTime,
+    })
+  if (!wave.opened) return t('rollout.wave_pending')
   const opened = formatTime(wave.opened)
-  if (wave.passed) return t('rollout.passed', { opened, passed: formatTime(wave.passed) })
+  if (wave.passed) return t('rollout.wave_passed', { opened, passed: formatTime(wave.passed) })
   const pendingCount = sitesInStates(reached, 'issued', 'received', 'waiting').length
-  return t(pendingCount ? 'rollout.awaits' : 'rollout.watched', { opened, n: pendingCount, watch: observationTime })
+  return t(pendingCount ? 'rollout.wave_waiting' : 'rollout.wave_observing', {
+    opened,
+    n: pendingCount,
+    watch: observationTime,
+  })
 }
 
 const waves = computed(() =>
   rollout.waves.map((wave, i) => {
     const reached = sites.filter((s) => (s.wave ?? 0) <= i + 1)
-    const partialWaveKey = wave.share ? 'rollout.share' : 'rollout.canaries'
+    const partialWaveKey = wave.share ? 'rollout.site_share' : 'rollout.canaries'
     const name = t(wave.share === 100 ? 'rollout.all' : partialWaveKey, wave)
     return {
       ...wave,
       name,
-      // `n` of `all` sites have applied the version. The message 'policies.in_force' uses these names.
+      // `n` of `all` sites have applied the version. The message 'policies.active_count' uses these names.
       n: sitesInStates(reached, 'applied').length,
       all: reached.length,
       description: describeWave(wave, reached),
@@ -55,10 +62,10 @@ const waves = computed(() =>
     >
       <p class="spread" :class="{ second: !w.current }">
         <b class="inline">
-          <Check v-if="w.passed" class="icon" role="img" :aria-label="t('rollout.through')" />
+          <Check v-if="w.passed" class="icon" role="img" :aria-label="t('rollout.passed_icon')" />
           {{ w.name }}
         </b>
-        <span v-if="w.current || (w.passed && w.share === 100)" role="status">{{ t('policies.in_force', w) }}</span>
+        <span v-if="w.current || (w.passed && w.share === 100)" role="status">{{ t('policies.active_count', w) }}</span>
         <span v-else>{{ t('rollout.sites', w.all) }}</span>
       </p>
       <Meter

@@ -69,7 +69,7 @@ const trial = shallowRef<Schemas['Trial'] & { text: string }>()
 const { run: runTrial, busy: trying, error: trialError } = useAction()
 function tryOnCapture(file: File) {
   if (file.size > captureBytesMax) {
-    trialError.value = t('rules.large')
+    trialError.value = t('rules.capture_too_large')
     return
   }
   void runTrial(async () => {
@@ -91,10 +91,10 @@ const sitesNotAppliedByState = computed(() =>
 )
 
 const whyNotIssuable = computed(() => {
-  if (!hasRight('issue')) return t('rules.no_right')
-  if (rule?.builtin) return t('rules.builtin')
-  if (rule && !mayChangePolicy(rule)) return t('rules.from_above', { site: nameOf(rule.issuer) })
-  if (mistake.value) return t('rules.wrong')
+  if (!hasRight('issue')) return t('rules.no_permission')
+  if (rule?.builtin) return t('rules.builtin_read_only')
+  if (rule && !mayChangePolicy(rule)) return t('rules.managed_by_parent', { site: nameOf(rule.issuer) })
+  if (mistake.value) return t('rules.has_errors')
   return changed.value ? '' : t('rules.unchanged')
 })
 const confirmingIssue = ref(false)
@@ -110,7 +110,7 @@ async function issue() {
   )
   sessionStorage.removeItem(draftKey)
   confirmingIssue.value = false
-  toast(t('policies.done', { n: policy.version }))
+  toast(t('policies.issue_done', { n: policy.version }))
   const issuedSid = /[;(]\s*sid\s*:\s*(\d+)/.exec(edit.text)?.[1] ?? ''
   emit('issued', issuedSid)
 }
@@ -123,11 +123,11 @@ const ruleIdentity = computed(() => {
 </script>
 
 <template>
-  <SplitView :side="t('rules.about')" :width="340">
+  <SplitView :side="t('rules.cost_and_scope')" :width="340">
     <ContentSection>
       <div>
         <div class="spread">
-          <h2 class="title clip">{{ rule ? alertTitle(rule) || rule.sid : t('rules.fresh') }}</h2>
+          <h2 class="title clip">{{ rule ? alertTitle(rule) || rule.sid : t('rules.new_rule_title') }}</h2>
           <p class="inline">
             <button
               v-if="rule && hasRight('issue')"
@@ -142,7 +142,7 @@ const ruleIdentity = computed(() => {
               :disabled="!!whyNotIssuable"
               @click="confirmingIssue = true"
             >
-              {{ rule ? t('rules.into', { n: rule.version + 1 }) : t('rules.verb.put') }}…
+              {{ rule ? t('rules.save_as_version', { n: rule.version + 1 }) : t('rules.action.issue') }}…
             </button>
           </p>
         </div>
@@ -159,28 +159,33 @@ const ruleIdentity = computed(() => {
       <ErrorMessage :text="check.error.value" />
     </ContentSection>
     <ContentSection
-      :title="t('rules.try')"
+      :title="t('rules.test')"
       :note="trial && t(trial.text === text ? 'rules.this_draft' : 'rules.older_draft')"
     >
       <template #end>
-        <button v-if="capture" class="button small" @click="tryOnCapture(capture)">{{ t('rules.again') }}</button>
-        <FilePicker @picked="tryOnCapture">{{ t(capture ? 'rules.another' : 'rules.choose') }}</FilePicker>
+        <button v-if="capture" class="button small" @click="tryOnCapture(capture)">{{ t('rules.test_again') }}</button>
+        <FilePicker @picked="tryOnCapture">
+          {{ t(capture ? 'rules.change_capture' : 'rules.choose_capture') }}
+        </FilePicker>
       </template>
       <p v-if="capture" class="inline">
         <Package class="icon" aria-hidden="true" />
         <span class="clip">{{ capture.name }}</span>
         <span class="note">{{ formatBytes(capture.size) }}</span>
       </p>
-      <p v-else class="second">{{ t('rules.try_help') }}</p>
+      <p v-else class="second">{{ t('rules.test_help') }}</p>
       <Progress v-if="trying" :title="t('rules.trying')" />
       <ErrorMessage :text="trialError" />
       <RuleTestMatches v-if="trial" :trial="trial" />
     </ContentSection>
     <ConfirmDialog
       v-if="confirmingIssue"
-      :title="t('rules.ask.put')"
-      :consequences="[t('rules.then', { name: ruleSetName }), ...(rule?.group ? [t('rules.edit_lost')] : [])]"
-      :confirm-label="t('rules.verb.put')"
+      :title="t('rules.confirm_title.issue')"
+      :consequences="[
+        t('rules.confirm_text', { name: ruleSetName }),
+        ...(rule?.group ? [t('rules.edit_warning')] : []),
+      ]"
+      :confirm-label="t('rules.action.issue')"
       :ready="!busy"
       :error="error"
       @confirmed="run(issue)"
@@ -216,7 +221,7 @@ const ruleIdentity = computed(() => {
           </button>
         </p>
         <p v-if="rule.silent" class="second">{{ t('overrides.silent') }}</p>
-        <p v-else-if="!rule.overrides" class="second">{{ t('overrides.lasts') }}</p>
+        <p v-else-if="!rule.overrides" class="second">{{ t('overrides.persistence_note') }}</p>
         <ErrorMessage :text="confirmingIssue ? '' : error" />
         <p v-if="hasRight('issue')" class="inline">
           <button
@@ -242,7 +247,7 @@ const ruleIdentity = computed(() => {
         </template>
         <p v-else class="second">{{ t('rules.cost_help') }}</p>
       </ContentSection>
-      <ContentSection v-if="status" :title="t('rules.where')">
+      <ContentSection v-if="status" :title="t('rules.rule_set_scope')">
         <template #end>
           <RouterLink :to="policyLink(status.policy)">{{ t('rules.rollout') }}</RouterLink>
         </template>
@@ -250,15 +255,17 @@ const ruleIdentity = computed(() => {
           <PolicyStateIcon v-for="s in status.sites" :key="s.site" :state="s.state" :title="nameOf(s.site)" />
         </p>
         <p>
-          {{ t('policies.in_force', { n: sitesInStates(status.sites, 'applied').length, all: status.sites.length }) }}
+          {{
+            t('policies.active_count', { n: sitesInStates(status.sites, 'applied').length, all: status.sites.length })
+          }}
         </p>
         <dl v-for="l in sitesNotAppliedByState" :key="l.state">
-          <dt :class="{ bad: ['refused', 'unknown'].includes(l.state) }">{{ t(`policies.said.${l.state}`) }}</dt>
+          <dt :class="{ bad: ['refused', 'unknown'].includes(l.state) }">{{ t(`policies.site_state.${l.state}`) }}</dt>
           <dd>{{ formatNames(l.sites.map((s) => nameOf(s.site))) }}</dd>
         </dl>
       </ContentSection>
       <RuleSuppressions v-if="rule" :sid="rule.sid" />
-      <ContentSection v-if="rule && hits" :title="t('rules.hits')">
+      <ContentSection v-if="rule && hits" :title="t('rules.alerts_24h')">
         <template #end>
           <RouterLink :to="{ path: '/alerts', query: { q: rule.sid } }">{{ hits }}</RouterLink>
         </template>

@@ -36,14 +36,14 @@ const { data: entries, error } = useLoad(async (o) => {
 </script>
 
 <template>
-  <ContentSection :title="t('rules.silenced')">
+  <ContentSection :title="t('rules.suppressions')">
     <ErrorMessage :text="error" />
-    <p v-if="entries?.length === 0" class="second">{{ t('rules.not_silenced') }}</p>
+    <p v-if="entries?.length === 0" class="second">{{ t('rules.no_suppressions') }}</p>
     <div v-for="(e, i) in entries" :key="i">
       <RouterLink class="plain" :to="policyLink(e.policy)">{{ e.endpoints }}</RouterLink>
       <p class="note">
         {{ nameOf(e.site) || t('policies.everywhere') }} ·
-        {{ e.until ? t('rules.until', { at: formatTime(e.until) }) : t('rules.for_ever') }}
+        {{ e.until ? t('rules.until', { at: formatTime(e.until) }) : t('rules.no_expiry') }}
       </p>
     </div>
   </ContentSection>

@@ -51,7 +51,9 @@ const columns = computed(() => [
     </td>
     <td v-for="s in sides" :key="s" class="second">{{ h[s] ? '✓' : '—' }}</td>
     <td class="number">
-      <b v-if="h.before !== h.draft" :class="{ bad: h.before }">{{ t(h.draft ? 'rules.gained' : 'rules.lost') }}</b>
+      <b v-if="h.before !== h.draft" :class="{ bad: h.before }">
+        {{ t(h.draft ? 'rules.new_match' : 'rules.lost_match') }}
+      </b>
     </td>
   </DataTable>
   <div class="spread">
@@ -60,7 +62,7 @@ const columns = computed(() => [
       {{ t('word.more', { n: trial.hits.length - shown.length }) }}
     </button>
   </div>
-  <p v-if="trial.miss" class="second">{{ t('rules.miss', trial) }}</p>
+  <p v-if="trial.miss" class="second">{{ t('rules.closest_match', trial) }}</p>
   <p v-if="trial.cut" class="warn">{{ t('rules.cut') }}</p>
 </template>
 

@@ -50,15 +50,17 @@ function applyFix() {
     </div>
     <p v-if="mistake" class="mistake bad" role="alert">
       <CircleAlert class="icon" aria-hidden="true" />
-      <b>{{ t('word.place', mistake) }}</b>
+      <b>{{ t('word.line_and_column', mistake) }}</b>
       <span>
         {{
           mistake.instead
-            ? t('rules.instead', mistake)
+            ? t('rules.unknown_keyword', mistake)
             : [mistake.keyword, translateServerText(mistake.reason)].filter(Boolean).join(': ')
         }}
       </span>
-      <button v-if="mistake.instead" class="button small" @click="applyFix">{{ t('rules.mend', mistake) }}</button>
+      <button v-if="mistake.instead" class="button small" @click="applyFix">
+        {{ t('rules.apply_suggestion', mistake) }}
+      </button>
     </p>
   </div>
 </template>

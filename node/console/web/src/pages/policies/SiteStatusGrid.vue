@@ -27,11 +27,11 @@ const branches = computed(() => {
     .filter((b) => b.sites.length)
 })
 const legend = computed(() => policyStates.filter((s) => s === 'applied' || sitesInStates(sites, s).length))
-const describeState = (s: PolicySiteStatus) => `${nameOf(s.site)} ${t(`policies.said.${s.state}`)}`
+const describeState = (s: PolicySiteStatus) => `${nameOf(s.site)} ${t(`policies.site_state.${s.state}`)}`
 const nodesOf = (s: PolicySiteStatus) =>
   nodes
     .filter((n) => n.site === s.site)
-    .map((n) => `${n.node} v${n.version} ${translateValue('policies.said', n.state)}`)
+    .map((n) => `${n.node} v${n.version} ${translateValue('policies.site_state', n.state)}`)
     .join(' · ')
 const columns = computed(() => [
   t('policies.site'),
@@ -42,11 +42,11 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <ContentSection :title="t('policies.sites')" :note="showsTable ? '' : t('policies.cells')">
+  <ContentSection :title="t('policies.sites')" :note="showsTable ? '' : t('policies.grid_legend')">
     <template #end>
       <span v-for="s in legend" :key="s" class="inline note legend">
         <PolicyStateIcon :state="s" />
-        {{ t(`policies.said.${s}`) }}
+        {{ t(`policies.site_state.${s}`) }}
         <b>{{ sitesInStates(sites, s).length }}</b>
       </span>
       <TableToggle />
@@ -58,7 +58,7 @@ const columns = computed(() => [
       <td>
         <span class="inline">
           <PolicyStateIcon :state="s.state" />
-          {{ t(`policies.said.${s.state}`) }}
+          {{ t(`policies.site_state.${s.state}`) }}
         </span>
       </td>
       <td class="second">{{ nodesOf(s) }}</td>
@@ -77,7 +77,7 @@ const columns = computed(() => [
           />
         </span>
         <span v-if="b.sites.every((s) => s.state === 'unknown')" class="note bad">
-          {{ t('policies.said.unknown') }}
+          {{ t('policies.site_state.unknown') }}
         </span>
         <span v-else class="note" :class="{ bad: sitesInStates(b.sites, 'refused').length }">
           {{ sitesInStates(b.sites, 'applied').length }}/{{ b.sites.length }}

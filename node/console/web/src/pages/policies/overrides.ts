@@ -18,7 +18,7 @@ const parseThreshold = (text = '') => Object.fromEntries(text.split(', ').map((p
 
 /** Describes the effect of an override in the user's language. */
 export function describeOverride(o: Override): string {
-  if (o.action === 'level') return t('overrides.level_is', { level: t(`severity.${levels.indexOf(o.value!) + 1}`) })
+  if (o.action === 'level') return t('overrides.level_value', { level: t(`severity.${levels.indexOf(o.value!) + 1}`) })
   if (o.action === 'threshold') {
     const { type, track, count, seconds } = parseThreshold(o.value)
     if (seconds) return `${t(`overrides.track.${track}`)} · ${t(`overrides.type.${type}`, { count, seconds })}`

@@ -68,7 +68,7 @@ export const describeTerms = ({ tiers = [], labels = [], needs = [], binding, fr
     binding && t(`rollout.binding.${binding}`),
     from && t('rollout.from', { at: formatTime(from) }),
     until && t('rollout.until', { at: formatTime(until) }),
-    ...needs.map((name) => t('rollout.needs', { name })),
+    ...needs.map((name) => t('rollout.requires', { name })),
   ].filter(Boolean)
 
 /**
@@ -77,7 +77,7 @@ export const describeTerms = ({ tiers = [], labels = [], needs = [], binding, fr
  */
 export function noticeOf(p: Policy): { text: string; tone?: 'bad' | 'warn' } | undefined {
   if (p.hold) return { text: t('rollout.held', { version: 0, ...p.hold }), tone: 'warn' }
-  if (!p.rollout) return p.withdrawn ? { text: t('rollout.done.withdraw') } : undefined
+  if (!p.rollout) return p.withdrawn ? { text: t('rollout.action_done.withdraw') } : undefined
   const state = t(`rollout.state.${p.rollout.state}`, p.rollout)
   const failure = p.rollout.gate.find(exceedsLimit)
   if (!failure) return { text: state, tone: p.rollout.state === 'paused' ? 'warn' : undefined }

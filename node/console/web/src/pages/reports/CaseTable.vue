@@ -32,7 +32,7 @@ const columns = computed(() => ['number', 'title', 'unit', 'opened', 'stage'].ma
       <span v-if="i.late" class="bad">{{ t('periodic.measure.late') }}</span>
     </td>
   </DataTable>
-  <p v-if="all > items.length" class="note">{{ t('periodic.first_of', { n: items.length, all }) }}</p>
+  <p v-if="all > items.length" class="note">{{ t('periodic.showing_first', { n: items.length, all }) }}</p>
 </template>
 
 <style src="./report.css"></style>

@@ -30,7 +30,9 @@ async function record() {
   <section :aria-label="t('periodic.indicators')">
     <div class="spread">
       <h2 class="region">{{ t('periodic.indicators') }}</h2>
-      <button class="button" :disabled="!assessment || busy" @click="run(record)">{{ t('periodic.assess') }}</button>
+      <button class="button" :disabled="!assessment || busy" @click="run(record)">
+        {{ t('periodic.record_assessment') }}
+      </button>
     </div>
     <ErrorMessage :text="error || actionError" />
     <div class="groups">

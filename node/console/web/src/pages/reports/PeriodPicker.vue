@@ -60,7 +60,7 @@ const label = (k: PeriodKind) => t(reports && k === 'key' ? 'periodic.other_kind
         :key="i"
         type="date"
         :value="day"
-        :aria-label="t(i ? 'periodic.last' : 'periodic.first')"
+        :aria-label="t(i ? 'periodic.end_date' : 'periodic.first')"
         @change="setDay(i, $event)"
       />
     </template>

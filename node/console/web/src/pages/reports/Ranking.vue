@@ -82,7 +82,7 @@ const rows = computed(() =>
         <th v-for="name in statistics" :key="name" class="number" :aria-sort="name === sortBy ? 'other' : undefined">
           <button @click="sortBy = name">
             <ArrowDown v-if="name === sortBy" class="icon" aria-hidden="true" />
-            {{ t(`management.figure.${name}`) }}
+            {{ t(`management.metric.${name}`) }}
           </button>
         </th>
       </tr>

@@ -25,7 +25,7 @@ const rounded = (n = 0) => Math.round(10 * n) / 10
 
 <template>
   <details v-if="sums.rows.some((r) => r.value)" class="sums" :open="sums.rows.length <= 8">
-    <summary>{{ t('register.sums', { by: sums.by }) }}</summary>
+    <summary>{{ t('register.totals_by', { by: sums.by }) }}</summary>
     <DataTable v-slot="{ row: r }" :columns :rows="sums.rows" row-key="value">
       <td>{{ r.value || '–' }}</td>
       <td class="number">{{ formatCount(r.count) }}</td>
@@ -34,7 +34,7 @@ const rounded = (n = 0) => Math.round(10 * n) / 10
         <td class="number">{{ r.numbers ? rounded(r.max) : '–' }}</td>
       </template>
       <td v-if="!r.count" class="warn">{{ t('register.none') }}</td>
-      <td v-else-if="r.short" class="bad">{{ t('register.short', { of: sums.of, n: sums.above }) }}</td>
+      <td v-else-if="r.short" class="bad">{{ t('register.below_threshold', { of: sums.of, n: sums.above }) }}</td>
       <td v-else class="warn">{{ r.incomplete ? t('register.incomplete', { n: r.incomplete }) : '' }}</td>
     </DataTable>
   </details>

@@ -18,8 +18,8 @@ const submitAction = async () => emit('done', await submitReportAction(report, r
 
 <template>
   <SignDialog
-    :title="t('periodic.ask', { verb: t(`periodic.action.${action}`) })"
-    :consequences="[t(`periodic.then.${action}`)]"
+    :title="t('periodic.confirm_title', { verb: t(`periodic.action.${action}`) })"
+    :consequences="[t(`periodic.action_effect.${action}`)]"
     :confirm-label="t(`periodic.action.${action}`)"
     :submit="submitAction"
   >

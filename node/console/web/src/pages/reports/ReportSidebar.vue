@@ -44,16 +44,18 @@ const findings = computed(() => {
     {
       ok: !differences.length,
       message: differences.length
-        ? t('periodic.differ', { which: formatNames(changes, 2) })
-        : t('periodic.equal', { n: formatCount(comparedCount) }),
+        ? t('periodic.figures_changed', { which: formatNames(changes, 2) })
+        : t('periodic.figures_match', { n: formatCount(comparedCount) }),
     },
-    { ok: rowsAddUp, message: t(rowsAddUp ? 'periodic.ties' : 'periodic.untied') },
+    { ok: rowsAddUp, message: t(rowsAddUp ? 'periodic.totals_match' : 'periodic.totals_differ') },
   ]
   return [
     ...(check.value && !busy.value ? recountFindings : []),
     {
       ok: !missingSites.length,
-      message: missingSites.length ? t('periodic.missing', { names: formatNames(missingSites) }) : t('periodic.whole'),
+      message: missingSites.length
+        ? t('periodic.missing', { names: formatNames(missingSites) })
+        : t('periodic.all_sites_complete'),
     },
     ...(kept ? [{ ok: false, message: t('periodic.expired', { day: kept }) }] : []),
     // A section's `gap` is a problem that keeps the report from being submitted.
@@ -73,7 +75,7 @@ const steps = computed(() =>
       state,
       who: displayName(step?.who),
       at: step?.at,
-      office: step ? signedNote : t(`periodic.by.${action}`),
+      office: step ? signedNote : t(`periodic.step_owner.${action}`),
     }
   }),
 )
@@ -87,7 +89,7 @@ const receiverCount = computed(() =>
   <SideSection :title="t('periodic.check')">
     <template #note><slot /></template>
     <ul class="findings">
-      <li v-if="busy" class="second">{{ t('periodic.counting') }}</li>
+      <li v-if="busy" class="second">{{ t('periodic.loading') }}</li>
       <li v-for="f in findings" :key="f.message" :class="{ second: f.ok }">
         <component :is="f.ok ? Check : CircleDashed" class="icon" :class="{ bad: !f.ok }" aria-hidden="true" />
         {{ f.message }}
@@ -98,7 +100,7 @@ const receiverCount = computed(() =>
   <SideSection :title="t('periodic.approval')">
     <p v-if="report.returned" class="warn">
       {{
-        t(`periodic.since.${report.returned.action}`, {
+        t(`periodic.sent_back.${report.returned.action}`, {
           who: displayName(report.returned.who),
           why: report.returned.reason,
         })
@@ -106,11 +108,11 @@ const receiverCount = computed(() =>
     </p>
     <StepList :steps />
   </SideSection>
-  <SideSection v-if="report.state !== 'issued'" :title="t('periodic.afterwards')">
+  <SideSection v-if="report.state !== 'issued'" :title="t('periodic.after_issue')">
     <ul class="findings second">
       <li>
         <Send class="icon" aria-hidden="true" />
-        {{ receiverCount ? t('periodic.goes', { n: receiverCount }) : t('periodic.goes_up') }}
+        {{ receiverCount ? t('periodic.recipients', { n: receiverCount }) : t('periodic.visible_to_parent') }}
       </li>
       <li>
         <Archive class="icon" aria-hidden="true" />

@@ -147,7 +147,7 @@ const authorNote = computed(() => {
       </button>
       <span class="inline">
         <span role="status">
-          {{ dirty ? t('periodic.writing') : section.at && t('periodic.saved', { at: formatMinute(section.at) }) }}
+          {{ dirty ? t('periodic.editing') : section.at && t('periodic.saved', { at: formatMinute(section.at) }) }}
         </span>
         <button class="link" @click="finish">{{ t('periodic.finish') }}</button>
       </span>
@@ -193,7 +193,7 @@ const authorNote = computed(() => {
       </template>
     </p>
   </template>
-  <p v-if="section.merged && report.state === 'draft'" class="warn" role="status">{{ t('periodic.merged') }}</p>
+  <p v-if="section.merged && report.state === 'draft'" class="warn" role="status">{{ t('periodic.edit_conflict') }}</p>
   <ErrorMessage :text="error" />
 </template>
 

@@ -64,9 +64,9 @@ const remove = () => unwrap(client.DELETE('/api/v1/linkage/devices/{id}', { para
 <template>
   <EditDialog
     v-slot="{ draft }"
-    label-group="linkage.field"
-    :title="device.id ?? t('linkage.add')"
-    :help="t('linkage.add_help')"
+    label-group="response_actions.field"
+    :title="device.id ?? t('response_actions.add')"
+    :help="t('response_actions.add_help')"
     :value="device"
     :fields
     :save
@@ -74,7 +74,7 @@ const remove = () => unwrap(client.DELETE('/api/v1/linkage/devices/{id}', { para
   >
     <div class="settings">
       <label v-for="(defaultValue, name) in settingDefaultsOf(draft)" :key="name" class="labelled">
-        {{ t('linkage.setting', { name }) }}
+        {{ t('response_actions.setting', { name }) }}
         <input v-model.trim="settings[name]" :placeholder="defaultValue" :required="!defaultValue" />
       </label>
     </div>

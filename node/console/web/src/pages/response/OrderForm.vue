@@ -21,12 +21,16 @@ const usableDevices = trial ? [trial] : devices
 const supportedActions = (['block', 'isolate'] as const).filter((act) =>
   usableDevices.some((d) => d.acts?.includes(act)),
 )
-const initialDraft: Partial<Draft> = { act: supportedActions[0], minutes: '60', reason: trial && t('linkage.try') }
+const initialDraft: Partial<Draft> = {
+  act: supportedActions[0],
+  minutes: '60',
+  reason: trial && t('response_actions.dry_run'),
+}
 const targetFields: Field[] = [
   {
     name: 'act',
     required: true,
-    options: supportedActions.map((value) => ({ value, label: t(`linkage.act.${value}`) })),
+    options: supportedActions.map((value) => ({ value, label: t(`response_actions.action.${value}`) })),
   },
   { name: 'target', required: true, example: '203.0.113.9' },
 ]
@@ -69,7 +73,7 @@ async function requireConfirmation({ act, target }: Pick<Draft, 'act' | 'target'
   }
   // The empty name keeps the prefix "Error:" out of the dialog, because the message only asks for confirmation.
   if (lastChecked.value?.covers && !confirmed.value)
-    throw Object.assign(new Error(t('covers.unconfirmed')), { name: '' })
+    throw Object.assign(new Error(t('block_impact.unconfirmed')), { name: '' })
 }
 
 async function save({ minutes, ...draft }: Draft) {
@@ -85,10 +89,10 @@ async function save({ minutes, ...draft }: Draft) {
 <template>
   <EditDialog
     v-slot="{ draft }"
-    label-group="linkage.field"
-    :title="trial?.id ?? t('linkage.give')"
-    :confirm-label="t(trial ? 'linkage.try' : 'linkage.give')"
-    :help="t(trial ? 'linkage.try_help' : 'linkage.give_help')"
+    label-group="response_actions.field"
+    :title="trial?.id ?? t('response_actions.create')"
+    :confirm-label="t(trial ? 'response_actions.dry_run' : 'response_actions.create')"
+    :help="t(trial ? 'response_actions.dry_run_help' : 'response_actions.create_help')"
     :value="initialDraft"
     :fields="trial ? targetFields : [...targetFields, ...orderFields]"
     :save

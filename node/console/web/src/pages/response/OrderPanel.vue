@@ -48,29 +48,29 @@ const ending = ref<'decline' | 'lift' | 'forget'>()
 const steps = computed<Signature[]>(() => {
   const o = order.value!
   const beganStep = {
-    what: t('linkage.step.began'),
+    what: t('response_actions.step.active'),
     at: o.began,
-    office: o.began && t('linkage.took', { time: formatLatency(o.decided!, o.began) }),
+    office: o.began && t('response_actions.confirmed_in', { time: formatLatency(o.decided!, o.began) }),
   }
   const all = [
     {
-      what: t('linkage.step.asked'),
+      what: t('response_actions.step.ordered'),
       at: o.asked,
       who: displayName(o.by),
-      office: o.rule && t('linkage.by_rule', { id: o.rule }),
+      office: o.rule && t('response_actions.by_rule', { id: o.rule }),
     },
     ...(o.approvals ?? []).map((a) => ({
-      what: t('linkage.step.approved'),
+      what: t('response_actions.step.approved'),
       at: a.at,
       who: displayName(a.who),
       office: formatTermHeading(a.role),
     })),
     ...(o.dry ? [] : [beganStep]),
     {
-      what: t('linkage.step.ended'),
+      what: t('response_actions.step.ended'),
       at: o.ended,
       who: displayName(o.lifted?.who),
-      office: o.lifted?.reason ?? (o.began && t('linkage.by_itself')),
+      office: o.lifted?.reason ?? (o.began && t('response_actions.expires_automatically')),
     },
   ]
   const next = all.find((s) => !s.at)
@@ -84,7 +84,7 @@ const steps = computed<Signature[]>(() => {
 /** The exchanges as a transcript. For a check, `shows` says whether the device has the entry. */
 const turns = computed(() =>
   order.value?.said?.map((e) => ({
-    label: t(`linkage.phase.${e.dry ? 'would_' : ''}${e.shows ?? e.phase}`),
+    label: t(`response_actions.phase.${e.dry ? 'would_' : ''}${e.shows ?? e.phase}`),
     said: e.sent,
     answer: e.answer || e.error,
     grave: !!e.error,
@@ -109,28 +109,28 @@ function endOrder({ reason }: { reason: string }) {
     <p class="spread second">
       <span class="inline">
         {{ order?.device }}
-        <span v-if="order" class="tag state">{{ t(`linkage.state.${order.state}`) }}</span>
+        <span v-if="order" class="tag state">{{ t(`response_actions.state.${order.state}`) }}</span>
       </span>
       <CloseButton @click="emit('close')" />
     </p>
     <template v-if="order">
-      <h2 class="title">{{ t(`linkage.act.${order.act}`) }} {{ order.target }}</h2>
+      <h2 class="title">{{ t(`response_actions.action.${order.act}`) }} {{ order.target }}</h2>
       <p class="second">{{ order.reason }} · {{ formatDuration(order.for_ns / 1e6) }}</p>
       <AffectedAssets v-if="covers" :covers />
-      <p v-if="order.theirs" class="second">{{ t('linkage.theirs') }}</p>
+      <p v-if="order.theirs" class="second">{{ t('response_actions.already_on_device') }}</p>
       <p v-if="order.trouble" class="bad">
-        {{ t(order.ended ? 'linkage.failed' : 'linkage.retrying', { why: order.trouble }) }}
+        {{ t(order.ended ? 'response_actions.failed' : 'response_actions.retrying', { why: order.trouble }) }}
       </p>
       <p class="inline">
         <template v-if="order.state === 'waiting' && hasRight('cases')">
-          <button class="button main" @click="approve">{{ t('linkage.approve') }}</button>
-          <button class="button" @click="ending = 'decline'">{{ t('linkage.decline') }}</button>
+          <button class="button main" @click="approve">{{ t('response_actions.approve') }}</button>
+          <button class="button" @click="ending = 'decline'">{{ t('response_actions.decline') }}</button>
         </template>
         <template v-if="!order.ended && hasRight('triage')">
           <button v-if="order.state === 'undoing'" class="button danger" @click="ending = 'forget'">
-            {{ t('linkage.forget') }}
+            {{ t('response_actions.forget') }}
           </button>
-          <button v-else class="button" @click="ending = 'lift'">{{ t('linkage.lift') }}</button>
+          <button v-else class="button" @click="ending = 'lift'">{{ t('response_actions.lift') }}</button>
         </template>
         <RouterLink v-if="order.case && hasRight('cases')" class="button" :to="`/incidents/${order.case}`">
           {{ order.case }}
@@ -139,7 +139,7 @@ function endOrder({ reason }: { reason: string }) {
           class="button"
           :to="order.group ? `/alerts/${order.group}` : { path: '/alerts', query: { q: order.target } }"
         >
-          {{ t('linkage.alerts') }}
+          {{ t('response_actions.alerts') }}
         </RouterLink>
       </p>
     </template>
@@ -148,17 +148,17 @@ function endOrder({ reason }: { reason: string }) {
   <ContentSection v-if="order"><StepList :steps /></ContentSection>
   <ContentSection
     v-if="turns"
-    :title="t('linkage.said')"
-    :note="t(order?.dry ? 'linkage.said_dry' : 'linkage.said_note')"
+    :title="t('response_actions.said')"
+    :note="t(order?.dry ? 'response_actions.device_response_dry_run' : 'response_actions.device_response_note')"
   >
     <Transcript :turns />
   </ContentSection>
   <EditDialog
     v-if="ending"
-    label-group="linkage.field"
-    :title="t(`linkage.${ending}`)"
-    :confirm-label="t(`linkage.${ending}`)"
-    :help="ending === 'forget' ? t('linkage.forget_help') : ''"
+    label-group="response_actions.field"
+    :title="t(`response_actions.${ending}`)"
+    :confirm-label="t(`response_actions.${ending}`)"
+    :help="ending === 'forget' ? t('response_actions.forget_help') : ''"
     :value="{ reason: '' }"
     :fields="[{ name: 'reason', required: true, wide: true }]"
     :save="endOrder"

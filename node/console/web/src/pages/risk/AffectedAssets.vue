@@ -28,11 +28,11 @@ const { data } = useLoad((o) => unwrap(client.GET('/api/v1/risk/exposure', { ...
     <template #end>
       <RouterLink :to="{ path: '/risk/exposure', query: { warning } }">{{ t('word.all') }}</RouterLink>
     </template>
-    <b>{{ t('exposure.sentence', data.now) }}</b>
+    <b>{{ t('exposure.summary', data.now) }}</b>
     <p v-for="a in data.assets.slice(0, 5)" :key="assetKey(a)" class="spread">
       {{ a.name ?? a.host }}
       <span class="note">{{ joinParts(remoteSiteName(a.site), a.unit) }}</span>
     </p>
-    <p v-if="data.unsurveyed" class="note">{{ t('risk.unsurveyed', { n: data.unsurveyed }) }}</p>
+    <p v-if="data.unsurveyed" class="note">{{ t('risk.not_scanned_count', { n: data.unsurveyed }) }}</p>
   </ContentSection>
 </template>

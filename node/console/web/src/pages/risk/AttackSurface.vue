@@ -48,7 +48,7 @@ const asset = computed(() => data.value?.rows.find((a) => assetKey(a) === select
 
 /** Returns the label of a value of the `only` filter. The value is an input of the posture score, or a mark. */
 const filterLabelOf = (only: string) =>
-  t([`posture.input.${only}`, `risk.mark.${only}`].find((key) => te(key)) ?? 'risk.all')
+  t([`posture.factor.${only}`, `risk.mark.${only}`].find((key) => te(key)) ?? 'risk.all')
 // A link can set a filter that has no button of its own, so the current value is always included.
 const options = computed(() =>
   [...new Set(['', 'important', 'exposed', 'targeted', 'unregistered', filter.only])].map((value) => ({
@@ -70,9 +70,9 @@ const alertsLinkOf = (a: Asset) => ({
 const columns = computed(() => [
   { label: t('rail.risk'), width: '120px' },
   t('risk.asset'),
-  t('risk.whose'),
+  t('risk.owner'),
   t('posture.part.threat'),
-  { label: t('weakness.title'), width: '120px' },
+  { label: t('vulnerabilities.title'), width: '120px' },
 ])
 /** `grades` counts the assets of each of the five risk grades, lowest first. The last two are high and very high. */
 const countHighRisk = (grades: number[]) => sum(grades.slice(3))
@@ -86,13 +86,18 @@ const worstLevelOf = (a: Asset) => a.levels.findIndex(Boolean) + 1
     <Tabs />
     <RiskSummary
       v-if="data"
-      :text="t('risk.sentence', { n: formatCount(countHighRisk(data.grades)), all: formatCount(data.total) })"
+      :text="t('risk.summary', { n: formatCount(countHighRisk(data.grades)), all: formatCount(data.total) })"
     >
       {{ describeGrades(data.grades) }}
     </RiskSummary>
     <div class="bar">
-      <SegmentedControl v-model="filter.only" :label="t('office.show')" :options />
-      <input v-model.lazy.trim="filter.q" type="search" :aria-label="t('risk.find')" :placeholder="t('risk.find')" />
+      <SegmentedControl v-model="filter.only" :label="t('editing.show')" :options />
+      <input
+        v-model.lazy.trim="filter.q"
+        type="search"
+        :aria-label="t('risk.search_placeholder')"
+        :placeholder="t('risk.search_placeholder')"
+      />
       <a
         v-if="!asset"
         class="button small push"
@@ -103,7 +108,7 @@ const worstLevelOf = (a: Asset) => a.levels.findIndex(Boolean) + 1
         {{ t('risk.report') }}
       </a>
     </div>
-    <p class="bar note">{{ t('risk.counted') }}</p>
+    <p class="bar note">{{ t('risk.scope_help') }}</p>
     <ErrorMessage :text="error" />
     <EmptyState v-if="data && !data.total" :title="t('risk.no_match')" />
     <DataTable
@@ -133,7 +138,7 @@ const worstLevelOf = (a: Asset) => a.levels.findIndex(Boolean) + 1
       <td>
         <SeverityIcon v-if="a.worst" :severity="worstLevelOf(a)" show-label />
         <p class="note">
-          {{ a.worst || a.marks.includes('surveyed') ? t('risk.in_all', { n: sum(a.levels) }) : t('risk.not_looked') }}
+          {{ a.worst || a.marks.includes('surveyed') ? t('risk.total', { n: sum(a.levels) }) : t('risk.not_scanned') }}
         </p>
       </td>
     </DataTable>
@@ -147,13 +152,13 @@ const worstLevelOf = (a: Asset) => a.levels.findIndex(Boolean) + 1
         <h2 class="title">{{ nameOf(asset) }}</h2>
         <p class="second">{{ describeMarks(asset, 'fallen', 'attacked', 'exposed', 'reachable', 'exploitable') }}</p>
         <p class="inline">
-          <RouterLink class="button" :to="alertsLinkOf(asset)">{{ t('risk.see_alerts') }}</RouterLink>
+          <RouterLink class="button" :to="alertsLinkOf(asset)">{{ t('risk.view_alerts') }}</RouterLink>
           <RouterLink v-if="asset.marks.includes('reachable')" class="button" :to="`/risk/paths?scope=${asset.site}!`">
             {{ t('paths.title') }}
           </RouterLink>
         </p>
       </ContentSection>
-      <ContentSection v-if="asset.rating" :title="t('risk.method')">
+      <ContentSection v-if="asset.rating" :title="t('risk.matrix_method')">
         <template #end><RiskGrade :risk="asset.rating.risk" /></template>
         <Matrices :method="data.method" :rating="asset.rating" />
       </ContentSection>

@@ -77,18 +77,18 @@ const timeline = computed(() =>
 )
 const charts = computed(() => [
   {
-    title: t('exposure.mending'),
+    title: t('exposure.fixes_chart'),
     series: [
-      { name: t('exposure.turn.mended'), tone: 'low' } as const,
-      { name: t('exposure.turn.weak'), tone: 'medium' } as const,
+      { name: t('exposure.milestone.mended'), tone: 'low' } as const,
+      { name: t('exposure.milestone.weak'), tone: 'medium' } as const,
     ],
     bars: data.value!.hours.map((h) => ({ label: formatMinute(h.at), values: [h.mended, h.weak] })),
   },
   {
-    title: t('exposure.attacks'),
+    title: t('exposure.attacks_chart'),
     series: [
-      { name: t('exposure.held'), tone: 'high' } as const,
-      { name: t('exposure.turn.fell'), tone: 'critical' } as const,
+      { name: t('exposure.not_compromised'), tone: 'high' } as const,
+      { name: t('exposure.milestone.fell'), tone: 'critical' } as const,
     ],
     bars: data.value!.hours.map((h) => ({ label: formatMinute(h.at), values: [h.attacked - h.fallen, h.fallen] })),
   },
@@ -97,7 +97,7 @@ const charts = computed(() => [
 
 <template>
   <SplitView
-    :side="t(chosenVulnerabilityId ? 'weakness.title' : 'exposure.course')"
+    :side="t(chosenVulnerabilityId ? 'vulnerabilities.title' : 'exposure.timeline')"
     :width="chosenVulnerabilityId ? 480 : 392"
   >
     <Tabs />
@@ -106,22 +106,27 @@ const charts = computed(() => [
         <option value="" disabled>{{ warning || t('exposure.package') }}</option>
         <option v-for="p in packages" :key="p.issuer + p.name" :value="p.name">{{ p.title }}</option>
       </select>
-      <input v-model.lazy.trim="q" type="search" :aria-label="t('exposure.find')" :placeholder="t('exposure.find')" />
+      <input
+        v-model.lazy.trim="q"
+        type="search"
+        :aria-label="t('exposure.search_placeholder')"
+        :placeholder="t('exposure.search_placeholder')"
+      />
       <OptionalLink
         v-if="packageName && hasRight('policies')"
         :to="`/policies/catalog/${encodeURIComponent(packageName)}`"
       >
-        {{ t('exposure.reach') }}
+        {{ t('exposure.status_by_site') }}
       </OptionalLink>
       <button v-if="hasRight('issue')" class="button small push" @click="issuing = true">
-        {{ t('exposure.issue') }}…
+        {{ t('exposure.import_package') }}…
       </button>
     </div>
     <ErrorMessage :text="error" />
     <EmptyState v-if="data && !data.numbers.length" :title="t('exposure.none')" :help="t('exposure.none_help')" />
     <RiskSummary
       v-else-if="data && hour"
-      :text="t('exposure.sentence', hour)"
+      :text="t('exposure.summary', hour)"
       :unsurveyed="data.unsurveyed"
       :partial="data.partial"
     >
@@ -153,9 +158,9 @@ const charts = computed(() => [
         <thead>
           <tr>
             <th>{{ t('risk.asset') }}</th>
-            <th>{{ t('risk.whose') }}</th>
+            <th>{{ t('risk.owner') }}</th>
             <th v-for="milestone in milestones" :key="milestone" class="narrow number">
-              {{ t(`exposure.turn.${milestone}`) }}
+              {{ t(`exposure.milestone.${milestone}`) }}
             </th>
           </tr>
         </thead>
@@ -174,7 +179,7 @@ const charts = computed(() => [
             <td>
               {{ a.unit }}
               <p class="note">
-                {{ joinParts(remoteSiteName(a.site), a.weakness && t(`weakness.state.${a.weakness.state}`)) }}
+                {{ joinParts(remoteSiteName(a.site), a.weakness && t(`vulnerabilities.state.${a.weakness.state}`)) }}
               </p>
             </td>
             <td
@@ -189,7 +194,7 @@ const charts = computed(() => [
         </tbody>
       </table>
       <ContentSection v-if="data.total > data.assets.length" class="note">
-        {{ t('risk.first', { n: data.assets.length }) }}
+        {{ t('risk.truncated', { n: data.assets.length }) }}
       </ContentSection>
     </template>
     <IssuePolicyDialog v-if="issuing" kind="catalog" @done="issuing = false" />
@@ -201,11 +206,13 @@ const charts = computed(() => [
         @done="reload"
         @close="chosenVulnerabilityId = ''"
       />
-      <ContentSection v-else class="course" :title="t('exposure.course')">
+      <ContentSection v-else class="course" :title="t('exposure.timeline')">
         <p v-for="{ a, milestone, at } in timeline" :key="assetKey(a) + milestone" class="turn">
           <span class="note">{{ formatMinute(at) }}</span>
           {{ a.name ?? a.host }}
-          <span :class="milestone === 'fell' ? 'bad figure' : 'second'">{{ t(`exposure.turn.${milestone}`) }}</span>
+          <span :class="milestone === 'fell' ? 'bad figure' : 'second'">
+            {{ t(`exposure.milestone.${milestone}`) }}
+          </span>
         </p>
       </ContentSection>
     </template>

@@ -18,7 +18,7 @@ const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/weaknesses', {
 </script>
 
 <template>
-  <ContentSection class="host-weaknesses" :title="t('weakness.title')" :note="data && String(data.total)">
+  <ContentSection class="host-weaknesses" :title="t('vulnerabilities.title')" :note="data && String(data.total)">
     <template #end>
       <RouterLink v-if="data?.total" :to="vulnerabilitiesLink({ site, host })">{{ t('word.all') }}</RouterLink>
     </template>
@@ -26,9 +26,9 @@ const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/weaknesses', {
     <RouterLink v-for="w in data?.rows" :key="w.id" class="plain line" :to="vulnerabilitiesLink(w, w.id)">
       <SeverityIcon :severity="vulnerabilityLevel(w)" />
       <span>{{ vulnerabilityTitle(w) }}</span>
-      <span class="note">{{ t(`weakness.only.${w.exploited ? 'exploited' : w.kind}`) }}</span>
+      <span class="note">{{ t(`vulnerabilities.filter.${w.exploited ? 'exploited' : w.kind}`) }}</span>
     </RouterLink>
-    <p v-if="data && !data.total" class="note">{{ t('weakness.none_here') }}</p>
+    <p v-if="data && !data.total" class="note">{{ t('vulnerabilities.none') }}</p>
   </ContentSection>
 </template>
 

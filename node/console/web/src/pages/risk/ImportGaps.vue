@@ -15,11 +15,13 @@ const { t } = useI18n()
 <template>
   <template v-for="kind in ['gaps', 'losses'] as const" :key="kind">
     <details v-if="report[kind]?.length" :open="kind === 'gaps'">
-      <summary :class="{ warn: kind === 'gaps' }">{{ t(`weakness.${kind}`, { n: report[kind].length }) }}</summary>
+      <summary :class="{ warn: kind === 'gaps' }">
+        {{ t(`vulnerabilities.${kind}`, { n: report[kind].length }) }}
+      </summary>
       <ImportRemarks
         v-slot="{ row: remark }"
         :rows="report[kind]"
-        :label="t(`weakness.${kind}`, { n: report[kind].length })"
+        :label="t(`vulnerabilities.${kind}`, { n: report[kind].length })"
       >
         {{ remark.count }} × {{ translateServerText(remark.what) }}: {{ translateServerText(remark.why) }}
         <span class="second">{{ remark.example }}</span>

@@ -45,15 +45,15 @@ async function store(request: Request) {
     @confirmed="emit('close')"
     @cancel="emit('close')"
   >
-    <p role="status">{{ t('weakness.imported', outcome) }}</p>
-    <p class="second">{{ t('weakness.left_out', outcome) }}</p>
+    <p role="status">{{ t('vulnerabilities.imported', outcome) }}</p>
+    <p class="second">{{ t('vulnerabilities.skipped_findings', outcome) }}</p>
     <ImportGaps :report="outcome" />
   </ConfirmDialog>
   <ImportDialog
     v-else
     v-model:columns="preview.columns"
     :title="file.name"
-    :confirm-label="t('weakness.import')"
+    :confirm-label="t('vulnerabilities.import')"
     :preview
     :storable="!preview.answer?.refusal"
     :danger="form.retest"
@@ -63,18 +63,18 @@ async function store(request: Request) {
     <template #options>
       <label class="inline">
         <input v-model="form.retest" type="checkbox" />
-        {{ t('weakness.form.retest') }}
+        {{ t('vulnerabilities.form.retest') }}
       </label>
-      <p class="note">{{ t('weakness.retest_help') }}</p>
+      <p class="note">{{ t('vulnerabilities.retest_help') }}</p>
       <label v-for="name in form.retest ? (['tool', 'hosts'] as const) : []" :key="name" class="labelled">
-        {{ t(`weakness.form.${name}`) }}
+        {{ t(`vulnerabilities.form.${name}`) }}
         <input v-model.trim.lazy="form[name]" :name />
       </label>
     </template>
     <template #default="{ answer }">
-      <p>{{ t('weakness.previewed', answer) }}</p>
+      <p>{{ t('vulnerabilities.previewed', answer) }}</p>
       <ImportGaps :report="answer" />
-      <ErrorMessage :text="answer.refusal ? t('imports.refusal', { why: translateServerText(answer.refusal) }) : ''" />
+      <ErrorMessage :text="answer.refusal ? t('imports.rejected', { why: translateServerText(answer.refusal) }) : ''" />
     </template>
   </ImportDialog>
 </template>

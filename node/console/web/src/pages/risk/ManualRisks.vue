@@ -57,7 +57,7 @@ const remove = () =>
 const columns = computed(() => [
   { label: t('rail.risk'), width: '130px' },
   ...['asset', 'weakness', 'plan'].map((name) => t(`assessment.form.${name}`)),
-  { label: t('assessment.rated'), width: '130px', number: true },
+  { label: t('assessment.last_assessed'), width: '130px', number: true },
 ])
 </script>
 
@@ -95,7 +95,7 @@ const columns = computed(() => [
       </td>
       <td class="number second">
         {{ dayOf(e.changed!) }}
-        <p v-if="stale" class="warn">{{ t('assessment.stale') }}</p>
+        <p v-if="stale" class="warn">{{ t('assessment.review_due') }}</p>
       </td>
     </DataTable>
     <EditDialog

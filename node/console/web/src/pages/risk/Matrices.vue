@@ -32,8 +32,8 @@ const steps = computed(
         </template>
       </div>
       <figcaption>
-        <p class="note">{{ t(`risk.from.${s.name}`, s) }}</p>
-        {{ t(`risk.gives.${s.name}`, rating[s.name]) }}
+        <p class="note">{{ t(`risk.matrix_inputs.${s.name}`, s) }}</p>
+        {{ t(`risk.matrix_result.${s.name}`, rating[s.name]) }}
       </figcaption>
     </figure>
   </div>

@@ -85,7 +85,7 @@ const linkTo = (s: Step) =>
         <span class="clip" :title="vulnerabilityTitle(s.weakness)">{{ vulnerabilityTitle(s.weakness) }}</span>
         <span v-if="s.others" class="note">+{{ s.others }}</span>
       </span>
-      <span v-else class="second clip">{{ t(`paths.without.${s.how}`) }}</span>
+      <span v-else class="second clip">{{ t(`paths.no_vulnerability.${s.how}`) }}</span>
     </OptionalLink>
   </div>
 </template>

@@ -38,24 +38,27 @@ const firstStep = computed(() => data.value?.paths[0]?.[0])
 </script>
 
 <template>
-  <SplitView :side="t('weakness.title')" :width="480">
+  <SplitView :side="t('vulnerabilities.title')" :width="480">
     <Tabs />
     <ErrorMessage :text="error" />
     <template v-if="data">
       <RiskSummary
-        :text="t(firstStep ? 'paths.sentence' : 'paths.none', { n: data.total, all: data.important })"
+        :text="t(firstStep ? 'paths.summary' : 'paths.summary_none', { n: data.total, all: data.important })"
         :unsurveyed="data.unsurveyed"
       >
         {{
           firstStep
-            ? t('paths.begin', { name: firstStep.name ?? firstStep.host, n: firstStep.paths })
-            : t('paths.by_now')
+            ? t('paths.fix_first', { name: firstStep.name ?? firstStep.host, n: firstStep.paths })
+            : t('paths.basis')
         }}
       </RiskSummary>
       <div class="bar">
         <span class="note">
           {{
-            joinParts(t('paths.legend'), data.total > data.paths.length && t('risk.first', { n: data.paths.length }))
+            joinParts(
+              t('paths.legend'),
+              data.total > data.paths.length && t('risk.truncated', { n: data.paths.length }),
+            )
           }}
         </span>
         <TableToggle class="push" icon />
@@ -67,7 +70,7 @@ const firstStep = computed(() => data.value?.paths[0]?.[0])
             <th>{{ t('paths.target') }}</th>
             <th>{{ t('paths.step') }}</th>
             <th>{{ t('risk.asset') }}</th>
-            <th>{{ t('weakness.title') }}</th>
+            <th>{{ t('vulnerabilities.title') }}</th>
           </tr>
         </thead>
         <tbody v-for="(path, n) in data.paths" :key="n">
@@ -79,7 +82,7 @@ const firstStep = computed(() => data.value?.paths[0]?.[0])
               <button v-if="s.weakness" class="link" @click="chosen = s.weakness.id">
                 {{ vulnerabilityTitle(s.weakness) }}
               </button>
-              <template v-else>{{ t(`paths.without.${s.how}`) }}</template>
+              <template v-else>{{ t(`paths.no_vulnerability.${s.how}`) }}</template>
             </td>
           </tr>
         </tbody>

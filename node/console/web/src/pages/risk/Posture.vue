@@ -33,7 +33,7 @@ const highlightedPart = useParam('part')
 const summary = computed(() => {
   const [worst] = [...data.value!.parts].sort((a, b) => (a.score ?? 100) - (b.score ?? 100))
   const hasLostPoints = (worst?.score ?? 100) < 100
-  return t(hasLostPoints ? 'posture.sentence' : 'posture.flawless', {
+  return t(hasLostPoints ? 'posture.summary' : 'posture.summary_no_deductions', {
     n: data.value!.score,
     part: t(`posture.part.${worst?.name}`),
   })
@@ -63,7 +63,7 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <SplitView :side="t('posture.how')" :width="480">
+  <SplitView :side="t('posture.calculation')" :width="480">
     <Tabs />
     <ErrorMessage :text="error" />
     <EmptyState v-if="data && !data.assets" :title="t('posture.none')" :help="t('posture.none_help')" />
@@ -71,7 +71,7 @@ const columns = computed(() => [
       <RiskSummary :text="summary" :partial="data.partial">
         {{
           joinParts(
-            t('posture.counted', { n: formatCount(data.assets), paths: data.paths }),
+            t('posture.scored_counts', { n: formatCount(data.assets), paths: data.paths }),
             data.cycle.period && t('posture.key_period', data.cycle),
           )
         }}
@@ -97,7 +97,7 @@ const columns = computed(() => [
         />
       </ContentSection>
       <Threats v-if="hasRight('alerts')" />
-      <ContentSection :title="t('posture.sites')" :note="t('posture.comparable')">
+      <ContentSection :title="t('posture.sites')" :note="t('posture.sites_help')">
         <DataTable v-slot="{ row: s }" class="sites" :columns :rows="data.sites" row-key="site">
           <td>
             <OptionalLink :to="{ query: { scope: `${s.site}!` } }">{{ nameOf(s.site) }}</OptionalLink>
@@ -112,9 +112,9 @@ const columns = computed(() => [
       </ContentSection>
     </template>
     <template v-if="data?.assets" #side>
-      <ContentSection :title="t('posture.how')">
+      <ContentSection :title="t('posture.calculation')">
         <p class="note">{{ t('posture.rule') }}</p>
-        <p class="note">{{ t('risk.counted') }}</p>
+        <p class="note">{{ t('risk.scope_help') }}</p>
       </ContentSection>
       <ContentSection
         v-for="p in data.parts"
@@ -126,7 +126,7 @@ const columns = computed(() => [
           <b class="region">{{ p.score ?? '—' }}</b>
         </template>
         <p v-for="i in p.inputs" :key="i.name" class="input" :class="{ second: !i.count }" :data-input="i.name">
-          {{ t(`posture.input.${i.name}`) }}
+          {{ t(`posture.factor.${i.name}`) }}
           <OptionalLink class="number" :class="{ figure: i.count }" :to="assetsLink(i.name, i.count)">
             {{ formatCount(i.count) }} / {{ formatCount(i.among) }}
           </OptionalLink>

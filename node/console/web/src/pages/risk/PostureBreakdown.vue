@@ -17,7 +17,7 @@ function change(i: number): string {
 
 <template>
   <div>
-    <p class="note">{{ t('posture.better') }}</p>
+    <p class="note">{{ t('posture.score_help') }}</p>
     <RouterLink
       v-for="(p, i) in posture.parts"
       :key="p.name"

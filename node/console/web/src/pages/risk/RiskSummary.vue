@@ -15,7 +15,7 @@ const { t } = useI18n()
   <PageSummary :text>
     <span><slot /></span>
     <RouterLink v-if="unsurveyed" class="figure" to="/risk/assets?only=unsurveyed">
-      {{ t('risk.unsurveyed', { n: unsurveyed }) }}
+      {{ t('risk.not_scanned_count', { n: unsurveyed }) }}
     </RouterLink>
     <span v-if="partial" class="warn">{{ t('risk.partial') }}</span>
     <OfflineNotice />

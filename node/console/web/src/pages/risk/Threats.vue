@@ -26,7 +26,7 @@ const { data, error } = useLoad(
 )
 const titleOf = (threat: Threat) =>
   threat.kind === 'category'
-    ? categoryLabel(threat.value) || t('weakness.rest')
+    ? categoryLabel(threat.value) || t('vulnerabilities.others')
     : joinParts(threat.value, pickLocalized(threat.title_zh, threat.title))
 function linkOf({ kind, value }: Threat) {
   if (kind === 'category')
@@ -44,7 +44,7 @@ function linkOf({ kind, value }: Threat) {
         <p class="note">{{ t(`posture.${name}_help`) }}</p>
         <RouterLink v-for="threat in list" :key="threat.value" class="plain spread" :to="linkOf(threat)">
           {{ titleOf(threat) }}
-          <span class="note">{{ t('posture.concerns', threat) }}</span>
+          <span class="note">{{ t('posture.affected_assets', threat) }}</span>
         </RouterLink>
         <p v-if="!list.length" class="spread second">{{ t('posture.no_threat') }}</p>
       </div>

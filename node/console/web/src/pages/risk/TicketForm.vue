@@ -30,11 +30,13 @@ async function send({ unit, others }: { unit?: string; others?: boolean }) {
 <template>
   <EditDialog
     :title="
-      vulnerability.asset.unit ? t('weakness.ticket_to', { unit: vulnerability.asset.unit }) : t('weakness.ticket')
+      vulnerability.asset.unit
+        ? t('vulnerabilities.create_ticket_for', { unit: vulnerability.asset.unit })
+        : t('vulnerabilities.ticket')
     "
-    :confirm-label="t('weakness.ticket')"
-    :help="t('weakness.ticket_help')"
-    label-group="weakness.form"
+    :confirm-label="t('vulnerabilities.ticket')"
+    :help="t('vulnerabilities.ticket_help')"
+    label-group="vulnerabilities.form"
     :value="{}"
     :fields="fields"
     :save="send"

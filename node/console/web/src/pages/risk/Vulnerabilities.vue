@@ -78,7 +78,7 @@ const importedFile = shallowRef<File>()
 
 /** Reports whether any filter other than the scope is set. */
 const isFiltered = () => Object.values({ ...filter(), scope: '' }).some(Boolean)
-const groupLabel = (value: string) => (value === '-' ? t('weakness.unassigned') : value)
+const groupLabel = (value: string) => (value === '-' ? t('vulnerabilities.unassigned') : value)
 /** Switches from the counts to the list of one group's vulnerabilities. */
 function openGroup(g: Schemas['WeaknessGroup']) {
   if (g.site) scope.value = `${g.site}!` // "!" leaves out the sites below
@@ -88,73 +88,86 @@ function openGroup(g: Schemas['WeaknessGroup']) {
 }
 const criticalIndex = 0 // in a group's `levels`, which counts its vulnerabilities by severity
 const groupColumns = computed(() => [
-  { label: t(`weakness.by.${groupBy.value}`), width: '36%' },
-  { label: t('weakness.hosts'), number: true },
+  { label: t(`vulnerabilities.group_by.${groupBy.value}`), width: '36%' },
+  { label: t('vulnerabilities.hosts'), number: true },
   ...[1, 2, 3, 4].map((level) => ({ label: t(`severity.${level}`), number: true })),
-  { label: t('weakness.sum'), number: true },
+  { label: t('vulnerabilities.total'), number: true },
 ])
 const columns = computed(() => [
-  { label: t('weakness.priority'), width: '76px' },
-  { label: t('weakness.title'), width: '36%' },
+  { label: t('vulnerabilities.priority'), width: '76px' },
+  { label: t('vulnerabilities.title'), width: '36%' },
   t('risk.asset'),
-  { label: t('weakness.level'), width: '108px' },
-  { label: t('weakness.form.state'), width: '108px', number: true },
+  { label: t('vulnerabilities.level'), width: '108px' },
+  { label: t('vulnerabilities.form.state'), width: '108px', number: true },
 ])
 </script>
 
 <template>
-  <SplitView :side="t('weakness.title')" :width="480">
+  <SplitView :side="t('vulnerabilities.title')" :width="480">
     <Tabs />
     <RiskSummary
       v-if="data"
       :text="
-        t(state ? 'weakness.sentence' : 'weakness.sentence_waiting', {
+        t(state ? 'vulnerabilities.summary' : 'vulnerabilities.summary_unfixed', {
           n: formatCount(data.total),
           hosts: formatCount(data.hosts),
         })
       "
     >
-      <span :class="{ warn: !data.catalog }">{{ t(data.catalog ? 'weakness.order' : 'weakness.no_catalog') }}</span>
+      <span :class="{ warn: !data.catalog }">
+        {{ t(data.catalog ? 'vulnerabilities.ranking_help' : 'vulnerabilities.no_catalog') }}
+      </span>
     </RiskSummary>
     <div class="bar">
       <SegmentedControl
         v-model="groupBy"
-        :label="t('office.show')"
-        :options="views.map((value) => ({ value, label: t(`weakness.by.${value}`) }))"
+        :label="t('editing.show')"
+        :options="views.map((value) => ({ value, label: t(`vulnerabilities.group_by.${value}`) }))"
       />
-      <select v-model="state" :aria-label="t('weakness.form.state')">
-        <option value="">{{ t('weakness.waiting') }}</option>
+      <select v-model="state" :aria-label="t('vulnerabilities.form.state')">
+        <option value="">{{ t('vulnerabilities.waiting') }}</option>
         <option v-for="s in states" :key="s" :value="s">
-          {{ t(`weakness.state.${s}`) }} {{ formatCount(data?.counts[s]) }}
+          {{ t(`vulnerabilities.state.${s}`) }} {{ formatCount(data?.counts[s]) }}
         </option>
       </select>
-      <select v-model="only" :aria-label="t('weakness.any')">
-        <option value="">{{ t('weakness.any') }}</option>
+      <select v-model="only" :aria-label="t('vulnerabilities.all_types')">
+        <option value="">{{ t('vulnerabilities.all_types') }}</option>
         <option v-for="s in selections" :key="s" :value="s">
-          {{ t(`weakness.only.${s}`) }} {{ formatCount(data?.counts[s]) }}
+          {{ t(`vulnerabilities.filter.${s}`) }} {{ formatCount(data?.counts[s]) }}
         </option>
       </select>
-      <input v-model.lazy.trim="q" type="search" :aria-label="t('weakness.find')" :placeholder="t('weakness.find')" />
+      <input
+        v-model.lazy.trim="q"
+        type="search"
+        :aria-label="t('vulnerabilities.find')"
+        :placeholder="t('vulnerabilities.find')"
+      />
       <template v-for="(value, name) in groupFilter" :key="name">
-        <button v-if="value" class="button small" :title="t('risk.unfilter')" @click="groupFilter[name] = ''">
+        <button v-if="value" class="button small" :title="t('risk.clear_filter')" @click="groupFilter[name] = ''">
           {{ groupLabel(value) }}
           <X class="icon" aria-hidden="true" />
         </button>
       </template>
       <span v-if="!chosenId" class="inline push">
-        <FilePicker v-if="hasRight('triage')" @picked="importedFile = $event">{{ t('weakness.import') }}</FilePicker>
+        <FilePicker v-if="hasRight('triage')" @picked="importedFile = $event">
+          {{ t('vulnerabilities.import') }}
+        </FilePicker>
         <TemplateMenu v-if="hasRight('triage')" path="/api/v1/weaknesses/template" />
         <a class="button small" :href="downloadUrl('/weaknesses/table', filter())" download>
           <Download class="icon" aria-hidden="true" />
-          {{ t('weakness.export') }}
+          {{ t('vulnerabilities.export') }}
         </a>
       </span>
     </div>
     <ErrorMessage :text="error" />
     <EmptyState v-if="data && !data.total && isFiltered()" :title="t('risk.no_match')">
-      <RouterLink to="/risk/weaknesses" :aria-current="false">{{ t('risk.unfilter') }}</RouterLink>
+      <RouterLink to="/risk/weaknesses" :aria-current="false">{{ t('risk.clear_filter') }}</RouterLink>
     </EmptyState>
-    <EmptyState v-else-if="data && !data.total" :title="t('weakness.none_here')" :help="t('weakness.none_help')" />
+    <EmptyState
+      v-else-if="data && !data.total"
+      :title="t('vulnerabilities.none')"
+      :help="t('vulnerabilities.none_help')"
+    />
     <DataTable
       v-else-if="data?.groups"
       v-slot="{ row: g }"
@@ -167,7 +180,7 @@ const columns = computed(() => [
     >
       <td>
         <button v-if="g.value">{{ joinParts(g.name, groupLabel(g.value), g.site && remoteSiteName(g.site)) }}</button>
-        <template v-else>{{ t('weakness.rest') }}</template>
+        <template v-else>{{ t('vulnerabilities.others') }}</template>
       </td>
       <td class="number second">{{ formatCount(g.hosts) }}</td>
       <td v-for="(n, i) in g.levels" :key="i" class="number" :class="{ bad: n && i === criticalIndex, note: !n }">
@@ -182,7 +195,11 @@ const columns = computed(() => [
           <button>{{ vulnerabilityTitle(w) }}</button>
           <p class="note">
             {{
-              joinParts(w.number ?? t(`weakness.only.${w.kind}`), w.component, w.potential && t('weakness.unconfirmed'))
+              joinParts(
+                w.number ?? t(`vulnerabilities.filter.${w.kind}`),
+                w.component,
+                w.potential && t('vulnerabilities.unconfirmed'),
+              )
             }}
           </p>
         </td>
@@ -194,10 +211,10 @@ const columns = computed(() => [
         </td>
         <td>
           <SeverityIcon :severity="vulnerabilityLevel(w)" show-label />
-          <p v-if="w.exploited" class="note">{{ t('weakness.only.exploited') }}</p>
+          <p v-if="w.exploited" class="note">{{ t('vulnerabilities.filter.exploited') }}</p>
         </td>
         <td class="number">
-          {{ t(`weakness.state.${w.state}`) }}
+          {{ t(`vulnerabilities.state.${w.state}`) }}
           <p class="note">{{ formatMinute(w.mended ?? w.first) }}</p>
         </td>
       </DataTable>

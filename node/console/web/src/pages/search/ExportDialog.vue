@@ -29,7 +29,7 @@ const formats = [
 const options = reactive({ format: 'csv' as (typeof formats)[number]['value'], clear: false, why: '' })
 const missingSitesError = computed(() =>
   search.missing.length
-    ? t('search.export.gap', { sites: formatNames(search.missing.map((s) => nameOf(s.site))) })
+    ? t('search.export.incomplete', { sites: formatNames(search.missing.map((s) => nameOf(s.site))) })
     : '',
 )
 const controller = new AbortController()
@@ -51,7 +51,7 @@ async function exportResults() {
   <ConfirmDialog
     :title="t('search.export.title', { n: formatCount(search.result?.matched) })"
     :consequences="[t('search.export.audited')]"
-    :confirm-label="t('search.export.verb')"
+    :confirm-label="t('search.export.confirm')"
     :error="missingSitesError || error"
     :ready="!missingSitesError"
     @confirmed="run(exportResults)"
@@ -60,12 +60,12 @@ async function exportResults() {
     <p><SegmentedControl v-model="options.format" :options="formats" :label="t('search.export.format')" /></p>
     <label v-if="hasRight('raw') && search.store !== 'alerts'" class="inline">
       <input v-model="options.clear" type="checkbox" />
-      {{ t('search.export.clear') }}
+      {{ t('search.export.unmasked') }}
     </label>
     <label class="labelled">
-      {{ t('search.why') }}
+      {{ t('search.reason') }}
       <input v-model.trim="options.why" :required="options.clear" maxlength="500" />
     </label>
-    <Progress v-if="busy" :title="t('search.export.writing')" />
+    <Progress v-if="busy" :title="t('search.export.generating')" />
   </ConfirmDialog>
 </template>

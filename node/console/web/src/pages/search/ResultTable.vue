@@ -69,15 +69,15 @@ useKeys([
     <thead>
       <tr>
         <th v-for="c in ['time', 'site', 'kind', 'source', 'target', 'result']" :key="c" :class="c">
-          {{ t(`search.head.${c}`) }}
+          {{ t(`search.result_column.${c}`) }}
         </th>
         <th v-for="c in extraColumns" :key="c">
-          <button class="inline" :title="t('search.no_column', { name: fieldLabel(c) })" @click="toggleColumn(c)">
+          <button class="inline" :title="t('search.remove_column', { name: fieldLabel(c) })" @click="toggleColumn(c)">
             <span class="clip">{{ fieldLabel(c) }}</span>
             <X class="icon" />
           </button>
         </th>
-        <th>{{ t('search.head.summary') }}</th>
+        <th>{{ t('search.result_column.summary') }}</th>
       </tr>
     </thead>
     <tbody>

@@ -42,7 +42,7 @@ async function unmask() {
   const { events } = await unwrap(
     client.POST('/api/v1/events/unmask', { body: { store, events: [row.id], why: reason.value! } }),
   )
-  if (!events[0]) throw new Problem('not_found', t('search.gone'))
+  if (!events[0]) throw new Problem('not_found', t('search.expired'))
   decryptedFields.value = events[0]
   reason.value = undefined
 }
@@ -58,19 +58,23 @@ async function unmask() {
         <dd class="acts">
           <button
             class="tool"
-            :title="t('search.only', { name: fieldLabel(name) })"
+            :title="t('search.filter_for', { name: fieldLabel(name) })"
             @click="emit('narrow', condition(name))"
           >
             <Plus class="icon" />
           </button>
           <button
             class="tool"
-            :title="t('search.not', { name: fieldLabel(name) })"
+            :title="t('search.filter_out', { name: fieldLabel(name) })"
             @click="emit('narrow', `!${condition(name)}`)"
           >
             <Minus class="icon" />
           </button>
-          <button class="tool" :title="t('search.column', { name: fieldLabel(name) })" @click="emit('column', name)">
+          <button
+            class="tool"
+            :title="t('search.add_column', { name: fieldLabel(name) })"
+            @click="emit('column', name)"
+          >
             <Columns3 class="icon" />
           </button>
         </dd>
@@ -81,7 +85,7 @@ async function unmask() {
         {{ t('search.fields', names.length) }}
       </button>
       <RouterLink v-if="store === 'alerts'" class="button small" :to="`/alerts/${row.id}`">
-        {{ t('search.to_alert') }}
+        {{ t('search.open_alert') }}
       </RouterLink>
       <button
         v-else-if="hasEncryptedValues && hasRight('raw') && row.fields['fengsui.site'] === tree.root?.site"
@@ -91,7 +95,7 @@ async function unmask() {
         <Eye class="icon" />
         {{ t('search.unmask') }}…
       </button>
-      <span v-else-if="hasEncryptedValues" class="note">{{ t('search.sealed') }}</span>
+      <span v-else-if="hasEncryptedValues" class="note">{{ t('search.encrypted') }}</span>
     </p>
     <ConfirmDialog
       v-if="reason !== undefined"
@@ -103,7 +107,7 @@ async function unmask() {
       @cancel="reason = undefined"
     >
       <label class="labelled">
-        {{ t('search.why') }}
+        {{ t('search.reason') }}
         <input v-model.trim="reason" required maxlength="500" />
       </label>
     </ConfirmDialog>

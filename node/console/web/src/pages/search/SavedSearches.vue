@@ -55,7 +55,7 @@ async function deleteSearch(s: Saved) {
   await unwrap(client.DELETE('/api/v1/searches/{id}', { params: { path: { id: s.id! } } }))
   await reload()
   const undo = () => storeSearch({ ...s, id: undefined })
-  toast(t('search.saved.forgotten', { name: s.name }), undo)
+  toast(t('search.saved.deleted', { name: s.name }), undo)
 }
 </script>
 
@@ -73,7 +73,7 @@ async function deleteSearch(s: Saved) {
       <button
         v-if="s.mine"
         class="tool second"
-        :aria-label="t('search.saved.forget', { name: s.name })"
+        :aria-label="t('search.saved.delete', { name: s.name })"
         @click.stop="run(() => deleteSearch(s))"
       >
         <Trash2 class="icon" />
@@ -84,7 +84,7 @@ async function deleteSearch(s: Saved) {
   <ConfirmDialog
     v-if="draft"
     :title="t('search.saved.save')"
-    :confirm-label="t('search.saved.verb')"
+    :confirm-label="t('search.saved.confirm')"
     :error="error"
     @confirmed="run(save)"
     @cancel="draft = undefined"

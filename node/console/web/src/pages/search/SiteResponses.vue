@@ -40,7 +40,7 @@ function lineOf(code: string, list: Answer[]) {
   const took = `${formatCount(Math.max(...list.map((a) => a.elapsed_ns)) / 1e6)} ms`
   let note = took
   if (ownFailure) note = t(`search.status.${ownFailure.status}`)
-  else if (failed.length) note = t('search.some', { n: list.length - failed.length, of: list.length })
+  else if (failed.length) note = t('search.sites_responded', { n: list.length - failed.length, of: list.length })
   // `from_copy` means that a copy of the site's alerts was searched instead of the site itself.
   const copied = list.some((a) => a.from_copy)
   const to = { query: { ...route.query, scope: list.length > 1 ? code : `${code}!` } } // "!" excludes the sites below
@@ -48,7 +48,7 @@ function lineOf(code: string, list: Answer[]) {
     code,
     name: nameOf(code),
     state,
-    note: copied ? t('site_health.copy', { status: note }) : note,
+    note: copied ? t('site_health.from_local_copy', { status: note }) : note,
     copied,
     to,
     why: translateServerText(failed[0]?.reason),
@@ -82,16 +82,16 @@ const tally = computed(() =>
 </script>
 
 <template>
-  <SideSection class="answered" :title="t('search.who')" :note="t('search.deadline', { n: timeoutSeconds })">
+  <SideSection class="answered" :title="t('search.site_responses')" :note="t('search.timeout', { n: timeoutSeconds })">
     <SiteStatusBars :sites="lines" tall />
     <p class="spread note">
       <span v-for="x in tally" :key="x.state">
         <b :class="x.n ? tone[x.state] : ''">{{ x.n }}</b>
-        {{ t(`search.tally.${x.state}`) }}
+        {{ t(`search.response_count.${x.state}`) }}
       </span>
     </p>
     <label v-if="answers.some((a) => a.status === 'offline')" class="spread">
-      {{ t('search.follow') }}
+      {{ t('search.retry_on_reconnect') }}
       <input v-model="follow" type="checkbox" />
     </label>
     <ul>

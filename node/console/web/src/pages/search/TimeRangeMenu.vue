@@ -19,7 +19,7 @@ const minutePrecisionLength = 'YYYY-MM-DDTHH:mm'.length
 const typed = reactive({ from: '', to: '' })
 const label = computed(() => {
   if (from.value) return `${formatTime(from.value)} – ${to.value ? formatTime(to.value) : t('search.now')}`
-  if (timeRanges.includes(span.value)) return t(`search.span.${span.value}`)
+  if (timeRanges.includes(span.value)) return t(`search.time_range.${span.value}`)
   // The age of time 0 at time n is the duration n.
   return t('search.last', { time: formatAge(0, parseSpanMs(span.value)) })
 })
@@ -48,7 +48,7 @@ function chooseTypedRange(close: () => void) {
     </template>
     <template #default="{ close }">
       <button v-for="s in timeRanges" :key="s" :aria-pressed="!from && s === span" @click="chooseRelativeRange(s)">
-        {{ t(`search.span.${s}`) }}
+        {{ t(`search.time_range.${s}`) }}
       </button>
       <hr />
       <form @submit.prevent="chooseTypedRange(close)">
@@ -60,7 +60,7 @@ function chooseTypedRange(close: () => void) {
           {{ t('search.to') }}
           <input v-model="typed.to" type="datetime-local" required max="2200-01-01T00:00" />
         </label>
-        <button type="submit" class="button">{{ t('search.between') }}</button>
+        <button type="submit" class="button">{{ t('search.apply_range') }}</button>
       </form>
     </template>
   </DropdownMenu>

@@ -12,10 +12,10 @@ const { t } = useI18n()
   <ul v-if="spots?.length" class="spots">
     <li v-for="(s, i) in spots" :key="i">
       <b :class="{ bad: s.severity === 'blind', warn: s.severity === 'warning' }">
-        {{ t(`blind.state.${s.severity}`) }}
+        {{ t(`blind_spots.state.${s.severity}`) }}
       </b>
       <div>
-        <p>{{ t('cases.colon', [localizedWording(s.title), localizedWording(s.detail)]) }}</p>
+        <p>{{ t('cases.label_value', [localizedWording(s.title), localizedWording(s.detail)]) }}</p>
         <p v-if="s.severity !== 'note'" class="second">{{ localizedWording(s.advice) }}</p>
       </div>
     </li>

@@ -41,7 +41,8 @@ async function upload(file: File) {
     error.value = t('upload.cancelled')
     return
   }
-  if (result.value.state !== 'done') error.value = t('upload.broken', { why: result.value.error || result.value.state })
+  if (result.value.state !== 'done')
+    error.value = t('upload.read_error', { why: result.value.error || result.value.state })
   emit('done', result.value)
 }
 </script>
@@ -50,11 +51,11 @@ async function upload(file: File) {
   <ContentSection class="capture-upload" :title="t('upload.title')">
     <template #end>
       <FilePicker v-if="hasRight('system') && !busy" @picked="(file) => run(() => upload(file))">
-        {{ t('upload.pick') }}
+        {{ t('upload.choose_file') }}
       </FilePicker>
     </template>
-    <p class="second">{{ t(hasRight('system') ? 'upload.help' : 'upload.right') }}</p>
-    <Progress v-if="busy" :title="t('upload.sending', { name })" :fraction="progress" @cancel="cancel" />
+    <p class="second">{{ t(hasRight('system') ? 'upload.help' : 'upload.role_required') }}</p>
+    <Progress v-if="busy" :title="t('upload.uploading', { name })" :fraction="progress" @cancel="cancel" />
     <ErrorMessage :text="error" />
     <div v-if="result" class="result" role="status">
       <p class="spread">
@@ -77,7 +78,7 @@ async function upload(file: File) {
       </p>
       <p v-if="result.first_packet && result.last_packet" class="second">
         {{
-          t('upload.times', {
+          t('upload.time_range', {
             first: formatDateTime(result.first_packet),
             last: formatDateTime(result.last_packet),
             at: formatTime(result.started),

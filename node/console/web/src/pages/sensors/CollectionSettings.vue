@@ -18,15 +18,15 @@ const { data, error, reload } = useCollectionSettings()
     <ContentSection
       v-for="kind in ['sources', 'inputs'] as const"
       :key="kind"
-      :title="t(`collect.${kind}.title`)"
-      :note="t('collect.at_once', { node: data.node })"
+      :title="t(`collection.${kind}.title`)"
+      :note="t('collection.node_note', { node: data.node })"
     >
       <CollectorList :kind :settings="data" @changed="reload" />
     </ContentSection>
-    <ContentSection :title="t('collect.home.title')" :note="t('collect.home.note')">
+    <ContentSection :title="t('collection.home.title')" :note="t('collection.home.note')">
       <HomeNetworks :home="data.home_networks" @changed="reload" />
     </ContentSection>
-    <ContentSection :title="t('collect.evidence.title')" :note="t('collect.evidence.note')">
+    <ContentSection :title="t('collection.evidence.title')" :note="t('collection.evidence.note')">
       <EvidenceRetention :evidence="data.evidence" @changed="reload" />
     </ContentSection>
   </template>

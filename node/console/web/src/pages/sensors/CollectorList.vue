@@ -58,7 +58,7 @@ const remove = () =>
     await unwrapSettingsChange(
       client.DELETE(`/api/v1/settings/${kind}/{name}`, { params: { path: { name: nameToRemove.value } } }),
     )
-    toast(t('office.removed'))
+    toast(t('editing.removed'))
     close()
   })
 </script>
@@ -69,11 +69,11 @@ const remove = () =>
       <div class="line">
         <b class="clip name">{{ c.name }}</b>
         <span class="second clip where" :title="describeLocation(c)">{{ describeLocation(c) }}</span>
-        <span :class="c.error ? 'bad' : 'second'">{{ translateValue('collect.state', c.state) }}</span>
-        <span class="second number">{{ t(`collect.${kind}.count`, { n: formatCount(c.count) }) }}</span>
+        <span :class="c.error ? 'bad' : 'second'">{{ translateValue('collection.state', c.state) }}</span>
+        <span class="second number">{{ t(`collection.${kind}.count`, { n: formatCount(c.count) }) }}</span>
         <span class="inline tools">
-          <span v-if="c.origin === 'file'" class="tag" :title="t('collect.from_file_help')">
-            {{ t('collect.from_file') }}
+          <span v-if="c.origin === 'file'" class="tag" :title="t('collection.from_file_help')">
+            {{ t('collection.from_file') }}
           </span>
           <button
             v-if="c.state !== 'unused'"
@@ -81,13 +81,13 @@ const remove = () =>
             :aria-expanded="previewedName === c.name"
             @click="previewedName = previewedName === c.name ? '' : c.name"
           >
-            {{ t(`collect.${kind}.newest`) }}
+            {{ t(`collection.${kind}.newest`) }}
           </button>
           <template v-if="c.origin !== 'file'">
             <button v-if="isEditable(c)" class="button small" @click="editing = { collector: c }">
-              {{ t('office.edit') }}
+              {{ t('editing.edit') }}
             </button>
-            <button class="button small" @click="nameToRemove = c.name">{{ t('office.remove') }}</button>
+            <button class="button small" @click="nameToRemove = c.name">{{ t('editing.remove') }}</button>
           </template>
         </span>
       </div>
@@ -97,7 +97,7 @@ const remove = () =>
     <p>
       <button class="button add" :class="{ main: !collectors.length }" @click="editing = {}">
         <Plus class="icon" aria-hidden="true" />
-        {{ t(`collect.${kind}.add`) }}
+        {{ t(`collection.${kind}.add`) }}
       </button>
     </p>
     <SourceForm v-if="editing && kind === 'sources'" :source="editing.collector" @close="close" />
@@ -111,9 +111,9 @@ const remove = () =>
     <ConfirmDialog
       v-if="nameToRemove"
       danger
-      :title="t('collect.remove', { name: nameToRemove })"
-      :consequences="[t(`collect.${kind}.remove_then`), t('collect.remove_stays')]"
-      :confirm-label="t('office.remove')"
+      :title="t('collection.remove', { name: nameToRemove })"
+      :consequences="[t(`collection.${kind}.remove_then`), t('collection.remove_keeps_data')]"
+      :confirm-label="t('editing.remove')"
       :error
       :ready="!busy"
       @confirmed="remove"

@@ -47,7 +47,7 @@ const probesOf = (region: string) => data.value?.probes.filter((p) => p.region =
         {{ p.name }}
         <span class="note">{{ p.node ?? p.id }}</span>
       </td>
-      <td :class="p.state === 'up' ? 'second' : 'bad'">{{ t(`coverage.probe.${p.state}`) }}</td>
+      <td :class="p.state === 'up' ? 'second' : 'bad'">{{ t(`coverage.probe_state.${p.state}`) }}</td>
       <td>
         <label v-for="a in r.areas" :key="a.area" class="inline">
           <input

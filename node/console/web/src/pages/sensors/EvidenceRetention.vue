@@ -26,7 +26,7 @@ const storage = computed(() => tree.status?.evidence)
 const saveChoice = (choice: string) =>
   run(async () => {
     await unwrapSettingsChange(client.PUT('/api/v1/settings/evidence', { body: { keep: choice === 'on' } }))
-    toast(t('office.saved'))
+    toast(t('editing.saved'))
     emit('changed')
   })
 </script>
@@ -34,23 +34,23 @@ const saveChoice = (choice: string) =>
 <template>
   <div class="evidence">
     <p v-if="evidence.origin === 'file'" class="inline">
-      {{ t('collect.evidence.on') }}
-      <span class="tag" :title="t('collect.from_file_help')">{{ t('collect.from_file') }}</span>
+      {{ t('collection.evidence.on') }}
+      <span class="tag" :title="t('collection.from_file_help')">{{ t('collection.from_file') }}</span>
     </p>
     <p v-else-if="evidence.origin === 'default'" class="inline">
-      <button class="button main" @click="saveChoice('on')">{{ t('collect.evidence.on') }}</button>
-      <button class="button" @click="saveChoice('off')">{{ t('collect.evidence.off') }}</button>
+      <button class="button main" @click="saveChoice('on')">{{ t('collection.evidence.on') }}</button>
+      <button class="button" @click="saveChoice('off')">{{ t('collection.evidence.off') }}</button>
     </p>
     <SegmentedControl
       v-else
       :model-value="evidence.keep ? 'on' : 'off'"
-      :label="t('collect.evidence.title')"
-      :options="['on', 'off'].map((value) => ({ value, label: t(`collect.evidence.${value}`) }))"
+      :label="t('collection.evidence.title')"
+      :options="['on', 'off'].map((value) => ({ value, label: t(`collection.evidence.${value}`) }))"
       @update:model-value="saveChoice"
     />
     <p v-if="storage?.oldest" class="note">
       {{
-        t('collect.evidence.reach', {
+        t('collection.evidence.usage', {
           used: formatBytes(storage.bytes),
           most: formatBytes(storage.bytes_max ?? 0),
           oldest: formatTime(storage.oldest),
@@ -58,10 +58,10 @@ const saveChoice = (choice: string) =>
       }}
     </p>
     <p v-if="storage?.not_kept" class="note bad">
-      {{ t('collect.evidence.not_kept', { n: formatCount(storage.not_kept) }) }}
+      {{ t('collection.evidence.not_kept', { n: formatCount(storage.not_kept) }) }}
     </p>
     <p v-if="storage?.displaced" class="note bad">
-      {{ t('collect.evidence.displaced', { n: formatCount(storage.displaced) }) }}
+      {{ t('collection.evidence.evicted', { n: formatCount(storage.displaced) }) }}
     </p>
     <ErrorMessage :text="error" />
   </div>

@@ -50,21 +50,21 @@ const bars = computed(() => {
       </button>
     </p>
     <h2 class="title">{{ feed.asset || feedName(feed) }}</h2>
-    <p class="second">{{ t(`sensors.means.${feed.state}`, { span: feed.last && formatAge(feed.last) }) }}</p>
+    <p class="second">{{ t(`sensors.state_help.${feed.state}`, { span: feed.last && formatAge(feed.last) }) }}</p>
     <ErrorMessage :text="explainOpenFailure(feed.error) ?? translateServerText(feed.error)" />
   </ContentSection>
   <ContentSection>
     <BarChart
       axis
       :height="88"
-      :title="t(isProbe ? 'sensors.packets' : 'sensors.lines', { seconds })"
+      :title="t(isProbe ? 'sensors.packets' : 'sensors.lines_chart', { seconds })"
       :series="counters.map((k) => ({ name: t(`sensors.${k}`), tone: tones[k] }))"
       :bars="bars"
     />
     <div class="spread equation">
       <p>
         <b>{{ formatCount(feed.total.read + feed.total.unread + feed.total.lost) }}</b>
-        <span class="note">{{ t('sensors.came') }}</span>
+        <span class="note">{{ t('sensors.received') }}</span>
       </p>
       <template v-for="(k, i) in counters" :key="k">
         <span class="second">{{ i ? '+' : '=' }}</span>
@@ -75,13 +75,13 @@ const bars = computed(() => {
       </template>
     </div>
   </ContentSection>
-  <ContentSection v-if="hasRight('alerts') && feed.id !== 'capture:replays'" :title="t(`collect.${kind}.newest`)">
+  <ContentSection v-if="hasRight('alerts') && feed.id !== 'capture:replays'" :title="t(`collection.${kind}.newest`)">
     <InputPreview :kind :name="feed.input ?? feed.name" />
   </ContentSection>
   <ContentSection
     v-if="isProbe && status"
-    :title="t('sensors.load')"
-    :note="status.load.cpu_limit ? t('sensors.limit', { n: status.load.cpu_limit }) : t('sensors.no_limit')"
+    :title="t('sensors.load_level')"
+    :note="status.load.cpu_limit ? t('sensors.cpu_limit', { n: status.load.cpu_limit }) : t('sensors.no_cpu_limit')"
   >
     <ol>
       <li v-for="(_, level) in 7" :key="level" :class="{ shedding: level }" :aria-current="level === status.load.level">
@@ -94,7 +94,7 @@ const bars = computed(() => {
   <ContentSection v-if="input" :title="t('sensors.input')" :note="input.name">
     <dl>
       <template v-for="address in input.listens" :key="address">
-        <dt>{{ t('sensors.listens') }}</dt>
+        <dt>{{ t('sensors.listening_on') }}</dt>
         <dd class="mono">{{ address }}</dd>
       </template>
       <dt>{{ t('sensors.senders') }}</dt>

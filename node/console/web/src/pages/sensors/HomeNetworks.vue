@@ -19,7 +19,7 @@ const save = () =>
       client.PUT('/api/v1/settings/home-networks', { body: { networks: [text.value] } }),
     )
     text.value = networks.join(', ')
-    toast(t('office.saved'))
+    toast(t('editing.saved'))
     emit('changed')
   })
 </script>
@@ -28,7 +28,7 @@ const save = () =>
   <p v-if="home.origin === 'file'">
     <span class="mono">{{ home.networks.join(', ') }}</span>
     {{ ' ' }}
-    <span class="tag" :title="t('collect.from_file_help')">{{ t('collect.from_file') }}</span>
+    <span class="tag" :title="t('collection.from_file_help')">{{ t('collection.from_file') }}</span>
   </p>
   <form v-else class="home" @submit.prevent="save">
     <div class="line">
@@ -38,11 +38,11 @@ const save = () =>
         class="mono"
         rows="2"
         required
-        :aria-label="t('collect.home.title')"
+        :aria-label="t('collection.home.title')"
         :aria-invalid="!!error"
       />
       <button class="button" :class="{ main: home.origin === 'default' }" :disabled="busy">
-        {{ t('office.save') }}
+        {{ t('editing.save') }}
       </button>
     </div>
     <ErrorMessage :text="error" />

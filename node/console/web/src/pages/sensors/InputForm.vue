@@ -61,7 +61,7 @@ const save = () =>
     const files: Record<string, string> = {}
     if (type.value === 'http' && token.value) files.tokens_file = `${token.value}\n`
     if (fileKey.value && fileContent.value.trim()) files[fileKey.value] = fileContent.value
-    toast(t('collect.receiving', await saveCollector('inputs', input?.name, values, files)))
+    toast(t('collection.receiving', await saveCollector('inputs', input?.name, values, files)))
     emit('close')
   })
 </script>
@@ -69,8 +69,8 @@ const save = () =>
 <template>
   <ConfirmDialog
     class="wide"
-    :title="input?.name ?? t('collect.inputs.add')"
-    :confirm-label="t(input ? 'office.save' : 'collect.receive')"
+    :title="input?.name ?? t('collection.inputs.add')"
+    :confirm-label="t(input ? 'editing.save' : 'collection.start_receiving')"
     :error="error"
     :ready="!busy"
     @confirmed="save"
@@ -78,7 +78,7 @@ const save = () =>
   >
     <div class="pair">
       <label class="labelled">
-        {{ t('collect.field.type') }}
+        {{ t('collection.field.type') }}
         <select :value="type" name="type" :disabled="!!input" @change="changeType">
           <option v-for="(_, name) in inputTypes" :key="name" :value="name">
             {{ translateValue('sensors.kinds', name) }} ({{ name }})
@@ -86,62 +86,62 @@ const save = () =>
         </select>
       </label>
       <label class="labelled">
-        {{ t('collect.field.name') }}
+        {{ t('collection.field.name') }}
         <input v-model.trim="form.name" name="name" :placeholder="unusedName" maxlength="64" autocomplete="off" />
       </label>
     </div>
-    <p class="second">{{ t(`collect.type.${type}`) }}</p>
+    <p class="second">{{ t(`collection.type.${type}`) }}</p>
     <div class="pair">
       <label v-if="hasSetting('listen')" class="labelled">
-        {{ t('collect.field.listen') }}
+        {{ t('collection.field.listen') }}
         <input v-model.trim="form.listen" name="listen" required autocomplete="off" />
       </label>
       <label v-if="hasSetting('protocol')" class="labelled">
-        {{ t('collect.field.protocol') }}
+        {{ t('collection.field.protocol') }}
         <select v-model="form.protocol" name="protocol">
           <option v-for="p in ['udp', 'tcp', 'relp']" :key="p" :value="p">{{ p.toUpperCase() }}</option>
         </select>
       </label>
       <label v-if="hasSetting('start')" class="labelled">
-        {{ t('collect.field.start') }}
+        {{ t('collection.field.start') }}
         <select v-model="form.start" name="start">
-          <option v-for="s in ['end', 'beginning']" :key="s" :value="s">{{ t(`collect.start_at.${s}`) }}</option>
+          <option v-for="s in ['end', 'beginning']" :key="s" :value="s">{{ t(`collection.start_at.${s}`) }}</option>
         </select>
       </label>
       <label class="labelled">
-        {{ t('collect.field.unit') }}
+        {{ t('collection.field.unit') }}
         <input v-model.trim="form.unit" name="unit" maxlength="64" autocomplete="off" />
       </label>
     </div>
     <label v-if="hasSetting('paths')" class="labelled">
-      {{ t('collect.field.paths', { directories: directories.join(t('word.comma')) }) }}
+      {{ t('collection.field.paths', { directories: directories.join(t('word.comma')) }) }}
       <textarea v-model="form.paths" name="paths" class="mono" rows="3" required placeholder="/var/log/nginx/*.log" />
     </label>
     <label v-if="hasSetting('units')" class="labelled">
-      {{ t('collect.field.units') }}
+      {{ t('collection.field.units') }}
       <textarea v-model="form.units" name="units" class="mono" rows="2" placeholder="sshd.service" />
     </label>
     <label v-if="fileKey" class="labelled">
-      {{ t(`collect.field.${fileKey}`) }}
+      {{ t(`collection.field.${fileKey}`) }}
       <textarea
         v-model="fileContent"
         class="mono"
         rows="3"
         :required="type === 'wef' && !input"
-        :placeholder="form[fileKey] ? t('collect.unchanged') : ''"
+        :placeholder="form[fileKey] ? t('collection.unchanged') : ''"
       />
     </label>
     <label v-if="supportsTls" class="inline">
       <input v-model="form.tls" type="checkbox" />
-      {{ t('collect.field.tls') }}
+      {{ t('collection.field.tls') }}
     </label>
     <template v-if="type === 'http'">
-      <OneTimeSecret v-if="token" :title="t('collect.token')" :lines="[token]" />
+      <OneTimeSecret v-if="token" :title="t('collection.token')" :lines="[token]" />
       <p v-else>
-        <button type="button" class="link" @click="token = newToken()">{{ t('collect.new_token') }}</button>
+        <button type="button" class="link" @click="token = newToken()">{{ t('collection.new_token') }}</button>
       </p>
     </template>
-    <p v-if="!input" class="note">{{ t('collect.other_types') }}</p>
+    <p v-if="!input" class="note">{{ t('collection.other_types') }}</p>
   </ConfirmDialog>
 </template>
 

@@ -43,9 +43,9 @@ const { data, error } = useLoad(loadRows, { every: 2000, watch: () => [kind, nam
 <template>
   <div class="newest">
     <ErrorMessage :text="error" />
-    <p v-if="!hasRight('alerts')" class="note">{{ t('collect.not_for_you') }}</p>
-    <p v-else-if="data && !data.length" class="note">{{ t(`collect.${kind}.nothing`) }}</p>
-    <ol v-else class="mono" tabindex="0" :aria-label="t(`collect.${kind}.newest`)">
+    <p v-if="!hasRight('alerts')" class="note">{{ t('collection.permission_required') }}</p>
+    <p v-else-if="data && !data.length" class="note">{{ t(`collection.${kind}.nothing`) }}</p>
+    <ol v-else class="mono" tabindex="0" :aria-label="t(`collection.${kind}.newest`)">
       <li v-for="(r, i) in data" :key="i">
         <span class="note">{{ formatTime(r.time) }}</span>
         <span class="second clip sender" :title="r.sender">{{ r.sender }}</span>

@@ -29,7 +29,7 @@ async function test() {
         {{ t('selftest.run') }}
       </button>
     </template>
-    <p class="second">{{ t(hasRight('system') ? 'selftest.help' : 'selftest.right') }}</p>
+    <p class="second">{{ t(hasRight('system') ? 'selftest.help' : 'selftest.role_required') }}</p>
     <Progress v-if="busy" :title="t('selftest.running')" />
     <ErrorMessage :text="error" />
     <ol v-if="result" aria-live="polite">
@@ -38,7 +38,7 @@ async function test() {
           {{ t(`selftest.state.${s.state}`) }}
         </b>
         <div>
-          <p>{{ t('cases.colon', [localizedWording(s.title), localizedWording(s.detail)]) }}</p>
+          <p>{{ t('cases.label_value', [localizedWording(s.title), localizedWording(s.detail)]) }}</p>
           <p v-if="localizedWording(s.advice)" class="second">{{ localizedWording(s.advice) }}</p>
         </div>
       </li>

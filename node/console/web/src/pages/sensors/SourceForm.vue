@@ -43,26 +43,26 @@ function stateOf(i: Schemas['NetworkInterface']) {
 
 const save = () =>
   run(async () => {
-    toast(t('collect.capturing', await saveCollector('sources', source?.name, form)))
+    toast(t('collection.capturing', await saveCollector('sources', source?.name, form)))
     emit('close')
   })
 const columns = computed(() => [
-  ...['interface', 'addresses', 'state'].map((h) => t(`collect.column.${h}`)),
-  { label: t('collect.column.rate'), number: true },
+  ...['interface', 'addresses', 'state'].map((h) => t(`collection.column.${h}`)),
+  { label: t('collection.column.rate'), number: true },
 ])
 </script>
 
 <template>
   <ConfirmDialog
     class="wide"
-    :title="source?.name ?? t('collect.sources.add')"
-    :confirm-label="t(source ? 'office.save' : 'collect.start')"
+    :title="source?.name ?? t('collection.sources.add')"
+    :confirm-label="t(source ? 'editing.save' : 'collection.start_capturing')"
     :error="error || loadError"
     :ready="!busy && !!form.interface"
     @confirmed="save"
     @cancel="emit('close')"
   >
-    <p class="second">{{ t('collect.choose') }}</p>
+    <p class="second">{{ t('collection.interface_help') }}</p>
     <div class="interfaces">
       <DataTable
         v-slot="{ row: i }"
@@ -84,24 +84,24 @@ const columns = computed(() => [
             <b>{{ i.name }}</b>
           </label>
         </td>
-        <td class="mono clip addresses">{{ i.addresses.join(' ') || t('collect.no_address') }}</td>
-        <td class="second">{{ t(`collect.link.${stateOf(i)}`) }}</td>
+        <td class="mono clip addresses">{{ i.addresses.join(' ') || t('collection.no_address') }}</td>
+        <td class="second">{{ t(`collection.link.${stateOf(i)}`) }}</td>
         <td class="number">{{ i.name in packetRates ? formatCount(packetRates[i.name]) : '…' }}</td>
       </DataTable>
     </div>
     <div class="pair">
       <label class="labelled">
-        {{ t('collect.field.name') }}
+        {{ t('collection.field.name') }}
         <input v-model.trim="form.name" name="name" :placeholder="form.interface" maxlength="64" autocomplete="off" />
       </label>
       <label class="labelled">
-        {{ t('collect.field.filter') }}
+        {{ t('collection.field.filter') }}
         <input v-model.trim="form.filter" name="filter" placeholder="not port 22" autocomplete="off" />
       </label>
     </div>
     <label class="inline">
       <input v-model="form.promiscuous" type="checkbox" />
-      {{ t('collect.field.promiscuous') }}
+      {{ t('collection.field.promiscuous') }}
     </label>
   </ConfirmDialog>
 </template>

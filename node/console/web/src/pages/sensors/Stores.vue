@@ -34,7 +34,7 @@ function pageOf(c: Schemas['StoredClass']) {
 function countPrefixOf(c: Schemas['StoredClass']) {
   if (c.counted === 'all') return ''
   const counted = c.class === 'vulnerabilities' ? 'unfixed' : c.counted
-  return t(`stores.counted.${counted}`) + ' '
+  return t(`stores.count_scope.${counted}`) + ' '
 }
 const columns = computed(() => [
   ...['class', 'store', 'nodes'].map((h) => t(`stores.column.${h}`)),

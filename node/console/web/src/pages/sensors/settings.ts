@@ -54,7 +54,7 @@ const causes = {
 export function explainOpenFailure(text = ''): string | undefined {
   for (const [name, pattern] of Object.entries(causes)) {
     const found = pattern.exec(text)
-    if (found) return i18n.global.t(`collect.cause.${name}`, found.slice(1))
+    if (found) return i18n.global.t(`collection.error.${name}`, found.slice(1))
   }
 }
 

@@ -47,7 +47,7 @@ function closeForm(created?: Schemas['FirstPassword']) {
     </li>
   </ul>
   <p v-if="someUserHasRoles('system', 'security')" class="second">
-    {{ t('setup.account.sole') }}
+    {{ t('setup.account.combined_roles') }}
     <RouterLink :to="{ path: '/admin/compliance', query: { clause: 'mlps 8.1.4.2 d' } }">
       {{ t('setup.account.compliance') }}
     </RouterLink>

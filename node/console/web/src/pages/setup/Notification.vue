@@ -28,7 +28,8 @@ const enabledChannels = computed(() => channels.value?.filter((s) => !s.channel.
 const ownContact = computed(() => contacts.value?.persons.find((p) => p.account === session.me?.name))
 
 /** Returns the message key for a missing roster. A user who cannot create one is told who can. */
-const noRosterKey = () => (hasRight('triage') ? 'setup.notification.no_roster' : 'setup.notification.others')
+const noRosterKey = () =>
+  hasRight('triage') ? 'setup.notification.no_roster' : 'setup.notification.no_roster_ask_others'
 
 /** Saves the user's contact details, and creates a roster in which the user is the duty officer around the clock. */
 async function takeDuty(person: Schemas['DirectoryPerson']) {
@@ -65,12 +66,12 @@ function reloadAll() {
   </p>
   <p v-if="duty" class="spread">
     <span>
-      {{ t(duty.roster ? 'setup.notification.roster' : noRosterKey()) }}
+      {{ t(duty.roster ? 'setup.notification.roster_ready' : noRosterKey()) }}
     </span>
     <span class="inline">
-      <RouterLink to="/duty">{{ t('setup.notification.plan') }}</RouterLink>
+      <RouterLink to="/duty">{{ t('setup.notification.roster_link') }}</RouterLink>
       <button v-if="!duty.roster && hasRight('triage')" class="button main" @click="openDialog = 'duty'">
-        {{ t('setup.notification.me') }}
+        {{ t('setup.notification.notify_me') }}
       </button>
     </span>
   </p>
@@ -82,8 +83,8 @@ function reloadAll() {
   />
   <EditDialog
     v-if="openDialog === 'duty'"
-    :title="t('setup.notification.me')"
-    :help="t('setup.notification.me_help')"
+    :title="t('setup.notification.notify_me')"
+    :help="t('setup.notification.notify_me_help')"
     label-group="setup.notification.field"
     :value="ownContact ?? { name: session.me?.full, account: session.me?.name }"
     :fields="[

@@ -12,7 +12,9 @@ const { t } = useI18n()
     <li v-for="(c, i) in cables" :key="i" :class="c.state">
       <span class="clip second">{{ t('coverage.mirror') }} {{ c.from }}</span>
       <span class="cable">
-        <span :class="['up', 'unknown'].includes(c.state) ? 'note' : 'bad'">{{ t(`coverage.probe.${c.state}`) }}</span>
+        <span :class="['up', 'unknown'].includes(c.state) ? 'note' : 'bad'">
+          {{ t(`coverage.probe_state.${c.state}`) }}
+        </span>
       </span>
       <span class="clip tag">{{ c.to }}</span>
     </li>

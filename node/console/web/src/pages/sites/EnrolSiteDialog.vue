@@ -27,7 +27,7 @@ async function copy() {
 <template>
   <ConfirmDialog
     :title="t('sites.invite.title')"
-    :confirm-label="t(made ? 'sites.invite.copy' : 'sites.invite.make')"
+    :confirm-label="t(made ? 'sites.invite.copy' : 'sites.invite.create')"
     :error="error"
     @confirmed="run(made ? copy : make)"
     @cancel="emit('close')"
@@ -37,7 +37,7 @@ async function copy() {
         {{ t('sites.invite.token', { until: formatTime(made.expires) }) }}
         <textarea class="mono" rows="5" readonly :value="made.token" />
       </label>
-      <p class="second">{{ t('sites.invite.then') }}</p>
+      <p class="second">{{ t('sites.invite.instructions') }}</p>
       <code>fengsui node init --site {{ made.site }} --node n1 --data DIR --listen ADDRESS --invite -</code>
     </template>
     <template v-else>

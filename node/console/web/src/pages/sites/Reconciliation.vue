@@ -21,17 +21,17 @@ const reconciliation = computed(() => reconciliationOf(site))
 const sums = computed(() => totalCounts(reconciliation.value))
 /** Says where the records are delivered to, or how current the counts are. `link` is 'self' for this site. */
 const note = computed(() => {
-  if (site.link === 'self' && site.parent) return t('books.to', { site: nameOf(site.parent) })
-  if (isUnreachable(site)) return t('books.as_of')
-  return t(offlineSitesBelow(site).length ? 'books.partly' : 'books.here')
+  if (site.link === 'self' && site.parent) return t('reconciliation.total_to_parent', { site: nameOf(site.parent) })
+  if (isUnreachable(site)) return t('reconciliation.as_of')
+  return t(offlineSitesBelow(site).length ? 'reconciliation.partly' : 'reconciliation.total_to_this_site')
 })
 /** Critical and high alerts are sent in the class 'alarm', and the others in 'alert'. */
 const severitiesByClass: Record<string, string[]> = { alarm: ['1', '2'], alert: ['3', '4'] }
 const alertsLinkOf = (name: string) =>
   severitiesByClass[name] && alertsLink({ scope: site.site, severity: severitiesByClass[name], span: '30d' })
 const columns = computed(() => [
-  { label: t('books.order'), span: 2 },
-  ...countNames.map((name) => ({ label: t(`books.${name}`), number: true })),
+  { label: t('reconciliation.send_order'), span: 2 },
+  ...countNames.map((name) => ({ label: t(`reconciliation.${name}`), number: true })),
 ])
 const deliveryStates = countNames.slice(1) // all but 'produced'
 function countClass(name: string, count: number) {

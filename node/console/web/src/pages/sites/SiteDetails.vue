@@ -24,12 +24,12 @@ const msPerUnit = { h: 3_600_000, min: 60_000, s: 1000 }
 function formatClockOffset(ms: number): string {
   const [unit, size] = Object.entries(msPerUnit).find(([, unitMs]) => Math.abs(ms) >= unitMs) ?? ['ms', 1]
   const text = `${(ms / size).toLocaleString('en', { signDisplay: 'exceptZero', maximumFractionDigits: 1 })} ${unit}`
-  return site.clock_off ? t('sites.clock_off', { text }) : text
+  return site.clock_off ? t('sites.clock_skew', { text }) : text
 }
 
 function nodeStateKey(node: Schemas['TopologyNode']) {
   if (isUnreachable(site)) return 'sites.unseen'
-  return node.alive ? 'sites.alive' : 'sites.gone'
+  return node.alive ? 'sites.node_up' : 'sites.node_down'
 }
 
 /** The facts about the link that have a value, as [name, text]. */
@@ -38,7 +38,7 @@ const linkFacts = computed(() => {
   const facts = {
     peer: [nameOf(site.parent ?? ''), parent?.addr].filter(Boolean).join(' '),
     // A `foreign` site is a third-party platform. All other links use the Chinese SM ciphers.
-    cipher: site.foreign ? 'HTTPS' : t('sites.line.sm'),
+    cipher: site.foreign ? 'HTTPS' : t('sites.link_details.cipher_value'),
     offset: site.offset_ns !== undefined && formatClockOffset(site.offset_ns / 1e6),
     backlog: !site.foreign && formatCount(site.backlog ?? 0),
     // The backup parent, and whether the site may report directly to a higher tier.
@@ -88,10 +88,10 @@ const recentEvents = computed(() => {
       </button>
     </p>
   </SideSection>
-  <SideSection v-if="site.parent" :title="t('places.line')">
+  <SideSection v-if="site.parent" :title="t('places.link')">
     <dl>
       <template v-for="[name, text] in linkFacts" :key="name">
-        <dt class="second">{{ t(`sites.line.${name}`) }}</dt>
+        <dt class="second">{{ t(`sites.link_details.${name}`) }}</dt>
         <dd :class="{ mono: name === 'key', bad: name === 'error', warn: name === 'offset' && site.clock_off }">
           {{ text }}
         </dd>

@@ -37,7 +37,7 @@ function noteOf(s: TreeSite): string {
   const linkProblem = linkProblemOf(s)
   if (linkProblem) return linkProblem
   if (s === root || !s.children.length) return s.site
-  return problemRank(s) ? t('sites.silent', offlineSitesBelow(s).length) : t('sites.below', s.children.length)
+  return problemRank(s) ? t('sites.silent', offlineSitesBelow(s).length) : t('sites.child_count', s.children.length)
 }
 function noteClassOf(s: TreeSite) {
   if (s === root || problemRank(s) === 0) return ''

@@ -21,7 +21,10 @@ const requestOptions = (site: string, reason: string) => ({ params: { path: { si
 export const approveSiteDecision = (s: Schemas['Site']): SiteDecision => ({
   kind: 'approve',
   name: s.name || s.site,
-  consequences: [t('sites.approve.compare', { print: s.fingerprint.replace(/.{8}/g, '$& ') }), t('sites.approve.then')],
+  consequences: [
+    t('sites.approve.verify_fingerprint', { print: s.fingerprint.replace(/.{8}/g, '$& ') }),
+    t('sites.approve.then'),
+  ],
   carryOut: (reason) => unwrap(client.POST('/api/v1/sites/{site}/approve', requestOptions(s.site, reason))),
 })
 
@@ -47,7 +50,7 @@ export const revokeSiteDecision = (s: TreeSite): SiteDecision => ({
 export const removeNodeDecision = (s: TreeSite, node: string): SiteDecision => ({
   kind: 'remove',
   name: node,
-  consequences: [t('sites.remove.then'), t('sites.remove.left', s.nodes.length - 1)],
+  consequences: [t('sites.remove.then'), t('sites.remove.nodes_left', s.nodes.length - 1)],
   confirm: `${s.site}/${node}`,
   carryOut: (reason) =>
     unwrap(client.DELETE('/api/v1/nodes/{node}', { params: { path: { node }, query: { reason } } })),

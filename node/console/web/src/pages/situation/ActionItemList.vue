@@ -58,11 +58,11 @@ function formatWait(since: string): string {
           :to="item.to"
           :aria-describedby="`need-${i}`"
         >
-          {{ item.verb ?? t('needs.look') }}
+          {{ item.verb ?? t('action_items.view') }}
         </RouterLink>
       </li>
     </ul>
-    <EmptyState v-else-if="isLoaded" :title="t('needs.none')" :help="t('needs.none_help')" />
+    <EmptyState v-else-if="isLoaded" :title="t('action_items.none')" :help="t('action_items.none_help')" />
     <component
       :is="showActions ? 'button' : 'p'"
       v-if="shown.length < needs.length"

@@ -36,8 +36,12 @@ const { t } = useI18n()
 const reconciliation = computed(() => reconciliationOf(site))
 const queuedClasses = computed(() => reconciliation.value.filter((b) => b.pending))
 const reconciliationNote = computed(() => {
-  if (situation.own && site.parent) return t('books.to', { site: nameOf(site.parent) })
-  return t(isUnreachable(site) || offlineSitesBelow(site).length ? 'books.partly' : 'books.here')
+  if (situation.own && site.parent) return t('reconciliation.total_to_parent', { site: nameOf(site.parent) })
+  return t(
+    isUnreachable(site) || offlineSitesBelow(site).length
+      ? 'reconciliation.partly'
+      : 'reconciliation.total_to_this_site',
+  )
 })
 
 const { data: posture } = usePosture()
@@ -63,7 +67,7 @@ const topValues = computed(() => {
   }))
 })
 /** `stats.rough` means that the ranked counts are only lower bounds. */
-const rankingNote = computed(() => t(stats.rough ? 'situation.rough' : 'search.span.1h'))
+const rankingNote = computed(() => t(stats.rough ? 'situation.lower_bound' : 'search.time_range.1h'))
 const newestPolicies = computed(() =>
   [...(situation.policies ?? [])].sort((a, b) => Date.parse(b.created) - Date.parse(a.created)).slice(0, 3),
 )
@@ -76,16 +80,16 @@ const showsPolicies = computed(() => {
 <template>
   <div class="side">
     <div class="spread head">
-      <h2 class="region">{{ t('needs.title') }}</h2>
-      <span class="note">{{ t('needs.order') }}</span>
+      <h2 class="region">{{ t('action_items.title') }}</h2>
+      <span class="note">{{ t('action_items.sort_note') }}</span>
     </div>
     <ActionItemList class="list" :needs="situation.needs" show-actions />
-    <SideSection :title="t('books.title')" :note="reconciliationNote">
+    <SideSection :title="t('reconciliation.title')" :note="reconciliationNote">
       <RouterLink class="plain books" :to="`/sites/${site.site}`">
         <ReconciliationTotals :totals="totalCounts(reconciliation)" />
       </RouterLink>
     </SideSection>
-    <SideSection v-if="situation.cut && queuedClasses.length" :title="t('situation.queue')">
+    <SideSection v-if="situation.cut && queuedClasses.length" :title="t('situation.backlog_order')">
       <RouterLink v-for="(b, i) in queuedClasses" :key="b.class" class="plain line" to="/sites">
         <span class="note">{{ i + 1 }}</span>
         <span>{{ translateValue('class', b.class) }}</span>
@@ -94,7 +98,7 @@ const showsPolicies = computed(() => {
     </SideSection>
     <SideSection v-if="posture?.assets" :title="`${t('posture.title')} ${posture.score} / 100`">
       <template #note>
-        <RouterLink to="/risk">{{ t('posture.how') }}</RouterLink>
+        <RouterLink to="/risk">{{ t('posture.calculation') }}</RouterLink>
       </template>
       <PostureBreakdown :posture />
     </SideSection>
@@ -113,13 +117,13 @@ const showsPolicies = computed(() => {
         <Deadline v-bind="deadlineTimesOf(clock)" small />
       </RouterLink>
     </SideSection>
-    <SideSection :title="t('situation.levels')" :note="t('search.span.24h')">
+    <SideSection :title="t('situation.by_severity')" :note="t('search.time_range.24h')">
       <AlertsByLevel :stats="stats" />
     </SideSection>
     <SideSection :note="rankingNote">
       <template #title><SegmentedControl v-model="ranking" :options="options" :label="t('situation.most')" /></template>
       <RankedBars class="most" :lines="topValues" />
-      <p v-if="!topValues.length" class="note">{{ t('situation.quiet') }}</p>
+      <p v-if="!topValues.length" class="note">{{ t('situation.no_recent_alerts') }}</p>
     </SideSection>
     <SideSection v-if="showsPolicies" :title="t('situation.policies')">
       <RouterLink

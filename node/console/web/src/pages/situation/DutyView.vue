@@ -66,7 +66,7 @@ useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (paused.value = !p
         <div>
           <SituationSummary :situation="situation" />
           <i18n-t
-            :keypath="situation.cut ? 'situation.cut_help' : 'situation.hour'"
+            :keypath="situation.cut ? 'situation.parent_offline_help' : 'situation.last_hour'"
             tag="p"
             class="second"
             scope="global"
@@ -120,10 +120,12 @@ useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (paused.value = !p
         <div class="inline">
           <h2 class="region">{{ t('situation.live') }}</h2>
           <span class="note wide-only">
-            {{ situation.median === undefined ? '' : t('situation.median', { ms: formatCount(situation.median) }) }}
+            {{
+              situation.median === undefined ? '' : t('situation.median_latency', { ms: formatCount(situation.median) })
+            }}
           </span>
           <button class="link" @click="paused = !paused">
-            {{ t(paused ? 'situation.resume' : 'situation.hold') }}
+            {{ t(paused ? 'situation.resume' : 'situation.pause') }}
           </button>
           <RouterLink to="/alerts">{{ t('situation.all') }}</RouterLink>
         </div>
@@ -137,7 +139,7 @@ useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (paused.value = !p
           @focusout="focused = false"
         />
         <EmptyState v-else :title="t('situation.none')" :help="noAlertsText(t('situation.none_help'))">
-          <RouterLink to="/sensors">{{ t('situation.to_sensors') }}</RouterLink>
+          <RouterLink to="/sensors">{{ t('situation.view_sensors') }}</RouterLink>
         </EmptyState>
       </section>
     </div>

@@ -10,7 +10,8 @@ const { t } = useI18n()
 const describeProgress = (c: CaseRow) =>
   joinParts(
     formatTermHeading(c.stage),
-    c.closed && t('brief.took', { time: formatDuration(Date.parse(c.closed) - Date.parse(c.occurred ?? c.opened)) }),
+    c.closed &&
+      t('leader_view.duration', { time: formatDuration(Date.parse(c.closed) - Date.parse(c.occurred ?? c.opened)) }),
   )
 </script>
 
@@ -18,16 +19,16 @@ const describeProgress = (c: CaseRow) =>
   <section>
     <h2>
       <b>{{ t('class.incident') }}</b>
-      <RouterLink class="note" to="/incidents">{{ t('brief.incidents', { n: open }) }}</RouterLink>
+      <RouterLink class="note" to="/incidents">{{ t('leader_view.open_incidents', { n: open }) }}</RouterLink>
     </h2>
     <RouterLink v-for="c in rows.slice(0, 4)" :key="c.number" class="plain incident" :to="casePath(c)">
       <LevelFlag :level="c.level?.rank" />
       <component :is="c.closed ? 'span' : 'b'" class="clip">{{ c.title }}</component>
       <span class="note">{{ formatMinute(c.occurred ?? c.opened) }}</span>
       <span class="note second">{{ describeProgress(c) }}</span>
-      <span class="note" :class="{ bad: c.late }">{{ t('cases.late', c.late ?? 0) }}</span>
+      <span class="note" :class="{ bad: c.late }">{{ t('cases.missed_deadlines', c.late ?? 0) }}</span>
     </RouterLink>
-    <p v-if="!rows.length" class="second">{{ t('brief.no_incidents') }}</p>
+    <p v-if="!rows.length" class="second">{{ t('leader_view.no_incidents') }}</p>
   </section>
 </template>
 

@@ -123,19 +123,19 @@ const marks = computed(() => {
     <ul v-if="legend" class="note second">
       <li>
         <i class="ramp" />
-        {{ t('map.ramp', { n: formatCount(maxLoad) }) }}
+        {{ t('map.scale', { n: formatCount(maxLoad) }) }}
       </li>
       <li v-if="marks.length < areas.length">
         <i class="absent" />
-        {{ t('map.absent', { n: areas.length - marks.length }) }}
+        {{ t('map.not_connected', { n: areas.length - marks.length }) }}
       </li>
       <li>
         <i class="hatched" />
-        {{ t('map.unknown') }}
+        {{ t('map.offline') }}
       </li>
       <li>
         <i class="backlog" />
-        {{ t('map.behind') }}
+        {{ t('map.catching_up') }}
       </li>
       <li>
         <i class="ring" />
@@ -146,7 +146,7 @@ const marks = computed(() => {
         <OptionalLink class="plain" :to="p.to">{{ p.name }} {{ p.linkProblem || formatCount(p.load) }}</OptionalLink>
       </li>
     </ul>
-    <p class="review note">{{ land.review || t('map.unreviewed') }}</p>
+    <p class="review note">{{ land.review || t('map.no_approval_number') }}</p>
   </div>
 </template>
 

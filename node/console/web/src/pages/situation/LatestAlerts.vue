@@ -33,7 +33,7 @@ function deliveryOf(a: Alert) {
   return {
     tiers: tiersToThisSite + 1,
     reached: tiersToThisSite + Number(reachedParent),
-    took: !reachedParent && disconnectedSince.value ? t('books.pending') : took,
+    took: !reachedParent && disconnectedSince.value ? t('reconciliation.pending') : took,
   }
 }
 </script>

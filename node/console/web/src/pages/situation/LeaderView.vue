@@ -74,12 +74,16 @@ const { data: incidents, error } = useLoad(
 const headline = computed(() => {
   const graded = incidents.value?.rows.filter((c) => c.level && !c.closed) ?? []
   if (graded[0])
-    return t('brief.handling', { site: nameOf(site.site), level: formatTerm(graded[0].level?.name) }, graded.length)
-  if (situation.own && detectionGaps.value.length) return t('blind.opening', situation.needs.length)
+    return t(
+      'leader_view.summary_incidents',
+      { site: nameOf(site.site), level: formatTerm(graded[0].level?.name) },
+      graded.length,
+    )
+  if (situation.own && detectionGaps.value.length) return t('blind_spots.summary', situation.needs.length)
   // The number of urgent items is not known until the unclaimed alert groups have loaded.
   return unclaimedGroups.value
-    ? t('brief.sentence', { site: nameOf(site.site) }, urgentCount.value)
-    : t('situation.asking')
+    ? t('leader_view.summary', { site: nameOf(site.site) }, urgentCount.value)
+    : t('situation.loading')
 })
 </script>
 
@@ -88,9 +92,9 @@ const headline = computed(() => {
     <div class="spread opening">
       <div>
         <h1>{{ headline }}</h1>
-        <p class="second">{{ situation.limits || t('brief.whole') }}</p>
+        <p class="second">{{ situation.limits || t('leader_view.data_complete') }}</p>
         <RouterLink v-if="hasRight('cases') && hasRight('alerts')" class="link" to="/reports/management">
-          {{ t('management.more') }}
+          {{ t('management.view_trends') }}
         </RouterLink>
         <ErrorMessage :text="situation.error || error" />
       </div>
@@ -98,16 +102,16 @@ const headline = computed(() => {
     </div>
     <div class="halves">
       <section>
-        <h2>{{ t('brief.grave') }}</h2>
+        <h2>{{ t('leader_view.high_and_critical') }}</h2>
         <p class="one">
           <OptionalLink class="plain large" :to="alertsLink({ from, severity: ['1', '2'] })">
             {{ formatCount(countCriticalAndHigh(dayCountsByLevel)) }}
           </OptionalLink>
           <span class="note">
-            {{ t('search.span.24h') }}
+            {{ t('search.time_range.24h') }}
             <br />
             <OptionalLink class="plain" :to="alertsLink({ from })">
-              {{ t('brief.of', { n: formatCount(sum(dayCountsByLevel)) }) }}
+              {{ t('leader_view.of_total', { n: formatCount(sum(dayCountsByLevel)) }) }}
             </OptionalLink>
           </span>
         </p>
@@ -116,8 +120,8 @@ const headline = computed(() => {
       <section class="trend">
         <HourlyAlerts :stats="stats" :height="112" axis />
         <BarChart
-          :title="t('brief.month')"
-          :note="t('brief.daily')"
+          :title="t('leader_view.trend_30d')"
+          :note="t('leader_view.trend_note')"
           v-bind="buildAlertChart(stats.days, 'day', 2)"
           :height="80"
           axis
@@ -132,7 +136,7 @@ const headline = computed(() => {
           <span class="note">
             / 100
             <br />
-            {{ t('posture.counted', { n: formatCount(posture.assets), paths: posture.paths }) }}
+            {{ t('posture.scored_counts', { n: formatCount(posture.assets), paths: posture.paths }) }}
           </span>
         </p>
       </section>
@@ -141,11 +145,11 @@ const headline = computed(() => {
     <Incidents v-if="incidents" class="lower" v-bind="incidents" />
     <div class="halves lower">
       <section>
-        <h2>{{ t(situation.zoned ? 'brief.zones' : 'brief.sites') }}</h2>
+        <h2>{{ t(situation.zoned ? 'leader_view.top_zones' : 'leader_view.top_sites') }}</h2>
         <RankedBars class="busiest" :lines="busiest.slice(0, 5)" />
       </section>
       <section>
-        <h2>{{ t('brief.open') }}</h2>
+        <h2>{{ t('leader_view.open_cases') }}</h2>
         <OptionalLink v-for="n in situation.needs.slice(0, 5)" :key="n.key" class="plain spread open" :to="n.to">
           <component :is="n.urgent ? 'b' : 'span'" class="clip">{{ n.title }}</component>
           <span class="note clip">{{ n.help }}</span>
@@ -153,7 +157,7 @@ const headline = computed(() => {
           <span v-else-if="n.since" class="note" :class="{ bad: n.urgent }">{{ formatAge(n.since, now) }}</span>
         </OptionalLink>
         <p v-if="situation.needs.length > 5" class="note">{{ t('word.more', { n: situation.needs.length - 5 }) }}</p>
-        <p v-if="unclaimedGroups && !situation.needs.length" class="second">{{ t('needs.none') }}</p>
+        <p v-if="unclaimedGroups && !situation.needs.length" class="second">{{ t('action_items.none') }}</p>
       </section>
     </div>
   </div>

@@ -63,10 +63,10 @@ const regionCoverage = computed(() => coverage.value?.regions.find((r) => r.regi
   <div>
     <div class="spread opening">
       <div>
-        <h1 class="title">{{ t('manage.heading', { site: nameOf(site.site) }) }}</h1>
+        <h1 class="title">{{ t('manager_view.heading', { site: nameOf(site.site) }) }}</h1>
         <p class="second">{{ situation.limits }}</p>
         <RouterLink v-if="hasRight('cases') && hasRight('alerts')" class="link" to="/reports/management">
-          {{ t('management.more') }}
+          {{ t('management.view_trends') }}
         </RouterLink>
         <ErrorMessage :text="situation.error || error" />
       </div>
@@ -75,20 +75,25 @@ const regionCoverage = computed(() => coverage.value?.regions.find((r) => r.regi
     <div class="panels">
       <section><HourlyAlerts :stats :height="112" axis /></section>
       <section>
-        <BarChart :title="t('manage.month')" v-bind="buildAlertChart(stats.days, 'day')" :height="112" axis />
+        <BarChart
+          :title="t('manager_view.alerts_30_days')"
+          v-bind="buildAlertChart(stats.days, 'day')"
+          :height="112"
+          axis
+        />
       </section>
       <section v-if="groups">
-        <h2 class="region">{{ t('manage.handling') }}</h2>
+        <h2 class="region">{{ t('manager_view.handling') }}</h2>
         <RankedBars v-if="groups.total" :lines="groupCountsByState" />
         <p v-else class="second">{{ t('situation.none') }}</p>
       </section>
       <AlertsBySystem v-if="hasRight('alerts')" :limit="6" />
       <section>
-        <h2 class="region">{{ t('needs.title') }}</h2>
+        <h2 class="region">{{ t('action_items.title') }}</h2>
         <ActionItemList :needs="situation.needs" show-actions />
       </section>
       <section>
-        <h2 class="region">{{ t('manage.sites') }}</h2>
+        <h2 class="region">{{ t('manager_view.site_health') }}</h2>
         <RankedBars :lines="siteCountsByHealth" />
         <template v-if="regionCoverage">
           <h2 class="region coverage">

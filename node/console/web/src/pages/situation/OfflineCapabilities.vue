@@ -21,7 +21,7 @@ const lines = computed(() =>
     return {
       name,
       fault,
-      help: fault ? translateServerText(fault.detail) : t(`meanwhile.help.${name}`, { n: formatCount(n) }),
+      help: fault ? translateServerText(fault.detail) : t(`offline_capabilities.help.${name}`, { n: formatCount(n) }),
     }
   }),
 )
@@ -29,20 +29,22 @@ const lines = computed(() =>
 
 <template>
   <section class="meanwhile">
-    <h2 class="region">{{ t('meanwhile.title') }}</h2>
+    <h2 class="region">{{ t('offline_capabilities.title') }}</h2>
     <dl>
       <div v-for="l in lines" :key="l.name">
-        <dt class="second">{{ t(`meanwhile.${l.name}`) }}</dt>
+        <dt class="second">{{ t(`offline_capabilities.${l.name}`) }}</dt>
         <dd>
-          <b :class="{ warn: l.fault }">{{ t(l.fault ? 'meanwhile.unwell' : 'meanwhile.well') }}</b>
+          <b :class="{ warn: l.fault }">
+            {{ t(l.fault ? 'offline_capabilities.needs_attention' : 'offline_capabilities.well') }}
+          </b>
           <p class="note">{{ l.help }}</p>
         </dd>
       </div>
       <div>
-        <dt class="second">{{ t('meanwhile.report') }}</dt>
+        <dt class="second">{{ t('offline_capabilities.report') }}</dt>
         <dd>
-          <b class="bad">{{ t('meanwhile.phone') }}</b>
-          <p class="note">{{ t('meanwhile.help.report') }}</p>
+          <b class="bad">{{ t('offline_capabilities.by_phone') }}</b>
+          <p class="note">{{ t('offline_capabilities.help.report') }}</p>
         </dd>
       </div>
     </dl>

@@ -34,11 +34,11 @@ const firstDeadline = computed(() =>
       </template>
     </i18n-t>
     <span v-else-if="situation.own && detectionGaps.length && !firstDeadline" class="bad">
-      {{ t('blind.opening', situation.needs.length) }}
+      {{ t('blind_spots.summary', situation.needs.length) }}
     </span>
     <i18n-t
       v-else-if="firstDeadline"
-      :keypath="firstDeadline.state === 'over' ? 'situation.over' : 'situation.left'"
+      :keypath="firstDeadline.state === 'over' ? 'situation.summary_overdue' : 'situation.summary_time_left'"
       :plural="situation.needs.length"
       scope="global"
     >
@@ -49,7 +49,7 @@ const firstDeadline = computed(() =>
     </i18n-t>
     <i18n-t
       v-else-if="situation.needs[0]?.since"
-      keypath="situation.waited"
+      keypath="situation.summary_waiting"
       :plural="situation.needs.length"
       scope="global"
     >
@@ -60,7 +60,7 @@ const firstDeadline = computed(() =>
     </i18n-t>
     <template v-else>
       <!-- "Nothing needs attention" must not appear before the unclaimed alert groups have loaded. -->
-      {{ unclaimedGroups ? t('situation.needs', situation.needs.length) : t('situation.asking') }}
+      {{ unclaimedGroups ? t('situation.summary', situation.needs.length) : t('situation.loading') }}
     </template>
   </h1>
 </template>

@@ -65,8 +65,8 @@ export function useActionItems() {
         key: `level ${level}`,
         urgent: level === 1,
         since: new Date(Math.min(...sites.map((w) => Date.parse(w.oldest)))).toISOString(),
-        state: t('needs.untaken'),
-        title: t(`needs.level.${level}`, { n: formatCount(n) }, n),
+        state: t('action_items.unassigned'),
+        title: t(`action_items.unassigned_by_severity.${level}`, { n: formatCount(n) }, n),
         help: formatNames(
           sites.map((w) => `${nameOf(w.site)} ${formatCount(w.count)}`),
           2,
@@ -95,12 +95,12 @@ export function useActionItems() {
           key: joinParts(c.number, clock.id, clock.from?.en, clock.period),
           urgent: red,
           clock: deadlineTimesOf(clock),
-          state: t(`needs.clock.${state}`),
+          state: t(`action_items.deadline.${state}`),
           title: clock.to
-            ? t('cases.colon', [formatObligation(clock), formatTerms(clock.to)])
+            ? t('cases.label_value', [formatObligation(clock), formatTerms(clock.to)])
             : formatObligation(clock),
           help: joinParts(!isHandledHere(c.site) && nameOf(c.site), c.title),
-          verb: reportingMethod && t(reportingMethod === 'written' ? 'cases.write' : 'cases.verb.called'),
+          verb: reportingMethod && t(reportingMethod === 'written' ? 'cases.write' : 'cases.action.called'),
           to: { path: casePath(c), query: { clock: reportingMethod && clock.id } },
         }
       })
@@ -115,18 +115,25 @@ export function useActionItems() {
     key: code,
     urgent: true,
     since,
-    state: t('needs.offline'),
-    title: t('needs.silent', { site: nameOf(code) }),
+    state: t('action_items.offline'),
+    title: t('action_items.site_offline', { site: nameOf(code) }),
     help,
     to,
   })
   const offlineSiteItems = () =>
     unreachableSites.value.map((s) =>
-      offlineItem(s.site, s.since, t('needs.behind_it', allSites(s).length - 1), `/sites/${s.site}`),
+      offlineItem(s.site, s.since, t('action_items.site_offline_detail', allSites(s).length - 1), `/sites/${s.site}`),
     )
   const parentLinkItems = () =>
     disconnectedSince.value
-      ? [offlineItem(tree.root?.parent ?? '', disconnectedSince.value, t('needs.phone'), '/sites')]
+      ? [
+          offlineItem(
+            tree.root?.parent ?? '',
+            disconnectedSince.value,
+            t('action_items.parent_offline_detail'),
+            '/sites',
+          ),
+        ]
       : []
 
   const isOwnPausedRollout = (p: Policy) => p.rollout?.state === 'paused' && p.issuer === tree.root?.site
@@ -137,11 +144,14 @@ export function useActionItems() {
         key: `${p.issuer}/${p.kind}/${p.name}`,
         urgent: false,
         since: p.created,
-        state: t(isOwnPausedRollout(p) ? 'rollout.state.paused' : 'needs.refused'),
-        title: t('needs.not_in_force', { kind: translateValue('policies.kind', p.kind), version: p.version }),
+        state: t(isOwnPausedRollout(p) ? 'rollout.state.paused' : 'action_items.rejected'),
+        title: t('action_items.policy_not_applied', {
+          kind: translateValue('policies.kind', p.kind),
+          version: p.version,
+        }),
         help: isOwnPausedRollout(p)
           ? `${p.name} ${noticeOf(p)?.text}`
-          : t('needs.refused_by', { name: p.name, n: p.states?.['refused'] }),
+          : t('action_items.rejected_by', { name: p.name, n: p.states?.['refused'] }),
         to: `/policies/${p.kind}/${encodeURIComponent(p.name)}`,
       }))
   const enrolmentItems = () =>
@@ -151,9 +161,9 @@ export function useActionItems() {
         key: `join ${s.site}`,
         urgent: false,
         since: s.requested,
-        state: t('needs.pending'),
-        title: t('needs.joins', { site: s.name || s.site }),
-        help: t('needs.compare'),
+        state: t('action_items.pending'),
+        title: t('action_items.join_request', { site: s.name || s.site }),
+        help: t('action_items.verify_fingerprint'),
         to: '/sites',
       }))
   /** A blind spot is a reason why this node may miss attacks. */
@@ -163,10 +173,10 @@ export function useActionItems() {
       return {
         key: `${s.id} ${s.source}`,
         urgent: s.severity === 'blind',
-        state: t(`blind.state.${s.severity}`),
+        state: t(`blind_spots.state.${s.severity}`),
         title: localizedWording(s.title),
         help: localizedWording(s.detail),
-        verb: remedy && t(`blind.verb.${remedy.verb}`),
+        verb: remedy && t(`blind_spots.action.${remedy.verb}`),
         to: remedy?.to,
       }
     })
@@ -176,8 +186,8 @@ export function useActionItems() {
       .map<ActionItem>((c) => ({
         key: c.name,
         urgent: c.status === 'failing',
-        state: t('needs.node'),
-        title: t('needs.check', { name: translateValue('check', c.name) }),
+        state: t('action_items.this_node'),
+        title: t('action_items.check_failed', { name: translateValue('check', c.name) }),
         help: translateServerText(c.detail),
         to: hasRight('system') ? '/admin/system' : undefined,
       }))

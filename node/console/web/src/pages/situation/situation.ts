@@ -83,9 +83,9 @@ export function useSituation() {
     const unreachableNames = unreachableSites.value.map((s) => nameOf(s.site))
     const backloggedNames = places.value.filter((p) => p.state === 'behind').map((p) => p.name)
     const notes: string[] = []
-    if (unreachableNames.length) notes.push(t('situation.without', { sites: formatNames(unreachableNames) }))
+    if (unreachableNames.length) notes.push(t('situation.excludes_offline', { sites: formatNames(unreachableNames) }))
     if (backloggedNames.length) notes.push(t('situation.behind', { sites: formatNames(backloggedNames) }))
-    if (stats.value?.counting) notes.push(t('situation.counting'))
+    if (stats.value?.counting) notes.push(t('situation.still_counting'))
     return notes.join(' · ')
   })
   /** When this site lost the link to its parent, if the scope is this site. */

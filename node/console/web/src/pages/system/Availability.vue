@@ -14,7 +14,9 @@ import { toBeijingTime } from '../../words/format'
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/availability', { ...o })), { every: 60_000 })
 const rows = computed(() =>
-  data.value?.months.length ? [{ ...data.value.year, month: t('availability.year') }, ...data.value.months] : [],
+  data.value?.months.length
+    ? [{ ...data.value.year, month: t('availability.last_12_months') }, ...data.value.months]
+    : [],
 )
 const columns = computed(() => [
   t('availability.month'),
@@ -49,27 +51,33 @@ async function cancel(id: string) {
   <ContentSection
     class="dense"
     :title="t('availability.title')"
-    :note="data && t('availability.note', { target: data.target_percent })"
+    :note="data && t('availability.target_note', { target: data.target_percent })"
   >
     <template #end>
-      <button class="button small" @click="openForm">{{ t('availability.announce') }}</button>
+      <button class="button small" @click="openForm">{{ t('availability.schedule_maintenance') }}</button>
     </template>
     <ErrorMessage :text="error || (draft ? '' : actionError)" />
     <p v-for="w in data?.maintenance" :key="w.id" class="inline">
-      {{ t('availability.window', { from: formatWindowTime(w.from), to: formatWindowTime(w.to), reason: w.reason }) }}
+      {{
+        t('availability.maintenance_window', {
+          from: formatWindowTime(w.from),
+          to: formatWindowTime(w.to),
+          reason: w.reason,
+        })
+      }}
       <button
         v-if="Date.parse(w.from) > serverTime()"
         class="button small"
         :disabled="busy"
         @click="run(() => cancel(w.id!))"
       >
-        {{ t('availability.cancel') }}
+        {{ t('availability.cancel_maintenance') }}
       </button>
     </p>
     <ConfirmDialog
       v-if="draft"
-      :title="t('availability.announce')"
-      :confirm-label="t('availability.announce')"
+      :title="t('availability.schedule_maintenance')"
+      :confirm-label="t('availability.schedule_maintenance')"
       :ready="!busy"
       :error="actionError"
       @confirmed="run(announce)"

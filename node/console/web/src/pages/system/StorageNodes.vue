@@ -14,7 +14,7 @@ const { data } = useLoad((o) => unwrap(client.GET('/api/v1/storage-nodes', { ...
 </script>
 
 <template>
-  <ContentSection v-if="data?.length" class="dense" :title="t('availability.nodes')">
+  <ContentSection v-if="data?.length" class="dense" :title="t('availability.storage_nodes')">
     <DataTable
       v-slot="{ row: n }"
       :columns="[t('availability.address'), t('availability.disk')]"
@@ -31,7 +31,7 @@ const { data } = useLoad((o) => unwrap(client.GET('/api/v1/storage-nodes', { ...
           <span class="note">{{ formatBytes(n.size_bytes - n.free_bytes) }} / {{ formatBytes(n.size_bytes) }}</span>
         </span>
       </td>
-      <td v-else class="bad">{{ t('availability.down', { why: translateServerText(n.error ?? '') }) }}</td>
+      <td v-else class="bad">{{ t('availability.node_down', { why: translateServerText(n.error ?? '') }) }}</td>
     </DataTable>
   </ContentSection>
 </template>

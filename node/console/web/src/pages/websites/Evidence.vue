@@ -47,7 +47,7 @@ const bytesOf = (base64: string) => Uint8Array.from(atob(base64), (c) => c.charC
           <button v-if="data[when]" class="picture" @click="save(`${when}.jpg`, bytesOf(data[when]))">
             <img :src="jpeg(data[when])" :alt="`${when}.jpg`" />
           </button>
-          <p v-else class="picture second">{{ t('websites.no_picture') }}</p>
+          <p v-else class="picture second">{{ t('websites.no_screenshot') }}</p>
           <figcaption class="note">{{ t(`websites.${when}`) }}</figcaption>
         </figure>
       </div>

@@ -21,7 +21,7 @@ const phases = ['dns', 'connect', 'tls', 'wait', 'transfer'] as const
 
 <template>
   <ContentSection
-    :title="t('websites.vantage', { site: nameOf(site) })"
+    :title="t('websites.from_probe_site', { site: nameOf(site) })"
     :note="sighting?.at && formatTime(sighting.at)"
   >
     <template #end>
@@ -46,7 +46,7 @@ const phases = ['dns', 'connect', 'tls', 'wait', 'transfer'] as const
           </dd>
         </template>
         <template v-if="sighting.certificate">
-          <dt>{{ t('websites.until') }}</dt>
+          <dt>{{ t('websites.certificate_expiry') }}</dt>
           <dd>{{ dayOf(sighting.certificate.until) }} · {{ sighting.certificate.issuer }}</dd>
         </template>
         <dt>{{ t('websites.browser') }}</dt>

@@ -29,15 +29,15 @@ async function checkUrl() {
 <template>
   <ConfirmDialog
     class="judge"
-    :title="t('websites.judge')"
-    :confirm-label="t(busy ? 'websites.judging' : 'websites.judge')"
+    :title="t('websites.analyse_url')"
+    :confirm-label="t(busy ? 'websites.analysing' : 'websites.analyse_url')"
     :ready="!busy"
     :error="error"
     @confirmed="run(checkUrl)"
     @cancel="$emit('close')"
   >
     <label class="labelled">
-      {{ t('websites.judge_help') }}
+      {{ t('websites.analyse_help') }}
       <input v-model.trim="url" name="url" type="url" placeholder="https://" required autocomplete="off" />
     </label>
     <template v-if="result">
@@ -52,12 +52,12 @@ async function checkUrl() {
       </div>
       <VerdictReason v-for="(sign, i) in result.signs" :key="i" :sign :calm="!sign.weight" />
       <details v-if="result.trace" :open="result.trace.length < 10">
-        <summary>{{ t('websites.trace', { n: result.trace.length }) }}</summary>
+        <summary>{{ t('websites.page_requests', { n: result.trace.length }) }}</summary>
         <p v-for="(request, i) in result.trace" :key="i" class="step">
           <span class="note">{{ request.type }}</span>
           <code>{{ request.url }}</code>
           <span :class="request.inward || request.program ? 'bad' : 'second'" :title="request.error">
-            {{ request.inward ? t('websites.inward') : request.status || '—' }}
+            {{ request.inward ? t('websites.internal_blocked') : request.status || '—' }}
           </span>
         </p>
       </details>

@@ -84,7 +84,7 @@ async function accept() {
 }
 async function check() {
   await unwrap(client.POST('/api/v1/websites/{id}/check', { params }))
-  toast(t('websites.checking'))
+  toast(t('websites.check_requested'))
 }
 </script>
 
@@ -100,7 +100,7 @@ async function check() {
         {{
           [
             website.unit,
-            t('websites.entered', { site: nameOf(website.owner) }),
+            t('websites.added_by', { site: nameOf(website.owner) }),
             `${t('websites.month')} ${formatAvailability(website)}`,
           ]
             .filter(Boolean)
@@ -124,20 +124,20 @@ async function check() {
   </ContentSection>
   <ContentSection v-if="findings.length" :title="t('websites.findings')">
     <VerdictReason v-for="f in findings" :key="f.id" :sign="f">
-      {{ t('websites.seen', { sites: formatNames([...f.sites].map(nameOf)), at: formatTime(f.since) }) }}
+      {{ t('websites.detected_by', { sites: formatNames([...f.sites].map(nameOf)), at: formatTime(f.since) }) }}
     </VerdictReason>
   </ContentSection>
   <Evidence v-if="evidence" :key="evidence.id" v-bind="evidence" />
   <ProbeSite v-for="v in website?.vantages" :key="v.site" v-bind="v" />
   <ContentSection
     v-if="scanResult?.checkups || scanResult?.forbidden"
-    :title="t('websites.checkups')"
-    :note="scanResult.next_checkup && t('websites.next_checkup', { at: formatDateTime(scanResult.next_checkup) })"
+    :title="t('websites.vulnerability_checks')"
+    :note="scanResult.next_checkup && t('websites.next_check', { at: formatDateTime(scanResult.next_checkup) })"
   >
     <p v-if="scanResult.forbidden" class="second inline" :title="scanResult.forbidden">
-      {{ t('websites.forbidden') }}
+      {{ t('websites.not_authorised') }}
       <RouterLink v-if="scanResult.site === tree.root?.site" class="button small" to="/assets/scans">
-        {{ t('websites.authorise') }}
+        {{ t('websites.add_authorisation') }}
       </RouterLink>
     </p>
     <details v-for="(c, i) in scanResult.checkups" :key="c.at" :open="!i">
@@ -169,7 +169,7 @@ async function check() {
     @confirmed="run(accept)"
     @cancel="accepting = undefined"
   >
-    <p class="second">{{ t('websites.accept_then') }}</p>
+    <p class="second">{{ t('websites.accept_effect') }}</p>
     <VerdictReason v-for="f in accepting" :key="f.id" :sign="f" />
   </ConfirmDialog>
 </template>

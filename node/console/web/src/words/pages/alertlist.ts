@@ -3,28 +3,28 @@ import type { Words } from '..'
 // Texts of the alert list's grouping, filter and bulk actions; an alert group is the alerts of one rule, source and
 // target on one day.
 export default {
-  alertlist: {
+  alert_list: {
     total: ['{0} 组，归并为 {1} 行', '{0} groups in {1} rows'],
-    others: ['另 {n} 条规则', 'and 1 more rule | and {n} more rules'],
-    alongside: [
+    more_rules: ['另 {n} 条规则', 'and 1 more rule | and {n} more rules'],
+    same_request: [
       '同一请求另有 {n} 组告警，此处的操作一并生效。',
       'The same request raised {n} more. Actions here also apply to them.',
     ],
-    fold: ['合并同一请求的告警', 'One row per request'],
-    unfold: ['展开或收起同一请求的告警', 'Expand or collapse alerts from the same request'],
-    more: ['加载更多（已显示 {n} 行，共 {all} 行）', 'Load more ({n} of {all})'],
-    words_help: [
+    merge_by_request: ['合并同一请求的告警', 'One row per request'],
+    toggle_request_alerts: ['展开或收起同一请求的告警', 'Expand or collapse alerts from the same request'],
+    load_more: ['加载更多（已显示 {n} 行，共 {all} 行）', 'Load more ({n} of {all})'],
+    filter_help: [
       '筛选范围是所选时段内的告警名称、规则号、资产名称、IP、IP:端口和网段。URL 等其他条件请用“检索”。',
       'Filter the selected period by alert name, rule ID, asset name, IP, IP:port or network. For URLs and other fields, use Search.',
     ],
     no_asset: ['未关联资产', 'No asset'],
-    and: ['；', '; '],
+    separator: ['；', '; '],
     references: ['参考资料', 'References'],
-    by_class: [
+    generic_guidance: [
       '以上是该类规则的通用说明，请结合证据研判。',
       'This is general guidance for this class of rule. Check the evidence when you triage.',
     ],
-    by: {
+    group_by: {
       title: ['分组', 'Group by'],
       none: ['不分组', 'No grouping'],
       rule: ['按规则', 'By rule'],
@@ -38,11 +38,11 @@ export default {
       outcome: ['最严重结果', 'Worst outcome'],
       last: ['最近告警', 'Latest'],
     },
-    all: {
+    bulk: {
       title: ['批量处置', 'Bulk actions'],
-      head: ['符合筛选条件的全部 {n} 组', 'All {n} matching groups'],
-      ask: ['对全部 {n} 组执行“{verb}”？', '{verb}: all {n} groups?'],
-      then: [
+      heading: ['符合筛选条件的全部 {n} 组', 'All {n} matching groups'],
+      confirm_title: ['对全部 {n} 组执行“{verb}”？', '{verb}: all {n} groups?'],
+      confirm_text: [
         '将作用于符合当前筛选条件的 {n} 组，含尚未加载的，不含此后新增的。一次最多 {limit} 组，完成后可撤销。',
         'This applies to all {n} groups that currently match the filter, including those not loaded yet. The limit is {limit} at a time. You can undo it.',
       ],
@@ -54,9 +54,9 @@ export default {
     },
     // The confirmation of a block, and warnings keyed by the state of blocking at the affected sites.
     block: {
-      ask: ['封禁以下 {what}？', 'Block these {what}?'],
-      then: ['封禁 24 小时，可随时撤销。', 'They will be blocked for 24 hours. You can undo this at any time.'],
-      some_own: [
+      confirm_title: ['封禁以下 {what}？', 'Block these {what}?'],
+      confirm_text: ['封禁 24 小时，可随时撤销。', 'They will be blocked for 24 hours. You can undo this at any time.'],
+      includes_internal: [
         '其中 {n} 个是本单位地址或已登记资产，封禁 24 小时期间其业务会中断。',
         'Internal addresses or registered assets among them: {n}. Their services will be interrupted for 24 hours.',
       ],

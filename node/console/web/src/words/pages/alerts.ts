@@ -12,16 +12,16 @@ export default {
       'Incomplete before {at}: too many alerts, or the event store is not responding. Narrow the time range or scope',
     ],
     histogram: ['各时段出现的条数', 'Active alerts over time'],
-    gathering: ['正在归并告警', 'Grouping alerts'],
+    grouping: ['正在归并告警', 'Grouping alerts'],
     filter: ['筛选', 'Filter'],
     query: ['名称、IP、规则号', 'Name, IP, rule'],
-    mine: ['仅我认领', 'Assigned to me'],
+    mine_only: ['仅我认领', 'Assigned to me'],
     clear: ['清除', 'Clear'],
     clear_all: ['清除筛选', 'Clear filters'],
-    kind: ['规则分类', 'Rule class'],
+    rule_class: ['规则分类', 'Rule class'],
     zone: ['网络区域', 'Zone'],
-    hold: ['暂停刷新', 'Pause'],
-    go: ['继续刷新', 'Resume'],
+    pause: ['暂停刷新', 'Pause'],
+    resume: ['继续刷新', 'Resume'],
     columns: ['列', 'Columns'],
     export: ['导出', 'Export'],
     exported: ['已导出 {n} 组，共 {all} 组', 'Exported {n} of {all}'],
@@ -31,12 +31,12 @@ export default {
     no_match: ['无匹配的告警', 'No matching alerts'],
     all: ['全选', 'Select all'],
     selected: ['已选 {n} 组', '{n} selected'],
-    selected_most: ['已选 {n} 组，一次最多这些', '{n} selected (maximum)'],
+    selected_max: ['已选 {n} 组，一次最多这些', '{n} selected (maximum)'],
     rule: ['规则 {id}', 'rule {id}'],
     panel: ['告警详情', 'Alert details'],
-    copy: ['复制链接', 'Copy link'],
+    copy_link: ['复制链接', 'Copy link'],
     copied: ['已复制链接', 'Link copied'],
-    further: ['其他操作', 'More actions'],
+    more_actions: ['其他操作', 'More actions'],
     blocked: ['已下令封禁', 'Block ordered'],
     isolated: ['已下令隔离', 'Isolation ordered'],
     addresses: ['{n} 个地址', '{n} addresses'],
@@ -52,8 +52,8 @@ export default {
     // Notes on the attacker and the victim of an alert.
     roles: {
       unknown: ['无法判定', 'Unknown'],
-      inside: ['内网地址', 'Internal address'],
-      followed: ['依据后续告警', 'Based on a later alert'],
+      internal: ['内网地址', 'Internal address'],
+      from_later_alert: ['依据后续告警', 'Based on a later alert'],
     },
     // Confirmation dialogs: the title, the button (`_verb`) and the consequences (`_then`).
     confirm: {
@@ -71,8 +71,8 @@ export default {
       ],
       unregistered: ['未登记资产', 'Unregistered host'],
     },
-    insist: ['仍要{verb}', '{verb} anyway'],
-    course: ['处置记录', 'Activity'],
+    do_anyway: ['仍要{verb}', '{verb} anyway'],
+    activity: ['处置记录', 'Activity'],
     span: {
       '1h': ['过去 1 小时', 'Last hour'],
       '24h': ['过去 24 小时', 'Last 24 hours'],
@@ -111,7 +111,7 @@ export default {
       done: ['已办结', 'Done'],
     },
     // Keyed like `state`.
-    standing: {
+    state_with_assignee: {
       open: ['待处置', 'Unassigned'],
       taken: ['{who} 处理中', 'Assigned to {who}'],
       handed: ['待 {who} 认领', 'Waiting for {who}'],
@@ -119,7 +119,7 @@ export default {
       done: ['已办结', 'Done'],
     },
     // Keyed by the API's triage actions, as are `action_done` and `history`.
-    verb: {
+    action: {
       take: ['认领', 'Assign to me'],
       false: ['标为误报', 'False positive'],
       block: ['封禁攻击源', 'Block attacker'],
@@ -129,7 +129,7 @@ export default {
       close: ['办结', 'Mark done'],
       reopen: ['重新打开', 'Reopen'],
     },
-    did: {
+    action_done: {
       take: ['已认领 {n} 组', 'Assigned {n} to you'],
       false: ['已把 {n} 组标为误报', 'Marked {n} as false positive'],
       block: ['已下令封禁 {what}，24 小时', 'Ordered a 24-hour block of {what}'],
@@ -139,7 +139,7 @@ export default {
       close: ['已办结 {n} 组', 'Marked {n} as done'],
       reopen: ['已重新打开 {n} 组', 'Reopened {n}'],
     },
-    act: {
+    history: {
       take: ['认领', 'self-assigned it'],
       late: ['重复认领，其他站点已先认领', 'also self-assigned it, but another site was first'],
       false: ['标为误报', 'marked it as a false positive'],
@@ -178,7 +178,7 @@ export default {
       several: ['{n} 组未处理。第一组：{reason}', '{n} skipped. First reason: {reason}'],
     },
     // Dialog titles by action; `_text` labels the dialog's text field.
-    ask: {
+    dialog: {
       false: ['标为误报？', 'Mark as false positive?'],
       false_text: ['误报原因', 'Reason'],
       note: ['添加备注', 'Add a note'],
@@ -194,7 +194,7 @@ export default {
       source: ['该来源，不再告警', 'Suppress for this source'],
       target: ['该目标，不再告警', 'Suppress for this target'],
       days: ['有效天数', 'Duration (days)'],
-      then: [
+      effect: [
         '作为策略下发到{places}；其间只计数，不留告警。',
         'Sent to {places} as a policy. Matches are counted but raise no alerts.',
       ],
@@ -207,8 +207,8 @@ export default {
       pending: ['{site}尚无回执', 'not yet confirmed by {site}'],
       refused: ['{site}未执行：{reason}', 'rejected by {site}: {reason}'],
     },
-    verdict: {
-      between: ['{source} → {target}', '{source} → {target}'],
+    summary: {
+      parties: ['{source} → {target}', '{source} → {target}'],
       once: ['{parties} 命中 1 次，在{place}发现。', '{parties} matched once, seen in {place}.'],
       many: [
         '{parties} 在 {span}内命中 {n} 次，在{place}发现。',
@@ -217,7 +217,7 @@ export default {
       asset: ['涉及{name}。', ' It affects {name}.'],
     },
     // The alert's progress from the site that raised it up to this site.
-    road: {
+    delivery: {
       title: ['上报链路', 'Delivery'],
       seen: ['{site}发现', 'Seen in {site}'],
       committed: ['{site}入库', 'Stored in {site}'],
@@ -227,16 +227,16 @@ export default {
       here: ['当前站点', 'current site'],
       delivered: ['已上报', 'Delivered to parent'],
       pending: ['待上报', 'Pending delivery'],
-      gone: [
+      record_expired: [
         '记录库已不再保存这条记录，只剩事件库里的摘要。',
         'This record is no longer in the ledger. Only its summary in the event store remains.',
       ],
     },
     why: {
       title: ['告警依据', 'Why it was raised'],
-      open: ['打开规则', 'Open rule'],
+      open_rule: ['打开规则', 'Open rule'],
       indicator: ['命中情报指标 {name}', 'Matched indicator {name}'],
-      hit: ['命中 {buffer} 第 {at} 字节起的 {n} 字节', 'Matched {n} bytes of {buffer} at offset {at}'],
+      matched_bytes: ['命中 {buffer} 第 {at} 字节起的 {n} 字节', 'Matched {n} bytes of {buffer} at offset {at}'],
       no_bytes: [
         '无法在留存报文中定位命中字节：规则不匹配内容、已被修改，或依赖更早的流量。',
         'Cannot locate the match in the stored packets: the rule does not match on content, has changed, or depends on earlier traffic.',
@@ -248,7 +248,7 @@ export default {
       asset: ['资产', 'Asset'],
       session: ['会话', 'Session'],
       amount: ['{n} 包 {bytes}', '{n} packets, {bytes}'],
-      figures: [
+      summary: [
         '{protocols}，发 {sent}，收 {received}，历时 {seconds} 秒',
         '{protocols}; sent {sent}; received {received}; {seconds} s',
       ],
@@ -258,14 +258,14 @@ export default {
       related: ['{source} 的其他告警', 'Other alerts from {source}'],
       show: ['查看', 'Show'],
     },
-    keys: {
+    shortcuts: {
       next: ['下一条', 'Next'],
       previous: ['上一条', 'Previous'],
       open: ['打开', 'Open'],
       back: ['返回上一层', 'Go back'],
       select: ['选中', 'Select'],
-      select_to: ['连续选择', 'Select range'],
-      hold: ['暂停或继续刷新', 'Pause or resume updates'],
+      select_range: ['连续选择', 'Select range'],
+      pause: ['暂停或继续刷新', 'Pause or resume updates'],
       filter: ['筛选这个列表', 'Filter this list'],
       evidence: ['取回证据', 'Fetch evidence'],
     },

@@ -5,22 +5,22 @@ export default {
   attacks: {
     title: ['攻击链', 'Attacks'],
     breaches: ['{n} 条疑似攻击成功', '{n} with signs of a breach'],
-    ratio: [
+    reduction_ratio: [
       '原始告警 {alerts} 条，归并后另余 {loose} 组，压缩比 {ratio} : 1',
       '{alerts} alerts reduced to these attacks and {loose} other groups ({ratio} : 1)',
     ],
-    size: ['{n} 条告警，{open} 组无人处理', '{n} alerts, {open} open'],
+    alert_counts: ['{n} 条告警，{open} 组无人处理', '{n} alerts, {open} open'],
     victims: ['受害目标', 'Victims'],
-    raised: [
+    severity_raised: [
       '经过 {n} 个阶段且已进入内部，等级高于其中任何一条',
       'Rated higher than its alerts: it spans {n} stages and reached the internal network',
     ],
     all: ['全部攻击链', 'All attacks'],
-    some_steps: [
+    partial_steps: [
       '此处及按钮仅涉及 {all} 组中的 {n} 组，完整内容见下方列表',
       'This view and its actions cover {n} of {all} groups. See the full list below',
     ],
-    gravest: ['只列出最严重的 {n} 条', 'Only the {n} most severe are listed'],
+    most_severe_only: ['只列出最严重的 {n} 条', 'Only the {n} most severe are listed'],
     similar: {
       title: ['其他来源的相似攻击', 'Similar attacks from other sources'],
       payload: ['载荷相似度 {n}%', 'payload {n}% similar'],

@@ -4,7 +4,7 @@ import type { Words } from '..'
 export default {
   audit: {
     title: ['审计', 'Audit'],
-    sum: [
+    summary: [
       '{day} {n} 条，{refused} 条被拒绝，{locked} 个账号锁定过',
       '{day} {n} records, {refused} denied, accounts locked: {locked}',
     ],
@@ -23,53 +23,53 @@ export default {
       refused: ['被拒绝', 'Denied'],
     },
     time: ['时间', 'Time'],
-    who: ['操作人', 'User'],
-    what: ['操作', 'Action'],
+    column_user: ['操作人', 'User'],
+    column_action: ['操作', 'Action'],
     object: ['对象', 'Object'],
-    from: ['来源地址', 'Source address'],
+    source_address: ['来源地址', 'Source address'],
     result: ['结果', 'Result'],
     // `ok`, `refused` and `failed` are the API's values of a record's result.
     ok: ['成功', 'succeeded'],
     refused: ['被拒绝', 'denied'],
     failed: ['失败', 'failed'],
     none: ['无匹配的记录', 'No matching records'],
-    everything: ['查看全部记录', 'Show all records'],
+    show_all: ['查看全部记录', 'Show all records'],
     older: ['更早记录', 'Older'],
     newest: ['回到最新', 'Back to latest'],
     next: ['下一条', 'Next record'],
     previous: ['上一条', 'Previous record'],
     chain: ['记录链', 'Record chain'],
     verify: ['重新完整校验', 'Verify entire chain'],
-    checking: ['正在完整校验', 'Verifying the entire chain'],
+    verifying: ['正在完整校验', 'Verifying the entire chain'],
     holds: ['{n} 条，无缺失，无篡改', '{n} records, none missing or altered'],
-    gaps: ['{n} 条未被篡改，另有 {gone} 条被丢弃', '{n} records unaltered, {gone} dropped'],
+    intact_with_gaps: ['{n} 条未被篡改，另有 {gone} 条被丢弃', '{n} records unaltered, {gone} dropped'],
     broken: ['不一致：{fault}', 'Verification failed: {fault}'],
     written: ['已写入', 'Written up to'],
-    checked: ['已校验', 'Verified up to'],
-    receipt: ['上级已签收', 'Acknowledged up to'],
-    unsigned: [
+    verified: ['已校验', 'Verified up to'],
+    acknowledged: ['上级已签收', 'Acknowledged up to'],
+    partly_acknowledged: [
       '空心的 {n} 条尚待上级签收。已签收的记录如被篡改可被发现。',
       "The {n} hollow records await the parent's acknowledgement. Tampering with acknowledged records is detectable.",
     ],
-    signed: [
+    all_acknowledged: [
       '上级已全部签收，记录如被篡改可被发现。',
       'The parent has acknowledged all records, so tampering is detectable.',
     ],
-    top: [
+    no_parent: [
       '本站无上级签收，请定期导出校验文件并异地保存。',
       'This site has no parent to acknowledge its records. Export a proof file regularly and store it off-site.',
     ],
-    below: ['下级的链', 'Child site chains'],
-    agree: ['{n} 个下级送来的均校验通过', 'All received records verified (sites: {n})'],
+    child_chains: ['下级的链', 'Child site chains'],
+    child_chains_valid: ['{n} 个下级送来的均校验通过', 'All received records verified (sites: {n})'],
     disputed: ['{names}不一致', 'Verification failed: {names}'],
-    lines: ['收到 {n} 条', '{n} records received'],
-    chosen: ['选中的记录', 'Selected record'],
-    seq: ['{site}第 {n} 条', '{site}, no. {n}'],
+    received_count: ['收到 {n} 条', '{n} records received'],
+    selected: ['选中的记录', 'Selected record'],
+    sequence_number: ['{site}第 {n} 条', '{site}, no. {n}'],
     around: ['前后 10 条', 'Surrounding records'],
-    after: ['本条摘要', 'Record hash'],
+    hash: ['本条摘要', 'Record hash'],
     before: ['上一条', 'Previous hash'],
     export: ['导出', 'Export'],
-    span: {
+    export_range: {
       day: ['当天', 'Day'],
       month: ['当月', 'Month'],
       other: ['自选', 'Custom'],
@@ -79,7 +79,7 @@ export default {
       fsx: ['校验文件', 'Proof file'],
     },
     first: ['开始日期', 'Start date'],
-    last: ['结束日期', 'End date'],
+    end_date: ['结束日期', 'End date'],
     export_help: [
       '校验文件可离线校验。导出操作将记入审计。',
       'A proof file can be verified offline. The export is recorded in the audit log.',
@@ -93,8 +93,8 @@ export default {
     node: ['节点', 'node'],
   },
   // Fragments for describing an audit record.
-  deed: {
-    pause: ['，', ', '],
+  audit_entry: {
+    separator: ['，', ', '],
     command: ['{n} 号命令', 'command {n}'],
   },
 } satisfies Words

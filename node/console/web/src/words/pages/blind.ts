@@ -2,16 +2,16 @@ import type { Words } from '..'
 
 // Texts for blind spots (problems that would let attacks go undetected), capture file uploads and the self-test.
 export default {
-  blind: {
+  blind_spots: {
     title: ['采集健康', 'Sensor health'],
     // Keyed by the API's values of a problem's severity.
     state: { blind: ['盲区', 'blind spot'], warning: ['注意', 'warning'], note: ['说明', 'note'] },
-    opening: [
+    summary: [
       '检测有盲区，待办 {n} 项',
       'Detection has blind spots: 1 item needs attention | Detection has blind spots: {n} items need attention',
     ],
     no_alerts: ['这不等于没有攻击：{why}。', 'This does not mean there were no attacks. {why}.'],
-    verb: {
+    action: {
       setup: ['前往接入', 'Set up'],
       sensors: ['查看采集', 'Sensors'],
       rules: ['查看规则', 'Rules'],
@@ -20,9 +20,9 @@ export default {
     },
   },
   // Marks alerts and events that come from a replayed capture file.
-  replayed: {
-    note: ['抓包于 {at}', 'captured {at}'],
-    of: ['回放 {name}，抓包于 {at}', 'replay of {name}, captured {at}'],
+  replay: {
+    captured_at: ['抓包于 {at}', 'captured {at}'],
+    description: ['回放 {name}，抓包于 {at}', 'replay of {name}, captured {at}'],
   },
   upload: {
     title: ['上传抓包文件', 'Upload a capture'],
@@ -30,9 +30,9 @@ export default {
       'pcap 或 pcapng，可以用 gzip、zstd 或 lz4 压缩，最大 1 GB。文件不保存；产生的是真实告警，会通知值班人员并上报。',
       'pcap or pcapng, optionally compressed with gzip, zstd or lz4, up to 1 GB. The file is not stored. It raises real alerts, which notify on-duty staff and are forwarded to the parent site.',
     ],
-    pick: ['选择文件', 'Choose a file'],
-    right: ['上传抓包文件需要系统管理员角色。', 'Uploading a capture requires the system administrator role.'],
-    sending: ['正在上传并检测 {name}', 'Uploading and inspecting {name}'],
+    choose_file: ['选择文件', 'Choose a file'],
+    role_required: ['上传抓包文件需要系统管理员角色。', 'Uploading a capture requires the system administrator role.'],
+    uploading: ['正在上传并检测 {name}', 'Uploading and inspecting {name}'],
     cancelled: ['已取消。取消之前产生的告警仍然保留。', 'Cancelled. Alerts already raised are kept.'],
     empty: ['{name} 是空文件。', '{name} is empty.'],
     large: [
@@ -47,12 +47,12 @@ export default {
       '{name} 不是 pcap 或 pcapng 文件。请用 Wireshark 另存为 pcapng。',
       '{name} is not a pcap or pcapng file. Save it as pcapng in Wireshark.',
     ],
-    broken: ['未读完：{why}', 'Could not read the whole file: {why}'],
+    read_error: ['未读完：{why}', 'Could not read the whole file: {why}'],
     done: [
       '{name}：{packets} 个报文，{flows} 条流，{alerts} 条告警',
       '{name}: packets {packets}, flows {flows}, alerts {alerts}',
     ],
-    times: [
+    time_range: [
       '抓包时间 {first} 至 {last}。告警和事件按上传时间 {at} 排列。',
       'Captured from {first} to {last}. Alerts and events are listed under the upload time, {at}.',
     ],
@@ -70,7 +70,7 @@ export default {
     ],
     run: ['开始自测', 'Run self-test'],
     running: ['正在自测，最多 20 秒', 'Testing (up to 20 seconds)'],
-    right: ['自测需要系统管理员角色。', 'The self-test requires the system administrator role.'],
+    role_required: ['自测需要系统管理员角色。', 'The self-test requires the system administrator role.'],
     state: {
       passed: ['通过', 'passed'],
       not_set_up: ['未设置', 'not set up'],

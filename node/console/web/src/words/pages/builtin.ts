@@ -5,13 +5,13 @@ export default {
   builtin: {
     title: ['内置检测', 'Built-in detection'],
     detection: ['检测项', 'Detection'],
-    sentence: ['共 {all} 项内置检测，已启用 {on} 项', '{on} of {all} built-in detections are enabled'],
-    offered: [
+    summary: ['共 {all} 项内置检测，已启用 {on} 项', '{on} of {all} built-in detections are enabled'],
+    not_enabled: [
       '本版本带有内置检测，本站尚未启用',
       'This version includes built-in detections that are not enabled at this site',
     ],
     version: ['随程序版本 {version} 发布（{digest}）', 'Included in version {version} ({digest})'],
-    find: ['名称、编号或 ATT&CK 技术', 'Name, ID or ATT&CK technique'],
+    search_placeholder: ['名称、编号或 ATT&CK 技术', 'Name, ID or ATT&CK technique'],
     no_match: ['无符合条件的检测项', 'No matching detections'],
     no_match_help: ['请更换关键词或类别。', 'Try a different keyword or category.'],
     meaning: ['含义', 'Description'],
@@ -23,19 +23,19 @@ export default {
       state: ['状态', 'Status'],
     },
     state: { on: ['已启用', 'Enabled'], off: ['未启用', 'Disabled'] },
-    off_by: ['已由{site}停用', 'Disabled by {site}'],
-    verb: { on: ['启用', 'Enable'], off: ['停用', 'Disable'] },
-    these: { on: ['启用这 {n} 项', 'Enable these {n}'], off: ['停用这 {n} 项', 'Disable these {n}'] },
-    then: {
+    disabled_by: ['已由{site}停用', 'Disabled by {site}'],
+    action: { on: ['启用', 'Enable'], off: ['停用', 'Disable'] },
+    bulk_action: { on: ['启用这 {n} 项', 'Enable these {n}'], off: ['停用这 {n} 项', 'Disable these {n}'] },
+    confirm_text: {
       on: [
         '立即生效，无需重启。被上级站点停用的检测项仍保持停用。',
         'Takes effect immediately, with no restart. Detections disabled by a parent site stay disabled.',
       ],
       off: ['停用后，相应的攻击不再产生告警。', 'These attacks will no longer raise alerts.'],
     },
-    subtree: ['同时应用于所有下级站点', 'Also apply to all child sites'],
+    apply_to_child_sites: ['同时应用于所有下级站点', 'Also apply to all child sites'],
     done: { on: ['已启用 {n} 项', '{n} enabled'], off: ['已停用 {n} 项', '{n} disabled'] },
-    held: ['其中 {n} 项被另一份策略停用，仍未启用', 'Still disabled by another policy: {n}'],
+    still_disabled: ['其中 {n} 项被另一份策略停用，仍未启用', 'Still disabled by another policy: {n}'],
     // Keyed by the API's values of a detection's type.
     part: {
       all: ['全部', 'All'],

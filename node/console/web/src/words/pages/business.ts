@@ -6,7 +6,7 @@ export default {
   business: {
     title: ['业务系统', 'Business'],
     system: ['业务系统', 'Business system'],
-    span: ['时间范围', 'Time range'],
+    time_range: ['时间范围', 'Time range'],
     days: { 1: ['今天', 'Today'], 7: ['7 天', '7 days'], 30: ['30 天', '30 days'] },
     summary: ['{n} 个系统，{troubled} 个有异常行为', '{n} monitored, {troubled} with abnormal behaviour'],
     none: ['尚未描述业务系统', 'No business systems defined yet'],
@@ -22,30 +22,33 @@ export default {
     changes: ['修改次数', 'Changes'],
     alerts: ['行为告警', 'Alerts'],
     last: ['最近操作', 'Last operation'],
-    unheard: ['无日志', 'no events'],
+    no_events: ['无日志', 'no events'],
     idle: ['该时段无日志或流量符合它的描述', 'No logs or traffic match its definition in this time range'],
-    idle_help: [
+    no_activity_help: [
       '请用 fengsui business check 对其日志进行测试。',
       'Test the definition against its logs with fengsui business check.',
     ],
-    sentence: [
+    system_summary: [
       '{acts} 次操作，读取 {rows} 条，其中敏感数据 {sensitive} 条。',
       '{acts} operations read {rows} rows, {sensitive} of them sensitive.',
     ],
-    newest: ['最近的告警', 'Latest alerts'],
-    calm: ['该时段无异常行为。', 'No abnormal behaviour in this time range.'],
+    latest_alerts: ['最近的告警', 'Latest alerts'],
+    no_anomalies: ['该时段无异常行为。', 'No abnormal behaviour in this time range.'],
     graph: ['数据访问关系', 'Data access'],
     graph_note: [
       '单位：条；线越粗读得越多，点账号可以溯源',
       'In rows; thicker lines mean more reads. Click an account to trace it',
     ],
-    by_role: ['单位：条；按角色汇总，账号不出本级', 'In rows, grouped by role; account names stay at their own site'],
-    hours: ['各时段的操作次数', 'Operations by hour'],
+    graph_note_by_role: [
+      '单位：条；按角色汇总，账号不出本级',
+      'In rows, grouped by role; account names stay at their own site',
+    ],
+    by_hour: ['各时段的操作次数', 'Operations by hour'],
     reader: ['访问者', 'Accessed by'],
     resource: ['页面或表', 'Page or table'],
     others: ['其余 {n} 个', '{n} others'],
     unnamed: ['未具名', 'Unnamed'],
-    undescribed: ['其他页面', 'Other pages'],
+    other_pages: ['其他页面', 'Other pages'],
     alarmed: ['告警', 'alert'],
     table: ['库表', 'table'],
     sensitive: ['敏感', 'sensitive'],
@@ -53,7 +56,7 @@ export default {
     person: ['人员', 'Person'],
     program: ['程序', 'Program'],
     machine: ['终端', 'Machine'],
-    verb: {
+    operation: {
       view: ['查看', 'View'],
       change: ['修改', 'Change'],
       export: ['导出', 'Export'],
@@ -63,7 +66,7 @@ export default {
     },
     trace: {
       title: ['溯源', 'Trace'],
-      lead: ['溯源到会话、人员和终端', 'Trace to session, person and machine'],
+      subtitle: ['溯源到会话、人员和终端', 'Trace to session, person and machine'],
       start: ['溯源起点', 'Start from'],
       // Keyed by the kind of starting point, as is `hint`; `clue` is a leaked value.
       by: { clue: ['泄露的内容', 'Leaked value'], account: ['账号', 'Account'], address: ['地址', 'Address'] },
@@ -73,26 +76,26 @@ export default {
         address: ['访问者的 IP 地址', 'The IP address of a client'],
       },
       find: ['查询会话', 'Find sessions'],
-      there: [
+      other_site: [
         '日志和人员信息留在{site}，溯源在那里做。',
         'Logs and personal details stay at {site}. Run the trace there.',
       ],
-      busy: ['正在查询日志和流量', 'Searching logs and traffic'],
-      one: ['{who} 在 {where} 上读取了 {rows} 条', '{who} read {rows} rows on {where}'],
-      likely: ['可能是 {who}，在 {where} 上', 'Possibly {who}, on {where}'],
-      several: ['涉及 {n} 个人员会话', '{n} user sessions involved'],
+      searching: ['正在查询日志和流量', 'Searching logs and traffic'],
+      one_person: ['{who} 在 {where} 上读取了 {rows} 条', '{who} read {rows} rows on {where}'],
+      likely_person: ['可能是 {who}，在 {where} 上', 'Possibly {who}, on {where}'],
+      several_sessions: ['涉及 {n} 个人员会话', '{n} user sessions involved'],
       nobody: ['未关联到人员', 'No person identified'],
-      rests: [
+      basis: [
         '依据 {n} 条原始记录。这次查询已记入审计。',
         'Based on {n} stored events. This search was recorded in the audit log.',
       ],
-      alert: ['查看告警', 'View alert'],
-      no_id: ['按地址和时间归并', 'Grouped by address and time'],
+      view_alert: ['查看告警', 'View alert'],
+      no_session_id: ['按地址和时间归并', 'Grouped by address and time'],
       amount: ['{acts} 次操作，读取 {rows} 条', '{acts} operations, {rows} rows read'],
       inferred: ['按时间和条数推断，日志没有直接写明', 'Inferred from timing and row counts, not stated in the logs'],
-      leased: ['{at} 由 DHCP 分配', 'Assigned by DHCP at {at}'],
-      course: ['经过', 'Timeline'],
-      guess: ['推断', 'inferred'],
+      dhcp_lease: ['{at} 由 DHCP 分配', 'Assigned by DHCP at {at}'],
+      timeline: ['经过', 'Timeline'],
+      inferred_tag: ['推断', 'inferred'],
       refused: ['被拒绝', 'denied'],
       rows: ['{n} 条', '{n} rows'],
     },
@@ -117,8 +120,8 @@ export default {
     },
     evidence: {
       title: ['把这次溯源封成证据包？', 'Create an evidence package from this trace?'],
-      verb: ['生成证据包', 'Create package'],
-      holds: [
+      confirm: ['生成证据包', 'Create package'],
+      contents: [
         '包含溯源结果和 {n} 条原始记录，由本级用 SM2 签名',
         'Contains the trace and {n} events, signed by this site with SM2',
       ],
@@ -127,8 +130,8 @@ export default {
         'Its SM3 digest, your name and the reason are recorded in the audit log',
       ],
       verify: ['fengsui business verify 可以离线验证', 'Verify it offline with fengsui business verify'],
-      why: ['理由', 'Reason'],
-      clear: ['姓名和号码不脱敏', 'Leave names and numbers unmasked'],
+      reason: ['理由', 'Reason'],
+      unmasked: ['姓名和号码不脱敏', 'Leave names and numbers unmasked'],
       done: ['已生成 {name}', 'Created {name}'],
     },
   },

@@ -4,14 +4,14 @@ import type { Words } from '..'
 export default {
   clouds: {
     title: ['云上态势', 'Clouds'],
-    mine: ['本单位的云', 'Our clouds'],
+    own_title: ['本单位的云', 'Our clouds'],
     views: ['四个视图', 'Views'],
     north_south: ['南北向', 'north–south'],
     east_west: ['东西向', 'east–west'],
     alerts: ['条告警', 'alerts'],
-    sum: ['{machines} 台 · {flows} 个会话 · {bytes}', '{machines} instances · {flows} flows · {bytes}'],
-    hours: ['近 24 小时的告警', 'Alerts, last 24 hours'],
-    rough: ['数量过多，统计不全', 'too many; counts are incomplete'],
+    summary: ['{machines} 台 · {flows} 个会话 · {bytes}', '{machines} instances · {flows} flows · {bytes}'],
+    alerts_24h: ['近 24 小时的告警', 'Alerts, last 24 hours'],
+    partial_count: ['数量过多，统计不全', 'too many; counts are incomplete'],
     within: ['仅看{name}', 'Only {name}'],
     machines: ['云主机', 'Instances'],
     public: ['有公网 IP', 'Public IP'],
@@ -21,8 +21,8 @@ export default {
     first: ['列出 {n} 台', '{n} shown'],
     running: ['运行中', 'running'],
     stopped: ['已关机', 'stopped'],
-    latest: ['最新告警', 'Latest alerts'],
-    quiet: ['近 24 小时无告警。', 'No alerts in the last 24 hours.'],
+    latest_alerts: ['最新告警', 'Latest alerts'],
+    no_alerts: ['近 24 小时无告警。', 'No alerts in the last 24 hours.'],
     sources: ['告警最多的来源', 'Top alert sources'],
     targets: ['告警最多的目标', 'Top alert targets'],
     probes: ['看到这些流量的探针', 'Probes that see this traffic'],
@@ -69,7 +69,7 @@ export default {
     read: ['上次读取', 'Last read'],
     reading: ['正在读取', 'reading'],
     taken: ['累计 {logs} 条操作日志，{findings} 条安全告警', '{logs} logs and {findings} findings so far'],
-    maker: {
+    provider_name: {
       alibaba: ['阿里云', 'Alibaba Cloud'],
       huawei: ['华为云', 'Huawei Cloud'],
       tencent: ['腾讯云', 'Tencent Cloud'],

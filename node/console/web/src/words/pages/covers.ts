@@ -2,13 +2,13 @@ import type { Words } from '..'
 
 // Texts of the warning shown when a block, an isolation or a block list covers internal addresses or registered assets.
 export default {
-  covers: {
-    assets: [
+  block_impact: {
+    assets_summary: [
       '{entries} 个条目涉及内部地址，覆盖 {assets} 项已登记资产',
       'Entries covering internal addresses: {entries}. Registered assets affected: {assets}',
     ],
-    networks: ['{entries} 个条目涉及内部地址', 'Entries covering internal addresses: {entries}'],
-    one: ['{address} 是内部地址或已登记资产', '{address} is an internal address or a registered asset'],
+    networks_summary: ['{entries} 个条目涉及内部地址', 'Entries covering internal addresses: {entries}'],
+    single_address: ['{address} 是内部地址或已登记资产', '{address} is an internal address or a registered asset'],
     line: ['第 {n} 行', 'line {n}'],
     network: {
       home: ['本站内部网络 {network}', 'home network {network}'],
@@ -30,12 +30,12 @@ export default {
     },
     unconfirmed: ['请先核实并勾选确认', 'Verify the address and select the confirmation checkbox first'],
     // A changed entry that another block list also covers.
-    held: {
+    overlap: {
       removed: ['移除，但仍由 {lists} 覆盖', 'removed, but still covered by {lists}'],
       added: ['新增，已由 {lists} 覆盖', 'added, already covered by {lists}'],
-      at: ['（仅限{sites}）', ' (only at {sites})'],
+      only_at_sites: ['（仅限{sites}）', ' (only at {sites})'],
     },
-    adds_up: [
+    lists_combine: [
       '不同名称的名单叠加生效，其他名单不受影响。',
       'Lists with different names apply together. Other lists are not affected.',
     ],

@@ -11,13 +11,13 @@ export default {
       sources: ['数据源', 'Sources'],
       classes: ['分类分级规则', 'Classes'],
     },
-    span: { '24h': ['24 小时', '24 hours'], '7d': ['7 天', '7 days'], '30d': ['30 天', '30 days'] },
+    time_range: { '24h': ['24 小时', '24 hours'], '7d': ['7 天', '7 days'], '30d': ['30 天', '30 days'] },
     waiting: ['{n} 组数据安全告警尚未办结', 'Open data security alerts: {n}'],
-    calm: ['无未办结的数据安全告警', 'No open data security alerts'],
+    no_open_alerts: ['无未办结的数据安全告警', 'No open data security alerts'],
     basis: ['依据 {sites} 个站点的 {n} 个数据源。', 'Data sources: {n}; sites: {sites}. '],
-    unsearched: ['{n} 个数据源未能检索。', 'Sources that could not be scanned: {n}. '],
+    unscanned_sources: ['{n} 个数据源未能检索。', 'Sources that could not be scanned: {n}. '],
     partial: ['较早的告警未计入。', 'Older alerts are not counted. '],
-    missed: [
+    missed_calls: [
       '本节点有 {n} 次接口调用未及时分析或登记。',
       'API calls this node could not analyse or record in time: {n}. ',
     ],
@@ -25,9 +25,9 @@ export default {
     threats_note: ['危急和高危 {n} 组', '{n} critical or high'],
     assets_note: ['3 级及以上 {n} 项，{unread} 项未完整读取', '{n} at grade 3 or higher, {unread} not fully read'],
     weaknesses: ['接口漏洞', 'API vulnerabilities'],
-    weaknesses_note: ['从流量中发现，不主动探测', 'Found in traffic, without active probing'],
+    vulnerabilities_note: ['从流量中发现，不主动探测', 'Found in traffic, without active probing'],
     alerts: ['数据安全告警', 'Data security alerts'],
-    newest: ['最新的 {n} 组', 'latest {n}'],
+    latest_count: ['最新的 {n} 组', 'latest {n}'],
     no_alerts: [
       '泄露、异常访问和接口漏洞会连同涉及的数据资产列在这里。',
       'Leaks, abnormal access and API vulnerabilities appear here with the affected data asset.',
@@ -35,15 +35,15 @@ export default {
     by_grade: ['按级别', 'By grade'],
     by_class: ['按类别', 'By class'],
     by_site: ['各站点 3 级及以上的资产', 'Grade 3 or higher, by site'],
-    figures: ['统计', 'Statistics'],
+    statistics: ['统计', 'Statistics'],
     level: ['级别', 'Level'],
     type: ['类型', 'Type'],
     asset: ['数据资产', 'Data asset'],
-    who: ['访问者', 'Accessed by'],
+    accessed_by: ['访问者', 'Accessed by'],
     grade: ['分级', 'Grade'],
     class: ['分类', 'Class'],
     rows: ['记录数', 'Records'],
-    trouble: ['问题', 'Issues'],
+    issues: ['问题', 'Issues'],
     grades: {
       0: ['未定级', 'Ungraded'],
       1: ['1 级 公开', '1 Public'],
@@ -67,7 +67,7 @@ export default {
     ],
     no_assets: ['无匹配的数据资产', 'No matching data assets'],
     no_assets_help: ['放宽筛选条件，或者先添加数据源。', 'Use fewer filters, or add a data source first.'],
-    flaws: {
+    vulnerability_type: {
       enumerable: ['参数可遍历', 'Enumerable parameter'],
       'no-login': ['未鉴权', 'No authentication'],
       'weak-password': ['弱口令', 'Weak password'],
@@ -87,16 +87,16 @@ export default {
       damaged: ['已损坏', 'Damaged'],
     },
     unread_note: ['未完整读取：{why}。实际级别可能更高。', 'Not fully read: {why}. The actual grade may be higher.'],
-    graded: {
+    grade_reason: {
       fields: ['取各字段中最高的级别。', 'Highest grade among its fields.'],
       bulk: ['个人信息数量大，上调一级。', 'Raised one grade for a large volume of personal data.'],
       none: ['未识别出已知类别。', 'No known class was recognised.'],
     },
-    seen: ['最近见于 {at}', 'Last seen {at}'],
+    last_seen: ['最近见于 {at}', 'Last seen {at}'],
     fields: ['字段', 'Fields'],
     no_values: ['只保存判断，不保存取值', 'Only classifications are stored, never values'],
     // Keyed by the API's values of the basis for a field's class.
-    why: {
+    class_reason: {
       both: ['名称相符，取值 {n}/{all} 相符', 'Name and {n} of {all} values match'],
       values: ['取值 {n}/{all} 相符', '{n} of {all} values match'],
       text: ['文字中发现 {n} 处', '{n} found in text'],
@@ -105,7 +105,7 @@ export default {
       person: ['人工更正：{reason}', 'Corrected: {reason}'],
     },
     correct: ['更正', 'Correct'],
-    correct_it: ['更正 {name}', 'Correct {name}'],
+    correct_title: ['更正 {name}', 'Correct {name}'],
     regrade: ['更正级别', 'Correct grade'],
     correct_help: [
       '更正记入审计，以后的检索不会改动它。',
@@ -119,7 +119,7 @@ export default {
     },
     add: ['添加数据源', 'Add a source'],
     edit: ['修改', 'Edit'],
-    search: ['立即检索', 'Scan now'],
+    scan_now: ['立即检索', 'Scan now'],
     actions: ['操作', 'Actions'],
     no_sources: ['暂无数据源', 'No data sources yet'],
     source_help: [
@@ -157,7 +157,7 @@ export default {
       failed: ['检索失败', 'Failed'],
       listening: ['正在分析流量', 'Analysing traffic'],
     },
-    authorise: ['查看授权备案', 'View authorisations'],
+    view_authorisations: ['查看授权备案', 'View authorisations'],
     sensitive: ['3 级及以上', 'Grade 3 or higher'],
     categories: {
       personal: ['个人信息', 'Personal'],
@@ -165,8 +165,8 @@ export default {
       government: ['政务信息', 'Government'],
       credential: ['鉴别信息', 'Credentials'],
     },
-    known_by: ['识别依据', 'Identified by'],
-    by: {
+    identified_by: ['识别依据', 'Identified by'],
+    identifier: {
       values: ['取值的格式', 'Value format'],
       columns: ['字段名或注释', 'Name or comment'],
       phrases: ['文中字样', 'Phrases'],

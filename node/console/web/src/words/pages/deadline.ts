@@ -4,7 +4,7 @@ import type { Words } from '..'
 export default {
   // Partly keyed by the timer's state: `running` counts down to a deadline, `counting` counts up without one.
   deadline: {
-    days: ['{d} 天 {h} 时', '{d} d {h} h'],
+    days_and_hours: ['{d} 天 {h} 时', '{d} d {h} h'],
     running: ['还剩 {time}', '{time} left'],
     counting: ['已用 {time}', '{time} elapsed'],
     over: ['超 {time}', '+{time}'],
@@ -20,14 +20,14 @@ export default {
     now: ['现在', 'now'],
     later: ['未开始', 'not started'],
     missed: ['未响应', 'missed'],
-    path: ['所在位置', 'Breadcrumb'],
+    breadcrumb: ['所在位置', 'Breadcrumb'],
   },
-  flag: {
+  level_flag: {
     none: ['未定级', 'not graded'],
     level: ['{level} 级', 'level {level}'],
     colour: { 1: ['红色', 'Red'], 2: ['橙色', 'Orange'], 3: ['黄色', 'Yellow'], 4: ['蓝色', 'Blue'] },
   },
   form_field: {
-    gap: ['待填写', 'not filled in'],
+    empty: ['待填写', 'not filled in'],
   },
 } satisfies Words

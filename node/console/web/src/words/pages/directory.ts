@@ -4,14 +4,14 @@ import type { Words } from '..'
 // organisation in the directory.
 export default {
   // Buttons and messages shared by edit dialogs and spreadsheet imports.
-  office: {
+  editing: {
     save: ['保存', 'Save'],
     saved: ['已保存', 'Saved'],
     done: ['已办', 'Done'],
     edit: ['修改', 'Edit'],
     add: ['添加', 'Add'],
     remove: ['删除', 'Remove'],
-    really: ['确定删除', 'Remove permanently'],
+    confirm_remove: ['确定删除', 'Remove permanently'],
     removed: ['已删除', 'Removed'],
     show: ['显示范围', 'Show'],
     previous: ['上一页', 'Previous'],
@@ -19,20 +19,20 @@ export default {
     import: ['导入', 'Import'],
     export: ['导出', 'Export'],
     export_own: ['本级登记的全部，修改后可再导入', 'All entries of this site; can be edited and re-imported'],
-    export_below: ['{site} 本级上报的全部', 'All entries reported by {site} itself'],
+    export_child: ['{site} 本级上报的全部', 'All entries reported by {site} itself'],
     import_rows: ['导入 {n} 行', 'Import {n} rows'],
     imported: ['已导入 {n} 行', '{n} rows imported'],
     imported_partly: ['已导入 {n} 行，{bad} 行有错未导入', '{n} rows imported, {bad} invalid rows skipped'],
-    trial: [
+    preview_summary: [
       '将新增 {added} 条，修改 {changed} 条；{unchanged} 条没有变化。',
       '{added} to add, {changed} to update, {unchanged} unchanged.',
     ],
-    bad: [
+    invalid_rows: [
       '{n} 行有错，不导入；改好后可以整表再导一次。',
       '{n} invalid rows will be skipped. You can fix them and import the whole file again.',
     ],
     // Keyed by the API's error codes; `circle` is a circular reference.
-    fault: {
+    row_error: {
       missing: ['{column}未填写', '{column} is empty'],
       long: ['{column}太长', '{column} is too long'],
       malformed: ['{column}“{value}”格式错误', '{column}: “{value}” has an invalid format'],
@@ -54,7 +54,7 @@ export default {
     change: ['{name}的{column}：{from} → {to}', '{name}, {column}: {from} → {to}'],
     empty: ['（空）', '(empty)'],
     // Keyed by the API's note codes.
-    note: {
+    import_note: {
       example: ['{n} 行是模板里的示例，不导入。', 'Template example rows skipped: {n}.'],
       numbering: [
         '{n} 行的“编号”按表内序号处理；如果它是记录的编号，请把该列导入为“编号”。',
@@ -70,7 +70,7 @@ export default {
     },
     undo: {
       latest: ['撤销最近一次导入', 'Undo last import'],
-      which: [
+      scope: [
         '撤销本级最近一次{kind}导入，不论是谁导入的。',
         '{kind}: undoes the last import at this site, regardless of who ran it.',
       ],
@@ -138,35 +138,35 @@ export default {
     asset: ['资产', 'Asset'],
     add: ['登记资产', 'Add an asset'],
     edit: ['修改登记信息', 'Edit'],
-    check: ['核对无误', 'Confirm details'],
-    was_checked: ['已记录今日核对', 'Marked as reviewed today'],
-    whose: ['业务系统与责任人', 'System and owner'],
-    find: ['名称、IP、责任人、软件', 'Name, IP, owner, software'],
+    confirm_details: ['核对无误', 'Confirm details'],
+    details_confirmed: ['已记录今日核对', 'Marked as reviewed today'],
+    system_and_owner: ['业务系统与责任人', 'System and owner'],
+    search_placeholder: ['名称、IP、责任人、软件', 'Name, IP, owner, software'],
     next: ['下一台', 'Next asset'],
     previous: ['上一台', 'Previous asset'],
     required: [
       '名称和 IP 地址为必填项，其余可稍后补全。',
       'Name and IP address are required. The rest can be added later.',
     ],
-    counted: [
+    count_note: [
       '统计口径：已登记资产，以及流量和扫描发现的全部主机（含终端）。',
       'Includes registered assets and all hosts found in traffic or by scans, including workstations.',
     ],
     empty: ['暂无资产', 'No assets yet'],
-    none: ['无匹配的资产', 'No matching assets'],
+    no_match: ['无匹配的资产', 'No matching assets'],
     none_help: [
       '逐台登记，或者下载模板，填好再导入。下级登记的将自动上报。',
       'Add assets one by one, or fill in the template and import it. Assets of child sites appear automatically.',
     ],
-    grave: ['{n} 组高危以上告警待处置。', 'Unassigned high or critical alert groups: {n}.'],
+    severe_alerts: ['{n} 组高危以上告警待处置。', 'Unassigned high or critical alert groups: {n}.'],
     version: ['第 {n} 版，{at} 登记。', 'Version {n}, registered {at}.'],
-    filed: ['{site}上报的第 {n} 版，{at}。', 'Version {n}, reported by {site}, {at}.'],
+    version_from_child: ['{site}上报的第 {n} 版，{at}。', 'Version {n}, reported by {site}, {at}.'],
     alerts: ['查看告警', 'Alerts'],
     traffic: ['查看全部流量', 'All traffic'],
-    day: ['近 24 小时 {n} 组', 'groups in the last 24 hours: {n}'],
+    groups_24h: ['近 24 小时 {n} 组', 'groups in the last 24 hours: {n}'],
     cases: ['在办事项', 'Open cases'],
-    call: ['应急联系人', 'Emergency contacts'],
-    only: {
+    emergency_contacts: ['应急联系人', 'Emergency contacts'],
+    filter: {
       all: ['全部', 'All'],
       important: ['重要以上', 'Important'],
       cii: ['关基', 'CII'],
@@ -179,7 +179,7 @@ export default {
       unapproved: ['未经接入审批', 'Not approved'],
     },
     // The "all" option of each filter.
-    by: {
+    filter_all: {
       type: ['全部类型', 'All types'],
       place: ['全部位置', 'All locations'],
       system: ['全部业务系统', 'All systems'],
@@ -191,7 +191,7 @@ export default {
       important: ['重要', 'Important'],
       especially_important: ['特别重要', 'Very important'],
     },
-    data: {
+    data_label: {
       state_secret: ['国家秘密', 'state secrets'],
       sensitive: ['重要敏感信息', 'sensitive data'],
       key_data: ['关键数据', 'key data'],
@@ -199,19 +199,19 @@ export default {
   },
   contacts: {
     title: ['通讯录', 'Directory'],
-    find: ['姓名、单位、电话、角色', 'Name, unit, phone, role'],
+    search_placeholder: ['姓名、单位、电话、角色', 'Name, unit, phone, role'],
     none: ['通讯录暂无记录', 'The directory is empty'],
     none_help: [
       '先登记单位，再登记人员；由系统管理员维护，可以用表格导入。',
       'Add units first, then people. A system administrator maintains the directory and can import spreadsheets.',
     ],
-    unfiled: ['{n} 家单位备案不全', 'Units with incomplete registration: {n}'],
-    not_filed: ['未备案', 'not registered'],
+    incomplete_units: ['{n} 家单位备案不全', 'Units with incomplete registration: {n}'],
+    not_registered: ['未备案', 'not registered'],
     away: ['本人不在岗，{day} 回来', 'away until {day}'],
     roles: ['预案角色分工', 'Emergency plan roles'],
     vacant: ['{n} 个本级角色无人担任，暂由值班的人代办。', 'Vacant roles at this site: {n}. On-duty staff cover them.'],
     filled: ['本级的角色都有人担任。', 'All roles at this site are filled.'],
-    below: ['仅显示下级已备案的人员。', 'Only the registered contacts of child sites are shown.'],
+    child_site_note: ['仅显示下级已备案的人员。', 'Only the registered contacts of child sites are shown.'],
     add: {
       units: ['新增单位', 'Add a unit'],
       persons: ['新增人员', 'Add a person'],
@@ -226,7 +226,7 @@ export default {
         'Registered contacts and their phone numbers are shared with parent sites. Others are visible only at this site.',
       ],
     },
-    filed: {
+    registered_as: {
       leader: ['负责人', 'Leader'],
       responder: ['联络员', 'Responder'],
     },
@@ -234,7 +234,7 @@ export default {
       zh: ['中文', 'Chinese'],
       en: ['英文', 'English'],
     },
-    lack: {
+    role_gap: {
       nobody: ['无人担任', 'Vacant'],
       deputy: ['无代理人', 'no deputy'],
     },

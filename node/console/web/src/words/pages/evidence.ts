@@ -6,7 +6,7 @@ export default {
     title: ['证据', 'Evidence'],
     related: ['相关', 'Related'],
     back: ['返回告警', 'Back to alert'],
-    widen: ['宽屏查看', 'Wide view'],
+    wide_view: ['宽屏查看', 'Wide view'],
     host: ['主机', 'Host'],
     status: ['状态码', 'Status'],
     unanswered: ['未见响应', 'No response captured'],
@@ -14,7 +14,7 @@ export default {
 
     reason: ['查看理由，如：核实攻击是否成功', 'Reason, e.g. check whether the attack succeeded'],
     fetch: ['查看证据', 'Show evidence'],
-    for_shift: [
+    reuse_reason: [
       '本班次沿用此理由（最长 {hours} 小时，退出登录即失效）',
       'Reuse this reason for my shift (up to {hours} hours, or until I log out)',
     ],
@@ -22,17 +22,17 @@ export default {
       '证据留存在{site}，每次查看均将姓名和理由记入两端的审计日志',
       "Evidence is stored in {site}. Each view is recorded with your name and reason in both sites' audit logs",
     ],
-    of_alert: ['理由：{why}', 'Reason: {why}'],
-    of_shift: ['本班次理由（至 {until}）：{why}', 'Reason for this shift (until {until}): {why}'],
+    alert_reason: ['理由：{why}', 'Reason: {why}'],
+    shift_reason: ['本班次理由（至 {until}）：{why}', 'Reason for this shift (until {until}): {why}'],
     withdraw: ['停用此理由', 'Stop using this reason'],
-    asking: ['正在从{site}获取证据…', 'Fetching evidence from {site}…'],
+    fetching: ['正在从{site}获取证据…', 'Fetching evidence from {site}…'],
     waiting: [
       '{site}仍在留存该会话的报文（默认至告警后 30 秒），完成后自动显示…',
       '{site} is still recording this session (by default until 30 s after the alert). The evidence will appear automatically…',
     ],
     fetched: ['取自{site}', 'From {site}'],
     none: ['{site}未留存这条告警的报文', '{site} has no stored packets for this alert'],
-    not_yours: [
+    role_required: [
       '原始证据留存在{site}，需分析员角色方可查看',
       'Raw evidence is stored in {site}. Viewing it requires the analyst role',
     ],
@@ -61,7 +61,7 @@ export default {
     body: ['正文', 'Body'],
     show_headers: ['展开头部', 'Show headers'],
     hide_headers: ['收起头部', 'Hide headers'],
-    unpacked: ['已解压 {encoding}', '{encoding} decompressed'],
+    decompressed: ['已解压 {encoding}', '{encoding} decompressed'],
     no_request: [
       '留存的报文中无对应请求：请求早于留存范围，或未被采集到',
       'No request in the stored packets: it was sent before recording began, or was not captured',
@@ -71,15 +71,18 @@ export default {
       'No response in the stored packets: none was sent, it came after recording ended, or it was not captured. The attack may still have succeeded',
     ],
     absent: ['留存的报文中无此内容', 'Not in the stored packets'],
-    others: ['以上为第 {own} 个请求。本会话的其他请求：', 'Showing request {own}. Other requests in this session:'],
-    part: [
+    other_requests: [
+      '以上为第 {own} 个请求。本会话的其他请求：',
+      'Showing request {own}. Other requests in this session:',
+    ],
+    byte_range: [
       '共 {all} 字节，此处显示第 {from} 至 {to} 字节；其余请下载报文查看',
       'Bytes {from} to {to} of {all}; download the packets for the rest',
     ],
     from_client: ['客户端 → 服务器', 'Client → server'],
     from_server: ['服务器 → 客户端', 'Server → client'],
-    ends: ['客户端 {client}，服务器 {server}', 'Client {client}, server {server}'],
-    raised: ['告警位置', 'Alert'],
+    endpoints: ['客户端 {client}，服务器 {server}', 'Client {client}, server {server}'],
+    alert_marker: ['告警位置', 'Alert'],
     missing: ['此处缺失 {n} 字节（未采集到）', '{n} bytes missing here (not captured)'],
     earlier: ['显示之前的内容（{n} 段）', 'Show earlier segments ({n})'],
     later: ['显示之后的内容（{n} 段）', 'Show later segments ({n})'],
@@ -137,8 +140,8 @@ export default {
       ],
       partial: ['{site}未完整响应，日志可能不全', 'Partial response from {site}; events may be missing'],
       more: ['另有 {n} 条较早的日志', '{n} earlier events are not shown'],
-      session: ['检索本会话', 'Search this session'],
-      between: ['检索两个地址间的全部日志', 'Search all events between these addresses'],
+      search_session: ['检索本会话', 'Search this session'],
+      search_between: ['检索两个地址间的全部日志', 'Search all events between these addresses'],
       file: ['文件', 'File'],
       flow: ['会话', 'Flow'],
     },
@@ -151,11 +154,11 @@ export default {
       unicode: ['Unicode 转义', 'Unicode escapes'],
       html: ['HTML 实体', 'HTML entities'],
       gbk: ['GBK', 'GBK'],
-      back: ['撤销一步', 'Undo last step'],
+      undo: ['撤销一步', 'Undo last step'],
       failed: ['无可按“{name}”解码的内容', 'Nothing to decode as {name}'],
     },
 
-    save: ['下载报文', 'Download packets'],
+    download: ['下载报文', 'Download packets'],
     attach: ['存入安全事件', 'Add to an incident'],
     attach_to: ['存入安全事件 {number}', 'Add to incident {number}'],
     attach_other: ['存入其他安全事件', 'Add to another incident'],
@@ -163,8 +166,8 @@ export default {
     no_incident: ['暂无未办结的安全事件，请先将告警转为事件', 'No open incidents. Create one from this alert first'],
     // Texts in and about the files that are attached to an incident.
     file: {
-      head: ['告警 {id}，站点 {site}，北京时间 {at}', 'Alert {id}, site {site}, {at} Beijing time'],
-      hit: ['命中 {buffer}：{option}', 'Matched in {buffer}: {option}'],
+      header: ['告警 {id}，站点 {site}，北京时间 {at}', 'Alert {id}, site {site}, {at} Beijing time'],
+      match: ['命中 {buffer}：{option}', 'Matched in {buffer}: {option}'],
       capture: ['告警 {id} 的原始报文，取自站点 {site}', 'Raw packets of alert {id}, from site {site}'],
       transcript: [
         '告警 {id} 的会话还原文本，所据报文的 SM3 为 {sm3}',

@@ -2,7 +2,7 @@ import type { Words } from '..'
 
 // Texts of the Files page, which shows the static analysis of file samples.
 export default {
-  specimens: {
+  file_samples: {
     title: ['文件', 'Files'],
     report: ['分析报告', 'Report'],
     verdict: {
@@ -13,14 +13,14 @@ export default {
       clean: ['未见异常', 'No findings'],
     },
     column: { file: ['文件', 'File'], verdict: ['结论', 'Verdict'], last: ['最近出现', 'Last seen'] },
-    from: {
+    source: {
       traffic: ['流量', 'Traffic'],
       mail: ['邮件', 'Email'],
       host: ['主机', 'Host'],
       person: ['人工提交', 'Submitted'],
     },
     // Keyed by the API's values of why a part of a file was not analysed.
-    unread: {
+    incomplete_reason: {
       encrypted: ['已加密，无法读取', 'Encrypted: cannot be read'],
       damaged: ['已损坏，只读了一部分', 'Corrupted: partially read'],
       'too-large': ['解开后过大，只读了一部分', 'Too large when unpacked: partially read'],
@@ -28,16 +28,16 @@ export default {
       'no-reader': ['不支持这种格式', 'Unsupported format'],
       limits: ['分析被中止', 'Analysis aborted'],
     },
-    find: ['名称、家族、摘要或地址', 'Name, family, hash, address'],
-    hand_in: ['提交文件', 'Submit file'],
-    busy: ['正在分析…', 'Analysing…'],
-    size: ['文件不能为空，也不能超过 32 MiB。', 'The file must not be empty or larger than 32 MiB.'],
-    off: [
+    search_placeholder: ['名称、家族、摘要或地址', 'Name, family, hash, address'],
+    submit: ['提交文件', 'Submit file'],
+    analysing: ['正在分析…', 'Analysing…'],
+    size_error: ['文件不能为空，也不能超过 32 MiB。', 'The file must not be empty or larger than 32 MiB.'],
+    analysis_disabled: [
       '本节点不分析流量和邮件中的文件；管理员可用配置项 files.judge 开启。',
       'This node does not analyse files from traffic or email. An administrator can enable this with the files.judge setting.',
     ],
-    missed: ['本节点启动以来有 {n} 个文件未能分析。', 'Files not analysed since this node started: {n}.'],
-    sentence: ['{all} 个文件中，{n} 个判为恶意', 'Malicious files: {n} of {all}'],
+    not_analysed: ['本节点启动以来有 {n} 个文件未能分析。', 'Files not analysed since this node started: {n}.'],
+    summary: ['{all} 个文件中，{n} 个判为恶意', 'Malicious files: {n} of {all}'],
     none: ['尚未分析过文件', 'No files analysed yet'],
     no_match: ['无匹配的文件', 'No matching files'],
     none_help: [
@@ -45,14 +45,14 @@ export default {
       'Submitted files are analysed at this site only. They are never run or stored.',
     ],
     score: ['{verdict} · {n} 分', '{verdict} · score {n}'],
-    static: [
+    score_help: [
       '静态分析：35 分起为可疑，70 分起为恶意。未见异常不等于无害。',
       'Static analysis: 35 or more is suspicious, 70 or more is malicious. No findings does not mean a file is safe.',
     ],
-    parts: ['结构与依据', 'Structure and findings'],
+    structure: ['结构与依据', 'Structure and findings'],
     shown: ['列出 {n} / {all}', 'Showing {n} of {all}'],
-    seen: ['出现记录', 'Sightings'],
-    times: ['{first} 以来 {n} 次', '{n} since {first}'],
-    akin: ['相似文件', 'Similar files'],
+    sightings: ['出现记录', 'Sightings'],
+    sighting_count: ['{first} 以来 {n} 次', '{n} since {first}'],
+    similar: ['相似文件', 'Similar files'],
   },
 } satisfies Words

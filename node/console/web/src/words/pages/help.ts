@@ -14,10 +14,10 @@ export default {
     },
     manual: {
       index: ['手册目录', 'Table of contents'],
-      unknown: ['手册中没有此页。', 'This page is not in the manual.'],
-      unread: ['此页加载失败，请刷新页面。', 'This page could not be loaded. Try reloading.'],
+      not_found: ['手册中没有此页。', 'This page is not in the manual.'],
+      load_failed: ['此页加载失败，请刷新页面。', 'This page could not be loaded. Try reloading.'],
     },
-    about: {
+    intro: {
       signs: [
         '灰色表示正常，彩色表示需要关注。各标记不依赖颜色也可识别。',
         'Grey means normal; colour means something needs attention. Every symbol can also be recognised without colour.',
@@ -35,17 +35,20 @@ export default {
         'Traffic, logs and alerts use the same query language, LogsQL. Expand a row to see its field names.',
       ],
     },
-    signs: {
-      fires: ['竖条表示告警级别：条数越多，级别越高。', 'Bars show the level of an alert: more bars, higher severity.'],
+    legend: {
+      severity_bars: [
+        '竖条表示告警级别：条数越多，级别越高。',
+        'Bars show the level of an alert: more bars, higher severity.',
+      ],
       flag: [
         '旗是事件的级别或预警的颜色：蓝、黄、橙、红，I 级最重。',
         "A flag shows an incident's level or a warning's colour: blue, yellow, orange or red. Level I is the most severe.",
       ],
-      road: [
+      delivery_progress: [
         '记录从县到市到省的上报进度。实心表示该级已入库。',
         'Forwarding progress from county to city to province. A filled dot means that tier has stored the record.',
       ],
-      roll: [
+      site_status_bars: [
         '点名，一格一个下级：灰色在线，黄色在补传，红色斜纹失联，空心从未连接。',
         'One bar per child site: grey is online, amber is catching up, hatched red is offline, hollow has never connected.',
       ],
@@ -53,17 +56,17 @@ export default {
         '站点。三个点是多节点，一个点是单节点；黄圈在补传，红叉失联。',
         'A site. Three dots mean several nodes, one dot a single node. An amber ring means catching up, a red cross offline.',
       ],
-      ring: [
+      critical_ring: [
         '待处置的危急告警组数，认领后消失。',
         'The number of unassigned critical alert groups. It disappears once they are assigned.',
       ],
-      books: [
+      reconciliation: [
         '每条记录均可对账。磁盘不足时先丢弃低优先级记录，并计数。',
         'Every record is accounted for. When disk space runs low, low-priority records are dropped first and counted.',
       ],
     },
     // `below` is a child site, `above` the parent, and `grey` a lost connection to the node.
-    when: {
+    situation: {
       critical: ['提示音响起', 'The alarm sounds'],
       incident: ['发生安全事件', 'An incident occurs'],
       below: ['下级失联', 'A child site is offline'],
@@ -73,7 +76,7 @@ export default {
       locked: ['无法登录', 'You cannot log in'],
     },
     // Keyed like `situation`.
-    then: {
+    advice: {
       incident: [
         '在告警上按 I，核实并定级，然后照左边的时限从上往下办。先打电话，后记录。',
         'Press I on the alert, verify and grade the incident, then work through the deadlines on the left from top to bottom. Call first, and log it afterwards.',

@@ -10,24 +10,24 @@ export default {
       baseline: ['等保基线', 'Baseline'],
     },
     fleet_score: ['本级终端得分', 'Fleet score'],
-    formula: [
+    score_formula: [
       '一半是全部主机的平均分，一半是最差十分之一的平均分',
       '50% the average of all hosts, 50% the average of the worst tenth',
     ],
-    lead: ['{hosts} 台主机，没有在运行缺补丁的程序', 'None of the {hosts} hosts is running unpatched software'],
-    lead_in_use: [
+    summary: ['{hosts} 台主机，没有在运行缺补丁的程序', 'None of the {hosts} hosts is running unpatched software'],
+    summary_vulnerable: [
       '{hosts} 台主机，{in_use} 台存在运行中漏洞',
       '{in_use} of {hosts} hosts are running vulnerable software',
     ],
-    tally: [
+    status_counts: [
       '良好 {sound}，一般 {fair}，较差 {poor}；已隔离 {isolated}，失联 {silent}',
       '{sound} good, {fair} fair, {poor} poor; {isolated} isolated, {silent} offline',
     ],
-    went: ['得分从 {from} 到 {to}', 'Score changed from {from} to {to}'],
+    score_change: ['得分从 {from} 到 {to}', 'Score changed from {from} to {to}'],
     rules: ['虚线为 100 分和 60 分', 'Dashed lines: 100 and 60'],
     now: ['现在', 'now'],
-    below: ['下级', 'Child sites'],
-    below_note: ['只上报数字，主机明细在各站点', 'Only totals are reported; host details stay at each site'],
+    child_sites: ['下级', 'Child sites'],
+    child_sites_note: ['只上报数字，主机明细在各站点', 'Only totals are reported; host details stay at each site'],
     column: {
       host: ['主机', 'Host'],
       system: ['系统与分组', 'System and group'],
@@ -46,7 +46,7 @@ export default {
       severity: ['级别', 'Severity'],
       progress: ['进度', 'Progress'],
       check: ['要求', 'Requirement'],
-      mend: ['整改', 'Remediation'],
+      remediation: ['整改', 'Remediation'],
       clause: ['GB/T 22239', 'GB/T 22239'],
       failing: ['不符合的主机', 'Failing hosts'],
     },
@@ -62,7 +62,7 @@ export default {
       revoked: ['已吊销', 'Revoked'],
     },
     // `in_use` counts vulnerabilities in running software, and `lacks` missing updates.
-    has: {
+    finding_count: {
       in_use: ['运行中漏洞 {n} 个', 'Vulnerabilities in running software: {n}'],
       lacks: ['缺 {n} 个更新', 'Updates missing: {n}'],
       failed: ['{n} 项基线不符', 'checks failed: {n}'],
@@ -71,26 +71,26 @@ export default {
     find: ['名称、地址、分组或系统', 'Name, address, group, system'],
     any_state: ['全部状态', 'Any state'],
     only_failing: ['不符合 {check}', 'Failing {check}'],
-    only_lacking: ['缺所选更新', 'Missing the selected update'],
-    none_found: ['无符合条件的主机', 'No matching hosts'],
+    only_missing_update: ['缺所选更新', 'Missing the selected update'],
+    no_match: ['无符合条件的主机', 'No matching hosts'],
     none: ['本级尚未接入主机', 'This site has no hosts yet'],
     none_help: [
       '安全管理员点“接入主机”生成令牌，再在主机上运行代理。',
       'A security administrator creates a token with “Add hosts”, then runs the agent on each host.',
     ],
-    invite: ['接入主机', 'Add hosts'],
+    add_hosts: ['接入主机', 'Add hosts'],
     group: ['分组', 'Group'],
-    make_token: ['生成令牌', 'Create token'],
+    create_token: ['生成令牌', 'Create token'],
     save_token: ['保存为文件', 'Save as a file'],
-    token: ['令牌 24 小时内有效，只显示这一次', 'The token is valid for 24 hours and is shown only once'],
-    token_open: ['令牌还可接入 {n} 台，至 {at}', 'A token can enrol {n} more hosts until {at}'],
-    on_each: [
+    token_help: ['令牌 24 小时内有效，只显示这一次', 'The token is valid for 24 hours and is shown only once'],
+    token_remaining: ['令牌还可接入 {n} 台，至 {at}', 'A token can enrol {n} more hosts until {at}'],
+    install_help: [
       '在每台主机上以 root 运行。允许本级做什么，由主机的属主用 --allow 决定。',
       "Run this as root on each host. The host's owner uses --allow to choose what this site may do.",
     ],
     // For each action, `_then` and `_after` are the two consequences listed in its confirmation dialog.
     isolate: ['隔离', 'Isolate'],
-    isolate_anew: ['重新隔离', 'Isolate again'],
+    isolate_again: ['重新隔离', 'Isolate again'],
     isolate_then: [
       '约 {pace} 秒后它只能与本级节点通信，现有连接和业务都会中断。',
       'In about {pace} s the host can reach only this site’s nodes. Its connections and services will be interrupted.',
@@ -112,7 +112,7 @@ export default {
       "The host's inventory, scores and file change history will be deleted.",
     ],
     remove_after: ['这个名称可以重新接入。', 'The name can be enrolled again.'],
-    not_allowed: [
+    isolation_not_allowed: [
       '不能隔离：它的代理没有带 --allow isolate 运行。',
       'Cannot isolate: the agent is not running with --allow isolate.',
     ],
@@ -120,24 +120,24 @@ export default {
     hours: ['时长（小时）', 'Duration (hours)'],
     allow: ['仍可通信的地址', 'Allowed addresses'],
     until: ['至 {at}：{reason}', 'until {at}: {reason}'],
-    costs: [
+    score_breakdown: [
       '100 − 更新 {updates} − 基线 {baseline} − 文件 {files} − 失联 {silence}',
       '100 − updates {updates} − baseline {baseline} − files {files} − offline {silence}',
     ],
     missing: ['缺少的更新', 'Missing updates'],
     in_use: ['正在使用：{programs}', 'In use by {programs}'],
     restart: ['补丁已装，还需重启：{programs}', 'Patched on disk; restart {programs}'],
-    checked: ['{passed} 项符合，{absent} 项不适用', '{passed} passed, {absent} not applicable'],
+    check_summary: ['{passed} 项符合，{absent} 项不适用', '{passed} passed, {absent} not applicable'],
     check: {
       failed: ['未做到：{title}', 'Not met: {title}'],
       unreadable: ['无法检查：{title}', 'Not checked: {title}'],
     },
     files: ['文件改动', 'Changed files'],
     watched: ['监视 {n} 个文件', '{n} monitored'],
-    unwatched: ['另有 {n} 个文件超出上限，未被监视', '{n} more exceed the limit and are not monitored'],
+    unmonitored_files: ['另有 {n} 个文件超出上限，未被监视', '{n} more exceed the limit and are not monitored'],
     accept: ['确认 {n} 处', 'Acknowledge {n}'],
     not_applicable: ['不适用', 'Not applicable'],
-    change_accepted: ['已确认', 'acknowledged'],
+    change_acknowledged: ['已确认', 'acknowledged'],
     all_changes: ['显示全部', 'Show all'],
     by_package: ['随 {name} 升级', 'part of the {name} upgrade'],
     change: {
@@ -151,14 +151,14 @@ export default {
     find_software: ['查找软件包或运行中的程序', 'Find a package or a running program'],
     agent: ['代理', 'Agent'],
     events: ['查看进程、连接与日志', 'View events'],
-    allows: ['属主允许', 'Allowed by owner'],
-    hears: ['进程与连接', 'Processes, connections'],
-    way: {
+    owner_allows: ['属主允许', 'Allowed by owner'],
+    process_monitoring: ['进程与连接', 'Processes, connections'],
+    monitoring_method: {
       ebpf: ['eBPF', 'eBPF'],
       audit: ['内核审计', 'kernel audit'],
       off: ['不采集', 'not collected'],
     },
-    from: ['来源地址', 'Source address'],
+    source_address: ['来源地址', 'Source address'],
     key_until: ['密钥有效至（自动续期）', 'Key expires (auto-renews)'],
     no_events: [
       '本节点未配置 agent 类型的输入，不接收主机的进程、连接与日志。',
@@ -172,12 +172,12 @@ export default {
       samples: ['提取样本', 'samples'],
     },
     no_updates: ['尚未发布更新', 'No updates published yet'],
-    announce: ['发布更新', 'Publish update'],
-    announce_then: [
+    publish: ['发布更新', 'Publish update'],
+    publish_help: [
       '发布后，版本更旧的主机记为缺少它；下发之前不安装任何东西。',
       'Hosts with an older version will be marked as missing this update. Nothing is installed until you push it.',
     ],
-    pick: ['选择文件', 'Choose a file'],
+    choose_file: ['选择文件', 'Choose a file'],
     no_file: ['没有文件：只通告，不能下发', 'No file: the update can be published but not pushed'],
     too_large: [
       '超过 32 MiB 的文件请在节点上用 fengsui host announce 发布。',
@@ -186,7 +186,7 @@ export default {
     field: {
       kind: ['类型', 'Type'],
       name: ['软件包名或文件名', 'Package or file name'],
-      to: ['版本', 'Version'],
+      version: ['版本', 'Version'],
       system: ['限定系统', 'Limit to system'],
       arch: ['限定架构', 'Limit to architecture'],
       fixes: ['修复的漏洞', 'Fixed vulnerabilities'],
@@ -198,7 +198,7 @@ export default {
       general: ['全面下发', 'Pushed to all'],
       halted: ['已停止', 'Halted'],
     },
-    went_first: ['先行：{hosts}', 'Canaries: {hosts}'],
+    canary_list: ['先行：{hosts}', 'Canaries: {hosts}'],
     progress: [
       '完成 {done}，待装 {pending}，属主自理 {declines}，失败 {failed}',
       '{done} done, {pending} pending, {declines} left to owners, {failed} failed',
@@ -208,14 +208,14 @@ export default {
       '两台主机先装。观察期后它们仍在上报、端口仍在服务，其余主机才跟进；否则自动停止。',
       'Two canary hosts install it first. If they still report and serve their ports after the observation period, the rest follow. Otherwise the push stops.',
     ],
-    stays: ['已经安装的不会回退。', 'Installed updates are not rolled back.'],
+    no_rollback: ['已经安装的不会回退。', 'Installed updates are not rolled back.'],
     first: ['先行主机（留空则自动选两台）', 'Canary hosts (default: two chosen automatically)'],
-    soak: ['观察期（分钟）', 'Observation period (minutes)'],
+    observation_minutes: ['观察期（分钟）', 'Observation period (minutes)'],
     halt: ['停止', 'Halt'],
     withdraw: ['撤回', 'Withdraw'],
     withdraw_then: ['不再下发，也不再计入得分。', 'It will no longer be pushed or affect scores.'],
-    own_checks: ['本级自定', 'Custom checks'],
-    own_then: [
+    custom_checks: ['本级自定', 'Custom checks'],
+    custom_checks_help: [
       '可以跳过或替换自带的检查项，也可以增加。主机下次上报时生效。',
       "Skip or replace built-in checks, or add your own. Changes apply at each host's next check-in.",
     ],

@@ -9,7 +9,7 @@ export default {
     previewed: ['以下是预览，确认后才会导入。', 'This is a preview. Nothing is imported until you confirm.'],
     failed: ['预览失败，未导入任何内容。', 'The preview failed. Nothing was imported.'],
     storing: ['正在导入…', 'Importing…'],
-    refusal: ['无法导入：{why}', 'Cannot import: {why}'],
+    rejected: ['无法导入：{why}', 'Cannot import: {why}'],
     formats: ['Excel、CSV 或文本，可多选', 'Excel, CSV or text; multiple files allowed'],
     account: [
       '读取 {rows} 行，得到 {entries} 条，跳过 {skipped} 行。',
@@ -19,20 +19,20 @@ export default {
     mapping: ['字段映射', 'Column mapping'],
     read: ['{format}，{n} 行数据', '{format}, rows: {n}'],
     confirm: ['确认按上面的映射导入', 'Use the mapping above'],
-    reset: ['恢复自动识别', 'Reset to auto-detect'],
+    reset_mapping: ['恢复自动识别', 'Reset to auto-detect'],
     heading: ['文件中的列', 'File column'],
     examples: ['示例数据', 'Sample data'],
     field: ['导入为', 'Import as'],
-    field_of: ['“{heading}”导入为', 'Import “{heading}” as'],
+    import_column_as: ['“{heading}”导入为', 'Import “{heading}” as'],
     ignore: ['不导入', 'Do not import'],
     required: ['{name}（必填）', '{name} (required)'],
     missing: ['必填字段没有对应的列：{names}', 'Required fields not mapped: {names}'],
-    ignored: ['{n} 列不导入', 'Columns not imported: {n}'],
+    ignored_columns: ['{n} 列不导入', 'Columns not imported: {n}'],
     skipped: ['已跳过 {n} 处标题、表头或表尾', 'Titles, headers and footers skipped: {n}'],
     row: ['第 {row} 行', 'Row {row}'],
     sheet_row: ['工作表“{sheet}”第 {row} 行', 'Sheet “{sheet}”, row {row}'],
     // Keyed by the API's codes for a skipped row or sheet.
-    skip: {
+    skip_reason: {
       title: ['表头上方的标题', 'title above the header row'],
       heading: ['重复的表头', 'repeated header row'],
       footer: ['合计、备注或落款', 'total, note or signature'],

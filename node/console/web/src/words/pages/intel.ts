@@ -8,7 +8,7 @@ export default {
     sources: ['来源', 'Sources'],
     source: ['来源', 'Source'],
     comma: ['，', ', '],
-    sum: [
+    summary: [
       '情报库 {n} 条有效，今日命中 {today} 条；策略下发 {issued} 条',
       'Library: {n} active, {today} hit today. From policies: {issued}',
     ],
@@ -17,7 +17,7 @@ export default {
         '以下威胁指标由策略下发，命中即告警，不计入情报库；请在所属策略中修改。',
         'These indicators come from policies. They raise alerts but are not part of the library. Edit them in their policy.',
       ],
-      also: ['策略下发的指标中另有 {n} 条匹配', 'More matches in policies: {n}'],
+      more_matches: ['策略下发的指标中另有 {n} 条匹配', 'More matches in policies: {n}'],
       name: ['名称', 'Name'],
       policy: ['所属策略', 'Policy'],
     },
@@ -30,7 +30,7 @@ export default {
       issued: ['策略下发', 'From policies'],
     },
     find: ['地址、域名、哈希、家族', 'Address, domain, hash, family'],
-    narrow: ['筛选', 'Filter'],
+    filter: ['筛选', 'Filter'],
     next: ['下一条情报', 'Next indicator'],
     previous: ['上一条情报', 'Previous indicator'],
     none: ['暂无情报', 'No intelligence yet'],
@@ -49,20 +49,20 @@ export default {
     ],
     unevaluated: ['模式太多，有 {n} 条未参加比对。', 'Too many patterns: {n} are not being matched.'],
     ailing: ['这些来源未更新：{names}', 'These sources are out of date: {names}'],
-    feeding: [
+    last_updates: [
       '最近更新：{names}。订阅源满 24 小时未更新会告警。',
       'Last updated: {names}. A feed with no update for 24 hours raises an alert.',
     ],
     site: ['站点', 'Site'],
     first_seen: ['首次发现', 'First seen'],
     last_seen: ['最近发现', 'Last seen'],
-    stored: ['回查到', 'Past matches'],
+    past_matches: ['回查到', 'Past matches'],
     hits: ['命中', 'Hits'],
     today: ['今日命中', 'Today'],
     expires: ['到期', 'Expires'],
     never: ['长期', 'never'],
-    use: ['处置方式', 'Action'],
-    by_hand: ['{site}手工录入', 'Entered manually at {site}'],
+    action: ['处置方式', 'Action'],
+    entered_manually: ['{site}手工录入', 'Entered manually at {site}'],
     kind: {
       ip: ['地址', 'address'],
       cidr: ['网段', 'network'],
@@ -93,7 +93,7 @@ export default {
       dismissed: ['误报', 'false positive'],
       expired: ['过期', 'expired'],
     },
-    means: {
+    state_help: {
       active: ['命中即告警。', 'A hit raises an alert.'],
       watched: ['可信度不到 40，命中只计数。', 'Confidence is below 40, so hits are only counted.'],
       held: ['为防误报已抑制：{why}。', 'Suppressed to prevent false positives: {why}.'],
@@ -116,7 +116,7 @@ export default {
       description: ['说明', 'Description'],
       share: ['同时上报给上级', 'Also report to parent sites'],
     },
-    light: {
+    tlp: {
       red: ['不出本站（TLP:RED）', 'This site only (TLP:RED)'],
       strict: ['只给下级（TLP:AMBER+STRICT）', 'Our sites only (TLP:AMBER+STRICT)'],
     },
@@ -126,9 +126,9 @@ export default {
       '本站和所有下级随即开始比对，并回查已存的流量和日志。',
       'This site and all child sites start matching it immediately, and search their stored traffic and logs for it.',
     ],
-    add_verb: ['加入情报库', 'Add to library'],
-    first_days: ['{n} 天前首次发现，出现在{sites}。', 'First seen {n} d ago; observed in {sites}.'],
-    first_at: ['{at} 首次发现，出现在{sites}。', 'First seen {at}; observed in {sites}.'],
+    add_confirm: ['加入情报库', 'Add to library'],
+    first_seen_days: ['{n} 天前首次发现，出现在{sites}。', 'First seen {n} d ago; observed in {sites}.'],
+    first_seen_at: ['{at} 首次发现，出现在{sites}。', 'First seen {at}; observed in {sites}.'],
     unseen: ['各站点均未命中。', 'No hits at any site.'],
     traffic: ['查询全部流量', 'Search all traffic'],
     dismiss: ['标为误报', 'Mark as false positive'],
@@ -140,43 +140,46 @@ export default {
     tag_help: ['用逗号隔开。下级也看得到。', 'Separate tags with commas. Child sites can see them too.'],
     withdraw: ['撤回本站录入', "Withdraw this site's entry"],
     withdrawn: ['已撤回', 'Withdrawn'],
-    weighed: ['各来源按各自的准确率合起来', 'sources weighted by reliability'],
-    how: ['计算方法', 'Calculation'],
-    how_text: [
+    weighted: ['各来源按各自的准确率合起来', 'sources weighted by reliability'],
+    calculation: ['计算方法', 'Calculation'],
+    calculation_help: [
       '每个来源的分量 = 它的把握 × 它的准确率 × 新鲜度（到期前从 1 降到一半）。可信度是至少一个来源说对、而说它无害的都说错的概率。同名的来源只算一次。',
       "A source's weight is its confidence × its reliability × freshness (which falls from 1 to 0.5 by expiry). Overall confidence is the probability that at least one source reporting it as malicious is right and all sources reporting it as harmless are wrong. Sources with the same name count once.",
     ],
     weight: ['{said} × {trust}% × 新鲜度 = {weight}', '{said} × {trust}% × freshness = {weight}'],
     harmless: ['判定无害', 'reports it as harmless'],
-    trail: ['命中记录', 'Sightings'],
-    trail_note: ['{n} 个站点，命中 {hits} 次，回查到 {stored} 条', 'sites: {n}, hits: {hits}, past matches: {stored}'],
+    sightings: ['命中记录', 'Sightings'],
+    sightings_note: [
+      '{n} 个站点，命中 {hits} 次，回查到 {stored} 条',
+      'sites: {n}, hits: {hits}, past matches: {stored}',
+    ],
     latest: ['最近一次', 'Latest'],
     as_table: ['表格', 'Table'],
     searched: ['{n} 个站点都回查过已存的流量和日志。', 'Stored traffic and logs were searched at every site ({n}).'],
     unsearched: ['{sites}尚未回查已存的记录。', 'Stored events have not been searched at: {sites}.'],
-    unhuntable: ['这一种不回查已存的记录。', 'Stored events are not searched for this type of indicator.'],
+    not_searchable: ['这一种不回查已存的记录。', 'Stored events are not searched for this type of indicator.'],
     block: {
       title: ['封禁', 'Block'],
       note: ['名单 {list} v{version}，{network}', 'list {list} v{version}, {network}'],
-      open: ['查看名单', 'View list'],
+      view_list: ['查看名单', 'View list'],
       issued: ['名单签发', 'List issued'],
       applied: ['{n} / {of} 个站点生效', 'active at {n} of {of} sites'],
-      lacking: ['未生效', 'Not active at'],
+      not_applied: ['未生效', 'Not active at'],
       since: ['签发以后', 'Since then'],
-      still: [
+      still_seen: [
         '{sites}仍见到它。探针在封禁点外侧时，拦下的尝试照样算。',
         'Still seen in {sites}. A probe outside the firewall also counts blocked attempts.',
       ],
-      quiet: ['未再命中。', 'No further hits.'],
+      no_hits: ['未再命中。', 'No further hits.'],
     },
     alerts: ['相关告警', 'Alerts'],
-    about: ['背景', 'Background'],
-    kin: ['关联指标', 'Related'],
+    background: ['背景', 'Background'],
+    related: ['关联指标', 'Related'],
     cloud: {
       title: ['云端查询', 'Cloud lookup'],
       note: ['查询会把这个值告诉服务商', 'a lookup discloses this value to the provider'],
-      ask: ['查询', 'Look up'],
-      asking: ['正在查询', 'Looking up'],
+      look_up: ['查询', 'Look up'],
+      looking_up: ['正在查询', 'Looking up'],
       none: ['来源里尚无云端服务', 'No cloud service is configured as a source'],
       answered: ['已答复', 'responded'],
       partial: ['部分响应', 'partial response'],
@@ -184,7 +187,7 @@ export default {
       refused: ['已拒绝', 'refused'],
       offline: ['无法连接，未查询', 'unreachable, not queried'],
     },
-    topic: {
+    cloud_fact: {
       type: ['类型', 'Type'],
       detections: ['报毒引擎', 'Detections'],
       popularity: ['流行度', 'Popularity'],
@@ -201,7 +204,7 @@ export default {
     },
     import: ['导入', 'Import'],
     reading: ['正在读取', 'Reading'],
-    rows: [
+    rows_read: [
       '读取 {rows} 行，其中 {skipped} 行被跳过或只读出一部分。',
       'Rows read: {rows}; skipped or partly read: {skipped}.',
     ],
@@ -210,7 +213,7 @@ export default {
       'The file was not fully read, so no existing indicators are removed.',
     ],
     imported: ['已导入 {name}', 'Imported {name}'],
-    as: {
+    file_type: {
       label: ['文件类型', 'File type'],
       feed: [
         '情报：STIX、MISP、GB/T 36643、CSV 或一行一个值',
@@ -225,7 +228,7 @@ export default {
       '{format}: {new} new, {changed} changed, {unchanged} unchanged, {removed} removed.',
     ],
     list_read: ['名单完整读出。', 'The whole list was read.'],
-    losses: ['未收录的内容', 'Not imported'],
+    not_imported: ['未收录的内容', 'Not imported'],
     // Keyed by the API's English reasons in snake_case; English shows the reason as sent.
     why: {
       too_wide_a_network: ['网段太宽，未收录', '{why}'],
@@ -242,7 +245,7 @@ export default {
       not_a_valid_value_of_a_known_type: ['无法识别的值', '{why}'],
     },
     // Keyed by the API's values of a source's kind.
-    sort: {
+    source_type: {
       hand: ['手工录入', 'Manual entry'],
       file: ['导入的文件', 'Imported files'],
       url: ['网上的完整名单', 'Full list from a URL'],
@@ -259,7 +262,7 @@ export default {
       kind: ['种类', 'Type'],
       own: ['永远不当作指标的域名和网段', 'Domains and networks never treated as indicators'],
       url: ['网址', 'URL'],
-      stays: [
+      url_help: [
         '留空则连接设置不变；填了就要重填密钥等各项',
         'Leave empty to keep the connection settings. If you enter a URL, re-enter the key and the other settings',
       ],
@@ -278,17 +281,17 @@ export default {
     claims: ['有效条数', 'Active'],
     heard: ['最近更新', 'Last update'],
     silent: ['停更', 'stale'],
-    parts: [
+    size_note: [
       '{n} 个分片，共 {size}。更新时只下发差异。',
       'Size: {size}; chunks: {n}. Updates send only the differences.',
     ],
-    its: ['查看指标', 'View indicators'],
-    pull: ['立即更新', 'Update now'],
+    view_indicators: ['查看指标', 'View indicators'],
+    update_now: ['立即更新', 'Update now'],
     undo: ['退回上一版', 'Revert last update'],
     undone: ['已退回上一版', 'Last update reverted'],
     export: ['导出', 'Export'],
     exported: ['已导出 {n} 条', 'Exported {n}'],
-    exported_less: ['已导出 {n} 条；该格式不支持 {lost}', 'Exported {n}; this format does not support {lost}'],
+    exported_partly: ['已导出 {n} 条；该格式不支持 {lost}', 'Exported {n}; this format does not support {lost}'],
     libraries: ['九类情报库', 'The nine library categories'],
     no_source: ['暂无来源', 'no sources yet'],
     sharing: ['共享给其他平台', 'Sharing'],

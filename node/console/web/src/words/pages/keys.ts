@@ -4,7 +4,7 @@ import type { Words } from '..'
 export default {
   keys: {
     title: ['这一页的按键', 'Shortcuts on this page'],
-    letters: ['使用单个字母的按键', 'Enable single-key shortcuts'],
+    enable_single_key: ['使用单个字母的按键', 'Enable single-key shortcuts'],
     undo: ['撤销上一步', 'Undo the last action'],
     table: ['图换成表格', 'Show charts as tables'],
     find: ['查找或跳转', 'Search or jump to'],

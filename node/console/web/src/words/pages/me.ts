@@ -7,7 +7,7 @@ export default {
     lock: ['锁屏', 'Lock screen'],
     password: ['修改口令', 'Change password'],
     factor: ['新增绑定', 'Add a second factor'],
-    did: {
+    success: {
       password: [
         '已修改口令，别处的会话和令牌都已结束',
         'Password changed. Other sessions and tokens have been revoked',
@@ -16,12 +16,15 @@ export default {
     },
     factors: ['双因素认证', 'Second factors'],
     factors_help: ['至少保留一种，建议绑定两种以防丢失', 'keep at least one; two are recommended in case you lose one'],
-    bound: ['{at} 绑定', 'added {at}'],
-    drop: ['解绑', 'Remove'],
-    drop_ask: ['解绑后无法再用它登录，确认解绑？', 'Remove this factor? You will no longer be able to log in with it.'],
-    codes: ['还有 {n} 个', '{n} left'],
-    renew: ['重新生成', 'Regenerate'],
-    renew_ask: [
+    added_at: ['{at} 绑定', 'added {at}'],
+    remove: ['解绑', 'Remove'],
+    confirm_remove: [
+      '解绑后无法再用它登录，确认解绑？',
+      'Remove this factor? You will no longer be able to log in with it.',
+    ],
+    codes_left: ['还有 {n} 个', '{n} left'],
+    regenerate: ['重新生成', 'Regenerate'],
+    confirm_regenerate: [
       '现有恢复码将全部作废，确认重新生成？',
       'Regenerate recovery codes? Your current codes will stop working.',
     ],
@@ -30,20 +33,20 @@ export default {
       '空闲 {idle} 分钟锁屏，{hours} 小时后要重新登录',
       'locks after {idle} minutes of inactivity, expires after {hours} hours',
     ],
-    this: ['当前会话', 'current session'],
-    end: ['结束', 'End'],
+    current_session: ['当前会话', 'current session'],
+    end_session: ['结束', 'End'],
     tokens: ['令牌', 'Tokens'],
     tokens_help: ['供脚本和远程命令行以本人身份操作', 'let scripts and the remote command line act as you'],
     no_tokens: ['暂无令牌。', 'No tokens yet.'],
-    make_token: ['创建令牌', 'Create token'],
-    token_for: ['用途', 'Purpose'],
-    token_may: ['权限', 'Permissions'],
+    create_token: ['创建令牌', 'Create token'],
+    token_purpose: ['用途', 'Purpose'],
+    token_permissions: ['权限', 'Permissions'],
     token_days: ['有效天数', 'Valid for (days)'],
-    token_request: [
+    certificate_request: [
       '要国密证书而不是令牌，就贴上 fengsui certificate request 的输出',
       'To get an SM2 certificate instead of a token, paste the output of fengsui certificate request',
     ],
-    token_made: ['令牌只显示这一次。', 'The token is shown only once.'],
+    token_created: ['令牌只显示这一次。', 'The token is shown only once.'],
     rights: ['我的权限', 'My permissions'],
     visit: ['访问下级站点', 'Visit a child site'],
     visit_help: [
@@ -51,8 +54,8 @@ export default {
       'Once the child site has granted you access, log in to its console with a pass. This works even while the link is down.',
     ],
     site: ['站点代码', 'Site code'],
-    pass: ['领取通行证', 'Get a pass'],
-    pass_made: [
+    get_pass: ['领取通行证', 'Get a pass'],
+    pass_created: [
       '5 分钟内贴到下级的登录页，只能用一次。',
       "Paste it into the child site's login page within 5 minutes. It can be used only once.",
     ],

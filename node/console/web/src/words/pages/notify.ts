@@ -6,11 +6,11 @@ export default {
   inbox: {
     title: ['我的通知', 'Inbox'],
     unread: ['{n} 条未读', '{n} unread'],
-    awaited: ['{n} 条待确认', '{n} to acknowledge'],
-    read_all: ['全部标为已读', 'Mark all as read'],
-    all_read: ['已全部标为已读', 'All marked as read'],
-    confirm: ['确认收到', 'Acknowledge'],
-    confirmed: ['已确认，不再呼叫别人', 'Acknowledged. Nobody else will be called'],
+    to_acknowledge: ['{n} 条待确认', '{n} to acknowledge'],
+    mark_all_read: ['全部标为已读', 'Mark all as read'],
+    marked_all_read: ['已全部标为已读', 'All marked as read'],
+    acknowledge: ['确认收到', 'Acknowledge'],
+    acknowledged: ['已确认，不再呼叫别人', 'Acknowledged. Nobody else will be called'],
     open: ['打开', 'Open'],
     none: ['暂无通知', 'No notifications'],
     none_help: [
@@ -18,7 +18,7 @@ export default {
       'Notifications are routed by the directory and the roster. If you are missing some, ask your system administrator to add your account to the directory.',
     ],
   },
-  notices: {
+  deliveries: {
     title: ['通知记录', 'Deliveries'],
     receipt: ['回执', 'Receipt'],
     none: ['无匹配的通知', 'No matching notifications'],
@@ -26,57 +26,57 @@ export default {
       '高危以上告警、时限、预警和工单会自动发出通知。',
       'Notifications are sent automatically for high and critical alerts, deadlines, warnings and tickets.',
     ],
-    proof: [
+    acknowledgement_help: [
       '网关接收不代表本人知悉，本人确认后才停止呼叫。',
       'Acceptance by a gateway does not mean the recipient has seen it. Calls stop only when someone acknowledges.',
     ],
-    failing: ['{channels}发送失败', 'failed: {channels}'],
+    failed_channels: ['{channels}发送失败', 'failed: {channels}'],
     calling: ['正在呼叫', 'Calling'],
-    quiet: ['当前无呼叫。', 'No active calls.'],
-    end: ['停止呼叫', 'Stop calling'],
-    more: ['还有 {n} 条正在呼叫', '{n} more calls'],
-    next: ['{at} 仍未确认则呼叫下一位', 'escalates at {at} if not acknowledged'],
-    last: ['已是本级最后一位', 'last recipient at this site'],
-    later: ['无人确认时呼叫', 'called if nobody acknowledges'],
-    spared: ['未呼叫', 'not called'],
+    no_calls: ['当前无呼叫。', 'No active calls.'],
+    stop_calling: ['停止呼叫', 'Stop calling'],
+    more_calls: ['还有 {n} 条正在呼叫', '{n} more calls'],
+    escalates_at: ['{at} 仍未确认则呼叫下一位', 'escalates at {at} if not acknowledged'],
+    last_recipient: ['已是本级最后一位', 'last recipient at this site'],
+    called_if_unacknowledged: ['无人确认时呼叫', 'called if nobody acknowledges'],
+    not_called: ['未呼叫', 'not called'],
     read: ['平台：{at} 已读', 'Inbox: read {at}'],
     unread: ['平台：未读', 'Inbox: unread'],
-    no_way: ['无账号，也无可用通道', 'no account or available channel'],
-    answer: ['{by} {at} 确认', 'acknowledged by {by}, {at}'],
-    rules: ['升级规则', 'Escalation'],
+    unreachable: ['无账号，也无可用通道', 'no account or available channel'],
+    acknowledged_by: ['{by} {at} 确认', 'acknowledged by {by}, {at}'],
+    escalation: ['升级规则', 'Escalation'],
     test: ['试呼', 'Test call'],
     last_test: ['上次试呼', 'Last test call'],
     test_help: [
       '现在就给所有在班的人发一条要确认的通知，夜里也发。',
       'Sends everyone on duty a notification to acknowledge right now, even at night.',
     ],
-    reached: ['{all} 人中 {n} 人首次呼叫即确认。', '{n} of {all} acknowledged on the first call.'],
-    silent: ['未应答：{names}', 'No response: {names}'],
-    never: ['尚未试呼。', 'No test calls yet.'],
+    test_result: ['{all} 人中 {n} 人首次呼叫即确认。', '{n} of {all} acknowledged on the first call.'],
+    no_response: ['未应答：{names}', 'No response: {names}'],
+    never_tested: ['尚未试呼。', 'No test calls yet.'],
     field: {
       text: ['呼叫明细', 'Call details'],
     },
-    rule: {
+    escalation_rule: {
       urgent: ['紧急事项', 'Urgent'],
       other: ['其他事项', 'Non-urgent'],
       order: ['顺序', 'Order'],
       below: ['下级的危急告警', 'Critical at child sites'],
     },
-    then: {
+    escalation_action: {
       urgent: ['{n} 分钟未确认则呼叫下一位', 'escalate after {n} min'],
       other: ['{n} 分钟未确认则呼叫下一位', 'escalate after {n} min'],
       order: ['值班员、备班、带班领导', 'duty officer, backup, shift leader'],
       below: ['每级 {n} 分钟未认领则呼叫本级', 'escalate here after {n} min per tier'],
     },
-    only: {
+    filter: {
       all: ['全部', 'All'],
       calling: ['正在呼叫', 'Calling'],
       troubled: ['有问题', 'With issues'],
       test: ['试呼', 'Tests'],
     },
     column: {
-      what: ['事项', 'Subject'],
-      whom: ['通知对象', 'Recipient'],
+      subject: ['事项', 'Subject'],
+      recipient: ['通知对象', 'Recipient'],
       accepted: ['网关已收', 'Accepted by'],
       state: ['结果', 'Result'],
     },
@@ -89,7 +89,7 @@ export default {
       nobody: ['无通知对象', 'No recipient'],
     },
     // Keyed by the API's values of a delivery's state.
-    delivery: {
+    channel_state: {
       waiting: ['{channel}：等到 {at} 发', '{channel}: scheduled for {at}'],
       accepted: ['{channel}：{at} 网关已收', '{channel}: accepted {at}'],
       unchecked: [
@@ -112,7 +112,7 @@ export default {
   },
   channels: {
     title: ['通道', 'Channels'],
-    day: ['数字是近 24 小时的', 'last 24 hours'],
+    last_24_hours: ['数字是近 24 小时的', 'last 24 hours'],
     add: ['新增通道', 'Add channel'],
     test: ['试发', 'Test'],
     accepted: ['网关已收', 'Accepted'],
@@ -123,16 +123,16 @@ export default {
       '新增短信、邮件或群机器人通道，以通知不在控制台前的人员。',
       'Add an SMS, email or chat bot channel to reach people who are away from the console.',
     ],
-    help: [
+    secret_help: [
       '密钥和地址里问号后的部分加密保存，不再显示；改通道时要重新填。',
       'The secret and the URL’s query string are stored encrypted and not shown again. Re-enter them when you edit the channel.',
     ],
-    ways: ['通知方式', 'Routing'],
-    two: ['每类至少两种：平台，再加一种', 'at least two per type: the inbox and one more'],
+    routing: ['通知方式', 'Routing'],
+    routing_help: ['每类至少两种：平台，再加一种', 'at least two per type: the inbox and one more'],
     always: ['总是', 'always'],
-    absent: ['（未设）', '(not set up)'],
-    lonely: ['实际只有平台', 'inbox only'],
-    times: ['呼叫、限量和免打扰', 'Calls, rate limit and quiet hours'],
+    not_configured: ['（未设）', '(not set up)'],
+    inbox_only: ['实际只有平台', 'inbox only'],
+    rules_title: ['呼叫、限量和免打扰', 'Calls, rate limit and quiet hours'],
     edit_rules: ['修改规则', 'Edit rules'],
     // Why a delivery failed.
     failure: {
@@ -147,7 +147,7 @@ export default {
       silent: ['无法连接网关', 'gateway unreachable'],
     },
     // Keyed by the API's values of a channel's kind.
-    way: {
+    type: {
       page: ['平台', 'Inbox'],
       sms: ['短信', 'SMS'],
       mail: ['邮件', 'Email'],

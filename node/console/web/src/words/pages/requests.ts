@@ -3,22 +3,22 @@ import type { Words } from '..'
 // Texts of two-person approval requests, and the names of API operations that requests and the audit log show.
 export default {
   requests: {
-    filed: [
+    submitted: [
       '尚未执行：第 {n} 号申请等待审批。请在“我的账号”中填写理由、查看进展。',
       'Not applied yet: request {n} is awaiting approval. Add a reason and track it under “My account”.',
     ],
-    for_you: ['待我审批', 'Awaiting your approval'],
-    for_another: ['需双人复核', 'Needs approval'],
+    awaiting_you: ['待我审批', 'Awaiting your approval'],
+    needs_approval: ['需双人复核', 'Needs approval'],
     count: ['{n} 件', '{n}'],
     none: [
       '暂无待审批的申请。双人复核事项在登录规则中设置。',
       'No pending requests. Set which actions need two-person approval in the login rules.',
     ],
-    lately: ['最近的申请', 'Recent requests'],
-    wants: ['{who}要{what}', '{who}: {what}'],
+    recent: ['最近的申请', 'Recent requests'],
+    summary: ['{who}要{what}', '{who}: {what}'],
     why: ['理由：{why}', 'Reason: {why}'],
-    no_why: ['未填写理由。', 'No reason given.'],
-    then: ['同意以后执行', 'Action to run once approved'],
+    no_reason: ['未填写理由。', 'No reason given.'],
+    action_preview: ['同意以后执行', 'Action to run once approved'],
     cut: [
       '全文 {size}，正文只显示开头。整个请求的 SM3：{digest}',
       'The full content is {size}; only the beginning is shown. SM3 of the whole request: {digest}',
@@ -27,11 +27,11 @@ export default {
     decline: ['驳回', 'Reject'],
     explain: ['填写理由', 'Add reason'],
     withdraw: ['撤回', 'Withdraw'],
-    carry_out: ['立即执行', 'Run now'],
-    again: ['已同意：把同样的内容再提交一次就执行。', 'Approved. Submit the same request again to run it.'],
-    secret: ['交给本人，只显示这一次。', 'Give this to the account owner. It is shown only once.'],
+    run_now: ['立即执行', 'Run now'],
+    resubmit_help: ['已同意：把同样的内容再提交一次就执行。', 'Approved. Submit the same request again to run it.'],
+    secret_help: ['交给本人，只显示这一次。', 'Give this to the account owner. It is shown only once.'],
     you: ['本人', 'you'],
-    itself: ['自动', 'automatic'],
+    automatic: ['自动', 'automatic'],
     waited: ['已等待 {time}', 'waiting for {time}'],
     rule: [
       '申请人不能自行审批，24 小时未审批则作废。',
@@ -51,7 +51,7 @@ export default {
       failed: ['执行失败', 'failed'],
       lapsed: ['已作废', 'expired'],
     },
-    kind: {
+    policy_kind: {
       ruleset: ['规则集', 'rule set'],
       blocklist: ['封禁名单', 'block list'],
       indicators: ['情报指标', 'indicators'],
@@ -84,7 +84,7 @@ export default {
     },
   },
   // Keyed by the API's operation IDs.
-  call: {
+  operation: {
     'add-source': ['新增采集网卡', 'add a capture source'],
     'change-source': ['修改采集网卡', 'edit a capture source'],
     'remove-source': ['删除采集网卡', 'remove a capture source'],

@@ -3,7 +3,7 @@ import type { Words } from '..'
 // Texts for the Response page; an order tells a firewall, switch or cloud platform to block an attacker or isolate a
 // host.
 export default {
-  linkage: {
+  response_actions: {
     title: ['联动处置', 'Response'],
     order: ['指令', 'Order'],
     summary: ['本级接入 {devices} 台设备，{n} 条指令正在生效', 'Active orders: {n} · devices at this site: {devices}'],
@@ -18,20 +18,20 @@ export default {
     ],
     no_match: ['无匹配的指令', 'No matching orders'],
     device_by: ['设备 / 下达者', 'Device / ordered by'],
-    standing: ['状态', 'State'],
-    left: ['剩余', 'Time left'],
+    column_state: ['状态', 'State'],
+    time_left: ['剩余', 'Time left'],
     by_rule: ['预案规则 {id}', 'Plan rule {id}'],
-    by_itself: ['到期自动解除', 'Automatically on expiry'],
-    took: ['{time} 后核实生效', 'Confirmed in {time}'],
-    not_followed: ['设备未执行', 'Not applied'],
+    expires_automatically: ['到期自动解除', 'Automatically on expiry'],
+    confirmed_in: ['{time} 后核实生效', 'Confirmed in {time}'],
+    not_applied: ['设备未执行', 'Not applied'],
     failed: ['操作失败：{why}', 'Failed: {why}'],
     retrying: ['设备未执行，正在重试：{why}', 'Not applied on the device, retrying: {why}'],
-    theirs: [
+    already_on_device: [
       '设备上原本就有这一条，结束时不会删除。',
       'This entry already existed on the device and will not be removed when the order ends.',
     ],
-    give: ['下达指令', 'Create order'],
-    give_help: [
+    create: ['下达指令', 'Create order'],
+    create_help: [
       '到期自动解除。预案要求审批的，批准之后才执行。',
       'The order ends automatically on expiry. If the plan requires approval, it runs only once approved.',
     ],
@@ -46,8 +46,8 @@ export default {
     ],
     alerts: ['查看告警', 'View alerts'],
     said: ['设备的应答', 'Device response'],
-    said_note: ['已写入审计，口令不在其中', 'Recorded in the audit log, without secrets'],
-    said_dry: ['试运行：设备未改动', 'Dry run: the device was not changed'],
+    device_response_note: ['已写入审计，口令不在其中', 'Recorded in the audit log, without secrets'],
+    device_response_dry_run: ['试运行：设备未改动', 'Dry run: the device was not changed'],
     devices: ['设备', 'Devices'],
     no_devices: ['暂无设备，由安全管理员接入。', 'No devices yet. A security administrator can add them.'],
     add: ['接入设备', 'Add a device'],
@@ -57,29 +57,29 @@ export default {
     ],
     setting: ['参数 {name}', 'Setting {name}'],
     edit: ['修改', 'Edit'],
-    try: ['试运行', 'Dry run'],
-    try_help: [
+    dry_run: ['试运行', 'Dry run'],
+    dry_run_help: [
       '登录设备并查询，列出将要发送的命令，不做任何改动。',
       'Logs in to the device, queries it and lists the commands that would be sent. Nothing is changed.',
     ],
-    dry: ['仅试运行', 'Dry run only'],
-    leased: ['失联后设备自行解除', 'lifts entries if disconnected'],
-    unleased: ['失联期间保持原状', 'keeps entries if disconnected'],
+    dry_run_only: ['仅试运行', 'Dry run only'],
+    lifts_when_offline: ['失联后设备自行解除', 'lifts entries if disconnected'],
+    keeps_when_offline: ['失联期间保持原状', 'keeps entries if disconnected'],
     rules: ['预案里的规则', 'Plan rules'],
-    plan: ['查看预案', 'View plan'],
+    view_plan: ['查看预案', 'View plan'],
     no_rules: [
       '现行预案没有联动规则，设备只执行手动下达的指令。',
       'The current plan has no response rules. Devices run only manual orders.',
     ],
     approver: ['由{who}审批', 'approval by {who}'],
-    at_once: ['无须审批', 'no approval needed'],
+    no_approval: ['无须审批', 'no approval needed'],
     // Shown beside a task in a case's checklist.
-    on_tick: {
+    task_hint: {
       block: ['勾选后，已接入的设备会封禁攻击源', 'Ticking this blocks the attacker on connected devices'],
       isolate: ['勾选后，已接入的设备会隔离这台主机', 'Ticking this isolates the host on connected devices'],
     },
-    of_case: ['查看联动指令', 'View response orders'],
-    act: {
+    view_case_orders: ['查看联动指令', 'View response orders'],
+    action: {
       block: ['封禁', 'Block'],
       isolate: ['隔离', 'Isolate'],
     },
@@ -96,9 +96,9 @@ export default {
       tried: ['已试运行', 'Dry run'],
     },
     step: {
-      asked: ['下达', 'Ordered'],
+      ordered: ['下达', 'Ordered'],
       approved: ['审批', 'Approval'],
-      began: ['生效', 'Active'],
+      active: ['生效', 'Active'],
       ended: ['结束', 'Ended'],
     },
     // Keyed by the API's phases of an exchange with a device; `would_` marks a dry run.

@@ -5,28 +5,28 @@ import type { Words } from '..'
 export default {
   risk: {
     title: ['资产风险', 'Assets'],
-    sentence: ['{all} 台资产中，{n} 台风险高或很高', 'High or very high risk: {n} of {all} assets'],
-    counted: [
+    summary: ['{all} 台资产中，{n} 台风险高或很高', 'High or very high risk: {n} of {all} assets'],
+    scope_help: [
       '统计口径：已登记资产、在线且对外提供服务的主机，以及有漏洞检查记录的主机；不含其他终端，因此与资产台账的数量不同。',
       'Includes registered assets, online hosts that provide services, and hosts scanned for vulnerabilities. Other endpoints are excluded, so the count differs from the inventory.',
     ],
     asset: ['资产', 'Asset'],
-    whose: ['归属', 'Owner'],
+    owner: ['归属', 'Owner'],
     all: ['全部', 'All'],
-    find: ['地址、名称、系统、单位', 'Address, name, system, unit'],
-    first: ['只列出前 {n} 条', 'Showing the first {n}'],
+    search_placeholder: ['地址、名称、系统、单位', 'Address, name, system, unit'],
+    truncated: ['只列出前 {n} 条', 'Showing the first {n}'],
     no_match: ['无匹配结果', 'No results'],
-    unfilter: ['清除筛选', 'Clear filter'],
-    unsurveyed: ['{n} 台资产 30 天未检查', 'Assets not scanned in 30 days: {n}'],
+    clear_filter: ['清除筛选', 'Clear filter'],
+    not_scanned_count: ['{n} 台资产 30 天未检查', 'Assets not scanned in 30 days: {n}'],
     partial: ['近 7 天的告警统计不全', 'Alert counts for the last 7 days are incomplete'],
     shadow: ['影子资产', 'Shadow asset'],
     unrated: ['未评级', 'not rated'],
-    in_all: ['共 {n}', '{n} in total'],
-    not_looked: ['未检查', 'not scanned'],
+    total: ['共 {n}', '{n} in total'],
+    not_scanned: ['未检查', 'not scanned'],
     report: ['评估报告', 'Assessment report'],
-    see_alerts: ['查看告警', 'View alerts'],
+    view_alerts: ['查看告警', 'View alerts'],
     services: ['开放的服务', 'Open services'],
-    method: ['矩阵法', 'Risk matrix'],
+    matrix_method: ['矩阵法', 'Risk matrix'],
     grade: {
       1: ['很低', 'very low'],
       2: ['低', 'low'],
@@ -34,12 +34,12 @@ export default {
       4: ['高', 'high'],
       5: ['很高', 'very high'],
     },
-    from: {
+    matrix_inputs: {
       likelihood: ['威胁 {row} 级，脆弱性 {column} 级', 'Threat {row}, vulnerability {column}'],
       loss: ['价值 {row} 级，脆弱性 {column} 级', 'Value {row}, vulnerability {column}'],
       risk: ['损失 {row} 级，可能性 {column} 级', 'Loss {row}, likelihood {column}'],
     },
-    gives: {
+    matrix_result: {
       likelihood: ['可能性 {value}，{grade} 级', 'Likelihood {value}: {grade}'],
       loss: ['损失 {value}，{grade} 级', 'Loss {value}: {grade}'],
       risk: ['风险 {value}，{grade} 级', 'Risk {value}: {grade}'],
@@ -60,22 +60,25 @@ export default {
   posture: {
     title: ['整体态势', 'Posture'],
     score: ['总分', 'Score'],
-    better: ['各项得分，满分 100，越高越好', 'Scores out of 100; higher is better'],
+    score_help: ['各项得分，满分 100，越高越好', 'Scores out of 100; higher is better'],
     part_score: ['{part}得分', '{part} score'],
-    sentence: ['整体态势得分 {n}（越高越好），最低项为{part}', 'Posture score {n} (higher is better); lowest: {part}'],
-    flawless: ['整体态势得分 {n}（越高越好），无扣分项', 'Posture score {n} (higher is better); no deductions'],
-    counted: ['{n} 台资产参与评分，{paths} 条攻击路径', 'Assets scored: {n}, attack paths: {paths}'],
+    summary: ['整体态势得分 {n}（越高越好），最低项为{part}', 'Posture score {n} (higher is better); lowest: {part}'],
+    summary_no_deductions: [
+      '整体态势得分 {n}（越高越好），无扣分项',
+      'Posture score {n} (higher is better); no deductions',
+    ],
+    scored_counts: ['{n} 台资产参与评分，{paths} 条攻击路径', 'Assets scored: {n}, attack paths: {paths}'],
     key_period: ['{title}期间每小时复核', '{title}: reviewed every hour'],
     yesterday: ['昨日 {n}', 'yesterday {n}'],
     change: ['较昨日', 'Since yesterday'],
     trend: ['走势', 'Trend'],
     sites: ['各站点', 'Sites'],
     assets: ['资产数', 'Assets'],
-    comparable: [
+    sites_help: [
       '得分越高越好，按比例计算，各站点可比；低分在前',
       'Higher is better. Scores are proportional, so sites can be compared. Lowest first',
     ],
-    how: ['计算方法', 'How it is calculated'],
+    calculation: ['计算方法', 'How it is calculated'],
     rule: [
       '每一项扣分 = 分值 × √占比。无对象的项不计，其余折算为百分制。总分为各部分的平均值，越高越好。',
       'Each factor deducts its points × √(share of assets). Factors that do not apply are excluded and the rest are scaled to 100. The overall score is the average of the category scores.',
@@ -88,7 +91,7 @@ export default {
       '别处已被利用的漏洞，和点到本地资产的情报',
       'Vulnerabilities exploited elsewhere, and indicators that match local assets',
     ],
-    concerns: ['{assets} 台，重要 {important}', '{assets} assets, {important} important'],
+    affected_assets: ['{assets} 台，重要 {important}', '{assets} assets, {important} important'],
     no_threat: ['暂未发现', 'None found'],
     none: ['暂无资产，无法评分', 'No assets to score yet'],
     none_help: ['登记资产，或导入一份扫描报告。', 'Register assets or import a scan report.'],
@@ -101,7 +104,7 @@ export default {
       response: ['处置', 'Response'],
     },
     // Keyed by the API's names of the factors that lower the score.
-    input: {
+    factor: {
       attacked: ['7 天内被攻击', 'Attacked in the last 7 days'],
       targeted: ['有漏洞且遭攻击', 'Vulnerable and attacked'],
       fallen: ['已失陷', 'Compromised'],
@@ -119,11 +122,11 @@ export default {
       overdue: ['工单超时', 'Overdue ticket'],
     },
   },
-  weakness: {
+  vulnerabilities: {
     title: ['漏洞', 'Vulnerabilities'],
-    sentence: ['{hosts} 台主机上的 {n} 个漏洞', 'Vulnerabilities: {n}, affected hosts: {hosts}'],
-    sentence_waiting: ['{hosts} 台主机上有 {n} 个漏洞待修复', 'Vulnerabilities to fix: {n}, affected hosts: {hosts}'],
-    order: [
+    summary: ['{hosts} 台主机上的 {n} 个漏洞', 'Vulnerabilities: {n}, affected hosts: {hosts}'],
+    summary_unfixed: ['{hosts} 台主机上有 {n} 个漏洞待修复', 'Vulnerabilities to fix: {n}, affected hosts: {hosts}'],
+    ranking_help: [
       '按在野利用、暴露面和资产重要性排序，而非仅按等级。',
       'Ranked by known exploitation, exposure and asset importance, not by severity alone.',
     ],
@@ -131,46 +134,46 @@ export default {
       '暂无漏洞库：不比对版本，也不知道哪些有在野利用。在“策略”里下发。',
       'No vulnerability catalogue, so version matching and known exploitation data are unavailable. Issue one under Policies.',
     ],
-    none_here: ['暂无待修复的漏洞', 'No vulnerabilities to fix'],
+    none: ['暂无待修复的漏洞', 'No vulnerabilities to fix'],
     none_help: [
       '漏洞来自扫描报告、主机代理、网站监测和流量。',
       'Vulnerabilities come from scan reports, host agents, website monitoring and traffic.',
     ],
     find: ['编号、名称、地址、单位', 'ID, name, address, unit'],
     waiting: ['待修复', 'Unfixed'],
-    any: ['全部类型', 'All types'],
+    all_types: ['全部类型', 'All types'],
     priority: ['优先级', 'Priority'],
     level: ['等级', 'Severity'],
     hosts: ['主机', 'Hosts'],
-    sum: ['合计', 'Total'],
-    rest: ['其余', 'Others'],
+    total: ['合计', 'Total'],
+    others: ['其余', 'Others'],
     unassigned: ['未划分', 'Not assigned'],
     unconfirmed: ['未验证', 'unverified'],
     component: ['组件', 'Component'],
     fixed_in: ['修复版本', 'Fixed in'],
     seen: ['最近发现', 'Last seen'],
-    why: ['优先级 {n} 的依据', 'Why the priority is {n}'],
+    priority_reasons: ['优先级 {n} 的依据', 'Why the priority is {n}'],
     solution: ['修复建议', 'Remediation'],
     found_by: ['发现来源', 'Detected by'],
-    by_version: ['版本比对', 'Version match'],
-    about: ['说明', 'Description'],
-    evidence_stays: [
+    version_match: ['版本比对', 'Version match'],
+    description: ['说明', 'Description'],
+    managed_by_site: [
       '证据留在{site}，结论也由那里下。',
       'The evidence is stored at {site}, which also decides the resolution.',
     ],
     ticket: ['派工单', 'Create ticket'],
-    ticket_to: ['给{unit}派工单', 'Create ticket for {unit}'],
+    create_ticket_for: ['给{unit}派工单', 'Create ticket for {unit}'],
     ticket_help: [
       '工单带着修复建议发出，按预案计时。复测不再发现时自动结案。',
       'The ticket includes remediation advice and follows the plan’s deadlines. It closes automatically when a retest no longer finds the vulnerability.',
     ],
-    see_ticket: ['查看工单', 'View ticket'],
+    view_ticket: ['查看工单', 'View ticket'],
     retest: ['立即复测', 'Retest now'],
     passed: ['复测通过', 'Retest passed'],
     failed: ['已复测，漏洞仍存在', 'Retest failed: still vulnerable'],
-    working: ['节点正在处理', 'The node is processing'],
-    decide: ['处置结论', 'Set resolution'],
-    decide_help: [
+    processing: ['节点正在处理', 'The node is processing'],
+    resolve: ['处置结论', 'Set resolution'],
+    resolve_help: [
       '接受的漏洞仍计入风险和攻击路径。人工复测通过的，再被发现就会重新打开。',
       'Accepted vulnerabilities still count towards risk and attack paths. One that passed a manual retest reopens if it is detected again.',
     ],
@@ -185,7 +188,7 @@ export default {
       '{tool}：{hosts} 台主机，新增 {new} 个漏洞，{mended} 个已修复。',
       '{tool}: hosts: {hosts}, new vulnerabilities: {new}, fixed: {mended}.',
     ],
-    left_out: [
+    skipped_findings: [
       '{findings} 条结果中，{information} 条只是信息，{stale} 条早于上次复测，{dropped} 条没有主机或放不下。',
       'Of {findings} findings: {information} informational, {stale} older than the last retest, {dropped} with no host or over the limit.',
     ],
@@ -198,7 +201,7 @@ export default {
       'The report could not be read in full, so it cannot be used as a retest. Issue types: {n}',
     ],
     losses: ['{n} 类内容未读', 'Content types not read: {n}'],
-    by: {
+    group_by: {
       list: ['清单', 'List'],
       asset: ['按资产', 'By asset'],
       zone: ['按安全域', 'By zone'],
@@ -212,14 +215,14 @@ export default {
       false: ['误报', 'False positive'],
       mended: ['已修复', 'Fixed'],
     },
-    stands: {
+    state_detail: {
       open: ['{at} 首次发现，尚未派单。', 'first seen {at}; no ticket yet.'],
       ticketed: ['复测不再发现时，工单自动结案。', 'the ticket closes when a retest no longer finds it.'],
       accepted: ['{at} 重新打开。', 'reopens {at}.'],
       false: ['不再计入风险。', 'no longer counts towards risk.'],
       mended: ['{at} 复测通过。', 'retest passed {at}.'],
     },
-    only: {
+    filter: {
       exploited: ['有在野利用', 'Known exploited'],
       exposed: ['对互联网开放', 'Internet-facing'],
       important: ['在重要资产上', 'On important assets'],
@@ -231,7 +234,7 @@ export default {
       configuration: ['配置', 'Configuration'],
       password: ['口令', 'Password'],
     },
-    points: {
+    priority_factor: {
       severity: ['漏洞本身的等级', 'Base severity'],
       exploited: ['已有在野利用', 'Exploited in the wild'],
       exploit: ['有公开的利用代码', 'Public exploit available'],
@@ -240,7 +243,7 @@ export default {
       important: ['在重要资产上', 'On an important asset'],
       unconfirmed: ['由版本推断，未验证', 'Inferred from the version, not verified'],
     },
-    verdicts: {
+    resolution: {
       accepted: ['暂时接受', 'Temporarily accepted'],
       false: ['误报', 'False positive'],
       mended: ['人工复测通过', 'Passed manual retest'],
@@ -261,13 +264,16 @@ export default {
   },
   paths: {
     title: ['攻击路径', 'Attack paths'],
-    sentence: [
+    summary: [
       '{all} 台重要资产中，{n} 台存在可达攻击路径',
       '{n} of {all} important assets are reachable by an attack path',
     ],
-    none: ['没有已知的路径通向 {all} 台重要资产', 'No known attack path reaches any of the {all} important assets'],
-    begin: ['先处理{name}：{n} 条路径从它开始。', 'Fix {name} first. Paths that start there: {n}.'],
-    by_now: ['按现在知道的漏洞和访问关系。', 'Based on currently known vulnerabilities and connections.'],
+    summary_none: [
+      '没有已知的路径通向 {all} 台重要资产',
+      'No known attack path reaches any of the {all} important assets',
+    ],
+    fix_first: ['先处理{name}：{n} 条路径从它开始。', 'Fix {name} first. Paths that start there: {n}.'],
+    basis: ['按现在知道的漏洞和访问关系。', 'Based on currently known vulnerabilities and connections.'],
     legend: [
       '每台重要资产画一条最短的。粗框是重要资产；虚线是按同网段推断的。',
       'Shows the shortest path to each important asset (bold border). Dashed lines are inferred from a shared network segment.',
@@ -289,7 +295,7 @@ export default {
       access: ['持有凭据', 'has credentials'],
     },
     // Explains a step that needs no vulnerability, under the same keys.
-    without: {
+    no_vulnerability: {
       fallen: ['告警显示主机已被入侵', 'Alerts show the host is compromised'],
       access: ['用前一台主机上的凭据', 'Uses credentials from the previous host'],
     },
@@ -297,26 +303,26 @@ export default {
   // Which assets have the vulnerabilities named in a warning.
   exposure: {
     title: ['预警排查', 'Exposure check'],
-    sentence: [
+    summary: [
       '{weak} 台有漏洞，{attacked} 台被攻击，{fallen} 台失陷，{mended} 台已修复',
       '{weak} vulnerable, {attacked} attacked, {fallen} compromised, {mended} fixed',
     ],
     package: ['预警包', 'Warning package'],
-    find: ['或贴入 CVE、CNNVD 编号', 'or paste CVE or CNNVD IDs'],
-    reach: ['站点接收情况', 'Delivery by site'],
-    issue: ['导入预警包', 'Import package'],
+    search_placeholder: ['或贴入 CVE、CNNVD 编号', 'or paste CVE or CNNVD IDs'],
+    status_by_site: ['站点接收情况', 'Delivery by site'],
+    import_package: ['导入预警包', 'Import package'],
     none: ['暂无要排查的漏洞', 'No vulnerabilities to check'],
     none_help: [
       '选一个预警包，或贴入带漏洞编号的通告。',
       'Select a warning package, or paste an advisory that contains vulnerability IDs.',
     ],
-    mending: ['有漏洞（黄）和已修复', 'Vulnerable (amber) and fixed'],
-    attacks: ['被攻击和失陷（红）', 'Attacked and compromised (red)'],
-    held: ['被攻击，未失陷', 'Attacked, not compromised'],
+    fixes_chart: ['有漏洞（黄）和已修复', 'Vulnerable (amber) and fixed'],
+    attacks_chart: ['被攻击和失陷（红）', 'Attacked and compromised (red)'],
+    not_compromised: ['被攻击，未失陷', 'Attacked, not compromised'],
     replay: ['逐小时回放', 'Replay'],
-    course: ['事态发展', 'Timeline'],
+    timeline: ['事态发展', 'Timeline'],
     // Keyed by the API's names of the times at which an asset's status changed.
-    turn: {
+    milestone: {
       weak: ['发现漏洞', 'Vulnerable'],
       attacked: ['被攻击', 'Attacked'],
       fell: ['失陷', 'Compromised'],
@@ -331,8 +337,8 @@ export default {
       '登记工具无法发现的风险，如机房水患、备份未验证，一并列入评估报告。',
       'Record risks that tools cannot detect, such as server room flooding or untested backups. They are included in the assessment report.',
     ],
-    rated: ['上次评定', 'Last assessed'],
-    stale: ['待重评', 'review due'],
+    last_assessed: ['上次评定', 'Last assessed'],
+    review_due: ['待重评', 'review due'],
     grades: [
       '价值 {value} · 威胁 {threat} · 脆弱性 {weakness}',
       'value {value} · threat {threat} · vulnerability {weakness}',

@@ -4,15 +4,15 @@ import type { Words } from '..'
 export default {
   rollout: {
     canaries: ['先行', 'Canaries'],
-    share: ['{share}% 的站点', '{share}% of sites'],
+    site_share: ['{share}% 的站点', '{share}% of sites'],
     all: ['全部', 'All'],
     sites: ['{n} 个站点', '1 site | {n} sites'],
-    through: ['已通过', 'passed'],
-    canaries_are: ['{names}，观察 {watch}', '{names}; observed for {watch}'],
-    later: ['上一批通过后开始', 'Starts after the previous wave passes'],
-    passed: ['{opened} 开始，{passed} 通过', 'Started {opened}, passed {passed}'],
-    awaits: ['{opened} 开始，还差 {n} 个', 'Started {opened}, {n} remaining'],
-    watched: ['{opened} 开始，观察 {watch}', 'Started {opened}, observing for {watch}'],
+    passed_icon: ['已通过', 'passed'],
+    canary_summary: ['{names}，观察 {watch}', '{names}; observed for {watch}'],
+    wave_pending: ['上一批通过后开始', 'Starts after the previous wave passes'],
+    wave_passed: ['{opened} 开始，{passed} 通过', 'Started {opened}, passed {passed}'],
+    wave_waiting: ['{opened} 开始，还差 {n} 个', 'Started {opened}, {n} remaining'],
+    wave_observing: ['{opened} 开始，观察 {watch}', 'Started {opened}, observing for {watch}'],
     unit: {
       seconds: ['{n} 秒', '{n} s'],
       minutes: ['{n} 分钟', '{n} min'],
@@ -50,7 +50,7 @@ export default {
       stalled: ['{v} 个', '{v}'],
     },
     at_most: ['不超过 {limit}', 'at most {limit}'],
-    because: {
+    inactive_reason: {
       wave: ['排在第 {what} 批。', 'In wave {what}.'],
       need: ['等 {what} 先生效。', 'Waiting for {what}.'],
       until: ['{what} 起生效。', 'Takes effect {what}.'],
@@ -58,25 +58,25 @@ export default {
       withdrawn: ['签发方已撤回。', 'Withdrawn by the issuer.'],
       overridden: ['改用{what}的同名策略。', 'Replaced by the policy of the same name from {what}.'],
     },
-    list: ['站点列表', 'List sites'],
+    list_sites: ['站点列表', 'List sites'],
     retry: ['重试', 'Retry'],
     retried: ['已让这些站点重新加载', 'The sites are reloading their policies'],
-    verb: {
+    action: {
       pause: ['暂停', 'Pause'],
       resume: ['继续下发', 'Resume'],
       withdraw: ['撤回', 'Withdraw'],
       hold: ['暂缓更新', 'Put on hold'],
       release: ['解除暂缓', 'Release hold'],
     },
-    done: {
+    action_done: {
       pause: ['已暂停', 'Paused'],
       resume: ['已继续', 'Resumed'],
       withdraw: ['已撤回', 'Withdrawn'],
       hold: ['已暂缓', 'Put on hold'],
       release: ['已解除暂缓', 'Hold released'],
     },
-    ask: ['{verb}{name}？', '{verb} {name}?'],
-    then: {
+    confirm_title: ['{verb}{name}？', '{verb} {name}?'],
+    action_effect: {
       resume: [
         '超限的站点在那一项上不再计入，其余条件照旧。',
         'Sites that exceeded a limit are excluded from that measure. All other criteria still apply.',
@@ -90,7 +90,7 @@ export default {
         'This site stays on its current version; child sites keep updating. The issuer sees your reason.',
       ],
     },
-    why: ['原因', 'Reason'],
+    reason: ['原因', 'Reason'],
     tiers: ['层级', 'Tier'],
     any_tier: ['各级', 'All tiers'],
     tier: {
@@ -98,39 +98,42 @@ export default {
       city: ['市级', 'cities'],
       county: ['县级', 'counties'],
     },
-    binds: ['约束', 'Enforcement'],
+    binding_label: ['约束', 'Enforcement'],
     binding: {
       plain: ['下级可暂缓', 'sites may put it on hold'],
       mandatory: ['强制执行', 'mandatory'],
       default: ['下级可用同名策略替换', 'a default that sites may replace'],
     },
-    valid: ['有效至（选填）', 'Valid until (optional)'],
+    valid_until: ['有效至（选填）', 'Valid until (optional)'],
     from: ['{at} 起', 'from {at}'],
     until: ['至 {at}', 'until {at}'],
-    needs: ['依赖 {name}', 'requires {name}'],
+    requires: ['依赖 {name}', 'requires {name}'],
     staged: ['分批下发，每批通过再发下一批', 'Roll out in waves, each after the previous one passes'],
-    goes: ['分批发给：{where}', 'Sent in waves to: {where}'],
+    recipients: ['分批发给：{where}', 'Sent in waves to: {where}'],
     add: ['添加站点', 'Add a site'],
     remove: ['移除', 'remove'],
     next: ['然后', 'Then'],
-    watch: ['每批观察', 'Observe each wave for'],
-    trying: ['各站点正在检查和试运行，最多 1 分钟', 'Sites are validating and testing it (up to 1 minute)'],
+    observation_period: ['每批观察', 'Observe each wave for'],
+    testing: ['各站点正在检查和试运行，最多 1 分钟', 'Sites are validating and testing it (up to 1 minute)'],
     verdict: {
       accepts: ['{n} 个站点能用。', 'Sites that accept it: {n}.'],
       refuses: ['{names}会拒绝：{why}', '{names} would reject it: {why}'],
       holds: ['{names}暂缓更新：{why}', '{names} would put it on hold: {why}'],
       unknown: ['{names}未响应。', 'No response from {names}.'],
     },
-    tried: [
+    test_result: [
       '用 {n} 个站点最近的 {packets} 个包试运行：现在命中 {before} 次，之后 {after} 次。',
       'Tested on {packets} recent packets from {n} sites: {before} hits now, {after} after the change.',
     ],
     no_traffic: ['这些站点最近没有流量，未能试运行。', 'These sites have no recent traffic to test against.'],
     drift: ['一致性核查', 'Drift check'],
-    asking: ['正在查询每个节点', 'Querying all nodes'],
-    drift_sum: ['{nodes} 个节点已响应，{n} 处不一致或未知', '{nodes} nodes responded; inconsistent or unknown: {n}'],
+    querying_nodes: ['正在查询每个节点', 'Querying all nodes'],
+    drift_summary: [
+      '{nodes} 个节点已响应，{n} 处不一致或未知',
+      '{nodes} nodes responded; inconsistent or unknown: {n}',
+    ],
     // Keyed by the API's values.
-    finding: {
+    drift_finding: {
       untrue: ['与上报不符', 'not as reported'],
       behind: ['落后', 'outdated'],
       stray: ['多余', 'unexpected'],

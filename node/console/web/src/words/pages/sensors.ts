@@ -5,7 +5,7 @@ export default {
   sensors: {
     title: ['采集', 'Sensors'],
     summary: ['本节点 {n} 路', '{n} on this node'],
-    dead: ['{n} 路无数据', '{n} with no data'],
+    no_data_count: ['{n} 路无数据', '{n} with no data'],
     losing: ['{n} 路在丢数据', '{n} dropping data'],
     view: {
       zones: ['按区域', 'By zone'],
@@ -20,7 +20,7 @@ export default {
       '请系统管理员在本页新增采集网卡或日志接入。下级站点的采集情况在各自的控制台中查看。',
       'Ask a system administrator to add capture interfaces or log inputs on this page. Child sites show their sensors in their own consoles.',
     ],
-    none_add: [
+    none_help_admin: [
       '在下方新增采集网卡或日志接入，或者按步骤完成',
       'Add a capture interface or log input below, or follow the setup steps:',
     ],
@@ -53,7 +53,7 @@ export default {
     kind: ['方式', 'Type'],
     state: ['状态', 'Status'],
     rate: ['每秒', 'Per second'],
-    came: ['收到，启动以来', 'Received since startup'],
+    received: ['收到，启动以来', 'Received since startup'],
     read: ['已读', 'Read'],
     unread: ['解析失败', 'Parse errors'],
     lost: ['丢失', 'Lost'],
@@ -67,7 +67,7 @@ export default {
       waiting: ['等待数据', 'waiting for data'],
       done: ['已完成', 'finished'],
     },
-    means: {
+    state_help: {
       well: ['采集中，最近一分钟无丢失。', 'Running, with no data lost in the last minute.'],
       losing: [
         '最近一分钟有数据丢失。请分流，或为节点扩充处理器和磁盘。',
@@ -82,10 +82,10 @@ export default {
       done: ['已经读到末尾。', 'All data has been read.'],
     },
     packets: ['每 {seconds} 秒收到的包', 'Packets per {seconds} seconds'],
-    lines: ['每 {seconds} 秒收到的条数', 'Lines per {seconds} seconds'],
-    load: ['降载级别', 'Load reduction level'],
-    limit: ['处理器过 {n}% 升一级', 'goes up one level above {n}% CPU'],
-    no_limit: ['未设处理器上限', 'no CPU limit set'],
+    lines_chart: ['每 {seconds} 秒收到的条数', 'Lines per {seconds} seconds'],
+    load_level: ['降载级别', 'Load reduction level'],
+    cpu_limit: ['处理器过 {n}% 升一级', 'goes up one level above {n}% CPU'],
+    no_cpu_limit: ['未设处理器上限', 'no CPU limit set'],
     // What is still inspected at each load reduction level.
     level: {
       '0': ['全部细查', 'Full inspection'],
@@ -97,7 +97,7 @@ export default {
       '6': ['所有会话只看开头', 'Only the start of each flow'],
     },
     input: ['接入点', 'Input'],
-    listens: ['监听', 'Listening on'],
+    listening_on: ['监听', 'Listening on'],
     senders: ['发送方', 'Senders'],
     cut: ['超长截断', 'Truncated'],
     malformed: ['格式错误的输入', 'Malformed input'],

@@ -5,7 +5,7 @@ import type { Words } from '..'
 export default {
   setup: {
     title: ['初始设置', 'Setup'],
-    short: ['初始设置 {done}/{all}', 'Setup {done}/{all}'],
+    badge: ['初始设置 {done}/{all}', 'Setup {done}/{all}'],
     progress: [
       '已完成 {done} 项，共 {all} 项。各项保存后立即生效，无需重启。',
       '{done} of {all} done. Changes take effect immediately, without a restart.',
@@ -28,7 +28,7 @@ export default {
         '需要有人管理系统、下发策略、处置告警。只有一名安全员时，一个账号即可。',
         'Someone needs to manage the system, issue policies and handle alerts. If you have only one security officer, one account is enough.',
       ],
-      sole: [
+      combined_roles: [
         '一个账号兼任系统管理员和安全管理员，不符合等保的三员分立要求。人员到位后请分设账号。',
         'One account is both system and security administrator, which does not meet the MLPS separation of duties. Create separate accounts once you have the staff.',
       ],
@@ -83,14 +83,14 @@ export default {
       add: ['新增通道', 'Add a channel'],
       test: ['发送测试', 'Send a test'],
       no_roster: ['暂无值班人员。', 'Nobody is on duty yet.'],
-      others: [
+      no_roster_ask_others: [
         '暂无值班人员，请值班员或分析员登录后排班。',
         'Nobody is on duty yet. Ask a duty officer or an analyst to set up the roster.',
       ],
-      roster: ['已排班。', 'The roster is set up.'],
-      plan: ['值班表', 'Roster'],
-      me: ['由我接收告警', 'Notify me'],
-      me_help: [
+      roster_ready: ['已排班。', 'The roster is set up.'],
+      roster_link: ['值班表', 'Roster'],
+      notify_me: ['由我接收告警', 'Notify me'],
+      notify_me_help: [
         '把你加入通讯录，并排为全天值班。以后可在值班表中调整。',
         'Adds you to the directory and puts you on duty around the clock. You can change the roster later.',
       ],
@@ -102,8 +102,8 @@ export default {
       },
     },
   },
-  collect: {
-    at_once: ['节点 {node}，保存后立即生效', 'node {node}; changes take effect immediately'],
+  collection: {
+    node_note: ['节点 {node}，保存后立即生效', 'node {node}; changes take effect immediately'],
     from_file: ['来自配置文件', 'from the configuration file'],
     from_file_help: [
       '由运维人员在节点的配置文件中修改。',
@@ -141,9 +141,9 @@ export default {
       note: ['加密保存每条告警前后的原始报文', 'the packets around each alert, encrypted'],
       on: ['留存报文', 'Store packets'],
       off: ['不留存', 'Do not store'],
-      reach: ['已用 {used}，上限 {most}，最早 {oldest}', '{used} of {most} used, oldest {oldest}'],
+      usage: ['已用 {used}，上限 {most}，最早 {oldest}', '{used} of {most} used, oldest {oldest}'],
       not_kept: ['{n} 条告警的报文未能留存', 'Alerts whose packets could not be stored: {n}'],
-      displaced: [
+      evicted: [
         '存储已满，已删除未办结告警组或事件的 {n} 个文件',
         'Storage is full. Files deleted from open alert groups or incidents: {n}',
       ],
@@ -159,7 +159,10 @@ export default {
       done: ['已完成', 'done'],
       unused: ['未启用', 'not enabled'],
     },
-    choose: ['镜像口通常没有地址，且每秒收包数较大。', 'A mirror port usually has no address and a high packet rate.'],
+    interface_help: [
+      '镜像口通常没有地址，且每秒收包数较大。',
+      'A mirror port usually has no address and a high packet rate.',
+    ],
     column: {
       interface: ['网卡', 'Interface'],
       addresses: ['地址', 'Addresses'],
@@ -175,13 +178,13 @@ export default {
       loopback: ['本机回环', 'loopback'],
       taken: ['已在采集', 'already capturing'],
     },
-    start: ['开始采集', 'Start capturing'],
-    receive: ['开始接收', 'Start receiving'],
+    start_capturing: ['开始采集', 'Start capturing'],
+    start_receiving: ['开始接收', 'Start receiving'],
     capturing: ['正在采集 {name}', 'Capturing on {name}'],
     receiving: ['{name} 已开始接收', '{name} is receiving'],
     remove: ['删除 {name}', 'Remove {name}'],
-    remove_stays: ['已有的告警和记录保留', 'Existing alerts and records are kept'],
-    not_for_you: [
+    remove_keeps_data: ['已有的告警和记录保留', 'Existing alerts and records are kept'],
+    permission_required: [
       '查看内容需要告警查看权限（安全管理员、值班员或分析员）。',
       'Viewing the content requires permission to read alerts.',
     ],
@@ -245,7 +248,7 @@ export default {
       'Kafka, databases, SFTP and SNMP polling need credentials. Add them on the node with fengsui input add.',
     ],
     // Why the node rejected a setting, keyed by the names that settings.ts gives to its errors.
-    cause: {
+    error: {
       no_right: [
         '无法采集 {0}：进程缺少 CAP_NET_RAW 权限。请以 root 或安装包的服务运行，或执行 setcap cap_net_raw,cap_net_admin+ep 程序路径 后重启节点。',
         'Cannot capture on {0}: the process lacks CAP_NET_RAW. Run it as root or as the packaged service, or run setcap cap_net_raw,cap_net_admin+ep PROGRAM and restart the node.',

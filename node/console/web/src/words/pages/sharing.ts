@@ -28,7 +28,7 @@ export default {
       honeypot: ['蜜罐', 'honeypot'],
       file: ['文件分析', 'file analysis'],
     },
-    rule: {
+    adopted_by_rule: {
       sites: ['（多个独立站点上报）', 'by rule: independent sites'],
       trusted: ['（可信站点上报）', 'by rule: trusted site'],
     },
@@ -51,22 +51,22 @@ export default {
       '只有一个站点上报：命中时告警，但不触发自动处置。人工采纳或另有独立站点上报后解除限制。',
       'Reported by only one site. A match raises an alert but no automatic response, until an analyst adopts it or another independent site reports it.',
     ],
-    in_library: ['在情报库中查看', 'View in library'],
+    view_in_library: ['在情报库中查看', 'View in library'],
     reports: ['上报记录', 'Reports'],
-    signed: ['已验证上报站点的签名', 'reporting sites’ signatures verified'],
-    unseen: ['各站点的情报库尚无命中记录。', 'No site has recorded a hit yet.'],
+    signatures_verified: ['已验证上报站点的签名', 'reporting sites’ signatures verified'],
+    no_hits: ['各站点的情报库尚无命中记录。', 'No site has recorded a hit yet.'],
     rules: ['采纳与上报规则', 'Adoption and sharing rules'],
     rules_help: [
       '一个直属下级连同其所有下级只算一个独立站点。仅由可信站点上报的指标只告警，不触发自动处置。',
       'A direct child site and all sites under it count as one independent site. Indicators reported only by a trusted site raise alerts but no automatic response.',
     ],
-    by_sites: ['{n} 个独立站点上报即采纳。', 'Adopt when reported by {n} independent sites.'],
-    by_trusted: ['可信站点（只告警）：{sites}。', 'Trusted sites (alerts only): {sites}.'],
+    site_threshold: ['{n} 个独立站点上报即采纳。', 'Adopt when reported by {n} independent sites.'],
+    trusted_sites: ['可信站点（只告警）：{sites}。', 'Trusted sites (alerts only): {sites}.'],
     no_rule: [
       '未设置自动采纳规则，候选情报须人工采纳。',
       'No automatic adoption rule is set. Candidates must be adopted manually.',
     ],
-    automatic: ['自动上报：{list}。', 'Shared automatically: {list}.'],
+    shared_automatically: ['自动上报：{list}。', 'Shared automatically: {list}.'],
     form: {
       sites: ['独立站点数（至少 2；0 为关闭）', 'Independent sites (minimum 2; 0 to disable)'],
       trusted: ['可信站点的代码', 'Trusted site codes'],
@@ -74,11 +74,11 @@ export default {
       honeypot: ['自动上报蜜罐捕获的攻击者', 'Automatically share attackers caught by honeypots'],
       file: ['自动上报恶意文件的哈希', 'Automatically share hashes of malicious files'],
     },
-    ours: ['本站上报', 'Shared by this site'],
+    shared_by_this_site: ['本站上报', 'Shared by this site'],
     total: ['共 {n} 条', '{n} in total'],
-    no_parent: ['共 {n} 条；本站没有上级', '{n} in total; this site has no parent'],
-    find_ours: ['查找本站上报的指标', 'Search shared indicators'],
-    left_out: [
+    total_no_parent: ['共 {n} 条；本站没有上级', '{n} in total; this site has no parent'],
+    search_shared: ['查找本站上报的指标', 'Search shared indicators'],
+    not_shared: [
       '至少 {n} 条已标记但未上报：超出上限，或网址含个人信息。',
       'At least {n} marked but not shared: over the limit, or the URL contains personal data.',
     ],
@@ -91,13 +91,13 @@ export default {
       adopted: ['{site}采纳', 'Adopted by {site}'],
       unconfirmed: ['{site}采纳（只告警）', 'Adopted by {site}, alerts only'],
     },
-    write: ['编写案例', 'Write lesson'],
-    write_help: [
+    write_lesson: ['编写案例', 'Write lesson'],
+    write_lesson_help: [
       '为本站已办结的事件编写案例。个人信息脱敏后，案例下发给下级，并上报给上级审核。',
       'Write up a closed incident at this site. After personal data is masked, the lesson is distributed to child sites and submitted to parent sites for review.',
     ],
     no_lesson: ['无符合条件的知识案例', 'No matching lessons'],
-    find_lesson: ['按关键词查找', 'Search by keyword'],
+    search_lessons: ['按关键词查找', 'Search by keyword'],
     more: ['显示 {n} 条，共 {of} 条，请缩小范围。', 'Showing {n} of {of}. Refine your search.'],
     revised: [
       '上报站点在采纳后修改了内容。再次采纳才会下发新内容。',

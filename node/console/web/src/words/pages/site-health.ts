@@ -4,7 +4,7 @@ import type { Words } from '..'
 export default {
   site_health: {
     title: ['健康', 'Health'],
-    tree: ['拓扑', 'Topology'],
+    topology: ['拓扑', 'Topology'],
     site: ['站点', 'Site'],
     state: {
       all: ['全部', 'All'],
@@ -29,6 +29,6 @@ export default {
     problems: ['问题', 'Issues'],
     stale: ['站点不在线，以下是最后一次上报', 'Site offline. Showing its last report'],
     silent: ['未上报：失联、版本较旧或是第三方平台', 'No report: offline, an older release or a third-party platform'],
-    copy: ['{status}，取自本级副本', '{status}, from the local copy'],
+    from_local_copy: ['{status}，取自本级副本', '{status}, from the local copy'],
   },
 } satisfies Words

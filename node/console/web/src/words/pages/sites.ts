@@ -5,7 +5,7 @@ import type { Words } from '..'
 export default {
   // Keyed by tier: 0 is a province, 1 a city, 2 a county and 3 anything lower.
   tier: {
-    above: {
+    platform_name: {
       '0': ['省平台', 'Province'],
       '1': ['市平台', 'City'],
       '2': ['县区平台', 'County'],
@@ -20,57 +20,57 @@ export default {
   },
   // The status of a site's link to its parent: `well` is online, `behind` has a backlog, and `none` has never
   // connected.
-  line: {
+  link_status: {
     well: ['在线', 'online'],
     offline: ['失联 {time}', 'offline {time}'],
     behind: ['待上报 {n}', '{n} pending'],
     none: ['从未连接', 'never connected'],
     unknown: ['未知 {time}', 'unknown {time}'],
-    clock: ['时钟不准', 'clock skew'],
+    clock_skew: ['时钟不准', 'clock skew'],
   },
-  ladder: {
+  tier_diagram: {
     delivered: ['已上报 {n}', '{n} delivered'],
     produced: ['记录库记录 {n}', '{n} in the ledger'],
-    all: ['已全部收到，无待上报记录', 'no records pending'],
-    last: ['{at} 之后情况未知', 'status unknown since {at}'],
-    retries: ['正在自动重连', 'reconnecting automatically'],
+    none_pending: ['已全部收到，无待上报记录', 'no records pending'],
+    unknown_since: ['{at} 之后情况未知', 'status unknown since {at}'],
+    reconnecting: ['正在自动重连', 'reconnecting automatically'],
     nodes: ['{n} 节点，主节点 {leader}', '1 node, {leader} | {n} nodes, leader {leader}'],
     rate: ['{n}/时', '{n}/h'],
   },
   // The table and map of child sites.
   places: {
     name: ['地区', 'Region'],
-    line: ['链路', 'Link'],
-    load: ['过去 1 小时告警', 'Alerts, last hour'],
+    link: ['链路', 'Link'],
+    alerts_last_hour: ['过去 1 小时告警', 'Alerts, last hour'],
     critical: ['危急告警无人认领', 'critical, unassigned'],
   },
   // The check that produced = delivered + shed (dropped) + pending.
-  books: {
+  reconciliation: {
     title: ['告警和审计记录送达', 'Alert and audit records'],
     produced: ['产生', 'recorded'],
     delivered: ['已上报', 'delivered'],
     shed: ['已丢弃', 'dropped'],
     pending: ['待上报', 'pending'],
-    order: ['按送出的先后', 'in sending order'],
-    here: ['累计，送到本级', 'total, to this site'],
-    to: ['累计，送到{site}', 'total, to the parent'],
+    send_order: ['按送出的先后', 'in sending order'],
+    total_to_this_site: ['累计，送到本级', 'total, to this site'],
+    total_to_parent: ['累计，送到{site}', 'total, to the parent'],
     as_of: ['截至最后一次联系', 'as of last contact'],
     partly: ['累计，失联的截至最后联系', 'offline sites as of last contact'],
   },
   sites: {
     filter: ['名称或代码', 'Name or code'],
-    below: ['{n} 个下级', 'child sites: {n}'],
+    child_count: ['{n} 个下级', 'child sites: {n}'],
     silent: ['{n} 个失联', '{n} offline'],
     unknown: ['本站之下没有 {code}', 'No site {code} under this site'],
     foreign: ['第三方平台', 'third-party platform'],
     probe: ['探针', 'probe'],
     drained: ['不再接收下级', 'not accepting child sites'],
     direct: ['必要时越级直报', 'bypasses its parent if needed'],
-    clock_off: ['{text}，请检查对时', '{text}: check NTP'],
+    clock_skew: ['{text}，请检查对时', '{text}: check NTP'],
     situation: ['查看态势', 'Situation'],
     more: ['更多操作', 'More actions'],
     // Keyed by link status (see `link_status`) or by the link's role; `hidden` is a site behind an offline parent.
-    says: {
+    status_text: {
       top: [
         '最上级站点：下级的记录汇到这里，策略从这里下发。',
         'The top-level site. Records from child sites are collected here, and policies are issued from here.',
@@ -120,13 +120,13 @@ export default {
     nodes: ['节点', 'Nodes'],
     version: ['版本 {v}', 'version {v}'],
     leader: ['主', 'leader'],
-    alive: ['正常', 'up'],
-    gone: ['失联', 'down'],
+    node_up: ['正常', 'up'],
+    node_down: ['失联', 'down'],
     unseen: ['未知', 'unknown'],
-    line: {
+    link_details: {
       peer: ['对端', 'Peer'],
       cipher: ['加密', 'Cipher'],
-      sm: ['SM2 双向认证，SM4-GCM', 'SM2 mutual authentication, SM4-GCM'],
+      cipher_value: ['SM2 双向认证，SM4-GCM', 'SM2 mutual authentication, SM4-GCM'],
       offset: ['时钟偏差', 'Clock offset'],
       backlog: ['积压', 'Backlog'],
       backup: ['备用上级', 'Backup parent'],
@@ -151,9 +151,9 @@ export default {
       title: ['邀请加入', 'Invite a site'],
       code: ['站点代码（GB/T 2260）', 'Site code (GB/T 2260)'],
       name: ['站点名称', 'Site name'],
-      make: ['生成邀请', 'Create invitation'],
+      create: ['生成邀请', 'Create invitation'],
       token: ['只显示这一次，只能用一次，{until} 前有效', 'Shown only once, single use, valid until {until}'],
-      then: [
+      instructions: [
         '在那台机器上运行下面的命令，再把它贴进去：',
         'Run this command on that machine, then paste the invitation:',
       ],
@@ -165,7 +165,7 @@ export default {
       title: ['同意{name}加入？', 'Let {name} join?'],
       verb: ['同意加入', 'Approve'],
       done: ['已同意{name}加入', 'Approved {name}'],
-      compare: ['先打电话核对密钥指纹：{print}', 'First verify its key fingerprint by phone: {print}'],
+      verify_fingerprint: ['先打电话核对密钥指纹：{print}', 'First verify its key fingerprint by phone: {print}'],
       then: ['它会收到本级的策略，并开始上报', "It will receive this site's policies and start reporting"],
     },
     reject: {
@@ -222,7 +222,7 @@ export default {
       verb: ['移除', 'Remove'],
       done: ['已移除 {name}', 'Removed {name}'],
       then: ['它的密钥作废，再加入需要新的邀请', 'Its key is revoked; it will need a new invitation to rejoin'],
-      left: ['本站还剩 {n} 个节点', '1 node will remain | {n} nodes will remain'],
+      nodes_left: ['本站还剩 {n} 个节点', '1 node will remain | {n} nodes will remain'],
     },
     resume: {
       title: ['继续接收{name}？', 'Resume receiving from {name}?'],

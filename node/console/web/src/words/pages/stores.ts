@@ -39,7 +39,7 @@ export default {
       replicated: ['各节点全量副本', 'Replicated on every node'],
     },
     // Which items a count includes.
-    counted: { day: ['24 小时内', 'in 24 hours'], open: ['未办结', 'open'], unfixed: ['待修复', 'open'] },
+    count_scope: { day: ['24 小时内', 'in 24 hours'], open: ['未办结', 'open'], unfixed: ['待修复', 'open'] },
   },
   coverage: {
     help: ['每个区域至少需要一个正在采集的探针', 'Each area needs at least one active probe'],
@@ -58,7 +58,7 @@ export default {
       unknown: ['状态未知', 'unknown'],
       none: ['未登记探针', 'no probe assigned'],
     },
-    probe: {
+    probe_state: {
       up: ['采集中', 'capturing'],
       unplugged: ['网线断开', 'cable disconnected'],
       silent: ['无流量', 'no traffic'],

@@ -3,16 +3,16 @@ import type { Words } from '..'
 // Texts of the System page: nodes, storage, queues, certificates and backups.
 export default {
   system: {
-    one: ['只有 1 个节点', 'Single node'],
-    all: ['{n} 个节点全部在线', 'All {n} nodes are online'],
-    some: ['{n} 个节点中 {on} 个在线', '{on} of {n} nodes are online'],
-    spare: ['，故障 {spare} 个不影响', ', and the site can tolerate losing {spare}'],
-    no_spare: ['，无冗余', ', with no redundancy'],
-    minority: ['，不足多数', ', not enough for a quorum'],
-    up: ['{node} 已运行 {span}。', '{node} has been up for {span}.'],
+    single_node: ['只有 1 个节点', 'Single node'],
+    all_online: ['{n} 个节点全部在线', 'All {n} nodes are online'],
+    some_online: ['{n} 个节点中 {on} 个在线', '{on} of {n} nodes are online'],
+    fault_tolerance: ['，故障 {spare} 个不影响', ', and the site can tolerate losing {spare}'],
+    no_redundancy: ['，无冗余', ', with no redundancy'],
+    no_quorum: ['，不足多数', ', not enough for a quorum'],
+    uptime: ['{node} 已运行 {span}。', '{node} has been up for {span}.'],
     faults: ['待整改项：{names}', 'Needs attention: {names}'],
     readonly: ['记录库只读：{why}', 'The ledger is read-only: {why}'],
-    save: ['诊断包', 'Diagnostics'],
+    diagnostics: ['诊断包', 'Diagnostics'],
     node: ['节点', 'Node'],
     leader: ['主', 'leader'],
     cpu: ['处理器', 'CPU'],
@@ -22,21 +22,21 @@ export default {
     certificate: ['证书', 'Certificate'],
     years: ['{n} 年', '{n} years'],
     days: ['{n} 天', '{n} days'],
-    silent: ['未响应', 'not responding'],
+    not_responding: ['未响应', 'not responding'],
     storage: ['存储占用', 'Storage usage'],
-    stored: ['{node} 上合计 {size}', '{size} on {node}'],
+    storage_total: ['{node} 上合计 {size}', '{size} on {node}'],
     kind: ['种类', 'Type'],
     kept: ['保存期限', 'Retention'],
     takes: ['占用', 'Size'],
     // Keyed by the API's values of a kind of storage, as is the next group.
-    shelf: {
+    storage_kind: {
       store: ['事件库', 'Event store'],
       archive: ['历史记录', 'History'],
       evidence: ['原始报文', 'Packets'],
       ledger: ['记录库', 'Ledger'],
       waiting: ['排队的数据', 'Queued data'],
     },
-    holds: {
+    storage_contents: {
       store: ['流量记录和日志', 'traffic records and logs'],
       archive: ['封存的告警和审计', 'archived alerts and audit records'],
       evidence: ['告警的证据，满了先删低级别的', 'alert evidence; lowest severity is deleted first when full'],
@@ -54,7 +54,7 @@ export default {
     pending: ['待上报', 'Pending'],
     delivered: ['已上报', 'Delivered'],
     shed: ['已丢弃', 'Dropped'],
-    detected: ['本节点检出的告警', 'Alerts from this node'],
+    local_alerts: ['本节点检出的告警', 'Alerts from this node'],
     events: {
       events: ['流量记录', 'Traffic records'],
       logs: ['日志', 'Logs'],
@@ -63,22 +63,22 @@ export default {
     doctor: ['自检', 'Self-check'],
     version: ['版本 {v}', 'version {v}'],
     certificates: ['证书', 'Certificates'],
-    of: {
+    certificate_kind: {
       node: ['节点证书', 'This node'],
       site: ['站点签名证书', 'This site'],
       root: ['根证书', 'Root'],
       console: ['登录网站证书', 'Console'],
     },
     backups: ['备份', 'Backups'],
-    backup: ['立即备份', 'Back up now'],
-    backup_ask: ['备份本站的记录库和历史记录', 'Back up this site’s ledger and history'],
+    back_up_now: ['立即备份', 'Back up now'],
+    backup_title: ['备份本站的记录库和历史记录', 'Back up this site’s ledger and history'],
     directory: [
       '节点上的目录，须在 console.directories 之内',
       'Directory on the node (must be within console.directories)',
     ],
     copying: ['正在复制', 'Copying'],
     backed_up: ['已备份', 'Backed up'],
-    copied: ['记录库 {size}，历史 {n} 段', 'ledger {size}, {n} history segments'],
+    backup_contents: ['记录库 {size}，历史 {n} 段', 'ledger {size}, {n} history segments'],
     no_backup: ['这个节点尚未做过备份。', 'No backups have been made on this node yet.'],
   },
 } satisfies Words

@@ -4,11 +4,11 @@ import type { Words } from '..'
 export default {
   threats: {
     title: ['总览', 'Overview'],
-    span: ['时间范围', 'Time range'],
-    spans: { '1h': ['1 小时', '1 hour'], '24h': ['24 小时', '24 hours'], '7d': ['7 天', '7 days'] },
-    sentence: ['近 {span}有 {n} 组告警', 'Alert groups in the last {span}: {n}'],
-    quiet: ['该时段无告警', 'No alerts in this time range'],
-    counted: [
+    time_range: ['时间范围', 'Time range'],
+    time_ranges: { '1h': ['1 小时', '1 hour'], '24h': ['24 小时', '24 hours'], '7d': ['7 天', '7 days'] },
+    summary: ['近 {span}有 {n} 组告警', 'Alert groups in the last {span}: {n}'],
+    no_alerts: ['该时段无告警', 'No alerts in this time range'],
+    count_note: [
       '含已处理的。故障和资产变动不属于四类威胁。',
       'Includes handled alerts. Faults and asset changes are not among the four threat categories.',
     ],

@@ -14,24 +14,24 @@ export default {
     unit: ['单位', 'Unit'],
     phone: ['电话', 'Phone'],
     roles: ['角色', 'Roles'],
-    factor: ['双因素认证', 'Two-factor'],
-    seen: ['上次登录', 'Last login'],
+    two_factor: ['双因素认证', 'Two-factor'],
+    last_login: ['上次登录', 'Last login'],
     never: ['从未登录', 'never'],
-    from: ['来源地址', 'Source IP'],
+    source_address: ['来源地址', 'Source IP'],
     state: ['状态', 'Status'],
     until: ['有效期至（留空为长期）', 'Expires (leave empty for never)'],
-    vouched: ['账号来源', 'Account source'],
+    account_source: ['账号来源', 'Account source'],
     sessions: ['登录会话', 'Sessions'],
-    sent: ['{site}派来', 'visiting from {site}'],
+    visiting_from: ['{site}派来', 'visiting from {site}'],
     source: {
       ldap: ['口令由单位的 LDAP 目录核对', 'Password verified by the LDAP directory'],
       oidc: ['身份由统一身份认证核对', 'Authenticated by the identity provider'],
       above: ['凭上级的通行证', 'Visitor pass from a parent site'],
     },
     add: ['新增用户', 'Add user'],
-    change: ['修改…', 'Edit…'],
+    edit: ['修改…', 'Edit…'],
     save: ['保存', 'Save'],
-    by_operator: [
+    managed_on_node: [
       '安全管理员和审计员监督系统管理员，他们的账号在节点上用 fengsui user 管。',
       'Security administrators and auditors oversee system administrators, so their accounts are managed on the node with fengsui user.',
     ],
@@ -62,30 +62,30 @@ export default {
       cases: ['办理事件、预警和工单', 'Manage cases'],
       own: ['仅看本单位的告警', 'View own unit’s alerts only'],
     },
-    may: ['角色权限', 'Role permissions'],
-    three: ['前三种为三员，每人只能担任一种', 'a user can hold only one of the first three roles'],
-    takes_two: ['需双人复核', 'needs approval'],
+    role_permissions: ['角色权限', 'Role permissions'],
+    separated_roles_note: ['前三种为三员，每人只能担任一种', 'a user can hold only one of the first three roles'],
+    needs_approval: ['需双人复核', 'needs approval'],
     // The cells of the table of role permissions.
-    cell: {
+    access: {
       may: ['允许', 'allowed'],
       two: ['复核', '2-person'],
       agrees: ['审批', 'approver'],
       reads: ['只读', 'read-only'],
       not: ['—', '—'],
     },
-    apart: ['角色互斥', 'Separation of duties'],
-    apart_when: ['每次修改角色时校验', 'checked on every role change'],
-    manned: [
+    separation: ['角色互斥', 'Separation of duties'],
+    separation_note: ['每次修改角色时校验', 'checked on every role change'],
+    roles_staffed: [
       '三员均至少有 2 人，满足 AB 角要求。',
       'Each of the three roles has at least two people, so each has a backup.',
     ],
-    thin: ['{roles}不足 2 人，未设 AB 角。', 'Fewer than two people, so no backup: {roles}.'],
-    fresh: ['首次登录须修改口令', 'password change required'],
+    roles_understaffed: ['{roles}不足 2 人，未设 AB 角。', 'Fewer than two people, so no backup: {roles}.'],
+    must_change_password: ['首次登录须修改口令', 'password change required'],
     locked: ['锁定到 {at}', 'locked until {at}'],
-    unused: ['已锁定，长期未登录', 'locked: inactive'],
+    locked_inactive: ['已锁定，长期未登录', 'locked: inactive'],
     stopped: ['已停用：{why}', 'disabled: {why}'],
     ended: ['{at} 已到期', 'expired {at}'],
-    ends: ['到 {at}', 'expires {at}'],
+    expires_at: ['到 {at}', 'expires {at}'],
     on: ['在线', 'online'],
     off: ['离线', 'offline'],
     no_factor: ['尚未绑定', 'not set up'],
@@ -106,9 +106,9 @@ export default {
     stop_ask: ['停用 {name}？', 'Disable {name}?'],
     stop_then: ['其操作记录仍保留在审计中', 'Their activity remains in the audit log'],
     sessions_end: ['正在用的会话和令牌立刻结束', 'Active sessions and tokens will end immediately'],
-    why: ['理由', 'Reason'],
+    reason: ['理由', 'Reason'],
     // Success messages, keyed by the action.
-    did: {
+    done: {
       unlock: ['已解锁 {name}', '{name} unlocked'],
       out: ['已结束 {name} 的会话', '{name} logged out'],
       stop: ['已停用 {name}', '{name} disabled'],
@@ -116,11 +116,11 @@ export default {
       reset: ['已重置 {name}', '{name} reset'],
     },
     rules: ['登录规则', 'Login rules'],
-    floors: [
+    limits_help: [
       '取值须在右侧范围内，以满足等保三级要求。',
       'Values must be within the ranges shown to meet MLPS Level 3 requirements.',
     ],
-    second_help: [
+    approval_help: [
       '此后改这些规则也要另一位安全管理员同意。',
       'Once set, changes to these rules also need approval from another security administrator.',
     ],
@@ -130,7 +130,7 @@ export default {
       idle: ['空闲 {idle} 分钟', 'Idle for {idle} min'],
       unused: ['{unused} 天未登录', 'No login for {unused} days'],
     },
-    ruled: {
+    rule_effect: {
       password: [
         '至少 {length} 位、{classes} 类字符，{days} 天更换',
         'at least {length} characters of {classes} types, changed every {days} days',
@@ -140,7 +140,7 @@ export default {
       unused: ['锁定，须由系统管理员解锁', 'lock until a system administrator unlocks it'],
     },
     // Keyed by the API's field names of the login rules.
-    bound: {
+    rule_field: {
       length: ['口令位数', 'Password length'],
       classes: ['字符种类', 'Character types'],
       past: ['不能重用的旧口令', 'Password history'],
@@ -153,7 +153,7 @@ export default {
       second: ['双人复核事项', 'Two-person approval'],
     },
     // Keyed by the API's values of the actions that need two-person approval.
-    matter: {
+    approval_category: {
       policies: ['下发规则和封禁', 'Issuing rules and blocks'],
       sites: ['吊销站点', 'Revoking sites'],
       system: ['移除节点', 'Removing nodes'],
@@ -183,17 +183,17 @@ export default {
     none: ['暂无自定义角色。', 'No custom roles yet.'],
     add: ['新建角色', 'Add role'],
     name: ['角色名称', 'Name'],
-    rights: ['权限', 'Permissions'],
+    permissions: ['权限', 'Permissions'],
     description: ['说明（选填）', 'Description (optional)'],
-    limits: [
+    permissions_help: [
       '三员的权限不能授予自定义角色。修改后立即对所有持有人生效。',
       'Administrator and auditor permissions cannot be granted to a custom role. Changes apply immediately to everyone with the role.',
     ],
-    holders: ['{n} 人', 'users: {n}'],
-    taken: ['该角色名称已存在。', 'A role with this name already exists.'],
-    no_rights: ['请至少选择一项权限。', 'Select at least one permission.'],
-    remove_ask: ['删除角色 {name}？', 'Remove the role {name}?'],
-    remove_then: [
+    user_count: ['{n} 人', 'users: {n}'],
+    name_exists: ['该角色名称已存在。', 'A role with this name already exists.'],
+    no_permissions: ['请至少选择一项权限。', 'Select at least one permission.'],
+    remove_title: ['删除角色 {name}？', 'Remove the role {name}?'],
+    remove_text: [
       '仍有账号或用户组持有该角色时不能删除',
       'A role cannot be removed while it is assigned to an account or group',
     ],
@@ -213,8 +213,8 @@ export default {
     ],
     external: ['对应 LDAP 或 OIDC 中的用户组（选填）', 'Matching LDAP or OIDC group (optional)'],
     remove: ['删除', 'Remove'],
-    remove_ask: ['删除用户组 {name}？', 'Remove the group {name}?'],
-    remove_then: [
+    remove_title: ['删除用户组 {name}？', 'Remove the group {name}?'],
+    remove_text: [
       '{n} 人失去这个组的角色，账号还在',
       'Its members ({n}) will lose the group’s roles but keep their accounts',
     ],
@@ -223,18 +223,18 @@ export default {
     title: ['上级访客', 'Visitors from parent sites'],
     help: ['由本站授权，到期自动收回', 'access is granted by this site and expires automatically'],
     none: ['当前未放行任何上级人员。', 'No one from a parent site currently has access.'],
-    admit: ['放行', 'Grant access'],
+    grant: ['放行', 'Grant access'],
     site: ['上级站点代码', 'Parent site code'],
     name: [
       '在上级的用户名；不填就委托给在那里有同样角色的人',
       'Username at the parent site (leave empty for anyone with the same role there)',
     ],
-    whoever: ['上级有这个角色的人', 'anyone with the role'],
+    anyone_with_role: ['上级有这个角色的人', 'anyone with the role'],
     until: ['截止时间', 'Expires'],
-    end: ['收回', 'Revoke'],
+    revoke: ['收回', 'Revoke'],
   },
-  directories: {
+  account_sources: {
     title: ['账号来源', 'Account sources'],
-    own: ['本站', 'this site'],
+    this_site: ['本站', 'this site'],
   },
 } satisfies Words

@@ -3,11 +3,11 @@ import type { Words } from '..'
 // Texts for the manager's view of the Situation page, the alerts-by-system chart, the spread path of an attack and the
 // advanced alert filters.
 export default {
-  manage: {
+  manager_view: {
     heading: ['{site}监测运行概况', 'Monitoring overview for {site}'],
-    month: ['近 30 天告警', 'Alerts, last 30 days'],
+    alerts_30_days: ['近 30 天告警', 'Alerts, last 30 days'],
     handling: ['24 小时告警组处置情况', 'Alert group handling, last 24 hours'],
-    sites: ['站点健康', 'Site health'],
+    site_health: ['站点健康', 'Site health'],
     modules: ['功能模块', 'Modules'],
   },
   by_system: {

@@ -7,7 +7,7 @@ export default {
     left0: ['账号已就绪', 'Your account is ready'],
     left1: ['还需一步', 'One step left'],
     left2: ['还需两步', 'Two steps left'],
-    who: ['账号：', 'Account: '],
+    account: ['账号：', 'Account: '],
     password: ['设置口令', 'Set a password'],
     password_rule: [
       '至少 {length} 位，大写、小写、数字、符号里占 {classes} 种；不要有用户名和常见词',
@@ -16,7 +16,7 @@ export default {
     old: ['当前口令', 'Current password'],
     fresh: ['新口令', 'New password'],
     again: ['确认口令', 'Confirm password'],
-    differs: ['两次输入不一致', 'Passwords do not match'],
+    mismatch: ['两次输入不一致', 'Passwords do not match'],
     set: ['已设置，每 {days} 天更换', 'Set; expires every {days} days'],
     save: ['设置口令', 'Set password'],
     weak: {
@@ -28,7 +28,7 @@ export default {
       past: ['不能和最近 {0} 个口令一样', 'Must differ from your last {0} passwords'],
     },
     factor: ['绑定双因素认证', 'Set up two-factor authentication'],
-    square: ['给验证器扫的二维码', 'QR code for your authenticator app'],
+    qr_code: ['给验证器扫的二维码', 'QR code for your authenticator app'],
     help: {
       code: [
         '用手机上的验证器扫码，再填它显示的 6 位数字。',
@@ -43,7 +43,7 @@ export default {
         'Use a security key, fingerprint or face recognition. A passkey works only at this address, so it cannot be phished.',
       ],
     },
-    bind: {
+    register: {
       certificate: ['绑定证书', 'Register certificate'],
       passkey: ['绑定通行密钥', 'Register passkey'],
     },
@@ -55,27 +55,27 @@ export default {
     ],
     copy: ['复制', 'Copy'],
     go: ['进入查看', 'Get started'],
-    setup: ['开始初始设置', 'Start setup'],
-    enter: ['进入控制台', 'Open console'],
-    sensors: ['查看探针', 'View sensors'],
-    not_yet: ['绑定后可用', 'available after two-factor setup'],
-    sealed: [
+    start_setup: ['开始初始设置', 'Start setup'],
+    open_console: ['进入控制台', 'Open console'],
+    view_sensors: ['查看探针', 'View sensors'],
+    step_locked: ['绑定后可用', 'available after two-factor setup'],
+    storage_note: [
       '口令只存摘要，密钥加密后只留在本站',
       'Passwords are stored as hashes; secrets are encrypted and stay at this site',
     ],
-    link_over: ['该链接已使用或已过期', 'This link has expired or has already been used'],
+    link_expired: ['该链接已使用或已过期', 'This link has expired or has already been used'],
     link_help: [
       '用口令登录；没有口令，就在节点上执行 fengsui user reset 名字。',
       'Log in with your password. If you do not have one, run fengsui user reset NAME on the node.',
     ],
-    alive: ['各级站点已运行', 'Your sites are running'],
+    sites_running: ['各级站点已运行', 'Your sites are running'],
     sites: ['{site}和 {n} 个下级站点，此刻的样子', 'Live view of {site} and its child sites ({n})'],
-    seen: ['{at} 发现', 'detected {at}'],
+    detected_at: ['{at} 发现', 'detected {at}'],
     cut: ['失联', 'offline'],
-    arrived: ['条告警已到本级', 'alerts received'],
-    median: ['从发现到本级，中位', 'median latency'],
+    alerts_received: ['条告警已到本级', 'alerts received'],
+    median_latency: ['从发现到本级，中位', 'median latency'],
     ms: ['{n} 毫秒', '{n} ms'],
-    shed: ['条丢弃', 'dropped'],
+    dropped: ['条丢弃', 'dropped'],
     applied: ['个节点用上了 {at} 的策略', 'nodes applied the {at} policy'],
   },
 } satisfies Words
