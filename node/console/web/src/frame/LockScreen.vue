@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { BellRing, Fingerprint } from '@lucide/vue'
-import { onBeforeUnmount, onMounted, onUnmounted, ref } from 'vue'
+import { computed, onBeforeUnmount, onMounted, onUnmounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { client, unwrap } from '../api/client'
 import { subscribeToAlerts, live } from '../live'
@@ -11,13 +11,17 @@ import { logOut, refreshSession, hasRight, session } from '../session'
 import { formatCount } from '../words/format'
 import Logo from './Logo.vue'
 
-/** The lock screen of an idle session, unlocked with one factor. The page behind it keeps its state but cannot be read: the screen covers dialogs too. */
+/**
+ * The lock screen of an idle session. One factor unlocks it. The page behind it keeps its state but cannot be read. The
+ * screen is a modal dialog, so that it also covers other dialogs.
+ */
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const dialog = ref<HTMLDialogElement>()
 /** The secret that the user types to unlock the session. */
 const proof = ref('')
 const newAlertCount = ref(0)
+/** Whether the user handles alerts. `todo` lists the account setup steps that must be completed first. */
 const onDuty = hasRight('triage') && !session.me?.todo.length
 
 const showLockScreen = () => dialog.value?.showModal()
@@ -25,6 +29,10 @@ const previouslyFocused = document.activeElement as HTMLElement | null
 onMounted(showLockScreen)
 onUnmounted(() => previouslyFocused?.focus())
 if (onDuty) onBeforeUnmount(subscribeToAlerts((fresh) => (newAlertCount.value += fresh.length)))
+const alertStatus = computed(() => {
+  if (live.broken) return t('lock.disconnected') // the alert stream is interrupted
+  return newAlertCount.value ? t('lock.new_alerts', { n: formatCount(newAlertCount.value) }) : t('lock.still_receiving')
+})
 
 const unlockWithProof = () => unwrap(client.POST('/api/v1/me/wake', { body: { proof: proof.value } }))
 const unlockWithPasskey = async () =>
@@ -55,13 +63,14 @@ async function unlock(sendFactor: () => Promise<unknown>) {
       </p>
       <h1 id="locked-title" class="title">{{ t('lock.title') }}</h1>
       <p class="second">{{ t('lock.help') }}</p>
+      <!-- A user from a site above has no password here, and unlocks with a pass from that site. -->
       <label class="labelled">
-        {{ t(session.me?.source === 'above' ? 'lock.pass' : 'lock.proof') }}
+        {{ t(session.me?.source === 'above' ? 'lock.pass_or_code' : 'lock.password_or_code') }}
         <input v-model="proof" type="password" autocomplete="off" required />
       </label>
       <ErrorMessage :text="error" />
       <p class="buttons">
-        <button class="button main" :disabled="busy">{{ t('lock.open') }}</button>
+        <button class="button main" :disabled="busy">{{ t('lock.unlock') }}</button>
         <button
           v-if="passkeysSupported && session.me?.factors.some((f) => f.kind === 'passkey')"
           type="button"
@@ -69,17 +78,13 @@ async function unlock(sendFactor: () => Promise<unknown>) {
           @click="unlock(unlockWithPasskey)"
         >
           <Fingerprint class="icon" aria-hidden="true" />
-          {{ t('login.way.passkey') }}
+          {{ t('login.method.passkey') }}
         </button>
-        <button type="button" class="link" @click="logOut">{{ t('lock.leave') }}</button>
+        <button type="button" class="link" @click="logOut">{{ t('lock.switch_account') }}</button>
       </p>
       <p v-if="onDuty" class="inline bell" :class="live.broken || newAlertCount ? 'bad' : 'second'" role="status">
         <BellRing class="icon" aria-hidden="true" />
-        {{
-          t(live.broken ? 'lock.deaf' : newAlertCount ? 'lock.alerts' : 'lock.listening', {
-            n: formatCount(newAlertCount),
-          })
-        }}
+        {{ alertStatus }}
       </p>
     </form>
   </dialog>

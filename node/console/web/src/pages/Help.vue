@@ -15,7 +15,11 @@ import { tree } from '../tree'
 
 const Manual = defineAsyncComponent(() => import('./help/Manual.vue'))
 
-/** Help: the meaning of symbols, procedures, shortcuts, query syntax and the manual. It is embedded in the program, so a disconnected site has it too. */
+/**
+ * The help page. Its topics are the meaning of symbols ("signs"), the procedures for common situations ("when"),
+ * keyboard shortcuts, query syntax and the manual. The help is embedded in the program, so a disconnected site has it
+ * too.
+ */
 const { t } = useI18n()
 const topics = ['signs', 'when', 'keys', 'search', 'manual'] as const
 const topic = useEnumParam('topic', topics)
@@ -25,8 +29,9 @@ const exampleSites = (['well', 'well', 'behind', 'offline', 'none'] as const).ma
   name: '',
   state,
 }))
-const procedures = ['critical', 'incident', 'below', 'above', 'grey', 'refused', 'locked']
-const keys = {
+/** Each situation has a title under `help.situation` and a procedure under `help.advice`. */
+const situations = ['critical', 'incident', 'below', 'above', 'grey', 'refused', 'locked']
+const shortcuts = {
   title: '?',
   find: 'Ctrl K',
   situation: 'G S',
@@ -44,7 +49,7 @@ const keys = {
   undo: 'Z',
   sibling: '[ ]',
 }
-const queries = {
+const exampleQueries = {
   word: 'actuator',
   exact: 'source.ip=198.51.100.88',
   network: 'destination.ip:10.0.0.0/8',
@@ -63,42 +68,45 @@ const queries = {
       <SegmentedControl v-model="topic" :options="options" :label="t('help.title')" />
       <span class="note">{{ t('name') }} {{ tree.status?.version }}</span>
     </div>
-    <p v-if="topic !== 'manual'" class="second">{{ t(`help.about.${topic}`) }}</p>
+    <p v-if="topic !== 'manual'" class="second">{{ t(`help.intro.${topic}`) }}</p>
     <Manual v-if="topic === 'manual'" />
     <dl v-else-if="topic === 'signs'">
       <dt><SeverityIcon v-for="level in [4, 3, 2, 1]" :key="level" :severity="level" show-label /></dt>
-      <dd>{{ t('help.signs.fires') }}</dd>
+      <dd>{{ t('help.legend.severity_bars') }}</dd>
       <dt><LevelFlag v-for="level in [4, 3, 2, 1]" :key="level" :level /></dt>
-      <dd>{{ t('help.signs.flag') }}</dd>
+      <dd>{{ t('help.legend.flag') }}</dd>
       <dt>
         <DeliveryDots :tiers="3" :reached="3" took="19 ms" />
-        <DeliveryDots :tiers="3" :reached="2" :took="t('books.pending')" />
+        <DeliveryDots :tiers="3" :reached="2" :took="t('reconciliation.pending')" />
       </dt>
-      <dd>{{ t('help.signs.road') }}</dd>
+      <dd>{{ t('help.legend.delivery_progress') }}</dd>
       <dt><SiteStatusBars :sites="exampleSites" tall aria-hidden="true" /></dt>
-      <dd>{{ t('help.signs.roll') }}</dd>
+      <dd>{{ t('help.legend.site_status_bars') }}</dd>
       <dt>
         <SiteIcon :nodes="3" :size="30" />
         <SiteIcon :nodes="1" :size="30" />
         <SiteIcon :nodes="3" state="behind" :size="30" />
         <SiteIcon :nodes="3" state="offline" :size="30" />
       </dt>
-      <dd>{{ t('help.signs.site') }}</dd>
+      <dd>{{ t('help.legend.site') }}</dd>
       <dt><PlaceMarker state="well" :critical="2" :size="9" /></dt>
-      <dd>{{ t('help.signs.ring') }}</dd>
-      <dt>{{ t('books.produced') }} = {{ t('books.delivered') }} + {{ t('books.shed') }} + {{ t('books.pending') }}</dt>
-      <dd>{{ t('help.signs.books') }}</dd>
+      <dd>{{ t('help.legend.critical_ring') }}</dd>
+      <dt>
+        {{ t('reconciliation.produced') }} = {{ t('reconciliation.delivered') }} + {{ t('reconciliation.shed') }} +
+        {{ t('reconciliation.pending') }}
+      </dt>
+      <dd>{{ t('help.legend.reconciliation') }}</dd>
     </dl>
     <dl v-else-if="topic === 'when'">
-      <template v-for="c in procedures" :key="c">
+      <template v-for="situation in situations" :key="situation">
         <dt>
-          <b>{{ t(`help.when.${c}`) }}</b>
+          <b>{{ t(`help.situation.${situation}`) }}</b>
         </dt>
-        <dd>{{ t(`help.then.${c}`) }}</dd>
+        <dd>{{ t(`help.advice.${situation}`) }}</dd>
       </template>
     </dl>
     <dl v-else-if="topic === 'keys'">
-      <template v-for="(key, name) in keys" :key="name">
+      <template v-for="(key, name) in shortcuts" :key="name">
         <dt>
           <kbd>{{ key }}</kbd>
         </dt>
@@ -106,7 +114,7 @@ const queries = {
       </template>
     </dl>
     <dl v-else>
-      <template v-for="(q, name) in queries" :key="name">
+      <template v-for="(q, name) in exampleQueries" :key="name">
         <dt>{{ t(`help.search.${name}`) }}</dt>
         <dd>
           <OptionalLink class="mono" :to="hasRight('alerts') ? { path: '/search', query: { q } } : undefined">

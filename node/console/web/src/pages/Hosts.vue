@@ -23,28 +23,32 @@ import Updates from './hosts/Updates.vue'
 /** Hosts with an agent: their overall state, the shortcomings of each, and the updates sent to them. */
 const { t } = useI18n()
 const views = { hosts: HostList, updates: Updates, baseline: Baseline }
-const names = ['hosts', 'updates', 'baseline'] as const
-const view = useEnumParam('view', names)
+const viewNames = ['hosts', 'updates', 'baseline'] as const
+const view = useEnumParam('view', viewNames)
 const host = useParam('host')
 const inviting = ref(false)
 const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/fleet', o)), { every: 2000 })
+/**
+ * The statistics of this site's own hosts. `sound`, `fair` and `poor` count the hosts with a high, medium and low
+ * score. `in_use` counts those with a vulnerability in a running program.
+ */
 const ownFleet = computed(() => data.value?.here)
 </script>
 
 <template>
   <SplitView :side="t('hosts.column.host')" :width="460">
     <Tabs>
-      <AddButton v-if="hasRight('issue')" @click="inviting = true">{{ t('hosts.invite') }}</AddButton>
+      <AddButton v-if="hasRight('issue')" @click="inviting = true">{{ t('hosts.add_hosts') }}</AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
     <div v-if="ownFleet && ownFleet.sound + ownFleet.fair + ownFleet.poor" class="fleet">
-      <p :title="t('hosts.formula')">
+      <p :title="t('hosts.score_formula')">
         <b class="score" :class="scoreTone(ownFleet.score)">{{ ownFleet.score }}</b>
         <span class="note">{{ t('hosts.fleet_score') }}</span>
       </p>
       <div>
-        <h2 class="title">{{ t(ownFleet.in_use ? 'hosts.lead_in_use' : 'hosts.lead', { ...ownFleet }) }}</h2>
-        <p class="second">{{ t('hosts.tally', { ...ownFleet }) }}</p>
+        <h2 class="title">{{ t(ownFleet.in_use ? 'hosts.summary_vulnerable' : 'hosts.summary', { ...ownFleet }) }}</h2>
+        <p class="second">{{ t('hosts.status_counts', { ...ownFleet }) }}</p>
         <p class="note"><TableToggle /></p>
       </div>
       <ScoreTrend :points="ownFleet.trend" />
@@ -53,7 +57,7 @@ const ownFleet = computed(() => data.value?.here)
       <SegmentedControl
         v-model="view"
         :label="t('hosts.title')"
-        :options="names.map((value) => ({ value, label: t(`hosts.view.${value}`) }))"
+        :options="viewNames.map((value) => ({ value, label: t(`hosts.view.${value}`) }))"
       />
     </component>
     <HostsBelow v-if="data?.below && view === 'hosts'" :fleets="data.below" />

@@ -23,7 +23,17 @@ import ImportResult from './intel/ImportResult.vue'
 import EditDialog, { type Field } from './dispatch/EditDialog.vue'
 import { translateServerText } from '../words/node'
 
-/** The intelligence sources and their status. The side panel shows the nine intelligence categories or one source. */
+/**
+ * The threat intelligence sources and their status. The side panel shows one source, or else the number of indicators
+ * of each type.
+ *
+ * Fields of a source:
+ * - `claims` counts its statements about indicators that have not expired.
+ * - `trust` is how often it is right, in per cent.
+ * - `heard` is the time of its last update, and `last` is the result of that update.
+ * - `silent` is true if it has not been updated for too long.
+ * - `mine` is true if it belongs to this site.
+ */
 type Draft = Schemas['IntelSource']
 const { t } = useI18n()
 const { run, busy, error: actionError } = useAction()
@@ -32,20 +42,28 @@ const { data: indicatorStats } = useLoad(
   (o) => unwrap(client.GET('/api/v1/intel', { ...o, params: { query: { limit: 1 } } })),
   { watch: () => data.value },
 )
-const id = useParam('source')
+const chosenId = useParam('source')
 const idOf = (s: IntelSource) => `${s.site}/${s.name}`
-const chosen = computed(() => data.value?.find((s) => idOf(s) === id.value))
+const chosen = computed(() => data.value?.find((s) => idOf(s) === chosenId.value))
+/** The sources that the node keeps by itself have names such as '@adopted'. */
+const isBuiltIn = (s: IntelSource) => s.name.startsWith('@')
 const editing = ref<Partial<Draft>>()
+// Cloud sources are lookup services, and feeds are pulled on a schedule. The kind 'own' lists the site's own domains
+// and networks, which never become indicators. The kind 'hand' holds the indicators that users entered.
 const cloudKinds = ['threatbook', 'virustotal']
 const feedKinds = ['taxii', 'misp-feed', 'url', 'warninglist']
 const formats = { stix: 'STIX 2.1', gbt36643: 'GB/T 36643', misp: 'MISP', csv: 'CSV' }
 const taxiiDiscoveryUrl = `${location.origin}/taxii2/`
 
+/**
+ * Returns the form's fields for a kind of source. `header` is the HTTP header that carries the secret, `roots` holds
+ * root certificates in PEM, and `hours` is the interval between pulls.
+ */
 function fields({ kind = '' }: Draft): Field[] {
   const isNew = !editing.value?.name
   const options = [...feedKinds, 'file', 'own', ...cloudKinds].map((value) => ({
     value,
-    label: t(`intel.sort.${value}`),
+    label: t(`intel.source_type.${value}`),
   }))
   const list: Field[] = isNew
     ? [
@@ -57,7 +75,7 @@ function fields({ kind = '' }: Draft): Field[] {
     return [...list, { name: 'own', type: 'long', required: true, example: 'gd.gov.cn, 203.0.113.0/24' }]
   if (kind !== 'file')
     list.push(
-      { name: 'url', wide: true, example: isNew ? 'https://' : t('intel.form.stays') },
+      { name: 'url', wide: true, example: isNew ? 'https://' : t('intel.form.url_help') },
       { name: 'secret', type: 'password' },
       { name: 'proxy' },
     )
@@ -103,12 +121,13 @@ async function exportIndicators(format: keyof typeof formats) {
     new Blob([Uint8Array.from(atob(content), (c) => c.charCodeAt(0))]),
   )
   toast(
-    t(losses ? 'intel.exported_less' : 'intel.exported', {
+    t(losses ? 'intel.exported_partly' : 'intel.exported', {
       n: formatCount(indicators),
       lost: formatNames(losses?.map((l) => l.what) ?? []),
     }),
   )
 }
+const sourceLabel = (name: string) => (name === 'hand' ? t('intel.source_type.hand') : name)
 const columns = computed(() => [
   { label: t('intel.source'), width: '42%' },
   t('intel.site'),
@@ -134,12 +153,12 @@ const columns = computed(() => [
       :rows="data"
       :row-key="idOf"
       :selected="(s) => s === chosen"
-      @pick="(s) => (id = idOf(s))"
+      @pick="(s) => (chosenId = idOf(s))"
     >
       <td>
         <button>{{ sourceName(s.site, s.name) }}</button>
         <p class="note clip" :class="{ bad: s.error }">
-          {{ s.name.startsWith('@') ? '' : t(`intel.sort.${s.kind}`) }}
+          {{ isBuiltIn(s) ? '' : t(`intel.source_type.${s.kind}`) }}
           {{ translateServerText(s.error) || s.url || formatNames(s.own ?? []) }}
         </p>
       </td>
@@ -169,20 +188,20 @@ const columns = computed(() => [
     <template v-if="chosen" #side>
       <ContentSection>
         <p class="spread second">
-          {{ t(`intel.sort.${chosen.kind}`) }}
-          <CloseButton @click="id = ''" />
+          {{ t(`intel.source_type.${chosen.kind}`) }}
+          <CloseButton @click="chosenId = ''" />
         </p>
         <h2 class="title">{{ sourceName(chosen.site, chosen.name) }}</h2>
         <p class="second">
           {{
             chosen.parts
-              ? t('intel.parts', { n: chosen.parts, size: formatBytes(chosen.bytes) })
+              ? t('intel.size_note', { n: chosen.parts, size: formatBytes(chosen.bytes) })
               : chosen.own?.join(', ')
           }}
         </p>
         <p class="inline wrap">
           <RouterLink v-if="chosen.claims" class="button main" :to="{ path: '/intel', query: { source: chosen.name } }">
-            {{ t('intel.its') }}
+            {{ t('intel.view_indicators') }}
           </RouterLink>
           <template v-if="chosen.mine && chosen.kind !== 'hand' && hasRight('issue')">
             <button
@@ -191,7 +210,7 @@ const columns = computed(() => [
               :disabled="busy"
               @click="run(pull)"
             >
-              {{ t(busy ? 'intel.reading' : 'intel.pull') }}
+              {{ t(busy ? 'intel.reading' : 'intel.update_now') }}
             </button>
             <button v-if="chosen.last" class="button" @click="run(undoLastUpdate)">{{ t('intel.undo') }}</button>
             <button
@@ -225,20 +244,16 @@ const columns = computed(() => [
     <template v-else #side>
       <ContentSection :title="t('intel.libraries')">
         <RouterLink
-          v-for="x in indicatorStats?.types"
-          :key="x.type"
+          v-for="typeCount in indicatorStats?.types"
+          :key="typeCount.type"
           class="plain library"
-          :to="{ path: '/intel', query: { type: x.type } }"
+          :to="{ path: '/intel', query: { type: typeCount.type } }"
         >
-          {{ t(`intel.type.${x.type}`) }}
+          {{ t(`intel.type.${typeCount.type}`) }}
           <span class="note clip">
-            {{
-              x.sources
-                ? formatNames(x.sources.map((name) => (name === 'hand' ? t('intel.sort.hand') : name)))
-                : t('intel.no_source')
-            }}
+            {{ typeCount.sources ? formatNames(typeCount.sources.map(sourceLabel)) : t('intel.no_source') }}
           </span>
-          {{ formatCount(x.count) }}
+          {{ formatCount(typeCount.count) }}
         </RouterLink>
       </ContentSection>
       <ContentSection :title="t('intel.sharing')">

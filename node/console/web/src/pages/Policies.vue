@@ -22,9 +22,11 @@ const { t } = useI18n()
 const { data: policies, error } = useLoad((o) => unwrap(client.GET('/api/v1/policies', { ...o })), { every: 3000 })
 const drift = useParam('drift')
 const issuing = ref(false)
+// A policy's `sites` counts its target sites by state, such as "applied" or "refused".
 const countAppliedSites = (p: Policy) => p.sites?.applied ?? 0
 const countTargetSites = (p: Policy) => Object.values(p.sites ?? {}).reduce((a, b) => a + b, 0)
 const laggingStatesOf = (p: Policy) => policyStates.filter((s) => s !== 'applied' && p.sites?.[s])
+const countFullyApplied = (list: Policy[]) => list.filter((p) => !laggingStatesOf(p).length).length
 const columns = computed(() => [
   ...['created', 'name', 'version', 'issuer', 'targets'].map((h) => t(`policies.${h}`)),
   { label: t('policies.size'), number: true },
@@ -41,7 +43,7 @@ const columns = computed(() => [
           policies &&
           t('policies.summary', {
             n: policies.length,
-            whole: policies.filter((p) => !laggingStatesOf(p).length).length,
+            whole: countFullyApplied(policies),
           })
         }}
       </p>
@@ -55,11 +57,11 @@ const columns = computed(() => [
       <RouterLink class="button" to="/policies/overrides">{{ t('overrides.title') }}</RouterLink>
       <RouterLink class="button" to="/policies/rules">
         <Search class="icon" aria-hidden="true" />
-        {{ t('policies.find') }}
+        {{ t('policies.find_rule') }}
       </RouterLink>
       <button v-if="hasRight('issue')" class="button main" @click="issuing = true">
         <Plus class="icon" aria-hidden="true" />
-        {{ t('policies.fresh') }}…
+        {{ t('policies.create') }}…
       </button>
     </header>
     <ErrorMessage :text="error" />
@@ -90,7 +92,7 @@ const columns = computed(() => [
         <span class="reach">
           <span v-for="s in laggingStatesOf(p)" :key="s" class="inline" :class="{ bad: s === 'refused' }">
             <PolicyStateIcon :state="s" />
-            {{ t(`policies.said.${s}`) }} {{ p.sites?.[s] }}
+            {{ t(`policies.site_state.${s}`) }} {{ p.sites?.[s] }}
           </span>
           <Meter :fraction="countAppliedSites(p) / countTargetSites(p)" />
           {{ countAppliedSites(p) }} / {{ countTargetSites(p) }}

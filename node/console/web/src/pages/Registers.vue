@@ -21,11 +21,18 @@ import { formatDateTime } from '../words/time'
 import { localizedWording } from '../words/wording'
 import { displayName } from '../words/node'
 
-/** The registers that the plan requires a site to keep. Their names, columns and cycles all come from the plan. */
+/**
+ * The registers (record books) that the emergency plan requires a site to keep. Their names, columns and cycles all
+ * come from the plan.
+ *
+ * Of a register, `what` is its name, `clause` cites the plan, and `clocks` are its open deadlines. Some registers hold
+ * versions of the plan itself. There, a record's `plan` names the version, and `unfiled` means that the plan in force
+ * is not the newest one recorded.
+ */
 const props = defineProps<{ id?: string }>()
 const { t } = useI18n()
 const { scope } = useScope()
-const site = computed(() => scope.value.replace('!', ''))
+const site = computed(() => scope.value.replace('!', '')) // a final "!" in the scope means the site alone
 const isOwnSite = computed(() => !site.value || site.value === tree.root?.site)
 const registersRequest = useLoad(
   (o) => unwrap(client.GET('/api/v1/registers', { ...o, params: { query: { site: site.value } } })),
@@ -39,35 +46,34 @@ const nextDueTimeOf = (r: Schemas['CaseRegister']) => Date.parse(r.clocks?.[0]?.
 const registersByDueTime = computed(() =>
   [...(registersRequest.data.value ?? [])].sort((a, b) => nextDueTimeOf(a) - nextDueTimeOf(b)),
 )
-const chosen = computed(() => props.id || registersRequest.data.value?.[0]?.id)
+const chosenId = computed(() => props.id || registersRequest.data.value?.[0]?.id)
 const { data: register, error } = useLoad(
   async (o) =>
-    chosen.value
+    chosenId.value
       ? unwrap(
           client.GET('/api/v1/registers/{id}', {
             ...o,
-            params: { path: { id: chosen.value }, query: { site: site.value } },
+            params: { path: { id: chosenId.value }, query: { site: site.value } },
           }),
         )
       : undefined,
-  { watch: () => [chosen.value, site.value] },
+  { watch: () => [chosenId.value, site.value] },
 )
-const formatDue = (c: Schemas['CaseClock']) =>
-  c.due
-    ? t(c.state === 'overdue' ? 'register.overdue' : 'register.due', {
-        at: formatDateTime(c.due).replace(' 23:59', ''),
-      })
-    : ''
+/** Formats a deadline. One at the end of a day is shown as the date alone. */
+function formatDue(clock: Schemas['CaseClock']) {
+  if (!clock.due) return ''
+  const at = formatDateTime(clock.due).replace(' 23:59', '')
+  return t(clock.state === 'overdue' ? 'register.overdue' : 'register.due', { at })
+}
 
 /** The record being edited. `said` holds parameters for the node, such as the ID of the record that it replaces. */
 const entry = ref<{ said?: Record<string, string>; fields: Record<string, string>; text: string }>()
 const { run, busy, error: actionError } = useAction()
-const add = (c?: Schemas['CaseClock']) =>
-  (entry.value = {
-    said: c?.offer?.entry.said,
-    fields: { ...c?.offer?.entry.fields },
-    text: c?.offer?.entry.text ?? '',
-  })
+/** Opens the form for a new record. For a deadline, the form starts with the values that the node proposes. */
+function add(clock?: Schemas['CaseClock']) {
+  const proposed = clock?.offer?.entry
+  entry.value = { said: proposed?.said, fields: { ...proposed?.fields }, text: proposed?.text ?? '' }
+}
 const correct = (r: Schemas['CaseRecord']) =>
   (entry.value = { said: { replaces: r.id }, fields: { ...r.fields }, text: r.text ?? '' })
 const entryHasContent = computed(() =>
@@ -84,7 +90,7 @@ async function save() {
   toast(t('register.added'))
   await registersRequest.refresh()
 }
-const { run: runApproval, busy: approving, error: decisionError } = useAction()
+const { run: runApproval, busy: approving, error: approvalError } = useAction()
 async function approve(r: Schemas['CaseRecord']) {
   const body = { what: 'register entry', said: { replaces: r.id, approves: 'true' } }
   register.value = await unwrap(
@@ -96,25 +102,25 @@ const showsStateColumn = computed(
     !!register.value?.approval || !!register.value?.records?.some((r) => r.missing || r.expired || r.changes || r.plan),
 )
 const columns = computed(() => [
-  t('register.at'),
+  t('register.recorded_at'),
   ...(register.value?.fields ?? []),
-  t('register.text'),
+  t('register.note'),
   showsStateColumn.value && t('register.state'),
-  t('register.who'),
+  t('register.recorded_by'),
 ])
 </script>
 
 <template>
   <div class="registers">
     <Tabs />
-    <ErrorMessage :text="registersRequest.error.value || error || decisionError" />
+    <ErrorMessage :text="registersRequest.error.value || error || approvalError" />
     <div class="columns">
       <nav :aria-label="t('register.title')">
         <RouterLink
           v-for="r in registersByDueTime"
           :key="r.id"
           class="plain spread"
-          :class="{ chosen: r.id === chosen }"
+          :class="{ chosen: r.id === chosenId }"
           :to="`/reports/registers/${r.id}`"
         >
           <span>
@@ -151,14 +157,14 @@ const columns = computed(() => [
             </button>
           </p>
         </div>
-        <p v-if="register.unfiled" class="owed warn">{{ t('register.unfiled') }}</p>
+        <p v-if="register.unfiled" class="owed warn">{{ t('register.plan_not_filed') }}</p>
         <p v-for="(c, i) in register.clocks" :key="i" class="spread owed">
           <span>
-            {{ c.period ?? t('register.next') }} {{ c.from && localizedWording(c.from) }}
+            {{ c.period ?? t('register.next_due') }} {{ c.from && localizedWording(c.from) }}
             <b :class="{ bad: c.state === 'overdue' }">{{ formatDue(c) }}</b>
           </span>
           <button v-if="isOwnSite && (c.period || register.clocks!.length > 1)" class="link" @click="add(c)">
-            {{ t('register.for_this') }}
+            {{ t('register.record_item') }}
           </button>
         </p>
         <template v-if="register.records">
@@ -179,7 +185,7 @@ const columns = computed(() => [
             <p v-if="r.missing" class="warn">{{ t('register.missing', { fields: formatList(r.missing) }) }}</p>
             <p v-else-if="r.approved">{{ t('register.approved', { who: displayName(r.approver) }) }}</p>
             <p v-else-if="register.approval" class="inline">
-              <span class="warn">{{ t('register.waiting') }}</span>
+              <span class="warn">{{ t('register.awaiting_approval') }}</span>
               <button
                 v-if="isOwnSite && hasRight('alerts') && r.who?.name !== session.me?.name"
                 class="link"
@@ -225,7 +231,7 @@ const columns = computed(() => [
     >
       <RecordForm v-model="entry.fields" :columns="register.columns ?? []" />
       <label class="labelled">
-        {{ t('register.text') }}
+        {{ t('register.note') }}
         <textarea v-model="entry.text" rows="2" maxlength="4000" />
       </label>
     </ConfirmDialog>

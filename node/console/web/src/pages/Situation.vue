@@ -13,7 +13,10 @@ import EmptyState from '../parts/EmptyState.vue'
 import { session } from '../session'
 import { tree } from '../tree'
 
-/** The home page of a site, with views for duty officers, management and leaders. */
+/**
+ * The home page of a site, with views for duty officers, managers (`manage`) and leaders (`brief`). The wall display
+ * (`wall`) is a page of its own.
+ */
 const { t } = useI18n()
 const router = useRouter()
 const situation = useSituation()
@@ -43,7 +46,7 @@ const choose = (to: string) => (to === 'wall' ? router.push('/situation/wall') :
     />
   </component>
   <EmptyState v-else-if="tree.root && !situation.site" :title="t('sites.unknown', { code: scope })">
-    <button class="link" @click="scope = ''">{{ t('top.all') }}</button>
+    <button class="link" @click="scope = ''">{{ t('top_bar.scope_all_sites') }}</button>
   </EmptyState>
   <EmptyState v-else-if="situation.error" :title="situation.error" />
 </template>

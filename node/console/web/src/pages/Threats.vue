@@ -16,11 +16,14 @@ import { formatMinute } from '../words/time'
 import { useAlertFilter } from './alerts/filter'
 import AlertsBySystem from './situation/AlertsBySystem.vue'
 
-/** The five kinds of monitoring and the four kinds of threats. Each count links to the list of alerts with the matching filter. */
+/**
+ * Counts the alert groups for each of five kinds of monitoring (`watch` in the API) and four kinds of threat. Each
+ * count links to the list of alerts with the matching filter.
+ */
 const { t } = useI18n()
 const { filter, range } = useAlertFilter()
 const spans = ['1h', '24h', '7d'] as const
-const span = useEnumParam('span', ['24h', '1h', '7d'])
+const span = useEnumParam('span', ['24h', '1h', '7d']) // the first is the default
 const monitoringKinds = ['event', 'weakness', 'entity', 'intel', 'endpoint'] as const
 const threatKinds = ['malware', 'attack', 'data', 'violation'] as const
 const { data, error } = useLoad(
@@ -35,12 +38,13 @@ const { data, error } = useLoad(
   { every: 30_000, watch: () => [filter.scope, span.value] },
 )
 const alertsLink = (query: object) => ({ path: '/alerts', query: { span: span.value, ...query } })
-const levels = [3, 2, 1, 0]
+/** Indexes into a bar's `levels`, from low (3) to critical (0). */
+const levelIndexes = [3, 2, 1, 0]
 const chart = (threat: string, bars: Schemas['TriageBar'][]) => ({
-  series: levels.map((i) => ({ name: t(`severity.${i + 1}`), tone: levelTones[i]! })),
+  series: levelIndexes.map((i) => ({ name: t(`severity.${i + 1}`), tone: levelTones[i]! })),
   bars: bars.map((b, k) => ({
     label: span.value === '7d' ? toBeijingTime(b.at).slice(5, 10) : toBeijingTime(b.at).slice(11, 16),
-    values: levels.map((i) => b.levels[i] ?? 0),
+    values: levelIndexes.map((i) => b.levels[i] ?? 0),
     to: alertsLink({ threat, from: b.at, to: bars[k + 1]?.at }),
   })),
 })
@@ -53,21 +57,21 @@ const title = (g: Schemas['TriageGroup']) =>
     <Tabs>
       <SegmentedControl
         v-model="span"
-        :label="t('threats.span')"
-        :options="spans.map((value) => ({ value, label: t(`threats.spans.${value}`) }))"
+        :label="t('threats.time_range')"
+        :options="spans.map((value) => ({ value, label: t(`threats.time_ranges.${value}`) }))"
       />
     </Tabs>
     <ErrorMessage :text="error" />
     <PageSummary
       v-if="data"
       :text="
-        t('threats.sentence', {
-          span: t(`threats.spans.${span}`),
+        t('threats.summary', {
+          span: t(`threats.time_ranges.${span}`),
           n: formatCount(sum(data.watches.map((w) => w.total))),
         })
       "
     >
-      {{ t('threats.counted') }}
+      {{ t('threats.count_note') }}
       <span v-if="data.watches[0]?.partial" class="warn">
         {{ t('threats.partial', { at: formatMinute(data.watches[0].partial) }) }}
       </span>
@@ -77,7 +81,7 @@ const title = (g: Schemas['TriageGroup']) =>
       <section v-for="w in data.watches" :key="w.watch" :class="w.watch">
         <h2 class="region">{{ t(`category.watch.${w.watch}`) }}</h2>
         <RouterLink class="figure title" :to="alertsLink({ watch: w.watch })">{{ formatCount(w.total) }}</RouterLink>
-        <p v-if="!w.total" class="note">{{ t('threats.quiet') }}</p>
+        <p v-if="!w.total" class="note">{{ t('threats.no_alerts') }}</p>
         <RouterLink v-for="g in w.groups" :key="g.id" class="newest" :to="`/alerts/${g.id}`">
           <p class="clip" :title="title(g)">{{ title(g) }}</p>
           <p class="note inline">

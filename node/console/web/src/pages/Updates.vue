@@ -30,15 +30,17 @@ type Settings = Schemas['UpdateSettings'] & { name: string }
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/updates', o)), { every: 3000 })
 const { run, busy, error: actionError } = useAction()
-const name = useParam('source')
-const chosen = computed(() => data.value?.sources.find((s) => s.name === name.value))
+const chosenName = useParam('source')
+const chosen = computed(() => data.value?.sources.find((s) => s.name === chosenName.value))
 const enabling = ref<Source>()
 const editing = ref<Partial<Settings>>()
-/** Returns a source's translated title, or else its own. `translateValue` returns the name if it has no translation. */
-const titleOf = (s: Source) =>
-  translateValue('updates.titles', s.name) === s.name ? (s.title ?? s.name) : translateValue('updates.titles', s.name)
-const licenceOf = (s: Source) =>
-  translateValue('updates.terms', s.name) === s.name ? s.licence : translateValue('updates.terms', s.name)
+/** Translates a text about a source. `translateValue` returns the name itself if there is no translation. */
+function translatedOrUndefined(group: string, s: Source) {
+  const text = translateValue(group, s.name)
+  return text === s.name ? undefined : text
+}
+const titleOf = (s: Source) => translatedOrUndefined('updates.titles', s) ?? s.title ?? s.name
+const licenceOf = (s: Source) => translatedOrUndefined('updates.terms', s) ?? s.licence
 const sourceParams = (source: string) => ({ params: { path: { name: source } } })
 const save = ({ name: source, ...body }: Settings) =>
   unwrap(client.POST('/api/v1/updates/sources/{name}', { ...sourceParams(source), body }))
@@ -48,14 +50,18 @@ const contentLinkOf = (s: Source) =>
     ? { path: '/intel', query: { source: s.name } }
     : policyLink({ ...s, issuer: tree.root?.site ?? '' })
 
+/**
+ * Returns the fields of the settings form. `hours` is the interval between updates, and `roots` holds root
+ * certificates in PEM. With `at_once`, an update goes to all sites together instead of in waves.
+ */
 function fields(): Field[] {
   const kinds = ['ruleset', 'sigma', 'catalog', 'indicators'].map((value) => ({
     value,
     label: t(`updates.kind.${value}`),
   }))
   const isNew = !editing.value?.name
-  const list: Field[] = [
-    { name: 'url', wide: true, required: isNew, example: isNew ? 'https://' : t('updates.form.stays') },
+  const commonFields: Field[] = [
+    { name: 'url', wide: true, required: isNew, example: isNew ? 'https://' : t('updates.form.keep_hint') },
     { name: 'hours', type: 'number', required: true },
     { name: 'proxy', example: 'http://' },
     { name: 'user' },
@@ -67,11 +73,11 @@ function fields(): Field[] {
     return [
       { name: 'name', required: true, example: 'provincial-cert' },
       { name: 'kind', required: true, options: kinds },
-      ...list,
+      ...commonFields,
     ]
-  return !chosen.value?.custom && (chosen.value?.own_url || chosen.value?.proxy)
-    ? [...list, { name: 'default_url', type: 'checkbox' }]
-    : list
+  // A built-in source that was given another URL or a proxy can be reset to the publisher's address.
+  const canResetUrl = !chosen.value?.custom && (chosen.value?.own_url || chosen.value?.proxy)
+  return canResetUrl ? [...commonFields, { name: 'default_url', type: 'checkbox' }] : commonFields
 }
 
 async function setEnabled(s: Source, enabled: boolean) {
@@ -80,8 +86,9 @@ async function setEnabled(s: Source, enabled: boolean) {
   await reload()
 }
 
+/** Updates a source now. With `acceptShrinkage`, the update is taken even if it is much smaller than the last one. */
 async function pull(s: Source, acceptShrinkage = false) {
-  name.value = s.name
+  chosenName.value = s.name
   const result = await unwrap(
     client.POST('/api/v1/updates/sources/{name}/pull', { ...sourceParams(s.name), body: { shrink: acceptShrinkage } }),
   ).finally(reload)
@@ -89,7 +96,7 @@ async function pull(s: Source, acceptShrinkage = false) {
 }
 const columns = computed(() => [
   { label: t('updates.source'), width: '38%' },
-  { label: t('updates.state'), width: '110px' },
+  { label: t('updates.schedule'), width: '110px' },
   t('updates.last'),
   hasRight('issue') && { label: t('updates.actions'), width: '190px' },
 ])
@@ -100,7 +107,7 @@ const columns = computed(() => [
     <header class="bar">
       <RouterLink to="/policies">{{ t('policies.title') }}</RouterLink>
       <h1 class="page-title">{{ t('updates.title') }}</h1>
-      <p class="second">{{ t('updates.lead') }}</p>
+      <p class="second">{{ t('updates.intro') }}</p>
       <AddButton v-if="hasRight('issue')" class="push" @click="editing = { kind: 'ruleset', hours: 24, enabled: true }">
         {{ t('updates.add') }}
       </AddButton>
@@ -114,7 +121,7 @@ const columns = computed(() => [
       :rows="data.sources"
       row-key="name"
       :selected="(s) => s === chosen"
-      @pick="(s) => (name = s.name)"
+      @pick="(s) => (chosenName = s.name)"
     >
       <td>
         <button>{{ titleOf(s) }}</button>
@@ -139,17 +146,17 @@ const columns = computed(() => [
             {{ t(s.enabled ? 'updates.disable' : 'updates.enable') }}
           </button>
           <button v-if="s.enabled" class="button small" :disabled="busy || s.running" @click="run(() => pull(s))">
-            {{ t('updates.now') }}
+            {{ t('updates.update_now') }}
           </button>
         </span>
       </td>
     </DataTable>
     <ConfirmDialog
       v-if="enabling"
-      :title="t('updates.enable_ask', { name: titleOf(enabling) })"
+      :title="t('updates.confirm_enable', { name: titleOf(enabling) })"
       :consequences="[
-        t('updates.fetches', { url: enabling.url ?? '—', n: enabling.hours }),
-        t(enabling.at_once || enabling.kind === 'indicators' ? 'updates.goes_at_once' : 'updates.goes_staged'),
+        t('updates.download_note', { url: enabling.url ?? '—', n: enabling.hours }),
+        t(enabling.at_once || enabling.kind === 'indicators' ? 'updates.immediate_note' : 'updates.staged_note'),
         ...(enabling.licence ? [`${t('updates.licence')}: ${licenceOf(enabling)}`] : []),
       ]"
       :confirm-label="t('updates.enable')"
@@ -173,12 +180,12 @@ const columns = computed(() => [
       <ContentSection v-if="chosen">
         <p class="spread second">
           {{ chosen.name }}
-          <CloseButton @click="name = ''" />
+          <CloseButton @click="chosenName = ''" />
         </p>
         <h2 class="title">{{ titleOf(chosen) }}</h2>
         <p class="note long">{{ chosen.url }}</p>
         <dl v-if="chosen.updated">
-          <dt>{{ t('updates.in_force') }}</dt>
+          <dt>{{ t('updates.current_content') }}</dt>
           <dd>
             <RouterLink :to="contentLinkOf(chosen)">
               {{ t('updates.entries', { n: formatCount(chosen.entries), at: formatMinute(chosen.updated) }) }}
@@ -186,14 +193,14 @@ const columns = computed(() => [
           </dd>
         </dl>
         <dl v-if="chosen.next">
-          <dt>{{ t('updates.next') }}</dt>
+          <dt>{{ t('updates.next_update') }}</dt>
           <dd>{{ formatMinute(chosen.next) }}</dd>
         </dl>
         <CompileProgress v-if="chosen.running" :title="t('updates.running')" />
         <template v-else-if="chosen.last">
           <ErrorMessage
             v-if="chosen.last.error"
-            :text="t('updates.untouched', { result: describeUpdateResult(chosen.last) })"
+            :text="t('updates.version_kept', { result: describeUpdateResult(chosen.last) })"
           />
           <p class="note long">{{ translateServerText(chosen.last.error) }}</p>
           <SkippedRules :skipped="chosen.last.skipped" />
@@ -211,7 +218,7 @@ const columns = computed(() => [
             :disabled="busy"
             @click="run(() => pull(chosen!, true))"
           >
-            {{ t('updates.accept') }}
+            {{ t('updates.update_anyway') }}
           </button>
         </p>
       </ContentSection>

@@ -18,34 +18,45 @@ import OneTimeSecret from './people/OneTimeSecret.vue'
 /** Makes the user set a password and a second factor before anything else. It is reached from a single-use link or at the first login. */
 const { t } = useI18n()
 const router = useRouter()
-const loggedIn = ref(false)
+/** Whether the user was logged in, with steps left to complete, when the page opened. */
+const isOnboarding = ref(false)
 const linkExpired = ref(false)
 const recoveryCodes = ref<string[]>([])
+/**
+ * The steps that the account still has to complete: "password" and "factor". The last step, "go", opens the console.
+ */
 const todo = computed(() => session.me?.todo ?? [])
 const currentStep = computed(() => todo.value[0] ?? 'go')
 const steps = ['password', 'factor', 'go']
 const isDone = (step: string) => step !== 'go' && !todo.value.includes(step)
 
 const { data: treePreview } = useLoad(
-  async (o) => (loggedIn.value && session.me ? unwrap(client.GET('/api/v1/me/glimpse', o)) : undefined),
+  async (o) => (isOnboarding.value && session.me ? unwrap(client.GET('/api/v1/me/glimpse', o)) : undefined),
   {
     every: 2000,
-    watch: () => loggedIn.value,
+    watch: () => isOnboarding.value,
   },
 )
+/** The sites for the artwork, or undefined if this site has no children. */
 const tree = computed(() => ((treePreview.value?.sites.length ?? 0) > 1 ? treePreview.value : undefined))
-const { data: setup, busy } = useLoad(async (o) => (loggedIn.value && !todo.value.length ? loadSetup(o) : undefined), {
-  watch: () => [loggedIn.value, currentStep.value],
-})
-/** Whether this is a site without children whose setup checklist is incomplete. It is assumed to be until that is known. */
+const { data: setup, busy } = useLoad(
+  async (o) => (isOnboarding.value && !todo.value.length ? loadSetup(o) : undefined),
+  {
+    watch: () => [isOnboarding.value, currentStep.value],
+  },
+)
+/**
+ * Whether to offer the setup checklist: the site has no children, and its checklist is incomplete. While the checklist
+ * loads, it counts as incomplete.
+ */
 const needsSetup = computed(() => hasRight('system') && !tree.value && (busy.value || !setup.value?.complete))
 
 onMounted(async () => {
   const link = location.hash.slice(1)
   await router.replace('/welcome') // remove the single-use link from the URL
   if (link) await unwrap(client.POST('/api/v1/login/link', { body: { link } })).catch(() => (linkExpired.value = true))
-  loggedIn.value = !!(await refreshSession())?.todo.length
-  if (!loggedIn.value && !linkExpired.value) await router.replace(homePath())
+  isOnboarding.value = !!(await refreshSession())?.todo.length
+  if (!isOnboarding.value && !linkExpired.value) await router.replace(homePath())
 })
 </script>
 
@@ -55,15 +66,15 @@ onMounted(async () => {
       <BeaconArtwork
         v-if="tree"
         :tree="tree"
-        :title="t('welcome.alive')"
+        :title="t('welcome.sites_running')"
         :help="t('welcome.sites', { site: session.me?.site, n: tree.sites.length - 1 })"
       />
       <BeaconArtwork v-else :title="t('motto')" :help="session.me ? t('purpose', { site: session.me.site }) : ''" />
     </template>
-    <div v-if="loggedIn && session.me">
+    <div v-if="isOnboarding && session.me">
       <h1>{{ t(`welcome.left${todo.length}`) }}</h1>
       <p class="second">
-        {{ t('welcome.who') }}
+        {{ t('welcome.account') }}
         <b>{{ session.me.name }}</b>
       </p>
       <ol>
@@ -96,7 +107,7 @@ onMounted(async () => {
               @click="router.replace('/setup')"
             >
               <ListChecks class="icon" aria-hidden="true" />
-              {{ t('welcome.setup') }}
+              {{ t('welcome.start_setup') }}
             </button>
             <button
               class="button"
@@ -105,7 +116,7 @@ onMounted(async () => {
               @click="router.replace(homePath())"
             >
               <Play class="icon" aria-hidden="true" />
-              {{ t('welcome.enter') }}
+              {{ t('welcome.open_console') }}
             </button>
             <button
               v-if="hasRight('system') && !needsSetup"
@@ -114,16 +125,16 @@ onMounted(async () => {
               @click="router.replace('/sensors')"
             >
               <RadioTower class="icon" aria-hidden="true" />
-              {{ t('welcome.sensors') }}
+              {{ t('welcome.view_sensors') }}
             </button>
-            <span v-if="currentStep !== step" class="note">{{ t('welcome.not_yet') }}</span>
+            <span v-if="currentStep !== step" class="note">{{ t('welcome.step_locked') }}</span>
           </p>
         </li>
       </ol>
       <LockScreen v-if="session.locked" />
     </div>
-    <div v-else-if="linkExpired || loggedIn">
-      <h1>{{ t('welcome.link_over') }}</h1>
+    <div v-else-if="linkExpired || isOnboarding">
+      <h1>{{ t('welcome.link_expired') }}</h1>
       <p class="second">{{ t('welcome.link_help') }}</p>
       <p class="go">
         <RouterLink class="button" to="/login">{{ t('login.title') }}</RouterLink>
@@ -132,7 +143,7 @@ onMounted(async () => {
     <template #foot>
       <p class="inline">
         <ShieldCheck class="icon" aria-hidden="true" />
-        {{ t('welcome.sealed') }}
+        {{ t('welcome.storage_note') }}
       </p>
     </template>
   </LoginLayout>

@@ -10,8 +10,10 @@ withDefaults(
     consequences?: string[]
     confirmLabel: string
     error?: string
+    /** If false, the confirm button is disabled. */
     ready?: boolean
     danger?: boolean
+    /** A text that the user must type to enable the confirm button. */
     confirm?: string
   }>(),
   {
@@ -38,7 +40,7 @@ onUnmounted(() => opener?.focus())
       </ul>
       <slot />
       <label v-if="confirm" class="labelled">
-        {{ t('word.confirm', { text: confirm }) }}
+        {{ t('word.type_to_confirm', { text: confirm }) }}
         <input v-model.trim="typed" autocomplete="off" />
       </label>
       <ErrorMessage :text="error ?? ''" />

@@ -4,21 +4,26 @@ import { useI18n } from 'vue-i18n'
 import type { Host } from './triage-actions'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 
-/** Asks for confirmation before several addresses, or any of the site's own, are blocked. It lists the addresses and their assets. */
+/**
+ * Asks for confirmation before several addresses, or any of the site's own, are blocked. It lists the addresses and
+ * their assets. `verb` is `block` or `isolate`. `doubt` is a warning that the action may have no effect.
+ */
 const { verb, hosts } = defineProps<{ verb: string; hosts: Host[]; doubt: string; error: string }>()
 defineEmits<{ confirm: []; cancel: [] }>()
 const { t } = useI18n()
-const what = computed(() => (hosts.length === 1 ? hosts[0]!.address : t('alerts.addresses', { n: hosts.length })))
+const subject = computed(() => (hosts.length === 1 ? hosts[0]!.address : t('alerts.addresses', { n: hosts.length })))
 const ownHostCount = computed(() => hosts.filter((h) => h.own).length)
 const heading = computed(() =>
-  t(ownHostCount.value === hosts.length ? `alerts.confirm.${verb}` : 'alertlist.block.ask', { what: what.value }),
+  t(ownHostCount.value === hosts.length ? `alerts.confirm.${verb}` : 'alert_list.block.confirm_title', {
+    what: subject.value,
+  }),
 )
 </script>
 
 <template>
   <ConfirmDialog
     :title="heading"
-    :confirm-label="t(`alerts.confirm.${verb}_verb`, { what })"
+    :confirm-label="t(`alerts.confirm.${verb}_verb`, { what: subject })"
     :error
     danger
     @confirmed="$emit('confirm')"
@@ -32,7 +37,9 @@ const heading = computed(() =>
     </ul>
     <p v-if="ownHostCount === hosts.length" class="second">{{ t(`alerts.confirm.${verb}_then`) }}</p>
     <p v-else :class="ownHostCount ? 'bad' : 'second'">
-      {{ t(ownHostCount ? 'alertlist.block.some_own' : 'alertlist.block.then', { n: ownHostCount }) }}
+      {{
+        t(ownHostCount ? 'alert_list.block.includes_internal' : 'alert_list.block.confirm_text', { n: ownHostCount })
+      }}
     </p>
     <p v-if="doubt" class="warn">{{ doubt }}</p>
   </ConfirmDialog>

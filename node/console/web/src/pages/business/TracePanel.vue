@@ -13,7 +13,13 @@ import { hasRight } from '../../session'
 import { toast } from '../../toast'
 import { toBeijingTime, formatTime, formatCount } from '../../words/format'
 
-/** A trace: the sessions with their users and machines, the facts that could not be determined, and access to its evidence package. */
+/**
+ * Shows the trace of a data leak in a business system: the sessions involved, with their users and machines. It can
+ * export an evidence package.
+ *
+ * `gaps` are the facts that could not be determined. `acts` counts operations, and `rows` counts the data rows read.
+ * `program` marks a session of a program rather than a person. `asked` marks a step that the query led to.
+ */
 const { traceQuery, days } = defineProps<{ traceQuery: TraceQuery; days: number }>()
 defineEmits<{ close: [] }>()
 const { t } = useI18n()
@@ -24,23 +30,23 @@ const { data, error, busy } = useLoad((o) => unwrap(client.POST('/api/v1/busines
 
 const joinParts = (...parts: (string | false | undefined)[]) => parts.filter(Boolean).join(' · ')
 const verdict = computed(() => {
-  const [s, ...others] = data.value?.sessions.filter((s) => s.account && !s.program) ?? []
-  if (!s) return t('business.trace.nobody')
-  if (others.length) return t('business.trace.several', { n: others.length + 1 })
-  const where = s.machines.map((m) => m.host || m.asset || m.address).join(', ') || '?'
-  return t(s.inferred ? 'business.trace.likely' : 'business.trace.one', {
-    who: s.account,
+  const [session, ...others] = data.value?.sessions.filter((s) => s.account && !s.program) ?? []
+  if (!session) return t('business.trace.nobody')
+  if (others.length) return t('business.trace.several_sessions', { n: others.length + 1 })
+  const where = session.machines.map((m) => m.host || m.asset || m.address).join(', ') || '?'
+  return t(session.inferred ? 'business.trace.likely_person' : 'business.trace.one_person', {
+    who: session.account,
     where,
-    rows: formatCount(s.rows),
+    rows: formatCount(session.rows),
   })
 })
-const searchLinkOf = (x: Schemas['LeakStep']) => ({
+const searchLinkOf = (step: Schemas['LeakStep']) => ({
   path: '/search',
   query: {
-    in: x.store,
-    q: `event.id:=${x.event}`,
-    from: new Date(Date.parse(x.at) - 60_000).toJSON(),
-    to: new Date(Date.parse(x.at) + 60_000).toJSON(),
+    in: step.store,
+    q: `event.id:=${step.event}`,
+    from: new Date(Date.parse(step.at) - 60_000).toJSON(),
+    to: new Date(Date.parse(step.at) + 60_000).toJSON(),
   },
 })
 
@@ -67,18 +73,18 @@ async function exportEvidence() {
       {{ joinParts(t('business.trace.title'), data?.title) }}
       <CloseButton @click="$emit('close')" />
     </p>
-    <Progress v-if="busy" :title="t('business.trace.busy')" @cancel="$emit('close')" />
+    <Progress v-if="busy" :title="t('business.trace.searching')" @cancel="$emit('close')" />
     <ErrorMessage :text="error" />
     <template v-if="data">
       <h2 class="title">{{ verdict }}</h2>
-      <p v-if="data.events" class="second">{{ t('business.trace.rests', { n: formatCount(data.events) }) }}</p>
+      <p v-if="data.events" class="second">{{ t('business.trace.basis', { n: formatCount(data.events) }) }}</p>
       <p v-for="gap in data.gaps" :key="gap" class="warn">{{ t(`business.gap.${gap}`) }}</p>
       <p class="inline">
         <button v-if="data.events && hasRight('triage')" class="button main" @click="confirmingExport = true">
-          {{ t('business.evidence.verb') }}…
+          {{ t('business.evidence.confirm') }}…
         </button>
         <RouterLink v-if="traceQuery.alert" class="button" :to="`/alerts/${traceQuery.alert}`">
-          {{ t('business.trace.alert') }}
+          {{ t('business.trace.view_alert') }}
         </RouterLink>
       </p>
     </template>
@@ -87,7 +93,7 @@ async function exportEvidence() {
     <ol class="chain">
       <li>
         <span class="second">{{ t('business.session') }}</span>
-        <b>{{ s.id || t('business.trace.no_id') }}</b>
+        <b>{{ s.id || t('business.trace.no_session_id') }}</b>
         <span class="note">
           {{
             joinParts(
@@ -107,35 +113,35 @@ async function exportEvidence() {
         <span class="second">{{ t('business.machine') }}</span>
         <b>{{ joinParts(m.host, m.address) }}</b>
         <span class="note">
-          {{ joinParts(m.mac, m.leased && t('business.trace.leased', { at: formatTime(m.leased) })) }}
+          {{ joinParts(m.mac, m.leased && t('business.trace.dhcp_lease', { at: formatTime(m.leased) })) }}
         </span>
         <span class="note">{{ joinParts(m.asset, m.place) }}</span>
         <span class="note">{{ m.agent }}</span>
       </li>
     </ol>
-    <h3 class="region">{{ t('business.trace.course') }}</h3>
+    <h3 class="region">{{ t('business.trace.timeline') }}</h3>
     <ol>
       <li
-        v-for="(x, k) in s.steps"
+        v-for="(step, k) in s.steps"
         :key="k"
         class="step"
-        :class="{ asked: x.asked && !traceQuery.account && !traceQuery.address }"
+        :class="{ asked: step.asked && !traceQuery.account && !traceQuery.address }"
       >
-        <RouterLink :to="searchLinkOf(x)">{{ toBeijingTime(x.at).slice(11, 19) }}</RouterLink>
+        <RouterLink :to="searchLinkOf(step)">{{ toBeijingTime(step.at).slice(11, 19) }}</RouterLink>
         <span>
-          {{ t(`business.verb.${x.verb}`) }} {{ x.resource }}
-          <span v-if="x.acts > 1" class="second">×{{ formatCount(x.acts) }}</span>
-          <span v-if="x.table || x.refused" class="tag">
+          {{ t(`business.operation.${step.verb}`) }} {{ step.resource }}
+          <span v-if="step.acts > 1" class="second">×{{ formatCount(step.acts) }}</span>
+          <span v-if="step.table || step.refused" class="tag">
             {{
               joinParts(
-                x.table && t('business.table'),
-                x.inferred && t('business.trace.guess'),
-                x.refused && t('business.trace.refused'),
+                step.table && t('business.table'),
+                step.inferred && t('business.trace.inferred_tag'),
+                step.refused && t('business.trace.refused'),
               )
             }}
           </span>
         </span>
-        <span v-if="x.rows">{{ t('business.trace.rows', { n: formatCount(x.rows) }) }}</span>
+        <span v-if="step.rows">{{ t('business.trace.rows', { n: formatCount(step.rows) }) }}</span>
       </li>
     </ol>
   </ContentSection>
@@ -143,22 +149,22 @@ async function exportEvidence() {
     v-if="confirmingExport"
     :title="t('business.evidence.title')"
     :consequences="[
-      t('business.evidence.holds', { n: formatCount(data?.events) }),
+      t('business.evidence.contents', { n: formatCount(data?.events) }),
       t('business.evidence.audit'),
       t('business.evidence.verify'),
     ]"
-    :confirm-label="t('business.evidence.verb')"
+    :confirm-label="t('business.evidence.confirm')"
     :error="actionError"
     @confirmed="run(exportEvidence)"
     @cancel="confirmingExport = false"
   >
     <label class="labelled">
-      {{ t('business.evidence.why') }}
+      {{ t('business.evidence.reason') }}
       <input v-model.trim="exportOptions.why" required maxlength="150" />
     </label>
     <label v-if="hasRight('raw')" class="inline">
       <input v-model="exportOptions.clear" type="checkbox" />
-      {{ t('business.evidence.clear') }}
+      {{ t('business.evidence.unmasked') }}
     </label>
   </ConfirmDialog>
 </template>

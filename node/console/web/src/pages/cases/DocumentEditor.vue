@@ -31,14 +31,18 @@ import { formatTime, describeError } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
 /**
- * An official form beside its print preview. It saves automatically. Its one button goes to the first empty field, then through the approvals, and then
- * sends it.
+ * Edits an official form of a case beside its print preview, and saves it automatically. The main button first leads
+ * to the empty fields. It then starts each approval in turn, and finally sends the form.
+ *
+ * An offer is an action that the node allows on the case. Its `entry.what` names the event that it records, and
+ * `entry.by` the acting role. A clock is a deadline by which the role `from` must send a form to the roles `to`.
  */
 const { view, form } = defineProps<{ view: CaseView; form: CaseForm }>()
 const { t } = useI18n()
 const router = useRouter()
 const caseDetails = useCaseDetails()
-const [error, savedAt] = [ref(''), ref('')]
+const error = ref('')
+const savedAt = ref('')
 
 const params = { path: { number: view.number, form: form.name.en } }
 const draft = createDraft(
@@ -57,14 +61,15 @@ async function save(): Promise<boolean> {
   error.value = await draft.save().then(() => '', describeError)
   return !error.value
 }
-const timer = setInterval(save, 15_000) // also saved on leaving a field; every save stays in the ledger
+// The interval is long because the node keeps every save permanently. Leaving a field also saves.
+const timer = setInterval(save, 15_000)
 const warnIfUnsaved = (e: Event) => dirty.value && e.preventDefault()
 window.addEventListener('beforeunload', warnIfUnsaved)
 onScopeDispose(() => {
   clearInterval(timer)
   window.removeEventListener('beforeunload', warnIfUnsaved)
 })
-onBeforeRouteLeave(async () => (await save()) || window.confirm(t('cases.paper.abandon')))
+onBeforeRouteLeave(async () => (await save()) || window.confirm(t('cases.document.confirm_leave')))
 
 const fields = computed(() =>
   form.fields.map((f) => ({
@@ -76,11 +81,13 @@ const fields = computed(() =>
 const emptyFieldNames = computed(() => form.fields.map((f) => f.name).filter((name) => !values.value[name]?.trim()))
 const clocks = computed(() => (view.clocks ?? []).filter((c) => !c.done && c.offer?.form === form.name.en))
 const recipients = computed(() => clocks.value.flatMap((c) => c.to ?? []))
+/** The event for which the editor was opened, such as 'notice sent'. */
 const purpose = useParam('for')
 
-/** The next approval, or else the send action. A report that no clock requires has no receiver yet. */
+/** The action of the main button: the next approval, or else sending the form. */
 const nextPrompt = computed<EntryPrompt>(() => {
-  const step = form.approvals?.find((s) => !s.at) ?? (view.kind === 'warning' ? nextStep(view) : undefined)
+  const pendingApproval = form.approvals?.find((s) => !s.at)
+  const step = pendingApproval ?? (view.kind === 'warning' ? nextStep(view) : undefined)
   if (step?.offer)
     return {
       ...step.offer,
@@ -90,6 +97,7 @@ const nextPrompt = computed<EntryPrompt>(() => {
   const offer = view.offers?.find((o) => o.form && o.entry.what === purpose.value) ?? form.send?.[0]
   if (offer && offer.entry.what !== 'reported') return { ...offer, title: offerLabel(offer) }
   const matchingClock = clocks.value.find((c) => c.from?.en === offer?.entry.by)
+  // If no deadline requires this report, there is no offer. The dialog then asks for the sender and the receiver.
   const voluntaryReport = {
     name: form.name,
     form: form.name.en,
@@ -106,7 +114,10 @@ const nextPrompt = computed<EntryPrompt>(() => {
 // Once the report has been sent to the last required receiver, return to the case.
 watch(
   () => view.reports?.length,
-  () => form.send?.some((o) => o.entry.what === 'reported') || router.push(casePath(view)),
+  () => {
+    const hasReportsLeft = form.send?.some((o) => o.entry.what === 'reported')
+    if (!hasReportsLeft) return router.push(casePath(view))
+  },
 )
 
 async function proceed() {
@@ -120,42 +131,44 @@ async function proceed() {
 
 <template>
   <PageHeader :title="formatTermHeading(form.name)" :crumbs="breadcrumbsOf(view)">
-    <i18n-t v-if="emptyFieldNames.length" keypath="cases.paper.gaps" scope="global">
+    <i18n-t v-if="emptyFieldNames.length" keypath="cases.document.incomplete" scope="global">
       <template #n>{{ fields.length - emptyFieldNames.length }}</template>
       <template #fields>
         <b class="bad">{{ formatFieldNames(emptyFieldNames) }}</b>
       </template>
     </i18n-t>
-    <template v-else>{{ t('cases.paper.whole', { n: fields.length }) }}</template>
-    {{ recipients.length ? t('cases.paper.goes', { to: formatTerms(recipients) }) : '' }}
+    <template v-else>{{ t('cases.document.complete', { n: fields.length }) }}</template>
+    {{ recipients.length ? t('cases.document.recipients', { to: formatTerms(recipients) }) : '' }}
     <template #end>
       <Deadline v-if="clocks[0]" class="owed" v-bind="deadlineTimesOf(clocks[0])" />
       <PrintMenu :number="view.number" :paper="form.name.en" />
       <button class="button main" @click="proceed">
-        {{ emptyFieldNames.length ? t('cases.paper.fill') : `${nextPrompt.title}…` }}
+        {{ emptyFieldNames.length ? t('cases.document.complete_required') : `${nextPrompt.title}…` }}
       </button>
     </template>
   </PageHeader>
   <ErrorMessage :text="error" />
   <div class="case-columns">
     <div>
-      <ContentSection :title="t('cases.paper.fields')" :note="t('cases.paper.fields_help')">
+      <ContentSection :title="t('cases.document.form')" :note="t('cases.document.form_help')">
         <template #end>
           <span class="note saved" role="status">
-            {{ dirty ? t('cases.paper.unsaved') : savedAt && t('cases.paper.saved', { at: formatTime(savedAt) }) }}
+            {{
+              dirty ? t('cases.document.unsaved') : savedAt && t('cases.document.saved', { at: formatTime(savedAt) })
+            }}
           </span>
         </template>
         <FormFields v-slot="{ field }" :model-value="values" :fields gaps @typed="draft.type" @leave="save">
-          <p v-if="field.merged" class="note warn">{{ t('cases.paper.merged') }}</p>
+          <p v-if="field.merged" class="note warn">{{ t('cases.document.edit_conflict') }}</p>
         </FormFields>
       </ContentSection>
     </div>
     <div class="desk" tabindex="0">
-      <ContentSection :title="t('cases.paper.preview')" :note="form.clause">
+      <ContentSection :title="t('cases.document.preview')" :note="form.clause">
         <PrintPreview :view :form="form.name" :to="recipients" :at="view.now" :values :approvals="form.approvals" />
         <template v-if="form.approvals?.length">
           <ApprovalSteps :steps="form.approvals" :subject="formatTermHeading(form.name)" />
-          <p class="note">{{ t('cases.paper.anew') }}</p>
+          <p class="note">{{ t('cases.document.sign_again_help') }}</p>
         </template>
       </ContentSection>
     </div>

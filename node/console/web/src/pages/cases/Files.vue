@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { displayName, useCaseDetails, type CaseView } from './case-details'
 import { client, Problem, unwrap } from '../../api/client'
 import { joinParts } from '../../cases'
-import { download, useAction } from '../../load'
+import { download, readAsBase64, useAction } from '../../load'
 import FilePicker from '../../parts/FilePicker.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
@@ -12,27 +12,22 @@ import { nameOf } from '../../tree'
 import { formatBytes } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
-/** Evidence and proof files. The digest is replicated with the case, but the content stays at the site that received it. */
+/**
+ * The files attached to a case. A file is identified by its SM3 digest, which is replicated with the case. The content
+ * stays at the site that received it, and `here` is true if that is this site.
+ */
 const { view } = defineProps<{ view: CaseView; title: string }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const { run, busy, error } = useAction()
 const bytesMax = 8 << 20
 
-const readAsBase64 = (file: File) =>
-  new Promise<string>((resolve, reject) => {
-    const reader = new FileReader()
-    reader.onload = () => resolve(String(reader.result).split(',')[1] ?? '')
-    reader.onerror = () => reject(reader.error)
-    reader.readAsDataURL(file)
-  })
-
 const uploadFiles = (files: Iterable<File> = []) =>
   run(async () => {
     const params = { path: { number: view.number } }
     for (const file of [...files]) {
       if (file.size > bytesMax)
-        throw new Problem('refused', t('cases.file.large', { name: file.name, size: formatBytes(file.size) }))
+        throw new Problem('refused', t('cases.file.too_large', { name: file.name, size: formatBytes(file.size) }))
       await caseDetails.change(
         unwrap(
           client.POST('/api/v1/cases/{number}/files', {
@@ -54,10 +49,19 @@ const downloadFile = (sm3: string) =>
       new Blob([Uint8Array.from(atob(content ?? ''), (c) => c.charCodeAt(0))], { type: 'application/octet-stream' }),
     )
   })
+
+/** Opens a dialog that asks for a reason and records the withdrawal. `said` holds the parameters of the case entry. */
+function withdrawFile(sm3: string, name: string) {
+  caseDetails.beginOwn('file withdrawn', ['reason'], { said: { sm3 } }, name)
+}
 </script>
 
 <template>
-  <ContentSection v-if="!view.closed || view.files?.length" :title :note="view.closed ? '' : t('cases.file.limit')">
+  <ContentSection
+    v-if="!view.closed || view.files?.length"
+    :title
+    :note="view.closed ? '' : t('cases.file.size_limit')"
+  >
     <ul v-if="view.files?.length" class="files">
       <li v-for="f in view.files" :key="f.sm3" class="case-item">
         <FileDigit class="icon" aria-hidden="true" />
@@ -70,7 +74,7 @@ const downloadFile = (sm3: string) =>
                 displayName(f.who),
                 formatMinute(f.at),
                 f.text,
-                !f.here && t('cases.file.kept', { site: nameOf(f.site) }),
+                !f.here && t('cases.file.stored_at', { site: nameOf(f.site) }),
               )
             }}
           </p>
@@ -83,7 +87,7 @@ const downloadFile = (sm3: string) =>
             class="tool second"
             :aria-label="t('cases.verb.file withdrawn')"
             :title="t('cases.verb.file withdrawn')"
-            @click="caseDetails.beginOwn('file withdrawn', ['reason'], { said: { sm3: f.sm3 } }, f.name)"
+            @click="withdrawFile(f.sm3, f.name)"
           >
             <X :size="14" />
           </button>
@@ -96,8 +100,8 @@ const downloadFile = (sm3: string) =>
       @dragover.prevent
       @drop.prevent="uploadFiles($event.dataTransfer?.files)"
     >
-      <span role="status">{{ t(busy ? 'cases.file.sending' : 'cases.file.drop') }}</span>
-      <FilePicker v-if="!busy" @picked="uploadFiles([$event])">{{ t('cases.file.pick') }}</FilePicker>
+      <span role="status">{{ t(busy ? 'cases.file.uploading' : 'cases.file.drop') }}</span>
+      <FilePicker v-if="!busy" @picked="uploadFiles([$event])">{{ t('cases.file.choose') }}</FilePicker>
     </p>
     <ErrorMessage :text="error" />
   </ContentSection>

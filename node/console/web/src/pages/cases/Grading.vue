@@ -10,19 +10,25 @@ import LevelFlag from '../../parts/LevelFlag.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { readablePlanText } from '../../plan-labels'
 
-/** The plan's grading questions, and the level that its table gives for the answers, with the reason. The level is only advice: the user decides. */
+/**
+ * Asks for the facts by which the emergency plan grades an incident, and shows the level that the plan recommends, with
+ * the reason. The user decides the level.
+ *
+ * `words` holds the plan's facts and their possible values, and `number` is the case's number. `answers` is keyed by
+ * the English name of each fact, and also holds the chosen `level`.
+ */
 const { words, number } = defineProps<{ words: Schemas['CaseVocabulary']; number: string }>()
 const answers = defineModel<Record<string, string | undefined>>({ required: true })
 const { t } = useI18n()
-const facts = computed(() =>
+const answeredFacts = computed(() =>
   Object.fromEntries(
     words.facts.map((f) => [f.name.en, String(answers.value[f.name.en] ?? '')]).filter(([, answer]) => answer),
   ),
 )
 const { data: advice, error } = useLoad(
-  (o) => unwrap(client.POST('/api/v1/cases/advice', { ...o, body: { case: number, facts: facts.value } })),
+  (o) => unwrap(client.POST('/api/v1/cases/advice', { ...o, body: { case: number, facts: answeredFacts.value } })),
   {
-    watch: () => facts.value,
+    watch: () => answeredFacts.value,
   },
 )
 // The level follows the advice until the user chooses another one.
@@ -41,7 +47,7 @@ const yesOrNo = [
       {{ capitalize(readablePlanText(f.name)) }}
       <input v-if="f.kind === 'number'" v-model="answers[f.name.en]" :name="f.name.en" type="number" min="0" />
       <select v-else v-model="answers[f.name.en]" :name="f.name.en">
-        <option :value="undefined">{{ t('cases.not_known') }}</option>
+        <option :value="undefined">{{ t('cases.unverified') }}</option>
         <option v-for="v in f.values ?? yesOrNo" :key="v.en" :value="v.en">
           {{ capitalize(readablePlanText(v)) }}
         </option>
@@ -52,10 +58,10 @@ const yesOrNo = [
   <div v-if="advice?.level" class="advice case-item" role="status">
     <LevelFlag :level="advice.level.rank" />
     <div>
-      <b>{{ t('cases.advice', { level: formatCaseLevel(advice.level) }) }}</b>
+      <b>{{ t('cases.suggested_level', { level: formatCaseLevel(advice.level) }) }}</b>
       <p class="note">{{ joinParts(formatGradingReasons(advice.because), advice.clause) }}</p>
       <p v-if="advice.unanswered" class="note warn">
-        {{ t('cases.unanswered', [formatGradingReasons(advice.unanswered)]) }}
+        {{ t('cases.open_questions', [formatGradingReasons(advice.unanswered)]) }}
       </p>
     </div>
   </div>

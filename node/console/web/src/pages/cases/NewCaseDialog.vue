@@ -16,7 +16,13 @@ import { childrenOf, allSites, pathTo, placeOf, tree } from '../../tree'
 import { groupTitle, type Group } from '../alerts/group'
 import { parseBeijingTime } from '../people/people'
 
-/** Opens a case, manually or from alerts. It asks for few fields, because an incident's clocks must not wait for a form. */
+/**
+ * Opens a case, manually or from the alert groups in `groups`. It asks for few fields, because the deadlines of an
+ * incident must not wait for a form.
+ *
+ * A case is an incident, a ticket for a unit (an organisation that the site serves), a warning, or a period. A period
+ * is a time of heightened readiness, such as a key period or an exercise. `drill` marks a practice case.
+ */
 const { kind, groups = [], drill } = defineProps<{ kind: CaseKind; groups?: Group[]; drill?: boolean }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
@@ -25,11 +31,15 @@ const { run, busy, error } = useAction()
 const { data: vocabulary } = useVocabulary()
 const groupsMax = 50
 const goesToLowerSites = kind === 'warning' || kind === 'period'
+/**
+ * The possible origins of the case. The API calls a vulnerability 'weakness', manual entry 'hand', and a higher site
+ * 'above'.
+ */
 const sources =
   kind === 'ticket' ? (['weakness', 'check'] as const) : (['hand', 'unit', 'public', 'department', 'above'] as const)
 const [firstGroup] = groups
 
-// Third-party platforms keep no cases, and fetch only the warnings.
+// A `foreign` site is a third-party platform. It keeps no cases, and fetches only the warnings.
 const sites = allSites().filter((s) => !s.foreign)
 const childSites = childrenOf(tree.root).filter((s) => !s.foreign || kind === 'warning')
 /** The lowest site that contains all the alerts. */
@@ -48,11 +58,15 @@ const newCase = reactive<Schemas['CaseOpening']>({
   ...(kind === 'ticket' && { severity: firstGroup?.level ?? 3 }),
   ...(kind === 'period' && { mode: 'key_period' }),
 })
-const [caseToJoin, occurred, from, until, tasks] = [ref(''), ref(''), ref(''), ref(''), ref('')]
-const unsent = keepUnsentInput(
-  [kind, !!drill, newCase.groups],
-  [toRef(newCase, 'title'), toRef(newCase, 'text'), tasks],
-)
+/** The number of an open case to which the alerts are added, or '' to open a new case. */
+const caseToJoin = ref('')
+const occurred = ref('')
+const from = ref('')
+const until = ref('')
+const tasks = ref('') // one task on each line
+const dialogKey = [kind, !!drill, newCase.groups]
+const unsent = keepUnsentInput(dialogKey, [toRef(newCase, 'title'), toRef(newCase, 'text'), tasks])
+/** The child sites that receive a warning or period. If it is empty, all of them do. */
 const targets = ref<string[]>([])
 
 const { data: directory } = useLoad(
@@ -68,6 +82,7 @@ const { data: openCases } = useLoad(
   async (call) =>
     firstGroup && unwrap(client.GET('/api/v1/cases', { ...call, params: { query: { kind, state: 'open' } } })),
 )
+/** The open cases that belong to the chosen site or to a site above it. */
 const joinable = computed(
   () => openCases.value?.rows.filter((c) => pathTo(newCase.site).some((s) => s.site === c.site)) ?? [],
 )
@@ -82,8 +97,12 @@ function send() {
       params: { path: { number: caseToJoin.value } },
       body: { what: 'alerts added', groups: newCase.groups },
     })
-  const time = (typed: string, rest = '') => (typed ? parseBeijingTime(typed + rest) : undefined)
-  const times = { occurred: time(occurred.value), from: time(from.value, 'T00:00'), until: time(until.value, 'T00:00') }
+  const parseTime = (typed: string, suffix = '') => (typed ? parseBeijingTime(typed + suffix) : undefined)
+  const times = {
+    occurred: parseTime(occurred.value),
+    from: parseTime(from.value, 'T00:00'),
+    until: parseTime(until.value, 'T00:00'),
+  }
   return client.POST('/api/v1/cases', {
     body: {
       ...newCase,
@@ -96,7 +115,7 @@ function send() {
 
 const submit = () =>
   run(async () => {
-    const view = await unwrap(send()).catch(rethrowLocalized)
+    const savedCase = await unwrap(send()).catch(rethrowLocalized)
     unsent.sent()
     // Opening a case from alerts claims them. If the claim fails they stay unclaimed, which is the safe outcome.
     const unclaimedIds = groups.filter((g) => g.state === 'open').map((g) => g.id)
@@ -104,9 +123,11 @@ const submit = () =>
       await unwrap(client.POST('/api/v1/triage/acts', { body: { verb: 'take', groups: unclaimedIds } })).catch(
         () => undefined,
       )
-    toast(t(caseToJoin.value ? 'cases.joined' : 'cases.opened', { number: view.number }))
-    const form = kind !== 'incident' && !view.sent && !newCase.unverified && view.forms?.[0]
-    await router.push(form ? formLink(view, form.name.en) : casePath(view))
+    toast(t(caseToJoin.value ? 'cases.alerts_added' : 'cases.created', { number: savedCase.number }))
+    // Continue in the case's first form if the case is ready to be sent but has not been sent yet.
+    const awaitsSending = kind !== 'incident' && !savedCase.sent && !newCase.unverified
+    const form = awaitsSending && savedCase.forms?.[0]
+    await router.push(form ? formLink(savedCase, form.name.en) : casePath(savedCase))
     emit('close')
   })
 </script>
@@ -114,22 +135,22 @@ const submit = () =>
 <template>
   <ConfirmDialog
     class="case-dialog"
-    :title="t(`cases.open.${kind}`)"
-    :confirm-label="t(caseToJoin ? 'cases.join' : `cases.open.${kind}`)"
+    :title="t(`cases.create.${kind}`)"
+    :confirm-label="t(caseToJoin ? 'cases.add_alerts' : `cases.create.${kind}`)"
     :error="groups.length > groupsMax ? t('cases.too_many', { n: groupsMax }) : error"
     :ready="!busy && groups.length <= groupsMax"
     @confirmed="submit"
     @cancel="emit('close')"
   >
-    <p v-if="firstGroup" class="second">{{ t('cases.of_groups', groups.length) }}</p>
-    <p v-if="unsent.restored" class="note">{{ t('cases.draft_kept') }}</p>
+    <p v-if="firstGroup" class="second">{{ t('cases.from_alert_groups', groups.length) }}</p>
+    <p v-if="unsent.restored" class="note">{{ t('cases.draft_restored') }}</p>
     <template v-if="!caseToJoin">
       <label class="labelled">
-        {{ t('cases.ask.title') }}
+        {{ t('cases.field.title') }}
         <input v-model.trim="newCase.title" name="title" maxlength="200" autocomplete="off" required />
       </label>
       <label class="labelled">
-        {{ t(`cases.about.${newCase.mode === 'special_check' ? newCase.mode : kind}`) }}
+        {{ t(`cases.description_label.${newCase.mode === 'special_check' ? newCase.mode : kind}`) }}
         <textarea
           v-model.trim="newCase.text"
           name="text"
@@ -140,53 +161,53 @@ const submit = () =>
       </label>
       <label v-if="newCase.text && (kind === 'ticket' || kind === 'warning')" class="inline">
         <input v-model="newCase.unverified" name="verified" type="checkbox" :true-value="false" :false-value="true" />
-        {{ t('cases.verified') }}
+        {{ t('cases.analyst_verified') }}
       </label>
       <div v-if="isStaff()" class="pair">
         <template v-if="!goesToLowerSites && !firstGroup">
           <label class="labelled">
-            {{ t('cases.ask.origin') }}
+            {{ t('cases.field.origin') }}
             <select v-model="newCase.source" name="source">
               <option v-for="s in sources" :key="s" :value="s">{{ t(`cases.source.${s}`) }}</option>
             </select>
           </label>
           <label v-if="kind === 'incident' && newCase.source !== 'hand'" class="labelled">
-            {{ t('cases.ask.informant') }}
+            {{ t('cases.field.informant') }}
             <input v-model.trim="newCase.informant" name="informant" maxlength="200" autocomplete="off" />
           </label>
           <label v-if="sites.length > 1" class="labelled">
-            {{ t('cases.ask.site') }}
+            {{ t('cases.field.site') }}
             <select v-model="newCase.site" name="site" @change="newCase.unit = ''">
               <option v-for="s in sites" :key="s.site" :value="s.site">{{ placeOf(s.site) }}</option>
             </select>
           </label>
           <label class="labelled">
-            {{ t('cases.ask.address') }}
+            {{ t('cases.field.address') }}
             <input v-model.trim="newCase.address" name="address" maxlength="64" />
           </label>
         </template>
         <label v-if="!goesToLowerSites" class="labelled">
-          {{ t('cases.ask.unit') }}
+          {{ t('cases.field.unit') }}
           <select
             v-if="!noUnits"
             v-model="newCase.unit"
             name="unit"
             :required="kind === 'ticket' && !firstGroup && !newCase.address"
           >
-            <option value="">{{ t('cases.owner') }}</option>
+            <option value="">{{ t('cases.address_owner') }}</option>
             <option v-for="u in directory?.units" :key="u.id" :value="u.id">{{ u.name }}</option>
           </select>
           <input v-else v-model.trim="newCase.unit" name="unit" maxlength="100" />
         </label>
         <IncidentClassSelect v-if="kind !== 'period'" v-model="newCase.class" :classes="vocabulary?.classes" />
         <label v-if="kind === 'ticket'" class="labelled">
-          {{ t('cases.ask.severity') }}
+          {{ t('cases.field.severity') }}
           <select v-model="newCase.severity" name="severity">
             <option v-for="n in 4" :key="n" :value="n">{{ t(`severity.${n}`) }}</option>
           </select>
         </label>
         <label v-if="kind === 'warning'" class="labelled">
-          {{ t('cases.ask.colour') }}
+          {{ t('cases.field.colour') }}
           <select v-model="newCase.colour" name="colour" required>
             <option v-for="c in vocabulary?.colours" :key="c.en" :value="c.en">{{ formatTermHeading(c) }}</option>
           </select>
@@ -208,7 +229,7 @@ const submit = () =>
             <input v-model="until" name="until" type="date" :min="from" required />
           </label>
           <label class="labelled">
-            {{ t('cases.ask.class') }}
+            {{ t('cases.field.class') }}
             <select v-model="newCase.mode" name="mode">
               <option v-for="m in ['key_period', 'exercise', 'special_check']" :key="m" :value="m">
                 {{ t(`warnings.mode.${m}`) }}
@@ -218,18 +239,18 @@ const submit = () =>
         </template>
       </div>
       <label v-else class="labelled">
-        {{ t('cases.ask.address') }}
+        {{ t('cases.field.address') }}
         <input v-model.trim="newCase.address" name="address" maxlength="64" />
       </label>
       <p v-if="kind === 'ticket' && noUnits" class="warn">
         {{ t('tickets.no_units') }}
-        <RouterLink to="/assets/contacts" @click="emit('close')">{{ t('cases.to_directory') }}</RouterLink>
+        <RouterLink to="/assets/contacts" @click="emit('close')">{{ t('cases.open_directory') }}</RouterLink>
       </p>
       <label v-if="kind !== 'incident'" class="labelled">
-        {{ t('cases.ask.tasks') }}
+        {{ t('cases.field.tasks') }}
         <textarea v-model="tasks" name="tasks" rows="3" />
       </label>
-      <EventTimeInput v-else-if="!firstGroup" v-model="occurred" :label="t('cases.when.occurred')" />
+      <EventTimeInput v-else-if="!firstGroup" v-model="occurred" :label="t('cases.time.occurred')" />
       <fieldset v-if="goesToLowerSites && childSites.length">
         <legend class="second">{{ t('warnings.targets') }}</legend>
         <label v-for="s in childSites" :key="s.site" class="inline">
@@ -239,13 +260,13 @@ const submit = () =>
       </fieldset>
       <label v-if="isStaff()" class="inline">
         <input v-model="newCase.drill" name="drill" type="checkbox" />
-        {{ t('cases.as_drill') }}
+        {{ t('cases.mark_as_drill') }}
       </label>
     </template>
     <label v-if="joinable.length" class="labelled">
-      {{ t('cases.or_join') }}
+      {{ t('cases.add_to_existing') }}
       <select v-model="caseToJoin" name="into">
-        <option value="">{{ t('cases.a_new_one') }}</option>
+        <option value="">{{ t('cases.create_new') }}</option>
         <option v-for="c in joinable" :key="c.number" :value="c.number">{{ joinParts(c.number, c.title) }}</option>
       </select>
     </label>

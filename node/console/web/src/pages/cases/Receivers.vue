@@ -9,7 +9,10 @@ import ContentSection from '../../parts/ContentSection.vue'
 import { tree } from '../../tree'
 import { formatMinute } from '../../words/time'
 
-/** The confirmations of a warning. Receivers that have not confirmed come first, with an action to record a confirmation by phone. */
+/**
+ * Shows which receivers have confirmed a warning, with the unconfirmed ones first. A receiver is a child site or, if it
+ * has `unit`, an organisation that a site monitors. `below` lists the receivers to which it passed the warning on.
+ */
 const { receivers } = defineProps<{ receivers: Receiver[] }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
@@ -17,25 +20,33 @@ const sorted = computed(() => receivers.toSorted((a, b) => Number(!!a.confirmed)
 const formatConfirmedCount = (all: { confirmed?: string }[]) =>
   `${all.filter((r) => r.confirmed).length} / ${all.length}`
 
+/** Opens the dialog that records a confirmation that the receiver gave by phone. */
 function confirmByPhone(r: Receiver) {
+  // `what` is the type of the timeline entry, and `said` holds its values.
   const entry = { what: 'confirmed', to: [r.code], said: { via: 'phone' } }
-  caseDetails.begin({ name: { zh: '确认收到', en: 'confirmed' }, entry, foreign: true }, r.name, t('warnings.by_phone'))
+  // `foreign` means that the user acts for another person, so the dialog asks for that person's name.
+  const action = { name: { zh: '确认收到', en: 'confirmed' }, entry, foreign: true }
+  caseDetails.begin(action, r.name, t('warnings.by_phone'))
 }
+/** A confirmation by phone can be recorded for a site, or for a unit of this site. */
+const mayConfirmByPhone = (r: Receiver) => !r.unit || r.site === tree.root?.site
+
+/** Returns the message key for the status of a receiver that has not confirmed. */
 function unconfirmedKeyOf(r: Receiver) {
-  if (r.delivered) return 'warnings.unconfirmed'
-  return r.offline ? 'warnings.offline' : 'warnings.under_way'
+  if (r.delivered) return 'warnings.not_acknowledged'
+  return r.offline ? 'warnings.offline' : 'warnings.in_transit'
 }
 const columns = computed(() => [
-  t('cases.ask.unit'),
-  t('warnings.confirmer'),
+  t('cases.field.unit'),
+  t('warnings.acknowledged_by'),
   t('word.time'),
   t('warnings.reminded'),
-  { label: t('warnings.below'), number: true },
+  { label: t('warnings.child_sites'), number: true },
 ])
 </script>
 
 <template>
-  <ContentSection class="receivers" :title="t('warnings.who')" :note="formatConfirmedCount(receivers)">
+  <ContentSection class="receivers" :title="t('warnings.acknowledgements')" :note="formatConfirmedCount(receivers)">
     <SiteStatusBars :sites="receiverStatuses(receivers, (r) => r.confirmed)" />
     <DataTable
       v-slot="{ row: r }"
@@ -48,7 +59,7 @@ const columns = computed(() => [
       <template v-if="r.confirmed">
         <td class="second">
           {{ displayName({ name: r.who }) }}
-          <span v-if="r.via" class="tag">{{ t('cases.ask.phone') }}</span>
+          <span v-if="r.via" class="tag">{{ t('cases.field.phone') }}</span>
         </td>
         <td class="second">{{ formatMinute(r.confirmed) }}</td>
       </template>
@@ -57,7 +68,7 @@ const columns = computed(() => [
           {{ t(unconfirmedKeyOf(r)) }}
         </td>
         <td>
-          <button v-if="!r.unit || r.site === tree.root?.site" class="link" @click="confirmByPhone(r)">
+          <button v-if="mayConfirmByPhone(r)" class="link" @click="confirmByPhone(r)">
             {{ t('warnings.by_phone') }}…
           </button>
         </td>

@@ -20,12 +20,20 @@ import Stages from '../../parts/Stages.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import { formatMinute } from '../../words/time'
 
-/** One ticket, for the unit that has to fix it: the findings, the tasks, the proof and the retest. */
+/**
+ * Shows one ticket: the findings, the tasks of the unit that has to fix them, the proof and the retests.
+ *
+ * An offer is an action that the node allows on the ticket. The `en` text of an event, stage or result also serves as
+ * its ID. `view.reach` says who was notified of the ticket, and `view.reach_if_sent` who would be.
+ */
 const { view } = defineProps<{ view: CaseView }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
+/** The ticket's deadline. It is `past` if it was restarted or the ticket has ended. */
 const clock = computed(() => view.clocks?.[0])
+/** The latest version of the notice that was sent to the unit. */
 const notice = computed(() => view.reports?.at(-1))
+// In a timeline entry, `what` is the event and `said` holds the values that were entered with it.
 const retests = computed(() =>
   view.timeline
     .filter((l) => l.what.en === 'retested')
@@ -36,11 +44,14 @@ const verified = computed(
   () => view.timeline.findLast((l) => l.what.en === 'assessed')?.said?.['result']?.en === 'passed',
 )
 const draft = computed(() => (view.sent ? undefined : view.forms?.[0]))
-const primaryOffer = computed(() =>
-  isStaff()
-    ? caseDetails.offered(...(verified.value ? [] : ['assessed']), 'notice sent', 'closed', 'retested')
-    : isFixing.value && caseDetails.offered('retest asked for'),
-)
+/** The action of the main button: the first of the listed events that is on offer. */
+const primaryOffer = computed(() => {
+  if (!isStaff()) return isFixing.value && caseDetails.offered('retest asked for')
+  const assessment = verified.value ? [] : ['assessed']
+  return caseDetails.offered(...assessment, 'notice sent', 'closed', 'retested')
+})
+/** Opens the dialog that logs a telephone call to the unit. */
+const logCall = () => caseDetails.beginOwn('called', ['text', 'answered'])
 const showsTimeline = ref(false)
 
 /** The notice, without the fields that the page already shows. */
@@ -73,32 +84,28 @@ const details = computed(() => {
       </div>
       <ContentSection
         v-if="view.sent ? view.reach : view.reach_if_sent"
-        :title="t(view.reach ? 'tickets.reach.title' : 'tickets.reach.to')"
+        :title="t(view.reach ? 'tickets.notification.title' : 'tickets.notification.recipients')"
       >
         <template #end>
-          <button
-            v-if="view.reach && view.reach.state !== 'reached' && !view.closed"
-            class="link"
-            @click="caseDetails.beginOwn('called', ['text', 'answered'])"
-          >
-            {{ t('tickets.reach.call') }}…
+          <button v-if="view.reach && view.reach.state !== 'reached' && !view.closed" class="link" @click="logCall">
+            {{ t('tickets.notification.log_call') }}…
           </button>
         </template>
         <TicketRecipients :view :sent="!!view.reach" />
       </ContentSection>
-      <ContentSection :title="t('cases.about.ticket')" :note="view.asset?.name">
+      <ContentSection :title="t('cases.description_label.ticket')" :note="view.asset?.name">
         <p v-if="view.text" class="prose reading">{{ view.text }}</p>
         <NoticeFields v-if="details" :fields="details" />
       </ContentSection>
-      <Tasks :view :title="t('tickets.how')" />
-      <Files :view :title="t('cases.file.proof')" />
+      <Tasks :view :title="t('tickets.required_actions')" />
+      <Files :view :title="t('cases.file.supporting_documents')" />
       <ContentSection class="foot">
         <div class="inline acts">
           <button v-if="primaryOffer" class="button main" @click="caseDetails.begin(primaryOffer)">
             {{ offerLabel(primaryOffer) }}…
           </button>
           <RouterLink v-else-if="draft" class="button main" :to="formLink(view, draft.name.en)">
-            {{ t('cases.paper.go_on') }}
+            {{ t('cases.document.continue') }}
           </RouterLink>
           <button v-if="clock?.extend" class="button" @click="caseDetails.begin(clock.extend)">
             {{ offerLabel(clock.extend) }}…
@@ -106,7 +113,7 @@ const details = computed(() => {
           <PrintMenu v-if="notice" :number="view.number" :paper="notice.id" align-left />
           <MoreActionsMenu v-if="isStaff()" :view align-left />
           <button class="link" :aria-expanded="showsTimeline" @click="showsTimeline = !showsTimeline">
-            {{ t(showsTimeline ? 'word.less' : 'cases.line.title') }}
+            {{ t(showsTimeline ? 'word.less' : 'cases.timeline.title') }}
           </button>
         </div>
       </ContentSection>
@@ -123,14 +130,14 @@ const details = computed(() => {
               aria-hidden="true"
             />
             <div>
-              {{ t(r.passed ? 'tickets.passed' : 'tickets.failed', { n: i + 1 }) }}
+              {{ t(r.passed ? 'tickets.retest_passed' : 'tickets.retest_failed', { n: i + 1 }) }}
               <p class="note prose">{{ r.text }}</p>
             </div>
             <span class="note">{{ formatMinute(r.at) }}</span>
           </li>
           <li v-if="isFixing || view.stage.en === 'retest'" class="case-item second">
             <CircleDashed class="icon" aria-hidden="true" />
-            {{ t(isFixing ? 'tickets.not_asked' : 'tickets.asked', { n: retests.length + 1 }) }}
+            {{ t(isFixing ? 'tickets.retest_not_requested' : 'tickets.retest_requested', { n: retests.length + 1 }) }}
           </li>
         </ol>
       </ContentSection>

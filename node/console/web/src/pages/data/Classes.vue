@@ -8,13 +8,16 @@ import DataTable from '../../parts/DataTable.vue'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import SplitView from '../../parts/SplitView.vue'
 
-/** The data classes in force, and how each is recognised. */
+/**
+ * The classes of sensitive data in force, and how each is recognised: by its values (a built-in `form` or a
+ * `pattern`), by words in the names of `columns`, or by `phrases` in documents.
+ */
 defineProps<{ classes: DataClass[] }>()
 const { t } = useI18n()
 const columns = computed(() => [
   { label: t('data.class'), width: '16%' },
   { label: t('data.grade'), width: '16%' },
-  t('data.known_by'),
+  t('data.identified_by'),
 ])
 </script>
 
@@ -30,9 +33,9 @@ const columns = computed(() => [
       <td>
         {{
           formatList([
-            (c.form || c.pattern) && t('data.by.values'),
-            c.columns && t('data.by.columns'),
-            c.phrases && t('data.by.phrases'),
+            (c.form || c.pattern) && t('data.identifier.values'),
+            c.columns && t('data.identifier.columns'),
+            c.phrases && t('data.identifier.phrases'),
           ])
         }}
         <p class="note" translate="no">{{ formatList([...(c.columns ?? []), ...(c.phrases ?? [])]) }}</p>

@@ -5,7 +5,12 @@ import type { Schemas } from '../../api/client'
 import StepMark, { type StepState } from '../../parts/StepMark.vue'
 import { formatMinute } from '../../words/time'
 
-/** The delivery record of a notice: who was notified, when and by which channel, and who is next. */
+/**
+ * The delivery record of a notice: who was notified, when and by which channel, and who is next.
+ *
+ * A notice escalates in rounds until a recipient confirms it. A round without a time (`at`) has not begun, and `as` is
+ * the post in which its people are called. A person with an `account` also gets the notice in the console.
+ */
 type Round = Schemas['NotifyRound']
 const { notice } = defineProps<{ notice: Notice }>()
 const { t } = useI18n()
@@ -21,8 +26,10 @@ function stepStateOf(r: Round, i: number): StepState {
   const escalated = notice.rounds[i + 1]?.at
   return escalated ? 'missed' : stepStateByNoticeState[notice.state]
 }
+const hasSeveralPeople = (r: Round) => !!r.people?.[1]
+/** Returns the name of a delivery's recipient. A round with one person needs none, because its heading has the name. */
 const nameIfSeveral = (r: Round, person?: string) =>
-  r.people?.[1] && person ? r.people.find((p) => p.person === person)?.name : ''
+  hasSeveralPeople(r) && person ? r.people?.find((p) => p.person === person)?.name : ''
 </script>
 
 <template>
@@ -31,22 +38,24 @@ const nameIfSeveral = (r: Round, person?: string) =>
       <StepMark :state="stepStateOf(r, i)" />
       <div>
         <span :class="{ figure: stepStateOf(r, i) === 'now' }">
-          {{ formatList(r.people?.map((p) => p.name)) || t('notices.state.nobody') }}
+          {{ formatList(r.people?.map((p) => p.name)) || t('deliveries.state.nobody') }}
         </span>
         <span v-if="r.as" class="note as">{{ t(`duty.post.${r.as}`) }}</span>
-        <p v-if="!r.at" class="note">{{ t(notice.state === 'calling' ? 'notices.later' : 'notices.spared') }}</p>
+        <p v-if="!r.at" class="note">
+          {{ t(notice.state === 'calling' ? 'deliveries.called_if_unacknowledged' : 'deliveries.not_called') }}
+        </p>
         <template v-else>
           <p v-for="p in r.people?.filter((p) => p.account)" :key="p.account" class="note">
-            {{ r.people?.[1] && p.name }}
-            {{ p.read ? t('notices.read', { at: formatMinute(p.read) }) : t('notices.unread') }}
+            {{ hasSeveralPeople(r) ? p.name : '' }}
+            {{ p.read ? t('deliveries.read', { at: formatMinute(p.read) }) : t('deliveries.unread') }}
           </p>
           <p v-for="(d, j) in r.deliveries" :key="j" class="note" :class="{ bad: d.error }">
             {{ nameIfSeveral(r, d.person) }}
-            {{ t(`notices.delivery.${d.state}`, { channel: d.channel, at: formatMinute(d.at), n: d.tries }) }}
+            {{ t(`deliveries.channel_state.${d.state}`, { channel: d.channel, at: formatMinute(d.at), n: d.tries }) }}
             {{ describeDeliveryFailure(d.error) }}
           </p>
           <p v-if="r.people && !r.deliveries && !r.people.some((p) => p.account)" class="note warn">
-            {{ t('notices.no_way') }}
+            {{ t('deliveries.unreachable') }}
           </p>
         </template>
       </div>
@@ -54,7 +63,8 @@ const nameIfSeveral = (r: Round, person?: string) =>
     </li>
   </ol>
   <p v-if="notice.answer">
-    {{ t('notices.answer', { by: notice.answer.by, at: formatMinute(notice.answer.at) }) }} {{ notice.answer.note }}
+    {{ t('deliveries.acknowledged_by', { by: notice.answer.by, at: formatMinute(notice.answer.at) }) }}
+    {{ notice.answer.note }}
   </p>
 </template>
 

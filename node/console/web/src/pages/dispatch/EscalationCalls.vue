@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import EditDialog from './EditDialog.vue'
 import { formatList, localized, type Notice } from './dispatch'
 import DeliveryLog from './DeliveryLog.vue'
-import { client, unwrap } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { now } from '../../clock'
 import { useLoad } from '../../load'
 import OptionalLink from '../../parts/OptionalLink.vue'
@@ -14,7 +14,12 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { formatCountdown, formatMinute } from '../../words/time'
 
-/** The call that has waited longest, the escalation rules, and the last test call. */
+/**
+ * Shows the call that has waited longest, the escalation rules, and the result of the last test.
+ *
+ * A call is a notice that needs a confirmation (`confirm`). It goes to one person after another, in `rounds`, until one
+ * of them confirms it.
+ */
 const { t } = useI18n()
 const pollNotices = (only: 'calling' | 'test') =>
   useLoad((o) => unwrap(client.GET('/api/v1/notify/notices', { ...o, params: { query: { only } } })), { every: 4000 })
@@ -24,12 +29,22 @@ const { data: rules } = useLoad((o) => unwrap(client.GET('/api/v1/notify/rules',
 const longestCall = computed(
   () => calling.value?.notices.filter((n) => n.urgent).at(-1) ?? calling.value?.notices.at(-1),
 )
+/** The calls of the latest test. The notices of one test share a `key`. */
 const lastTestNotices = computed(
   () => tests.value?.notices.filter((n) => n.confirm).filter((n, _, all) => n.key === all[0]!.key) ?? [],
 )
 /** The test calls that got no answer, or had to be escalated to a second round. */
 const missedTestNotices = computed(() => lastTestNotices.value.filter((n) => !n.answer || n.rounds[1]?.at))
 
+/** The minutes of each escalation rule, by message key. The text of the rule "order" has no number. */
+const minutesByRule = (r: Schemas['NotifyRules']) => ({
+  urgent: r.wait_minutes,
+  other: r.patience_minutes,
+  order: 0,
+  below: r.climb_minutes, // the time that each tier below has to claim a critical alert
+})
+
+/** The call that the user is about to end. */
 const ending = ref<Notice>()
 const testing = ref(false)
 const endCall = (body: { text: string }) =>
@@ -38,11 +53,11 @@ const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))
 </script>
 
 <template>
-  <ContentSection class="call" :title="t('notices.calling')">
+  <ContentSection class="call" :title="t('deliveries.calling')">
     <template v-if="longestCall && hasRight('triage')" #end>
       <button class="button small" @click="ending = longestCall">
         <PhoneOff class="icon" aria-hidden="true" />
-        {{ t('notices.end') }}
+        {{ t('deliveries.stop_calling') }}
       </button>
     </template>
     <ErrorMessage :text="error" />
@@ -57,57 +72,54 @@ const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))
         </b>
         <span class="note">
           {{
-            t(longestCall.rounds.at(-1)!.at ? 'notices.last' : 'notices.next', { at: formatMinute(longestCall.next!) })
+            t(longestCall.rounds.at(-1)!.at ? 'deliveries.last_recipient' : 'deliveries.escalates_at', {
+              at: formatMinute(longestCall.next!),
+            })
           }}
         </span>
       </p>
       <DeliveryLog :notice="longestCall" />
     </template>
-    <p v-else-if="calling" class="second">{{ t('notices.quiet') }}</p>
+    <p v-else-if="calling" class="second">{{ t('deliveries.no_calls') }}</p>
     <p class="spread">
-      <RouterLink to="/duty/notices">{{ t('notices.title') }}</RouterLink>
+      <RouterLink to="/duty/notices">{{ t('deliveries.title') }}</RouterLink>
       <RouterLink v-if="calling && calling.total > 1" to="/duty/notices?only=calling">
-        {{ t('notices.more', { n: calling.total - 1 }) }}
+        {{ t('deliveries.more_calls', { n: calling.total - 1 }) }}
       </RouterLink>
     </p>
   </ContentSection>
-  <ContentSection v-if="rules" :title="t('notices.rules')">
+  <ContentSection v-if="rules" :title="t('deliveries.escalation')">
     <template v-if="hasRight('system')" #end>
       <RouterLink class="note link" to="/admin/notify">{{ t('channels.edit_rules') }}</RouterLink>
     </template>
     <dl>
-      <template
-        v-for="(n, name) in {
-          urgent: rules.wait_minutes,
-          other: rules.patience_minutes,
-          order: 0,
-          below: rules.climb_minutes,
-        }"
-        :key="name"
-      >
-        <dt>{{ t(`notices.rule.${name}`) }}</dt>
-        <dd>{{ t(`notices.then.${name}`, { n }) }}</dd>
+      <template v-for="(n, name) in minutesByRule(rules)" :key="name">
+        <dt>{{ t(`deliveries.escalation_rule.${name}`) }}</dt>
+        <dd>{{ t(`deliveries.escalation_action.${name}`, { n }) }}</dd>
       </template>
     </dl>
   </ContentSection>
   <ContentSection
     class="test"
-    :title="t('notices.last_test')"
+    :title="t('deliveries.last_test')"
     :note="lastTestNotices[0] && formatMinute(lastTestNotices[0].at)"
   >
     <template v-if="hasRight('triage') || hasRight('system')" #end>
-      <button class="note link" @click="testing = true">{{ t('notices.test') }}…</button>
+      <button class="note link" @click="testing = true">{{ t('deliveries.test') }}…</button>
     </template>
     <p class="second">
       {{
         lastTestNotices[0]
-          ? t('notices.reached', { n: lastTestNotices.length - missedTestNotices.length, all: lastTestNotices.length })
-          : t('notices.never')
+          ? t('deliveries.test_result', {
+              n: lastTestNotices.length - missedTestNotices.length,
+              all: lastTestNotices.length,
+            })
+          : t('deliveries.never_tested')
       }}
       <RouterLink v-if="missedTestNotices[0]" class="figure" to="/duty/notices?only=test">
         {{
-          t('notices.silent', {
-            names: formatList(missedTestNotices.map((n) => n.rounds[0]?.people?.[0]?.name ?? t('duty.gap'))),
+          t('deliveries.no_response', {
+            names: formatList(missedTestNotices.map((n) => n.rounds[0]?.people?.[0]?.name ?? t('duty.vacant'))),
           })
         }}
       </RouterLink>
@@ -115,10 +127,10 @@ const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))
   </ContentSection>
   <EditDialog
     v-if="ending"
-    :title="t('notices.end')"
-    :confirm-label="t('notices.end')"
+    :title="t('deliveries.stop_calling')"
+    :confirm-label="t('deliveries.stop_calling')"
     :help="localized(ending.title)"
-    label-group="notices.field"
+    label-group="deliveries.field"
     :value="{ text: '' }"
     :fields="[{ name: 'text', required: true, wide: true }]"
     :save="endCall"
@@ -127,9 +139,9 @@ const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))
   />
   <EditDialog
     v-if="testing"
-    :title="t('notices.test')"
-    :confirm-label="t('notices.test')"
-    :help="t('notices.test_help')"
+    :title="t('deliveries.test')"
+    :confirm-label="t('deliveries.test')"
+    :help="t('deliveries.test_help')"
     label-group=""
     :value="{}"
     :fields="[]"

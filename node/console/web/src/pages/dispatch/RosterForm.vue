@@ -7,8 +7,13 @@ import MultiSelect from './MultiSelect.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
 
-/** The roster from today on. Each list is rotated to begin with today's person, so that saving it unchanged changes nothing. */
 type Roster = Schemas['DutyRoster']
+
+/**
+ * Edits the duty roster from today on. Each shift has a `turn` for each post: a list of persons who serve one day each,
+ * counted from the roster's start date. The form moves that date to today. It rotates each list by as many days, so
+ * that saving without an edit keeps everyone's days.
+ */
 const { roster } = defineProps<{ roster?: Roster; people: Option[] }>()
 const { t } = useI18n()
 const today = dayOf(serverTime())
@@ -21,8 +26,8 @@ const makeShift = (name: string, start: string, turns: Schemas['DutyTurn'][] = [
   turns: dutyPosts.map((post) => ({ post, persons: rotateToToday(turns.find((turn) => turn.post === post)?.persons) })),
 })
 const shifts = roster?.shifts.map((s) => makeShift(s.name, s.start, s.turns)) ?? [
-  makeShift(t('duty.day'), '08:00'),
-  makeShift(t('duty.night'), '20:00'),
+  makeShift(t('duty.day_shift'), '08:00'),
+  makeShift(t('duty.night_shift'), '20:00'),
 ]
 
 const save = (r: Roster) =>
@@ -36,8 +41,8 @@ const save = (r: Roster) =>
 <template>
   <EditDialog
     v-slot="{ draft }"
-    :title="t('duty.plan')"
-    :help="t('duty.plan_help')"
+    :title="t('duty.roster')"
+    :help="t('duty.roster_help')"
     label-group="duty.field"
     :value="{ ...roster, from, shifts }"
     :fields="[{ name: 'from', type: 'date', required: true }]"
@@ -56,8 +61,8 @@ const save = (r: Roster) =>
         <button
           type="button"
           class="tool"
-          :aria-label="t('office.remove')"
-          :disabled="!draft.shifts[1]"
+          :aria-label="t('editing.remove')"
+          :disabled="draft.shifts.length < 2"
           @click="draft.shifts.splice(i, 1)"
         >
           <X class="icon" />
@@ -69,7 +74,7 @@ const save = (r: Roster) =>
           v-model="turn.persons"
           allow-repeats
           :label="`${s.name} ${t(`duty.post.${turn.post}`)}`"
-          :options="[...people, { value: '', label: t('duty.gap') }]"
+          :options="[...people, { value: '', label: t('duty.vacant') }]"
         />
       </template>
     </div>

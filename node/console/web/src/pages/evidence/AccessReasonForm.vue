@@ -10,9 +10,10 @@ const { evidence } = defineProps<{ evidence: Evidence; site: string }>()
 const emit = defineEmits<{ asked: [] }>()
 const { t } = useI18n()
 const why = ref(evidence.reason?.why ?? '')
+// A saved reason applies to one alert group or, if it has no `group`, to the whole shift.
 const forWholeShift = ref(!!evidence.reason && !evidence.reason.group)
 const field = useTemplateRef('field')
-useKeys([{ keys: ['e'], labelKey: 'alerts.keys.evidence', handler: () => field.value?.focus() }])
+useKeys([{ keys: ['e'], labelKey: 'alerts.shortcuts.evidence', handler: () => field.value?.focus() }])
 
 function submit() {
   field.value?.blur() // re-enables the list's shortcuts
@@ -39,7 +40,7 @@ function submit() {
     </button>
     <label class="inline">
       <input v-model="forWholeShift" type="checkbox" />
-      {{ t('evidence.for_shift', { hours: shiftHours }) }}
+      {{ t('evidence.reuse_reason', { hours: shiftHours }) }}
     </label>
     <p class="note">{{ t('evidence.audited', { site }) }}</p>
   </form>

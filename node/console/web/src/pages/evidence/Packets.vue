@@ -2,7 +2,10 @@
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 
-/** The packets of the capture. The session's endpoints are named once, above them. */
+/**
+ * The table of the packets in an alert's capture. The client and the server are named once, above the table. A packet's
+ * `alert` is true if it raised the alert, and its `payload` is a length.
+ */
 const { transcript } = defineProps<{ transcript: Schemas['Transcript'] }>()
 const { t } = useI18n()
 const secondsSinceStart = (at: string) => ((Date.parse(at) - Date.parse(transcript.packets[0]!.time)) / 1000).toFixed(3)
@@ -15,7 +18,7 @@ function directionOf({ source, destination }: Schemas['TranscriptPacket']) {
 
 <template>
   <p class="second ends">
-    {{ t('evidence.ends', { client: transcript.client, server: transcript.server }) }} · Community ID
+    {{ t('evidence.endpoints', { client: transcript.client, server: transcript.server }) }} · Community ID
     {{ transcript.community_id }}
   </p>
   <div class="packets" role="group" tabindex="0" :aria-label="t('evidence.view.packets')">
@@ -31,7 +34,7 @@ function directionOf({ source, destination }: Schemas['TranscriptPacket']) {
         <tr v-for="(p, i) in transcript.packets" :key="i" :class="{ own: p.alert }">
           <td>
             {{ i + 1 }}
-            <b v-if="p.alert">{{ t('evidence.raised') }}</b>
+            <b v-if="p.alert">{{ t('evidence.alert_marker') }}</b>
           </td>
           <td>{{ secondsSinceStart(p.time) }}</td>
           <td>{{ directionOf(p) }}</td>

@@ -3,7 +3,10 @@ import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import { tree } from '../../tree'
 
-/** Links from a honeypot alert to its transcript, which exists only at the site that raised the alert. */
+/**
+ * Links from a honeypot alert to its transcript, which exists only at the site that raised the alert (`origin`). The
+ * API calls a connection to a honeypot a "touch".
+ */
 defineProps<{ alert: Schemas['PlacedAlert'] }>()
 const { t } = useI18n()
 </script>
@@ -13,6 +16,6 @@ const { t } = useI18n()
     v-if="alert.metadata?.touch && alert.origin === tree.root?.site"
     :to="{ path: '/watch/decoys', query: { touch: alert.metadata.touch[0] } }"
   >
-    {{ t('decoys.transcript') }}
+    {{ t('honeypots.transcript') }}
   </RouterLink>
 </template>

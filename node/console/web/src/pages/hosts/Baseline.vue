@@ -12,7 +12,11 @@ import { formatCount } from '../../words/format'
 import { localized } from '../dispatch/dispatch'
 import { severityLevel } from './hosts'
 
-/** The baseline checks for hosts, with the most frequently failed first. */
+/**
+ * Lists the configuration checks for hosts, with the most frequently failed first. In a check, `mend` is the line or
+ * command that fixes a failure, and `clause` is its requirement in GB/T 22239. `own` marks the checks that this site
+ * has written in YAML. `data.checked` counts the hosts on which each check has run.
+ */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/fleet/baseline', o)), { every: 10_000 })
 const rows = computed(() =>
@@ -25,11 +29,12 @@ const draft = ref<Schemas['FleetOwnChecks']>()
 const example =
   'skip: [umask]\nchecks:\n- id: banner\n  severity: low\n  title: {zh: 有登录提示, en: A banner}\n  files: [/etc/ssh/sshd_config]\n  has: ^Banner'
 async function save(body: Schemas['FleetOwnChecks']) {
-  if (await run(() => unwrap(client.PUT('/api/v1/fleet/baseline', { body })).then(reload))) draft.value = undefined
+  const saved = await run(() => unwrap(client.PUT('/api/v1/fleet/baseline', { body })).then(reload))
+  if (saved) draft.value = undefined
 }
 const columns = computed(() => [
   t('hosts.column.check'),
-  t('hosts.column.mend'),
+  t('hosts.column.remediation'),
   { label: t('hosts.column.clause'), width: '120px' },
   { label: t('hosts.column.severity'), width: '120px' },
   { label: t('hosts.column.failing'), width: '120px', number: true },
@@ -40,7 +45,7 @@ const columns = computed(() => [
   <div class="bar">
     <slot />
     <button v-if="data && hasRight('issue')" class="button small push" @click="draft = { ...data.own }">
-      {{ t('hosts.own_checks') }}
+      {{ t('hosts.custom_checks') }}
     </button>
   </div>
   <ErrorMessage :text="error" />
@@ -50,7 +55,7 @@ const columns = computed(() => [
       <p class="note mono">{{ c.id }}</p>
     </td>
     <td class="mono second">{{ c.mend }}</td>
-    <td class="second">{{ c.own ? t('hosts.own_checks') : c.clause }}</td>
+    <td class="second">{{ c.own ? t('hosts.custom_checks') : c.clause }}</td>
     <td><SeverityIcon :severity="severityLevel(c.severity)" show-label /></td>
     <td class="number">
       <RouterLink v-if="c.failing" :to="{ query: { fails: c.id } }">{{ formatCount(c.failing) }}</RouterLink>
@@ -59,8 +64,8 @@ const columns = computed(() => [
   </DataTable>
   <ConfirmDialog
     v-if="draft"
-    :title="t('hosts.own_checks')"
-    :consequences="[t('hosts.own_then')]"
+    :title="t('hosts.custom_checks')"
+    :consequences="[t('hosts.custom_checks_help')]"
     :confirm-label="t('hosts.save')"
     :error="actionError"
     @confirmed="save(draft)"

@@ -9,6 +9,7 @@ import { formatDateTime, formatMinute } from '../../words/time'
 /** A score from 0 to 100 over time. It holds until it changes, so it is drawn in steps. */
 const { points = [], small } = defineProps<{ points?: Schemas['FleetPoint'][]; small?: boolean }>()
 const { t } = useI18n()
+/** Set in the URL when the user wants tables instead of charts. */
 const table = useParam('table')
 const stepPath = computed(() => {
   const times = points.map((p) => Date.parse(p.at))
@@ -36,7 +37,7 @@ const stepPath = computed(() => {
       viewBox="0 0 100 100"
       preserveAspectRatio="none"
       role="img"
-      :aria-label="t('hosts.went', { from: points[0].score, to: points.at(-1)?.score })"
+      :aria-label="t('hosts.score_change', { from: points[0].score, to: points.at(-1)?.score })"
     >
       <path class="area" :d="`${stepPath}V100H0Z`" />
       <path v-if="!small" class="rule" d="M0 0H100M0 40H100" />

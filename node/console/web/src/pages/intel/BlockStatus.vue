@@ -9,7 +9,10 @@ import { hasRight } from '../../session'
 import { nameOf, siteOf, isUnreachable, type LinkState } from '../../tree'
 import { formatNames } from '../../words/format'
 
-/** An entry of a block list: where it is in force, and which sites have seen the indicator since. */
+/**
+ * Shows at which sites a block list entry is in force, and which sites have seen its indicator since the entry was
+ * issued.
+ */
 const { block, seen = [] } = defineProps<{ block: Schemas['IntelBlock']; seen?: Schemas['IntelSighting'][] }>()
 const { t } = useI18n()
 const params = { path: { kind: 'blocklist', name: block.list }, query: { issuer: block.issuer } }
@@ -20,6 +23,9 @@ const { data } = useLoad(
     every: 5000,
   },
 )
+/**
+ * Maps a site's policy state to a link state, which `SiteStatusBars` draws. "well" means that the block is in force.
+ */
 function stateOf(s: Schemas['PolicySite']): LinkState {
   if (s.state === 'applied') return 'well'
   return isUnreachable(siteOf(s.site)) ? 'offline' : 'none'
@@ -40,7 +46,7 @@ const sitesWithLaterSighting = computed(() =>
   <ContentSection :title="t('intel.block.title')" :note="t('intel.block.note', block)">
     <template v-if="data" #end>
       <RouterLink :to="{ path: `/policies/blocklist/${block.list}`, query: params.query }">
-        {{ t('intel.block.open') }}
+        {{ t('intel.block.view_list') }}
       </RouterLink>
     </template>
     <p v-if="siteStates.length" class="inline">
@@ -49,15 +55,15 @@ const sitesWithLaterSighting = computed(() =>
     </p>
     <ul class="facts">
       <li v-if="sitesWithoutBlock.length">
-        <span class="second">{{ t('intel.block.lacking') }}</span>
+        <span class="second">{{ t('intel.block.not_applied') }}</span>
         <span class="bad">{{ formatNames(sitesWithoutBlock) }}</span>
       </li>
       <li>
         <span class="second">{{ t('intel.block.since') }}</span>
         {{
           sitesWithLaterSighting.length
-            ? t('intel.block.still', { sites: formatNames(sitesWithLaterSighting) })
-            : t('intel.block.quiet')
+            ? t('intel.block.still_seen', { sites: formatNames(sitesWithLaterSighting) })
+            : t('intel.block.no_hits')
         }}
       </li>
     </ul>

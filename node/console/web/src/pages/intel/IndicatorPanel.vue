@@ -33,8 +33,15 @@ import { nameOf, tree } from '../../tree'
 import { formatTime, formatCount, formatNames } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
-/** One indicator: its sources, where it was first seen, its blocks and its alerts. */
 type Decision = Schemas['IntelDecision']
+
+/**
+ * The side panel of one threat indicator: its sources, where it was first seen, its blocks and its alerts. `place` is
+ * its position in the list, such as "3 / 40".
+ *
+ * The indicator's `voices` hold the verdict of each source. Its `sightings` say where it was seen, the earliest first.
+ * `kin` lists related indicators, and `search` is the query that finds its events.
+ */
 const { id } = defineProps<{ id: string; place: string }>()
 const emit = defineEmits<{ step: [by: number]; done: []; close: [] }>()
 const { t } = useI18n()
@@ -58,9 +65,10 @@ async function loadAlertGroups(o: CallOptions) {
 }
 const { data: groups } = useLoad(loadAlertGroups, { every: 5000, watch: () => indicator.value?.sightings })
 
-const deciding = ref<Decision>()
+/** The decision whose dialog is open. */
+const pendingDecision = ref<Decision>()
 const showWeights = ref(false)
-/** `voices` has the verdict of each source. This is the one that a user of this site entered. */
+/** The verdict that a user of this site entered by hand. */
 const ownManualEntry = computed(() =>
   indicator.value?.voices.find((v) => v.source === 'hand' && v.site === tree.root?.site),
 )
@@ -75,17 +83,25 @@ async function save(draft: Decision) {
   await submitDecision({ ...draft, tags: trimmed(draft.tags) })
   emit('done')
 }
+/** Only this site's own malicious verdict can be shared, and not if it is marked TLP:RED. */
+const mayShare = computed(() => {
+  const entry = ownManualEntry.value
+  return !!entry?.confidence && !entry.benign && entry.tlp !== 'tlp:red'
+})
 const share = () => shareIndicator({ key: id }).then(() => toast(t('sharing.shared')))
-/** Returns the action that restores a withdrawn decision. */
+/** Returns the action that restores a withdrawn decision. A decision without a confidence only added tags. */
 function restoringActOf({ benign, confidence }: Pick<Decision, 'confidence'> & { benign?: boolean }) {
   if (benign) return 'dismiss'
   return confidence ? 'add' : 'tag'
 }
 
 async function withdraw() {
-  const { site, source, trust, weight, ...decision } = ownManualEntry.value! // eslint-disable-line @typescript-eslint/no-unused-vars -- the rest is the decision
+  // The four named fields describe the source. The rest is the user's decision, which an undo submits again.
+  const { site, source, trust, weight, ...decision } = ownManualEntry.value! // eslint-disable-line @typescript-eslint/no-unused-vars -- omitted from the decision
   await save({ act: 'withdraw', value: id })
-  toast(t('intel.withdrawn'), () => save({ ...decision, act: restoringActOf(decision), value }))
+  const undo = () => save({ ...decision, act: restoringActOf(decision), value })
+  toast(t('intel.withdrawn'), undo)
+  // The indicator ceases to exist when its only verdict is withdrawn.
   if (indicator.value?.voices.length === 1) emit('close')
   else await reload()
 }
@@ -115,7 +131,7 @@ async function withdraw() {
       <p class="second verdict">
         <b v-if="firstSeen" class="bad">
           {{
-            t(daysSinceFirstSeen > 0 ? 'intel.first_days' : 'intel.first_at', {
+            t(daysSinceFirstSeen > 0 ? 'intel.first_seen_days' : 'intel.first_seen_at', {
               n: daysSinceFirstSeen,
               at: formatMinute(firstSeen),
               sites: formatNames(indicator.sightings!.map((s) => nameOf(s.site!))),
@@ -123,7 +139,7 @@ async function withdraw() {
           }}
         </b>
         <template v-else>{{ t('intel.unseen') }}</template>
-        {{ t(`intel.means.${indicator.state}`, { why: indicator.why }) }}
+        {{ t(`intel.state_help.${indicator.state}`, { why: indicator.why }) }}
         <template v-if="indicator.alert_only">{{ t('sharing.alert_only') }}</template>
       </p>
       <p class="inline wrap">
@@ -132,18 +148,14 @@ async function withdraw() {
           <button
             v-if="indicator.state !== 'dismissed'"
             class="button"
-            @click="deciding = { act: 'dismiss', value: id }"
+            @click="pendingDecision = { act: 'dismiss', value: id }"
           >
             {{ t('intel.dismiss') }}…
           </button>
-          <button class="button" @click="deciding = { act: 'tag', value: id, tags: ownManualEntry?.tags }">
+          <button class="button" @click="pendingDecision = { act: 'tag', value: id, tags: ownManualEntry?.tags }">
             {{ t('intel.tag') }}…
           </button>
-          <button
-            v-if="ownManualEntry?.confidence && !ownManualEntry.benign && ownManualEntry.tlp !== 'tlp:red'"
-            class="button"
-            @click="run(share)"
-          >
+          <button v-if="mayShare" class="button" @click="run(share)">
             {{ t('sharing.share') }}
           </button>
           <button v-if="ownManualEntry" class="button" @click="run(withdraw)">{{ t('intel.withdraw') }}</button>
@@ -159,13 +171,13 @@ async function withdraw() {
         <b class="title">{{ indicator.confidence ?? 0 }}</b>
         <span class="note grow">
           {{ t(`intel.grade.${indicator.grade}`) }}{{ t('intel.comma')
-          }}{{ t(indicator.disputed ? 'intel.view.disputed' : 'intel.weighed') }}
+          }}{{ t(indicator.disputed ? 'intel.view.disputed' : 'intel.weighted') }}
         </span>
         <button class="link" :aria-expanded="showWeights" @click="showWeights = !showWeights">
-          {{ t('intel.how') }}
+          {{ t('intel.calculation') }}
         </button>
       </div>
-      <p v-if="showWeights" class="second">{{ t('intel.how_text') }}</p>
+      <p v-if="showWeights" class="second">{{ t('intel.calculation_help') }}</p>
       <div v-for="v in indicator.voices" :key="v.site + v.source" class="voice">
         <div>
           {{ sourceName(v.site, v.source) }}
@@ -190,7 +202,11 @@ async function withdraw() {
       :block
       :seen="indicator.sightings"
     />
-    <ContentSection v-if="groups?.length" :title="t('intel.alerts')" :note="t('assets.day', { n: groups.length })">
+    <ContentSection
+      v-if="groups?.length"
+      :title="t('intel.alerts')"
+      :note="t('assets.groups_24h', { n: groups.length })"
+    >
       <template #end>
         <RouterLink :to="{ path: '/alerts', query: { q: value.slice(0, 200) } }">{{ t('intel.view.all') }}</RouterLink>
       </template>
@@ -201,7 +217,7 @@ async function withdraw() {
         <span class="second">{{ nameOf(g.origin) }} ×{{ formatCount(g.count) }}</span>
       </RouterLink>
     </ContentSection>
-    <ContentSection :title="t('intel.about')">
+    <ContentSection :title="t('intel.background')">
       <ul class="facts">
         <li>
           <span class="second">{{ t('intel.field.type') }}</span>
@@ -216,7 +232,7 @@ async function withdraw() {
           {{ formatExpiry(indicator) }}
         </li>
         <li v-if="indicator.kin" class="wide">
-          <span class="second">{{ t('intel.kin') }}</span>
+          <span class="second">{{ t('intel.related') }}</span>
           <span class="inline wrap">
             <RouterLink v-for="other in indicator.kin" :key="other" :to="indicatorLink(other)">
               {{ indicatorValue(other) }}
@@ -228,20 +244,20 @@ async function withdraw() {
     <CloudVerdicts :value="id" />
   </div>
   <EditDialog
-    v-if="deciding"
-    :title="t(`intel.${deciding.act}`)"
-    :confirm-label="t(`intel.${deciding.act}`)"
-    :help="t(`intel.${deciding.act}_help`)"
+    v-if="pendingDecision"
+    :title="t(`intel.${pendingDecision.act}`)"
+    :confirm-label="t(`intel.${pendingDecision.act}`)"
+    :help="t(`intel.${pendingDecision.act}_help`)"
     label-group="intel.field"
-    :value="deciding"
+    :value="pendingDecision"
     :fields="[
-      deciding.act === 'tag'
+      pendingDecision.act === 'tag'
         ? { name: 'tags', type: 'list', wide: true }
         : { name: 'description', type: 'long', required: true },
     ]"
     :save
     @done="reload"
-    @close="deciding = undefined"
+    @close="pendingDecision = undefined"
   />
 </template>
 

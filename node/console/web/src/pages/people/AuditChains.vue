@@ -7,34 +7,47 @@ import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { formatTime, formatCount, formatNames } from '../../words/format'
 
-/** How far the audit log has been written, verified and receipted, for this site and those below. */
+/**
+ * Shows how many audit entries have been written, verified and receipted. Each site's entries form a hash chain: `own`
+ * is this site's, and `below` holds those of the sites below. A site above signs a receipt for the entries up to
+ * `receipt.through`, so that a later change to them can be detected. `top` means that there is no site above.
+ */
 const { own, below } = defineProps<{ own: Schemas['AuditChain']; below: Schemas['AuditChain'][] }>()
 const emit = defineEmits<{ checked: [] }>()
 const { t } = useI18n()
+// The result of verifying this site's chain: `holds` if it is intact, and otherwise the first `fault`. `lines` counts
+// the verified entries, and `given_up` those that lie in gaps of the chain.
 const {
   data: proof,
   error,
   busy,
   reload,
 } = useLoad(async (o) => ({ ...(await unwrap(client.GET('/api/v1/audit/proof', o))), at: serverTime() }))
-watch(proof, () => emit('checked')) // otherwise more entries could appear verified than written
+// The parent then reloads `own`. Otherwise more entries could appear verified than written.
+watch(proof, () => emit('checked'))
 
-const linksShown = 22
+const maxEntriesDrawn = 22
 /** The number of entries that the parent has signed a receipt for or, at the top site, that have been verified. */
 const anchoredCount = computed(() => Math.min(own.written, (own.top ? proof.value?.lines : own.receipt?.through) ?? 0))
 const newestEntryNumbers = computed(() =>
-  Array.from({ length: Math.min(linksShown, own.written) }, (_, i) => own.written - i).reverse(),
+  Array.from({ length: Math.min(maxEntriesDrawn, own.written) }, (_, i) => own.written - i).reverse(),
 )
-const disputed = computed(() => below.filter((c) => c.disputed).map((c) => c.name))
+const disputedSiteNames = computed(() => below.filter((c) => c.disputed).map((c) => c.name))
 const verdict = computed(() => {
   const p = proof.value
-  if (!p) return t('audit.checking')
-  const intactKey = p.given_up ? 'audit.gaps' : 'audit.holds'
+  if (!p) return t('audit.verifying')
+  const intactKey = p.given_up ? 'audit.intact_with_gaps' : 'audit.holds'
   return t(p.holds ? intactKey : 'audit.broken', {
     n: formatCount(p.lines),
     gone: formatCount(p.given_up),
     fault: p.fault,
   })
+})
+const receiptNote = computed(() => {
+  const unanchoredCount = own.written - anchoredCount.value
+  const values = { n: formatCount(unanchoredCount) }
+  if (own.top) return t('audit.no_parent', values)
+  return t(unanchoredCount > 0 ? 'audit.partly_acknowledged' : 'audit.all_acknowledged', values)
 })
 </script>
 
@@ -43,7 +56,7 @@ const verdict = computed(() => {
     <header class="head">
       <h2 class="region">{{ t('audit.chain') }}</h2>
       <button class="link end" :disabled="busy" @click="reload">
-        {{ t(busy ? 'audit.checking' : 'audit.verify') }}
+        {{ t(busy ? 'audit.verifying' : 'audit.verify') }}
       </button>
     </header>
     <ErrorMessage v-if="error" :text="error" />
@@ -58,14 +71,14 @@ const verdict = computed(() => {
         <span class="note">{{ own.name }}</span>
       </dd>
       <template v-if="proof?.holds">
-        <dt>{{ t('audit.checked') }}</dt>
+        <dt>{{ t('audit.verified') }}</dt>
         <dd>
           <b>{{ formatCount(proof.lines) }}</b>
           <span class="note">{{ formatTime(proof.at) }} · SM3</span>
         </dd>
       </template>
       <template v-if="own.receipt">
-        <dt>{{ t('audit.receipt') }}</dt>
+        <dt>{{ t('audit.acknowledged') }}</dt>
         <dd>
           <b>{{ formatCount(own.receipt.through) }}</b>
           <span class="note">{{ formatTime(own.receipt.at) }} · {{ own.receipt.by }} SM2</span>
@@ -73,17 +86,15 @@ const verdict = computed(() => {
       </template>
     </dl>
     <p class="note">
-      {{
-        t(own.top ? 'audit.top' : own.written > anchoredCount ? 'audit.unsigned' : 'audit.signed', {
-          n: formatCount(own.written - anchoredCount),
-        })
-      }}
+      {{ receiptNote }}
     </p>
   </section>
   <section v-if="below.length" class="block">
     <header class="head">
-      <h2 class="region">{{ t('audit.below') }}</h2>
-      <span class="note end">{{ t('audit.lines', { n: formatCount(below.reduce((n, c) => n + c.written, 0)) }) }}</span>
+      <h2 class="region">{{ t('audit.child_chains') }}</h2>
+      <span class="note end">
+        {{ t('audit.received_count', { n: formatCount(below.reduce((n, c) => n + c.written, 0)) }) }}
+      </span>
     </header>
     <p class="roll">
       <i
@@ -92,8 +103,10 @@ const verdict = computed(() => {
         :class="{ disputed: c.disputed }"
         :title="`${c.name} ${formatCount(c.written)}`"
       />
-      <b v-if="disputed.length" class="bad">{{ t('audit.disputed', { names: formatNames(disputed) }) }}</b>
-      <span v-else>{{ t('audit.agree', { n: below.length }) }}</span>
+      <b v-if="disputedSiteNames.length" class="bad">
+        {{ t('audit.disputed', { names: formatNames(disputedSiteNames) }) }}
+      </b>
+      <span v-else>{{ t('audit.child_chains_valid', { n: below.length }) }}</span>
     </p>
   </section>
 </template>

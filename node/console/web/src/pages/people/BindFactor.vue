@@ -10,7 +10,10 @@ import { refreshSession } from '../../session'
 import FactorTabs, { type Way } from './FactorTabs.vue'
 import { createPasskey, passkeysSupported } from './passkey'
 
-/** Binds a second factor of any kind. The first one comes with recovery codes. */
+/**
+ * Adds a second factor to the user's account: one-time codes, a certificate or a passkey. For the account's first
+ * factor, the node returns recovery codes, which `bound` passes on.
+ */
 const emit = defineEmits<{ bound: [codes: string[]] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
@@ -19,11 +22,12 @@ const useSm3 = ref(false)
 const showSecret = ref(false)
 const code = ref('')
 
-const kind = computed(() => (useSm3.value ? 'totp-sm3' : 'totp'))
+const totpKind = computed(() => (useSm3.value ? 'totp-sm3' : 'totp'))
+// The node proposes a secret for the authenticator app, with the URL for its QR code.
 const { data: offer, error: offerError } = useLoad(
-  (o) => unwrap(client.POST('/api/v1/me/factors/offer', { ...o, body: { kind: kind.value } })),
+  (o) => unwrap(client.POST('/api/v1/me/factors/offer', { ...o, body: { kind: totpKind.value } })),
   {
-    watch: () => kind.value,
+    watch: () => totpKind.value,
   },
 )
 const qrCode = computed(() => {
@@ -39,7 +43,9 @@ const qrCode = computed(() => {
 const binders = {
   code: () =>
     unwrap(
-      client.POST('/api/v1/me/factors', { body: { kind: kind.value, secret: offer.value?.secret, code: code.value } }),
+      client.POST('/api/v1/me/factors', {
+        body: { kind: totpKind.value, secret: offer.value?.secret, code: code.value },
+      }),
     ),
   certificate: () => unwrap(client.POST('/api/v1/me/factors/certificate', { body: {} })),
   passkey: async () =>
@@ -62,12 +68,18 @@ async function bind() {
   <div class="bind">
     <FactorTabs v-model="factorType" @update:model-value="error = ''" />
     <div v-if="factorType === 'code' && offer" class="scan">
-      <svg :viewBox="`-3 -3 ${qrCode.size + 6} ${qrCode.size + 6}`" role="img" :aria-label="t('welcome.square')">
+      <svg :viewBox="`-3 -3 ${qrCode.size + 6} ${qrCode.size + 6}`" role="img" :aria-label="t('welcome.qr_code')">
         <path :d="qrCode.path" />
       </svg>
       <div>
         <p>{{ t('welcome.help.code') }}</p>
-        <CodeInput v-model="code" class="small" :label="t('login.second.code')" :invalid="!!error" @complete="bind" />
+        <CodeInput
+          v-model="code"
+          class="small"
+          :label="t('login.second_step.code')"
+          :invalid="!!error"
+          @complete="bind"
+        />
         <code v-if="showSecret" class="secret">{{ offer.secret }}</code>
         <button v-else type="button" class="link" @click="showSecret = true">{{ t('welcome.cannot_scan') }}</button>
         <label class="inline note">
@@ -76,12 +88,14 @@ async function bind() {
         </label>
       </div>
     </div>
-    <p v-else-if="factorType === 'passkey' && !passkeysSupported" class="second">{{ t('login.no_passkeys') }}</p>
+    <p v-else-if="factorType === 'passkey' && !passkeysSupported" class="second">
+      {{ t('login.passkeys_need_host_name') }}
+    </p>
     <template v-else-if="factorType !== 'code'">
       <p>{{ t(`welcome.help.${factorType}`) }}</p>
       <p>
         <button type="button" class="button main" :disabled="busy" @click="bind">
-          {{ t(`welcome.bind.${factorType}`) }}
+          {{ t(`welcome.register.${factorType}`) }}
         </button>
       </p>
     </template>

@@ -9,6 +9,7 @@ import { exclusiveRoles } from './people'
 /** The rights of each built-in role, as the node defines them. A right to read shares its row with the right to change. */
 const { list } = defineProps<{ list: Schemas['RoleList']; holders: (role: string) => number }>()
 const { t } = useI18n()
+/** Maps each right to change something to the right to read it. */
 const readRightOf: Record<string, string> = { users: 'people', issue: 'policies', triage: 'alerts', sites: 'look' }
 /** The name of each right in `rules.second`, the list of actions that a second person must approve. */
 const approvalClasses: Record<string, string> = {
@@ -26,6 +27,7 @@ const rows = computed(() => list.rights.filter((r) => !Object.values(readRightOf
  * ("reads") or none ("not").
  */
 function accessOf(right: string, heldRights: string[]) {
+  // The right "roles" belongs to the approvers. Its own use needs approval whenever any other action does.
   const needsApproval =
     right === 'roles' ? list.rules.second.length > 0 : list.rules.second.includes(approvalClasses[right] ?? '')
   if (heldRights.includes(right)) return needsApproval ? 'two' : 'may'
@@ -36,15 +38,15 @@ function accessOf(right: string, heldRights: string[]) {
 
 <template>
   <header class="head">
-    <h2 class="region">{{ t('users.may') }}</h2>
-    <span class="note clip">{{ t('users.three') }}</span>
+    <h2 class="region">{{ t('users.role_permissions') }}</h2>
+    <span class="note clip">{{ t('users.separated_roles_note') }}</span>
     <span class="note inline end">
       <i class="is-may"><Check aria-hidden="true" /></i>
-      {{ t('users.cell.may') }}
+      {{ t('users.access.may') }}
     </span>
     <span class="note inline">
-      <i class="is-two">{{ t('users.cell.two') }}</i>
-      {{ t('users.takes_two') }}
+      <i class="is-two">{{ t('users.access.two') }}</i>
+      {{ t('users.needs_approval') }}
     </span>
   </header>
   <table class="matrix">
@@ -61,10 +63,10 @@ function accessOf(right: string, heldRights: string[]) {
       <tr v-for="right in rows" :key="right">
         <th scope="row">{{ translateValue('users.right', right) }}</th>
         <td v-for="{ role, rights } in roles" :key="role" :class="{ tint: exclusiveRoles.includes(role) }">
-          <i v-if="accessOf(right, rights) === 'may'" class="is-may" role="img" :aria-label="t('users.cell.may')">
+          <i v-if="accessOf(right, rights) === 'may'" class="is-may" role="img" :aria-label="t('users.access.may')">
             <Check aria-hidden="true" />
           </i>
-          <i v-else :class="`is-${accessOf(right, rights)}`">{{ t(`users.cell.${accessOf(right, rights)}`) }}</i>
+          <i v-else :class="`is-${accessOf(right, rights)}`">{{ t(`users.access.${accessOf(right, rights)}`) }}</i>
         </td>
       </tr>
     </tbody>

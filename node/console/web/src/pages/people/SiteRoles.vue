@@ -10,17 +10,20 @@ import { translateValue } from '../../words/node'
 import { handlePendingApproval, formatList, rethrowWithRightLabels } from './people'
 import CheckboxGroup from './CheckboxGroup.vue'
 
-/** The site's custom roles. Users cannot change a role that they hold. */
+/**
+ * The site's custom roles. Users cannot change a role that they hold. `holders` returns the number of users with a
+ * role.
+ */
 const { list } = defineProps<{ list: Schemas['RoleList']; holders: (role: string) => number }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
 const roles = computed(() => list.roles.filter((r) => r.custom))
-const form = ref<{ role: string; rights: string[]; description: string; known: boolean }>()
+const form = ref<{ role: string; rights: string[]; description: string; exists: boolean }>()
 const removing = ref('')
 
 function edit(r?: Schemas['RoleRights']) {
-  form.value = { role: r?.role ?? '', rights: r?.rights ?? [], description: r?.description ?? '', known: !!r }
+  form.value = { role: r?.role ?? '', rights: r?.rights ?? [], description: r?.description ?? '', exists: !!r }
 }
 function close() {
   form.value = undefined
@@ -28,9 +31,15 @@ function close() {
   emit('changed')
 }
 function save() {
-  const { role, rights, description, known } = form.value!
-  if (!known && list.roles.some((r) => r.role === role)) return void (error.value = t('site_roles.taken'))
-  if (!rights.length) return void (error.value = t('site_roles.no_rights'))
+  const { role, rights, description, exists } = form.value!
+  if (!exists && list.roles.some((r) => r.role === role)) {
+    error.value = t('site_roles.name_exists')
+    return
+  }
+  if (!rights.length) {
+    error.value = t('site_roles.no_permissions')
+    return
+  }
   return run(() =>
     unwrap(client.POST('/api/v1/roles', { body: { role, rights, description } }))
       .catch(handlePendingApproval)
@@ -56,10 +65,10 @@ const remove = () =>
     <td>{{ r.role }}</td>
     <td>{{ formatList(r.rights.map((right) => translateValue('users.right', right))) }}</td>
     <td class="second">{{ r.description || '—' }}</td>
-    <td class="second">{{ t('site_roles.holders', { n: holders(r.role) }) }}</td>
+    <td class="second">{{ t('site_roles.user_count', { n: holders(r.role) }) }}</td>
     <td class="number">
       <span v-if="hasRight('roles') && !session.me?.roles.includes(r.role)" class="inline">
-        <button class="button small" @click="edit(r)">{{ t('users.change') }}</button>
+        <button class="button small" @click="edit(r)">{{ t('users.edit') }}</button>
         <button class="button small" @click="removing = r.role">{{ t('groups.remove') }}…</button>
       </span>
     </td>
@@ -67,23 +76,23 @@ const remove = () =>
   <p v-else class="nothing">{{ t('site_roles.none') }}</p>
   <ConfirmDialog
     v-if="form"
-    :title="form.known ? form.role : t('site_roles.add')"
+    :title="form.exists ? form.role : t('site_roles.add')"
     :confirm-label="t('users.save')"
     :error="error"
     @confirmed="save"
     @cancel="close"
   >
-    <label v-if="!form.known" class="labelled">
+    <label v-if="!form.exists" class="labelled">
       {{ t('site_roles.name') }}
       <input v-model.trim="form.role" required />
     </label>
     <CheckboxGroup
       v-model="form.rights"
-      :title="t('site_roles.rights')"
+      :title="t('site_roles.permissions')"
       :values="list.site_rights ?? []"
       label-group="users.right"
     />
-    <p class="note">{{ t('site_roles.limits') }}</p>
+    <p class="note">{{ t('site_roles.permissions_help') }}</p>
     <label class="labelled">
       {{ t('site_roles.description') }}
       <input v-model.trim="form.description" maxlength="200" />
@@ -91,8 +100,8 @@ const remove = () =>
   </ConfirmDialog>
   <ConfirmDialog
     v-if="removing"
-    :title="t('site_roles.remove_ask', { name: removing })"
-    :consequences="[t('site_roles.remove_then')]"
+    :title="t('site_roles.remove_title', { name: removing })"
+    :consequences="[t('site_roles.remove_text')]"
     :confirm-label="t('groups.remove')"
     :error="error"
     danger

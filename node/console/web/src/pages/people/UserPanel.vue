@@ -10,7 +10,11 @@ import { toast } from '../../toast'
 import { formatTime } from '../../words/format'
 import { displayName, handlePendingApproval, formatList, isPast, formatRoles, type User } from './people'
 
-/** One account, and the administrator's actions on it. */
+/**
+ * One account, and the administrator's actions on it. `user.stopped` is the reason why the account is disabled.
+ * `user.locked` is the end of a lockout, and `user.unused` means that it is locked for inactivity. After a reset,
+ * `changed` passes on the new first password.
+ */
 const { user } = defineProps<{ user: User }>()
 const emit = defineEmits<{ changed: [made?: Schemas['FirstPassword']]; edit: [] }>()
 const { t } = useI18n()
@@ -20,8 +24,9 @@ const { data: sessions } = useLoad((o) => unwrap(client.GET('/api/v1/users/{numb
   watch: () => user.sessions,
 })
 const pendingAction = ref<'reset' | 'stop'>()
-const why = ref('')
+const stopReason = ref('')
 
+/** These roles supervise the administrator, so their accounts can be changed only on the node's command line. */
 const hasOversightRole = computed(() => user.roles.some((r) => r === 'security' || r === 'auditor'))
 const facts = computed(() =>
   Object.entries({
@@ -30,21 +35,23 @@ const facts = computed(() =>
     'users.phone': user.phone,
     'users.roles': formatRoles(user.roles),
     'groups.title': formatList(user.groups),
-    'users.vouched': user.source && t(`users.source.${user.source}`),
+    'users.account_source': user.source && t(`users.source.${user.source}`),
     'users.sessions': formatList(sessions.value?.map((s) => `${s.from} (${formatTime(s.began)})`) ?? []),
   }).filter(([, value]) => value),
 )
 
 const calls = {
   unlock: () => unwrap(client.POST('/api/v1/users/{number}/unlock', { params })),
+  // Logs the user out of all sessions.
   out: () => unwrap(client.DELETE('/api/v1/users/{number}/sessions', { params })),
-  stop: () => unwrap(client.PATCH('/api/v1/users/{number}', { params, body: { stopped: why.value } })),
+  stop: () => unwrap(client.PATCH('/api/v1/users/{number}', { params, body: { stopped: stopReason.value } })),
   resume: () => unwrap(client.PATCH('/api/v1/users/{number}', { params, body: { stopped: '' } })),
   reset: async () => emit('changed', await unwrap(client.POST('/api/v1/users/{number}/reset', { params }))),
 }
 async function performAction(verb: keyof typeof calls) {
-  const showToast = () => toast(t(`users.did.${verb}`, { name: displayName(user) }))
-  if (await run(() => calls[verb]().then(showToast, handlePendingApproval))) pendingAction.value = undefined
+  const showToast = () => toast(t(`users.done.${verb}`, { name: displayName(user) }))
+  const succeeded = await run(() => calls[verb]().then(showToast, handlePendingApproval))
+  if (succeeded) pendingAction.value = undefined
   emit('changed')
 }
 </script>
@@ -64,7 +71,7 @@ async function performAction(verb: keyof typeof calls) {
       </template>
     </dl>
     <p v-if="hasRight('users')" class="acts">
-      <span v-if="hasOversightRole" class="note">{{ t('users.by_operator') }}</span>
+      <span v-if="hasOversightRole" class="note">{{ t('users.managed_on_node') }}</span>
       <template v-else>
         <button
           v-if="user.unused || (user.locked && !isPast(user.locked))"
@@ -74,7 +81,7 @@ async function performAction(verb: keyof typeof calls) {
           {{ t('users.unlock') }}
         </button>
         <button v-if="user.sessions" class="button" @click="performAction('out')">{{ t('users.out') }}</button>
-        <button class="button" @click="emit('edit')">{{ t('users.change') }}</button>
+        <button class="button" @click="emit('edit')">{{ t('users.edit') }}</button>
         <button class="button" @click="pendingAction = 'reset'">{{ t('users.reset') }}…</button>
         <button v-if="user.stopped" class="button" @click="performAction('resume')">{{ t('users.resume') }}</button>
         <button v-else class="button danger" @click="pendingAction = 'stop'">{{ t('users.stop') }}…</button>
@@ -91,8 +98,8 @@ async function performAction(verb: keyof typeof calls) {
       @cancel="pendingAction = undefined"
     >
       <label v-if="pendingAction === 'stop'" class="labelled">
-        {{ t('users.why') }}
-        <input v-model="why" maxlength="200" required />
+        {{ t('users.reason') }}
+        <input v-model="stopReason" maxlength="200" required />
       </label>
     </ConfirmDialog>
     <ErrorMessage v-else :text="error" />

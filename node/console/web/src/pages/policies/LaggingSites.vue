@@ -15,10 +15,14 @@ import { repairPolicies, sitesInStates, type PolicySiteStatus } from './policy'
 /** The sites where a policy is not in force, those that need attention first. Sites with the same status are grouped. */
 const { sites } = defineProps<{ sites: PolicySiteStatus[] }>()
 const { t } = useI18n()
-const table = useParam('table')
+const showsTable = useParam('table')
 const lagging = computed(() =>
   sitesInStates(sites, 'refused', 'held', 'unknown', 'issued', 'received', 'waiting', 'ended'),
 )
+/**
+ * The lagging sites, grouped by status. `holds` is the version that a site still runs. For an unknown state, `at` is
+ * the time since when it is unknown. `codes` lists the sites of a group.
+ */
 const groups = computed(() => {
   const groupByStatus = new Map<string, PolicySiteStatus & { codes: string[] }>()
   for (const s of lagging.value) {
@@ -29,7 +33,7 @@ const groups = computed(() => {
   return [...groupByStatus.values()]
 })
 
-// The nodes' messages about policy terms: see cascade/issue.
+// The English reasons that nodes give for not applying a policy (see cascade/issue), by their translation key.
 const reasonPatterns = {
   wave: /^for wave (\d+)$/,
   need: /^for (.+) version \d+$/,
@@ -39,13 +43,13 @@ const reasonPatterns = {
   overridden: /^overridden by (\d+)/,
 }
 function reasonOf({ state, reason }: PolicySiteStatus) {
-  if (!reason) return t(state === 'unknown' ? 'policies.next.offline' : 'policies.next.pending')
+  if (!reason) return t(state === 'unknown' ? 'policies.lag_reason.offline' : 'policies.lag_reason.pending')
   for (const [reasonKey, pattern] of Object.entries(reasonPatterns)) {
-    const [match, what = ''] = pattern.exec(reason) ?? []
-    if (match && state !== 'held')
-      return t(`rollout.because.${reasonKey}`, {
-        what: ['until', 'expired'].includes(reasonKey) ? formatTime(what) : nameOf(what),
-      })
+    const [match, captured = ''] = pattern.exec(reason) ?? []
+    if (!match || state === 'held') continue // the reason for a hold is a user's own text
+    const capturesTime = ['until', 'expired'].includes(reasonKey)
+    // `nameOf` turns a site code into its name, and returns any other text unchanged.
+    return t(`rollout.inactive_reason.${reasonKey}`, { what: capturesTime ? formatTime(captured) : nameOf(captured) })
   }
   return translateServerText(reason)
 }
@@ -53,13 +57,13 @@ const { run, busy, error } = useAction()
 </script>
 
 <template>
-  <ContentSection :title="t('policies.lagging')" :note="String(lagging.length)">
+  <ContentSection :title="t('policies.not_active')" :note="String(lagging.length)">
     <template #end>
-      <button v-if="lagging.length > groups.length && !table" class="link" @click="table = '1'">
-        {{ t('rollout.list') }}
+      <button v-if="lagging.length > groups.length && !showsTable" class="link" @click="showsTable = '1'">
+        {{ t('rollout.list_sites') }}
       </button>
     </template>
-    <p v-if="!lagging.length" class="second">{{ t(sites.length ? 'policies.whole' : 'policies.nobody') }}</p>
+    <p v-if="!lagging.length" class="second">{{ t(sites.length ? 'policies.whole' : 'policies.no_target_sites') }}</p>
     <ErrorMessage :text="error" />
   </ContentSection>
   <ContentSection v-for="g in groups" :key="g.site" class="lagging">
@@ -69,10 +73,11 @@ const { run, busy, error } = useAction()
         <b>{{ g.codes.length > 1 ? formatNames(g.codes.map(nameOf), 2) : placeOf(g.site) }}</b>
       </RouterLink>
       <span class="note when">
-        {{ t(`policies.said.${g.state}`) }} {{ g.at && (g.state === 'unknown' ? formatAge(g.at) : formatTime(g.at)) }}
+        {{ t(`policies.site_state.${g.state}`) }}
+        {{ g.at && (g.state === 'unknown' ? formatAge(g.at) : formatTime(g.at)) }}
       </span>
     </p>
-    <p class="second">{{ g.holds && t('policies.holds', g) }}{{ reasonOf(g) }}</p>
+    <p class="second">{{ g.holds && t('policies.still_on_version', g) }}{{ reasonOf(g) }}</p>
     <p v-if="g.state === 'refused' && hasRight('issue')">
       <button class="button small main" :disabled="busy" @click="run(() => repairPolicies(g.codes))">
         {{ t('rollout.retry') }}

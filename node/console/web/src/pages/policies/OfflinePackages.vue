@@ -14,25 +14,36 @@ import EditDialog from '../dispatch/EditDialog.vue'
 import { describeUpdateResult } from './updates'
 import CompileProgress from './CompileProgress.vue'
 
-/** Offline packages: the upload, its result, and the keys that may sign packages. */
+/**
+ * Uploads a signed package of updates, for sites that cannot download them, and shows the result. It also manages the
+ * keys that may sign packages. `updates.package` is when the last imported package was created.
+ */
 defineProps<{ updates: Schemas['Updates'] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const packageBytesMax = 64 << 20
 const file = shallowRef<File>()
+/** Whether the package may remove half or more of the entries of a rule set or list. */
 const allowShrink = ref(false)
 const results = shallowRef<Schemas['UpdateResult'][]>([])
 const addingKey = ref(false)
+/** Maps a part of the node's error message to the message key that explains the refusal. */
 const refusalKeyByMessage: Record<string, string> = {
   "package's key is not trusted": 'untrusted',
   'no update package': 'damaged',
   'package is older': 'older',
 }
-const refusal = ref('')
+const refusalKey = ref('')
+
+function refusalKeyOf(e: unknown) {
+  for (const [text, key] of Object.entries(refusalKeyByMessage))
+    if (e instanceof Problem && e.message.includes(text)) return key
+  return ''
+}
 
 async function upload() {
-  refusal.value = ''
+  refusalKey.value = ''
   try {
     results.value = await unwrap(
       client.POST('/api/v1/updates/package', {
@@ -40,8 +51,7 @@ async function upload() {
       }),
     )
   } catch (e) {
-    refusal.value =
-      Object.entries(refusalKeyByMessage).find(([text]) => e instanceof Problem && e.message.includes(text))?.[1] ?? ''
+    refusalKey.value = refusalKeyOf(e)
     throw e
   }
   close()
@@ -50,7 +60,7 @@ async function upload() {
 function close() {
   file.value = undefined
   allowShrink.value = false
-  error.value = refusal.value = ''
+  error.value = refusalKey.value = ''
 }
 const trust = (body: Schemas['UpdateKey']) => unwrap(client.POST('/api/v1/updates/keys', { body }))
 const distrust = (fingerprint: string) =>
@@ -67,7 +77,7 @@ const distrust = (fingerprint: string) =>
     <p class="second">{{ t('updates.offline_help') }}</p>
     <code class="long">fengsui updates pack et-open sigmahq cisa-kev epss --key updates.key --out updates.tar.zst</code>
     <dl v-if="updates.package">
-      <dt>{{ t('updates.package') }}</dt>
+      <dt>{{ t('updates.package_created') }}</dt>
       <dd>{{ formatDateTime(updates.package) }}</dd>
     </dl>
     <dl v-for="r in results" :key="r.source">
@@ -76,11 +86,11 @@ const distrust = (fingerprint: string) =>
     </dl>
     <ConfirmDialog
       v-if="file"
-      :title="t('updates.upload_ask')"
-      :consequences="[`${file.name} · ${formatBytes(file.size)}`, t('updates.upload_then')]"
-      :confirm-label="t('overrides.import_verb')"
+      :title="t('updates.confirm_upload')"
+      :consequences="[`${file.name} · ${formatBytes(file.size)}`, t('updates.upload_effect')]"
+      :confirm-label="t('overrides.import_button')"
       :ready="!busy && file.size <= packageBytesMax"
-      :error="refusal ? t(`updates.package_is.${refusal}`) : error"
+      :error="refusalKey ? t(`updates.package_error.${refusalKey}`) : error"
       @confirmed="run(upload)"
       @cancel="close"
     >
@@ -91,19 +101,21 @@ const distrust = (fingerprint: string) =>
       <ErrorMessage
         :text="file.size > packageBytesMax ? t('updates.too_large', { size: formatBytes(packageBytesMax) }) : ''"
       />
-      <CompileProgress v-if="busy" :title="t('updates.checking')" />
+      <CompileProgress v-if="busy" :title="t('updates.validating')" />
     </ConfirmDialog>
   </ContentSection>
-  <ContentSection :title="t('updates.keys')">
+  <ContentSection :title="t('updates.trusted_keys')">
     <template #end>
-      <button v-if="hasRight('issue')" class="button small" @click="addingKey = true">{{ t('updates.trust') }}</button>
+      <button v-if="hasRight('issue')" class="button small" @click="addingKey = true">
+        {{ t('updates.add_key') }}
+      </button>
     </template>
     <p v-if="!updates.keys.length" class="second">{{ t('updates.no_key') }}</p>
     <div v-for="k in updates.keys" :key="k.fingerprint">
       <p class="spread">
         <span>{{ k.note }}</span>
         <button v-if="hasRight('issue')" class="link" :disabled="busy" @click="run(() => distrust(k.fingerprint))">
-          {{ t('updates.distrust') }}
+          {{ t('updates.remove_key') }}
         </button>
       </p>
       <code class="note long">{{ k.fingerprint }}</code>
@@ -111,8 +123,8 @@ const distrust = (fingerprint: string) =>
     <ErrorMessage :text="file ? '' : error" />
     <EditDialog
       v-if="addingKey"
-      :title="t('updates.trust')"
-      :help="t('updates.trust_help')"
+      :title="t('updates.add_key')"
+      :help="t('updates.add_key_help')"
       label-group="updates.form"
       :value="{}"
       :fields="[

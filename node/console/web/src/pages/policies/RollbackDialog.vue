@@ -9,7 +9,7 @@ import { formatCount } from '../../words/format'
 import AffectedAssets from './AffectedAssets.vue'
 import { policyParams, type Policy } from './policy'
 
-/** The confirmation dialog for issuing earlier content again. */
+/** Confirms the rollback of a policy. The content of the earlier version `to` is issued again as a new version. */
 const props = defineProps<{ policy: Policy; to: number }>()
 const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
@@ -23,13 +23,20 @@ const { data: changes, error: loadError } = useLoad((o) =>
 const consequences = computed(
   () =>
     changes.value && [
-      t('policies.back_as', { to, next: from + 1 }),
-      t('policies.sum', { ...changes.value, n: formatCount(changes.value.entries_after) }),
+      t('policies.revert_effect', { to, next: from + 1 }),
+      t('policies.change_summary', { ...changes.value, n: formatCount(changes.value.entries_after) }),
     ],
 )
+// Two effects need a confirmation of their own: the policy shrinks by half or more (`shrinks`), or it would block the
+// site's own networks or assets (`covers`).
 const shrinkConfirmed = ref(false)
 const cutOffConfirmed = ref(false)
 const { run, busy, error } = useAction()
+const ready = computed(() => {
+  if (!changes.value || busy.value) return false
+  const { shrinks, covers } = changes.value
+  return (!shrinks || shrinkConfirmed.value) && (!covers || cutOffConfirmed.value)
+})
 
 async function rollback() {
   const p = await unwrap(
@@ -38,7 +45,7 @@ async function rollback() {
       body: { to, replaces: from, shrink: shrinkConfirmed.value },
     }),
   )
-  toast(t('policies.done', { n: p.version }))
+  toast(t('policies.issue_done', { n: p.version }))
   emit('done')
 }
 </script>
@@ -46,10 +53,10 @@ async function rollback() {
 <template>
   <ConfirmDialog
     danger
-    :title="t('policies.back_ask', { to })"
+    :title="t('policies.confirm_revert', { to })"
     :consequences="consequences"
-    :confirm-label="t('policies.back', { to })"
-    :ready="!!changes && !busy && (!changes.shrinks || shrinkConfirmed) && (!changes.covers || cutOffConfirmed)"
+    :confirm-label="t('policies.revert', { to })"
+    :ready="ready"
     :error="error || loadError"
     @confirmed="run(rollback)"
     @cancel="emit('done')"
@@ -57,7 +64,7 @@ async function rollback() {
     <AffectedAssets v-if="changes?.covers" v-model="cutOffConfirmed" :covers="changes.covers" act="block" />
     <label v-if="changes?.shrinks" class="inline bad">
       <input v-model="shrinkConfirmed" type="checkbox" />
-      {{ t('policies.shrinks', changes) }}
+      {{ t('policies.confirm_shrink', changes) }}
     </label>
   </ConfirmDialog>
 </template>

@@ -7,29 +7,42 @@ import { nameOf } from '../../tree'
 import { formatTime, formatNames } from '../../words/format'
 import { formatExactDuration, sitesInStates, type PolicySiteStatus, type Rollout } from './policy'
 
-/** The waves of a roll-out from left to right. Each count includes the sites of earlier waves. */
+/**
+ * The waves of a policy's rollout, from left to right. Each count includes the sites of earlier waves.
+ *
+ * A wave's `share` is the percentage of all sites that it reaches. A share of 0 marks the canaries, the few sites that
+ * go first. `opened` is when the wave started, and `passed` is when it passed its health check.
+ */
 const { rollout, sites } = defineProps<{ rollout: Rollout; sites: PolicySiteStatus[] }>()
 const { t } = useI18n()
 
 function describeWave(wave: Rollout['waves'][number], reached: PolicySiteStatus[]) {
   const observationTime = formatExactDuration(rollout.watch_ns)
   if (!wave.share)
-    return t('rollout.canaries_are', { names: formatNames(reached.map((s) => nameOf(s.site))), watch: observationTime })
-  if (!wave.opened) return t('rollout.later')
+    return t('rollout.canary_summary', {
+      names: formatNames(reached.map((s) => nameOf(s.site))),
+      watch: observationTime,
+    })
+  if (!wave.opened) return t('rollout.wave_pending')
   const opened = formatTime(wave.opened)
-  if (wave.passed) return t('rollout.passed', { opened, passed: formatTime(wave.passed) })
-  const n = sitesInStates(reached, 'issued', 'received', 'waiting').length
-  return t(n ? 'rollout.awaits' : 'rollout.watched', { opened, n, watch: observationTime })
+  if (wave.passed) return t('rollout.wave_passed', { opened, passed: formatTime(wave.passed) })
+  const pendingCount = sitesInStates(reached, 'issued', 'received', 'waiting').length
+  return t(pendingCount ? 'rollout.wave_waiting' : 'rollout.wave_observing', {
+    opened,
+    n: pendingCount,
+    watch: observationTime,
+  })
 }
 
 const waves = computed(() =>
   rollout.waves.map((wave, i) => {
     const reached = sites.filter((s) => (s.wave ?? 0) <= i + 1)
-    const partialWaveKey = wave.share ? 'rollout.share' : 'rollout.canaries'
+    const partialWaveKey = wave.share ? 'rollout.site_share' : 'rollout.canaries'
     const name = t(wave.share === 100 ? 'rollout.all' : partialWaveKey, wave)
     return {
       ...wave,
       name,
+      // `n` of `all` sites have applied the version. The message 'policies.active_count' uses these names.
       n: sitesInStates(reached, 'applied').length,
       all: reached.length,
       description: describeWave(wave, reached),
@@ -49,10 +62,10 @@ const waves = computed(() =>
     >
       <p class="spread" :class="{ second: !w.current }">
         <b class="inline">
-          <Check v-if="w.passed" class="icon" role="img" :aria-label="t('rollout.through')" />
+          <Check v-if="w.passed" class="icon" role="img" :aria-label="t('rollout.passed_icon')" />
           {{ w.name }}
         </b>
-        <span v-if="w.current || (w.passed && w.share === 100)" role="status">{{ t('policies.in_force', w) }}</span>
+        <span v-if="w.current || (w.passed && w.share === 100)" role="status">{{ t('policies.active_count', w) }}</span>
         <span v-else>{{ t('rollout.sites', w.all) }}</span>
       </p>
       <Meter

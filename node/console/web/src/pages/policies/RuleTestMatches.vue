@@ -5,7 +5,13 @@ import type { Schemas } from '../../api/client'
 import DataTable from '../../parts/DataTable.vue'
 import { formatCount } from '../../words/format'
 
-/** The matches of a rule in a capture, before and after the edit. */
+/**
+ * Shows the matches of a rule in a test capture. A hit is flagged `before` if the rule matched before the edit, and
+ * `draft` if the edited rule matches.
+ *
+ * Without a match, `trial.miss` is the condition that failed where the rule came closest. `trial.cut` means that the
+ * test reached a limit and is incomplete.
+ */
 const { trial } = defineProps<{ trial: Schemas['Trial'] }>()
 const { t } = useI18n()
 const hitsShownPerKind = 3
@@ -45,7 +51,9 @@ const columns = computed(() => [
     </td>
     <td v-for="s in sides" :key="s" class="second">{{ h[s] ? '✓' : '—' }}</td>
     <td class="number">
-      <b v-if="h.before !== h.draft" :class="{ bad: h.before }">{{ t(h.draft ? 'rules.gained' : 'rules.lost') }}</b>
+      <b v-if="h.before !== h.draft" :class="{ bad: h.before }">
+        {{ t(h.draft ? 'rules.new_match' : 'rules.lost_match') }}
+      </b>
     </td>
   </DataTable>
   <div class="spread">
@@ -54,7 +62,7 @@ const columns = computed(() => [
       {{ t('word.more', { n: trial.hits.length - shown.length }) }}
     </button>
   </div>
-  <p v-if="trial.miss" class="second">{{ t('rules.miss', trial) }}</p>
+  <p v-if="trial.miss" class="second">{{ t('rules.closest_match', trial) }}</p>
   <p v-if="trial.cut" class="warn">{{ t('rules.cut') }}</p>
 </template>
 

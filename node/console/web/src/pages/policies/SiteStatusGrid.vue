@@ -12,23 +12,26 @@ import { formatTime } from '../../words/format'
 import PolicyStateIcon from './PolicyStateIcon.vue'
 import { policyStates, sitesInStates, type PolicySiteStatus } from './policy'
 
-/** One cell for each site, in a row for each child with its descendants. The table view also names the nodes. */
+/**
+ * The state of a policy at each site, as a grid with one cell for each site. The cells are grouped in branches: one for
+ * this site alone, and one for each child with its descendants. The table view also shows the state of each node.
+ */
 const { sites, nodes } = defineProps<{ sites: PolicySiteStatus[]; nodes: Schemas['PolicyState'][] }>()
 const { t } = useI18n()
-const table = useParam('table')
+const showsTable = useParam('table')
 const branches = computed(() => {
   const byCode = new Map(sites.map((s) => [s.site, s]))
-  const tops = tree.root ? [{ ...tree.root, children: [] }, ...tree.root.children] : []
-  return tops
-    .map((top) => ({ code: top.site, sites: allSites(top).flatMap((s) => byCode.get(s.site) ?? []) }))
+  const branchRoots = tree.root ? [{ ...tree.root, children: [] }, ...tree.root.children] : []
+  return branchRoots
+    .map((root) => ({ code: root.site, sites: allSites(root).flatMap((s) => byCode.get(s.site) ?? []) }))
     .filter((b) => b.sites.length)
 })
 const legend = computed(() => policyStates.filter((s) => s === 'applied' || sitesInStates(sites, s).length))
-const describeState = (s: PolicySiteStatus) => `${nameOf(s.site)} ${t(`policies.said.${s.state}`)}`
+const describeState = (s: PolicySiteStatus) => `${nameOf(s.site)} ${t(`policies.site_state.${s.state}`)}`
 const nodesOf = (s: PolicySiteStatus) =>
   nodes
     .filter((n) => n.site === s.site)
-    .map((n) => `${n.node} v${n.version} ${translateValue('policies.said', n.state)}`)
+    .map((n) => `${n.node} v${n.version} ${translateValue('policies.site_state', n.state)}`)
     .join(' · ')
 const columns = computed(() => [
   t('policies.site'),
@@ -39,23 +42,23 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <ContentSection :title="t('policies.sites')" :note="table ? '' : t('policies.cells')">
+  <ContentSection :title="t('policies.sites')" :note="showsTable ? '' : t('policies.grid_legend')">
     <template #end>
       <span v-for="s in legend" :key="s" class="inline note legend">
         <PolicyStateIcon :state="s" />
-        {{ t(`policies.said.${s}`) }}
+        {{ t(`policies.site_state.${s}`) }}
         <b>{{ sitesInStates(sites, s).length }}</b>
       </span>
       <TableToggle />
     </template>
-    <DataTable v-if="table" v-slot="{ row: s }" :columns :rows="sites" row-key="site">
+    <DataTable v-if="showsTable" v-slot="{ row: s }" :columns :rows="sites" row-key="site">
       <td>
         <RouterLink class="plain" :to="`/sites/${s.site}`">{{ placeOf(s.site) }}</RouterLink>
       </td>
       <td>
         <span class="inline">
           <PolicyStateIcon :state="s.state" />
-          {{ t(`policies.said.${s.state}`) }}
+          {{ t(`policies.site_state.${s.state}`) }}
         </span>
       </td>
       <td class="second">{{ nodesOf(s) }}</td>
@@ -74,7 +77,7 @@ const columns = computed(() => [
           />
         </span>
         <span v-if="b.sites.every((s) => s.state === 'unknown')" class="note bad">
-          {{ t('policies.said.unknown') }}
+          {{ t('policies.site_state.unknown') }}
         </span>
         <span v-else class="note" :class="{ bad: sitesInStates(b.sites, 'refused').length }">
           {{ sitesInStates(b.sites, 'applied').length }}/{{ b.sites.length }}

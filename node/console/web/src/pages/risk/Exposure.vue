@@ -20,21 +20,40 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { formatMinute } from '../../words/time'
 
-/** The assets that a warning concerns: vulnerable, attacked, compromised and fixed, now or at any earlier hour. */
+/**
+ * The assets that some vulnerabilities affect: which are vulnerable, attacked, compromised and fixed, now or at an
+ * earlier hour. The vulnerabilities are chosen by a package (an issued vulnerability catalogue), by a search text, or
+ * by a warning.
+ *
+ * In the response, `numbers` are the vulnerabilities' CVE, CNVD or CNNVD numbers, and an asset's `weakness` is its
+ * vulnerability record. Each of `hours` counts the assets that are `weak` (vulnerable), `attacked`, `fallen`
+ * (compromised) and `mended` (fixed).
+ */
 const { t } = useI18n()
 const { scope } = useScope()
 const [packageParam, q, warning] = [useParam('package'), useParam('q'), useParam('warning')]
 const { data: packages } = useLoad((o) => unwrap(client.GET('/api/v1/risk/packages', o)), { every: 10_000 })
+/**
+ * The chosen package, by default the first. A search text or a warning takes its place, so choosing a package clears
+ * both.
+ */
 const packageName = computed({
-  get: () => (q.value || warning.value ? '' : packageParam.value || (packages.value?.[0]?.name ?? '')),
-  set: (to) => ([packageParam.value, q.value, warning.value] = [to, '', '']),
+  get() {
+    if (q.value || warning.value) return ''
+    return packageParam.value || (packages.value?.[0]?.name ?? '')
+  },
+  set(name: string) {
+    packageParam.value = name
+    q.value = ''
+    warning.value = ''
+  },
 })
 const query = () => ({ scope: scope.value, package: packageName.value, q: q.value, warning: warning.value })
 const { data, error, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/risk/exposure', { ...o, params: { query: query() } })),
   { every: 5000, watch: query },
 )
-const chosen = useSelectedRow('weakness', () => data.value?.assets.flatMap((a) => a.weakness?.id ?? []))
+const chosenVulnerabilityId = useSelectedRow('weakness', () => data.value?.assets.flatMap((a) => a.weakness?.id ?? []))
 const issuing = ref(false)
 
 /** 0 is now, -1 the last full hour. */
@@ -58,18 +77,18 @@ const timeline = computed(() =>
 )
 const charts = computed(() => [
   {
-    title: t('exposure.mending'),
+    title: t('exposure.fixes_chart'),
     series: [
-      { name: t('exposure.turn.mended'), tone: 'low' } as const,
-      { name: t('exposure.turn.weak'), tone: 'medium' } as const,
+      { name: t('exposure.milestone.mended'), tone: 'low' } as const,
+      { name: t('exposure.milestone.weak'), tone: 'medium' } as const,
     ],
     bars: data.value!.hours.map((h) => ({ label: formatMinute(h.at), values: [h.mended, h.weak] })),
   },
   {
-    title: t('exposure.attacks'),
+    title: t('exposure.attacks_chart'),
     series: [
-      { name: t('exposure.held'), tone: 'high' } as const,
-      { name: t('exposure.turn.fell'), tone: 'critical' } as const,
+      { name: t('exposure.not_compromised'), tone: 'high' } as const,
+      { name: t('exposure.milestone.fell'), tone: 'critical' } as const,
     ],
     bars: data.value!.hours.map((h) => ({ label: formatMinute(h.at), values: [h.attacked - h.fallen, h.fallen] })),
   },
@@ -77,29 +96,37 @@ const charts = computed(() => [
 </script>
 
 <template>
-  <SplitView :side="t(chosen ? 'weakness.title' : 'exposure.course')" :width="chosen ? 480 : 392">
+  <SplitView
+    :side="t(chosenVulnerabilityId ? 'vulnerabilities.title' : 'exposure.timeline')"
+    :width="chosenVulnerabilityId ? 480 : 392"
+  >
     <Tabs />
     <div class="bar">
       <select v-model="packageName" class="package" :aria-label="t('exposure.package')">
         <option value="" disabled>{{ warning || t('exposure.package') }}</option>
         <option v-for="p in packages" :key="p.issuer + p.name" :value="p.name">{{ p.title }}</option>
       </select>
-      <input v-model.lazy.trim="q" type="search" :aria-label="t('exposure.find')" :placeholder="t('exposure.find')" />
+      <input
+        v-model.lazy.trim="q"
+        type="search"
+        :aria-label="t('exposure.search_placeholder')"
+        :placeholder="t('exposure.search_placeholder')"
+      />
       <OptionalLink
         v-if="packageName && hasRight('policies')"
         :to="`/policies/catalog/${encodeURIComponent(packageName)}`"
       >
-        {{ t('exposure.reach') }}
+        {{ t('exposure.status_by_site') }}
       </OptionalLink>
       <button v-if="hasRight('issue')" class="button small push" @click="issuing = true">
-        {{ t('exposure.issue') }}…
+        {{ t('exposure.import_package') }}…
       </button>
     </div>
     <ErrorMessage :text="error" />
     <EmptyState v-if="data && !data.numbers.length" :title="t('exposure.none')" :help="t('exposure.none_help')" />
     <RiskSummary
       v-else-if="data && hour"
-      :text="t('exposure.sentence', hour)"
+      :text="t('exposure.summary', hour)"
       :unsurveyed="data.unsurveyed"
       :partial="data.partial"
     >
@@ -131,9 +158,9 @@ const charts = computed(() => [
         <thead>
           <tr>
             <th>{{ t('risk.asset') }}</th>
-            <th>{{ t('risk.whose') }}</th>
+            <th>{{ t('risk.owner') }}</th>
             <th v-for="milestone in milestones" :key="milestone" class="narrow number">
-              {{ t(`exposure.turn.${milestone}`) }}
+              {{ t(`exposure.milestone.${milestone}`) }}
             </th>
           </tr>
         </thead>
@@ -142,8 +169,8 @@ const charts = computed(() => [
             v-for="a in rows"
             :key="assetKey(a)"
             :class="{ row: a.weakness }"
-            :aria-selected="a.weakness?.id === chosen"
-            @click="chosen = a.weakness?.id ?? ''"
+            :aria-selected="a.weakness?.id === chosenVulnerabilityId"
+            @click="chosenVulnerabilityId = a.weakness?.id ?? ''"
           >
             <td>
               <component :is="a.weakness ? 'button' : 'span'">{{ a.name ?? t('risk.mark.unregistered') }}</component>
@@ -152,7 +179,7 @@ const charts = computed(() => [
             <td>
               {{ a.unit }}
               <p class="note">
-                {{ joinParts(remoteSiteName(a.site), a.weakness && t(`weakness.state.${a.weakness.state}`)) }}
+                {{ joinParts(remoteSiteName(a.site), a.weakness && t(`vulnerabilities.state.${a.weakness.state}`)) }}
               </p>
             </td>
             <td
@@ -167,17 +194,25 @@ const charts = computed(() => [
         </tbody>
       </table>
       <ContentSection v-if="data.total > data.assets.length" class="note">
-        {{ t('risk.first', { n: data.assets.length }) }}
+        {{ t('risk.truncated', { n: data.assets.length }) }}
       </ContentSection>
     </template>
     <IssuePolicyDialog v-if="issuing" kind="catalog" @done="issuing = false" />
-    <template v-if="chosen || data?.total" #side>
-      <VulnerabilityPanel v-if="chosen" :id="chosen" :key="chosen" @done="reload" @close="chosen = ''" />
-      <ContentSection v-else class="course" :title="t('exposure.course')">
+    <template v-if="chosenVulnerabilityId || data?.total" #side>
+      <VulnerabilityPanel
+        v-if="chosenVulnerabilityId"
+        :id="chosenVulnerabilityId"
+        :key="chosenVulnerabilityId"
+        @done="reload"
+        @close="chosenVulnerabilityId = ''"
+      />
+      <ContentSection v-else class="course" :title="t('exposure.timeline')">
         <p v-for="{ a, milestone, at } in timeline" :key="assetKey(a) + milestone" class="turn">
           <span class="note">{{ formatMinute(at) }}</span>
           {{ a.name ?? a.host }}
-          <span :class="milestone === 'fell' ? 'bad figure' : 'second'">{{ t(`exposure.turn.${milestone}`) }}</span>
+          <span :class="milestone === 'fell' ? 'bad figure' : 'second'">
+            {{ t(`exposure.milestone.${milestone}`) }}
+          </span>
         </p>
       </ContentSection>
     </template>

@@ -10,21 +10,27 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { usePreview } from '../../preview'
 import { translateServerText } from '../../words/node'
 
-/** Imports a scanner's report: first a preview of its content and unreadable parts, then the result. */
+/** Imports a vulnerability scanner's report. It shows a preview first, and the result after the import. */
 const { file } = defineProps<{ file: File }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
 const content = readAsBase64(file)
+/**
+ * With `retest`, vulnerabilities that the same tool no longer finds on the scanned hosts are marked as fixed. `tool`
+ * and `hosts` name the scanner and the scanned hosts, in case the report does not.
+ */
 const form = reactive({ retest: false, tool: '', hosts: '' })
 const outcome = shallowRef<Schemas['WeaknessImported']>()
 
 type Request = Omit<Schemas['WeaknessUpload'], 'content'>
 const send = async (request: Request) =>
   unwrap(client.POST('/api/v1/weaknesses/import', { body: { ...request, content: await content } }))
-const preview = usePreview(
-  (): Request => (form.retest ? { ...form, hosts: form.hosts.split(/[\s,，、;；]+/).filter(Boolean) } : {}),
-  (request) => send({ ...request, trial: true }),
-)
+function importOptions(): Request {
+  if (!form.retest) return {}
+  return { ...form, hosts: form.hosts.split(/[\s,，、;；]+/).filter(Boolean) }
+}
+// A trial request stores nothing.
+const preview = usePreview(importOptions, (request) => send({ ...request, trial: true }))
 async function store(request: Request) {
   outcome.value = await send(request)
   emit('done')
@@ -39,15 +45,15 @@ async function store(request: Request) {
     @confirmed="emit('close')"
     @cancel="emit('close')"
   >
-    <p role="status">{{ t('weakness.imported', outcome) }}</p>
-    <p class="second">{{ t('weakness.left_out', outcome) }}</p>
+    <p role="status">{{ t('vulnerabilities.imported', outcome) }}</p>
+    <p class="second">{{ t('vulnerabilities.skipped_findings', outcome) }}</p>
     <ImportGaps :report="outcome" />
   </ConfirmDialog>
   <ImportDialog
     v-else
     v-model:columns="preview.columns"
     :title="file.name"
-    :confirm-label="t('weakness.import')"
+    :confirm-label="t('vulnerabilities.import')"
     :preview
     :storable="!preview.answer?.refusal"
     :danger="form.retest"
@@ -57,18 +63,18 @@ async function store(request: Request) {
     <template #options>
       <label class="inline">
         <input v-model="form.retest" type="checkbox" />
-        {{ t('weakness.form.retest') }}
+        {{ t('vulnerabilities.form.retest') }}
       </label>
-      <p class="note">{{ t('weakness.retest_help') }}</p>
+      <p class="note">{{ t('vulnerabilities.retest_help') }}</p>
       <label v-for="name in form.retest ? (['tool', 'hosts'] as const) : []" :key="name" class="labelled">
-        {{ t(`weakness.form.${name}`) }}
+        {{ t(`vulnerabilities.form.${name}`) }}
         <input v-model.trim.lazy="form[name]" :name />
       </label>
     </template>
     <template #default="{ answer }">
-      <p>{{ t('weakness.previewed', answer) }}</p>
+      <p>{{ t('vulnerabilities.previewed', answer) }}</p>
       <ImportGaps :report="answer" />
-      <ErrorMessage :text="answer.refusal ? t('imports.refusal', { why: translateServerText(answer.refusal) }) : ''" />
+      <ErrorMessage :text="answer.refusal ? t('imports.rejected', { why: translateServerText(answer.refusal) }) : ''" />
     </template>
   </ImportDialog>
 </template>

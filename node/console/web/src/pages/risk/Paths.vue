@@ -16,7 +16,12 @@ import SplitView from '../../parts/SplitView.vue'
 import Tabs from '../../parts/Tabs.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 
-/** The paths by which an attacker could reach important assets, and where to begin fixing. */
+/**
+ * Shows the paths by which an attacker could reach important assets, and where to begin fixing.
+ *
+ * In a step, `how` says how the attacker reaches the machine, `weakness` is the vulnerability used, and `paths` counts
+ * the paths through the machine. `unsurveyed` counts the assets that were not scanned recently.
+ */
 const { t } = useI18n()
 const { scope } = useScope()
 const table = useParam('table')
@@ -28,36 +33,44 @@ const { data, error, reload } = useLoad(
 const chosen = useSelectedRow('weakness', () => [
   ...new Set(data.value?.paths.flat().flatMap((s) => s.weakness?.id ?? [])),
 ])
-const first = computed(() => data.value?.paths[0]?.[0])
+/** The first step of the first path, which is the suggested place to begin. */
+const firstStep = computed(() => data.value?.paths[0]?.[0])
 </script>
 
 <template>
-  <SplitView :side="t('weakness.title')" :width="480">
+  <SplitView :side="t('vulnerabilities.title')" :width="480">
     <Tabs />
     <ErrorMessage :text="error" />
     <template v-if="data">
       <RiskSummary
-        :text="t(first ? 'paths.sentence' : 'paths.none', { n: data.total, all: data.important })"
+        :text="t(firstStep ? 'paths.summary' : 'paths.summary_none', { n: data.total, all: data.important })"
         :unsurveyed="data.unsurveyed"
       >
-        {{ first ? t('paths.begin', { name: first.name ?? first.host, n: first.paths }) : t('paths.by_now') }}
+        {{
+          firstStep
+            ? t('paths.fix_first', { name: firstStep.name ?? firstStep.host, n: firstStep.paths })
+            : t('paths.basis')
+        }}
       </RiskSummary>
       <div class="bar">
         <span class="note">
           {{
-            joinParts(t('paths.legend'), data.total > data.paths.length && t('risk.first', { n: data.paths.length }))
+            joinParts(
+              t('paths.legend'),
+              data.total > data.paths.length && t('risk.truncated', { n: data.paths.length }),
+            )
           }}
         </span>
         <TableToggle class="push" icon />
       </div>
-      <EmptyState v-if="!first" :title="t('paths.empty')" :help="t('paths.empty_help')" />
+      <EmptyState v-if="!firstStep" :title="t('paths.empty')" :help="t('paths.empty_help')" />
       <table v-else-if="table" class="list">
         <thead>
           <tr>
             <th>{{ t('paths.target') }}</th>
             <th>{{ t('paths.step') }}</th>
             <th>{{ t('risk.asset') }}</th>
-            <th>{{ t('weakness.title') }}</th>
+            <th>{{ t('vulnerabilities.title') }}</th>
           </tr>
         </thead>
         <tbody v-for="(path, n) in data.paths" :key="n">
@@ -69,7 +82,7 @@ const first = computed(() => data.value?.paths[0]?.[0])
               <button v-if="s.weakness" class="link" @click="chosen = s.weakness.id">
                 {{ vulnerabilityTitle(s.weakness) }}
               </button>
-              <template v-else>{{ t(`paths.without.${s.how}`) }}</template>
+              <template v-else>{{ t(`paths.no_vulnerability.${s.how}`) }}</template>
             </td>
           </tr>
         </tbody>

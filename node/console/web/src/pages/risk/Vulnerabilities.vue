@@ -26,9 +26,16 @@ import { hasRight } from '../../session'
 import { formatCount } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
-/** Vulnerabilities in order of priority, or their counts by asset, zone or system. */
+/**
+ * Vulnerabilities in order of priority, or their counts by asset, zone or system.
+ *
+ * The API's terms: a 'weakness' is a vulnerability of any kind, and a 'flaw' is one in software. The state 'mended'
+ * means fixed, and 'false' is a false positive. `potential` marks a vulnerability that was only inferred from a
+ * version number.
+ */
 const { t } = useI18n()
 const states = ['open', 'ticketed', 'accepted', 'false', 'mended'] as const
+/** The values of the `only` filter, which narrows the list by exposure, severity or kind. */
 const selections = [
   'exploited',
   'exposed',
@@ -66,84 +73,101 @@ const { data, error, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/weaknesses', { ...o, params: { query: query() } })),
   { every: 10_000, watch: query },
 )
-const chosen = useSelectedRow('weakness', () => data.value?.rows.map((w) => w.id))
-const report = shallowRef<File>()
+const chosenId = useSelectedRow('weakness', () => data.value?.rows.map((w) => w.id))
+const importedFile = shallowRef<File>()
 
+/** Reports whether any filter other than the scope is set. */
 const isFiltered = () => Object.values({ ...filter(), scope: '' }).some(Boolean)
-const groupLabel = (value: string) => (value === '-' ? t('weakness.unassigned') : value)
+const groupLabel = (value: string) => (value === '-' ? t('vulnerabilities.unassigned') : value)
+/** Switches from the counts to the list of one group's vulnerabilities. */
 function openGroup(g: Schemas['WeaknessGroup']) {
-  if (g.site) scope.value = `${g.site}!`
-  groupFilter[groupBy.value === 'zone' || groupBy.value === 'system' ? groupBy.value : 'host'] = g.value
+  if (g.site) scope.value = `${g.site}!` // "!" leaves out the sites below
+  const filterName = groupBy.value === 'zone' || groupBy.value === 'system' ? groupBy.value : 'host'
+  groupFilter[filterName] = g.value
   groupBy.value = 'list'
 }
+const criticalIndex = 0 // in a group's `levels`, which counts its vulnerabilities by severity
 const groupColumns = computed(() => [
-  { label: t(`weakness.by.${groupBy.value}`), width: '36%' },
-  { label: t('weakness.hosts'), number: true },
+  { label: t(`vulnerabilities.group_by.${groupBy.value}`), width: '36%' },
+  { label: t('vulnerabilities.hosts'), number: true },
   ...[1, 2, 3, 4].map((level) => ({ label: t(`severity.${level}`), number: true })),
-  { label: t('weakness.sum'), number: true },
+  { label: t('vulnerabilities.total'), number: true },
 ])
 const columns = computed(() => [
-  { label: t('weakness.priority'), width: '76px' },
-  { label: t('weakness.title'), width: '36%' },
+  { label: t('vulnerabilities.priority'), width: '76px' },
+  { label: t('vulnerabilities.title'), width: '36%' },
   t('risk.asset'),
-  { label: t('weakness.level'), width: '108px' },
-  { label: t('weakness.form.state'), width: '108px', number: true },
+  { label: t('vulnerabilities.level'), width: '108px' },
+  { label: t('vulnerabilities.form.state'), width: '108px', number: true },
 ])
 </script>
 
 <template>
-  <SplitView :side="t('weakness.title')" :width="480">
+  <SplitView :side="t('vulnerabilities.title')" :width="480">
     <Tabs />
     <RiskSummary
       v-if="data"
       :text="
-        t(state ? 'weakness.sentence' : 'weakness.sentence_waiting', {
+        t(state ? 'vulnerabilities.summary' : 'vulnerabilities.summary_unfixed', {
           n: formatCount(data.total),
           hosts: formatCount(data.hosts),
         })
       "
     >
-      <span :class="{ warn: !data.catalog }">{{ t(data.catalog ? 'weakness.order' : 'weakness.no_catalog') }}</span>
+      <span :class="{ warn: !data.catalog }">
+        {{ t(data.catalog ? 'vulnerabilities.ranking_help' : 'vulnerabilities.no_catalog') }}
+      </span>
     </RiskSummary>
     <div class="bar">
       <SegmentedControl
         v-model="groupBy"
-        :label="t('office.show')"
-        :options="views.map((value) => ({ value, label: t(`weakness.by.${value}`) }))"
+        :label="t('editing.show')"
+        :options="views.map((value) => ({ value, label: t(`vulnerabilities.group_by.${value}`) }))"
       />
-      <select v-model="state" :aria-label="t('weakness.form.state')">
-        <option value="">{{ t('weakness.waiting') }}</option>
+      <select v-model="state" :aria-label="t('vulnerabilities.form.state')">
+        <option value="">{{ t('vulnerabilities.waiting') }}</option>
         <option v-for="s in states" :key="s" :value="s">
-          {{ t(`weakness.state.${s}`) }} {{ formatCount(data?.counts[s]) }}
+          {{ t(`vulnerabilities.state.${s}`) }} {{ formatCount(data?.counts[s]) }}
         </option>
       </select>
-      <select v-model="only" :aria-label="t('weakness.any')">
-        <option value="">{{ t('weakness.any') }}</option>
+      <select v-model="only" :aria-label="t('vulnerabilities.all_types')">
+        <option value="">{{ t('vulnerabilities.all_types') }}</option>
         <option v-for="s in selections" :key="s" :value="s">
-          {{ t(`weakness.only.${s}`) }} {{ formatCount(data?.counts[s]) }}
+          {{ t(`vulnerabilities.filter.${s}`) }} {{ formatCount(data?.counts[s]) }}
         </option>
       </select>
-      <input v-model.lazy.trim="q" type="search" :aria-label="t('weakness.find')" :placeholder="t('weakness.find')" />
+      <input
+        v-model.lazy.trim="q"
+        type="search"
+        :aria-label="t('vulnerabilities.find')"
+        :placeholder="t('vulnerabilities.find')"
+      />
       <template v-for="(value, name) in groupFilter" :key="name">
-        <button v-if="value" class="button small" :title="t('risk.unfilter')" @click="groupFilter[name] = ''">
+        <button v-if="value" class="button small" :title="t('risk.clear_filter')" @click="groupFilter[name] = ''">
           {{ groupLabel(value) }}
           <X class="icon" aria-hidden="true" />
         </button>
       </template>
-      <span v-if="!chosen" class="inline push">
-        <FilePicker v-if="hasRight('triage')" @picked="report = $event">{{ t('weakness.import') }}</FilePicker>
+      <span v-if="!chosenId" class="inline push">
+        <FilePicker v-if="hasRight('triage')" @picked="importedFile = $event">
+          {{ t('vulnerabilities.import') }}
+        </FilePicker>
         <TemplateMenu v-if="hasRight('triage')" path="/api/v1/weaknesses/template" />
         <a class="button small" :href="downloadUrl('/weaknesses/table', filter())" download>
           <Download class="icon" aria-hidden="true" />
-          {{ t('weakness.export') }}
+          {{ t('vulnerabilities.export') }}
         </a>
       </span>
     </div>
     <ErrorMessage :text="error" />
     <EmptyState v-if="data && !data.total && isFiltered()" :title="t('risk.no_match')">
-      <RouterLink to="/risk/weaknesses" :aria-current="false">{{ t('risk.unfilter') }}</RouterLink>
+      <RouterLink to="/risk/weaknesses" :aria-current="false">{{ t('risk.clear_filter') }}</RouterLink>
     </EmptyState>
-    <EmptyState v-else-if="data && !data.total" :title="t('weakness.none_here')" :help="t('weakness.none_help')" />
+    <EmptyState
+      v-else-if="data && !data.total"
+      :title="t('vulnerabilities.none')"
+      :help="t('vulnerabilities.none_help')"
+    />
     <DataTable
       v-else-if="data?.groups"
       v-slot="{ row: g }"
@@ -156,22 +180,26 @@ const columns = computed(() => [
     >
       <td>
         <button v-if="g.value">{{ joinParts(g.name, groupLabel(g.value), g.site && remoteSiteName(g.site)) }}</button>
-        <template v-else>{{ t('weakness.rest') }}</template>
+        <template v-else>{{ t('vulnerabilities.others') }}</template>
       </td>
       <td class="number second">{{ formatCount(g.hosts) }}</td>
-      <td v-for="(n, i) in g.levels" :key="i" class="number" :class="{ bad: n && !i, note: !n }">
+      <td v-for="(n, i) in g.levels" :key="i" class="number" :class="{ bad: n && i === criticalIndex, note: !n }">
         {{ formatCount(n) }}
       </td>
       <td class="number figure">{{ formatCount(sum(g.levels)) }}</td>
     </DataTable>
     <template v-else-if="data">
-      <DataTable v-model="chosen" v-slot="{ row: w }" class="list" :columns :rows="data.rows" row-key="id">
+      <DataTable v-model="chosenId" v-slot="{ row: w }" class="list" :columns :rows="data.rows" row-key="id">
         <td class="page-title">{{ w.priority }}</td>
         <td>
           <button>{{ vulnerabilityTitle(w) }}</button>
           <p class="note">
             {{
-              joinParts(w.number ?? t(`weakness.only.${w.kind}`), w.component, w.potential && t('weakness.unconfirmed'))
+              joinParts(
+                w.number ?? t(`vulnerabilities.filter.${w.kind}`),
+                w.component,
+                w.potential && t('vulnerabilities.unconfirmed'),
+              )
             }}
           </p>
         </td>
@@ -183,18 +211,18 @@ const columns = computed(() => [
         </td>
         <td>
           <SeverityIcon :severity="vulnerabilityLevel(w)" show-label />
-          <p v-if="w.exploited" class="note">{{ t('weakness.only.exploited') }}</p>
+          <p v-if="w.exploited" class="note">{{ t('vulnerabilities.filter.exploited') }}</p>
         </td>
         <td class="number">
-          {{ t(`weakness.state.${w.state}`) }}
+          {{ t(`vulnerabilities.state.${w.state}`) }}
           <p class="note">{{ formatMinute(w.mended ?? w.first) }}</p>
         </td>
       </DataTable>
       <Pager v-model="offset" :total="Math.min(data.total, 100 * pageSize)" :size="pageSize" />
     </template>
-    <ImportReport v-if="report" :file="report" @done="reload" @close="report = undefined" />
-    <template v-if="chosen" #side>
-      <VulnerabilityPanel :id="chosen" :key="chosen" @done="reload" @close="chosen = ''" />
+    <ImportReport v-if="importedFile" :file="importedFile" @done="reload" @close="importedFile = undefined" />
+    <template v-if="chosenId" #side>
+      <VulnerabilityPanel :id="chosenId" :key="chosenId" @done="reload" @close="chosenId = ''" />
     </template>
   </SplitView>
 </template>

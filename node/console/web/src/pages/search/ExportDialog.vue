@@ -12,7 +12,10 @@ import { toast } from '../../toast'
 import { nameOf } from '../../tree'
 import { formatCount, formatNames } from '../../words/format'
 
-/** Exports all results as a file. A file cannot show which sites are missing, so the export is refused while any is. */
+/**
+ * Exports all results of a search as a file. The export is refused if a site did not answer, because the file could not
+ * show that its results are missing.
+ */
 const { search } = defineProps<{ search: SearchState }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
@@ -22,10 +25,11 @@ const formats = [
   { value: 'jsonl', label: 'JSON Lines' },
   { value: 'parquet', label: 'Parquet' },
 ] as const
+/** `clear` leaves personal data unmasked, and `why` is the reason for the export. */
 const options = reactive({ format: 'csv' as (typeof formats)[number]['value'], clear: false, why: '' })
 const missingSitesError = computed(() =>
   search.missing.length
-    ? t('search.export.gap', { sites: formatNames(search.missing.map((s) => nameOf(s.site))) })
+    ? t('search.export.incomplete', { sites: formatNames(search.missing.map((s) => nameOf(s.site))) })
     : '',
 )
 const controller = new AbortController()
@@ -47,7 +51,7 @@ async function exportResults() {
   <ConfirmDialog
     :title="t('search.export.title', { n: formatCount(search.result?.matched) })"
     :consequences="[t('search.export.audited')]"
-    :confirm-label="t('search.export.verb')"
+    :confirm-label="t('search.export.confirm')"
     :error="missingSitesError || error"
     :ready="!missingSitesError"
     @confirmed="run(exportResults)"
@@ -56,12 +60,12 @@ async function exportResults() {
     <p><SegmentedControl v-model="options.format" :options="formats" :label="t('search.export.format')" /></p>
     <label v-if="hasRight('raw') && search.store !== 'alerts'" class="inline">
       <input v-model="options.clear" type="checkbox" />
-      {{ t('search.export.clear') }}
+      {{ t('search.export.unmasked') }}
     </label>
     <label class="labelled">
-      {{ t('search.why') }}
+      {{ t('search.reason') }}
       <input v-model.trim="options.why" :required="options.clear" maxlength="500" />
     </label>
-    <Progress v-if="busy" :title="t('search.export.writing')" />
+    <Progress v-if="busy" :title="t('search.export.generating')" />
   </ConfirmDialog>
 </template>

@@ -10,9 +10,16 @@ import { unclaimedGroups } from '../../polling'
 import { formatAge } from '../../words/format'
 import { formatDuration } from '../../words/time'
 
-/** The summary sentence: that the link is down, or how many items need a person. It reports that none does only when that is known. */
+/**
+ * The headline of the situation page. It says that the link to the parent site is down, or how many items need
+ * attention.
+ *
+ * `situation.needs` lists those items, most urgent first. `situation.cut` is the time at which the link was lost.
+ * `situation.own` is true if the page shows this site rather than one below it.
+ */
 const { situation } = defineProps<{ situation: Situation }>()
 const { t } = useI18n()
+/** The status of the most urgent item's deadline (`clock`), if it has a due time. */
 const firstDeadline = computed(() =>
   situation.needs[0]?.clock?.due ? deadlineStatus(situation.needs[0].clock, now.value) : undefined,
 )
@@ -27,11 +34,11 @@ const firstDeadline = computed(() =>
       </template>
     </i18n-t>
     <span v-else-if="situation.own && detectionGaps.length && !firstDeadline" class="bad">
-      {{ t('blind.opening', situation.needs.length) }}
+      {{ t('blind_spots.summary', situation.needs.length) }}
     </span>
     <i18n-t
       v-else-if="firstDeadline"
-      :keypath="firstDeadline.state === 'over' ? 'situation.over' : 'situation.left'"
+      :keypath="firstDeadline.state === 'over' ? 'situation.summary_overdue' : 'situation.summary_time_left'"
       :plural="situation.needs.length"
       scope="global"
     >
@@ -42,7 +49,7 @@ const firstDeadline = computed(() =>
     </i18n-t>
     <i18n-t
       v-else-if="situation.needs[0]?.since"
-      keypath="situation.waited"
+      keypath="situation.summary_waiting"
       :plural="situation.needs.length"
       scope="global"
     >
@@ -52,7 +59,8 @@ const firstDeadline = computed(() =>
       </template>
     </i18n-t>
     <template v-else>
-      {{ unclaimedGroups ? t('situation.needs', situation.needs.length) : t('situation.asking') }}
+      <!-- "Nothing needs attention" must not appear before the unclaimed alert groups have loaded. -->
+      {{ unclaimedGroups ? t('situation.summary', situation.needs.length) : t('situation.loading') }}
     </template>
   </h1>
 </template>

@@ -9,7 +9,13 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
 import { formatTime } from '../../words/format'
 
-/** A page before and after a change. Its screenshot arrives later than the rest, with the browser's next visit. */
+/**
+ * The evidence of a change to a monitored web page: screenshots from before and after, and the changed lines.
+ *
+ * `site` is the site that made the check. `visited` is when its browser last loaded the page; the evidence is reloaded
+ * when that changes, because the second screenshot arrives later than the rest. `past` means that the problem has
+ * ended; the reasons for the verdict (`signs`) are shown only then.
+ */
 const { site, id, visited } = defineProps<{ site: string; id: string; visited?: string; past: boolean }>()
 const { t } = useI18n()
 const { data, error } = useLoad(
@@ -41,7 +47,7 @@ const bytesOf = (base64: string) => Uint8Array.from(atob(base64), (c) => c.charC
           <button v-if="data[when]" class="picture" @click="save(`${when}.jpg`, bytesOf(data[when]))">
             <img :src="jpeg(data[when])" :alt="`${when}.jpg`" />
           </button>
-          <p v-else class="picture second">{{ t('websites.no_picture') }}</p>
+          <p v-else class="picture second">{{ t('websites.no_screenshot') }}</p>
           <figcaption class="note">{{ t(`websites.${when}`) }}</figcaption>
         </figure>
       </div>

@@ -1,43 +1,47 @@
 import type { Words } from '..'
 
+// Texts for the asset inventory and the contact directory, and for editing and importing their entries; a unit is an
+// organisation in the directory.
 export default {
-  office: {
+  // Buttons and messages shared by edit dialogs and spreadsheet imports.
+  editing: {
     save: ['保存', 'Save'],
     saved: ['已保存', 'Saved'],
     done: ['已办', 'Done'],
     edit: ['修改', 'Edit'],
     add: ['添加', 'Add'],
     remove: ['删除', 'Remove'],
-    really: ['确定删除', 'Remove for good'],
+    confirm_remove: ['确定删除', 'Remove permanently'],
     removed: ['已删除', 'Removed'],
     show: ['显示范围', 'Show'],
     previous: ['上一页', 'Previous'],
     next: ['下一页', 'Next'],
     import: ['导入', 'Import'],
     export: ['导出', 'Export'],
-    export_own: ['本级登记的全部，修改后可再导入', 'All entered at this site; it can be edited and imported'],
-    export_below: ['{site} 本级上报的全部', 'All that {site} itself has filed'],
+    export_own: ['本级登记的全部，修改后可再导入', 'All entries of this site; can be edited and re-imported'],
+    export_child: ['{site} 本级上报的全部', 'All entries reported by {site} itself'],
     import_rows: ['导入 {n} 行', 'Import {n} rows'],
     imported: ['已导入 {n} 行', '{n} rows imported'],
-    imported_partly: ['已导入 {n} 行，{bad} 行有错未导入', '{n} rows imported, {bad} bad rows left out'],
-    trial: [
+    imported_partly: ['已导入 {n} 行，{bad} 行有错未导入', '{n} rows imported, {bad} invalid rows skipped'],
+    preview_summary: [
       '将新增 {added} 条，修改 {changed} 条；{unchanged} 条没有变化。',
-      '{added} will be new and {changed} changed; {unchanged} stay as they are.',
+      '{added} to add, {changed} to update, {unchanged} unchanged.',
     ],
-    bad: [
+    invalid_rows: [
       '{n} 行有错，不导入；改好后可以整表再导一次。',
-      '{n} bad rows are left out. The corrected table can be imported again.',
+      '{n} invalid rows will be skipped. You can fix them and import the whole file again.',
     ],
-    fault: {
+    // Keyed by the API's error codes; `circle` is a circular reference.
+    row_error: {
       missing: ['{column}未填写', '{column} is empty'],
       long: ['{column}太长', '{column} is too long'],
-      malformed: ['{column}“{value}”格式错误', '{column}: “{value}” is malformed'],
-      unknown: ['未找到{column}“{value}”', '{column}: “{value}” is not known'],
-      twice: ['{column}“{value}”重复', '{column}: “{value}” is there twice'],
-      circle: ['{column}存在循环引用', '{column} leads back to the entry itself'],
+      malformed: ['{column}“{value}”格式错误', '{column}: “{value}” has an invalid format'],
+      unknown: ['未找到{column}“{value}”', '{column}: “{value}” was not found'],
+      twice: ['{column}“{value}”重复', '{column}: “{value}” is a duplicate'],
+      circle: ['{column}存在循环引用', '{column} has a circular reference'],
       conflict: [
         '与已有记录冲突：{column}“{value}”与原记录不符，可能不是同一个对象',
-        '{column}: “{value}” would turn an existing entry into a different thing',
+        '{column}: “{value}” conflicts with an existing entry and may refer to something else',
       ],
       unreadable: ['单元格有错误值，或者引号不配对（{text}）', '{text}'],
     },
@@ -49,32 +53,30 @@ export default {
     changes: ['将被替换的内容', 'Values that will be replaced'],
     change: ['{name}的{column}：{from} → {to}', '{name}, {column}: {from} → {to}'],
     empty: ['（空）', '(empty)'],
-    note: {
-      example: ['{n} 行是模板里的示例，不导入。', "Rows left out as the template's example: {n}."],
+    // Keyed by the API's note codes.
+    import_note: {
+      example: ['{n} 行是模板里的示例，不导入。', 'Template example rows skipped: {n}.'],
       numbering: [
         '{n} 行的“编号”按表内序号处理；如果它是记录的编号，请把该列导入为“编号”。',
-        'Rows whose ID is taken as the numbering of the table: {n}. If it is an ID, import the column as “id”.',
+        'Rows whose ID was treated as a row number: {n}. If these are entry IDs, import the column as “id”.',
       ],
-      sheet_unit: [
-        '{n} 行按工作表名称或上方标题归入单位。',
-        'Rows that take their unit from their sheet or a heading above: {n}.',
-      ],
+      sheet_unit: ['{n} 行按工作表名称或上方标题归入单位。', 'Rows assigned to a unit by sheet name or heading: {n}.'],
       no_unit: ['{n} 条新记录无所属单位。', 'New entries without a unit: {n}.'],
-      kept: ['{n} 个空单元格保留原有的值。', 'Empty cells that keep a stored value: {n}.'],
+      kept: ['{n} 个空单元格保留原有的值。', 'Empty cells that keep the existing value: {n}.'],
       reference: [
         '{n} 行的上级单位或代理人所在的行有错，这一项暂不导入。',
-        'Rows entered without their parent or deputy, whose own row is bad: {n}.',
+        'Rows imported without their parent unit or deputy, whose row is invalid: {n}.',
       ],
     },
     undo: {
-      latest: ['撤销最近一次导入', 'Undo the latest import'],
-      which: [
+      latest: ['撤销最近一次导入', 'Undo last import'],
+      scope: [
         '撤销本级最近一次{kind}导入，不论是谁导入的。',
-        '{kind}: the latest import at this site is undone, whoever made it.',
+        '{kind}: undoes the last import at this site, regardless of who ran it.',
       ],
       effect: [
         '删除它新增的记录，恢复它修改的记录；导入后又改过的记录保持不变。',
-        'What it added is removed, and what it changed is restored. Entries edited since then stay.',
+        'Added entries are removed and changed entries are restored. Entries edited since the import are kept.',
       ],
       none: ['无可撤销的导入。', 'There is no import to undo.'],
       done: [
@@ -85,48 +87,50 @@ export default {
         '已部分撤销：删除 {removed} 条，恢复 {restored} 条，{refused} 条未撤销',
         'Partly undone: {removed} removed, {restored} restored, {refused} not undone',
       ],
+      // Keyed by the API's reasons why an entry was not reverted.
       refusal: {
         changed: ['{name}：导入后又被修改', '{name}: edited since the import'],
         removed: ['{name}：导入后已被删除', '{name}: removed since the import'],
-        named: ['{name}：被其他记录引用', '{name}: another entry refers to it'],
-        unfit: ['{name}：原来的内容与现有记录冲突', '{name}: its earlier form conflicts with other entries'],
+        named: ['{name}：被其他记录引用', '{name}: referenced by another entry'],
+        unfit: ['{name}：原来的内容与现有记录冲突', '{name}: its previous values conflict with other entries'],
       },
     },
     entries: {
       units: ['单位', 'Units'],
-      persons: ['人员', 'Persons'],
+      persons: ['人员', 'People'],
       assets: ['资产', 'Assets'],
     },
   },
+  // Field labels of units, people and assets, keyed by the API's field names.
   entry: {
     id: ['编号', 'ID'],
     version: ['版本', 'Version'],
     name: ['名称', 'Name'],
     person: ['姓名', 'Name'],
-    parent: ['上级单位', 'Office of'],
-    roles: ['预案角色', 'Roles in the plan'],
+    parent: ['上级单位', 'Parent unit'],
+    roles: ['预案角色', 'Emergency plan roles'],
     networks: ['网段', 'Networks'],
-    group: ['账号组', 'Group of accounts'],
+    group: ['账号组', 'Account group'],
     unit: ['单位', 'Unit'],
-    title: ['职务', 'Title'],
-    phone: ['电话', 'Telephone'],
-    mail: ['邮箱', 'Mail'],
-    language: ['通知用的语言', 'Language of messages'],
+    title: ['职务', 'Job title'],
+    phone: ['电话', 'Phone'],
+    mail: ['邮箱', 'Email'],
+    language: ['通知用的语言', 'Notification language'],
     account: ['账号', 'Account'],
-    filed: ['备案为', 'Filed as'],
+    filed: ['备案为', 'Registered as'],
     leader: ['负责人', 'Leader'],
     responder: ['联络员', 'Responders'],
-    logins: ['业务账号', 'Accounts in business systems'],
+    logins: ['业务账号', 'Business system accounts'],
     deputy: ['代理人', 'Deputy'],
-    back: ['返岗日期（不在岗时填写）', 'Away, back on'],
+    back: ['返岗日期（不在岗时填写）', 'Return date (if away)'],
     type: ['类型', 'Type'],
     ip: ['IP 地址', 'IP address'],
     system: ['业务系统', 'System'],
-    place: ['部署位置', 'Place'],
+    place: ['部署位置', 'Location'],
     owner: ['责任人', 'Owner'],
     importance: ['重要性', 'Importance'],
     cii: ['关键信息基础设施', 'Critical information infrastructure'],
-    data: ['数据标记', 'Data'],
+    data: ['数据标记', 'Data labels'],
     tags: ['标签', 'Tags'],
   },
   assets: {
@@ -134,32 +138,35 @@ export default {
     asset: ['资产', 'Asset'],
     add: ['登记资产', 'Add an asset'],
     edit: ['修改登记信息', 'Edit'],
-    check: ['核对无误', 'Still right'],
-    was_checked: ['已记录今日核对', 'Noted as checked today'],
-    whose: ['业务系统与责任人', 'System and owner'],
-    find: ['名称、IP、责任人、软件', 'Name, IP, owner, software'],
+    confirm_details: ['核对无误', 'Confirm details'],
+    details_confirmed: ['已记录今日核对', 'Marked as reviewed today'],
+    system_and_owner: ['业务系统与责任人', 'System and owner'],
+    search_placeholder: ['名称、IP、责任人、软件', 'Name, IP, owner, software'],
     next: ['下一台', 'Next asset'],
     previous: ['上一台', 'Previous asset'],
-    required: ['名称和 IP 地址为必填项，其余可稍后补全。', 'Name and address suffice; the rest can be added later.'],
-    counted: [
+    required: [
+      '名称和 IP 地址为必填项，其余可稍后补全。',
+      'Name and IP address are required. The rest can be added later.',
+    ],
+    count_note: [
       '统计口径：已登记资产，以及流量和扫描发现的全部主机（含终端）。',
-      'Counts registered assets, and every host found in traffic or by a scan, workstations included.',
+      'Includes registered assets and all hosts found in traffic or by scans, including workstations.',
     ],
     empty: ['暂无资产', 'No assets yet'],
-    none: ['无匹配的资产', 'No such assets'],
+    no_match: ['无匹配的资产', 'No matching assets'],
     none_help: [
       '逐台登记，或者下载模板，填好再导入。下级登记的将自动上报。',
-      'Add them one by one, or download the template, fill it in and import it. Those of sites below come up by themselves.',
+      'Add assets one by one, or fill in the template and import it. Assets of child sites appear automatically.',
     ],
-    grave: ['{n} 组高危以上告警待处置。', 'Unassigned high or critical groups: {n}.'],
-    version: ['第 {n} 版，{at} 登记。', 'Version {n} of {at}.'],
-    filed: ['{site}上报的第 {n} 版，{at}。', 'Version {n} of {at}, filed by {site}.'],
+    severe_alerts: ['{n} 组高危以上告警待处置。', 'Unassigned high or critical alert groups: {n}.'],
+    version: ['第 {n} 版，{at} 登记。', 'Version {n}, registered {at}.'],
+    version_from_child: ['{site}上报的第 {n} 版，{at}。', 'Version {n}, reported by {site}, {at}.'],
     alerts: ['查看告警', 'Alerts'],
     traffic: ['查看全部流量', 'All traffic'],
-    day: ['近 24 小时 {n} 组', 'groups in 24 hours: {n}'],
+    groups_24h: ['近 24 小时 {n} 组', 'groups in the last 24 hours: {n}'],
     cases: ['在办事项', 'Open cases'],
-    call: ['应急联系人', 'Whom to call'],
-    only: {
+    emergency_contacts: ['应急联系人', 'Emergency contacts'],
+    filter: {
       all: ['全部', 'All'],
       important: ['重要以上', 'Important'],
       cii: ['关基', 'CII'],
@@ -168,12 +175,13 @@ export default {
       unclaimed: ['未认领', 'Unclaimed'],
       shadow: ['影子资产', 'Shadow assets'],
       unseen: ['已登记未发现', 'Never seen'],
-      overdue: ['待核对', 'Check due'],
-      unapproved: ['未经接入审批', 'Not admitted'],
+      overdue: ['待核对', 'Review due'],
+      unapproved: ['未经接入审批', 'Not approved'],
     },
-    by: {
+    // The "all" option of each filter.
+    filter_all: {
       type: ['全部类型', 'All types'],
-      place: ['全部位置', 'All places'],
+      place: ['全部位置', 'All locations'],
       system: ['全部业务系统', 'All systems'],
       tag: ['全部标签', 'All tags'],
       zone: ['全部区域', 'All zones'],
@@ -181,9 +189,9 @@ export default {
     importance: {
       general: ['一般', 'General'],
       important: ['重要', 'Important'],
-      especially_important: ['特别重要', 'Especially important'],
+      especially_important: ['特别重要', 'Very important'],
     },
-    data: {
+    data_label: {
       state_secret: ['国家秘密', 'state secrets'],
       sensitive: ['重要敏感信息', 'sensitive data'],
       key_data: ['关键数据', 'key data'],
@@ -191,22 +199,19 @@ export default {
   },
   contacts: {
     title: ['通讯录', 'Directory'],
-    find: ['姓名、单位、电话、角色', 'Name, unit, number, role'],
-    none: ['通讯录暂无记录', 'Nothing in the directory'],
+    search_placeholder: ['姓名、单位、电话、角色', 'Name, unit, phone, role'],
+    none: ['通讯录暂无记录', 'The directory is empty'],
     none_help: [
       '先登记单位，再登记人员；由系统管理员维护，可以用表格导入。',
-      'Units come first, then their persons. The system administrator keeps them, and can import tables.',
+      'Add units first, then people. A system administrator maintains the directory and can import spreadsheets.',
     ],
-    unfiled: ['{n} 家单位备案不全', 'Units not wholly filed: {n}'],
-    not_filed: ['未备案', 'not filed'],
+    incomplete_units: ['{n} 家单位备案不全', 'Units with incomplete registration: {n}'],
+    not_registered: ['未备案', 'not registered'],
     away: ['本人不在岗，{day} 回来', 'away until {day}'],
-    roles: ['预案角色分工', 'Who holds the roles of the plan'],
-    vacant: [
-      '{n} 个本级角色无人担任，暂由值班的人代办。',
-      'Roles of this tier that nobody holds: {n}. The duty room stands in.',
-    ],
-    filled: ['本级的角色都有人担任。', 'All roles of this tier are held.'],
-    below: ['仅显示下级已备案的人员。', 'Only those who are filed are known here.'],
+    roles: ['预案角色分工', 'Emergency plan roles'],
+    vacant: ['{n} 个本级角色无人担任，暂由值班的人代办。', 'Vacant roles at this site: {n}. On-duty staff cover them.'],
+    filled: ['本级的角色都有人担任。', 'All roles at this site are filled.'],
+    child_site_note: ['仅显示下级已备案的人员。', 'Only the registered contacts of child sites are shown.'],
     add: {
       units: ['新增单位', 'Add a unit'],
       persons: ['新增人员', 'Add a person'],
@@ -214,14 +219,14 @@ export default {
     help: {
       units: [
         '单位的人员和账号组的成员，都以单位的角色办事。',
-        'Its persons, and the members of its group, act in its roles.',
+        "The unit's people and the members of its account group act in the unit's roles.",
       ],
       persons: [
         '备案人员及其电话上报上级，其余人员仅本级可见。',
-        'Who is filed is known to the sites above, with their number. Others are known only here.',
+        'Registered contacts and their phone numbers are shared with parent sites. Others are visible only at this site.',
       ],
     },
-    filed: {
+    registered_as: {
       leader: ['负责人', 'Leader'],
       responder: ['联络员', 'Responder'],
     },
@@ -229,8 +234,8 @@ export default {
       zh: ['中文', 'Chinese'],
       en: ['英文', 'English'],
     },
-    lack: {
-      nobody: ['无人担任', 'Nobody holds it'],
+    role_gap: {
+      nobody: ['无人担任', 'Vacant'],
       deputy: ['无代理人', 'no deputy'],
     },
   },
