@@ -16,7 +16,7 @@ import (
 
 const (
 	defaultMaxWaiting = 20_000           // sightings between two calls of Drain, and as many external addresses
-	dedupSlots        = 1 << 17          // size of the table of recently seen dedupKeys
+	dedupSlots        = 1 << 17          // size of the table of recently seen keys
 	dedupPeriod       = 20 * time.Minute // identical observations give one sighting in this period
 )
 

@@ -286,7 +286,7 @@ func (c *converter) check(tx *bbolt.Tx) error {
 		if err != nil {
 			return err
 		}
-		// high is the old stream's last sequence number, and thus its number of records.
+		// lastStored is the old stream's last sequence number, and thus its number of records.
 		if found[stream.Lane] != stream.lastStored || converted.Produced() != stream.lastStored ||
 			converted.Delivered() != stream.lastAcked {
 			return fmt.Errorf(

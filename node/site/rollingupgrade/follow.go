@@ -141,7 +141,7 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if err != nil {
 		return fetchRetryDelay, f.Site.ReportStage(ctx, o, Ready, "tries again after: "+err.Error())
 	}
-	// The node must stay healthy for at least MinSettle. That gives the supervising process time to compare the
+	// The node must stay healthy for at least MinHealthyFor. That gives the supervising process time to compare the
 	// coverage (sources and rules) of the old and new programs. If the order asks for less, extend both the healthy
 	// time and Within, the deadline of the trial.
 	extension := max(upgrade.MinHealthyFor-o.HealthyFor, 0)

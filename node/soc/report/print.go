@@ -122,8 +122,8 @@ func riskTables(summary *stats.Summary) []printdoc.Table {
 	if summary.Risk == nil {
 		return tables
 	}
-	// addTable adds a table of open vulnerabilities by level, with a row for the total. If withScore is set, the last
-	// column holds the posture score.
+	// addTable adds a table of open vulnerabilities by level, with a row for the total. If withPostureScore is set, the
+	// last column holds the posture score.
 	addTable := func(caption, rowHeading string, rows []stats.RiskRow, withPostureScore bool) {
 		t := printdoc.Table{Caption: caption, Columns: []string{rowHeading, "待修复漏洞", "危急", "高危", "中危", "低危"}}
 		total := summary.Risk.Total

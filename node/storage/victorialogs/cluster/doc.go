@@ -6,7 +6,8 @@
 // and use TLS 1.3.
 //
 // An engine acknowledges rows while they are still only in memory. A Pool therefore writes each batch to an on-disk
-// outbox for the storage node before sending it. It removes the batch once the engine has had it for Config.Hold.
+// outbox for the storage node before sending it. It removes the batch once the engine has had it for
+// Config.DurabilityDelay.
 //
 // After any failure, the storage node gets no new batches. When it responds again, the Pool opens a new session, which
 // invalidates the requests of the old session. The Pool then asks which rows of the outbox the storage node has, and
