@@ -118,7 +118,7 @@ const routes: RouteRecordRaw[] = [
   })),
   {
     path: '/cases/:number',
-    component: NotFound,
+    component: NotFound, // never shown, because `beforeEnter` always redirects
     beforeEnter: (to) => pageOfCase(String(to.params['number'])),
     meta: { right: 'cases' },
   },
@@ -379,11 +379,16 @@ const routes: RouteRecordRaw[] = [
   { path: '/duty/notices', name: 'notices', component: () => import('./pages/Notices.vue'), meta: { right: 'look' } },
   { path: '/inbox', name: 'inbox', component: () => import('./pages/Inbox.vue') },
   { path: '/me', name: 'me', component: () => import('./pages/MyAccount.vue') },
+  // The right "own" lets the users of a monitored unit see the assets and cloud tenants of that unit.
   { path: '/me/clouds', name: 'own-clouds', component: () => import('./pages/Clouds.vue'), meta: { right: 'own' } },
+  // This matches unknown paths, and also '/', which a guard below redirects to the user's home page.
   { path: '/:rest(.*)*', name: 'home', component: NotFound },
 ]
 
-/** Looks up the page of a case, since a number does not reveal its kind. If the case cannot be read, the incident page shows the error. */
+/**
+ * Looks up the page of a case, since a number does not reveal its kind. If the case cannot be read, the incident page
+ * shows the error.
+ */
 async function pageOfCase(number: string): Promise<string> {
   const fallback = `/incidents/${encodeURIComponent(number)}`
   return unwrap(client.GET('/api/v1/cases/{number}', { params: { path: { number } } })).then(casePath, () => fallback)
@@ -394,7 +399,8 @@ export const router = createRouter({ history: createWebHistory(), routes })
 /** Returns the first page that the user may open. */
 export function homePath(): string {
   const first = routes.find((r) => r.meta?.right && hasRight(r.meta.right))
-  return first ? first.path.replace(/\/:.*$/, '') : '/me'
+  if (!first) return '/me'
+  return first.path.replace(/\/:.*$/, '') // without its parameters, such as '/:id?'
 }
 
 // Send the user to the login page if needed, and then to the welcome page. `todo` lists the steps that an account must

@@ -24,24 +24,26 @@ import { translateValue } from '../words/node'
 import { formatTime } from '../words/format'
 
 /**
- * The layout around every page. When the node stops answering, the top bar reports it and the page turns grey, so that stale data is not taken for
- * current.
+ * The layout around every page. When the node stops answering (`live.broken`), the top bar reports it and the page
+ * turns grey, so that stale data is not taken for current.
+ *
+ * The "rail" is the main navigation, and `route.meta.rail` names the page's entry in it. "look" is the right to view
+ * the site and its statistics.
  */
 const { t, locale } = useI18n()
 const route = useRoute()
 const main = ref<HTMLElement>()
-const keys = ref<InstanceType<typeof KeyboardShortcuts>>()
-const me = computed(() => session.me?.full || session.me?.name || '')
+const shortcutsDialog = ref<InstanceType<typeof KeyboardShortcuts>>()
+const userName = computed(() => session.me?.full || session.me?.name || '')
+const userInitial = computed(() => [...userName.value][0])
 const otherTheme = computed(() => (isDark.value ? 'light' : 'dark'))
 const switchLanguage = () => setLanguage(locale.value === 'zh' ? 'en' : 'zh')
 
 useSharedPolling()
-watchEffect(
-  () =>
-    (document.title = [route.meta.rail && t(`rail.${route.meta.rail}`), session.me?.site, t('name')]
-      .filter(Boolean)
-      .join(' · ')),
-)
+watchEffect(() => {
+  const pageName = route.meta.rail && t(`rail.${route.meta.rail}`)
+  document.title = [pageName, session.me?.site, t('name')].filter(Boolean).join(' · ')
+})
 onBeforeUnmount(() => (document.title = t('name')))
 </script>
 
@@ -78,12 +80,12 @@ onBeforeUnmount(() => (document.title = t('name')))
       >
         <component :is="isDark ? Sun : Moon" class="icon" />
       </button>
-      <DropdownMenu class="tool" :label="me">
+      <DropdownMenu class="tool" :label="userName">
         <template #button>
-          <b class="face">{{ [...me][0] }}</b>
+          <b class="face">{{ userInitial }}</b>
         </template>
         <p>
-          <b>{{ me }}</b>
+          <b>{{ userName }}</b>
           <span class="note">{{ session.me?.roles.map((r) => translateValue('users.role', r)).join(' · ') }}</span>
         </p>
         <hr />
@@ -103,7 +105,7 @@ onBeforeUnmount(() => (document.title = t('name')))
           <component :is="isDark ? Sun : Moon" class="icon" />
           {{ t(`top_bar.theme.${otherTheme}`) }}
         </button>
-        <button class="wide-only" @click="keys?.show()">
+        <button class="wide-only" @click="shortcutsDialog?.show()">
           <Keyboard class="icon" />
           {{ t('keys.title') }}
         </button>
@@ -115,7 +117,7 @@ onBeforeUnmount(() => (document.title = t('name')))
     </header>
     <NavRail class="rail" />
     <Toast />
-    <KeyboardShortcuts ref="keys" />
+    <KeyboardShortcuts ref="shortcutsDialog" />
     <main ref="main" tabindex="-1"><slot /></main>
   </div>
 </template>

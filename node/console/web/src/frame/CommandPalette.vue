@@ -17,32 +17,58 @@ const text = ref('')
 const open = ref(false)
 const activeIndex = ref(0)
 
+// Each of the next functions returns the results of one kind for the typed text `q`. A result is a link with an icon.
+
+function caseNumberResults(q: string) {
+  // A case number looks like 440106-2026-0042. NFKC converts full-width digits to ASCII.
+  const caseNumber = q.normalize('NFKC')
+  if (!hasRight('cases') || !/^\d{6,12}-\d{4}-\d{4,}$/.test(caseNumber)) return []
+  return [{ icon: Hash, label: caseNumber, note: t('frame.open_case'), to: `/cases/${caseNumber}` }]
+}
+/** A site matches by its code (`site`) or its name. The right "look" allows a user to view sites and assets. */
+function siteResults(q: string) {
+  if (!q || !hasRight('look')) return []
+  const matches = (name: string) => name.toLowerCase().includes(q.toLowerCase())
+  return allSites()
+    .filter((s) => matches(s.site) || matches(s.name))
+    .slice(0, 6)
+    .map((s) => ({ icon: Network, label: placeOf(s.site), note: s.site, to: `/sites/${s.site}` }))
+}
+/** Offers to search the last 24 hours of each data store. */
+function storeSearchResults(q: string) {
+  if (!q || !hasRight('alerts')) return []
+  return ['events', 'logs', 'alerts'].map((store) => ({
+    icon: Search,
+    label: q,
+    note: t(`search.store.${store}`),
+    to: { path: '/search', query: { q, in: store, span: '24h' } },
+  }))
+}
+function addressResults(q: string) {
+  if (!isAddress(q) || !hasRight('look')) return []
+  return [{ icon: Server, label: q, note: t('discovery.address_details'), to: addressLink(q) }]
+}
+/** Offers to search the lists of incidents and tickets, if the user may open them. */
+function caseSearchResults(q: string) {
+  if (!q) return []
+  return navSections.value
+    .filter((section) => ['incidents', 'tickets'].includes(section.name))
+    .map((section) => ({
+      icon: section.icon,
+      label: q,
+      note: t(`rail.${section.name}`),
+      to: { path: section.to, query: { q } },
+    }))
+}
 const results = computed(() => {
   const q = text.value.trim()
-  const matchesQuery = (...names: string[]) => names.some((name) => name.toLowerCase().includes(q.toLowerCase()))
-  const caseNumber = hasRight('cases') && /^\d{6,12}-\d{4}-\d{4,}$/.exec(q.normalize('NFKC'))?.[0]
-  const sites = q && hasRight('look') ? allSites().filter((s) => matchesQuery(s.site, s.name)) : []
-  const stores = q && hasRight('alerts') ? ['events', 'logs', 'alerts'] : []
-  const caseSections = navSections.value.filter((w) => q && ['incidents', 'tickets'].includes(w.name))
   return [
-    ...(caseNumber ? [{ icon: Hash, label: caseNumber, note: t('frame.open_case'), to: `/cases/${caseNumber}` }] : []),
+    ...caseNumberResults(q),
     ...findPagesByName(q),
-    ...sites.slice(0, 6).map((s) => ({ icon: Network, label: placeOf(s.site), note: s.site, to: `/sites/${s.site}` })),
-    ...stores.map((store) => ({
-      icon: Search,
-      label: q,
-      note: t(`search.store.${store}`),
-      to: { path: '/search', query: { q, in: store, span: '24h' } },
-    })),
-    ...(isAddress(q) && hasRight('look')
-      ? [{ icon: Server, label: q, note: t('discovery.address_details'), to: addressLink(q) }]
-      : []),
-    ...caseSections.map((w) => ({
-      icon: w.icon,
-      label: q,
-      note: t(`rail.${w.name}`),
-      to: { path: w.to, query: { q } },
-    })),
+    ...siteResults(q),
+    ...storeSearchResults(q),
+    ...addressResults(q),
+    ...caseSearchResults(q),
   ]
 })
 const showsResults = computed(() => open.value && results.value.length > 0)
@@ -85,7 +111,7 @@ useKeys([{ keys: ['Ctrl K'], labelKey: 'keys.find', handler: () => input.value?.
     <kbd>Ctrl K</kbd>
     <ul v-if="showsResults" id="found" class="floating" role="listbox" :aria-label="t('keys.find')" @mousedown.prevent>
       <li
-        v-for="(f, i) in results"
+        v-for="(result, i) in results"
         :id="`found-${i}`"
         :key="i"
         role="option"
@@ -93,9 +119,9 @@ useKeys([{ keys: ['Ctrl K'], labelKey: 'keys.find', handler: () => input.value?.
         @pointerover="activeIndex = i"
         @click="openActiveResult"
       >
-        <component :is="f.icon" class="icon second" aria-hidden="true" />
-        <span class="clip">{{ f.label }}</span>
-        <span class="note">{{ f.note }}</span>
+        <component :is="result.icon" class="icon second" aria-hidden="true" />
+        <span class="clip">{{ result.label }}</span>
+        <span class="note">{{ result.note }}</span>
       </li>
     </ul>
   </form>

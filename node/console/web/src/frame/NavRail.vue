@@ -20,12 +20,17 @@ import { unclaimedGroups } from '../polling'
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
+// Some actions need a second person's approval. The right "roles" allows a user to give it.
 const { data: requests } = useLoad(async (o) => (hasRight('roles') ? unwrap(client.GET('/api/v1/requests', o)) : []), {
   every: 10_000,
 })
-/** Counts the approval requests that wait for this user. The user's own (`asked.number`) need another approver. */
+/**
+ * Counts the approval requests that wait for this user. `asked.number` is the requester's user number; users cannot
+ * approve their own requests.
+ */
 const countUndecidedRequests = () =>
   requests.value?.filter((r) => r.state === 'waiting' && r.asked.number !== session.me?.number).length
+/** Counts the waiting items of a section: unclaimed alert groups, approval requests, or else cases. */
 function badgeCountOf(section: string) {
   const unclaimedAlertCount = section === 'alerts' && hasRight('triage') && unclaimedGroups.value?.count
   const requestCount = section === 'admin' && countUndecidedRequests()
@@ -37,6 +42,7 @@ function badgeTitleKeyOf(section: string) {
 }
 const collapsedItemCount = 5
 const open = ref(false)
+// A section's `key` is its keyboard shortcut, if it has one.
 useKeys(
   navSections.value.flatMap((section) =>
     section.key

@@ -32,15 +32,16 @@ import { hasRight } from '../session'
 import { formatCount } from '../words/format'
 
 /**
- * The list of alert groups, with the details of one group and the triage actions. A group combines alike alerts.
+ * The list of alert groups, with the details of one group and the triage actions. A group combines similar alerts.
  *
- * The groups that come from one request can be folded under the first of them, the lead. The list can also be grouped
- * by a field such as the rule. It then shows buckets: one row for each value of that field.
+ * One request in the monitored traffic can raise several groups. These can be folded under the first of them, the lead.
+ * The list can also be grouped by a field such as the rule. It then shows buckets: one row for each value of that
+ * field.
  */
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
-const { filter, query, narrowed, clear } = useAlertFilter()
+const { filter, query, narrowed: isFiltered, clear } = useAlertFilter()
 const layout = useListLayout()
 const table = useTemplateRef<InstanceType<typeof AlertTable>>('table')
 
@@ -54,6 +55,7 @@ const facetsOpen = ref(false) // on a narrow screen, where the facets are hidden
 const rowsFrozen = computed(
   () => paused.value || hovered.value || scrolled.value || !!cursor.value || selected.size > 0,
 )
+// `inSight` returns the IDs of the rows that are on the screen.
 const list = useAlertRows(rowsFrozen, () => table.value?.inSight() ?? [])
 const {
   rows,
@@ -94,6 +96,7 @@ watch(
   () => openGroup.value?.id,
   (id) => id && (cursor.value = id),
 )
+// If the open group is folded under its lead, unfold it.
 watch([() => openGroup.value?.id, shownQueryKey], ([id]) => id && folding.reveal(id))
 
 function useMedia(condition: string) {
@@ -103,7 +106,9 @@ function useMedia(condition: string) {
   onScopeDispose(() => (media.onchange = null))
   return matches
 }
-const [wideScreen, phone] = [useMedia('(min-width: 1900px)'), useMedia('(max-width: 700px)')]
+const wideScreen = useMedia('(min-width: 1900px)')
+const phone = useMedia('(max-width: 700px)')
+/** Whether the list has little room: on a phone, or beside the open panel on all but a wide screen. */
 const narrow = computed(() => phone.value || (!!openGroup.value && !wideScreen.value))
 
 /** The triage actions, such as claim, close and block, with their dialogs. */
@@ -123,7 +128,7 @@ const actionTargets = computed(() => {
 })
 
 const newCase = shallowRef<{ kind: CaseKind; groups: Group[] }>()
-const openCase = (kind: CaseKind, groups = actionTargets.value) =>
+const beginNewCase = (kind: CaseKind, groups = actionTargets.value) =>
   (newCase.value = { kind, groups: folding.withFoldedGroups(groups) })
 
 const showGroup = (id: string) => router.replace({ params: { id }, query: route.query })
@@ -136,6 +141,7 @@ function moveCursorTo(index: number, openPanel = !!openId.value) {
   if (openPanel) void showGroup(g.id)
 }
 
+/** The index of the row that was toggled last. A range is selected from there. */
 let selectionAnchor = 0
 /** Toggles a row with the groups folded under it, or selects all rows from the last selected one to it. */
 function select(index: number, extendRange: boolean) {
@@ -154,6 +160,7 @@ function select(index: number, extendRange: boolean) {
     ids.forEach((one) => selected.add(one))
   }
 }
+/** Clears the selection if there is one. Otherwise selects from the first row as many as one action can take. */
 function selectAll() {
   selectionAnchor = 0
   if (selected.size) selected.clear()
@@ -183,9 +190,14 @@ function handleEscape() {
   else if (filter.bucket) layout.open('') // back to all buckets
 }
 
+/** The position of the cursor in the list, such as "3 / 120". */
+const positionText = computed(() => {
+  if (cursorIndex.value < 0) return ''
+  return `${formatCount(cursorIndex.value + 1)} / ${formatCount(Math.max(rows.value.length, total.value))}`
+})
 const emptyListHelp = computed(() => {
   if (filter.q) return t('alert_list.filter_help')
-  return narrowed.value ? '' : noAlertsText(t('alerts.none_help'))
+  return isFiltered.value ? '' : noAlertsText(t('alerts.none_help'))
 })
 
 const isCursorOnRow = () => cursorIndex.value >= 0
@@ -217,7 +229,7 @@ useKeys([
     keys: ['i'],
     labelKey: 'cases.from_alerts.incident',
     when: () => hasRight('cases') && actionTargets.value.length > 0,
-    handler: () => openCase('incident'),
+    handler: () => beginNewCase('incident'),
   },
   ...Object.entries(hasRight('triage') ? verbShortcuts : {}).map(([verb, key]) => ({
     keys: [key],
@@ -243,7 +255,7 @@ useKeys([
           {{ t('alerts.filter') }}
         </button>
       </ListHeader>
-      <Attacks @open="showGroup" @take="triage.begin('take', $event)" @incident="openCase('incident', $event)" />
+      <Attacks @open="showGroup" @take="triage.begin('take', $event)" @incident="beginNewCase('incident', $event)" />
       <BucketBreadcrumb v-if="filter.bucket" :first="rows[0]" />
       <div class="notices">
         <ErrorMessage :text="error || (openGroup ? '' : detailRequest.error.value)" />
@@ -251,10 +263,10 @@ useKeys([
         <Progress v-if="busy" :title="t('alerts.grouping')" />
         <EmptyState
           v-else-if="listing && !rows.length && !buckets.length"
-          :title="t(narrowed ? 'alerts.no_match' : 'alerts.none')"
+          :title="t(isFiltered ? 'alerts.no_match' : 'alerts.none')"
           :help="emptyListHelp"
         >
-          <button v-if="narrowed" class="link" @click="clear">{{ t('alerts.clear_all') }}</button>
+          <button v-if="isFiltered" class="link" @click="clear">{{ t('alerts.clear_all') }}</button>
         </EmptyState>
         <button v-if="newGroupCount" class="waiting button small" @click="jumpToNewest">
           {{ t('alerts.waiting', { n: newGroupCount }) }}
@@ -293,7 +305,7 @@ useKeys([
         v-if="selected.size"
         :groups="actionTargets"
         @begin="triage.begin($event, actionTargets)"
-        @case="openCase"
+        @case="beginNewCase"
         @cancel="selected.clear()"
       />
     </div>
@@ -301,11 +313,11 @@ useKeys([
       v-if="openGroup"
       :group="openGroup"
       :detail
-      :place="cursorIndex < 0 ? '' : `${formatCount(cursorIndex + 1)} / ${formatCount(Math.max(rows.length, total))}`"
+      :place="positionText"
       :error="detailRequest.error.value"
       :triage="triage"
       @step="moveCursorTo(cursorIndex + $event)"
-      @case="openCase($event, [openGroup])"
+      @case="beginNewCase($event, [openGroup])"
       @close="closePanel"
     />
     <NewCaseDialog v-if="newCase" v-bind="newCase" @close="newCase = undefined" />

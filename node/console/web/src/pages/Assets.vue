@@ -32,6 +32,10 @@ import ImportExport from './dispatch/ImportExport.vue'
  *
  * In a row, `asset` is the entry in the register and `machine` is the host as discovered on the network. Either can be
  * absent. `weak` summarizes the vulnerabilities. "cii" stands for critical information infrastructure.
+ *
+ * An "unclaimed" machine is not registered, and a "shadow" is an unregistered one that provides services. An "unseen"
+ * asset is registered but has never been discovered. "overdue" means that the entry is due for review, and "unapproved"
+ * that the machine has no valid record in the site's network admission register.
  */
 const { t } = useI18n()
 const { scope, site } = useScope()
@@ -49,6 +53,7 @@ const filter = reactive({
   zone: useParam('zone'),
 })
 const ip = useParam('ip')
+/** The code of the selected row's site. In a scope, a "!" after the code excludes the sites below. */
 const selectedSite = useParam('at')
 const showsFilterBar = ref(extraFilters.some((s) => s === only.value) || groupings.some((by) => filter[by]))
 const filtered = computed(() => only.value !== 'all' || !!filter.q || groupings.some((by) => filter[by]))

@@ -78,7 +78,10 @@ const topicOptions = computed(() =>
   topics.map((value) => ({ value, label: `${t(`audit.topic.${value}`)} ${formatCount(countOfTopic(value))}` })),
 )
 
-/** Shortens "login Full Name" to "Full Name". The login name is kept if no full name follows it. */
+/**
+ * Shortens "login Full Name" to "Full Name". The login name is kept if no full name follows it, as in "login" or
+ * "login by token NAME".
+ */
 const withoutLoginName = (name: string) => name.replace(/^\S+ (?!by token)/, '')
 
 /**
@@ -140,9 +143,10 @@ function formatRowTime(at: string) {
   const dateAndTime = toBeijingTime(at).slice(0, 19).replace('T', ' ')
   return day.value ? dateAndTime.slice(11) : dateAndTime
 }
-/** Links to the page of the log that starts ten positions after an entry. */
+const newerEntriesShown = 10
+/** Links to the page of the log that shows an entry below a few newer ones. The bound `before` is exclusive. */
 const surroundingEntriesLink = (entry: { at: string; position: number }) => ({
-  query: { topic: 'all', day: toBeijingTime(entry.at).slice(0, 10), before: entry.position + 11 },
+  query: { topic: 'all', day: toBeijingTime(entry.at).slice(0, 10), before: entry.position + newerEntriesShown + 1 },
 })
 const abbreviateHash = (hash: string) => `${hash.slice(0, 8)}…${hash.slice(-8)}`
 const columns = computed(() => [
@@ -256,6 +260,7 @@ const columns = computed(() => [
           <dd>{{ selectedEntry.verb }}</dd>
           <dt>{{ t('audit.object') }}</dt>
           <dd>
+            <!-- The object "request ID" is a request for approval. -->
             <RouterLink
               v-if="selectedEntry.name && selectedEntry.object?.startsWith('request ')"
               :to="`/me?request=${selectedEntry.object.slice('request '.length)}`"

@@ -24,7 +24,10 @@ import Guidance from './policies/Guidance.vue'
 
 type Detection = Schemas['BuiltinDetection']
 
-/** Lists the detections that are built into the program, and lets the user switch them on or off. */
+/**
+ * Lists the detections that are built into the program, and lets the user switch them on or off. The state "offered"
+ * means that the site was upgraded from a release without them, and nobody has switched them on yet.
+ */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) =>
   unwrap(client.GET('/api/v1/builtin', { ...o, params: { query: { select: 'all' } } })),
@@ -57,8 +60,11 @@ const chosen = computed(() => all.value.find((d) => d.id === id.value))
 const describeDisabled = (d: Detection) =>
   d.off_by ? t('builtin.disabled_by', { site: nameOf(d.off_by.split('/')[0]!) }) : t('builtin.state.off')
 
-// A part or a category is switched by name, so that the setting also covers detections that later versions add to it.
-const selection = computed(() => {
+/**
+ * Identifies the shown detections for the API. The results of a text search are listed by ID. Otherwise the name of the
+ * part or category is sent, so that the setting also covers detections that later versions add to it.
+ */
+const shownSelectors = computed(() => {
   if (text.value.trim()) return shown.value.map((d) => d.id)
   return [category.value ? `${part.value}/${category.value}` : part.value]
 })
@@ -124,13 +130,13 @@ const columns = computed(() => [
       />
       <span class="push" />
       <template v-if="hasRight('issue')">
-        <button v-if="countEnabled(shown)" class="button" @click="askToConfirm(false, selection, shown.length)">
+        <button v-if="countEnabled(shown)" class="button" @click="askToConfirm(false, shownSelectors, shown.length)">
           {{ t('builtin.bulk_action.off', { n: shown.length }) }}…
         </button>
         <button
           v-if="countEnabled(shown) < shown.length"
           class="button main"
-          @click="askToConfirm(true, selection, shown.length)"
+          @click="askToConfirm(true, shownSelectors, shown.length)"
         >
           {{ t('builtin.bulk_action.on', { n: shown.length }) }}…
         </button>

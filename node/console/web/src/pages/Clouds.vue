@@ -28,6 +28,7 @@ import { translateServerText } from '../words/node'
  *
  * In `Stats`, `alerts` counts by severity with critical first, and `public` counts public instances. `unread` means
  * that the cloud's API could not be read the last time. `data.rough` means that not everything is counted.
+ * `instances` is a count of virtual machines in `Stats`, and a list of them in `data`.
  */
 type Stats = Schemas['CloudFigures']
 const { t } = useI18n()
@@ -51,11 +52,14 @@ const worstLevelOf = (stats: Stats) => stats.alerts.findIndex(Boolean) + 1
 const narrowedTo = computed(() =>
   groupings.flatMap((by) => data.value?.[by] ?? []).find((stats) => stats.key === filter.within),
 )
+// The table lists the severities with critical first. The chart takes its series and values in the reverse order.
 const series = computed(() => levelTones.map((tone, i) => ({ tone, name: t(`severity.${i + 1}`) })))
 const bars = computed(
   () => data.value?.hours.map((h) => ({ label: formatTimeOfDay(h.at), values: [...h.levels].reverse() })) ?? [],
 )
-const toggleView = (view: string) => (filter.view = view === filter.view ? '' : (view as typeof filter.view))
+function toggleView(view: string) {
+  filter.view = view === filter.view ? '' : (view as typeof filter.view)
+}
 function drillDownTo(to: Stats) {
   filter.within = to.key
   groupBy.value = groupBy.value === 'platforms' ? 'tenants' : 'vpcs'
@@ -65,6 +69,13 @@ const columns = computed(() => [
   ...optionsOf('clouds', ['machines', 'public', 'flows', 'bytes']).map((o) => ({ label: o.label, number: true })),
   ...series.value.map((s) => ({ label: s.name, number: true })),
 ])
+/** Formats the cells between the name and the alert counts. */
+const formatUsage = (stats: Stats) => [
+  formatCount(stats.instances),
+  formatCount(stats.public),
+  formatCount(stats.flows),
+  formatBytes(stats.bytes),
+]
 function alertCountClass(count: number, levelIndex: number) {
   const isCritical = levelIndex === 0
   return count ? { figure: true, bad: isCritical } : 'note'
@@ -135,17 +146,8 @@ function alertCountClass(count: number, levelIndex: number) {
             <b v-if="stats.unread" class="bad">{{ t('clouds.unread') }}</b>
           </p>
         </td>
-        <td
-          v-for="(n, i) in [
-            formatCount(stats.instances),
-            formatCount(stats.public),
-            formatCount(stats.flows),
-            formatBytes(stats.bytes),
-          ]"
-          :key="i"
-          class="number second"
-        >
-          {{ n }}
+        <td v-for="(text, i) in formatUsage(stats)" :key="i" class="number second">
+          {{ text }}
         </td>
         <td v-for="(n, i) in stats.alerts" :key="levelTones[i]" class="number" :class="alertCountClass(n, i)">
           {{ n ? formatCount(n) : '—' }}

@@ -18,7 +18,8 @@ import { toBeijingTime } from '../words/format'
 import { localizedWording } from '../words/wording'
 
 /**
- * Shows the clauses of three standards: MLPS level 3 ("mlps"), cryptography ("crypto") and T/DSAG ("dsag").
+ * Shows the clauses of three standards: MLPS (China's Multi-Level Protection Scheme) level 3 ("mlps"), cryptography
+ * ("crypto") and T/DSAG ("dsag").
  *
  * A clause's `demand` is its requirement, and its `findings` are the node's checks of it. Its state is "met", "missing"
  * (not met) or "unknown". The side panel shows the selected clause and exports a report.
@@ -27,7 +28,7 @@ const { t } = useI18n()
 const { data, error, busy } = useLoad((o) => unwrap(client.GET('/api/v1/compliance', { ...o })), { every: 60_000 })
 const filters = ['all', 'missing', 'unknown'] as const
 const stateFilter = useEnumParam('show', filters)
-const clause = useParam('clause')
+const selectedId = useParam('clause')
 
 const clauses = computed(
   () =>
@@ -36,29 +37,38 @@ const clauses = computed(
     ) ?? [],
 )
 const clausesInState = (state: string) => clauses.value.filter((c) => state === 'all' || c.state === state)
-const shown = computed(() => clausesInState(stateFilter.value))
-const chosen = computed(
+const shownClauses = computed(() => clausesInState(stateFilter.value))
+/** The clause in the URL. Without one, it is the first unmet clause in the list, or else the first clause. */
+const selectedClause = computed(
   () =>
-    clauses.value.find((c) => c.id === clause.value) ??
-    shown.value.find((c) => c.state === 'missing') ??
-    shown.value[0],
+    clauses.value.find((c) => c.id === selectedId.value) ??
+    shownClauses.value.find((c) => c.state === 'missing') ??
+    shownClauses.value[0],
 )
+/** The unmet clauses that require a hardware cryptographic module. */
 const missingHardwareClauses = computed(() => clausesInState('missing').filter((c) => c.hardware))
 
 async function selectClause(id?: string) {
-  if (id) clause.value = id
+  if (id) selectedId.value = id
   await nextTick()
   document.querySelector('tr[aria-selected=true]')?.scrollIntoView({ block: 'nearest' })
 }
-const moveSelection = (by: number) => selectClause(shown.value[shown.value.indexOf(chosen.value!) + by]?.id)
+const moveSelection = (by: number) =>
+  selectClause(shownClauses.value[shownClauses.value.indexOf(selectedClause.value!) + by]?.id)
 useKeys([
   { keys: ['j', 'ArrowDown'], labelKey: 'compliance.next', handler: () => moveSelection(1) },
   { keys: ['k', 'ArrowUp'], labelKey: 'compliance.previous', handler: () => moveSelection(-1) },
 ])
 
 type Request = Required<Schemas['ComplianceRequest']>
+/** The standard to export, or '' for all three. */
 const exportStandard = ref<Request['standard']>('')
 const exportFormat = ref<Request['format']>('html')
+const exportedClauseCount = computed(
+  () => clauses.value.filter((c) => !exportStandard.value || c.standard.id === exportStandard.value).length,
+)
+/** The message keys of the notes on the report: it has all the evidence, it names no person, and this site signs it. */
+const exportNoteKeys = ['whole', 'nameless', 'signed']
 const exportOptionsOf = <T extends string>(...values: T[]) =>
   values.map((value) => ({ value, label: t(`compliance.short_name.${value || 'all'}`) }))
 const { run, error: exportError } = useAction()
@@ -125,15 +135,15 @@ async function exportReport() {
             </td>
           </tr>
           <tr
-            v-for="c in shown.filter((c) => c.standard === s)"
+            v-for="c in shownClauses.filter((c) => c.standard === s)"
             :key="c.id"
             class="row"
             :class="c.state"
-            :aria-selected="c === chosen"
+            :aria-selected="c === selectedClause"
             @click="selectClause(c.id)"
           >
             <td class="second">
-              <button :tabindex="c === chosen ? 0 : -1">{{ c.number }}</button>
+              <button :tabindex="c === selectedClause ? 0 : -1">{{ c.number }}</button>
             </td>
             <td class="demand clip">{{ localizedWording(c.demand) }}</td>
             <td class="evidence clip">{{ localizedWording(c.firstFinding.evidence) }}</td>
@@ -146,10 +156,10 @@ async function exportReport() {
         </tbody>
       </table>
     </ContentSection>
-    <template v-if="chosen" #side>
+    <template v-if="selectedClause" #side>
       <ContentSection>
         <p class="spread second">
-          {{ localizedWording(chosen.standard.title) }} {{ chosen.number }}
+          {{ localizedWording(selectedClause.standard.title) }} {{ selectedClause.number }}
           <span class="inline">
             <button class="button small quiet" :aria-label="t('compliance.previous')" @click="moveSelection(-1)">
               <ChevronUp class="icon" />
@@ -159,11 +169,11 @@ async function exportReport() {
             </button>
           </span>
         </p>
-        <h2 class="title">{{ localizedWording(chosen.demand) }}</h2>
-        <p class="second">{{ t(`compliance.state_help.${chosen.state}`) }}</p>
+        <h2 class="title">{{ localizedWording(selectedClause.demand) }}</h2>
+        <p class="second">{{ t(`compliance.state_help.${selectedClause.state}`) }}</p>
       </ContentSection>
       <ContentSection :title="t('compliance.checks')">
-        <div v-for="f in chosen.findings" :key="f.id">
+        <div v-for="f in selectedClause.findings" :key="f.id">
           <p class="inline">
             <ComplianceIcon :state="f.state" />
             {{ localizedWording(f.title) }}
@@ -171,8 +181,8 @@ async function exportReport() {
           <p class="note found" :class="{ bad: f.state === 'missing' }">{{ localizedWording(f.evidence) }}</p>
         </div>
       </ContentSection>
-      <ContentSection v-if="chosen.state !== 'met'" :title="t('compliance.remediation')">
-        <p v-for="f in chosen.findings.filter((f) => f.state !== 'met')" :key="f.id" class="advice">
+      <ContentSection v-if="selectedClause.state !== 'met'" :title="t('compliance.remediation')">
+        <p v-for="f in selectedClause.findings.filter((f) => f.state !== 'met')" :key="f.id" class="advice">
           {{ localizedWording(f.advice) }}
         </p>
       </ContentSection>
@@ -190,16 +200,12 @@ async function exportReport() {
           />
         </p>
         <ul class="second">
-          <li v-for="k in ['whole', 'nameless', 'signed']" :key="k">{{ t(`compliance.export_notes.${k}`) }}</li>
+          <li v-for="k in exportNoteKeys" :key="k">{{ t(`compliance.export_notes.${k}`) }}</li>
         </ul>
         <p>
           <button class="button" @click="run(exportReport)">
             <FileDown class="icon" aria-hidden="true" />
-            {{
-              t('compliance.export', {
-                n: clauses.filter((c) => !exportStandard || c.standard.id === exportStandard).length,
-              })
-            }}
+            {{ t('compliance.export', { n: exportedClauseCount }) }}
           </button>
         </p>
         <ErrorMessage :text="exportError" />

@@ -25,10 +25,11 @@ import WeekRoster from './dispatch/WeekRoster.vue'
 /**
  * The duty roster for now and this week, the handover log, and the escalation calls in progress.
  *
- * In the API, a watch is one shift on one day, and `overview.now` is the current one. A seat is one post of a watch
- * with the person who holds it. A seat's `instead` means that the person is a substitute.
+ * `overview.now` is the current shift, and its field `shift` is the shift's name. A seat is one post of a shift with
+ * the person who holds it. A seat's `instead` means that the person is a substitute.
  */
 const { t } = useI18n()
+/** A date in the shown week, or '' for the current week. The API takes a time, so it gets noon in Beijing. */
 const week = useParam('week')
 const query = () => ({ week: week.value ? `${week.value}T12:00:00+08:00` : undefined })
 const {
@@ -48,14 +49,18 @@ function formatTimeLeft(shift: DutyShift) {
 
 const editingRoster = ref(false)
 const importFile = shallowRef<File>()
-const pendingSwap = ref<{ watch: DutyShift; seat?: Schemas['DutySeat'] }>()
+/** The seat that the user is about to give to another person. It is set while the dialog is open. */
+const pendingSwap = ref<{ dutyShift: DutyShift; seat?: Schemas['DutySeat'] }>()
+function beginOfficerSwap(dutyShift: DutyShift) {
+  pendingSwap.value = { dutyShift, seat: dutyShift.seats.find((s) => s.post === 'officer') }
+}
 const swapFields = (): Field[] => [
   {
     name: 'post',
     required: true,
     options: optionsOf(
       'duty.post',
-      pendingSwap.value!.watch.seats.map((s) => s.post),
+      pendingSwap.value!.dutyShift.seats.map((s) => s.post),
     ),
   },
   { name: 'person', options: personOptions.value },
@@ -79,11 +84,7 @@ const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swa
         }}
       </p>
       <template v-if="overview && hasRight('triage')">
-        <button
-          v-if="overview.now"
-          class="button small"
-          @click="pendingSwap = { watch: overview.now, seat: overview.now.seats.find((s) => s.post === 'officer') }"
-        >
+        <button v-if="overview.now" class="button small" @click="beginOfficerSwap(overview.now)">
           <ArrowLeftRight class="icon" aria-hidden="true" />
           {{ t('duty.swap') }}…
         </button>
@@ -119,7 +120,7 @@ const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swa
         v-if="overview.roster"
         v-model="week"
         :overview="overview"
-        @swap="(watch, seat) => (pendingSwap = { watch, seat })"
+        @swap="(dutyShift, seat) => (pendingSwap = { dutyShift, seat })"
       />
       <DutyLog v-if="hasRight('alerts')" :overview="overview" :is-current-week="!week" @done="reload" />
       <RosterForm
@@ -133,9 +134,9 @@ const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swa
     </template>
     <EditDialog
       v-if="pendingSwap"
-      :title="`${t('duty.swap')} · ${formatDateTime(pendingSwap.watch.start)} ${pendingSwap.watch.shift}`"
+      :title="`${t('duty.swap')} · ${formatDateTime(pendingSwap.dutyShift.start)} ${pendingSwap.dutyShift.shift}`"
       label-group="duty.field"
-      :value="{ start: pendingSwap.watch.start, post: pendingSwap.seat?.post, person: pendingSwap.seat?.person }"
+      :value="{ start: pendingSwap.dutyShift.start, post: pendingSwap.seat?.post, person: pendingSwap.seat?.person }"
       :fields="swapFields"
       :save="swap"
       @done="reload"

@@ -42,7 +42,8 @@ const query = () => ({
   limit: pageSize,
 })
 // `data.traffic` is true if this node analyses files from traffic and mail, and `data.missed` counts the files that it
-// could not analyse. In each file, `last` is the latest sighting and `why` is a reason for the verdict.
+// could not analyse. In each file, `last` is the latest sighting and `why` is the main reason for the verdict.
+// A sighting's `from` is how the file arrived: in traffic, by mail, from a host or from a person.
 const { data, error, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/specimens', { ...o, params: { query: query() } })),
   { every: 5000, watch: query },
@@ -57,6 +58,7 @@ const { data: sample, error: sampleError } = useLoad(
       : undefined,
   { every: 5000, watch: () => selectedSha256.value },
 )
+const shortHash = (sha256: string) => sha256.slice(0, 12)
 const verdictClass = (verdict: string) => ({ malicious: 'bad', suspicious: 'warn' })[verdict] ?? 'second'
 function verdictCount(verdict: string) {
   const counts = data.value?.verdicts ?? {}
@@ -67,7 +69,10 @@ const filterLabel = (verdict: string) => `${t(`file_samples.verdict.${verdict}`)
 const { run, busy, error: actionError } = useAction()
 const maxSampleBytes = 32 << 20
 async function uploadSample(file: File) {
-  if (!file.size || file.size > maxSampleBytes) return (actionError.value = t('file_samples.size_error'))
+  if (!file.size || file.size > maxSampleBytes) {
+    actionError.value = t('file_samples.size_error')
+    return
+  }
   await run(async () => {
     const body = { name: file.name, content: await readAsBase64(file) }
     const analysed = await unwrap(client.POST('/api/v1/specimens', { body }))
@@ -126,8 +131,8 @@ const columns = computed(() => [
       row-key="sha256"
     >
       <td>
-        <button>{{ f.last.name || f.sha256.slice(0, 12) }}</button>
-        <p class="note">{{ formatBytes(f.size) }} · {{ f.sha256.slice(0, 12) }}</p>
+        <button>{{ f.last.name || shortHash(f.sha256) }}</button>
+        <p class="note">{{ formatBytes(f.size) }} · {{ shortHash(f.sha256) }}</p>
       </td>
       <td>
         <span :class="verdictClass(f.verdict)">{{ t(`file_samples.verdict.${f.verdict}`) }} {{ f.family }}</span>
@@ -150,7 +155,7 @@ const columns = computed(() => [
           }}
           <CloseButton @click="selectedSha256 = ''" />
         </p>
-        <h2 class="title">{{ sample.report.parts[0]?.name || sample.sha256.slice(0, 12) }}</h2>
+        <h2 class="title">{{ sample.report.parts[0]?.name || shortHash(sample.sha256) }}</h2>
         <p class="note mono">{{ sample.sha256 }}</p>
         <p class="note">{{ t('file_samples.score_help') }}</p>
       </ContentSection>
@@ -182,7 +187,7 @@ const columns = computed(() => [
       </ContentSection>
       <ContentSection v-if="sample.akin" :title="t('file_samples.similar')">
         <p v-for="f in sample.akin" :key="f.sha256" class="spread">
-          <button class="link" @click="selectedSha256 = f.sha256">{{ f.last.name || f.sha256.slice(0, 12) }}</button>
+          <button class="link" @click="selectedSha256 = f.sha256">{{ f.last.name || shortHash(f.sha256) }}</button>
           <span :class="verdictClass(f.verdict)">{{ t(`file_samples.verdict.${f.verdict}`) }}</span>
         </p>
       </ContentSection>

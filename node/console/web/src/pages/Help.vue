@@ -24,13 +24,23 @@ const { t } = useI18n()
 const topics = ['signs', 'when', 'keys', 'search', 'manual'] as const
 const topic = useEnumParam('topic', topics)
 const options = computed(() => topics.map((value) => ({ value, label: t(`help.topic.${value}`) })))
+/** Example sites for the legend of the status bars. 'well' means healthy, and 'behind' means a backlog. */
 const exampleSites = (['well', 'well', 'behind', 'offline', 'none'] as const).map((state, i) => ({
   code: String(i),
   name: '',
   state,
 }))
 /** Each situation has a title under `help.situation` and a procedure under `help.advice`. */
-const situations = ['critical', 'incident', 'below', 'above', 'grey', 'refused', 'locked']
+const situations = [
+  'critical',
+  'incident',
+  'below', // a child site is offline
+  'above', // the parent is offline
+  'grey', // the page turns grey, because the browser cannot reach the node
+  'refused', // a policy was rejected
+  'locked', // the user cannot log in
+]
+/** The keyboard shortcuts, by their message key under `keys`. 'G S' means G followed by S. */
 const shortcuts = {
   title: '?',
   find: 'Ctrl K',

@@ -15,6 +15,7 @@ import SealStatus from './cases/SealStatus.vue'
 import Tasks from './cases/Tasks.vue'
 import Timeline from './cases/Timeline.vue'
 import Vulnerabilities from './cases/Vulnerabilities.vue'
+import type { Schemas } from '../api/client'
 import {
   casePath,
   formatTermHeading,
@@ -39,6 +40,8 @@ import { formatDateTime } from '../words/time'
  *
  * An offer is an action that the node allows on the case, named after the event that it records. `caseDetails.offered`
  * finds one, and `begin` starts it. `beginOwn` starts a built-in event and asks for the listed fields.
+ *
+ * `isStaff` is true for the users of the security centre, and false for those of a monitored organisation (a unit).
  */
 const { number } = defineProps<{ number: string }>()
 const { t } = useI18n()
@@ -46,27 +49,34 @@ const caseDetails = provideCaseDetails(() => number)
 const isOwnCase = computed(() => caseDetails.view?.site === tree.root?.site)
 const regradeOffer = computed(() => caseDetails.offered('regraded'))
 
-/**
- * The primary button, in order of priority: verification, the earliest deadline, the user's own approval step, then the
- * steps towards archiving. `about` names the subject of the action in its dialog.
- */
-const primaryAction = computed(() => {
-  const verifyOffer = caseDetails.offered('verified', 'graded')
-  const urgentObligation = caseDetails.view?.clocks?.find(
-    (c) => isOwnCase.value && !c.done && c.offer && !isBlocked(c.offer) && isUrgent(c),
-  )
+/** Returns the action that meets an urgent deadline (clock) of this site's own case. */
+function urgentDeadlineAction() {
+  if (!isOwnCase.value) return undefined
+  const clock = caseDetails.view?.clocks?.find((c) => !c.done && c.offer && !isBlocked(c.offer) && isUrgent(c))
+  return clock?.offer && { offer: clock.offer, about: formatClockParties(clock) }
+}
+/** Returns the action of the next step in the approval chains, if that step is the user's. */
+function approvalAction() {
   const step = nextStep(caseDetails.view!)
-  if (verifyOffer) return { offer: verifyOffer }
-  if (urgentObligation?.offer) return { offer: urgentObligation.offer, about: formatClockParties(urgentObligation) }
-  // A `foreign` offer belongs to a role that the user does not hold. `chains` are the approval chains.
-  if (step?.offer && !step.offer.foreign) {
-    const subject = caseDetails.view?.chains?.find((c) => c.steps.includes(step))?.subject
-    return { offer: step.offer, about: joinParts(formatTermHeading(subject), formatTermHeading(step.role)) }
-  }
+  // A `foreign` offer belongs to a role that the user does not hold.
+  if (!step?.offer || step.offer.foreign) return undefined
+  const subject = caseDetails.view?.chains?.find((chain) => chain.steps.includes(step))?.subject
+  return { offer: step.offer, about: joinParts(formatTermHeading(subject), formatTermHeading(step.role)) }
+}
+/** Returns the next action towards archiving this site's own case. */
+function closingAction() {
+  if (!isOwnCase.value) return undefined
   const closingEvents = ['disposal finished', 'review finished', 'closed']
+  // A stage is identified by its English name.
   if (caseDetails.view?.stage.en === 'archive') closingEvents.push('retested')
-  const closingOffer = isOwnCase.value && caseDetails.offered(...closingEvents)
-  return closingOffer && { offer: closingOffer }
+  const offer = caseDetails.offered(...closingEvents)
+  return offer && { offer }
+}
+/** The action of the primary button. `about` names the subject of the action in its dialog. */
+const primaryAction = computed((): { offer: Schemas['CaseOffer']; about?: string } | undefined => {
+  const verifyOffer = caseDetails.offered('verified', 'graded')
+  if (verifyOffer) return { offer: verifyOffer }
+  return urgentDeadlineAction() ?? approvalAction() ?? closingAction()
 })
 
 const crumbs = (v: CaseView) => [
@@ -75,17 +85,19 @@ const crumbs = (v: CaseView) => [
     text: joinParts(v.number, placeOf(v.site), [v.family, v.class].map(formatTermHeading).filter(Boolean).join(' / ')),
   },
 ]
+/** Describes the level that the plan's grading table recommends, with its reasons, once the case has been graded. */
+function describeAdvisedLevel({ level, advice }: CaseView) {
+  if (!level || !advice?.level) return undefined
+  return joinParts(formatCaseLevel(advice.level), formatGradingReasons(advice.because), advice.clause)
+}
+/** Returns the rows of the overview that have a value, each as [message key, text]. */
 const facts = (v: CaseView) =>
   Object.entries({
     unit: v.unit?.name,
     asset: joinParts(v.asset?.name, v.address),
     origin: v.source && translateValue('cases.source', v.source),
     informant: v.informant,
-    // The level that the plan's grading table recommends, with its reasons.
-    because:
-      v.level &&
-      v.advice?.level &&
-      joinParts(formatCaseLevel(v.advice.level), formatGradingReasons(v.advice.because), v.advice.clause),
+    because: describeAdvisedLevel(v),
   }).filter(([, value]) => value)
 
 const warnUsers = () => caseDetails.beginOwn('users warned', ['text'])
@@ -128,6 +140,7 @@ useKeys([
           <ArrowUpNarrowWide class="icon" aria-hidden="true" />
           {{ offerLabel(regradeOffer) }}…
         </button>
+        <!-- A unit's users get this action as a button. The staff find it in the menu below. -->
         <button v-if="!isStaff() && !view.closed" class="button" @click="warnUsers">
           {{ t('cases.verb.users warned') }}…
         </button>

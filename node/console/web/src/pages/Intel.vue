@@ -34,6 +34,8 @@ import IndicatorPanel from './intel/IndicatorPanel.vue'
  */
 const { t } = useI18n()
 const { scope } = useScope()
+// The indicators come from two places: the intelligence store, and the policies that distribute indicators. The view
+// 'issued' shows the latter, which have their own request. The store is still queried in that view, for its counts.
 const views = ['all', 'today', 'blocked', 'expiring', 'disputed', 'issued'] as const
 const filter = reactive({
   scope,
@@ -60,8 +62,8 @@ const { data: sources } = useLoad((o) => unwrap(client.GET('/api/v1/intel/source
   every: 30_000,
   watch: () => data.value?.in_force,
 })
-/** "Issued" indicators are those that policies distribute, as opposed to those in the intelligence store. */
 const issuedQuery = () => ({ q: filter.q, skip: offset.value, limit: pageSize })
+// `issued.total` counts all indicators in policies, and `issued.matched` those that match the search.
 const { data: issued, error: issuedError } = useLoad(
   (o) => unwrap(client.GET('/api/v1/intel/issued', { ...o, params: { query: issuedQuery() } })),
   {
@@ -73,6 +75,7 @@ const { data: issued, error: issuedError } = useLoad(
 const adding = ref(false)
 const showsFilterBar = ref(false)
 const hasFilters = computed(() => !!(filter.type || filter.tag || filter.source))
+/** In a row, `seen` says at which site and when the indicator was last seen, and how often today. */
 const rows = computed(() => data.value?.rows ?? [])
 const selectedIndex = computed(() => rows.value.findIndex((r) => r.key === selectedKey.value))
 function countOf(view: (typeof views)[number]) {
@@ -150,8 +153,8 @@ const columns = computed(() => [
     <div v-if="showsFilterBar || hasFilters" class="bar">
       <select v-model="filter.type" :aria-label="t('intel.field.type')">
         <option value="">{{ t('intel.field.type') }}</option>
-        <option v-for="x in data?.types" :key="x.type" :value="x.type">
-          {{ t(`intel.type.${x.type}`) }} {{ formatCount(x.count) }}
+        <option v-for="{ type, count } in data?.types" :key="type" :value="type">
+          {{ t(`intel.type.${type}`) }} {{ formatCount(count) }}
         </option>
       </select>
       <select v-model="filter.source" :aria-label="t('intel.source')">

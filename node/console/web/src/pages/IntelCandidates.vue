@@ -64,10 +64,16 @@ const { data: rules, reload: reloadRules } = useLoad((o) => unwrap(client.GET('/
  * The selected candidate. `why` is the reason for holding it back. `rule` is the rule that adopted it automatically,
  * and `by` is the user who adopted or rejected it. In a sighting, `hits` counts the matches since the indicator became
  * known, and `stored` those in earlier events.
+ *
+ * `independent` counts how many of this site and its direct children have reported the indicator. `alert_only` means
+ * that its alerts trigger no automatic response. A report's `basis` is how its site found the indicator.
  */
 const candidate = computed(() => data.value?.rows.find((c) => c.key === selectedKey.value))
-/** A user can also adopt a candidate that a rule has already adopted, but not one that is held back. */
-const isAdoptable = (c: Schemas['IntelCandidate']) => !c.why && (c.state !== 'adopted' || !!c.rule)
+function isAdoptable(c: Schemas['IntelCandidate']) {
+  const isHeldBack = !!c.why
+  const isAdoptedByUser = c.state === 'adopted' && !c.rule
+  return !isHeldBack && !isAdoptedByUser
+}
 const options = computed(() =>
   stateFilters.map((value) => ({ value, label: `${t(`sharing.state.${value}`)} ${data.value?.states[value] ?? ''}` })),
 )
@@ -84,15 +90,19 @@ const fields: Field[] = [
   ...findingKinds.map((name): Field => ({ name, type: 'checkbox' })),
 ]
 /** The API stores the opposite of the form's flags: `withhold` lists the kinds that are not shared automatically. */
-const autoReportedKinds = computed(() => findingKinds.filter((name) => !rules.value?.withhold?.includes(name)))
+const autoSharedKinds = computed(() => findingKinds.filter((name) => !rules.value?.withhold?.includes(name)))
 function editRules() {
-  const flags = Object.fromEntries(autoReportedKinds.value.map((name) => [name, true]))
+  const flags = Object.fromEntries(autoSharedKinds.value.map((name) => [name, true]))
   rulesDraft.value = { ...rules.value, ...flags }
 }
-const save = (d: RulesDraft) =>
+const save = (draft: RulesDraft) =>
   unwrap(
     client.PUT('/api/v1/intel/sharing', {
-      body: { sites: d.sites, trusted: trimmed(d.trusted), withhold: findingKinds.filter((name) => !d[name]) },
+      body: {
+        sites: draft.sites,
+        trusted: trimmed(draft.trusted),
+        withhold: findingKinds.filter((name) => !draft[name]),
+      },
     }),
   )
 const columns = computed(() => [
@@ -205,10 +215,10 @@ const columns = computed(() => [
           {{ t('sharing.trusted_sites', { sites: formatNames(rules.trusted.map((code) => nameOf(code))) }) }}
         </p>
         <p v-if="!rules.sites && !rules.trusted" class="second">{{ t('sharing.no_rule') }}</p>
-        <p v-if="autoReportedKinds.length" class="second">
+        <p v-if="autoSharedKinds.length" class="second">
           {{
             t('sharing.shared_automatically', {
-              list: formatNames(autoReportedKinds.map((name) => t(`sharing.basis.${name}`))),
+              list: formatNames(autoSharedKinds.map((name) => t(`sharing.basis.${name}`))),
             })
           }}
         </p>

@@ -33,11 +33,15 @@ import { translateServerText } from '../words/node'
  * - `heard` is the time of its last update, and `last` is the result of that update.
  * - `silent` is true if it has not been updated for too long.
  * - `mine` is true if it belongs to this site.
+ * - `private` is true if its indicators are neither sent to the sites below nor served by TAXII.
+ * - `parts` counts the files that store its claims.
+ * - `own` lists the domains and networks of a source of the kind 'own'.
  */
 type Draft = Schemas['IntelSource']
 const { t } = useI18n()
 const { run, busy, error: actionError } = useAction()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/intel/sources', o)), { every: 5000 })
+// Only the counts by type are needed, so the request asks for a single indicator.
 const { data: indicatorStats } = useLoad(
   (o) => unwrap(client.GET('/api/v1/intel', { ...o, params: { query: { limit: 1 } } })),
   { watch: () => data.value },
@@ -55,53 +59,52 @@ const feedKinds = ['taxii', 'misp-feed', 'url', 'warninglist']
 const formats = { stix: 'STIX 2.1', gbt36643: 'GB/T 36643', misp: 'MISP', csv: 'CSV' }
 const taxiiDiscoveryUrl = `${location.origin}/taxii2/`
 
-/**
- * Returns the form's fields for a kind of source. `header` is the HTTP header that carries the secret, `roots` holds
- * root certificates in PEM, and `hours` is the interval between pulls.
- */
+/** Returns the fields that only a new source has. */
+function identityFields(): Field[] {
+  const kinds = [...feedKinds, 'file', 'own', ...cloudKinds]
+  const options = kinds.map((value) => ({ value, label: t(`intel.source_type.${value}`) }))
+  return [
+    { name: 'name', required: true },
+    { name: 'kind', required: true, options },
+  ]
+}
+const feedFields: Field[] = [
+  { name: 'user' },
+  { name: 'header' }, // the HTTP header that carries the secret
+  { name: 'roots', type: 'long' }, // root certificates in PEM
+  { name: 'hours', type: 'number', required: true }, // the interval between pulls
+]
+/** Returns the form's fields for a kind of source. */
 function fields({ kind = '' }: Draft): Field[] {
   const isNew = !editing.value?.name
-  const options = [...feedKinds, 'file', 'own', ...cloudKinds].map((value) => ({
-    value,
-    label: t(`intel.source_type.${value}`),
-  }))
-  const list: Field[] = isNew
-    ? [
-        { name: 'name', required: true },
-        { name: 'kind', required: true, options },
-      ]
-    : []
-  if (kind === 'own')
-    return [...list, { name: 'own', type: 'long', required: true, example: 'gd.gov.cn, 203.0.113.0/24' }]
+  const list = isNew ? identityFields() : []
+  if (kind === 'own') {
+    list.push({ name: 'own', type: 'long', required: true, example: 'gd.gov.cn, 203.0.113.0/24' })
+    return list
+  }
   if (kind !== 'file')
     list.push(
       { name: 'url', wide: true, example: isNew ? 'https://' : t('intel.form.url_help') },
       { name: 'secret', type: 'password' },
       { name: 'proxy' },
     )
-  if (feedKinds.includes(kind))
-    list.push(
-      { name: 'user' },
-      { name: 'header' },
-      { name: 'roots', type: 'long' },
-      { name: 'hours', type: 'number', required: true },
-    )
-  return cloudKinds.includes(kind)
-    ? list
-    : [...list, { name: 'trust', type: 'number', required: true }, { name: 'private', type: 'checkbox' }]
+  if (feedKinds.includes(kind)) list.push(...feedFields)
+  if (!cloudKinds.includes(kind))
+    list.push({ name: 'trust', type: 'number', required: true }, { name: 'private', type: 'checkbox' })
+  return list
 }
 const edit = (s: IntelSource) =>
   (editing.value = { name: s.name, kind: s.kind, trust: s.trust, hours: s.hours ?? 6, own: s.own, private: s.private })
-const save = (d: Draft) =>
-  unwrap(
-    client.POST('/api/v1/intel/sources', {
-      body: { ...d, own: d.kind === 'own' ? trimmed(String(d.own).split(/[\s,，、]/)) : undefined },
-    }),
-  )
+function save(draft: Draft) {
+  // `own` is a list when it comes from the API, and one text after the user has edited it.
+  const own = draft.kind === 'own' ? trimmed(String(draft.own).split(/[\s,，、]/)) : undefined
+  return unwrap(client.POST('/api/v1/intel/sources', { body: { ...draft, own } }))
+}
 const chosenSourceParams = () => ({ params: { path: { name: chosen.value!.name } } })
 const remove = () => unwrap(client.DELETE('/api/v1/intel/sources/{name}', chosenSourceParams()))
 const pull = () => unwrap(client.POST('/api/v1/intel/sources/{name}/pull', chosenSourceParams())).finally(reload)
 
+/** Shares a source's indicators, or withdraws them if they are already shared. */
 const toggleSharing = (s: IntelSource) => shareIndicator({ source: s.name, withdraw: s.shared }).then(reload)
 
 async function undoLastUpdate() {
@@ -116,10 +119,10 @@ async function exportIndicators(format: keyof typeof formats) {
   const { content, indicators, losses } = await unwrap(
     client.POST('/api/v1/intel/export', { body: { format, source } }),
   )
-  download(
-    `${source}.${format}${format === 'csv' ? '' : '.json'}`,
-    new Blob([Uint8Array.from(atob(content), (c) => c.charCodeAt(0))]),
-  )
+  const fileName = format === 'csv' ? `${source}.csv` : `${source}.${format}.json`
+  const bytes = Uint8Array.from(atob(content), (c) => c.charCodeAt(0))
+  download(fileName, new Blob([bytes]))
+  // `losses` lists the data that the export had to leave out.
   toast(
     t(losses ? 'intel.exported_partly' : 'intel.exported', {
       n: formatCount(indicators),

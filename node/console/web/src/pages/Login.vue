@@ -22,6 +22,8 @@ type Step = Schemas['LoginStep']
 /**
  * The login page. A user logs in with a password and a captcha followed by a second factor, or through an identity
  * provider. A user of a site above logs in with a pass, which is a token from that site.
+ *
+ * The API calls the captcha "picture".
  */
 const { t } = useI18n()
 const route = useRoute()
@@ -44,8 +46,10 @@ const usesPass = ref(false)
 const triesLeft = ref('')
 const form = ref<HTMLFormElement>()
 const isHttps = location.protocol === 'https:'
+/** The key in session storage for the ticket that ties a login at the identity provider to this tab. */
 const providerTicketKey = 'fengsui.provider'
 
+/** Returns the tab of the second step that serves a kind of factor. */
 function methodOf(kind = ''): Way {
   if (kind.startsWith('totp')) return 'code'
   return kind === 'passkey' ? 'passkey' : 'certificate'
@@ -59,27 +63,28 @@ const lockoutNote = computed(
     t(triesLeft.value ? 'login.attempts_left' : 'login.lock_rule', { ...loginOptions.value, left: triesLeft.value }),
 )
 
-/** Moves the focus to the control that is needed next. */
+/** Moves the focus to the first unfilled field, input for a one-time code, or main button. */
 const focus = () => nextTick(() => form.value?.querySelector<HTMLElement>(':invalid, .digits input, .main')?.focus())
 
-function startOver(keepPassword = false) {
+function startOver({ keepPassword = false } = {}) {
   Object.assign(typed, { letters: '', password: keepPassword ? typed.password : '' })
   secondStep.value = undefined
   usesRecoveryCode.value = false
   void reloadCaptcha()
 }
+/** Resets the form after a refused step, and rethrows the error so that it is shown. */
 function handleRefusal(e: Problem): never {
   triesLeft.value = /(\d+) tries left/.exec(e.message)?.[1] ?? ''
   typed.code = ''
   const isCaptchaWrong = e.hint === 'picture'
   // In the second step, the code `login` means that the user must log in again.
-  if (!secondStep.value || e.code === 'login') startOver(isCaptchaWrong)
+  if (!secondStep.value || e.code === 'login') startOver({ keepPassword: isCaptchaWrong })
   throw e
 }
 async function runLoginStep(call: () => Promise<Step>) {
   await run(async () => {
     const step = await call().catch(handleRefusal)
-    const needsSecondFactor = step.next === 'code'
+    const needsSecondFactor = step.next === 'code' // the node says 'code' for every kind of factor
     if (needsSecondFactor) {
       secondStep.value = step
       factorMethod.value = methodOf(step.kinds?.[0])
@@ -112,7 +117,7 @@ function setRecoveryMode(byRecovery: boolean) {
   void focus()
 }
 
-// The login ticket is stored only in this tab, so a provider response that another person obtained cannot log in here.
+// The login ticket is stored only in this tab, so only a login that this tab started can be completed here.
 async function redirectToProvider() {
   const { ticket, url = '' } = await unwrap(client.POST('/api/v1/login/provider'))
   sessionStorage.setItem(providerTicketKey, ticket)

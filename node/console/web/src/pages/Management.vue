@@ -20,9 +20,13 @@ import { nameOf } from '../tree'
 import { toBeijingTime, formatCount } from '../words/format'
 import { formatDateTime, formatDuration } from '../words/time'
 
-/** A printable view for leaders: a period compared with the one before, and a ranking of the regions. */
+/**
+ * A printable view for leaders: a period compared with the one before, and a ranking of the regions. `data.now` holds
+ * the statistics of the selected period, and `data.before` those of the one before. In each, `kept` is set if some of
+ * the period's alerts may have expired.
+ */
 const { t } = useI18n()
-const period = useParam('period', toBeijingTime(serverTime()).slice(0, 7))
+const period = useParam('period', toBeijingTime(serverTime()).slice(0, 7)) // by default the current month, as YYYY-MM
 const { scope, site, alone } = useScope()
 const query = () => ({ period: period.value, scope: scope.value || undefined })
 const { data, error, busy } = useLoad(
@@ -35,12 +39,14 @@ const scopeName = computed(() => {
   const name = nameOf(site.value?.site ?? '')
   return alone.value && site.value?.children.length ? t('management.this_site_only', { site: name }) : name
 })
+/** Formats the last moment of a period. `until` itself is already outside the period. */
 const formatInclusiveEnd = (until: string) => formatDateTime(Date.parse(until) - 1)
 const periodsText = computed(() => {
   const { now, before } = data.value!
   return t('management.period', {
     from: formatDateTime(now.period.from),
     until: formatInclusiveEnd(now.until),
+    // `earlier` and `then` are the start and end of the previous period.
     earlier: formatDateTime(before.period.from),
     then: formatInclusiveEnd(before.until),
   })
@@ -57,7 +63,7 @@ function trendOf(name: string) {
   const valueOf = isWait ? meanClaimWaitMs : (counts: Counts) => counts[name] ?? 0
   const format = isWait ? formatDuration : formatCount
   const linkedMeasure = isWait ? 'taken' : name // the wait links to the claimed groups
-  // `kept` is set if some alerts of a period may have expired. Comparing with such a period would show a false rise.
+  // A comparison with a period whose alerts have expired would show a false rise.
   const dependsOnAlerts = name !== 'incidents' && name !== 'late'
   const expired = !!before.kept && dependsOnAlerts
   const current = valueOf(now.total)

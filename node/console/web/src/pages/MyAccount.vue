@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { Lock } from '@lucide/vue'
-import { ref } from 'vue'
+import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { client, unwrap } from '../api/client'
 import { useAction, useLoad } from '../load'
@@ -36,10 +36,13 @@ const { data: sessions, reload } = useLoad((o) => unwrap(client.GET('/api/v1/me/
 const openForm = ref<'password' | 'factor'>()
 const factorToRemove = ref('')
 const confirmingNewCodes = ref(false)
-const secret = ref<{ title: string; lines: string[] }>()
+/** A secret that is shown only once: recovery codes, a token or a pass. */
+const secret = ref<{ titleKey: string; lines: string[] }>()
 const passSiteCode = ref('')
 
-const showSecret = (title: string, lines: string[]) => (secret.value = lines.length ? { title, lines } : undefined)
+function showSecret(titleKey: string, lines: string[]) {
+  secret.value = lines.length ? { titleKey, lines } : undefined
+}
 function finishForm(recoveryCodes: string[] = []) {
   toast(t(`me.success.${openForm.value}`))
   showSecret('welcome.recovery_help', recoveryCodes)
@@ -54,6 +57,9 @@ const createPass = () =>
     const { pass } = await unwrap(client.POST('/api/v1/me/passes', { body: { site: passSiteCode.value } }))
     showSecret('me.pass_created', [pass])
   })
+/** A user who came from a higher site cannot create a pass. Others can if this site has children, or if they audit. */
+const offersPass = computed(() => session.me?.source !== 'above' && (!!tree.root?.children.length || hasRight('audit')))
+const sitesBelow = computed(() => allSites().slice(1)) // the first entry is this site
 async function removeFactor() {
   const removed = await run(async () => {
     await unwrap(client.DELETE('/api/v1/me/factors/{id}', { params: { path: { id: factorToRemove.value } } }))
@@ -86,6 +92,7 @@ const renewRecoveryCodes = () =>
         </button>
       </header>
       <ErrorMessage v-if="!factorToRemove && !confirmingNewCodes" :text="error" />
+      <!-- The right "own" lets the user of a monitored organisation see data about that organisation. -->
       <OwnAlerts v-if="hasRight('own')" />
       <header class="head">
         <h2 class="region">{{ t('me.factors') }}</h2>
@@ -136,7 +143,7 @@ const renewRecoveryCodes = () =>
       />
     </div>
     <div class="side">
-      <div v-if="secret" class="block"><OneTimeSecret :title="t(secret.title)" :lines="secret.lines" /></div>
+      <div v-if="secret" class="block"><OneTimeSecret :title="t(secret.titleKey)" :lines="secret.lines" /></div>
       <section v-if="openForm" class="block">
         <header class="head">
           <h2 class="region">{{ t(`me.${openForm}`) }}</h2>
@@ -152,11 +159,7 @@ const renewRecoveryCodes = () =>
             {{ formatList(session.me.rights.map((r) => translateValue('users.right', r))) || t('word.none') }}
           </p>
         </section>
-        <form
-          v-if="session.me.source !== 'above' && (tree.root?.children.length || hasRight('audit'))"
-          class="block"
-          @submit.prevent="createPass"
-        >
+        <form v-if="offersPass" class="block" @submit.prevent="createPass">
           <h2 class="region">{{ t('me.visit') }}</h2>
           <p class="second">{{ t('me.visit_help') }}</p>
           <p class="head">
@@ -170,7 +173,7 @@ const renewRecoveryCodes = () =>
             <button class="button">{{ t('me.get_pass') }}</button>
           </p>
           <datalist id="below">
-            <option v-for="s in allSites().slice(1)" :key="s.site" :value="s.site">{{ s.name }}</option>
+            <option v-for="s in sitesBelow" :key="s.site" :value="s.site">{{ s.name }}</option>
           </datalist>
         </form>
       </ApprovalRequests>

@@ -49,6 +49,9 @@ const example = ref<Schemas['PlanExample']>({
 
 // A draft survives a reload. The node parses it when typing pauses.
 const draftStorageKey = `fengsui.plan.${session.me?.name}`
+/**
+ * The draft's YAML `text`, the `name` of the policy that it is issued as, and the policy version that it `replaces`.
+ */
 const draft = ref<{ text: string; name: string; replaces?: number } | null>(
   JSON.parse(sessionStorage.getItem(draftStorageKey) ?? 'null'),
 )
@@ -61,6 +64,7 @@ watch(
     onCleanup(() => clearTimeout(timer))
   },
 )
+/** The request that asks the node to parse the draft or a stored version, and to try it on the example. */
 const studyRequest = () => ({ draft: debouncedText.value, version: Number(version.value) || 0, example: example.value })
 const {
   data: plan,
@@ -114,11 +118,11 @@ function discardDraft() {
 const confirmingIssue = ref(false)
 const { run, busy, error: actionError } = useAction()
 async function issue() {
-  const { text, ...document } = draft.value!
+  const { text, ...policyFields } = draft.value!
   await unwrap(
     client.POST('/api/v1/policies', {
       // `shrink` allows the new version to be much shorter than the one that it replaces.
-      body: { ...document, kind: 'plan', body: await encodeBase64(new Blob([text])), shrink: true },
+      body: { ...policyFields, kind: 'plan', body: await encodeBase64(new Blob([text])), shrink: true },
     }),
   )
   draft.value = null

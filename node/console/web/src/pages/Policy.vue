@@ -59,12 +59,13 @@ const { data: changes, error: changesError } = useLoad(
   async (o) => {
     if (!policy.value) return undefined
     const { path, query } = policyParams(policy.value)
+    const from = Number(comparedVersion.value) || rollout.value?.base
     return unwrap(
       client.GET('/api/v1/policies/{kind}/{name}/changes', {
         ...o,
         params: {
           path,
-          query: { ...query, from: Number(comparedVersion.value) || rollout.value?.base, to: policy.value.version },
+          query: { ...query, from, to: policy.value.version },
         },
       }),
     )
@@ -82,14 +83,18 @@ function formatDeliveryTime(i: number) {
   const time = formatLatency(policy.value!.created, sitesByReceipt.value.at(i)?.received ?? '')
   return time ? t('policies.received_in', { time }) : '—'
 }
+/** The position, in the order of receipt, at which half of all sites have the policy. */
 const medianSiteIndex = computed(() => Math.ceil(sites.value.length / 2) - 1)
 /** A remark on the policy's state, for example that it is held, withdrawn or being rolled out. */
-const notice = computed(() => policy.value && noticeOf(policy.value))
+const stateRemark = computed(() => policy.value && noticeOf(policy.value))
 /**
- * A rollback returns to the version that the changes are compared with. It is not offered if that version is the one
- * whose rollout was abandoned.
+ * A rollback returns to the earlier version that the changes are compared with (`changes.from`). If the policy's last
+ * rollout was of that earlier version, the rollout was abandoned, and a return to the version is not offered.
  */
-const canRollBack = computed(() => !!changes.value?.from && changes.value.from !== policy.value?.rollout?.version)
+const canRollBack = computed(() => {
+  const earlierVersion = changes.value?.from
+  return !!earlierVersion && earlierVersion !== policy.value?.rollout?.version
+})
 
 /** The conditions under which a policy was issued, each after a separator. */
 const termsSuffix = computed(() =>
@@ -147,7 +152,7 @@ const downloadPolicy = () =>
           {{ t('policies.issued', { by: nameOf(policy.issuer), at: formatTime(policy.created) }) }} ·
           {{ changes && t('policies.change_summary', { ...changes, n: formatCount(changes.entries_after) }) }}
           {{ termsSuffix }}
-          <b v-if="notice" class="notice" :class="notice.tone">{{ notice.text }}</b>
+          <b v-if="stateRemark" class="notice" :class="stateRemark.tone">{{ stateRemark.text }}</b>
         </p>
         <RolloutWaves v-if="rollout" :rollout="rollout" :sites="sites" />
         <p v-else class="spread progress">

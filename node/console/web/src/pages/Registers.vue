@@ -28,6 +28,9 @@ import { displayName } from '../words/node'
  * Of a register, `what` is its name, `clause` cites the plan, and `clocks` are its open deadlines. Some registers hold
  * versions of the plan itself. There, a record's `plan` names the version, and `unfiled` means that the plan in force
  * is not the newest one recorded.
+ *
+ * Of a record, `who` is its author, `by` is the author's role, and `ages` holds the age in days of each date that must
+ * be renewed. The register's `sums` count the records by the values of a field.
  */
 const props = defineProps<{ id?: string }>()
 const { t } = useI18n()
@@ -67,26 +70,26 @@ function formatDue(clock: Schemas['CaseClock']) {
 }
 
 /** The record being edited. `said` holds parameters for the node, such as the ID of the record that it replaces. */
-const entry = ref<{ said?: Record<string, string>; fields: Record<string, string>; text: string }>()
+const draft = ref<{ said?: Record<string, string>; fields: Record<string, string>; text: string }>()
 const { run, busy, error: actionError } = useAction()
 /** Opens the form for a new record. For a deadline, the form starts with the values that the node proposes. */
 function add(clock?: Schemas['CaseClock']) {
   const proposed = clock?.offer?.entry
-  entry.value = { said: proposed?.said, fields: { ...proposed?.fields }, text: proposed?.text ?? '' }
+  draft.value = { said: proposed?.said, fields: { ...proposed?.fields }, text: proposed?.text ?? '' }
 }
 const correct = (r: Schemas['CaseRecord']) =>
-  (entry.value = { said: { replaces: r.id }, fields: { ...r.fields }, text: r.text ?? '' })
-const entryHasContent = computed(() =>
-  [entry.value?.text, ...Object.values(entry.value?.fields ?? {})].some((v) => v?.trim()),
+  (draft.value = { said: { replaces: r.id }, fields: { ...r.fields }, text: r.text ?? '' })
+const draftHasContent = computed(() =>
+  [draft.value?.text, ...Object.values(draft.value?.fields ?? {})].some((v) => v?.trim()),
 )
 async function save() {
   register.value = await unwrap(
     client.POST('/api/v1/registers/{id}', {
       params: { path: { id: register.value!.id } },
-      body: { what: 'register entry', ...entry.value },
+      body: { what: 'register entry', ...draft.value },
     }),
   ).catch(rethrowLocalized)
-  entry.value = undefined
+  draft.value = undefined
   toast(t('register.added'))
   await registersRequest.refresh()
 }
@@ -97,6 +100,9 @@ async function approve(r: Schemas['CaseRecord']) {
     client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body }),
   ).catch(rethrowLocalized)
 }
+/** A user cannot approve their own record. */
+const mayApprove = (r: Schemas['CaseRecord']) =>
+  isOwnSite.value && hasRight('alerts') && r.who?.name !== session.me?.name
 const showsStateColumn = computed(
   () =>
     !!register.value?.approval || !!register.value?.records?.some((r) => r.missing || r.expired || r.changes || r.plan),
@@ -186,12 +192,7 @@ const columns = computed(() => [
             <p v-else-if="r.approved">{{ t('register.approved', { who: displayName(r.approver) }) }}</p>
             <p v-else-if="register.approval" class="inline">
               <span class="warn">{{ t('register.awaiting_approval') }}</span>
-              <button
-                v-if="isOwnSite && hasRight('alerts') && r.who?.name !== session.me?.name"
-                class="link"
-                :disabled="approving"
-                @click="runApproval(() => approve(r))"
-              >
+              <button v-if="mayApprove(r)" class="link" :disabled="approving" @click="runApproval(() => approve(r))">
                 {{ t('register.approve') }}
               </button>
             </p>
@@ -221,18 +222,18 @@ const columns = computed(() => [
       </section>
     </div>
     <ConfirmDialog
-      v-if="entry && register"
+      v-if="draft && register"
       :title="localizedWording(register.what)"
       :confirm-label="t('register.add')"
       :error="actionError"
-      :ready="entryHasContent && !busy"
+      :ready="draftHasContent && !busy"
       @confirmed="run(save)"
-      @cancel="entry = undefined"
+      @cancel="draft = undefined"
     >
-      <RecordForm v-model="entry.fields" :columns="register.columns ?? []" />
+      <RecordForm v-model="draft.fields" :columns="register.columns ?? []" />
       <label class="labelled">
         {{ t('register.note') }}
-        <textarea v-model="entry.text" rows="2" maxlength="4000" />
+        <textarea v-model="draft.text" rows="2" maxlength="4000" />
       </label>
     </ConfirmDialog>
   </div>

@@ -27,6 +27,8 @@ import { localizedWording } from '../words/wording'
  *
  * In the API, `figures` holds the report's statistics, and `may` lists the actions that the user may take now. A
  * section's `gap` is the reason why it keeps the report from being submitted.
+ * The section "fixes" is about tickets, and `figures.pending` lists the open ones. The action "return" sends a report
+ * back to draft.
  */
 const { id } = defineProps<{ id: string }>()
 const { t, locale } = useI18n()
@@ -67,6 +69,7 @@ const periodText = computed(() => {
   }
   return t(Date.parse(until) < Date.parse(period.to) ? 'periodic.running' : 'periodic.ended', days)
 })
+/** The count shown beside a section in the table of contents, by section ID. */
 const sectionCounts = computed<Record<string, string | number | undefined>>(() => {
   const { regions, units, total } = report.value!.figures
   return {
@@ -92,6 +95,7 @@ function scrollToSection(section: string) {
   currentSection.value = section
   document.getElementById(`section-${section}`)?.scrollIntoView()
 }
+/** Shows the result of an action or a save. It leaves the page if the report was discarded or has a new ID. */
 async function showUpdatedReport(next: Report) {
   if (actionToConfirm.value === 'discard') return router.push('/reports')
   if (next.id !== id) return router.push(`/reports/${next.id}`)

@@ -19,7 +19,7 @@ import RuleEditor from './policies/RuleEditor.vue'
 
 /**
  * Lists the detection rules of all rule sets, beside an editor for the selected rule. `sid` is the ID of that rule, or
- * "new" for a new rule.
+ * "new" for a new rule. Of a rule, `rev` is its revision, and `name` and `version` are those of its rule set.
  */
 const { sid } = defineProps<{ sid?: string }>()
 const { t } = useI18n()
@@ -44,6 +44,7 @@ const {
 } = useLoad((o) => unwrap(client.GET('/api/v1/rules', { ...o, params: { query: query.value } })), {
   watch: () => query.value,
 })
+/** The numbers of matching rules, by value of the state filter. In contrast, `list.total` counts all enabled rules. */
 const countByState = computed(() => {
   const { on = 0, off = 0 } = list.value ?? {}
   return { '': on + off, on, off }
@@ -68,6 +69,10 @@ const rule = computed(() => ruleRequest.data.value?.rules.find((r) => !r.off) ??
 const capture = shallowRef<File>()
 
 const maxCountedRules = 1000
+/**
+ * Counts the last day's alerts by rule. `top` lists the rules with the most, and `complete` is false if results are
+ * missing.
+ */
 const { data: hitsLastDay } = useLoad(async (o) => {
   const body = {
     expr: '*',
@@ -87,7 +92,8 @@ function formatHits(id: number): string {
   const { top = [], complete } = hitsLastDay.value
   const count = top.find((v) => v.value === String(id))?.count
   // A rule that is absent from `top` has no hits, unless that list was cut off at its limit.
-  const isExact = complete && (count || top.length < maxCountedRules)
+  const isCutOff = top.length >= maxCountedRules
+  const isExact = complete && (count || !isCutOff)
   if (isExact) return formatCount(count)
   return count ? `≥ ${formatCount(count)}` : ''
 }

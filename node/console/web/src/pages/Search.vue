@@ -33,7 +33,9 @@ const route = useRoute()
 const router = useRouter()
 /**
  * The query and its results. `text` is the submitted query, and `expr` is that query plus the facet filters. `missing`
- * lists the sites that did not answer. `hasPipes` is true if the query has processing stages after "|".
+ * lists the sites that did not answer. `hasPipes` is true if the query has processing stages after "|". `follow` repeats
+ * the search when an offline site is back. `fields` are the facets; `chosen` and `choose` read and set their filters.
+ * `rawError` is set if the search failed.
  */
 const search = useSearch()
 const typedQuery = ref('')
@@ -41,11 +43,14 @@ const exporting = ref(false)
 const sharing = useAction()
 watchEffect(() => (typedQuery.value = search.text))
 
-/** Each new query adds a browser history entry, so Back returns to the previous query. */
+/** Changes the URL's parameters and closes the expanded `row`. The Back button returns to the previous query. */
 const pushQuery = (change: LocationQueryRaw) => router.push({ query: { ...route.query, row: undefined, ...change } })
+/** Removes the query text and the facet filters (`only`). */
+const clearQuery = () => pushQuery({ q: undefined, only: undefined })
 const submit = () =>
   typedQuery.value === search.text ? search.reload() : pushQuery({ q: typedQuery.value || undefined })
 
+/** The reason of the first site that refused the query, for example a syntax error. */
 const refusal = computed(() => search.missing.find((s) => s.status === 'refused')?.reason)
 /** Matches the node's syntax error in English or Chinese. Group 1 is the column, and group 2 is the message. */
 const syntaxError = computed(() => /(?:column|第) (\d+)(?:: | 列：)(.*)/s.exec(search.error || refusal.value || ''))
@@ -60,8 +65,9 @@ const bars = computed(() => {
   const [start, end] = labelRangeOf(step)
   return counts.map((b) => ({ label: toBeijingTime(b.at).slice(start, end).replace('T', ' '), values: [b.n] }))
 })
-/** Formats a duration, as the age that time 0 has at time `stepMs`. */
+/** Formats the time that one bar covers. `formatAge` formats the time between its two arguments. */
 const formatBarWidth = (stepMs: number) => formatAge(0, stepMs)
+/** Narrows the time range to the bars from index `first` to `last`. */
 function zoom(first: number, last: number) {
   const { step, bars } = search.histogram!
   void pushQuery({ from: new Date(bars[first]!.at).toISOString(), to: new Date(bars[last]!.at + step).toISOString() })
@@ -177,7 +183,7 @@ async function share() {
         </p>
       </div>
       <EmptyState v-else-if="search.result && !syntaxError" :title="t('search.none')" :help="t('search.none_help')">
-        <button v-if="search.expr !== '*'" class="link" @click="pushQuery({ q: undefined, only: undefined })">
+        <button v-if="search.expr !== '*'" class="link" @click="clearQuery">
           {{ t('search.clear') }}
         </button>
       </EmptyState>

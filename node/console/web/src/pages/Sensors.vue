@@ -28,9 +28,11 @@ import Stores from './sensors/Stores.vue'
 type Feed = Schemas['Feed']
 
 /**
- * The sources of this node's packets and logs, which the API calls feeds. The default view is a matrix of collection
- * methods and network zones, with the feeds of the selected cell below it. The node lists only the busiest feeds;
- * `more` counts the others.
+ * The feeds of this node, which are its sources of packets and logs. The default view is a matrix with a row for each
+ * kind of feed and a column for each network zone. The feeds of the selected cell are listed below it. The node lists
+ * only the busiest feeds; `more` counts the others.
+ *
+ * A feed's `total` counts its packets or lines. `unread` lines were stored, but no parsing rule recognized them.
  */
 const { t } = useI18n()
 const views = [
@@ -44,6 +46,7 @@ const view = useEnumParam('view', views)
 /** The selected cell of the matrix, as "kind:zone". */
 const selectedCell = useParam('cell')
 const selectedId = useParam('feed')
+// `id` does not filter the list. It selects the feed whose history of samples is included, one every `step_ns`.
 const { data, error } = useLoad(
   (o) => unwrap(client.GET('/api/v1/feeds', { ...o, params: { query: { id: selectedId.value } } })),
   {
@@ -53,18 +56,20 @@ const { data, error } = useLoad(
 )
 
 const feeds = computed(() => data.value?.feeds ?? [])
-// These views need no source at this node.
-const viewNeedsNoSource = computed(() => ['test', 'coverage', 'stores'].includes(view.value))
-// When nothing is collected yet, the settings are shown. They stay open after the first source is added.
+// These views need no feed at this node.
+const viewNeedsNoFeed = computed(() => ['test', 'coverage', 'stores'].includes(view.value))
+// When nothing is collected yet, the settings are shown. They stay open after the first feed is added.
 const empty = computed(() => !!data.value && !feeds.value.length)
 watch(empty, (isEmpty, wasEmpty) => {
-  const firstSourceAdded = wasEmpty && !isEmpty
-  if (firstSourceAdded && hasRight('system') && !viewNeedsNoSource.value) view.value = 'settings'
+  const firstFeedAdded = wasEmpty && !isEmpty
+  if (firstFeedAdded && hasRight('system') && !viewNeedsNoFeed.value) view.value = 'settings'
 })
+/** Counts the feeds that deliver no data. */
 const countDead = (list: Feed[]) => list.filter((f) => f.state === 'silent' || f.state === 'failed').length
 /** Counts the feeds that are losing packets or lines. */
 const countLosing = (list: Feed[]) => list.filter((f) => f.state === 'losing').length
 const formatRate = (n: number) => (n && n < 10 ? n.toFixed(1) : formatCount(Math.round(n)))
+/** The status bars are made for sites, so each state of a feed maps to a state of a site. 'well' is healthy. */
 const barStateByFeedState = {
   well: 'well',
   losing: 'behind',
@@ -76,6 +81,7 @@ const barStateByFeedState = {
 const statusBarsOf = (list: Feed[]) =>
   list.map((f) => ({ code: f.id, name: f.asset || feedName(f), state: barStateByFeedState[f.state] }))
 
+/** The columns of the matrix. The column '' holds the feeds that have no zone. */
 const zones = computed(() => {
   const named = data.value?.zones ?? []
   const hasColumnWithoutZone = !named.length || feeds.value.some((f) => f.kind !== 'capture' && !f.zone)
@@ -83,15 +89,20 @@ const zones = computed(() => {
 })
 const cellOf = (f: Pick<Feed, 'kind' | 'zone'>) => `${f.kind}:${f.zone ?? ''}`
 
-/** A probe sees all traffic that is mirrored to it, so its single cell spans all zones. */
-const rows = computed(() =>
-  [...new Set(['capture', 'syslog', 'netflow', 'agent', ...feeds.value.map((f) => f.kind)])].map((kind) => ({
-    kind,
-    cells: (kind === 'capture' ? [''] : zones.value)
-      .map((zone) => cellOf({ kind, zone }))
-      .map((key) => ({ key, feeds: feeds.value.filter((f) => cellOf(f) === key) })),
-  })),
-)
+/** Returns the cells of one row. A packet capture belongs to no single zone, so it has one cell that spans all. */
+function cellsOfKind(kind: string) {
+  const rowZones = kind === 'capture' ? [''] : zones.value
+  return rowZones.map((zone) => {
+    const key = cellOf({ kind, zone })
+    return { key, feeds: feeds.value.filter((f) => cellOf(f) === key) }
+  })
+}
+/** The four common kinds of feed always have a row. Any other kind has one while it is in use. */
+const matrixRows = computed(() => {
+  const kinds = new Set(['capture', 'syslog', 'netflow', 'agent', ...feeds.value.map((f) => f.kind)])
+  return [...kinds].map((kind) => ({ kind, cells: cellsOfKind(kind) }))
+})
+const totalRate = (list: Feed[]) => list.reduce((total, f) => total + f.rate, 0)
 /** Any one feed of the selected cell. It gives the kind and zone for the list's title. */
 const feedOfSelectedCell = computed(
   () => view.value === 'zones' && feeds.value.find((f) => cellOf(f) === selectedCell.value),
@@ -100,12 +111,14 @@ const listTitle = computed(() => {
   const feed = feedOfSelectedCell.value
   return feed ? `${feed.zone ?? ''} ${translateValue('sensors.kinds', feed.kind)}` : t('sensors.all')
 })
-const listed = computed(() => feeds.value.filter((f) => !feedOfSelectedCell.value || cellOf(f) === selectedCell.value))
-/** The reasons why attacks may be missed that concern a particular source. */
-const sourceBlindSpots = computed(() => (tree.status?.blind_spots ?? []).filter((s) => s.source))
+const listedFeeds = computed(() =>
+  feeds.value.filter((f) => !feedOfSelectedCell.value || cellOf(f) === selectedCell.value),
+)
+/** A blind spot is a reason why attacks may be missed. These are the ones that concern a particular feed. */
+const feedBlindSpots = computed(() => (tree.status?.blind_spots ?? []).filter((s) => s.source))
 const selectedFeed = computed(() => feeds.value.find((f) => f.id === selectedId.value))
 const moveSelection = (by: number) =>
-  (selectedId.value = listed.value[listed.value.indexOf(selectedFeed.value!) + by]?.id ?? selectedId.value)
+  (selectedId.value = listedFeeds.value[listedFeeds.value.indexOf(selectedFeed.value!) + by]?.id ?? selectedId.value)
 useKeys([
   { keys: ['j', 'ArrowDown'], labelKey: 'sensors.next', handler: () => moveSelection(1) },
   { keys: ['k', 'ArrowUp'], labelKey: 'sensors.previous', handler: () => moveSelection(-1) },
@@ -131,11 +144,11 @@ const columns = computed(() => [
       />
     </header>
     <ErrorMessage :text="error" />
-    <ContentSection v-if="sourceBlindSpots.length" :title="t('blind_spots.title')">
-      <BlindSpots :spots="sourceBlindSpots" />
+    <ContentSection v-if="feedBlindSpots.length" :title="t('blind_spots.title')">
+      <BlindSpots :spots="feedBlindSpots" />
     </ContentSection>
     <EmptyState
-      v-if="empty && !viewNeedsNoSource"
+      v-if="empty && !viewNeedsNoFeed"
       :title="t('sensors.none')"
       :help="t(hasRight('system') ? 'sensors.none_help_admin' : 'sensors.none_help')"
     >
@@ -157,7 +170,7 @@ const columns = computed(() => [
           </tr>
         </thead>
         <tbody>
-          <tr v-for="r in rows" :key="r.kind">
+          <tr v-for="r in matrixRows" :key="r.kind">
             <td>
               {{ translateValue('sensors.kinds', r.kind) }}
             </td>
@@ -176,7 +189,7 @@ const columns = computed(() => [
                 <span v-else>
                   {{
                     t(r.kind === 'capture' ? 'sensors.packet_rate' : 'sensors.line_rate', {
-                      rate: formatRate(c.feeds.reduce((n, f) => n + f.rate, 0)),
+                      rate: formatRate(totalRate(c.feeds)),
                     })
                   }}
                 </span>
@@ -188,12 +201,12 @@ const columns = computed(() => [
       </table>
       <ContentSection
         :title="listTitle"
-        :note="data.more ? t('sensors.more', { n: data.more }) : String(listed.length)"
+        :note="data.more ? t('sensors.more', { n: data.more }) : String(listedFeeds.length)"
       >
         <DataTable
           v-slot="{ row: f }"
           :columns
-          :rows="listed"
+          :rows="listedFeeds"
           row-key="id"
           :selected="(f) => f === selectedFeed"
           @pick="(f) => (selectedId = f.id)"

@@ -49,7 +49,8 @@ import { formatTime } from '../words/format'
  * The reconciliation compares the records that were produced with those that were delivered.
  *
  * A site's `link` is 'self' for this site, and 'unknown' for one behind an offline site. A `foreign` site is a
- * third-party platform, and a `drained` site accepts no children.
+ * third-party platform, and a `drained` site accepts no children. A `probe` site only monitors; its users and cases
+ * are at its parent.
  */
 const { t } = useI18n()
 const route = useRoute()
@@ -60,12 +61,13 @@ const inviting = useParam('invite')
 const decision = shallowRef<SiteDecision>()
 const reparentAction = shallowRef<'move' | 'backup'>()
 
+/** The code of the shown site: the one in the URL, or else the one selected in the top bar, or else this site. */
 const code = computed(() => String(route.params.code || (scope.site.value ?? tree.root)?.site))
 const site = computed(() => siteOf(code.value) ?? null)
 const codes = computed(() => allSites(site.value).map((s) => s.site))
 const { data: stats } = useAlertStats(() => (site.value && site.value !== tree.root ? codes.value : undefined))
 const { data: registrations, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/sites', o)), { every: 5000 })
-watch(decision, reload)
+watch(decision, reload) // closing the dialog shows the effect of the decision at once
 const isOwnSite = () => site.value?.link === 'self'
 const { data: coverage } = useLoad(async (o) => (isOwnSite() ? unwrap(client.GET('/api/v1/coverage', o)) : null), {
   every: 3000,
@@ -75,7 +77,7 @@ const { data: coverage } = useLoad(async (o) => (isOwnSite() ? unwrap(client.GET
 const cables = computed(() => (site.value ? cablesOf(site.value, coverage.value?.probes) : []))
 
 /** The parts of the site that the diagram shows: its child sites, or its network zones if it has no children. */
-const places = computed(() =>
+const diagramParts = computed(() =>
   site.value?.children.length
     ? placesBelow(site.value, stats.value, (c) => `/sites/${c}`)
     : zonesOf(stats.value, code.value),
@@ -83,7 +85,7 @@ const places = computed(() =>
 const joinRequests = computed(() => (registrations.value ?? []).filter((s) => s.state === 'pending'))
 /** One action for each halted stream of records. A halted stream accepts nothing until an operator resumes it. */
 const resumeDecisions = computed(() =>
-  tree.streams.filter((l) => l.halted && codes.value.includes(l.origin)).map(resumeStreamDecision),
+  tree.streams.filter((stream) => stream.halted && codes.value.includes(stream.origin)).map(resumeStreamDecision),
 )
 const revocable = computed(
   () => hasRight('sites') && registrations.value?.some((s) => s.site === code.value && s.state === 'approved'),
@@ -92,13 +94,11 @@ const revocable = computed(
  * Whether the shown site can be given another parent. Only the top site may do that, and only for a site at least two
  * tiers below it.
  */
-const movable = computed(
-  () =>
-    hasRight('sites') &&
-    !tree.root?.parent &&
-    !site.value?.foreign &&
-    tierOf(code.value) > tierOf(tree.root?.site ?? '') + 1,
-)
+const movable = computed(() => {
+  const isAtTopSite = !tree.root?.parent
+  const tiersBelow = tierOf(code.value) - tierOf(tree.root?.site ?? '')
+  return hasRight('sites') && isAtTopSite && !site.value?.foreign && tiersBelow >= 2
+})
 /**
  * Describes a site that is not simply connected to its assigned parent, or returns undefined.
  *
@@ -185,8 +185,8 @@ const linkStatusText = computed(() => describeRerouting(site.value!) ?? describe
           <p :class="site.link === 'offline' ? 'bad' : 'second'">{{ linkStatusText }}</p>
           <ErrorMessage :text="error" />
         </div>
-        <PlaceTable v-if="showsTable" :places="places" />
-        <TierDiagram v-else class="drawing" :site="site" :places="places" />
+        <PlaceTable v-if="showsTable" :places="diagramParts" />
+        <TierDiagram v-else class="drawing" :site="site" :places="diagramParts" />
         <Cables v-if="cables.length" class="cables" :cables />
         <Reconciliation :site="site" />
       </template>

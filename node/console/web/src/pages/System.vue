@@ -27,6 +27,10 @@ import StorageNodes from './system/StorageNodes.vue'
 /**
  * The system page: the nodes of this site, their storage, queues, certificates and backups, and the health checks of
  * the node that serves the console. A check's state is `met`, `missing` (failed) or `unknown`.
+ *
+ * The `doctor` response supplies the health checks (`findings`), nodes, modules, storage, certificates and backups. The
+ * ledger is the site's store of records, and `reconciliation` counts the records on their way to the parent.
+ * `status.share` lists the systems of other departments to which the node forwards data.
  */
 const { t } = useI18n()
 const { data, error, reload } = useLoad(
@@ -45,7 +49,10 @@ const daysTo = (at: string) => Math.floor((Date.parse(at) - serverTime()) / 86_4
 const formatLifetime = (days: number) =>
   days < 730 ? t('system.days', { n: days }) : t('system.years', { n: Math.round(days / 365) })
 const diskSizeOf = (v: Schemas['Vitals']) => v.disk_used_bytes + v.disk_free_bytes
-/** Returns the CPU, memory and disk usage, in that order. `Vitals` are the measurements that a node reports. */
+/**
+ * Returns the CPU, memory and disk usage, in that order. `Vitals` are the measurements that a node reports. They also
+ * hold its clock's offset from this node's (`offset_ns`), and when its `certificate` expires.
+ */
 const usagePercentagesOf = (v: Schemas['Vitals']) => [v.cpu, v.memory, (100 * v.disk_used_bytes) / (diskSizeOf(v) || 1)]
 
 const diskColumnIndex = 2
@@ -85,7 +92,7 @@ const shade = (i: number) => `color-mix(in srgb, var(--low) ${100 - 19 * i}%, va
 const queues = computed(() => {
   if (!data.value) return []
   const { pipeline, events, parent } = data.value.status
-  // A stream is the sequence of records of one class from one site.
+  // A stream is the sequence of records of one class from one site. The API lists the streams in `lanes`.
   const streams = parent ? data.value.reconciliation.lanes : []
   const queuesToParent = [...new Set(streams.map((stream) => stream.class))].map((recordClass) => {
     const classStreams = streams.filter((stream) => stream.class === recordClass)
@@ -99,6 +106,7 @@ const queues = computed(() => {
     {
       content: t('system.local_alerts'),
       destination: t('system.storage_kind.ledger'),
+      // `spooled` records wait on disk while the site has no quorum.
       counts: [pipeline.queued + pipeline.spooled, pipeline.committed, pipeline.shed],
     },
     ...queuesToParent,
@@ -135,6 +143,7 @@ const nodeColumns = computed(() => [
 ])
 const storageColumns = computed(() => [
   { label: t('system.kind'), span: 2 },
+  // The retention period and the size.
   ...['kept', 'takes'].map((h) => ({ label: t(`system.${h}`), number: true })),
 ])
 const queueColumns = computed(() => [

@@ -34,7 +34,7 @@ const route = useRoute()
 const router = useRouter()
 const list = useCaseList(() => 'ticket')
 const caseDetails = provideCaseDetails(() => number)
-// Refresh the list when the stage or the delivery state of the open ticket changes.
+// Refresh the list when the stage or the delivery state (`reach`) of the open ticket changes.
 watch([() => caseDetails.view?.stage.en, () => caseDetails.view?.reach?.state], list.refresh)
 const creatingTicket = ref(false)
 // The `own` right lets a unit's users see the assets and cloud tenants of their unit.
@@ -48,20 +48,31 @@ const { data: clouds } = useLoad(async (o) =>
 /** Reports whether the next step is the user's: a unit does the fix, and the centre does everything else. */
 function isUsersTurn(c: CaseRow) {
   if (c.closed) return false
-  if (isUndelivered(c)) return true
+  if (isUndelivered(c)) return true // it was sent, but reached no recipient
   const awaitsFix = c.stage.en === 'fix'
   return isStaff() ? !awaitsFix : awaitsFix
 }
 const dueTimeOf = (c: CaseRow) => Date.parse(c.urgent?.due ?? '') || Number.MAX_SAFE_INTEGER
+/** The tickets that wait for the user come first. Within each part, the earliest deadline comes first. */
 const rows = computed(() =>
   list.rows.toSorted((a, b) => Number(isUsersTurn(b)) - Number(isUsersTurn(a)) || dueTimeOf(a) - dueTimeOf(b)),
 )
 const awaitingUser = computed(() => rows.value.filter(isUsersTurn))
-const nextDeadline = computed(() =>
-  !isStaff() && awaitingUser.value[0]?.urgent?.due
-    ? deadlineStatus(deadlineTimesOf(awaitingUser.value[0].urgent), now.value)
-    : undefined,
-)
+/** The status of the earliest deadline that a unit must meet. The staff are shown none. */
+const nextDeadline = computed(() => {
+  const earliest = awaitingUser.value[0]?.urgent
+  if (isStaff() || !earliest?.due) return undefined
+  return deadlineStatus(deadlineTimesOf(earliest), now.value)
+})
+function formatHeading(openCount: number) {
+  if (isStaff()) return t('tickets.open_count', openCount)
+  return t('tickets.awaiting_unit', awaitingUser.value.length)
+}
+/** Says how many tickets wait for the centre. */
+function formatSubheading(openCount: number) {
+  if (isStaff()) return t('tickets.awaiting_centre', awaitingUser.value.length)
+  return t('tickets.awaiting_analyst', openCount - awaitingUser.value.length)
+}
 
 const linkTo = (c: CaseRow) => ({ path: casePath(c), query: route.query })
 const show = (c?: CaseRow) => c && router.replace(linkTo(c))
@@ -97,12 +108,7 @@ const describeStatus = (c: CaseRow) => joinParts(isStaff() && c.unit?.name, form
       <div v-if="list.page">
         <h1 class="title">
           <span>
-            {{
-              t(
-                isStaff() ? 'tickets.open_count' : 'tickets.awaiting_unit',
-                isStaff() ? list.page.open : awaitingUser.length,
-              )
-            }}
+            {{ formatHeading(list.page.open) }}
           </span>
           <i18n-t
             v-if="nextDeadline"
@@ -116,11 +122,7 @@ const describeStatus = (c: CaseRow) => joinParts(isStaff() && c.unit?.name, form
           </i18n-t>
         </h1>
         <p class="second">
-          {{
-            isStaff()
-              ? t('tickets.awaiting_centre', awaitingUser.length)
-              : t('tickets.awaiting_analyst', list.page.open - awaitingUser.length)
-          }}
+          {{ formatSubheading(list.page.open) }}
         </p>
       </div>
       <div class="inline tools">

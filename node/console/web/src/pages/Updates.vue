@@ -24,15 +24,21 @@ import SkippedRules from './policies/SkippedRules.vue'
 import { describeUpdateResult } from './policies/updates'
 import CompileProgress from './policies/CompileProgress.vue'
 
-/** The update sources for rules and data, and the result of the last update from each. */
 type Source = Schemas['UpdateSource']
 type Settings = Schemas['UpdateSettings'] & { name: string }
+
+/**
+ * The update sources for rules and data, and the result of the last update from each. A `custom` source was added by
+ * this site, and the others are built in. `own_url` means that the site has set the source's URL itself.
+ */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/updates', o)), { every: 3000 })
 const { run, busy, error: actionError } = useAction()
 const chosenName = useParam('source')
 const chosen = computed(() => data.value?.sources.find((s) => s.name === chosenName.value))
+/** The source for which the dialog that confirms enabling it is open. */
 const enabling = ref<Source>()
+/** The values of the settings form while it is open. A new source has no name yet. */
 const editing = ref<Partial<Settings>>()
 /** Translates a text about a source. `translateValue` returns the name itself if there is no translation. */
 function translatedOrUndefined(group: string, s: Source) {
@@ -84,6 +90,12 @@ async function setEnabled(s: Source, enabled: boolean) {
   await save({ name: s.name, enabled })
   enabling.value = undefined
   await reload()
+}
+
+/** Disables a source at once, or asks for confirmation before enabling it. */
+function toggleEnabled(s: Source) {
+  if (s.enabled) void run(() => setEnabled(s, false))
+  else enabling.value = s
 }
 
 /** Updates a source now. With `acceptShrinkage`, the update is taken even if it is much smaller than the last one. */
@@ -138,11 +150,7 @@ const columns = computed(() => [
       </td>
       <td v-if="hasRight('issue')" @click.stop>
         <span class="inline">
-          <button
-            class="button small"
-            :disabled="busy"
-            @click="s.enabled ? run(() => setEnabled(s, false)) : (enabling = s)"
-          >
+          <button class="button small" :disabled="busy" @click="toggleEnabled(s)">
             {{ t(s.enabled ? 'updates.disable' : 'updates.enable') }}
           </button>
           <button v-if="s.enabled" class="button small" :disabled="busy || s.running" @click="run(() => pull(s))">

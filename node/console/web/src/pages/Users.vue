@@ -47,17 +47,23 @@ const users = computed(() => data.value?.[0] ?? [])
 const roleList = computed(() => data.value?.[1])
 const groups = computed(() => data.value?.[2] ?? [])
 const chosen = computed(() => users.value.find((u) => String(u.number) === route.params.number))
-/** The roles that this page can grant. `builtInRoles` has those of them that the site has not defined itself. */
+/** The roles that this page can grant: all except those of the security administrator and the auditor. */
 const grantableRoles = computed(
   () => roleList.value?.roles.map((r) => r.role).filter((r) => r !== 'security' && r !== 'auditor') ?? [],
 )
+/**
+ * The grantable roles that the site has not defined itself. They are offered for users who log in from the parent site.
+ */
 const builtInRoles = computed(() =>
   grantableRoles.value.filter((role) => !roleList.value?.roles.find((r) => r.role === role)?.custom),
 )
 const countHolders = (role: string) =>
   users.value.filter((u) => u.roles.includes(role) && !u.stopped && !isPast(u.until)).length
-/** The administrative roles that have fewer than two holders. */
-const understaffedRoles = computed(() => exclusiveRoles.filter((o) => countHolders(o) < 2))
+/**
+ * The administrative roles that have fewer than two holders. `exclusiveRoles` are system, security and auditor, of
+ * which one person may hold at most one.
+ */
+const understaffedRoles = computed(() => exclusiveRoles.filter((role) => countHolders(role) < 2))
 
 /**
  * Returns the status of an account. A lower rank needs attention sooner.
@@ -73,6 +79,7 @@ function accountStatusOf(u: User): { text: string; rank: number; tone?: string }
     return { text: t('users.locked', { at: formatTime(u.locked) }), rank: 0, tone: 'bad' }
   if (u.fresh) return { text: t('users.must_change_password'), rank: 1, tone: 'warn' }
   if (u.until) return { text: t('users.expires_at', { at: formatTime(u.until) }), rank: 2 }
+  // 'users.on' and 'users.off' say whether the user is logged in.
   return u.sessions ? { text: t('users.on'), rank: 2 } : { text: t('users.off'), rank: 3 }
 }
 /**
@@ -181,9 +188,9 @@ const columns = computed(() => [
             <span class="note end">{{ t('users.separation_note') }}</span>
           </header>
           <p class="apart">
-            <template v-for="(o, i) in exclusiveRoles" :key="o">
+            <template v-for="(role, i) in exclusiveRoles" :key="role">
               <i v-if="i" aria-hidden="true">×</i>
-              <span>{{ formatRoles([o]) }}</span>
+              <span>{{ formatRoles([role]) }}</span>
             </template>
           </p>
           <p :class="understaffedRoles.length ? 'warn' : 'second'">

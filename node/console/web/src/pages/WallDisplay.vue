@@ -32,6 +32,8 @@ useSharedPolling()
 // of child sites.
 const situation = useSituation()
 
+// `live.broken` is true while the page's data is stale, and `live.last` is when it was last current.
+
 const scaleToFit = () => Math.min(innerWidth / 1280, innerHeight / 720)
 const scale = ref(scaleToFit())
 const resize = () => (scale.value = scaleToFit())
@@ -43,8 +45,8 @@ const shift = computed(() => ['0 0', '2px 0', '2px 2px', '0 2px'][Math.floor(now
 
 // A wall display gets no input, so it keeps its session active with a periodic request.
 // It does so only for a read-only account, whose sole role is "leader".
-if (session.me?.roles.join() === 'leader')
-  useLoad(({ signal }) => client.GET('/api/v1/status', { signal }), { every: 30_000 })
+const isReadOnlyAccount = session.me?.roles.join() === 'leader'
+if (isReadOnlyAccount) useLoad(({ signal }) => client.GET('/api/v1/status', { signal }), { every: 30_000 })
 </script>
 
 <template>
@@ -93,6 +95,7 @@ if (session.me?.roles.join() === 'leader')
         </div>
         <ActionItemList class="who" :needs="situation.needs" />
         <div class="newest">
+          <!-- `discreet` hides the victims. -->
           <LatestAlerts :alerts="situation.latest.slice(0, 5)" :zoned="situation.zoned" discreet />
         </div>
         <section>

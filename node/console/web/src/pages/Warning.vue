@@ -19,6 +19,7 @@ import Tasks from './cases/Tasks.vue'
 import Timeline from './cases/Timeline.vue'
 import AffectedAssets from './risk/AffectedAssets.vue'
 import { useScope } from '../url-state'
+import type { Schemas } from '../api/client'
 import { formatPeriodDates, formatTermHeading, isStaff, joinParts, formatCaseLevel } from '../cases'
 import { now } from '../clock'
 import LevelFlag from '../parts/LevelFlag.vue'
@@ -43,13 +44,15 @@ const { number } = defineProps<{ number: string }>()
 const { t } = useI18n()
 const caseDetails = provideCaseDetails(() => number)
 const { site } = useScope()
+/** The child sites and monitored organisations that get the warning from the selected site. */
 const receivers = computed(() => receiversAt(site.value, caseDetails.view))
 const unconfirmedNames = computed(() => receivers.value.filter((r) => !r.confirmed).map((r) => r.name))
 const confirmMsLeft = computed(() => Date.parse(caseDetails.view?.confirm_by ?? '') - now.value)
-/** The last document that was sent, which holds the current content of the warning. */
-const latestReport = computed(() => caseDetails.view?.reports?.at(-1))
-/** This site's draft of the document. */
+/** The last document that was sent (a report, in the API). It holds the current content of the warning. */
+const sentDocument = computed(() => caseDetails.view?.reports?.at(-1))
+/** This site's draft of the document (a form, in the API). */
 const draft = computed(() => caseDetails.view?.forms?.[0])
+/** Returns a test for whether a receiver has done a task. */
 const hasDone = (task: string) => (r: { done?: string[] }) => r.done?.includes(task)
 
 /** The action that proposes another colour (level) for a warning that is in force. */
@@ -62,20 +65,36 @@ const primaryOffer = computed(
     caseDetails.offered(unconfirmedNames.value.length ? 'reminded' : 'warning issued'),
 )
 
+/** Opens the dialog of a proposal under the given title. */
+const beginProposal = (offer: Schemas['CaseOffer'], title: string) => caseDetails.begin(offer, undefined, title)
+
 /**
- * Ends the warning. If the plan does not yet offer that, the end is proposed instead. A proposal of the colour that is
- * already in force means that the warning should end.
+ * Ends the warning. If the plan does not offer that action yet, the user proposes the end instead. There is no separate
+ * event for that: the node reads a proposal of the current colour as a proposal to end the warning.
  */
 function endWarning(view: CaseView) {
   const clearOffer = caseDetails.offered('warning cleared')
   if (clearOffer) return caseDetails.begin(clearOffer)
+  // `entry` is the event to record, and `said` holds its values. `ask` is empty, so the user is asked for no value.
   const proposal = {
     ...proposalOffer.value!,
-    ask: [], // the user has no values to enter, because `said` already holds the colour
+    ask: [],
     entry: { what: 'warning proposed', said: { colour: view.colour!.en } },
   }
-  caseDetails.begin(proposal, undefined, t('warnings.propose_clear'))
+  beginProposal(proposal, t('warnings.propose_clear'))
 }
+const addNote = () => caseDetails.beginOwn('noted', ['text'])
+/** Edits the statement for the public, starting from its current text. */
+const draftPublicStatement = (view: CaseView) =>
+  caseDetails.beginOwn('public drafted', ['text'], { text: view.public?.text })
+/** Edits the list of the attackers in an exercise (the red team), one on each line. */
+const editRedTeam = (view: CaseView) =>
+  caseDetails.beginOwn('attackers named', ['text'], { text: view.attackers?.join('\n') })
+/** The red team is shown only to the security centre's staff at the site that runs the exercise. */
+const showsRedTeam = (view: CaseView) => view.mode === 'exercise' && isStaff() && view.site === tree.root?.site
+/** A warning lists its missing confirmations even after it is closed. A key period does not. */
+const showsUnconfirmed = (view: CaseView) =>
+  unconfirmedNames.value.length > 0 && (!view.closed || view.kind === 'warning')
 /** Describes since when the warning is in force, or else its stage, and how many receivers have confirmed it. */
 function describeStatus(view: CaseView) {
   const stage =
@@ -100,7 +119,7 @@ const listCrumbOf = (v: CaseView) =>
         <b v-if="view.drill" class="tag">{{ t('cases.drill') }}</b>
       </template>
       {{ describeStatus(view) }}
-      <template v-if="unconfirmedNames.length && (!view.closed || view.kind === 'warning')">
+      <template v-if="showsUnconfirmed(view)">
         ·
         <b>{{ t('warnings.awaiting', { names: formatNames(unconfirmedNames, 2) }) }}</b>
         <span v-if="confirmMsLeft" :class="{ bad: confirmMsLeft < 0 }">
@@ -112,9 +131,9 @@ const listCrumbOf = (v: CaseView) =>
         </span>
       </template>
       <template #end>
-        <PrintMenu v-if="latestReport" :number :paper="latestReport.id" />
+        <PrintMenu v-if="sentDocument" :number :paper="sentDocument.id" />
         <template v-if="proposalOffer">
-          <button class="button" @click="caseDetails.begin(proposalOffer, undefined, t('warnings.change_level'))">
+          <button class="button" @click="beginProposal(proposalOffer, t('warnings.change_level'))">
             <ArrowUpNarrowWide class="icon" aria-hidden="true" />
             {{ t('warnings.change_level') }}…
           </button>
@@ -123,18 +142,12 @@ const listCrumbOf = (v: CaseView) =>
             {{ t('warnings.clear') }}…
           </button>
         </template>
-        <button
-          v-if="!isStaff() && view.kind === 'period' && !view.closed"
-          class="button"
-          @click="caseDetails.beginOwn('noted', ['text'])"
-        >
+        <button v-if="!isStaff() && view.kind === 'period' && !view.closed" class="button" @click="addNote">
           {{ t('cases.action.noted') }}…
         </button>
         <MoreActionsMenu :view>
-          <button @click="caseDetails.beginOwn('noted', ['text'])">{{ t('cases.action.noted') }}…</button>
-          <button v-if="draft" @click="caseDetails.beginOwn('public drafted', ['text'], { text: view.public?.text })">
-            {{ t('cases.verb.public drafted') }}…
-          </button>
+          <button @click="addNote">{{ t('cases.action.noted') }}…</button>
+          <button v-if="draft" @click="draftPublicStatement(view)">{{ t('cases.verb.public drafted') }}…</button>
         </MoreActionsMenu>
         <button v-if="primaryOffer" class="button main" @click="caseDetails.begin(primaryOffer)">
           {{ offerLabel(primaryOffer) }}…
@@ -144,16 +157,16 @@ const listCrumbOf = (v: CaseView) =>
     <div class="case-columns">
       <div tabindex="0">
         <ContentSection
-          v-if="latestReport || draft"
+          v-if="sentDocument || draft"
           :title="t('warnings.content')"
-          :note="latestReport ? t('cases.document.version', { n: latestReport.version }) : t('cases.document.draft')"
+          :note="sentDocument ? t('cases.document.version', { n: sentDocument.version }) : t('cases.document.draft')"
         >
           <template #end>
-            <RouterLink v-if="!latestReport && draft" class="link" :to="formLink(view, draft.name.en)">
+            <RouterLink v-if="!sentDocument && draft" class="link" :to="formLink(view, draft.name.en)">
               {{ t('cases.document.continue') }}
             </RouterLink>
           </template>
-          <NoticeFields :fields="(latestReport ?? draft)!.fields" />
+          <NoticeFields :fields="(sentDocument ?? draft)!.fields" />
         </ContentSection>
         <ContentSection v-if="view.text" :title="t(`cases.description_label.${view.kind}`)">
           <p class="prose">{{ view.text }}</p>
@@ -161,17 +174,9 @@ const listCrumbOf = (v: CaseView) =>
         <ContentSection v-if="view.summary" :title="t('warnings.summary')">
           <p class="prose">{{ view.summary }}</p>
         </ContentSection>
-        <ContentSection
-          v-if="view.mode === 'exercise' && isStaff() && view.site === tree.root?.site"
-          :title="t('warnings.red_team')"
-          :note="t('warnings.red_team_help')"
-        >
+        <ContentSection v-if="showsRedTeam(view)" :title="t('warnings.red_team')" :note="t('warnings.red_team_help')">
           <template #end>
-            <button
-              v-if="!view.closed"
-              class="link"
-              @click="caseDetails.beginOwn('attackers named', ['text'], { text: view.attackers?.join('\n') })"
-            >
+            <button v-if="!view.closed" class="link" @click="editRedTeam(view)">
               {{ t('cases.add') }}
             </button>
           </template>

@@ -46,7 +46,7 @@ const query = () => ({
   limit: pageSize,
 })
 // `data.all` counts all websites, `data.matching` those that pass the filters, and `data.reach` those in each state of
-// reachability.
+// reachability. Both the response and each row count the probe rounds of 30 days, which `formatAvailability` reads.
 const { data, error, reload } = useLoad(
   (o) => unwrap(client.GET('/api/v1/websites', { ...o, params: { query: query() } })),
   { every: 3000, watch: query },
@@ -58,7 +58,7 @@ const checkingUrl = ref(false)
  * One row for each website. Its less evident fields:
  * - `owner`: the site that registered it.
  * - `unit`: the organisation that is responsible for it.
- * - `troubles`: the kinds of safety problem that were found.
+ * - `troubles`: the kinds of safety problem that were found. `level` is their severity.
  * - `unread`: the number of attachments that were not read completely.
  * - `vantages`: the sites that probe it, each with its result (`reach`).
  * - `took_ns`: its response time, which is absent until a probe reaches it.
@@ -68,6 +68,7 @@ const selectedKey = useSelectedRow('website', () => rows.value.map((r) => r.key)
 const showsPanel = computed(() => selectedKey.value && hasRight('alerts'))
 const countSuccessfulProbes = (website: Schemas['WebsiteRow']) =>
   website.vantages.filter((v) => v.reach === 'up').length
+/** The table's columns. Four of them are left out while the side panel takes up their space. */
 const columns = computed(() => [
   t('websites.website'),
   !showsPanel.value && { label: t('websites.entry.unit'), width: '180px' },
@@ -75,8 +76,8 @@ const columns = computed(() => [
   { label: t('websites.availability'), width: '128px' },
   { label: t('websites.day'), width: '180px' }, // uptime in the last 24 hours
   !showsPanel.value && { label: t('websites.month'), width: '128px', number: true }, // 30-day availability
-  !showsPanel.value && { label: t('websites.response_time'), width: '128px', number: true }, // response time
-  !showsPanel.value && { label: t('websites.certificate_expiry'), width: '128px', number: true }, // certificate expiry
+  !showsPanel.value && { label: t('websites.response_time'), width: '128px', number: true },
+  !showsPanel.value && { label: t('websites.certificate_expiry'), width: '128px', number: true },
 ])
 </script>
 
@@ -130,6 +131,7 @@ const columns = computed(() => [
           <SeverityIcon :severity="r.level" />
           <b>{{ formatList(r.troubles.map((k) => t(`websites.kind.${k}`))) }}</b>
         </span>
+        <!-- "No issues" is shown only if a probe has reached the website and has read all its attachments. -->
         <span v-else-if="!r.unread" class="second">{{ r.took_ns ? t('websites.no_issues') : '—' }}</span>
         <p v-if="r.unread" class="warn">{{ t('websites.unread_count', { n: r.unread }) }}</p>
       </td>

@@ -15,7 +15,10 @@ import BindFactor from './people/BindFactor.vue'
 import NewPassword from './people/NewPassword.vue'
 import OneTimeSecret from './people/OneTimeSecret.vue'
 
-/** Makes the user set a password and a second factor before anything else. It is reached from a single-use link or at the first login. */
+/**
+ * Makes the user set a password and a second factor before anything else. The page is reached from a single-use link or
+ * at the first login.
+ */
 const { t } = useI18n()
 const router = useRouter()
 /** Whether the user was logged in, with steps left to complete, when the page opened. */
@@ -30,6 +33,7 @@ const currentStep = computed(() => todo.value[0] ?? 'go')
 const steps = ['password', 'factor', 'go']
 const isDone = (step: string) => step !== 'go' && !todo.value.includes(step)
 
+/** A summary of the sites, which the artwork shows. */
 const { data: treePreview } = useLoad(
   async (o) => (isOnboarding.value && session.me ? unwrap(client.GET('/api/v1/me/glimpse', o)) : undefined),
   {
@@ -52,7 +56,7 @@ const { data: setup, busy } = useLoad(
 const needsSetup = computed(() => hasRight('system') && !tree.value && (busy.value || !setup.value?.complete))
 
 onMounted(async () => {
-  const link = location.hash.slice(1)
+  const link = location.hash.slice(1) // the secret of the single-use link
   await router.replace('/welcome') // remove the single-use link from the URL
   if (link) await unwrap(client.POST('/api/v1/login/link', { body: { link } })).catch(() => (linkExpired.value = true))
   isOnboarding.value = !!(await refreshSession())?.todo.length
@@ -92,6 +96,7 @@ onMounted(async () => {
           <template v-if="step === 'password'">
             <NewPassword v-if="currentStep === step" />
             <p v-else class="second">
+              <!-- An account with a `source` is authenticated elsewhere. `rules` holds the password rules. -->
               {{ session.me.source ? t(`users.source.${session.me.source}`) : t('welcome.set', session.me.rules) }}
             </p>
           </template>
@@ -134,6 +139,7 @@ onMounted(async () => {
       <LockScreen v-if="session.locked" />
     </div>
     <div v-else-if="linkExpired || isOnboarding">
+      <!-- The link has expired, or the session ended before the steps were complete. -->
       <h1>{{ t('welcome.link_expired') }}</h1>
       <p class="second">{{ t('welcome.link_help') }}</p>
       <p class="go">

@@ -13,11 +13,15 @@ export interface Series {
 }
 export interface Bar {
   label: string
+  /** One value for each series. */
   values: number[]
   to?: RouteLocationRaw
 }
 
-/** Stacked bars over time, with the first series at the bottom, or the same data as a table. A bar links to its items, and dragging selects a range. */
+/**
+ * Stacked bars over time, with the first series at the bottom, or the same data as a table. A bar links to its items,
+ * and dragging selects a range.
+ */
 const {
   bars,
   series,
@@ -31,32 +35,45 @@ const {
   series: Series[]
   bars: Bar[]
   height?: number
+  /** The largest number of labels below the bars. */
   ticks?: number
+  /** Whether to draw the value axis, with lines at zero, half and the maximum. */
   axis?: boolean
+  /** The handler of the `range` event, which gets bar indexes. Without it, no range can be selected. */
   onRange?: (first: number, last: number) => void
 }>()
 const { t } = useI18n()
 const router = useRouter()
-const table = useParam('table')
+const showsTable = useParam('table')
 
 const sum = (values: number[]) => values.reduce((a, b) => a + b, 0)
 const axisMax = computed(() => {
   const max = Math.max(2, ...bars.map((b) => sum(b.values)))
-  const roundingStep = 2 * 10 ** Math.floor(Math.log10(max / 2)) // so that half of it is a round number too
-  return axis ? Math.ceil(max / roundingStep) * roundingStep : max
+  if (!axis) return max
+  // The middle line should get a round number, so half of the maximum is rounded up to one significant digit.
+  const half = max / 2
+  const magnitude = 10 ** Math.floor(Math.log10(half))
+  return 2 * Math.ceil(half / magnitude) * magnitude
 })
 const tickInterval = computed(() => Math.ceil(bars.length / ticks))
-const describe = (b: Bar) => [b.label, ...series.map((s, i) => `${s.name} ${formatCount(b.values[i])}`)].join('\n')
+/** Of each run of `tickInterval` bars, the middle one shows its label. */
+const showsLabel = (index: number) => index % tickInterval.value === Math.floor(tickInterval.value / 2)
+const tooltipOf = (b: Bar) => [b.label, ...series.map((s, i) => `${s.name} ${formatCount(b.values[i])}`)].join('\n')
 
+/** While the pointer is down: the index of the bar where the drag began, and that of the bar under the pointer. */
 const drag = ref<[number, number]>()
 const draggedRange = computed(() => drag.value && ([Math.min(...drag.value), Math.max(...drag.value)] as const))
-const chosenNote = computed(() => {
-  const selectedBars = draggedRange.value ? bars.slice(draggedRange.value[0], draggedRange.value[1] + 1) : []
-  return selectedBars.length
-    ? `${selectedBars[0]!.label} – ${selectedBars.at(-1)!.label} · ${formatCount(sum(selectedBars.flatMap((b) => b.values)))}`
-    : ''
+/** The time range and the total of the bars in the dragged range. */
+const draggedRangeNote = computed(() => {
+  if (!draggedRange.value) return ''
+  const [first, last] = draggedRange.value
+  const draggedBars = bars.slice(first, last + 1)
+  if (!draggedBars.length) return ''
+  const total = sum(draggedBars.flatMap((b) => b.values))
+  return `${draggedBars[0]!.label} – ${draggedBars.at(-1)!.label} · ${formatCount(total)}`
 })
 
+/** Returns the index of the bar under the pointer, or of the nearest bar. */
 function barAt(e: PointerEvent): number {
   const box = (e.currentTarget as Element).getBoundingClientRect()
   return Math.max(0, Math.min(bars.length - 1, Math.floor(((e.clientX - box.left) / box.width) * bars.length)))
@@ -86,11 +103,11 @@ const columns = computed(() => [t('word.time'), ...series.map((s) => ({ label: s
     <figcaption>
       <b>{{ title }}</b>
       <slot />
-      <span class="note clip">{{ chosenNote || note }}</span>
+      <span class="note clip">{{ draggedRangeNote || note }}</span>
       <TableToggle />
     </figcaption>
     <div
-      v-if="table"
+      v-if="showsTable"
       class="rows"
       tabindex="0"
       role="group"
@@ -124,12 +141,12 @@ const columns = computed(() => [t('word.time'), ...series.map((s) => ({ label: s
           :key="i"
           class="bar"
           :class="{ leads: b.to || onRange, chosen: draggedRange && i >= draggedRange[0] && i <= draggedRange[1] }"
-          :title="describe(b)"
+          :title="tooltipOf(b)"
         >
           <template v-for="(s, k) in series" :key="s.name">
             <i v-if="b.values[k]" :class="s.tone" :style="{ height: `${(100 * b.values[k]) / axisMax}%` }" />
           </template>
-          <span v-if="i % tickInterval === Math.floor(tickInterval / 2)">{{ b.label }}</span>
+          <span v-if="showsLabel(i)">{{ b.label }}</span>
         </div>
       </div>
     </div>

@@ -51,7 +51,8 @@ function towersOf({ sites, origin, detected }: Schemas['Glimpse']): Tower[] {
   const alertPath = new Set<string>()
   const parentOf = (code: string) => sites.find((s) => s.site === code)?.parent
   for (let code = origin; code && !alertPath.has(code); code = parentOf(code)) alertPath.add(code)
-  const priorityOf = (s: Schemas['GlimpseSite']) => 2 * Number(alertPath.has(s.site)) + Number(!s.online)
+  const priorityOf = (s: Schemas['GlimpseSite']) => (alertPath.has(s.site) ? 2 : 0) + (s.online ? 0 : 1)
+  /** Centres a site's tower in a horizontal range, and divides that range among its children. */
   function layOutTowers(
     s: Schemas['GlimpseSite'],
     tier: number,
@@ -76,6 +77,7 @@ function towersOf({ sites, origin, detected }: Schemas['Glimpse']): Tower[] {
       .sort((a, b) => priorityOf(b) - priorityOf(a))
       .slice(0, 2)
       .sort((a, b) => a.site.localeCompare(b.site))
+    // An only child gets a narrower range, so that it does not stand directly below its parent.
     const childWidth = below.length > 1 ? availableWidth / 2 : availableWidth * 0.75
     return [tower, ...below.flatMap((c, i) => layOutTowers(c, tier + 1, left + i * childWidth, childWidth, tower))]
   }
@@ -89,7 +91,9 @@ const towers = computed(() =>
 function signalPath(from: Tower, to: Tower) {
   const startY = tiers[from.tier]!.y - (from.lit ? 48 : 12) // above the fire, if there is one
   const endY = tiers[to.tier]!.y + 34
-  return `M${from.x} ${startY}Q${from.x + (to.x - from.x) / 5} ${endY} ${to.x + 28 * Math.sign(from.x - to.x)} ${endY}`
+  const endX = to.x + 28 * Math.sign(from.x - to.x) // on the side of the parent's tower that faces the child
+  const controlX = from.x + (to.x - from.x) / 5
+  return `M${from.x} ${startY}Q${controlX} ${endY} ${endX} ${endY}`
 }
 </script>
 
@@ -99,22 +103,26 @@ function signalPath(from: Tower, to: Tower) {
       :viewBox="`0 0 ${width} 868`"
       preserveAspectRatio="xMidYMax meet"
       role="img"
-      :aria-label="towers.map((p) => `${p.name} ${p.note ?? ''}`).join(', ')"
+      :aria-label="towers.map((tower) => `${tower.name} ${tower.note ?? ''}`).join(', ')"
     >
       <g v-for="(hill, tier) in hills" :key="tier" :class="`tier${tier}`">
-        <g v-for="p in towers.filter((p) => p.tier === tier)" :key="p.x" :class="{ lit: p.lit, cut: p.offline }">
-          <path v-if="p.above" class="way" :d="signalPath(p, p.above)" />
-          <g :transform="`translate(${p.x} ${p.y}) scale(${p.size})`">
+        <g
+          v-for="tower in towers.filter((tower) => tower.tier === tier)"
+          :key="tower.x"
+          :class="{ lit: tower.lit, cut: tower.offline }"
+        >
+          <path v-if="tower.above" class="way" :d="signalPath(tower, tower.above)" />
+          <g :transform="`translate(${tower.x} ${tower.y}) scale(${tower.size})`">
             <path class="tower" d="M-27 0h9v7h6V0h9v7h6V0h9v7h6V0h9v20h-2l9 110h-68l9-110h-2z" />
             <path class="window" d="M-16 52v-8a5 5 0 0 1 10 0v8zM6 52v-8a5 5 0 0 1 10 0v8z" />
-            <template v-if="p.lit">
+            <template v-if="tower.lit">
               <path class="fire" d="M0-42c8 10 14 16 14 25a14 14 0 0 1-28 0c0-6 3-9 5-12 1 3 2 4 4 5-1-7 1-13 5-18z" />
               <path class="window" d="M0-22c3 4 6 7 6 11a6 6 0 0 1-12 0c0-4 3-7 6-11z" />
             </template>
           </g>
-          <text :x="p.x + 12 + 30 * p.size" :y="p.y + 10 * p.tier - 6">
-            <tspan class="name">{{ p.name }}</tspan>
-            <tspan :x="p.x + 12 + 30 * p.size" dy="18">{{ p.note }}</tspan>
+          <text :x="tower.x + 12 + 30 * tower.size" :y="tower.y + 10 * tower.tier - 6">
+            <tspan class="name">{{ tower.name }}</tspan>
+            <tspan :x="tower.x + 12 + 30 * tower.size" dy="18">{{ tower.note }}</tspan>
           </text>
         </g>
         <path class="hill" :d="`${hill}V870H-900z`" />

@@ -13,16 +13,19 @@ import { formatTime, formatCount } from '../words/format'
 /**
  * Draws three tiers around one site: its parent on top, and its children or zones (`places`) below. The width of a line
  * shows the place's `load`, which is its number of alerts in the last hour.
+ * `pulses` animate the records that have just travelled along a line.
  */
 const { site, places } = defineProps<{ site: TreeSite; places: Place[]; pulses?: Pulse[] }>()
 const { t } = useI18n()
 /** How many records the site has produced, how many were delivered upward, and how many are pending. */
 const reconciliation = computed(() => totalCounts(reconciliationOf(site)))
+/** The time since which the link between the site and its parent is down, if it is. */
 const offlineSince = computed(() => {
   // The link "self" marks the site that serves this console.
   if (site.link === 'self') return disconnectedSince.value
   return isUnreachable(site) ? site.since : undefined
 })
+/** The state of the link to the parent: 'well', 'behind', 'offline', or 'none' if it is neither online nor offline. */
 const state = computed(() => stateOf(site))
 const leader = computed(() => site.nodes.find((n) => n.leader)?.name)
 const maxLoad = computed(() => Math.max(1, ...places.map((p) => p.load)))
@@ -31,7 +34,10 @@ const deliveryNote = computed(() => {
   return reconciliation.value.pending ? '' : t('tier_diagram.none_pending')
 })
 
-/** Returns the SVG curve from the place at index `i` up to the site. */
+/**
+ * Returns the SVG curve from the place at index `i` up to the site. The drawing is 800 by 80 units. The places are
+ * spread along its bottom edge, and the site is at the top centre.
+ */
 function curve(i: number): string {
   const x = (800 * (i + 0.5)) / places.length
   return `M${x} 80C${x} 20 400 60 400 0`

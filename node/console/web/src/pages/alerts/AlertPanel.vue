@@ -35,9 +35,16 @@ import RequestSummary from '../evidence/RequestSummary.vue'
 import EvidenceViewer from '../evidence/EvidenceViewer.vue'
 import { entityOf } from '../../words/node'
 
-/** The details of one alert group: attacker, victim and outcome, available actions, evidence, detection reason, history and delivery. */
+/**
+ * The side panel of one alert group: its attacker, victim and outcome, the triage buttons, the evidence, the reason for
+ * the detection, the history of actions, and the delivery path.
+ *
+ * A verb is a triage action: "take" claims the group, "hand" reassigns it, and "false" marks it as a false positive.
+ * The group's `holder` is the user who has claimed it, and `origin` is the site that raised it.
+ */
 const {
-  group: g,
+  group,
+  place: listPosition,
   detail,
   triage,
 } = defineProps<{
@@ -51,48 +58,59 @@ const {
 defineEmits<{ step: [by: number]; case: [CaseKind]; close: [] }>()
 const { t } = useI18n()
 
-// The displayed alert and its evidence stay when a newer alert joins the group.
-const displayed = shallowRef<{ group: string; alert: Schemas['PlacedAlert'] }>()
+/**
+ * The alert whose evidence is shown, with the ID of its group. It is the first alert that was loaded for the group.
+ * `detail.alert` changes when a newer alert joins the group, but the evidence must not change while the user reads it.
+ */
+const pinned = shallowRef<{ group: string; alert: Schemas['PlacedAlert'] }>()
 watchEffect(() => {
-  if (displayed.value?.group !== g.id) displayed.value = detail?.alert && { group: g.id, alert: detail.alert }
+  const isAlreadyPinned = pinned.value?.group === group.id
+  if (isAlreadyPinned) return
+  pinned.value = detail?.alert ? { group: group.id, alert: detail.alert } : undefined
 })
 
 const evidence = useEvidence(
-  () => displayed.value?.alert,
-  () => g.id,
+  () => pinned.value?.alert,
+  () => group.id,
 )
-const events = useSessionEvents(() => displayed.value?.alert)
+const events = useSessionEvents(() => pinned.value?.alert)
 
 const summary = computed(() => {
-  const target = formatEndpoint(g.target, g.port) || entityOf(g.entity)
+  const target = formatEndpoint(group.target, group.port) || entityOf(group.entity)
   const parties =
-    g.source && target ? t('alerts.summary.parties', { source: g.source, target }) : g.source || target || ''
-  const span = formatAge(g.first, Math.max(Date.parse(g.last), Date.parse(g.first) + 1000))
+    group.source && target
+      ? t('alerts.summary.parties', { source: group.source, target })
+      : group.source || target || ''
+  // The time from the first alert to the last is shown as at least one second.
+  const endMs = Math.max(Date.parse(group.last), Date.parse(group.first) + 1000)
+  const span = formatAge(group.first, endMs)
   return [
-    t(g.count > 1 ? 'alerts.summary.many' : 'alerts.summary.once', {
+    t(group.count > 1 ? 'alerts.summary.many' : 'alerts.summary.once', {
       parties,
       span,
-      n: formatCount(g.count),
-      place: placeOf(g.origin),
+      n: formatCount(group.count),
+      place: placeOf(group.origin), // the name of the site
     }),
-    g.asset && t('alerts.summary.asset', { name: g.asset }),
+    group.asset && t('alerts.summary.asset', { name: group.asset }),
   ].join('')
 })
-/** The action of the main button. To "take" a group is to claim it, and the state "false" marks a false positive. */
+/** The action of the main button. */
 const primaryVerb = computed<Verb>(() => {
-  if (g.state === 'false' || g.state === 'done') return 'reopen'
-  return g.state === 'taken' && isMe(g.holder) ? 'close' : 'take'
+  if (group.state === 'false' || group.state === 'done') return 'reopen'
+  return group.state === 'taken' && isMe(group.holder) ? 'close' : 'take'
 })
-const begin = (verb: Verb, address?: string) => triage.begin(verb, [g], address)
-const blockTarget = computed(() => addressToBlock(g))
-const blocked = computed(() => g.blocked_address === blockTarget.value)
-// Roles may be unknown or wrong, so the user may block the other endpoint too.
+const begin = (verb: Verb, address?: string) => triage.begin(verb, [group], address)
+const blockTarget = computed(() => addressToBlock(group))
+const blocked = computed(() => group.blocked_address === blockTarget.value)
+// The node may not know which endpoint is the attacker, or may be wrong, so the user may block the other endpoint too.
 const otherEndpoints = computed(() =>
-  [g.source, g.target].filter((end): end is string => !!end && end !== blockTarget.value && end !== hostToIsolate(g)),
+  [group.source, group.target].filter(
+    (end): end is string => !!end && end !== blockTarget.value && end !== hostToIsolate(group),
+  ),
 )
 
 async function copyLink() {
-  await navigator.clipboard.writeText(`${location.origin}/alerts/${g.id}`)
+  await navigator.clipboard.writeText(`${location.origin}/alerts/${group.id}`)
   toast(t('alerts.copied'))
 }
 </script>
@@ -101,9 +119,9 @@ async function copyLink() {
   <aside class="panel" :aria-label="t('alerts.panel')">
     <div class="top">
       <p class="tools">
-        <SeverityIcon :severity="g.level" show-label />
-        <span class="rule clip">{{ g.rule ? t('alerts.rule', { id: g.rule }) : g.indicator }}</span>
-        <span class="note">{{ place }}</span>
+        <SeverityIcon :severity="group.level" show-label />
+        <span class="rule clip">{{ group.rule ? t('alerts.rule', { id: group.rule }) : group.indicator }}</span>
+        <span class="note">{{ listPosition }}</span>
         <button
           :aria-label="t('alerts.shortcuts.previous')"
           :title="t('alerts.shortcuts.previous')"
@@ -121,12 +139,12 @@ async function copyLink() {
           <X class="icon" />
         </button>
       </p>
-      <h2 class="page-title">{{ groupTitle(g) }}</h2>
-      <AttackParties v-if="g.source || g.target || g.outcome" :group="g" />
+      <h2 class="page-title">{{ groupTitle(group) }}</h2>
+      <AttackParties v-if="group.source || group.target || group.outcome" :group="group" />
       <RequestSummary :evidence :events />
       <p class="second">
         {{ summary }}
-        <b v-if="g.state !== 'open'" class="standing">{{ formatTriageState(g) }}</b>
+        <b v-if="group.state !== 'open'" class="standing">{{ formatTriageState(group) }}</b>
       </p>
       <div v-if="hasRight('triage') || hasRight('cases')" class="actions">
         <template v-if="hasRight('triage')">
@@ -138,8 +156,8 @@ async function copyLink() {
           <button v-if="blockTarget" class="button" :disabled="blocked" @click="begin('block')">
             {{ t(blocked ? 'alerts.block.done' : 'alerts.block.address', { address: blockTarget }) }}
           </button>
-          <button v-if="hostToIsolate(g)" class="button" :disabled="!!g.isolated" @click="begin('isolate')">
-            {{ g.isolated ? t('alerts.isolated') : `${t('alerts.action.isolate')}…` }}
+          <button v-if="hostToIsolate(group)" class="button" :disabled="!!group.isolated" @click="begin('isolate')">
+            {{ group.isolated ? t('alerts.isolated') : `${t('alerts.action.isolate')}…` }}
           </button>
           <button class="button" @click="begin('false')">{{ t('alerts.action.false') }}…</button>
           <DropdownMenu class="button" :label="t('alerts.more_actions')">
@@ -149,21 +167,21 @@ async function copyLink() {
               {{ t('alerts.block.address', { address: end }) }}
             </button>
             <button v-if="primaryVerb === 'take'" @click="begin('close')">{{ t('alerts.action.close') }}</button>
-            <button v-if="primaryVerb !== 'reopen' && g.holder" @click="begin('reopen')">
+            <button v-if="primaryVerb !== 'reopen' && group.holder" @click="begin('reopen')">
               {{ t('alerts.action.reopen') }}
             </button>
           </DropdownMenu>
         </template>
-        <LinkedCases v-if="hasRight('cases')" :key="g.id" :group="g.id" @open="$emit('case', $event)" />
+        <LinkedCases v-if="hasRight('cases')" :key="group.id" :group="group.id" @open="$emit('case', $event)" />
       </div>
       <DecisionFeedback :triage="triage" />
       <ErrorMessage :text="error" />
     </div>
     <div v-if="detail" class="rest">
       <EvidenceViewer
-        v-if="displayed && displayed.alert.detector !== 'website'"
-        :key="`evidence ${displayed.alert.id}`"
-        v-bind="displayed"
+        v-if="pinned && pinned.alert.detector !== 'website'"
+        :key="`evidence ${pinned.alert.id}`"
+        v-bind="pinned"
         :evidence
         :events
       />
@@ -171,16 +189,16 @@ async function copyLink() {
         <header>
           <h3>{{ t('alerts.activity') }}</h3>
         </header>
-        <ActionHistory :actions="detail.acts" :origin="g.origin" @undo="triage.undo(g.id, $event)" />
+        <ActionHistory :actions="detail.acts" :origin="group.origin" @undo="triage.undo(group.id, $event)" />
       </section>
       <Findings
-        v-if="displayed"
-        :key="displayed.alert.id"
-        v-bind="displayed"
+        v-if="pinned"
+        :key="pinned.alert.id"
+        v-bind="pinned"
         :builtin="detail.builtin"
         :exhibit="evidence.fetched"
       />
-      <SimilarSources :key="`similar ${g.id}`" :group="g.id" />
+      <SimilarSources :key="`similar ${group.id}`" :group="group.id" />
       <section>
         <header>
           <h3>{{ t('alerts.delivery.title') }}</h3>

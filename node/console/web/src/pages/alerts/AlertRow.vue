@@ -46,36 +46,42 @@ const tiers = computed(() => sitesFromOrigin(g.origin).length)
 const deliveryTime = computed(() =>
   g.climb_ns ? formatLatency(new Date(0).toJSON(), new Date(g.climb_ns / 1e6).toJSON()) : '',
 )
-const worstOutcome = computed(() => ({
-  outcome: (['likely_succeeded', 'attempt', 'failed'] as const).find((o) =>
-    [g, ...foldedGroups].some((one) => one.outcome === o),
-  ),
-}))
-const succeeded = computed(() => worstOutcome.value.outcome === 'likely_succeeded')
+const outcomesWorstFirst = ['likely_succeeded', 'attempt', 'failed'] as const
+/** The worst outcome of the attack in this group and the groups folded under it. */
+const worstOutcome = computed(() =>
+  outcomesWorstFirst.find((outcome) => [g, ...foldedGroups].some((group) => group.outcome === outcome)),
+)
+const outcomeLabel = computed(() => formatOutcome({ outcome: worstOutcome.value }))
+const succeeded = computed(() => worstOutcome.value === 'likely_succeeded')
 
-/**
- * The cells of the attacker and victim columns, each as [address, caption]. The caption is the name of the asset. If
- * the roles are unknown, the columns hold the source and the target, and the captions say so.
- */
-const endpoints = computed(() =>
-  hasRoles(g)
-    ? {
-        attacker: [g.attacker, g.attacker_asset],
-        victim: [formatVictim(g) || entityOf(g.entity), g.victim_asset || (g.attacker_asset ? '' : g.asset)],
-      }
-    : {
-        attacker: [g.source, g.source && t('alerts.column.source')],
-        victim: [
-          formatEndpoint(g.target, g.port) || entityOf(g.entity),
-          [g.target && t('alerts.column.target'), g.asset].filter(Boolean).join(' · '),
-        ],
-      },
-)
-const compactSummary = computed(() =>
-  g.attacker && g.asset && !g.attacker_asset
-    ? `${g.attacker} → ${formatTarget(g)}`
-    : formatParties(g) || formatTarget(g),
-)
+// `g.asset` names the asset at the endpoint that belongs to the site.
+// `g.entity` is a subject that is not an address, such as a user.
+
+/** Returns the cells for a group whose attacker or victim is known. Each caption is the name of an asset. */
+function cellsByRole() {
+  // If the attacker is a known asset, `g.asset` may be the attacker, so it cannot serve as the victim's name.
+  const victimAsset = g.victim_asset || (g.attacker_asset ? '' : g.asset)
+  return {
+    attacker: { address: g.attacker, caption: g.attacker_asset },
+    victim: { address: formatVictim(g) || entityOf(g.entity), caption: victimAsset },
+  }
+}
+/** Returns the cells for a group without roles. They hold the source and the target, and their captions say so. */
+function cellsByDirection() {
+  const targetCaption = [g.target && t('alerts.column.target'), g.asset].filter(Boolean).join(' · ')
+  return {
+    attacker: { address: g.source, caption: g.source && t('alerts.column.source') },
+    victim: { address: formatEndpoint(g.target, g.port) || entityOf(g.entity), caption: targetCaption },
+  }
+}
+/** The cells of the attacker and victim columns, by column name. */
+const endpointCells = computed(() => (hasRoles(g) ? cellsByRole() : cellsByDirection()))
+/** The two parties on one line, for the narrow layout. The victim appears by name if it has one. */
+const compactSummary = computed(() => {
+  const assetIsVictim = g.asset && !g.attacker_asset
+  if (g.attacker && assetIsVictim) return `${g.attacker} → ${formatTarget(g)}`
+  return formatParties(g) || formatTarget(g)
+})
 </script>
 
 <template>
@@ -90,7 +96,7 @@ const compactSummary = computed(() =>
       <p class="inline">
         <SeverityIcon :severity="g.level" />
         <RuleTitle :group="g" one-line />
-        <span v-if="succeeded" class="tag bad">{{ formatOutcome(worstOutcome) }}</span>
+        <span v-if="succeeded" class="tag bad">{{ outcomeLabel }}</span>
         <span v-if="g.count > 1" class="tag">×{{ formatCount(g.count) }}</span>
       </p>
       <p class="inline note">
@@ -129,20 +135,20 @@ const compactSummary = computed(() =>
           <component :is="unfolded ? ChevronDown : ChevronRight" class="icon" aria-hidden="true" />
         </button>
       </span>
-      <template v-for="([address, name], end) in endpoints" :key="end">
+      <template v-for="({ address, caption }, column) in endpointCells" :key="column">
         <span
-          v-if="columns.includes(end)"
+          v-if="columns.includes(column)"
           role="gridcell"
           class="end"
-          :class="end"
-          :title="[address, name].filter(Boolean).join(' · ')"
+          :class="column"
+          :title="[address, caption].filter(Boolean).join(' · ')"
         >
           <span class="second clip">{{ address }}</span>
-          <span v-if="name" class="note clip">{{ name }}</span>
+          <span v-if="caption" class="note clip">{{ caption }}</span>
         </span>
       </template>
       <span v-if="columns.includes('outcome')" role="gridcell" class="note wraps" :class="{ bad: succeeded }">
-        {{ formatOutcome(worstOutcome) }}
+        {{ outcomeLabel }}
       </span>
       <span v-if="columns.includes('asset')" role="gridcell" class="second clip" :title="g.asset">{{ g.asset }}</span>
       <span v-if="columns.includes('site')" role="gridcell" class="second clip" :title="placeOf(g.origin)">

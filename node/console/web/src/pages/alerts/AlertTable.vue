@@ -11,6 +11,7 @@ import SortHeading from './SortHeading.vue'
 /** The virtualized table of alert groups: only visible rows are rendered. */
 const props = defineProps<{
   rows: Group[]
+  /** The number of rows in all pages, including those that are not loaded yet. */
   total: number
   /** The index of the row under the keyboard cursor, or -1. */
   activeIndex: number
@@ -27,59 +28,68 @@ const emit = defineEmits<{
   select: [index: number, upTo: boolean]
   selectAll: []
   loadMore: []
+  /** Reports whether the table is scrolled away from its top. */
   scrolled: [boolean]
 }>()
 const { t } = useI18n()
-const box = useTemplateRef('box')
+const scrollBox = useTemplateRef('scrollBox')
 
 const headHeight = 30
+const checkboxWidth = '16px'
+const firstAriaRowIndex = 2 // ARIA counts rows from 1, and the heading is row 1
 const prefetchRows = 100 // more rows are loaded this many rows before the end
 // The column "what" is the title of the alert.
 const headings = computed(() => ['time', 'level', 'what', ...props.columns])
-const grid = computed(() =>
-  props.narrow ? 'minmax(0, 1fr)' : ['16px', ...headings.value.map((c) => columnTracks[c])].join(' '),
+const gridColumns = computed(() =>
+  props.narrow ? 'minmax(0, 1fr)' : [checkboxWidth, ...headings.value.map((c) => columnTracks[c])].join(' '),
 )
 
 const virtualizer = useVirtualizer(
   computed(() => ({
     count: props.rows.length,
-    getScrollElement: () => box.value,
+    getScrollElement: () => scrollBox.value,
     estimateSize: () => (props.narrow ? 56 : 48),
     scrollPaddingEnd: props.narrow ? 0 : headHeight + 80, // leaves space for the floating selection bar
     overscan: 4,
   })),
 )
-const items = computed(() => virtualizer.value.getVirtualItems().filter((item) => item.index < props.rows.length))
+const renderedItems = computed(() =>
+  virtualizer.value.getVirtualItems().filter((item) => item.index < props.rows.length),
+)
 
 watch([() => props.narrow, () => props.activeIndex], ([narrow, activeIndex], [wasNarrow]) => {
   if (narrow !== wasNarrow) virtualizer.value.measure()
   if (activeIndex >= 0) requestAnimationFrame(() => virtualizer.value.scrollToIndex(activeIndex))
 })
 function reportScroll() {
-  emit('scrolled', box.value!.scrollTop > 0)
+  emit('scrolled', scrollBox.value!.scrollTop > 0)
 }
 watch(
-  () => items.value.at(-1)?.index ?? 0,
+  () => renderedItems.value.at(-1)?.index ?? 0,
   (last) => last > props.rows.length - prefetchRows && emit('loadMore'),
 )
 defineExpose({
-  inSight: () => items.value.map((item) => props.rows[item.index]!.id),
-  top: () => box.value?.scrollTo({ top: 0 }),
-  focus: () => box.value?.focus(),
+  /** Returns the IDs of the rendered groups. */
+  inSight: () => renderedItems.value.map((item) => props.rows[item.index]!.id),
+  /** Scrolls to the top. */
+  top: () => scrollBox.value?.scrollTo({ top: 0 }),
+  focus: () => scrollBox.value?.focus(),
 })
 </script>
 
 <template>
   <div
-    ref="box"
+    ref="scrollBox"
     class="groups"
     role="grid"
     tabindex="0"
     aria-multiselectable="true"
     :aria-label="t('alerts.title')"
     :aria-rowcount="Math.max(total, rows.length) + 1"
-    :aria-activedescendant="items.some((item) => item.index === activeIndex) ? rows[activeIndex]!.id : undefined"
-    :style="{ '--columns': grid }"
+    :aria-activedescendant="
+      renderedItems.some((item) => item.index === activeIndex) ? rows[activeIndex]!.id : undefined
+    "
+    :style="{ '--columns': gridColumns }"
     @scroll.passive="reportScroll"
   >
     <div v-if="!narrow" class="head note" role="row" aria-rowindex="1">
@@ -103,14 +113,14 @@ defineExpose({
     <div
       class="body"
       role="rowgroup"
-      :style="{ height: `${virtualizer.getTotalSize()}px`, paddingTop: `${items[0]?.start ?? 0}px` }"
+      :style="{ height: `${virtualizer.getTotalSize()}px`, paddingTop: `${renderedItems[0]?.start ?? 0}px` }"
     >
       <AlertRow
-        v-for="{ index } in items"
+        v-for="{ index } in renderedItems"
         :id="rows[index]!.id"
         :key="rows[index]!.id"
         :class="{ at: index === activeIndex }"
-        :aria-rowindex="index + 2"
+        :aria-rowindex="index + firstAriaRowIndex"
         :group="rows[index]!"
         :selected="selected.has(rows[index]!.id)"
         :columns

@@ -22,7 +22,8 @@ type Attack = Schemas['TriageAttack']
  * this component to them.
  *
  * In an attack, `open` counts the unclaimed groups, and `raised` means that the attack is more severe than any one of
- * its groups.
+ * its groups. `groups` counts all its groups, of which `steps` may hold only a part. The listing's `breaches` counts
+ * the attacks with signs of a breach.
  */
 defineEmits<{ open: [id: string]; take: [Group[]]; incident: [Group[]] }>()
 const { t } = useI18n()
@@ -45,6 +46,7 @@ const { data: listing, error } = useLoad(
   },
 )
 const expanded = ref(!!filter.attack)
+/** `filter.attack` is the ID of a group, and selects the attack that contains that group. */
 const selectedAttack = computed(() => listing.value?.attacks.find((a) => a.steps.some((g) => g.id === filter.attack)))
 /**
  * Formats the mean number of alerts in each item that a user must review. An item is one of the `total` attacks, or one
@@ -59,8 +61,8 @@ const stageLabel = (name?: string) => (name ? t(`attacks.stage.${name}`) : '–'
 /** Sorts the most severe step first, because an incident is named after the first of its groups. */
 const stepsBySeverity = (a: Attack) => [...a.steps].sort((x, y) => x.level - y.level)
 
-// If a group's attacker and victim are unknown, the source and target of its packets are shown instead. A group without
-// a target address may be about another entity, such as an account.
+// `hasRoles` is true if a group's attacker or victim is known. Otherwise the source and target of its packets are
+// shown. A group without a target address may be about another entity, such as an account.
 const attackerOf = (g: Group) => (hasRoles(g) ? g.attacker : g.source)
 function victimOf(g: Group) {
   const address = hasRoles(g) ? g.victim : g.target

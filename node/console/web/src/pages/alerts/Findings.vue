@@ -19,7 +19,10 @@ import { formatBytes } from '../../words/format'
 import AlertWebsite from '../websites/AlertWebsite.vue'
 import { entityOf } from '../../words/node'
 
-/** Explains why an alert was raised, and shows its endpoints and links to related items. */
+/**
+ * Explains why an alert was raised, and shows its endpoints and links to related items. `alert.sid` is the ID of the
+ * signature rule that matched, if any. `alert.line` is the text of the last event that led to the alert.
+ */
 const { alert, group, builtin, exhibit } = defineProps<{
   alert: Schemas['PlacedAlert']
   /** The ID of the alert's group. */
@@ -62,7 +65,7 @@ const flowRows = computed(() =>
     ['column.target', formatEndpoint(alert.dest_ip, alert.dest_port), alert.dest_ip],
     ['flow.asset', [alert.asset, alert.unit, entityOf(alert.entity)].filter(Boolean).join(' · ')],
     ['flow.session', sessionSummary.value],
-    ['flow.replay', replayNote(alert, true)],
+    ['flow.replay', replayNote(alert, true)], // for an alert from a replayed capture; `true` adds the capture's name
   ].filter(([, value]) => value),
 )
 const suspectAddress = computed(() => alert.attacker || alert.src_ip)
@@ -74,6 +77,7 @@ const businessSystem = computed(() => alert.metadata?.business_system?.[0])
 const isTraceable = computed(() => businessSystem.value && alert.events?.length && alert.origin === tree.root?.site)
 /** The reasons that the detector gave, in the user's language. */
 const reasons = computed(() => alert.metadata?.[locale.value === 'zh' ? 'why_zh' : 'why'])
+/** True if no rule, reason or built-in detection explains the alert. Its indicator or message is shown instead. */
 const lacksExplanation = computed(() => !ruleText.value && !ruleRequest.busy.value && !alert.metadata?.why && !builtin)
 </script>
 
@@ -111,8 +115,8 @@ const lacksExplanation = computed(() => !ruleText.value && !ruleRequest.busy.val
       <h3>{{ t('alerts.flow.title') }}</h3>
     </header>
     <dl>
-      <template v-for="[name, value, ip] in flowRows" :key="name">
-        <dt>{{ t(`alerts.${name}`) }}</dt>
+      <template v-for="[labelKey, value, ip] in flowRows" :key="labelKey">
+        <dt>{{ t(`alerts.${labelKey}`) }}</dt>
         <dd v-if="ip">
           <RouterLink :to="addressLink(ip, alert.origin)">{{ value }}</RouterLink>
         </dd>

@@ -23,6 +23,9 @@ import { toBeijingTime, formatTime, formatCount, formatNames } from '../../words
 /**
  * The header of the alert list: the total, the controls, warnings about missing data, and a histogram over time. The
  * `held` model pauses the list. The `all` event asks for a triage action (a verb) on all matching alert groups.
+ *
+ * `listing.total` counts the matching groups, and `listing.rows` the rows that they take up. `listing.partial` is a
+ * time before which groups are missing. `narrow` hides the controls for bulk actions, columns and export.
  */
 const { listing } = defineProps<{ listing?: Schemas['TriageListing']; narrow: boolean }>()
 const held = defineModel<boolean>('held', { required: true })
@@ -38,6 +41,7 @@ const layout = useListLayout()
 const { codes } = useScope()
 
 const offlineSiteNames = computed(() => codes.value.filter((code) => isUnreachable(siteOf(code))).map(nameOf))
+/** The histogram's series, from severity 4 (low) to severity 1 (critical). */
 const series = computed(() =>
   (['low', 'medium', 'high', 'critical'] as const).map((tone, i) => ({ tone, name: t(`severity.${4 - i}`) })),
 )
@@ -56,9 +60,11 @@ const zoom = (first: number, last: number) =>
 
 const { run, error } = useAction()
 async function exportCsv() {
+  // The export lists groups, so the sort order of buckets does not apply to it.
+  const sorting = layout.buckets ? {} : layout.sorting()
   const { groups, total } = await unwrap(
     client.GET('/api/v1/triage/export', {
-      params: { query: { ...query(), ...(!layout.buckets && layout.sorting()), limit: 10_000 } },
+      params: { query: { ...query(), ...sorting, limit: 10_000 } },
     }),
   )
   download('alerts.csv', new Blob([toCsv(toSpreadsheetRows(groups))], { type: 'text/csv' }))

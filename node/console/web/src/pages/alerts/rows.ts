@@ -27,24 +27,42 @@ export function useLoadedPages() {
   const topLevelIds = shallowRef<string[]>([])
   const buckets = shallowRef<Bucket[]>([])
   const unfolded = shallowReactive(new Set<string>())
-  // These maps are not reactive, because they may hold 100 000 entries. `revision` counts their changes instead,
-  // and every reader must read it to be updated.
+  // These maps are not reactive, because they may hold 100 000 entries. `revision` counts their changes instead.
   const groups = new Map<string, Group>()
   const foldedIdsByLead = new Map<string, string[]>()
   const leadIdByFoldedId = new Map<string, string>()
   const revision = ref(0)
+  /** Reports whether a page was ever loaded. It reads `revision`, so Vue reruns its callers when the maps change. */
+  const trackMaps = () => revision.value > 0
 
-  const groupOf = (id: string) => (revision.value ? groups.get(id) : undefined)
+  const groupOf = (id: string) => (trackMaps() ? groups.get(id) : undefined)
   const ids = computed(() =>
     unfolded.size
       ? topLevelIds.value.flatMap((id) => (unfolded.has(id) ? [id, ...(foldedIdsByLead.get(id) ?? [])] : id))
       : topLevelIds.value,
   )
   const indexById = computed(() => new Map(ids.value.map((id, i) => [id, i])))
-  const rows = computed(() => (revision.value ? ids.value.map((id) => groups.get(id)!) : []))
-  const foldedUnder = (id: string) =>
-    (revision.value ? (foldedIdsByLead.get(id) ?? []) : []).map((other) => groups.get(other)!)
+  const rows = computed(() => (trackMaps() ? ids.value.map((id) => groups.get(id)!) : []))
+  function foldedUnder(leadId: string) {
+    if (!trackMaps()) return []
+    const foldedIds = foldedIdsByLead.get(leadId) ?? []
+    return foldedIds.map((id) => groups.get(id)!)
+  }
   const leadOf = (id: string) => leadIdByFoldedId.get(id) ?? id
+
+  /**
+   * Stores the groups of one request, and returns the ID of their lead. Groups that an earlier page contained are
+   * skipped, so the lead is the first new group. It returns undefined if no group is new.
+   */
+  function storeFold(requestGroups: Group[]) {
+    const [lead, ...folded] = requestGroups.filter((g) => !groups.has(g.id))
+    if (!lead) return undefined
+    for (const g of [lead, ...folded]) groups.set(g.id, g)
+    const foldedIds = folded.map((g) => g.id)
+    for (const id of foldedIds) leadIdByFoldedId.set(id, lead.id)
+    if (foldedIds.length) foldedIdsByLead.set(lead.id, foldedIds)
+    return lead.id
+  }
 
   return {
     rows,
@@ -59,19 +77,7 @@ export function useLoadedPages() {
       buckets.value = []
     },
     append(page: Page) {
-      // A group that an earlier page contained is skipped. If it was the lead, the next group becomes the lead.
-      const newLeadIds = page.groups.flatMap((g) => {
-        const [lead, ...rest] = [g, ...(page.folded?.[g.id] ?? [])].filter((group) => !groups.has(group.id))
-        if (!lead) return []
-        for (const group of [lead, ...rest]) groups.set(group.id, group)
-        for (const group of rest) leadIdByFoldedId.set(group.id, lead.id)
-        if (rest.length)
-          foldedIdsByLead.set(
-            lead.id,
-            rest.map((group) => group.id),
-          )
-        return lead.id
-      })
+      const newLeadIds = page.groups.flatMap((g) => storeFold([g, ...(page.folded?.[g.id] ?? [])]) ?? [])
       const knownBucketIds = new Set(buckets.value.map((b) => b.id))
       topLevelIds.value = topLevelIds.value.concat(newLeadIds)
       buckets.value = buckets.value.concat(page.buckets?.filter((b) => !knownBucketIds.has(b.id)) ?? [])
@@ -131,7 +137,7 @@ export function useAlertRows(frozen: Ref<boolean>, visibleIds: () => string[]) {
               params: { query: { ...query(), ...layout.query(), limit: firstPageSize } },
             }),
           )),
-          askedFor: queryKey,
+          queryKey,
         }
       } finally {
         // Pause four times as long as the request took. In an alert flood, this list then keeps the node busy for at
@@ -141,6 +147,7 @@ export function useAlertRows(frozen: Ref<boolean>, visibleIds: () => string[]) {
     },
     { every: pollIntervalMs, watch: currentQueryKey },
   )
+  /** Polls the groups on screen while the list is frozen, so that their state stays current. */
   const visibleRowsRequest = useLoad(
     async (o) => {
       const ids = frozen.value ? visibleIds().slice(0, 100) : []
@@ -158,11 +165,12 @@ export function useAlertRows(frozen: Ref<boolean>, visibleIds: () => string[]) {
     loaded.clear()
     loaded.append(firstPageRequest.data.value)
     nextPageCursor.value = firstPageRequest.data.value.next
-    shownQueryKey.value = firstPageRequest.data.value.askedFor
+    shownQueryKey.value = firstPageRequest.data.value.queryKey
   }
   const isEmpty = () => !rows.value.length && !buckets.value.length
   watch([firstPageRequest.data, frozen], ([listing]) => {
-    if (!frozen.value || isEmpty() || listing?.askedFor !== shownQueryKey.value) showNewest()
+    const queryChanged = listing?.queryKey !== shownQueryKey.value
+    if (!frozen.value || isEmpty() || queryChanged) showNewest()
   })
   watch(visibleRowsRequest.data, (groups = []) => groups.length && loaded.update(groups))
 
@@ -171,6 +179,7 @@ export function useAlertRows(frozen: Ref<boolean>, visibleIds: () => string[]) {
     const [after, queryKey] = [nextPageCursor.value, currentQueryKey()]
     if (!after || queryKey !== shownQueryKey.value) return
     await nextPageAction.run(async () => {
+      // Pages grow with the list, so that a long scroll needs few requests.
       const limit = Math.min(Math.max(2 * rows.value.length, firstPageSize), maxPageSize)
       const page = await unwrap(
         client.GET('/api/v1/triage/groups', { params: { query: { ...query(), ...layout.query(), after, limit } } }),
@@ -192,7 +201,9 @@ export function useAlertRows(frozen: Ref<boolean>, visibleIds: () => string[]) {
 
   return {
     ...loaded,
+    /** A key that changes when the shown rows belong to another filter or layout. */
     shownFor: shownQueryKey,
+    /** The latest response for the first page. It may be newer than the shown rows. */
     listing: firstPageRequest.data,
     /**
      * The number of rows in all pages. The node sends `rows` when it folds or buckets groups, and `total` counts
@@ -208,11 +219,12 @@ export function useAlertRows(frozen: Ref<boolean>, visibleIds: () => string[]) {
       if (!firstPageRequest.data.value) return 0
       const newestFirst = layout.sort === 'time' && layout.order === 'desc'
       // A group that is older than the last loaded row is not new: it belongs to a later page.
-      const oldest = nextPageCursor.value && newestFirst ? Date.parse(rows.value.at(-1)?.last ?? '') : -Infinity
-      const n = groupsOf(firstPageRequest.data.value).filter(
-        (g) => !loaded.groupOf(g.id) && Date.parse(g.last) > oldest,
+      const oldestShownTime =
+        nextPageCursor.value && newestFirst ? Date.parse(rows.value.at(-1)?.last ?? '') : -Infinity
+      const newCount = groupsOf(firstPageRequest.data.value).filter(
+        (g) => !loaded.groupOf(g.id) && Date.parse(g.last) > oldestShownTime,
       ).length
-      return n >= firstPageSize ? `${firstPageSize}+` : n
+      return newCount >= firstPageSize ? `${firstPageSize}+` : newCount
     }),
     more: loadNextPage,
     showNewest,

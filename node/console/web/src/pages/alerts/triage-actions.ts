@@ -18,11 +18,12 @@ export const verbShortcuts = { take: 'a', false: 'f', block: 'b', note: 'n', han
 /** The actions allowed on all groups that match a filter. None of them blocks traffic or suppresses a rule. */
 export const selectAllVerbs = ['take', 'close', 'false', 'note', 'hand'] as const
 
-/** An action with its options, without the groups that it applies to. */
-type Details = Omit<Decision, 'groups'>
+/** The details of an action: its verb and options, without the groups that it applies to. */
+type ActionDetails = Omit<Decision, 'groups'>
 /** A completed action on one group. It is needed to undo that action. */
 type Receipt = Schemas['TriageReceipt']
 type Refusal = Schemas['TriageRefusal']
+type AlertQuery = ReturnType<ReturnType<typeof useAlertFilter>['query']>
 export interface Host {
   address: string
   asset?: string
@@ -34,7 +35,10 @@ export interface DecisionPrompt {
   verb: Verb
   ids: string[]
   groups: Group[]
-  /** Set if the action applies to all groups that match the filter. Groups before the time `partial` are missing. */
+  /**
+   * Set if the action applies to all groups that match the filter. `limit` is the most groups that the node allows. If
+   * `partial` is set, the matches from before that time are missing.
+   */
   matches?: { limit: number; partial?: string }
   /** The actions that were completed before the submission failed. */
   done?: Receipt[]
@@ -56,21 +60,27 @@ function hostsOf(verb: Verb, groups: Group[]): Host[] {
   return distinctHosts(
     groups.flatMap((g) => {
       const address = verb === 'isolate' ? hostToIsolate(g) : addressToBlock(g)
+      if (!address) return []
       const asset = address === g.attacker ? g.attacker_asset : g.victim_asset
-      return address ? { address, asset, own: verb === 'isolate' || !!g.attacker_inside || !!asset } : []
+      // Only the site's own hosts can be isolated. A blocked host is its own if it is internal or a known asset.
+      const own = verb === 'isolate' || !!g.attacker_inside || !!asset
+      return { address, asset, own }
     }),
   )
 }
 
 /** Returns one host for each address, the site's own first. An address is the site's own if any entry says so. */
 function distinctHosts(hosts: Host[]): Host[] {
-  // The map keeps the last entry for each address.
+  // The map keeps the last entry for each address, so the entries marked as own are sorted last.
   const ownLast = hosts.sort((a, b) => Number(a.own) - Number(b.own))
   const byAddress = new Map(ownLast.map((h) => [h.address, h]))
   return [...byAddress.values()].sort((a, b) => Number(b.own) - Number(a.own))
 }
 
-/** Runs triage actions on groups: immediately if no input is needed, otherwise after a dialog. Every action can be undone. */
+/**
+ * Runs triage actions on groups: immediately if no input is needed, otherwise after a dialog. Every action can be
+ * undone.
+ */
 export function useTriageActions(list: {
   /** Reloads the list. */
   changed: () => unknown
@@ -83,13 +93,20 @@ export function useTriageActions(list: {
   const { run, error } = useAction()
   const prompt = shallowRef<DecisionPrompt>()
   /** The refusals of the last action. `ids` lists the groups that were refused because another user holds them. */
-  const lastRefusals = shallowRef<{ details: Details; ids: string[]; refused: Refusal[] }>()
+  const lastRefusals = shallowRef<{ details: ActionDetails; ids: string[]; refused: Refusal[] }>()
   /** The state of the dialog that confirms the hosts to block. `doubt` says why the block may have no effect. */
-  const confirming = shallowRef<{ details: Details; ids: string[]; hosts: Host[]; doubt: string; done: Receipt[] }>()
+  const confirming = shallowRef<{
+    details: ActionDetails
+    ids: string[]
+    hosts: Host[]
+    doubt: string
+    done: Receipt[]
+  }>()
   const progress = ref('')
+  /** Resolves when the last queued action has finished. */
   let queueTail = Promise.resolve(true)
 
-  /** Key presses can come faster than commits, so actions are queued and none is lost. */
+  /** Key presses can come faster than the node stores actions, so actions are queued and none is lost. */
   const enqueue = (action: () => Promise<unknown>) => (queueTail = queueTail.then(() => run(action)))
   /**
    * Queues the submission of a dialog. It is dropped if the dialog has closed or changed by its turn. Otherwise the
@@ -131,7 +148,7 @@ export function useTriageActions(list: {
       .join(t('alert_list.separator'))
   }
 
-  function showToast({ verb, to }: Details, done: Receipt[]) {
+  function showToast({ verb, to }: ActionDetails, done: Receipt[]) {
     const addresses = [...new Set(done.flatMap((d) => d.address ?? []))]
     const doneText = t(`alerts.action_done.${verb}`, {
       n: formatCount(done.length),
@@ -147,17 +164,20 @@ export function useTriageActions(list: {
    * dialog that the action came from; the user may close it or open another meanwhile. Its `done` lists the actions of
    * earlier attempts, so that one undo reverts those too.
    */
-  async function submitDecision(details: Details, ids: string[], submittedDialog?: { done?: Receipt[] }) {
+  async function submitDecision(details: ActionDetails, ids: string[], submittedDialog?: { done?: Receipt[] }) {
     const doneEarlier = submittedDialog?.done ?? []
     // Returns the ref of the submitted dialog, if that dialog is still open.
     const findOpenDialog = () =>
       submittedDialog && [prompt, confirming].find((shown) => shown.value === submittedDialog)
-    const path = blocksTraffic(details.verb) || details.suppress ? '/api/v1/triage/orders' : '/api/v1/triage/acts'
+    // Blocking traffic and suppressing a rule use a separate endpoint, which can require a second person's approval.
+    const mayNeedApproval = blocksTraffic(details.verb) || details.suppress
+    const path = mayNeedApproval ? '/api/v1/triage/orders' : '/api/v1/triage/acts'
     const done = [...doneEarlier]
     const refusals: Refusal[] = []
     let sentCount = 0
     try {
       for (const groups of splitIntoBatches(ids)) {
+        // If the user closes the dialog, the batches after the first are no longer sent.
         const cancelled = submittedDialog && !findOpenDialog()
         if (sentCount && cancelled) break
         if (ids.length > maxBulkGroups)
@@ -179,6 +199,9 @@ export function useTriageActions(list: {
     }
     const dialogToClose = findOpenDialog()
     if (dialogToClose) dialogToClose.value = undefined
+
+    // The code 'confirm' asks the user to confirm a host of the site's own. 'held' means that another user has the
+    // group.
     const unconfirmed = refusals.filter((r) => r.code === 'confirm')
     const refused = refusals.filter((r) => r.code !== 'confirm')
     if (unconfirmed.length) {
@@ -186,13 +209,12 @@ export function useTriageActions(list: {
       const unconfirmedIds = unconfirmed.map((r) => r.group)
       askToConfirm(details, unconfirmedIds, hosts, done)
     }
-    lastRefusals.value = refused.length
-      ? { details, refused, ids: refused.filter((r) => r.code === 'held').map((r) => r.group) }
-      : undefined
+    const heldIds = refused.filter((r) => r.code === 'held').map((r) => r.group)
+    lastRefusals.value = refused.length ? { details, refused, ids: heldIds } : undefined
     list.changed()
   }
 
-  function askToConfirm(details: Details, ids: string[], hosts: Host[], done: Receipt[] = []) {
+  function askToConfirm(details: ActionDetails, ids: string[], hosts: Host[], done: Receipt[] = []) {
     confirming.value = { details, ids, hosts, done, doubt: describeBlockDoubts(ids) }
   }
 
@@ -207,6 +229,7 @@ export function useTriageActions(list: {
     progress,
     error,
     dismiss,
+    /** The message about the refusals of the last action, or ''. */
     refusal: computed(() => {
       const [first, ...others] = lastRefusals.value?.refused ?? []
       if (!first) return ''
@@ -220,7 +243,11 @@ export function useTriageActions(list: {
     /** The action that was refused only because another user has claimed the groups. */
     contestedVerb: computed(() => (lastRefusals.value?.ids.length ? lastRefusals.value.details.verb : undefined)),
     /** The number of other groups affected by a decision on the open group. */
-    otherAffectedCount: computed(() => Math.max(0, list.withFoldedGroups([list.open()].filter((g) => !!g)).length - 1)),
+    otherAffectedCount: computed(() => {
+      const openGroup = list.open()
+      const affected = list.withFoldedGroups(openGroup ? [openGroup] : [])
+      return Math.max(0, affected.length - 1)
+    }),
     /** Starts an action on some rows. `address` is the address to block, if the user has already chosen one. */
     begin(verb: Verb, rows: Group[], address?: string) {
       dismiss()
@@ -228,12 +255,15 @@ export function useTriageActions(list: {
       const ids = groups.map((g) => g.id)
       const hosts = address || !blocksTraffic(verb) ? [] : hostsOf(verb, groups)
       const needsInput = verb === 'false' || verb === 'note' || verb === 'hand'
+      const needsConfirmation = hosts.length > 1 || hosts[0]?.own
       if (needsInput) prompt.value = { verb, ids, groups }
-      else if (hosts.length > 1 || hosts[0]?.own) askToConfirm({ verb }, ids, hosts)
+      else if (needsConfirmation) askToConfirm({ verb }, ids, hosts)
       else void enqueue(() => submitDecision({ verb, address }, ids))
     },
-    /** Counts the groups that match a filter and asks for confirmation. The action then applies to exactly those groups. */
-    beginAll: (verb: (typeof selectAllVerbs)[number], query: ReturnType<ReturnType<typeof useAlertFilter>['query']>) =>
+    /**
+     * Counts the groups that match a filter and asks for confirmation. The action then applies to exactly those groups.
+     */
+    beginAll: (verb: (typeof selectAllVerbs)[number], query: AlertQuery) =>
       enqueue(async () => {
         dismiss()
         const {
@@ -249,15 +279,17 @@ export function useTriageActions(list: {
             ? t('alert_list.bulk.too_many', { n: formatCount(total), limit: formatCount(limit) })
             : t('alerts.no_match')
       }),
+    /**
+     * Submits the dialog that confirms the hosts. The request names the site's own hosts that the user has confirmed.
+     */
     confirm: () =>
-      enqueueAnswer(confirming, (submittedDialog) =>
-        submitDecision(
-          { ...submittedDialog.details, confirm: submittedDialog.hosts.filter((h) => h.own).map((h) => h.address) },
-          submittedDialog.ids,
-          submittedDialog,
-        ),
-      ),
-    answer: (details: Details) =>
+      enqueueAnswer(confirming, (submittedDialog) => {
+        const { details, ids, hosts } = submittedDialog
+        const ownAddresses = hosts.filter((h) => h.own).map((h) => h.address)
+        return submitDecision({ ...details, confirm: ownAddresses }, ids, submittedDialog)
+      }),
+    /** Submits the dialog that asks for an action's input. */
+    answer: (details: ActionDetails) =>
       enqueueAnswer(prompt, (submittedDialog) => submitDecision(details, submittedDialog.ids, submittedDialog)),
     /** Repeats the refused action, overriding the other user's claim. */
     overrideClaim: () =>

@@ -40,7 +40,8 @@ const loadProfile = (o: CallOptions) =>
 const { data: profile, error: loadError, reload } = useLoad(loadProfile, { every: 10_000 })
 /**
  * The inventory row. `asset` is the entry that a user has registered, and `machine` is the host that was discovered on
- * the network. `standing` is 'known' if both exist. `twins` are further registered assets that are the same machine.
+ * the network. `standing` is 'known' if both exist, and otherwise says which is missing. `twins` are further
+ * registered assets that are the same machine. An asset's `cii` marks critical information infrastructure.
  */
 const row = computed(() => profile.value?.row)
 const registeredAsset = computed(() => row.value?.asset)
@@ -63,6 +64,8 @@ async function loadOpenCases(o: CallOptions) {
 const { data: openCases } = useLoad(loadOpenCases)
 const incident = computed(() => openCases.value?.find((c) => c.kind === 'incident'))
 const severeAlertCount = computed(() => profile.value?.alerts.filter((g) => g.level <= 2 && g.state === 'open').length)
+/** An address without an inventory row has room for more alert groups. */
+const maxAlertGroups = computed(() => (row.value ? 4 : 8))
 /** Pairs of a translation key and a value. Empty values are left out. */
 const facts = computed(() => {
   const { asset, machine, twins, unit } = row.value ?? {}
@@ -114,6 +117,7 @@ async function markAsChecked() {
   toast(t('assets.details_confirmed'))
   reloadAndNotify()
 }
+/** Removes a discovered machine that is not registered from the inventory. */
 async function forgetMachine() {
   await unwrap(client.DELETE('/api/v1/inventory/{ip}', { params: { path: { ip } } }))
   toast(t('discovery.removed'))
@@ -195,7 +199,7 @@ async function forgetMachine() {
           </RouterLink>
         </template>
         <RouterLink
-          v-for="g in profile.alerts.slice(0, row ? 4 : 8)"
+          v-for="g in profile.alerts.slice(0, maxAlertGroups)"
           :key="g.id"
           class="plain line"
           :to="`/alerts/${g.id}`"

@@ -18,7 +18,9 @@ import { toBeijingTime, formatTime, formatCount } from '../../words/format'
  * export an evidence package.
  *
  * `gaps` are the facts that could not be determined. `acts` counts operations, and `rows` counts the data rows read.
- * `program` marks a session of a program rather than a person. `asked` marks a step that the query led to.
+ * `program` marks a session of a program rather than a person. An `inferred` session or step is linked to the
+ * trace only by its time and row count. Of a machine, `leased` is the time of its DHCP lease, and `agent` is its HTTP
+ * user agent.
  */
 const { traceQuery, days } = defineProps<{ traceQuery: TraceQuery; days: number }>()
 defineEmits<{ close: [] }>()
@@ -29,7 +31,8 @@ const { data, error, busy } = useLoad((o) => unwrap(client.POST('/api/v1/busines
 })
 
 const joinParts = (...parts: (string | false | undefined)[]) => parts.filter(Boolean).join(' · ')
-const verdict = computed(() => {
+/** Names the person behind the leak if exactly one session of a person's account was found. */
+const headline = computed(() => {
   const [session, ...others] = data.value?.sessions.filter((s) => s.account && !s.program) ?? []
   if (!session) return t('business.trace.nobody')
   if (others.length) return t('business.trace.several_sessions', { n: others.length + 1 })
@@ -40,6 +43,12 @@ const verdict = computed(() => {
     rows: formatCount(session.rows),
   })
 })
+/**
+ * `asked` marks a step that the trace started from. Such a step is highlighted, unless the trace is of a whole account
+ * or address.
+ */
+const isHighlighted = (step: Schemas['LeakStep']) => step.asked && !traceQuery.account && !traceQuery.address
+/** Links to the step's event on the search page, within a minute of its time. */
 const searchLinkOf = (step: Schemas['LeakStep']) => ({
   path: '/search',
   query: {
@@ -56,12 +65,10 @@ const exportOptions = reactive({ why: '', clear: false })
 const { run, error: actionError } = useAction()
 async function exportEvidence() {
   const name = `evidence-${data.value?.system}.zip`
-  download(
-    name,
-    (await unwrap(
-      client.POST('/api/v1/business/evidence', { body: { ...body(), ...exportOptions }, parseAs: 'blob' }),
-    )) as Blob,
+  const archive = await unwrap(
+    client.POST('/api/v1/business/evidence', { body: { ...body(), ...exportOptions }, parseAs: 'blob' }),
   )
+  download(name, archive as Blob)
   toast(t('business.evidence.done', { name }))
   confirmingExport.value = false
 }
@@ -76,7 +83,7 @@ async function exportEvidence() {
     <Progress v-if="busy" :title="t('business.trace.searching')" @cancel="$emit('close')" />
     <ErrorMessage :text="error" />
     <template v-if="data">
-      <h2 class="title">{{ verdict }}</h2>
+      <h2 class="title">{{ headline }}</h2>
       <p v-if="data.events" class="second">{{ t('business.trace.basis', { n: formatCount(data.events) }) }}</p>
       <p v-for="gap in data.gaps" :key="gap" class="warn">{{ t(`business.gap.${gap}`) }}</p>
       <p class="inline">
@@ -121,12 +128,7 @@ async function exportEvidence() {
     </ol>
     <h3 class="region">{{ t('business.trace.timeline') }}</h3>
     <ol>
-      <li
-        v-for="(step, k) in s.steps"
-        :key="k"
-        class="step"
-        :class="{ asked: step.asked && !traceQuery.account && !traceQuery.address }"
-      >
+      <li v-for="(step, k) in s.steps" :key="k" class="step" :class="{ asked: isHighlighted(step) }">
         <RouterLink :to="searchLinkOf(step)">{{ toBeijingTime(step.at).slice(11, 19) }}</RouterLink>
         <span>
           {{ t(`business.operation.${step.verb}`) }} {{ step.resource }}

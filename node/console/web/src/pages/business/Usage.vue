@@ -33,15 +33,18 @@ const { data, error } = useLoad(
         params: { path: { name: system.name }, query: { site: system.site, days } },
       }),
     ),
-  { watch: () => [days, system.acts] },
+  { watch: () => [days, system.acts] }, // reload when the system has new operations
 )
 const maxEntriesPerSide = 11
-/** Each side of the diagram is a list of ends. An end without `use` combines the `count` entries that did not fit. */
+/**
+ * The diagram: two lists of entries (readers and resources), and the flows between them. An entry's `use` is any one of
+ * its uses, and supplies its name. An entry without `use` combines the `count` entries that did not fit.
+ */
 const graph = computed(() => buildFlows(data.value?.uses ?? [], maxEntriesPerSide))
 const hourBars = computed(() => data.value?.hours.map((n, hour) => ({ label: `${hour}:00`, values: [n] })) ?? [])
 const entryHeightPx = 36
 const height = computed(() => entryHeightPx * Math.max(graph.value.readers.length, graph.value.resources.length))
-const maxRows = computed(() => Math.max(1, ...graph.value.flows.map((f) => f.rows)))
+const maxRowsRead = computed(() => Math.max(1, ...graph.value.flows.map((f) => f.rows)))
 
 const centreYOf = (index: number, entryCount: number) => ((index + 0.5) / entryCount) * height.value
 /** Returns the SVG curve of a flow. `from` is the index of its reader, and `to` is the index of its resource. */
@@ -51,12 +54,12 @@ function curvePathOf(flow: Flow) {
   return `M0 ${readerY}C50 ${readerY} 50 ${resourceY} 100 ${resourceY}`
 }
 /** Returns a width from 1 to 20 pixels. */
-const strokeWidthOf = (flow: Flow) => 1 + 19 * Math.sqrt(flow.rows / maxRows.value)
-const hoveredEnd = ref<FlowEndpoint>()
+const strokeWidthOf = (flow: Flow) => 1 + 19 * Math.sqrt(flow.rows / maxRowsRead.value)
+const hoveredEntry = ref<FlowEndpoint>()
 const isDimmed = (f: Flow) =>
-  hoveredEnd.value &&
-  hoveredEnd.value !== graph.value.readers[f.from] &&
-  hoveredEnd.value !== graph.value.resources[f.to]
+  hoveredEntry.value &&
+  hoveredEntry.value !== graph.value.readers[f.from] &&
+  hoveredEntry.value !== graph.value.resources[f.to]
 const readerNameOf = (u: Schemas['BusinessUse']) => u.account || u.role || t('business.unnamed')
 const resourceNameOf = (u: Schemas['BusinessUse']) => u.resource || t('business.other_pages')
 const columns = computed(() => [
@@ -79,29 +82,29 @@ const columns = computed(() => [
         <td>{{ resourceNameOf(u) }}</td>
         <td v-for="(n, k) in [u.reads, u.rows, u.changes, u.alerts]" :key="k" class="number">{{ formatCount(n) }}</td>
       </DataTable>
-      <div v-else class="graph" @mouseleave="hoveredEnd = undefined">
+      <div v-else class="graph" @mouseleave="hoveredEntry = undefined">
         <ul class="readers" :aria-label="t('business.reader')">
           <li
-            v-for="(end, i) in graph.readers"
+            v-for="(entry, i) in graph.readers"
             :key="i"
-            :class="{ alarmed: end.alerts }"
-            @mouseenter="hoveredEnd = end"
+            :class="{ alarmed: entry.alerts }"
+            @mouseenter="hoveredEntry = entry"
           >
-            <template v-if="end.use?.account">
+            <template v-if="entry.use?.account">
               <button
                 class="link clip"
-                :title="end.use.account"
-                @click="$emit('trace', queryForActor(end.use.account))"
+                :title="entry.use.account"
+                @click="$emit('trace', queryForActor(entry.use.account))"
               >
-                {{ end.use.account }}
+                {{ entry.use.account }}
               </button>
-              <span class="note clip" :title="end.use.role">{{ end.use.role }}</span>
+              <span class="note clip" :title="entry.use.role">{{ entry.use.role }}</span>
             </template>
             <span v-else class="clip">
-              {{ end.use ? readerNameOf(end.use) : t('business.others', { n: end.count }) }}
+              {{ entry.use ? readerNameOf(entry.use) : t('business.others', { n: entry.count }) }}
             </span>
-            <span v-if="end.alerts" class="tag bad">{{ t('business.alarmed') }}</span>
-            <span class="amount">{{ formatCount(end.rows) }}</span>
+            <span v-if="entry.alerts" class="tag bad">{{ t('business.alarmed') }}</span>
+            <span class="amount">{{ formatCount(entry.rows) }}</span>
           </li>
         </ul>
         <svg width="100%" :height :viewBox="`0 0 100 ${height}`" preserveAspectRatio="none" aria-hidden="true">
@@ -115,17 +118,17 @@ const columns = computed(() => [
         </svg>
         <ul class="resources" :aria-label="t('business.resource')">
           <li
-            v-for="(end, i) in graph.resources"
+            v-for="(entry, i) in graph.resources"
             :key="i"
-            :class="{ alarmed: end.alerts }"
-            @mouseenter="hoveredEnd = end"
+            :class="{ alarmed: entry.alerts }"
+            @mouseenter="hoveredEntry = entry"
           >
-            <span class="clip" :title="end.use?.resource">
-              {{ end.use ? resourceNameOf(end.use) : t('business.others', { n: end.count }) }}
+            <span class="clip" :title="entry.use?.resource">
+              {{ entry.use ? resourceNameOf(entry.use) : t('business.others', { n: entry.count }) }}
             </span>
-            <span v-if="end.use?.table" class="tag">{{ t('business.table') }}</span>
-            <span v-if="end.use?.sensitive" class="tag">{{ t('business.sensitive') }}</span>
-            <span class="amount">{{ formatCount(end.rows) }}</span>
+            <span v-if="entry.use?.table" class="tag">{{ t('business.table') }}</span>
+            <span v-if="entry.use?.sensitive" class="tag">{{ t('business.sensitive') }}</span>
+            <span class="amount">{{ formatCount(entry.rows) }}</span>
           </li>
         </ul>
       </div>

@@ -45,6 +45,10 @@ const error = ref('')
 const savedAt = ref('')
 
 const params = { path: { number: view.number, form: form.name.en } }
+/**
+ * The stored values of the form, overlaid with the user's unsaved edits. The second argument saves the edits. A field
+ * is `merged` if two users edited it at once, and then holds both texts.
+ */
 const draft = createDraft(
   () => form.fields,
   async (body) => {
@@ -61,6 +65,10 @@ async function save(): Promise<boolean> {
   error.value = await draft.save().then(() => '', describeError)
   return !error.value
 }
+const saveStatus = computed(() => {
+  if (dirty.value) return t('cases.document.unsaved')
+  return savedAt.value && t('cases.document.saved', { at: formatTime(savedAt.value) })
+})
 // The interval is long because the node keeps every save permanently. Leaving a field also saves.
 const timer = setInterval(save, 15_000)
 const warnIfUnsaved = (e: Event) => dirty.value && e.preventDefault()
@@ -84,17 +92,23 @@ const recipients = computed(() => clocks.value.flatMap((c) => c.to ?? []))
 /** The event for which the editor was opened, such as 'notice sent'. */
 const purpose = useParam('for')
 
-/** The action of the main button: the next approval, or else sending the form. */
-const nextPrompt = computed<EntryPrompt>(() => {
+/** Returns the prompt for the next approval, if one is due. A warning can also need approvals outside its form. */
+function approvalPrompt(): EntryPrompt | undefined {
   const pendingApproval = form.approvals?.find((s) => !s.at)
   const step = pendingApproval ?? (view.kind === 'warning' ? nextStep(view) : undefined)
-  if (step?.offer)
-    return {
-      ...step.offer,
-      title: formatTermHeading(step.what),
-      about: joinParts(formatTermHeading(form.name), formatTermHeading(step.role)),
-    }
-  const offer = view.offers?.find((o) => o.form && o.entry.what === purpose.value) ?? form.send?.[0]
+  if (!step?.offer) return undefined
+  return {
+    ...step.offer,
+    title: formatTermHeading(step.what),
+    about: joinParts(formatTermHeading(form.name), formatTermHeading(step.role)),
+  }
+}
+
+/** Returns the prompt that sends the form. `form.send` has an offer for each party that must send it. */
+function sendingPrompt(): EntryPrompt {
+  const offerForPurpose = view.offers?.find((o) => o.form && o.entry.what === purpose.value)
+  const offer = offerForPurpose ?? form.send?.[0]
+  // Only a report, whose event is 'reported', needs the sender and receiver that the rest of this function adds.
   if (offer && offer.entry.what !== 'reported') return { ...offer, title: offerLabel(offer) }
   const matchingClock = clocks.value.find((c) => c.from?.en === offer?.entry.by)
   // If no deadline requires this report, there is no offer. The dialog then asks for the sender and the receiver.
@@ -109,7 +123,10 @@ const nextPrompt = computed<EntryPrompt>(() => {
     title: t('cases.send'),
     about: matchingClock && formatClockParties(matchingClock),
   }
-})
+}
+
+/** The action of the main button. */
+const nextPrompt = computed(() => approvalPrompt() ?? sendingPrompt())
 
 // Once the report has been sent to the last required receiver, return to the case.
 watch(
@@ -153,9 +170,7 @@ async function proceed() {
       <ContentSection :title="t('cases.document.form')" :note="t('cases.document.form_help')">
         <template #end>
           <span class="note saved" role="status">
-            {{
-              dirty ? t('cases.document.unsaved') : savedAt && t('cases.document.saved', { at: formatTime(savedAt) })
-            }}
+            {{ saveStatus }}
           </span>
         </template>
         <FormFields v-slot="{ field }" :model-value="values" :fields gaps @typed="draft.type" @leave="save">

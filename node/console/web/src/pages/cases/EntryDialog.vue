@@ -35,7 +35,10 @@ const caseDetails = useCaseDetails()
 const { data: vocabulary, error } = useVocabulary(view.number)
 const asksFor = (name: string) => offer.ask?.includes(name) ?? false
 const isCorrection = offer.entry.what === 'corrected'
-/** A `foreign` offer records the act of another party, which the user cannot sign. */
+/**
+ * With `sign`, the entry is signed with the acting person's own key. A `foreign` offer records the act of another
+ * party, which the user cannot sign.
+ */
 const needsSignature = offer.sign && !offer.foreign
 /** Whether the acting role depends on the answers: the user chooses it, or it follows from a warning's colour. */
 const roleUndecided = !offer.entry.by && (asksFor('colour') || asksFor('by'))
@@ -53,6 +56,7 @@ const confirmLabel = computed(() => {
 })
 const title = computed(() => offer.title ?? offerLabel(offer))
 
+/** The entered values by name. The Grading component writes its answers directly into this object. */
 const formValues = reactive<Record<string, string | undefined>>({
   ...(asksFor('facts') && view.facts), // the answers to the grading criteria
   ...(asksFor('class') && { class: view.class?.en }),
@@ -91,15 +95,15 @@ const fields = computed(() =>
     .filter((name) => !['facts', 'class', 'text'].includes(name))
     .map((name) => ({ name: name.replace('?', ''), required: !name.endsWith('?') })),
 )
-const roleName = computed(
-  () =>
-    formatTerm(vocabulary.value?.roles.find((r) => r.name.en === offer.entry.by)?.name) ||
-    offer.entry.by ||
-    offer.about,
-)
+/** The name of the acting role. Without a role, the subject of the offer is used. */
+const roleName = computed(() => {
+  const role = vocabulary.value?.roles.find((r) => r.name.en === offer.entry.by)
+  return formatTerm(role?.name) || offer.entry.by || offer.about
+})
 const freeTextValues = fields.value
   .filter(({ name }) => !choices.value[name])
   .map(({ name }) => toRef(formValues, name))
+/** Restores the typed text if the same dialog was closed without being submitted. The first argument identifies it. */
 const unsent = keepUnsentInput([view.number, offer.entry, offer.ask], [text, statedBy, ...freeTextValues])
 
 async function submitEntry() {

@@ -46,6 +46,10 @@ const childSites = childrenOf(tree.root).filter((s) => !s.foreign || kind === 'w
 const commonSite = pathTo(firstGroup?.origin).findLast(
   (s) => !s.foreign && groups.every((g) => pathTo(g.origin).includes(s)),
 )
+/**
+ * `unverified` means that no analyst has confirmed the text yet, so that a ticket or warning is not sent at once. Its
+ * checkbox asks the opposite question.
+ */
 const newCase = reactive<Schemas['CaseOpening']>({
   kind,
   drill,
@@ -60,11 +64,12 @@ const newCase = reactive<Schemas['CaseOpening']>({
 })
 /** The number of an open case to which the alerts are added, or '' to open a new case. */
 const caseToJoin = ref('')
-const occurred = ref('')
-const from = ref('')
-const until = ref('')
+const occurred = ref('') // the time of an incident
+const from = ref('') // the start date of a period
+const until = ref('') // the end date of a period
 const tasks = ref('') // one task on each line
 const dialogKey = [kind, !!drill, newCase.groups]
+/** Restores the typed text if the same dialog was closed without being submitted. */
 const unsent = keepUnsentInput(dialogKey, [toRef(newCase, 'title'), toRef(newCase, 'text'), tasks])
 /** The child sites that receive a warning or period. If it is empty, all of them do. */
 const targets = ref<string[]>([])
@@ -91,7 +96,8 @@ const { data: policies } = useLoad(async (call) =>
 )
 const indicatorLists = computed(() => policies.value?.filter((p) => p.kind === 'indicators') ?? [])
 
-function send() {
+/** Adds the alerts to the chosen case, or else opens a new case. */
+function saveCase() {
   if (caseToJoin.value)
     return client.POST('/api/v1/cases/{number}/events', {
       params: { path: { number: caseToJoin.value } },
@@ -115,7 +121,7 @@ function send() {
 
 const submit = () =>
   run(async () => {
-    const savedCase = await unwrap(send()).catch(rethrowLocalized)
+    const savedCase = await unwrap(saveCase()).catch(rethrowLocalized)
     unsent.sent()
     // Opening a case from alerts claims them. If the claim fails they stay unclaimed, which is the safe outcome.
     const unclaimedIds = groups.filter((g) => g.state === 'open').map((g) => g.id)

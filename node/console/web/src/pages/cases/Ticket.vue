@@ -25,12 +25,15 @@ import { formatMinute } from '../../words/time'
  *
  * An offer is an action that the node allows on the ticket. The `en` text of an event, stage or result also serves as
  * its ID. `view.reach` says who was notified of the ticket, and `view.reach_if_sent` who would be.
+ * `view.seal` is the digest of a closed ticket's events.
  */
 const { view } = defineProps<{ view: CaseView }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 /** The ticket's deadline. It is `past` if it was restarted or the ticket has ended. */
 const clock = computed(() => view.clocks?.[0])
+/** A past deadline is shown only if its obligation was fulfilled (`done`). */
+const showsClock = computed(() => clock.value?.done || !clock.value?.past)
 /** The latest version of the notice that was sent to the unit. */
 const notice = computed(() => view.reports?.at(-1))
 // In a timeline entry, `what` is the event and `said` holds the values that were entered with it.
@@ -40,12 +43,15 @@ const retests = computed(() =>
     .map((l) => ({ ...l, passed: l.said?.['result']?.en === 'passed' })),
 )
 const isFixing = computed(() => view.stage.en === 'fix')
+/** Whether the last assessment passed. In an assessment, an analyst verifies the findings. */
 const verified = computed(
   () => view.timeline.findLast((l) => l.what.en === 'assessed')?.said?.['result']?.en === 'passed',
 )
+/** The form of the notice, as long as the notice has not been sent. */
 const draft = computed(() => (view.sent ? undefined : view.forms?.[0]))
 /** The action of the main button: the first of the listed events that is on offer. */
 const primaryOffer = computed(() => {
+  // A user who is not on the site's staff belongs to the unit, and can only ask for a retest.
   if (!isStaff()) return isFixing.value && caseDetails.offered('retest asked for')
   const assessment = verified.value ? [] : ['assessed']
   return caseDetails.offered(...assessment, 'notice sent', 'closed', 'retested')
@@ -56,7 +62,9 @@ const showsTimeline = ref(false)
 
 /** The notice, without the fields that the page already shows. */
 const details = computed(() => {
-  const shown = [view.text, view.tasks?.map((task) => task.do.zh).join('；')]
+  // The notice lists the Chinese texts (`do.zh`) of all tasks in one field.
+  const tasksText = view.tasks?.map((task) => task.do.zh).join('；')
+  const shown = [view.text, tasksText]
   return notice.value?.fields.filter((f) => !shown.includes(f.value))
 })
 </script>
@@ -79,7 +87,7 @@ const details = computed(() => {
           </p>
           <component :is="isPhone ? 'h1' : 'h2'" class="title prose">{{ view.title }}</component>
         </div>
-        <Deadline v-if="clock && (clock.done || !clock.past)" v-bind="deadlineTimesOf(clock)" />
+        <Deadline v-if="clock && showsClock" v-bind="deadlineTimesOf(clock)" />
         <Stages :stages="stagesOf(view)" />
       </div>
       <ContentSection

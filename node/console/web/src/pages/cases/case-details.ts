@@ -16,6 +16,7 @@ import './cases.css'
 // - An offer is an action that the node allows on a case. It holds the entry to record, and `ask` lists the values
 //   that the user must add. `refusal` says why the action is not possible yet.
 // - A clock is a deadline, and a chain is a sequence of steps such as approvals.
+// - A term is a text in Chinese and English. Its English text (`en`) also serves as its ID.
 
 export type CaseView = Schemas['CaseView']
 type Offer = Schemas['CaseOffer']
@@ -27,7 +28,7 @@ export type CaseLine = Schemas['CaseLine']
 export type EntryPrompt = Offer & { about?: string; title?: string }
 
 export type CaseDetails = ReturnType<typeof createCaseDetails>
-const injectionKey: InjectionKey<CaseDetails> = Symbol('dossier')
+const injectionKey: InjectionKey<CaseDetails> = Symbol('caseDetails')
 
 /**
  * Keeps one case current for a page and its components. The node decides which actions are offered. The page only asks
@@ -86,7 +87,7 @@ function createCaseDetails(number: () => string) {
     else prompt.value = { ...offer, about, title }
   }
 
-  /** Starts one of the built-in events, which every plan has. */
+  /** Starts a built-in event. Every plan has these, so the offer is built here and does not come from the node. */
   function beginOwn(what: string, ask: string[], entry: Partial<CaseEntry> = {}, about?: string) {
     begin({ name: { zh: what, en: what }, entry: { what, ...entry }, ask }, about)
   }
@@ -163,10 +164,9 @@ export function refusalText(o?: Pick<Offer, 'refusal'>): string {
   if (!refusal) return ''
   if (refusal.needs && refusal.say.en === 'wrong order')
     return i18n.global.t('cases.prerequisites', [formatTerm(refusal.needs)])
-  const needs = formatTerm(refusal.needs) || formatFieldNames(refusal.missing)
-  return capitalize(
-    needs ? i18n.global.t('cases.label_value', [formatTerm(refusal.say), needs]) : formatTerm(refusal.say),
-  )
+  const reason = formatTerm(refusal.say)
+  const lacking = formatTerm(refusal.needs) || formatFieldNames(refusal.missing)
+  return capitalize(lacking ? i18n.global.t('cases.label_value', [reason, lacking]) : reason)
 }
 
 /** Loads the choices that a case's plan defines, or those of the plan in force. */
@@ -174,10 +174,14 @@ export function useVocabulary(number?: string) {
   return useLoad((o) => unwrap(client.GET('/api/v1/cases/vocabulary', { ...o, params: { query: { case: number } } })))
 }
 
-/** Returns the stages of a case. A ticket's notice stage counts as done only when it has reached a recipient. */
+/**
+ * Returns the stages of a case. `at` is a stage's time, and `now` marks the current stage. A ticket's notice stage
+ * counts as done only when the notice has reached a recipient, which `reach` records.
+ */
 export const stagesOf = (v: CaseView) =>
   (v.stages ?? []).map((s): Stage => {
-    const passed = s.at && !(s.name.en === 'notice' && v.reach?.state === 'pending')
+    const awaitsDelivery = s.name.en === 'notice' && v.reach?.state === 'pending'
+    const passed = s.at && !awaitsDelivery
     let state: Stage['state'] = 'later'
     if (s.missed) state = 'missed'
     else if (s.now) state = 'now'

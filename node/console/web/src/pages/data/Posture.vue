@@ -39,10 +39,14 @@ import { formatTime, formatCount } from '../../words/format'
  * - `unread`: the number of assets that were not read completely.
  * - `missed`: the number of API calls that this node could not analyse.
  * - `partial`: older alerts are missing.
+ * - `alerts[].who`: the subject of an alert, or else its source address.
+ *
+ * `span` is the time range for the links to the alert list. `viewLink` links to another view of the data security page.
  */
 const { posture, classes, span } = defineProps<{ posture: Posture; classes: DataClass[]; span: string }>()
 const { t } = useI18n()
 const { scope } = useScope()
+/** Counts the sources whose scan has failed or is not authorised. */
 const stalledSourceCount = computed(() => posture.sources.filter(isStalled).length)
 const sensitiveAssetsBySite = computed(() => {
   const counts: Record<string, number> = {}
@@ -61,6 +65,8 @@ const topEntries = (counts: Record<string, number> = {}) =>
   Object.entries(counts)
     .sort((a, b) => b[1] - a[1])
     .slice(0, 8)
+/** Links to the assets that have vulnerabilities. */
+const vulnerableAssetsLink = () => assetsLink({ only: 'weak' })
 const gradeBars = computed(() =>
   posture.grades
     .map((n, grade) => ({
@@ -78,21 +84,21 @@ const vulnerabilityBars = computed(() =>
     label: translateValue('data.vulnerability_type', type),
     n,
     tone: 'high' as const,
-    to: assetsLink({ only: 'weak' }),
+    to: vulnerableAssetsLink(),
   })),
 )
 const siteBars = computed(() =>
   topEntries(sensitiveAssetsBySite.value).map(([code, n]) => ({
     label: nameOf(code),
     n,
-    to: viewLink('sources', { scope: `${code}!` }),
+    to: viewLink('sources', { scope: `${code}!` }), // the "!" leaves out the sites below
   })),
 )
 const tiles = computed(() => ({
   threats: {
     name: t('data.threats'),
     n: posture.threats,
-    note: t('data.threats_note', { n: sum(posture.levels.slice(0, 2)) }),
+    note: t('data.threats_note', { n: sum(posture.levels.slice(0, 2)) }), // critical and high
     to: {
       path: '/alerts',
       query: { scope: scope.value || undefined, span, kind: dataAlertCategory, state: ['open', 'taken', 'handed'] },
@@ -108,7 +114,7 @@ const tiles = computed(() => ({
     name: t('data.weaknesses'),
     n: sum(Object.values(posture.flaws ?? {})),
     note: t('data.vulnerabilities_note'),
-    to: assetsLink({ only: 'weak' }),
+    to: vulnerableAssetsLink(),
   },
 }))
 const columns = computed(() => [

@@ -36,26 +36,29 @@ const takenBy = computed(() => {
   const takeovers = overview.notes.filter((n) => n.kind === 'takeover' && isInCurrentShift(n.at))
   return formatList([...new Set(takeovers.map((n) => n.by))])
 })
-/** Two columns: the tasks from earlier shifts, and the tasks that this shift passes on. */
+/**
+ * Two columns: the tasks from earlier shifts, and the tasks that this shift passes on. `kind` is the kind of note that
+ * the column's button writes.
+ */
 const handoverColumns = computed(() => [
   {
     kind: 'takeover' as const,
-    note: takenBy.value ? t('duty.acknowledged_by', { by: takenBy.value }) : t('duty.not_acknowledged'),
+    subtitle: takenBy.value ? t('duty.acknowledged_by', { by: takenBy.value }) : t('duty.not_acknowledged'),
     list: handoverNotes.value.filter((n) => !isInCurrentShift(n.at)),
   },
   {
     kind: 'handover' as const,
-    note: overview.next && `${officerOf(overview.next) ?? t('duty.vacant')} ${formatTimeOfDay(overview.next.start)}`,
+    subtitle:
+      overview.next && `${officerOf(overview.next) ?? t('duty.vacant')} ${formatTimeOfDay(overview.next.start)}`,
     list: handoverNotes.value.filter((n) => isInCurrentShift(n.at)),
   },
 ])
 
 /** The earliest deadline (clock) of each of the three most urgent cases. */
-const urgentClocks = computed(() =>
-  openClocks.value
-    .filter((d, i, all) => all.findIndex((other) => other.case.number === d.case.number) === i)
-    .slice(0, 3),
-)
+const urgentClocks = computed(() => {
+  const firstIndexOfCase = (number: string) => openClocks.value.findIndex((d) => d.case.number === number)
+  return openClocks.value.filter((d, i) => firstIndexOfCase(d.case.number) === i).slice(0, 3)
+})
 
 /** The open dialog, if any. It writes a new note of some kind, or marks a task as done. */
 const noteDialog = ref<{ kind: Note['kind'] } | { kind: 'done'; note: Note }>()
@@ -81,7 +84,7 @@ useKeys(
       :key="column.kind"
       :class="column.kind"
       :title="t(`duty.handover_section.${column.kind}`)"
-      :note="column.note"
+      :note="column.subtitle"
     >
       <template v-if="hasRight('triage')" #end>
         <button class="note link" @click="noteDialog = { kind: column.kind }">

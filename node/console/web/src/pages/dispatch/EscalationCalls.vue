@@ -15,10 +15,10 @@ import { hasRight } from '../../session'
 import { formatCountdown, formatMinute } from '../../words/time'
 
 /**
- * Shows the call that has waited longest, the escalation rules, and the result of the last test.
+ * Shows the most pressing call, the escalation rules, and the result of the last test.
  *
  * A call is a notice that needs a confirmation (`confirm`). It goes to one person after another, in `rounds`, until one
- * of them confirms it.
+ * of them confirms it. A round's `at` is set once the round has started, and `next` is when the next round starts.
  */
 const { t } = useI18n()
 const pollNotices = (only: 'calling' | 'test') =>
@@ -26,15 +26,23 @@ const pollNotices = (only: 'calling' | 'test') =>
 const { data: calling, error, reload } = pollNotices('calling')
 const { data: tests, reload: reloadTests } = pollNotices('test')
 const { data: rules } = useLoad((o) => unwrap(client.GET('/api/v1/notify/rules', o)))
-const longestCall = computed(
-  () => calling.value?.notices.filter((n) => n.urgent).at(-1) ?? calling.value?.notices.at(-1),
-)
+/** The oldest urgent call, or else the oldest call. The node lists notices newest first. */
+const shownCall = computed(() => calling.value?.notices.filter((n) => n.urgent).at(-1) ?? calling.value?.notices.at(-1))
 /** The calls of the latest test. The notices of one test share a `key`. */
-const lastTestNotices = computed(
-  () => tests.value?.notices.filter((n) => n.confirm).filter((n, _, all) => n.key === all[0]!.key) ?? [],
-)
+const lastTestNotices = computed(() => {
+  const testCalls = tests.value?.notices.filter((n) => n.confirm) ?? []
+  const newestKey = testCalls[0]?.key
+  return testCalls.filter((n) => n.key === newestKey)
+})
 /** The test calls that got no answer, or had to be escalated to a second round. */
 const missedTestNotices = computed(() => lastTestNotices.value.filter((n) => !n.answer || n.rounds[1]?.at))
+
+function describeNextRound(call: Notice) {
+  const lastRoundStarted = !!call.rounds.at(-1)!.at
+  return t(lastRoundStarted ? 'deliveries.last_recipient' : 'deliveries.escalates_at', { at: formatMinute(call.next!) })
+}
+/** Returns the name of the first person whom a call went to. */
+const firstRecipientOf = (call: Notice) => call.rounds[0]?.people?.[0]?.name ?? t('duty.vacant')
 
 /** The minutes of each escalation rule, by message key. The text of the rule "order" has no number. */
 const minutesByRule = (r: Schemas['NotifyRules']) => ({
@@ -54,31 +62,27 @@ const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))
 
 <template>
   <ContentSection class="call" :title="t('deliveries.calling')">
-    <template v-if="longestCall && hasRight('triage')" #end>
-      <button class="button small" @click="ending = longestCall">
+    <template v-if="shownCall && hasRight('triage')" #end>
+      <button class="button small" @click="ending = shownCall">
         <PhoneOff class="icon" aria-hidden="true" />
         {{ t('deliveries.stop_calling') }}
       </button>
     </template>
     <ErrorMessage :text="error" />
-    <template v-if="longestCall">
-      <p class="note">{{ localized(longestCall.body) }}</p>
-      <OptionalLink class="plain" :to="longestCall.link">
-        <b>{{ localized(longestCall.title) }}</b>
+    <template v-if="shownCall">
+      <p class="note">{{ localized(shownCall.body) }}</p>
+      <OptionalLink class="plain" :to="shownCall.link">
+        <b>{{ localized(shownCall.title) }}</b>
       </OptionalLink>
       <p class="spread">
-        <b class="title" :class="{ bad: longestCall.urgent }">
-          {{ formatCountdown(Math.max(0, now - Date.parse(longestCall.at))) }}
+        <b class="title" :class="{ bad: shownCall.urgent }">
+          {{ formatCountdown(Math.max(0, now - Date.parse(shownCall.at))) }}
         </b>
         <span class="note">
-          {{
-            t(longestCall.rounds.at(-1)!.at ? 'deliveries.last_recipient' : 'deliveries.escalates_at', {
-              at: formatMinute(longestCall.next!),
-            })
-          }}
+          {{ describeNextRound(shownCall) }}
         </span>
       </p>
-      <DeliveryLog :notice="longestCall" />
+      <DeliveryLog :notice="shownCall" />
     </template>
     <p v-else-if="calling" class="second">{{ t('deliveries.no_calls') }}</p>
     <p class="spread">
@@ -119,7 +123,7 @@ const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))
       <RouterLink v-if="missedTestNotices[0]" class="figure" to="/duty/notices?only=test">
         {{
           t('deliveries.no_response', {
-            names: formatList(missedTestNotices.map((n) => n.rounds[0]?.people?.[0]?.name ?? t('duty.vacant'))),
+            names: formatList(missedTestNotices.map(firstRecipientOf)),
           })
         }}
       </RouterLink>

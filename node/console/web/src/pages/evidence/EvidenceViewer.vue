@@ -25,8 +25,11 @@ import { formatMinute } from '../../words/time'
  * The evidence stays at the site that raised the alert, and the user must give a reason to fetch it. `evidence.kept`
  * is true if that site has stored any, and `evidence.fetched` holds it after the fetch. `group` is the ID of the
  * alert's group.
+ *
+ * `evidence.waiting` means that the packets of a new alert are not stored yet. The user's `evidence.reason` covers one
+ * alert group if it has a `group`, and otherwise the whole shift.
  */
-const { alert: a, evidence } = defineProps<{
+const { alert, evidence } = defineProps<{
   alert: PlacedAlert
   group: string
   evidence: Evidence
@@ -34,17 +37,26 @@ const { alert: a, evidence } = defineProps<{
   wide?: boolean
 }>()
 const { t } = useI18n()
-const site = computed(() => nameOf(a.origin))
+const site = computed(() => nameOf(alert.origin))
 /** The decoded content of the captured packets. */
 const transcript = computed(() => evidence.fetched?.transcript)
 
+const fetchError = computed(() => {
+  if (evidence.error) return evidence.error
+  const isUnavailable = evidence.kept && isUnreachable(siteOf(alert.origin))
+  return isUnavailable ? t('evidence.problem.unavailable', { site: site.value }) : ''
+})
+
+/**
+ * The views for which there is data. "lines" shows the events that led to the alert, and "events" those of its session.
+ */
 const views = computed(() =>
   Object.entries({
     http: transcript.value?.exchanges,
     stream: transcript.value?.stream,
     packets: transcript.value,
     lines: evidence.fetched?.events,
-    events: a.flow_id,
+    events: alert.flow_id,
   })
     .filter(([, available]) => available)
     .map(([value]) => ({ value, label: t(`evidence.view.${value}`) })),
@@ -64,7 +76,7 @@ watch(transcript, async () => {
     root.value?.querySelector('.own .response, .chunk.own')?.scrollIntoView({ block: 'nearest' })
 })
 
-const saveCapture = () => download(`${a.id}.pcapng`, new Blob([decodeCapture(evidence.fetched!)]))
+const saveCapture = () => download(`${alert.id}.pcapng`, new Blob([decodeCapture(evidence.fetched!)]))
 
 /** The number of selected characters that are passed to the decoder. */
 const selectionMax = 64 << 10
@@ -97,24 +109,19 @@ onScopeDispose(() => document.removeEventListener('selectionchange', rememberSel
         {{ t(evidence.waiting ? 'evidence.waiting' : 'evidence.fetching', { site }) }}
       </p>
       <AccessReasonForm v-else :evidence :site @asked="requestedByUser = true" />
-      <ErrorMessage
-        :text="
-          evidence.error ||
-          (evidence.kept && isUnreachable(siteOf(a.origin)) ? t('evidence.problem.unavailable', { site }) : '')
-        "
-      />
+      <ErrorMessage :text="fetchError" />
     </template>
     <div v-if="views.length" class="bar">
       <SegmentedControl v-if="views.length > 1" v-model="view" :options="views" :label="t('evidence.title')" />
       <h3 v-else>{{ views[0]!.label }}</h3>
-      <RouterLink v-if="transcript && !wide" class="widen" :to="`/alerts/${a.id}/evidence`">
+      <RouterLink v-if="transcript && !wide" class="widen" :to="`/alerts/${alert.id}/evidence`">
         {{ t('evidence.wide_view') }}
       </RouterLink>
     </div>
     <Exchanges v-if="view === 'http'" :exchanges="transcript!.exchanges!" :wide />
     <Stream v-else-if="view === 'stream'" :chunks="transcript!.stream!" />
     <Packets v-else-if="view === 'packets'" :transcript="transcript!" />
-    <SessionEventList v-else-if="view === 'events'" :alert="a" :events />
+    <SessionEventList v-else-if="view === 'events'" :alert="alert" :events />
     <template v-else>
       <details v-for="(e, i) in evidence.fetched?.events" :key="i" class="captured mono">
         <summary>{{ formatEventLine(e) }}</summary>
@@ -130,7 +137,7 @@ onScopeDispose(() => document.removeEventListener('selectionchange', rememberSel
     <Decoder v-if="evidence.fetched && selection !== undefined" v-model="selection" @close="selection = undefined" />
     <template v-if="evidence.fetched">
       <div class="acts">
-        <AttachToIncident v-if="transcript && hasRight('cases')" :alert="a" :group :fetched="evidence.fetched" />
+        <AttachToIncident v-if="transcript && hasRight('cases')" :alert="alert" :group :fetched="evidence.fetched" />
         <button v-if="transcript" class="button small" @click="saveCapture">{{ t('evidence.download') }}</button>
         <button
           v-if="selection === undefined"

@@ -41,25 +41,29 @@ export const escapeRuns = (spans: TextRun[]): TextRun[] =>
 const joinRuns = (list: TextRun[]) => list.map((run) => run.text).join('')
 export const escapeText = (text = '') => joinRuns(escapeRuns([{ text }]))
 
-/** Builds a hex dump as three separate columns, so that the user can select the text of each one alone. */
+/**
+ * Builds a hex dump as three separate columns, so that the user can select the text of each one alone. The columns are
+ * the `offsets`, the bytes in hex (`digits`), and the bytes as ASCII (`letters`).
+ */
 export function hexDump({ spans, offset = 0 }: Pick<Content, 'spans' | 'offset'>, perLine: number) {
   const offsets: string[] = []
   const digits: TextRun[] = []
   const letters: TextRun[] = []
   let byteCount = 0
   for (const { text, match } of spans) {
-    const hexColumn = { text: '', match }
-    const textColumn = { text: '', match }
+    const digitRun = { text: '', match }
+    const letterRun = { text: '', match }
     for (const pair of text.match(/../g) ?? []) {
       if (byteCount % perLine === 0) offsets.push(hex(offset + byteCount, 4))
       const byte = parseInt(pair, 16)
       byteCount++
       const endsLine = byteCount % perLine === 0
-      hexColumn.text += pair + (endsLine ? '\n' : ' ')
-      textColumn.text += (byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : '·') + (endsLine ? '\n' : '')
+      digitRun.text += pair + (endsLine ? '\n' : ' ')
+      const letter = byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : '·'
+      letterRun.text += letter + (endsLine ? '\n' : '')
     }
-    digits.push(hexColumn)
-    letters.push(textColumn)
+    digits.push(digitRun)
+    letters.push(letterRun)
   }
   return { offsets: offsets.join('\n'), digits, letters }
 }
@@ -125,29 +129,34 @@ export function transcriptFile(
   alert: Schemas['PlacedAlert'],
   { transcript, sm3, hits = [] }: Schemas['Exhibit'],
 ): string {
-  const notes = (list: Schemas['TranscriptNote'][] = []) => list.map((n) => `[${formatTranscriptNote(n)}]`)
-  const message = (title: string, m?: Schemas['TranscriptMessage']) => [
-    `\n==== ${title} ====`,
-    ...(m
-      ? [toPlainText(m.line), toPlainText(m.headers), '', toPlainText(m.body), ...notes(m.notes)]
-      : [`[${t('evidence.absent')}]`]),
-  ]
+  const noteLines = (list: Schemas['TranscriptNote'][] = []) => list.map((n) => `[${formatTranscriptNote(n)}]`)
+  const heading = (title: string) => `\n==== ${title} ====`
+  function messageLines(title: string, m?: Schemas['TranscriptMessage']) {
+    if (!m) return [heading(title), `[${t('evidence.absent')}]`]
+    return [heading(title), toPlainText(m.line), toPlainText(m.headers), '', toPlainText(m.body), ...noteLines(m.notes)]
+  }
+  const httpLines = (transcript?.exchanges ?? []).flatMap((exchange) => [
+    ...messageLines(`${t('evidence.request')} ${exchange.number}`, exchange.request),
+    ...messageLines(`${t('evidence.response')} ${exchange.number}`, exchange.response),
+  ])
+  const streamLines = (transcript?.stream ?? []).flatMap((chunk) => {
+    const direction = t(chunk.from_client ? 'evidence.from_client' : 'evidence.from_server')
+    const gapLines = chunk.missing ? [`[${t('evidence.missing', { n: formatCount(chunk.missing) })}]`] : []
+    return [
+      heading(`${t('evidence.view.stream')} ${direction} ${formatTimestamp(chunk.time)}`),
+      ...gapLines,
+      toPlainText(chunk.content),
+    ]
+  })
   return [
     escapeText(alert.msg),
     t('evidence.file.header', { id: alert.id, site: alert.origin, at: formatTimestamp(alert.time) }),
     `${transcript?.client} → ${transcript?.server}  Community ID ${transcript?.community_id}`,
     `${alert.id}.pcapng  SM3 ${sm3}`,
     ...hits.map((h) => t('evidence.file.match', { buffer: escapeText(h.buffer), option: escapeText(h.option) })),
-    ...notes(transcript?.notes),
-    ...(transcript?.exchanges ?? []).flatMap((e) => [
-      ...message(`${t('evidence.request')} ${e.number}`, e.request),
-      ...message(`${t('evidence.response')} ${e.number}`, e.response),
-    ]),
-    ...(transcript?.stream ?? []).flatMap((c) => [
-      `\n==== ${t('evidence.view.stream')} ${t(c.from_client ? 'evidence.from_client' : 'evidence.from_server')} ${formatTimestamp(c.time)} ====`,
-      ...(c.missing ? [`[${t('evidence.missing', { n: formatCount(c.missing) })}]`] : []),
-      toPlainText(c.content),
-    ]),
+    ...noteLines(transcript?.notes),
+    ...httpLines,
+    ...streamLines,
     '',
   ].join('\n')
 }

@@ -33,6 +33,7 @@ const params = { path: { host: props.name } }
  * - `missing`: the updates that it lacks, each from version `has` to version `to`. With `restart`, the update is
  * installed but the old code still runs.
  * - `checks`: the results of the baseline checks. `mend` is the line or command that fixes a failure.
+ * The state "absent" means that the check does not apply.
  * - `changes`: the changes to watched files, newest first. `changed` counts those that await acceptance.
  * - `agent.hears`: how the agent observes processes and connections.
  * - `agent.allows`: the actions that the host's owner permits.
@@ -57,7 +58,7 @@ const acceptedChanges = computed(() => {
   return unexplained.slice(host.value?.changed)
 })
 const softwareFilter = ref('')
-// Without a search text, only the programs that listen on a port and the host's libraries are shown.
+// Without a search text, the two lists are short: the programs that listen on a port, and the host's libraries.
 const programs = computed(() =>
   host.value?.inventory?.programs?.filter((p) =>
     softwareFilter.value ? p.path.includes(softwareFilter.value) : p.ports,
@@ -68,6 +69,11 @@ const packages = computed(() =>
     ? host.value?.inventory?.packages?.filter((p) => p.name.includes(softwareFilter.value))
     : host.value?.libraries,
 )
+/** Formats an update as "name old → new". If only a restart is missing, the old version is left out. */
+function formatUpdate(update: { name?: string; restart?: boolean; has?: string; to?: string }) {
+  const oldVersion = update.restart ? '' : `${update.has ?? ''} →`
+  return `${update.name ?? ''} ${oldVersion} ${update.to ?? ''}`
+}
 const { run, error: actionError } = useAction()
 /** `counted` is the total number of changes when the host was loaded. It tells the node which changes the user saw. */
 const acceptChanges = (counted: number) =>
@@ -110,7 +116,7 @@ const acceptChanges = (counted: number) =>
         <SeverityIcon :severity="severityLevel(m.severity)" />
         <div>
           <RouterLink :to="{ query: { view: 'updates' } }">
-            {{ m.name }} {{ m.restart ? '' : `${m.has ?? ''} →` }} {{ m.to }}
+            {{ formatUpdate(m) }}
           </RouterLink>
           <p class="note">{{ m.note }} {{ m.fixes?.join(' ') }}</p>
           <p v-if="m.programs" class="bad">

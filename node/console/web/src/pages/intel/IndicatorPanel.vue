@@ -41,6 +41,10 @@ type Decision = Schemas['IntelDecision']
  *
  * The indicator's `voices` hold the verdict of each source. Its `sightings` say where it was seen, the earliest first.
  * `kin` lists related indicators, and `search` is the query that finds its events.
+ *
+ * A verdict's `weight` is the product of its `confidence`, the source's reliability (`trust`) and its freshness. A user
+ * changes this site's verdict by submitting a decision, whose `act` is "add", "dismiss" (false positive), "tag" or
+ * "withdraw".
  */
 const { id } = defineProps<{ id: string; place: string }>()
 const emit = defineEmits<{ step: [by: number]; done: []; close: [] }>()
@@ -51,6 +55,7 @@ const loadIndicator = (o: CallOptions) =>
   unwrap(client.GET('/api/v1/intel/entry', { ...o, params: { query: { key: id, scope: scope.value } } }))
 const { data: indicator, error: loadError, reload } = useLoad(loadIndicator, { every: 2000, watch: () => scope.value })
 
+/** The address, domain or other value of the indicator. `id` is this value with a prefix that names its kind. */
 const value = indicatorValue(id)
 async function loadAlertGroups(o: CallOptions) {
   const { groups } = await unwrap(
@@ -69,7 +74,7 @@ const { data: groups } = useLoad(loadAlertGroups, { every: 5000, watch: () => in
 const pendingDecision = ref<Decision>()
 const showWeights = ref(false)
 /** The verdict that a user of this site entered by hand. */
-const ownManualEntry = computed(() =>
+const ownVerdict = computed(() =>
   indicator.value?.voices.find((v) => v.source === 'hand' && v.site === tree.root?.site),
 )
 const firstSeen = computed(() => indicator.value?.sightings?.[0]?.first)
@@ -85,8 +90,8 @@ async function save(draft: Decision) {
 }
 /** Only this site's own malicious verdict can be shared, and not if it is marked TLP:RED. */
 const mayShare = computed(() => {
-  const entry = ownManualEntry.value
-  return !!entry?.confidence && !entry.benign && entry.tlp !== 'tlp:red'
+  const verdict = ownVerdict.value
+  return !!verdict?.confidence && !verdict.benign && verdict.tlp !== 'tlp:red'
 })
 const share = () => shareIndicator({ key: id }).then(() => toast(t('sharing.shared')))
 /** Returns the action that restores a withdrawn decision. A decision without a confidence only added tags. */
@@ -97,7 +102,7 @@ function restoringActOf({ benign, confidence }: Pick<Decision, 'confidence'> & {
 
 async function withdraw() {
   // The four named fields describe the source. The rest is the user's decision, which an undo submits again.
-  const { site, source, trust, weight, ...decision } = ownManualEntry.value! // eslint-disable-line @typescript-eslint/no-unused-vars -- omitted from the decision
+  const { site, source, trust, weight, ...decision } = ownVerdict.value! // eslint-disable-line @typescript-eslint/no-unused-vars -- omitted from the decision
   await save({ act: 'withdraw', value: id })
   const undo = () => save({ ...decision, act: restoringActOf(decision), value })
   toast(t('intel.withdrawn'), undo)
@@ -152,13 +157,13 @@ async function withdraw() {
           >
             {{ t('intel.dismiss') }}…
           </button>
-          <button class="button" @click="pendingDecision = { act: 'tag', value: id, tags: ownManualEntry?.tags }">
+          <button class="button" @click="pendingDecision = { act: 'tag', value: id, tags: ownVerdict?.tags }">
             {{ t('intel.tag') }}…
           </button>
           <button v-if="mayShare" class="button" @click="run(share)">
             {{ t('sharing.share') }}
           </button>
-          <button v-if="ownManualEntry" class="button" @click="run(withdraw)">{{ t('intel.withdraw') }}</button>
+          <button v-if="ownVerdict" class="button" @click="run(withdraw)">{{ t('intel.withdraw') }}</button>
         </template>
       </p>
     </template>

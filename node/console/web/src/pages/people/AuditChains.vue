@@ -11,6 +11,7 @@ import { formatTime, formatCount, formatNames } from '../../words/format'
  * Shows how many audit entries have been written, verified and receipted. Each site's entries form a hash chain: `own`
  * is this site's, and `below` holds those of the sites below. A site above signs a receipt for the entries up to
  * `receipt.through`, so that a later change to them can be detected. `top` means that there is no site above.
+ * A chain is `disputed` if its verification has failed.
  */
 const { own, below } = defineProps<{ own: Schemas['AuditChain']; below: Schemas['AuditChain'][] }>()
 const emit = defineEmits<{ checked: [] }>()
@@ -23,11 +24,14 @@ const {
   busy,
   reload,
 } = useLoad(async (o) => ({ ...(await unwrap(client.GET('/api/v1/audit/proof', o))), at: serverTime() }))
-// The parent then reloads `own`. Otherwise more entries could appear verified than written.
+// After each verification, the page reloads `own`. Otherwise more entries could appear verified than written.
 watch(proof, () => emit('checked'))
 
 const maxEntriesDrawn = 22
-/** The number of entries that the parent has signed a receipt for or, at the top site, that have been verified. */
+/**
+ * An entry is anchored once a site above has signed a receipt for it. At the top site, a verified entry counts as
+ * anchored.
+ */
 const anchoredCount = computed(() => Math.min(own.written, (own.top ? proof.value?.lines : own.receipt?.through) ?? 0))
 const newestEntryNumbers = computed(() =>
   Array.from({ length: Math.min(maxEntriesDrawn, own.written) }, (_, i) => own.written - i).reverse(),

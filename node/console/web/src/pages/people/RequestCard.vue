@@ -33,19 +33,19 @@ const reason = ref('')
 /** A password or link that the approved call returned. */
 const secret = ref('')
 
-async function runStep(action: () => Promise<unknown>) {
+async function runAndNotifyParent(action: () => Promise<unknown>) {
   // This first event makes the parent keep the request on screen when it is no longer open.
   emit('changed', request.number)
   if (await run(action)) openDialog.value = undefined
   emit('changed', request.number)
 }
-const sendDecision = (verb: 'agree' | 'decline' | 'explain' | 'withdraw') =>
-  runStep(() =>
-    unwrap(
-      client.POST(`/api/v1/requests/{number}/${verb}`, { params, body: { text: openDialog.value && reason.value } }),
-    ),
-  )
-const carryOut = () => runStep(async () => (secret.value = await repeatApprovedCall(call.value!)))
+function sendDecision(verb: 'agree' | 'decline' | 'explain' | 'withdraw') {
+  // Only declining and explaining have a dialog, which asks for a reason.
+  const text = openDialog.value ? reason.value : undefined
+  return runAndNotifyParent(() => unwrap(client.POST(`/api/v1/requests/{number}/${verb}`, { params, body: { text } })))
+}
+/** Sends the approved call again as the requester, and shows any secret that it returns. */
+const carryOut = () => runAndNotifyParent(async () => (secret.value = await repeatApprovedCall(call.value!)))
 
 /** `mark` is the CSS class of a step's icon: 'signed' (done), 'no' (declined or failed), 'now' (current) or ''. */
 interface Step {
@@ -56,7 +56,7 @@ interface Step {
   when: string
 }
 const describeSignature = (by: Schemas['Signature']) => ({
-  who: by.number ? by.name : t('audit.operator'), // the operator has no user number
+  who: by.number ? by.name : t('audit.operator'), // an action from the command line has no user number
   roles: formatRoles(by.roles),
   when: formatTime(by.at),
 })

@@ -11,6 +11,9 @@ import { planWord, readablePlanText } from '../../plan-labels'
  *
  * `trial` is the result of grading an example incident. The column of its level is tinted, the cell that decided the
  * level is framed, and its procedures are listed below the table.
+ *
+ * The plan's texts are bilingual. `planWord` picks the user's language, and `readablePlanText` also replaces
+ * identifiers with words.
  */
 const { outline, trial } = defineProps<{ outline: Schemas['PlanOutline']; trial?: Schemas['PlanTrial'] }>()
 const { t } = useI18n()
@@ -31,6 +34,7 @@ const cellsAt = (row: Schemas['PlanRow'], rank: number) => row.cells.filter((c) 
 /** Joins the distinct texts (`say`) of a row's cells for one level. */
 const cellText = (row: Schemas['PlanRow'], rank: number) =>
   [...new Set(cellsAt(row, rank).map((c) => readablePlanText(c.say)))].join(' / ') || '–'
+/** Reports whether a cell holds the grading rule that gave the example incident its level. */
 const decidedTheLevel = (row: Schemas['PlanRow'], rank: number) =>
   cellsAt(row, rank).some((c) => c.rule && c.rule === trial?.rule)
 </script>
@@ -48,6 +52,7 @@ const decidedTheLevel = (row: Schemas['PlanRow'], rank: number) =>
           </span>
         </th>
         <th v-for="l in levels" :key="l.rank" :class="{ applies: l.rank === trial?.level }">
+          <!-- Only the first heading row shows the levels. The second keeps them for screen readers. -->
           <b :class="group === 'criteria' ? 'inline' : 'visually-hidden'">
             <LevelFlag :level="l.rank" />
             {{ readablePlanText(l.name, 'level') }}

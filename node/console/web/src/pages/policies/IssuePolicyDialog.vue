@@ -87,6 +87,10 @@ const files = shallowRef<File[]>([])
 const tooLarge = computed(() => files.value.reduce((n, f) => n + f.size, 0) > uploadBytesMax)
 const addFile = (file: File) => (files.value = [...files.value.filter((f) => f.name !== file.name), file])
 const requestToPreview = shallowRef<Schemas['PolicyRequest']>()
+/**
+ * Previews the request whenever it changes. `preview.columns` holds the user's assignment of spreadsheet columns to
+ * fields, and a change to it also repeats the preview.
+ */
 const preview = usePreview(
   () => requestToPreview.value,
   async (request) => ({ request, changes: await unwrap(client.POST('/api/v1/policy-preview', { body: request })) }),
@@ -98,11 +102,14 @@ const preview = usePreview(
  * - `account`: the counts and notes from converting the uploaded files.
  * - `refusal`: the reason why the node would not sign it.
  * - `from`: the version that it was compared with.
+ * - `changes`: the list of individual changes.
+ * - `table`: the columns that were detected in an uploaded spreadsheet.
  */
-const draft = computed(() => preview.answer)
+const previewed = computed(() => preview.answer)
+const refusal = computed(() => previewed.value?.changes.refusal ?? '')
 const lossConfirmed = ref(false)
 const ownAddressesConfirmed = ref(false)
-watch(draft, () => (lossConfirmed.value = ownAddressesConfirmed.value = false))
+watch(previewed, () => (lossConfirmed.value = ownAddressesConfirmed.value = false))
 const { run, busy, error } = useAction()
 // Discard the preview on an edit. Otherwise an edit made while it loads would be shown but not signed.
 watch([form, files, terms, rolloutPlan], () => (requestToPreview.value = undefined), { deep: true })
@@ -115,7 +122,7 @@ if (previous && previous.bytes <= editableBytesMax)
 const describeTargets = (targets: string[]) =>
   targets.length ? t('policies.with_children', { names: formatNames(targets.map(nameOf)) }) : t('policies.everywhere')
 const consequences = computed(() => {
-  const changes = draft.value?.changes
+  const changes = previewed.value?.changes
   if (!changes || refusal.value) return undefined
   const where = [describeTargets(form.targets), ...describeTerms(terms.value)].join(' · ')
   return [
@@ -123,13 +130,13 @@ const consequences = computed(() => {
     t(rolloutPlan.value ? 'rollout.recipients' : 'policies.recipients', { where }),
   ]
 })
-const losesEntriesOrSites = computed(() => !!draft.value?.changes.shrinks || !!draft.value?.changes.leaves)
-const refusal = computed(() => draft.value?.changes.refusal ?? '')
+const losesEntriesOrSites = computed(() => !!previewed.value?.changes.shrinks || !!previewed.value?.changes.leaves)
+/** Whether to offer another preview that leaves out the rules that the node cannot accept. */
 const maySkipRefusedRules = computed(
-  () => refusal.value && ['ruleset', 'sigma'].includes(form.kind) && !draft.value?.request.skip_refused,
+  () => refusal.value && ['ruleset', 'sigma'].includes(form.kind) && !previewed.value?.request.skip_refused,
 )
-/** The site's own networks and assets that the draft would block. */
-const blockedOwnAddresses = computed(() => (refusal.value ? undefined : draft.value?.changes.covers))
+/** The site's own networks and assets that the policy would block. */
+const blockedOwnAddresses = computed(() => (refusal.value ? undefined : previewed.value?.changes.covers))
 // `preview.checked` is set once the current request has been previewed without an error.
 const signable = computed(
   () =>
@@ -138,14 +145,14 @@ const signable = computed(
     (!losesEntriesOrSites.value || lossConfirmed.value) &&
     (!blockedOwnAddresses.value || ownAddressesConfirmed.value),
 )
-const ready = computed(() => !busy.value && !preview.busy && (draft.value ? signable.value : !tooLarge.value))
+const ready = computed(() => !busy.value && !preview.busy && (previewed.value ? signable.value : !tooLarge.value))
 const isTable = computed(() => tableKinds.includes(form.kind))
 
 // The node may refuse a table until the user has assigned its columns; that refusal mentions the option --column. If
 // the detected assignment is already right, the user has nothing to change in the selects. A button therefore confirms
 // the detected columns.
 const detectedColumns = computed(
-  () => draft.value?.changes.table?.columns.filter((c) => !Object.hasOwn(preview.columns, c.heading)) ?? [],
+  () => previewed.value?.changes.table?.columns.filter((c) => !Object.hasOwn(preview.columns, c.heading)) ?? [],
 )
 const mayConfirmColumns = computed(() => refusal.value.includes('--column') && detectedColumns.value.length > 0)
 const confirmColumns = () =>
@@ -169,7 +176,7 @@ async function startPreview() {
 
 async function issue() {
   if (!signable.value) return
-  const { request, changes } = draft.value!
+  const { request, changes } = previewed.value!
   const issued = await unwrap(
     client.POST('/api/v1/policies', {
       body: {
@@ -187,13 +194,13 @@ async function issue() {
 }
 
 const dialogTitle = computed(() => {
-  if (draft.value) return t('policies.confirm_issue', { name: policyLabel({ ...form, issuer: '' }) })
+  if (previewed.value) return t('policies.confirm_issue', { name: policyLabel({ ...form, issuer: '' }) })
   return previous ? policyLabel(previous) : t('policies.create')
 })
-const conversionNotes = computed(() => draft.value?.changes.account?.notes?.map((text) => ({ text })) ?? [])
+const conversionNotes = computed(() => previewed.value?.changes.account?.notes?.map((text) => ({ text })) ?? [])
 /** Mistakes in rules are listed by themselves, so the node's reason is shown only if there are none. */
 const refusalText = computed(() =>
-  draft.value?.changes.mistakes?.length
+  previewed.value?.changes.mistakes?.length
     ? t('updates.has_errors')
     : t('updates.refusal', { why: translateServerText(refusal.value) }),
 )
@@ -210,27 +217,32 @@ function describeMistake(mistake: Schemas['RuleMistake']) {
     class="issue"
     :title="dialogTitle"
     :consequences="consequences"
-    :confirm-label="t(draft ? 'policies.issue_button' : 'policies.preview')"
+    :confirm-label="t(previewed ? 'policies.issue_button' : 'policies.preview')"
     :ready="ready"
     :error="preview.error ? describeError(preview.error) : error"
     :danger="losesEntriesOrSites || !!blockedOwnAddresses"
-    @confirmed="run(draft ? issue : startPreview)"
+    @confirmed="run(previewed ? issue : startPreview)"
     @cancel="emit('done')"
   >
-    <template v-if="draft">
-      <TablePreview v-if="draft.changes.table" v-model="preview.columns" :table="draft.changes.table" :inert="busy" />
-      <template v-if="draft.changes.account && !refusal">
-        <p>{{ t('imports.account', draft.changes.account) }}</p>
+    <template v-if="previewed">
+      <TablePreview
+        v-if="previewed.changes.table"
+        v-model="preview.columns"
+        :table="previewed.changes.table"
+        :inert="busy"
+      />
+      <template v-if="previewed.changes.account && !refusal">
+        <p>{{ t('imports.account', previewed.changes.account) }}</p>
         <ImportRemarks
           v-slot="{ row }"
           :rows="conversionNotes"
-          :total="conversionNotes.length + (draft.changes.account.more_notes ?? 0)"
-          :label="t('imports.account', draft.changes.account)"
+          :total="conversionNotes.length + (previewed.changes.account.more_notes ?? 0)"
+          :label="t('imports.account', previewed.changes.account)"
         >
           {{ translateServerText(row.text) }}
         </ImportRemarks>
       </template>
-      <Changes v-if="!refusal || draft.changes.changes.length" :changes="draft.changes" :limit="6" />
+      <Changes v-if="!refusal || previewed.changes.changes.length" :changes="previewed.changes" :limit="6" />
       <p v-if="!refusal && additiveKinds.includes(form.kind)" class="note">{{ t('block_impact.lists_combine') }}</p>
       <AffectedAssets
         v-if="blockedOwnAddresses"
@@ -238,7 +250,7 @@ function describeMistake(mistake: Schemas['RuleMistake']) {
         :covers="blockedOwnAddresses"
         act="block"
       />
-      <ErrorMessage v-for="m in draft.changes.mistakes?.slice(0, 3)" :key="m.line" :text="describeMistake(m)" />
+      <ErrorMessage v-for="m in previewed.changes.mistakes?.slice(0, 3)" :key="m.line" :text="describeMistake(m)" />
       <ErrorMessage v-if="refusal" :text="refusalText" />
       <p v-if="mayConfirmColumns">
         <button type="button" class="button small" :disabled="preview.busy" @click="confirmColumns">
@@ -255,15 +267,15 @@ function describeMistake(mistake: Schemas['RuleMistake']) {
           {{ t('updates.skip') }}
         </button>
       </p>
-      <SkippedRules :skipped="draft.changes.skipped" />
-      <ImpactPreview v-if="preview.checked && !refusal" :request="draft.request" />
-      <label v-if="draft.changes.shrinks" class="inline bad">
+      <SkippedRules :skipped="previewed.changes.skipped" />
+      <ImpactPreview v-if="preview.checked && !refusal" :request="previewed.request" />
+      <label v-if="previewed.changes.shrinks" class="inline bad">
         <input v-model="lossConfirmed" type="checkbox" />
-        {{ t('policies.confirm_shrink', draft.changes) }}
+        {{ t('policies.confirm_shrink', previewed.changes) }}
       </label>
-      <label v-if="draft.changes.leaves" class="inline bad">
+      <label v-if="previewed.changes.leaves" class="inline bad">
         <input v-model="lossConfirmed" type="checkbox" />
-        {{ t('policies.confirm_fewer_targets', { names: formatNames(draft.changes.leaves.map(nameOf)) }) }}
+        {{ t('policies.confirm_fewer_targets', { names: formatNames(previewed.changes.leaves.map(nameOf)) }) }}
       </label>
       <p>
         <button type="button" class="link" :disabled="busy" @click="requestToPreview = undefined">
@@ -326,7 +338,7 @@ function describeMistake(mistake: Schemas['RuleMistake']) {
       <RolloutPlanner v-model:terms="terms" v-model:plan="rolloutPlan" />
     </template>
     <CompileProgress
-      v-if="preview.busy || (busy && draft)"
+      v-if="preview.busy || (busy && previewed)"
       :title="t(preview.busy ? 'updates.validating' : 'updates.issuing')"
     />
   </ConfirmDialog>

@@ -34,6 +34,7 @@ import { wrapRule } from './rule-text'
  */
 const { rule } = defineProps<{ rule?: Schemas['TrafficRule']; hits?: string }>()
 const capture = defineModel<File>('capture')
+/** `issued` is emitted after any change to the rule, including a change to its overrides (local adjustments). */
 const emit = defineEmits<{ issued: [sid: string] }>()
 const { t } = useI18n()
 const exampleRule =
@@ -60,6 +61,7 @@ const check = useLoad(
     watch: () => debouncedText.value,
   },
 )
+/** The first error in the rule. It is undefined until the current text has been checked. */
 const mistake = computed(() =>
   debouncedText.value === text.value && !check.busy.value ? check.data.value?.[0] : undefined,
 )
@@ -87,7 +89,7 @@ const sitesNotAppliedByState = computed(() =>
   policyStates
     .filter((state) => state !== 'applied')
     .map((state) => ({ state, sites: sitesInStates(status.value?.sites ?? [], state) }))
-    .filter((l) => l.sites.length),
+    .filter((group) => group.sites.length),
 )
 
 const whyNotIssuable = computed(() => {
@@ -102,6 +104,7 @@ const overrideAction = ref<OverrideAction>()
 const ruleSetName = ref(rule?.name ?? 'local')
 const { run, busy, error } = useAction()
 async function issue() {
+  // A rule that is commented out in its rule set stays so.
   const edit = { text: text.value, off: rule?.commented }
   const policy = await unwrap(
     client.POST('/api/v1/rules', {
@@ -241,6 +244,7 @@ const ruleIdentity = computed(() => {
               {{ t(`rules.${k}`) }}
               <b>{{ formatCount(trial[k]) }}</b>
             </p>
+            <!-- The count relative to the number of packets, on a logarithmic scale. -->
             <Meter :fraction="Math.log1p(trial[k]) / Math.log1p(trial.packets)" />
           </div>
           <p class="note">{{ t('rules.time', { n: formatCount(Math.round(trial.time_ns / 1000)) }) }}</p>
@@ -259,9 +263,11 @@ const ruleIdentity = computed(() => {
             t('policies.active_count', { n: sitesInStates(status.sites, 'applied').length, all: status.sites.length })
           }}
         </p>
-        <dl v-for="l in sitesNotAppliedByState" :key="l.state">
-          <dt :class="{ bad: ['refused', 'unknown'].includes(l.state) }">{{ t(`policies.site_state.${l.state}`) }}</dt>
-          <dd>{{ formatNames(l.sites.map((s) => nameOf(s.site))) }}</dd>
+        <dl v-for="group in sitesNotAppliedByState" :key="group.state">
+          <dt :class="{ bad: ['refused', 'unknown'].includes(group.state) }">
+            {{ t(`policies.site_state.${group.state}`) }}
+          </dt>
+          <dd>{{ formatNames(group.sites.map((s) => nameOf(s.site))) }}</dd>
         </dl>
       </ContentSection>
       <RuleSuppressions v-if="rule" :sid="rule.sid" />

@@ -33,36 +33,37 @@ const {
     watch: () => [own, report.figures],
   },
 )
-const findings = computed(() => {
-  const { numbers: comparedCount, differ: differences = [], ties: rowsAddUp } = check.value ?? {}
-  // Alerts from before the day `kept` may have expired.
-  const { missing: missingSites = [], kept } = report.figures
+/** Returns the results of the recount: whether the numbers are unchanged, and whether the rows add up to the totals. */
+function recountFindings() {
+  if (!check.value || busy.value) return []
+  const { numbers: comparedCount, differ: differences = [], ties: rowsAddUp } = check.value
   const changes = differences.map(
     (d) => `${d.row ?? ''} ${t(`periodic.measure.${d.measure}`)} ${formatCount(d.was)} → ${formatCount(d.is)}`,
   )
-  const recountFindings = [
-    {
-      ok: !differences.length,
-      message: differences.length
-        ? t('periodic.figures_changed', { which: formatNames(changes, 2) })
-        : t('periodic.figures_match', { n: formatCount(comparedCount) }),
-    },
+  const changesMessage = changes.length
+    ? t('periodic.figures_changed', { which: formatNames(changes, 2) })
+    : t('periodic.figures_match', { n: formatCount(comparedCount) })
+  return [
+    { ok: !changes.length, message: changesMessage },
     { ok: rowsAddUp, message: t(rowsAddUp ? 'periodic.totals_match' : 'periodic.totals_differ') },
   ]
-  return [
-    ...(check.value && !busy.value ? recountFindings : []),
-    {
-      ok: !missingSites.length,
-      message: missingSites.length
-        ? t('periodic.missing', { names: formatNames(missingSites) })
-        : t('periodic.all_sites_complete'),
-    },
-    ...(kept ? [{ ok: false, message: t('periodic.expired', { day: kept }) }] : []),
-    // A section's `gap` is a problem that keeps the report from being submitted.
-    ...report.sections.flatMap((s) => (s.gap ? { ok: false, message: localizedWording(s.gap) } : [])),
-  ]
+}
+const findings = computed(() => {
+  // Alerts from before the day `retainedSince` may have expired.
+  const { missing: missingSites = [], kept: retainedSince } = report.figures
+  const list = recountFindings()
+  if (missingSites.length)
+    list.push({ ok: false, message: t('periodic.missing', { names: formatNames(missingSites) }) })
+  else list.push({ ok: true, message: t('periodic.all_sites_complete') })
+  if (retainedSince) list.push({ ok: false, message: t('periodic.expired', { day: retainedSince }) })
+  // A section's `gap` is a problem that keeps the report from being submitted.
+  for (const { gap } of report.sections) if (gap) list.push({ ok: false, message: localizedWording(gap) })
+  return list
 })
-/** The three steps of approval. In a step, `what` is the label and `office` is the note beside the name. */
+/**
+ * The three steps of approval. In a step, `what` is the label and `office` is a note. The note of an open step names
+ * who must take it. That of a completed review or issue says that it is signed.
+ */
 const steps = computed(() =>
   ['submit', 'review', 'issue'].map((action, i) => {
     const step = report.steps?.[i]
@@ -79,7 +80,9 @@ const steps = computed(() =>
     }
   }),
 )
+/** The sites and organisations (units) that get the report. `read` is the time at which one has read it. */
 const receivers = computed(() => report.receivers ?? [])
+/** For a draft, the child sites are counted as its future receivers. */
 const receiverCount = computed(() =>
   report.state === 'draft' ? (tree.root?.children?.length ?? 0) : receivers.value.length,
 )

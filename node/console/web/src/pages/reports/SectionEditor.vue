@@ -35,15 +35,12 @@ const editing = ref(report.state === 'draft' && !!section.gap)
 const text = ref(section.body)
 const lastSaved = ref({ body: section.body, version: section.version })
 const dirty = computed(() => text.value !== lastSaved.value.body)
-/** The paragraphs, each split into plain text and placeholders. `number` is the statistic that a placeholder names. */
-const paragraphs = computed(() =>
-  section.body
-    .split('\n')
-    .filter(Boolean)
-    .map((p) =>
-      p.split(/(\{[^{}]+\})/).map((words) => ({ words, number: report.numbers.find((n) => words === `{${n.name}}`) })),
-    ),
-)
+/** Splits a paragraph into plain text and placeholders. `statistic` is set for a placeholder with a known name. */
+function splitParagraph(paragraph: string) {
+  const fragments = paragraph.split(/(\{[^{}]+\})/) // the group keeps the placeholders in the result
+  return fragments.map((fragment) => ({ fragment, statistic: report.numbers.find((n) => fragment === `{${n.name}}`) }))
+}
+const paragraphs = computed(() => section.body.split('\n').filter(Boolean).map(splitParagraph))
 
 async function edit() {
   lastSaved.value = section
@@ -66,7 +63,8 @@ async function sendSection() {
   const savedSection = savedReport.sections.find((s) => s.id === section.id)!
   const typedDuringSave = text.value !== body
   if (!typedDuringSave) text.value = savedSection.body
-  // If the field lacks the other user's merged paragraphs, the old version is kept, so that the next save merges again.
+  // If the user typed during the save, the field did not receive the merged text. `lastSaved` then stays at the old
+  // version, so that the node merges again on the next save instead of overwriting the other user's text.
   const lacksMergedText = savedSection.merged && text.value !== savedSection.body
   if (!lacksMergedText) lastSaved.value = savedSection
   emit('saved', savedReport)
@@ -74,11 +72,11 @@ async function sendSection() {
 let saving = Promise.resolve(true)
 /** Queues a save behind the one in progress, and resolves to whether it succeeded. */
 const save = () => (saving = saving.then(() => run(sendSection)))
-/** Saves the text and closes the editor. If the save fails, the editor stays open and the result is true. */
+/** Saves the text and closes the editor, unless the save fails. Returns whether the editor is still open. */
 async function finish() {
-  const saved = await save()
-  editing.value = !saved
-  return !saved
+  const staysOpen = !(await save())
+  editing.value = staysOpen
+  return staysOpen
 }
 defineExpose({ finish })
 
@@ -103,10 +101,10 @@ function onInput() {
   autosaveTimer = window.setTimeout(save, 2000)
 }
 /** Inserts text at the caret. While suggestions are shown, it replaces the typed hashtag. */
-function insert(words: string) {
+function insert(inserted: string) {
   const textarea = field.value!
   const replacedLength = suggestions.value.length ? typedHashtag.value!.length : 0
-  textarea.setRangeText(words, textarea.selectionStart - replacedLength, textarea.selectionEnd, 'end')
+  textarea.setRangeText(inserted, textarea.selectionStart - replacedLength, textarea.selectionEnd, 'end')
   textarea.focus()
   text.value = textarea.value
   onInput()
@@ -181,15 +179,15 @@ const authorNote = computed(() => {
   </div>
   <template v-else>
     <p v-for="(parts, i) in paragraphs" :key="i" class="text" lang="zh-CN">
-      <template v-for="({ words, number }, k) in parts" :key="k">
+      <template v-for="({ fragment, statistic }, k) in parts" :key="k">
         <OptionalLink
-          v-if="number"
+          v-if="statistic"
           class="counted figure"
-          :to="linked ? drillDownLink(report.figures, number.measure) : undefined"
+          :to="linked ? drillDownLink(report.figures, statistic.measure) : undefined"
         >
-          {{ number.value }}
+          {{ statistic.value }}
         </OptionalLink>
-        <template v-else>{{ words }}</template>
+        <template v-else>{{ fragment }}</template>
       </template>
     </p>
   </template>

@@ -23,6 +23,8 @@ import { displayName } from '../../words/node'
  *
  * A `dry` order is a dry run. `theirs` means that the device had already applied the action for another party. `covers`
  * holds the site's own assets that the order would cut off.
+ * `trouble` says why the device does not follow the order, and `for_ns` is its duration. To "lift" an order is to end
+ * it early.
  */
 const { id } = defineProps<{ id: string }>()
 const emit = defineEmits<{ done: []; close: [] }>()
@@ -74,6 +76,7 @@ const steps = computed<Signature[]>(() => {
     },
   ]
   const next = all.find((s) => !s.at)
+  // A step has no time (`at`) until it happens. The first such step is the current one, unless the order has ended.
   function stateOf(step: (typeof all)[number]) {
     if (step.at) return 'done'
     if (step !== next) return 'later'
@@ -81,14 +84,20 @@ const steps = computed<Signature[]>(() => {
   }
   return all.map((step) => ({ ...step, state: stateOf(step) }))
 })
-/** The exchanges as a transcript. For a check, `shows` says whether the device has the entry. */
+/**
+ * The exchanges with the device, as a transcript. An exchange is labelled with its `phase`. One that checks the device
+ * is labelled with its result (`shows`) instead, which is "present" or "absent". `grave` shows the label as an error.
+ */
 const turns = computed(() =>
-  order.value?.said?.map((e) => ({
-    label: t(`response_actions.phase.${e.dry ? 'would_' : ''}${e.shows ?? e.phase}`),
-    said: e.sent,
-    answer: e.answer || e.error,
-    grave: !!e.error,
-  })),
+  order.value?.said?.map((exchange) => {
+    const dryRunPrefix = exchange.dry ? 'would_' : ''
+    return {
+      label: t(`response_actions.phase.${dryRunPrefix}${exchange.shows ?? exchange.phase}`),
+      said: exchange.sent,
+      answer: exchange.answer || exchange.error,
+      grave: !!exchange.error,
+    }
+  }),
 )
 
 async function refresh() {

@@ -33,7 +33,8 @@ type Asset = Schemas['PostureAsset']
  *
  * An asset's `marks` are flags, such as "exposed", "fallen" (compromised), "reachable" (on an attack path) and
  * "surveyed" (scanned recently). `levels` counts its vulnerabilities by severity, critical first, and `worst` is the
- * most urgent vulnerability.
+ * most urgent vulnerability. The mark "data" means that the asset holds important data. `rating` is its risk as rated
+ * by the matrices in `data.method`.
  */
 const { t, te } = useI18n()
 const filter = reactive({ scope: useScope().scope, q: useParam('q'), only: useParam('only') })
@@ -58,9 +59,11 @@ const options = computed(() =>
 )
 const describeMarks = (a: Asset, ...marks: string[]) =>
   formatList(marks.map((m) => a.marks.includes(m) && t(`risk.mark.${m}`)))
+/** An unregistered asset has no name. If it is exposed to the Internet, it is called a shadow asset. */
 function nameOf(a: Asset) {
-  const unregisteredKey = a.marks.includes('exposed') ? 'risk.shadow' : 'risk.mark.unregistered'
-  return a.name ?? (a.marks.includes('unregistered') ? t(unregisteredKey) : a.host)
+  if (a.name !== undefined) return a.name
+  if (!a.marks.includes('unregistered')) return a.host
+  return t(a.marks.includes('exposed') ? 'risk.shadow' : 'risk.mark.unregistered')
 }
 /** Links to the alerts of an asset in the last seven days. A "!" after a site code excludes the sites below. */
 const alertsLinkOf = (a: Asset) => ({
@@ -78,6 +81,7 @@ const columns = computed(() => [
 const countHighRisk = (grades: number[]) => sum(grades.slice(3))
 const describeGrades = (grades: number[]) =>
   joinParts(...grades.map((n, i) => `${t(`risk.grade.${i + 1}`)} ${formatCount(n)}`).reverse())
+/** Returns the most severe level at which the asset has a vulnerability, where 1 is critical. */
 const worstLevelOf = (a: Asset) => a.levels.findIndex(Boolean) + 1
 </script>
 

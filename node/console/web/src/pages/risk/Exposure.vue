@@ -28,6 +28,7 @@ import { formatMinute } from '../../words/time'
  * In the response, `numbers` are the vulnerabilities' CVE, CNVD or CNNVD numbers, and an asset's `weakness` is its
  * vulnerability record. Each of `hours` counts the assets that are `weak` (vulnerable), `attacked`, `fallen`
  * (compromised) and `mended` (fixed).
+ * `unsurveyed` counts the assets without a recent scan, and `partial` means that some alerts could not be counted.
  */
 const { t } = useI18n()
 const { scope } = useScope()
@@ -56,9 +57,10 @@ const { data, error, reload } = useLoad(
 const chosenVulnerabilityId = useSelectedRow('weakness', () => data.value?.assets.flatMap((a) => a.weakness?.id ?? []))
 const issuing = ref(false)
 
-/** 0 is now, -1 the last full hour. */
+/** The position of the replay slider: 0 is now, -1 is the last full hour, and so on. */
 const hourOffset = ref(0)
 watch([packageName, q, warning, scope], () => (hourOffset.value = 0))
+/** The counts at the chosen hour. `hours` ends with the present, so offset 0 selects its last element. */
 const hour = computed(() => data.value?.hours.at(hourOffset.value - 1) ?? data.value?.now)
 const hasHappened = (at?: string) => !!at && Date.parse(at) <= Date.parse(hour.value!.at)
 /** The fields of an asset that hold when it became vulnerable, was attacked, was compromised and was fixed. */
@@ -71,7 +73,7 @@ const timeline = computed(() =>
     .flatMap((a) =>
       milestones
         .filter((milestone) => hasHappened(a[milestone]))
-        .map((milestone) => ({ a, milestone, at: Date.parse(a[milestone]!) })),
+        .map((milestone) => ({ asset: a, milestone, at: Date.parse(a[milestone]!) })),
     )
     .sort((x, y) => x.at - y.at),
 )
@@ -207,9 +209,9 @@ const charts = computed(() => [
         @close="chosenVulnerabilityId = ''"
       />
       <ContentSection v-else class="course" :title="t('exposure.timeline')">
-        <p v-for="{ a, milestone, at } in timeline" :key="assetKey(a) + milestone" class="turn">
+        <p v-for="{ asset, milestone, at } in timeline" :key="assetKey(asset) + milestone" class="turn">
           <span class="note">{{ formatMinute(at) }}</span>
-          {{ a.name ?? a.host }}
+          {{ asset.name ?? asset.host }}
           <span :class="milestone === 'fell' ? 'bad figure' : 'second'">
             {{ t(`exposure.milestone.${milestone}`) }}
           </span>

@@ -26,6 +26,8 @@ import { formatDateTime, formatMinute } from '../../words/time'
  * Shows the security score from 0 to 100, with its five parts, its trend and a comparison of the sites. The side panel
  * lists the inputs of each part. `data.cycle.period` is set during a key period (a time of heightened protection), when
  * the score is computed every hour.
+ *
+ * `data.assets` counts the scored assets, and `data.paths` the attack paths.
  */
 const { t } = useI18n()
 const { data, error } = usePosture()
@@ -38,13 +40,16 @@ const summary = computed(() => {
     part: t(`posture.part.${worst?.name}`),
   })
 })
+const formatMonthAndDay = (at: string) => formatDateTime(at).slice(5, 10)
 const trendBars = computed(() =>
-  data.value!.trend.map((p) => ({
-    label: data.value!.cycle.period ? formatMinute(p.at) : formatDateTime(p.at).slice(5, 10),
-    values: [p.score],
+  data.value!.trend.map((point) => ({
+    label: data.value!.cycle.period ? formatMinute(point.at) : formatMonthAndDay(point.at),
+    values: [point.score],
   })),
 )
-const assetsLink = (only: string, n: number) => (n && hasRight('alerts') ? `/risk/assets?only=${only}` : undefined)
+/** Links to the assets to which an input of the score applies, if there are any. */
+const assetsLink = (inputName: string, assetCount: number) =>
+  assetCount && hasRight('alerts') ? `/risk/assets?only=${inputName}` : undefined
 const partScoreLabel = (name: string) => t('posture.part_score', { part: t(`posture.part.${name}`) })
 /**
  * Formats the points that an input has lost. An input applies to `count` out of `among` assets, and is left out of the
@@ -100,6 +105,7 @@ const columns = computed(() => [
       <ContentSection :title="t('posture.sites')" :note="t('posture.sites_help')">
         <DataTable v-slot="{ row: s }" class="sites" :columns :rows="data.sites" row-key="site">
           <td>
+            <!-- The "!" selects the site without the sites below it. -->
             <OptionalLink :to="{ query: { scope: `${s.site}!` } }">{{ nameOf(s.site) }}</OptionalLink>
           </td>
           <td class="gauge"><Meter :fraction="s.score! / 100" :tone="scoreTone(s.score)" /></td>
@@ -125,13 +131,19 @@ const columns = computed(() => [
         <template #end>
           <b class="region">{{ p.score ?? '—' }}</b>
         </template>
-        <p v-for="i in p.inputs" :key="i.name" class="input" :class="{ second: !i.count }" :data-input="i.name">
-          {{ t(`posture.factor.${i.name}`) }}
-          <OptionalLink class="number" :class="{ figure: i.count }" :to="assetsLink(i.name, i.count)">
-            {{ formatCount(i.count) }} / {{ formatCount(i.among) }}
+        <p
+          v-for="input in p.inputs"
+          :key="input.name"
+          class="input"
+          :class="{ second: !input.count }"
+          :data-input="input.name"
+        >
+          {{ t(`posture.factor.${input.name}`) }}
+          <OptionalLink class="number" :class="{ figure: input.count }" :to="assetsLink(input.name, input.count)">
+            {{ formatCount(input.count) }} / {{ formatCount(input.among) }}
           </OptionalLink>
-          <span class="note number">{{ t('posture.points', i) }}</span>
-          <span class="number">{{ formatLostPoints(i) }}</span>
+          <span class="note number">{{ t('posture.points', input) }}</span>
+          <span class="number">{{ formatLostPoints(input) }}</span>
         </p>
       </ContentSection>
     </template>

@@ -31,12 +31,13 @@ import { formatMinute } from '../../words/time'
  *
  * The API's terms: a 'weakness' is a vulnerability of any kind, and a 'flaw' is one in software. The state 'mended'
  * means fixed, and 'false' is a false positive. `potential` marks a vulnerability that was only inferred from a
- * version number.
+ * version number. `points` holds the parts of its priority, and `data.catalog` is true if a vulnerability catalogue is
+ * in force.
  */
 const { t } = useI18n()
 const states = ['open', 'ticketed', 'accepted', 'false', 'mended'] as const
 /** The values of the `only` filter, which narrows the list by exposure, severity or kind. */
-const selections = [
+const onlyValues = [
   'exploited',
   'exposed',
   'important',
@@ -50,10 +51,11 @@ const selections = [
 ] as const
 const views = ['list', 'asset', 'zone', 'system'] as const
 const state = useEnumParam('state', ['', ...states])
-const only = useEnumParam('only', ['', ...selections])
+const only = useEnumParam('only', ['', ...onlyValues])
 const groupBy = useEnumParam('by', views)
 const q = useParam('q')
 const { scope } = useScope()
+/** Narrows the list to one host, network zone or business system. */
 const groupFilter = reactive({ host: useParam('host'), zone: useParam('zone'), system: useParam('system') })
 const filter = () => ({
   ...groupFilter,
@@ -78,6 +80,7 @@ const importedFile = shallowRef<File>()
 
 /** Reports whether any filter other than the scope is set. */
 const isFiltered = () => Object.values({ ...filter(), scope: '' }).some(Boolean)
+/** The group "-" holds the hosts that have no zone or system. */
 const groupLabel = (value: string) => (value === '-' ? t('vulnerabilities.unassigned') : value)
 /** Switches from the counts to the list of one group's vulnerabilities. */
 function openGroup(g: Schemas['WeaknessGroup']) {
@@ -86,6 +89,7 @@ function openGroup(g: Schemas['WeaknessGroup']) {
   groupFilter[filterName] = g.value
   groupBy.value = 'list'
 }
+const maxPages = 100 // the node limits the offset
 const criticalIndex = 0 // in a group's `levels`, which counts its vulnerabilities by severity
 const groupColumns = computed(() => [
   { label: t(`vulnerabilities.group_by.${groupBy.value}`), width: '36%' },
@@ -132,7 +136,7 @@ const columns = computed(() => [
       </select>
       <select v-model="only" :aria-label="t('vulnerabilities.all_types')">
         <option value="">{{ t('vulnerabilities.all_types') }}</option>
-        <option v-for="s in selections" :key="s" :value="s">
+        <option v-for="s in onlyValues" :key="s" :value="s">
           {{ t(`vulnerabilities.filter.${s}`) }} {{ formatCount(data?.counts[s]) }}
         </option>
       </select>
@@ -218,7 +222,7 @@ const columns = computed(() => [
           <p class="note">{{ formatMinute(w.mended ?? w.first) }}</p>
         </td>
       </DataTable>
-      <Pager v-model="offset" :total="Math.min(data.total, 100 * pageSize)" :size="pageSize" />
+      <Pager v-model="offset" :total="Math.min(data.total, maxPages * pageSize)" :size="pageSize" />
     </template>
     <ImportReport v-if="importedFile" :file="importedFile" @done="reload" @close="importedFile = undefined" />
     <template v-if="chosenId" #side>

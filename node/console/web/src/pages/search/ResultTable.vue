@@ -18,6 +18,7 @@ import { toBeijingTime, formatTime } from '../../words/format'
  * stages after "|"), the table instead shows the columns that the pipes produced.
  */
 const { search } = defineProps<{ search: SearchState }>()
+/** `narrow` asks the parent to add a condition to the query. */
 const emit = defineEmits<{ narrow: [condition: string] }>()
 const { t } = useI18n()
 const openRowId = useParam('row')
@@ -25,17 +26,22 @@ const openRowId = useParam('row')
 const extraColumns = useListParam('column')
 const pipeColumns = computed(() => [...new Set(search.rows.flatMap((r) => Object.keys(r.fields)))])
 
-const toggleColumn = (name: string) =>
-  (extraColumns.value = extraColumns.value.includes(name)
-    ? extraColumns.value.filter((c) => c !== name)
-    : [...extraColumns.value, name])
+const fixedColumns = ['time', 'site', 'kind', 'source', 'target', 'result']
+const columnCount = computed(() => fixedColumns.length + extraColumns.value.length + 1) // the last one is the summary
+/** The fields that can fill the "result" column, in order of preference. */
+const resultFields = ['http.response.status_code', 'dns.response_code', 'event.outcome', 'fengsui.alert.outcome']
+
+function toggleColumn(name: string) {
+  const current = extraColumns.value
+  extraColumns.value = current.includes(name) ? current.filter((c) => c !== name) : [...current, name]
+}
 function formatTarget({ 'destination.ip': ip, 'destination.port': port, 'host.name': host }: Fields) {
   if (!ip || !port) return ip ?? host
   const isIpv6 = ip.includes(':')
   return isIpv6 ? `[${ip}]:${port}` : `${ip}:${port}`
 }
-/** Returns the first of `names` that a row has, formatted for display. */
-function firstOf(fields: Fields, ...names: string[]) {
+/** Formats a field of a row, with encrypted values masked. Of several `names`, the first that has a value is used. */
+function formatField(fields: Fields, ...names: string[]) {
   const name = names.find((n) => fields[n])
   return name && maskEncrypted(valueLabel(name, fields[name]))
 }
@@ -61,14 +67,14 @@ useKeys([
     </thead>
     <tbody>
       <tr v-for="r in search.rows" :key="r.id">
-        <td v-for="c in pipeColumns" :key="c">{{ firstOf(r.fields, c) }}</td>
+        <td v-for="c in pipeColumns" :key="c">{{ formatField(r.fields, c) }}</td>
       </tr>
     </tbody>
   </table>
   <table v-else class="found">
     <thead>
       <tr>
-        <th v-for="c in ['time', 'site', 'kind', 'source', 'target', 'result']" :key="c" :class="c">
+        <th v-for="c in fixedColumns" :key="c" :class="c">
           {{ t(`search.result_column.${c}`) }}
         </th>
         <th v-for="c in extraColumns" :key="c">
@@ -94,21 +100,16 @@ useKeys([
             </button>
           </td>
           <td class="clip">{{ nameOf(r.fields['fengsui.site'] ?? '') }}</td>
-          <td class="clip second">{{ firstOf(r.fields, 'event.dataset', 'network.protocol', 'network.transport') }}</td>
+          <td class="clip second">
+            {{ formatField(r.fields, 'event.dataset', 'network.protocol', 'network.transport') }}
+          </td>
           <td class="clip">{{ r.fields['source.ip'] }}</td>
           <td class="clip">{{ formatTarget(r.fields) }}</td>
           <td class="clip second">
-            {{
-              firstOf(
-                r.fields,
-                'http.response.status_code',
-                'dns.response_code',
-                'event.outcome',
-                'fengsui.alert.outcome',
-              )
-            }}
+            {{ formatField(r.fields, ...resultFields) }}
           </td>
-          <td v-for="c in extraColumns" :key="c" class="clip">{{ firstOf(r.fields, c) }}</td>
+          <td v-for="c in extraColumns" :key="c" class="clip">{{ formatField(r.fields, c) }}</td>
+          <!-- `event.original` is the raw log line, which the browser must not translate. -->
           <td
             class="clip"
             :class="r.fields['url.original'] ? 'mono' : 'second'"
@@ -119,7 +120,7 @@ useKeys([
           </td>
         </tr>
         <tr v-if="openRowId === r.id" class="opened">
-          <td :colspan="7 + extraColumns.length">
+          <td :colspan="columnCount">
             <RowDetails :row="r" :store="search.store" @narrow="emit('narrow', $event)" @column="toggleColumn" />
           </td>
         </tr>

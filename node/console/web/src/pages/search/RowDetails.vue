@@ -12,7 +12,10 @@ import { tree } from '../../tree'
 import { fieldLabel } from '../../words/event-fields'
 import { valueLabel } from '../../words/event-values'
 
-/** All fields of a row, and its raw line. Each value can narrow the search. An encrypted value is revealed when the user gives a reason. */
+/**
+ * All fields of a row, and its raw line. Each value can narrow the search. An encrypted value is revealed when the user
+ * gives a reason.
+ */
 const { row, store } = defineProps<{ row: ResultRow; store: 'events' | 'logs' | 'alerts' }>()
 const emit = defineEmits<{ narrow: [condition: string]; column: [field: string] }>()
 const { t } = useI18n()
@@ -21,6 +24,7 @@ const decryptedFields = shallowRef<Fields>()
 /** The reason for revealing encrypted values. It is undefined while the dialog is closed. */
 const reason = ref<string>()
 
+/** The row's field names, except those that begin with "_", the timestamp, and the raw line (`event.original`). */
 const names = computed(() =>
   Object.keys(row.fields)
     .filter((name) => !/^(_|@timestamp$|event\.original$)/.test(name))
@@ -35,7 +39,11 @@ const displayValue = (name: string) => maskEncrypted(decryptedFields.value?.[nam
 const hasEncryptedValues = computed(
   () => !decryptedFields.value && Object.values(row.fields).some((v) => maskEncrypted(v) !== v),
 )
-const condition = (name: string) => buildOneOfCondition(name, [row.fields[name]!]) // uses the encrypted value, because a plaintext one would appear in the URL
+/** Builds the search condition for a field. It uses the encrypted value, because plaintext would appear in the URL. */
+const condition = (name: string) => buildOneOfCondition(name, [row.fields[name]!])
+
+/** Only the values of this site's own rows can be revealed. "raw" is the right to see packets and masked values. */
+const mayUnmask = computed(() => hasRight('raw') && row.fields['fengsui.site'] === tree.root?.site)
 
 async function unmask() {
   if (store === 'alerts') return
@@ -87,11 +95,7 @@ async function unmask() {
       <RouterLink v-if="store === 'alerts'" class="button small" :to="`/alerts/${row.id}`">
         {{ t('search.open_alert') }}
       </RouterLink>
-      <button
-        v-else-if="hasEncryptedValues && hasRight('raw') && row.fields['fengsui.site'] === tree.root?.site"
-        class="button small"
-        @click="reason = ''"
-      >
+      <button v-else-if="hasEncryptedValues && mayUnmask" class="button small" @click="reason = ''">
         <Eye class="icon" />
         {{ t('search.unmask') }}…
       </button>

@@ -16,6 +16,7 @@ export const timeRanges = ['15m', '1h', '24h', '7d', '30d']
 export const timeoutSeconds = 10 // seconds that sites have for an answer
 const pageSize = 100
 const maxRows = 2000 // more rows need an export
+/** The facets of each store. A facet lists the most frequent values of a field, and the user can filter by them. */
 const facetFields = {
   events: ['event.dataset', 'source.ip', 'destination.ip', 'destination.port'],
   logs: ['event.dataset', 'source.ip', 'event.action'],
@@ -60,23 +61,24 @@ export function useSearch() {
   const to = useParam('to')
   const facetFilters = useListParam('only') // field=value
 
-  /** Returns the values that are selected in the facet of a field. `choose` replaces them. */
+  /** Returns the values that are selected in the facet of a field. */
   const chosen = (field: string) =>
     facetFilters.value.filter((x) => x.startsWith(`${field}=`)).map((x) => x.slice(field.length + 1))
-  const choose = (field: string, values: string[]) =>
-    (facetFilters.value = [
-      ...facetFilters.value.filter((x) => !x.startsWith(`${field}=`)),
-      ...values.map((v) => `${field}=${v}`),
-    ])
+  /** Replaces the selected values in the facet of a field. */
+  function choose(field: string, values: string[]) {
+    const otherFilters = facetFilters.value.filter((x) => !x.startsWith(`${field}=`))
+    facetFilters.value = [...otherFilters, ...values.map((v) => `${field}=${v}`)]
+  }
+  /** The fields that have a facet in the current store. */
   const fields = computed(() => facetFields[store.value])
   /** Returns the query text with the facet filters added, except the filter of `field`. */
-  const exprWithout = (field?: string) =>
-    addConditions(
-      text.value,
-      fields.value.filter((f) => f !== field && chosen(f).length).map((f) => buildOneOfCondition(f, chosen(f))),
-    )
+  function exprWithout(field?: string) {
+    const filteredFields = fields.value.filter((f) => f !== field && chosen(f).length)
+    const conditions = filteredFields.map((f) => buildOneOfCondition(f, chosen(f)))
+    return addConditions(text.value, conditions)
+  }
   const expr = computed(() => exprWithout())
-  /** A query with pipes is computed by a single site. */
+  /** Whether the query has processing stages after a "|". Such a query is computed by a single site. */
   const hasPipes = computed(() => splitFilterAndPipes(text.value)[1] !== '')
 
   const lastRequest = shallowRef<Request>()
@@ -87,7 +89,7 @@ export function useSearch() {
   /** Narrows the scope to one site for a query with pipes. A final "!" excludes the sites below. */
   function queryScope() {
     if (!scope.value) return hasPipes.value ? 'site' : 'subtree'
-    return hasPipes.value ? scope.value.replace(/!?$/, '!') : scope.value
+    return hasPipes.value && !scope.value.endsWith('!') ? `${scope.value}!` : scope.value
   }
 
   async function runSearch(o: CallOptions) {
@@ -109,11 +111,14 @@ export function useSearch() {
     if (hasPipes.value) return
 
     const step = stepOf(until - since)
-    const steps = await runQuery({ ...body, step_ns: step * 1e6 }, o)
-    const counts = new Map(steps.steps?.map((s) => [Date.parse(s.at), s.count]))
-    const first = since - (since % step)
-    const times = Array.from({ length: Math.ceil((until - first) / step) }, (_, i) => first + i * step)
+    const histogramResult = await runQuery({ ...body, step_ns: step * 1e6 }, o)
+    const counts = new Map(histogramResult.steps?.map((s) => [Date.parse(s.at), s.count]))
+    const firstBarStart = since - (since % step)
+    const barCount = Math.ceil((until - firstBarStart) / step)
+    const times = Array.from({ length: barCount }, (_, i) => firstBarStart + i * step)
     histogram.value = { step, bars: times.map((at) => ({ at, n: counts.get(at) ?? 0 })) }
+
+    // A facet is counted without its own filter, so that it still offers its other values.
     for (const field of fields.value) {
       const response = await runQuery({ ...body, expr: exprWithout(field), top: field, limit: 15 }, o)
       facets.value[field] = (response.top ?? []).filter((v) => v.value)
@@ -126,14 +131,11 @@ export function useSearch() {
   const result = computed(() => pages.value[0])
   const rows = computed(() => pages.value.flatMap(toResultRows))
   /** The sites that did not answer in full, each listed once. */
-  const missing = computed(() => [
-    ...new Map(
-      pages.value
-        .flatMap((p) => p.sites)
-        .filter((s) => s.status !== 'answered')
-        .map((s) => [s.site, s]),
-    ).values(),
-  ])
+  const missing = computed(() => {
+    const incompleteAnswers = pages.value.flatMap((p) => p.sites).filter((s) => s.status !== 'answered')
+    const lastAnswerBySite = new Map(incompleteAnswers.map((s) => [s.site, s]))
+    return [...lastAnswerBySite.values()]
+  })
   /** The cursor of the next page, if one may be loaded. */
   const next = computed(() => (rows.value.length < maxRows ? pages.value.at(-1)?.next : undefined))
   const paging = useAction()
@@ -147,7 +149,7 @@ export function useSearch() {
   /** Whether to repeat the search when an offline site is back. */
   const follow = ref(true)
   // A site can be online shortly before it accepts queries. The check therefore runs on every update of the tree,
-  // which replaces `site`. A `foreign` site is a third-party platform.
+  // which replaces `site`. A `foreign` site is a third-party platform, and is ignored.
   watch(site, () => {
     const isBackOnline = (s: Schemas['SiteAnswer']) =>
       s.status === 'offline' && siteOf(s.site)?.link === 'online' && !siteOf(s.site)?.foreign
@@ -155,6 +157,7 @@ export function useSearch() {
   })
 
   const error = computed(() => load.error.value || paging.error.value)
+  // Callers know the facet filters as `ticked`.
   const urlState = { text, store, span, from, to, scope, ticked: facetFilters, chosen, choose }
   return proxyRefs({
     ...load,

@@ -34,18 +34,20 @@ watch(collectors, (current, previous) => {
   if (added) previewedName.value = added.name
 })
 
-/** Describes where a collector reads from. Each type of input has its own setting for that. */
-function describeLocation({ name, settings: s }: Collected) {
-  if (kind === 'sources') return [s.interface ?? s.pcap, s.filter].filter((text) => text && text !== name).join(' · ')
-  const place = s.listen ?? s.paths ?? s.units ?? s.address ?? s.brokers ?? s.targets
-  return [
-    translateValue('sensors.kinds', String(s.type)),
-    s.protocol && String(s.protocol).toUpperCase(),
-    place && [place].flat().join(' '),
-  ]
-    .filter(Boolean)
-    .join(' · ')
+/** Describes where a collector reads from. */
+function describeLocation({ name, settings: config }: Collected) {
+  if (kind === 'sources') {
+    const parts = [config.interface ?? config.pcap, config.filter]
+    return parts.filter((text) => text && text !== name).join(' · ')
+  }
+  // Each type of input has its own setting for the location. The setting is either one value or a list.
+  const location = config.listen ?? config.paths ?? config.units ?? config.address ?? config.brokers ?? config.targets
+  const locationText = Array.isArray(location) ? location.join(' ') : location
+  const typeLabel = translateValue('sensors.kinds', String(config.type))
+  const protocol = config.protocol && String(config.protocol).toUpperCase()
+  return [typeLabel, protocol, locationText].filter(Boolean).join(' · ')
 }
+/** `inputTypes` holds the types of input for which the console has a form. */
 const isEditable = (c: Collected) => kind === 'sources' || String(c.settings.type) in inputTypes
 
 function close() {

@@ -34,16 +34,15 @@ const { t } = useI18n()
  * class are named `books`.
  */
 const reconciliation = computed(() => reconciliationOf(site))
-const queuedClasses = computed(() => reconciliation.value.filter((b) => b.pending))
+/** The classes of record that still wait to be sent. */
+const queuedClasses = computed(() => reconciliation.value.filter((counts) => counts.pending))
 const reconciliationNote = computed(() => {
   if (situation.own && site.parent) return t('reconciliation.total_to_parent', { site: nameOf(site.parent) })
-  return t(
-    isUnreachable(site) || offlineSitesBelow(site).length
-      ? 'reconciliation.partly'
-      : 'reconciliation.total_to_this_site',
-  )
+  const isIncomplete = isUnreachable(site) || offlineSitesBelow(site).length > 0
+  return t(isIncomplete ? 'reconciliation.partly' : 'reconciliation.total_to_this_site')
 })
 
+// The posture is the security score, from 0 to 100. It is shown only if any `assets` were scored.
 const { data: posture } = usePosture()
 const { covers: isInScope } = useScope()
 /** The four soonest deadlines (clocks) of tickets in the selected scope. */
@@ -51,7 +50,10 @@ const ticketDeadlines = computed(() =>
   openClocks.value.filter((d) => d.case.kind === 'ticket' && isInScope(d.case.site)).slice(0, 4),
 )
 
-/** Alerts can be ranked by category ("kinds"), by attacker or by victim. Addresses need the right to see alerts. */
+/**
+ * Alerts can be ranked by category ("kinds"), by attacker or by victim. The last two reveal addresses, so they need the
+ * right to see alerts.
+ */
 const rankings = ['kinds', 'attackers', 'victims'] as const
 const ranking = useEnumParam('most', rankings)
 const options = computed(() => {
@@ -61,7 +63,7 @@ const options = computed(() => {
 const topValues = computed(() => {
   const filterParam = ranking.value === 'kinds' ? 'kind' : 'q'
   return stats[ranking.value].slice(0, 5).map(({ value, count }) => ({
-    label: categoryLabel(value),
+    label: categoryLabel(value), // an address is returned unchanged
     n: count,
     to: alertsLink({ [filterParam]: value, from: stats.since }),
   }))
@@ -72,6 +74,7 @@ const newestPolicies = computed(() =>
   [...(situation.policies ?? [])].sort((a, b) => Date.parse(b.created) - Date.parse(a.created)).slice(0, 3),
 )
 const showsPolicies = computed(() => {
+  // The policies give way to the backlog section and to a long list of required actions.
   const hasRoom = !situation.cut && situation.needs.length < 4
   return situation.own && hasRoom && newestPolicies.value.length > 0
 })
@@ -90,10 +93,10 @@ const showsPolicies = computed(() => {
       </RouterLink>
     </SideSection>
     <SideSection v-if="situation.cut && queuedClasses.length" :title="t('situation.backlog_order')">
-      <RouterLink v-for="(b, i) in queuedClasses" :key="b.class" class="plain line" to="/sites">
+      <RouterLink v-for="(queue, i) in queuedClasses" :key="queue.class" class="plain line" to="/sites">
         <span class="note">{{ i + 1 }}</span>
-        <span>{{ translateValue('class', b.class) }}</span>
-        <b>{{ formatCount(b.pending) }}</b>
+        <span>{{ translateValue('class', queue.class) }}</span>
+        <b>{{ formatCount(queue.pending) }}</b>
       </RouterLink>
     </SideSection>
     <SideSection v-if="posture?.assets" :title="`${t('posture.title')} ${posture.score} / 100`">

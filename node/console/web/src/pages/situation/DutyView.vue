@@ -38,23 +38,33 @@ import { formatCount } from '../../words/format'
  * - `hour`: the number of alerts in the last hour.
  * - `limits`: a note on the data that the numbers omit.
  * - `median`: the median delivery time of the latest alerts.
+ * - `sensors`: this node's sources of packets and logs. They are loaded only while this site's own zones are shown.
+ *
+ * `stats` holds the alert counts, and `stats.since` is the start of the last hour. The slot is beside the table toggle.
  */
 const { situation, site } = defineProps<{ situation: Situation; site: TreeSite; stats: AlertStats }>()
 const { t } = useI18n()
 const showsTable = useParam('table')
 const shownMap = computed(() => !situation.zoned && !situation.cut && situation.land)
+const medianLatencyNote = computed(() =>
+  situation.median === undefined ? '' : t('situation.median_latency', { ms: formatCount(situation.median) }),
+)
 
 // The list of latest alerts is frozen while it is paused, hovered or focused, so that no row moves before a click.
 const paused = ref(false)
 const hovered = ref(false)
 const focused = ref(false)
-const rows = shallowRef<Alert[]>([])
+const shownAlerts = shallowRef<Alert[]>([])
 watchEffect(() => {
-  if (!paused.value && !hovered.value && !focused.value) rows.value = situation.latest.slice(0, 6)
+  if (!paused.value && !hovered.value && !focused.value) shownAlerts.value = situation.latest.slice(0, 6)
 })
 watch(
   () => site.site,
-  () => (paused.value = hovered.value = focused.value = false),
+  () => {
+    paused.value = false
+    hovered.value = false
+    focused.value = false
+  },
 )
 useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (paused.value = !paused.value) }])
 </script>
@@ -120,9 +130,7 @@ useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (paused.value = !p
         <div class="inline">
           <h2 class="region">{{ t('situation.live') }}</h2>
           <span class="note wide-only">
-            {{
-              situation.median === undefined ? '' : t('situation.median_latency', { ms: formatCount(situation.median) })
-            }}
+            {{ medianLatencyNote }}
           </span>
           <button class="link" @click="paused = !paused">
             {{ t(paused ? 'situation.resume' : 'situation.pause') }}
@@ -130,8 +138,8 @@ useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (paused.value = !p
           <RouterLink to="/alerts">{{ t('situation.all') }}</RouterLink>
         </div>
         <LatestAlerts
-          v-if="rows.length"
-          :alerts="rows"
+          v-if="shownAlerts.length"
+          :alerts="shownAlerts"
           :zoned="situation.zoned"
           @pointerenter="hovered = true"
           @pointerleave="hovered = false"

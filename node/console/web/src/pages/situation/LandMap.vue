@@ -16,11 +16,13 @@ type Point = { x: number; y: number }
 /**
  * The map of a site, with its children at their locations.
  *
- * `land` holds the outlines of the areas, and `land.review` is the map's official review number (审图号). `places` are the
- * child sites: each is a link, and its `load` is its number of alerts in the last hour. An area without a site stays
- * empty.
+ * `land` is the geography. `land.places` are its areas, and `land.review` is the map's official review number (审图号).
+ *
+ * The prop `places` holds the child sites. A child's `key` is the code of its area, `load` is its number of alerts in
+ * the last hour, and `critical` counts its unclaimed critical alert groups. An area without a site stays empty.
+ * `pulses` animate the records that have just travelled along a child's line.
  */
-const { land, places } = defineProps<{
+const { land, places: childSites } = defineProps<{
   land: Land
   site: TreeSite
   places: Place[]
@@ -35,9 +37,11 @@ const resizeObserver = new ResizeObserver(([e]) => (scale.value = e!.contentRect
 onMounted(() => resizeObserver.observe(stage.value!))
 onBeforeUnmount(() => resizeObserver.disconnect())
 
-const areas = computed(() => land.places.map((area) => ({ ...area, place: places.find((p) => p.key === area.code) })))
-const unmapped = computed(() => places.filter((p) => !land.places.some((area) => area.code === p.key)))
-const maxLoad = computed(() => Math.max(1, ...places.map((p) => p.load)))
+const areas = computed(() =>
+  land.places.map((area) => ({ ...area, child: childSites.find((p) => p.key === area.code) })),
+)
+const unmapped = computed(() => childSites.filter((p) => !land.places.some((area) => area.code === p.key)))
+const maxLoad = computed(() => Math.max(1, ...childSites.map((p) => p.load)))
 /** An offline area is hatched. Shade 1 is for an area without a site, and shades 2 to 5 show the load. */
 function fill(p?: Place) {
   if (p?.state === 'offline') return 'url(#unknown)'
@@ -45,28 +49,34 @@ function fill(p?: Place) {
   return `var(--land${shade})`
 }
 
-// The hub is the site itself. It is drawn slightly above its first city, where there is space for its name.
+// The hub is the site itself. It is drawn slightly above the map's first area, where there is space for its name.
 const hub = computed(() => ({ x: land.places[0]!.x - 56, y: land.places[0]!.y - 48 }))
 const toPixels = (p: Point) => ({ x: p.x * scale.value, y: p.y * scale.value })
 const positionStyle = (p: Point) => ({ left: `${p.x}px`, top: `${p.y}px` })
-const curveToHub = (p: Point) =>
-  `M${p.x} ${p.y}Q${(p.x + hub.value.x) / 2} ${(p.y + hub.value.y) / 2 - Math.abs(p.x - hub.value.x) / 7} ${hub.value.x} ${hub.value.y}`
+/** Returns an SVG curve to the hub. It arches higher the farther the point is from the hub horizontally. */
+function curveToHub(from: Point) {
+  const to = hub.value
+  const controlX = (from.x + to.x) / 2
+  const controlY = (from.y + to.y) / 2 - Math.abs(from.x - to.x) / 7
+  return `M${from.x} ${from.y}Q${controlX} ${controlY} ${to.x} ${to.y}`
+}
 
 /**
  * The marker of each child site, in pixels. `w` and `h` are the size of its label, `r` is its radius, `d` is its curve
  * to the hub, and `labelOffset` is the label's position relative to the marker.
  */
 const marks = computed(() => {
-  const list = areas.value.flatMap(({ place, ...area }) => {
-    if (!place) return []
-    const text = `${locale.value === 'zh' ? area.name : area.en} ${place.state === 'offline' ? '' : formatCount(place.load)}`
-    const plainRadius = place.state === 'offline' ? 11 : 7
+  const list = areas.value.flatMap(({ child, ...area }) => {
+    if (!child) return []
+    const areaName = locale.value === 'zh' ? area.name : area.en
+    const text = `${areaName} ${child.state === 'offline' ? '' : formatCount(child.load)}`
+    const plainRadius = child.state === 'offline' ? 11 : 7
     const size = {
-      w: Math.max(estimateTextWidth(text), estimateTextWidth(place.linkProblem)),
-      h: place.linkProblem ? 32 : 16,
-      r: place.critical ? 15 : plainRadius,
+      w: Math.max(estimateTextWidth(text), estimateTextWidth(child.linkProblem)),
+      h: child.linkProblem ? 32 : 16,
+      r: child.critical ? 15 : plainRadius,
     }
-    return [{ ...place, ...toPixels(area), ...size, text, d: curveToHub(area) }]
+    return [{ ...child, ...toPixels(area), ...size, text, d: curveToHub(area) }]
   })
   const { x, y } = toPixels(hub.value)
   const hubBox = { x: x - 22, y: y - 34, w: 44, h: 48 }
@@ -86,7 +96,7 @@ const marks = computed(() => {
           <rect width="12" height="12" fill="var(--land1)" />
           <rect width="1.6" height="12" fill="var(--low)" />
         </pattern>
-        <path v-for="a in areas" :key="a.code" :d="a.outline" class="area" :fill="fill(a.place)" />
+        <path v-for="a in areas" :key="a.code" :d="a.outline" class="area" :fill="fill(a.child)" />
         <LinkLine
           v-for="m in marks"
           :key="m.key"

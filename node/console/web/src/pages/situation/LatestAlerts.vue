@@ -26,8 +26,8 @@ function deliveryOf(a: Alert) {
   const tiersToThisSite = pathTo(a.origin).length || 1
   const took = formatLatency(a.detected, a.received)
   if (!tree.root?.parent) return { tiers: tiersToThisSite, reached: tiersToThisSite, took }
-  // Records go to the parent in numbered streams, one for each origin, epoch and class. The parent has every record
-  // except the last `pending` ones, so the alert's number (`seq`) shows whether it has arrived.
+  // Records go to the parent in streams, which are identified by origin, epoch and class. A stream numbers its records
+  // in order (`seq`). The parent has all `produced` records except the last `pending` ones.
   const stream = tree.streams.find((s) => s.origin === a.origin && s.epoch === a.epoch && s.class === a.class)
   const reachedParent = !!stream && a.seq <= stream.produced - stream.pending
   return {
@@ -55,6 +55,7 @@ function deliveryOf(a: Alert) {
       </RouterLink>
     </td>
     <td v-if="!discreet" class="whom clip second">{{ a.asset || a.victim || a.dest_ip || entityOf(a.entity) }}</td>
+    <!-- An alert from a replayed capture shows its original time instead. The tooltip also names the capture. -->
     <td v-if="replayNote(a)" class="where clip note" :title="`${placeOf(a.origin)} · ${replayNote(a, true)}`">
       {{ replayNote(a) }}
     </td>

@@ -38,8 +38,11 @@ const { data: posture } = usePosture()
 /** The start of the last 24 hours, for the links to the alert list. */
 const from = computed(() => stats.hours[0]?.at)
 const dayCountsByLevel = computed(() => countByLevel(stats, 'day'))
-const countCriticalAndHigh = (levels: number[]) => sum(levels.slice(0, 2))
+const severeLevelCount = 2
+/** `levels` holds one count for each severity, the most severe first. The first two are critical and high. */
+const countCriticalAndHigh = (levels: number[]) => sum(levels.slice(0, severeLevelCount))
 const urgentCount = computed(() => situation.needs.filter((n) => n.urgent).length)
+/** The zones by their alerts in the last hour, or the child sites by their alerts in the last 24 hours. */
 const busiest = computed(() => {
   if (situation.zoned)
     return situation.places.map((p) => ({ label: p.name, n: p.load, to: p.to })).sort((a, b) => b.n - a.n)
@@ -71,8 +74,10 @@ const { data: incidents, error } = useLoad(
   },
   { every: 10_000, watch: () => scope.value },
 )
+/** The most important news: open graded incidents, or else gaps in detection, or else the number of urgent items. */
 const headline = computed(() => {
   const graded = incidents.value?.rows.filter((c) => c.level && !c.closed) ?? []
+  // The rows are sorted by level, so the first is the most severe.
   if (graded[0])
     return t(
       'leader_view.summary_incidents',
@@ -122,7 +127,7 @@ const headline = computed(() => {
         <BarChart
           :title="t('leader_view.trend_30d')"
           :note="t('leader_view.trend_note')"
-          v-bind="buildAlertChart(stats.days, 'day', 2)"
+          v-bind="buildAlertChart(stats.days, 'day', severeLevelCount)"
           :height="80"
           axis
         />
@@ -157,6 +162,7 @@ const headline = computed(() => {
           <span v-else-if="n.since" class="note" :class="{ bad: n.urgent }">{{ formatAge(n.since, now) }}</span>
         </OptionalLink>
         <p v-if="situation.needs.length > 5" class="note">{{ t('word.more', { n: situation.needs.length - 5 }) }}</p>
+        <!-- The list is known to be empty only after the unclaimed alert groups have loaded. -->
         <p v-if="unclaimedGroups && !situation.needs.length" class="second">{{ t('action_items.none') }}</p>
       </section>
     </div>

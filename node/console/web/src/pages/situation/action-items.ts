@@ -27,6 +27,7 @@ export interface ActionItem {
   clock?: DeadlineTimes
   /** The label of its button, if the button does more than show the item. */
   verb?: string
+  /** A short status label, such as "Offline". */
   state: string
   title: string
   help: string
@@ -40,7 +41,8 @@ const waitStartOf = (item: ActionItem) => (item.since ? Date.parse(item.since) :
 /** The items in scope that need a person: urgent ones first, then by time left, then by time waited. */
 export function useActionItems() {
   const { t } = useI18n()
-  const { site, alone, covers } = useScope()
+  // The scope is the site that the user has selected, with or without the sites below it.
+  const { site, alone: excludesLowerSites, covers: isInScope } = useScope()
   const every = 10_000 // the polling interval, in milliseconds
   const { data: health } = useLoad((o) => unwrap(client.GET('/api/v1/health', o)), { every })
   const { data: policies } = useLoad(
@@ -54,21 +56,22 @@ export function useActionItems() {
     },
   )
 
+  /** Returns one item for all unclaimed alert groups of a level, or none. Level 1 is critical and 2 is high. */
   function unclaimedAlertItems(level: number): ActionItem[] {
-    const sites = (unclaimedGroups.value?.sites ?? [])
-      .filter((w) => w.level === level && covers(w.site))
+    const siteCounts = (unclaimedGroups.value?.sites ?? [])
+      .filter((entry) => entry.level === level && isInScope(entry.site))
       .sort((a, b) => b.count - a.count)
-    if (!sites.length) return []
-    const n = sum(sites.map((w) => w.count))
+    if (!siteCounts.length) return []
+    const n = sum(siteCounts.map((entry) => entry.count))
     return [
       {
         key: `level ${level}`,
         urgent: level === 1,
-        since: new Date(Math.min(...sites.map((w) => Date.parse(w.oldest)))).toISOString(),
+        since: new Date(Math.min(...siteCounts.map((entry) => Date.parse(entry.oldest)))).toISOString(),
         state: t('action_items.unassigned'),
         title: t(`action_items.unassigned_by_severity.${level}`, { n: formatCount(n) }, n),
         help: formatNames(
-          sites.map((w) => `${nameOf(w.site)} ${formatCount(w.count)}`),
+          siteCounts.map((entry) => `${nameOf(entry.site)} ${formatCount(entry.count)}`),
           2,
         ),
         to: alertsLink({ severity: String(level), state: 'open', span: '7d' }),
@@ -81,15 +84,17 @@ export function useActionItems() {
    * one item, for its first urgent clock. Tickets are left out, because they have their own section.
    */
   function deadlineItems(): ActionItem[] {
-    const isHandledHere = (code: string) => code === tree.root?.site || !siteOf(code) // a warning from above is this site's to handle
-    return openClocks.value
-      .filter((d) => d.case.kind !== 'ticket' && covers(d.case.site) && isUrgent(d.clock))
-      .filter(
-        (d, i, all) =>
-          isHandledHere(d.case.site) || all.findIndex((other) => other.case.number === d.case.number) === i,
-      )
+    // A code that is not in the tree belongs to a site above. This site has to handle the warnings from there.
+    const isHandledHere = (code: string) => code === tree.root?.site || !siteOf(code)
+    const deadlines = openClocks.value.filter(
+      (deadline) => deadline.case.kind !== 'ticket' && isInScope(deadline.case.site) && isUrgent(deadline.clock),
+    )
+    const firstIndexOfCase = (number: string) => deadlines.findIndex((deadline) => deadline.case.number === number)
+    return deadlines
+      .filter((deadline, i) => isHandledHere(deadline.case.site) || firstIndexOfCase(deadline.case.number) === i)
       .map(({ case: c, clock }) => {
         const { red, state } = deadlineStatus(deadlineTimesOf(clock), now.value)
+        // The clock of a report says who must report (`from`), to whom (`to`), and how (`via`): in writing or by phone.
         const reportingMethod = isHandledHere(c.site) && c.kind === 'incident' ? clock.via?.en : undefined
         return {
           key: joinParts(c.number, clock.id, clock.from?.en, clock.period),
@@ -109,7 +114,7 @@ export function useActionItems() {
   /** The sites in scope that cannot be reached. */
   const unreachableSites = computed(() => {
     if (site.value && isUnreachable(site.value)) return [site.value]
-    return alone.value ? [] : offlineSitesBelow(site.value)
+    return excludesLowerSites.value ? [] : offlineSitesBelow(site.value)
   })
   const offlineItem = (code: string, since: string, help: string, to: string): ActionItem => ({
     key: code,
@@ -136,6 +141,7 @@ export function useActionItems() {
         ]
       : []
 
+  // A policy needs attention if a site has refused it, or if its rollout has paused. `states` counts the sites.
   const isOwnPausedRollout = (p: Policy) => p.rollout?.state === 'paused' && p.issuer === tree.root?.site
   const policyItems = () =>
     (policies.value ?? [])
@@ -207,5 +213,6 @@ export function useActionItems() {
       (a, b) => Number(b.urgent) - Number(a.urgent) || deadlineOf(a) - deadlineOf(b) || waitStartOf(a) - waitStartOf(b),
     )
   })
+  // `needs` holds the action items, and `silent` the unreachable sites.
   return { needs: items, silent: unreachableSites, health, policies }
 }

@@ -29,7 +29,8 @@ export function useSituation() {
   const { data: stats, error } = useAlertStats(origins)
   // `needs` lists the items that need a person's attention.
   const { needs, silent: unreachableSites, health, policies } = useActionItems()
-  const { pulses, pulse } = usePulses()
+  // A pulse is an animation along a link of the diagram.
+  const { pulses, startPulse } = usePulses()
 
   /** Whether the scope is this site. */
   const own = computed(() => site.value === tree.root)
@@ -42,6 +43,7 @@ export function useSituation() {
       watch: () => site.value?.site,
     },
   )
+  // Sensors (feeds, in the API) are this node's sources of packets and logs.
   const showsSensors = () => !!site.value && own.value && zoned.value
   const { data: sensors } = useLoad(async (o) => (showsSensors() ? unwrap(client.GET('/api/v1/feeds', o)) : null), {
     every: 10_000,
@@ -59,20 +61,20 @@ export function useSituation() {
     if (zoned.value) return alert.zone
     return pathTo(alert.origin).find((s) => s.parent === site.value?.site)?.site
   }
-  const latest = useLatest(origins, isInScope, (alert) => {
+  const latest = useLatestAlerts(origins, isInScope, (alert) => {
     const isCriticalOrHigh = alert.level <= 2
-    if (isCriticalOrHigh) pulse(placeKeyOf(alert))
+    if (isCriticalOrHigh) startPulse(placeKeyOf(alert))
   })
   // A new version of a policy sends a pulse down to every reachable place.
   watch(
     () => policies.value?.map((p) => p.version).join(),
     (_, previousVersions) => {
       if (previousVersions === undefined) return // the first load
-      for (const place of places.value) if (place.state !== 'offline') pulse(place.key, true)
+      for (const place of places.value) if (place.state !== 'offline') startPulse(place.key, { down: true })
     },
   )
 
-  /** The median time from detection to this site's ledger for the latest alerts, in milliseconds. */
+  /** The median time from the detection of the latest alerts to their arrival at this site, in milliseconds. */
   const median = computed(() => {
     const latencies = latest.value.map((a) => Math.max(0, Date.parse(a.received) - Date.parse(a.detected)))
     return latencies.sort((a, b) => a - b)[Math.floor(latencies.length / 2)]
@@ -117,7 +119,7 @@ export function useSituation() {
  * Returns the newest alerts of the given sites. The stored alerts are loaded first, and the live stream adds later
  * ones.
  */
-function useLatest(
+function useLatestAlerts(
   origins: () => string[] | undefined,
   isInScope: (code: string) => boolean,
   onArrival: (a: Alert) => void,
@@ -130,10 +132,10 @@ function useLatest(
     (o) => unwrap(client.GET('/api/v1/alerts', { ...o, params: { query: { newest: true, limit, q: siteFilter() } } })),
     { watch: siteFilter },
   )
-  const stop = subscribeToAlerts((fresh) => {
-    const freshInScope = fresh.filter((a) => isInScope(a.origin)).slice(0, limit)
-    streamed.value = [...freshInScope, ...streamed.value].slice(0, limit)
-    freshInScope.forEach(onArrival)
+  const stop = subscribeToAlerts((newAlerts) => {
+    const newInScope = newAlerts.filter((a) => isInScope(a.origin)).slice(0, limit)
+    streamed.value = [...newInScope, ...streamed.value].slice(0, limit)
+    newInScope.forEach(onArrival)
   })
   onScopeDispose(stop)
   return computed(() => {
@@ -151,10 +153,11 @@ function useLatest(
 function usePulses() {
   const pulses = shallowRef<Pulse[]>([])
   let nextId = 0
-  function pulse(place?: string, down = false) {
+  function startPulse(place?: string, { down = false } = {}) {
     if (!place || pulses.value.some((p) => p.place === place)) return
     pulses.value = [...pulses.value, { id: nextId++, place, down }]
+    // All pulses last equally long, so the one that ends is always the first.
     setTimeout(() => (pulses.value = pulses.value.slice(1)), 2000)
   }
-  return { pulses, pulse }
+  return { pulses, startPulse }
 }

@@ -59,21 +59,32 @@ const episodes = computed(() =>
 
 /** Names the evidence to show, as website ID/probe site/evidence ID. */
 const evidenceParam = useParam('evidence')
-/** The evidence that the URL names, or else that of the oldest ongoing problem. */
+/**
+ * The props of the Evidence component, for the evidence that the URL names or else that of the oldest ongoing problem.
+ * `past` means that the problem has ended, and `visited` is when the probe site's browser last loaded the page.
+ */
 const evidence = computed(() => {
   const ongoing = episodes.value.filter((e) => e.evidence && !e.until)
   const [websiteId, site, evidenceId] = evidenceParam.value.split('/')
-  const e = websiteId === id ? { site, evidence: evidenceId } : ongoing.at(-1)
-  if (!e?.site || !e.evidence) return undefined
+  const isNamedInUrl = websiteId === id
+  const chosen = isNamedInUrl ? { site, evidence: evidenceId } : ongoing.at(-1)
+  if (!chosen?.site || !chosen.evidence) return undefined
   return {
-    site: e.site,
-    id: e.evidence,
-    past: !ongoing.some((o) => o.evidence === e.evidence),
-    visited: probeResults.value.find((s) => s.site === e.site)?.browser?.at,
+    site: chosen.site,
+    id: chosen.evidence,
+    past: !ongoing.some((episode) => episode.evidence === chosen.evidence),
+    visited: probeResults.value.find((result) => result.site === chosen.site)?.browser?.at,
   }
 })
 
-/** Only the findings that the dialog showed are accepted, and none that arrived since. */
+const subtitle = computed(() => {
+  if (!website.value) return ''
+  const addedBy = t('websites.added_by', { site: nameOf(website.value.owner) })
+  const availability = `${t('websites.month')} ${formatAvailability(website.value)}`
+  return [website.value.unit, addedBy, availability].filter(Boolean).join(' · ')
+})
+
+/** The findings in the open confirmation dialog. Only these are accepted, and none that arrived since it opened. */
 const accepting = ref<typeof acceptableFindings.value>()
 async function accept() {
   await unwrap(
@@ -97,15 +108,7 @@ async function check() {
     <template v-if="website">
       <h2 class="title">{{ website.name || website.id }}</h2>
       <p class="second">
-        {{
-          [
-            website.unit,
-            t('websites.added_by', { site: nameOf(website.owner) }),
-            `${t('websites.month')} ${formatAvailability(website)}`,
-          ]
-            .filter(Boolean)
-            .join(' · ')
-        }}
+        {{ subtitle }}
       </p>
       <p class="inline">
         <RouterLink class="button main" :to="{ path: '/alerts', query: { q: `website:${id}` } }">
@@ -143,9 +146,9 @@ async function check() {
     <details v-for="(c, i) in scanResult.checkups" :key="c.at" :open="!i">
       <summary>{{ formatDateTime(c.at) }} {{ t('websites.checkup', { ...c, n: c.weaknesses?.length ?? 0 }) }}</summary>
       <p v-if="c.error" class="warn">{{ translateServerText(c.error) }}</p>
-      <p v-for="x in c.weaknesses" :key="x.id + x.path" class="line">
-        <SeverityIcon :severity="levelTones.indexOf(x.severity) + 1" />
-        <span>{{ locale === 'zh' ? x.title_zh : x.title }} {{ x.path }}</span>
+      <p v-for="vulnerability in c.weaknesses" :key="vulnerability.id + vulnerability.path" class="line">
+        <SeverityIcon :severity="levelTones.indexOf(vulnerability.severity) + 1" />
+        <span>{{ locale === 'zh' ? vulnerability.title_zh : vulnerability.title }} {{ vulnerability.path }}</span>
       </p>
     </details>
   </ContentSection>
