@@ -33,9 +33,10 @@ func (a *Alert) AppendEVE(dst []byte) ([]byte, error) {
 			source, target = target, source
 		}
 		dst = appendEndpoint(dst, `,"source":{"ip":`, `,"port":`, source, hasPorts)
-		dst = append(appendEndpoint(dst, `},"target":{"ip":`, `,"port":`, target, hasPorts), '}')
+		dst = appendEndpoint(dst, `},"target":{"ip":`, `,"port":`, target, hasPorts)
+		dst = append(dst, '}') // ends the "target" object
 	}
-	dst = append(dst, '}')
+	dst = append(dst, '}') // ends the "alert" object that appendRule began
 	if a.AppProto != "" {
 		dst = appendText(dst, `,"app_proto":`, a.AppProto)
 	}
@@ -61,7 +62,9 @@ func (a *Alert) appendRule(dst []byte) []byte {
 	slices.Sort(keys)
 	prefix := `,"metadata":{`
 	for _, key := range keys {
-		dst = appendList(append(appendText(dst, prefix, key), ':'), a.Metadata[key])
+		dst = appendText(dst, prefix, key)
+		dst = append(dst, ':')
+		dst = appendList(dst, a.Metadata[key])
 		prefix = ","
 	}
 	return append(dst, '}')
@@ -101,7 +104,10 @@ func appendEndpoint(dst []byte, beforeAddr, beforePort string, end netip.AddrPor
 	if addr := end.Addr(); addr.Zone() != "" {
 		dst = appendText(dst, beforeAddr, addr.String())
 	} else {
-		dst = append(addr.AppendTo(append(append(dst, beforeAddr...), '"')), '"')
+		dst = append(dst, beforeAddr...)
+		dst = append(dst, '"')
+		dst = addr.AppendTo(dst)
+		dst = append(dst, '"')
 	}
 	if withPort {
 		dst = appendNumber(dst, beforePort, uint64(end.Port()))
@@ -114,7 +120,10 @@ func appendNumber(dst []byte, prefix string, n uint64) []byte {
 }
 
 func appendTime(dst []byte, prefix string, t time.Time) []byte {
-	return append(t.AppendFormat(append(append(dst, prefix...), '"'), timestampLayout), '"')
+	dst = append(dst, prefix...)
+	dst = append(dst, '"')
+	dst = t.AppendFormat(dst, timestampLayout)
+	return append(dst, '"')
 }
 
 // appendText appends prefix and then text as a JSON string. It calls encoding/json only if text may need escaping.

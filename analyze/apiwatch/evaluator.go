@@ -202,8 +202,9 @@ func (e *Evaluator) classifyResponse(
 func columnsOf(members fields) (columns []dataclass.Column) {
 	index := map[string]int{}
 	for _, m := range members {
-		if personal.IsName([]byte(m.name)) || strings.Contains(m.name, "@") || personal.Redact(m.name) != m.name ||
-			m.name == "" {
+		nameIsPersonalData := personal.IsName([]byte(m.name)) || strings.Contains(m.name, "@") ||
+			personal.Redact(m.name) != m.name
+		if nameIsPersonalData || m.name == "" {
 			m.name = wildcard // an object keyed by person
 		}
 		if i, ok := index[m.name]; ok {

@@ -30,9 +30,10 @@ func (pc *parsedCall) credentials() string {
 			found = append(found, value)
 		}
 	}
-	const knownNamesOnly = false // the value for anyName
+	// collectByName collects a value only if its name suggests a credential.
+	collectByName := func(name, value string) { collect(name, value, false) }
 	for name, value := range pc.request.headers {
-		collect(name, value, knownNamesOnly)
+		collectByName(name, value)
 	}
 	for cookie := range strings.FieldsFuncSeq(pc.request.headers["cookie"], func(c rune) bool {
 		return c == ';' || c == ','
@@ -44,7 +45,7 @@ func (pc *parsedCall) credentials() string {
 		collect(name, value, mayBeSession)
 	}
 	for _, p := range pc.parameters {
-		collect(p.name, p.value, knownNamesOnly)
+		collectByName(p.name, p.value)
 	}
 	slices.Sort(found)
 	return strings.Join(found, " ")
@@ -58,20 +59,25 @@ func (pc *parsedCall) failed() bool {
 		return pc.status >= 400 ||
 			containsAny(strings.ToLower(pc.response.headers["location"]), "login", "signin", "error", "fail")
 	}
+	// A member is a named value in the response body. Only top-level members describe the result of the call.
 	for _, m := range pc.members {
+		if m.depth > 1 {
+			continue
+		}
 		value := strings.ToLower(m.value)
 		// An empty or all-zero code also means success.
 		isSuccessCode := strings.Trim(value, "0") == "" ||
 			slices.Contains([]string{"1", "200", "10000", "20000", "ok", "success", "true"}, value)
 		switch name := strings.ReplaceAll(string(m.words), " ", ""); {
-		// A member is a named value in the response body. Only top-level members describe the result of the call.
-		case m.depth > 1:
 		case name == "success" || name == "ok":
 			return value == "false"
-		case name == "error" && !isSuccessCode && value != "false",
-			(name == "code" || name == "errcode") && !isSuccessCode,
-			name == "faultcode",
-			slices.Contains([]string{"msg", "message", "errmsg", "status", "result"}, name) && hasErrorText(value):
+		case name == "error" && !isSuccessCode && value != "false":
+			return true
+		case (name == "code" || name == "errcode") && !isSuccessCode:
+			return true
+		case name == "faultcode": // a SOAP fault
+			return true
+		case slices.Contains([]string{"msg", "message", "errmsg", "status", "result"}, name) && hasErrorText(value):
 			return true
 		}
 	}

@@ -70,14 +70,20 @@ func (fi *fields) addJSON(body []byte, limit int) {
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	stack := []level{{}} // the open objects and arrays, above a level for the document itself
 	decoder.UseNumber()
-	for token, err := decoder.Token(); err == nil && len(*fi) < limit &&
-		len(stack) < maxDepth; token, err = decoder.Token() {
+	for len(*fi) < limit && len(stack) < maxDepth {
+		token, err := decoder.Token()
+		if err != nil {
+			return
+		}
 		top := &stack[len(stack)-1]
 		switch delim, _ := token.(json.Delim); {
 		case delim == '}' || delim == ']':
 			stack = stack[:len(stack)-1]
 		case top.object && !top.haveKey:
-			top.name, top.haveKey = token.(string)
+			// The token is the key of the object's next member.
+			key, isString := token.(string)
+			top.name = key
+			top.haveKey = isString
 		case delim != 0:
 			top.haveKey = false
 			// An object or an array begins. The elements of an array take the name of the array.
@@ -123,6 +129,7 @@ func (m *message) fields(limit int) (list fields) {
 	kind, parameters, _ := mime.ParseMediaType(m.headers["content-type"])
 	switch body := bytes.TrimLeft(decodeBody(m.body), " \t\r\n\ufeff"); {
 	case len(body) == 0:
+		return nil
 	case body[0] == '{' || body[0] == '[':
 		list.addJSON(body, limit)
 	case strings.HasSuffix(kind, "xml") && !strings.Contains(kind, "html"):
@@ -130,7 +137,7 @@ func (m *message) fields(limit int) (list fields) {
 	case kind == "multipart/form-data":
 		list.addMultipart(m.body, parameters["boundary"])
 	case kind == "application/x-www-form-urlencoded":
-		list.addQuery(string(body), false)
+		list.addQuery(string(body), false /* inURL */)
 	}
 	return list
 }
@@ -147,7 +154,7 @@ func (c *Call) route() (template string, parameters fields) {
 	for i := range segments {
 		var matrix string
 		segments[i], matrix, _ = strings.Cut(segments[i], ";") // path parameters, such as ;jsessionid=…
-		parameters.addQuery(matrix, true)
+		parameters.addQuery(matrix, true /* inURL */)
 	}
 	// Normalize the path. Segments beyond segmentsMax stay joined to the last one.
 	segments = strings.SplitN(path.Clean("/"+strings.Join(segments, "/")), "/", segmentsMax+1)
@@ -161,7 +168,7 @@ func (c *Call) route() (template string, parameters fields) {
 			})
 		}
 	}
-	parameters.addQuery(query, true)
+	parameters.addQuery(query, true /* inURL */)
 	return strings.Join(segments, "/"), slices.Concat(parameters, c.request.fields(fieldsMax))
 }
 
@@ -170,12 +177,13 @@ func (c *Call) route() (template string, parameters fields) {
 func isVariable(word string) bool {
 	digits := 0
 	for _, c := range []byte(word) {
-		switch {
-		// Count the digits. A name has no other characters than ASCII letters, digits, '-', '_' and '.'.
-		case '0' <= c && c <= '9':
+		if '0' <= c && c <= '9' {
 			digits++
-		case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', c == '-', c == '_', c == '.':
-		default:
+			continue
+		}
+		isLetter := 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z'
+		allowedInName := isLetter || c == '-' || c == '_' || c == '.'
+		if !allowedInName {
 			return true
 		}
 	}

@@ -164,10 +164,16 @@ func (in inspector) Transaction(_ *packet.Packet, f *flow.Flow, dir flow.Directi
 	if h2, ok := transaction.(*http2.Transaction); ok {
 		tx = &h2.Transaction
 	}
-	// Only a complete, final response to a request that was seen makes a call. A request with a gap is skipped, because
-	// its credentials may be in the missing part.
-	if tx == nil || dir != flow.ToClient || !tx.Complete(dir) || !tx.RequestSeen || tx.Request.Gap ||
-		tx.Response.Status < 200 {
+	// Wait for a complete HTTP response.
+	if tx == nil || dir != flow.ToClient || !tx.Complete(dir) {
+		return
+	}
+	// Skip a request that was not captured in full, because its credentials may be in the missing part.
+	if !tx.RequestSeen || tx.Request.Gap {
+		return
+	}
+	// An interim (1xx) response does not end a call.
+	if tx.Response.Status < 200 {
 		return
 	}
 	for i := range in.targets {

@@ -108,6 +108,8 @@ func Recognise(protocol, banner string) OpenPort {
 	s := OpenPort{Protocol: protocol}
 	banner = sanitize(banner)
 	lower := strings.ToLower(banner)
+	// Rewrite some banners so that they contain a keyword of products, followed by the version. A database's banner
+	// may be only a version, and Apache's may lack the slash of its keyword.
 	switch {
 	case banner == "":
 		return s
@@ -199,8 +201,10 @@ func identifyBinaryProtocol(b string) (protocol, banner string) {
 	// Telnet starts with option negotiation: IAC, then WILL, WONT, DO or DONT.
 	case len(b) >= 3 && b[0] == 0xff && b[1] >= 0xfb:
 		return "telnet", ""
-	// The reply is too short for the checks below.
+		// The reply is too short for the checks below.
 	case len(b) < 11:
+		return "", ""
+		// "SMB" follows the four bytes of the NetBIOS header and the first byte of the SMB magic number.
 	case b[5:8] == "SMB":
 		return "smb", ""
 	case b[:2] == "\x03\x00" && b[5] == 0xd0: // X.224: connection confirmed
@@ -212,8 +216,12 @@ func identifyBinaryProtocol(b string) (protocol, banner string) {
 	case b[1:5] == "\x00\x00\x00\xff": // a MySQL error packet: this host may not connect
 		return "mysql", ""
 	case b[:2] == "\x04\x01" && b[8] == 0: // a TDS PRELOGIN reply, whose first option gives the offset of the version
-		if at := 8 + int(b[9])<<8 + int(b[10]); at+4 <= len(b) {
-			return "mssql", fmt.Sprintf("%d.%d.%d", b[at], b[at+1], int(b[at+2])<<8|int(b[at+3]))
+		const tdsHeaderBytes = 8
+		versionOffset := int(b[9])<<8 + int(b[10])
+		if at := tdsHeaderBytes + versionOffset; at+4 <= len(b) {
+			major, minor := b[at], b[at+1]
+			build := int(b[at+2])<<8 | int(b[at+3])
+			return "mssql", fmt.Sprintf("%d.%d.%d", major, minor, build)
 		}
 	}
 	return "", ""

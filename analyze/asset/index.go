@@ -100,13 +100,14 @@ func (i *Index) See(s Sighting) Effect {
 	s.Mark = sanitize(s.Mark)
 	atAddr := i.byAddress[s.Addr]
 	withMark := i.byMark[s.Mark]
-	switch {
-	// Ignore unusable addresses, and unanswered probes (Silent) of addresses without a machine.
-	case !s.Addr.IsValid() || s.Addr.IsUnspecified() || s.Addr.IsMulticast():
+	if !s.Addr.IsValid() || s.Addr.IsUnspecified() || s.Addr.IsMulticast() {
 		return Effect{}
-	case s.Silent && atAddr == nil:
+	}
+	// Silent means that a probe got no answer. That is no evidence of a new machine.
+	if s.Silent && atAddr == nil {
 		return Effect{}
-	case atAddr == nil && withMark == nil: // a new machine
+	}
+	if atAddr == nil && withMark == nil { // a new machine, which must fit within the limits
 		udpOnlyFull := s.UDPOnly && i.udpOnly >= cmp.Or(i.udpOnlyMax, UDPOnlyMax)
 		if len(i.byPrimary) >= MachinesMax || udpOnlyFull {
 			return Effect{Full: true}

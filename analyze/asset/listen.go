@@ -350,14 +350,16 @@ func serverSighting(e *event.Event, summary *eventSummary) Sighting {
 // machine's name. A request counts only if it selects a server's offer or renews the client's address, because any
 // other request may be refused.
 func (l *Listener) addLease(e *event.Event) {
-	addressField := event.DHCPClientIP
+	var addressField event.Name
 	switch kind := e.Text(event.DHCPDHCPType); {
 	case kind == "ack":
 		addressField = event.DHCPAssignedIP
 	case kind != "request":
 		return
-	case e.Find(event.DHCPServerID) != nil:
+	case e.Find(event.DHCPServerID) != nil: // the request selects a server's offer
 		addressField = event.DHCPRequestedIP
+	default: // of the other requests, only a renewal has a client address
+		addressField = event.DHCPClientIP
 	}
 	a, err := netip.ParseAddr(e.Text(addressField))
 	mark := withKindPrefix("mac", e.Text(event.DHCPClientMAC))

@@ -161,7 +161,8 @@ func (u *update) apply() {
 	u.setText(&u.Zone, s.Zone)
 	// An agent or a cloud platform knows the operating system. Any other source only guesses, and may only refine the
 	// current value, for example from "Linux" to "Linux, Ubuntu".
-	if authoritative := s.Source == Agent || s.Source == Cloud; authoritative || strings.HasPrefix(s.OS, u.OS) {
+	authoritative := s.Source == Agent || s.Source == Cloud
+	if authoritative || strings.HasPrefix(s.OS, u.OS) {
 		u.setText(&u.OS, s.OS)
 	}
 	for _, service := range s.Services {
@@ -307,8 +308,9 @@ func (u *update) prune() {
 	sighting := u.sighting
 	u.Services = slices.DeleteFunc(u.Services, func(port OpenPort) bool {
 		idle := sighting.At.Sub(port.Last)
-		missed := port.Transport == "tcp" && sighting.Addr == u.Addr() && sighting.Probed.Has(port.Port) &&
-			!slices.ContainsFunc(sighting.Services, func(open OpenPort) bool { return byPort(open, port) == 0 })
+		probed := port.Transport == "tcp" && sighting.Addr == u.Addr() && sighting.Probed.Has(port.Port)
+		isThisPort := func(open OpenPort) bool { return byPort(open, port) == 0 }
+		missed := probed && !slices.ContainsFunc(sighting.Services, isThisPort)
 		closedByScan := missed && (port.Reached || idle > 24*time.Hour)
 		expired := !port.Reached && idle > staleAfter
 		if closedByScan || expired {

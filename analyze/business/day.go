@@ -55,8 +55,8 @@ type Use struct {
 func (d *Day) Add(u Use) {
 	if d.indexByLink == nil {
 		d.indexByLink = map[Link]int{}
-		for i, known := range d.Uses {
-			d.indexByLink[known.Link] = i
+		for i, existing := range d.Uses {
+			d.indexByLink[existing.Link] = i
 		}
 	}
 	i, known := d.indexByLink[u.Link]

@@ -169,7 +169,7 @@ func (ev *evaluator) matchByServer(e *event.Event) {
 }
 
 func (ev *evaluator) matchByLog(e *event.Event) {
-	fails := func(c Condition) bool { return !slices.Contains(c.Values, e.TextOf(c.Field)) }
+	fails := func(cond Condition) bool { return !slices.Contains(cond.Values, e.TextOf(cond.Field)) }
 	for _, index := range ev.logIndexes {
 		for _, c := range index.matchers[index.field.read(e)] {
 			if !slices.Contains(ev.matched, c.system) && !slices.ContainsFunc(c.otherConditions, fails) {
@@ -286,8 +286,12 @@ func (w *watchedSystem) addActDetails(a *alert.Alert, act *Act) *alert.Alert {
 			// Raise the alert by one level. Lower values are more severe.
 			a.Grade = max(a.Grade-1, alert.Critical)
 		}
-		// Stamp cannot fail here, because the rule, level and title are never empty.
-		_ = dataalert.Stamp(a, cmp.Or(act.asset, strings.TrimSpace(w.Title+" "+act.resourceLabel(""))), act.grade)
+		// Without a known data asset, name the system and the resource instead. resourceLabel returns its argument,
+		// here "", for a path that is not in the description, because such a path may contain a person's name.
+		asset := cmp.Or(act.asset, strings.TrimSpace(w.Title+" "+act.resourceLabel("")))
+		// Stamp marks the alert as concerning that asset. It cannot fail here, because the alert's rule and level
+		// and the system's title are never empty.
+		_ = dataalert.Stamp(a, asset, act.grade)
 	}
 	return a
 }

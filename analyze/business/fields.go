@@ -132,7 +132,9 @@ func lookupMember(name string) (headingInfo, bool) {
 	case inner == "name" || inner == "code" || inner == "type":
 		m, ok = lookupHeading(outer)
 		ok = ok && (inner != "type" || m.slot == slotAction)
-		m.rank += membersMax // less certain than any plain heading
+		// Such a match is less certain than any plain heading. The penalty only has to exceed every plain rank.
+		const nestedRankPenalty = membersMax
+		m.rank += nestedRankPenalty
 	case slices.Contains(actorObjects, outer):
 		m, ok = lookupHeading(inner)
 	}

@@ -42,10 +42,10 @@ func RolesOf(a *alert.Alert, inside func(netip.Addr) bool) Roles {
 	}
 	c := roleContext{Alert: a, ruleTraits: traitsOf(a), client: cmp.Or(a.Client, clientOf(a))}
 	isInternal := func(end netip.AddrPort) bool { return end.IsValid() && inside(end.Addr().Unmap()) }
-	switch src, dst := isInternal(a.Src), isInternal(a.Dst); {
-	case src && !dst:
+	switch srcInternal, dstInternal := isInternal(a.Src), isInternal(a.Dst); {
+	case srcInternal && !dstInternal:
 		c.inside = alert.SideSource
-	case dst && !src:
+	case dstInternal && !srcInternal:
 		c.inside = alert.SideDestination
 	}
 	c.home = cmp.Or(c.inside, a.Home)
@@ -86,10 +86,10 @@ func clientOf(a *alert.Alert) alert.Side {
 		return port != 0 && (onlyServicePort || onlyOtherEphemeral)
 	}
 	isEvent := a.Detector != alert.Signature && a.Detector != alert.Intel && a.Detector != alert.YARA
-	switch src, dst := a.Src.Port(), a.Dst.Port(); {
-	case isEvent, isServerPort(dst, src):
+	switch srcPort, dstPort := a.Src.Port(), a.Dst.Port(); {
+	case isEvent, isServerPort(dstPort, srcPort):
 		return alert.SideSource
-	case isServerPort(src, dst):
+	case isServerPort(srcPort, dstPort):
 		return alert.SideDestination
 	}
 	return alert.SideUnknown

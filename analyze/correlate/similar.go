@@ -122,14 +122,17 @@ var tools = []string{
 // FamilyOf returns the malware family that a rule's metadata names, in lower case without spaces; "" for none.
 func FamilyOf(metadata map[string][]string) string {
 	if family := metadata["malware_family"]; len(family) > 0 {
-		return strings.Join(words(family[0][:min(len(family[0]), PayloadBytesMax)]), "")
+		const maxNameBytes = PayloadBytesMax
+		name := family[0][:min(len(family[0]), maxNameBytes)]
+		return strings.Join(words(name), "")
 	}
 	return ""
 }
 
 // ToolOf returns the attack tool that a rule's title names, in lower case without spaces; "" for none.
 func ToolOf(title string) string {
-	list := words(title[:min(len(title), 2*PayloadBytesMax)])
+	const maxTitleBytes = 2 * PayloadBytesMax
+	list := words(title[:min(len(title), maxTitleBytes)])
 	for i, word := range list {
 		// Also try the word joined to the previous one, as in "Cobalt Strike".
 		for _, name := range []string{word, list[max(i-1, 0)] + word} {

@@ -177,7 +177,8 @@ func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, isResponse, n
 	// The family implies nothing.
 	case familyActivity == attacking && t.activity == intruding && hasClassOrStage,
 		familyActivity == attacking && t.activity == luring:
-	// The class is more specific than a family of scans and exploits.
+		// Keep the activity, because the class is more specific than a family of scans and exploits.
+		return
 	case familyActivity == attacking && t.activity == controlling && namesBackdoor:
 		// The message names a web shell or a backdoor, which confirms the class.
 	case family == "WEB_SERVER" && t.activity == controlling && a.Home == alert.SideSource && !isResponse:

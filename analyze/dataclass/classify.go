@@ -46,11 +46,13 @@ func (s *Scheme) Classify(column Column) Label {
 	}
 	slices.Sort(values)
 	values = slices.Compact(values)
+	// The column's comment counts as part of its name.
 	name := NameOf(column.Name + " " + column.Comment)
 	// Search the column as one text, with its name as the first line, for personal numbers such as ID and phone
 	// numbers.
-	found := personal.Count(personal.Find(personal.Plain([]byte(strings.ReplaceAll(string(name), " ", "_") +
-		"\n" + strings.Join(values, "\n")))))
+	heading := strings.ReplaceAll(string(name), " ", "_")
+	text := personal.Plain([]byte(heading + "\n" + strings.Join(values, "\n")))
+	found := personal.Count(personal.Find(text))
 	strength := func(basis string) int {
 		return slices.Index([]string{ByName, Protected, InText, ByValues, ByBoth}, basis)
 	}
@@ -94,22 +96,23 @@ func (c *Class) match(name Name, values []string, found personal.Tally) (basis s
 			protectedValues++
 		}
 	}
-	// The name alone decides only if the values cannot be checked.
+	// The name alone decides only if the values cannot be checked. An empty column never counts as personal names,
+	// because columns called "name" are too common.
 	hasNoValueFormat := c.Form == "" && c.pattern == nil
 	noValuesToCheck := len(values) == 0 && c.Form != formName
+	majorityMatches := matched*2 > len(values)
+	majorityProtected := protectedValues*2 > len(values)
 	switch {
-	case nameMatches && matched*2 > len(values):
+	case nameMatches && majorityMatches:
 		return ByBoth, matched
 	// Without a matching name, at least 80% of the values must match.
 	case (c.Telling || inText > 0) && matched >= minValuesWithoutName && matched*5 >= len(values)*4:
 		return ByValues, matched
 	case inText > 0:
 		return InText, inText
-	case nameMatches && protectedValues*2 > len(values):
+	case nameMatches && majorityProtected:
 		return Protected, 0
 	case nameMatches && (hasNoValueFormat || noValuesToCheck):
-		// For a column of personal names, noValuesToCheck is never true, because columns called "name" are too common
-		// to classify without values.
 		return ByName, 0
 	}
 	return "", 0

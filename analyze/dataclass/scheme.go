@@ -142,7 +142,8 @@ func parse(document []byte) (s Scheme, err error) {
 		return s, errors.New("aliases and tags are not read: write the values out")
 	}
 	if err := yaml.NodeToValue(file.Docs[0].Body, &s, yaml.Strict()); err != nil {
-		return s, errors.New(yaml.FormatError(err, false, false))
+		const colored, includeSource = false, false
+		return s, errors.New(yaml.FormatError(err, colored, includeSource))
 	}
 	if s.Bulk < 0 {
 		return s, errors.New("bulk is a number of people")
@@ -163,8 +164,9 @@ func (s *Scheme) Class(id string) *Class {
 // compile fills in missing names, validates the class, and prepares its pattern and words for matching.
 func (c *Class) compile() (err error) {
 	c.Name, c.NameZH = cmp.Or(c.Name, c.NameZH, c.ID), cmp.Or(c.NameZH, c.Name, c.ID)
+	idHasInvalidChars := strings.Trim(c.ID, "abcdefghijklmnopqrstuvwxyz0123456789-") != ""
 	switch {
-	case c.ID == "" || len(c.ID) > 40 || strings.Trim(c.ID, "abcdefghijklmnopqrstuvwxyz0123456789-") != "":
+	case c.ID == "" || len(c.ID) > 40 || idHasInvalidChars:
 		return errors.New("an id is up to 40 small letters, digits and hyphens")
 	case c.Grade < Public || c.Grade > HighlySensitive:
 		return errors.New("its grade must be 1 to 4")

@@ -74,8 +74,10 @@ func Learn(names []Name) Spelling {
 			s.Quads[g/8] |= 1 << (g % 8)
 		}
 	}
-	for suffix, n := range suffixes {
-		if perMille := 1000 * n / (float64(len(names)) - suffixes[""]); perMille > 1 && suffix != "" {
+	namesWithSuffix := float64(len(names)) - suffixes[""]
+	for suffix, count := range suffixes {
+		perMille := 1000 * count / namesWithSuffix
+		if perMille > 1 && suffix != "" {
 			s.Suffixes[suffix] = float32(math.Ceil(math.Log(perMille) / math.Log(3)))
 		}
 	}
@@ -206,11 +208,11 @@ func countChars(label string) (c charStats) {
 			class = consonant
 			consonantRun++
 		}
-		// The classes are ordered vowel < consonant < digit < other < edge. The larger of two different classes thus
-		// shows whether the change is between a vowel and a consonant, or between a letter and a digit.
-		if class != previousClass && max(class, previousClass) == consonant {
+		isLetter := class == vowel || class == consonant
+		wasLetter := previousClass == vowel || previousClass == consonant
+		if isLetter && wasLetter && class != previousClass {
 			c.vowelAlternations++
-		} else if class != previousClass && max(class, previousClass) == digit {
+		} else if (isLetter && previousClass == digit) || (wasLetter && class == digit) {
 			c.digitAlternations++
 		}
 		if !seen[b] {

@@ -48,6 +48,7 @@ func (n *Node) All(paths string) []*Node {
 func (n *Node) find(path string, found []*Node) []*Node {
 	switch {
 	case n.shape == shapeNull:
+	// A null matches no path.
 	case n.shape == shapeList:
 		for _, c := range n.children {
 			found = c.find(path, found)
@@ -133,7 +134,9 @@ func (n *Node) Texts(paths string) []string {
 // Bool reads a boolean: true, yes or 1, or false, no or 0.
 func (n *Node) Bool(paths string) bool {
 	yes, _ := Take(n, paths, func(s string) (bool, bool) {
-		return NameMatches(s, "true|yes|1"), NameMatches(s, "true|yes|1|false|no|0")
+		isTrue := NameMatches(s, "true|yes|1")
+		isBoolean := NameMatches(s, "true|yes|1|false|no|0")
+		return isTrue, isBoolean
 	})
 	return yes
 }

@@ -155,7 +155,9 @@ func (f *File) xmlContent(dec *xml.Decoder, n *Node, depth int) error {
 	// So far, the only children are the attributes.
 	attributes := len(n.children)
 	flush := func() {
-		if s := string(bytes.TrimSpace(text)); len(n.children) == attributes {
+		s := string(bytes.TrimSpace(text))
+		beforeFirstElement := len(n.children) == attributes
+		if beforeFirstElement {
 			n.text = s
 		} else if s != "" {
 			f.attach(n, "#content", s, shapeText)

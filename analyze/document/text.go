@@ -89,9 +89,10 @@ func ReadText(r io.Reader, limits Limits) (*File, error) {
 
 // Parse is the second half of Read: it builds the tree of a JSON or XML file.
 func (f *File) Parse() (err error) {
+	if f.workbook != nil {
+		return nil // a workbook is a table, and has no tree
+	}
 	switch start := bytes.TrimSpace(f.Text); {
-	// A workbook is a table, and has no tree.
-	case f.workbook != nil:
 	case opensJSON.Match(start):
 		f.Syntax, err = JSON, f.parseJSON()
 	case bytes.HasPrefix(start, []byte("<")):

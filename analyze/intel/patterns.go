@@ -134,10 +134,14 @@ func (v *eventView) Values(property int) []string {
 	e := v.event
 	values := v.values[property][:0]
 	for i := range e.Fields() {
-		// A field of the property yields its value or, for the two type properties, the STIX type of its address.
-		switch f := &e.Fields()[i]; {
-		case !slices.Contains(properties[property].fields, f.Name()):
-		case property != sourceType && property != destinationType:
+		f := &e.Fields()[i]
+		if !slices.Contains(properties[property].fields, f.Name()) {
+			continue
+		}
+		// An ordinary property yields the field's value. The two type properties yield the STIX type of the address.
+		isTypeProperty := property == sourceType || property == destinationType
+		switch {
+		case !isTypeProperty:
 			values = append(values, string(e.AppendValue(nil, f)))
 		case e.Address(f).Is4():
 			values = append(values, "ipv4-addr")
@@ -244,7 +248,9 @@ func (p *activePattern) observe(host string, at time.Time, matchedParts pattern.
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.partialMatches[host] == nil {
-		for other := range p.partialMatches { // evict at random, so that an attacker cannot choose which
+		// Evict other hosts until the new one fits. Map iteration is random, so an attacker cannot choose which host
+		// is evicted.
+		for other := range p.partialMatches {
 			if len(p.partialMatches) < maxHostsPerPattern {
 				break
 			}

@@ -113,7 +113,7 @@ func (a *applier) matchChanges() {
 				e.thresholdChange = i + 1
 			case Modify:
 				e.modifyChanges = append(e.modifyChanges, i+1)
-				continue
+				continue // modifyOne counts the match, and only if the pattern occurs in the rule
 			}
 			a.outcomes[i].Matched++
 		}

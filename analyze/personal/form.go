@@ -97,8 +97,9 @@ func formOf(n []byte) (k Kind, weak bool) {
 		return Passport, true
 	case IsIdentity(n) && hasProvinceCode(n):
 		return Identity, false
-	// None of the remaining formats ends in X.
+		// The number ends in X, and none of the remaining formats does.
 	case !isDigit(n[len(n)-1]):
+		return "", false
 	case IsPhone(n) && !isExamplePhone(n):
 		return Phone, false
 	case IsCard(n):

@@ -145,21 +145,22 @@ func flatten(markup []byte) []byte {
 			inCell = true
 		default:
 			// tag is 0 for an element that HTML does not define, which is taken for XML.
-			if inCell || tag == 0 || tag == atom.A {
+			isXML := tag == 0
+			if inCell || isXML || tag == atom.A {
 				out = append(out, ' ')
 			} else {
 				out = append(out, '\n')
 			}
-			if tag == 0 && opens && !inCell { // keep an XML element's name, which labels its value
+			if isXML && opens && !inCell { // keep an XML element's name, which labels its value
 				out = append(out, '<')
 				out = append(out, name...)
 				out = append(out, '>')
 			}
 			// Keep all attributes of an XML element, and the name and value of an HTML input.
-			for hasAttr && (tag == 0 || tag == atom.Input) {
+			for hasAttr && (isXML || tag == atom.Input) {
 				var key, value []byte
 				key, value, hasAttr = z.TagAttr()
-				if tag == 0 || string(key) == "name" || string(key) == "value" {
+				if isXML || string(key) == "name" || string(key) == "value" {
 					out = append(out, key...)
 					out = append(out, '=')
 					out = append(out, value...)

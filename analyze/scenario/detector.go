@@ -227,9 +227,10 @@ func (st *step) entity(view *eventView) string {
 		parts = append(parts, "host:"+clip(host))
 	}
 	for _, f := range st.keyFields {
-		if !slices.Contains([]string{
+		omitted := slices.Contains([]string{
 			"source.ip", "source.port", "destination.ip", "destination.port", "target", "host.name", "dns.id",
-		}, f.name) {
+		}, f.name)
+		if !omitted {
 			parts = append(parts, strings.TrimSuffix(f.name, ".name")+":"+clip(f.read(view)))
 		}
 	}

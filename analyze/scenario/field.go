@@ -134,8 +134,9 @@ func (v *eventView) outside(a netip.Addr) bool { return a.IsGlobalUnicast() && !
 
 // direction classifies the event. A missing endpoint counts as inside, because a server's log omits the server.
 func (v *eventView) direction() string {
-	switch sourceOutside, destinationOutside := v.outside(v.address(event.SourceIP)),
-		v.outside(v.address(event.DestinationIP)); {
+	sourceOutside := v.outside(v.address(event.SourceIP))
+	destinationOutside := v.outside(v.address(event.DestinationIP))
+	switch {
 	case sourceOutside && destinationOutside:
 		return ""
 	case sourceOutside:

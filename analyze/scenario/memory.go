@@ -116,16 +116,17 @@ func (as *activeStep) evictKeys(at time.Time) {
 			// A completion is kept while the next step may follow it, or while it suppresses further alerts.
 			idle = at.Sub(state.completed.at) > max(as.scenario.maxStepInterval, as.scenario.suppressFor)
 		}
-		switch {
-		// An idle key is removed below, and does not count as evicted.
-		case idle:
-		case len(as.keys) < as.maxKeys:
-			return
-		case state.count > 1:
-			state.count /= 2
-			as.order.MoveToBack(oldest)
-			continue
-		default:
+		if !idle {
+			// An active key is removed only from a full table. Unlike an idle key, it then counts as evicted.
+			if len(as.keys) < as.maxKeys {
+				return
+			}
+			if state.count > 1 {
+				// Spare this key, and examine the next oldest.
+				state.count /= 2
+				as.order.MoveToBack(oldest)
+				continue
+			}
 			as.evicted.Add(1)
 		}
 		delete(as.keys, as.order.Remove(oldest).(*keyState).key)

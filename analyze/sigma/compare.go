@@ -99,8 +99,9 @@ func (ev *Evaluator) compareFields(t *rule.Test, i, other int32) bool {
 		return false
 	}
 	// If either field is not text, test equality numerically, so that 5 equals 5.0.
-	if fields := ev.e.Fields(); !t.Before && !t.After &&
-		(fields[i].Type() != event.TypeText || fields[other].Type() != event.TypeText) {
+	fields := ev.e.Fields()
+	testsEquality := !t.Before && !t.After
+	if testsEquality && (fields[i].Type() != event.TypeText || fields[other].Type() != event.TypeText) {
 		x, ok := ev.number(i)
 		if y, otherOK := ev.number(other); ok && otherOK {
 			return x == y
@@ -114,9 +115,9 @@ func (ev *Evaluator) compareFields(t *rule.Test, i, other int32) bool {
 		}
 		y = ev.text(other)
 	} else {
+		// folded caches lower-case values in a shared buffer, and adding a value may reallocate that buffer. The first
+		// call only fills the cache, so that both values are in the buffer before the slice x is taken.
 		ev.folded(i)
-		// folded converts a value to lower case in a shared buffer, which may be reallocated. Both values are therefore
-		// converted before the slice x is taken.
 		y = ev.folded(other)
 		x = ev.folded(i)
 	}

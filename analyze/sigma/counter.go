@@ -76,13 +76,13 @@ const (
 func splitGroup(group string) (values []string) {
 	var v []byte
 	for i := 0; i < len(group); i++ {
-		switch group[i] {
-		case groupSeparator:
+		if group[i] == groupSeparator {
 			values = append(values, string(v))
 			v = v[:0]
 			continue
-		case groupEscape:
-			i++
+		}
+		if group[i] == groupEscape {
+			i++ // take the next byte literally
 		}
 		v = append(v, group[i])
 	}
@@ -96,29 +96,29 @@ func (c *Counter) count(ev *Evaluator, inputs []boundInput, times int, found fun
 		input := &inputs[i]
 		w := c.windows[input.correlation]
 		h := correlate.Hit{Time: ev.e.Time, Rule: input.ruleIndex, Event: c.lastEventID, Sequence: ev.e.Sequence}
-		var ok bool
-		h.Group, ok = ev.groupKey(input.group)
-		if !ok {
+		var hasGroup bool
+		h.Group, hasGroup = ev.groupKey(input.group)
+		if !hasGroup {
 			continue // an event without the field belongs to no group
 		}
+		// Some correlations also need a value from the event. They skip events that lack it.
 		switch input.correlation.Window.Type {
 		case rule.ValueCount:
 			v, present := ev.groupKey(input.values)
-			ok = present
+			if !present {
+				continue
+			}
 			h.Value = maphash.String(c.seed, v)
 		case rule.ValueSum, rule.ValueAverage, rule.ValuePercentile, rule.ValueMedian:
-			// The event must have the value field, and it must be a number. See groupKey for heads and links.
-			ok = len(input.values) > 0 && ev.heads[input.values[0]] != 0
-			if ok {
-				firstLink := ev.links[ev.heads[input.values[0]]]
-				var n rule.Exact
-				n, ok = ev.number(firstLink.field)
-				// Near is the number as a float64.
-				h.Number = n.Near
+			if len(input.values) == 0 || ev.heads[input.values[0]] == 0 {
+				continue
 			}
-		}
-		if !ok {
-			continue
+			firstLink := ev.links[ev.heads[input.values[0]]]
+			n, isNumber := ev.number(firstLink.field)
+			if !isNumber {
+				continue
+			}
+			h.Number = n.Near // the number as a float64
 		}
 		w.AddTimes(h, times, func(m correlate.Match) {
 			f := c.finding(input.correlation, m)

@@ -1,6 +1,7 @@
 package sigma
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -276,15 +277,11 @@ func (k sourceKey) origin() Origin {
 		o.Category = t.Category
 	}
 	// Add the other services whose rules apply. On Linux, every service except auditd also logs to syslog.
-	switch more := extraLinuxLogs[o.Service]; {
+	switch {
 	case o.Service == "":
 		o.Service = combinedLogServices[o.Product]
-	case o.Product != "linux" || o.Service == "auditd" || o.Service == "syslog":
-		// There is nothing to add.
-	case more != "":
-		o.Service += "," + more
-	default:
-		o.Service += ",syslog"
+	case o.Product == "linux" && o.Service != "auditd" && o.Service != "syslog":
+		o.Service += "," + cmp.Or(extraLinuxLogs[o.Service], "syslog")
 	}
 	return o
 }

@@ -172,8 +172,9 @@ func (b *builder) refuseAt(pos rule.Pos, keyword, reason string) *Refusal {
 // match both the request and the response of a transaction (=>) need this. It returns nil if the buffer does not exist
 // in that direction.
 func (c *compiler) directionalBuffer(bf *buffer, side string) *buffer {
-	dirs := map[string]field.Dirs{"to_server": field.ToServer, "to_client": field.ToClient}[side]
-	if bf == nil || dirs == 0 {
+	dirsByName := map[string]field.Dirs{"to_server": field.ToServer, "to_client": field.ToClient}
+	dirs, isDirection := dirsByName[side]
+	if bf == nil || !isDirection {
 		return nil
 	}
 	name := bf.name + ":" + side

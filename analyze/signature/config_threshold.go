@@ -74,10 +74,13 @@ func (c *compiler) applyThresholds(sigs []*sig) []Refusal {
 				s.suppress = append(s.suppress, *line.suppress)
 			case line.rate != nil:
 				s.rate = append(s.rate, *line.rate)
-			case line.sid == 0 && (len(s.thresholds) > 0 || s.filter != nil):
-				// A line for all rules does not override a rule's own threshold or detection_filter.
 			default:
-				s.thresholds = []track.Spec{*line.threshold}
+				// A threshold line overrides a rule's own threshold or detection_filter only if it names the sid.
+				namesSID := line.sid != 0
+				hasOwnThreshold := len(s.thresholds) > 0 || s.filter != nil
+				if namesSID || !hasOwnThreshold {
+					s.thresholds = []track.Spec{*line.threshold}
+				}
 			}
 		}
 	}

@@ -272,9 +272,10 @@ func (a *Attempt) isBetterThan(other *Attempt) bool {
 // afterMatch appends a step for the result of a match: an alert, or the reason why there was none.
 func (e *Explainer) afterMatch(t *ruleTrace, a *Attempt) []ExplainStep {
 	s := t.target.sig
-	step := ExplainStep{What: "alert", Held: true}
+	var step ExplainStep
 	switch {
 	case a.Alerted:
+		step = ExplainStep{What: "alert", Held: true}
 	case s.NoAlert:
 		step = ExplainStep{What: "noalert", Held: true, Detail: "the rule only leaves marks for other rules"}
 	case s.Action == Pass:

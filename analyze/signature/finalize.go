@@ -129,8 +129,8 @@ func (w *Worker) isAlreadySilenced(s *sig, flowID uint64) bool {
 		}
 	}
 	key := track.MakeKey(s.GID, s.SID, 1, s.thresholds[0].By, w.pkt.Src, w.pkt.Dst, flowID)
-	pass, ok := w.shared.thresholds.Settled(&s.thresholds[0], key, w.pkt.Time)
-	return ok && !pass
+	thresholdAllowsAlert, thresholdCertain := w.shared.thresholds.Settled(&s.thresholds[0], key, w.pkt.Time)
+	return thresholdCertain && !thresholdAllowsAlert
 }
 
 func (w *Worker) emitAlert(m *match, action Action) {

@@ -198,9 +198,14 @@ func homeScore(list string) int {
 			return 0
 		case item == "$EXTERNAL_NET", item == "!$HOME_NET":
 			return -1
-		case item == "$HOME_NET", item[0] == '$' && strings.HasSuffix(item, "_SERVERS") && item != "$AIM_SERVERS":
+		case item == "$HOME_NET", isHomeServersVariable(item):
 			return 1
 		}
 	}
 	return 0
+}
+
+// isHomeServersVariable reports whether item is a variable for servers of the home network, such as $HTTP_SERVERS.
+func isHomeServersVariable(item string) bool {
+	return item[0] == '$' && strings.HasSuffix(item, "_SERVERS") && item != "$AIM_SERVERS"
 }

@@ -194,8 +194,11 @@ func (w *Worker) protocolJustDecided() bool {
 	if fs.protocolDecidedAt[w.dir] == 0 {
 		fs.protocolDecidedAt[w.dir] = packetOrdinal
 	}
-	if fs.protocolDecidedAt[w.dir] == packetOrdinal || w.pkt.Kind == packet.KindTCP {
-		return fs.protocolDecidedAt[w.dir] == packetOrdinal
+	if fs.protocolDecidedAt[w.dir] == packetOrdinal {
+		return true
+	}
+	if w.pkt.Kind == packet.KindTCP {
+		return false
 	}
 	// Without a stream, both the deciding packet and the next in its direction count, as in Suricata.
 	if fs.packetAfterDecision[w.dir] == 0 {

@@ -351,14 +351,12 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 			for _, applyEffect := range s.txEffects {
 				applyEffect(&t.View)
 			}
-			w.recordMatch(s, t.Tx, true)
+			w.recordMatch(s, t.Tx, true /* wholeFlow */)
 			continue
 		}
 		// The rule did not match. Keep it if more data could still make it match.
-		switch {
-		case !complete && (rulePlan.grows || rulePlan.hasOpenLateCondition(progress) || s.payload != nil):
-			kept = append(kept, num)
-		case s.bothSidesOfTx && !t.Tx.Complete(other):
+		awaitsThisSide := !complete && (rulePlan.grows || rulePlan.hasOpenLateCondition(progress) || s.payload != nil)
+		if awaitsThisSide || (s.bothSidesOfTx && !t.Tx.Complete(other)) {
 			kept = append(kept, num)
 		}
 	}

@@ -58,10 +58,12 @@ func optASN1(b *builder, o rule.Option) error {
 	if !spec.bitStringOverflow && !spec.doubleOverflow && !spec.hasOversize {
 		return errorAt(0, "nothing to look for")
 	}
-	b.addStep(&inspect.At{Relative: spec.relative, Test: func(data []byte, offset int) bool {
-		offset += spec.offset
-		return offset >= 0 && offset < len(data) && spec.matches(data[offset:])
-	}}, spec.relative)
+	// base is the end of the previous match for a relative check, and otherwise 0.
+	test := func(data []byte, base int) bool {
+		start := base + spec.offset
+		return start >= 0 && start < len(data) && spec.matches(data[start:])
+	}
+	b.addStep(&inspect.At{Relative: spec.relative, Test: test}, spec.relative)
 	return nil
 }
 

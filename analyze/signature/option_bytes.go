@@ -43,6 +43,7 @@ func optIsDataAt(b *builder, o rule.Option) error {
 		case "relative":
 			d.Relative = true
 		case "rawbytes":
+			// This option is accepted, but has no effect.
 		default:
 			return errorAt(0, "%q is not relative or rawbytes", word)
 		}
@@ -144,7 +145,11 @@ func (b *builder) checkWidth(src *inspect.Source) error {
 	if src.Bytes.Plain == 0 && !src.Text {
 		return errorAt(0, "0 bytes make no number")
 	}
-	if n := src.Bytes.Plain; !src.Text && n > 8 || src.Text && n > 23 {
+	maxWidth := int64(8)
+	if src.Text {
+		maxWidth = 23
+	}
+	if n := src.Bytes.Plain; n > maxWidth {
 		return errorAt(0, "%d bytes are too many to read as a number", n)
 	}
 	if !src.Text && src.Base != 0 {
@@ -256,7 +261,9 @@ func optByteJump(b *builder, o rule.Option) error {
 			}
 		}
 	}
-	if j.Source.Bytes.Var != inspect.NoVar || j.Source.Bytes.Plain > 0 { // 0 bytes: a jump by post_offset alone
+	// A constant width of 0 is allowed here. The jump then reads no number, and moves by post_offset alone.
+	readsNumber := j.Source.Bytes.Var != inspect.NoVar || j.Source.Bytes.Plain > 0
+	if readsNumber {
 		if err := b.checkWidth(&j.Source); err != nil {
 			return err
 		}
@@ -295,7 +302,7 @@ func optByteExtract(b *builder, o rule.Option) error {
 			}
 		case "align":
 			e.Align, err = parseUint(strings.TrimSpace(value), 4)
-			if err != nil || e.Align != 2 && e.Align != 4 {
+			if err != nil || (e.Align != 2 && e.Align != 4) {
 				return errorAt(0, "align is 2 or 4")
 			}
 		default:

@@ -111,6 +111,8 @@ func optContent(b *builder, o rule.Option) error {
 	c := &inspect.Content{Pattern: pattern, Negated: negated, Offset: zero, Depth: zero, Distance: zero, Within: zero}
 	b.addStep(c, false /* relative */)
 	b.lastContent = c
+	// Remember the content's list, for later keywords that move the content or are relative to it. After
+	// base64_data, steps inspect the decoded data and are in none of the lists.
 	if !b.inBase64Data {
 		b.lastList = b.cur
 		b.listOfContent[c] = b.cur
@@ -417,7 +419,7 @@ func pcreFlags(flags string) (opt pcre.Options, relative bool, bufferName string
 			opt.DollarEnd = true
 		case 'G':
 			opt.Ungreedy = true
-		case 'B', 'O', ' ':
+		case 'B', 'O', ' ': // ignored
 		case 'R':
 			relative = true
 		default:

@@ -135,7 +135,11 @@ func optFileDigest(kind string, sum func([]byte) []byte) func(*builder, rule.Opt
 			if digest == nil && !f.Cut() { // not computed while streaming, but the whole file is available
 				digest = sum(f.Data)
 			}
-			return digest != nil && digests[string(digest)] != negated
+			if digest == nil {
+				return false
+			}
+			isListed := digests[string(digest)]
+			return isListed != negated
 		})
 		return nil
 	}
@@ -170,9 +174,10 @@ func optFileStore(b *builder, o rule.Option) error {
 	b.addFileCheck(o.Name, bothDirs, func(*file.File) bool { return true })
 	b.out.txEffects = append(b.out.txEffects, func(v *field.View) {
 		view := *v
-		// Without a direction, only the files of the matching side are stored.
+		noDirectionGiven := dirs == 0
 		for dir := range flow.Direction(2) {
-			if dirs == 0 && dir == v.Dir || dirs.has(dir) {
+			// Without a direction, only the files of the side that matched (v.Dir) are stored.
+			if (noDirectionGiven && dir == v.Dir) || dirs.has(dir) {
 				view.Dir = dir
 				for _, f := range field.FilesOf(&view) {
 					f.Store = true

@@ -191,7 +191,8 @@ func optTCPSession(b *builder, o rule.Option) error {
 			return true
 		}
 		state := w.flow.TCP.State
-		return closing && state > stream.StateEstablished && state != stream.StateClosed
+		isClosing := state > stream.StateEstablished && state != stream.StateClosed
+		return closing && isClosing
 	})
 	return nil
 }

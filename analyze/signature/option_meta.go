@@ -151,11 +151,11 @@ func optAlert(b *builder, _ rule.Option) error {
 // change other settings.
 func optConfig(b *builder, o rule.Option) error {
 	parts := splitCommas(o.Value)
-	if len(parts) != 3 || strings.Join(strings.Fields(parts[0]), " ") != "logging disable" ||
-		strings.Join(strings.Fields(parts[1]), " ") != "type tx" {
+	collapseSpaces := func(s string) string { return strings.Join(strings.Fields(s), " ") }
+	if len(parts) != 3 || collapseSpaces(parts[0]) != "logging disable" || collapseSpaces(parts[1]) != "type tx" {
 		return errorAt(0, "only logging disable, type tx is changed by rules")
 	}
-	switch strings.Join(strings.Fields(parts[2]), " ") {
+	switch collapseSpaces(parts[2]) {
 	case "scope tx":
 		// TakeLog returns true only once, so calling it here keeps the event from being logged.
 		b.out.txEffects = append(b.out.txEffects, func(v *field.View) { v.Tx.Base().TakeLog() })
@@ -210,13 +210,13 @@ func optRequires(b *builder, o rule.Option) error {
 		}
 		switch words[0] {
 		case "feature":
-			switch words[1] {
-			case "ja3", "ja4", "output::file-store":
-			default:
+			supported := words[1] == "ja3" || words[1] == "ja4" || words[1] == "output::file-store"
+			if !supported {
 				return errUnmetRequirement
 			}
 		case "keyword":
-			if b.c.keywords[words[1]].parse == nil && !fieldCatalog.hasKeyword(words[1]) {
+			known := b.c.keywords[words[1]].parse != nil || fieldCatalog.hasKeyword(words[1])
+			if !known {
 				return errUnmetRequirement
 			}
 		case "version":

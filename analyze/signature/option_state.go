@@ -96,7 +96,9 @@ func optFlowbits(b *builder, o rule.Option) error {
 	var nums []uint32
 	for _, n := range strings.Split(name, "|") {
 		n = strings.TrimSpace(n)
-		if n == "" || len(nums) > 0 && command != bitIsSet && command != bitIsNotSet {
+		takesSeveralNames := command == bitIsSet || command == bitIsNotSet
+		tooManyNames := len(nums) > 0 && !takesSeveralNames
+		if n == "" || tooManyNames {
 			return errorAt(len(word)+1, "only isset and isnotset take several names")
 		}
 		nums = append(nums, b.c.names.number("flowbits", n))
@@ -281,7 +283,8 @@ func optFlowint(b *builder, o rule.Option) error {
 	if len(parts) != 3 {
 		return errorAt(0, "operation %s needs a value", op)
 	}
-	value := func(*Worker) (uint32, bool) { return 0, false }
+	// value returns the operand, which is a constant or another flowint, and whether that operand is set.
+	var value func(*Worker) (uint32, bool)
 	if n, err := parseUint(parts[2], 1<<32-1); err == nil {
 		value = func(*Worker) (uint32, bool) { return uint32(n), true }
 	} else {
@@ -355,6 +358,7 @@ func optIPRep(b *builder, o rule.Option) error {
 			return err
 		}
 	case "isset", "isnotset":
+	// These operators take no score.
 	default:
 		return errorAt(0, "operator %q is not known", op)
 	}

@@ -40,10 +40,12 @@ func parseThreshold(words []string, needType bool) (spec track.Spec, err error) 
 	for _, word := range words {
 		name, value, _ := strings.Cut(strings.TrimSpace(word), " ")
 		value = strings.TrimSpace(value)
-		if len(seen) == partCount { // text after the last part is ignored, as in Suricata
+		// As in Suricata, all text after the value of the last required part is ignored. That applies to further
+		// parts, and to anything that follows the last value after a space.
+		if len(seen) == partCount {
 			break
 		}
-		if len(seen) == partCount-1 {
+		if isLastPart := len(seen) == partCount-1; isLastPart {
 			value, _, _ = strings.Cut(value, " ")
 		}
 		if seen[name] {
@@ -102,7 +104,7 @@ func parseThreshold(words []string, needType bool) (spec track.Spec, err error) 
 }
 
 func optThreshold(b *builder, o rule.Option) error {
-	spec, err := parseThreshold(strings.Split(o.Value, ","), true)
+	spec, err := parseThreshold(strings.Split(o.Value, ","), true /* needType */)
 	if err != nil {
 		return err
 	}
@@ -114,7 +116,7 @@ func optThreshold(b *builder, o rule.Option) error {
 }
 
 func optDetectionFilter(b *builder, o rule.Option) error {
-	spec, err := parseThreshold(strings.Split(o.Value, ","), false)
+	spec, err := parseThreshold(strings.Split(o.Value, ","), false /* needType */)
 	if err != nil {
 		return err
 	}

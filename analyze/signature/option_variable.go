@@ -87,8 +87,10 @@ func cutCaptures(value string) (expression string, list []string) {
 		// as "flow:".
 		afterFlags := strings.TrimLeft(value[at+1:], "imsxABCDEGHIMOPQRSUVWYZ")
 		names := strings.TrimLeft(afterFlags, ", ")
-		if scope, _, ok := strings.Cut(names, ":"); ok && names != afterFlags &&
-			(scope == "flow" || scope == "pkt" || scope == "alert") {
+		hasSeparator := names != afterFlags
+		scope, _, hasColon := strings.Cut(names, ":")
+		isScope := scope == "flow" || scope == "pkt" || scope == "alert"
+		if hasColon && hasSeparator && isScope {
 			return value[:len(value)-len(afterFlags)], splitCommas(names)
 		}
 	}

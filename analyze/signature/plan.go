@@ -273,6 +273,7 @@ func (b *builder) isProtocolOnly() bool {
 	for _, o := range b.src.Options {
 		switch o.Name {
 		case "app-layer-protocol", "flow":
+			continue // always allowed
 		case "flowbits":
 			if !isFlowbitsSet(o.Value) {
 				return false

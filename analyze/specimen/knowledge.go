@@ -81,7 +81,8 @@ func (k *Knowledge) Size() int { return len(k.Traits) + len(k.members) + len(k.H
 func (k *Knowledge) add(more *Knowledge) error {
 	for i, t := range more.Traits {
 		k.Traits = slices.DeleteFunc(k.Traits, func(old Trait) bool { return old.ID == t.ID })
-		if t.Weight == 0 && len(t.Words)+len(t.Facts) == 0 {
+		onlyRemoves := t.Weight == 0 && len(t.Words)+len(t.Facts) == 0
+		if onlyRemoves {
 			continue
 		}
 		if err := t.compile(); err != nil {

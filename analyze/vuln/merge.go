@@ -46,7 +46,9 @@ func Merge(findings []Finding) []Vulnerability {
 		if !f.Status.NeedsFix() {
 			continue
 		}
-		for _, key := range issueKeys(f, cmp.Or(f.Host.Address, addresses[f.Host.Name], f.Host.Name)) {
+		// Identify the host by its address if one is known, and otherwise by its name.
+		host := cmp.Or(f.Host.Address, addresses[f.Host.Name], f.Host.Name)
+		for _, key := range issueKeys(f, host) {
 			if findingsByIssue[key] == nil {
 				findingsByIssue[key] = map[socket][]int{}
 			}

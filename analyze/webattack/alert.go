@@ -142,15 +142,15 @@ func (f *finding) newAlert(at time.Time, request string, status int, v verdict) 
 	}
 	d := &detections[f.Class]
 	level, stage := d.level, "access"
+	// The attack's outcome adjusts the detection's level. An unknown outcome leaves it unchanged.
+	succeeded := v.outcome == alert.OutcomeSucceeded
 	switch {
 	case v.outcome == alert.OutcomeFailed:
 		level = alert.Medium
-	// An unknown outcome keeps the detection's level. The cases below raise it after a success.
-	case v.outcome != alert.OutcomeSucceeded:
-	case d.level == alert.High:
+	case succeeded && d.level == alert.High:
 		level = alert.Critical
 		stage = "execution"
-	default:
+	case succeeded:
 		level = alert.High
 	}
 	explanation := f.explanation(request)

@@ -364,9 +364,12 @@ func (s *scanner) scanUpload(name, content string) {
 	if !found {
 		return
 	}
+	// h.At is the offset of the script tag. It is also 0 if there is no tag, so offset 0 needs its own check.
 	beginsWithScriptTag := strings.HasPrefix(content, "<%") || strings.HasPrefix(content, "<?p") ||
 		strings.HasPrefix(content, "<jsp")
-	if s.part == partFile || h.At > 0 || beginsWithScriptTag {
+	hasScriptTag := h.At > 0 || beginsWithScriptTag
+	isMultipartFile := s.part == partFile
+	if isMultipartFile || hasScriptTag {
 		part := s.part
 		s.part = partFile
 		s.name = name

@@ -113,6 +113,8 @@ func (f *finding) evaluateResponse(r *response) verdict {
 		}
 	}
 	refused := isRefusalStatus(r.status, f.Class)
+	const minProvingDelay = 2 * time.Second
+	delayedAsRequested := f.Delay >= minProvingDelay && r.latency >= f.Delay-maxAckDelay
 	switch {
 	case f.Class == syntax.XSS:
 		// f.Expect is the text that a successful attack puts in the response. For XSS, it is the script itself.
@@ -129,7 +131,7 @@ func (f *finding) evaluateResponse(r *response) verdict {
 		}
 	// The payload asked the server to wait for f.Delay, and the response took that long. A delay does not confirm a
 	// doubtful finding, one that harmless requests also produce.
-	case f.Delay >= 2*time.Second && r.latency >= f.Delay-maxAckDelay && !refused && !f.Doubtful:
+	case delayedAsRequested && !refused && !f.Doubtful:
 		return verdict{
 			alert.OutcomeSucceeded,
 			text{ZH: "响应按注入的时长延迟", EN: "the response was delayed as long as the request asked"},

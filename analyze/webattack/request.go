@@ -68,8 +68,8 @@ func hasPrefixFold(s, prefix string) bool {
 func (s *scanner) scanTarget(uri string) {
 	path, query, _ := strings.Cut(uri, "?")
 	// Strip the scheme and host from an absolute URL.
-	if schemeLen := strings.Index(path, "://"); schemeLen > 0 && schemeLen < 6 && path[0] != '/' {
-		path = path[schemeLen+3:]
+	if schemeLen := strings.Index(path, "://"); schemeLen > 0 && schemeLen <= len("https") && path[0] != '/' {
+		path = path[schemeLen+len("://"):]
 		path = path[max(0, strings.IndexByte(path, '/')):]
 	}
 	s.part = partPath
@@ -145,9 +145,12 @@ func isPlainName(name string) bool {
 		if i < 0 {
 			// A plain name may have dots, colons, non-ASCII bytes (High), and punctuation that no attack check needs
 			// (Other).
-			return syntax.MarksOf(name)&^(syntax.Dot|syntax.Other|syntax.High|syntax.Colon) == 0 &&
-				// These substrings occur in attacks on class loaders and in prototype pollution.
-				!strings.Contains(name, "Loader") && !strings.Contains(name, "proto")
+			const allowedMarks = syntax.Dot | syntax.Other | syntax.High | syntax.Colon
+			if syntax.MarksOf(name)&^allowedMarks != 0 {
+				return false
+			}
+			// These substrings occur in attacks on class loaders and in prototype pollution.
+			return !strings.Contains(name, "Loader") && !strings.Contains(name, "proto")
 		}
 		// Only brackets, '$', ':' and non-ASCII bytes may be percent-encoded.
 		c := parseHex(name, i+1, 2)
@@ -250,7 +253,7 @@ func (s *scanner) checkFraming(t *http.Transaction, coding string) {
 		h.Form = formTwoLengths
 		s.name = "Content-Length"
 	case !strings.Contains(strings.ToLower(coding), "chunked"):
-		return
+		return // the remaining cases all concern chunked coding
 	case r.Get("content-length") != nil:
 		h.Form = formBothLengths
 	// HTTP/2, recognized by its :method header, forbids chunked coding. The search for "ncoding :" finds

@@ -114,7 +114,8 @@ func (s *scanner) end() []finding {
 func (s *scanner) recordHit(h syntax.Hit, text string) {
 	s.hits++
 	i := slices.IndexFunc(s.found, func(f finding) bool { return f.Class == h.Class })
-	if !s.undecided.Has(h.Class) || (i >= 0 && h.Doubtful) {
+	hasEarlierFinding := i >= 0
+	if !s.undecided.Has(h.Class) || (hasEarlierFinding && h.Doubtful) {
 		return
 	}
 	f := finding{
@@ -124,9 +125,9 @@ func (s *scanner) recordHit(h syntax.Hit, text string) {
 		layers:          slices.Clone(s.layers),
 		proofsInRequest: findProofs(text, h.Class),
 	}
-	// Quote the attack unless the value may be confidential: it is nested in a secret, is a cookie, or has the name of
-	// a secret and is not a file.
-	if !s.secret && s.part != partCookie && (s.part == partFile || !isSecretName(s.name)) {
+	// Quote the attack only if the value is not confidential. The name of a file does not make its content a secret.
+	mayBeConfidential := s.secret || s.part == partCookie || (s.part != partFile && isSecretName(s.name))
+	if !mayBeConfidential {
 		f.excerpt = excerpt(text, h.At)
 	}
 	// If the request already contains the expected output, a response could merely echo it, so drop it. XSS is the

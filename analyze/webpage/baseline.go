@@ -105,7 +105,8 @@ func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
 
 // rememberSign adds s to the known signs, and drops the oldest ones beyond knownSignsMax.
 func (b *Baseline) rememberSign(s Sign) {
-	b.Marks = append(b.Marks[max(0, len(b.Marks)+1-knownSignsMax):], s.Key())
+	excess := max(0, len(b.Marks)+1-knownSignsMax)
+	b.Marks = append(b.Marks[excess:], s.Key())
 }
 
 // Accept records s as harmless. If s is a sign of defacement, the next version of the page becomes the new baseline
@@ -191,7 +192,11 @@ func shingles(lines []string) (set []uint32) {
 		text := []byte(withoutDigits(line))
 		// Hash every window of shingleBytes. A line that is shorter than one window yields one hash, unless it is
 		// empty.
-		for i := range max(len(text)-shingleBytes+1, min(len(text), 1)) {
+		windows := max(len(text)-shingleBytes+1, 1)
+		if len(text) == 0 {
+			windows = 0
+		}
+		for i := range windows {
 			set = append(set, crc32.ChecksumIEEE(text[i:min(len(text), i+shingleBytes)]))
 		}
 	}

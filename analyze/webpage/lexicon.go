@@ -114,7 +114,7 @@ func normalizeText(s string) string {
 	inWord, endsWithSpace := false, false
 	for _, r := range norm.NFKC.String(s) + " " {
 		if unicode.Is(unicode.Cf, r) {
-			continue
+			continue // an invisible format character, such as a zero-width space
 		}
 		// Chinese characters and these punctuation marks are kept, but are not part of an alphabetic word.
 		isStandalone := unicode.Is(unicode.Han, r) || r == ',' || r == '。' || r == '、'

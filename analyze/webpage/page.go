@@ -80,13 +80,13 @@ func Decode(body []byte, contentType string) string {
 
 // Parse parses a page as its server sent it. Hidden elements are inferred from the styles within the page.
 func Parse(pageURL *url.URL, source string) (*Page, error) {
-	return parse(pageURL, source, false, pageBudget())
+	return parse(pageURL, source, false /* rendered */, pageBudget())
 }
 
 // ParseRendered parses a page that a browser has rendered. The browser has marked hidden and covering elements with the
 // HTML attribute named by Attribute.
 func ParseRendered(pageURL *url.URL, source string) (*Page, error) {
-	return parse(pageURL, source, true, pageBudget())
+	return parse(pageURL, source, true /* rendered */, pageBudget())
 }
 
 // parse builds the DOM tree and extracts a Page from it. b limits the CPU time and memory that it may use.
@@ -136,8 +136,9 @@ func isWithinTreeLimits(source string) bool {
 		tokens.NextIsNotRawText() // inside SVG, no element holds raw text
 		switch raw := tokens.Raw(); kind {
 		case html.ErrorToken:
-			return true
+			return true // the end of the source
 		case html.TextToken:
+			// Text does not count as a tag.
 		default:
 			tags++
 			// Each tag may reopen all unclosed formatting elements, but at most three identical ones.
@@ -186,6 +187,7 @@ func (e *extractor) walkChildren(n *html.Node, inherited parentContext) {
 		case c.Type == html.ElementNode:
 			e.walkElement(c, inherited)
 		case c.Type != html.TextNode:
+			// Ignore comments and the doctype.
 		case inherited.hidden == "":
 			e.line.WriteString(strings.ReplaceAll(c.Data, "\t", " "))
 		case strings.TrimSpace(c.Data) != "":
@@ -217,6 +219,7 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 	isStyledLink := n.DataAtom == atom.A && attr(n, "style") != ""
 	switch {
 	case inherited.hidden != "":
+	// Keep the ancestor's hiding method.
 	case hiding == covering:
 		e.Covers = append(e.Covers, "<"+n.Data+"> "+cmp.Or(textOf(n), attr(n, "src")))
 	case !inMenu || hiding == tinyText || isStyledLink || n.DataAtom == atom.Iframe:
@@ -286,6 +289,7 @@ func (e *extractor) collectReferences(n *html.Node, hidden string) {
 	add := func(use Use, address, text string) {
 		switch to, err := Resolve(e.base, address); {
 		case address == "" || err != nil:
+			return
 		case to.Scheme == "javascript", to.Scheme == "data" && (use == Script || use == Frame):
 			// The address itself holds code.
 			e.Code = append(e.Code, "src="+address)
@@ -324,6 +328,7 @@ func (e *extractor) collectReferences(n *html.Node, hidden string) {
 			add(Style, attr(n, "href"), "")
 		}
 	case atom.Base:
+		// A <base> sends all relative URLs to its own address, so it is recorded as a redirect.
 		add(Redirect, attr(n, "href"), "")
 		if to, err := Resolve(e.URL, Clip(attr(n, "href"))); err == nil {
 			e.base = to

@@ -148,7 +148,8 @@ func (l benignLists) isNoticeClause(clause, previousText, siteName string) bool 
 			longestUnknownRun = max(longestUnknownRun, unknownRun)
 		}
 	}
-	return (unknownWeight <= 3 || unknownWeight*2 < totalWeight) && longestUnknownRun <= 15
+	mostlyKnown := unknownWeight <= 3 || unknownWeight*2 < totalWeight
+	return mostlyKnown && longestUnknownRun <= 15
 }
 
 func isWholeWord(s string, from, to int) bool {

@@ -122,6 +122,7 @@ func (l Lexicon) signInRef(home *url.URL, r Ref) (Sign, bool) {
 	case IsProgram(r.URL.Path) && (r.Use == Frame || r.Use == Redirect):
 		return DownloadSign(r.URL), true
 	case !l.IsThirdParty(home, r.URL):
+		return Sign{}, false
 	case r.Use == Link && r.Hidden != "":
 		weight := Odd
 		if l.countMatches(normalizeText(r.Text+" "+host), l.Spam) > 0 {

@@ -194,7 +194,7 @@ func (e *entry) check() error {
 	switch {
 	case e.options == "":
 		return errors.New("the rule is missing")
-	case e.helper != (e.flowbit != ""):
+	case e.helper && e.flowbit == "", !e.helper && e.flowbit != "":
 		return errors.New("helper rules must set a flowbit, and other rules must not")
 	case e.helper && !strings.HasPrefix(e.flowbit, "fengsui."):
 		return errors.New(`the name of a flowbit begins with "fengsui."`)

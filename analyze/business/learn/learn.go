@@ -143,7 +143,12 @@ func (l *Learner) Event(e *event.Event) {
 		}
 	}
 	for i := range l.acts {
-		if a := &l.acts[i]; !a.Refused && !slices.ContainsFunc(l.polls, func(p Poll) bool { return p.covers(a) }) {
+		a := &l.acts[i]
+		if a.Refused {
+			continue
+		}
+		isPoll := slices.ContainsFunc(l.polls, func(p Poll) bool { return p.covers(a) })
+		if !isPoll {
 			l.days[day] = true
 			l.addAct(a, day)
 		}
@@ -194,9 +199,11 @@ func (l *Learner) addAct(a *business.Act, day string) {
 	}
 	who.role = cmp.Or(a.Role, who.role)
 	who.hours[business.Beijing(a.At).Hour()].add(day)
-	if a.Verb != business.Login && a.Verb != business.Logout &&
-		(len(who.resourceUses) < maxResourcesPerAccount || who.resourceUses[a.Resource] > 0) {
-		who.resourceUses[a.Resource]++
+	if a.Verb != business.Login && a.Verb != business.Logout {
+		withinLimit := len(who.resourceUses) < maxResourcesPerAccount || who.resourceUses[a.Resource] > 0
+		if withinLimit {
+			who.resourceUses[a.Resource]++
+		}
 	}
 	p := getOrAdd(l, who.days, day)
 	hour := a.At.Unix() / 3600
@@ -241,8 +248,11 @@ func (l *Learner) inferRoles() (list []*role) {
 		i := slices.IndexFunc(list, func(r *role) bool {
 			// Roles from the log are matched by name, and programs are never grouped. Other accounts join a group if
 			// they share 60% of their resource use with its busiest member.
-			if program || r.program || who.role != "" || r.fromLog {
-				return !program && r.fromLog && r.name == who.role
+			if program || r.program {
+				return false
+			}
+			if who.role != "" || r.fromLog {
+				return r.fromLog && r.name == who.role
 			}
 			return overlap(who, r.members[0]) >= 0.6
 		})
@@ -338,5 +348,7 @@ func (r *role) proposeLimit(peakOf func(*peaks) int64) int64 {
 	if len(all) < 3 {
 		return 0
 	}
-	return min((3*business.Median(all)+9)/10*10, business.AmountMax)
+	limit := 3 * business.Median(all)
+	roundedUp := (limit + 9) / 10 * 10
+	return min(roundedUp, business.AmountMax)
 }

@@ -62,14 +62,16 @@ func (l *Learner) Propose(name string) ([]byte, error) {
 func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 	var logs, servers []string
 	for source, lines := range l.sourceCounts {
-		// source holds a field name and its value. If they cannot be used as a selector, write a placeholder. Otherwise
-		// write the selector, unless there are ten or more sources and this one is minor: its line count is below 1% of
-		// the number of acts.
-		if source[0] == "" || strings.Contains(source[1], "*") || len(source[1]) > 200 {
+		// A log source is identified by an event field and its value. The field is empty if the lines have none.
+		field, value := source[0], source[1]
+		unusableAsSelector := field == "" || strings.Contains(value, "*") || len(value) > 200
+		// Among ten or more sources, leave out those whose line count is below 1% of the number of acts.
+		isMinor := lines*100 < l.Acts && len(l.sourceCounts) >= 10
+		if unusableAsSelector {
 			logs = append(logs, fmt.Sprintf(
 				"  - {fengsui.collector: %s}  # write the name of the input that takes these lines\n", quote(name)))
-		} else if lines*100 >= l.Acts || len(l.sourceCounts) < 10 {
-			logs = append(logs, fmt.Sprintf("  - {%s: %s}\n", source[0], quote(source[1])))
+		} else if !isMinor {
+			logs = append(logs, fmt.Sprintf("  - {%s: %s}\n", field, quote(value)))
 		}
 	}
 	slices.Sort(logs)
@@ -166,8 +168,8 @@ func (l *Learner) writeRoles(b *bytes.Buffer) {
 
 // raisedLimits returns the limits that must be raised because the role's ordinary days come too close to the defaults.
 func (l *Learner) raisedLimits(r *role) (raised []string) {
-	raise := func(name string, standard int64, of func(*peaks) int64) {
-		if n := r.proposeLimit(of); n > standard {
+	raise := func(name string, defaultLimit int64, of func(*peaks) int64) {
+		if n := r.proposeLimit(of); n > defaultLimit {
 			raised = append(raised, fmt.Sprintf("%s: %d", name, n))
 		}
 	}

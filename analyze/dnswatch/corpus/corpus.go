@@ -125,5 +125,7 @@ func (l Lists) Batches(score func(dnswatch.Name) float64) (means []float64) {
 
 // Threshold returns the score that at most the given fraction of scores exceed.
 func Threshold(scores []float64, share float64) float64 {
-	return slices.Sorted(slices.Values(scores))[len(scores)-1-int(share*float64(len(scores)))]
+	sorted := slices.Sorted(slices.Values(scores))
+	allowedAbove := int(share * float64(len(scores)))
+	return sorted[len(sorted)-1-allowedAbove]
 }

@@ -74,6 +74,7 @@ func (sc *scan) readBody(sheet string, s sheetStart) error {
 		first := slices.IndexFunc(r.cells, isNonEmpty)
 		switch {
 		case first < 0, r.comment:
+			// Skip empty rows and comments.
 		case sc.isHeadingRow(l, r, first):
 			sc.summary.recordSkip(sheet, r, SkipHeading)
 			l = sc.newLayout(r.cells)
@@ -155,6 +156,7 @@ func (sc *scan) addRow(sheet string, l *layout, r record, isCSV bool) error {
 	for i, cell := range r.cells {
 		switch {
 		case cell == "":
+			// An empty cell is neither an example nor a fault.
 		case i >= len(l.raw) && isCSV:
 			row.Fault = cmp.Or(row.Fault, fmt.Sprintf(
 				"it has more cells than the %d headings: a cell with a separator in it needs quotes", len(l.raw)))

@@ -35,7 +35,9 @@ func newVocabulary(o Options) (*vocabulary, error) {
 			// The name and the Chinese heading are equally certain, and each alias is less so than the one before. Only
 			// an explicit mapping has penalty 0.
 			penalty := max(i, 1)
-			if old, taken := v.known[key]; key != "" && (!taken || penalty < old.penalty) {
+			old, taken := v.known[key]
+			isBestSoFar := !taken || penalty < old.penalty
+			if key != "" && isBestSoFar {
 				v.known[key] = match{f.Name, penalty}
 			}
 		}

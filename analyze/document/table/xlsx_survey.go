@@ -171,9 +171,10 @@ func (s *survey) startElement(e xml.StartElement, c *cell) error {
 // endCell validates a finished cell, and records its displayed text if that differs from the raw value. The cell kinds
 // are "s" (shared string), "b" (boolean), "n" or empty (number), and "str" (text result of a formula).
 func (w *workbook) endCell(s *survey, c *cell) error {
+	if isEmpty := len(c.value) == 0 && !c.formula; isEmpty {
+		return nil
+	}
 	switch {
-	// An empty cell needs no checks.
-	case len(c.value) == 0 && !c.formula:
 	case c.at.column >= ColumnsMax:
 		return fmt.Errorf("%w: row %d has more than %d columns", ErrTooLarge, c.at.row, ColumnsMax)
 	case len(c.value) > textBytesMax:

@@ -35,7 +35,7 @@ func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 		if err != nil {
 			return Reading{}, err
 		}
-		reading, err := read(f, c, nil)
+		reading, err := read(f, c, nil /* columns */)
 		return reading, errors.Join(err, f.Close())
 	}
 	skippedBefore := c.Skipped()

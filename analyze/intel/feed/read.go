@@ -47,7 +47,9 @@ func Read(r io.Reader, c *threat.Collection) (Reading, error) { return readOne(r
 // the user can map its columns and try again.
 func ReadFile(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, error) {
 	reading, err := readOne(r, c, columns)
-	if err == nil && reading.Objects+reading.acceptedValues == 0 && (reading.Incomplete || reading.Skipped > 0) {
+	nothingAccepted := reading.Objects+reading.acceptedValues == 0
+	somethingSkipped := reading.Incomplete || reading.Skipped > 0
+	if err == nil && nothingAccepted && somethingSkipped {
 		err = fmt.Errorf("%w: %s", ErrNothingRead, reading.FirstFault())
 	}
 	return reading, err
@@ -140,10 +142,11 @@ func checkSize(text []byte) error {
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
 		case c == '\\':
-			i++
+			i++ // skip the escaped character
 		case c == '"':
 			quoted = !quoted
 		case quoted:
+			continue // punctuation in a string does not count
 		case c == ',': // each comma or opening brace counts as a value
 			values++
 		case c == '{':
@@ -182,7 +185,7 @@ func (r *Reading) readLines(file *document.File, c *threat.Collection) error {
 	case isTable:
 		r.Format = CSV
 		r.Table = file.Summary
-		file.Losses.AddUnread(file.Root)
+		file.Losses.AddUnread(file.Root) // list the values that were never read
 	case len(file.Mapping) == 0 && rows.ReadWithoutHeader(file.Text):
 		r.Format = CSV
 	case len(file.Mapping) == 0 && rows.ReadList(string(file.Text)):
@@ -215,7 +218,8 @@ func (r *Reading) readJSON(file *document.File, c *threat.Collection) error {
 		r.Format = GBT
 		readTree = gbt.Read
 	case misp.Manifest(file.Root) != nil:
-		r.Format, r.events = MISPFeed, misp.Manifest(file.Root)
+		r.Format = MISPFeed
+		r.events = misp.Manifest(file.Root)
 		return nil
 	default:
 		return ErrUnknown

@@ -312,6 +312,7 @@ func (r *Reader) parseTypeWord(word, text string) (l label, value string, ok boo
 	l = r.labels.of(word)
 	switch {
 	case word == "", l.role == neutral, l.role == hostile, l.role == bystander:
+		return l, text, true // the word is absent or understood
 	case isASCII(word), strings.ContainsAny(word, "名径表号") && l.kind == "":
 		// An unknown English word is an unsupported kind. So is a Chinese word with a character of file name (文件名),
 		// path (路径), registry (注册表) or vulnerability ID (漏洞编号).

@@ -50,7 +50,12 @@ func parseValue(kind, word string) []threat.Observable {
 	// than a digest.
 	if !ok && kind != "" {
 		x, ok = threat.ParseObservable("", word)
-		ok = ok && x.Host() != "" && threat.IsKind(kind) && !isDigest(kind)
+		if !ok || x.Host() == "" {
+			return nil
+		}
+		if !threat.IsKind(kind) || isDigest(kind) {
+			return nil
+		}
 	}
 	if !ok {
 		return nil
@@ -86,8 +91,11 @@ func isASCII(s string) bool {
 func isBare(text string) bool {
 	// A URL may have commas and brackets of its own, so it counts as bare unless a separator or another URL follows it.
 	if strings.Contains(text, "://") && isASCII(text) && !strings.ContainsAny(text, " \t\n\"") {
-		return !nextURL.MatchString(text) && !strings.HasSuffix(text, ",") && !strings.HasSuffix(text, ";") &&
-			urlStart.MatchString(text)
+		if nextURL.MatchString(text) {
+			return false // a second URL follows the first
+		}
+		endsWithSeparator := strings.HasSuffix(text, ",") || strings.HasSuffix(text, ";")
+		return !endsWithSeparator && urlStart.MatchString(text)
 	}
 	return !strings.ContainsFunc(text, func(r rune) bool {
 		return r >= utf8.RuneSelf || unicode.IsSpace(r) || strings.ContainsRune(`,;"|(`, r)

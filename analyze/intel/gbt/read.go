@@ -193,8 +193,8 @@ func (e *entry) keepUnknownFields() {
 // in its expression or directly in its own fields. An observation has equality tests in a single "object" group. Values
 // that are combined with AND are ignored.
 func (e *entry) readObservables(kind *component, c *threat.Collection, losses *document.Losses) {
-	if kind.name == "indicator" &&
-		!document.NameMatches(e.node.Peek("operator|"+indicatorExpressionKey+"/operator"), "and") {
+	operatorPaths := "operator|" + indicatorExpressionKey + "/operator"
+	if kind.name == "indicator" && !document.NameMatches(e.node.Peek(operatorPaths), "and") {
 		for _, n := range e.node.All(indicatorExpressionKey + "|.") {
 			name := n.Text("type|类型")
 			value := n.Text("value|值")

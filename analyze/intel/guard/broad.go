@@ -103,8 +103,13 @@ func IsTooBroad(e pattern.Expr) bool {
 		if e.Op == "OR" {
 			return slices.ContainsFunc(e.Terms, IsTooBroad)
 		}
-		// Any other join is too broad only if all of its terms are.
-		return !slices.ContainsFunc(e.Terms, func(term pattern.Expr) bool { return !IsTooBroad(term) })
+		// AND and FOLLOWEDBY are too broad only if all of their terms are.
+		for _, term := range e.Terms {
+			if !IsTooBroad(term) {
+				return false
+			}
+		}
+		return true
 	case pattern.Observation:
 		return broadObservation(e)
 	}

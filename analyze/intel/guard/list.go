@@ -135,6 +135,12 @@ func (l *list) has(observable threat.Observable) bool {
 	if p, ok := parseNetwork(host); ok {
 		return l.networks.overlaps(p)
 	}
-	// stop at the public suffix: listing duckdns.org does not cover its customers
-	return host != "" && (l.values[host] || l.matchSubdomains && l.hasName(host, publicSuffix(host)))
+	if host == "" {
+		return false
+	}
+	if l.values[host] {
+		return true
+	}
+	// Try the parent domains, but stop at the public suffix: listing duckdns.org does not cover its customers.
+	return l.matchSubdomains && l.hasName(host, publicSuffix(host))
 }

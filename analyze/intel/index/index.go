@@ -65,7 +65,7 @@ func Load(seed maphash.Seed, part []byte) (t *Table, err error) {
 			}
 		case intel.Pattern:
 			t.Patterns = append(t.Patterns, string(value))
-			t.Bytes = t.Bytes + len(value)
+			t.Bytes += len(value)
 		}
 		r.hash = hashOf(seed, p.kind, value)
 		t.rows = append(t.rows, r)

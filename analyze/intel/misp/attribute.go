@@ -115,8 +115,11 @@ func attributeOf(o threat.Object) (kind, category, value string) {
 		}
 		return t.kind, t.category, x.Value
 	}
+	if o.Type() != "indicator" {
+		return "", "", ""
+	}
+	// Any other indicator becomes an attribute whose value is the whole pattern.
 	switch language := o.Text("pattern_type"); {
-	case o.Type() != "indicator":
 	case language == "stix":
 		return "stix2-pattern", categoryPayload, o.Text("pattern")
 	case language == "yara", language == "sigma":

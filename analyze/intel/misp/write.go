@@ -102,10 +102,12 @@ func (w *writer) event(report threat.Object) Event {
 		"published":       false,
 	}
 	maps.Copy(e, w.newRecord(report, eventFields))
-	// A report without a publication time gets its creation time as a default. Do not write that default for an
-	// unpublished event.
-	if published := report.Time("published"); e.Bool("published") || !published.Equal(report.Time("created")) {
-		e["publish_timestamp"] = w.timestamp(published)
+	// A collection gives a report without a publication time its creation time as a default. Do not write that
+	// default for an unpublished event.
+	publishedAt := report.Time("published")
+	isDefaultTime := publishedAt.Equal(report.Time("created"))
+	if e.Bool("published") || !isDefaultTime {
+		e["publish_timestamp"] = w.timestamp(publishedAt)
 	}
 	members := w.takeUnplaced(report.Texts("object_refs"))
 	// An event in a feed must have a creating organisation, so Fengsui is the default.
@@ -130,11 +132,14 @@ func (w *writer) event(report threat.Object) Event {
 		}
 	}
 	for _, o := range members {
-		if a := w.attribute(o); a != nil && parents[o.ID()] != nil {
-			attributes[o.ID()] = a
-			appendMember(parents[o.ID()], "Attribute", a)
-		} else if a != nil {
-			attributes[o.ID()] = a
+		a := w.attribute(o)
+		if a == nil {
+			continue
+		}
+		attributes[o.ID()] = a
+		if parent := parents[o.ID()]; parent != nil {
+			appendMember(parent, "Attribute", a)
+		} else {
 			appendMember(e, "Attribute", a)
 		}
 	}
@@ -142,8 +147,12 @@ func (w *writer) event(report threat.Object) Event {
 	// objects.
 	written := func(id string) bool { return objects[id] != nil || attributes[id] != nil }
 	for _, o := range members {
-		switch source, sighted := objects[o.Text("source_ref")], attributes[o.Text("sighting_of_ref")]; {
-		case written(o.ID()):
+		if written(o.ID()) {
+			continue
+		}
+		source := objects[o.Text("source_ref")]          // nil unless o is a relationship from a MISP object
+		sighted := attributes[o.Text("sighting_of_ref")] // nil unless o is a sighting of an attribute
+		switch {
 		case source != nil && written(o.Text("target_ref")):
 			r := w.newRecord(o, nil)
 			r["object_uuid"] = source["uuid"]

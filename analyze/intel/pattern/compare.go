@@ -27,8 +27,10 @@ func (c Comparison) predicate() (func(string) bool, error) {
 	}
 	switch c.Op {
 	case "LIKE":
-		return regexpPredicate(flags +
-			"^" + strings.NewReplacer("%", ".*", "_", ".").Replace(regexp.QuoteMeta(c.Values[0].Text)) + "$")
+		// As in SQL, "%" matches any text and "_" any one character.
+		quoted := regexp.QuoteMeta(c.Values[0].Text)
+		expression := strings.NewReplacer("%", ".*", "_", ".").Replace(quoted)
+		return regexpPredicate(flags + "^" + expression + "$")
 	case "MATCHES":
 		return regexpPredicate(flags + c.Values[0].Text)
 	case "ISSUBSET":
@@ -142,7 +144,10 @@ func countInstructions(e *syntax.Regexp) (n int) {
 	case syntax.OpConcat:
 		return n
 	case syntax.OpRepeat:
-		return n*max(e.Min, e.Max, 1) + max(e.Max-e.Min, 1)
+		// The body is copied once for each repetition, and each optional repetition needs a branch.
+		copies := max(e.Min, e.Max, 1)
+		branches := max(e.Max-e.Min, 1)
+		return n*copies + branches
 	default:
 		return n + max(len(e.Sub), 1)
 	}

@@ -169,9 +169,10 @@ func (c *Collection) Compare(roundTripped *Collection, losses *document.Losses) 
 			continue
 		}
 		for key, value := range o {
+			if o.propertyEquals(other, key) {
+				continue
+			}
 			switch {
-			case o.propertyEquals(other, key):
-				// The property survived the round trip.
 			case other[key] == nil && value != nil:
 				losses.Add(o.Type()+"."+key, "not carried", o.ID())
 			default:

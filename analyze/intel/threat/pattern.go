@@ -108,7 +108,8 @@ func observablesOfComparison(c pattern.Comparison) (all []Observable, exact bool
 			}
 		}
 	}
-	return all, exact && len(all) == len(c.Values) && len(all) > 0
+	allValuesParsed := len(all) == len(c.Values) && len(all) > 0
+	return all, exact && allValuesParsed
 }
 
 // observablesOfConjunction handles the two conjunctions that reduce to single values: a file, which its digest
@@ -119,14 +120,15 @@ func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact boo
 	otherTerms := 0 // terms that make the pattern narrower than the endpoint alone
 	isDestination := false
 	for _, term := range flatten(terms) {
-		c, _ := term.(pattern.Comparison)
+		c, _ := term.(pattern.Comparison) // c is the zero value if the term is not a comparison
 		equal := c.Op == "=" && !c.Negated
+		isEndpointType := c.Path == destinationTypePath || c.Path == "network-traffic:src_ref.type"
 		switch {
 		case isAboutFile(term):
 			some, _ := Alternatives(term)
 			digests = append(digests, some...)
 			otherTerms++
-		case equal && endpointPaths[c.Path] != nil && hosts == nil:
+		case equal && endpointPaths[c.Path] != nil && hosts == nil: // a second host counts as an extra condition
 			hosts, _ = observablesOfComparison(c)
 			if hosts == nil {
 				otherTerms++
@@ -134,8 +136,8 @@ func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact boo
 			isDestination = c.Path == destinationPath
 		case equal && c.Path == destinationPortPath:
 			ports = append(ports, c.Values[0].Text)
-		case equal && (c.Path == destinationTypePath || c.Path == "network-traffic:src_ref.type"):
-		// An equality on an endpoint's type is ignored.
+		case equal && isEndpointType:
+			continue // the type is ignored, and does not count as an extra condition
 		default:
 			otherTerms++
 		}

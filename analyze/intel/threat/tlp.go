@@ -124,7 +124,11 @@ func (o Object) Mark(tlp, text string, losses *document.Losses) {
 		return
 	}
 	o.Label(tlp)
-	if tlp == Red && tlpByName[strings.TrimPrefix(lowerLetters(text), "tlp")] != Red {
+	if tlp != Red {
+		return
+	}
+	textSaysRed := tlpByName[strings.TrimPrefix(lowerLetters(text), "tlp")] == Red
+	if !textSaysRed {
 		losses.Add("sharing mark", "forbids sharing or is not understood: taken as TLP:RED", text)
 	}
 }

@@ -136,8 +136,9 @@ func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) 
 	}
 	*sum += amount
 	v.Peak = max(v.Peak, *sum)
+	hasLearned := v.Usual > 0
 	switch {
-	case v.Usual > 0 && *sum > max(l.Times*v.Usual, l.Floor):
+	case hasLearned && *sum > max(l.Times*v.Usual, l.Floor):
 		return Surge, *sum
 	// Floor/Times is the lowest usual volume that is assumed, so that very small volumes do not drift.
 	case recentMedian > driftFactor*max(v.Usual, l.Floor/l.Times):

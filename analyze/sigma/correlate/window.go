@@ -90,6 +90,12 @@ func (w *Window) Limit(groups int) {
 // Groups is how many groups the window holds.
 func (w *Window) Groups() int { return len(w.groups) }
 
+// isSliding reports whether the groups have sliding windows, as opposed to fixed ones.
+func (w *Window) isSliding() bool { return w.threshold > 0 }
+
+// isFixed reports whether the groups have fixed windows, which are evaluated when they end.
+func (w *Window) isFixed() bool { return w.threshold == 0 }
+
 // Add counts a hit, and calls match for each group that matches as a result: the hit's own, or others whose window has
 // ended.
 func (w *Window) Add(h Hit, match func(Match)) {
@@ -97,7 +103,7 @@ func (w *Window) Add(h Hit, match func(Match)) {
 	w.closeExpired(w.latestHitTime-lateness, match)
 	g := w.groups[h.Group]
 	// The group's fixed window has ended before this hit, so evaluate it and start a new one.
-	if g != nil && w.threshold == 0 && h.Time > g.windowStart+w.span {
+	if g != nil && w.isFixed() && h.Time > g.windowStart+w.span {
 		w.evaluateAtEnd(g, match)
 		w.deleteGroup(g)
 		g = nil
@@ -116,7 +122,7 @@ func (w *Window) Add(h Hit, match func(Match)) {
 	}
 	g.windowStart = min(g.windowStart, h.Time)
 	at := w.insert(g, h)
-	if w.threshold > 0 {
+	if w.isSliding() {
 		if first, last, ok := w.findFullSpan(g, at); ok {
 			w.fire(g, first, last, float64(w.threshold), match)
 		}
@@ -135,7 +141,7 @@ func (w *Window) AddTimes(h Hit, n int, match func(Match)) {
 	switch {
 	case w.countsDistinct() || w.rule.Type == rule.TemporalOrdered:
 		n = 1
-	case w.threshold > 0:
+	case w.isSliding():
 		n = min(n, w.threshold) // further hits would be ignored, because the group has fired
 	default:
 		n = min(n, repeatsMax)
@@ -148,7 +154,7 @@ func (w *Window) AddTimes(h Hit, n int, match func(Match)) {
 // insert adds a hit in time order, drops the hits that no window can hold any more, and returns the new hit's index.
 // Age is measured by the group's own time, because the clock of another group's device may be ahead.
 func (w *Window) insert(g *group, h Hit) int {
-	if w.threshold > 0 {
+	if w.isSliding() {
 		newest := h.Time
 		if n := len(g.hits); n > 0 {
 			newest = max(newest, g.hits[n-1].Time)
@@ -231,6 +237,7 @@ func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
 		h := &g.hits[i]
 		switch step := h.Rule; {
 		case step >= w.threshold:
+			// The chain needs only the first threshold steps, so this hit is ignored.
 		case step == 0:
 			begins[0] = i + 1
 			events[0] = h.Event
@@ -273,7 +280,7 @@ func (w *Window) closeExpired(now int64, match func(Match)) {
 		// A group expires one span after its reference time. In a sliding window, that is the arrival of its last hit.
 		// In a fixed window, it is the window's start, or later if the group is still ignoring hits after a match.
 		reference := max(g.windowStart, g.quietUntil-w.span)
-		if w.threshold > 0 {
+		if w.isSliding() {
 			reference = g.lastHitAt
 		}
 		switch {
@@ -284,7 +291,7 @@ func (w *Window) closeExpired(now int64, match func(Match)) {
 			w.evaluateAtEnd(g, match)
 			w.deleteGroup(g)
 		// Fixed windows are queued in the order in which they began, so stop at the first open one.
-		case w.threshold == 0:
+		case w.isFixed():
 			return
 		default:
 			w.order = append(w.order[1:], g)
@@ -298,7 +305,7 @@ func (w *Window) End(match func(Match)) { w.closeExpired(math.MaxInt64, match) }
 
 // evaluateAtEnd evaluates a group whose window has ended.
 func (w *Window) evaluateAtEnd(g *group, match func(Match)) {
-	if w.threshold > 0 || len(g.hits) == 0 {
+	if w.isSliding() || len(g.hits) == 0 {
 		return
 	}
 	count := w.measure(g.hits)

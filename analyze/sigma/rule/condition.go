@@ -136,9 +136,10 @@ func (c *conditionParser) parseNot() (*Expr, error) {
 
 // parseQuantifier parses "1 of …", "any of …" and "all of …".
 func (c *conditionParser) parseQuantifier() (*Expr, error) {
-	op := Or
+	var op Op
 	switch how := strings.ToLower(c.peek()); how {
 	case "1", "any":
+		op = Or
 	case "all":
 		op = And
 	default:

@@ -150,11 +150,11 @@ func (co *Correlation) parseCondition(n *node) error {
 			}
 			if isBound {
 				co.Bounds = append(co.Bounds, Bound{Order: order, Value: v})
-				continue
-			}
-			co.Percentile = v
-			if v <= 0 || v > 100 {
-				return e.value.errorf("a percentile lies above 0 and up to 100")
+			} else {
+				co.Percentile = v
+				if v <= 0 || v > 100 {
+					return e.value.errorf("a percentile lies above 0 and up to 100")
+				}
 			}
 		case e.key == "field":
 			var err error
@@ -184,7 +184,9 @@ func (co *Correlation) parseCondition(n *node) error {
 func (co *Correlation) TriggerCount() int {
 	switch co.Type {
 	case EventCount, ValueCount:
+	// The bounds below decide.
 	case Temporal, TemporalOrdered:
+		// Without bounds, every rule must match.
 		if len(co.Bounds) == 0 {
 			return len(co.Rules)
 		}

@@ -56,15 +56,16 @@ func Parse(text string, vars Vars) (*Set, error) {
 		if err != nil {
 			return err
 		}
+		isAny := spans == nil
 		if negated {
-			if spans == nil {
+			if isAny {
 				return fmt.Errorf("!any matches nothing")
 			}
 			excluded = append(excluded, spans...)
 			return nil
 		}
 		negatedOnly = false
-		all = all || spans == nil
+		all = all || isAny
 		included = append(included, spans...)
 		return nil
 	})
@@ -176,7 +177,10 @@ func merge(spans []span) []span {
 	for _, s := range spans {
 		if n := len(out); n > 0 && out[n-1].hi.Is4() == s.lo.Is4() {
 			last := &out[n-1]
-			if next := last.hi.Next(); s.lo.Compare(last.hi) <= 0 || next.IsValid() && next == s.lo {
+			next := last.hi.Next()
+			overlaps := s.lo.Compare(last.hi) <= 0
+			adjacent := next.IsValid() && next == s.lo
+			if overlaps || adjacent {
 				if last.hi.Less(s.hi) {
 					last.hi = s.hi
 				}

@@ -153,8 +153,8 @@ func (s *Set) loadLines(text, valueKey string) error {
 
 // addElement adds the value of one object, or a bare string. hasValue reports whether the element had a value.
 func (s *Set) addElement(element any, valueKey string) (hasValue bool, err error) {
-	if object, ok := element.(map[string]any); ok {
-		element = any(object)
+	if _, isObject := element.(map[string]any); isObject {
+		// Follow the path in valueKey. A missing member leaves element nil.
 		for _, key := range strings.Split(valueKey, ".") {
 			object, _ := element.(map[string]any)
 			element = object[key]
@@ -168,6 +168,7 @@ func (s *Set) addElement(element any, valueKey string) (hasValue bool, err error
 	if err != nil {
 		return false, err
 	}
-	s.put(string(raw), 0)
+	const noScore = 0
+	s.put(string(raw), noScore)
 	return true, nil
 }

@@ -75,6 +75,7 @@ func parseFTPReplyReceived(value string) (func(v *View) bool, error) {
 	case "yes", "on", "true", "1":
 		want = true
 	case "no", "off", "false", "0":
+		want = false
 	default:
 		return nil, errors.New("want yes, on, no or off")
 	}

@@ -30,7 +30,11 @@ func mqttBytes(name string, kind uint8, get func(msg *mqttproto.Message) []byte)
 				return nil, false
 			}
 			msg := t.First(kind)
-			if msg == nil || kind == mqttproto.Connect && msg.Connect == nil {
+			if msg == nil {
+				return nil, false
+			}
+			lacksConnectFields := kind == mqttproto.Connect && msg.Connect == nil
+			if lacksConnectFields {
 				return nil, false
 			}
 			b := get(msg)

@@ -258,8 +258,9 @@ func parseSSLVersion(value string) (func(v *View) bool, error) {
 			word = strings.TrimSpace(rest)
 		}
 		v, ok := tlsVersions[strings.ToLower(word)]
-		// The bare forms such as "1.2" are valid only for tls.version.
-		if !ok || word[0] >= '0' && word[0] <= '9' {
+		// A bare number such as "1.2" is valid only for tls.version.
+		isBareNumber := ok && word[0] >= '0' && word[0] <= '9'
+		if !ok || isBareNumber {
 			return nil, fmt.Errorf("version %q is not sslv2, sslv3 or tls1.0 to tls1.3", word)
 		}
 		want = append(want, v)
@@ -300,7 +301,8 @@ func parseSSLState(value string) (func(v *View) bool, error) {
 	}
 	return func(v *View) bool {
 		for _, s := range states {
-			if (tlsOf(v).Latest == s.stage) == s.want {
+			isLatestMessage := tlsOf(v).Latest == s.stage
+			if isLatestMessage == s.want {
 				return true
 			}
 		}
@@ -388,8 +390,9 @@ func tlsCertDate(name string, get func(c *tlsproto.Certificate) time.Time) Test 
 				low, err = parseDate(text[1:])
 				test = func(t time.Time) bool { return t.After(low) }
 			default:
-				low, err = parseDate(text)
-				test = func(t time.Time) bool { return t.Equal(low) }
+				var exact time.Time
+				exact, err = parseDate(text)
+				test = func(t time.Time) bool { return t.Equal(exact) }
 			}
 			if err != nil {
 				return nil, err

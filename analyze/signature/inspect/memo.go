@@ -36,6 +36,7 @@ func memoKindOf(step Step) memoKind {
 	case *Content:
 		switch {
 		case t.Negated:
+			return memoSameStart
 		case !t.Relative():
 			return memoAnyStart
 		case !t.HasWithin && !t.HasDepth && !t.HasOffset:
@@ -44,6 +45,7 @@ func memoKindOf(step Step) memoKind {
 	case *Regex:
 		switch {
 		case t.Negated:
+			return memoSameStart
 		case !t.Relative:
 			return memoAnyStart
 		// The expression's match depends only on the text from its own start on, so it has none in any suffix either.

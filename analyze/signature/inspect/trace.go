@@ -98,17 +98,17 @@ func (p *Program) Trace(s *Scratch, b *Buffer) Trace {
 
 // matchSpan returns the range that a successful keyword matched. end is the offset at which the next keyword starts.
 func matchSpan(step Step, end int, b *Buffer) Span {
-	c, ok := step.(*Content)
-	switch {
-	case !ok:
-		if _, regex := step.(*Regex); regex && end <= len(b.Data) {
+	switch step := step.(type) {
+	case *Content:
+		if !step.Negated {
+			return Span{From: max(end-len(step.Pattern), 0), To: end}
+		}
+	case *Regex:
+		if end <= len(b.Data) {
 			return Span{From: end, To: end}
 		}
-		return noSpan
-	case c.Negated:
-		return noSpan
 	}
-	return Span{From: max(end-len(c.Pattern), 0), To: end}
+	return noSpan
 }
 
 // explainFailure describes why a keyword does not hold at s.offset.

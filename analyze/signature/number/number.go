@@ -190,7 +190,7 @@ func (c Condition) Match(n uint64) bool {
 	case notMasked:
 		return n&c.hi != c.lo
 	}
-	return n == c.lo
+	return n == c.lo // the mode is equal
 }
 
 // Inclusive returns the same condition, with a range that includes both ends.

@@ -55,7 +55,9 @@ func (p *parser) classItem(s *byteSet) error {
 		s.addSet(sub)
 		return nil
 	}
-	if !p.has("-") || p.at+1 >= len(p.text) || p.text[p.at+1] == ']' {
+	// A hyphen directly before the closing bracket is a literal.
+	startsRange := p.has("-") && p.at+1 < len(p.text) && p.text[p.at+1] != ']'
+	if !startsRange {
 		s.add(low)
 		return nil
 	}

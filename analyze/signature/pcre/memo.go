@@ -17,14 +17,18 @@ func (s *search) runEnd(state *spanState, sp *span, pos, limit int32) int32 {
 	switch {
 	// The position is inside the cached run, which only needs extending.
 	case state.from != noPos && pos >= state.from && pos <= state.to:
-	case state.from != noPos && pos < state.from: // the run may extend into the cached range
+		// The position is before the cached run. Scan the bytes in between.
+	case state.from != noPos && pos < state.from:
 		if to := s.scan(sp, pos, min(state.from, limit)); to < state.from {
+			// The new run ends before the cached one, and replaces it.
 			state.from = pos
 			state.to = to
 			return to
 		}
+		// The two runs are one.
 		state.from = pos
 	default:
+		// Nothing useful is cached. Start an empty run.
 		state.from = pos
 		state.to = pos
 	}
@@ -153,7 +157,7 @@ func (s *search) findGreedyEnd(cmd *command, pc, high, low int32) (to int32, ok 
 	scanned, pos := 0, high
 	for ; pos >= low; pos-- {
 		if hasFailedRange && pos >= state.failFrom && pos <= state.failTo {
-			pos = state.failFrom
+			pos = state.failFrom // skip the failed range; the loop's decrement moves below it
 			continue
 		}
 		if s.canFollow(sp, pos) {

@@ -101,9 +101,10 @@ func (p *program) build(n *node, next uint16) uint16 {
 		p.exact = false
 		return next
 	case kindEndLF:
-		// kindEndLF matches at the end of the subject, or before a final line feed. If next is 0, the match
-		// instruction, nothing follows it and it can be built exactly. Otherwise approximate it as the end of any line.
-		if next != 0 {
+		// kindEndLF matches at the end of the subject, or before a final line feed. If more of the expression follows,
+		// approximate it as the end of any line. Otherwise it is exactly an optional line feed and then the end.
+		const matchInstruction = 0 // newProgram adds opMatch first
+		if next != matchInstruction {
 			p.exact = false
 			p.hasLineAssertions = true
 			return p.add(instruction{op: opAssert, assert: kindEndLine, x: next})

@@ -127,7 +127,7 @@ func (s *search) run(pc, pos int32) (end int32, ok bool) {
 		switch cmd.do {
 		case doAccept:
 			return pos, true
-		case doByte:
+		case doByte: // low is the byte to match
 			if int(pos) < len(data) && data[pos] == cmd.low {
 				next = cmd.x
 				pos++
@@ -155,7 +155,7 @@ func (s *search) run(pc, pos int32) (end int32, ok bool) {
 					next = cmd.y
 				}
 			}
-		case doBehindEnd:
+		case doBehindEnd: // the last command of a look-behind
 			if pos == s.origin {
 				return pos, true
 			}
@@ -206,7 +206,7 @@ func (s *search) backtrack(base int) (pc, pos int32, ok bool) {
 			if s.steps > 0 {
 				s.failures.add(s.stateKey(&s.list[f.pc], f.pc, f.at))
 			}
-		default:
+		default: // shortenSpan or lengthenSpan
 			if pos, ok := s.retrySpan(f); ok {
 				return s.list[f.pc].x, pos, true
 			}
@@ -220,13 +220,14 @@ func (s *search) backtrack(base int) (pc, pos int32, ok bool) {
 func (s *search) runRareCommand(cmd *command, pos int32) (to int32, next int32) {
 	next = cmd.x
 	switch cmd.do {
-	case doAssert:
+	case doAssert: // low is the kind of assertion
 		if !s.holds(kind(cmd.low), pos) {
 			return pos, noPos
 		}
 	case doSave:
 		s.setRegister(cmd.n, pos)
 	case doClose:
+		// A capture group ends. Its registers begin at n, and groupOpen holds the position at which it was entered.
 		s.setRegister(cmd.n+groupBegin, s.registers[cmd.n+groupOpen])
 		s.setRegister(cmd.n+groupEnd, pos)
 	case doLoopCheck:
@@ -236,11 +237,11 @@ func (s *search) runRareCommand(cmd *command, pos int32) (to int32, next int32) 
 		}
 	case doBackref:
 		return s.backref(cmd, pos)
-	case doIfGroup:
+	case doIfGroup: // a conditional: take branch y if the group has not matched
 		if s.registers[cmd.n+groupEnd] == noPos {
 			next = cmd.y
 		}
-	case doAtomic:
+	case doAtomic: // for this and the look-around commands, n is the first command of the subexpression
 		base := len(s.frames)
 		end, ok := s.run(cmd.n, pos)
 		if !ok {
@@ -248,7 +249,7 @@ func (s *search) runRareCommand(cmd *command, pos int32) (to int32, next int32) 
 		}
 		s.commit(base)
 		return end, next
-	case doLookAhead:
+	case doLookAhead: // continue at x if the subexpression matches, and otherwise at y, which may be noPos
 		base := len(s.frames)
 		if _, ok := s.run(cmd.n, pos); !ok {
 			return pos, cmd.y
@@ -326,7 +327,7 @@ func (s *search) holds(assert kind, pos int32) bool {
 		return pos == size || (pos == size-1 && data[pos] == '\n')
 	case kindEndLine:
 		return pos == size || data[pos] == '\n'
-	case kindStart:
+	case kindStart: // \G
 		return pos == s.from
 	}
 	// Only \b and \B remain.

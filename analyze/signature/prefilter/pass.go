@@ -233,16 +233,18 @@ func (p *pass) setBits(key uint32) {
 		p.minBytes = p.window - 1
 		wildcardUnit = 1 << (8 * (p.window - 1))
 	}
+	if wildcardUnit == 0 {
+		word, a, b := bitPositions(key, p.shift)
+		p.bits[word] |= 1<<a | 1<<b
+		return
+	}
 	for v := range 256 {
 		// A folded byte always has bit 0x20 set, so other values cannot occur.
-		if v&0x20 == 0 && wildcardUnit != 0 {
+		if v&0x20 == 0 {
 			continue
 		}
 		word, a, b := bitPositions(key|uint32(v*wildcardUnit), p.shift)
 		p.bits[word] |= 1<<a | 1<<b
-		if wildcardUnit == 0 {
-			return
-		}
 	}
 }
 

@@ -121,10 +121,10 @@ func newTeddy(patterns []pattern) *teddy {
 	}
 	// Transpose the buckets into the lookup tables of the SIMD code: for each nibble value, one bit per bucket.
 	for b := range buckets {
-		for i, n := range buckets[b] {
+		for i, sets := range buckets[b] {
 			for v := range 16 {
-				t.masks[i].Low[v] |= byte(n.low>>v&1) << b
-				t.masks[i].High[v] |= byte(n.high>>v&1) << b
+				t.masks[i].Low[v] |= byte(sets.low>>v&1) << b
+				t.masks[i].High[v] |= byte(sets.high>>v&1) << b
 			}
 		}
 	}

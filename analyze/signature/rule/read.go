@@ -52,12 +52,13 @@ func (r *reader) next() bool {
 			r.pieces = append(r.pieces, piece{at: joined.Len(), line: r.line, column: 1})
 			line = strings.TrimRight(line, " \t\r\f\v")
 			comment := joined.Len() == 0 && strings.HasPrefix(strings.TrimLeft(line, " \t"), "#")
-			if !comment && strings.HasSuffix(line, `\`) && r.text != "" && joined.Len() < ruleBytesMax {
-				joined.WriteString(line[:len(line)-1])
-				continue
+			// A trailing backslash has no effect in a comment, at the end of the text, or in an overlong rule.
+			isContinued := !comment && strings.HasSuffix(line, `\`) && r.text != "" && joined.Len() < ruleBytesMax
+			if !isContinued {
+				joined.WriteString(line)
+				break
 			}
-			joined.WriteString(line)
-			break
+			joined.WriteString(strings.TrimSuffix(line, `\`))
 		}
 		r.joined = joined.String()
 		trimmed := strings.TrimLeft(r.joined, " \t")
@@ -114,9 +115,10 @@ func (r *reader) parse() (*Rule, *Problem) {
 		at = end
 	}
 	out.Pos = words[0].Pos
-	words[0].Text, words[1].Text = strings.ToLower(words[0].Text), strings.ToLower(words[1].Text)
 	out.Action = words[0]
+	out.Action.Text = strings.ToLower(out.Action.Text)
 	out.Proto = words[1]
+	out.Proto.Text = strings.ToLower(out.Proto.Text)
 	out.Src = words[2]
 	out.SrcPorts = words[3]
 	out.Dst = words[5]

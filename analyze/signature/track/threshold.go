@@ -156,7 +156,7 @@ func (t *Thresholds) Settled(spec *Spec, key Key, now time.Time) (pass, ok bool)
 
 // backoff alerts on match number spec.Count, and then each time the count has grown by the factor spec.Multiplier.
 func (t *Thresholds) backoff(spec *Spec, key Key, c count, now time.Time) bool {
-	if c.next == 0 {
+	if isFirstMatch := c.next == 0; isFirstMatch {
 		c.next = spec.Count
 		c.start = now
 		// A backoff has no window. end only determines whether evicting the entry counts as a loss.
@@ -185,7 +185,8 @@ type rateCount struct {
 }
 
 func (c rateCount) expired(now time.Time) bool {
-	return now.After(c.end) && now.After(c.until) || clockWasSetBack(c.start, now)
+	isOver := now.After(c.end) && now.After(c.until)
+	return isOver || clockWasSetBack(c.start, now)
 }
 
 // Lost returns how many counts were evicted before they expired.

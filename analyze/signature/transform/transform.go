@@ -296,6 +296,7 @@ func parseBase64(argument string) (Func, error) {
 func decodableBase64Prefix(data []byte, mode inspect.Base64Mode) []byte {
 	// n counts the Base64 characters, and groupsEnd is the index after the last complete group of four.
 	n, groupsEnd := 0, 0
+scan:
 	for i, c := range data {
 		switch {
 		case c >= 'A' && c <= 'Z', c >= 'a' && c <= 'z', c >= '0' && c <= '9', c == '+', c == '/', c == '=' && n > 0:
@@ -307,9 +308,7 @@ func decodableBase64Prefix(data []byte, mode inspect.Base64Mode) []byte {
 		// characters.
 		case mode == inspect.Base64RFC4648 || c == '=':
 			data = data[:i]
-		}
-		if i >= len(data) {
-			break
+			break scan
 		}
 	}
 	if mode == inspect.Base64RFC2045 {

@@ -45,7 +45,8 @@ func (p *Part) readMember(name string, r io.Reader) {
 	// Record whether the member would be extracted outside the target directory.
 	p.addFactIf("escapes", strings.HasPrefix(path.Clean(strings.ReplaceAll(name, `\`, "/")), "../"))
 	data := p.unpack(r)
-	if p.Kind != "document" || !p.readOfficeXML(name, data) {
+	readAsMarkup := p.Kind == "document" && p.readOfficeXML(name, data)
+	if !readAsMarkup {
 		p.addChild(Part{Name: name, Data: data})
 	}
 }
@@ -88,6 +89,7 @@ func readZip(p *Part) error {
 			p.openMember(f.Name, f.Open)
 			continue
 		}
+		// Only the name of an encrypted member is known. Readable members give this fact when they are analysed.
 		p.markUnread(Encrypted)
 		p.addFactIf("carries-program", hasExtension(f.Name, runnableExtensions))
 	}
@@ -198,13 +200,17 @@ func readISO(p *Part) error {
 		p.job.bytesLeft -= len(dirs[0]) // charge each directory to the budget, so that a cycle of directories ends
 		// A directory record begins with its own length, and the byte before the name is the name's length.
 		for rest := dirs[0]; len(rest) > nameAt && p.canAddPart(); rest = nextRecord(rest) {
-			switch name := string(clampedSlice(rest, nameAt, uint64(rest[nameAt-1]))); {
-			case rest[0] == 0 || name <= "\x01": // padding, the directory itself, or its parent
-			// The flags mark a subdirectory.
-			case rest[flagsAt]&directoryFlag != 0:
-				p.job.partsLeft--
+			name := string(clampedSlice(rest, nameAt, uint64(rest[nameAt-1])))
+			isPadding := rest[0] == 0
+			// The name "\x00" stands for the directory itself, and "\x01" for its parent.
+			isSelfOrParent := name <= "\x01"
+			if isPadding || isSelfOrParent {
+				continue
+			}
+			if isDirectory := rest[flagsAt]&directoryFlag != 0; isDirectory {
+				p.job.partsLeft-- // a directory counts against the budget like a part
 				dirs = append(dirs, extent(rest))
-			default:
+			} else {
 				// The suffix ";1" is the file's version number in ISO 9660.
 				p.readMember(strings.TrimSuffix(name, ";1"), bytes.NewReader(extent(rest)))
 			}

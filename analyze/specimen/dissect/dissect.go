@@ -106,18 +106,21 @@ func Walk(name string, data []byte, visit func(*Part)) {
 	root.open()
 }
 
-func (p *Part) open() {
-	read := p.identify()
-	func() {
-		defer func() {
-			if recover() != nil { // some libraries panic on invalid input
-				p.markUnread(Damaged)
-			}
-		}()
-		if read(p) != nil {
+// runReader calls read, and marks the part as damaged if read fails or panics.
+func (p *Part) runReader(read func(*Part) error) {
+	defer func() {
+		if recover() != nil { // some libraries panic on invalid input
 			p.markUnread(Damaged)
 		}
 	}()
+	if read(p) != nil {
+		p.markUnread(Damaged)
+	}
+}
+
+// analyze identifies and reads the part, including the parts inside it, and then passes it to the callback.
+func (p *Part) open() {
+	p.runReader(p.identify())
 	p.readAsScript()
 	p.checkName()
 	p.job.onPart(p)

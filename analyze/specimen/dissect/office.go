@@ -60,6 +60,7 @@ func readOLE(p *Part) error {
 				source := oleparse.DecompressStream(clampedSlice(data, uint64(at-3), maxCompressedBytes))
 				macros = append(macros, p.unpack(bytes.NewReader(source))...)
 			}
+			// In Word, the byte 0x13 begins a field. A DDEAUTO field can run a program.
 			p.addFactIf("dde",
 				bytes.Contains(data, []byte("\x13 DDEAUTO")) || bytes.Contains(data, []byte("\x13DDEAUTO")))
 			p.carve(data)
@@ -194,6 +195,7 @@ func unhex(text []byte) (out []byte) {
 			inControlWord = c == '\\'
 		}
 		digit := strings.IndexByte("0123456789abcdef", lower)
+		isDataDigit := !inControlWord && depth <= 0 && alphanumeric && digit >= 0
 		switch {
 		case c == '{':
 			depth++
@@ -202,12 +204,10 @@ func unhex(text []byte) (out []byte) {
 			if depth < 0 {
 				return out
 			}
-		// Skip everything that is not a hexadecimal digit of the data itself.
-		case inControlWord || depth > 0 || !alphanumeric || digit < 0:
-		case lowNibbleNext:
-			out[len(out)-1] = out[len(out)-1] | byte(digit)
+		case isDataDigit && lowNibbleNext:
+			out[len(out)-1] |= byte(digit)
 			lowNibbleNext = false
-		default:
+		case isDataDigit:
 			out = append(out, byte(digit)<<4)
 			lowNibbleNext = true
 		}

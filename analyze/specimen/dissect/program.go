@@ -109,6 +109,7 @@ func (p *Part) carve(b []byte) {
 		case 'M':
 			found = bytes.HasPrefix(rest, []byte("MZ")) && peHeader(rest) != nil
 		case 'R':
+			// These are the signatures of RAR 4 and RAR 5.
 			found = bytes.HasPrefix(rest, []byte("Rar!\x1a\x07\x00\xcf")) ||
 				bytes.HasPrefix(rest, []byte("Rar!\x1a\x07\x01\x00"))
 		case '7':

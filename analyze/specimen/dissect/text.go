@@ -117,7 +117,10 @@ func openMail(b []byte) (*mail.Message, error) {
 
 func isMail(b []byte) bool {
 	m, err := openMail(b[:min(len(b), 64<<10)])
-	return err == nil && m.Header.Get("Content-Type") != "" && m.Header.Get("From")+m.Header.Get("MIME-Version") != ""
+	if err != nil || m.Header.Get("Content-Type") == "" {
+		return false
+	}
+	return m.Header.Get("From") != "" || m.Header.Get("MIME-Version") != ""
 }
 
 func readMail(p *Part) error {

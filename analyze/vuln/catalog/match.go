@@ -148,12 +148,15 @@ func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
 func vendorOf(rules []rule) string {
 	var vendors []string
 	for _, r := range rules {
-		switch {
-		case r.plugin || r.vendor == "":
-		case r.vendor == "gnu" || r.vendor == r.name || strings.HasPrefix(r.vendor, r.name+"_") ||
-			strings.HasPrefix(r.vendor, r.name+"-"):
+		if r.plugin || r.vendor == "" {
+			continue
+		}
+		if r.vendor == "gnu" || r.vendor == r.name || strings.HasPrefix(r.vendor, r.name+"_") ||
+			strings.HasPrefix(r.vendor, r.name+"-") {
 			return r.vendor
-		case len(vendors) < 2 && !slices.Contains(vendors, r.vendor):
+		}
+		// Two different vendors are enough to show that the name is ambiguous.
+		if len(vendors) < 2 && !slices.Contains(vendors, r.vendor) {
 			vendors = append(vendors, r.vendor)
 		}
 	}

@@ -85,8 +85,13 @@ func (r *nvdRecord) metric() (best nvdMetric) {
 
 // entry converts the record to an Entry, and adds the parts that it cannot use to losses.
 func (r *nvdRecord) entry(losses *document.Losses) Entry {
-	m := r.metric().CVSSData
-	e := Entry{ID: strings.ToUpper(r.ID), Exploited: r.CISAExploitAdd != "", Score: m.BaseScore, Vector: m.VectorString}
+	cvss := r.metric().CVSSData
+	e := Entry{
+		ID:        strings.ToUpper(r.ID),
+		Exploited: r.CISAExploitAdd != "",
+		Score:     cvss.BaseScore,
+		Vector:    cvss.VectorString,
+	}
 	e.Modified, _ = document.ParseTime(r.LastModified)
 	// Prefer the first English description. The loop runs backward, so that earlier descriptions overwrite later ones.
 	for _, d := range slices.Backward(r.Descriptions) {
@@ -194,11 +199,12 @@ func (c *Catalog) readNVD(from io.Reader) ([]document.Loss, error) {
 func (s *nvdStream) readPage() error {
 	for s.decoder.More() {
 		key, err := s.decoder.Token()
-		switch {
-		case err != nil:
-		case key == "vulnerabilities" || key == "cve_items":
+		if err != nil {
+			return err
+		}
+		if key == "vulnerabilities" || key == "cve_items" {
 			err = s.readRecords()
-		default:
+		} else {
 			err = s.decoder.Decode(&json.RawMessage{})
 		}
 		if err != nil {

@@ -88,8 +88,8 @@ func (c *Catalog) readFeed(file *document.File) error {
 	if err != nil {
 		return err
 	}
-	// The first usable entry clears this error.
-	err = errNoEntries
+	foundEntry := false
+	// The entries are the root itself, or lie under one of the keys that the various feeds use.
 	for _, n := range file.Root.All(".|data|cve_items|vulnerabilities|vulnerabilities/cve") {
 		e := Entry{ID: strings.ToUpper(n.Peek("cveID|cve|id"))}
 		switch {
@@ -120,9 +120,12 @@ func (c *Catalog) readFeed(file *document.File) error {
 			continue
 		}
 		c.put(e)
-		err = nil
+		foundEntry = true
 	}
-	return err
+	if !foundEntry {
+		return errNoEntries
+	}
+	return nil
 }
 
 // parseBoundedNumber returns the first value at paths that is a number from 0 to limit.

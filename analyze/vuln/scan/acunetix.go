@@ -129,7 +129,9 @@ func acunetixExport(r *reader, top *node) {
 		// The export describes each type of vulnerability once. Each result starts from the type that its vt_id names.
 		types := r.definitions(run.All("vulnerability_types"), acunetixType)
 		for _, n := range run.All("vulnerabilities/info") {
-			r.add(r.fill(withLocation(types[strings.ToLower(n.Peek("vt_id"))], site), n, layout{
+			// Peek reads a field without marking it as read. withLocation adds the scan's host and time.
+			vulnerabilityType := types[strings.ToLower(n.Peek("vt_id"))]
+			r.add(r.fill(withLocation(vulnerabilityType, site), n, layout{
 				check:     "vt_id",
 				title:     "name",
 				status:    "status",

@@ -55,10 +55,13 @@ func isHostName(s string) bool {
 		return false
 	}
 	for _, c := range s {
-		switch {
-		case c >= 'a' && c <= 'z', c >= '0' && c <= '9', c == '-', c == '_', c == '.':
+		isLetterOrDigit := (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9')
+		if isLetterOrDigit || c == '-' || c == '_' || c == '.' {
+			continue
+		}
 		// Any other character must be Chinese, in a dotted name that contains no address.
-		case !unicode.Is(unicode.Han, c) || lastLabel == s || addressInText.MatchString(s):
+		isDotted := lastLabel != s
+		if !isHan(c) || !isDotted || addressInText.MatchString(s) {
 			return false
 		}
 	}
@@ -267,22 +270,28 @@ func (r *reader) targets(h vuln.Host) []target {
 		return []target{{Host: h}}
 	}
 	all := parseTargets(h.Name)
-	switch {
-	case h.Address == "" && len(all) == 1:
-		all[0].MAC = h.MAC
-		all[0].OS = h.OS
-	// There is no address, so the hosts in the name field are the result.
-	case h.Address == "":
-	// The name field holds addresses that cannot be parsed, so the result is nil.
-	case all == nil && addressInText.MatchString(h.Name):
-	case !slices.ContainsFunc(all, func(t target) bool { return t.Address != "" }):
-		// the address identifies the host; the name is only for display
+	if h.Address == "" {
+		// There is no address, so the hosts in the name field are the result.
+		if len(all) == 1 {
+			all[0].MAC = h.MAC
+			all[0].OS = h.OS
+		}
+		return all
+	}
+	if all == nil && addressInText.MatchString(h.Name) {
+		// The name field holds addresses that cannot be parsed.
+		return nil
+	}
+	nameListsAddresses := slices.ContainsFunc(all, func(t target) bool { return t.Address != "" })
+	if !nameListsAddresses {
+		// h.Address identifies the host. The name is only for display.
 		if all != nil {
 			h.Name = all[0].Name
 		}
 		return []target{{Host: h}}
-	// The name field lists other addresses, so add the host's own.
-	case !slices.ContainsFunc(all, func(t target) bool { return t.Address == h.Address }):
+	}
+	nameListsOwnAddress := slices.ContainsFunc(all, func(t target) bool { return t.Address == h.Address })
+	if !nameListsOwnAddress {
 		all = append(all, target{Host: vuln.Host{Address: h.Address}})
 	}
 	return all

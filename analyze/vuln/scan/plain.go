@@ -115,13 +115,15 @@ func (r *reader) plainTable(data []byte, o Options) error {
 		}
 	}
 	for _, skip := range t.Summary.Skipped {
-		switch {
-		// Only skipped sheets matter here.
-		case skip.Code != table.SkipSheet && skip.Code != table.SkipHidden:
-		case document.NameMatches(skip.Sheet, noteSheets) && !findingInText.MatchString(skip.Text):
+		isSheet := skip.Code == table.SkipSheet || skip.Code == table.SkipHidden
+		if !isSheet {
+			continue
+		}
+		holdsOnlyNotes := document.NameMatches(skip.Sheet, noteSheets) && !findingInText.MatchString(skip.Text)
+		if holdsOnlyNotes {
 			r.losses.Add("sheet of notes", document.NotRead, skip.Sheet)
-		default:
-			// A gap is a loss after which the report may lack some findings.
+		} else {
+			// The sheet may hold findings. Record it as a gap, which marks the report as incomplete.
 			r.addGap("sheet", "was left out", skip.Sheet)
 		}
 	}
@@ -183,7 +185,9 @@ func isRated(row table.Row) bool {
 
 // plainSeverity parses a severity, ignoring brackets, a remark in parentheses and the suffix 漏洞 (vulnerability).
 func plainSeverity(s string) (vuln.Severity, bool) {
-	s, _, _ = strings.Cut(strings.Trim(document.FoldName(document.Fold(s)), "[]【】"), "(")
+	s = document.FoldName(document.Fold(s))
+	s = strings.Trim(s, "[]【】")
+	s, _, _ = strings.Cut(s, "(")
 	s = strings.TrimSuffix(s, "漏洞")
 	if s == "未定级" {
 		return vuln.Unrated, true

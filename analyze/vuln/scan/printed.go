@@ -29,6 +29,8 @@ var (
 // output is being collected.
 func nmapText(r *reader, text string) {
 	r.Tool = "nmap"
+	// current holds the host and port that the lines refer to. While a script's output is being collected,
+	// current.Check holds the name of that script. Otherwise it is empty.
 	var current vuln.Finding
 	var output strings.Builder
 	number, sawScanWideScripts := 0, false
@@ -46,7 +48,7 @@ func nmapText(r *reader, text string) {
 		}
 		if m := nmapHostLine.FindStringSubmatch(line); m != nil {
 			host, address, isDown := m[1], m[2], m[3] != ""
-			current = newFinding("", "", host, address)
+			current = newFinding("" /* time */, "" /* port */, host, address)
 			if !isDown {
 				r.addHost(current.Host)
 			} else {
@@ -88,7 +90,9 @@ func nmapText(r *reader, text string) {
 	}
 	// The file may hold several runs, each of which must end with "Nmap done".
 	lastHostUnfinished := strings.LastIndex(text, "Nmap done") < strings.LastIndex(text, "Nmap scan report for ")
-	if lastHostUnfinished || strings.Count(text, "Nmap done") < len(nmapStart.FindAllStringIndex(text, -1)) {
+	runsStarted := len(nmapStart.FindAllStringIndex(text, -1))
+	runsFinished := strings.Count(text, "Nmap done")
+	if lastHostUnfinished || runsFinished < runsStarted {
 		r.markTruncated()
 	}
 }
@@ -106,18 +110,18 @@ func niktoText(r *reader, text string) {
 		line = strings.TrimSpace(line)
 		r.place = fmt.Sprint("line ", number)
 		if host, ok := strings.CutPrefix(line, "+ Target Host: "); ok {
-			current = newFinding("", "", host)
+			current = newFinding("" /* time */, "" /* port */, host)
 			r.addHost(current.Host)
 		} else if port, ok := strings.CutPrefix(line, "+ Target Port: "); ok {
 			current.Port, _ = parsePort(port)
 		} else if m := niktoItemLine.FindStringSubmatch(line); m != nil {
 			f := current
-			reference, method, message := m[1], m[2], m[4]
+			reference, method, path, message := m[1], m[2], m[3], m[4]
 			title, see, _ := strings.Cut(message, " See: ")
 			f.References = parseReferences(reference + "\n" + strings.TrimSuffix(see, ":"))
 			f.IDs = publicIDs(line)
 			f.Evidence = method
-			f.Path = m[3]
+			f.Path = path
 			f.Title = title
 			r.add(f)
 		} else if line != "" && !strings.HasPrefix(line, "- Nikto") {

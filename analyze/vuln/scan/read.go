@@ -45,7 +45,7 @@ func ReadWith(from io.Reader, o Options) (*Report, error) {
 	switch text := bytes.TrimSpace(file.Text); {
 	// The report is empty.
 	case len(text) == 0, string(text) == "null":
-	case file.Syntax == document.Lines:
+	case file.Syntax == document.Lines: // neither JSON nor XML
 		r.readText(file, workbook, o)
 	case len(o.Columns) > 0:
 		r.err = fmt.Errorf("columns can be named only in a table, and this is %s", strings.ToUpper(r.Syntax))
@@ -78,6 +78,8 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 		}
 		in = bufio.NewReader(from)
 	}
+	// in buffers the input so that its first bytes can be examined. From here on, from is the reader that will be
+	// parsed. That is normally in, but may become a workbook in memory or the unbuffered file.
 	unbuffered := from
 	from = in
 	if magic, _ := in.Peek(len(zipMagic)); string(magic) == zipMagic {
@@ -135,8 +137,9 @@ func (r *reader) readTree(file *document.File) {
 			f.read(r, top)
 		case f.fits(top.Has):
 			f.read(r, top)
-			// Empty values are ignored, and so is the {"finished": 1} with which masscan ends its output.
 		case top.Peek("finished") == "" && hasContent(top):
+			// Report a value of another form, unless it is empty or is the {"finished": 1} with which masscan ends its
+			// output.
 			r.addUnreadable("entry", "is not in the form of the others", "")
 		}
 	}
@@ -153,9 +156,9 @@ func (r *reader) readText(file *document.File, workbook []byte, o Options) {
 	if workbook != nil {
 		data = workbook
 	}
+	wasScannerTable := len(o.Columns) == 0 && r.readScannerTable(file)
 	switch {
-	// If readScannerTable returns true, it has already read the file.
-	case len(o.Columns) == 0 && r.readScannerTable(file):
+	case wasScannerTable: // it has been read, so only the checks for tables below remain
 	case workbook == nil && hasLine(file.Text, "Nmap scan report for "):
 		nmapText(r, string(file.Text))
 		return

@@ -207,7 +207,9 @@ func (r *reader) add(f vuln.Finding) {
 		r.addUnreadable("entry", "names neither a test nor a finding", f.Host.String())
 		return
 	}
-	if targets == nil { // keep the finding without a host, for callers that only list findings
+	if targets == nil {
+		// Record the missing or invalid host as unreadable. Keep the finding with one empty target, for callers that
+		// only list findings.
 		r.addBadHost(f.Host, f.Title)
 		targets = []target{{}}
 	}

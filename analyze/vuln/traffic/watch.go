@@ -81,7 +81,9 @@ func (w *Watch) Event(e *event.Event) {
 			continue
 		}
 		if to := e.Find(event.DestinationIP); to != nil && w.isSiteAddress(e.Address(to)) {
-			w.record(sighting{netip.AddrPortFrom(e.Address(to), uint16(number(e, event.DestinationPort))), c}, e)
+			port := uint16(number(e, event.DestinationPort))
+			server := netip.AddrPortFrom(e.Address(to), port)
+			w.record(sighting{server: server, check: c}, e)
 		}
 	}
 }

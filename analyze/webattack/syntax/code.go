@@ -238,7 +238,7 @@ func indexServerTag(s string) int {
 			if !oneOf(byteAt(rest, 1), "pP= \t\r\n@$e") {
 				continue
 			}
-		case '%':
+		case '%': // "<%" needs no further test here
 		case 'j':
 			if !strings.HasPrefix(rest, "jsp:") {
 				continue

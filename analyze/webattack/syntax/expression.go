@@ -76,14 +76,13 @@ func (c *Checker) checkExpression() Hit {
 	// in the value.
 	if c.Marks&(Paren|Sigil) != 0 &&
 		containsAny(s, "java", "#", "getruntime", "forname", "processbuilder", "@o", "getengine", "context(", "mvel") {
+		i := c.indexIgnoringSpace(javaCalls)
+		hasCallOrAssignment := c.Marks&(Paren|Equals) != 0
 		// ".java:" marks a pasted stack trace, which names the same classes.
-		if i := c.indexIgnoringSpace(javaCalls); i >= 0 && c.Marks&(Paren|Equals) != 0 &&
-			!strings.Contains(s, ".java:") {
-			return Hit{
-				Form:     formJava,
-				At:       i,
-				Doubtful: i == 0 && isNameIn(c.Name, freeTextParams) && !strings.ContainsAny(s, `'"`),
-			}
+		if i >= 0 && hasCallOrAssignment && !strings.Contains(s, ".java:") {
+			// A user who searches for a Java call types just the call, without string arguments.
+			mayBeSearchText := i == 0 && isNameIn(c.Name, freeTextParams) && !strings.ContainsAny(s, `'"`)
+			return Hit{Form: formJava, At: i, Doubtful: mayBeSearchText}
 		}
 	}
 	if c.Marks&(Brace|Angle|Sigil) == 0 {

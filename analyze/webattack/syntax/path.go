@@ -90,8 +90,8 @@ func (c *Checker) checkTraversal() Hit {
 			return h
 		}
 		// There is no ".." segment, so only an absolute path to a system file counts.
-		absolute := isSlash(s[0]) || byteAt(s, 1) == ':' || strings.HasPrefix(s, "file:") || s[0] == '~' ||
-			s[0] == '.' || strings.HasPrefix(s, "web-inf")
+		startsAtRoot := isSlash(s[0]) || byteAt(s, 1) == ':' || strings.HasPrefix(s, "file:")
+		absolute := startsAtRoot || s[0] == '~' || s[0] == '.' || strings.HasPrefix(s, "web-inf")
 		// No space may precede the file's name.
 		if systemFileAt < 0 || !absolute || strings.Contains(clean[:systemFileAt], " ") {
 			return Hit{}
@@ -145,6 +145,7 @@ func (c *Checker) checkDirectPath(s string) Hit {
 		return Hit{Form: formSystemFile, Doubtful: isNameIn(c.Name, freeTextParams)}
 	// The remaining cases apply only to parameters that select a page to include.
 	case !isNameIn(c.Name, pageParamNames):
+		return Hit{}
 	case hasAnyPrefix(s, "/etc/", "/proc/", "/var/log/", "/root/", `c:\windows\`, "c:/windows/"):
 		return Hit{Form: formSystemFile}
 	case strings.HasPrefix(s, `\\`) && scriptTypes[s[strings.LastIndexByte(s, '.')+1:]]:
@@ -168,10 +169,12 @@ func (c *Checker) walkPath(s string) (clean string, levelsUp, firstUp int, obfus
 			depth = 0
 		}
 		bare, _, hasParameter := strings.Cut(name, ";")
-		switch onlyDots := strings.Trim(bare, ".\x00") == ""; {
-		case name == "" || name == ".":
+		onlyDots := strings.Trim(bare, ".\x00") == ""
+		looksLikeUp := onlyDots && len(bare) >= 2 && len(bare) <= 5
+		switch {
+		case name == "" || name == ".": // stays in the same directory
 		// This is a ".." segment, or an evasive form of it such as "....", "..;" or one with a NUL.
-		case onlyDots && len(bare) >= 2 && len(bare) <= 5 && (end < len(s) || name == ".."):
+		case looksLikeUp && (end < len(s) || name == ".."):
 			if firstUp < 0 {
 				firstUp = i
 			}

@@ -117,12 +117,13 @@ func (c *Checker) findChainedCommand() Hit {
 		case (b == '$' || b == '<') && byteAt(s, i+1) == '(', (b == '|' || b == '&') && byteAt(s, i+1) == b:
 			i++
 		case b == ';' && endsEntity(s, i):
-			continue
-			// These separators have one byte.
+			continue // not a separator
 		case b == ';' || b == '|' || b == '&' || b == '`':
-		// Any other byte is no separator. A line feed is one only early in the value, with no space before it.
-		case b != '\n' || i > 64 || strings.Contains(s[:i], " "):
-			continue
+			// These separators have one byte.
+		case b == '\n' && i <= 64 && !strings.Contains(s[:i], " "):
+			// A line feed is a separator only early in the value, and only if no space precedes it.
+		default:
+			continue // not a separator
 		}
 		// A command may be spliced from variables that were assigned just before the separator.
 		const nearbyBytes = 32
@@ -237,17 +238,27 @@ func (c *Checker) checkChainedCommand(call shellCall, from int, separator string
 		if call.name == "sleep" {
 			h.Delay = parseSeconds(rest[:skipWhile(rest, 0, isDigit)])
 		}
-	// The name is no ordinary word, or is disguised, and the command ends here. This is a sure hit.
-	case call.traits&distinctiveName != 0 && commandEnds,
-		call.traits&distinctiveName != 0 && separator != "|" && oneOf(rest[0], ";|&>"),
-		call.disguised && call.traits&needsNoArgument != 0 && commandEnds:
+		// The name is no ordinary word, and the command ends here.
+	case call.traits&distinctiveName != 0 && commandEnds:
+		return h
+	// The name is no ordinary word, and a separator or a redirection follows it. This does not count after a pipe.
+	case call.traits&distinctiveName != 0 && separator != "|" && oneOf(rest[0], ";|&>"):
+		return h
+	// The name is disguised, and the command is complete without arguments.
+	case call.disguised && call.traits&needsNoArgument != 0 && commandEnds:
+		return h
 	// The name is also an ordinary word, such as id. It must end the value or be followed by another command.
 	case call.traits&needsNoArgument != 0 && (commandEnds || chainsAnotherCommand(separator, rest)):
 		h.Doubtful = c.resemblesFieldList(call.name, from, separator)
-	// echo or printf prints a scanner's marker after a short value without spaces. rest is shorter than call.rest if a
-	// space follows the program's name.
-	case call.traits&takesAnyWord != 0 && len(rest) < len(call.rest) && len(prefix) < 40 &&
-		!strings.Contains(strings.TrimSpace(prefix), " ") && separator != "\n" && isEchoMarker(rest):
+		// echo or printf counts only if it prints a scanner's marker after a short value without spaces.
+	case call.traits&takesAnyWord != 0:
+		spaceAfterName := len(rest) < len(call.rest)
+		if !spaceAfterName || len(prefix) >= 40 || strings.Contains(strings.TrimSpace(prefix), " ") {
+			return Hit{}
+		}
+		if separator == "\n" || !isEchoMarker(rest) {
+			return Hit{}
+		}
 	default:
 		return Hit{}
 	}
@@ -440,8 +451,9 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 	case hasAnyPrefix(args, "./", "../", "~/", "$(", "`", `c:\`, "c:/", `\\`, `..\`, "%temp%", "%windir%",
 		"%systemroot%",
 		"http://", "https://", "ftp://"):
-		// An HTTP URL does not count after a word such as echo.
-		return s.traits != takesAnyWord || args[0] != 'h'
+		// These all count, except for an HTTP URL that echo or printf merely prints.
+		printsHTTPURL := s.traits == takesAnyWord && args[0] == 'h'
+		return !printsHTTPURL
 	// The argument is itself a program or, for PowerShell's iex, an expression.
 	case programs[word]&distinctiveName != 0 && noWordFollows,
 		programs[word] != 0 && (s.name == "busybox" || s.name == "sudo" || s.name == "nohup"),

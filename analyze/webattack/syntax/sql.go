@@ -166,12 +166,15 @@ func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
 	endsInShortString := p.unclosed && len(afterQuote) <= 4
 	extendsList := features.hasAny(featureExtendsList)
 	h := Hit{Form: conclusiveForm(features), At: quote, Delay: p.delay}
+	if h.found() {
+		return h
+	}
 	switch {
-	case h.found():
 	case features&featureSubquery != 0:
 		h.Form = formSubquery
 	// After a back quote, the weaker evidence below does not count.
 	case c.lower[quote] == '`':
+		return h
 	// A logical operator counts together with a comparison, a call, server information, a truncating comment or a short
 	// constant.
 	case features.hasAny(featureLogic|featureSymbolicLogic) &&
@@ -221,7 +224,7 @@ func (c *Checker) endsInTruncatingComment(p *sqlParser) bool {
 // from is the index of the quote after which parsing began, or 0 for an unquoted value.
 func (c *Checker) checkPartialSQL(p *sqlParser, from int) Hit {
 	form := conclusiveForm(p.features)
-	if form.EN == "" {
+	if form == (Form{}) {
 		// Without a conclusive feature, require a quote, a logical operator and a final comment.
 		end := strings.TrimRight(c.lower, " -")
 		truncated := strings.HasPrefix(c.lower[len(end):], "--") || strings.HasSuffix(end, "#")
@@ -252,10 +255,12 @@ func (c *Checker) checkSQLFingerprint() Hit {
 		return Hit{}
 	}
 	isSQLi, tokens := libinjection.IsSQLi(c.Text)
-	switch {
 	// A fingerprint has one letter per token: s is a string, 1 a number, U is UNION and E is a keyword such as SELECT.
 	// It must begin with a string or a number.
-	case !isSQLi || !oneOf(tokens[0], "s1"):
+	if !isSQLi || !oneOf(tokens[0], "s1") {
+		return Hit{}
+	}
+	switch {
 	case containsAny(tokens, "UE", "U(E"):
 		return Hit{Form: formUnion, At: max(0, strings.IndexAny(c.lower[:i], `'"`))}
 	case strings.Contains(tokens, "(E"):

@@ -96,7 +96,7 @@ func (l *sqlLexer) next() {
 		l.kind = tokenString
 		end = len(s)
 		if n := strings.Index(s[i+2:], "$$"); n >= 0 {
-			end = i + n + 4
+			end = i + len("$$") + n + len("$$")
 		}
 	case isSQLWordByte(c):
 		l.kind, end = tokenWord, skipWhile(s, i, isSQLWordByte)

@@ -345,6 +345,7 @@ func (p *sqlParser) parseClauses() bool {
 		case p.accept("limit", "offset"):
 			ok = p.parseList()
 		case p.accept("asc", "desc"):
+			// A sort direction needs no further parsing.
 		case p.accept("for"):
 			ok = p.accept("update") || (p.accept("xml") && p.parseExpr())
 		case p.accept("union", "intersect", "except", "minus"):

@@ -144,9 +144,10 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 		name = name[strings.LastIndexByte(name, ':')+1:]
 		form, tagEnd, attributeCount := c.checkAttributes(s, nameEnd, threshold)
 		mayBeLegitimate := c.Place == Body || name == "svg" || name == "math"
+		hasDangerousAttribute := form.EN != ""
 		switch {
-		// An attribute is already dangerous.
-		case form.EN != "":
+		case hasDangerousAttribute:
+			// Keep the form that checkAttributes returned.
 		case name == "script":
 			body, _, _ := strings.Cut(window(s, tagEnd, 1000), "</script")
 			if !isInertScript(s[:i], s[nameEnd:tagEnd], body) && threshold.isMetBy(body) {
@@ -169,9 +170,11 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 			return Hit{Form: form, At: i, Expect: strings.Clone(window(c.Text, i, echoBytes))}
 		}
 		// Normally, continue after the tag. If a tag of up to 512 bytes contains "<", continue after its name instead,
-		// because an unclosed quote would hide the tags that follow.
-		i = nameEnd - 1
-		if strings.IndexByte(s[nameEnd:tagEnd], '<') < 0 || tagEnd-nameEnd > 512 {
+		// because an unclosed quote would hide the tags that follow. The loop adds 1 to i.
+		mayHideTags := strings.IndexByte(s[nameEnd:tagEnd], '<') >= 0 && tagEnd-nameEnd <= 512
+		if mayHideTags {
+			i = nameEnd - 1
+		} else {
 			i = tagEnd - 1
 		}
 	}
@@ -248,9 +251,14 @@ func (c *Checker) checkAttribute(name, value string, threshold scriptThreshold) 
 	if containsAny(value, "&#", "&colon;", "&tab;", "&newline;", "&lpar;", "&lt;") {
 		value = strings.ToLower(html.UnescapeString(strings.NewReplacer("&tab;", "", "&newline;", "").Replace(value)))
 	}
-	if threshold == anyScript && c.Place == Body &&
-		(!selfFiringEvents[name] || strings.HasPrefix(value, "this.") || strings.Contains(value, "(this")) {
-		threshold = hostileScript // editors write onclick="window.print()" and onload="resize(this)"
+	// A request body may hold HTML from a rich-text editor, with harmless handlers such as onclick="window.print()" and
+	// onload="resize(this)". Attributes like these count only if their script is hostile.
+	if threshold == anyScript && c.Place == Body {
+		mayComeFromEditor := !selfFiringEvents[name] ||
+			strings.HasPrefix(value, "this.") || strings.Contains(value, "(this")
+		if mayComeFromEditor {
+			threshold = hostileScript
+		}
 	}
 	switch {
 	case handler:
@@ -307,6 +315,7 @@ func parseScriptURL(url string) (script string, runsScript bool) {
 			}
 			return "", false
 		case c < ' ':
+			// Browsers skip control characters in the scheme.
 		case n == len(scheme) || !isLetter(c):
 			return "", false
 		default:

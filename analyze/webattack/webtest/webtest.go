@@ -130,8 +130,11 @@ func Response(status int, page string) string {
 
 // Send adds data to a conversation in the given direction, split into TCP segments.
 func Send(conversation *packettest.Conversation, dir flow.Direction, data string) {
-	for ; data != ""; data = data[min(len(data), 1400):] {
-		conversation.Send(dir, []byte(data[:min(len(data), 1400)]))
+	const segmentBytes = 1400
+	for data != "" {
+		n := min(len(data), segmentBytes)
+		conversation.Send(dir, []byte(data[:n]))
+		data = data[n:]
 	}
 }
 

@@ -168,6 +168,7 @@ func isDamagedUTF8(raw []byte) bool {
 			// The invalid byte is next to another non-ASCII byte.
 			score -= 2
 		default:
+			// The invalid byte stands alone among ASCII bytes.
 			score++
 		}
 		i += size
