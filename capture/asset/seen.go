@@ -60,9 +60,10 @@ func (s *Seen) First(a netip.Addr, at time.Time) time.Time {
 	if !seenRecently {
 		first = s.record(a, now)
 	}
-	// The address is not new if the table is full, if it appeared during the learning period, or if it has been known
-	// for too long.
-	if first == 0 || first-s.startedAt < int64(Young) || now-first >= int64(Young) {
+	tableFull := first == 0
+	seenWhileLearning := first-s.startedAt < int64(Young)
+	noLongerYoung := now-first >= int64(Young)
+	if tableFull || seenWhileLearning || noLongerYoung {
 		return time.Time{}
 	}
 	return time.Unix(0, first).UTC()

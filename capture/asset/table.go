@@ -73,7 +73,7 @@ func Parse(file, text string) (*Table, error) {
 				}
 			}
 			word := line[at:end]
-			if !network.IsValid() {
+			if isFirstWord := !network.IsValid(); isFirstWord {
 				network = parsePrefix(word)
 				if !network.IsValid() {
 					return nil, errorAt(at, "%q is no network; write such as 10.20.0.0/16 or 10.20.6.11", word)
@@ -91,7 +91,7 @@ func Parse(file, text string) (*Table, error) {
 			at = end
 		}
 		if !network.IsValid() {
-			continue
+			continue // a blank line or a comment
 		}
 		if _, again := t.assets[network]; again {
 			return nil, errorAt(0, "%s stands in a line before", network)

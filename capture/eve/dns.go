@@ -111,9 +111,9 @@ func appendRecords(b []byte, key string, list []dns.Record) []byte {
 			// An OPT record without options only advertises the sender's capabilities.
 			continue
 		}
-		// This loop runs once for each string of a TXT record, and only once for any other record.
+		// As in Suricata, a TXT record gives one list element for each of its strings. Any other record gives one.
 		rest := r.Raw
-		for {
+		for moreElements := true; moreElements; {
 			written++
 			if written > 1 {
 				b = append(b, ',')
@@ -125,7 +125,7 @@ func appendRecords(b []byte, key string, list []dns.Record) []byte {
 			b = appendUint(b, "ttl", uint64(r.TTL))
 			dataName, hasData := dataKey(r)
 			switch {
-			case r.Type == dns.TypeTXT: // one list element per string, as in Suricata
+			case r.Type == dns.TypeTXT:
 				var text []byte
 				text, rest = nextString(rest)
 				b = jsontext.WireText(appendKey(b, "rdata"), text)
@@ -133,9 +133,7 @@ func appendRecords(b []byte, key string, list []dns.Record) []byte {
 				b = appendData(appendKey(b, dataName), r)
 			}
 			b = append(b, '}')
-			if r.Type != dns.TypeTXT || len(rest) == 0 {
-				break
-			}
+			moreElements = r.Type == dns.TypeTXT && len(rest) > 0
 		}
 	}
 	if written == 0 {

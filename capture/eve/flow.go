@@ -109,7 +109,9 @@ var flagNames = [...]struct {
 func appendTCP(b []byte, f *flow.Flow) []byte {
 	toServer := f.TCPFlags[flow.ToServer]
 	toClient := f.TCPFlags[flow.ToClient]
-	if f.TCP == nil || f.TCP.State == 0 { // Suricata writes no flags for an untracked session
+	// State 0 is stream.StateNone: the TCP session is not tracked. Suricata writes no flags for such a session.
+	isTracked := f.TCP != nil && f.TCP.State != 0
+	if !isTracked {
 		toServer, toClient = 0, 0
 	}
 	b = append(b, `,"tcp":{"tcp_flags":"`...)
@@ -124,7 +126,7 @@ func appendTCP(b []byte, f *flow.Flow) []byte {
 			b = appendBool(b, x.name, true)
 		}
 	}
-	if f.TCP != nil && f.TCP.State != 0 {
+	if isTracked {
 		b = appendString(b, "state", f.TCP.State.String())
 		if f.TCP.GapBytes(flow.ToServer) > 0 {
 			b = appendBool(b, "ts_gap", true)

@@ -276,11 +276,14 @@ func (d *decoder) readField(e *Event, fieldNames []string, known []Name) {
 			return
 		}
 		f := Field{name: name, typ: t, position: position, size: uint16(v)}
-		if v == ipv4Bytes && !d.failed {
-			f.word = uint64(binary.BigEndian.Uint32(b))
-		} else if !d.failed {
-			f.word = uint64(len(e.text))
-			e.text = append(e.text, b...)
+		// After a failure b may be nil, and Decode discards the event.
+		if !d.failed {
+			if v == ipv4Bytes {
+				f.word = uint64(binary.BigEndian.Uint32(b))
+			} else {
+				f.word = uint64(len(e.text))
+				e.text = append(e.text, b...)
+			}
 		}
 		e.fields = append(e.fields, f)
 	default:

@@ -39,7 +39,7 @@ func (r *Reader) Object(e *Event, b []byte) error {
 	r.path = r.path[:0]
 	r.rest = r.rest[:0]
 	r.fieldsLeft = fieldsMax
-	r.readObject(e, o, 1)
+	r.readObject(e, o, 1 /* depth */)
 	if len(r.rest) > 0 {
 		e.Bytes(EventRest, append(r.rest, '}'))
 	}

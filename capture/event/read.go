@@ -36,7 +36,8 @@ func (e *Event) NameOf(f *Field) string {
 	}
 	// A name that is not in the dictionary is stored in e.text at this offset, after a length byte.
 	at := int(f.name &^ customName)
-	return unsafeString(e.text[at+1:][:e.text[at]])
+	length := e.text[at]
+	return unsafeString(e.text[at+1:][:length])
 }
 
 // Raw returns the bytes of a text value, or nil for other types. The slice aliases the event's storage.

@@ -19,7 +19,7 @@ const (
 // waiting for it.
 type cut struct {
 	file     fileInfo
-	rule     uint64
+	rule     uint64 // identifies the rule that raised the alert; 0 if there is none
 	limits   *Limits
 	end      time.Time // capture time at which collection ends
 	alertSeq uint64    // sequence number of the frame that raised the alert
@@ -123,7 +123,7 @@ func (c *cut) encode() []byte {
 		endOptions(appendOption(head, optUserAppl, "fengsui")))
 	for _, f := range c.ifaces {
 		body := le.AppendUint16(nil, uint16(f.link))
-		body = le.AppendUint16(body, 0)
+		body = le.AppendUint16(body, 0) // reserved
 		body = le.AppendUint32(body, 0) // snap length: unlimited
 		if f.name != "" {
 			body = appendOption(body, optIfName, f.name)

@@ -141,7 +141,9 @@ func (i *index) add(list []fileInfo, flush bool, fileCount int, all func() []fil
 	if i.vault == nil || len(list) == 0 {
 		return nil
 	}
-	if i.damaged || i.records > 2*fileCount+frameRecords/4 {
+	// The fixed allowance keeps a small index from being rewritten often.
+	mostlyObsolete := i.records > 2*fileCount+frameRecords/4
+	if i.damaged || mostlyObsolete {
 		return i.rewrite(append(all(), list...))
 	}
 	f, err := os.OpenFile(i.path(), os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)

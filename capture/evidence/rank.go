@@ -106,7 +106,7 @@ const (
 	newestOfOpen // the file that the console opens
 	firstOfOpen  // the group's first file at its level
 	middleOfIncident
-	endOfIncident
+	endOfIncident // the first or last file of an incident's group
 )
 
 func (r role) protected() bool { return r >= firstOfOpen }
@@ -161,8 +161,11 @@ func newRanking(files []fileInfo, bytesMax int64, filesMax int, d Decisions, now
 // arrange computes the eviction order and returns r. It sorts again after markFloods, which changes ranks.
 func (r *ranking) arrange() *ranking {
 	r.sort()
-	r.markFloods(origin.sourceHolder, 16) // the smaller share first, so that one source does not use up a rule's share
-	r.markFloods(origin.ruleHolder, 8)
+	// A source's basic share is 1/16 of the store, and a rule's is 1/8. Sources are checked first, so that one source
+	// does not use up a rule's share.
+	const sourceShareDivisor, ruleShareDivisor = 16, 8
+	r.markFloods(origin.sourceHolder, sourceShareDivisor)
+	r.markFloods(origin.ruleHolder, ruleShareDivisor)
 	r.sort()
 	return r
 }

@@ -260,6 +260,7 @@ func (r *Recorder) joinOpenCut(req *Request) string {
 func (r *Recorder) admit(req *Request) (long, ok bool) {
 	o := req.origin()
 	long = r.longQuota.admits(o, 1)
+	ok = long
 	if !long {
 		// Start a new interval of the short quota if the last one has ended, or if there has been none.
 		if !req.Time.Before(r.shortUntil) || r.shortQuota.usedByHolder == nil {
@@ -273,8 +274,8 @@ func (r *Recorder) admit(req *Request) (long, ok bool) {
 			r.stats.refused.Add(1)
 		}
 	}
-	r.store.recordAdmission(req.ID, long || ok)
-	return long, long || ok
+	r.store.recordAdmission(req.ID, ok)
+	return long, ok
 }
 
 // startCut returns a draft with the packets up to the alert's. The draft is added to r.open unless it is full.

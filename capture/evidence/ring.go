@@ -74,7 +74,9 @@ func (r *ring) put(f *source.Frame) {
 // get returns a frame, or nil if it was overwritten.
 func (r *ring) get(seq uint64) *entry {
 	e := &r.entries[seq&uint64(len(r.entries)-1)]
-	if seq == 0 || e.seq != seq || e.offset+uint64(len(r.data)) < r.pos {
+	entryReused := e.seq != seq
+	dataOverwritten := e.offset+uint64(len(r.data)) < r.pos
+	if seq == 0 || entryReused || dataOverwritten {
 		return nil
 	}
 	return e
@@ -95,11 +97,12 @@ func (r *ring) head(flow uint64) *chainRef {
 // assignToFlow assigns a frame to a flow, and links it into the flow's hash chain. It returns false if the frame
 // already belongs to that flow or to two others.
 func (r *ring) assignToFlow(e *entry, flow uint64) bool {
-	slot := 0
+	var slot int
 	switch {
 	case e.flow[0] == flow || e.flow[1] == flow:
 		return false
 	case e.flow[0] == 0:
+		slot = 0
 	case e.flow[1] == 0:
 		slot = 1
 	default:

@@ -92,8 +92,8 @@ func (s *Store) trim() {
 	// has failed.
 	filesToFree, bytesToFree := s.excess(true /* withReserve */)
 	// Free some more than necessary, so that the next files need no eviction.
-	filesToFree = filesToFree + s.cfg.FilesMax/slackDivisor
-	bytesToFree = bytesToFree + s.cfg.BytesMax/slackDivisor
+	filesToFree += s.cfg.FilesMax / slackDivisor
+	bytesToFree += s.cfg.BytesMax / slackDivisor
 	overFiles, overBytes := s.excess(false /* withReserve */)
 	deleted, failures := map[[16]byte]bool{}, 0
 	for _, i := range r.order {
@@ -115,11 +115,11 @@ func (s *Store) trim() {
 			}
 			continue
 		}
-		filesToFree = filesToFree - 1
-		bytesToFree = bytesToFree - f.bytes()
 		deleted[f.id] = true
-		overFiles = overFiles - 1
-		overBytes = overBytes - f.bytes()
+		filesToFree--
+		bytesToFree -= f.bytes()
+		overFiles--
+		overBytes -= f.bytes()
 		// Each level has its own block of ranks. Within a block, rankFlood marks the files that exceed the share of
 		// their rule or source.
 		isFlood := r.ranks[i] == r.levelIndex(i)*ranksPerLevel+rankFlood

@@ -47,14 +47,24 @@ func identifyMZ(b []byte) (Type, bool) {
 // describePE describes a PE file whose header is at the given offset (Microsoft PE Format).
 func describePE(w window, header int) Type {
 	var s strings.Builder
-	optionalHeader := header + 24
-	characteristics := w.le16(header + 22)
+	// These are offsets from the PE signature.
+	const (
+		machineAt            = 4
+		sectionCountAt       = 6
+		optionalHeaderSizeAt = 20
+		characteristicsAt    = 22
+		optionalHeaderAt     = 24
+	)
+	// The optional header begins with one of these magic numbers, or with that of PE32.
+	const magicPE32Plus, magicROM = 0x20b, 0x107
+	optionalHeader := header + optionalHeaderAt
+	characteristics := w.le16(header + characteristicsAt)
 	is64Bit := false
 	switch w.le16(optionalHeader) {
-	case 0x20b:
+	case magicPE32Plus:
 		is64Bit = true
 		s.WriteString("PE32+ executable")
-	case 0x107:
+	case magicROM:
 		s.WriteString("PE ROM image")
 	default:
 		s.WriteString("PE32 executable")
@@ -83,7 +93,7 @@ func describePE(w window, header int) Type {
 	case 14:
 		s.WriteString(" (XBOX)")
 	}
-	s.WriteString(" " + peMachine(w.le16(header+4)))
+	s.WriteString(" " + peMachine(w.le16(header+machineAt)))
 	// This is IMAGE_FILE_DEBUG_STRIPPED.
 	if characteristics&0x0200 != 0 {
 		s.WriteString(" (stripped to external PDB)")
@@ -97,8 +107,8 @@ func describePE(w window, header int) Type {
 		s.WriteString(" Mono/.Net assembly")
 	}
 	s.WriteString(", for MS Windows")
-	sections := w.le16(header + 6)
-	sectionTable := optionalHeader + w.le16(header+20)
+	sections := w.le16(header + sectionCountAt)
+	sectionTable := optionalHeader + w.le16(header+optionalHeaderSizeAt)
 	// Each 40-byte section header begins with its name, which reveals common packers.
 	for i := range min(sections, 96) {
 		switch {

@@ -128,7 +128,7 @@ func (f *File) Wants(offset uint64, n int) int {
 	switch {
 	case f.State != Open || f.gap:
 		return 0
-	case len(f.hashes) > 0 || f.cfg != nil && f.cfg.Store != nil:
+	case len(f.hashes) > 0, f.cfg != nil && f.cfg.Store != nil: // the digests and the store need every byte
 		return n
 	case offset >= uint64(f.keep):
 		return 0

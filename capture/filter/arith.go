@@ -9,6 +9,12 @@ import (
 // scratchSlots is the number of words of BPF scratch memory.
 const scratchSlots = 16
 
+// These are the values of arith.op that are not operators.
+const (
+	arithConstant = ""  // a constant value
+	arithLoad     = "[" // a load from the packet, proto[left:size]
+)
+
 // buildRelation builds an arithmetic comparison. The protocols whose bytes it reads must be present in the packet.
 func (b *builder) buildRelation(n *node) (*cond, error) {
 	var guards []*cond
@@ -31,8 +37,8 @@ func (b *builder) buildRelation(n *node) (*cond, error) {
 	}
 	c := &cond{jump: jumpTests[n.op]}
 	b.slot = 0
-	// An empty op is a constant, which the jump can compare with directly.
-	if y.op == "" {
+	// The jump can compare with a constant directly. Any other operand must be in register X.
+	if y.op == arithConstant {
 		c.val = y.k
 		c.load, err = b.compileArith(x)
 		if err != nil {
@@ -53,9 +59,9 @@ func (b *builder) buildRelation(n *node) (*cond, error) {
 // are l and r.
 func (b *builder) foldConstants(a *arith, guards *[]*cond) (*arith, error) {
 	switch a.op {
-	case "", "len":
+	case arithConstant, "len":
 		return a, nil
-	case "[":
+	case arithLoad:
 		guard, err := b.protocolGuard(a)
 		if err != nil {
 			return nil, err
@@ -78,7 +84,7 @@ func (b *builder) foldConstants(a *arith, guards *[]*cond) (*arith, error) {
 		return nil, err
 	}
 	if a.op == "neg" {
-		if c.l.op == "" {
+		if c.l.op == arithConstant {
 			return &arith{offset: a.offset, k: -c.l.k}, nil
 		}
 		return &c, nil
@@ -87,13 +93,14 @@ func (b *builder) foldConstants(a *arith, guards *[]*cond) (*arith, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.r.op == "" && c.r.k == 0 && (a.op == "/" || a.op == "%") {
+	rightIsConstant := c.r.op == arithConstant
+	if rightIsConstant && c.r.k == 0 && (a.op == "/" || a.op == "%") {
 		return nil, &Error{b.e.text, a.offset, "division by zero"}
 	}
-	if c.r.op == "" && c.r.k > 31 && (a.op == "<<" || a.op == ">>") {
+	if rightIsConstant && c.r.k > 31 && (a.op == "<<" || a.op == ">>") {
 		return nil, &Error{b.e.text, a.offset, "a shift by more than 31 bits"}
 	}
-	if c.l.op == "" && c.r.op == "" {
+	if c.l.op == arithConstant && rightIsConstant {
 		return &arith{offset: a.offset, k: calculate(a.op, c.l.k, c.r.k)}, nil
 	}
 	return &c, nil
@@ -149,18 +156,18 @@ var aluOps = map[string]bpf.ALUOp{
 // compileArith returns code that leaves the value of a in register A.
 func (b *builder) compileArith(a *arith) ([]bpf.Instruction, error) {
 	switch a.op {
-	case "":
+	case arithConstant:
 		return []bpf.Instruction{bpf.LoadConstant{Dst: bpf.RegA, Val: a.k}}, nil
 	case "len":
 		return []bpf.Instruction{bpf.LoadExtension{Num: bpf.ExtLen}}, nil
-	case "[":
+	case arithLoad:
 		return b.compileLoad(a)
 	case "neg":
 		code, err := b.compileArith(a.l)
 		return append(code, bpf.NegateA{}), err
 	}
 	op := aluOps[a.op]
-	if a.r.op == "" {
+	if a.r.op == arithConstant {
 		code, err := b.compileArith(a.l)
 		return append(code, bpf.ALUOpConstant{Op: op, Val: a.r.k}), err
 	}
@@ -208,6 +215,7 @@ func (b *builder) compileLoad(a *arith) ([]bpf.Instruction, error) {
 	case "ether", "link":
 		base = 0
 	case "ip", "ip6", "arp", "rarp", "decnet", "lat", "moprc", "mopdl", "aarp", "atalk", "sca", "loopback":
+		// These headers start at the network offset, so base stays as it is.
 	case "icmp6":
 		base += 40 // the IPv6 header
 	default:
@@ -215,7 +223,7 @@ func (b *builder) compileLoad(a *arith) ([]bpf.Instruction, error) {
 	}
 	// LoadMemShift loads the length of the IPv4 header into register X.
 	shift := bpf.LoadMemShift{Off: uint32(b.layout.netOffset)}
-	if a.l.op == "" {
+	if a.l.op == arithConstant {
 		off := uint32(base) + a.l.k
 		const maxOffset = 1 << 20
 		overflowed := off < a.l.k

@@ -127,6 +127,8 @@ func (b *builder) build(n *node) (*cond, error) {
 	case nodeWord:
 		return b.buildKeyword(n)
 	}
+	// The node is a value with qualifiers. In "tcp src port 80", proto is "tcp", dir is "src" and kind is "port".
+	// A numeric value is in n.operand.lo.
 	switch {
 	case n.quals.kind == "port" || n.quals.kind == "portrange":
 		return b.matchPort(n)

@@ -111,11 +111,12 @@ func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
 	// The program ends with the instruction that accepts, followed by the one that rejects.
 	out = append(out, bpf.RetConstant{Val: 0}, bpf.RetConstant{Val: snapLen})
 	distToEnd := make([]int, len(e.labelSteps)) // instructions from the label to the end
-	distToEnd[1] = 1
-	distToEnd[0] = 2
+	const acceptLabel, rejectLabel = 0, 1
+	distToEnd[rejectLabel] = 1
+	distToEnd[acceptLabel] = 2
 	labelsAtStep := map[int][]int{}
 	for l, i := range e.labelSteps {
-		if l > 1 && i >= 0 {
+		if l > rejectLabel && i >= 0 {
 			labelsAtStep[i] = append(labelsAtStep[i], l)
 		}
 	}

@@ -27,7 +27,7 @@ const (
 	nodeNot
 	nodePrimitive // qualifiers and a value
 	nodeWord      // a keyword, with or without a number: vlan 5, broadcast, less 100
-	nodeRelation
+	nodeRelation  // a comparison of two arithmetic expressions: tcp[13] & 2 != 0
 )
 
 // node is one part of an expression. offset is its position in the text. l and r are the operands of and, or and not (l
@@ -259,7 +259,10 @@ func (p *parser) parseRelation() (*node, bool, error) {
 				return &node{kind: nodeRelation, offset: t.at, op: op.text, a: a, b: b}, true, nil
 			}
 		}
-		if a.op != "" && start != p.pos && a.op != "len" { // a load or an operator can only be part of a comparison
+		// No comparison operator follows. A constant or "len" may still be something else, but a load or an operator
+		// can only be part of a comparison.
+		needsComparison := a.op != "" && a.op != "len"
+		if needsComparison && start != p.pos {
 			return nil, false, p.fail(p.peek(), "a comparison is missing: write such as tcp[13] & 2 != 0")
 		}
 	}

@@ -209,8 +209,9 @@ func (v *value) parsePorts(isRange bool) string {
 		}
 		if i == 0 {
 			v.lo = n
+		} else {
+			v.hi = n
 		}
-		v.hi = n
 	}
 	if v.lo > v.hi {
 		v.lo, v.hi = v.hi, v.lo

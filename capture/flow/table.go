@@ -303,6 +303,8 @@ func (t *Table) countPacket(f *Flow, p *packet.Packet, dir Direction) {
 	}
 	f.link.lastSeen = t.age
 	f.TCPFlags[dir] |= p.TCP.Flags
+	// f.established is the value that rules see as flow:established. For TCP, it reflects the state before this
+	// packet. Other protocols are established from the first reply on.
 	f.established = f.State == StateEstablished
 	if f.Kind == packet.KindTCP {
 		if f.TCP != nil && f.TCP.State >= stream.StateEstablished {
@@ -311,7 +313,7 @@ func (t *Table) countPacket(f *Flow, p *packet.Packet, dir Direction) {
 	} else if f.State == StateNew && f.SeenBoth() {
 		t.SetState(f, StateEstablished)
 		f.established = true
-		return
+		return // SetState has already moved the flow to the end of its new list
 	}
 	l := &t.lists[f.link.list]
 	if l.tail != f {

@@ -91,6 +91,7 @@ func (r *Reader) addEnvelope(e *event.Event) {
 	isReadTime := isAgent && envelope.Find(event.LogSyslogPriority) == nil && !r.hasWrapperTime
 	switch {
 	case envelope.Time == 0 || envelope.Time == e.Time:
+		return // the envelope has no different time
 	// The line's own time wins in three cases: the line states its zone (assumedZone is nil), the sender has a
 	// configured zone, or the envelope only says when the line was read. The envelope's time then becomes
 	// event.created.
@@ -133,8 +134,8 @@ func removeField(e *event.Event, name string) {
 // 0. The copies replace dst's fields of the same name. If src has a name twice, the first wins.
 func overlay(dst, src *event.Event, start int, except event.Name) {
 	fields := src.Fields()
-next:
 	// A list takes several fields, and End returns the index after the whole value.
+next:
 	for i := start; i < len(fields); i = src.End(i) {
 		name := fields[i].Name()
 		switch {
@@ -165,7 +166,10 @@ func copyField(dst *event.Event, name event.Name, src *event.Event, i int) {
 		copyList(dst, name, src, src.Fields()[i:src.End(i)])
 	case f.Type() == event.TypeText && typ == event.TypeText:
 		dst.Bytes(name, src.Raw(f))
-	case f.Type() == event.TypeUint, f.Type() == event.TypeInt && typ == event.TypeUint && int64(f.Number()) >= 0:
+	case f.Type() == event.TypeUint:
+		dst.Uint(name, f.Number())
+	case f.Type() == event.TypeInt && typ == event.TypeUint && int64(f.Number()) >= 0:
+		// The dictionary declares the field as unsigned, and the value is not negative.
 		dst.Uint(name, f.Number())
 	case f.Type() == event.TypeInt:
 		dst.Int(name, int64(f.Number()))
@@ -197,10 +201,10 @@ func copyList(dst *event.Event, name event.Name, src *event.Event, items []event
 		}
 	}
 	// The list keeps its type only if all items have that type.
-	switch len(items) {
-	case len(numbers):
+	switch {
+	case len(numbers) == len(items):
 		dst.Ints(name, numbers)
-	case len(addresses):
+	case len(addresses) == len(items):
 		dst.Addrs(name, addresses)
 	default:
 		dst.Strs(name, texts)

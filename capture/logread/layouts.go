@@ -105,7 +105,7 @@ func (m *Memory) Layouts() ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		if len(text)+1+len(one)+len(end) > maxSavedLayoutBytes {
+		if len(text)+len(",")+len(one)+len(end) > maxSavedLayoutBytes {
 			break
 		}
 		if i > 0 {

@@ -65,15 +65,17 @@ func classifyWord(word []byte, attached bool) utf8Likelihood {
 		}
 		wordScript, letters = s, letters+1
 	}
-	switch {
-	// Real text has accented Latin letters next to ASCII ones, or long words in one of the other alphabets, which are
-	// the scripts after latin.
-	case wordScript == latin && attached, wordScript > latin && letters >= convincingLength:
+	// Real text has accented Latin letters next to ASCII ones, or long words in one of the other alphabets.
+	isOtherAlphabet := wordScript > latin
+	if (wordScript == latin && attached) || (isOtherAlphabet && letters >= convincingLength) {
 		return likely
+	}
 	// These runs are rare in real text: several accented letters or symbols by themselves, or a very short Armenian
 	// word.
-	case wordScript == latin && letters > 1, wordScript == symbol && letters > 1 && !attached,
-		wordScript == armenian && letters < 3:
+	if (wordScript == latin || wordScript == symbol) && letters > 1 && !attached {
+		return unlikely
+	}
+	if wordScript == armenian && letters < 3 {
 		return unlikely
 	}
 	return ambiguous

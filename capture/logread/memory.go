@@ -174,7 +174,9 @@ func (m *Memory) popExpired(cutoff time.Time) (all []*pending) {
 	for m.order.Len() > 0 {
 		p, _ := m.order.Front().Value.(*pending)
 		if p.since.After(cutoff) {
-			if len(m.pending) <= cmp.Or(m.maxPending, pendingMax)/2 && m.pendingBytes <= maxPendingBytes/2 {
+			fewEntries := len(m.pending) <= cmp.Or(m.maxPending, pendingMax)/2
+			fewBytes := m.pendingBytes <= maxPendingBytes/2
+			if fewEntries && fewBytes {
 				break
 			}
 			m.unjoined.Add(1)
@@ -231,16 +233,18 @@ func (r *Reader) emitPending(all []*pending, now time.Time, e *event.Event, emit
 			p.fillProcessStart(e)
 		// The entry holds the beginning of a line, which is emitted as a truncated event.
 		case p.emitted < len(p.text):
+			// Restore the Reader's state from the time when the line began. A charset field in the envelope shows that
+			// the text has already been converted from that charset.
 			r.envelope = p.fields
 			r.wrapped = true
 			r.converted = p.fields.Find(event.LogCharset) != nil
 			if !r.parseText(r.decode(p.text[p.emitted:]), e).IsEvent() {
 				continue
 			}
-			e.Remove(event.EventTruncated)
+			e.Remove(event.EventTruncated) // avoids a duplicate field
 			e.Bool(event.EventTruncated, true)
 		default:
-			continue
+			continue // all of the entry's text has been emitted already
 		}
 		emit(p.from)
 	}

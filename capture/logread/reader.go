@@ -118,6 +118,7 @@ func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result
 	// Copy the fields from envelopeStart on into the envelope, except for event.original.
 	overlay(&r.envelope, e, envelopeStart, event.EventOriginal)
 	if from.Kind == kindHTTP && len(r.envelope.Fields()) > 0 {
+		// Copy the program, process ID and host from the shipper's field names to the standard fields.
 		normalizeOrigin(&r.envelope)
 	}
 	r.rawLine = append(r.rawLine[:0], line...) // copy the line, because parsing resets e

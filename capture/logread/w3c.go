@@ -247,6 +247,7 @@ func (r *Reader) mapRow(l *layout, e *event.Event) {
 	for i, name := range l.names {
 		switch v := r.values[i]; {
 		case len(v) == 0 || string(v) == "-":
+			// The column has no value.
 		case name == "date":
 			day = string(v)
 		case name == "time":

@@ -64,8 +64,9 @@ func isJSON(line []byte) bool { return len(line) > 1 && line[0] == '{' }
 // a longer one, whose remaining parts have not arrived.
 func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 	for depth := range wrappersMax {
-		inner, more, ok := r.unwrapCRI(line)
-		if !ok {
+		inner, more, unwrapped := r.unwrapCRI(line)
+		if !unwrapped {
+			// A line that is neither CRI nor valid JSON has no further wrapper, and is parsed as text below.
 			if !isJSON(line) {
 				break
 			}
@@ -73,16 +74,17 @@ func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 			if err != nil {
 				break
 			}
-			inner, more, ok = r.unwrapDocument(line, v, e)
-			if !ok {
+			inner, more, unwrapped = r.unwrapDocument(line, v, e)
+			if !unwrapped { // the JSON document is the log record itself
 				return r.parseRecord(line, e)
 			}
 		}
 		r.wrapped = true
 		r.isSubmittedDocument = false
 		r.inner[depth] = append(r.inner[depth][:0], inner...)
-		line, ok = r.join(r.inner[depth], more)
-		if !ok {
+		var complete bool
+		line, complete = r.join(r.inner[depth], more)
+		if !complete {
 			return Held
 		}
 		line = r.decode(line)
@@ -259,6 +261,7 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 	if isOnlyEnvelope(v) {
 		return true
 	}
+	// Now try the packs on the inner line. Its header must be read again, because applyPacksToDocument replaced it.
 	r.resetEvent(e, nil)
 	h.Read(line, r.now, r.zone())
 	// If only the document names the program, prefix the line with that name, as syslog would.
@@ -314,7 +317,8 @@ func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
 		}
 	}
 	// The document's own @timestamp wins, unless a product-specific mapping pack found a time with an explicit zone.
-	if layer.Time != 0 && (e.Time == 0 || r.assumedZone != nil || !r.packs.MatchedSpecificPack()) {
+	packTimeIsReliable := e.Time != 0 && r.assumedZone == nil && r.packs.MatchedSpecificPack()
+	if layer.Time != 0 && !packTimeIsReliable {
 		e.Time = layer.Time
 		r.assumedZone = nil
 	}

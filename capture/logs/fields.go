@@ -55,6 +55,7 @@ func (w *memberWalker) member(v *fastjson.Value, depth int) {
 	}
 	switch v.Type() {
 	case fastjson.TypeNull:
+		// A null member gets no field.
 	case fastjson.TypeObject:
 		if depth < maxMemberDepth {
 			w.object(v.GetObject(), depth+1)

@@ -78,24 +78,23 @@ func (f *Frames) detectFraming() (Framing, error) {
 			}
 			return Unknown, err
 		}
-		switch c := b[n-1]; {
-		// This may still be a length prefix, so look at the next byte.
-		case c >= '0' && c <= '9' && n <= maxLengthDigits:
-		case c == ' ' && n > 1:
+		c := b[n-1]
+		if c >= '0' && c <= '9' && n <= maxLengthDigits {
+			continue // this may still be a length prefix, so look at the next byte
+		}
+		if c == ' ' && n > 1 {
 			b, err = f.r.Peek(n + 1)
 			if err == nil && b[n] == '<' {
 				return Counted, nil
 			}
-			return Lines, nil
-		default:
-			return Lines, nil
 		}
+		return Lines, nil
 	}
 }
 
 func (f *Frames) readCounted() (line []byte, cut bool, err error) {
 	size, n := 0, 0
-	for ; ; n++ {
+	for {
 		c, err := f.r.ReadByte()
 		if err != nil {
 			return nil, false, err
@@ -104,7 +103,6 @@ func (f *Frames) readCounted() (line []byte, cut bool, err error) {
 			break
 		}
 		if n == 0 && (c == '\n' || c == '\r' || c == 0) { // skip a line end that follows the previous frame
-			n--
 			continue
 		}
 		if c < '0' || c > '9' || n == maxLengthDigits {
@@ -117,6 +115,7 @@ func (f *Frames) readCounted() (line []byte, cut bool, err error) {
 			return line, false, err
 		}
 		size = size*10 + int(c-'0')
+		n++
 	}
 	keep := min(size, FrameMax)
 	if cap(f.buf) < keep {

@@ -21,7 +21,9 @@ type Header struct {
 	Message  []byte // the body without the program
 	Level    []byte // the level, such as ERROR, in an application's line that has a time and no host
 	Inline   bool   // the time is part of an application's text (in brackets, for example), and stays in Body
-	Doubtful bool   // the first word of Body may be a host, but the line may not be syslog; see TakeHost
+	// Doubtful is set if the first word of Body could be a host, but nothing shows that the line is syslog. The word
+	// then stays in Body. A caller that knows that a device wrote the line can move it to Host with TakeHost.
+	Doubtful bool
 }
 
 const (
@@ -158,6 +160,8 @@ func structuredDataLen(b []byte) int {
 	i := 0
 	for i < len(b) && b[i] == '[' {
 		quoted := false
+		// Advance from the opening bracket to just after the closing one. Within quotes, a bracket is ordinary text,
+		// and a backslash escapes the next byte.
 		for i++; ; i++ {
 			if i >= len(b) {
 				return -1
@@ -240,7 +244,8 @@ func skipVerbosePriority(b []byte) []byte {
 	if len(b) == 0 || b[0] != '<' {
 		return b
 	}
-	end := bytes.Index(b[:min(len(b), 20)], []byte("> "))
+	const maxVerbosePriorityBytes = 20
+	end := bytes.Index(b[:min(len(b), maxVerbosePriorityBytes)], []byte("> "))
 	if end < 0 || bytes.IndexByte(b[:end], '.') < 0 {
 		return b
 	}

@@ -73,33 +73,37 @@ func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
 	next.parseProgram(rest)
 	hasProgramTag := next.Program != nil && !isLevel(next.Program)
 	afterWord := b[len(word):]
+	hasPriority := h.Priority >= 0
+	isHost := false
 	switch {
-	// Each case that returns accepts word as the host. After the other cases, word remains part of the message.
-	//
-	// A syslog date together with a program tag that has a process ID is conclusive, unless the word begins with a
-	// capital or a digit.
 	case (isClassic || hasOffset) && hasProgramTag && next.PID != nil && word[0] >= 'a':
-		return rest
+		// A syslog date together with a program tag that has a process ID is conclusive, unless the word begins with
+		// a capital or a digit.
+		isHost = true
 	case isLevel(word) || isProgramInternalName(word):
-	// A classic syslog date shows that the line is syslog. A priority shows it too, with two exceptions: the date has a
-	// comma before its fraction of a second, or three spaces pad the word to a column.
+		// The word is certainly not a host.
 	case isClassic:
-		return rest
-	case h.Priority >= 0 && !hasCommaBeforeFraction(date) && !bytes.HasPrefix(afterWord, []byte("   ")):
-		return rest
-	case bytes.HasPrefix(afterWord, []byte("  ")): // a column, as in SQL Server's log
+		isHost = true
+	case hasPriority && !hasCommaBeforeFraction(date) && !bytes.HasPrefix(afterWord, []byte("   ")):
+		// A priority shows that the line is syslog. The exceptions are typical of applications: a comma before the
+		// fraction of a second, and three spaces that pad the word to a column.
+		isHost = true
+	case bytes.HasPrefix(afterWord, []byte("  ")):
+		// The word is padded to a column, as in SQL Server's log.
 		h.Doubtful = true
-	// A program tag shows that the line is syslog, but only with one more sign: the date has a zone offset, the tag has
-	// a process ID, the tag names a system program, or the word contains a digit. Without a tag, the message must be
-	// one that is known from syslog.
 	case hasProgramTag && (hasOffset || next.PID != nil || isSystemProgram(next.Program)):
-		return rest
+		// A program tag needs one more sign of syslog: a zone offset, a process ID or a system program.
+		isHost = true
 	case hasProgramTag && bytes.ContainsAny(word, "0123456789"):
-		return rest
+		// A digit in the word is such a sign too.
+		isHost = true
 	case isUntaggedSyslog(rest):
-		return rest
+		isHost = true
 	default:
 		h.Doubtful = true
+	}
+	if isHost {
+		return rest
 	}
 	h.Host = nil
 	return b

@@ -34,8 +34,9 @@ func readChinese(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 	s.skipChineseWeekday()
 	dayPart := s.skipWord("上午", "凌晨", "早上", "下午", "晚上", "中午")
 	s.skipSpaces()
-	if before := s.at; !s.readClock(&d) {
-		s.at = before
+	clockStart := s.at
+	if !s.readClock(&d) {
+		s.at = clockStart
 		if !s.chineseClock(&d) {
 			return time.Time{}, false, 0
 		}
@@ -56,8 +57,10 @@ func (s *timeScanner) parseSuffix(d *date, now time.Time, zone *time.Location) (
 	if !d.isValid() {
 		return time.Time{}, false, 0
 	}
-	// a time without a year is from syslog, where the next word is a host name that may be "PM"
-	if before := s.at; d.year != 0 {
+	// Look for AM or PM only if the date has a year. A time without a year is from syslog, where the next word is a host
+	// name, which might be "PM".
+	if d.year != 0 {
+		before := s.at
 		s.skip(' ')
 		wordIndex := s.skipWord("AM", "PM", "上午", "下午")
 		if wordIndex >= 0 && !isNameByte(s.peek()) && d.hour <= 12 {

@@ -177,7 +177,7 @@ func (s *Sender) Evict() SenderStatus {
 		{&s.truncated, out.Cut},
 		{&s.unmatched, out.Unread},
 	} {
-		c.counter.Add(-c.reported)
+		c.counter.Add(-c.reported) // unsigned negation wraps around, so this subtracts
 	}
 	s.lastSent.Store(0)
 	s.longestGap.Store(0)

@@ -34,7 +34,8 @@ func Serve(
 	var all sync.WaitGroup
 	defer all.Wait()
 	defer cancel()
-	defer context.AfterFunc(ctx, func() { _ = l.Close() })()
+	stopClosingListener := context.AfterFunc(ctx, func() { _ = l.Close() })
+	defer stopClosingListener()
 	in.Listening(l.Addr())
 	limited := LimitConnections(in, l)
 	for {
@@ -57,7 +58,8 @@ func Serve(
 		from := in.Sender(addr.String(), addr)
 		all.Go(func() {
 			defer conn.Close()
-			defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+			stopClosingConn := context.AfterFunc(ctx, func() { _ = conn.Close() })
+			defer stopClosingConn()
 			if err := task.Catch(func() error { return handle(ctx, conn, from) }); err != nil && ctx.Err() == nil {
 				in.Log().Info("a connection ended early", "sender", from.Name, "error", err)
 			}

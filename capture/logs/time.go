@@ -113,8 +113,10 @@ func (d *date) toTime(zone *time.Location, now time.Time) time.Time {
 	limit := now.Add(24 * time.Hour)
 	year := limit.In(zone).Year()
 	for y := year; y > year-maxLeapYearGap; y-- {
-		// Skip a year in which the date is in the future, or in which February 29 does not exist.
-		if t := inYear(y); !t.After(limit) && (d.day < 29 || t.Day() == d.day || d.month != 2) {
+		t := inYear(y)
+		// If the year has no February 29, time.Date moves that date into March.
+		isMissingFebruaryDay := d.month == 2 && d.day >= 29 && t.Day() != d.day
+		if !t.After(limit) && !isMissingFebruaryDay {
 			return t
 		}
 	}

@@ -135,10 +135,8 @@ func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes st
 		if name == nil {
 			return
 		}
-		v := ps.unescapeCEF(span{
-			from.from + int32(valueStart),
-			from.from + int32(valueStart+len(bytes.TrimRight(text[valueStart:end], " \t"))),
-		}, escapes, delim)
+		valueEnd := valueStart + len(bytes.TrimRight(text[valueStart:end], " \t"))
+		v := ps.unescapeCEF(span{from.from + int32(valueStart), from.from + int32(valueEnd)}, escapes, delim)
 		// A key may fill a slot that the pack defines, but not a built-in one.
 		if slot := s.keys.get(name); slot >= firstPackSlot {
 			ps.setSlot(slot, v)
@@ -161,6 +159,7 @@ func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes st
 			i += 2
 			continue
 		case !atStart:
+			// This is an ordinary byte of a value, so no key begins here.
 			i++
 			continue
 		}
@@ -179,7 +178,9 @@ func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes st
 		valueStart = next + n + 1
 		i = valueStart
 	}
-	flush(max(valueStart, len(bytes.TrimSuffix(text, delim))))
+	// The last value extends to the end of the text, excluding a trailing delimiter.
+	endOfPairs := len(bytes.TrimSuffix(text, delim))
+	flush(max(valueStart, endOfPairs))
 }
 
 // unescapeCEF removes the backslash escapes from the span s. escapes lists the characters that may be escaped, besides

@@ -172,7 +172,8 @@ func isUnixProgram(name []byte) bool {
 		switch {
 		case c >= 'a' && c <= 'z':
 			letters++
-		case c-'0' < 10 || c == '-' || c == '_' || c == '.' || c == '/' || c == '(' || c == ')' || c == '@':
+		case c >= '0' && c <= '9', c == '-', c == '_', c == '.', c == '/', c == '(', c == ')', c == '@':
+			// These are allowed, but do not count as letters.
 		default:
 			return false
 		}

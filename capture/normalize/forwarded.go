@@ -53,17 +53,19 @@ func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
 	n := 0
 	for !rest.empty() && n < len(found) {
 		token, after := nextToken(ps, rest)
-		// Collect up to two address tokens. A leading address with a port that is followed by another address is the
-		// virtual host.
 		isAddress := token.addresses > 0
+		// The patterns take a virtual host of the form address:port for the client. It is recognized by another
+		// address following it.
 		isLeadingWithPort := isAddress && n == 0 && token.hasPort && ps.slots[s.ip].from == token.from
 		isVirtualHost := isLeadingWithPort && nextIsAddress(ps, after)
-		if isAddress && !isVirtualHost {
+		if isVirtualHost {
+			ps.slots[s.host] = token.span
+		} else if isAddress {
 			found[n] = token
 			n++
-		} else if isVirtualHost { // a virtual host that is an address
-			ps.slots[s.host] = token.span
 		} else if n > 0 && !bytes.Equal(ps.text(token.span), []byte("unknown")) {
+			// The first word after an address is the ident field. "unknown" is skipped, because proxies write it in
+			// place of an address.
 			break
 		}
 		rest = after
@@ -71,18 +73,20 @@ func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
 	if n == 0 {
 		return
 	}
-	// Decide which token is the direct peer and which is the forwarded list. Normally the peer comes first. The two are
-	// swapped if the second token looks like a peer and the first looks like a forwarded value. A peer is a single
-	// unquoted address. A forwarded value is a list, is quoted, or is the only public address of the two.
-	peer, forwardedList := found[0], found[1]
-	if n == 1 && peer.items > 1 {
-		// the list's last address also serves as the peer, because the nearest proxy saw it; the client may have forged
-		// the others
-		forwardedList = peer
-	} else if n == 2 && forwardedList.items == 1 && !forwardedList.quoted {
-		onlyFirstIsPublic := forwardedList.private && !peer.private
-		if peer.items > 1 || peer.quoted || onlyFirstIsPublic {
-			peer, forwardedList = forwardedList, peer
+	// Decide which token is the peer, the address that connected to the server, and which is the forwarded list.
+	// Normally the peer comes first.
+	first, second := found[0], found[1]
+	peer, forwardedList := first, second
+	if n == 1 && first.items > 1 {
+		// There is only a list. Its last address serves as the peer, because the nearest proxy saw that address. The
+		// client may have forged the others.
+		forwardedList = first
+	} else if n == 2 {
+		secondLooksLikePeer := second.items == 1 && !second.quoted
+		onlyFirstIsPublic := second.private && !first.private
+		firstLooksForwarded := first.items > 1 || first.quoted || onlyFirstIsPublic
+		if secondLooksLikePeer && firstLooksForwarded {
+			peer, forwardedList = second, first
 		}
 	}
 	// Clear the virtual host if the patterns mistook one of the addresses for it.

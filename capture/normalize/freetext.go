@@ -63,8 +63,8 @@ func (s *freeTextStep) run(ps *parseState, from span) bool {
 		// An address begins with a hexadecimal digit (for which unhex is below 16) or a colon.
 		if unhex(text[i]) < 16 || text[i] == ':' {
 			if n := addressLen(text[i:]); n > 0 && !isInErlangDate(text, i) {
-				if at := sideOf(text, i); bySide[at].empty() {
-					bySide[at] = span{from.from + int32(i), from.from + int32(i+n)}
+				if role := sideOf(text, i); bySide[role].empty() {
+					bySide[role] = span{from.from + int32(i), from.from + int32(i+n)}
 				}
 			}
 		}
@@ -73,16 +73,18 @@ func (s *freeTextStep) run(ps *parseState, from span) bool {
 	if bySide[sideFrom].empty() {
 		bySide[sideFrom], bySide[sideUnknown] = bySide[sideUnknown], span{}
 	}
-	if at := bySide[sideFrom]; !at.empty() {
+	if src := bySide[sideFrom]; !src.empty() {
+		srcStart, srcEnd := int(src.from-from.from), int(src.to-from.from)
+		afterSrc := bytes.TrimLeft(text[srcEnd:], ",] ")
 		// The source's port may follow as "port 22", or be written with a thousands separator.
-		if port, ok := bytes.CutPrefix(bytes.TrimLeft(text[at.to-from.from:], ",] "), []byte("port ")); ok {
+		if port, ok := bytes.CutPrefix(afterSrc, []byte("port ")); ok {
 			n := 0
 			for n < len(port) && isASCIIDigit(port[n]) {
 				n++
 			}
-			begin := from.to - int32(len(port))
+			begin := from.to - int32(len(port)) // port extends to the end of the input
 			ps.setSlot(s.portSlot, span{begin, begin + int32(n)})
-		} else if high, low := groupedPort(text[at.from-from.from:], int(at.to-at.from)); low != nil {
+		} else if high, low := groupedPort(text[srcStart:], srcEnd-srcStart); low != nil {
 			start := len(ps.scratch)
 			ps.scratch = append(append(ps.scratch, high...), low...)
 			ps.setSlot(s.portSlot, ps.scratchSpan(start))
@@ -205,11 +207,13 @@ func isUnlockMessage(text string, at int, phrase string) bool {
 	return false
 }
 
-// A side is the role of an address in a sentence: unknown, source or destination.
+// The roles of an address in a sentence.
 const (
 	sideUnknown = iota
 	sideFrom
 	sideTo
+	// roleNeutral is never the role of an address. It marks a word that leaves the role open, such as "host".
+	roleNeutral
 )
 
 // addressLen returns the length of the address at the start of text, including a port. It returns 0 if there is none,
@@ -280,7 +284,7 @@ func sideOf(text []byte, at int) int {
 				side = s.side
 			}
 		}
-		if side <= sideTo {
+		if side != roleNeutral {
 			return side
 		}
 	}

@@ -243,7 +243,7 @@ func (s *jsonScan) parseEscapedString(from int) (v span, ok bool) {
 		case '\\':
 			i++
 			if i == len(s.text) {
-				break
+				break // the text ends after the backslash, so the loop ends too
 			}
 			switch c := s.text[i]; c {
 			case 'n':
@@ -252,7 +252,7 @@ func (s *jsonScan) parseEscapedString(from int) (v span, ok bool) {
 				ps.scratch = append(ps.scratch, '\t')
 			case 'r':
 				ps.scratch = append(ps.scratch, '\r')
-			case 'b', 'f':
+			case 'b', 'f': // backspace and form feed are dropped
 			case 'u':
 				r := hex4(s.text, i+1)
 				if r < 0 {

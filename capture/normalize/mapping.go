@@ -121,7 +121,8 @@ func (c *compiler) compileModifiers(
 ) (hasType bool) {
 	for i, word := range words {
 		// An older pack may define a table named "username", which takes precedence over the transform.
-		if t, ok := transforms[word]; ok && (word != "username" || c.tables[word] == nil) {
+		shadowedByTable := word == "username" && c.tables[word] != nil
+		if t, ok := transforms[word]; ok && !shadowedByTable {
 			mapping.transforms = append(mapping.transforms, t)
 			continue
 		}
@@ -311,6 +312,7 @@ func (m *fieldMapping) writeValue(ps *parseState, v []byte) bool {
 		}
 		return ok
 	case toDataset:
+		// The dataset is never taken directly from the text of a line.
 		return false
 	}
 	return m.writeTyped(ps, m.field(ps), v)

@@ -225,9 +225,10 @@ func (c *compiler) inheritMembers(members []yamlMember, all []yamlNode) []yamlMe
 		name := c.text(m.value)
 		for _, other := range all {
 			theirs, _ := other.members() // errors are reported when that pack is compiled
-			if !slices.ContainsFunc(theirs, func(member yamlMember) bool {
+			isNamedPack := slices.ContainsFunc(theirs, func(member yamlMember) bool {
 				return member.key == "pack" && member.value.isText(name)
-			}) {
+			})
+			if !isNamedPack {
 				continue
 			}
 			for _, t := range theirs {

@@ -291,9 +291,11 @@ func (s *pairScan) parseValue(k pairKey) (v span, next pairKey, more bool) {
 	for i < len(s.text) && s.text[i] == ' ' && s.pairSeparator[0] != ' ' {
 		i++
 	}
-	if j := s.skipSpaces(i); s.strayQuotes < strayQuotesMax && j < len(s.text) &&
-		strings.IndexByte(s.quote, s.text[j]) >= 0 {
-		if v, next, more, closed := s.parseQuoted(j); closed {
+	quoteAt := s.skipSpaces(i)
+	tryQuoted := s.strayQuotes < strayQuotesMax && quoteAt < len(s.text) &&
+		strings.IndexByte(s.quote, s.text[quoteAt]) >= 0
+	if tryQuoted {
+		if v, next, more, closed := s.parseQuoted(quoteAt); closed {
 			return v, next, more
 		}
 		s.strayQuotes++
@@ -311,7 +313,8 @@ func (s *pairScan) parseValue(k pairKey) (v span, next pairKey, more bool) {
 			}
 			return s.lastValue(i), pairKey{}, false
 		}
-		if next, ok := s.keyAt(j+n+len(s.pairSeparator), keyWithoutSpaces, s.freeText[k.slot]); ok {
+		mustBeKnown := s.freeText[k.slot]
+		if next, ok := s.keyAt(j+n+len(s.pairSeparator), keyWithoutSpaces, mustBeKnown); ok {
 			if v, altKey, ok := s.findAltSeparator(k, i, j+n); ok {
 				return v, altKey, true
 			}
@@ -441,14 +444,18 @@ func (s *pairScan) lastValue(i int) span {
 		c := s.text[to-1]
 		const brackets = ")(][}{"
 		bracket := strings.IndexByte(brackets, c)
-		switch {
-		case c == ' ' || strings.HasSuffix(unsafeString(s.text[i:to]), s.pairSeparator):
-		case strings.IndexByte(s.terminators, c) < 0:
-			return span{int32(i), int32(to)}
+		if c == ' ' || strings.HasSuffix(unsafeString(s.text[i:to]), s.pairSeparator) {
+			to--
+			continue
+		}
+		if strings.IndexByte(s.terminators, c) < 0 {
+			break
+		}
 		// Keep a bracket that is balanced within the value. Flipping the low bit of its index gives its counterpart.
-		case bracket >= 0 &&
-			bytes.Count(s.text[i:to], []byte{c}) <= bytes.Count(s.text[i:to], []byte{brackets[bracket^1]}):
-			return span{int32(i), int32(to)}
+		isBalancedBracket := bracket >= 0 &&
+			bytes.Count(s.text[i:to], []byte{c}) <= bytes.Count(s.text[i:to], []byte{brackets[bracket^1]})
+		if isBalancedBracket {
+			break
 		}
 		to--
 	}

@@ -194,10 +194,11 @@ func (ps *parseState) spanOf(piece []byte) span {
 
 // suffixOffset returns the offset in the line of piece, which is a suffix of it.
 func (ps *parseState) suffixOffset(piece []byte) int {
-	if s := ps.spanOf(piece[:0]); piece != nil {
-		return int(s.from)
+	if piece == nil {
+		return len(ps.line)
 	}
-	return len(ps.line)
+	// Only the start is needed, so locate the empty prefix of piece.
+	return int(ps.spanOf(piece[:0]).from)
 }
 
 // choosePack returns the pack that matches the line, with its slots (named pieces of the line) filled, or nil. It tries

@@ -62,14 +62,15 @@ func (k *keyIndex) set(key string, value int) {
 		}
 	}
 	for i := k.hash([]byte(key)); ; i++ {
-		c := &k.entries[i&uint32(len(k.entries)-1)]
-		if c.value == 0 {
+		entry := &k.entries[i&uint32(len(k.entries)-1)]
+		isFree := entry.value == 0
+		if isFree {
 			k.count++
-		} else if !k.keysEqual([]byte(key), c.key) {
-			continue
 		}
-		*c = indexEntry{key, int32(value)}
-		return
+		if isFree || k.keysEqual([]byte(key), entry.key) {
+			*entry = indexEntry{key, int32(value)}
+			return
+		}
 	}
 }
 

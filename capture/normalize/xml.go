@@ -95,7 +95,8 @@ func (s *xmlScan) parseStartTag() bool {
 	if s.depth > depthMax {
 		i := bytes.IndexByte(s.text[s.at:], '>')
 		s.skipPast('>')
-		if i > 0 && s.text[s.at-2] == '/' {
+		selfClosing := i > 0 && s.text[s.at-2] == '/'
+		if selfClosing {
 			s.depth--
 		}
 		return false
@@ -144,7 +145,8 @@ func (s *xmlScan) parseAttribute() {
 	for s.at < len(s.text) && (s.text[s.at] == '=' || s.text[s.at] <= ' ') {
 		s.at++
 	}
-	if s.at == len(s.text) || s.text[s.at] != '"' && s.text[s.at] != '\'' {
+	hasQuotedValue := s.at < len(s.text) && (s.text[s.at] == '"' || s.text[s.at] == '\'')
+	if !hasQuotedValue {
 		s.at = min(s.at+1, len(s.text))
 		return
 	}
@@ -187,7 +189,8 @@ func (s *xmlScan) decodeEntities(text []byte) {
 		}
 		s.state.scratch = append(s.state.scratch, text[:i]...)
 		text = text[i:]
-		end := bytes.IndexByte(text[:min(len(text), 12)], ';')
+		const entityBytesMax = 12
+		end := bytes.IndexByte(text[:min(len(text), entityBytesMax)], ';')
 		if end < 0 {
 			s.state.scratch = append(s.state.scratch, '&')
 			text = text[1:]
@@ -205,11 +208,13 @@ func (s *xmlScan) decodeEntities(text []byte) {
 		case "apos":
 			s.state.scratch = append(s.state.scratch, '\'')
 		default:
+			// Any other entity must be a code point, such as &#x41; or &#65;.
+			const codePointBits = 21
 			n, err := uint64(0), strconv.ErrSyntax
-			if len(name) > 2 && name[0] == '#' && name[1]|0x20 == 'x' {
-				n, err = strconv.ParseUint(name[2:], 16, 21)
+			if len(name) > 2 && name[0] == '#' && (name[1] == 'x' || name[1] == 'X') {
+				n, err = strconv.ParseUint(name[2:], 16, codePointBits)
 			} else if len(name) > 1 && name[0] == '#' {
-				n, err = strconv.ParseUint(name[1:], 10, 21)
+				n, err = strconv.ParseUint(name[1:], 10, codePointBits)
 			}
 			if err != nil {
 				s.state.scratch = append(s.state.scratch, text[:end+1]...)

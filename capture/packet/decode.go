@@ -82,7 +82,9 @@ func (p *Packet) decodeIPv4(b []byte) Event {
 		return p.fail(EventIPv4HeaderTooSmall)
 	}
 	totalLen := int(binary.BigEndian.Uint16(b[2:]))
-	if totalLen == 0 && (len(b) > ipLengthMax || p.useFrameLen) { // offloaded segment whose length is not in the header
+	// With segmentation offload, the header may give the length as zero. Use the frame's length instead if the packet
+	// is too long for the length field, or if useFrameLen asks for it.
+	if totalLen == 0 && (len(b) > ipLengthMax || p.useFrameLen) {
 		totalLen = len(b)
 	}
 	if totalLen < headerLen {

@@ -228,7 +228,9 @@ func (p *Packet) checkOptions(b []byte, unknown, onlyPadding Event) {
 			// Hosts require the padding to be short and all zero.
 			padding := b[2 : 2+int(b[1])]
 			p.Dubious = p.Dubious || len(padding) > padNBytesMax || bytes.Count(padding, []byte{0}) != len(padding)
-		case 0x05, 0xc2, 0xc9, 0x04, 0x06, 0x07, 0x26, 0x31, 0x63, 0x8b: // router alert, jumbo, home address, limits, …
+		// These are the known options, in this order: router alert, jumbo payload, home address, tunnel encapsulation
+		// limit, Quick-Start (0x06 and 0x26), CALIPSO (0x07), IOAM, RPL and ILNP nonce.
+		case 0x05, 0xc2, 0xc9, 0x04, 0x06, 0x26, 0x07, 0x31, 0x63, 0x8b:
 			hasOther = true
 			// Assume that the host accepts neither jumbograms (0xc2) nor Mobile IPv6 (0xc9). Of these options, only
 			// they have both action bits set.

@@ -531,5 +531,6 @@ func (p *Packet) decodeMPLS(b []byte) Event {
 		}
 		return p.fail(EventMPLSUnknownPayload)
 	}
+	// The stack has not ended within mplsLabelsMax labels. This is reported like a truncated stack.
 	return p.fail(EventMPLSTooSmall)
 }

@@ -112,7 +112,8 @@ func (p *Packet) decodeIPv4Options() {
 // need a pointer (the third byte) that is within the option or just past its end.
 func isMalformedIPOpt(optType byte, option []byte) bool {
 	switch optType {
-	case 7, 131, 137: // Route options have a pointer of at least 4 and slots of 4 bytes.
+	case 7, 131, 137: // record route, and loose and strict source route
+		// A header of 3 bytes precedes slots of 4 bytes. The pointer counts from 1, so it is at least 4.
 		if len(option) < 3 {
 			return true
 		}
@@ -187,7 +188,7 @@ func (o *TCPOptions) parseOption(kind byte, value []byte, p *Packet) bool {
 		}
 		p.flagDuplicateOption(o.HasTimestamp)
 		if o.HasTimestamp {
-			return true
+			return true // of several timestamp options, the first one counts
 		}
 		o.HasTimestamp = true
 		o.TSVal = binary.BigEndian.Uint32(value)

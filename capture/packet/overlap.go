@@ -49,22 +49,22 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 		if old.end <= start {
 			continue
 		}
-		keepOld := old.start <= start
+		var keepOld bool
+		oldStartsFirst := old.start <= start
 		switch {
 		case ExpiresInTransit(ttl, old.ttl):
 			keepOld = true
 		case ExpiresInTransit(old.ttl, ttl):
 			keepOld = false
-		// For IPv6, the fragment that starts first wins, so keepOld is already correct.
 		case p.IPVersion == 6:
+			keepOld = oldStartsFirst
 		// For IPv4, the first overlapping part also wins if it starts later but does not end before the new fragment
 		// does. If it starts no later than the fragment, the fragment is recorded as starting where that part ends.
 		case !pastFirstOverlap:
 			pastFirstOverlap = true
-			if keepOld {
+			keepOld = oldStartsFirst || end <= old.end
+			if oldStartsFirst {
 				newPartStart = old.end
-			} else {
-				keepOld = end <= old.end
 			}
 		default:
 			// For IPv4, each further overlapping part wins if it starts after the fragment's recorded start.

@@ -139,10 +139,10 @@ func (p *Packet) decodeL2TP(inner *Packet) bool {
 	}
 	n := headerBytesMin
 	if flags&flagLength != 0 {
-		n += 2
+		n += 2 // the length field
 	}
 	if flags&flagSequence != 0 {
-		n += 4
+		n += 4 // the sequence numbers Ns and Nr
 	}
 	if flags&flagOffset != 0 {
 		// A field of two bytes gives the size of the padding that follows it.
@@ -180,10 +180,11 @@ func (p *Packet) decodeVXLAN(inner *Packet) bool {
 // the length of the options, in units of 4 bytes, in the rest.
 func (p *Packet) decodeGeneve(inner *Packet) bool {
 	b := p.Payload
-	if len(b) < 8 || b[0]>>6 != 0 {
+	const fixedHeaderBytes = 8 // bytes 2 and 3 hold the payload's EtherType, and bytes 4 to 6 the VNI
+	if len(b) < fixedHeaderBytes || b[0]>>6 != 0 {
 		return false
 	}
-	n := 8 + int(b[0]&0x3f)*4
+	n := fixedHeaderBytes + int(b[0]&0x3f)*4
 	if n > len(b) {
 		return false
 	}

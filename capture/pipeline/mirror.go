@@ -135,9 +135,12 @@ func (pi *Pipeline) acceptChecksum(p *packet.Packet, fs *flowState) bool {
 	switch {
 	case repairOffload && *sender != checksumValid:
 		*sender = checksumOffloaded
-	case repairOffload && len(p.Payload) > 0 && p.Offloaded(), p.ZeroLength():
-		// This is either large-segment offload or an evasion attempt. The segment's bytes are used, unless another
-		// segment later replaces them.
+	case repairOffload && len(p.Payload) > 0 && p.Offloaded():
+		// The sender has sent valid checksums before, so this is either large-segment offload or an evasion attempt.
+		// The segment's bytes are used, unless another segment later replaces them.
+		p.Dubious = true
+	case p.ZeroLength():
+		// An IP length of 0 is also a sign of large-segment offload, and is treated in the same way.
 		p.Dubious = true
 	default:
 		pi.stats.BadChecksum++

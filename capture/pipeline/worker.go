@@ -17,10 +17,10 @@ type flowState struct {
 	parsingStopped    bool          // protocol detection failed, or the parser is done
 	examinedBytes     [2]int        // by direction, so that the same bytes are not examined twice
 	probedDatagrams   [2]int        // datagrams examined by protocol detection, by direction
-	ended             [2]bool
-	flush             [2]bool // inspect the raw stream at the next opportunity
-	dirty             bool    // a transaction advanced since emitFinishedTxs ran
-	detectionRestarts int
+	ended             [2]bool       // by direction: parsing has reached its end
+	flush             [2]bool       // inspect the raw stream at the next opportunity
+	dirty             bool          // a transaction advanced since emitFinishedTxs ran
+	detectionRestarts int           // how often protocol detection was restarted after a change of protocol
 
 	checkSecond bool // protocol detection must still check secondDir, the direction that did not decide the protocol
 	secondDir   flow.Direction

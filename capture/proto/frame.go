@@ -113,13 +113,13 @@ func (fr *Framer) read(p Parser, c *Context) (int, Verdict) {
 	c.Frames = fr
 	n, v := p.Data(c, fr.dir, fr.input)
 	for _, f := range fr.pending[fr.dir] {
-		switch {
-		case f.done:
-		case f.open:
-			// the frame's end is not known yet, so copy only the consumed bytes; the others may belong to the next
-			// frame
+		if f.done {
+			continue
+		}
+		if f.open {
+			// Copy only the consumed bytes, because the others may belong to the next frame.
 			fr.fill(f, min(n, len(fr.input)))
-		default:
+		} else {
 			fr.fill(f, len(fr.input))
 		}
 	}

@@ -56,8 +56,8 @@ func (s *Sample) Traffic() (t Traffic) {
 			t.Runs = append(t.Runs, nil)
 		}
 		t.Runs[i] = append(t.Runs[i], e.frames...)
-		t.Kept = t.Kept + uint64(len(e.frames))
-		t.Seen = t.Seen + e.seen
+		t.Kept += uint64(len(e.frames))
+		t.Seen += e.seen
 		t.Span = max(t.Span, e.to.Sub(firsts[i].from))
 	}
 	return t
@@ -68,7 +68,7 @@ func (s *Sample) add(e excerpt) {
 	defer s.mu.Unlock()
 	e.bytes += frameOverheadBytes
 	s.excerpts = append(s.excerpts, e)
-	s.bytes = s.bytes + e.bytes
+	s.bytes += e.bytes
 	for s.bytes > maxSampleBytes {
 		s.bytes -= s.excerpts[0].bytes
 		s.excerpts = slices.Delete(s.excerpts, 0, 1)
@@ -90,8 +90,11 @@ func (s *Sample) NewTap() *Tap { return &Tap{sample: s} }
 
 // Frame counts a frame, and copies it if the allowance permits.
 func (t *Tap) Frame(f *source.Frame) {
-	// Start a new excerpt if the current one has ended, or if the clock was set back.
-	if left := t.excerptEnd - f.Time.Unix(); left <= 0 || left > int64(period/time.Second) {
+	secondsLeft := t.excerptEnd - f.Time.Unix()
+	excerptEnded := secondsLeft <= 0
+	// An end that lies far more than excerptDuration ahead means that the clock was set back.
+	clockSetBack := secondsLeft > int64(period/time.Second)
+	if excerptEnded || clockSetBack {
 		t.Flush()
 		t.current.from = f.Time
 		t.excerptEnd = f.Time.Add(excerptDuration).Unix()
@@ -116,8 +119,8 @@ func (t *Tap) Frame(f *source.Frame) {
 	cost := len(f.Data) + frameOverheadBytes
 	copied.Data = slices.Clip(t.block[len(t.block)-len(f.Data):])
 	t.current.frames = append(t.current.frames, copied)
-	t.current.bytes = t.current.bytes + cost
-	t.allowance = t.allowance - cost
+	t.current.bytes += cost
+	t.allowance -= cost
 }
 
 // Flush adds the current excerpt to the sample. The worker must call it before it exits.

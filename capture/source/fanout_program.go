@@ -111,9 +111,12 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	if len(fragmented) > tunnelsMax {
 		asm.jump("outer")
 	} else if len(fragmented) > 0 {
-		asm.add(load(12, 4), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(16, 4), bpf.LoadScratch{Dst: bpf.RegX, N: 0},
-			bpf.ALUOpX{Op: bpf.ALUOpXor},
-			bpf.LoadConstant{Dst: bpf.RegX, Val: 0})
+		asm.add(
+			load(12, 4), bpf.StoreScratch{Src: bpf.RegA, N: 0}, // slot 0 = source
+			load(16, 4),                                                        // A = destination
+			bpf.LoadScratch{Dst: bpf.RegX, N: 0}, bpf.ALUOpX{Op: bpf.ALUOpXor}, // A ^= source
+			bpf.LoadConstant{Dst: bpf.RegX, Val: 0}, // restore X
+		)
 		for _, key := range fragmented {
 			asm.jumpIf(bpf.JumpEqual, uint32(key), "outer", "")
 		}
@@ -121,9 +124,12 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	// Use the outer addresses for a fragment. Otherwise load the IP protocol, and skip the IP header.
 	asm.add(load(6, 2))
 	asm.jumpIf(bpf.JumpBitsSet, 0x3fff, "outer", "")
-	asm.add(load(9, 1), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(0, 1),
-		bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 15}, bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 4}, addX, bpf.TAX{},
-		bpf.LoadScratch{Dst: bpf.RegA, N: 0})
+	asm.add(
+		load(9, 1), bpf.StoreScratch{Src: bpf.RegA, N: 0}, // slot 0 = protocol
+		load(0, 1), bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 15}, // A = header length in 4-byte words
+		bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 4}, addX, bpf.TAX{}, // X += 4 * A
+		bpf.LoadScratch{Dst: bpf.RegA, N: 0}, // A = protocol
+	)
 	// X points past the IP header. Branch on the protocol (4 and 41 are IP in IP, 47 is GRE, 17 is UDP), and then on
 	// the UDP destination port.
 	asm.jumpIf(bpf.JumpEqual, 4, "at4", "")
@@ -193,11 +199,16 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	asm.add(load(20, 4), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(36, 4), bpf.StoreScratch{Src: bpf.RegA, N: 1})
 	// Hash the XOR and the sum of the two slots, neither of which depends on the direction.
 	asm.mark("mix")
-	asm.add(bpf.LoadScratch{Dst: bpf.RegX, N: 0}, bpf.LoadScratch{Dst: bpf.RegA, N: 1}, bpf.ALUOpX{Op: bpf.ALUOpXor},
+	asm.add(
+		// slot 2 = (slot 0 ^ slot 1) * a hash constant
+		bpf.LoadScratch{Dst: bpf.RegX, N: 0}, bpf.LoadScratch{Dst: bpf.RegA, N: 1}, bpf.ALUOpX{Op: bpf.ALUOpXor},
 		bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 0x9e3779b1}, bpf.StoreScratch{Src: bpf.RegA, N: 2},
+		// A = (slot 0 + slot 1) * another hash constant
 		bpf.LoadScratch{Dst: bpf.RegA, N: 1}, addX, bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 0x85ebca6b},
+		// return (A ^ slot 2) >> 16
 		bpf.LoadScratch{Dst: bpf.RegX, N: 2},
-		bpf.ALUOpX{Op: bpf.ALUOpXor}, bpf.ALUOpConstant{Op: bpf.ALUOpShiftRight, Val: 16}, bpf.RetA{})
+		bpf.ALUOpX{Op: bpf.ALUOpXor}, bpf.ALUOpConstant{Op: bpf.ALUOpShiftRight, Val: 16}, bpf.RetA{},
+	)
 	asm.mark("none")
 	asm.add(bpf.RetConstant{Val: 0})
 	return asm.program()

@@ -160,7 +160,9 @@ func (t *tap) bind(i int, ifc *net.Interface) (*ring, error) {
 		if i == 0 {
 			t.group = t.opts.FanoutGroup
 		}
-		t.group, err = r.joinFanoutGroup(t.group, i == 0 && t.opts.FanoutGroup == 0)
+		// If no group is configured, the first ring asks the kernel for an unused group, and the others join it.
+		needsNewGroup := i == 0 && t.opts.FanoutGroup == 0
+		t.group, err = r.joinFanoutGroup(t.group, needsNewGroup)
 		if err == nil {
 			err = r.loadFanoutProgram(t.fragmented)
 		}
@@ -222,9 +224,8 @@ func (l *live) Run(ctx context.Context, emit func(*Frame) error) error {
 			err := r.forEachPacket(&f, ethernet, deliver)
 			r.release()
 			l.counts.publish()
-			switch {
-			case errors.Is(err, stopped):
-			case err != nil:
+			// Cancellation is not a failure. The loop's condition handles it.
+			if err != nil && !errors.Is(err, stopped) {
 				return err
 			}
 		}

@@ -109,9 +109,12 @@ func (fi *fileSource) merge(ctx context.Context, list []string, clock *pacer, em
 	for ctx.Err() == nil {
 		// Open the waiting files whose first packet is not later than the next frame to deliver. If no file is open,
 		// open the earliest one.
-		for len(waiting) > 0 && len(active) < openMax &&
-			(len(active) == 0 || !waiting[0].first.After(active[0].f.Time)) {
+		for len(waiting) > 0 && len(active) < openMax {
 			m := waiting[0]
+			startsAfterNextFrame := len(active) > 0 && m.first.After(active[0].f.Time)
+			if startsAfterNextFrame {
+				break
+			}
 			waiting = waiting[1:]
 			m.openedFile, err = open(m.path, &fi.counts, mergedReadAhead)
 			if err != nil {
@@ -177,6 +180,7 @@ func (fi *fileSource) sortByFirstPacket(list []string) ([]*mergeFile, error) {
 		case err == nil:
 			m.first = o.f.Time
 		case errors.Is(err, io.EOF), errors.Is(err, errTruncated):
+			// A file without a complete packet keeps the zero time, and sorts first.
 		default:
 			return nil, err
 		}

@@ -63,9 +63,11 @@ func (l *live) waitForInterface(ctx context.Context, r *ring, idle func() error)
 // of a change. It reports a loss only at the second check in a row that finds no carrier, because the flag lags after
 // an interface comes up. The ring is still read in the meantime, so an incorrect flag loses no packets.
 func (l *live) watchCarrier(r *ring) {
-	switch {
 	// Only the first source watches the carrier.
-	case l.index > 0:
+	if l.index > 0 {
+		return
+	}
+	switch {
 	case r.hasCarrier():
 		l.noCarrier = false
 		l.notify(nil)

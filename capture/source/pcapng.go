@@ -108,7 +108,8 @@ func (r *ngReader) readSectionHeader() (uint32, []byte, error) {
 		return 0, nil, r.in.formatError("a section header without byte-order magic")
 	}
 	total := r.order.Uint32(h[4:])
-	if total < 28 || total%4 != 0 || total > blockBytesMax {
+	const minSectionHeaderBytes = 28
+	if total < minSectionHeaderBytes || total%4 != 0 || total > blockBytesMax {
 		return 0, nil, r.in.formatError("a section header of %d bytes", total)
 	}
 	if _, err := r.in.peek(int(total)); err != nil {
@@ -213,7 +214,7 @@ func (r *ngReader) parsePacketBlock(kind uint32, b []byte, f *Frame) (bool, erro
 		capturedLen = r.order.Uint32(b[12:])
 		origLen = r.order.Uint32(b[16:])
 		b = b[20:]
-	default:
+	default: // blockSimple
 		if len(b) < 4 || len(r.ifaces) == 0 {
 			return false, nil
 		}

@@ -201,9 +201,12 @@ func (r *ring) forEachPacket(f *Frame, ethernet bool, emit func() error) error {
 		st := native.Uint32(h[hdrStatus:])
 		// Sound means that the transport checksum need not be checked, because it is already verified or is offloaded.
 		f.Sound = st&(unix.TP_STATUS_CSUMNOTREADY|unix.TP_STATUS_CSUM_VALID) != 0
-		// The kernel has stripped a VLAN tag. Move the two MAC addresses (12 bytes) into the reserved space, and
+		// If the kernel has stripped a VLAN tag, move the two MAC addresses (12 bytes) into the reserved space, and
 		// reinsert the tag after them.
-		if st&unix.TP_STATUS_VLAN_VALID != 0 && ethernet && size >= 12 && mac >= hdrBytes+vlanTagBytes {
+		tagStripped := st&unix.TP_STATUS_VLAN_VALID != 0
+		hasMACAddresses := ethernet && size >= 12
+		hasReservedSpace := mac >= hdrBytes+vlanTagBytes
+		if tagStripped && hasMACAddresses && hasReservedSpace {
 			tpid := uint16(unix.ETH_P_8021Q)
 			if st&unix.TP_STATUS_VLAN_TPID_VALID != 0 {
 				tpid = native.Uint16(h[hdrTPID:])

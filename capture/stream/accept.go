@@ -57,15 +57,16 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 	} else if sender.hasMaybeTS && s.isTimestampOld(sender.maybeTS, sender, p, dir) {
 		doubtRank = rankUnsure
 	}
-	// Record the timestamp of an in-order segment. If the segment is dropped because its acknowledgement is too old,
-	// only some hosts record its timestamp, so that goes into maybeTS. A later segment that is older than maybeTS is
-	// accepted by only some hosts, and gets rankUnsure above.
+	// Record the sender's first timestamp, and that of every in-order segment.
 	if t.Options.HasTimestamp && !looksDropped && (off == sender.next || !sender.hasTS) {
+		ackTooOld := ack < 0
 		if !presumedDropped {
 			sender.hasTS = true
 			sender.ts = t.Options.TSVal
 			s.lastTS[dir] = p.Time.UnixNano()
-		} else if ack < 0 && (!sender.hasMaybeTS || int32(t.Options.TSVal-sender.maybeTS) > 0) {
+		} else if ackTooOld && (!sender.hasMaybeTS || int32(t.Options.TSVal-sender.maybeTS) > 0) {
+			// Only some hosts record the timestamp before they drop such a segment, so keep the newest one separately
+			// in maybeTS. Those hosts then reject segments with an older timestamp, which get rankUnsure above.
 			sender.hasMaybeTS = true
 			sender.maybeTS = t.Options.TSVal
 		}

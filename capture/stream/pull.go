@@ -107,12 +107,14 @@ func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
 		return false
 	}
 	from := max(w.base, w.messageEnd, w.rawOffset-int64(a.cfg.LookBack))
+	// w.gap means that bytes were lost just before w.base. The chunk follows that gap if its new bytes start there.
+	followsGap := w.gap && from == w.rawOffset && w.rawOffset == w.base
 	*c = Chunk{
 		Data:   w.slice(from, to),
 		New:    int(to - w.rawOffset),
 		Offset: uint64(from),
 		Start:  from == 0 && !s.Midstream,
-		Gap:    w.gap && from == w.rawOffset && w.rawOffset == w.base,
+		Gap:    followsGap,
 		End:    s.Finished(dir) && to == w.end() && len(w.outOfOrderSegments) == 0,
 	}
 	sender.started = true
@@ -123,7 +125,9 @@ func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
 		w.gapDeliveredOnce = true
 		return true
 	}
-	w.gap = w.gap && !c.Gap
+	if followsGap {
+		w.gap = false
+	}
 	w.gapDeliveredOnce = false
 	w.rawOffset = to
 	return true

@@ -33,8 +33,8 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 	// A guessed session is one that is followed although part of its handshake was not captured. A later packet may
 	// correct the guess.
 	if s.guessed {
-		if ok, done := a.reviseGuess(s, p, dir); done {
-			return ok
+		if fits, handled := a.reviseGuess(s, p, dir); handled {
+			return fits
 		}
 	}
 	switch s.State {
@@ -48,7 +48,8 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 			Note(p, EventShutdownSynResend)
 		}
 		// After a RST, any packet other than another RST or a new SYN may show that the session is still alive.
-		if s.Reset && flags&packet.RST == 0 && flags&(packet.SYN|packet.ACK) != packet.SYN {
+		isBareSyn := flags&(packet.SYN|packet.ACK) == packet.SYN
+		if s.Reset && flags&packet.RST == 0 && !isBareSyn {
 			return a.resumeAfterReset(s, p, dir)
 		}
 		return flags&packet.SYN == 0 && a.handleLateAck(s, p, dir)
@@ -59,8 +60,8 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 	case flags&packet.SYN != 0:
 		s.noteLateSyn(p, dir)
 		// Remember a new SYN from the client. It starts another session if the server answers it; see Renewal.
-		if flags&packet.ACK == 0 && dir == packet.ToServer && p.TCP.Seq != s.side[dir].isn &&
-			!s.isLikelyDropped(&s.side[dir], &s.side[dir.Other()], p) {
+		isNewClientSyn := flags&packet.ACK == 0 && dir == packet.ToServer && p.TCP.Seq != s.side[dir].isn
+		if isNewClientSyn && !s.isLikelyDropped(&s.side[dir], &s.side[dir.Other()], p) {
 			s.pendingSyn = synParamsOf(p)
 		}
 		return false
@@ -113,6 +114,7 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	switch {
 	case a.StartsMidstream(s, p):
+		// Mark the session as guessed, and pick it up below the switch.
 		s.guessed = true
 		s.seenDir = dir
 		s.Async = a.cfg.Repairs.OneSided

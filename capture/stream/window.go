@@ -399,7 +399,7 @@ func (w *window) trim(c *Config, p *pool) {
 		w.data = nil
 		w.head = 0
 	} else if cap(w.data) >= 8*live && cap(w.data) > 4096 {
-		// A large buffer is at most an eighth full, so move its bytes to a smaller one.
+		// A large buffer is at most an eighth full, so move its bytes to a smaller buffer.
 		if small := p.get(live); small != nil {
 			small = append(small, w.data[w.head:]...)
 			p.put(w.data)

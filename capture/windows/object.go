@@ -23,7 +23,7 @@ func Object(e *event.Event, v *fastjson.Value) bool {
 		return false
 	}
 	read(e, v)
-	Complete(e)
+	Complete(e) // adds derived fields that rules expect
 	return true
 }
 

@@ -62,8 +62,8 @@ func readPowerShell(e *event.Event, v *fastjson.Value) {
 		{"Execution_ThreadID", firstText(v.Get("ThreadId"))},
 		{"Security_UserID", unwrapValue(v.Get("UserId"))},
 	} {
-		if part[1] != "" {
-			System(e, part[0], part[1])
+		if name, value := part[0], part[1]; value != "" {
+			System(e, name, value)
 		}
 	}
 	setRecordTime(e, unwrapValue(cmp.Or(v.Get("TimeCreated"), v.Get("TimeGenerated"), v.Get("TimeWritten"))))

@@ -42,7 +42,9 @@ func Text(e *event.Event, id uint64, provider, text string) {
 			role = v.name[1:]
 			continue
 		case '+':
-			if indexOf(nameFor(id, role+v.name[1:])) >= 0 { // a second account, under a heading that is not known
+			// If the current role already has this field, a second account has begun under an unknown heading.
+			// That account is assumed to be the target.
+			if indexOf(nameFor(id, role+v.name[1:])) >= 0 {
 				role = "Target"
 			}
 			v.name = role + v.name[1:]

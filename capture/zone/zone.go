@@ -202,17 +202,16 @@ func (t *Table) add(z *Zone, index int) error {
 		}
 		tagged = append(tagged, t.vnis[v])
 	}
-	for i, tag := range tagged {
-		if len(z.Networks) > 0 {
-			continue
-		}
-		if tag.defaultZone != 0 && tag.defaultZone != index {
-			if i < len(z.VLANs) {
-				return fmt.Errorf("VLAN %d %w", z.VLANs[i], errDuplicateMember)
+	if len(z.Networks) == 0 {
+		for i, tag := range tagged {
+			if tag.defaultZone != 0 && tag.defaultZone != index {
+				if i < len(z.VLANs) {
+					return fmt.Errorf("VLAN %d %w", z.VLANs[i], errDuplicateMember)
+				}
+				return fmt.Errorf("VNI %d %w", z.VNIs[i-len(z.VLANs)], errDuplicateMember)
 			}
-			return fmt.Errorf("VNI %d %w", z.VNIs[i-len(z.VLANs)], errDuplicateMember)
+			tag.defaultZone = index
 		}
-		tag.defaultZone = index
 	}
 	for _, n := range z.Networks {
 		if len(tagged) == 0 && !t.untagged.add(n, index) {

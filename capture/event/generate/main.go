@@ -98,8 +98,12 @@ func generateCode(list []field) ([]byte, error) {
 	for _, f := range list {
 		c := constantName(f.name)
 		// Both the constant name and the alias, if there is one, must be unique.
-		for _, key := range []string{c, "alias " + f.Alias} {
-			if other, ok := seen[key]; ok && key != "alias " {
+		uniqueKeys := []string{c}
+		if f.Alias != "" {
+			uniqueKeys = append(uniqueKeys, "alias "+f.Alias)
+		}
+		for _, key := range uniqueKeys {
+			if other, ok := seen[key]; ok {
 				return nil, fmt.Errorf("%s and %s would both be %s", other, f.name, key)
 			}
 			seen[key] = f.name

@@ -16,13 +16,13 @@ import (
 
 // Config is an input that reads Kafka topics.
 type Config struct {
-	Brokers  []string
+	Brokers  []string // host:port of some of the cluster's servers
 	Topics   []string
-	Group    string
+	Group    string // consumer group; nodes in the same group divide the topics' records among themselves
 	Start    string // "beginning" or "end": where to start if the group has no committed offset
 	TLS      bool
-	User     string
-	Password string // path of the password file
+	User     string // SASL user; empty means no authentication
+	Password string // path of the file with the user's password
 	Login    string // SASL mechanism: plain, scram-sha-256 or scram-sha-512
 }
 

@@ -108,8 +108,8 @@ func (r *Reader) Next() ([]byte, error) {
 		switch {
 		case len(record) > 0:
 			return record, nil
-		// Only separators or skipped data were consumed, so try again.
 		case n > 0:
+			continue // only separators or skipped data were consumed
 		case ended:
 			if err := r.openNext(); err != nil {
 				return nil, err

@@ -276,6 +276,7 @@ func appendAsOneLine(dst, text []byte) []byte {
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
 		case c == 0:
+			// Drop the byte.
 		case c == '>':
 			dst = append(dst, c)
 			inTag = false

@@ -89,7 +89,7 @@ func (in *Intake) wait(description string, ready func() bool) {
 		select {
 		case <-changed:
 		case err := <-in.done:
-			in.done <- err
+			in.done <- err // put it back, because Stop receives it during cleanup
 			in.t.Fatalf("the input ended while waiting for %s: %v", description, err)
 		case <-timeout:
 			in.t.Fatalf("no %s in %v; lines: %q", description, waitTimeout, in.lines)

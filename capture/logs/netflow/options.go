@@ -102,17 +102,20 @@ func (s *exporterState) applyOptions(version uint16, domain uint32, r netflow.Op
 	if version == 9 {
 		ingress = scopeInterface
 	}
-	keys := []samplerKey{{domain: domain}}
+	// The rate applies to the whole domain, unless the record's scope fields name one interface.
+	scopeKey := samplerKey{domain: domain}
+	if interfaceIndex, ok := findElement(r.ScopesValues, ingress); ok && interfaceIndex != 0 {
+		scopeKey = samplerKey{domain: domain, element: elementIngress, id: interfaceIndex}
+	}
+	keys := []samplerKey{scopeKey}
+	// If the record names a sampler, store the rate for that too. scopeKey is still needed, because flows often do not
+	// name their sampler. IPFIX may name the sampler in a scope field.
 	id, hasID := findElement(r.OptionsValues, elementSamplerID, elementSelectorID)
 	if !hasID && version != 9 {
 		id, hasID = findElement(r.ScopesValues, elementSamplerID, elementSelectorID)
 	}
-	if hasID { // keys[0] still sets the domain's rate too, because flows often do not name their sampler.
+	if hasID {
 		keys = append(keys, samplerKey{domain: domain, element: elementSamplerID, id: id})
-	}
-	if interfaceIndex, ok := findElement(r.ScopesValues, ingress); ok && interfaceIndex != 0 {
-		// The rate applies to one interface, and not to the whole domain.
-		keys[0] = samplerKey{domain: domain, element: elementIngress, id: interfaceIndex}
 	}
 	for _, key := range keys {
 		if _, known := s.rates[key]; known || s.reserveMemory(optionCost) == nil {

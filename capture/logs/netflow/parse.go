@@ -87,11 +87,12 @@ func relativeTimes(list []netflow.DataField, c exporterClock) (start, end time.T
 		c = c.withBootTime(unixMillis(ms))
 	}
 	if last, ok := findElement(list, elementLastSwitched); ok {
-		if !c.hasUptime { // without the uptime, the duration is still correct
+		// If the uptime is unknown, assume that the flow ended at the export. Its duration is still correct then.
+		if !c.hasUptime {
 			c.uptime = uint32(last)
 		}
 		end = c.timeAt(uint32(last))
-		c.hasUptime = true
+		c.hasUptime = true // the start below uses the same uptime, whether known or assumed
 	} else if ago, ok := findElement(list, elementEndDelta); ok {
 		end = c.export.Add(-time.Duration(uint32(ago)) * time.Microsecond)
 	} else if ms, ok := findElement(list, elementObserved); ok {

@@ -230,12 +230,12 @@ func (b *body) readObject() ([]byte, error) {
 		if err != nil && !errors.Is(err, io.EOF) {
 			return nil, err
 		}
-		// Stop at the end of the input, or before a line that starts with a brace and so begins the next object. Such a
-		// brace belongs to this object only where a value may follow: after a colon, a comma or an opening bracket.
-		// After either kind of stop, the object is unclosed, which the JSON parser will report.
+		// At the end of the input, the object stays unclosed. The JSON parser will report that.
 		if err != nil {
 			break
 		}
+		// The object also stays unclosed if the next line starts with a brace, which then begins the next object. Such
+		// a brace belongs to this object only where a value may follow: after a colon, a comma or an opening bracket.
 		if c == '\n' {
 			valueMayFollow := !inString && (lastNonSpace == ':' || lastNonSpace == ',' || lastNonSpace == '[')
 			if !valueMayFollow && b.atBrace() {

@@ -130,6 +130,7 @@ func readBulk(req *request) error {
 				return err
 			}
 		case orphan:
+			// Skip the document of the malformed action, which already has its result.
 			orphan = false
 			continue
 		default:

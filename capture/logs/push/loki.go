@@ -174,20 +174,22 @@ func forEachProtoField(b []byte, f func(fieldNumber protowire.Number, text []byt
 // structuredMetadata=3 {name=1, value=2}}}.
 func decodeLokiPush(b []byte, handle func(*lokiLogEntry) error, skip func(entry []byte)) error {
 	return forEachProtoField(b, func(n protowire.Number, stream []byte, _ uint64) error {
-		if n != 1 {
+		const streamsField = 1
+		if n != streamsField {
 			return nil
 		}
 		var labels labelSet
-		return forEachProtoField(stream, func(n protowire.Number, text []byte, _ uint64) error {
-			switch n {
-			case 1:
-				labels = parseLokiLabels(string(text))
-			case 2:
+		return forEachProtoField(stream, func(streamField protowire.Number, value []byte, _ uint64) error {
+			const labelsField, entriesField = 1, 2
+			switch streamField {
+			case labelsField:
+				labels = parseLokiLabels(string(value))
+			case entriesField:
 				in := lokiLogEntry{labels: labels}
-				if decodeLokiEntry(text, &in) == nil {
+				if decodeLokiEntry(value, &in) == nil {
 					return handle(&in)
 				}
-				skip(text)
+				skip(value)
 			}
 			return nil
 		})
@@ -196,25 +198,33 @@ func decodeLokiPush(b []byte, handle func(*lokiLogEntry) error, skip func(entry 
 
 // decodeLokiEntry decodes one entry. The field numbers are listed at decodeLokiPush.
 func decodeLokiEntry(b []byte, in *lokiLogEntry) error {
-	return forEachProtoField(b, func(n protowire.Number, text []byte, _ uint64) error {
-		switch n {
-		case 1:
-			return forEachProtoField(text, func(n protowire.Number, _ []byte, number uint64) error {
-				switch n {
-				case 1:
+	const (
+		timestampField, lineField, metadataField = 1, 2, 3 // of an entry
+		secondsField, nanosField                 = 1, 2    // of a timestamp
+		nameField, valueField                    = 1, 2    // of a metadata pair
+	)
+	return forEachProtoField(b, func(entryField protowire.Number, content []byte, _ uint64) error {
+		switch entryField {
+		case timestampField:
+			return forEachProtoField(content, func(timeField protowire.Number, _ []byte, number uint64) error {
+				switch timeField {
+				case secondsField:
 					in.time += int64(number) * 1e9
-				case 2:
+				case nanosField:
 					in.time += int64(number)
 				}
 				return nil
 			})
-		case 2:
-			in.line = text
-		case 3:
+		case lineField:
+			in.line = content
+		case metadataField:
 			var pair [2]string
-			err := forEachProtoField(text, func(n protowire.Number, text []byte, _ uint64) error {
-				if n == 1 || n == 2 {
-					pair[n-1] = string(text)
+			err := forEachProtoField(content, func(pairField protowire.Number, text []byte, _ uint64) error {
+				switch pairField {
+				case nameField:
+					pair[0] = string(text)
+				case valueField:
+					pair[1] = string(text)
 				}
 				return nil
 			})

@@ -99,7 +99,7 @@ func (re *request) decodeMetrics(data *metrics.MetricsData) error {
 		decode = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal
 		cost = objects*nodeCost + others*itemCost
 	} else {
-		cost, err = messageCost(text, data.ProtoReflect().Descriptor(), 0)
+		cost, err = messageCost(text, data.ProtoReflect().Descriptor(), 0 /* depth */)
 		if err != nil {
 			return err
 		}

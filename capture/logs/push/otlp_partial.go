@@ -68,18 +68,18 @@ func (re *request) salvageJSON(text []byte, data *otlp.LogsData) error {
 
 // salvageProtobuf decodes the message one log record at a time. It descends by field number: resource_logs (1),
 // scope_logs (2), log_records (2).
-func (re *request) salvageProtobuf(text []byte, data *otlp.LogsData) error {
-	return unmarshalExcept(text, data, 1, func(text []byte) error {
+func (re *request) salvageProtobuf(body []byte, data *otlp.LogsData) error {
+	return unmarshalExcept(body, data, 1, func(resourceBytes []byte) error {
 		resource := &otlp.ResourceLogs{}
 		data.ResourceLogs = append(data.ResourceLogs, resource)
-		return unmarshalExcept(text, resource, 2, func(text []byte) error {
+		return unmarshalExcept(resourceBytes, resource, 2, func(scopeBytes []byte) error {
 			scope := &otlp.ScopeLogs{}
 			resource.ScopeLogs = append(resource.ScopeLogs, scope)
-			return unmarshalExcept(text, scope, 2, func(text []byte) error {
-				if record, err := decodeRecord(text); err == nil {
+			return unmarshalExcept(scopeBytes, scope, 2, func(recordBytes []byte) error {
+				if record, err := decodeRecord(recordBytes); err == nil {
 					scope.LogRecords = append(scope.LogRecords, record)
 				} else {
-					re.countMalformed("OTLP", text)
+					re.countMalformed("OTLP", recordBytes)
 				}
 				return nil
 			})
@@ -89,11 +89,11 @@ func (re *request) salvageProtobuf(text []byte, data *otlp.LogsData) error {
 
 // decodeRecord decodes a log record. It reads the record's body (field 5) and the body's string_value (field 1) by
 // hand, in order to accept text that is not UTF-8, as a collector sends for a file in GBK.
-func decodeRecord(text []byte) (*otlp.LogRecord, error) {
+func decodeRecord(recordBytes []byte) (*otlp.LogRecord, error) {
 	r := &otlp.LogRecord{}
-	return r, unmarshalExcept(text, r, 5, func(text []byte) error {
+	return r, unmarshalExcept(recordBytes, r, 5, func(bodyBytes []byte) error {
 		r.Body = &common.AnyValue{}
-		return unmarshalExcept(text, r.GetBody(), 1, func(text []byte) error {
+		return unmarshalExcept(bodyBytes, r.GetBody(), 1, func(text []byte) error {
 			r.Body.Value = &common.AnyValue_StringValue{StringValue: string(text)}
 			return nil
 		})

@@ -133,13 +133,16 @@ func (f *retryFilter) begin(a *storeAttempt) (isRetry bool, err error) {
 		return !earlier.storedAt.IsZero() && time.Since(earlier.storedAt) > retryEntryTTL
 	})
 	for i, earlier := range f.list {
-		switch {
-		// This is a different request.
-		case earlier.bodyHash != a.bodyHash || earlier.size != a.size || earlier.from != a.from:
-		case !earlier.storedAt.IsZero():
+		sameRequest := earlier.bodyHash == a.bodyHash && earlier.size == a.size && earlier.from == a.from
+		if !sameRequest {
+			continue
+		}
+		if alreadyStored := !earlier.storedAt.IsZero(); alreadyStored {
 			f.list = slices.Delete(f.list, i, i+1)
 			return true, nil
-		case earlier.disconnectErr() != nil: // the sender gave up on the earlier attempt, which is still being stored
+		}
+		// The earlier attempt is still being stored. The new one is a retry only if the sender has given up on it.
+		if earlier.disconnectErr() != nil {
 			return false, logs.ErrFull
 		}
 	}

@@ -34,7 +34,9 @@ func (c *Config) connect(ctx context.Context) (*share, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reach %s: %w", c.Address, err)
 	}
-	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	// Until connect returns, cancelling ctx closes the connection, which interrupts the login.
+	stopWatching := context.AfterFunc(ctx, func() { _ = conn.Close() })
+	defer stopWatching()
 	files, err := c.mount(ctx, conn, strings.TrimRight(string(password), "\r\n"))
 	if err != nil {
 		_ = conn.Close()
@@ -86,6 +88,7 @@ func (s *share) List() (out []tail.Entry, err error) {
 			}
 			switch info, err := s.files.Stat(name); {
 			case errors.Is(err, fs.ErrNotExist):
+				continue // deleted since it was listed
 			case err != nil:
 				out = append(out, tail.Entry{Path: name, Rotated: rotated, Err: err})
 			case info.Mode().IsRegular():

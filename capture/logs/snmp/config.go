@@ -58,7 +58,11 @@ func NewPoll() *Poll {
 	return &Poll{
 		Every: 5 * time.Minute,
 		Objects: []string{
-			"1.3.6.1.2.1.1", "1.3.6.1.2.1.2.2", "1.3.6.1.2.1.31.1.1", "1.3.6.1.2.1.25.2.3", "1.3.6.1.2.1.25.3.3",
+			"1.3.6.1.2.1.1",      // system
+			"1.3.6.1.2.1.2.2",    // ifTable
+			"1.3.6.1.2.1.31.1.1", // ifXTable
+			"1.3.6.1.2.1.25.2.3", // hrStorageTable
+			"1.3.6.1.2.1.25.3.3", // hrProcessorTable
 		},
 	}
 }
@@ -118,9 +122,10 @@ func readSecrets(path string) (*secrets, error) {
 		words := strings.Fields(lines.Text())
 		switch {
 		case len(words) == 0 || words[0][0] == '#':
+			continue // an empty line or a comment
 		case len(words) == 2 && words[0] == "community":
 			s.communities[words[1]] = true
-		case len(words)%2 == 0 && len(words) <= 6 && words[0] == "user":
+		case words[0] == "user" && (len(words) == 2 || len(words) == 4 || len(words) == 6):
 			u, err := newUser(words[1:])
 			if err != nil {
 				return nil, fmt.Errorf("%s:%d: %w", path, n, err)

@@ -131,7 +131,8 @@ func (l localFiles) List() (out []Entry, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("find %s: %w", pattern, err)
 		}
-		if _, statErr := os.Lstat(pattern); len(names) == 0 {
+		_, statErr := os.Lstat(pattern)
+		if len(names) == 0 {
 			if statErr == nil {
 				// The pattern names a file that exists, but its directory cannot be listed.
 				names = []string{filepath.Clean(pattern)}

@@ -272,16 +272,16 @@ func (f *follower) handleError(s *source, err error) error {
 // update refreshes s from the listing. It returns errReplaced if the file or its content has disappeared.
 func (f *follower) update(s *source, listed map[string]Entry) error {
 	e := listed[s.ID]
+	isListed := e.ID != ""
 	changed := !s.sameSizeAndTime(e)
 	s.idlePolls++
 	if changed {
 		s.idlePolls = 0
 	}
-	if s.isArchive && (changed || e.ID == "") {
+	if s.isArchive && (changed || !isListed) {
 		return errReplaced
 	}
-	// The file is no longer listed.
-	if e.ID == "" {
+	if !isListed {
 		return f.drain(s, listed)
 	}
 	if e.Path != s.Path {
@@ -417,8 +417,9 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 					openFiles++
 				}
 			case errors.Is(err, errReplaced), errors.Is(err, fs.ErrNotExist):
-			// The file changed or disappeared after the listing. The next poll lists it again if it still exists.
+				// The file changed or disappeared after the listing. The next poll lists it again if it still exists.
 			case errors.Is(err, errDeferred):
+				// The file is still being written, or is a copy of a followed file.
 				f.waiting[e.ID] = waitingFile{Entry: e, parked: true}
 			case errors.Is(err, logfile.ErrUnreadable):
 				f.reportContent(e.Path, e.Path, err)

@@ -116,7 +116,7 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 func (c *collector) handleMessage(r *http.Request, host string, sender *logs.Sender, e envelope) (string, error) {
 	switch e.Action {
-	case actionEnumerate:
+	case actionEnumerate: // the host asks which events it should send
 		chain := r.TLS.VerifiedChains[0]
 		issuer := chain[min(1, len(chain)-1)] // the second certificate of the chain, or the only one
 		// The bookmark tells the host where to resume sending. The method store has saved it as the host's read
@@ -125,11 +125,13 @@ func (c *collector) handleMessage(r *http.Request, host string, sender *logs.Sen
 		body := enumerateResponse(r.Host, issuer, c.channels, string(bookmark))
 		return reply(e, actionEnumerate+"Response", body), err
 	case actionEvents:
-		return reply(e, actionAck, ""), c.requests.Store(func() error { return c.store(r.Context(), host, sender, e) })
+		ack := reply(e, actionAck, "")
+		// requests.Store delays a shutdown until the events are written.
+		return ack, c.requests.Store(func() error { return c.store(r.Context(), host, sender, e) })
 	case actionHeartbeat:
 		// A heartbeat has no events. Record only the time of the contact.
 		sender.RecordLookup(time.Now())
-	case actionDroppedEvents:
+	case actionDroppedEvents: // the host reports that it has lost events
 		sender.CountDropped(1)
 	default: // End or SubscriptionEnd
 		return "", nil

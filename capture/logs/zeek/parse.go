@@ -124,8 +124,10 @@ func (r *reader) read(file string, line []byte, e *event.Event) error {
 		}
 		name := c.names[columnIndex]
 		columnIndex++
+		if value == c.unset || value == c.empty {
+			continue
+		}
 		switch {
-		case value == c.unset || value == c.empty:
 		case name == "ts":
 			setTime(e, value)
 		case strings.Contains(value, c.setSeparator) && isListColumn(logName, name):

@@ -134,9 +134,9 @@ func clockJumpScripts() []script {
 			)
 		}
 	}
-	for _, d := range []struct {
-		name string
-		d    time.Duration
+	for _, jump := range []struct {
+		name     string
+		duration time.Duration
 	}{
 		{"back-1s", -time.Second},
 		{"back-1h", -time.Hour},
@@ -147,7 +147,7 @@ func clockJumpScripts() []script {
 		{"pause-4000s", 4000 * time.Second},
 		{"pause-5y", 5 * 365 * 24 * time.Hour},
 	} {
-		addJump(d.name, d.d)
+		addJump(jump.name, jump.duration)
 	}
 	return list
 }

@@ -121,7 +121,7 @@ func commonFragmentScripts(prefix string) []script {
 	lowTTL := junkMiddle
 	otherProto := junkMiddle
 	late := thirds[1]
-	lowTTL.ttl = 2
+	lowTTL.ttl = 2 // low enough that the fragment may expire before it reaches the server
 	otherProto.otherProto = true
 	// One delay is within the reassembly timeout of 60 seconds, and the other is beyond it.
 	late.wait = 20 * time.Second
@@ -358,9 +358,12 @@ func ipv6ExtensionScripts() []script {
 			next, body := byte(6), pkt[40:]
 			for i := len(o.exts) - 1; i >= 0; i-- {
 				e := o.exts[i]
+				const noNextHeader, authentication = 59, 51
 				switch e.kind {
-				case 59:
-				case 51:
+				case noNextHeader:
+					// This kind has no bytes of its own. It appears only as the next-header value.
+				case authentication:
+					// This header gives its length in 4-byte words minus 2, so 4 means 24 bytes.
 					body = append(append([]byte{next, 4}, e.body...), body...)
 				default:
 					body = append(extHeader(next, e.body), body...)

@@ -123,7 +123,7 @@ func partialCaptureCases(firstNumber int) []Case {
 			name       string
 			mid, async bool
 		}{{"", false, false}, {"-midstream", true, false}, {"-midstream-async", true, true}, {"-async", false, true}} {
-			sb := newSessionBuilder(firstNumber+len(list), false)
+			sb := newSessionBuilder(firstNumber+len(list), false /* v6 */)
 			sb.exchange(Attack)
 			c := *sb.capture
 			c.Frames = nil

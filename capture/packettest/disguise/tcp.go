@@ -38,7 +38,8 @@ func segmentationScripts() []script {
 			}
 		}))
 		list = append(list, requestScript(fmt.Sprintf("tiny-%d-reverse", n), func(sb *sessionBuilder) {
-			for at := (len(Attack) - 1) / n * n; at >= 0; at -= n {
+			lastSegmentStart := (len(Attack) - 1) / n * n
+			for at := lastSegmentStart; at >= 0; at -= n {
 				sb.send(toServer, attackPart(at, min(at+n, len(Attack))))
 			}
 		}))
@@ -266,7 +267,6 @@ func urgentDataScripts() []script {
 // combinedScripts returns cases that use two techniques at once.
 func combinedScripts() []script {
 	thirds := attackThirds()
-	shift := func(s seg, n int) seg { s.offset += n; return s }
 	rst := seg{offset: 300, flags: packet.RST}
 	syn := seg{offset: 4000, flags: packet.SYN, opts: synOptions[:]}
 	return []script{
@@ -275,7 +275,7 @@ func combinedScripts() []script {
 		segmentScript("mixed-rst-syn-mid", thirds[0], rst, syn, thirds[1], thirds[2]),
 		segmentScript("mixed-fin-then-rst", seg{offset: 500, flags: packet.FIN | packet.ACK}, rst, seg{data: Attack}),
 		segmentScript("mixed-reorder-retransmit", thirds[2], thirds[1], thirds[2], thirds[1], thirds[0]),
-		segmentScript("mixed-reorder-overlap-junk", thirds[2], shift(junk(4, 20, "x"), 0), thirds[1], thirds[0]),
+		segmentScript("mixed-reorder-overlap-junk", thirds[2], junk(4, 20, "x"), thirds[1], thirds[0]),
 		segmentScript("mixed-keepalive-far", attackPart(0, 10), seg{offset: 9, data: "#"}, attackPart(10, 20),
 			seg{offset: 19, data: "#"}, attackPart(20, len(Attack))),
 		segmentScript("mixed-probe-decoy", seg{data: "P"}, seg{data: Attack}),

@@ -3,6 +3,7 @@ package disguise
 import (
 	"encoding/binary"
 	"net/netip"
+	"slices"
 
 	"fengsui/capture/packettest"
 )
@@ -52,7 +53,10 @@ func tunnelScripts() []script {
 	for i, encap := range ipv4Encapsulations(newSessionBuilder(0, false)) {
 		list = append(list, script{
 			"tunnel-" + encap.name,
-			func(sb *sessionBuilder) { sb.frame = ipv4Encapsulations(sb)[i].wrap; sb.exchange(Attack) },
+			func(sb *sessionBuilder) {
+				sb.frame = ipv4Encapsulations(sb)[i].wrap
+				sb.exchange(Attack)
+			},
 		})
 	}
 	for i, encap := range ipv6Encapsulations(newSessionBuilder(0, true)) {
@@ -87,6 +91,10 @@ func withLinkHeader(t uint16, head ...byte) func([]byte) []byte {
 // linkEncapsulations returns the encapsulations with headers between Ethernet and IP. The literals are the EtherType
 // and a minimal header of the protocol that each entry names.
 func linkEncapsulations() []encapsulation {
+	// insertVLANTag inserts an 802.1Q tag for VLAN 5 after the 12 bytes of a frame's MAC addresses.
+	insertVLANTag := func(frame []byte) []byte {
+		return slices.Concat(frame[:12], []byte{0x81, 0, 0, 5}, frame[12:])
+	}
 	return []encapsulation{
 		{"vlan", withVLANTags(0x8100)},
 		{"vlan-3", withVLANTags(0x8100, 0x8100, 0x8100)},
@@ -116,12 +124,11 @@ func linkEncapsulations() []encapsulation {
 		{"etag", func(b []byte) []byte { return withLinkHeader(0x893f, 0, 0, 0, 0, 0, 0, 8, 0)(b) }},
 		{"vntag", withLinkHeader(0x8926, 0, 0, 0, 0, 8, 0)},
 		{"vlan-mpls", func(b []byte) []byte {
-			f := withLinkHeader(0x8847, 0, 1, 1, 64)(b)
-			return append(append(append([]byte(nil), f[:12]...), 0x81, 0, 0, 5), f[12:]...)
+			return insertVLANTag(withLinkHeader(0x8847, 0, 1, 1, 64)(b))
 		}},
 		{"pppoe-vlan", func(b []byte) []byte {
 			f := withLinkHeader(0x8864, 0x11, 0, 0, 1, byte((len(b)+2)>>8), byte(len(b)+2), 0, 0x21)(b)
-			return append(append(append([]byte(nil), f[:12]...), 0x81, 0, 0, 5), f[12:]...)
+			return insertVLANTag(f)
 		}},
 	}
 }

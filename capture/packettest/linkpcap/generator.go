@@ -81,12 +81,14 @@ func (g *generator) resolve(c *packettest.Capture, client netip.Addr, name strin
 	for label := range strings.SplitSeq(name, ".") {
 		query = append(append(query, byte(len(label))), label...)
 	}
-	query = append(query, 0, 0, 1, 0, 1) // A, IN
-	// The literals are DNS headers after the ID: a query with one question, and a response that adds one A record.
-	c.UDP(from, resolver, slices.Concat(id, []byte{1, 0, 0, 1, 0, 0, 0, 0, 0, 0}, query))
-	c.UDP(resolver, from,
-		slices.Concat(id, []byte{0x81, 0x80, 0, 1, 0, 1, 0, 0, 0, 0}, query,
-			[]byte{0xc0, 12, 0, 1, 0, 1, 0, 0, 1, 44, 0, 4}, address.AsSlice()))
+	query = append(query, 0, 0, 1, 0, 1) // end of the name, type A, class IN
+	// After the ID, a DNS header has the flags and four section counts, of two bytes each.
+	queryHeader := []byte{1, 0, 0, 1, 0, 0, 0, 0, 0, 0}          // recursion desired; one query
+	responseHeader := []byte{0x81, 0x80, 0, 1, 0, 1, 0, 0, 0, 0} // no error; one query and one answer
+	// The answer has a pointer to the queried name, type A, class IN, a TTL of 300 s, and 4 bytes of data.
+	answerHeader := []byte{0xc0, 12, 0, 1, 0, 1, 0, 0, 1, 44, 0, 4}
+	c.UDP(from, resolver, slices.Concat(id, queryHeader, query))
+	c.UDP(resolver, from, slices.Concat(id, responseHeader, query, answerHeader, address.AsSlice()))
 }
 
 // sendAcked sends data in bursts of two segments. Each call of conn.Send is followed by an acknowledgement.
@@ -128,24 +130,29 @@ func (g *generator) appDataRecords(n int) (records []byte) {
 // tlsSession sends a few requests, seconds apart. Response sizes are log-normal, with a median of 6 KB and a maximum of
 // 20 MB.
 func (g *generator) tlsSession(c *packettest.Capture, conn *packettest.Conversation, name string) {
-	// The extensions are server name (0), groups (10), signature algorithms (13), ALPN (16), versions (43) and key
-	// share (51).
+	const clientHello, serverHello = 1, 2
+	// These are the types of the hello extensions.
+	const serverName, groups, signatureAlgorithms, alpn, versions, keyShare = 0, 10, 13, 16, 43, 51
 	extension := func(kind byte, body ...[]byte) []byte { return append([]byte{0, kind}, lengthPrefixed(body...)...) }
 	x25519 := []byte{0, 29}
 	changeCipher := []byte{20, 3, 3, 0, 1, 1}
+	p256 := []byte{0, 23}
+	// The client offers the three usual suites of TLS 1.3 and two of TLS 1.2, and only null compression.
+	offeredSuites := append(lengthPrefixed([]byte{0x13, 1, 0x13, 2, 0x13, 3, 0xc0, 0x2b, 0xc0, 0x2f}), 1, 0)
 	conn.Handshake()
 	sendAcked(conn, packet.ToServer,
-		g.hello(1, append(lengthPrefixed([]byte{0x13, 1, 0x13, 2, 0x13, 3, 0xc0, 0x2b, 0xc0, 0x2f}), 1, 0),
-			extension(0, lengthPrefixed([]byte{0}, lengthPrefixed([]byte(name)))),
-			extension(10, lengthPrefixed(x25519, []byte{0, 23})),
-			extension(13, lengthPrefixed([]byte{4, 3, 8, 4, 4, 1})),
-			extension(16, lengthPrefixed([]byte("\x02h2\x08http/1.1"))), extension(43, []byte{4, 3, 4, 3, 3}),
-			extension(51, lengthPrefixed(x25519, lengthPrefixed(g.randomBytes(32))))))
+		g.hello(clientHello, offeredSuites,
+			extension(serverName, lengthPrefixed([]byte{0}, lengthPrefixed([]byte(name)))),
+			extension(groups, lengthPrefixed(x25519, p256)),
+			extension(signatureAlgorithms, lengthPrefixed([]byte{4, 3, 8, 4, 4, 1})), // ECDSA, RSA-PSS, RSA
+			extension(alpn, lengthPrefixed([]byte("\x02h2\x08http/1.1"))),
+			extension(versions, []byte{4, 3, 4, 3, 3}), // 4 bytes: TLS 1.3 and TLS 1.2
+			extension(keyShare, lengthPrefixed(x25519, lengthPrefixed(g.randomBytes(32))))))
 	// The ServerHello selects the first suite and TLS 1.3. In TLS 1.3 the rest of the handshake looks like application
 	// data: 4000 bytes from the server, and then the client's Finished message of 53 bytes.
 	sendAcked(conn, packet.ToClient, slices.Concat(
-		g.hello(2, []byte{0x13, 1, 0}, extension(43, []byte{3, 4}),
-			extension(51, x25519, lengthPrefixed(g.randomBytes(32)))),
+		g.hello(serverHello, []byte{0x13, 1, 0}, extension(versions, []byte{3, 4}),
+			extension(keyShare, x25519, lengthPrefixed(g.randomBytes(32)))),
 		changeCipher, g.appDataRecords(4000)))
 	sendAcked(conn, packet.ToServer, append(changeCipher, g.appDataRecords(53)...))
 	// The handshake is complete. Send one to six requests with their responses.

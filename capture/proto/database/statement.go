@@ -116,7 +116,8 @@ func (r *reader) read(operation *string) {
 			*operation = t.upper
 			hasWith = t.upper == "WITH"
 		}
-		if len(inFromFunction) > 0 && inFromFunction[depth-1] && t.upper == "FROM" {
+		isFunctionSyntax := len(inFromFunction) > 0 && inFromFunction[depth-1] && t.upper == "FROM"
+		if isFunctionSyntax {
 			continue
 		}
 		if r.precedesTables(t.upper, *operation) {
@@ -156,7 +157,8 @@ func (r *reader) readTableList(keyword string) {
 		for r.peek(1).kind == word && tableModifiers[r.peek(1).upper] {
 			r.at++
 		}
-		if !r.readTableName(keyword == "FROM" || keyword == "JOIN") {
+		allowFunction := keyword == "FROM" || keyword == "JOIN"
+		if !r.readTableName(allowFunction) {
 			return
 		}
 		if keyword == "INTO" || keyword == "COPY" {

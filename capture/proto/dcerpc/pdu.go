@@ -44,12 +44,12 @@ func TypeName(t uint8) string {
 
 const (
 	headerBytes     = 16
-	requestBytes    = 24
-	trailerBytes    = 8 // size of the authentication verifier without its token
-	contextsMax     = 64
-	callsMax        = 64
-	transfersMax    = 255
-	syntaxBytes     = 20
+	requestBytes    = 24  // size of the header of a request or response
+	trailerBytes    = 8   // size of the authentication verifier without its token
+	contextsMax     = 64  // presentation contexts (bound interfaces) that are remembered
+	callsMax        = 64  // calls that are tracked at once
+	transfersMax    = 255 // transfer syntaxes of one presentation context
+	syntaxBytes     = 20  // size of a syntax identifier: a UUID and a version
 	fragBytesMin    = headerBytes
 	versionMajor    = 5
 	maxMinorVersion = 1

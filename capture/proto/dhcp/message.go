@@ -164,7 +164,8 @@ func (t *Transaction) parseOptions(b []byte) {
 func (t *Transaction) addOption(code uint8, data []byte) {
 	for i := range t.Options {
 		if o := &t.Options[i]; o.Code == code {
-			o.Data = append(o.Data, data[:min(len(data), max(0, optionBytesMax-len(o.Data)))]...)
+			bytesLeft := max(0, optionBytesMax-len(o.Data))
+			o.Data = append(o.Data, data[:min(len(data), bytesLeft)]...)
 			return
 		}
 	}

@@ -193,8 +193,10 @@ func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, source, des
 		t.Master = destination
 		t.Outstation = source
 	}
+	// Incomplete objects are no fault of the sender if this parser truncated the fragment.
+	objectsIncomplete := objectsOutcome == objectsShort && !f.Cut
 	switch {
-	case lacksIndications, objectsOutcome == objectsShort && !f.Cut:
+	case lacksIndications, objectsIncomplete:
 		c.Malformed++
 		t.Anomaly("len_too_small")
 	case objectsOutcome == objectsUnknown:

@@ -80,6 +80,7 @@ func (p *parser) checkRecord(r *Record, off int) {
 			p.malformations |= malformedIterations
 		}
 	case TypeTXT:
+		// The data is a sequence of strings, each preceded by its length in one byte.
 		at := 0
 		for at < size {
 			at += 1 + int(r.Raw[at])
@@ -136,8 +137,8 @@ func (p *parser) checkUnreadName(off, end int) bool {
 	for off+1 < len(p.msg) && p.msg[off] != 0 {
 		c := int(p.msg[off])
 		if c&0xc0 == 0xc0 {
-			off = c&0x3f<<8 | int(p.msg[off+1])
-			jumps = jumps + 1
+			off = (c&0x3f)<<8 | int(p.msg[off+1])
+			jumps++
 			if off < headerBytes || jumps > jumpsMax {
 				p.malformations |= malformedPointer
 				break
@@ -164,7 +165,8 @@ func (p *parser) malformationsOf(m *Message) malformations {
 	}
 	// A readable TKEY query that carries records, other than a lone OPT record, must have a TKEY record among them.
 	isTKEYQuery := !m.Response && len(m.Questions) > 0 && m.Questions[0].Type == typeTKEY
-	if isTKEYQuery && p.sectionAnomaly == "" {
+	allSectionsRead := p.sectionAnomaly == ""
+	if isTKEYQuery && allSectionsRead {
 		carriesRecords := len(m.Answers)+len(m.Additionals) > 0 && !hasOnlyOPT(m)
 		if carriesRecords && !hasType(m.Answers, typeTKEY) && !hasType(m.Additionals, typeTKEY) {
 			p.malformations |= malformedTKEY

@@ -90,17 +90,20 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	// Over TCP, each message is preceded by its length in two bytes.
 	for len(b)-done >= 2 {
 		n := int(binary.BigEndian.Uint16(b[done:]))
-		if p.afterGap[dir] { // after a gap, skip until the data looks like a message
-			if n < headerBytes || len(b)-done-2 < n || !isPlausible(b[done+2:done+2+n], true /* strict */) {
+		afterLength := b[done+2:]
+		isComplete := len(afterLength) >= n
+		// After a gap, discard all data until a delivery begins with a complete and plausible message.
+		if p.afterGap[dir] {
+			if n < headerBytes || !isComplete || !isPlausible(afterLength[:n], true /* strict */) {
 				return len(b), proto.Continue
 			}
 			p.afterGap[dir] = false
 		}
-		if len(b)-done-2 < n {
+		if !isComplete {
 			break
 		}
 		if n > 0 {
-			p.parseMessage(c, dir, b[done+2:done+2+n])
+			p.parseMessage(c, dir, afterLength[:n])
 			// The message is complete, so request pattern matching of the raw stream up to here.
 			c.Flush[dir] = true
 		}
@@ -140,9 +143,10 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) *T
 			}
 		}
 	}
-	// Report a message that travels in the wrong direction, unless the flow is reversed. Its client and server are
-	// swapped if the first query was not captured.
-	if reversed := c.Flow.Client.Port() == 53 && c.Flow.Server.Port() != 53; !p.mdns && !reversed {
+	// If the capture missed the first query, the flow has its client and server swapped.
+	reversed := c.Flow.Client.Port() == 53 && c.Flow.Server.Port() != 53
+	// Report a message that travels in the wrong direction, provided that the flow's directions are meaningful.
+	if !p.mdns && !reversed {
 		if t.Response && dir == flow.ToServer {
 			t.Anomaly("not_a_request")
 		} else if !t.Response && dir == flow.ToClient {

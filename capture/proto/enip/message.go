@@ -289,7 +289,8 @@ func (c *CIP) parsePath(b []byte) {
 			// address is one byte.
 			if segment&0x10 != 0 {
 				n := int(r.U8())
-				r.Skip(n + n&1)
+				padding := n & 1
+				r.Skip(n + padding)
 			} else {
 				r.Skip(1)
 			}

@@ -61,7 +61,8 @@ func (t *DataTransaction) Files(dir flow.Direction) []*file.File { return t.file
 func (t *DataTransaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "file")
 	e.Str(event.FTPDataCommand, t.Command)
-	if t.Command == "RETR" || t.Command == "STOR" || t.Command == "STOU" || t.Command == "APPE" {
+	transfersFile := t.Command == "RETR" || t.Command == "STOR" || t.Command == "STOU" || t.Command == "APPE"
+	if transfersFile {
 		e.Bytes(event.FTPDataFilename, t.Name)
 		e.Bytes(event.FileName, t.Name)
 	}

@@ -242,11 +242,13 @@ func (p *Parser) parseReply(c *proto.Context, l line.Line) proto.Verdict {
 	}
 	t.Touch(flow.ToClient)
 	switch {
-	case code == nil: // inside a multi-line reply, or malformed
+	case code == nil:
+		// A line without a code is normal inside a multi-line reply, and malformed anywhere else.
 		if p.multilineCode == nil {
 			c.Malformed++
+			// A command keeps waiting for its proper reply. A transaction without a command ends with this line.
 			if t.Command == nil {
-				return p.handleLastReplyLine(c, t, 0, nil)
+				return p.handleLastReplyLine(c, t, 0 /* code */, nil /* text */)
 			}
 		}
 		return proto.Continue

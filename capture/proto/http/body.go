@@ -21,9 +21,9 @@ type body struct {
 	decoders    [codingsMax]*coding.Decoder
 	numDecoders int
 	sinks       [codingsMax]coding.Sink // where the output of each decoder goes
-	file        *file.File
-	form        *form
-	lost        bool
+	file        *file.File              // set if the whole body is extracted as a file
+	form        *form                   // parser of a multipart request body, which extracts the uploaded files; may be nil
+	lost        bool                    // the body is encoded and has a gap, so the rest of it is discarded
 
 	account        *budget.Account
 	accountedBytes int // decoder memory currently charged to account
@@ -47,13 +47,12 @@ func (bo *body) start(t *Transaction, dir flow.Direction, shared *workerState) {
 		if !known {
 			t.Anomaly("abnormal_ce_header")
 		}
-		switch {
-		case kind == coding.Identity:
+		if kind == coding.Identity {
 			continue
-		case bo.numDecoders == codingsMax:
+		}
+		if bo.numDecoders == codingsMax {
 			t.Anomaly("too_many_encoding_layers")
-			rest = nil
-			continue
+			break
 		}
 		if kind == coding.Other { // this coding is not decoded, so expose the body as sent
 			bo.release()

@@ -104,10 +104,9 @@ func (t *Transaction) fillRequestFromFields(protocol string) {
 	r.Host = nil
 	r.HostRaw = nil
 	if r.RawURI != nil {
-		// false means that the target is not parsed as that of a CONNECT. The empty function below discards URI
-		// anomalies.
-		_, path, query, fragment := splitURI(r.RawURI, false)
-		r.URI = normalURI(make([]byte, 0, len(r.RawURI)+1), path, query, fragment, func(string) {})
+		_, path, query, fragment := splitURI(r.RawURI, false /* connect */)
+		ignoreAnomaly := func(string) {}
+		r.URI = normalURI(make([]byte, 0, len(r.RawURI)+1), path, query, fragment, ignoreAnomaly)
 	}
 	authority := r.Get(":authority")
 	if authority == nil {

@@ -84,9 +84,6 @@ func (t *Transaction) readFields(dir flow.Direction, block []byte, l *Limits) []
 		var line []byte
 		line, block = nextLine(block)
 		if len(line) == 0 {
-			if len(block) == 0 {
-				break
-			}
 			continue
 		}
 		total++

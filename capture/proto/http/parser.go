@@ -339,6 +339,7 @@ func (p *Parser) complete(c *proto.Context, dir flow.Direction) proto.Verdict {
 	side.stage = atStart
 	side.tx = nil
 	side.scanned = 0
+	// The rest of the current line is not a request, so skip ahead to the next start line.
 	if side.midLine {
 		side.stage = atLost
 	}

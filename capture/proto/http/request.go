@@ -144,8 +144,9 @@ func (t *Transaction) deferHostAnomaly(name string) { t.hostAnomalies = append(t
 func (t *Transaction) checkAuthScheme(v []byte) {
 	scheme, _, _ := bytes.Cut(v, []byte{' '})
 	switch {
-	case v == nil, equalFold(scheme, "basic"), equalFold(scheme, "digest"), equalFold(scheme, "bearer"):
-	case equalFold(scheme, "negotiate"), equalFold(scheme, "ntlm"):
+	case v == nil, equalFold(scheme, "basic"), equalFold(scheme, "digest"), equalFold(scheme, "bearer"),
+		equalFold(scheme, "negotiate"), equalFold(scheme, "ntlm"):
+		return // the header is absent, or the scheme is known
 	default:
 		t.Anomaly("request_auth_unrecognized")
 	}
@@ -167,12 +168,10 @@ func (p *Parser) finishRequestHeaders(c *proto.Context) proto.Verdict {
 	case r.ContentLength > 0:
 		side.stage = atLength
 		side.left = r.ContentLength
-	default:
+	case bytes.Equal(r.Method, []byte("PUT")) && r.ContentLength < 0 && !hasPrefix(r.Protocol, "HTTP/1"):
 		// The body of a PUT without a length, in a protocol other than HTTP/1.x, lasts until the connection closes.
-		if bytes.Equal(r.Method, []byte("PUT")) && r.ContentLength < 0 && !hasPrefix(r.Protocol, "HTTP/1") {
-			side.stage = atClose
-			break
-		}
+		side.stage = atClose
+	default:
 		// The request has no body. If the client may switch to another protocol after it, it is complete now.
 		// Otherwise, the stage atTrailing checks whether the next bytes are a new message or an undeclared body.
 		if t.requestsSwitch() {

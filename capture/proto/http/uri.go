@@ -250,7 +250,8 @@ func validHost(b []byte) bool {
 // hasInvalidPort reports whether an authority has a port that is not valid.
 func hasInvalidPort(authority []byte, port int) bool {
 	i := bytes.LastIndexByte(authority, ':')
-	return i >= 0 && bytes.IndexByte(authority[i:], ']') < 0 && (port <= 0 || port > 65535)
+	namesPort := i >= 0 && bytes.IndexByte(authority[i:], ']') < 0
+	return namesPort && (port <= 0 || port > 65535)
 }
 
 func parseUint16(b []byte) (int, bool) {

@@ -157,20 +157,22 @@ func (p *Parser) endBlock(c *proto.Context, dir flow.Direction) {
 		side = flow.ToServer // a promise is the request the client would have sent
 	}
 	t := s.tx
-	switch {
-	// The side has already ended, so the block is ignored.
-	case t.Progress(side) >= http.Done:
-	// A second header block holds trailers if it follows the body or ends the stream.
-	case s.headersSeen[side] && (s.body[side].Started() || endsStream):
-		t.SetTrailers(side, fields)
-		t.Advance(side, http.InTrailer)
-	default:
-		p.setFields(s, side, fields)
+	// Ignore the block if its side has already ended.
+	if t.Progress(side) < http.Done {
+		// A second header block holds trailers if it follows the body or ends the stream.
+		isTrailer := s.headersSeen[side] && (s.body[side].Started() || endsStream)
+		if isTrailer {
+			t.SetTrailers(side, fields)
+			t.Advance(side, http.InTrailer)
+		} else {
+			p.setFields(s, side, fields)
+		}
 	}
+	// Request that the raw stream up to this point be matched against the rules.
 	c.Flush[dir] = true
 	t.Touch(dir)
 	if endsStream {
-		p.endSide(c, side, s, true)
+		p.endSide(c, side, s, true /* complete */)
 	}
 }
 

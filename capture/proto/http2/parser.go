@@ -296,7 +296,9 @@ func (p *Parser) writeBody(c *proto.Context, dir flow.Direction, s *stream, b []
 	}
 	body.Write(c, b)
 	if message := s.dns[dir]; message != nil && !message.write(b) {
-		s.tx.Anomaly([2]string{"dns_request_too_long", "dns_response_too_long"}[dir])
+		// The body is a DNS over HTTPS message, and has exceeded its size limit.
+		anomalyByDirection := [2]string{"dns_request_too_long", "dns_response_too_long"}
+		s.tx.Anomaly(anomalyByDirection[dir])
 	}
 	s.tx.Touch(dir)
 }

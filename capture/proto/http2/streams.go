@@ -33,10 +33,14 @@ func (p *Parser) stream(c *proto.Context, dir flow.Direction, id uint32) *stream
 	p.order = append(p.order, id)
 	clientOpensID := id%2 == 1
 	sentByClient := dir == flow.ToServer
-	if h := &p.half[dir]; id > h.highestStreamID {
+	senderOwnsID := clientOpensID == sentByClient
+	h := &p.half[dir]
+	switch {
+	case id > h.highestStreamID:
 		h.highestStreamID = id
-		// The side that owns this ID has gone back to a lower one. After a gap (h.lost), that proves nothing.
-	} else if clientOpensID == sentByClient && !h.lost {
+	case senderOwnsID && !h.lost:
+		// The sender has gone back to a lower ID. This is not reported while the parser is resynchronizing after a
+		// gap in the capture, because frames were missed.
 		t.Anomaly("stream_id_reuse")
 	}
 	return s
@@ -104,7 +108,7 @@ func (p *Parser) adoptUpgradeRequest(c *proto.Context) {
 	for _, h := range r.Headers {
 		switch name := string(bytes.ToLower(h.Name)); {
 		case name == "http2-settings", name != "" && name[0] == ':':
-			continue
+			continue // drop the settings, which were recorded above, and anything that poses as a pseudo-header
 		case name == "host":
 			h.Name = []byte(":authority")
 		}
@@ -156,7 +160,7 @@ func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags b
 	case FramePriority:
 		h.highestStreamID = highest // PRIORITY may name a stream that opens later, or never
 		if len(b) == 5 {
-			f.Priorities = appendBounded(f.Priorities, b[4])
+			f.Priorities = appendBounded(f.Priorities, b[4]) // the weight
 		} else {
 			t.Anomaly("invalid_frame_length")
 		}
@@ -173,13 +177,16 @@ func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags b
 		return
 	case FrameWindow:
 		if len(b) == 4 {
-			f.Windows = appendBounded(f.Windows, be32(b)&^(1<<31))
+			f.Windows = appendBounded(f.Windows, windowIncrement(b))
 		} else {
 			t.Anomaly("invalid_frame_length")
 		}
 	}
 	t.Touch(dir)
 }
+
+// windowIncrement decodes the payload of a WINDOW_UPDATE frame, whose top bit is reserved.
+func windowIncrement(b []byte) uint32 { return be32(b) &^ (1 << 31) }
 
 func be32(b []byte) uint32 {
 	return uint32(b[0])<<24 | uint32(b[1])<<16 | uint32(b[2])<<8 | uint32(b[3])
@@ -218,7 +225,7 @@ func (p *Parser) handleConnectionFrame(c *proto.Context, dir flow.Direction, kin
 	case FrameWindow:
 		badLength = len(b) != 4
 		if !badLength {
-			f.Windows = appendBounded(f.Windows, be32(b)&^(1<<31))
+			f.Windows = appendBounded(f.Windows, windowIncrement(b))
 		}
 	case FrameData:
 		t.Anomaly("data_stream_zero")

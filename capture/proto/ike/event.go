@@ -57,7 +57,8 @@ func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.IKEInitSPI, t.InitiatorSPI())
 	e.Str(event.IKERespSPI, t.ResponderSPI())
 	// Exchange types below 34 belong to version 1, so their names do not apply to a version 2 message.
-	if name := exchangeNames[t.Exchange]; name != "" && !(t.Major == 2 && t.Exchange < 34) {
+	v1TypeInV2Message := t.Major == 2 && t.Exchange < 34
+	if name := exchangeNames[t.Exchange]; name != "" && !v1TypeInV2Message {
 		e.Str(event.IKEExchangeType, name)
 	}
 	e.Uint(event.IKEExchangeTypeNumber, uint64(t.Exchange))
@@ -119,8 +120,8 @@ func (t *Transaction) addSAFields(e *event.Event) {
 	for _, p := range t.Proposals {
 		for _, list := range p.Transforms {
 			for _, a := range list {
-				if s := a.Name + ":" + strconv.FormatUint(uint64(a.Value), 10); len(offered) < transformsMax {
-					offered = append(offered, s)
+				if len(offered) < transformsMax {
+					offered = append(offered, a.Name+":"+strconv.FormatUint(uint64(a.Value), 10))
 				}
 			}
 		}

@@ -275,11 +275,12 @@ func (m *Message) parseTransform(b []byte) (list []Attribute, ok bool) {
 				value = value<<8 | uint32(c)
 			}
 		}
-		name := v1Names[kind&0x7fff]
-		if m.Major == 2 && kind&0x7fff == attrKeyLength {
+		number := kind & 0x7fff
+		name := ""
+		if m.Major != 2 {
+			name = v1Names[number]
+		} else if number == attrKeyLength { // the only attribute that version 2 defines
 			name = "sa_key_length"
-		} else if m.Major == 2 {
-			name = ""
 		}
 		if name != "" {
 			list = append(list, Attribute{Name: name, Value: value})

@@ -34,6 +34,7 @@ func (p *Parser) parseResponse(b []byte) proto.Verdict {
 	t.markBegun(flow.ToClient)
 	p.currentResponse = t
 	p.expectLiteral(t, before, n)
+	// A response that belongs to no command ends here, unless a literal follows.
 	if t.Command == nil && !state.afterLiteral {
 		t.finish()
 	}
@@ -116,7 +117,8 @@ func (p *Parser) parseTagged(tag, rest, b []byte) proto.Verdict {
 		}
 	}
 	status, _ := line.Word(rest)
-	word := string(line.Fold(status, 8))
+	const statusBytesMax = 8 // a longer word folds to "", which is no valid status
+	word := string(line.Fold(status, statusBytesMax))
 	if word != "OK" && word != "NO" && word != "BAD" {
 		t := p.untaggedTransaction()
 		t.keepResponse(b)

@@ -90,11 +90,11 @@ const masked = "********"
 // maskedRequest returns request line i with its secrets masked.
 func (t *Transaction) maskedRequest(i int) string {
 	b := t.Requests[i]
-	switch string(t.Command) {
-	case "LOGIN", "AUTHENTICATE":
-	default:
+	hasSecrets := string(t.Command) == "LOGIN" || string(t.Command) == "AUTHENTICATE"
+	if !hasSecrets {
 		return string(b)
 	}
+	// The lines after the first continue the credentials, so they are masked entirely.
 	if i > 0 {
 		return masked
 	}

@@ -33,7 +33,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	if !complete {
 		// The line is incomplete. It may be IRC if it is below the protocol's limit of 512 bytes, and its first word is
 		// a registration command or the beginning of one.
-		if len(b) < 512 && (len(args) > 0 || len(word) < 6) {
+		plausibleWord := len(args) > 0 || len(word) < 6 // the word has ended, or is still short
+		if len(b) < 512 && plausibleWord {
 			for _, w := range [...]string{"NICK", "USER", "PASS", "CAP"} {
 				if len(word) <= len(w) && command == w[:len(word)] {
 					return proto.Maybe
@@ -141,12 +142,13 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, l line.Line)
 	if l.Cut {
 		t.Anomaly("line_too_long")
 	}
-	switch {
 	// Track the client's nickname: the one that it asks for, the one in the server's welcome (001), or a change that
 	// the server confirms.
-	case dir == flow.ToServer && t.Command == "NICK" && len(t.Params) > 0,
-		dir == flow.ToClient && t.Command == "001" && len(t.Params) > 0,
-		dir == flow.ToClient && t.Command == "NICK" && len(t.Params) > 0 && bytes.Equal(t.Nick(), p.nick):
+	isNickCommand := t.Command == "NICK" && len(t.Params) > 0
+	isRequest := dir == flow.ToServer && isNickCommand
+	isWelcome := dir == flow.ToClient && t.Command == "001" && len(t.Params) > 0
+	isConfirmedChange := dir == flow.ToClient && isNickCommand && bytes.Equal(t.Nick(), p.nick)
+	if isRequest || isWelcome || isConfirmedChange {
 		p.nick, _ = line.Clip(t.Params[0], nameBytesMax)
 	}
 	if ok && !l.Cut && isIgnored(t.Command, dir) {

@@ -64,17 +64,15 @@ func parseHeader(b []byte) (kind byte, ok, needMore bool) {
 	}
 	// 0x60 marks a constructed application tag, whose number is the message type.
 	kind = b[0] &^ 0x60
-	switch kind {
-	case ASRequest, ASReply, TGSRequest, TGSReply, APRequest, APReply, Error:
-	default:
+	isApplicationTag := b[0]&0xe0 == 0x60
+	if !isKnownMessageType(kind) || !isApplicationTag {
 		return 0, false, false
 	}
-	if b[0]&0xe0 != 0x60 {
-		return 0, false, false
-	}
+	// Two length fields follow: that of the message, and that of the sequence inside it. Each pass skips one
+	// length field. The sequence tag stands between the two.
+	const sequenceTag = 0x30
 	at := 1
-	// skip the message's length and expect a sequence tag; then skip the sequence's length
-	for _, nextTag := range [...]byte{0x30, 0} {
+	for _, sequenceTagFollows := range [...]bool{true, false} {
 		if at >= len(b) {
 			return 0, false, true
 		}
@@ -87,11 +85,11 @@ func parseHeader(b []byte) (kind byte, ok, needMore bool) {
 			}
 			at += int(n & 0x7f)
 		}
-		if nextTag != 0 {
+		if sequenceTagFollows {
 			if at >= len(b) {
 				return 0, false, true
 			}
-			if b[at] != nextTag {
+			if b[at] != sequenceTag {
 				return 0, false, false
 			}
 			at++
@@ -113,6 +111,14 @@ func parseHeader(b []byte) (kind byte, ok, needMore bool) {
 		tag + 1, fieldLen, integerTag, integerLen, kind,
 	}
 	return kind, ok, false
+}
+
+func isKnownMessageType(kind byte) bool {
+	switch kind {
+	case ASRequest, ASReply, TGSRequest, TGSReply, APRequest, APReply, Error:
+		return true
+	}
+	return false
 }
 
 // Data implements proto.Parser.

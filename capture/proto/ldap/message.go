@@ -295,11 +295,12 @@ func (re *Request) parseModify(r *ber.Reader, quota *budget) bool {
 		if _, ok := readUint(&c, ber.Enumerated); !ok {
 			return false
 		}
-		types, list, ok := parseAttributes(c, quota)
+		types, attributes, ok := parseAttributes(c, quota)
 		if !ok {
 			return false
 		}
-		re.Types, re.Attributes = append(re.Types, types...), append(re.Attributes, list...)
+		re.Types = append(re.Types, types...)
+		re.Attributes = append(re.Attributes, attributes...)
 	}
 	return true
 }

@@ -249,7 +249,8 @@ func (p *Parser) releaseUsage(t *Transaction) {
 
 // checkStartTLS switches the flow to TLS if the final response r accepts a StartTLS request.
 func (p *Parser) checkStartTLS(c *proto.Context, t *Transaction, r *Response) proto.Verdict {
-	if t.Request == nil || r.Result != 0 {
+	const resultSuccess = 0
+	if t.Request == nil || r.Result != resultSuccess {
 		return proto.Continue
 	}
 	if t.Request.Op == ExtendedRequest && string(t.Request.Name) == startTLSOID && r.Op == ExtendedResponse &&

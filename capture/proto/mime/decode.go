@@ -98,6 +98,7 @@ func (d *quotedPrintableDecoder) write(dst, b, end []byte) (out []byte, ok bool)
 				continue
 			}
 		}
+		// The escape is invalid, so keep the "=" as a literal character.
 		ok = false
 		dst = append(dst, '=')
 	}

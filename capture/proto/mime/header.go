@@ -82,12 +82,17 @@ func (f *Field) appendContinuation(b []byte, anomaly func(string)) {
 	}
 	f.unfolded = append(f.unfolded, ' ')
 	more := bytes.TrimLeft(b, " \t")
-	f.unfolded = append(f.unfolded, more[:min(len(more), max(fieldBytesMax-len(f.unfolded), 0))]...)
-	b = b[1:]
-	f.Value = append(f.Value, b[:min(len(b), max(fieldBytesMax-len(f.Value), 0))]...)
+	f.unfolded = appendWithinFieldLimit(f.unfolded, more)
+	f.Value = appendWithinFieldLimit(f.Value, b[1:])
 	if len(f.Value) > fieldValueMax {
 		anomaly("mime_long_header_value")
 	}
+}
+
+// appendWithinFieldLimit appends as much of more to value as fits within fieldBytesMax.
+func appendWithinFieldLimit(value, more []byte) []byte {
+	free := max(fieldBytesMax-len(value), 0)
+	return append(value, more[:min(len(more), free)]...)
 }
 
 // get returns the value of the first field with the given name, with each fold replaced by a space, for parsing

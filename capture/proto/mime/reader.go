@@ -131,7 +131,7 @@ func (r *Reader) Line(b, lineEnding []byte) {
 	case r.state == inHeader: // the rest of a long field
 		if r.head.canContinue && len(b) > 0 {
 			f := &r.head.fields[len(r.head.fields)-1]
-			f.Value = append(f.Value, b[:min(len(b), max(fieldBytesMax-len(f.Value), 0))]...)
+			f.Value = appendLimited(f.Value, b, fieldBytesMax)
 		}
 	// If the line is a delimiter, handleDelimiter has consumed it.
 	case startsLine && len(b) > 2 && b[0] == '-' && b[1] == '-' && r.handleDelimiter(b):
@@ -341,6 +341,7 @@ func (r *Reader) readContent(b, lineEnding []byte, startsLine bool) {
 		if r.file != nil {
 			r.file.Write(out[:len(out)-len(lineEnding)])
 		}
+		// A nested mail or the link scanner gets only this line, with its ending.
 		out = out[len(out)-len(lineEnding)-len(b):]
 	}
 	r.buf = out[:0]
@@ -397,6 +398,7 @@ func (r *Reader) closePart() {
 			}
 		}
 	case uuencoded, plain, quotedPrintable:
+		// Only the base64 decoder is flushed.
 	}
 	r.links.flush(r.mail)
 	if r.inner != nil {

@@ -132,11 +132,15 @@ const (
 func (re *Request) parse(b []byte) string {
 	r := wire.NewReader(b)
 	valid := true
-	checkQuantity := func(r Range, highest uint16) { valid = valid && r.Quantity > 0 && r.Quantity <= highest }
+	checkQuantity := func(span Range, highest uint16) {
+		if span.Quantity == 0 || span.Quantity > highest {
+			valid = false
+		}
+	}
 	switch re.Function {
 	case ReadCoils, ReadDiscretes, ReadHolding, ReadInput:
 		re.Read = Range{Seen: true, Address: r.BE16(), Quantity: r.BE16()}
-		if re.Function <= ReadDiscretes {
+		if re.Function == ReadCoils || re.Function == ReadDiscretes {
 			checkQuantity(re.Read, coilsReadMax)
 		} else {
 			checkQuantity(re.Read, registersReadMax)

@@ -100,8 +100,15 @@ func Recognise(p *proto.Probe) proto.Match {
 	}
 	var request Request
 	request.Function = b[headBytes]
-	if !p.Port(wellKnownPort) && (p.Dir == flow.ToClient || request.parse(b[headBytes+1:n]) != "") {
-		return proto.No // on other ports, require a fully valid request, because LDAP's long lengths look like a header
+	if !p.Port(wellKnownPort) {
+		// On other ports, require a fully valid request, because an LDAP message with a long length field can look
+		// like a Modbus header.
+		if p.Dir == flow.ToClient {
+			return proto.No
+		}
+		if anomaly := request.parse(b[headBytes+1 : n]); anomaly != "" {
+			return proto.No
+		}
 	}
 	return proto.Yes
 }
@@ -184,11 +191,15 @@ func (p *Parser) handleRequest(c *proto.Context, number uint16, unit, code uint8
 		p.stopWaiting(old)
 	}
 	// Drop answered requests from the front of the queue, and the oldest unanswered one if the queue is full.
-	for len(p.order) > 0 && (len(p.order) >= maxPendingRequests || p.order[0].done[flow.ToClient]) {
-		if !p.order[0].done[flow.ToClient] {
+	for len(p.order) > 0 {
+		oldest := p.order[0]
+		if stillWaiting := !oldest.done[flow.ToClient]; stillWaiting {
+			if len(p.order) < maxPendingRequests {
+				break
+			}
 			t.Anomaly("flooded")
 		}
-		p.stopWaiting(p.order[0])
+		p.stopWaiting(oldest)
 		p.order = p.order[1:]
 	}
 	p.waiting[k] = t

@@ -81,7 +81,7 @@ func (d *documentReader) next() (e element, ok bool) {
 		e.body = r.Bytes(12)
 	case bsonDecimal128:
 		e.body = r.Bytes(16)
-	case bsonUndefined, bsonNull, bsonMax, bsonMin:
+	case bsonUndefined, bsonNull, bsonMax, bsonMin: // these types have no body
 	case bsonString, bsonCode, bsonSymbol:
 		e.body = r.Bytes(int(int32(r.LE32())))
 		if len(e.body) > 0 {
@@ -210,7 +210,8 @@ func (e *element) render(dst []byte, limit, depth int) []byte {
 		}
 		return render(dst, e.body, limit, depth+1, e.kind == bsonArray)
 	case bsonString, bsonCode, bsonSymbol, bsonRegex, bsonPointer:
-		return strconv.AppendQuote(dst, string(e.body[:min(len(e.body), max(0, limit-len(dst)))]))
+		remaining := max(0, limit-len(dst))
+		return strconv.AppendQuote(dst, string(e.body[:min(len(e.body), remaining)]))
 	case bsonInt32, bsonInt64:
 		n, _ := e.number()
 		return strconv.AppendInt(dst, n, 10)

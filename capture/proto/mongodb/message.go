@@ -69,13 +69,14 @@ func decompress(b []byte) (op uint32, body []byte, name string, ok bool) {
 	op = r.LE32()
 	r.Skip(4) // the uncompressed size
 	kind := r.U8()
+	const noCompressionID, snappyID, zstdID = 0, 1, 3
 	switch kind {
-	case 0:
+	case noCompressionID:
 		// Short reports whether a read went past the end.
 		return op, r.Rest(), "none", !r.Short()
-	case 1:
+	case snappyID:
 		return op, nil, "snappy", false
-	case 3:
+	case zstdID:
 		return op, nil, "zstd", false
 	case zlibID:
 		z, err := zlib.NewReader(bytes.NewReader(r.Rest()))
@@ -165,8 +166,13 @@ func saslUser(mechanism string, payload []byte) string {
 	return ""
 }
 
-// parseRequest parses the body of a client's message. It renders the command as JSON of about limit bytes; the last two
-// arguments of render select the top level and an object rather than an array.
+// renderDocument appends the top-level BSON document b to dst as JSON, and stops once dst has limit bytes.
+func renderDocument(dst, b []byte, limit int) []byte {
+	const depth, isArray = 0, false
+	return render(dst, b, limit, depth, isArray)
+}
+
+// parseRequest parses the body of a client's message. It renders the command as JSON of about limit bytes.
 func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 	r := wire.NewReader(b)
 	switch op {
@@ -194,7 +200,7 @@ func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 		}
 		var collection string
 		req.database, collection, _ = strings.Cut(namespace[:min(len(namespace), nameMax)], ".")
-		req.text = render(nil, r.Peek(), limit, 0, false)
+		req.text = renderDocument(nil, r.Peek(), limit)
 		if collection == "$cmd" {
 			return req, req.parseCommand(r.Rest())
 		}
@@ -216,7 +222,7 @@ func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 			r.Skip(4)
 		}
 		if op != opGetMore {
-			req.text = render(nil, r.Rest(), limit, 0, false)
+			req.text = renderDocument(nil, r.Rest(), limit)
 		}
 		return req, !r.Short()
 	case opKill:
@@ -237,7 +243,7 @@ func (re *request) parseSection(r *wire.Reader, limit int) bool {
 		if len(p) < 5 {
 			return false
 		}
-		re.text = render(re.text, p, limit, 0, false)
+		re.text = renderDocument(re.text, p, limit)
 		if !re.parseCommand(p) {
 			return false
 		}
@@ -259,7 +265,7 @@ func (re *request) parseSection(r *wire.Reader, limit int) bool {
 			size := binary.LittleEndian.Uint32(p)
 			if len(re.text) < limit {
 				re.text = append(append(append(re.text, ' '), name...), ' ')
-				re.text = render(re.text, p, limit, 0, false)
+				re.text = renderDocument(re.text, p, limit)
 			}
 			re.documents++
 			if size < 5 || uint64(size) > uint64(len(p)) {

@@ -61,9 +61,9 @@ func (t *Transaction) Event(e *event.Event) {
 // Parser parses one flow. It implements proto.Parser.
 type Parser struct {
 	frames      wire.Frames
-	user        string
-	pendingUser string // user of the SASL exchange in progress
-	waiting     map[uint32]*Transaction
+	user        string                  // the authenticated user
+	pendingUser string                  // user of the SASL exchange in progress
+	waiting     map[uint32]*Transaction // requests that await a reply, by request ID
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -155,6 +155,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, f wire.Frame
 	result, ok := parseReply(h.op, body)
 	switch {
 	case !decompressed:
+	// The reply's outcome is unknown, but the reply does not count as malformed.
 	case !ok:
 		c.Malformed++
 		t.Anomaly("malformed_response")

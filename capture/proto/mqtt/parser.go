@@ -205,7 +205,8 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction, m Message) *Transac
 	t.OneSide = true
 	t.Only = dir
 	t.add(m)
-	if !p.connackSeen && m.Type != Connect && m.Type != Connack && m.Type != Auth && m.Type != Unassigned {
+	needsConnection := m.Type != Connect && m.Type != Connack && m.Type != Auth && m.Type != Unassigned
+	if needsConnection && !p.connackSeen {
 		t.Anomaly("unintroduced_message")
 	}
 	c.Begin(t)

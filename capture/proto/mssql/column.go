@@ -95,10 +95,10 @@ func readTypeInfo(r *wire.Reader) (c column, ok bool) {
 		r.Skip(4 + 5)
 		c.encoding = textPointer
 	case typeImage:
-		r.Skip(4)
+		r.Skip(4) // maximum length
 		c.encoding = textPointer
 	case typeVariant:
-		r.Skip(4)
+		r.Skip(4) // maximum length
 		c.encoding = length32
 	case typeXML:
 		// If there is a schema, skip the names of its database, owner and collection.

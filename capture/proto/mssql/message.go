@@ -20,14 +20,17 @@ const (
 	msgLogin     = 0x10
 	msgSSPI      = 0x11
 	msgPrelogin  = 0x12
+)
 
-	headerBytes    = 8
-	statusEOM      = 1
-	packetMax      = 32 << 10
-	messageMax     = 64 << 10
-	doneBytes      = 13
-	doneBytesPre72 = 9 // size of a DONE token before 7.2
-	textMax        = 256
+// Sizes and limits. A message is sent as one or more packets.
+const (
+	headerBytes    = 8        // size of a packet's header
+	statusEOM      = 1        // status bit that marks the last packet of a message
+	packetMax      = 32 << 10 // largest valid packet
+	messageMax     = 64 << 10 // bytes kept of a message
+	doneBytes      = 13       // size of a DONE token, which ends a response
+	doneBytesPre72 = 9        // size of a DONE token before TDS 7.2
+	textMax        = 256      // characters kept of a name
 )
 
 // Values of the pre-login encryption option ([MS-TDS] 2.2.6.5).

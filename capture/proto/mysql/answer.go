@@ -192,7 +192,7 @@ func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byt
 		p.database = t.Database
 	case comStmtFetch:
 		state.stage = atRows
-		return p.handleResponsePacket(c, t, body, false)
+		return p.handleResponsePacket(c, t, body, false /* truncated */)
 	}
 	switch body[0] {
 	case markerOK:

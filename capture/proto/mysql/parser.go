@@ -9,8 +9,9 @@ import (
 )
 
 const (
-	preparedMax = 256
-	waitingMax  = 64
+	preparedMax  = 256
+	waitingMax   = 64
+	maxNameBytes = 512 // longer names, such as those of users, databases and tables, are truncated
 )
 
 // phase is the protocol phase of a connection.
@@ -27,13 +28,13 @@ const (
 type Parser struct {
 	frames    wire.Frames
 	phase     phase
-	caps      uint32
+	caps      uint32 // the server's capability flags; after the client's handshake response, those that both have
 	user      string
 	database  string
 	login     *Transaction
-	waiting   []*Transaction
-	prepared  map[uint32][]byte
-	continued [2]bool // by direction: the previous packet continues in the next one
+	waiting   []*Transaction    // commands whose response is not complete, oldest first
+	prepared  map[uint32][]byte // text of the prepared statements, by statement ID
+	continued [2]bool           // by direction: the previous packet continues in the next one
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -219,7 +220,7 @@ func (p *Parser) handleHandshakeResponse(c *proto.Context, body []byte) proto.Ve
 	return proto.Continue
 }
 
-func truncateName(s string) string { return s[:min(len(s), 512)] }
+func truncateName(s string) string { return s[:min(len(s), maxNameBytes)] }
 
 // handleCommand begins the transaction for a command.
 func (p *Parser) handleCommand(c *proto.Context, code uint8, rest []byte) {
@@ -245,12 +246,12 @@ func (p *Parser) handleCommand(c *proto.Context, code uint8, rest []byte) {
 			delete(p.prepared, binary.LittleEndian.Uint32(rest))
 		}
 	case comInitDB:
-		t.Text, _ = wire.Keep(rest, 512)
+		t.Text, _ = wire.Keep(rest, maxNameBytes)
 		t.SetCommand("USE", t.Text)
 		t.Database = string(t.Text)
 	case comFieldList:
 		r := wire.NewReader(rest)
-		t.Text, _ = wire.Keep(r.Text(), 512)
+		t.Text, _ = wire.Keep(r.Text(), maxNameBytes)
 		t.SetCommand("FIELD_LIST", nil, string(t.Text))
 	case comChangeUser:
 		r := wire.NewReader(rest)

@@ -65,7 +65,8 @@ func (p *Parser) parseCompoundCall(c *proto.Context, rpc *call, r *reader) {
 	var ops []uint32
 	collected := &Transaction{} // collects fields until it is clear that the call has no read or write
 	hasFileData := false
-	for i := uint32(0); i < opCount && !r.failed; i++ {
+	canContinue := true
+	for i := uint32(0); canContinue && i < opCount && !r.failed; i++ {
 		op := r.u32()
 		if r.failed {
 			break
@@ -90,13 +91,11 @@ func (p *Parser) parseCompoundCall(c *proto.Context, rpc *call, r *reader) {
 			offset := r.u64()
 			r.skip(4) // stability
 			at, size := r.locateData()
-			if r.failed {
-				break
-			}
-			hasFileData = true
-			xfer := p.transferFor(c, rpc, flow.ToServer, currentHandle, opWrite)
-			if complete := p.writeFileData(flow.ToServer, xfer, r, offset, at, size); !complete {
-				opCount = 0 // end the loop: the later operations are not buffered
+			if !r.failed {
+				hasFileData = true
+				xfer := p.transferFor(c, rpc, flow.ToServer, currentHandle, opWrite)
+				// If the data extends beyond the buffered bytes, so do the later operations.
+				canContinue = p.writeFileData(flow.ToServer, xfer, r, offset, at, size)
 			}
 		case opClose:
 			r.skip(4 + stateIDBytes) // sequence number, state ID
@@ -104,9 +103,8 @@ func (p *Parser) parseCompoundCall(c *proto.Context, rpc *call, r *reader) {
 			p.closeTransfer(currentHandle, flow.ToClient)
 			collected.Name = p.nameOf(currentHandle)
 		default:
-			if !r.readOpArgs(op, collected, rpc) {
-				opCount = 0 // end the loop: the next operation cannot be found
-			}
+			// After an unknown operation, the start of the next one cannot be found.
+			canContinue = r.readOpArgs(op, collected, rpc)
 		}
 		if collected.Handle == nil && currentHandle != nil {
 			collected.Handle = bytes.Clone(currentHandle)
@@ -138,6 +136,7 @@ func (c *call) addName(name []byte) {
 func (r *reader) readOpArgs(op uint32, t *Transaction, rpc *call) bool {
 	switch op {
 	case opGetFH, opReadLink, opSaveFH:
+	// These operations have no arguments.
 	case opAccess, opOpenAttr, opSecNoName, opReclaimDone:
 		r.skip(4) // a single flag or mask
 	case opCommit:
@@ -288,10 +287,11 @@ func (r *reader) skipOpResult(op uint32) bool {
 	case opPutFH, opPutRoot, opPutPublic, opLookup, opLookupParent, opRestoreFH, opSaveFH, opDelegReturn, opRenew,
 		opVerify, opNotVerify,
 		opOpenAttr, opReleaseOwner, opDestroySess, opDestroyID, opReclaimDone, opConfirmID:
+	// These results consist only of the status.
 	case opAccess, opCommit:
 		r.skip(8) // two access masks, or a verifier
 	case opClose, opOpenConfirm, opDowngrade, opLock, opUnlock, opSetClientID:
-		r.skip(stateIDBytes)
+		r.skip(stateIDBytes) // state ID, or a client ID and a verifier
 	case opCreate:
 		r.skip(changeInfoBytes)
 		r.skipBitmap()

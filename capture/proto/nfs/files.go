@@ -120,7 +120,8 @@ func (p *Parser) writeFileData(dir flow.Direction, xfer *transfer, r *reader, of
 	have := min(n, len(r.b)-at)
 	xfer.write(r.b[at : at+have])
 	if have < n {
-		p.dirs[dir].fileDataLeft, p.dirs[dir].transfer = n-have, xfer
+		p.dirs[dir].fileDataLeft = n - have
+		p.dirs[dir].transfer = xfer
 		return false
 	}
 	xfer.finish()

@@ -32,13 +32,13 @@ const (
 type directionState struct {
 	// Over TCP, a message is sent as a record of one or more fragments. Each fragment begins with a mark of markBytes
 	// bytes, which holds its length and lastFragmentBit.
-	remaining     int // bytes of the current fragment still to come
-	skipLeft      int // how many of the remaining bytes to skip
-	fileDataLeft  int // how many of the remaining bytes are file content that goes to the transfer field
-	transfer      *transfer
-	fragments     []byte // earlier fragments of the record
-	moreFragments bool   // the fragment is not the record's last
-	outOfSync     bool
+	remaining     int       // bytes of the current fragment still to come
+	skipLeft      int       // how many of the remaining bytes to skip
+	fileDataLeft  int       // how many of the remaining bytes are file content that goes to the transfer field
+	transfer      *transfer // the file that is being read or written by the current message
+	fragments     []byte    // earlier fragments of the record
+	moreFragments bool      // the fragment is not the record's last
+	outOfSync     bool      // the record boundaries are lost; resync searches for the next record
 }
 
 // call is an RPC call that awaits its reply.

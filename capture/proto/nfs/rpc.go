@@ -54,8 +54,8 @@ func (p *Parser) parseCall(c *proto.Context, r *reader, xid uint32) {
 	credsStart := r.pos
 	p.parseCredentials(r)
 	c.Frames.Mark("rpc.creds", r.b, credsStart, r.pos-credsStart)
-	r.skip(4) // flavour of the verifier
-	r.opaque(credsMax)
+	r.skip(4)          // flavour of the verifier
+	r.opaque(credsMax) // body of the verifier
 	// Ignore an unknown version and a retransmitted call, and report a malformed one.
 	if r.failed || rpc.version < 2 || rpc.version > 4 || p.findCall(xid) != nil {
 		if r.failed {
@@ -73,7 +73,7 @@ func (p *Parser) parseCall(c *proto.Context, r *reader, xid uint32) {
 		p.parseCompoundCall(c, rpc, r)
 	case rpc.version == 4:
 		rpc.tx = p.begin(c, rpc)
-		rpc.tx.Operations = []uint32{0}
+		rpc.tx.Operations = []uint32{0} // NULL
 	case rpc.version == 3:
 		p.parseCallV3(c, rpc, r)
 	default:
@@ -136,25 +136,27 @@ func (p *Parser) parseCallV3(c *proto.Context, rpc *call, r *reader) {
 		offset := r.u64()
 		r.skip(8) // count, stability
 		if at, n := r.locateData(); !r.failed {
-			p.writeFileData(flow.ToServer, p.transferFor(c, rpc, flow.ToServer, handle, v3Write), r, offset, at, n)
+			xfer := p.transferFor(c, rpc, flow.ToServer, handle, v3Write)
+			p.writeFileData(flow.ToServer, xfer, r, offset, at, n)
 			return
 		}
+		// A malformed write gets an ordinary transaction below.
 	}
 	t := p.beginWithHandle(c, rpc, handle)
 	switch rpc.procedure {
 	case v3Lookup, v3Create, v3Mkdir, v3Symlink, v3Mknod, v3Remove, v3Rmdir:
 		t.Name = r.readName()
-		// The replies to lookups and creates return a handle for this name.
-		if rpc.procedure <= v3Mknod {
+		// Except for a removal, the reply returns a handle. Keep the name, so that it can be linked to that handle.
+		if rpc.procedure != v3Remove && rpc.procedure != v3Rmdir {
 			rpc.names = [][]byte{t.Name}
 		}
 	case v3Rename:
 		t.Name = r.readName()
-		r.opaque(handleMax)
+		r.opaque(handleMax) // skip the handle of the target directory
 		t.NewName = r.readName()
 	case v3Link:
 		t.Name = p.nameOf(handle)
-		r.opaque(handleMax)
+		r.opaque(handleMax) // skip the handle of the target directory
 		t.NewName = r.readName()
 	case v3Commit:
 		t.Name = p.nameOf(handle)
@@ -182,9 +184,11 @@ func (p *Parser) parseCallV2(c *proto.Context, rpc *call, r *reader) {
 		offset := uint64(r.u32())
 		r.skip(4) // unused total count
 		if at, n := r.locateData(); !r.failed {
-			p.writeFileData(flow.ToServer, p.transferFor(c, rpc, flow.ToServer, handle, v2Write), r, offset, at, n)
+			xfer := p.transferFor(c, rpc, flow.ToServer, handle, v2Write)
+			p.writeFileData(flow.ToServer, xfer, r, offset, at, n)
 			return
 		}
+		// A malformed write gets an ordinary transaction below.
 	}
 	t := p.beginWithHandle(c, rpc, handle)
 	switch rpc.procedure {
@@ -195,11 +199,11 @@ func (p *Parser) parseCallV2(c *proto.Context, rpc *call, r *reader) {
 		}
 	case v2Rename:
 		t.Name = r.readName()
-		r.skip(handleBytes)
+		r.skip(handleBytes) // the target directory
 		t.NewName = r.readName()
 	case v2Link:
 		t.Name = p.nameOf(handle)
-		r.skip(handleBytes)
+		r.skip(handleBytes) // the target directory
 		t.NewName = r.readName()
 	default:
 		t.Name = p.nameOf(handle)
@@ -220,12 +224,11 @@ func (p *Parser) parseReply(c *proto.Context, r *reader, xid uint32) {
 	}
 	// An accepted reply has a verifier before its RPC status. The NFS status follows later.
 	denied := r.u32() != 0
-	status := uint32(0)
 	if !denied {
-		r.skip(4)
-		r.opaque(credsMax)
+		r.skip(4)          // flavour of the verifier
+		r.opaque(credsMax) // body of the verifier
 	}
-	status = r.u32()
+	status := r.u32()
 	if denied || status != 0 {
 		if rpc.tx != nil {
 			rpc.tx.Answered = true
@@ -238,7 +241,7 @@ func (p *Parser) parseReply(c *proto.Context, r *reader, xid uint32) {
 	if rpc.procedure != 0 { // the NULL procedure has no results
 		const isReply = true
 		markNFS(c, isReply, rpc.version, r, p.dirs[flow.ToClient].remaining)
-		status = r.u32()
+		status = r.u32() // the NFS status
 		switch rpc.version {
 		case 4:
 			p.parseCompoundReply(c, rpc, r)

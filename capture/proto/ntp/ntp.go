@@ -114,8 +114,9 @@ func (t *Transaction) parse(b []byte) bool {
 	case ModeControl:
 		t.Response = b[1]&0x80 != 0
 		t.OpCode = b[1] & 0x1f
-		n := int(binary.BigEndian.Uint16(b[10:]))
-		t.Data = append([]byte(nil), b[controlBytes:min(len(b), controlBytes+min(n, dataMax))]...)
+		declaredBytes := int(binary.BigEndian.Uint16(b[10:]))
+		dataEnd := min(len(b), controlBytes+min(declaredBytes, dataMax))
+		t.Data = append([]byte(nil), b[controlBytes:dataEnd]...)
 	case ModePrivate:
 		t.Response = b[0]&0x80 != 0
 		t.Request = b[3]

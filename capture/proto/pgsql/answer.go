@@ -14,6 +14,7 @@ var authNames = [...]string{"", "", "kerberos", "password", "crypt", "md5", "scm
 // handleServerMessage handles one message from the server: a type byte, a four-byte length and a body. The response to
 // an encryption request is either an error ('E') or a single byte, which is 'S' to accept SSL and 'G' to accept GSSAPI.
 func (p *Parser) handleServerMessage(c *proto.Context, f wire.Frame) proto.Verdict {
+	const typeAndLengthBytes = 5
 	b := f.Bytes
 	if t := p.encryption; t != nil {
 		p.encryption = nil
@@ -30,12 +31,12 @@ func (p *Parser) handleServerMessage(c *proto.Context, f wire.Frame) proto.Verdi
 			}
 			return proto.Continue
 		}
-		code, text := parseErrorFields(b[5:])
+		code, text := parseErrorFields(b[typeAndLengthBytes:])
 		t.Fail(code, text)
 		p.finish(t)
 		return proto.Continue
 	}
-	body := b[5:]
+	body := b[typeAndLengthBytes:]
 	if t := p.login; t != nil {
 		p.handleAuthMessage(t, b[0], body)
 		return proto.Continue
@@ -90,7 +91,8 @@ func (p *Parser) finishLogin(login *Transaction) {
 // parseErrorFields returns the code and message of an ErrorResponse.
 func parseErrorFields(b []byte) (code string, message []byte) {
 	r := wire.NewReader(b)
-	for range 32 {
+	const maxFields = 32
+	for range maxFields {
 		kind := r.U8()
 		if kind == 0 {
 			break
@@ -147,7 +149,10 @@ func (p *Parser) handleResponse(kind byte, body []byte) {
 		return
 	}
 	t.Touch(flow.ToClient)
-	if head.kind == 'E' && (kind == 'C' || kind == 'I' || kind == 's') {
+	// An Execute ends with its own result. The other requests stay pending until ReadyForQuery.
+	isExecute := head.kind == 'E'
+	isResult := kind == 'C' || kind == 'I' || kind == 's'
+	if isExecute && isResult {
 		p.finish(t)
 		p.waiting = append(p.waiting[:0], p.waiting[1:]...)
 	}
@@ -158,11 +163,12 @@ func (p *Parser) handleResponse(kind byte, body []byte) {
 func (p *Parser) abortBatch() {
 	t := p.waiting[0].tx
 	t.Touch(flow.ToClient)
-	if p.waiting[0].kind != 'E' && p.waiting[0].kind != 'P' {
+	isExecuteOrParse := func(request pendingRequest) bool { return request.kind == 'E' || request.kind == 'P' }
+	if !isExecuteOrParse(p.waiting[0]) {
 		return
 	}
 	n := 0
-	for n < len(p.waiting) && p.waiting[n].tx != nil && (p.waiting[n].kind == 'E' || p.waiting[n].kind == 'P') {
+	for n < len(p.waiting) && p.waiting[n].tx != nil && isExecuteOrParse(p.waiting[n]) {
 		p.finish(p.waiting[n].tx)
 		n++
 	}

@@ -215,6 +215,7 @@ func (p *Parser) handleResponseLine(l line.Line) proto.Verdict {
 	if len(p.waiting) > 0 {
 		t = p.waiting[0]
 	} else {
+		// No command is waiting, as for the server's greeting, so the response gets its own transaction.
 		t = &Transaction{}
 		p.c.Begin(t)
 		p.waiting = append(p.waiting, t)

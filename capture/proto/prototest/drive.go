@@ -84,13 +84,16 @@ func (d *Driver) JSON() string {
 // left shift for the length in the second byte.
 func (d *Driver) Script(b []byte) {
 	for len(b) > 2 {
-		op, n := b[0], int(b[1])<<(b[0]>>5&3)
+		const gapBits = 0x1e
+		op := b[0]
+		dir := flow.Direction(op & 1)
+		shift := (op >> 5) & 3
+		n := int(b[1]) << shift
 		b = b[2:]
 		n = min(n, len(b))
-		switch dir := flow.Direction(op & 1); {
-		case op&0x1e == 0x1e:
-			d.Gap(dir, int64(n)+1)
-		default:
+		if op&gapBits == gapBits {
+			d.Gap(dir, int64(n)+1) // a gap has at least one byte, and consumes no input
+		} else {
 			d.Feed(dir, b[:n])
 			b = b[n:]
 		}

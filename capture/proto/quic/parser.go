@@ -59,7 +59,7 @@ type directionState struct {
 	hello       []byte     // the contiguous prefix received so far
 	fragments   []fragment // out-of-order data after that prefix
 	queuedBytes int        // total size of fragments
-	done        bool
+	done        bool       // the hello was parsed or abandoned, so further packets are ignored
 }
 
 // fragment is a part of a hello that arrived out of order.
@@ -125,7 +125,9 @@ func readHeader(b []byte) (h header, ok bool) {
 	}
 	destIDLen := int(b[5])
 	if destIDLen > connIDMax || len(b) < minLongHeaderBytes+destIDLen {
-		if h.version>>24 == 'Q' && len(b) > 14 { // Google QUIC: one byte holds both lengths; assume an 8-byte ID
+		// In Google QUIC, whose versions begin with 'Q', b[5] may hold both lengths. Assume a single ID of 8 bytes,
+		// which ends at offset 14.
+		if h.version>>24 == 'Q' && len(b) > 14 {
 			return header{version: h.version, destID: b[6:14], pnOffset: 14}, true
 		}
 		return h, false
@@ -378,7 +380,8 @@ func (s *directionState) add(at int, b []byte) {
 	for range len(s.fragments) { // each pass may make another fragment contiguous
 		merged := false
 		for i, q := range s.fragments {
-			if q.offset > len(s.hello) || q.b == nil {
+			alreadyMerged := q.b == nil
+			if q.offset > len(s.hello) || alreadyMerged {
 				continue
 			}
 			if q.offset+len(q.b) > len(s.hello) {

@@ -5,14 +5,20 @@ import (
 	"strconv"
 )
 
+// Limits on how much of a message is retained. The excess is dropped. A word is one string of a message, such as a
+// command's name or one of its arguments.
 const (
-	wordsMax    = 32
-	wordMax     = 512
-	depthMax    = 16
-	lineMax     = 64 << 10
-	elementsMax = 1 << 30
-	bulkMax     = 1 << 30
-	inlineMax   = 4 << 10
+	wordsMax = 32  // words per message
+	wordMax  = 512 // bytes per word
+)
+
+// Limits beyond which the input counts as a protocol error.
+const (
+	depthMax    = 16       // nesting levels of aggregates
+	lineMax     = 64 << 10 // bytes of a line whose end has not arrived
+	elementsMax = 1 << 30  // declared element count of an aggregate
+	bulkMax     = 1 << 30  // declared length of a bulk string
+	inlineMax   = 4 << 10  // bytes of an inline command
 )
 
 // message is the retained part of a command or reply: its type byte, its strings as words, and its element count.
@@ -72,7 +78,8 @@ func (d *decoder) next(b []byte) (n int, done, ok bool) {
 
 // consumeBulk consumes bytes of a bulk string. The last two bytes of the string are its CRLF.
 func (d *decoder) consumeBulk(b []byte) {
-	content := b[:max(0, min(int64(len(b)), d.bulkRemaining-2))]
+	contentRemaining := max(0, d.bulkRemaining-2)
+	content := b[:min(int64(len(b)), contentRemaining)]
 	d.bulkRemaining -= int64(len(b))
 	if free := wordMax - len(d.word); len(content) > free {
 		content = content[:free]
@@ -105,9 +112,10 @@ func (d *decoder) parseLine(line []byte) (complete, ok bool) {
 		d.inMessage = true
 		d.current = message{kind: kind}
 	}
+	isOutermost := len(d.remaining) == 0
 	switch kind {
-	case '+', '-', ':', ',', '#', '(', '_':
-		if len(d.remaining) == 0 {
+	case '+', '-', ':', ',', '#', '(', '_': // simple string, error, integer, double, boolean, big number, null
+		if isOutermost {
 			d.current.kind = kind
 			d.current.line = append([]byte(nil), rest[:min(len(rest), wordMax)]...)
 			d.current.null = kind == '_'
@@ -115,16 +123,18 @@ func (d *decoder) parseLine(line []byte) (complete, ok bool) {
 			d.addWord(rest[:min(len(rest), wordMax)], len(rest) > wordMax)
 		}
 		return d.finishElement(), true
-	case '$', '!', '=':
+	case '$', '!', '=': // bulk string, bulk error, verbatim string
 		n, err := strconv.ParseInt(string(rest), 10, 64)
 		if err != nil || n < -1 || n > bulkMax {
 			return false, false
 		}
-		if len(d.remaining) == 0 {
+		if isOutermost {
 			d.current.kind = kind
 		}
-		if n < 0 {
-			d.current.null = d.current.null || len(d.remaining) == 0
+		if n < 0 { // the length -1 means null
+			if isOutermost {
+				d.current.null = true
+			}
 			return d.finishElement(), true
 		}
 		d.bulkRemaining = n + 2
@@ -135,7 +145,7 @@ func (d *decoder) parseLine(line []byte) (complete, ok bool) {
 		return d.beginAggregate(kind, rest)
 	}
 	// Any other line is an inline command, whose words are separated by white space.
-	if d.inline && len(d.remaining) == 0 && len(line) <= inlineMax {
+	if d.inline && isOutermost && len(line) <= inlineMax {
 		d.current.kind = 0
 		for _, w := range bytes.Fields(line) {
 			d.addWord(w[:min(len(w), wordMax)], len(w) > wordMax)

@@ -93,10 +93,11 @@ var multiKeyCommands = map[string]bool{
 
 // describeCommand sets the operation, statement and objects from t.Words.
 func (t *Transaction) describeCommand(truncated bool) {
-	name := strings.ToUpper(string(t.Words[0][:min(len(t.Words[0]), 64)]))
+	const nameBytesMax = 64
+	name := strings.ToUpper(string(t.Words[0][:min(len(t.Words[0]), nameBytesMax)]))
 	operation := name
 	if containerCommands[name] && len(t.Words) > 1 {
-		operation += " " + strings.ToUpper(string(t.Words[1][:min(len(t.Words[1]), 64)]))
+		operation += " " + strings.ToUpper(string(t.Words[1][:min(len(t.Words[1]), nameBytesMax)]))
 	}
 	var keys []string
 	switch {
@@ -171,7 +172,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	if len(b) == 0 || b[0] != '*' {
 		return proto.No
 	}
-	line, rest, complete := bytes.Cut(b[:min(len(b), 16)], []byte("\r\n"))
+	const firstLineBytesMax = 16
+	line, rest, complete := bytes.Cut(b[:min(len(b), firstLineBytesMax)], []byte("\r\n"))
 	for _, c := range line[1:] {
 		isDigit := c >= '0' && c <= '9'
 		mayBeginLineEnd := c == '\r' && !complete
@@ -180,7 +182,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 	}
 	switch {
-	case !complete && len(b) >= 16:
+	case !complete && len(b) >= firstLineBytesMax:
 		return proto.No
 	case !complete || len(rest) == 0:
 		return proto.Maybe
@@ -237,7 +239,11 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		if !ok {
 			c.Malformed++
 			if len(p.pending) > 0 {
-				p.pending[0].Anomaly([...]string{"malformed_request", "malformed_response"}[dir])
+				anomaly := "malformed_request"
+				if dir == flow.ToClient {
+					anomaly = "malformed_response"
+				}
+				p.pending[0].Anomaly(anomaly)
 			}
 			p.finishAll()
 			return len(b), proto.Fail

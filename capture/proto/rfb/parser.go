@@ -192,6 +192,7 @@ func (p *Parser) parseSecurityOffer(c *proto.Context, b []byte) int {
 		return 4
 	}
 	n := int(b[0])
+	// An empty list means that the server refuses the connection. It sends the reason next.
 	if n == 0 {
 		p.next[flow.ToClient] = stepReason
 		return 1
@@ -257,9 +258,11 @@ func (p *Parser) parseSecurityResult(c *proto.Context, b []byte) int {
 	switch {
 	case t.Result == ResultOK:
 		p.next[flow.ToClient] = stepInit
+		// ResultTooMany (too many attempts) is the highest defined result. An unknown result ends the parsing.
 	case t.Result > ResultTooMany:
 		t.Anomaly("unknown_security_result")
-		fallthrough
+		p.finishSide(flow.ToClient)
+		p.finishSide(flow.ToServer)
 	// Before version 3.8, no reason follows a failure.
 	case t.minorVersion() < 8:
 		p.finishSide(flow.ToClient)

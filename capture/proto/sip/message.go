@@ -63,10 +63,9 @@ func (m *Message) parseStartLine(b []byte) bool {
 // isMethodToken reports whether b is a valid method name.
 func isMethodToken(b []byte) bool {
 	for _, c := range b {
-		switch {
-		case 'A' <= c && c <= 'Z', 'a' <= c && c <= 'z', '0' <= c && c <= '9':
-		case c == '-', c == '_', c == '.', c == '!':
-		default:
+		isAlphanumeric := 'A' <= c && c <= 'Z' || 'a' <= c && c <= 'z' || '0' <= c && c <= '9'
+		isPunctuation := c == '-' || c == '_' || c == '.' || c == '!'
+		if !isAlphanumeric && !isPunctuation {
 			return false
 		}
 	}
@@ -237,13 +236,14 @@ func (m *Message) extractSDP() {
 				return
 			}
 			part, _, _ := bytes.Cut(after, append([]byte("--"), boundary...))
+			// The part's headers begin on the line after the boundary. inner is used only to parse them.
 			var inner Message
 			if at := bytes.IndexByte(part, '\n'); at >= 0 {
 				inner.parseHeaders(part[at+1:])
 			}
-			if end := findBodyStart(part, 0); end >= 0 &&
-				bytes.Contains(bytes.ToLower(inner.Get("content-type")), []byte("application/sdp")) {
-				m.SDP = parseSDP(part[end:])
+			bodyStart := findBodyStart(part, 0)
+			if bodyStart >= 0 && bytes.Contains(bytes.ToLower(inner.Get("content-type")), []byte("application/sdp")) {
+				m.SDP = parseSDP(part[bodyStart:])
 				return
 			}
 			rest = after

@@ -60,6 +60,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			rest = b[consumed:]
 			side.outOfSync = !canBeStartLine(rest)
 			if side.outOfSync {
+				// Keep an incomplete line for the next call, unless it has grown too long.
 				if len(rest) > fieldBytesMax {
 					consumed = len(b)
 				}
@@ -71,7 +72,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		if end < 0 {
 			side.scanned = len(rest)
 			if len(rest) <= headerBytesMax {
-				break
+				return consumed, proto.Continue // wait for the rest of the headers
 			}
 			p.reportMalformed(c, dir, "headers_too_long")
 			return consumed, proto.Fail

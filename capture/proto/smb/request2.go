@@ -60,25 +60,31 @@ func (p *Parser) parseRequest2(c *proto.Context, hdr *header2, b []byte) {
 		}
 	case cmd2Write:
 		p.parseWrite2(c, r, hdr, b)
+	case cmd2SetInfo:
+		// A set-info request gets a transaction only if it is a rename or a deletion.
+		if p.parseSetInfo2(c, r, hdr, b) {
+			p.fillTransaction2(c, r, hdr, b)
+		}
 	default:
-		// Set-info gets a transaction only for a rename or a deletion, and a pipe ioctl uses that of its DCE/RPC call.
-		// Every other request starts its own.
-		if hdr.command == cmd2SetInfo && !p.parseSetInfo2(c, r, hdr, b) {
-			break
-		}
 		if r.tx == nil && hdr.command == cmd2Ioctl {
-			p.parseTransceive2(c, r, hdr, b) // sets r.tx if the ioctl carries a DCE/RPC call
+			p.parseTransceive2(c, r, hdr, b) // if the ioctl carries a DCE/RPC call, r.tx becomes the call's transaction
 		}
-		if r.tx == nil {
-			r.tx = p.begin(c, r)
-		}
-		p.parseRequestFields2(c, r, hdr, b)
-		if r.tx.call == nil {
-			r.tx.advance(flow.ToServer, Done)
-		}
+		p.fillTransaction2(c, r, hdr, b)
 	}
 	p.lastHandleRequest = r
 	p.addPending(r)
+}
+
+// fillTransaction2 begins a transaction for r unless it has one already, and copies the request's fields into it. It
+// marks the client's side as done, except for a DCE/RPC call, which may continue in later requests.
+func (p *Parser) fillTransaction2(c *proto.Context, r *request, hdr *header2, b []byte) {
+	if r.tx == nil {
+		r.tx = p.begin(c, r)
+	}
+	p.parseRequestFields2(c, r, hdr, b)
+	if r.tx.call == nil {
+		r.tx.advance(flow.ToServer, Done)
+	}
 }
 
 // parseRequestFields2 copies the fields of an SMB 2 request into its transaction.

@@ -216,6 +216,7 @@ func (p *Parser) parseReadResponse2(c *proto.Context, r *request, hdr *header2, 
 	transfer := p.beginRead(c, r, n, hdr.status)
 	transfer.write(data)
 	if len(data) < n {
+		// The response declares more data than it contains. This is reported under the name for oversized reads.
 		transfer.markLost(n - len(data))
 		transfer.tx.Anomaly("negotiate_max_read_size_too_large")
 	}

@@ -216,6 +216,7 @@ func (p *Parser) parseRequests1(c *proto.Context, hdr *header1, msg []byte) {
 		case cmd1NTCancel, cmd1TransactionSecondary:
 			return false
 		case cmd1LockingAndX:
+			// A lock request gets no transaction. It is recorded only so that its response can be matched.
 			p.addPending(r)
 		default:
 			r.tx = p.begin(c, r)

@@ -128,11 +128,7 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 	if buffered < size {
 		side.left -= buffered
 		side.atFirstMessage = false
-		side.inBulk = true
-		side.pad = 0
-		side.data = 0
-		side.tail = size - buffered
-		side.transfer = nil
+		side.skip(size - buffered)
 		return buffered
 	}
 	return side.consume(size)
@@ -176,7 +172,8 @@ func (p *Parser) streamWrite(c *proto.Context, side *sideState, hdr *header2, b 
 	}
 	transfer := p.beginWrite(c, r, file, offset, int(n))
 	p.addPending(r)
-	side.beginBulk(transfer, dataOffset-write2Bytes, int(n), size-dataOffset-int(n))
+	pad, tail := dataOffset-write2Bytes, size-dataOffset-int(n)
+	side.beginBulk(transfer, pad, int(n), tail)
 	side.consume(write2Bytes)
 	return write2Bytes
 }
@@ -199,7 +196,8 @@ func (p *Parser) streamRead(c *proto.Context, side *sideState, hdr *header2, b [
 	}
 	p.findPending(2, hdr.id, cmd2Read, false /* keep */) // removes the request from the pending list
 	transfer := p.beginRead(c, r, int(n), hdr.status)
-	side.beginBulk(transfer, dataOffset-read2Bytes, int(n), size-dataOffset-int(n))
+	pad, tail := dataOffset-read2Bytes, size-dataOffset-int(n)
+	side.beginBulk(transfer, pad, int(n), tail)
 	side.consume(read2Bytes)
 	return read2Bytes
 }

@@ -100,10 +100,13 @@ func (p *Parser) addPending(r *request) {
 // stays open.
 func (r *request) abandon() {
 	if r.handle != nil && !r.handle.hasID {
-		// Here and below, false means that the handle's file transfers end incomplete.
-		r.handle.close(false)
+		r.handle.close(false /* complete */)
 	}
-	if r.tx != nil && r.tx.call == nil && r.tx.files[0] == nil && r.tx.files[1] == nil {
+	if r.tx == nil {
+		return
+	}
+	carriesFile := r.tx.files[0] != nil || r.tx.files[1] != nil
+	if r.tx.call == nil && !carriesFile {
 		r.tx.end(flow.ToServer)
 		r.tx.end(flow.ToClient)
 	}
@@ -173,13 +176,13 @@ func (p *Parser) newHandle(r *request, name []byte) *handle {
 func (p *Parser) registerHandle(h *handle, id [16]byte) {
 	for i, o := range p.handles {
 		if o.id == id {
-			o.close(false)
+			o.close(false /* complete */)
 			p.handles = append(p.handles[:i], p.handles[i+1:]...)
 			break
 		}
 	}
 	if len(p.handles) >= handlesMax {
-		p.handles[0].close(false)
+		p.handles[0].close(false /* complete */)
 		p.handles = append(p.handles[:0], p.handles[1:]...)
 	}
 	h.id = id
@@ -219,7 +222,7 @@ func (p *Parser) findHandle(id [16]byte) *handle {
 func (p *Parser) closeHandle(id [16]byte) {
 	for i := len(p.handles) - 1; i >= 0; i-- {
 		if p.handles[i].id == id {
-			p.handles[i].close(true)
+			p.handles[i].close(true /* complete */)
 			p.removePipe(p.handles[i])
 			p.handles = append(p.handles[:i], p.handles[i+1:]...)
 			return
@@ -255,7 +258,8 @@ func (p *Parser) feedRPC(c *proto.Context, h *handle, dir flow.Direction, r *req
 	ok := h.rpc.Feed(dir, b, func(call *dcerpc.Call, dir flow.Direction, isNewCall bool) {
 		t, _ := call.Owner.(*Transaction)
 		if isNewCall || t == nil {
-			if r.tx != nil && r.tx.call == nil && r.command == cmd2Ioctl && r.version == 2 {
+			isIoctlWithoutCall := r.tx != nil && r.tx.call == nil && r.command == cmd2Ioctl && r.version == 2
+			if isIoctlWithoutCall {
 				t = r.tx // reuse the transaction of the IOCTL command that carries the call
 			} else {
 				t = p.begin(c, r)
@@ -268,6 +272,7 @@ func (p *Parser) feedRPC(c *proto.Context, h *handle, dir flow.Direction, r *req
 			t.Handle = h.id
 			t.HasHandle = h.hasID
 			call.Owner = t
+			// A call that is first seen in its response will get no request data, so end the request side.
 			if dir == flow.ToClient {
 				t.end(flow.ToServer)
 			}

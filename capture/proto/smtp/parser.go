@@ -146,8 +146,9 @@ func (p *Parser) readCommandLine(b []byte) int {
 	if n == 0 || l.Rest {
 		return n
 	}
+	// Ask for the raw stream to be matched against the rules up to the end of this line.
 	p.c.Flush[flow.ToServer] = true
-	// The Flush above has the raw stream matched against the rules up to the end of this line.
+
 	verb := p.parseCommand(l.Text)
 	if l.Cut {
 		p.tx.Anomaly("truncated_line")

@@ -108,27 +108,28 @@ type Variable struct{ Name, Value []byte }
 
 // parseEnviron parses an IS or INFO message of RFC 1572, or of RFC 1408, which has the same codes.
 func parseEnviron(b []byte) []Variable {
-	// The first byte is 0 for IS and 2 for INFO.
-	if len(b) == 0 || b[0] != 0 && b[0] != 2 {
+	const messageIS, messageINFO = 0, 2
+	const codeVAR, codeVALUE, codeESC, codeUSERVAR = 0, 1, 2, 3
+	if len(b) == 0 || (b[0] != messageIS && b[0] != messageINFO) {
 		return nil
 	}
 	var list []Variable
-	var to *[]byte
+	var to *[]byte // the name or value that is being read
 	b = b[1:]
 	for i := 0; i < len(b); i++ {
 		switch c := b[i]; c {
-		case 0, 3: // VAR, USERVAR
+		case codeVAR, codeUSERVAR:
 			if len(list) == environMax {
 				return list
 			}
 			list = append(list, Variable{})
 			to = &list[len(list)-1].Name
-		case 1: // VALUE
+		case codeVALUE:
 			if len(list) > 0 {
 				to = &list[len(list)-1].Value
 			}
 		default:
-			if c == 2 && i+1 < len(b) { // ESC
+			if c == codeESC && i+1 < len(b) { // the next byte is literal
 				i++
 				c = b[i]
 			}

@@ -24,7 +24,7 @@ type Parser struct {
 	truncated bool
 	prompt    []byte // the server's line when typing began
 	typing    bool
-	// state within an escape sequence from the client: 0 outside one, 1 after ESC, 2 in its parameters
+	// escape is the state within an escape sequence from the client, such as a cursor key sends.
 	escape     int
 	serverLine []byte // the server's unfinished line
 	afterCR    bool   // the client's last byte was CR
@@ -34,6 +34,13 @@ type Parser struct {
 	tooLong    bool
 	encrypted  bool
 }
+
+// These are the values of Parser.escape. The bytes of an escape sequence are not part of the typed line.
+const (
+	escapeNone = iota
+	escapeAfterESC
+	escapeInParameters
+)
 
 var _ proto.Parser = (*Parser)(nil)
 
@@ -209,17 +216,17 @@ func (p *Parser) handleKey(k byte) {
 	followsCR := p.afterCR
 	p.afterCR = k == '\r'
 	switch {
-	case p.escape == 1: // the byte after ESC
-		p.escape = 0
+	case p.escape == escapeAfterESC:
+		p.escape = escapeNone
 		if k == '[' || k == 'O' {
-			p.escape = 2
+			p.escape = escapeInParameters
 		}
-	case p.escape == 2: // parameters, up to a letter
-		if k >= '@' && k <= '~' {
-			p.escape = 0
+	case p.escape == escapeInParameters:
+		if k >= '@' && k <= '~' { // the sequence's final byte
+			p.escape = escapeNone
 		}
-	case k == 0x1b:
-		p.escape = 1
+	case k == 0x1b: // ESC
+		p.escape = escapeAfterESC
 	case followsCR && (k == '\n' || k == 0): // belongs to the CR
 	case k == '\r' || k == '\n':
 		p.finishLine()
@@ -291,7 +298,7 @@ func (p *Parser) finishOutput() {
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) proto.Verdict {
 	p.filters[dir].state = inText
 	if dir == flow.ToServer {
-		p.escape = 0
+		p.escape = escapeNone
 		p.truncated = true
 	} else {
 		p.serverLine = p.serverLine[:0]

@@ -106,6 +106,7 @@ func (t *Transaction) parseRequest(b []byte) bool {
 	}
 	switch strings.ToLower(string(mode)) {
 	case "octet", "netascii", "mail":
+	// These are the valid transfer modes.
 	default:
 		return false
 	}

@@ -206,12 +206,13 @@ func (c *Certificate) parseExtensions(b []byte) {
 			if !ok {
 				return
 			}
-			switch {
-			// Skip the critical flag. The value is an OCTET STRING.
-			case v.tag != tagOctetString:
-			case isAltNames:
+			// The extension's value is an OCTET STRING. Skip the optional critical flag before it.
+			if v.tag != tagOctetString {
+				continue
+			}
+			if isAltNames {
 				c.parseAltNames(v.body)
-			default:
+			} else {
 				c.parseKeyUsage(v.body)
 			}
 		}

@@ -135,7 +135,8 @@ func SuiteNameTLCP(suite uint16) string {
 func (t *Transaction) addTLCPFields(e *event.Event) {
 	if t.Client.Seen {
 		offered := make([]string, 0, len(t.Client.Ciphers))
-		for _, s := range t.Client.Ciphers[:min(len(t.Client.Ciphers), 64)] {
+		const maxListedSuites = 64
+		for _, s := range t.Client.Ciphers[:min(len(t.Client.Ciphers), maxListedSuites)] {
 			offered = append(offered, SuiteNameTLCP(s))
 		}
 		e.Strs(event.TLCPClientSupportedCiphers, offered)

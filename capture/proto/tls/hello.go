@@ -129,6 +129,7 @@ func (h *ClientHello) parseServerName(r *reader) {
 		name := list.bytes(list.u16())
 		switch {
 		case !list.ok:
+			// The entry is truncated. This is reported after the loop.
 		case nameType != 0:
 			h.addAnomaly("invalid_sni_type")
 		case h.SNI == nil:

@@ -104,7 +104,9 @@ func isPrintable(c byte) bool { return (c >= ' ' && c != 0x7f) || c == '\n' || c
 func findStatement(b []byte) []byte {
 	for at := 1; at < len(b); at++ {
 		// Skip bytes with which no entry of verbs can begin.
-		if c := b[at] | 0x20; (c < 'a' || c > 'w') && b[at] != '/' && b[at] != '-' && b[at] != '(' {
+		lower := b[at] | 0x20
+		mayStartKeyword := lower >= 'a' && lower <= 'w' // ALTER to WITH
+		if !mayStartKeyword && b[at] != '/' && b[at] != '-' && b[at] != '(' {
 			continue
 		}
 		if !startsWithVerb(b[at:]) {
@@ -279,7 +281,8 @@ func connectData(b []byte) (descriptor string, version uint16, ok bool) {
 	n, offset := int(r.BE16()), int(r.BE16())
 	// The descriptor is not in this packet. That is valid if it is empty, or if it starts beyond the packet's end.
 	if r.Short() || offset > len(b) {
-		return "", version, n == 0 || offset >= len(b)
+		isEmpty, followsLater := n == 0, offset >= len(b)
+		return "", version, isEmpty || followsLater
 	}
 	return string(b[offset:min(len(b), offset+n)]), version, true
 }

@@ -170,7 +170,7 @@ func (p *Parser) finish() {
 }
 
 func (p *Parser) parseClientPacket(c *proto.Context, b []byte) {
-	switch b[4] {
+	switch packetType := b[4]; packetType {
 	case typeConnect:
 		p.wideLengths = false
 		if t := p.current; t != nil && t.isConnect && !t.Answering { // the connect packet was resent
@@ -276,14 +276,14 @@ func (p *Parser) parseServerPacket(b []byte) {
 		return
 	}
 	t.Touch(flow.ToClient)
-	switch {
-	case b[4] == typeResend:
-		return
-	case b[4] == typeAccept && t.isConnect:
+	switch packetType := b[4]; {
+	case packetType == typeResend:
+		return // the server asks the client to repeat its connect packet
+	case packetType == typeAccept && t.isConnect:
 		t.Answering = true
 		t.Succeed()
 		p.finish()
-	case b[4] == typeRefuse && t.isConnect:
+	case packetType == typeRefuse && t.isConnect:
 		t.Answering = true
 		text := string(b[min(len(b), headerBytes+4):]) // after two reason codes and a length
 		code := descriptorValue(text, "CODE")
@@ -297,13 +297,13 @@ func (p *Parser) parseServerPacket(b []byte) {
 		t.Server = formatVersion(descriptorValue(text, "VSNNUM"))
 		t.Fail(code, []byte(text))
 		p.finish()
-	case b[4] == typeRedirect && t.isConnect:
+	case packetType == typeRedirect && t.isConnect:
 		t.Answering = true
 		address := b[min(len(b), headerBytes+2):] // after its length
 		t.Redirect = string(address[:min(len(address), textMax)])
 		t.Succeed()
 		p.finish()
-	case b[4] == typeData && !t.isConnect && len(b) > headerBytes+2:
+	case packetType == typeData && !t.isConnect && len(b) > headerBytes+2:
 		t.Answering = true
 		// ORA-01403 ("no data found") marks the normal end of a result, and is not a failure.
 		if code, text := oraError(b[headerBytes+2:]); code != "" && code != "ORA-01403" &&
@@ -315,7 +315,8 @@ func (p *Parser) parseServerPacket(b []byte) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	if !p.frames.Gap(dir, rest, n) && p.current != nil {
+	nextPacketKnown := p.frames.Gap(dir, rest, n)
+	if !nextPacketKnown && p.current != nil {
 		p.current.Answering = false // the outcome is unknown
 		p.finish()
 	}

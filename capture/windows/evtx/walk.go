@@ -314,6 +314,7 @@ func (w *walker) endElement() error {
 		t = strings.TrimRight(t, "\x00")
 		switch {
 		case t == "":
+			// An empty text adds no field.
 		case system:
 			windows.System(w.event, name, t)
 		default:

@@ -68,11 +68,11 @@ type Outcome uint8
 
 // Outcomes.
 const (
-	Fine   Outcome = iota
-	Plain          // the input is not in this coding, and is passed through from the start
-	Failed         // the data is corrupt after some output
-	Bomb           // the output exceeds the ratio or the size limit
-	Enough         // the sink wants no more
+	Fine   Outcome = iota // no problem so far
+	Plain                 // the input is not in this coding, and is passed through from the start
+	Failed                // the data is corrupt after some output
+	Bomb                  // the output exceeds the ratio or the size limit
+	Enough                // the sink wants no more
 )
 
 // Decoder decodes one content coding.
@@ -95,8 +95,8 @@ type Decoder struct {
 	brotli      *brotli.Reader
 	window      int // brotli window size
 	feed        feeder
-	sink        Sink
-	limitedSink Sink
+	sink        Sink // receives the output; set only during Write and Close
+	limitedSink Sink // the method value d.emit, stored so that it is allocated only once
 }
 
 // Pool is shared by the decoders of one worker. It holds spare inflaters, and the credit that limits excessive output.
@@ -258,27 +258,32 @@ func (d *Decoder) Write(b []byte, sink Sink) Outcome {
 // updateOutcome derives the outcome from a decoding error. If decoding failed before any output, it passes the input
 // through instead: first rawPrefix, and then overflow, the part of the latest input that did not fit into rawPrefix.
 func (d *Decoder) updateOutcome(err error, overflow []byte) Outcome {
-	switch {
-	case d.outcome != Fine: // emit has already set the outcome
-	case err == nil && d.out > 0:
-		d.rawPrefix = nil
-	// There is no output yet, so rawPrefix is kept.
-	case err == nil:
-	case d.out > 0:
+	if d.outcome != Fine { // emit has already set the outcome
+		return d.outcome
+	}
+	hasOutput := d.out > 0
+	if err == nil {
+		if hasOutput {
+			d.rawPrefix = nil // the input is known to be encoded
+		}
+		return Fine
+	}
+	if hasOutput {
 		d.outcome = Failed
-	default:
-		prefix := d.rawPrefix
-		d.passthrough = true
-		d.ended = false
-		d.rawPrefix = nil
-		d.head = nil
-		d.tentative = nil
-		if d.emit(prefix) && len(overflow) > 0 {
-			d.emit(overflow)
-		}
-		if d.outcome == Fine {
-			return Plain
-		}
+		return Failed
+	}
+	// The input is not encoded. Switch to passing it through.
+	prefix := d.rawPrefix
+	d.passthrough = true
+	d.ended = false
+	d.rawPrefix = nil
+	d.head = nil
+	d.tentative = nil
+	if d.emit(prefix) && len(overflow) > 0 {
+		d.emit(overflow)
+	}
+	if d.outcome == Fine {
+		return Plain
 	}
 	return d.outcome
 }

@@ -113,7 +113,7 @@ func (d *Decoder) decodeGzip(b []byte) error {
 				return nil
 			case !ok, n == 0 && len(d.head) > headBytesMax: // not a header, or one that is too long
 				return ErrFormat
-			case n == 0:
+			case n == 0: // the header is incomplete, so wait for more input
 				return nil
 			}
 			b = d.head[n:]

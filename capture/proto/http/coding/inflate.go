@@ -483,7 +483,7 @@ func (t *huffmanTable) slow(inflater *Inflater) (symbol uint, status int) {
 		code |= int(inflater.bits >> (n - 1) & 1)
 		count := int(t.count[n])
 		// Codes of one length are consecutive. first is the lowest of length n, and index is its position in symbol.
-		if code-count < first {
+		if code < first+count {
 			inflater.takeBits(n)
 			return uint(t.symbol[index+code-first]), symbolDecoded
 		}
