@@ -60,11 +60,11 @@ type session struct {
 // session returns the state for one exchange with peer, under the current topology.
 func (l *Log) session(conn *wire.Conn, peer identity.Site) *session {
 	s := &session{Log: l, conn: conn, peer: peer, upward: topology.Outranks(peer, l.Site), topology: l.Tree.Document()}
-	lower := peer
+	child := peer
 	if s.upward {
-		lower = l.Site
+		child = l.Site
 	}
-	s.routingScope = append(s.topology.Scope(lower), l.Signatures.Exceptions()...)
+	s.routingScope = append(s.topology.Scope(child), l.Signatures.Exceptions()...)
 	return s
 }
 
@@ -78,7 +78,9 @@ func (l *Log) exchange(ctx context.Context, conn net.Conn, peer identity.Site) e
 	ctx, unbind := l.Tree.Bind(ctx)
 	defer unbind()
 	ctx, cancel := context.WithCancelCause(ctx)
-	defer wire.Bind(ctx, conn)()
+	// Close conn when ctx ends, so that blocked reads and writes return.
+	closeConn := wire.Bind(ctx, conn)
+	defer closeConn()
 	s := l.session(wire.NewSmallConn(conn), peer)
 	sender := task.Group{Stop: func() { cancel(nil) }}
 	defer sender.Wait()

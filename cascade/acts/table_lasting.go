@@ -78,14 +78,20 @@ func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		// Record how far this site has received the neighbour's log.
 		err = putPosition(b, prefixPeerPosition+body.GetVia(), body.GetReached())
 	}
+	if err != nil {
+		return nil, err
+	}
 	for _, s := range body.GetActs() {
-		// Store the acts that are new, unless an earlier step has failed.
-		if err == nil && b.Get(actKey(s)) == nil {
-			s.Via = quotaOwner(&body, s)
-			err = putAct(b, s)
+		if alreadyStored := b.Get(actKey(s)) != nil; alreadyStored {
+			continue
+		}
+		// putAct charges the act's bytes to the quota that its Via field names.
+		s.Via = quotaOwner(&body, s)
+		if err := putAct(b, s); err != nil {
+			return nil, err
 		}
 	}
-	return nil, err
+	return nil, nil
 }
 
 // quotaOwner returns the name of the quota that an act is charged to, which is normally the site that it came from.

@@ -65,6 +65,7 @@ func (in *index) update(b *bbolt.Bucket) error {
 		in.addsUntilRebuild = 0
 		after = 0
 	}
+	indexedActs := 0
 	c := b.Cursor()
 	for k, v := c.Seek(logKey(after + 1)); bytes.HasPrefix(k, []byte(prefixLog)); k, v = c.Next() {
 		a, err := decodeAct(v)
@@ -72,12 +73,10 @@ func (in *index) update(b *bbolt.Bucket) error {
 			return err
 		}
 		in.add(decodeUint64(k[len(prefixLog):]), a)
+		indexedActs++
 	}
 	in.end = end
 	if rebuild {
-		// The rebuild set addsUntilRebuild to zero and each call of add decremented it, so its negation is the number
-		// of acts.
-		indexedActs := -in.addsUntilRebuild
 		in.addsUntilRebuild = indexedActs + indexSlack
 	}
 	return nil

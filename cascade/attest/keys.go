@@ -103,7 +103,8 @@ func (s *Service) put(
 ) error {
 	// The first four digits of a site code identify the city, and the first six the county.
 	for digits, limit := range map[int]int{4: cityRecordsMax, 6: countyRecordsMax} {
-		n, err := s.cfg.Store.Count(fmt.Sprintf("%s%.*s", prefix, digits, origin))
+		areaCode := fmt.Sprintf("%.*s", digits, origin)
+		n, err := s.cfg.Store.Count(prefix + areaCode)
 		if err != nil {
 			return err
 		}

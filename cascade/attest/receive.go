@@ -68,7 +68,8 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 	for i := range items {
 		it := &items[i]
 		itemProof, k, err := verifier.check(it)
-		if err == nil && k == nil && !it.Refused {
+		isUnsigned := err == nil && k == nil && !it.Refused
+		if isUnsigned {
 			err = verifier.checkUnsigned(ctx, it)
 		}
 		if err != nil {

@@ -197,6 +197,7 @@ func (ss *serverSession) writeLoop(ctx context.Context) error {
 			if err := ss.sendDocument(d); err != nil {
 				return err
 			}
+			// Send a pending acknowledgement between documents, so that it does not wait for the whole list.
 			select {
 			case through := <-ss.acks:
 				if err := ss.acknowledge(through); err != nil {

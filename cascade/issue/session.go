@@ -163,10 +163,8 @@ func (s *session) read(ctx context.Context) error {
 				return err
 			}
 		case *wire.IssueDown_StateAck:
-			select {
-			case s.acks <- body.StateAck.GetThrough():
-			default:
-				return wire.Refuse(wire.CodeMalformed, "state_ack: nothing was reported")
+			if err := s.deliverAck(body.StateAck.GetThrough()); err != nil {
+				return err
 			}
 		case *wire.IssueDown_End:
 			return body.End.Err()
@@ -243,29 +241,40 @@ func (s *session) queueResult(d *wire.Document, err error) error {
 // readChunks reads the body chunks that follow a document's header.
 func (s *session) readChunks(d *wire.Document) ([]byte, error) {
 	body := make([]byte, 0, wire.DocumentChunkBytes) // grows with the data received, not with the claimed size
-	for i := uint32(0); uint64(len(body)) < d.GetBodySize(); i++ {
+	var nextIndex uint32
+	for uint64(len(body)) < d.GetBodySize() {
 		var down wire.IssueDown
 		if err := s.conn.ReadWithin(wire.ReceiptTimeout, &down); err != nil {
 			return nil, err
 		}
 		// An acknowledgement between chunks does not count as a chunk.
 		if ack := down.GetStateAck(); ack != nil {
-			select {
-			case s.acks <- ack.GetThrough():
-			default:
-				return nil, wire.Refuse(wire.CodeMalformed, "state_ack: nothing was reported")
+			if err := s.deliverAck(ack.GetThrough()); err != nil {
+				return nil, err
 			}
-			i--
 			continue
 		}
 		chunk := down.GetChunk()
-		if chunk == nil || chunk.GetIndex() != i || uint64(len(body)+len(chunk.GetData())) > d.GetBodySize() {
-			return nil, wire.Refuse(wire.CodeMalformed, "chunk: want number %d of a body of %d bytes", i,
+		isNextChunk := chunk != nil && chunk.GetIndex() == nextIndex
+		if !isNextChunk || uint64(len(body)+len(chunk.GetData())) > d.GetBodySize() {
+			return nil, wire.Refuse(wire.CodeMalformed, "chunk: want number %d of a body of %d bytes", nextIndex,
 				d.GetBodySize())
 		}
 		body = append(body, chunk.GetData()...)
+		nextIndex++
 	}
 	return body, nil
+}
+
+// deliverAck passes to sendReport the position in the state log that the parent has acknowledged. Only one report is
+// outstanding at a time, so a full channel means that the parent has acknowledged a report that was never sent.
+func (s *session) deliverAck(through uint64) error {
+	select {
+	case s.acks <- through:
+		return nil
+	default:
+		return wire.Refuse(wire.CodeMalformed, "state_ack: nothing was reported")
+	}
 }
 
 // reportStates sends the parent every change after position in this site's state log, including future ones, one report

@@ -93,8 +93,9 @@ func (d *DocumentInfo) standingAt(place Place) Standing {
 // evaluateVersion returns the state and reason that keep a version out of force. The state is zero if the version may
 // be in force.
 func (d *DocumentInfo) evaluateVersion(document *wire.Document, terms *wire.Terms, place Place) (wire.State, string) {
-	// A hold applies only to the local site, which is the only one for which Runs is set.
-	held := d.Hold != nil && place.Runs != nil
+	isLocalSite := place.Runs != nil
+	// A hold applies only to the local site.
+	held := d.Hold != nil && isLocalSite
 	// The version that a hold pins does not wait for its roll-out wave.
 	pinned := held && document.GetVersion() == d.Hold.Version
 	formatTime := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339) }
@@ -114,7 +115,7 @@ func (d *DocumentInfo) evaluateVersion(document *wire.Document, terms *wire.Term
 	}
 	// Needs lists versions of other documents that must be in force first.
 	for _, need := range terms.Needs {
-		if place.Runs != nil && place.Runs(KeyOf(need)) < need.GetVersion() {
+		if isLocalSite && place.Runs(KeyOf(need)) < need.GetVersion() {
 			return wire.StateWaiting, fmt.Sprintf("for %s %s version %d", need.GetKind(), need.GetName(),
 				need.GetVersion())
 		}

@@ -191,8 +191,9 @@ func applyCommit(b *bbolt.Bucket, at time.Time, commandID [16]byte, body []byte)
 		return nil, fmt.Errorf("commit command: %w", err)
 	}
 	doc := c.GetDocument()
-	if doc.GetHeader().GetVersion() == 0 || len(doc.GetBodyId()) != wire.IDBytes ||
-		len(c.GetSealed()) > int(doc.GetPieces()) {
+	// Sealed holds the first encrypted pieces of the body, and Pieces is the total number of pieces.
+	tooManyPieces := len(c.GetSealed()) > int(doc.GetPieces())
+	if doc.GetHeader().GetVersion() == 0 || len(doc.GetBodyId()) != wire.IDBytes || tooManyPieces {
 		return nil, errors.New("commit command: document, body id or pieces missing")
 	}
 	key := KeyOf(doc.GetHeader())

@@ -69,12 +69,17 @@ func NewCodec() (*Codec, error) {
 
 // Size returns the number of bytes that the record counts towards BatchBytesMax.
 func (r *Record) Size() int {
-	// The summands are the sizes of the ID, event time, level, type length, type and part count. A part is a section of
-	// the record that can be withheld, leaving only its hash. It counts as its tag plus the larger of its two
-	// encodings: the hash, or a length, salt and content.
-	n := 16 + 8 + 1 + 1 + len(r.Type) + 1
+	const (
+		idBytes, timeBytes, levelBytes  = 16, 8, 1
+		typeLengthBytes, partCountBytes = 1, 1
+		tagBytes, dataLengthBytes       = 1, 4
+	)
+	n := idBytes + timeBytes + levelBytes + typeLengthBytes + len(r.Type) + partCountBytes
+	// A part is a section of the record that can be withheld, leaving only its hash. It counts with the larger of its
+	// two encodings: withheld, or complete.
 	for i := range r.Parts {
-		n += 1 + max(len(Hash{}), 4+saltBytes+len(r.Parts[i].Data))
+		completeBytes := dataLengthBytes + saltBytes + len(r.Parts[i].Data)
+		n += tagBytes + max(len(Hash{}), completeBytes)
 	}
 	return n
 }
@@ -221,7 +226,9 @@ func (s *scratch) readRecords(plain []byte) ([]Record, error) {
 	if n == 0 || n > BatchRecordsMax {
 		return nil, fmt.Errorf("a batch of %d records, want 1 to %d", n, BatchRecordsMax)
 	}
-	s.records, s.parts = slices.Grow(s.records[:0], n)[:n], slices.Grow(s.parts[:0], 2*n)
+	s.records = slices.Grow(s.records[:0], n)[:n]
+	// All records share one slice of parts. Two parts per record is only the initial capacity.
+	s.parts = slices.Grow(s.parts[:0], 2*n)
 	for i := range s.records {
 		s.parts = readRecord(&r, &s.records[i], s.parts)
 		if r.err != nil {

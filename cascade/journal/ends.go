@@ -93,8 +93,8 @@ func (e Ends) With(l Link) Ends {
 			l.First, l.Before = p.First, p.Before
 		case l.Last+1 == p.First && l.After == p.Before:
 			l.Last, l.After = p.Last, p.After
-		// l covers p, so p is left out.
 		case l.First <= p.First && p.Last <= l.Last:
+			// l covers this branch and replaces it.
 		default:
 			out = append(out, p)
 		}

@@ -61,20 +61,21 @@ func (s store) applyHeld(body []byte) error {
 	for _, run := range runs {
 		holders := &run.Holders
 		if status == nextSegmentHeld {
+			if !run.Next.Exists() {
+				continue // no trimmed segment has been announced for this run
+			}
 			holders = &run.Next.Holders
 		}
 		i := slices.Index(*holders, node)
 		listed := i >= 0
+		hasSegment := status != segmentLost
 		switch {
-		// No trimmed segment has been announced for this run.
-		case status == nextSegmentHeld && !run.Next.Exists():
-			continue
-		case status != segmentLost && !listed && len(*holders) < holdersMax:
+		case hasSegment && !listed && len(*holders) < holdersMax:
 			*holders = append(*holders, node)
-		case status == segmentLost && listed:
+		case !hasSegment && listed:
 			*holders = slices.Delete(*holders, i, i+1)
 		default:
-			continue
+			continue // the list is unchanged, so there is nothing to store
 		}
 		if err := s.putRun(run); err != nil {
 			return err

@@ -82,7 +82,10 @@ func (r *Record) Check() error {
 	size := 0
 	for i := range r.Parts {
 		// Tags must be nonzero, below tagWithheld, and strictly ascending.
-		if t := r.Parts[i].Tag; t == 0 || t >= tagWithheld || i > 0 && t <= r.Parts[i-1].Tag {
+		t := r.Parts[i].Tag
+		inRange := t != 0 && t < tagWithheld
+		ascending := i == 0 || t > r.Parts[i-1].Tag
+		if !inRange || !ascending {
 			return fmt.Errorf("record %s: part %d: tag %d is out of order or unknown", r.ID, i, t)
 		}
 		size += len(r.Parts[i].Data)

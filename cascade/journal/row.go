@@ -76,8 +76,9 @@ type Sealer interface {
 
 // sealContext returns the associated data that binds an encrypted batch to its class and content.
 func sealContext(class wire.Class, root Hash) []byte {
-	return append(append(make([]byte, 0, 24+len(root)), "fengsui batch v2"...),
-		append([]byte{byte(class)}, root[:]...)...)
+	b := append(make([]byte, 0, 24+len(root)), "fengsui batch v2"...)
+	b = append(b, byte(class))
+	return append(b, root[:]...)
 }
 
 // Packed decrypts the batch and returns its compressed records; see Codec.Unpack.
@@ -124,7 +125,8 @@ func readOutline(r *reader) (o Outline) {
 	copy(o.Process[:], r.take(ProcessBytes, "process"))
 	// These 8 bytes hold the 48 bits of Low and the top 16 bits of High. The rest of High follows.
 	n := r.u64("ids")
-	o.Low, o.High = n>>16, n&0xffff<<32|uint64(r.u32("ids"))
+	o.Low = n >> 16
+	o.High = (n&0xffff)<<32 | uint64(r.u32("ids"))
 	if r.err == nil && (o.Records == 0 || o.Records > BatchRecordsMax || o.Size > BatchBytesMax) {
 		r.fail("a batch of %d records, %d bytes", o.Records, o.Size)
 	}
@@ -164,7 +166,8 @@ func appendStream(b []byte, l Stream) []byte {
 }
 
 func readStream(r *reader, class wire.Class) Stream {
-	l := Stream{Origin: identity.Site(r.internedString(int(r.u8("origin")))), Epoch: r.u32("epoch"), Class: class}
+	originLen := int(r.u8("origin"))
+	l := Stream{Origin: identity.Site(r.internedString(originLen)), Epoch: r.u32("epoch"), Class: class}
 	if r.err == nil && (l.Origin == "" || l.Epoch == 0 || !class.Valid()) {
 		r.fail("%s is no lane", l)
 	}
@@ -188,7 +191,10 @@ func (e *Entry) appendRow(b []byte) []byte {
 	if e.Gap != nil {
 		return appendGap(b, e.Records, e.Gap)
 	}
-	return append(append(appendOutline(b, &e.Outline), e.sealed...), e.plain...)
+	b = appendOutline(b, &e.Outline)
+	// Only one of sealed and plain is set.
+	b = append(b, e.sealed...)
+	return append(b, e.plain...)
 }
 
 // readRow decodes the output of appendRow. The entry's encrypted bytes alias b.

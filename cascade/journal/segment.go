@@ -134,7 +134,9 @@ func (s store) applyRunCommand(kind uint16, at int64, body []byte) error {
 			return fmt.Errorf("sealed: %w", err)
 		}
 		// A different segment cannot replace one that a majority holds, or that is the only copy of the records.
-		if run.Sealed && run.Segment != segment && (run.Dropped || len(run.Holders) > voters/2) {
+		replacesSegment := run.Sealed && run.Segment != segment
+		majorityHasSegment := len(run.Holders) > voters/2
+		if replacesSegment && (run.Dropped || majorityHasSegment) {
 			return fmt.Errorf("%s has a segment already: %x", ref, run.Segment)
 		}
 		if run.Segment != segment {
@@ -239,7 +241,7 @@ func (s store) addGaps(l Stream, missing Link, gap Gap, at int64) error {
 		g := gap
 		n := min(missing.Last-first+1, GapRecordsMax)
 		g.After = missing.After
-		if first+n <= missing.Last {
+		if first+n <= missing.Last { // another gap follows, so synthesize the head as if for a batch with a zero root
 			g.After = Next(before, first, int(n), at, Hash{})
 		}
 		e := &Entry{Lane: l, First: first, Before: before, Ingest: at, Outline: Outline{Records: int(n)}, Gap: &g}
@@ -259,9 +261,9 @@ func subtractRanges(l Link, covered Ends) (rest []Link) {
 	slices.SortFunc(covered, func(a, b Link) int { return cmp.Compare(a.First, b.First) })
 	for _, p := range covered {
 		switch {
-		// p ends before the remaining part of l.
 		case p.Last < l.First:
-		case p.First > l.Last:
+			continue // this range ends before the remaining part
+		case p.First > l.Last: // this range and all later ones begin after the remaining part
 			return append(rest, l)
 		default:
 			if p.First > l.First {

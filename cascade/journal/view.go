@@ -35,9 +35,12 @@ func Streams(b *bbolt.Bucket, class wire.Class) (list []*StreamState, err error)
 			return false, fmt.Errorf("key of a stream: %w", err)
 		}
 		list = append(list, stream)
-		// Only a stream with overlapping branches needs the correction below.
-		if err := stream.read(v); err != nil || !stream.Ends.HasOverlap() {
+		if err := stream.read(v); err != nil {
 			return true, err
+		}
+		// Only a stream with overlapping branches needs the correction below.
+		if !stream.Ends.HasOverlap() {
+			return true, nil
 		}
 		// stream.Above lists the ranges of sequence numbers that the parent holds. Where two branches overlap, it
 		// counts the shared numbers only once, so it understates what was delivered.
@@ -162,7 +165,7 @@ func Statements(b *bbolt.Bucket, kind byte, l Stream) (list []*Signed, err error
 // findRun returns the run that holds a position. It uses binary search, because run numbers are consecutive and their
 // rows are never deleted.
 func (s store) findRun(class *ClassState, position uint64) (*Run, error) {
-	low, high := uint64(1), class.Run
+	low, high := uint64(1), class.Run // class.Run is the number of the newest run
 	for low < high {
 		mid := (low + high + 1) / 2
 		r, err := s.run(class.Class, mid)
@@ -331,8 +334,12 @@ func Following(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (*Entry, error)
 			// After the prefix, the key holds the entry's last sequence number and then its position.
 			position := binary.BigEndian.Uint64(k[len(streamPrefix)+8:])
 			e, err := readRow(l.Class, position, bytes.Clone(entries.Get(entryKey(position))))
-			if err != nil || e.First > seq+1 {
+			if err != nil {
 				return nil, err
+			}
+			// e.First is the entry's first sequence number, and e.Before is the head that precedes the entry.
+			if e.First > seq+1 {
+				return nil, nil // the search has passed seq+1 without finding the entry
 			}
 			if e.First == seq+1 && (seq == 0 || e.Before == head) {
 				return e, nil
@@ -387,7 +394,11 @@ func HeadConflicts(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (bool, erro
 		}
 		position := binary.BigEndian.Uint64(k[len(key):])
 		e, err := readRow(l.Class, position, bytes.Clone(entries.Get(entryKey(position))))
-		return err == nil && e.Gap == nil && Hash(after) != head, err
+		if err != nil {
+			return false, err
+		}
+		isBatch := e.Gap == nil
+		return isBatch && Hash(after) != head, nil
 	}
 	return false, nil
 }

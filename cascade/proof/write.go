@@ -55,16 +55,19 @@ func NewWriter(w io.Writer, site identity.Site, at time.Time, streams []Stream) 
 	if _, err := writer.out.WriteString(magic); err != nil {
 		return nil, fmt.Errorf("writing the export: %w", err)
 	}
-	if err := writer.writeFrame(frameFrom,
-		binary.BigEndian.AppendUint64(appendStr8(nil, string(site)), uint64(at.UnixNano()))); err != nil {
+	exporter := appendStr8(nil, string(site))
+	exporter = binary.BigEndian.AppendUint64(exporter, uint64(at.UnixNano()))
+	if err := writer.writeFrame(frameFrom, exporter); err != nil {
 		return nil, err
 	}
 	for i, stream := range streams {
 		writer.streamIndex[stream.Lane] = uint32(i)
-		b := binary.BigEndian.AppendUint32(appendStr8(nil, string(stream.Origin)), stream.Epoch)
+		b := appendStr8(nil, string(stream.Origin))
+		b = binary.BigEndian.AppendUint32(b, stream.Epoch)
 		// The number of epoch IDs is written as one byte, so at most 255 are included.
-		b = append(b, byte(stream.Class), byte(min(len(stream.Lives), 255)))
-		for _, epochID := range stream.Lives[:min(len(stream.Lives), 255)] {
+		epochIDs := stream.Lives[:min(len(stream.Lives), 255)]
+		b = append(b, byte(stream.Class), byte(len(epochIDs)))
+		for _, epochID := range epochIDs {
 			b = append(b, epochID[:]...)
 		}
 		if err := writer.writeFrame(frameStream, b); err != nil {
@@ -133,14 +136,18 @@ func (w *Writer) Gap(e *journal.Entry) error {
 	b = binary.BigEndian.AppendUint32(b, uint32(e.Records))
 	// After is the hash of the chain after the discarded records, and By is the site that discarded them.
 	b = append(b, e.Gap.After[:]...)
-	b = appendStr8(appendStr8(b, string(e.Gap.By)), e.Gap.Reason)
-	return w.writeFrame(frameGap, binary.BigEndian.AppendUint64(b, uint64(e.Gap.At)))
+	b = appendStr8(b, string(e.Gap.By))
+	b = appendStr8(b, e.Gap.Reason)
+	b = binary.BigEndian.AppendUint64(b, uint64(e.Gap.At))
+	return w.writeFrame(frameGap, b)
 }
 
 // Close writes the end frame and flushes the file. Without that frame, Verify rejects the file as truncated.
 func (w *Writer) Close() error {
 	b := binary.BigEndian.AppendUint64(nil, w.entries)
-	if err := w.writeFrame(frameEnd, w.digest.Sum(binary.BigEndian.AppendUint64(b, w.records))); err != nil {
+	b = binary.BigEndian.AppendUint64(b, w.records)
+	b = w.digest.Sum(b) // appends the digest of all earlier frames
+	if err := w.writeFrame(frameEnd, b); err != nil {
 		return err
 	}
 	if err := w.out.Flush(); err != nil {

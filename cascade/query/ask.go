@@ -226,6 +226,7 @@ func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site,
 		status.Code = wire.CodeTooLarge
 		status.Text = overBudgetText
 	case err == nil:
+		// The search is complete, so the status stays Answered.
 	// The site is a child that is a third-party platform, and its search timed out.
 	case site != h.cfg.Site && errors.Is(err, context.DeadlineExceeded):
 		status.Completeness = wire.Late

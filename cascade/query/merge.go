@@ -139,11 +139,14 @@ func (m *merger) addPeerNode(p *partialResult, site identity.Site) {
 	delete(m.sites, site)
 	m.addLocked(p, []identity.Site{site}, site)
 	merged := proto.CloneOf(m.sites[site])
-	if before.GetCompleteness() == wire.Refused || merged.GetCompleteness() == wire.Refused {
+	// merged starts as a copy of the other node's status.
+	switch peer := merged.GetCompleteness(); {
+	case before.GetCompleteness() == wire.Refused || peer == wire.Refused:
 		merged.Completeness = wire.Refused
-	} else if merged.GetCompleteness() != wire.Answered {
+	case peer != wire.Answered:
 		merged.Completeness = wire.Partial
-	} else if before.GetCompleteness() != wire.Answered {
+	case before.GetCompleteness() != wire.Answered:
+		// The other node has answered in full, so the earlier failure stays, with its reason.
 		merged.Completeness = before.Completeness
 		merged.Code = before.Code
 		merged.Text = before.Text

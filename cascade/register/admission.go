@@ -133,8 +133,11 @@ func (s *Server) awaitDecision(ctx context.Context, c *wire.Conn, m *wire.Member
 		}
 		if m.State != sentState {
 			sentState = m.State
-			if err := s.reply(c, m, key); err != nil || sentState != wire.EnrolPending {
+			if err := s.reply(c, m, key); err != nil {
 				return err
+			}
+			if decided := sentState != wire.EnrolPending; decided {
+				return nil
 			}
 		}
 		select {

@@ -141,7 +141,7 @@ func attemptEnrol(ctx context.Context, cfg EnrolConfig, r identity.Request) (*En
 				if cfg.Pending != nil {
 					cfg.Pending(reply.GetText())
 				}
-				continue
+				continue // keep waiting for the decision
 			case wire.EnrolApproved:
 				return verifyApproval(cfg, r, reply)
 			}
@@ -169,8 +169,9 @@ func verifyApproval(cfg EnrolConfig, r identity.Request, reply *wire.EnrolReply)
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeSignature, "certificate of the answer: %w", err)
 	}
-	if peer.Site != r.Site || peer.Node != r.Node || !peer.Key.Equal(r.Key) ||
-		e.Site != identity.Site(cfg.Token.Parent) {
+	certifiesRequest := peer.Site == r.Site && peer.Node == r.Node && peer.Key.Equal(r.Key)
+	fromInvitingSite := e.Site == identity.Site(cfg.Token.Parent)
+	if !certifiesRequest || !fromInvitingSite {
 		return nil, wire.Refuse(wire.CodeSignature, "the answer of %s certifies %s, not the key asked for", e.Site,
 			peer)
 	}

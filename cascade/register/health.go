@@ -52,7 +52,8 @@ func sameProblems(a, b *wire.Summary) bool {
 		}
 		hx := DecodeHealth(x.Health)
 		hy := DecodeHealth(y.Health)
-		return (hx == nil) == (hy == nil) &&
+		bothOrNeitherKnown := (hx == nil) == (hy == nil)
+		return bothOrNeitherKnown &&
 			slices.EqualFunc(hx.GetProblems(), hy.GetProblems(), func(p, q *wire.SiteProblem) bool {
 				return p.Id == q.Id && p.Level == q.Level
 			})
@@ -156,7 +157,8 @@ func (s *Server) ServeHealth(ctx context.Context, conn net.Conn, peer identity.P
 // commitOfflineHealth commits an offline child's last summary again, with the new health. It does nothing if the child
 // is online, the health is unchanged, or the previous commit is too recent.
 func (s *Server) commitOfflineHealth(ctx context.Context, site identity.Site, health []byte) error {
-	m, err := readMember(s.cfg.Ledger, wire.PurposeSite, site, "")
+	// Read the registration of the child site as a whole, not that of one of its nodes.
+	m, err := readMember(s.cfg.Ledger, wire.PurposeSite, site, "" /* node */)
 	if err != nil || m.GetLink().GetOnline() {
 		return err
 	}

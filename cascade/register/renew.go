@@ -112,6 +112,7 @@ func (s *Server) certify(
 		return nil, wire.Refuse(wire.CodeUnavailable, "the site above signs for %s, and cannot be asked now: %w",
 			certRequest.Site, err)
 	}
+	// Bind closes conn when ctx ends, and the function that it returns closes conn at once.
 	defer wire.Bind(ctx, conn)()
 	return requestChain(conn, &wire.RegisterUp{Body: &wire.RegisterUp_Ward{Ward: req}})
 }

@@ -122,12 +122,13 @@ func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.He
 	}
 	switch wire.CodeOf(err) {
 	case wire.CodeOK:
+		return nil
 	case wire.CodeUnavailable:
 		se.cfg.Logger.Warn("register: heartbeat not committed yet", "child", se.peer.Site, "err", err)
+		return nil
 	default:
 		return err
 	}
-	return nil
 }
 
 // commitLink records in the ledger that this session's link to the child is online or offline.
@@ -254,6 +255,7 @@ func (s *Server) reapDeadLinks(ctx context.Context) error {
 					Site:    m.Site,
 					Node:    m.Link.Node,
 					Session: m.Link.Session,
+					Online:  false,
 				})
 				if wire.CodeOf(err) != wire.CodeNotFound {
 					errs[i] = err

@@ -297,19 +297,19 @@ func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.
 		}
 	}
 	approvable := m.State == wire.EnrolPending || m.State == wire.EnrolRejected
-	switch {
-	case cmd.State == wire.EnrolApproved && approvable && len(cmd.Chain) > 0:
-		// An approval carries the certificate chain that was issued to the member.
-		m.Chain = cmd.Chain
-	// A rejection needs only the change of state below.
-	case cmd.State == wire.EnrolRejected && m.State == wire.EnrolPending:
-	case cmd.State == wire.EnrolRevoked && m.State == wire.EnrolApproved:
-		if m.Link != nil && m.Link.Online {
-			m.Link.Online = false
-			m.Link.Since = at.UnixNano()
-		}
-	default:
+	// An approval must carry the certificate chain that was issued to the member.
+	approves := cmd.State == wire.EnrolApproved && approvable && len(cmd.Chain) > 0
+	rejects := cmd.State == wire.EnrolRejected && m.State == wire.EnrolPending
+	revokes := cmd.State == wire.EnrolRevoked && m.State == wire.EnrolApproved
+	if !approves && !rejects && !revokes {
 		return refusal(wire.CodeConflict, "%s %s is %s", cmd.Site, cmd.Node, stateName(m.State)), nil
+	}
+	if approves {
+		m.Chain = cmd.Chain
+	}
+	if revokes && m.Link != nil && m.Link.Online {
+		m.Link.Online = false
+		m.Link.Since = at.UnixNano()
 	}
 	m.State = cmd.State
 	m.DecidedAt = at.UnixNano()

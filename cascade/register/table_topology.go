@@ -107,9 +107,10 @@ func updateMemberFromTopology(m *wire.Member, topo *topology.Document, here iden
 	case place.Retired && (sameKey || bytes.Equal(m.Previous, place.Key)):
 		m.State = wire.EnrolRevoked
 		m.Reason = "retired"
-	// The member is already a regular child, so this site's own record stands.
+		// The member is already a regular child, so this site's own record stands.
 	case role == topology.Parent && m.State == wire.EnrolApproved && !m.Standby:
-		// The member is back at the parent where it enrolled.
+		return
+	// The member enrolled here and the document no longer moves it, so it is a regular child again.
 	case !hasPlace:
 		m.State = wire.EnrolApproved
 		m.Standby = false

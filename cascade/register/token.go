@@ -103,8 +103,10 @@ func ParseToken(s string) (*wire.Token, error) {
 		from := i * tokenBlockChars
 		to := min((i+1)*tokenBlockChars, len(text))
 		block, err := base64.RawURLEncoding.Strict().DecodeString(text[from:to])
-		if err != nil || len(block) != tokenBlockBytes ||
-			blockChecksum(i, block[:tokenContentBytes]) != binary.BigEndian.Uint16(block[tokenContentBytes:]) {
+		isWholeBlock := err == nil && len(block) == tokenBlockBytes
+		isIntact := isWholeBlock &&
+			blockChecksum(i, block[:tokenContentBytes]) == binary.BigEndian.Uint16(block[tokenContentBytes:])
+		if !isIntact {
 			reason := "a character here is wrong, missing or too many"
 			if to-from < tokenBlockChars {
 				reason = "the token is cut off, or characters are missing"

@@ -84,8 +84,9 @@ func FormatTopology(signed *wire.SignedChart) (string, error) {
 // ParseTopology decodes the output of FormatTopology. It does not verify the signature.
 func ParseTopology(text string) (*wire.SignedChart, error) {
 	signed := &wire.SignedChart{}
-	if block, _ := pem.Decode([]byte(text)); block == nil || block.Type != topologyPEMType ||
-		proto.Unmarshal(block.Bytes, signed) != nil {
+	block, _ := pem.Decode([]byte(text))
+	isTopologyBlock := block != nil && block.Type == topologyPEMType
+	if !isTopologyBlock || proto.Unmarshal(block.Bytes, signed) != nil {
 		return nil, wire.Refuse(wire.CodeMalformed, "this is not what fengsui topology export writes")
 	}
 	return signed, nil
@@ -139,8 +140,9 @@ func (s *Server) CommitTopology(ctx context.Context, signed *wire.SignedChart) e
 func (s *Server) handleTopologyOffer(ctx context.Context, offer *wire.ChartOffer) error {
 	switch err := s.CommitTopology(ctx, offer.GetChart()); wire.CodeOf(err) {
 	case wire.CodeOK, wire.CodeStaleVersion:
+		return nil
 	case wire.CodeUnavailable, wire.CodeInternal:
-		return err
+		return err // this site has failed, rather than the document
 	default:
 		s.sessionEnds.CountRefused()
 		s.cfg.Logger.Warn("register: a topology document is not trusted", "err", err)

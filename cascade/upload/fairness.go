@@ -115,7 +115,8 @@ func (s *session) continueStream(p *sendPlan, stream *streamState) error {
 			s.mu.Unlock()
 			return nil
 		}
-		full, err := s.planEntry(p, entry, sourceFairShare, map[journal.Stream]journal.Ends{})
+		emptyBranchCache := map[journal.Stream]journal.Ends{}
+		full, err := s.planEntry(p, entry, sourceFairShare, emptyBranchCache)
 		after, _ := stream.resumePoint()
 		advanced := err == nil && !full && after != end
 		p.progressed = p.progressed || advanced
@@ -137,7 +138,8 @@ func (s *streamState) resumePoint() (p chainPoint, ok bool) {
 			p = chainPoint{seq: branch.Last, head: branch.After}
 		}
 	}
-	return p, len(s.parentEnds) == 0 || p.seq == s.parentEnds.Last()
+	parentHoldsNothing := len(s.parentEnds) == 0
+	return p, parentHoldsNothing || p.seq == s.parentEnds.Last()
 }
 
 // The send window starts at initialWindowBytes, and is adjusted to hold about as many bytes as the link carries in

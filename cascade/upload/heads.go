@@ -112,13 +112,16 @@ func (s *session) sendHeads() error {
 	for _, head := range due {
 		var signed *journal.Signed
 		var err error
-		if head.Origin == s.cfg.Origin {
+		isOwnStream := head.Origin == s.cfg.Origin
+		if isOwnStream {
 			signed, err = head.Sign(s.cfg.Signer)
-		} else if signed, err = readHead(s.cfg.Ledger, head.Lane); err == nil {
-			// The stream comes from a site below, so send the newest head that its origin has signed instead.
-			//
-			// If that head was signed before this site joined its current tree, the parent would refuse it. Drop it and
-			// wait, because the origin signs it again under the current tree.
+		} else {
+			// Only the origin, a site below, can sign. Relay the newest head that it has signed.
+			signed, err = readHead(s.cfg.Ledger, head.Lane)
+		}
+		if !isOwnStream && err == nil {
+			// If the head was signed before this site joined its current tree of sites, the parent would refuse it.
+			// Drop it and wait, because the origin signs it again under the current tree.
 			if s.isFromFormerRoot(signed) {
 				signed = nil
 			}

@@ -53,8 +53,10 @@ func (s *session) planFromCursor(cur *cursor, requested, from uint64, entries []
 	localEnds := map[journal.Stream]journal.Ends{}
 	for len(cur.pending) > 0 {
 		e := cur.pending[0]
-		// backlogCursor has reached the position where newestCursor started. Merge the two.
-		if cur == &s.backlogCursor && s.backlogCursor.end > 0 && e.Position >= s.backlogCursor.end {
+		// backlogCursor.end is the position where newestCursor started, or 0 if newestCursor is not in use. When
+		// backlogCursor gets there, it takes over from newestCursor.
+		hasTwoCursors := s.backlogCursor.end > 0
+		if cur == &s.backlogCursor && hasTwoCursors && e.Position >= s.backlogCursor.end {
 			s.backlogCursor = cursor{next: s.newestCursor.next, pending: s.newestCursor.pending}
 			s.newestCursor = cursor{}
 			p.progressed = true

@@ -203,7 +203,8 @@ func (ss *serverSession) gatherBatches(first incoming) (group []incoming, next *
 			if !more {
 				return group, nil
 			}
-			if in.number == 0 || size+in.bytes > proposalBytesMax {
+			isBatch := in.number != 0
+			if !isBatch || size+in.bytes > proposalBytesMax {
 				return group, &in
 			}
 			group = append(group, in)

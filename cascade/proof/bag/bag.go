@@ -63,7 +63,9 @@ func Seal(
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		sums = append(sums, sumLine(name, files[name])...)
 	}
-	files[sumsFile], files[chainFile], digest = sums, identity.MarshalPEM(chain), gmcrypto.SM3(sums)
+	files[sumsFile] = sums
+	files[chainFile] = identity.MarshalPEM(chain)
+	digest = gmcrypto.SM3(sums)
 	files[signatureFile], err = key.Sign(signatureLabel, digest[:])
 	if err != nil {
 		return nil, digest, fmt.Errorf("sign the package: %w", err)
@@ -78,7 +80,8 @@ func sumLine(name string, content []byte) []byte {
 
 func pack(files map[string][]byte, at time.Time) ([]byte, error) {
 	var b bytes.Buffer
-	z, size := zip.NewWriter(&b), 0
+	z := zip.NewWriter(&b)
+	size := 0
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		size += len(files[name])
 		if size > BytesMax {
