@@ -60,8 +60,9 @@ func (a *Archive) loadSealedFooter(ctx context.Context, d Digest) ([]byte, error
 	if errors.Is(err, errLocalDamage) {
 		a.markDamaged(d)
 	}
-	// The footer is piece 0, and its digest is the segment's digest.
-	return a.fetchPiece(ctx, d, 0, d, err)
+	// The footer's digest is the segment's digest, so d both names the segment and verifies the piece.
+	const footerPiece = 0
+	return a.fetchPiece(ctx, d, footerPiece, d, err)
 }
 
 func (a *Archive) openFooter(sealed []byte) (*Footer, error) {
@@ -104,12 +105,19 @@ func (a *Archive) evictFooter(d Digest) {
 // memorySize estimates the footer's memory use in bytes. The numbers are the approximate sizes of a Footer, of a Block
 // and each of its id ranges, and of a Stretch and each of its marks.
 func (f *Footer) memorySize() int {
-	n := 256
+	const (
+		footerSize      = 256
+		blockSize       = 144
+		idRangeSize     = 32
+		stretchSize     = 160
+		stretchPartSize = 40
+	)
+	n := footerSize
 	for i := range f.Blocks {
-		n += 144 + 32*len(f.Blocks[i].ids)
+		n += blockSize + idRangeSize*len(f.Blocks[i].ids)
 	}
 	for i := range f.Stretches {
-		n += 160 + 40*len(f.Stretches[i].parts)
+		n += stretchSize + stretchPartSize*len(f.Stretches[i].parts)
 	}
 	return n
 }

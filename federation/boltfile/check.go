@@ -309,12 +309,14 @@ func (w *walker) checkNode(id uint64, b []byte, depth int) error {
 		}
 		prevKey = element[keyOffset : keyOffset+keyBytes]
 		var err error
-		switch value := element[keyOffset+keyBytes:][:valueBytes]; {
+		value := element[keyOffset+keyBytes:][:valueBytes]
+		// The value of a nested bucket begins with a header, whose first field is the id of the bucket's root page.
+		isNestedBucket := isLeaf && u32(element)&nestedBucketFlag != 0
+		switch {
 		case kind == branchPage:
-			err = w.checkTree(u64(element[8:]), depth+1)
-		case u32(element)&nestedBucketFlag == 0:
-			// This is an ordinary value. In the remaining cases the value is a nested bucket, which begins with the id
-			// of its root page.
+			childPage := u64(element[8:])
+			err = w.checkTree(childPage, depth+1)
+		case !isNestedBucket:
 			var zeros [minZeroRunBytes]byte
 			if w.opt.Sealed && bytes.Contains(value, zeros[:]) {
 				err = damagedErrorf("value %d of page %d is zeroed", i, id)

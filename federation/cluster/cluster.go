@@ -357,6 +357,7 @@ func (c *Cluster) shutdown() error {
 
 // waitForRaft waits until raft has started or ctx ends, and returns raft.
 func (c *Cluster) waitForRaft(ctx context.Context) (*raft.Raft, error) {
+	// Check for a stop first, because the select below chooses at random if raft has started too.
 	select {
 	case <-c.stopping:
 		return nil, ErrClosed

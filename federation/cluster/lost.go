@@ -156,8 +156,11 @@ func (s *storage) reseed(cfg *Config, other *Server) error {
 			ID:       raft.ServerID(other.Node),
 			Address:  serverAddress(other.Node, other.Address),
 		})
-	} else if _, _, err := s.applyLog(cfg); err != nil { // with a single node, every log entry is committed
-		return err
+	} else {
+		// With a single node, every log entry is committed. Apply them all before the log is emptied.
+		if _, _, err := s.applyLog(cfg); err != nil {
+			return err
+		}
 	}
 	if _, _, err := s.loadNewestSnapshot(cfg); err != nil {
 		return err

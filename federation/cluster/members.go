@@ -221,6 +221,7 @@ func (c *Cluster) removeAsLeader(ctx context.Context, node string) error {
 		return fmt.Errorf("%w: it is the last node with a vote", ledger.ErrInvalid)
 	}
 	return c.changeConfiguration(ctx, func() raft.IndexFuture {
-		return r.RemoveServer(raft.ServerID(node), 0, enqueueTimeout)
+		const anyPrevIndex = 0 // as in addVoterAsLeader
+		return r.RemoveServer(raft.ServerID(node), anyPrevIndex, enqueueTimeout)
 	})
 }

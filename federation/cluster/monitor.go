@@ -146,15 +146,23 @@ func (m *monitor) checkLog() {
 	if bytes-m.bytesAtSnapshot < c.cfg.SnapshotBytes {
 		return
 	}
-	if m.snapshotDone != nil {
-		select {
-		case <-m.snapshotDone:
-		default:
-			return
-		}
+	if m.isSnapshotRunning() {
+		return
 	}
 	m.bytesAtSnapshot = bytes
 	m.startSnapshot(r)
+}
+
+func (m *monitor) isSnapshotRunning() bool {
+	if m.snapshotDone == nil {
+		return false
+	}
+	select {
+	case <-m.snapshotDone:
+		return false
+	default:
+		return true
+	}
 }
 
 // trailingEntries returns how many entries of the average size so far add up to wanted bytes. The result changes in

@@ -101,8 +101,9 @@ func decodeRedo(b []byte) (*redoContent, error) {
 	if f := binary.BigEndian.Uint16(head); f != redoFormat {
 		return nil, fmt.Errorf("it has format %d, this version reads %d: %w", f, redoFormat, ErrTooNew)
 	}
-	c := &redoContent{tx: binary.BigEndian.Uint64(head[2:])}
-	copy(c.metas[:], head[2+8:])
+	const txOffset, metasOffset = 2, 2 + 8
+	c := &redoContent{tx: binary.BigEndian.Uint64(head[txOffset:])}
+	copy(c.metas[:], head[metasOffset:])
 	c.sums = append(c.sums, c.metas.sums())
 	for at := roundUpToPage(int64(redoHeaderBytes)); at+redoFrameBytes <= int64(len(b)); {
 		size := int64(binary.BigEndian.Uint32(b[at:]))
@@ -125,15 +126,16 @@ func decodeRedo(b []byte) (*redoContent, error) {
 func (c *redoContent) add(body []byte) bool {
 	c.sums = append(c.sums, [2]uint32{binary.BigEndian.Uint32(body), binary.BigEndian.Uint32(body[4:])})
 	for body = body[redoSumsBytes:]; len(body) >= redoEntryBytes; {
-		size := int64(binary.BigEndian.Uint32(body[8+8+1:]))
+		const termOffset, typeOffset, lengthOffset = 8, 8 + 8, 8 + 8 + 1
+		size := int64(binary.BigEndian.Uint32(body[lengthOffset:]))
 		rest := body[redoEntryBytes:]
 		if size > int64(len(rest)) {
 			return false
 		}
 		c.logs = append(c.logs, &raft.Log{
 			Index: binary.BigEndian.Uint64(body),
-			Term:  binary.BigEndian.Uint64(body[8:]),
-			Type:  raft.LogType(body[16]),
+			Term:  binary.BigEndian.Uint64(body[termOffset:]),
+			Type:  raft.LogType(body[typeOffset]),
 			Data:  rest[:size],
 		})
 		body = rest[size:]

@@ -73,7 +73,10 @@ func (f *FSM) unpack(source io.Reader) (s *store, at position, err error) {
 	s.db.NoSync = true // flush once at the end, not per transaction; the file is discarded after a crash
 	u := &unpacker{db: s.db}
 	defer u.rollback()
-	if err := u.run(newItemReader(newFrameReader(source, newDigestChain(snapshotLabel, header[:])))); err != nil {
+	// The rest of the snapshot is a sequence of frames, which carry the items. The frame reader verifies a digest that
+	// covers the header and all frames.
+	frames := newFrameReader(source, newDigestChain(snapshotLabel, header[:]))
+	if err := u.run(newItemReader(frames)); err != nil {
 		return s, position{}, err
 	}
 	if err := s.db.Update(func(tx *bbolt.Tx) error { return writeMeta(tx, at) }); err != nil {
@@ -101,6 +104,7 @@ func (f *FSM) swap(s *store, at position) error {
 	if old == nil { // closed meanwhile: the file is in place for the next start
 		return errors.Join(ErrClosed, s.close())
 	}
+	// Drop the FSM's own reference. The old file is closed once Restore and all readers have released theirs.
 	old.release()
 	return nil
 }

@@ -62,7 +62,7 @@ func (f *FSM) WaitApplied(ctx context.Context, index uint64) error {
 		}
 		select {
 		case <-advanced:
-		case <-failed:
+		case <-failed: // the state machine has stopped; the next iteration returns the error
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		}

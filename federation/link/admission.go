@@ -170,7 +170,10 @@ func (r *registry) evictSelfSignedLocked(c *conn) deferredActions {
 func (r *registry) markInvitationVerified(c *conn) deferredActions {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if _, in := r.selfSigned[c]; !in || c.invitationVerified.Swap(true) {
+	if _, tracked := r.selfSigned[c]; !tracked {
+		return nil
+	}
+	if alreadyVerified := c.invitationVerified.Swap(true); alreadyVerified {
 		return nil
 	}
 	return r.evictSelfSignedLocked(c)

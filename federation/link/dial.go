@@ -28,7 +28,7 @@ type dialCall struct {
 	conn    *conn
 	err     error
 	cancel  context.CancelFunc
-	queue   []queuedDatagram
+	queue   []queuedDatagram // datagrams to send once the connection is up
 
 	cancelled bool
 }

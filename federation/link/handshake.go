@@ -38,7 +38,7 @@ func (t *Transport) channelConfig(q *quic.Conn, want Target, verifyErr *error) (
 	verify := func(chain []*identity.Certificate) (identity.Peer, error) {
 		p, err := t.cfg.Verify(chain)
 		switch {
-		case err != nil:
+		case err != nil: // keep the verification error
 		case p.Key.Fingerprint() == t.self:
 			err = ErrSelf
 		case !want.accepts(p):

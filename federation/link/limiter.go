@@ -189,6 +189,7 @@ func pickVictim(pool map[*slot]struct{}, incoming *slot) *slot {
 		case own != busiest:
 			return oldestPastGrace(candidates) // as busy as the new connection's network
 		}
+		// The new connection's own network is the busiest, so the next pass looks at its subnets.
 	}
 	return oldestPastGrace(candidates)
 }

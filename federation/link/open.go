@@ -95,7 +95,7 @@ func (t *Transport) SendDatagram(target Target, k Kind, p []byte) error {
 		t.stats.datagramsDropped.Add(1)
 		return &DialError{Target: target, Reason: ErrNotConnected}
 	}
-	call, err := t.joinOrStartDial(target, nil)
+	call, err := t.joinOrStartDial(target, nil /* replaces */)
 	if err != nil {
 		return err
 	}

@@ -75,6 +75,12 @@ type registry struct {
 	sites      map[identity.Site]*siteUsage
 }
 
+// isRecentAndHealthy reports whether c is not suspect, and is so new that the peer may have dialled without knowing
+// of it.
+func isRecentAndHealthy(c *conn) bool {
+	return time.Since(c.createdAt) < simultaneousDialWindow && !c.isSuspect()
+}
+
 func (r *registry) init(self gmcrypto.Fingerprint) {
 	r.self = self
 	r.peers = make(map[peerKey]*peerConns)
@@ -205,7 +211,7 @@ func (r *registry) registerAccepted(c *conn, helloFlags byte) (wait, ok bool) {
 		p.setPrimary(c)
 		actions = append(actions, old.supersede)
 	// Both sides dialled at about the same time, and our connection wins.
-	case old.dialed && r.ourDialWins(c) && time.Since(old.createdAt) < simultaneousDialWindow && !old.isSuspect():
+	case old.dialed && r.ourDialWins(c) && isRecentAndHealthy(old):
 		p.spare = c
 		wait = true
 	// The peer dialled twice, and c is the earlier dial.

@@ -179,7 +179,9 @@ func (r *Replica) Run(ctx context.Context) error {
 		began := time.Now()
 		c, err := r.open(ctx)
 		if err == nil {
-			if err = c.Run(ctx); err == nil || ctx.Err() != nil { // nil means that Close was called
+			err = c.Run(ctx)
+			// A nil error means that Close was called. Neither that nor the end of ctx is a failure to recover from.
+			if err == nil || ctx.Err() != nil {
 				return err
 			}
 		}

@@ -80,9 +80,11 @@ func (c *Client) fetchFromNode(
 	defer func() { _ = conn.Close() }() // the transfer is over, so the error does not matter
 	// When ctx ends, a deadline in the past interrupts any blocked read or write.
 	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
-	request := binary.BigEndian.AppendUint32(append(make([]byte, 0, requestBytes), d[:]...), uint32(first))
+	request := append(make([]byte, 0, requestBytes), d[:]...)
+	request = binary.BigEndian.AppendUint32(request, uint32(first))
+	request = binary.BigEndian.AppendUint32(request, uint32(count))
 	_ = conn.SetDeadline(time.Now().Add(pieceTimeout))
-	if _, err := conn.Write(binary.BigEndian.AppendUint32(request, uint32(count))); err != nil {
+	if _, err := conn.Write(request); err != nil {
 		return 0, err
 	}
 	var buf []byte

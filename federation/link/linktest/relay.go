@@ -81,8 +81,8 @@ func (r *Relay) forward() {
 func (r *Relay) upstreamFor(from netip.AddrPort) *net.UDPConn {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if b := r.upstreams[from]; b != nil || r.closed {
-		return b
+	if existing := r.upstreams[from]; existing != nil || r.closed {
+		return existing
 	}
 	b, err := net.DialUDP("udp", nil, r.target)
 	if err != nil {
