@@ -101,9 +101,9 @@ func (d *Datagrams) Open(dst, p []byte) ([]byte, error) {
 	// seen is a circular bitmap with one bit for each counter in the replay window.
 	word := &r.seen[counter/64%uint64(len(r.seen))]
 	bit := uint64(1) << (counter % 64)
-	notNewest := counter <= r.highest
-	behindWindow := notNewest && r.highest-counter >= replayWindow
-	duplicate := notNewest && *word&bit != 0
+	isNewest := counter > r.highest
+	behindWindow := !isNewest && r.highest-counter >= replayWindow
+	duplicate := !isNewest && *word&bit != 0
 	if counter == 0 || behindWindow || duplicate {
 		return nil, ErrReplay
 	}
@@ -117,7 +117,8 @@ func (d *Datagrams) Open(dst, p []byte) ([]byte, error) {
 	if err != nil {
 		return nil, ErrRecord
 	}
-	if !notNewest {
+	// Update the window only now, so that a forged datagram cannot move it.
+	if isNewest {
 		d.advanceLocked(counter)
 	}
 	*word |= bit

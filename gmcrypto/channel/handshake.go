@@ -150,7 +150,9 @@ func applyDeadline(ctx context.Context, c net.Conn) (release func(), err error) 
 // deadline, because the connection's deadline may fire slightly before the context's own timer.
 func withCause(ctx context.Context, err error) error {
 	cause := context.Cause(ctx)
-	if d, ok := ctx.Deadline(); ok && cause == nil && errors.Is(err, os.ErrDeadlineExceeded) && !time.Now().Before(d) {
+	deadline, hasDeadline := ctx.Deadline()
+	deadlinePassed := hasDeadline && !time.Now().Before(deadline)
+	if cause == nil && deadlinePassed && errors.Is(err, os.ErrDeadlineExceeded) {
 		cause = context.DeadlineExceeded
 	}
 	if cause == nil {
@@ -184,6 +186,7 @@ func (h *handshake) runClient() error {
 	if err := h.verifyPeer(m2.point(), m2.chain()); err != nil {
 		return err
 	}
+	// signed returns the reply without the server's confirmation, which is added to the transcript later.
 	h.transcript.add(m2.signed())
 	server := party{static: h.peer.Key.ECDH(), identity: h.transcript.identity(labelServer), point: m2.point()}
 	// The arguments are the client, the server, and whichever of the two is the peer.

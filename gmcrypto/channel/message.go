@@ -127,7 +127,7 @@ func (c confirm) value() []byte { return c[frameHeaderSize:] }
 // Hint.
 func newRefusal(h Hint) []byte {
 	m := append(newFrame(typeRefusal), byte(h))
-	m[7] = 1
+	m[7] = 1 // the low byte of the body length
 	return m
 }
 

@@ -32,6 +32,7 @@ func newSession(client bool, peer identity.Peer, key *[32]byte, salt, transcript
 	copy(s.master[:], gmcrypto.HKDFSM3(key[:], salt, labelMaster+string(transcript), 32))
 	copy(s.exporter[:], gmcrypto.HKDFSM3(key[:], salt, labelExporter+string(transcript), 32))
 	fromClient, fromServer := splitSecrets(gmcrypto.HKDFSM3(s.master[:], nil, labelDatagram, 64))
+	// newDatagrams takes the secret for sending first, and then the one for receiving.
 	if client {
 		s.datagrams = newDatagrams(fromClient, fromServer)
 	} else {
@@ -95,6 +96,7 @@ func (s *Session) Stream(c net.Conn, id uint64, initiator bool) *Conn {
 	}
 	info := binary.BigEndian.AppendUint64([]byte(labelStream), id)
 	fromClient, fromServer := splitSecrets(gmcrypto.HKDFSM3(s.master[:], nil, string(info), 64))
+	// newConn takes the secret for receiving first, and then the one for sending.
 	if s.client {
 		return newConn(c, &s.buffers, fromServer, fromClient)
 	}

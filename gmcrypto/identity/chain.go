@@ -125,7 +125,8 @@ func (t *Trust) Verify(chain []*Certificate, now time.Time) (Peer, error) {
 	}
 	for i := 1; i < len(path); i++ {
 		// replacedAt is zero while no successor of the anchor is known.
-		if err := t.checkStep(path, i, root.replacedAt.IsZero()); err != nil {
+		allowSuccessor := root.replacedAt.IsZero()
+		if err := t.checkStep(path, i, allowSuccessor); err != nil {
 			return Peer{}, err
 		}
 	}

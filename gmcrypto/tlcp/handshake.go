@@ -47,9 +47,9 @@ const (
 // message it reads next, so there is no state machine for an out-of-order message to confuse.
 type handshake struct {
 	*Conn
-	unread                     []byte // buffered message bytes; messages need not align with records
-	transcript                 hash.Hash
-	messages                   []byte // the bytes hashed into transcript
+	unread                     []byte    // buffered message bytes; messages need not align with records
+	transcript                 hash.Hash // hash of all handshake messages so far
+	messages                   []byte    // the bytes hashed into transcript
 	clientRandom, serverRandom []byte
 	masterSecret               []byte
 }
@@ -72,7 +72,8 @@ func runHandshake(ctx context.Context, raw net.Conn, steps func(*handshake) erro
 
 // vector returns content with a big-endian length prefix of lengthSize bytes.
 func vector(lengthSize int, content []byte) []byte {
-	return append(binary.BigEndian.AppendUint32(nil, uint32(len(content)))[4-lengthSize:], content...)
+	length := binary.BigEndian.AppendUint32(nil, uint32(len(content)))
+	return append(length[4-lengthSize:], content...)
 }
 
 func uint16Bytes(v uint16) []byte { return binary.BigEndian.AppendUint16(nil, v) }
