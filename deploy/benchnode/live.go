@@ -108,15 +108,19 @@ func highestRate(
 	lowering := false // an earlier trial lost packets
 	for {
 		got, captured, err := trial(rate)
+		lostPackets := captured < 1
+		hadLosslessTrial := best.packets > 0
+		atFullSpeed := rate == 0
 		switch {
 		case err != nil:
 			return sendRate{}, false, err
 		// The first loss while raising the rate ends the search.
-		case captured < 1 && best.packets > 0:
+		case lostPackets && hadLosslessTrial:
 			return best, false, nil
-		case captured < 1 && rate == 0:
+		// Start the search one step below the rate that was captured.
+		case lostPackets && atFullSpeed:
 			rate = max(got.packets*captured/rateStep, rateMin)
-		case captured < 1:
+		case lostPackets:
 			lowering = true
 			rate = got.packets / rateStep
 			if rate < rateMin {
@@ -126,7 +130,7 @@ func highestRate(
 		case lowering:
 			return got, false, nil
 		// Nothing was lost, but the sender ran at full speed or missed the requested rate.
-		case rate == 0 || got.packets < 0.95*rate:
+		case atFullSpeed || got.packets < 0.95*rate:
 			return slices.MaxFunc([]sendRate{best, got}, func(a, b sendRate) int {
 				return int(a.packets - b.packets)
 			}), true, nil
@@ -235,7 +239,9 @@ func (b *bench) listenSuricata(ctx context.Context, l *liveTarget, dir, in strin
 	const blockBytes, headerBytes = 1 << 20, 128
 	const vlanTagsBytes = 8
 	frame := mtu + ethernetBytes + vlanTagsBytes
-	ringFrames := blockBytes/(frame+headerBytes)*(ringBytes/blockBytes) - 1
+	framesPerBlock := blockBytes / (frame + headerBytes)
+	const blocks = ringBytes / blockBytes
+	ringFrames := framesPerBlock*blocks - 1
 	args := []string{"--af-packet=" + in, "--runmode", "workers", "--set", "default-packet-size=" + strconv.Itoa(frame)}
 	for _, setting := range []string{
 		"interface=" + in, "threads=1", "tpacket-v3=yes", "defrag=no", "block-size=" + strconv.Itoa(blockBytes),

@@ -97,12 +97,18 @@ func (b *bench) startNode(ctx context.Context, builtin bool, settings ...string)
 func (n *node) loadRules(ctx context.Context, rules string, builtin bool) error {
 	err := n.waitUntil(ctx, "the node was ready", 300*time.Millisecond, func() bool {
 		s, err := n.status(ctx)
-		ready := err == nil && s.Cluster.IsLeader && len(s.Events.Classes) > 0 &&
-			(!builtin || s.Detection.Scenarios > 0)
-		for _, c := range s.Events.Classes {
-			ready = ready && c.Starts > 0
+		if err != nil || !s.Cluster.IsLeader || len(s.Events.Classes) == 0 {
+			return false
 		}
-		return ready
+		if builtin && s.Detection.Scenarios <= 0 {
+			return false
+		}
+		for _, c := range s.Events.Classes {
+			if c.Starts == 0 {
+				return false
+			}
+		}
+		return true
 	})
 	if err == nil {
 		err = n.call(ctx, nil, "policy", "issue", "ruleset", "rules", rules)

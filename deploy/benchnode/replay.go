@@ -90,12 +90,14 @@ func (b *bench) runReplayRounds(ctx context.Context, order []string, costs map[s
 			progress("replay, round %d: %s", round+1, c)
 			into := &costs[c][round]
 			err := warmPageCache(b.pcap)
-			switch {
-			case err != nil:
-			// The page cache could not be warmed. The error is reported after the switch.
-			case c == withDetect, c == withSM3:
+			if err != nil {
+				fail(err)
+				continue
+			}
+			switch c {
+			case withDetect, withSM3:
 				*into, err = b.replayDetect(ctx, c == withSM3)
-			case c == withSuricata:
+			case withSuricata:
 				*into, err = b.replaySuricata(ctx)
 			default:
 				var finish func() (cost, error)

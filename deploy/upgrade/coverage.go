@@ -51,7 +51,8 @@ func (c *Coverage) lostSources(current Coverage, isConfigured func(string) bool)
 func (c *Coverage) lostRules(current Coverage) []string {
 	var lost []string
 	isChanged := func(policy string) bool { return current.Versions[policy] > c.Versions[policy] }
-	if !slices.ContainsFunc(slices.Collect(maps.Keys(current.Versions)), isChanged) {
+	anyPolicyChanged := slices.ContainsFunc(slices.Collect(maps.Keys(current.Versions)), isChanged)
+	if !anyPolicyChanged {
 		for _, kind := range slices.Sorted(maps.Keys(c.Rules)) {
 			if 2*current.Rules[kind] < c.Rules[kind] {
 				lost = append(lost, fmt.Sprintf("%s %d → %d", kind, c.Rules[kind], current.Rules[kind]))
