@@ -110,13 +110,14 @@ func limitsPage(l language) string {
 			if len(limit.Files) > 0 {
 				subject += text.colon + inlineCode(strings.Join(limit.Files, "`"+text.comma+"`"))
 			}
-			// The default is a share of the data volume, or scales with memory, or is a fixed value. Only the limits of
-			// limits.Settable have a Max, and their defaults scale unless they are Constant. A default that scales is
-			// shown as a range, from Value divided by the floor divisor up to Value.
+			// The default scales with the size of the data volume, scales with memory, or is fixed. A default that
+			// scales is shown as a range, from Value divided by the floor divisor up to Value.
+			isSettable := limit.Max > 0 // only the limits of limits.Settable have a Max
+			scalesWithMemory := isSettable && !limit.FixedDefault
 			if limit.VolumeDivisor > 0 {
 				value = fmt.Sprintf(text.byVolume, limit.VolumeDivisor,
 					formatAmount(limit, limit.Value/limits.VolumeFloorDivisor), formatAmount(limit, limit.Value))
-			} else if limit.Max > 0 && !limit.FixedDefault {
+			} else if scalesWithMemory {
 				value = fmt.Sprintf(text.byMemory, formatAmount(limit, limit.Value/limits.MemoryFloorDivisor),
 					formatAmount(limit, limit.Value))
 			} else if value == "" {

@@ -78,8 +78,9 @@ func commandsPage(ctx context.Context, l language) string {
 		fmt.Fprintf(&index, "\n| %s | |\n|---|---|\n", task.Title)
 		fmt.Fprintf(&body, "\n## %s\n", task.Title)
 		for _, group := range task.Sections {
-			fmt.Fprintf(&index, "| [`%s`](#%s) | %s |\n", group.Title,
-				strings.ReplaceAll(group.Sections[0].Title, " ", "-"), group.Summary)
+			// A group has no heading of its own, so its index entry links to its first command.
+			anchor := strings.ReplaceAll(group.Sections[0].Title, " ", "-")
+			fmt.Fprintf(&index, "| [`%s`](#%s) | %s |\n", group.Title, anchor, group.Summary)
 			for _, c := range group.Sections {
 				fmt.Fprintf(&body, "\n### %s\n%s", c.Title, fencedBlock("text", c.Summary+"\n\n"+c.Text))
 			}

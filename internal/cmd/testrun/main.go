@@ -207,8 +207,8 @@ func (r runner) command(args []string) *exec.Cmd {
 	}
 	env := append(os.Environ(), "CGO_ENABLED=0")
 	if r.race {
-		// By default, the race detector sleeps for a second at every exit.
 		flags = append(flags, "-race")
+		// By default, the race detector sleeps for a second at every exit. atexit_sleep_ms turns that off.
 		env = append(env, "CGO_ENABLED=1", "GORACE=atexit_sleep_ms=0 "+os.Getenv("GORACE"))
 	} else {
 		// Many tests spend most of their time waiting, so run more of them than there are processors. The race detector
@@ -217,7 +217,9 @@ func (r runner) command(args []string) *exec.Cmd {
 			"-parallel="+strconv.Itoa(runtime.GOMAXPROCS(0)+1))
 	}
 	if !r.system {
-		env = append(env, testenv.Variable+"=off", "CI=") // with CI set, some tests fail where they would skip
+		// Make the system tests, which need more than Go, skip themselves. Also clear CI, because with it set, some
+		// tests fail where they would otherwise skip.
+		env = append(env, testenv.Variable+"=off", "CI=")
 	}
 	cmd := exec.Command("go", append(flags, args...)...)
 	cmd.Env = env
