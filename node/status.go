@@ -84,7 +84,8 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 	out.Damage = s.damage.Losses()
 	out.KeyProblem = s.tree.Keys.LastError()
 	out.HaltedStreams = s.mesh.Halted()
-	// Report a revocation of this node only if it comes from its own site or the parent.
+	// Revoked describes the last time that a site rejected this node as revoked, and By is that site. Report the
+	// rejection only if it came from this node's own site or from the parent site.
 	if r := s.mesh.Link.Revoked(); r != nil && (r.By == s.Site || r.By.String() == s.Parent().GetSite()) {
 		out.Revoked = fmt.Sprintf("%s does not let this node in since %s", r.By, beijing.Stamp(r.At))
 	}

@@ -397,7 +397,8 @@ func (c *Client) Send(ctx context.Context, method, path string, v url.Values, in
 		req.Header, req.URL.RawQuery = header, v.Encode()
 		// waitForRetry reports whether err is worth a retry and, if so, first sleeps for the back-off delay. Otherwise
 		// the result is final.
-		if res, err := c.roundTrip(req); !c.waitForRetry(ctx, retries, &backoff, err) {
+		res, err := c.roundTrip(req)
+		if retry := c.waitForRetry(ctx, retries, &backoff, err); !retry {
 			return res, err
 		}
 	}

@@ -161,7 +161,8 @@ func (at *attemptCache) end(a *attempt, response *recording) {
 		return
 	}
 	// Retain the response, and count it toward the memory limit.
-	at.completed, at.retainedBytes = append(at.completed, a), at.retainedBytes+a.size()
+	at.completed = append(at.completed, a)
+	at.retainedBytes += a.size()
 }
 
 // recording is a buffered response that has not been sent.

@@ -233,8 +233,9 @@ func requestRoutes(router *Router) {
 		transition.o.ID = transition.verb + "-request"
 		Handle(router, tag, transition.o, func(ctx context.Context, in *transitionInput) (Request, error) {
 			// Only a person may approve a request, so a session that uses an API token is refused.
-			if session := CallerOf(ctx).Session; transition.to == approval.Agreed && session != nil &&
-				session.TokenName != "" {
+			session := CallerOf(ctx).Session
+			usesToken := session != nil && session.TokenName != ""
+			if transition.to == approval.Agreed && usesToken {
 				return Request{}, Problemf(CodeRefused, "log in to the console", "a program cannot approve a request")
 			}
 			r, err := router.loadRequest(ctx, in.Number)
@@ -270,8 +271,10 @@ func (ro *Router) loadRequest(ctx context.Context, number uint32) (Request, erro
 	call, err := ro.Core.Requests.Call(number)
 	// If the call concerns an account, find the account's name. The resolver expects the form "user NUMBER", as in the
 	// audit log, so the prefix of the call's path is replaced with "user ".
-	out.Call, out.AccountName = &call, ro.Core.Users.AuditNameResolver()(strings.Replace(call.Target, RouteUsers+"/",
-		"user ", 1))
+	auditObject := strings.Replace(call.Target, RouteUsers+"/", "user ", 1)
+	resolveName := ro.Core.Users.AuditNameResolver()
+	out.AccountName = resolveName(auditObject)
+	out.Call = &call
 	return out, accountProblem(err)
 }
 

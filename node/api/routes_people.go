@@ -377,8 +377,8 @@ func sessionsOf(list []user.Session, currentID string) []Session {
 // requireRecentAuth is middleware that locks a session whose last authentication is too old for the call, so that the
 // person at the keyboard must authenticate again.
 func (ro *Router) requireRecentAuth(ctx huma.Context, next func(huma.Context)) {
-	if caller := CallerOf(ctx.Context()); OperationOf(ctx).NeedsRecentAuth && caller.Session != nil &&
-		caller.Session.AuthStale {
+	caller := CallerOf(ctx.Context())
+	if OperationOf(ctx).NeedsRecentAuth && caller.Session != nil && caller.Session.AuthStale {
 		ro.Core.Users.Lock(caller.Session)
 		_, w := humago.Unwrap(ctx)
 		Refuse(w, Problemf(CodeLocked, "enter the password or a one-time code, and try again",

@@ -83,8 +83,10 @@ func userRoutes(r *Router) {
 			return User{}, err
 		}
 		// Users may not change their own roles, groups or expiry time.
-		if caller := CallerOf(ctx).Session; caller != nil && caller.Account.Number == in.Number &&
-			(in.Body.Roles != nil || in.Body.Groups != nil || in.Body.Until != nil) {
+		session := CallerOf(ctx).Session
+		isOwnAccount := session != nil && session.Account.Number == in.Number
+		changesRights := in.Body.Roles != nil || in.Body.Groups != nil || in.Body.Until != nil
+		if isOwnAccount && changesRights {
 			return User{}, ownRightsProblem()
 		}
 		c, err := buildUserChange(users, in.Number, &in.Body)
@@ -117,6 +119,8 @@ func userRoutes(r *Router) {
 		}
 		return FirstPassword{userOf(&a), password}, accountProblem(err)
 	})
+	// Create a one-time login link for an account that has not been used yet. The link replaces the account's first
+	// password, and is valid only on this node.
 	Handle(r, tag, Operation{
 		Method:           "POST",
 		Path:             RouteUserLink,
@@ -163,7 +167,7 @@ func userSessionRoutes(r *Router) {
 		Summary: "Where somebody is logged in",
 	}, func(_ context.Context, in *userNumberInput) ([]Session, error) {
 		list, err := users.Sessions(in.Number)
-		return sessionsOf(list, ""), accountProblem(err)
+		return sessionsOf(list, "" /* currentID */), accountProblem(err)
 	})
 	Handle(r, tag, Operation{
 		Method:  "DELETE",
@@ -194,6 +198,7 @@ func ownRightsProblem() error {
 func accessRoutes(r *Router) {
 	const tag = "users"
 	users := r.Core.Users
+	// Replace the site's rules for passwords and logins.
 	Handle(r, tag, Operation{
 		Method:          "PUT",
 		Path:            RouteLoginRules,
@@ -223,7 +228,8 @@ func accessRoutes(r *Router) {
 		Summary:  "Make a group or replace it",
 	}, func(ctx context.Context, in *Body[user.Group]) (struct{}, error) {
 		// Changing a group to which the caller belongs would change the caller's own rights.
-		if caller := CallerOf(ctx).Session; caller != nil && slices.Contains(caller.Account.Groups, in.Body.Name) {
+		session := CallerOf(ctx).Session
+		if session != nil && slices.Contains(session.Account.Groups, in.Body.Name) {
 			return struct{}{}, ownRightsProblem()
 		}
 		return struct{}{}, accountProblem(users.SetGroup(ctx, in.Body))
@@ -250,6 +256,8 @@ func accessRoutes(r *Router) {
 	}, func(context.Context, *NoInput) ([]user.Admission, error) {
 		return users.Admissions()
 	})
+	// Create an admission. If it names a user of a site above, it gives that user roles here. Otherwise it delegates
+	// roles: any user who holds one of them at the site above also holds it here.
 	Handle(r, tag, Operation{
 		Method:   "POST",
 		Path:     RouteAdmissions,
@@ -271,6 +279,7 @@ func accessRoutes(r *Router) {
 	type admission struct {
 		ID string `path:"id" maxLength:"16"`
 	}
+	// End an admission before it expires.
 	Handle(r, tag, Operation{
 		Method:  "DELETE",
 		Path:    RouteAdmission,
@@ -289,6 +298,8 @@ func accessRoutes(r *Router) {
 	}, func(context.Context, *NoInput) (idp.Directories, error) {
 		return users.Directories()
 	})
+	// Replace the settings of the external user directories (LDAP and OpenID). A secret that the request omits keeps
+	// its stored value.
 	Handle(r, tag, Operation{
 		Method:  "PUT",
 		Path:    RouteDirectories,

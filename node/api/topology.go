@@ -99,10 +99,13 @@ func (s TopologySite) IsReachable() bool { return s.Link == "online" || s.Link =
 // All iterates over the site and the sites below it in breadth-first order, so parents come first.
 func (s TopologySite) All() iter.Seq[TopologySite] {
 	return func(yield func(TopologySite) bool) {
-		// The loop condition yields the site at the front of the queue. The body then removes it and queues its
-		// children.
-		for queue := []TopologySite{s}; len(queue) > 0 && yield(queue[0]); {
-			queue = append(queue[1:], queue[0].Children...)
+		queue := []TopologySite{s}
+		for len(queue) > 0 {
+			site := queue[0]
+			if !yield(site) {
+				return
+			}
+			queue = append(queue[1:], site.Children...)
 		}
 	}
 }

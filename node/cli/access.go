@@ -329,13 +329,17 @@ func visitorEndCommand() command.Command {
 func printRequests(f *command.Flags, all ...api.Request) error {
 	return command.PrintAll(f, all, []string{"number", "asked", "by", "call", "state", "approver", "why"},
 		func(r api.Request) []any {
+			approver := "-"
+			if r.Decided != nil {
+				approver = r.Decided.Name
+			}
 			return []any{
 				r.Number,
 				command.FormatTime(r.Requested.At),
 				r.Requested.Name,
 				r.Operation,
 				command.Word(r.State),
-				cmp.Or(r.Decided, &api.Signature{Name: "-"}).Name,
+				approver,
 				// Remark says why the request was declined or failed. Reason is the requester's own justification.
 				cmp.Or(r.Remark, r.Reason),
 			}

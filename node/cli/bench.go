@@ -45,7 +45,8 @@ func runBenchLedger(ctx context.Context, e command.Env, args []string) (err erro
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
-	if *records < 1 || (*capture == "") != (*ruleFile == "") {
+	onlyOneFileGiven := (*capture == "") != (*ruleFile == "")
+	if *records < 1 || onlyOneFileGiven {
 		return command.Usagef("want at least one record, and --pcap and --rules together or not at all")
 	}
 	dir, err := os.MkdirTemp(*parentDir, "fengsui-bench-")

@@ -33,7 +33,9 @@ policy names and case numbers. The packages install all three.
 			if err := f.ParseArgs(args, 0, 1, "bash, zsh or fish"); err != nil {
 				return err
 			}
-			switch root := (&cobra.Command{Use: "fengsui"}); strings.Join(f.Args, "") {
+			root := &cobra.Command{Use: "fengsui"}
+			shell := strings.Join(f.Args, "") // there is at most one argument
+			switch shell {
 			case "", "bash":
 				// Here and for fish, the argument true includes descriptions in the completions.
 				return errors.Join(root.GenBashCompletionV2(e.Stdout, true), printText(e, bashCompletionFallback))
@@ -92,7 +94,8 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 		}
 		// No command has been typed yet. Complete the flags of a dummy command, which has only the flags that are
 		// common to all commands that call a node.
-		emptyCommand := command.ForNode("", "", 0, 0, "", "", func(*command.Flags) command.Action { return nil })
+		declareNoFlags := func(*command.Flags) command.Action { return nil }
+		emptyCommand := command.ForNode("", "", 0, 0, "", "", declareNoFlags) // no name, arguments or help
 		return completeCommand(ctx, e, emptyCommand, args, word)
 	}
 	t.root.SetArgs(slices.Concat(args[:1], typedWords, []string{word}))
@@ -149,8 +152,10 @@ func completeCommand(
 	}
 	positional, pendingFlag := parseTypedArgs(f, args)
 	if name, value, hasValue := command.SplitFlag(word); pendingFlag == "" && hasValue {
+		// The word is --name=value, so complete the value.
 		pendingFlag, word = name, value
 	} else if pendingFlag == "" && strings.HasPrefix(word, "-") {
+		// The word is the start of a flag's name.
 		candidates := []string{"--help"}
 		f.VisitAll(func(declared *flag.Flag) {
 			// Do not offer hidden flags or the short form -o. Offer --yes only if the synopsis lists it.
@@ -250,14 +255,14 @@ func valuesOf(
 ) (values []string, hasCompleter bool) {
 	noun, _, _ := strings.Cut(c.Name, " ")
 	completer := f.Completer(placeholder)
-	switch {
-	case completer != nil:
-	case placeholder != strings.ToUpper(placeholder):
+	if completer == nil {
 		// A word with lower-case letters is a literal choice rather than a placeholder.
-		return []string{placeholder}, true
-	case noun == "policy" && placeholder == "KIND":
-		return policy.Kinds(), true
-	default:
+		if placeholder != strings.ToUpper(placeholder) {
+			return []string{placeholder}, true
+		}
+		if noun == "policy" && placeholder == "KIND" {
+			return policy.Kinds(), true
+		}
 		completer = commonCompleter(noun, placeholder)
 	}
 	if completer == nil || !f.TargetsNode() {

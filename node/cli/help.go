@@ -103,7 +103,9 @@ func rootHelp(e command.Env) string {
 		for pair := range slices.Chunk(g.nouns, 2) {
 			line := ""
 			for _, n := range pair {
-				line += "  " + terminal.Pad(terminal.Pad(n.name, 13)+" "+n.in(e.Lang()), 38)
+				const nameWidth, columnWidth = 13, 38
+				summary := n.in(e.Lang())
+				line += "  " + terminal.Pad(terminal.Pad(n.name, nameWidth)+" "+summary, columnWidth)
 			}
 			b.WriteString(strings.TrimRight(line, " ") + "\n")
 		}
@@ -193,12 +195,13 @@ func printConfigHelp(e command.Env) error {
 		t = terminal.NewTable("# 变量", "对应的配置项")
 	}
 	for _, k := range config.Keys() {
-		switch {
-		// No environment variable overrides this key.
-		case k.Env == "":
-		case chinese:
+		// List only the keys that an environment variable overrides.
+		if k.Env == "" {
+			continue
+		}
+		if chinese {
 			t.Row("# "+k.Env, k.Path)
-		default:
+		} else {
 			t.Row("# "+k.Env, k.Path, k.Doc)
 		}
 	}

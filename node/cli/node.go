@@ -193,8 +193,8 @@ func initConfig(e command.Env, dir string, values, defaults map[string]string) (
 	if err := errors.Join(fromFile.Dump(&fileDump), withFlags.Dump(&flagsDump)); err != nil {
 		return nil, err
 	}
-	withoutComments := func(flagsDump *bytes.Buffer) string {
-		return strings.NewReplacer(" # given", "", " # default", "").Replace(flagsDump.String())
+	withoutComments := func(dump *bytes.Buffer) string {
+		return strings.NewReplacer(" # given", "", " # default", "").Replace(dump.String())
 	}
 	if withoutComments(&fileDump) != withoutComments(&flagsDump) {
 		return nil, command.Usagef("%s already exists with different settings; edit it, or leave the settings out",

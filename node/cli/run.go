@@ -128,22 +128,21 @@ func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	data, err := runNodeInProcess(ctx, f, configFlags, self, hangup)
-	// ErrSwitch from the node means that it has stopped so that another release can run. Without a supervisor, or if it
-	// must supervise the trial itself, this process becomes the supervisor. Otherwise it exits with ExitSwitch, and its
-	// supervisor starts the release.
-	execProgram := syscall.Exec
-	switch {
-	case !errors.Is(err, upgrade.ErrSwitch):
+	if !errors.Is(err, upgrade.ErrSwitch) {
 		return err
-	case ctx.Err() != nil:
+	}
+	if ctx.Err() != nil {
 		return nil
-	// There is no supervisor, so this process becomes one below.
-	case e.Getenv(upgrade.EnvRelease) == "":
-	case mustSuperviseTrial(e, data):
+	}
+	// The node has stopped so that another release can run, and a supervisor must start that release.
+	execProgram := syscall.Exec
+	if supervised := e.Getenv(upgrade.EnvRelease) != ""; supervised {
+		if !mustSuperviseTrial(e, data) {
+			// Ask the existing supervisor to start the release.
+			return command.Exit(upgrade.ExitSwitch)
+		}
 		// ExecTied is like Exec, but the new program still dies with the existing supervisor.
 		execProgram = upgrade.ExecTied
-	default:
-		return command.Exit(upgrade.ExitSwitch)
 	}
 	signal.Ignore(syscall.SIGHUP) // until the next program listens for it
 	// Re-execute this process as the supervisor, which releases the node's memory. execProgram returns only on failure.

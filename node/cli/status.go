@@ -57,7 +57,9 @@ func runNodeStatus(ctx context.Context, e command.Env, args []string) error {
 func alertsLine(e command.Env, s api.Status) string {
 	p := s.Pipeline
 	disk := e.T("on disk without quorum")
-	if s.Cluster.Leader != "" && (p.Spooled > 0 || s.ReadOnly != "") {
+	// s.ReadOnly holds the reason why the ledger (the site's replicated state) accepts no writes, or "".
+	ledgerIsReadOnly := s.ReadOnly != ""
+	if s.Cluster.Leader != "" && (p.Spooled > 0 || ledgerIsReadOnly) {
 		disk = e.T("on disk")
 	}
 	return e.Sprintf("%d raised, %d folded, %d committed, %d waiting, %d %s, %d shed", p.Alerts, p.Aggregated,
@@ -144,13 +146,13 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	for _, n := range s.Cluster.Nodes {
 		t.Row(" ", n.Name, n.Addr, command.YesNo(n.Voter), command.YesNo(n.Alive), command.YesNo(n.Leader))
 	}
-	for _, s := range s.Capture {
-		lost := e.Sprintf("%d dropped", s.Dropped)
-		if s.Outages > 0 {
-			lost += e.Sprintf(", away %d times", s.Outages)
+	for _, src := range s.Capture {
+		lost := e.Sprintf("%d dropped", src.Dropped)
+		if src.Outages > 0 {
+			lost += e.Sprintf(", away %d times", src.Outages)
 		}
-		t.Row(" ", s.Name, command.Word(s.Kind), command.Word(s.State), e.Sprintf("%d packets", s.Packets),
-			strings.TrimSpace(lost+" "+e.Message(s.Error)))
+		t.Row(" ", src.Name, command.Word(src.Kind), command.Word(src.State), e.Sprintf("%d packets", src.Packets),
+			strings.TrimSpace(lost+" "+e.Message(src.Error)))
 	}
 	for _, in := range s.Inputs {
 		t.Row(" ", in.Name, strings.Join(append([]string{in.Type}, in.Listens...), " "), command.Word(in.State),
@@ -280,11 +282,12 @@ func loadLines(e command.Env, s api.Status) (out []any) {
 			"evidence", strings.TrimSpace(e.Sprintf("%d files, %d of %d MiB, the oldest of %s, %d not kept %s",
 				ev.Files, ev.Bytes>>20, ev.BytesMax>>20, command.FormatTime(ev.Oldest), ev.NotKept,
 				e.Message(ev.Error))))
-		for _, l := range ev.Levels {
-			if !l.RemovedUpTo.IsZero() {
+		// For each alert severity that has had files deleted, show from when on its evidence is complete.
+		for _, severity := range ev.Levels {
+			if !severity.RemovedUpTo.IsZero() {
 				out = append(out,
-					"", e.Sprintf("%s: %d files, none deleted after %s", command.Word(l.Level), l.Files,
-						command.FormatTime(l.RemovedUpTo)))
+					"", e.Sprintf("%s: %d files, none deleted after %s", command.Word(severity.Level), severity.Files,
+						command.FormatTime(severity.RemovedUpTo)))
 			}
 		}
 		if ev.Displaced > 0 {

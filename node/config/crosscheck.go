@@ -147,8 +147,8 @@ func (c *Config) crossCheckStorageNodes(add func(key, text, hint string)) {
 	case len(s.Nodes) == 0 && len(s.MirrorNodes) > 0:
 		add("store.mirror_nodes", "is given without store.nodes",
 			"list the storage nodes of the first copy in store.nodes")
-	// There are no storage nodes to check.
 	case len(s.Nodes) == 0:
+		return // there are no storage nodes to check
 	case s.Off || s.URL != "":
 		add("store.nodes", "goes with neither store.off nor store.url", "remove one of them")
 	case s.KeyFile == "":

@@ -53,9 +53,11 @@ func (r *reader) readSources(n ast.Node) {
 		}
 		_, hasPcap := r.seen[path+".pcap"]
 		_, hasInterface := r.seen[path+".interface"]
-		if hasPcap == hasInterface {
+		hasOneKind := hasPcap != hasInterface
+		if !hasOneKind {
 			r.addProblem(item, path, "wants exactly one of pcap and interface", "")
 		}
+		// Report the keys that apply only to the other kind of source.
 		invalidKeys := []string{"workers", "snaplen", "ring", "promiscuous"}
 		otherKind := "interface"
 		thisKind := "pcap"
@@ -65,7 +67,7 @@ func (r *reader) readSources(n ast.Node) {
 			thisKind = "interface"
 		}
 		for _, name := range invalidKeys {
-			if _, given := r.seen[path+"."+name]; given && hasPcap != hasInterface {
+			if _, given := r.seen[path+"."+name]; given && hasOneKind {
 				r.addProblem(item, path+"."+name, "belongs to "+otherKind+", not to "+thisKind, "remove it")
 			}
 		}

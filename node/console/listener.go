@@ -65,16 +65,21 @@ func (l *listener) run(ctx context.Context) {
 func (l *listener) admit(raw net.Conn) *admittedConn {
 	from := addrOf(raw.RemoteAddr().String())
 	ranges := l.s.cfg.Clients
-	reason := "address"
-	if len(ranges) == 0 || slices.ContainsFunc(ranges, func(p netip.Prefix) bool { return p.Contains(from) }) {
-		if release, ok := l.s.connections.acquire(clientKey(from), time.Now()); ok {
-			return &admittedConn{Conn: raw, release: release}
-		}
-		reason = "connections"
+	refuse := func(reason string) {
+		l.s.refusals.record(reason, "from", from)
+		_ = raw.Close()
 	}
-	l.s.refusals.record(reason, "from", from)
-	_ = raw.Close()
-	return nil
+	allowsAnyAddress := len(ranges) == 0
+	if !allowsAnyAddress && !slices.ContainsFunc(ranges, func(p netip.Prefix) bool { return p.Contains(from) }) {
+		refuse("address")
+		return nil
+	}
+	release, ok := l.s.connections.acquire(clientKey(from), time.Now())
+	if !ok {
+		refuse("connections")
+		return nil
+	}
+	return &admittedConn{Conn: raw, release: release}
 }
 
 func (l *listener) handshakeAndQueue(ctx context.Context, raw *admittedConn) {

@@ -73,12 +73,14 @@ func (svc *Service) ClaimOrRequest(
 		return 0, false, err
 	}
 	for _, r := range all {
-		switch state := r.stateAt(time.Now()); {
-		// This request is from another person or for another call.
-		case r.Requester != requester || !bytes.Equal(r.Digest, digest):
-		case state == Waiting:
+		if r.Requester != requester || !bytes.Equal(r.Digest, digest) {
+			continue
+		}
+		switch r.stateAt(time.Now()) {
+		case Waiting:
 			return r.Number, false, nil
-		case state == Agreed:
+		case Agreed:
+			// The request is approved. Moving it to Done consumes the approval.
 			_, err := svc.propose(ctx, step{Number: r.Number, Operation: r.Operation, To: Done})
 			return r.Number, err == nil, err
 		}

@@ -115,9 +115,13 @@ func (a *Authority) certificate(now time.Time) (*tls.Certificate, error) {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	// Keep the certificate until only a third of its validity is left.
-	if a.leaf != nil && !now.Before(a.leaf.Leaf.NotBefore) && now.Before(a.leaf.Leaf.NotAfter.Add(-leafValidity/3)) {
-		return a.leaf, nil
+	if a.leaf != nil {
+		// Keep the certificate until only a third of its validity is left.
+		cert := a.leaf.Leaf
+		renewAt := cert.NotAfter.Add(-leafValidity / 3)
+		if !now.Before(cert.NotBefore) && now.Before(renewAt) {
+			return a.leaf, nil
+		}
 	}
 	root, key, err := a.root(now)
 	if err != nil {

@@ -124,7 +124,8 @@ func prepareDir(cfg *Config) (s store, release func(), done bool, err error) {
 		if cfg.BeforeCreate != nil {
 			err = cfg.BeforeCreate()
 		}
-	case err != nil: // returned below
+	case err != nil:
+		// The member file is unreadable. Like the errors of the other cases, err is returned after the switch.
 	case m.Site != cfg.Site || m.Node != cfg.Node:
 		err = fmt.Errorf("%s already belongs to %s/%s, not to %s/%s: choose another data directory", cfg.Dir, m.Site,
 			m.Node, cfg.Site, cfg.Node)

@@ -39,7 +39,7 @@ type Credentials struct {
 	dataKeys [][]byte   // the keys with which Sealer encrypts stored data, oldest first
 	siteKey  *gmcrypto.PrivateKey
 	chain    []*identity.Certificate // the node's certificate and its issuers, without the root
-	root     *identity.Certificate
+	root     *identity.Certificate   // the root that chain leads to
 	roots    []*identity.Certificate // all known roots, newest first
 }
 

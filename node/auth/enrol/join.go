@@ -106,6 +106,8 @@ func joinAsChildSite(ctx context.Context, cfg *Config, s store, t *wire.Token) e
 	if err := s.ensureRecoveryKey(cfg); err != nil {
 		return err
 	}
+	// The node's certificate is written last, because its presence marks the setup as complete. The root, which ends
+	// the chain, is left out because it is in the trust file.
 	if err := s.write(nodeCrtFile, identity.MarshalPEM(chain[:len(chain)-1])); err != nil {
 		return err
 	}

@@ -51,8 +51,10 @@ func DescribeCommand(kind uint16, body, result []byte) (object, text string) {
 		}
 	case KindSession:
 		var c sessionCommand
+		if json.Unmarshal(body, &c) != nil {
+			return object, ""
+		}
 		switch {
-		case json.Unmarshal(body, &c) != nil:
 		case c.Renewed:
 			text = "session renewed"
 		case c.Begin != nil:
@@ -64,8 +66,10 @@ func DescribeCommand(kind uint16, body, result []byte) (object, text string) {
 		}
 	case KindLock:
 		var c lockCommand
+		if json.Unmarshal(body, &c) != nil {
+			return object, ""
+		}
 		switch {
-		case json.Unmarshal(body, &c) != nil:
 		case c.Until == 0:
 			text = "unlocked"
 		default:
@@ -74,8 +78,10 @@ func DescribeCommand(kind uint16, body, result []byte) (object, text string) {
 		}
 	case KindToken:
 		var c tokenCommand
+		if json.Unmarshal(body, &c) != nil {
+			return object, ""
+		}
 		switch {
-		case json.Unmarshal(body, &c) != nil:
 		case c.Create != nil:
 			text = fmt.Sprintf("token %s made for %s", c.Create.Name, joinWithCommas(c.Create.Rights))
 		default:

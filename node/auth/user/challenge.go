@@ -40,10 +40,10 @@ type pendingChallenge struct {
 	user    uint32       // the account number, once it is known
 	// the account's Epoch when the challenge was issued; it increases when the password or the roles change
 	epoch       uint32
-	answer      string // the CAPTCHA text
-	firstFactor string // the factor used in the first step
-	ceremony    *passkey.Ceremony
-	flow        *idp.Flow
+	answer      string            // the CAPTCHA text
+	firstFactor string            // the factor used in the first step
+	ceremony    *passkey.Ceremony // forPasskey: the state of the WebAuthn exchange
+	flow        *idp.Flow         // forProvider: the state of the login at an external identity provider
 	until       time.Time
 }
 

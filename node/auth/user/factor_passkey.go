@@ -118,8 +118,10 @@ func (svc *Service) passkeyCheck(challengeID string, answer []byte) factorCheck 
 		}
 		// Find the key that signed the answer. For a passkey, LastStep is the last signature counter that was accepted.
 		for _, f := range a.Factors {
+			if f.ID != id {
+				continue
+			}
 			switch {
-			case f.ID != id: // not the key that signed the answer
 			case signCount == 0 && f.LastStep == 0: // the device has no signature counter
 				return FactorPasskey, nil
 			case int64(signCount) > f.LastStep:

@@ -215,7 +215,8 @@ func (svc *Service) Accounts() ([]Account, error) {
 		if err != nil {
 			return nil, err
 		}
-		out[i].Sessions, out[i].Unused = sessions[a.Number], isDormant(a, rules, time.Now())
+		out[i].Sessions = sessions[a.Number]
+		out[i].Unused = isDormant(a, rules, time.Now())
 	}
 	return out, nil
 }

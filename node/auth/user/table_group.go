@@ -161,7 +161,7 @@ func endAdmission(b *bbolt.Bucket, at time.Time, id string) error {
 			continue
 		}
 		a.ExpiresAt = at.UnixNano()
-		a.SessionEpoch = a.SessionEpoch + 1
+		a.SessionEpoch++
 		if err := writeAccount(b, a); err != nil {
 			return err
 		}

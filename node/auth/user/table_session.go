@@ -99,8 +99,10 @@ func pruneRecords[T any](
 			return fmt.Errorf("reading %x: %w", k, err)
 		}
 		owner, epoch, began, until := fieldsOf(&r)
+		expired := until <= expiry.UnixNano()
+		revoked := owner == a.Number && epoch != a.SessionEpoch
 		switch {
-		case until <= expiry.UnixNano(), owner == a.Number && epoch != a.SessionEpoch:
+		case expired, revoked:
 			toDelete = append(toDelete, bytes.Clone(k))
 		case owner == a.Number:
 			own = append(own, ownRecord{bytes.Clone(k), began})

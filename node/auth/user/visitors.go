@@ -143,7 +143,7 @@ func (svc *Service) LoginVisitor(ctx context.Context, encodedPass string, from n
 	if err != nil {
 		return LoginResult{}, err
 	}
-	i := slices.IndexFunc(all, func(a Admission) bool { return len(a.grants(p)) > 0 })
+	i := slices.IndexFunc(all, func(admission Admission) bool { return len(admission.grants(p)) > 0 })
 	if i < 0 {
 		return LoginResult{}, svc.denyWithReason(ctx, nil, from, failAdmission)
 	}

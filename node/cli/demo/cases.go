@@ -61,26 +61,27 @@ func phoneReport(office, caller, answeredBy string, at time.Time) cases.Entry {
 
 // createClosedIncident creates a closed incident in which one telephone report was late.
 func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error) {
-	ago := func(minutes time.Duration) time.Time { return time.Now().Add(-minutes * time.Minute) }
-	reportForm := formFields{"form": "事件信息报告"}
+	minutesAgo := func(minutes int) time.Time { return time.Now().Add(-time.Duration(minutes) * time.Minute) }
+	reportForm := formFields{"form": "事件信息报告"} // the incident report form
 	return openCaseWithEntries(ctx, c,
 		cases.OpenRequest{
 			Kind:     cases.KindIncident,
 			Title:    "卫健局一台办公终端被植入挖矿程序",
 			Address:  "10.106.16.40",
 			Source:   "unit",
-			Occurred: ago(75),
+			Occurred: minutesAgo(75),
 			Fields: formFields{
 				"事发原因": "安装了捆绑挖矿程序的软件", "危害程度": "一台终端变慢", "影响范围": "一台办公终端", "社会稳定情况": "平稳", "事态发展趋势": "没有扩散",
 				"可能造成的损失": "无", "采取的应对措施": "断网，重装系统", "其他与事件相关内容": "无",
 			},
 		},
-		phoneReport("事发单位", "谭敏", "陈志远", ago(62)),
+		phoneReport("事发单位", "谭敏", "陈志远", minutesAgo(62)),
 		// The incident is verified, three offices report it by telephone, the report form is approved, two offices
 		// report in writing, and the incident is resolved and closed.
-		cases.Entry{What: "核实", At: ago(48), Attrs: formFields{"class": "失陷主机事件", "系统损失": "较小"}},
-		phoneReport("县委网信办", "许静", "周敏", ago(45)), phoneReport("县政府", "刘建国", "周敏", ago(37)),
-		phoneReport("县委办公室", "黄伟", "梁海燕", ago(22)),
+		cases.Entry{What: "核实", At: minutesAgo(48), Attrs: formFields{"class": "失陷主机事件", "系统损失": "较小"}},
+		phoneReport("县委网信办", "许静", "周敏", minutesAgo(45)),
+		phoneReport("县政府", "刘建国", "周敏", minutesAgo(37)),
+		phoneReport("县委办公室", "黄伟", "梁海燕", minutesAgo(22)),
 		cases.Entry{What: cases.DocumentApproved, DecidedBy: "许静", Attrs: reportForm}, cases.Entry{
 			What:      cases.DocumentApproved,
 			DecidedBy: "刘建国",

@@ -149,8 +149,11 @@ func (s *scenario) feedTraces(ctx context.Context, n *Node, t *day.Traces) error
 		return fmt.Errorf("prepare the demo's traffic: %w", err)
 	}
 	// OwnTime dates the alerts by the capture's timestamps instead of the time of the replay.
-	if _, err := n.replay(ctx, api.ReplayRequest{Path: pcap, OwnTime: true}); err != nil || n.Site != county {
+	if _, err := n.replay(ctx, api.ReplayRequest{Path: pcap, OwnTime: true}); err != nil {
 		return err
+	}
+	if n.Site != county {
+		return nil
 	}
 	return errors.Join(appendTo(s.lab.accessLog(), t.Access), n.sendSyslog(ctx, t.Syslog))
 }
@@ -175,7 +178,7 @@ func (n *Node) sendSyslog(ctx context.Context, lines []byte) error {
 		return in.Type == "syslog" && len(in.Listens) > 0
 	})
 	if i < 0 {
-		return err
+		return err // the error from Status, or nil if the node just has no such input
 	}
 	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", st.Inputs[i].Listens[0])
 	if err != nil {

@@ -194,13 +194,13 @@ func (l *Lab) Init(ctx context.Context, n *Node, name, invite string, settings .
 
 // InviteNode asks a running node for an invitation token for another node of its site.
 func (l *Lab) InviteNode(ctx context.Context, at *Node, name string) (string, error) {
-	out, err := l.runBinary(ctx, "", "node", "invite", name, "--data", at.Data)
+	out, err := l.runBinary(ctx, "" /* stdin */, "node", "invite", name, "--data", at.Data)
 	return strings.TrimSpace(string(out)), err
 }
 
 // InviteSite asks a running node for an invitation token for a child site.
 func (l *Lab) InviteSite(ctx context.Context, at *Node, site, name string) (string, error) {
-	out, err := l.runBinary(ctx, "", "site", "invite", site, "--name", name, "--data", at.Data)
+	out, err := l.runBinary(ctx, "" /* stdin */, "site", "invite", site, "--name", name, "--data", at.Data)
 	return strings.TrimSpace(string(out)), err
 }
 
@@ -221,7 +221,7 @@ func (l *Lab) Approve(ctx context.Context, at *Node, site string) error {
 	if err != nil {
 		return fmt.Errorf("wait for the request of %s: %w", site, err)
 	}
-	_, err = l.runBinary(ctx, "", "site", "approve", site, "--data", at.Data)
+	_, err = l.runBinary(ctx, "" /* stdin */, "site", "approve", site, "--data", at.Data)
 	return err
 }
 

@@ -77,7 +77,8 @@ func (p *printer) row(name, text, value string) {
 	if p.json {
 		return
 	}
-	textColumns := p.columns - len(indent) - nameColumns - 2 - valueColumns - 1
+	const spacesAfterName, spacesBeforeValue = 2, 1
+	textColumns := p.columns - len(indent) - nameColumns - spacesAfterName - spacesBeforeValue - valueColumns
 	lines := wrap(terminal.Clean(text), textColumns)
 	p.write(indent + terminal.Pad(terminal.Cut(terminal.Clean(name), nameColumns), nameColumns) + "  " +
 		terminal.Pad(lines[0], textColumns) + " " + p.style.Good(terminal.PadLeft(value, valueColumns)))

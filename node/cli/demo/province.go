@@ -237,7 +237,9 @@ func (p *provinceScenario) querySubtree(ctx context.Context, wantAnswers int) (t
 		return 0, fmt.Errorf("query the subtree: %w", err)
 	}
 	silent := slices.DeleteFunc(slices.Clone(r.Sites), func(a api.SiteAnswer) bool { return a.Status == "answered" })
-	if len(r.Sites) != len(p.lab.Nodes) || len(r.Sites)-len(silent) != wantAnswers {
+	listsAllSites := len(r.Sites) == len(p.lab.Nodes)
+	answers := len(r.Sites) - len(silent)
+	if !listsAllSites || answers != wantAnswers {
 		return 0, fmt.Errorf(
 			"query the subtree: %d of %d sites live, and the answer names %d, of which %d were silent: %v", wantAnswers,
 			len(p.lab.Nodes), len(r.Sites), len(silent), silent[:min(len(silent), 12)])

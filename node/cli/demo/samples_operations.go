@@ -59,7 +59,9 @@ func (s *sampleLoader) province(ctx context.Context) error {
 	); err != nil {
 		return err
 	}
-	if err := poll(ctx, func() (bool, error) { // traffic is attributed to a tenant only once its VPCs have become zones
+	// Traffic is attributed to a tenant only after its VPCs have become network zones, which takes some time. Wait
+	// until a vulnerability can be found by the portal's zone.
+	if err := poll(ctx, func() (bool, error) {
 		list, err := vulnmgmtmod.Vulnerabilities.Call(ctx, c, vulnmgmt.Filter{
 			// A trailing "!" selects the site itself, without the sites below it.
 			Scope: province + "!",
@@ -240,8 +242,9 @@ func (s *sampleLoader) triage(ctx context.Context) error {
 	}
 	decisions := []triage.Decision{{Verb: triage.Take}, {Verb: triage.Close, Text: "扫描探测，未成功"}}
 	for _, g := range list.Groups {
-		// Groups of level 3 are taken, and groups of level 4, the scans, are closed.
-		d := &decisions[g.Level-3]
+		// Level 3 selects the first decision, which claims the group. Level 4, the scans, selects the second.
+		const firstNonUrgentLevel = 3
+		d := &decisions[g.Level-firstNonUrgentLevel]
 		d.Groups = append(d.Groups, g.ID)
 	}
 	for _, d := range slices.DeleteFunc(decisions, func(d triage.Decision) bool { return len(d.Groups) == 0 }) {

@@ -80,13 +80,14 @@ func (s *scenario) setUpStaff(ctx context.Context) error {
 			err = setUpRoster(ctx, c)
 		}
 		if err == nil && (code == county || code == siblingCounty) {
-			_, err = vulnmgmtmod.ImportVulnerabilities.Call(ctx, c,
-				api.BodyOf(vulnmgmt.Upload{Content: day.New(code, siteName(code), 0).Scan()}))
+			// Package day simulates a site's network. Only its vulnerability scan report is needed here.
+			scanReport := day.New(code, siteName(code), 0 /* no traffic is generated */).Scan()
+			_, err = vulnmgmtmod.ImportVulnerabilities.Call(ctx, c, api.BodyOf(vulnmgmt.Upload{Content: scanReport}))
 		}
 		if err == nil {
 			noticeDir := filepath.Join(s.lab.Dir, "notices", code)
 			channel := notify.Channel{Gateway: gateway.Gateway{Kind: gateway.File, Address: noticeDir}}
-			channel.ID = "交换目录"
+			channel.ID = "交换目录" // "exchange directory"
 			err = errors.Join(os.MkdirAll(noticeDir, 0o700), dispatchmod.SaveChannel.Do(ctx, c, api.BodyOf(channel)))
 		}
 		if err != nil {

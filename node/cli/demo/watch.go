@@ -145,6 +145,7 @@ func compareLedgers(county, city, province []api.AlertID) ledgerComparison {
 		inCounty[r.ID] = true
 	}
 	for i, ledger := range [][]api.AlertID{county, city, province} {
+		isUpperTier := i != tierCounty
 		ids := map[string]bool{}
 		type place struct {
 			origin, class string
@@ -159,11 +160,11 @@ func compareLedgers(county, city, province []api.AlertID) ledgerComparison {
 			}
 			ids[r.ID] = true
 			seenPositions[p] = true
-			if i > 0 && !inCounty[r.ID] {
+			if isUpperTier && !inCounty[r.ID] {
 				diff.unexpected++
 			}
 		}
-		if i > 0 {
+		if isUpperTier {
 			for id := range inCounty {
 				if !ids[id] {
 					diff.lost++

@@ -119,8 +119,11 @@ func Enrol(ctx context.Context, dial Dial, dataDir, name string, token protocol.
 	s := state{Home: Home{token.Site, token.Root}, Name: name, Nodes: token.Nodes}
 	err = errors.New("the token names no node")
 	for _, addr := range token.Nodes {
-		if err = dial.call(ctx, s.Home, key, addr, protocol.Hello{Host: name, Invitation: token.Secret},
-			func(net.Conn, protocol.Welcome) error { return nil }); err == nil {
+		// The handshake itself enrols the host, so nothing is exchanged after it.
+		hello := protocol.Hello{Host: name, Invitation: token.Secret}
+		noExchange := func(net.Conn, protocol.Welcome) error { return nil }
+		err = dial.call(ctx, s.Home, key, addr, hello, noExchange)
+		if err == nil {
 			return saveJSON(filepath.Join(dataDir, stateFile), s)
 		}
 	}

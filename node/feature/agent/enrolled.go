@@ -130,7 +130,7 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 		return err
 	}
 	defer func() { _ = unlock() }() // the lock is released at process exit anyway
-	agent.key, err = gmcrypto.LoadKey(agent.path(keyFile), nil)
+	agent.key, err = gmcrypto.LoadKey(agent.path(keyFile), nil /* passphrase */)
 	if err != nil {
 		return err
 	}
@@ -324,7 +324,7 @@ func (e *enrolledAgent) applyAnswer(a *protocol.Answer) error {
 }
 
 func (e *enrolledAgent) useNextKey() error {
-	next, err := gmcrypto.LoadKey(e.path(nextKeyFile), nil)
+	next, err := gmcrypto.LoadKey(e.path(nextKeyFile), nil /* passphrase */)
 	if err != nil {
 		return err
 	}

@@ -37,6 +37,7 @@ func (f *fileState) add(c integrity.Change) {
 		f.Changes = append(f.Changes, c)
 	// The queue is full and this change is explained, so it is dropped.
 	case c.Package != "":
+		return
 	case firstExplained >= 0:
 		f.Changes[firstExplained] = c
 	case f.Untold < math.MaxUint16:
@@ -104,7 +105,9 @@ func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]strin
 	}
 	for _, c := range changes {
 		acceptsSamples := slices.Contains(e.Allow, protocol.Samples) && len(saved.Samples) < protocol.ListMax
-		if name := owners[c.Path]; versions[name] != saved.Versions[name] {
+		name := owners[c.Path] // "" if no package is known for the file; both versions are then "" too
+		packageUpgraded := versions[name] != saved.Versions[name]
+		if packageUpgraded {
 			c.Package = name
 		} else if acceptsSamples && isProgram(c.Path, index.Files[c.Path]) {
 			saved.Samples = append(saved.Samples, c.Path)

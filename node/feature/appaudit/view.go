@@ -71,7 +71,9 @@ func (svc *Service) List(now time.Time, days int) ([]*System, error) {
 	for _, s := range svc.Systems() {
 		find(svc.cfg.Observations.Site(), s.Name).Title = s.Title
 	}
-	err := svc.eachDay(svc.byRole, "", "", now, days, func(site identity.Site, d *business.Day) {
+	// The daily statistics are kept both by account and by role. Only those by role are available for the sites below.
+	const allSites, allSystems = "", ""
+	err := svc.eachDay(svc.byRole, allSites, allSystems, now, days, func(site identity.Site, d *business.Day) {
 		find(site, d.System).add(d)
 	})
 	slices.SortFunc(list, func(x, y *System) int {

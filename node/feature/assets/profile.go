@@ -85,10 +85,11 @@ type Searches struct {
 func searchesFor(a netip.Addr, inside bool, scope triage.Scope) Searches {
 	fieldEquals := func(field string) string { return fmt.Sprintf("%s:=%q", field, a) }
 	loginFilter := fieldEquals("source.ip")
-	if inside { // a host's own log seldom has a destination, so also match by the log's sender or host
-		loginFilter = fmt.Sprintf(`(%s OR destination.ip:"" (%s OR host.ip:%q))`, fieldEquals("destination.ip"),
-			fieldEquals("fengsui.sender"),
-			a)
+	if inside {
+		// A host's own log seldom has a destination, so such logs are matched by their sender or host. In a query, a
+		// space between two filters means AND.
+		inOwnLog := fmt.Sprintf(`destination.ip:"" (%s OR host.ip:%q)`, fieldEquals("fengsui.sender"), a)
+		loginFilter = "(" + fieldEquals("destination.ip") + " OR " + inOwnLog + ")"
 	}
 	return Searches{
 		Scope:   string(scope),
@@ -114,13 +115,17 @@ func (svc *Service) Profile(
 		return p, err
 	}
 	for _, site := range slices.Sorted(maps.Keys(views)) {
-		if r := svc.rowAt(site, views[site], a); r != nil && p.Row == nil {
-			p.Row = r
-			// The "!" limits the scope to that site alone.
-			scope = triage.Scope(site + "!")
-		} else if r != nil {
-			p.Elsewhere = append(p.Elsewhere, site)
+		row := svc.rowAt(site, views[site], a)
+		if row == nil {
+			continue
 		}
+		if p.Row != nil {
+			p.Elsewhere = append(p.Elsewhere, site)
+			continue
+		}
+		p.Row = row
+		// From here on, use only the asset's site. The "!" excludes the sites below it.
+		scope = triage.Scope(site + "!")
 	}
 	p.Inside = p.Row != nil || svc.cfg.BelongsToSite(a)
 	p.Searches = searchesFor(a, p.Inside, cmp.Or(scope, triage.Scope(svc.cfg.Site)))

@@ -53,7 +53,10 @@ func (svc *Service) admissions(ctx context.Context) (admissions, error) {
 // isUnapproved reports whether none of a machine's addresses is admitted. The most specific record decides, so one
 // device can be refused within an admitted network.
 func (ad admissions) isUnapproved(m *asset.Machine) bool {
-	return len(ad) > 0 && m != nil && !slices.ContainsFunc(m.Addresses, func(a netip.Addr) bool {
+	if len(ad) == 0 || m == nil {
+		return false
+	}
+	return !slices.ContainsFunc(m.Addresses, func(a netip.Addr) bool {
 		for bits := a.BitLen(); bits >= 0; bits-- {
 			network, _ := a.Prefix(bits) // bits is within the address
 			if inForce, ok := ad[network]; ok {

@@ -73,13 +73,15 @@ func (f feed[T]) poll(ctx context.Context, syncer *tenantSyncer) error {
 		}
 	}
 
-	next := feedCursor{Until: end, Seen: seen}
-	// By default the cursor advances past the window. The last two cases keep it on this window instead.
-	switch unreadEnd := f.unreadEnd(items, from.Add(-f.lag), to); {
-	case listErr == nil:
-	// The window is complete, so advance to the next one.
-	case tooMany && !unreadEnd.After(from):
-	// The list was too long, but another read would return only the same items or the overlap. Advance as well.
+	unreadEnd := f.unreadEnd(items, from.Add(-f.lag), to)
+	// If the list was too long, another read may be useless: it would return only the same items or the overlap.
+	cannotReadMore := tooMany && !unreadEnd.After(from)
+	// In every case next.Seen is the map seen itself, so the changes to seen below are stored too.
+	var next feedCursor
+	switch {
+	case listErr == nil || cannotReadMore:
+		// Advance to the next window.
+		next = feedCursor{Until: end, Seen: seen}
 	case unreadEnd.IsZero():
 		// The read failed and the unread part is unknown, so repeat it.
 		next = feedCursor{Until: from, Seen: seen, UnreadEnd: cursor.UnreadEnd, End: cursor.End}

@@ -214,8 +214,8 @@ func (svc *Service) posture(ctx context.Context, f Filter, include func(identity
 }
 
 func (s *Stats) addInstanceCounts(instances, public int) {
-	s.Instances = s.Instances + instances
-	s.Public = s.Public + public
+	s.Instances += instances
+	s.Public += public
 }
 
 func findByKey(list []*Stats, key string) *Stats {

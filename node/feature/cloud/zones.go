@@ -131,7 +131,9 @@ func (svc *Service) updateZones() error {
 	zones, owners, err := svc.buildZones(tenants)
 	svc.zoneErr = errors.Join(errTenants, err)
 	if svc.zoneErr == nil {
-		svc.owners, svc.zoneErr = owners, svc.cfg.Zones.Extend(zones)
+		svc.owners = owners
+		// Extend replaces the zones of its previous call, and keeps the configured zones (BaseZones).
+		svc.zoneErr = svc.cfg.Zones.Extend(zones)
 	}
 	// A configured zone named tenant/vpc counts as a VPC too.
 	hasVPCs := len(zones) > 0 ||

@@ -136,6 +136,7 @@ func (c *Catalog) currentView() (*gradedView, error) {
 func (c *Catalog) Table(database, table string) (asset string, grade int, classes []string) {
 	if v := c.latest.Load(); v != nil {
 		for _, a := range v.tables[strings.ToLower(table)] {
+			// database may name the source's database or the table's schema. The tables are sorted as in v.assets.
 			if database == "" || strings.EqualFold(database, v.sources[a.Source].Database) ||
 				strings.HasPrefix(a.Name, database+".") {
 				return a.Title(), a.Grade, a.Classes

@@ -163,7 +163,9 @@ func (a *Asset) findVulnerability(kind string) *Vulnerability {
 // maps each type of vulnerability that the call showed to the affected parameter.
 func (a *Asset) applyVerdict(verdict apiwatch.Verdict, now time.Time) (after Asset, changed bool) {
 	after = *a
-	after.Seen, after.Fields = now, slices.Clip(a.Fields)
+	after.Seen = now
+	// Clip the slice, so that appending to after.Fields does not write into the array of a.Fields.
+	after.Fields = slices.Clip(a.Fields)
 	// Drop the vulnerabilities that have expired. Also drop the vulnerability NoLogin if this call showed that the
 	// endpoint requires a login (verdict.Guarded).
 	after.Vulnerabilities = slices.DeleteFunc(slices.Clone(a.Vulnerabilities), func(vulnerability Vulnerability) bool {

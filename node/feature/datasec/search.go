@@ -74,7 +74,7 @@ func (ss ScanStatus) isDue(s *Source) bool {
 	case Failed:
 		return age >= retryAfter
 	}
-	return true
+	return true // Waiting, Unauthorised, or Scanning after an interrupted scan
 }
 
 // checkAuthorised checks that a scan permit covers the source now, and returns the pause between two tables or files
@@ -112,7 +112,8 @@ func (s *scanner) scanDue(ctx context.Context) error {
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
 		lastScan, scanErr := s.lastScan(sources[name])
 		if scanErr == nil && lastScan.isDue(sources[name]) && s.cfg.IsLeader() {
-			scanErr = (&sourceScan{scanner: s, source: sources[name], scheme: s.Scheme(), progress: lastScan}).run(ctx)
+			scan := &sourceScan{scanner: s, source: sources[name], scheme: s.Scheme(), progress: lastScan}
+			scanErr = scan.run(ctx)
 		}
 		err = errors.Join(err, scanErr)
 	}
@@ -143,8 +144,9 @@ func (s *sourceScan) run(ctx context.Context) error {
 		s.seen = map[string]bool{}
 		// Catch panics, because drivers parse data from an untrusted server. Whatever the result, store the assets
 		// found, and raise an alert if any is more sensitive than the source is allowed to hold.
-		err = errors.Join(task.Catch(func() error { return s.scanSource(ctx) }), s.flush(),
-			s.checkGradeCeiling(s.source))
+		scanErr := task.Catch(func() error { return s.scanSource(ctx) })
+		flushErr := s.flush()
+		err = errors.Join(scanErr, flushErr, s.checkGradeCeiling(s.source))
 	}
 	switch {
 	case ctx.Err() != nil || errors.Is(err, errOutdated):
@@ -169,10 +171,14 @@ func (s *sourceScan) scanSource(ctx context.Context) error {
 	if s.source.Kind == SMB || s.source.Kind == Folder {
 		walk = s.scanFiles
 	}
-	for _, step := range []func(context.Context) error{s.checkAddresses, s.beforeItem, walk} {
-		if err := step(ctx); err != nil {
-			return err
-		}
+	if err := s.checkAddresses(ctx); err != nil {
+		return err
+	}
+	if err := s.beforeItem(ctx); err != nil {
+		return err
+	}
+	if err := walk(ctx); err != nil {
+		return err
 	}
 	// Drop the assets that this scan did not find again, except those in folders that could not be listed.
 	return s.drop(ctx, func(a *Asset) bool {

@@ -31,8 +31,10 @@ func checkAccounts(f *facts) finding {
 
 func checkPasswordRules(f *facts) finding {
 	r := f.Rules
+	complexEnough := r.Length >= 8 && r.Classes >= 3
+	expiresInTime := r.PasswordDays > 0 && r.PasswordDays <= 90
 	return newFinding("passwords", "口令规则", "Password rules").
-		metIf(r.Length >= 8 && r.Classes >= 3 && r.PasswordDays > 0 && r.PasswordDays <= 90, "至少 %d 位、%d 类字符，有效期 %d 天",
+		metIf(complexEnough && expiresInTime, "至少 %d 位、%d 类字符，有效期 %d 天",
 			"at least %d letters of %d classes, valid for %d days", r.Length, r.Classes, r.PasswordDays).
 		withAdvice("在登录规则中设为至少 8 位、3 类字符，有效期 1 到 90 天",
 			"set the login rules to 8 letters of 3 classes or more, valid for 1 to 90 days")
@@ -40,8 +42,10 @@ func checkPasswordRules(f *facts) finding {
 
 func checkLockout(f *facts) finding {
 	r := f.Rules
+	locksAfterFailures := r.Failures > 0 && r.Failures <= 5 && r.LockoutMinutes >= 10
+	locksWhenIdle := r.IdleMinutes > 0 && r.IdleMinutes <= 10
 	return newFinding("lockout", "失败锁定和空闲锁屏", "Lock after failures and idleness").
-		metIf(r.Failures > 0 && r.Failures <= 5 && r.LockoutMinutes >= 10 && r.IdleMinutes > 0 && r.IdleMinutes <= 10,
+		metIf(locksAfterFailures && locksWhenIdle,
 			"失败 %d 次锁定 %d 分钟，空闲 %d 分钟锁屏", "%d failures lock for %d minutes; a session locks after %d idle minutes",
 			r.Failures, r.LockoutMinutes, r.IdleMinutes).
 		withAdvice("在登录规则中设为最多 5 次、至少锁定 10 分钟、最多空闲 10 分钟",

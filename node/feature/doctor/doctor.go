@@ -161,10 +161,12 @@ func (d *Doctor) peerVitals(ctx context.Context, nodes []api.NodeStatus) []api.V
 		group.Go(func() {
 			sentAt := time.Now()
 			if v, err := d.Peer(ctx, n.Name); err == nil {
+				v.Node = n.Name
 				// The peer read its clock between sentAt and now. Only the amount by which the reading lies outside
 				// that interval counts as its offset.
-				v.Node = n.Name
-				v.Offset = min(v.Clock.Sub(sentAt), 0) + max(time.Until(v.Clock), 0)
+				behind := min(v.Clock.Sub(sentAt), 0) // zero or negative
+				ahead := max(time.Until(v.Clock), 0)
+				v.Offset = behind + ahead
 				list[i] = v
 			}
 		})

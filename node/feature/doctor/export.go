@@ -81,15 +81,16 @@ func reportOf(c api.Compliance, standard, language string) report {
 			continue
 		}
 		part := section{Title: s.Title.In(language) + " " + s.Number, Sum: Summarize(s).In(language)}
-		for _, c := range s.Clauses {
+		for _, clause := range s.Clauses {
+			// A clause has at least one finding. The time of the first is shown as the time of the check.
 			var evidence, advice string
-			for _, f := range c.Findings {
+			for _, f := range clause.Findings {
 				evidence += f.Title.In(language) + ": " + f.Evidence.In(language) + "\n"
 				advice += f.Advice.In(language) + "\n"
 			}
 			part.Rows = append(part.Rows, []string{
-				c.Number, c.Requirement.In(language), Verdict(c.State).In(language),
-				strings.TrimSpace(evidence), strings.TrimSpace(advice), formatMinute(c.Findings[0].At),
+				clause.Number, clause.Requirement.In(language), Verdict(clause.State).In(language),
+				strings.TrimSpace(evidence), strings.TrimSpace(advice), formatMinute(clause.Findings[0].At),
 			})
 		}
 		r.Sections = append(r.Sections, part)

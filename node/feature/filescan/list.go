@@ -104,9 +104,10 @@ func (svc *Service) keysToEvict() (keys []string) {
 	if len(svc.index) < filesMax {
 		return nil
 	}
-	for _, s := range slices.SortedFunc(maps.Values(svc.index), func(a, b Summary) int {
+	byEvictionOrder := slices.SortedFunc(maps.Values(svc.index), func(a, b Summary) int {
 		return cmp.Or(a.Score-b.Score, a.Last.At.Compare(b.Last.At))
-	})[:filesMax/20] {
+	})
+	for _, s := range byEvictionOrder[:filesMax/20] {
 		keys = append(keys, s.SHA256)
 	}
 	return keys

@@ -41,9 +41,9 @@ const (
 const (
 	queueMax      = 256
 	queueBytesMax = 64 << 20
-	hostQueueMax  = 16 // per host, so that one compromised host cannot fill the queue
-	filesMax      = 20_000
-	sightingsMax  = 10
+	hostQueueMax  = 16     // per host, so that one compromised host cannot fill the queue
+	filesMax      = 20_000 // files whose reports are stored
+	sightingsMax  = 10     // per file; a sighting records when and where the file was seen
 )
 
 // Sample is a file waiting to be analysed.
@@ -195,10 +195,11 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 	// The traits are identified by the first 16 hex digits of the SHA-256 of their texts.
 	traitsDigest := specimen.Describe("", fmt.Append(nil, traits)).SHA256[:16]
 	report := f.Report
-	// Analyse the file if a user submitted it, if it is new or the traits have changed, if its report is more than a
-	// day old, or if its name differs.
-	if s.Origin == FromPerson || f.TraitsDigest != traitsDigest || now.Sub(f.AnalyzedAt) > 24*time.Hour ||
-		path.Base(report.Parts[0].Name) != path.Base(part.Name) {
+	// A new file has no traits digest, so it has no current report. A report's first part is the file itself.
+	hasCurrentReport := f.TraitsDigest == traitsDigest && now.Sub(f.AnalyzedAt) <= 24*time.Hour
+	canReuseReport := s.Origin != FromPerson && hasCurrentReport &&
+		path.Base(report.Parts[0].Name) == path.Base(part.Name)
+	if !canReuseReport {
 		report, err = AnalyzeInSandbox(ctx, s.Name, s.Data, traits)
 		if err != nil {
 			return f, err

@@ -136,23 +136,27 @@ func (r *replayer) replayEntry(ctx context.Context, l audit.Line, signed bool) e
 // reportChange lists a notable change by a user or operator for manual review.
 func (r *replayer) reportChange(l audit.Line) {
 	objectKind, _, _ := strings.Cut(l.Object, " ")
-	switch {
-	case l.Actor != ledger.ActorUser && l.Actor != ledger.ActorOperator,
-		!slices.Contains(l.Topics(), audit.TopicNotable):
-	// Skip changes that no person made, or that are not notable.
-	case slices.Contains(l.Topics(), audit.TopicLogin), slices.Contains(audit.Kinds(), l.Kind):
-	// Skip logins, and the commands that only write an audit entry.
-	case l.Kind == acts.KindAppend, l.Kind == acts.KindAppendLasting:
-	// Skip actions on cases and triage decisions, which are recovered separately.
-	case l.Kind == docstore.KindChange && slices.Contains([]string{"unit", "units", "asset", "assets"}, objectKind):
-		// Skip units and assets, which are recovered from the directory filings.
-	default:
-		object := l.Object
-		if a, err := r.Users.Account(user.NumberOf(object)); err == nil {
-			object = "account " + a.Name
-		}
-		r.notReplayed = append(r.notReplayed, fmt.Sprintf("%.60s: %.60s", object, l.Action))
+	madeByPerson := l.Actor == ledger.ActorUser || l.Actor == ledger.ActorOperator
+	if !madeByPerson || !slices.Contains(l.Topics(), audit.TopicNotable) {
+		return
 	}
+	// Skip logins, and the commands that only write an audit entry.
+	if slices.Contains(l.Topics(), audit.TopicLogin) || slices.Contains(audit.Kinds(), l.Kind) {
+		return
+	}
+	// Skip actions on cases and triage decisions, which are recovered separately.
+	if l.Kind == acts.KindAppend || l.Kind == acts.KindAppendLasting {
+		return
+	}
+	// Skip units and assets, which are recovered from the directory filings.
+	if l.Kind == docstore.KindChange && slices.Contains([]string{"unit", "units", "asset", "assets"}, objectKind) {
+		return
+	}
+	object := l.Object
+	if a, err := r.Users.Account(user.NumberOf(object)); err == nil {
+		object = "account " + a.Name
+	}
+	r.notReplayed = append(r.notReplayed, fmt.Sprintf("%.60s: %.60s", object, l.Action))
 }
 
 // trackAccountChange records a change of an account. An unsigned entry is trusted only if it disables the account. A

@@ -106,6 +106,8 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFun
 			parentHadNone = fetchErr == nil && s.Observations.IsEmpty()
 			err = errors.Join(err, fetchErr)
 		} else if !empty {
+			// The store has content now, so the parent's earlier answer is out of date. If the store becomes empty
+			// again, the parent is asked anew.
 			parentHadNone = false
 		}
 		pause = pollInterval

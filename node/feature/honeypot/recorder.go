@@ -94,8 +94,9 @@ func (r *recorder) takePending() (connections map[string]Connection, tallies map
 		if !known {
 			tally, _, _ = r.tallies.Get(r.cfg.Site, key) // a failing store is reported by the write
 		}
-		se.keepTranscript = se.keepTranscript || tally.Connections < transcriptsMax ||
-			se.Action.Rank() > tally.Action.Rank()
+		if !se.keepTranscript {
+			se.keepTranscript = tally.Connections < transcriptsMax || se.Action.Rank() > tally.Action.Rank()
+		}
 		if se.keepTranscript {
 			connections[se.ID] = se.Connection
 		} else if !se.counted {

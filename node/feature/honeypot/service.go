@@ -200,8 +200,10 @@ func (svc *Service) Honeypots() ([]Honeypot, error) {
 		if state.ConfigChanged.Equal(honeypot.Changed) { // the state refers to the current configuration
 			honeypot.State = state
 		}
-		switch alive, member := nodes[honeypot.Node]; { // a dead node cannot update its last reported state
+		// A node that is down or has left the site cannot update its last reported state, so override that state.
+		switch alive, member := nodes[honeypot.Node]; {
 		case alive || honeypot.Off:
+			// The reported state stands.
 		case member:
 			honeypot.State = State{
 				ConfigChanged: honeypot.Changed,

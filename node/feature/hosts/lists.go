@@ -261,16 +261,18 @@ func (svc *Service) progressByUpdate(members map[string]*Member, updates map[str
 	for _, m := range members {
 		s := svc.statusOf(m)
 		for _, p := range progress {
-			switch state := p.stateOn(s); {
-			// Revoked hosts are not counted.
-			case m.RevokeReason != "":
-			case state == pending:
+			state := p.stateOn(s)
+			if m.RevokeReason != "" {
+				continue // revoked hosts are not counted
+			}
+			switch state {
+			case pending:
 				p.Pending++
-			case state == declined:
+			case declined:
 				p.Declined++
-			case state == done:
+			case done:
 				p.Done++
-			case state == failed:
+			case failed:
 				p.Failed++
 				p.Failures = append(p.Failures, Failure{Host: m.ID, Error: p.failure(s)})
 			}

@@ -128,9 +128,11 @@ func Open(cfg Config) (*Service, error) {
 	return svc, svc.statuses.Watch(func(item lwwstore.Item[*Status]) {
 		svc.mu.Lock()
 		defer svc.mu.Unlock()
+		// Keep statusCache in step with the stored statuses of this site's hosts.
+		if item.Origin != cfg.Site {
+			return
+		}
 		switch known := svc.statusCache[item.Key]; {
-		// Ignore statuses of other sites.
-		case item.Origin != cfg.Site:
 		case item.Deleted:
 			delete(svc.statusCache, item.Key)
 		case known == nil || item.Value.LastSeen.After(known.LastSeen):

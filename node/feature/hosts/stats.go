@@ -112,7 +112,8 @@ func (t *Tally) setScores(scores []int) {
 	t.Score = (mean(scores) + mean(worstTenth)) / 2
 }
 
-func mean(list []int) (sum int) {
+func mean(list []int) int {
+	sum := 0
 	for _, n := range list {
 		sum += n
 	}
@@ -179,7 +180,7 @@ func (l *leaderMonitor) alertSilentHosts() error {
 			chinese += fmt.Sprintf("；另有 %d 台主机失联", len(newlySilent)-maxSilenceAlerts)
 		}
 		const severity = 3 // 1 is the highest
-		l.raise(m.ID, s, "agent-silent", "", severity, text, chinese)
+		l.raise(m.ID, s, "agent-silent", "" /* subject */, severity, text, chinese)
 	}
 	return nil
 }

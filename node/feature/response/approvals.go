@@ -81,6 +81,7 @@ func (f *planFollower) restrict(ctx context.Context, trigger plan.Act, c cause, 
 			for _, role := range rule.Approve {
 				o.requireApproval(cases.Word(role))
 			}
+			// Recompute the order's end from its new duration, even if no approval was added.
 			o.advance()
 		}
 		if err := f.requireSecondApprover(o); err != nil {

@@ -151,11 +151,12 @@ func (f *planFollower) followIncident(ctx context.Context, number string) error 
 	incident, err := f.cfg.Incidents.View(ctx, systemCaller(), number)
 	for _, step := range incident.Tasks {
 		action := step.ResponseAction
+		if action == nil || step.Done.IsZero() {
+			continue // the step has no response rule, or is not completed yet
+		}
 		switch {
-		// The step has no response action, or is not completed yet.
-		case action == nil || step.Done.IsZero():
-			// The step that ends the action is completed, so lift the action's orders. Until is the 1-based number of
-			// that step, and steps come first among the tasks.
+		// A rule may name a later step that ends it. Once that step is completed, lift the rule's orders. Until is the
+		// 1-based number of the step. It also indexes Tasks, because the steps come first in that list.
 		case action.Until > 0 && !incident.Tasks[action.Until-1].Done.IsZero():
 			endingStep := incident.Tasks[action.Until-1]
 			fromThisAction := func(o *Order) bool { return o.Case == number && o.Rule == action.ID }

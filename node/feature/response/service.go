@@ -26,10 +26,11 @@ import (
 var ErrNotAllowed = errors.New("not allowed")
 
 const (
-	devicesMax     = 64
-	openMax        = 1000 // orders that have not ended; an order is one action on one device, such as a block
-	ordersRetained = 2000 // beyond this the oldest are deleted; the audit trail keeps them
-	ordersMax      = 5000
+	devicesMax       = 64
+	openMax          = 1000 // orders that have not ended; an order is one action on one device, such as a block
+	ordersRetained   = 2000 // beyond this the oldest are deleted; the audit trail keeps them
+	ordersMax        = 5000 // hard limit on the stored orders
+	defaultListLimit = 200  // orders in an Overview if the filter sets no limit
 )
 
 // Incidents gives a Service access to the site's cases.
@@ -132,19 +133,20 @@ func (s *Service) Overview(f Filter) (Overview, error) {
 		if o.isOpen() && o.LastError != "" {
 			overview.Troubled++
 		}
+		searchable := strings.Join([]string{o.Target, o.Device, o.Rule, o.Case, o.Reason}, " ")
+		if !strings.Contains(searchable, f.Text) {
+			continue
+		}
 		row := *o
 		row.Exchanges = nil
-		switch {
-		// The order does not match the search text.
-		case !strings.Contains(strings.Join([]string{o.Target, o.Device, o.Rule, o.Case, o.Reason}, " "), f.Text):
-		case o.isOpen():
+		if o.isOpen() {
 			overview.Orders = append(overview.Orders, row)
-		default:
+		} else {
 			ended = append(ended, row)
 		}
 	}
 	overview.Orders = append(overview.Orders, ended...)
-	overview.Orders = overview.Orders[:min(len(overview.Orders), cmp.Or(f.Limit, 200))]
+	overview.Orders = overview.Orders[:min(len(overview.Orders), cmp.Or(f.Limit, defaultListLimit))]
 	return overview, errors.Join(errDevices, err)
 }
 

@@ -107,9 +107,11 @@ func (w *worker) mostUrgent() *Order {
 	for _, o := range open {
 		sched := w.schedules[o.ID]
 		schedules[o.ID] = sched
-		switch {
 		// The order waits for its next attempt, unless it has expired or been lifted since the last one.
-		case sched.wasDue == w.isDue(o) && time.Now().Before(sched.next):
+		if sched.wasDue == w.isDue(o) && time.Now().Before(sched.next) {
+			continue
+		}
+		switch {
 		case w.isDue(o) || o.State == Undoing:
 			ending = cmp.Or(ending, o)
 		case o.State == Active:
@@ -155,6 +157,7 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 	}
 	switch {
 	case err != nil:
+		// The error is handled below.
 	case equivalentOrder != nil && !o.DryRun:
 		// Another order has the same effect. Reuse the values that it saved, because the device would now show that
 		// order's change as a rule that existed before (preexisting).
@@ -312,11 +315,12 @@ func (w *worker) undo(ctx context.Context, o *Order) error {
 		}
 	}
 	return w.save(ctx, o, func(o *Order) {
-		o.end(Failed)
-		if !o.Began.IsZero() {
-			o.State = Ended
-			o.LastError = ""
+		if o.Began.IsZero() {
+			o.end(Failed)
+			return
 		}
+		o.end(Ended)
+		o.LastError = ""
 	})
 }
 

@@ -70,9 +70,9 @@ func (p *Permit) normalize(now time.Time) (err error) {
 		return docstore.Invalidf("hours %.20q: write such as 22:00-06:00", p.Hours)
 	}
 	p.Purposes = slices.Compact(slices.Sorted(slices.Values(p.Purposes)))
-	p.Exclude, err = normalizeTargets(p.Exclude, false)
+	p.Exclude, err = normalizeTargets(p.Exclude, false /* rejectTooWide */)
 	if err == nil {
-		p.Targets, err = normalizeTargets(p.Targets, true)
+		p.Targets, err = normalizeTargets(p.Targets, true /* rejectTooWide */)
 	}
 	return err
 }
@@ -191,5 +191,9 @@ func (t target) covers(other target) bool {
 	if t.name == "" {
 		return t.network.Contains(other.network.Addr()) && t.network.Bits() <= other.network.Bits()
 	}
-	return t.name == other.name || t.name[0] == '*' && strings.HasSuffix(other.name, t.name[1:])
+	if t.name == other.name {
+		return true
+	}
+	isWildcard := t.name[0] == '*'
+	return isWildcard && strings.HasSuffix(other.name, t.name[1:])
 }

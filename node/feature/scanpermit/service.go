@@ -125,8 +125,8 @@ func (s *Service) Allows(purpose, targetText string, at time.Time) (*Permit, err
 		case slices.ContainsFunc(g.exclude, covers):
 			// An exclusion applies even after its authorisation has ended, because a fragile device stays fragile.
 			return nil, fmt.Errorf("%w: %s, by %s", ErrExcluded, t, g.Reference)
-		// This authorisation is for another purpose or for other targets.
 		case !slices.Contains(g.Purposes, purpose) || !slices.ContainsFunc(g.targets, covers):
+			continue // this authorisation is for another purpose or for other targets
 		case !at.Before(g.Until):
 			ended = cmp.Or(ended, g.Permit)
 		// The authorisation has not begun yet, or the time is outside its daily hours.

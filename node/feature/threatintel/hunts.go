@@ -54,8 +54,9 @@ func (svc *Service) newHuntTask(manual bool) backgroundTask {
 			if wait := recheckDelay - time.Since(recheck.knownAt); wait > 0 {
 				return wait, nil
 			}
-			targets, recheck = recheck, huntTargets{}
-			return 0, svc.hunt(ctx, v, targets)
+			repeated := recheck
+			recheck = huntTargets{}
+			return 0, svc.hunt(ctx, v, repeated)
 		// The claims are few enough to be named in a query. Add them to recheck for the repeated search, dropping its
 		// oldest claims if it gets too long.
 		case len(targets.claims) <= hunt.MaxFilterValues:

@@ -109,12 +109,17 @@ func (w *writer) listedNetworks(latest map[string]*claim.Claim) map[netip.Prefix
 	}
 	for p, t := range w.old.tables {
 		for row := range t.Len() {
-			at, c := index.Place{Source: w.sourceIndex, Part: p, Row: row}, t.Claim(row)
+			at := index.Place{Source: w.sourceIndex, Part: p, Row: row}
+			c := t.Claim(row)
+			// A claim is superseded if the source has a later one about the same value. An effective confidence of 0
+			// means that it is expired or revoked.
 			if !isMaliciousNetwork(&c) || w.index.Superseded(at) || w.effectiveConfidence(c) == 0 {
 				continue
 			}
 			c.Value = w.value(at)
-			if current := latest[c.Key()]; c.Value != "" && (current == nil || isMaliciousNetwork(current)) {
+			updated := latest[c.Key()]
+			stillListed := updated == nil || isMaliciousNetwork(updated)
+			if c.Value != "" && stillListed {
 				listed[parseNetwork(c.Value)] = true
 			}
 		}
@@ -131,16 +136,17 @@ func (w *writer) dropBroadPatterns(latest map[string]*claim.Claim) {
 			continue
 		}
 		checked++
-		// The claim is dropped unless the last branch keeps it.
 		if checked > maxPatternsChecked {
 			w.losses.Add(c.Kind,
 				fmt.Sprintf("held back: it comes after %d patterns of one update", maxPatternsChecked), c.Value)
-		} else if e, _ := pattern.Parse(c.Value); guard.IsTooBroad(e) { // it has been parsed successfully before
-			w.losses.Add(c.Kind, "held back: ordinary events match it", c.Value)
-		} else {
+			delete(latest, c.Key())
 			continue
 		}
-		delete(latest, c.Key())
+		parsed, _ := pattern.Parse(c.Value) // the pattern has been parsed successfully before
+		if guard.IsTooBroad(parsed) {
+			w.losses.Add(c.Kind, "held back: ordinary events match it", c.Value)
+			delete(latest, c.Key())
+		}
 	}
 }
 

@@ -221,8 +221,10 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 		case "blocked":
 			inView = r.Blocked
 		}
-		if inView && f.matchesMetadata(r.WeightedClaims, now) &&
-			(lookupKeys[r.Key] || f.matchesText(r.Value, r.WeightedClaims)) {
+		if !inView || !f.matchesMetadata(r.WeightedClaims, now) {
+			continue
+		}
+		if lookupKeys[r.Key] || f.matchesText(r.Value, r.WeightedClaims) {
 			p.add(&f, r)
 		}
 	}
@@ -234,24 +236,25 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	// value.
 	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
-	r := svc.reader(v)
+	valueReader := svc.reader(v)
 	var weighted []claim.WeightedClaim
 	for locations := range v.index.All() {
 		p.Cut = ctx.Err() != nil
-		if p.Cut || p.More || r.err != nil {
+		if p.Cut || p.More || valueReader.err != nil {
 			break
 		}
 		weighted = v.appendWeighted(weighted[:0], locations)
 		if !f.matchesMetadata(weighted, now) {
 			continue
 		}
-		c := claim.Claim{Value: r.value(locations[0]), Profile: weighted[0].Profile}
+		// All locations hold the same value, so read only the first. The Claim is built to compute the entry's key.
+		c := claim.Claim{Value: valueReader.value(locations[0]), Profile: weighted[0].Profile}
 		if f.matchesText(c.Value, weighted) && !listed[c.Key()] {
 			e := v.entry(c.Key(), locations, now)
 			p.add(&f, Row{Entry: *e, Blocked: blocked.matching(e) != nil})
 		}
 	}
-	return p, r.err
+	return p, valueReader.err
 }
 
 // add counts a matching row, and appends it if it falls on the requested page. A row beyond the page sets More.

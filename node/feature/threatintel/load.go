@@ -251,9 +251,10 @@ func (v *view) add(s *source) {
 func (v *view) patternsInForce() (texts []string) {
 	listed := map[string]bool{}
 	now := v.clock.Now()
-	for _, manual := range []bool{true, false} {
+	// The first pass reads the manual sources, and the second pass all others.
+	for _, manualPass := range []bool{true, false} {
 		for _, s := range v.sources {
-			if isManual := s.Kind == claim.ManualSource; isManual != manual {
+			if isManual := s.Kind == claim.ManualSource; isManual != manualPass {
 				continue
 			}
 			for _, t := range slices.Backward(s.tables) {

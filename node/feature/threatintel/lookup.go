@@ -44,7 +44,7 @@ func (svc *Service) LookupAll(values []string) []Finding {
 		f = &findings[i]
 		f.Value = value
 		f.Entries = []Entry{}
-		if c, err := parseValueOrKey("", value); err != nil {
+		if c, err := parseValueOrKey("" /* any kind */, value); err != nil {
 			f.Error = err.Error()
 		} else {
 			seekMatches(seeker, &c)

@@ -125,7 +125,7 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 
 // applyDecision validates a decision, and returns the site's resulting claim. previous is the site's earlier claim
 // about the value, or the zero value. The result none is the zero claim that accompanies an error.
-func (svc *Service) applyDecision(d Decision, previous claim.Claim) (none claim.Claim, err error) {
+func (svc *Service) applyDecision(d Decision, previous claim.Claim) (claim.Claim, error) {
 	v := svc.view.Load()
 	exists := previous.Value != "" && !previous.Revoked
 	_, manual := v.source(svc.cfg.Site, claim.ManualSource)
@@ -133,7 +133,10 @@ func (svc *Service) applyDecision(d Decision, previous claim.Claim) (none claim.
 	// check passes only if the part still has space after the new entry.
 	_, fits := packClaims(append(slices.Clip(manual.InlineClaims), datedClaim{Claim: d.Claim}, datedClaim{}))
 	d.TLP = cmp.Or(d.TLP, previous.TLP)
-	switch guardReason := v.manualGuard.Check(d.Observable()); {
+	// The guard lists values that must never become indicators. guardReason is empty unless this is such a value.
+	guardReason := v.manualGuard.Check(d.Observable())
+	isInvalidTag := func(tag string) bool { return strings.TrimSpace(tag) == "" || len(tag) > 100 }
+	switch {
 	// The tombstone keeps only the value, its kind, its time and the stricter TLP marking.
 	case d.Act == Withdraw && exists:
 		return claim.Claim{
@@ -142,33 +145,33 @@ func (svc *Service) applyDecision(d Decision, previous claim.Claim) (none claim.
 			Seen:    previous.Seen,
 		}, nil
 	case d.Act == Withdraw:
-		return none, fmt.Errorf(
+		return claim.Claim{}, fmt.Errorf(
 			"%w: nobody at this site has entered %.200s; an indicator from a source can be dismissed",
 			docstore.ErrUnknown, d.Key())
 	case !fits:
-		return none, fmt.Errorf("%w: withdraw some of what was entered by hand, or import it as a file",
+		return claim.Claim{}, fmt.Errorf("%w: withdraw some of what was entered by hand, or import it as a file",
 			docstore.ErrFull)
-	case len(d.Tags) > 16 ||
-		slices.ContainsFunc(d.Tags, func(tag string) bool { return strings.TrimSpace(tag) == "" || len(tag) > 100 }):
-		return none, docstore.Invalidf("there are up to 16 tags, of 1 to 100 bytes each")
+	case len(d.Tags) > 16 || slices.ContainsFunc(d.Tags, isInvalidTag):
+		return claim.Claim{}, docstore.Invalidf("there are up to 16 tags, of 1 to 100 bytes each")
 	case !d.Until.IsZero() && !d.Until.After(d.Seen):
-		return none, docstore.Invalidf("the expiry time is in the past")
+		return claim.Claim{}, docstore.Invalidf("the expiry time is in the past")
 	case d.Act == Tag && exists:
 		previous.Tags = d.Tags
 		return previous, nil
 	case d.Act == Tag && v.byKey(d.Key(), d.Seen) == nil:
-		return none, fmt.Errorf("%w: the intelligence store does not have %.200s", docstore.ErrUnknown, d.Key())
+		return claim.Claim{}, fmt.Errorf("%w: the intelligence store does not have %.200s",
+			docstore.ErrUnknown, d.Key())
 	// The site has no entry of its own yet. The new one carries only the tags, so it adds no confidence.
 	case d.Act == Tag:
 		d.Confidence = 0
 	case d.Act == Dismiss && strings.TrimSpace(d.Description) == "":
-		return none, docstore.Invalidf("say why it is harmless")
+		return claim.Claim{}, docstore.Invalidf("say why it is harmless")
 	case d.Act == Dismiss:
 		d.Confidence = 100
 	// Only Add reaches this point. The guard lists values that must never become indicators, and guardReason says why
 	// this value is one of them.
 	case guardReason != "":
-		return none, docstore.Invalidf("%.200s is %s", d.Value, guardReason)
+		return claim.Claim{}, docstore.Invalidf("%.200s is %s", d.Value, guardReason)
 	default:
 		d.Confidence = cmp.Or(d.Confidence, defaultManualConfidence)
 		d.Type = cmp.Or(d.Type, claim.Classify(d.Family, strings.Join(d.Tags, " "), d.Name))

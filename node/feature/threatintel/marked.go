@@ -113,7 +113,9 @@ func (svc *Service) MarkSource(ctx context.Context, name string, shared bool) er
 		doc.Shared = false
 		if shared {
 			action = "shared"
-			err = doc.markShared(svc.cachedCounts(svc.view.Load()).bySource[svc.cfg.Site.String()+"/"+name])
+			counts := svc.cachedCounts(svc.view.Load())
+			claimCount := counts.bySource[svc.cfg.Site.String()+"/"+name]
+			err = doc.markShared(claimCount)
 		}
 		if err != nil {
 			return err

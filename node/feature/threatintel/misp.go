@@ -75,12 +75,14 @@ func (m mispEvents) unread(events []*mispEvent) (list []*mispEvent) {
 func (m mispEvents) updated(events []*mispEvent) mispEvents {
 	next := mispEvents{Floor: m.Floor}
 	for _, e := range slices.Backward(events) {
-		switch {
-		// The event needs no digest: it is unread, or Floor covers it.
-		case !e.read || e.sortKey <= next.Floor:
-		case len(next.Digests) == mispEventsMax*mispDigestBytes:
+		coveredByFloor := e.sortKey <= next.Floor
+		if !e.read || coveredByFloor {
+			continue
+		}
+		if len(next.Digests) == mispEventsMax*mispDigestBytes {
+			// Digests is full. The loop runs from newest to oldest, so this Floor covers all remaining events.
 			next.Floor = e.sortKey
-		default:
+		} else {
 			next.Digests = append(next.Digests, e.digest()...)
 		}
 	}

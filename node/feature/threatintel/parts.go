@@ -71,8 +71,9 @@ func (s partStore) sweep(wanted []part) (err error) {
 	files, _ := os.ReadDir(s.dir) // the directory may not exist yet
 	for _, file := range files {
 		ref, _ := blob.ParseRef(file.Name())
-		if info, infoErr := file.Info(); infoErr == nil && time.Since(info.ModTime()) > time.Hour &&
-			!slices.ContainsFunc(wanted, func(p part) bool { return p.Ref == ref }) {
+		info, infoErr := file.Info()
+		isOld := infoErr == nil && time.Since(info.ModTime()) > time.Hour
+		if isOld && !slices.ContainsFunc(wanted, func(p part) bool { return p.Ref == ref }) {
 			err = errors.Join(err, durable.Remove(filepath.Join(s.dir, file.Name())))
 		}
 	}

@@ -76,7 +76,8 @@ var sourceName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompil
 
 // sourceDocOrNew returns a copy of a source's document, or a new one without a kind.
 func (svc *Service) sourceDocOrNew(name string) (sourceDoc, error) {
-	if !sourceName().MatchString(name) || len(name) > 96 || name == claim.ManualSource {
+	const nameBytesMax = 96 // the pattern limits only the number of characters
+	if !sourceName().MatchString(name) || len(name) > nameBytesMax || name == claim.ManualSource {
 		return sourceDoc{}, docstore.Invalidf(
 			"a source cannot be called %.60q: take up to 48 letters, digits, dots and dashes, and not %q", name,
 			claim.ManualSource)
@@ -202,7 +203,7 @@ func (svc *Service) Sources() ([]SourceState, error) {
 			Site:       s.site.String(),
 			Mine:       s.site == svc.cfg.Site,
 			Claims:     svc.cachedCounts(v).bySource[s.id()],
-			Parts:      len(s.wanted),
+			Parts:      len(s.wanted), // all parts, whether or not they could be loaded
 			LastUpdate: cmp.Or(doc.LastUpdate, s.newest()),
 			Silent:     doc.isSilent(svc.cfg.Docs.Clock),
 			Error:      cmp.Or(s.loadError, doc.Error),

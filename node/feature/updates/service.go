@@ -172,9 +172,9 @@ func (s *Service) pull(ctx context.Context, u *update) (UpdateResult, error) {
 func Fetch(ctx context.Context, from client.Endpoint) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
-	client := from.Open(fetchBytesMax)
-	defer client.Close()
-	content, _, err := client.Get(ctx, from.URL, "")
+	downloader := from.Open(fetchBytesMax)
+	defer downloader.Close()
+	content, _, err := downloader.Get(ctx, from.URL, "")
 	return content, err
 }
 

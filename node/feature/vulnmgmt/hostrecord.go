@@ -241,13 +241,17 @@ func (r *mergedReports) reuseIDs(old []entry) map[string]entry {
 // carryOver copies the tracking state from the old entries, and decides the outcome of those that no source reports any
 // more.
 func (r *mergedReports) carryOver(old []entry, cat *activeCatalog, now time.Time, out *Outcome) {
+	// unmatched begins with all old entries. Each entry that is still reported is removed from it.
 	unmatched := r.reuseIDs(old)
 	for i := range r.Entries {
 		e := &r.Entries[i]
 		prev, known := unmatched[e.ID]
 		delete(unmatched, e.ID)
 		// The old state continues, unless the vulnerability was fixed and has reappeared since. It then counts as new.
-		reappeared := prev.Fixed != 0 && (e.LastSeen > prev.Fixed || prev.LastSeen == 0)
+		wasFixed := prev.Fixed != 0
+		seenAfterFix := e.LastSeen > prev.Fixed
+		wasUnreported := prev.LastSeen == 0
+		reappeared := wasFixed && (seenAfterFix || wasUnreported)
 		if known && !reappeared {
 			e.FirstSeen = min(prev.FirstSeen, e.FirstSeen)
 			e.Fixed = prev.Fixed
@@ -260,7 +264,7 @@ func (r *mergedReports) carryOver(old []entry, cat *activeCatalog, now time.Time
 	// host still has.
 	var installed map[string]bool
 	for _, prev := range old {
-		if _, missing := unmatched[prev.ID]; !missing {
+		if _, isUnreported := unmatched[prev.ID]; !isUnreported {
 			continue
 		}
 		if prev.ProductDigest != "" && installed == nil {
@@ -269,28 +273,40 @@ func (r *mergedReports) carryOver(old []entry, cat *activeCatalog, now time.Time
 				installed[productDigest(p)] = true
 			}
 		}
-		switch {
-		// A fixed entry is kept for fixedRetention, and then dropped.
-		case prev.Fixed != 0 && now.Sub(time.UnixMilli(prev.Fixed)) > fixedRetention:
-			continue
-		case prev.Fixed != 0:
-			prev.LastSeen = 0
-		// The store has evicted the report that the entry came from. Drop the entry without counting it as fixed.
-		case r.wasEvicted(prev):
-			continue
-		// Edition 0 means that the catalogue is not loaded yet. The product is still installed, so keep the entry
-		// unchanged.
-		case cat.edition == 0 && installed[prev.ProductDigest]:
-		case installed[prev.ProductDigest], cat.Canonical(prev.Number) != prev.Number:
-			// the catalogue has dropped or renumbered it, so it does not count as fixed
-			continue
-		default:
-			prev.Fixed = now.UnixMilli()
-			prev.LastSeen = 0
-			out.Fixed++
+		if keep := r.updateUnreported(&prev, installed[prev.ProductDigest], cat, now, out); keep {
+			r.Entries = append(r.Entries, prev)
 		}
-		r.Entries = append(r.Entries, prev)
 	}
+}
+
+// updateUnreported updates an old entry that no source reports any more, and reports whether it stays in the record.
+// productInstalled says whether the host still has the product version from which the entry was inferred.
+func (r *mergedReports) updateUnreported(
+	e *entry, productInstalled bool, cat *activeCatalog, now time.Time, out *Outcome,
+) (keep bool) {
+	// An entry that is already fixed is kept for fixedRetention.
+	if e.Fixed != 0 {
+		e.LastSeen = 0
+		return now.Sub(time.UnixMilli(e.Fixed)) <= fixedRetention
+	}
+	// If the store has evicted the report that the entry came from, nothing shows that it was fixed.
+	if r.wasEvicted(*e) {
+		return false
+	}
+	// If the product is still installed, the entry is absent because of the catalogue. Either the catalogue is not
+	// loaded yet, and the entry must stay, or the catalogue no longer lists the vulnerability.
+	if productInstalled {
+		catalogLoaded := cat.edition != 0
+		return !catalogLoaded
+	}
+	// If the catalogue has renumbered the vulnerability, it was not fixed either.
+	if cat.Canonical(e.Number) != e.Number {
+		return false
+	}
+	e.Fixed = now.UnixMilli()
+	e.LastSeen = 0
+	out.Fixed++
+	return true
 }
 
 // rebuildLocked rebuilds the records of hosts, calls edit on each entry if edit is not nil, and writes the records that

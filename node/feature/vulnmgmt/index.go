@@ -85,7 +85,9 @@ func (e *entry) isValid() bool {
 	textBytes := len(e.Number) + len(e.Title) + len(e.TitleZH) + len(e.Protocol) + len(e.Component) + len(e.FixedIn) +
 		len(e.Tools) + len(e.Ticket)
 	const maxTextBytes = 1200
-	return len(e.ID) == idPrefixLetters+portLetters && textBytes <= maxTextBytes && slices.Contains(kinds, e.Kind) &&
+	// An ID is a prefix followed by letters that encode the port.
+	const idLength = idPrefixLetters + portLetters
+	return len(e.ID) == idLength && textBytes <= maxTextBytes && slices.Contains(kinds, e.Kind) &&
 		areValidTimes(e.FirstSeen, e.LastSeen, e.Fixed, e.AcceptedUntil)
 }
 
@@ -127,7 +129,10 @@ func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 		return len(record.Entries)
 	}
 	limit := min(len(record.Entries), perHostMax, vulnerabilitiesMax-*count)
-	if it.Origin != i.site { // the sites below share one limit; each may use only as much as it leaves free
+	if it.Origin != i.site {
+		// The sites below share one limit. So that one site cannot use it up, a site may hold no more than the space
+		// that remains free afterwards. Each added item raises the site's count and lowers the free space by one,
+		// hence the division by 2.
 		limit = max(0, min(limit, (vulnerabilitiesMax-i.belowCount-i.countBySite[it.Origin])/2))
 	}
 	h := &Host{
@@ -203,8 +208,12 @@ func (i *index) resolver() func(string) string {
 		return byName
 	})
 	return func(host string) string {
-		if _, err := netip.ParseAddr(host); err != nil && i.get(i.site, host) == nil && len(addresses()[host]) == 1 {
-			return addresses()[host][0]
+		_, err := netip.ParseAddr(host)
+		if isAddress := err == nil; isAddress || i.get(i.site, host) != nil {
+			return host
+		}
+		if matches := addresses()[host]; len(matches) == 1 {
+			return matches[0]
 		}
 		return host
 	}

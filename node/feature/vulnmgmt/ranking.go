@@ -45,10 +45,12 @@ type EnrichedDefinition struct {
 	Exploited bool    `json:"exploited,omitempty" doc:"attacks on it have been seen in the world"`
 	EPSS      float64 `json:"epss,omitempty"`
 
-	priorities   [2][2]uint8 // indexed by [exposed][on an important asset]
-	level        uint8
-	facets       uint16
-	missingWords wordMask // search words that the definition does not contain; unsearched until a search computes them
+	priorities [2][2]uint8 // indexed by [exposed][on an important asset]
+	level      uint8       // severity on the scale of alerts and tickets
+	facets     uint16      // one bit for each listing filter that the definition matches
+	// missingWords has a bit for each word of a text search that the definition does not contain. It holds the
+	// special value unsearched until the search has examined this definition.
+	missingWords wordMask
 }
 
 // points returns the terms whose sum is the priority. exposed and important describe the affected asset.

@@ -79,7 +79,9 @@ func (svc *Service) Show(id string, withEvidence bool) (Detail, error) {
 		if merged.ID[:idPrefixLetters] != id[:idPrefixLetters] || merged.Port != row.Port {
 			continue
 		}
-		for _, member := range all.findingIndexes[i][:min(len(all.findingIndexes[i]), 20)] {
+		const maxFindings = 20
+		indexes := all.findingIndexes[i]
+		for _, member := range indexes[:min(len(indexes), maxFindings)] {
 			f := all.findings[member]
 			f.Evidence = svc.cfg.Mask(f.Evidence)
 			// Only a scanner's evidence is withheld. Findings that were inferred from a software version (catalog.Tool)

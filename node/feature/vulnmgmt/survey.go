@@ -210,7 +210,7 @@ func (svc *Service) storeReports(hosts []string, reports map[string]map[string]*
 	if err := svc.sourceReports.PutAll(all); err != nil {
 		return err
 	}
-	return svc.rebuildLocked(hosts, nil, out)
+	return svc.rebuildLocked(hosts, nil /* edit */, out)
 }
 
 // merge merges a new report from the same source. Reports may arrive in any order, and an older one neither fixes nor
@@ -252,11 +252,12 @@ func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 	// An update that is older than the stored report leaves the products unchanged. Otherwise a full scan replaces all
 	// products, and a partial scan replaces only the products that it reports again.
 	if !update.At.Before(st.At) {
+		productInUpdate := map[string]bool{}
 		for _, p := range update.Products {
-			inUpdate[productKey(p)] = true
+			productInUpdate[productKey(p)] = true
 		}
 		st.Products = append(slices.DeleteFunc(st.Products, func(p vuln.Product) bool {
-			return fullScan || inUpdate[productKey(p)]
+			return fullScan || productInUpdate[productKey(p)]
 		}), update.Products...)
 		st.At = update.At
 	}

@@ -279,11 +279,12 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 		def := vulnerability.definition.Value()
 		switch name := cmp.Or(def.Number, truncate(cmp.Or(def.TitleZH, def.Title), 90)); {
 		case vulnerability.Ticket == "":
+			// The vulnerabilities are not linked to the ticket yet. Link them, and leave the rest to the next call.
 			return svc.linkTicket(t.row.Number, h.Host, t.vulnIDs)
 		case vulnerability.Fixed != 0:
 			fixed = append(fixed, name)
-		// There is nothing to retest if no retest is pending or the vulnerability needs no fix.
 		case t.retestRequested.IsZero() || !vulnerability.state(time.Now().UnixMilli()).NeedsFix():
+			continue // no retest is pending, or the vulnerability needs no fix
 		case vulnerability.LastSeen > t.retestRequested.UnixMilli():
 			unfixed = append(unfixed, name)
 		case svc.canRescan(h, def):
@@ -333,13 +334,14 @@ func (svc *Service) addEntry(ctx context.Context, t *ticketState, e cases.Entry)
 // Otherwise they are reopened.
 func (svc *Service) unlinkTicket(ctx context.Context, number, host string) error {
 	v, err := svc.cfg.Cases.View(ctx, systemCaller, number)
-	switch {
-	case errors.Is(err, cases.ErrUnknown):
-	// The ticket no longer exists, so treat it as closed.
-	case err != nil:
-		return err
-	case v.Closed.IsZero():
-		return nil
+	// A ticket that no longer exists is treated as closed.
+	if !errors.Is(err, cases.ErrUnknown) {
+		if err != nil {
+			return err
+		}
+		if v.Closed.IsZero() {
+			return nil
+		}
 	}
 	// Outcome is set if the ticket was dismissed, for example as a false alarm. The vulnerabilities count as fixed only
 	// if the ticket was closed normally and its retest passed.

@@ -99,8 +99,16 @@ func (mo *monitor) applyPolicies(policies *policySet) {
 	}
 	mo.Entry = e
 	mo.urgent[checkPage] = true
-	mo.publishedAt = time.Time{}
+	mo.markUnpublished()
 }
+
+// markUnpublished makes runJob store the sighting after the current or next job, without waiting for
+// republishInterval.
+func (mo *monitor) markUnpublished() { mo.publishedAt = time.Time{} }
+
+// awaitsRound reports whether the other jobs must wait for a round of the basic check. They wait if the last round
+// received no page, or if an urgent round is pending.
+func (mo *monitor) awaitsRound() bool { return mo.digest == 0 || mo.urgent[checkPage] }
 
 func (mo *monitor) markExpensiveChecksUrgent() {
 	mo.urgent[checkSurroundingsType] = true
@@ -170,8 +178,9 @@ func dueImmediately() time.Time { return time.Time{}.Add(1) }
 
 // runRound runs the basic check, which uses plain HTTP and DNS.
 func (mo *monitor) runRound(ctx context.Context) error {
+	// A round is late if it begins more than one interval after it was due. The first round after a start or a change
+	// of the entry is not counted; publishedAt is still zero then.
 	if !mo.publishedAt.IsZero() && time.Since(mo.At) > 2*mo.Entry.interval() {
-		// Count the round as late: it begins more than one interval after it was due.
 		mo.watcher.Late.Add(1)
 	}
 	mo.At = time.Now()
@@ -182,7 +191,9 @@ func (mo *monitor) runRound(ctx context.Context) error {
 	}
 	checker := mo.checker()
 	response := checker.Get(ctx)
-	if !response.OK() && !mo.has(checks.Down) && !mo.has(checks.ProbeRefused) { // a single failure is not an outage
+	// A single failure is not an outage, so retry once, unless an open finding already records the failure.
+	alreadyFailing := mo.has(checks.Down) || mo.has(checks.ProbeRefused)
+	if !response.OK() && !alreadyFailing {
 		select {
 		case <-ctx.Done():
 		case <-time.After(mo.watcher.retryDelay):
@@ -288,7 +299,7 @@ func (mo *monitor) evaluate(checkType CheckType, b *webpage.Baseline, v checks.V
 // result is the zero time, which means not due, while no page has been received or a basic round is pending.
 func (mo *monitor) expensiveCheckDue(checkType CheckType, last Pass, period time.Duration) time.Time {
 	switch {
-	case mo.digest == 0 || mo.urgent[checkPage]:
+	case mo.awaitsRound():
 		return time.Time{}
 	case mo.urgent[checkType]:
 		return dueImmediately()
@@ -344,7 +355,7 @@ func (mo *monitor) recordUnreadAttachments(known *checks.PageResources) {
 	if list := all[:min(len(all), shown)]; len(all) != mo.UnreadCount || !slices.Equal(list, mo.UnreadAttachments) {
 		mo.UnreadAttachments = list
 		mo.UnreadCount = len(all)
-		mo.publishedAt = time.Time{}
+		mo.markUnpublished()
 	}
 	if known.HasQueuedAttachments() {
 		mo.SurroundingsPass.Digest = 0
@@ -362,7 +373,7 @@ func (mo *monitor) browserCheckDue(time.Time) time.Time {
 func (mo *monitor) runBrowserCheck(ctx context.Context) error {
 	// The result of the first check, or of an urgent one, is stored at once.
 	if mo.Browser.At.IsZero() || mo.urgent[checkBrowser] {
-		mo.publishedAt = time.Time{}
+		mo.markUnpublished()
 	}
 	mo.Browser = Pass{At: time.Now(), Digest: mo.digest}
 	mo.urgent[checkBrowser] = false
@@ -392,7 +403,7 @@ func (mo *monitor) runBrowserCheck(ctx context.Context) error {
 }
 
 func (mo *monitor) scanDue(time.Time) time.Time {
-	if mo.digest == 0 || mo.urgent[checkPage] {
+	if mo.awaitsRound() {
 		return time.Time{}
 	}
 	return mo.scanConsideredAt.Add(mo.Entry.interval())
@@ -438,7 +449,7 @@ func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 	mo.Scans = append([]vulnscan.Result{result}, mo.Scans[:min(len(mo.Scans), 1)]...)
 	mo.NextScan = now.Add(period)
 	mo.ScanBlockedReason = ""
-	mo.publishedAt = time.Time{}
+	mo.markUnpublished()
 	var severe []webpage.Sign
 	for _, vulnerability := range result.Vulnerabilities {
 		if vulnerability.Grade() >= vuln.High {

@@ -154,17 +154,18 @@ func (w *Watcher) probeSites(key Key, e *Entry, now time.Time) (list []ProbeSite
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, site := range e.ProbeFrom {
+		if !w.Tree.Contains(w.Site, site) && key.Owner != w.Site {
+			continue
+		}
 		probe := ProbeSite{Site: site, Reach: Unknown, Observation: w.sightingCache[key][site]}
 		// A probe site stores an unchanged sighting only once per republishInterval. Allow three more check intervals
 		// and five minutes before the sighting counts as too old.
 		maxAge := republishInterval + 3*e.interval() + 5*time.Minute
 		switch s := probe.Observation; {
-		case !w.Tree.Contains(w.Site, site) && key.Owner != w.Site:
-			continue
-		case s == nil || s.Entry.URL != e.URL:
+		case s == nil || s.Entry.URL != e.URL: // no report yet, or one about an earlier URL
 			probe.Observation = nil
-		// The result is paused or too old, so Reach stays Unknown.
 		case s.Entry.Paused || now.Sub(s.At) > maxAge:
+			probe.Reach = Unknown
 		case s.has(checks.Down):
 			probe.Reach = Down
 		default:
@@ -250,10 +251,14 @@ func (w *Watcher) Website(key Key) (Row, error) {
 	all := w.entries()
 	if key.Owner == "" {
 		for k := range all {
-			// This site's own entry wins. Otherwise the owner with the smallest site code wins.
-			preferred := key.Owner == "" || k.Owner < key.Owner || k.Owner == w.Site
-			foundOwn := key.Owner == w.Site
-			if k.ID == key.ID && preferred && !foundOwn {
+			if k.ID != key.ID {
+				continue
+			}
+			if k.Owner == w.Site {
+				key = k
+				break
+			}
+			if key.Owner == "" || k.Owner < key.Owner {
 				key = k
 			}
 		}

@@ -92,7 +92,8 @@ func (e Entry) check() error {
 		return errors.New("it can have at most 8 probe sites, 4 resolvers, 64 addresses and 64 trusted domains")
 	}
 	for i, site := range e.ProbeFrom {
-		if _, err := identity.ParseSite(string(site)); err != nil || slices.Index(e.ProbeFrom, site) < i {
+		isDuplicate := slices.Contains(e.ProbeFrom[:i], site)
+		if _, err := identity.ParseSite(string(site)); err != nil || isDuplicate {
 			return fmt.Errorf("%.20q is not the code of a site, or is named twice", site)
 		}
 	}
@@ -184,7 +185,8 @@ func (w *Watcher) Build(docs []policy.Document) (func(context.Context) (int, err
 		}
 	}
 	return func(context.Context) (int, error) {
-		close(w.policies.Swap(set).replaced)
+		previous := w.policies.Swap(set)
+		close(previous.replaced)
 		return len(set.entries), nil
 	}, refused
 }
@@ -203,13 +205,14 @@ func (s *policySet) add(doc policy.Document) error {
 		if s.entries[key] != nil {
 			return fmt.Errorf("%s has entered the website %s twice", issuer, e.ID)
 		}
-		s.entries[key] = &e
 		e.policyName = doc.Name
 		if len(e.ProbeFrom) == 0 {
 			e.ProbeFrom = []identity.Site{issuer}
 		}
+		s.entries[key] = &e
 	}
 	lexicon := s.lexicon().With(d.Lexicon)
-	s.lexicon, s.exposures = func() webpage.Lexicon { return lexicon }, append(s.exposures, d.Exposures...)
+	s.lexicon = func() webpage.Lexicon { return lexicon }
+	s.exposures = append(s.exposures, d.Exposures...)
 	return nil
 }

@@ -69,7 +69,8 @@ func (g *Guard) HasPassed(created, deadline time.Time) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := g.observe()
-	if g.state.Jump != nil && !created.Before(g.state.Jump.DetectedAt.Add(-Tolerance)) {
+	createdAfterJump := g.state.Jump != nil && !created.Before(g.state.Jump.DetectedAt.Add(-Tolerance))
+	if createdAfterJump {
 		return !now.Time.Before(deadline)
 	}
 	return !g.deadlineTime(now).Before(deadline)

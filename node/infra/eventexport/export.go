@@ -65,7 +65,10 @@ func (l *jsonLinesWriter) Write(page []map[string]string) error {
 			if i > 0 {
 				l.line = append(l.line, ',')
 			}
-			l.line = jsontext.Text(append(jsontext.Text(l.line, name), ':'), e[name])
+			// jsontext.Text appends a JSON string.
+			l.line = jsontext.Text(l.line, name)
+			l.line = append(l.line, ':')
+			l.line = jsontext.Text(l.line, e[name])
 		}
 		if _, err := l.w.WriteString(document.EscapeControls(string(l.line)) + "}\n"); err != nil {
 			return fmt.Errorf("write events: %w", err)

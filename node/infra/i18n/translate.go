@@ -110,7 +110,8 @@ func (in *index) translateJoined(text string, at, depth int) string {
 	rest := in.translate(tail, depth)
 	// A single word before a colon is left untranslated, because it names a file, a key or a user. The exception is
 	// "invalid", which is a message of its own.
-	if separator != "：" || strings.Contains(head, " ") || head == "invalid" {
+	headIsName := separator == "：" && !strings.Contains(head, " ") && head != "invalid"
+	if !headIsName {
 		first = in.translate(head, depth)
 	}
 	if first == head && rest == tail {
@@ -131,7 +132,7 @@ func splitPoints(text string) (at []int) {
 			i++
 		case c == '"':
 			quoted = !quoted
-		case quoted:
+		case quoted: // ignore everything inside quotes
 		case c == '(':
 			bracketDepth++
 			if bracketDepth == 1 {

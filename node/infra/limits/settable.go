@@ -176,9 +176,9 @@ var settable = [Count]Limit{
 		FixedDefault: true,
 		Cache:        true,
 		Source:       "cascade/blob.defaultMaxBytes",
-		Min:          1 << 30,
+		Min:          1 << 30, // the largest blob must fit
 		Max:          1 << 40,
-		Files:        []string{"blobs"}, // the largest blob must fit
+		Files:        []string{"blobs"},
 		Description:  Text{"cache of large files from other nodes", "来自其他节点的大文件缓存"},
 		WhenReached: Text{
 			"Those unused for longest are deleted, and fetched again when needed. This is normal, so the status does not list it.",

@@ -119,11 +119,11 @@ func (p *pdfRenderer) rule(colour uint32, weight float64) {
 func (p *pdfRenderer) grid(g *grid) {
 	const maxUnsplitLines = 8 // a row with more lines may be split across pages
 	// This is the line height of a body cell. The last argument of style, wrap and row is true for the header row.
-	leading := g.style(0, false).leading
+	leading := g.style(0, false /* isHeader */).leading
 	linesThatFit := func() int { return int((p.remainingHeight() - 2*padding) / leading) }
 	p.tableHeader(g)
 	for _, row := range g.rows {
-		cells, count := g.wrap(row, false)
+		cells, count := g.wrap(row, false /* isHeader */)
 		for from := 0; from < count; {
 			if linesThatFit() < min(count-from, maxUnsplitLines) {
 				p.tableFooter(g)
@@ -131,7 +131,7 @@ func (p *pdfRenderer) grid(g *grid) {
 				p.tableHeader(g)
 			}
 			to := min(count, from+max(linesThatFit(), 1))
-			p.row(g, cells, from, to, false)
+			p.row(g, cells, from, to, false /* isHeader */)
 			from = to
 		}
 	}
@@ -151,11 +151,12 @@ func (g *grid) wrap(row []string, head bool) (cells [][]string, count int) {
 // header.
 func (p *pdfRenderer) tableHeader(g *grid) {
 	if g.headings != nil {
-		cells, count := g.wrap(g.headings, true)
+		const black, thick, thin = 0, 1, 0.5
+		cells, count := g.wrap(g.headings, true /* isHeader */)
 		p.ensureSpace(2 * textLine)
-		p.rule(0, 1)
-		p.row(g, cells, 0, count, true)
-		p.rule(0, 0.5)
+		p.rule(black, thick)
+		p.row(g, cells, 0, count, true /* isHeader */)
+		p.rule(black, thin)
 	}
 }
 

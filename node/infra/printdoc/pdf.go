@@ -98,7 +98,7 @@ func (fs *fontSet) show(text string, s style) (out []byte) {
 	for rest := []rune(text); len(rest) > 0; {
 		// Each iteration prints one run of characters that share a font. s.hei selects 黑体 (Hei), the sans-serif face.
 		face := faceOf(rest[0], s.hei)
-		i := slices.IndexFunc(*fs, func(s *subset) bool { return s.face == face })
+		i := slices.IndexFunc(*fs, func(candidate *subset) bool { return candidate.face == face })
 		if i < 0 {
 			i = len(*fs)
 			*fs = append(*fs, &subset{face: face, codes: map[rune]int{}})

@@ -227,11 +227,11 @@ func matchAssignment(list []match, text []byte, at int) ([]match, int) {
 	if !namesSecret {
 		return list, 0
 	}
-	from = at + signLen
-	if from < len(text) && text[from] == ' ' {
-		from++
+	valueStart := at + signLen
+	if valueStart < len(text) && text[valueStart] == ' ' {
+		valueStart++
 	}
-	return appendSecretValue(list, text, from, key)
+	return appendSecretValue(list, text, valueStart, key)
 }
 
 // appendSecretValue appends the value of key that starts at from, if it may be a secret. It returns the end of the

@@ -297,11 +297,12 @@ func (m *Masker) Event(e *event.Event) {
 	}
 	for _, ch := range changes {
 		e.Remove(ch.name)
-		switch {
-		case m.transforms.Drops(ch.name):
-		case len(ch.values) == 1:
+		if m.transforms.Drops(ch.name) {
+			continue
+		}
+		if len(ch.values) == 1 {
 			e.Str(ch.name, ch.values[0])
-		default:
+		} else {
 			e.Strs(ch.name, ch.values)
 		}
 	}

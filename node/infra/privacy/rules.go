@@ -148,9 +148,10 @@ func (r Rules) OverriddenBy(nearer Rules) Rules {
 	all := slices.Concat(r, nearer)
 	for i, far := range r {
 		for dest := range numDestinations {
-			// A field rule would take precedence over the nearer site's rule for its kind, so it is disabled unless it
-			// hides the field.
-			if far.Kind == None && far.How != Hide && nearerAction[kindOf(far.Field)][dest] != Keep {
+			// A field rule in r would take precedence over an override that protects the field's kind. The field rule
+			// is therefore disabled, unless it hides the field.
+			isFieldRule := far.Kind == None
+			if isFieldRule && far.How != Hide && nearerAction[kindOf(far.Field)][dest] != Keep {
 				all[i].Where[dest] = false
 			}
 		}
@@ -175,11 +176,12 @@ func (r Rules) Transforms(dest Destination, seals *Seals) *Transforms {
 			sealForKind := seals.transformForKey(newestKey)
 			return sealForKind(k)
 		}
-		return nil
+		return nil // Keep needs no transform
 	}
 	for _, rule := range r {
 		switch {
 		case !rule.Where[dest]:
+			continue
 		case rule.Kind != None:
 			out.kinds[rule.Kind] = transformFor(rule.How, rule.Kind)
 			out.dropKinds[rule.Kind] = rule.How == Hide

@@ -177,17 +177,19 @@ func (s *Seals) Open(text string) string {
 		if err == nil {
 			value, err = s.sealer.OpenDeterministic(nil, sealed)
 		}
+		consumed := end + len(sealedSuffix)
+		// The first byte of a decrypted value is its access class.
 		switch {
 		case err != nil || len(value) == 0:
-			// This is not a value of ours. Copy the prefix, and set end so that the scan resumes right after it.
-			end = len(sealedPrefix) - len(sealedSuffix)
+			// This site did not seal the value. Copy only the prefix, and resume the scan right after it.
+			consumed = len(sealedPrefix)
 			out.WriteString(sealedPrefix)
 		case value[0] == classRaw && s.noRaw:
 			out.WriteString(placeholder)
 		default:
 			out.Write(value[1:])
 		}
-		text = text[end+len(sealedSuffix):]
+		text = text[consumed:]
 		at = strings.Index(text, sealedPrefix)
 	}
 	out.WriteString(text)

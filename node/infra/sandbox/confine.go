@@ -88,7 +88,9 @@ func Enter() {
 	if len(os.Args) < 4 || os.Args[1] != confineArg {
 		return
 	}
-	fmt.Fprintf(os.Stderr, "confine %s: %v\n", os.Args[3], confineAndExec(os.Args[2], os.Args[3:]))
+	limits, argv := os.Args[2], os.Args[3:]
+	err := confineAndExec(limits, argv) // returns only if it fails
+	fmt.Fprintf(os.Stderr, "confine %s: %v\n", argv[0], err)
 	unix.Exit(1)
 }
 

@@ -40,7 +40,9 @@ func EachRow(files *zip.Reader, row func(cells []string) error) error {
 	// The workbook's relationships name the files of its sheets and of its shared strings. There cannot be more sheets
 	// than files.
 	err := book.walk("_rels/workbook.xml.rels", func(e, _ *element) error {
-		switch kind, target := path.Base(e.attr("Type")), strings.TrimPrefix(e.attr("Target"), "/xl/"); {
+		kind := path.Base(e.attr("Type"))
+		target := strings.TrimPrefix(e.attr("Target"), "/xl/")
+		switch {
 		case kind == "worksheet" && len(sheets) < len(files.File):
 			sheets[target] = true
 		case kind == "sharedStrings":
@@ -99,9 +101,10 @@ func (w *workbook) walk(name string, onElementEnd func(e, parent *element) error
 		limited.N = tokenBytesMax
 		token, err := in.Token()
 		e := &stack[len(stack)-1]
+		tokenTooLong := limited.N == 0
+		valueTooLong := len(e.value) > tokenBytesMax
 		switch {
-		case limited.N == 0, len(stack) > depthMax, len(e.value) > tokenBytesMax,
-			len(w.sharedStrings) > maxSharedStrings:
+		case tokenTooLong, valueTooLong, len(stack) > depthMax, len(w.sharedStrings) > maxSharedStrings:
 			return fmt.Errorf("%.60q is too large for a table", name)
 		case errors.Is(err, io.EOF):
 			return nil

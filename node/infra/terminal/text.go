@@ -43,8 +43,9 @@ func Width(s string) int {
 }
 
 func runeWidth(r rune) int {
+	isControl := r < 0x20 || (r >= 0x7f && r < 0xa0)
 	switch {
-	case r < 0x20 || r >= 0x7f && r < 0xa0 || unicode.Is(unicode.Mn, r) || unicode.Is(unicode.Cf, r):
+	case isControl, unicode.Is(unicode.Mn, r), unicode.Is(unicode.Cf, r): // Mn: combining marks; Cf: format characters
 		return 0
 	case unicode.Is(wide, r):
 		return 2
@@ -180,7 +181,8 @@ func (t *Table) lines(p i18n.Printer) [][]string {
 		lines = append(lines, slices.Clone(row))
 	}
 	for _, at := range t.translatedCells {
-		lines[at[0]+1][at[1]] = p.T(t.rows[at[0]][at[1]])
+		row, column := at[0], at[1]
+		lines[row+1][column] = p.T(t.rows[row][column]) // line 0 is the heading
 	}
 	return lines
 }

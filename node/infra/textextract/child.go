@@ -203,16 +203,20 @@ func unpack(data []byte, member func(name string, r io.Reader, err error)) error
 
 func unpackRAR(in *bytes.Reader, dictionaryMax int64, member func(string, io.Reader, error)) error {
 	r, err := rardecode.NewReader(in, rardecode.MaxDictionarySize(dictionaryMax))
-	for members := 0; err == nil; members++ {
-		var h *rardecode.FileHeader
-		h, err = r.Next()
-		if err == nil {
-			member(h.Name, r, nil)
-		} else if errors.Is(err, io.EOF) && members > 0 {
+	if err != nil {
+		return err
+	}
+	for members := 0; ; members++ {
+		h, err := r.Next()
+		// An archive that ends before its first member is an error.
+		if errors.Is(err, io.EOF) && members > 0 {
 			return nil
 		}
+		if err != nil {
+			return err
+		}
+		member(h.Name, r, nil)
 	}
-	return err
 }
 
 // crcReader verifies the checksum of a member of a 7z archive, which the library does not do. An encrypted but

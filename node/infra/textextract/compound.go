@@ -104,8 +104,9 @@ func (e *extraction) readPPT(ctx context.Context, stream []byte, depth int) (fir
 	// Each record has an 8-byte header: version and instance (2 bytes), type (2) and length (4). Version 0xf marks a
 	// container.
 	for at := 0; at+8 <= len(stream); at += 8 {
-		if u16(stream, at)&container == container {
-			continue
+		const versionMask = 0xf
+		if u16(stream, at)&versionMask == container {
+			continue // skip only the header, so that the container's first record comes next
 		}
 		body, complete := sliceAt(stream, at+8, u32(stream, at+4))
 		kind := u16(stream, at+2)
@@ -171,7 +172,7 @@ func (e *extraction) readDrawings(ctx context.Context, stream []byte, depth int)
 		kind := imageRecordKind{recordType: int(stream[at+2]), instance: instance &^ 1}
 		switch {
 		case !complete:
-			continue
+			continue // not a valid record, so search on from the next byte
 		case slices.Contains(readableImageKinds, kind):
 			// A one-byte tag precedes the image.
 			firstErr = cmp.Or(firstErr, e.readMember(ctx, "picture.jpg", bytes.NewReader(sliceFrom(data, 1)), depth))
@@ -181,7 +182,7 @@ func (e *extraction) readDrawings(ctx context.Context, stream []byte, depth int)
 				firstErr = cmp.Or(firstErr, errUnsupportedImage)
 			}
 		default:
-			continue
+			continue // not an image record, so search on from the next byte
 		}
 		// Skip the 8-byte header and the body. The loop adds the last byte.
 		at += 7 + len(body)

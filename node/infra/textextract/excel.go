@@ -53,7 +53,8 @@ type xlsBook struct {
 func (e *extraction) readXLS(ctx context.Context, stream []byte, depth int) error {
 	// The first record gives its length at offset 2 and the format version at offset 4. Version 0x600 is BIFF8 (Excel
 	// 97).
-	b := xlsBook{unicode: u16(stream, 4) >= 0x600 && u16(stream, 2) >= 16}
+	firstRecordLength, version := u16(stream, 2), u16(stream, 4)
+	b := xlsBook{unicode: version >= 0x600 && firstRecordLength >= 16}
 	openSubstreams := 0
 	b.damaged = u16(stream, 0) != xlsBegin
 	for len(stream) >= 4 && (openSubstreams > 0 || u16(stream, 0) == xlsBegin) { // padding follows the last sheet
@@ -105,7 +106,8 @@ func (e *extraction) flushXLSSheet(ctx context.Context, b *xlsBook) error {
 			row = append(row, "")
 		}
 		row[c.column] = strings.TrimSpace(row[c.column] + " " + c.text)
-		if i+1 == len(b.cells) || b.cells[i+1].row != c.row {
+		isLastInRow := i+1 == len(b.cells) || b.cells[i+1].row != c.row
+		if isLastInRow {
 			if err := s.writeRow(ctx, row); err != nil {
 				return err
 			}
@@ -162,10 +164,10 @@ func (b *xlsBook) addRecord(kind int, r *xlsRecord) {
 			cell.column++
 		}
 	case xlsTextBox:
-		if size := u16(data, 10); size > 0 && b.unicode {
+		if characters := u16(data, 10); characters > 0 && b.unicode {
 			// The text is in the continuation records, each of which declares the width of its characters.
 			r.parts[0] = nil
-			b.notes.WriteString(r.readCharacters(size, false) + "\n")
+			b.notes.WriteString(r.readCharacters(characters, false /* wide */) + "\n")
 		}
 	case xlsDrawings:
 		b.drawings = append(b.drawings, slices.Concat(r.parts...)...)

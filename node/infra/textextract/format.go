@@ -16,7 +16,7 @@ type format int
 const (
 	unknown     format = iota
 	nonDocument        // a program, a font, sound or video
-	unreadable
+	unreadable         // may hold text, but this package cannot extract it
 	encrypted
 	plainText
 	utf16Text

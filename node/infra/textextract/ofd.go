@@ -155,7 +155,10 @@ func placeCharacters(object, code xml.StartElement, text string, serial int) (wo
 		words[len(words)-1].right = left + ctm[0]*charWidth
 		x = x + dx
 		y = y + dy
-		startsWord = unicode.IsSpace(r) || math.Abs(dy) > size/3 || dx < 0 || dx > charWidth+size/3
+		changesLine := math.Abs(dy) > size/3
+		jumpsAlongLine := dx < 0 || dx > charWidth+size/3
+		startsWord = unicode.IsSpace(r) || changesLine || jumpsAlongLine
+		// Correct the word's right edge. A word ends before a space. If it continues, it reaches the next character.
 		if unicode.IsSpace(r) {
 			words[len(words)-1].right = left
 		} else if !startsWord {

@@ -117,9 +117,11 @@ func (e *extraction) readZip(ctx context.Context, data []byte, depth int) (first
 		if err := e.charge(ctx, 0); err != nil {
 			return cmp.Or(firstErr, err)
 		}
-		if !skip(f.Name) && (readXML == nil || !isNonContentPart(f.Name)) {
-			firstErr = cmp.Or(firstErr, e.readZipMember(ctx, f, readXML, depth))
+		isDocument := readXML != nil
+		if skip(f.Name) || (isDocument && isNonContentPart(f.Name)) {
+			continue
 		}
+		firstErr = cmp.Or(firstErr, e.readZipMember(ctx, f, readXML, depth))
 	}
 	return firstErr
 }

@@ -24,9 +24,9 @@ type rtfReader struct {
 	rtfGroup
 	text         textBuilder
 	undecoded    []byte // text in the file's code page
-	hexDigits    []byte
-	fallbackLeft int
-	inCell       bool
+	hexDigits    []byte // data of the current picture or object
+	fallbackLeft int    // substitute characters still to be skipped after a Unicode escape
+	inCell       bool   // the current paragraph is in a table cell
 	utf8         bool
 }
 
@@ -66,6 +66,7 @@ func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (first
 		case '\\':
 			data = r.readControl(data)
 		case '\r', '\n':
+		// Line breaks in the RTF source are not part of the text.
 		default:
 			r.addByte(c)
 		}

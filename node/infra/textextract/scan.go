@@ -212,11 +212,15 @@ func mapToPage(words []word, lines []scanpage.Line) (placed []word) {
 		i := lineAt(lines, w)
 		inColumn := wordAt("", lines[i].Shown)
 		onPage := wordAt(w.text, lines[i].Place)
-		if scale := onPage.height() / inColumn.height(); lines[i].Cell {
+		if lines[i].Cell {
 			onPage.text = cellText(onPage.text)
 		} else if w.height()*2 < inColumn.height() {
-			// several touching lines were cut out as one, so keep the word's own height
-			onPage.top, onPage.bottom = onPage.top+scale*(w.top-inColumn.top), onPage.top+scale*(w.bottom-inColumn.top)
+			// The word is less than half as high as its line, so several touching lines were cut out as one. Give the
+			// word its own vertical position, scaled from the column to the page.
+			scale := onPage.height() / inColumn.height()
+			lineTop := onPage.top
+			onPage.top = lineTop + scale*(w.top-inColumn.top)
+			onPage.bottom = lineTop + scale*(w.bottom-inColumn.top)
 		}
 		placed = append(placed, onPage)
 		hasWord[i] = true

@@ -42,6 +42,7 @@ func cellText(text string) string {
 			if nextDigits != "" && isPersonalNumber(number) {
 				last = i + n
 			}
+			// The number cannot continue past a word that has other characters after its digits.
 			if nextDigits != words[i+n] {
 				break
 			}

@@ -45,7 +45,7 @@ const (
 	chunkSize   = 1 << 20
 	inMemoryMax = 64 << 20 // size of a file that must be held in memory
 	streamedMax = 4 << 30  // size of a file that is streamed
-	depthMax    = 5
+	depthMax    = 5        // maximum nesting of archives, compression and encodings
 )
 
 // Limits bounds the resources spent on one file. A zero field selects the default.
@@ -176,7 +176,8 @@ func (e *extraction) readText(ctx context.Context, r io.Reader) error {
 	pieces := bufio.NewScanner(r)
 	pieces.Buffer(nil, chunkSize)
 	pieces.Split(func(data []byte, atEOF bool) (int, []byte, error) {
-		if len(data) == 0 || len(data) < chunkSize && !atEOF {
+		needsMoreData := len(data) < chunkSize && !atEOF
+		if len(data) == 0 || needsMoreData {
 			return 0, nil, nil
 		}
 		// none of these can begin inside a GB 18030 character

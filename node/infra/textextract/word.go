@@ -92,7 +92,7 @@ func addDOCPiece(text *textBuilder, data []byte, charBytes int, markAt func(end 
 		case c == cellEnd:
 			text.endCell()
 		case c == '\r':
-			inCell := markAt(start) != 0
+			inCell := markAt(start) != outsideTable
 			text.endParagraph(inCell)
 		case c != optionalHyphen:
 			text.add(" ")
@@ -104,7 +104,8 @@ func addDOCPiece(text *textBuilder, data []byte, charBytes int, markAt func(end 
 type paragraphMark byte
 
 const (
-	inTable paragraphMark = iota + 1
+	outsideTable paragraphMark = iota
+	inTable
 	endsRow
 )
 
@@ -139,13 +140,19 @@ func paragraphMarks(document, table []byte) map[int]paragraphMark {
 			}
 			// Skip the style index.
 			properties = sliceFrom(properties, 2)
+			// Each property is a little-endian 16-bit code, followed by its value.
+			const (
+				rowEndProperty  = "\x17\x24\x01" // sprmPFTtp, set to true
+				inTableProperty = "\x16\x24\x01" // sprmPFInTable, set to true
+				storedElsewhere = "\x46\x66"     // sprmPHugePapx: the properties are too large for the page
+			)
+			paragraphEnd := u32(page, 4*(j+1))
 			switch {
-			// 0x2417 is sprmPFTtp (end of a row), 0x6646 is sprmPHugePapx, and 0x2416 below is sprmPFInTable.
-			case bytes.Contains(properties, []byte("\x17\x24\x01")), hasPrefix(properties, "\x46\x66"):
-				// sprmPHugePapx counts as the end of a row, because the properties of a wide row are stored elsewhere.
-				marks[u32(page, 4*j+4)] = endsRow
-			case bytes.Contains(properties, []byte("\x16\x24\x01")):
-				marks[u32(page, 4*j+4)] = inTable
+			// The end of a wide row has such large properties, so storedElsewhere counts as the end of a row.
+			case bytes.Contains(properties, []byte(rowEndProperty)), hasPrefix(properties, storedElsewhere):
+				marks[paragraphEnd] = endsRow
+			case bytes.Contains(properties, []byte(inTableProperty)):
+				marks[paragraphEnd] = inTable
 			}
 		}
 	}

@@ -80,14 +80,16 @@ func (f *Flags) ParseArgs(args []string, minArgs, maxArgs int, want string) erro
 		if len(rest) == 0 {
 			break
 		}
-		if n := len(args) - len(rest); n > 0 && args[n-1] == "--" {
+		if consumed := len(args) - len(rest); consumed > 0 && args[consumed-1] == "--" {
 			f.Args = append(f.Args, rest...)
 			break
 		}
 		f.Args = append(f.Args, rest[0])
 		args = rest[1:]
 	}
-	if len(f.Args) < minArgs || maxArgs >= 0 && len(f.Args) > maxArgs {
+	tooFew := len(f.Args) < minArgs
+	tooMany := maxArgs >= 0 && len(f.Args) > maxArgs
+	if tooFew || tooMany {
 		if want == "" {
 			return Usagef("unexpected argument %q", f.Args[0])
 		}

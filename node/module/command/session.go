@@ -20,7 +20,7 @@ import (
 
 // session is the state shared by all copies of one command's Env. Parsing the flags modifies it.
 type session struct {
-	done <-chan struct{}
+	done <-chan struct{} // closed when the command's context ends
 	// noun is the first word of the command's name. It selects the context for translations.
 	noun       string
 	language   i18n.Language

@@ -24,9 +24,9 @@ var Formats = []string{FormatTable, FormatJSON, FormatJSONL, FormatCSV}
 
 // outputShape describes the structure of a command's --json output, so that it can be converted to an -o format.
 type outputShape struct {
-	list   bool
+	list   bool   // the output is a list, even if it has one row or none
 	member string // the member of the printed object that holds the rows
-	stream bool
+	stream bool   // the command prints until it is interrupted
 }
 
 // Rows declares that the output is a list. Its rows are in the given member of the object that --json prints or, if
@@ -101,12 +101,12 @@ func (c *formatConverter) drain(atEnd bool) error {
 		if len(text) == 0 {
 			return nil
 		}
-		var value json.RawMessage
-		err := errors.ErrUnsupported
 		// Only an object, an array or null ('n') counts as JSON output.
-		if text[0] == '{' || text[0] == '[' || text[0] == 'n' {
-			err = json.NewDecoder(bytes.NewReader(text)).Decode(&value)
+		if text[0] != '{' && text[0] != '[' && text[0] != 'n' {
+			return c.startPassthrough()
 		}
+		var value json.RawMessage
+		err := json.NewDecoder(bytes.NewReader(text)).Decode(&value)
 		switch {
 		case errors.Is(err, io.ErrUnexpectedEOF) && !atEnd:
 			return nil
@@ -202,6 +202,7 @@ func (c *formatConverter) flushArrayElements() error {
 func (c *formatConverter) finish() (err error) {
 	switch {
 	case c.format == FormatJSONL || c.shape.stream:
+		return nil
 	case c.format == FormatCSV:
 		err = writeCSV(c.out, c.buffered, c.terminal)
 	case c.rowCount == 0 && c.shape.list:
@@ -225,7 +226,9 @@ func (c *formatConverter) close(failed bool) error {
 	if !c.passthrough {
 		err = c.drain(true)
 	}
-	if err == nil && !c.passthrough && (!failed || c.valueCount > 0) {
+	failedWithoutOutput := failed && c.valueCount == 0
+	// drain may have switched to passthrough, and has then written everything.
+	if err == nil && !c.passthrough && !failedWithoutOutput {
 		err = c.finish()
 	}
 	c.passthrough = true

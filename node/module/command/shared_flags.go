@@ -263,13 +263,15 @@ func (f *Flags) WaitFor(ifUnset, ifBare time.Duration) *time.Duration {
 	f.waitValueOptional = true
 	f.Func("timeout", "how long to wait", setLimit)
 	f.Func("wait", "wait for the result", func(v string) error {
-		switch {
-		case v != "true" && v != "false":
-			return setLimit(v)
-		case v == "false":
+		switch v {
+		case "true": // a bare --wait, as rewritten by preprocessArgs
+			if !durationGiven {
+				limit = ifBare
+			}
+		case "false":
 			limit = ifUnset
-		case !durationGiven:
-			limit = ifBare
+		default:
+			return setLimit(v)
 		}
 		return nil
 	})

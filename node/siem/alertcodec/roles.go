@@ -42,11 +42,12 @@ func (k Known) labelRoles(metadata map[string][]string, a *alert.Alert, r correl
 			metadata[key] = append(metadata[key], value)
 		}
 	}
-	// An unknown side has an empty name, which put skips. The victim is then recorded as "unknown", because readRoles
-	// takes a missing victim to mean an older node.
-	put(labelVictim, r.Victim.String())
+	// The victim is always recorded, because readRoles takes a missing victim to mean an older node. An unknown
+	// attacker is not recorded: its side has an empty name, which put skips.
 	if r.Victim == alert.SideUnknown {
 		put(labelVictim, unknownSide)
+	} else {
+		put(labelVictim, r.Victim.String())
 	}
 	put(labelAttacker, r.Attacker.String())
 	put(LabelOutcome, string(r.Outcome))

@@ -209,7 +209,8 @@ func (m *Mirror) findStart(ctx context.Context) (from, storedUpTo records.Positi
 		return err
 	})
 	for i := range from {
-		if storedUpTo[i] > end[i] {
+		storeIsAhead := storedUpTo[i] > end[i]
+		if storeIsAhead { // from[i] stays at the beginning of the journal
 			storedUpTo[i] = end[i]
 		} else if storedUpTo[i] > overlapAlerts {
 			from[i] = storedUpTo[i] - overlapAlerts

@@ -119,12 +119,14 @@ func (s Scenarios) Build(docs []policy.Document) (func(context.Context) (int, er
 			refused[d.Key] = policy.JoinReasons(reasons)
 		}
 	}
-	return func(context.Context) (int, error) {
-		return len(scenario.Enabled(list)), s.rebuild(func() {
+	install := func(context.Context) (int, error) {
+		enabled := len(scenario.Enabled(list))
+		return enabled, s.rebuild(func() {
 			s.issued = list
 			s.loaded = true
 		})
-	}, refused
+	}
+	return install, refused
 }
 
 // SetBuiltin puts built-in scenarios into force beside the issued ones.
@@ -169,7 +171,10 @@ func (mo Models) Build(docs []policy.Document) (func(context.Context) (int, erro
 			chosen = d.Key
 		}
 	}
-	return func(context.Context) (int, error) { return len(docs), mo.rebuild(func() { mo.model = model }) }, refused
+	install := func(context.Context) (int, error) {
+		return len(docs), mo.rebuild(func() { mo.model = model })
+	}
+	return install, refused
 }
 
 // sortHighestFirst orders documents by key. A key begins with the issuer's site code, so higher sites come first.

@@ -105,6 +105,7 @@ func (c *countingSink) Event(e *event.Event) {
 func Try(
 	ctx context.Context, list []*scenario.Scenario, homeNet string, paths []string,
 ) (found []Finding, events int, err error) {
+	// inside reports whether an address belongs to the home network. A trial run has no address variables.
 	inside, err := HomeNetMatcher(homeNet, nil)
 	if err != nil {
 		return nil, 0, err
@@ -113,15 +114,14 @@ func Try(
 	if err != nil {
 		return nil, 0, err
 	}
-	// NewJudge returns an evaluator that receives the events, and calls the function for each alert.
-	sink := countingSink{
-		Sink: scenario.NewDetector(list, scenario.Site{Inside: inside}, model,
-			&scenario.Memory{}).NewJudge(func(a *alert.Alert) {
-			if len(found) < findingsMax {
-				found = append(found, FindingOf(a))
-			}
-		}),
+	collectFinding := func(a *alert.Alert) {
+		if len(found) < findingsMax {
+			found = append(found, FindingOf(a))
+		}
 	}
+	detector := scenario.NewDetector(list, scenario.Site{Inside: inside}, model, &scenario.Memory{})
+	// NewJudge returns an evaluator that receives the events, and calls collectFinding for each alert.
+	sink := countingSink{Sink: detector.NewJudge(collectFinding)}
 	for _, path := range paths {
 		if err := cmp.Or(Play(ctx, path, &sink), ctx.Err()); err != nil {
 			return nil, 0, err

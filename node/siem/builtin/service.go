@@ -105,9 +105,8 @@ func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 
 func (s *Service) install(docs []activePolicy) (running int, err error) {
 	s.mu.Lock()
-	if hasOwnPolicy := slices.ContainsFunc(docs, func(d activePolicy) bool {
-		return d.Key == s.key(NameSite)
-	}); hasOwnPolicy {
+	hasOwnPolicy := slices.ContainsFunc(docs, func(d activePolicy) bool { return d.Key == s.key(NameSite) })
+	if hasOwnPolicy {
 		s.isNew = false
 	}
 	// A new site acts as if it had already issued "on all", because the first packet must not wait for the ledger.

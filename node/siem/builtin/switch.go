@@ -80,9 +80,10 @@ func (s *Service) Switch(ctx context.Context, builtinSwitch api.BuiltinSwitch) (
 	defer cancel()
 	for {
 		docs, changed := s.inForce()
-		if slices.ContainsFunc(docs, func(d activePolicy) bool {
+		installed := slices.ContainsFunc(docs, func(d activePolicy) bool {
 			return d.Key == s.key(name) && d.version >= version
-		}) {
+		})
+		if installed {
 			return s.list(chosen), nil
 		}
 		select {

@@ -106,7 +106,8 @@ func (c *Collector) Add(ctx context.Context, given Input) error {
 		return nil
 	}
 	wait := failureGracePeriod
-	if slices.ContainsFunc(in.Run.Settings(), func(s logs.Setting) bool { return s.Name == "listen" }) {
+	listensOnPort := slices.ContainsFunc(in.Run.Settings(), func(s logs.Setting) bool { return s.Name == "listen" })
+	if listensOnPort {
 		wait = openTimeout
 	}
 	select {

@@ -254,6 +254,7 @@ func (in *input) Position(key string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the position of %s: %w", key, err)
 	}
+	// Record which input the file belongs to, so that it can expire after the input is removed.
 	in.c.recordOwner(in.Name, in.positionFile(key))
 	return b, nil
 }

@@ -78,9 +78,10 @@ func (w *lineWriter) trackHeld(wk *worker, from *logs.Sender, err error) error {
 // saveHeld writes the held-back line fragments to the journal.
 func (w *lineWriter) saveHeld() error {
 	for _, from := range w.held {
-		err := w.withWorker(func(w *worker) error {
-			return w.addDelayed(func(now time.Time, emit func(*logs.Sender)) {
-				w.reader.Save(from, now, &w.event, emit)
+		err := w.withWorker(func(wk *worker) error {
+			// Save turns each fragment into an event, and addDelayed adds those events to the worker's batch.
+			return wk.addDelayed(func(now time.Time, emit func(*logs.Sender)) {
+				wk.reader.Save(from, now, &wk.event, emit)
 			})
 		})
 		if err != nil {
@@ -103,9 +104,9 @@ func (c *Collector) flushFragments(cutoff time.Time) error {
 	if !c.parserMemory.HasPending() {
 		return nil
 	}
-	return c.open(logs.Wait, 0).withWorker(func(w *worker) error {
-		return w.addDelayed(func(now time.Time, emit func(*logs.Sender)) {
-			w.reader.Flush(cutoff, now, &w.event, emit)
+	return c.open(logs.Wait, 0).withWorker(func(wk *worker) error {
+		return wk.addDelayed(func(now time.Time, emit func(*logs.Sender)) {
+			wk.reader.Flush(cutoff, now, &wk.event, emit)
 		})
 	})
 }

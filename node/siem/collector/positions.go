@@ -140,7 +140,8 @@ func (c *Collector) expirePositions(now time.Time) {
 			o.Checked = time.Time{}
 			continue
 		}
-		if !o.Checked.IsZero() {
+		if wasRemoved := !o.Checked.IsZero(); wasRemoved {
+			// Add the time since the last check.
 			o.RemovedFor += min(max(now.Sub(o.Checked), 0), day) // a clock jump or downtime counts as one day at most
 		}
 		o.Checked = now

@@ -336,14 +336,15 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	if err != nil {
 		return err
 	}
-	// From here on, localConfig.Dir is only the path that the user is told to remove. With storage nodes, it must name
-	// only the subdirectories, because the directory also holds the node's outboxes, which must stay.
+	// With storage nodes, the user must remove only the subdirectories, because the store directory also holds the
+	// node's outboxes.
+	pathToRemove := localConfig.Dir
 	if cfg.Store.URL == "" {
-		localConfig.Dir = filepath.Join(localConfig.Dir, "{events,logs,alerts,move}")
+		pathToRemove = filepath.Join(localConfig.Dir, "{events,logs,alerts,move}")
 	}
 	if *f.JSON {
-		return command.PrintJSON(e.Stdout, map[string]any{"moved": rows, "left": localConfig.Dir})
+		return command.PrintJSON(e.Stdout, map[string]any{"moved": rows, "left": pathToRemove})
 	}
-	e.Printf("%d events have moved; when you have seen them there, remove %s\n", rows, localConfig.Dir)
+	e.Printf("%d events have moved; when you have seen them there, remove %s\n", rows, pathToRemove)
 	return nil
 }

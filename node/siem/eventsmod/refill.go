@@ -158,8 +158,9 @@ func sumMissing(gaps []counts.Gap) (missing uint64) {
 // hourRange returns the start of the first hour and the end of the last, in Beijing time.
 func hourRange(gaps ...counts.Gap) (from, to string) {
 	const layout = "2006-01-02 15:04"
-	return beijing.Format(startOfHour(gaps[0]),
-		layout), beijing.Format(startOfHour(gaps[len(gaps)-1]).Add(time.Hour), layout)
+	start := startOfHour(gaps[0])
+	end := startOfHour(gaps[len(gaps)-1]).Add(time.Hour)
+	return beijing.Format(start, layout), beijing.Format(end, layout)
 }
 
 // lostEvents returns how many acknowledged events of a class the store has lost. It also describes the losses that no

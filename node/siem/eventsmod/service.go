@@ -232,11 +232,11 @@ func (m *Module) checkEvents(context.Context) (telemetry.State, string) {
 		}
 	}
 	if m.Store != nil {
-		for _, s := range m.Store.States() {
-			if s.Alarm {
+		for _, state := range m.Store.States() {
+			if state.Alarm {
 				return telemetry.Degraded, fmt.Sprintf(
 					"the volume of the event store is %.0f %% full: give it room; nothing is deleted before its time",
-					100*s.UsedFraction)
+					100*state.UsedFraction)
 			}
 		}
 	}

@@ -126,8 +126,12 @@ func builtinText(kind string) string {
 }
 
 func (r *Rules) eachSignature(ctx context.Context, each func(*rule.Rule)) error {
-	return r.eachBody(ctx, policy.KindRuleset, func(body string) { rule.Read("", body, each, func(*rule.Problem) {}) })
+	return r.eachBody(ctx, policy.KindRuleset, func(body string) {
+		rule.Read("" /* file */, body, each, ignoreProblem)
+	})
 }
+
+func ignoreProblem(*rule.Problem) {}
 
 // sigmaText returns the YAML document that has key as its id, name or title. Scenarios are bundled the same way.
 func sigmaText(bundle, key string) string {
@@ -159,7 +163,7 @@ func flowbits(r *rule.Rule, verb string) (names []string) {
 // withSetters appends to a rule's text the rules that set the flowbits that it tests.
 func (r *Rules) withSetters(ctx context.Context, text string) (string, error) {
 	var testedBits []string
-	rule.Read("", text, func(parsed *rule.Rule) { testedBits = flowbits(parsed, "isset") }, func(*rule.Problem) {})
+	rule.Read("" /* file */, text, func(parsed *rule.Rule) { testedBits = flowbits(parsed, "isset") }, ignoreProblem)
 	if testedBits == nil {
 		return text, nil
 	}

@@ -65,14 +65,16 @@ func (s *Searcher) Search(
 	if err != nil {
 		return 0, nil, fmt.Errorf("write evidence: %w", err)
 	}
-	// r.Alert is passed to the audit entry below, and r.Packets is the name of the capture file. That name normally
-	// begins with the alert's ID. If it does not, append it to r.Alert, so that the audit entry shows which file was
-	// actually read.
+	// The audit entry names the alert. The name of the capture file normally begins with the alert's ID. If it does
+	// not, the entry also names the file, to show which packets were actually read.
+	auditObject := r.Alert
 	if e.Capture != nil && !strings.HasPrefix(r.Packets, r.Alert) {
-		r.Alert += " " + r.Packets
+		auditObject += " " + r.Packets
 	}
-	if q.GetAsker() != s.Site || !isLocalCaller(ctx) {
-		if err := s.AuditDisclosure(ctx, r.Alert, q.GetUser(), q.GetWhy()); err != nil {
+	// The asker is the site that sent the query.
+	auditedByCaller := q.GetAsker() == s.Site && isLocalCaller(ctx)
+	if !auditedByCaller {
+		if err := s.AuditDisclosure(ctx, auditObject, q.GetUser(), q.GetWhy()); err != nil {
 			return 0, nil, wire.Refuse(wire.CodeUnavailable, "its audit cannot be written now")
 		}
 	}

@@ -124,7 +124,8 @@ func (t *Target) forwardBatch(ctx context.Context, transport Transport, from Sou
 		refused, err = t.deliver(ctx, transport, messages)
 		return err
 	})
-	if p := (*task.Panic)(nil); errors.As(err, &p) {
+	var p *task.Panic
+	if errors.As(err, &p) {
 		t.cfg.Logger.Error("sharing panicked on some events, which are left out: this is a bug, please report it",
 			"target", t.cfg.Name, "panic", p.Value, "stack", string(p.Stack))
 		refused = uint64(b.Len())
@@ -165,7 +166,7 @@ func (t *Target) encodeBatch(b *event.Batch) (list [][]byte) {
 		if masker != nil {
 			masker.Event(out)
 		}
-		list = append(list, t.cfg.Formatter(nil, out))
+		list = append(list, t.cfg.Formatter(nil /* dst */, out))
 	}
 	return list
 }
@@ -198,6 +199,7 @@ func (t *Target) deliver(ctx context.Context, transport Transport, messages [][]
 			second, err := t.deliver(ctx, transport, messages[half:])
 			return first + second, err
 		}
+		// Any other error is temporary, so wait and then resend the undelivered messages.
 		t.recordError(err)
 		if !retry.Wait(ctx) {
 			return 0, fmt.Errorf("send to %s: %w", t.cfg.Name, ctx.Err())

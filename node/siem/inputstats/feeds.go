@@ -174,14 +174,19 @@ func (h history) evaluate(f *api.Feed) {
 	if len(h.totals) == 0 {
 		return
 	}
-	minuteAgo := h.totals[max(0, len(h.totals)-1-int(time.Minute/sampleInterval))]
+	const samplesPerMinute = int(time.Minute / sampleInterval)
+	newest := len(h.totals) - 1
+	minuteAgo := h.totals[max(0, newest-samplesPerMinute)]
 	recent := sampleDelta(minuteAgo, f.Total)
 	f.Rate = float64(totalItems(recent)) / max(1, f.Total.At.Sub(minuteAgo.At).Seconds())
-	if f.Last.IsZero() && f.State == "well" {
+	if f.State != "well" {
+		return
+	}
+	// Last is when data last arrived. A capture source does not report it, so use the last change of the counters.
+	if f.Last.IsZero() {
 		f.Last = h.changedAt
 	}
 	switch {
-	case f.State != "well":
 	case recent.Lost > 0:
 		f.State = "losing"
 	// Only capture sources have no Input.

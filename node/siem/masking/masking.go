@@ -87,7 +87,7 @@ func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 	for _, d := range docs {
 		more, err := privacy.Parse(d.Name, string(d.Body))
 		if err != nil {
-			refused[d.Key] = err.Error()
+			refused[d.Key] = err.Error() // the parsed rules are nil, so the policy adds nothing below
 		}
 		if d.Issuer == s.site {
 			own = slices.Concat(own, more)

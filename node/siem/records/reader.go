@@ -359,7 +359,8 @@ func (r *Reader) search(
 	m.until = q.Until
 	recordsRead := 0
 	w := r.walk(cursor{}, true /* back */)
-	_, err = w.each(ctx, func(e *journal.Entry) bool { return wanted(e) && m.mayMatchBatch(e) },
+	shouldRead := func(e *journal.Entry) bool { return wanted(e) && m.mayMatchBatch(e) }
+	_, err = w.each(ctx, shouldRead,
 		func(e *journal.Entry, _ uint64, rec *journal.Record) error {
 			recordsRead++
 			if recordsRead > searchRecordsMax {

@@ -130,8 +130,11 @@ func (w *walk) each(
 ) (end bool, err error) {
 	for {
 		source, e, err := w.next(ctx)
-		if err != nil || e == nil {
-			return e == nil && err == nil, err
+		if err != nil {
+			return false, err
+		}
+		if e == nil {
+			return true, nil
 		}
 		if !wanted(e) {
 			source.advancePast(e, w.backward)
@@ -145,9 +148,10 @@ func (w *walk) each(
 			source.advancePast(e, w.backward)
 			continue
 		}
-		for i := range records {
+		for step := range records {
+			i := step
 			if w.backward {
-				i = len(records) - 1 - i
+				i = len(records) - 1 - step
 			}
 			at := e.Position + uint64(i)
 			if !w.backward && at < source.position {

@@ -65,10 +65,12 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if len(body.ID) != idBytes || len(body.Sealed) > sealedMax {
 		return nil, errors.New("saved search: its id or its size is wrong")
 	}
-	owner := uint32(0)
+	const commandLine uint32 = 0 // stands for every actor that is not a user
+	actor := commandLine
 	if c.Actor.Type == ledger.ActorUser {
-		owner = c.Actor.Number
+		actor = c.Actor.Number
 	}
+	owner := actor
 	b := tx.Bucket()
 	present := b.Get(body.ID)
 	if present != nil {
@@ -76,7 +78,7 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		if err := json.Unmarshal(present, &r); err != nil {
 			return nil, fmt.Errorf("saved search: %w", err)
 		}
-		if owner != 0 && r.Owner != owner {
+		if actor != commandLine && r.Owner != actor {
 			return nil, &ledger.Refusal{Code: codeUnknown, Text: "it is not yours"}
 		}
 		owner = r.Owner

@@ -132,8 +132,14 @@ type page struct {
 
 // wants reports whether a row currently belongs on the page, so that its payload is built only if needed.
 func (p *page) wants(r *wire.Row) bool {
-	return p.limit > 0 && (p.after == nil || compareRows(p.after, r) < 0) &&
-		(p.last == nil || compareRows(r, p.last) < 0)
+	if p.limit <= 0 {
+		return false
+	}
+	onEarlierPage := p.after != nil && compareRows(p.after, r) >= 0
+	if onEarlierPage {
+		return false
+	}
+	return p.last == nil || compareRows(r, p.last) < 0
 }
 
 // add adds a row. Surplus rows are trimmed only once there are twice as many as needed, so that sorting is rare.

@@ -62,7 +62,8 @@ func checkRemoteInput(current *state, c api.CollectorChange, in config.Input) er
 	}
 	scope := remoteScope(current.file)
 	for _, pattern := range localPatterns(in) {
-		if slices.Contains(strings.Split(pattern, "/"), "..") || !scope.Allows(existingPrefix(pattern)) {
+		hasDotDot := slices.Contains(strings.Split(pattern, "/"), "..")
+		if hasDotDot || !scope.Allows(existingPrefix(pattern)) {
 			return api.Problemf(api.CodeNotAllowed,
 				"the node's operator names such directories in console.log_directories",
 				"%s is outside the directories whose logs may be read from the console: %s", pattern,

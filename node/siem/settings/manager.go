@@ -67,7 +67,7 @@ func (m *Manager) Attach(hooks Hooks) error {
 	empty.sources = nil
 	empty.inputs = nil
 	m.current.Store(&empty)
-	m.apply(context.Background(), next, "")
+	m.apply(context.Background(), next, "" /* exclusiveLabel */)
 	for _, it := range slices.Concat(next.sources, next.inputs) {
 		if it.disabledErr != nil {
 			m.log.Error("a stored source or input is not used", "name", it.name, "error", it.disabledErr)
@@ -118,12 +118,12 @@ func (m *Manager) apply(ctx context.Context, next *state, exclusiveLabel string)
 	before := previous.running()
 	after := next.running()
 	for _, it := range before {
-		switch {
-		// The item is unchanged and keeps running.
-		case slices.ContainsFunc(after, it.sameConfig):
-		case it.isSource():
+		if slices.ContainsFunc(after, it.sameConfig) {
+			continue // the item is unchanged and keeps running
+		}
+		if it.isSource() {
 			m.hooks.RemoveSource(it.source)
-		default:
+		} else {
 			m.hooks.RemoveInput(it.name)
 		}
 	}
@@ -175,7 +175,8 @@ func (m *Manager) change(ctx context.Context, edit func(previous *state, s *stor
 			return api.Problemf(api.CodeRefused, "", "%s: %v", label, it.disabledErr)
 		}
 	}
-	if err = m.apply(ctx, next, label)[label]; err != nil {
+	errByLabel := m.apply(ctx, next, label)
+	if err = errByLabel[label]; err != nil {
 		err = api.Problemf(api.CodeRefused, "nothing was changed", "%v", err)
 	} else {
 		err = s.write(m.dir)

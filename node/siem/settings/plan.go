@@ -120,8 +120,10 @@ func (m *Manager) storedInput(file *config.Config, e entry, earlier []item) item
 		it.fingerprint += fmt.Sprint(remoteScope(file))
 	}
 	it.disabledErr = checkConflict(earlier, it)
+	if it.disabledErr != nil {
+		return it
+	}
 	switch {
-	case it.disabledErr != nil:
 	case file.Store.Off:
 		it.disabledErr = errors.New("this node keeps no logs: store.off is set in the configuration file")
 	case m.hooks.CheckInput != nil:
@@ -133,12 +135,14 @@ func (m *Manager) storedInput(file *config.Config, e entry, earlier []item) item
 // checkConflict returns an error if the item conflicts with an enabled item in earlier.
 func checkConflict(earlier []item, it item) error {
 	for _, other := range earlier {
+		if other.disabledErr != nil {
+			continue
+		}
 		where := other.label()
 		if other.origin == api.OriginFile {
 			where += " of the configuration file"
 		}
 		switch {
-		case other.disabledErr != nil:
 		case it.isSource() && other.source.Interface == it.source.Interface:
 			return fmt.Errorf("interface %s is already captured by %s", it.source.Interface, where)
 		case other.name == it.name:
@@ -169,8 +173,11 @@ func (s *state) homeNetworks() api.HomeNetworks {
 	if inner := strings.TrimSuffix(strings.TrimPrefix(text, "["), "]"); !strings.ContainsAny(inner, "[]") {
 		out.Networks = strings.Split(inner, ",")
 	}
+	// The file can set the home networks as the rule variable HOME_NET or as capture.home_net. Any value other than
+	// the default also counts as set there.
+	setInFile := setAsVariable || s.file.IsSet("capture.home_net") || text != config.Default().HomeNet
 	switch {
-	case setAsVariable || s.file.IsSet("capture.home_net") || text != config.Default().HomeNet:
+	case setInFile:
 		out.Origin = api.OriginFile
 	case len(s.stored.HomeNetworks) > 0:
 		out.Networks = s.stored.HomeNetworks

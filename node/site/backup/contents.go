@@ -146,8 +146,11 @@ func sweepChunks(dir string, sealer *gmcrypto.Sealer) error {
 		}
 	}
 	err = filepath.WalkDir(filepath.Join(dir, chunksDir), func(path string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() || referenced[e.Name()] {
+		if err != nil {
 			return err
+		}
+		if e.IsDir() || referenced[e.Name()] {
+			return nil
 		}
 		return durable.Remove(path)
 	})

@@ -146,7 +146,8 @@ func parseManifest(b []byte, dir string) (*Copy, error) {
 	if err != nil {
 		return nil, fmt.Errorf("its signature: %w", err)
 	}
-	if c.Keys == nil || c.State != filepath.Base(c.State) || !strings.HasSuffix(c.State, stateSuffix) {
+	stateIsPlainFileName := c.State == filepath.Base(c.State) && strings.HasSuffix(c.State, stateSuffix)
+	if c.Keys == nil || !stateIsPlainFileName {
 		return nil, errors.New("its manifest lacks keys or state")
 	}
 	if _, err := identity.ParseSite(c.Keys.Site.String()); err != nil {

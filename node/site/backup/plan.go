@@ -112,6 +112,7 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 	site := m.Site
 	// Without a source, take only counts the segments and does not copy them.
 	site.SegmentSource = nil
+	// The earlier backups are not in dir. Name the last one, so that the new backup gets a later name.
 	site.previous = lastBackupName(History(m.Data))
 	made, chunks, err := m.take(ctx, site, dir)
 	if err != nil {
@@ -193,11 +194,14 @@ func (m *Manager) Check(context.Context) (telemetry.State, string) {
 	if err := m.lastErr.Load(); err != nil && m.Plan().active() {
 		return telemetry.Degraded, "the planned backup has failed: " + (*err).Error()
 	}
-	switch history := History(m.Data); {
-	case len(history) == 0:
-	case history[0].UnverifiedReason != "":
-		return telemetry.Degraded, "the last backup was not restored on trial: " + history[0].UnverifiedReason
-	case history[0].Key != "" && history[0].Key != m.keyFingerprint():
+	history := History(m.Data)
+	if len(history) == 0 {
+		return telemetry.OK, ""
+	}
+	switch latest := history[0]; {
+	case latest.UnverifiedReason != "":
+		return telemetry.Degraded, "the last backup was not restored on trial: " + latest.UnverifiedReason
+	case latest.Key != "" && latest.Key != m.keyFingerprint():
 		return telemetry.Degraded, "the site's key has changed since this node's last backup: take another (fengsui node backup)"
 	}
 	return telemetry.OK, ""

@@ -283,10 +283,14 @@ func dayExpired(cfg *config.Config, name string) bool {
 	const legalDays = 184 // the legally required retention, which applies regardless of the configuration
 	days := max(legalDays,
 		map[string]int{"events": cfg.Store.EventDays, "logs": cfg.Store.LogDays, "alerts": cfg.Store.AlertDays}[class])
-	// The day may be missing if its name is not a date, it is in quarantine, this node stores no events, or it is
-	// within a day of the end of its retention.
-	return err != nil || quarantineErr == nil || cfg.Store.Off || cfg.Store.IsExternal() ||
-		time.Since(began) > time.Duration(days-1)*24*time.Hour
+	notADate := err != nil
+	quarantined := quarantineErr == nil
+	noLocalStore := cfg.Store.Off || cfg.Store.IsExternal()
+	if notADate || quarantined || noLocalStore {
+		return true
+	}
+	// The day may be removed once it is within a day of the end of its retention.
+	return time.Since(began) > time.Duration(days-1)*24*time.Hour
 }
 
 // globs lists the patterns of a kind.

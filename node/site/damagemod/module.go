@@ -88,10 +88,10 @@ func (m *Module) run(ctx context.Context) error {
 		// Keep a copy of the other nodes' keys outside the ledger, so that those nodes can be admitted if its state is
 		// lost.
 		m.mesh.SaveNodeKeys(ctx)
-		// The second argument says whether the scan includes the Bulk files.
-		m.Inventory.Scan(ctx, i%scansPerBulkScan == 1)
+		// Bulk files are first included in the second scan, and then at regular intervals.
+		includeBulkFiles := i%scansPerBulkScan == 1
+		m.Inventory.Scan(ctx, includeBulkFiles)
 		m.reportUnreadableState()
-		// refill marks the losses whose content has been restored.
 		m.markRestoredLosses(ctx)
 	}
 	return nil

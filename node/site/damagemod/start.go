@@ -84,11 +84,15 @@ func Lock(cfg *config.Config, log *slog.Logger) (*datadir.Inventory, error) {
 		// format. If the key differs, that is the case when the keys load, because they then belong to another node and
 		// are not just damaged.
 		IsReplaced: func() bool {
-			if spare := read(datadir.SpareDir, "node.key"); !isCompletePEM(spare) {
-				return false
-			} else if bytes.Equal(spare, read("node.key")) {
+			spareKey := read(datadir.SpareDir, "node.key")
+			if !isCompletePEM(spareKey) {
+				return false // there is nothing to compare with
+			}
+			if bytes.Equal(spareKey, read("node.key")) {
+				// This is the same node. Its contents were replaced if they are now in an earlier format.
 				return migrate.NeededFor(cfg)
 			}
+			// The key has changed. Keys that load belong to another node. Keys that do not load are only damaged.
 			return canLoadKeys(cfg, cfg.Data)
 		},
 	})

@@ -47,7 +47,7 @@ type Roots interface {
 	// Changed returns a channel that is closed when the result of Announced may have changed.
 	Changed() <-chan struct{}
 	// Announce sends the roots to every site. It is called at the top site.
-	Announce(ctx context.Context, line []*identity.Certificate) error
+	Announce(ctx context.Context, roots []*identity.Certificate) error
 }
 
 // Manager keeps the keys of one node up to date and, while that node leads, those of its site.

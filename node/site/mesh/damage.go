@@ -60,18 +60,19 @@ func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 			Problem: datadir.Unreadable,
 			MovedTo: aside,
 		})
+		// From here on, treat the log as lost.
 		err = cluster.ErrLogLost
-	// The cluster has opened, or has failed for a reason other than lost files.
-	case !errors.Is(err, cluster.ErrMissing):
-		return c, err
-	// Files are missing. Report the loss unless it is already reported.
-	default:
+	case errors.Is(err, cluster.ErrMissing):
+		// Files are missing. Report the loss, unless an earlier report of it has not been resolved yet.
 		alreadyReported := slices.ContainsFunc(m.Inventory.Losses(), func(l datadir.Loss) bool {
 			return l.Kind == KindLedger && l.Restored.IsZero()
 		})
 		if !alreadyReported {
 			m.Inventory.Report(datadir.Loss{File: format.RaftDir, Kind: KindLedger, Problem: datadir.Unreadable})
 		}
+	default:
+		// The cluster has opened, or has failed for a reason other than lost files.
+		return c, err
 	}
 	// Only a node that is certain to be alone may rebuild the cluster from its own state, which Reseed does.
 	if others, known := m.otherNodes(); !known || len(others) > 0 {

@@ -65,11 +65,14 @@ func (m *Mesh) LivePeers() (list []string) {
 	servers := slices.DeleteFunc(m.Cluster.Servers(), func(s cluster.Server) bool {
 		return s.Node == m.Cred.Member.Node || !m.Alive(s.Node)
 	})
-	for _, leader := range []bool{false, true} {
-		for _, s := range servers {
-			if s.Leader == leader {
-				list = append(list, s.Node)
-			}
+	for _, s := range servers {
+		if !s.Leader {
+			list = append(list, s.Node)
+		}
+	}
+	for _, s := range servers {
+		if s.Leader {
+			list = append(list, s.Node)
 		}
 	}
 	return list

@@ -238,11 +238,17 @@ func (d *delivery) add(ctx context.Context, sealed []byte) error {
 		return nil
 	}
 	// Skip records that the ledger already has, and duplicates within the spool.
-	if known, err := wasMigrated(d.Journal, r.ID); err != nil || known || d.seen[r.ID] {
+	inLedger, err := wasMigrated(d.Journal, r.ID)
+	if err != nil {
 		return err
 	}
+	if inLedger || d.seen[r.ID] {
+		return nil
+	}
 	d.seen[r.ID] = true
-	if class != d.class || len(d.batch) == spoolBatchRecords || d.batchBytes+r.Size() > journal.BatchBytesMax/2 {
+	// A batch holds records of only one class (category, such as alerts).
+	batchFull := len(d.batch) == spoolBatchRecords || d.batchBytes+r.Size() > journal.BatchBytesMax/2
+	if class != d.class || batchFull {
 		if err := d.flush(ctx); err != nil {
 			return err
 		}

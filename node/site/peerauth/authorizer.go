@@ -103,6 +103,7 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 			return nil
 		}
 	case link.KindEnrol, link.KindAgent:
+		// These streams come from peers that are not in the register: new peers that enrol, and log agents.
 		return nil
 	case link.KindHost: // node/feature/hosts checks the keys
 		if p.Role == identity.RoleEnrolling {
@@ -226,6 +227,7 @@ func (a *Authorizer) Run(ctx context.Context, reauthorize func()) error {
 		}
 		began := time.Now()
 		reauthorize()
+		// Pause first, and then wait for a change. A change during the pause is not missed.
 		select {
 		case <-ctx.Done():
 			return nil

@@ -85,7 +85,7 @@ func parseSuppression(line string) (s Suppression, err error) {
 			return s, fmt.Errorf("until is %q, want a time such as 2027-03-12T08:00:00+08:00", until)
 		}
 	}
-	if s.Detector == "" || s.Rule+s.Indicator == "" {
+	if s.Detector == "" || (s.Rule == "" && s.Indicator == "") {
 		return s, errors.New("name the detector, and a rule or an indicator")
 	}
 	return s, nil
@@ -165,7 +165,9 @@ func (su *Suppressions) read(body string, into map[suppressionKey]time.Time) err
 		}
 		// Keep only the suppressions that apply to this site. Of several with the same key, the one that expires last
 		// wins.
-		if until := cmp.Or(s.Until, never); (s.Site == "" || s.Site == su.Site) && until.After(into[k]) {
+		appliesHere := s.Site == "" || s.Site == su.Site
+		until := cmp.Or(s.Until, never)
+		if appliesHere && until.After(into[k]) {
 			into[k] = until
 		}
 	}

@@ -119,17 +119,18 @@ func (d *draft) advance() (progressed bool) {
 			p.Retired = false
 			d.notef("%s has another key of %s on record, or none", p.Parent, site)
 		}
+		canMove := p.Next != "" && len(p.Key) > 0 && d.hasCurrentTopology(p.Next)
+		bothParentsKnowOfMove := p.Former != "" && d.hasCurrentTopology(p.Parent) && d.hasCurrentTopology(p.Former)
 		switch {
-		// The site has connected to its next parent, so the handover begins.
-		case p.Next != "" && len(p.Key) > 0 && d.hasCurrentTopology(p.Next) && d.reportFrom(site, p.Next).Live:
+		// The site has connected to its next parent, so the former parent begins to hand over the site's records.
+		case canMove && d.reportFrom(site, p.Next).Live:
 			p.Former = p.Parent
 			progressed = true
 			d.setParent(&p, p.Next)
 			d.notef("%s has moved from %s to %s", site, p.Former, p.Parent)
-		// Both parents know of the move, and the former one has forwarded all of the site's records. Owes lists the
-		// sites whose records it has yet to hand over.
-		case p.Former != "" && d.hasCurrentTopology(p.Parent) && d.hasCurrentTopology(p.Former) &&
-			!slices.Contains(d.bestReport(p.Former).GetOwes(), string(site)):
+			// The move ends when the former parent has forwarded all of the site's records. Owes lists the sites whose
+		// records it has yet to hand over.
+		case bothParentsKnowOfMove && !slices.Contains(d.bestReport(p.Former).GetOwes(), string(site)):
 			d.notef("%s has handed over all of %s", p.Former, site)
 			p.Former = ""
 			progressed = true

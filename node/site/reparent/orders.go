@@ -152,7 +152,7 @@ func (d *draft) move(p *topology.Place, o topology.Order) error {
 		p.Next = ""
 		p.Pinned = false
 	case o.To == p.Parent:
-	// The site is already below that parent.
+	// Nothing to do: the site is already below that parent.
 	case o.To == p.Next && o.Key == "":
 		// The same move has already been ordered.
 	case p.Former != "" && p.Former != o.To:

@@ -79,7 +79,9 @@ func (p *ParentSelector) Watch(ctx context.Context, current topology.UplinkTarge
 	began := time.Now()
 	for {
 		changed := p.Tree.Changed()
-		unreachable := min(time.Since(began), time.Since(p.LastHeartbeat())) > unreachableAfter
+		// Silence from before this call does not count against the current target.
+		silence := min(time.Since(began), time.Since(p.LastHeartbeat()))
+		unreachable := silence > unreachableAfter
 		stayedLongEnough := time.Since(began) > minBackupStay
 		p.selectFirstAvailable(ctx, candidates(p.targets(), current.Site, unreachable, stayedLongEnough))
 		// Switch if the site has changed, or if the uplink enters or leaves the Direct role, in which only urgent data

@@ -84,7 +84,9 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 		TooOld:          register.TooOld(s),
 	}
 	if p.Parent != "" {
-		out.Place, out.Role = &p, doc.RoleOf(identity.Site(s.GetParent()), site)
+		out.Place = &p
+		// Role is the role that the document gives to the site's present parent.
+		out.Role = doc.RoleOf(identity.Site(s.GetParent()), site)
 	}
 	if s.GetSince() != 0 {
 		out.Since = time.Unix(0, s.GetSince())

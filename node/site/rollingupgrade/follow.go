@@ -168,6 +168,11 @@ func (f *Follower) finalStage(o *StoredOrder, state upgrade.State) (stage, detai
 	_, hasBundle := o.Bundles[runtime.GOARCH]
 	installed := f.installedVersion(state)
 	direction := release.Compare(o.Version, f.Version)
+	// An order's ID is its time of issue. A later order that was tried here is disregarded in two cases. This order may
+	// override it, as the order of a higher site does. Or it may be dated implausibly far in the future.
+	laterOrderTried := o.ID < state.Order
+	lastOrderOverridden := state.Order <= o.maxOverriddenID
+	lastOrderPlausible := time.Until(time.Unix(0, state.Order)) < maxClockSkew
 	switch {
 	case len(o.Bundles) == 0, direction == release.Same:
 		return Done, runsPrefix + f.Version
@@ -176,9 +181,7 @@ func (f *Follower) finalStage(o *StoredOrder, state upgrade.State) (stage, detai
 		return Done, overtakenDetail(f.Version)
 	case o.ID == state.Order:
 		return Failed, fmt.Sprintf("back on %s: %s", f.Version, state.Failure)
-	// An order's ID is its time of issue, so a later order has been carried out here. That order is disregarded if this
-	// one overrides it, as a higher site's order does, or if it is dated implausibly far ahead.
-	case o.ID < state.Order && state.Order > o.maxOverriddenID && time.Until(time.Unix(0, state.Order)) < maxClockSkew:
+	case laterOrderTried && !lastOrderOverridden && lastOrderPlausible:
 		return Failed, "a later order has been carried out here"
 	case !o.AllowOlder && direction == release.Older:
 		return Done, runsPrefix + f.Version + newerSuffix

@@ -29,10 +29,14 @@ func overtakenDetail(version string) string {
 // order without bundles, which is a cancellation, and for a node that skipped the order because its version is newer.
 func isOvertaken(o *StoredOrder, p Progress) bool {
 	running, ok := strings.CutPrefix(p.Detail, runsPrefix)
-	if !ok || p.Stage != Done || len(o.Bundles) == 0 || strings.HasSuffix(running, newerSuffix) {
+	if !ok || p.Stage != Done {
 		return false
 	}
-	running, _, _ = strings.Cut(running, ",")
+	isCancellation := len(o.Bundles) == 0
+	if isCancellation || strings.HasSuffix(running, newerSuffix) {
+		return false
+	}
+	running, _, _ = strings.Cut(running, ",") // keep only the version
 	return release.Compare(running, o.Version) != release.Same
 }
 

@@ -57,8 +57,8 @@ func (svc *Service) orders(filter func(*StoredOrder) bool) (found []*StoredOrder
 		docs, err := issue.Documents(b)
 		for _, doc := range docs {
 			h := doc.GetHeader()
-			if h.GetKind() != documentKind || h.GetBodySize() > orderBytesMax ||
-				!svc.Tree.Contains(identity.Site(h.GetIssuer()), svc.Site) {
+			isOrder := h.GetKind() == documentKind && h.GetBodySize() <= orderBytesMax
+			if !isOrder || !svc.Tree.Contains(identity.Site(h.GetIssuer()), svc.Site) {
 				continue
 			}
 			body, err := issue.Body(b, svc.Sealer, doc)
@@ -143,8 +143,11 @@ func (svc *Service) Nodes(ctx context.Context, o *StoredOrder) ([]Progress, erro
 func (svc *Service) ReportStage(ctx context.Context, o *StoredOrder, stage, detail string) error {
 	reason := wire.Clip(stage + ": " + detail)
 	self := []Progress{{Site: svc.Site.String(), Node: svc.Node}}
-	if err := svc.fillProgress(o, self); err != nil || self[0].Stage+": "+self[0].Detail == reason {
+	if err := svc.fillProgress(o, self); err != nil {
 		return err
+	}
+	if storedReason := self[0].Stage + ": " + self[0].Detail; storedReason == reason {
+		return nil
 	}
 	state := wire.StateReceived
 	switch stage {

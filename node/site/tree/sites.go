@@ -211,8 +211,9 @@ func (t *Tree) registerIfUnknown(ctx context.Context, node string) error {
 func HeldOnlyBy(node string, runs []*journal.Run, nodes []string) (count int) {
 	for _, r := range runs {
 		// Dropped means that the run's records have left the ledger and exist only in its segment file.
-		if r.Dropped && !r.Expired &&
-			!slices.ContainsFunc(r.Holders, func(h string) bool { return h != node && slices.Contains(nodes, h) }) {
+		fileIsNeeded := r.Dropped && !r.Expired
+		isOtherNode := func(holder string) bool { return holder != node && slices.Contains(nodes, holder) }
+		if fileIsNeeded && !slices.ContainsFunc(r.Holders, isOtherNode) {
 			count++
 		}
 	}

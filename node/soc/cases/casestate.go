@@ -211,13 +211,17 @@ func (c *caseState) isTrusted(e *event) bool {
 		}
 	}
 	switch {
-	// Voided and unreadable events have no kind. Drafts and records of sent notices count only at their own site.
-	case e.What == "", oneOf(e.What, drafted, notified) && e.origin() != c.localSite:
+	// Voided and unreadable events have no kind.
+	case e.What == "":
 		return false
-	// Reject a record if the case has no register to hold it. Also reject a built-in event (one that the program
-	// defines rather than the plan) that carries a form.
-	case e.What == RegisterEntryAdded && len(c.plan.Registers) == 0 && c.Kind != KindRegister,
-		e.hasForm() && builtinEvents[e.What] != "":
+	// Drafts, and events that log a sent notice, count only at their own site.
+	case oneOf(e.What, drafted, notified) && e.origin() != c.localSite:
+		return false
+	// A record needs a register to hold it.
+	case e.What == RegisterEntryAdded && len(c.plan.Registers) == 0 && c.Kind != KindRegister:
+		return false
+	// A built-in event, which the program defines rather than the plan, cannot send a form.
+	case e.hasForm() && builtinEvents[e.What] != "":
 		return false
 	case e.Signature != nil && !e.isSignatureAllowed():
 		return false

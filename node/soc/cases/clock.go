@@ -289,9 +289,9 @@ func (c *caseState) showClock(who Caller, deadline clock) Clock {
 	if rule := deadline.derived.Rule; rule != nil && deadline.isOpen() {
 		if rule.Extend != nil {
 			deadline.Extend = c.offer(who, Entry{What: extended, Attrs: map[string]string{"clock": deadline.ID}})
+		} else if len(rule.SetBy) > 0 {
 			// Without an extension rule, the deadline can be moved by entering the event that sets it. The offer asks
 			// the user for the attribute "until".
-		} else if len(rule.SetBy) > 0 {
 			deadline.Extend = c.offer(who, entryOf(rule.SetBy[0]), "until")
 		}
 	}

@@ -70,7 +70,10 @@ func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 	if _, ok := c.plan.Role(e.By); !ok && e.By != "" {
 		return nil, invalidf("the plan has no role %q", in.By)
 	}
-	if !who.Staff { // a user from a unit, a supervised organization, may not grade, backdate or speak for others
+	if !who.Staff {
+		// The caller belongs to a unit, and may not grade, backdate or speak for others. Keep only the attributes
+		// that name a task, a file (by its SM3 digest), a report's channel, the person who took the report, or an
+		// event.
 		maps.DeleteFunc(e.Attrs, func(key, _ string) bool {
 			return !oneOf(key, "task", "sm3", "via", "answered", "event")
 		})

@@ -66,7 +66,7 @@ func (u Upload) check() (*File, error) {
 			FileBytesMax>>20)
 	case f.SM3 == "":
 		return nil, invalidf("%s is empty: give its content, or its digest", u.Name)
-	case !oneOf(u.SM3, "", f.SM3):
+	case u.SM3 != "" && u.SM3 != f.SM3:
 		return nil, invalidf("%s has the digest %s, not the one given", u.Name, f.SM3)
 	case f.StoredHere && !bytes.HasPrefix(u.Content, []byte(magic)):
 		return nil, invalidf("%s is not what its name says: if it is a sample, let the name end in .bin", u.Name)
@@ -93,7 +93,7 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 		}
 		// Files are counted separately for each unit (an organization that the site serves) and for the site's staff,
 		// whose events have no unit. A register, which is a list of records that the site must keep, takes no files.
-		isFromOtherUnit := func(e *event) bool { return e.Unit != ev.Unit }
+		isFromOtherUnit := func(other *event) bool { return other.Unit != ev.Unit }
 		fileCount := len(slices.DeleteFunc(ch.ownFiles(), isFromOtherUnit))
 		unitLimitReached := ev.Unit != "" && fileCount >= unitFilesMax
 		if ch.Kind == KindRegister || fileCount >= filesMax || unitLimitReached {
@@ -102,19 +102,20 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 		}
 		ch.add(ev)
 		alreadyStored, err := e.Log.Holds(ch.contentKey(f.SM3))
+		if err != nil || alreadyStored {
+			return err
+		}
 		// The content is stored in pieces, each prefixed with a one-byte sequence number. ch.extraLogEntries holds the
 		// log entries that are committed together with the event. It starts empty, so its length is the number of the
 		// next piece.
 		for piece := range slices.Chunk(u.Content, pieceBytes) {
-			if !alreadyStored {
-				pieceNumber := byte(len(ch.extraLogEntries))
-				ch.extraLogEntries = append(ch.extraLogEntries, acts.Draft{
-					Case: ch.contentKey(f.SM3),
-					Body: append([]byte{pieceNumber}, piece...),
-				})
-			}
+			pieceNumber := byte(len(ch.extraLogEntries))
+			ch.extraLogEntries = append(ch.extraLogEntries, acts.Draft{
+				Case: ch.contentKey(f.SM3),
+				Body: append([]byte{pieceNumber}, piece...),
+			})
 		}
-		return err
+		return nil
 	})
 }
 

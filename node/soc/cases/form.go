@@ -87,10 +87,12 @@ func (c *caseState) draft(f *plan.Form, sentWith *event) []FormItem {
 			frozen = e.Fields
 		}
 		for i, field := range f.Fields {
-			switch v, ok := e.Fields[field.Name]; {
-			// The event does not set this field of this form.
-			case !ok || e.Attrs["form"] != f.EN:
-			case e.What == drafted:
+			v, setsField := e.Fields[field.Name]
+			if !setsField || e.Attrs["form"] != f.EN {
+				continue
+			}
+			switch {
+			case e.What == drafted: // a person edited the field
 				fields[i] = FormItem{
 					Value:   v,
 					Who:     e.Who,
@@ -162,6 +164,7 @@ func (c *caseState) fieldValue(source string, sentWith *event) string {
 	case "告警.目标":
 		add(c.Address)
 	case "告警.来源":
+		// List the attackers. c.Address is the victim, and hop.Asset names the known asset at a hop's target.
 		for _, hop := range c.attackPath() {
 			if hop.Source != c.Address {
 				add(hop.Source)
@@ -265,7 +268,7 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 		return c.fromPlanRefusal(&eval.Refusal{Reason: eval.FieldMissing, Missing: missing, Clause: f.Clause})
 	}
 	// The digest, if given, identifies the text that the user has read.
-	if !oneOf(e.Attrs["digest"], "", digestOf(e.Fields)) {
+	if readDigest := e.Attrs["digest"]; readDigest != "" && readDigest != digestOf(e.Fields) {
 		return refusal("内容刚被改过，请再看一遍", "the text has changed: read it again")
 	}
 	steps, approvals := c.approvals(f, c.localSite, e.Fields)
@@ -277,7 +280,9 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 		return nil
 	}
 	next := steps[len(approvals)]
-	if e.What == DocumentApproved && oneOf(e.By, "", next.Who) {
+	// An approval that names no role is taken to be the next step.
+	isNextApproval := e.What == DocumentApproved && (e.By == "" || e.By == next.Who)
+	if isNextApproval {
 		e.By = next.Who
 		// An approver who changes the text while approving it would be approving their own words, which is refused. The
 		// rule does not apply to a decision recorded on another person's behalf (DecidedBy), or to the command line's
@@ -309,8 +314,9 @@ func (c *caseState) approvals(
 	})
 	for _, s := range steps {
 		e := c.lastMatching(func(e *event) bool {
-			return e.What == DocumentApproved && e.origin() == site && e.By == s.Who && maps.Equal(e.Fields, text) &&
-				!oneOf(e, taken...)
+			approvesStep := e.What == DocumentApproved && e.origin() == site && e.By == s.Who
+			// One approval cannot count for two steps.
+			return approvesStep && maps.Equal(e.Fields, text) && !oneOf(e, taken...)
 		})
 		if e == nil {
 			break

@@ -96,6 +96,7 @@ func entryOf(p plan.Pattern) Entry {
 	for _, cond := range p.Where {
 		switch {
 		case len(cond.In) == 0:
+			// The condition lists no allowed value to take.
 		case cond.Key == "by":
 			in.By = cond.In[0]
 		case cond.Key == "to":
@@ -208,7 +209,7 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 			responseStarted, responseEnded, plan.StepDone)
 		isRepeatable := oneOf(in.What, "state", released)
 		happened := !isRepeatable && !invalidated[in.What] && c.lastLike(in) != nil
-		isDuplicate := func(entry Entry) bool { return reflect.DeepEqual(entry, in) }
+		isDuplicate := func(listed Entry) bool { return reflect.DeepEqual(listed, in) }
 		if !offeredElsewhere && !happened && !slices.ContainsFunc(list, isDuplicate) {
 			list = append(list, in)
 		}
@@ -219,8 +220,12 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 // lastLike returns the last event with the entry's kind and subject, and with its role and result if it gives them.
 func (c *caseState) lastLike(in Entry) *event {
 	return c.lastMatching(func(e *event) bool {
-		return e.What == in.What && oneOf(in.By, "", e.By) && e.Attrs["subject"] == in.Attrs["subject"] &&
-			oneOf(in.Attrs["result"], "", e.Attrs["result"])
+		if e.What != in.What || e.Attrs["subject"] != in.Attrs["subject"] {
+			return false
+		}
+		roleMatches := in.By == "" || in.By == e.By
+		resultMatches := in.Attrs["result"] == "" || in.Attrs["result"] == e.Attrs["result"]
+		return roleMatches && resultMatches
 	})
 }
 

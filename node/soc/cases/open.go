@@ -175,6 +175,7 @@ func (e *Engine) buildHead(edition *activeplan.Edition, in OpenRequest) (*caseHe
 	}
 	switch h.Kind {
 	case KindIncident:
+		// An incident has no further requirements.
 	case KindTicket:
 		const severityMedium = 3
 		h.Severity = cmp.Or(in.Severity, severityMedium)

@@ -61,10 +61,10 @@ func (c *caseState) refuseExcess(e *event) *Refusal {
 	if e.Unit == "" || e.What == confirmed {
 		return nil
 	}
-	byAnyUnit := func(e *event) bool { return e.Unit != "" && e.origin() == c.localSite }
-	byThisUnit := func(o *event) bool { return byAnyUnit(o) && o.Unit == e.Unit }
+	byAnyUnit := func(stored *event) bool { return stored.Unit != "" && stored.origin() == c.localSite }
+	byThisUnit := func(stored *event) bool { return byAnyUnit(stored) && stored.Unit == e.Unit }
 	countEvaluated := func(match func(*event) bool) int {
-		return c.count(func(e *event) bool { return match(e) && c.isEvaluated(e) })
+		return c.count(func(stored *event) bool { return match(stored) && c.isEvaluated(stored) })
 	}
 	exceeded := c.count(byThisUnit) >= unitEventsMax
 	if !exceeded && c.isEvaluated(&withOrigin) {

@@ -109,13 +109,12 @@ func (c *caseState) deliveryStatus() Delivery {
 			isAnsweredCall := e.What == Called && e.Attrs["answered"] != ""
 			return follows(e, sent) && (isFromUnit || isAnsweredCall)
 		})
-		switch {
-		case answer == nil:
-		case answer.Unit == "":
-			personCalled := Recipient{Name: answer.Attrs["answered"], Accepted: []string{byPhone}}
-			r = Delivery{State: DeliveryReached, People: []Recipient{personCalled}}
-		default:
+		if answer != nil {
 			r = Delivery{State: DeliveryReached}
+			if isCall := answer.Unit == ""; isCall {
+				personCalled := Recipient{Name: answer.Attrs["answered"], Accepted: []string{byPhone}}
+				r.People = []Recipient{personCalled}
+			}
 		}
 	}
 	// Show no status if the state is unknown, or is still pending in a closed case.
@@ -133,8 +132,13 @@ func (c *caseState) deliveryStatus() Delivery {
 // "news/".
 func (c *caseState) deliveryCheckJobs(done map[string]bool) []job {
 	sent := c.last(noticeSent)
-	if sent == nil || c.messenger == nil || c.localSite != c.Site || c.closingEvent() != nil ||
-		!done["news/"+sent.id()] {
+	isOwnTicket := c.localSite == c.Site
+	if sent == nil || c.messenger == nil || !isOwnTicket || c.closingEvent() != nil {
+		return nil
+	}
+	// Wait until the job that sends the notice has run.
+	sendJobKey := "news/" + sent.id()
+	if !done[sendJobKey] {
 		return nil
 	}
 	j := job{key: "reach/" + sent.id(), checkDeliveryOf: sent}

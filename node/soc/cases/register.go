@@ -57,7 +57,8 @@ func (e *Engine) loadRegister(ctx context.Context, who Caller, site identity.Sit
 	number := fmt.Sprintf("%s-register-%s", site, id)
 	if r.During != "" {
 		if err := e.Each(ctx, who, Filter{Kind: KindPeriod, State: "open"}, func(period *Row) bool {
-			if period.Mode == r.During && e.Lineage.Contains(period.Site, site) && !period.From.After(time.Now()) {
+			coversSite := period.Mode == r.During && e.Lineage.Contains(period.Site, site)
+			if coversSite && !period.From.After(time.Now()) {
 				number = period.Number
 			}
 			// Stop at the first matching period.
@@ -157,8 +158,8 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 	// digest of that plan. Corrections of earlier records are ignored. Unfiled means that the plan in force is not the
 	// one filed last.
 	if r.FilesPlan {
-		newest := c.lastMatching(func(e *event) bool {
-			return e.What == RegisterEntryAdded && e.Head != nil && e.Attrs["replaces"] == ""
+		newest := c.lastMatching(func(record *event) bool {
+			return record.What == RegisterEntryAdded && record.Head != nil && record.Attrs["replaces"] == ""
 		})
 		out.Unfiled = newest == nil || newest.Head.Plan != c.edition.Digest
 	}
@@ -192,7 +193,10 @@ func (c *caseState) records(site identity.Site) []*event {
 	for _, e := range all {
 		replaced[e.Attrs["replaces"]] = true
 	}
-	return slices.DeleteFunc(all, func(e *event) bool { return e.act.Case.Home != site || replaced[e.id()] })
+	return slices.DeleteFunc(all, func(e *event) bool {
+		belongsToSite := e.act.Case.Home == site
+		return !belongsToSite || replaced[e.id()]
+	})
 }
 
 // Record adds a record to a register of this site.
@@ -291,7 +295,8 @@ const maxExpiryNotice = 30 * 24 * time.Hour
 
 // recordName returns a name for a record: the value of its first field, cut to 40 characters.
 func recordName(r *plan.RecordList, e *event) string {
-	return fmt.Sprintf("%.40s", e.Fields[cmp.Or(r.Fields...)])
+	firstField := cmp.Or(r.Fields...)
+	return fmt.Sprintf("%.40s", e.Fields[firstField])
 }
 
 // expiry returns when a record expires, or zero if it does not. Without an expiry date, a record is valid for r.Lasts

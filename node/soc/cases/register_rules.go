@@ -1,7 +1,6 @@
 package cases
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -344,8 +343,9 @@ func (e *Engine) FiledPlan(ctx context.Context, who Caller, site identity.Site, 
 	if err != nil {
 		return nil, err
 	}
-	filing := cmp.Or(c.byID[record], &event{})
-	if filing.Head == nil || filing.Head.Kind != kindFiling || filing.Head.Site != c.Site {
+	filing := c.byID[record]
+	isFiling := filing != nil && filing.Head != nil && filing.Head.Kind == kindFiling
+	if !isFiling || filing.Head.Site != c.Site {
 		return nil, fmt.Errorf("%w: the record %.60q has filed no plan", ErrUnknown, record)
 	}
 	edition, err := e.edition(filing)

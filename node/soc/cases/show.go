@@ -82,6 +82,7 @@ func (c *caseState) row(clocks []clock) Row {
 		// Until is the period's last day, so the period ends one day later.
 		r.Active = r.Closed.IsZero() && !c.now.Before(c.From) && c.now.Before(c.Until.AddDate(0, 0, 1))
 	}
+	// Now marks the current stage. A closed case has none, and shows how it ended instead.
 	for _, s := range c.stages() {
 		if s.Now {
 			r.Stage = s.Name
@@ -89,6 +90,7 @@ func (c *caseState) row(clocks []clock) Row {
 	}
 	switch end := c.closingEvent(); {
 	case end == nil:
+		// The case is still open, so it keeps its current stage.
 	case end.What == Dismissed:
 		r.Outcome, r.Stage = end.Attrs["outcome"], c.localize("outcome", end.Attrs["outcome"])
 	case end.What == warningCleared:
@@ -124,7 +126,8 @@ func (c *caseState) stages() (list []Phase) {
 	case KindTicket:
 		repair := c.last(retestAsked)
 		// A retest request completes the fix stage, unless a failed retest has followed it.
-		if !follows(repair, c.last(retested)) && c.retestPassed() == nil {
+		awaitsRetest := follows(repair, c.last(retested))
+		if !awaitsRetest && c.retestPassed() == nil {
 			repair = nil
 		}
 		add("发现", "discovery", c.first(discovered, opened).time())

@@ -209,8 +209,9 @@ type Clock struct {
 	// Provisional means that Due may change, because the holiday calendar does not cover it yet.
 	Provisional bool   `json:"provisional,omitempty" doc:"the calendar does not reach that far"`
 	Clause      string `json:"clause,omitempty"`
-	Offer       *Offer `json:"offer,omitempty"`
-	// Offer records that the obligation was met, and Extend moves the deadline.
+	// Offer is the entry that records that the obligation was met.
+	Offer *Offer `json:"offer,omitempty"`
+	// Extend is the entry that moves the deadline.
 	Extend *Offer `json:"extend,omitempty"`
 
 	Receipts []Acknowledgement `json:"receipts,omitempty" doc:"of a report to units or outside parties: one for each receiver"`

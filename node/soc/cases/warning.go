@@ -305,15 +305,15 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 	for _, e := range c.all(confirmed, Reminded, TaskDone, TaskReopened) {
 		affected := c.addresseesOf(e)
 		sender := receiverKey{site: e.origin(), unit: e.Unit}
-		switch {
-		case oneOf(e.What, confirmed, Reminded) && e.Attrs["event"] != announced.id():
+		isForOtherAnnouncement := oneOf(e.What, confirmed, Reminded) && e.Attrs["event"] != announced.id()
+		if isForOtherAnnouncement {
 			continue
-		// The event names its targets. Otherwise a reminder applies to all receivers, and any other event to its
-		// sender.
-		case len(affected) > 0:
-		case e.What == Reminded:
+		}
+		// If the event names no receivers, a reminder applies to all of them, and any other event to its sender.
+		switch namesNoReceivers := len(affected) == 0; {
+		case namesNoReceivers && e.What == Reminded:
 			affected = slices.Collect(maps.Keys(byKey))
-		default:
+		case namesNoReceivers:
 			affected = append(affected, sender)
 			if byKey[sender] == nil { // a unit that the directory does not have
 				add(sender.site, Unit{ID: sender.unit, Name: sender.unit}, e.At)
@@ -330,8 +330,8 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 	for _, r := range byKey {
 		list = append(list, *r)
 	}
-	slices.SortFunc(list, func(announced, b Receiver) int {
-		return cmp.Or(cmp.Compare(announced.Site, b.Site), cmp.Compare(announced.Unit.ID, b.Unit.ID))
+	slices.SortFunc(list, func(a, b Receiver) int {
+		return cmp.Or(cmp.Compare(a.Site, b.Site), cmp.Compare(a.Unit.ID, b.Unit.ID))
 	})
 	return list
 }
@@ -349,6 +349,7 @@ func (r *Receiver) apply(e *event) {
 		}
 	// Reminders and confirmations after the first confirmation are ignored.
 	case !r.Confirmed.IsZero():
+		return
 	case e.What == Reminded:
 		dropped := max(0, len(r.Reminded)+1-remindersShown)
 		r.Reminded = append(r.Reminded[dropped:], e.At)

@@ -152,11 +152,14 @@ func (s *Service) count(a *api.Alert, w window) {
 	} {
 		v := originValue{origin: a.Origin, text: text}
 		counts := m.values[aspect]
-		switch {
-		case text == "":
-		case len(text) > valueBytesMax, counts[v] == 0 && len(counts) == valuesMax:
+		if text == "" {
+			continue
+		}
+		tooLong := len(text) > valueBytesMax
+		tooManyValues := counts[v] == 0 && len(counts) == valuesMax
+		if tooLong || tooManyValues {
 			m.overflowed = true
-		default:
+		} else {
 			counts[v]++
 		}
 	}

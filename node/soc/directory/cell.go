@@ -80,7 +80,8 @@ var (
 func normalizeNumbers(text string) string {
 	text = normalizeCode(text)
 	if strings.ContainsAny(text, " (") {
-		return spacedSeparator.ReplaceAllString(trailingRemark.ReplaceAllString(text, ""), "$1")
+		text = trailingRemark.ReplaceAllString(text, "")
+		return spacedSeparator.ReplaceAllString(text, "$1")
 	}
 	return text
 }

@@ -153,12 +153,16 @@ func (c column) setFromCell(refs *references, cell string) *Fault {
 	}
 	// c is a copy, so wrapping its parser with the normalization affects only this call.
 	c.parse = func(refs *references, text string) string {
-		if parse == nil && slices.Contains(stored, text) { // re-importing an export changes nothing
-			return text
+		if parse == nil {
+			// Keep a stored value exactly as it is, so that importing an export changes nothing.
+			if slices.Contains(stored, text) {
+				return text
+			}
+			return normalize(text)
 		}
 		text = normalize(text)
-		if parse == nil || text == "" {
-			return text
+		if text == "" {
+			return ""
 		}
 		return parse(refs, text)
 	}

@@ -94,8 +94,11 @@ func (s *Service) File(
 	persons, errPersons := s.Persons.collection.Since(from[1])
 	assets, errAssets := s.Assets.collection.Since(from[2])
 	progress.Changes = [3]uint64{units.Change, persons.Change, assets.Change}
-	if err := errors.Join(errUnits, errPersons, errAssets); err != nil || progress.Changes == from {
+	if err := errors.Join(errUnits, errPersons, errAssets); err != nil {
 		return err
+	}
+	if progress.Changes == from {
+		return nil // there are no changes to send
 	}
 	list := slices.Concat(buildFilings("unit", units, mask), buildFilings("person", persons, mask),
 		buildFilings("asset", assets, mask))

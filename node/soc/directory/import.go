@@ -262,6 +262,7 @@ func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
 		// The table has no such column, so the stored value stays.
 		case !has:
 		case !empty:
+			// Keep only the first fault, but still fill the remaining columns.
 			first = cmp.Or(first, c.setFromCell(im.refs, cell))
 		case im.ClearEmpty:
 			first = cmp.Or(first, c.setFromCell(im.refs, ""))

@@ -86,7 +86,9 @@ func (v *View) Held(role string) bool { return v.held[role] }
 func (v *View) indexEntry(e Entry) {
 	switch e := e.(type) {
 	case *Unit:
-		if other := v.units[e.Name]; other == nil || other.ID != e.Name {
+		other := v.units[e.Name]
+		nameIsUsedAsID := other != nil && other.ID == e.Name
+		if !nameIsUsedAsID {
 			v.units[e.Name] = e
 		}
 		v.units[e.ID] = e

@@ -39,7 +39,8 @@ func (im *importer[E, P]) match() {
 		}
 		row.id = document.Fold(row.cells["id"])
 		row.byID = row.id != ""
-		row.id = cmp.Or(row.id, exact[row.entry.keys()[0]], similar[similarKey(row.entry)])
+		primaryKey := row.entry.keys()[0]
+		row.id = cmp.Or(row.id, exact[primaryKey], similar[similarKey(row.entry)])
 		claimed[row.id] = true
 	}
 	for _, row := range im.rows {
@@ -50,7 +51,8 @@ func (im *importer[E, P]) match() {
 			row.id, row.fault = matchNamesake(p, namesakes[matchName(p.Name)], claimed)
 		}
 		row.id = cmp.Or(row.id, similar[similarKey(e)], docstore.NewID())
-		if key := similarKey(e); similar[key] == "" && !row.byID { // a second row with this key is the same entry
+		// Remember the ID, so that a later row with the same key describes the same entry.
+		if key := similarKey(e); similar[key] == "" && !row.byID {
 			similar[key] = row.id
 		}
 		// Heading returns the fields that all entries have. A matched row starts from a copy of the stored entry.
@@ -153,6 +155,7 @@ func personConflict(old, e *Person, identified bool) (column string) {
 	case isReplaced(old.Name, e.Name):
 		return "name"
 	case isReplaced(old.Unit, e.Unit) && (phoneChanged || !generatedIDPattern.MatchString(e.ID)):
+		// A person may move to another unit only under a reliable ID, and with the same phone number.
 		return "unit"
 	case phoneChanged && !identified:
 		return "phone"
@@ -178,6 +181,7 @@ func assetConflict(old, e *Asset, byID bool) (column string) {
 	case byID && generatedIDPattern.MatchString(e.ID):
 		return ""
 	case unitChanged && (!byID || nameChanged || ipChanged):
+		// An asset may move to another unit only if the row gives its ID, and keeps its name and address.
 		return "unit"
 	case nameChanged && detailChanged:
 		return "name"

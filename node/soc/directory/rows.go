@@ -111,9 +111,11 @@ func mergeSupplementaryColumns(cells map[string]string, in table.Row, supplement
 		field, extra := supplementary[document.Heading(heading)], document.Fold(in.Cells[i])
 		cell, has := cells[field]
 		hasNoValue := cell == "" || slices.Contains(placeholders, document.Fold(cell))
+		// Skip the column if the table lacks the field, or if the supplementary cell has no value.
+		if !has || extra == "" || slices.Contains(placeholders, extra) {
+			continue
+		}
 		switch {
-		// The table lacks the field, or the supplementary cell has no value.
-		case !has || extra == "" || slices.Contains(placeholders, extra):
 		case field == "phone" && hasNoValue && normalizePhone(extra) != "":
 			cells[field] = extra
 		case field == "networks" && cell != "" && !strings.ContainsAny(document.Fold(cell), "/-~*"):

@@ -64,12 +64,18 @@ func (s *Service) Search(f Filter, now time.Time) (Inventory, error) {
 	words := strings.Fields(strings.ToLower(f.Text))
 	groups := map[string]map[string]int{"type": {}, "place": {}, "system": {}, "tag": {}}
 	for _, site := range slices.Sorted(maps.Keys(views)) {
-		if site != scope && (alone || !s.cfg.Tree.Contains(scope, site)) {
+		inScope := site == scope || (!alone && s.cfg.Tree.Contains(scope, site))
+		if !inScope {
 			continue
 		}
 		for _, a := range views[site].Assets {
 			found := Found{Site: site, Unit: views[site].UnitName(a.Unit), Overdue: a.IsOverdue(now), Asset: a}
-			if !f.matches(a) || !found.containsAll(words) || !found.countAndMatch(out.Counts, cmp.Or(f.Only, "all")) {
+			if !f.matches(a) || !found.containsAll(words) {
+				continue
+			}
+			// Count the asset in its categories even if f.Only then excludes it.
+			inChosenCategory := found.countAndMatch(out.Counts, cmp.Or(f.Only, "all"))
+			if !inChosenCategory {
 				continue
 			}
 			if paging.Contains(out.Total, f.Offset, f.Limit) {

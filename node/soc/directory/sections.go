@@ -68,18 +68,18 @@ func (im *importer[E, P]) applySections() {
 			namedUnit = cmp.Or(im.refs.unitNames[text], im.refs.unitNames[strings.Trim(withoutMarks, "0123456789.、: ")])
 		}
 		_, isPerson := Entry(P(new(E))).(*Person)
-		switch {
-		// This is an ordinary row, or one that is already invalid.
-		case text == "" || row.fault != nil:
-		// The row names a unit, or has a section number or count, so it is a section heading.
-		case namedUnit != "" || withoutMarks != text:
+		mayBeHeading := text != "" && row.fault == nil
+		// A section heading names a unit, or has a section number or count. It is not kept as a row.
+		if mayBeHeading && (namedUnit != "" || withoutMarks != text) {
 			currentUnit = cmp.Or(namedUnit, sheetUnit)
 			inSections = true
 			im.skipHeading(row)
 			continue
-		// The row names no known unit, but looks like a heading: its sheet has other sections, or it is in a table of
-		// persons and ends like the name of a unit.
-		case hasUnits && inSections, isPerson && unitLike.MatchString(text):
+		}
+		// Report a row that looks like the heading of an unknown unit: its sheet has other sections, or it is in a
+		// table of persons and ends like the name of a unit.
+		followsSection := hasUnits && inSections
+		if mayBeHeading && (followsSection || (isPerson && unitLike.MatchString(text))) {
 			currentUnit = sheetUnit
 			row.fault = faultf("", row.loneText,
 				"unknown",

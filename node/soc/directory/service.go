@@ -89,9 +89,8 @@ func (s *Service) View() (*View, error) {
 	if err := errors.Join(errUnits, errPersons, errAssets); err != nil {
 		return nil, err
 	}
-	if changeNumbers := [3]uint64{
-		unitChange, personChange, assetChange,
-	}; s.view == nil || changeNumbers != s.viewChangeNumbers {
+	changeNumbers := [3]uint64{unitChange, personChange, assetChange}
+	if s.view == nil || changeNumbers != s.viewChangeNumbers {
 		s.view = (&View{Units: mapValues(units), Persons: mapValues(persons), Assets: mapValues(assets)}).index()
 		s.viewChangeNumbers = changeNumbers
 	}
@@ -181,6 +180,7 @@ func (r *references) check(e Entry, taken keyIndex) *Fault {
 	if f := checkMissing(e); f != nil {
 		return f
 	}
+	// A column is a field of the entry. Setting it to its own values validates them, and converts names to IDs.
 	for _, c := range e.columns() {
 		if f := c.set(r, c.values()); f != nil {
 			return f
@@ -267,8 +267,9 @@ func (l *List[E, P]) putChanges(entries []P) (object, action string, changes []d
 // describePrivileges returns the audit text for the fields of an entry that grant authority.
 func describePrivileges(e Entry) (text string) {
 	for _, c := range e.columns() {
-		if value := strings.Join(c.values(), ", "); value != "" &&
-			slices.Contains([]string{"unit", "roles", "deputy", "group"}, c.name) {
+		value := strings.Join(c.values(), ", ")
+		grantsAuthority := slices.Contains([]string{"unit", "roles", "deputy", "group"}, c.name)
+		if value != "" && grantsAuthority {
 			text += "; " + c.name + ": " + value
 		}
 	}

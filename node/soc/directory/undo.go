@@ -237,9 +237,10 @@ func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 
 // undoState holds the state of one undo.
 type undoState[E any, P Pointer[E]] struct {
-	present, restore map[string]P
-	remove           map[string]bool
-	out              Undone
+	present map[string]P    // all current entries, by ID
+	restore map[string]P    // the earlier content of the entries to restore, by ID
+	remove  map[string]bool // IDs of the entries to remove
+	out     Undone
 }
 
 func (u *undoState[E, P]) refuse(e P, code, text string) {

@@ -26,8 +26,11 @@ const (
 	maxAttemptsPerWindow = 100 // per class, including failed messages, which may all go out when a gateway recovers
 	maxSummaryTitles     = 10
 
+	// critical is the severity level of critical alerts. The levels run from "1" to "4" (low).
 	critical                = "1"
-	criticalSummaryInterval = time.Minute // minimum gap between summaries while the site has new critical groups
+	noticeLookBack          = 7 * 24 * time.Hour // older notices are ignored when deciding which groups to notify
+	maxAutoConfirmAge       = 24 * time.Hour     // confirmHandledCalls ignores older notices
+	criticalSummaryInterval = time.Minute        // minimum gap between summaries while the site has new critical groups
 )
 
 // alertClass is a class of alerts that share a message cap, so that a flood in one class does not silence the others.
@@ -87,7 +90,7 @@ func (w *alertWatcher) poll(ctx context.Context) error {
 	}
 	rules, errRules := w.Notifier.Rules()
 	sent, err := w.Notifier.Notices(func(n *notify.Notice) bool {
-		return n.Kind == notify.KindAlert && now.Sub(n.At) < 7*24*time.Hour
+		return n.Kind == notify.KindAlert && now.Sub(n.At) < noticeLookBack
 	})
 	if err = errors.Join(err, errRules); err != nil {
 		return err
@@ -142,17 +145,18 @@ func (c alertClass) messages(
 	notified := map[triage.ID]bool{}
 	lastSummary := time.Time{}
 	for _, n := range sent {
-		switch id := groupOf(n); {
 		// Skip the notices of other classes. Also skip copies: a message has one notice per addressee, and only the
 		// first counts.
-		case !strings.HasPrefix(n.Key, c.name+"/"), n.Copy:
-		case id == "":
-			lastSummary = cmp.Or(lastSummary, n.At)
-		default:
-			notified[id] = true
-			if now.Sub(n.At) >= rateWindow {
-				continue
-			}
+		if !strings.HasPrefix(n.Key, c.name+"/") || n.Copy {
+			continue
+		}
+		id := groupOf(n)
+		if isSummary := id == ""; isSummary {
+			lastSummary = cmp.Or(lastSummary, n.At) // keep the first one found, which is the newest
+			continue
+		}
+		notified[id] = true
+		if now.Sub(n.At) < rateWindow {
 			attemptsLeft--
 			if !n.Undelivered() {
 				messagesLeft--
@@ -174,11 +178,14 @@ func (c alertClass) messages(
 			began = received
 		}
 		due := began.Add(time.Duration(tiers*rules.EscalateMinutes) * time.Minute)
-		switch {
-		case notified[g.ID]:
 		// The class for the sites below skips this site's groups, and those that are not yet due.
-		case c.below && (g.Origin == site || due.After(now)):
-		case !due.After(lastSummary) && !received.After(lastSummary): // covered by a summary, and silent since
+		notEscalated := c.below && (g.Origin == site || due.After(now))
+		// The last summary covered the group, and no alert has arrived since.
+		alreadySummarized := !due.After(lastSummary) && !received.After(lastSummary)
+		if notified[g.ID] || notEscalated || alreadySummarized {
+			continue
+		}
+		switch {
 		case len(messages) < min(messagesLeft, attemptsLeft):
 			messages = append(messages, c.groupMessage(g))
 		case due.After(lastSummary):
@@ -270,7 +277,7 @@ func (c alertClass) summaryMessage(groups []*triage.Group, now time.Time) notify
 // confirmHandledCalls ends the calls for groups that a user at any tier has taken or closed.
 func (w *alertWatcher) confirmHandledCalls(ctx context.Context, sent []*notify.Notice) error {
 	for _, n := range sent {
-		if groupOf(n) == "" || !n.AwaitsConfirmation() || time.Since(n.At) > 24*time.Hour {
+		if groupOf(n) == "" || !n.AwaitsConfirmation() || time.Since(n.At) > maxAutoConfirmAge {
 			continue
 		}
 		g, acts, err := w.cfg.Alerts().Group(ctx, groupOf(n))

@@ -119,8 +119,12 @@ const caseKeyPrefix = "case/"
 
 func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 	m := notify.Message{
-		Key: caseKeyPrefix + n.Key, Kind: string(n.Case.Kind), Urgent: n.Urgent, Drill: n.Case.Drill,
-		Title: notify.Text{ZH: n.Title.ZH, EN: n.Title.EN}, Body: notify.Text{ZH: n.Case.Number + " " + n.Case.Title},
+		Key:    caseKeyPrefix + n.Key,
+		Kind:   string(n.Case.Kind),
+		Urgent: n.Urgent,
+		Drill:  n.Case.Drill,
+		Title:  notify.Text{ZH: n.Title.ZH, EN: n.Title.EN},
+		Body:   notify.Text{ZH: n.Case.Number + " " + n.Case.Title},
 		// Confirm asks the recipient to acknowledge the message. This is required only for an urgent notice of an
 		// incident, and only if the notice is not about a deadline and not addressed to roles. For all other notices,
 		// the case itself follows up with its deadlines and receipts.

@@ -258,7 +258,9 @@ type Receipts struct {
 func (svc *Service) ListReceipts(f Filter, maySeeAll bool) (Receipts, error) {
 	list, err := svc.Notifier.Notices(func(n *notify.Notice) bool {
 		switch {
-		case !maySeeAll && n.Kind != notify.KindDuty, f.Key != "" && f.Key != n.Key:
+		case !maySeeAll && n.Kind != notify.KindDuty:
+			return false
+		case f.Key != "" && f.Key != n.Key:
 			return false
 		case f.Only == "calling":
 			// Such a notice is still waiting for a confirmation.

@@ -61,15 +61,15 @@ func parseWeekdays(cell string) (set weekdays) {
 		return 0
 	}
 	for i := range len(text) {
-		switch text[i] {
-		case ',':
-		case '~':
-			// Add the days from the digit before "~" up to the digit after it, wrapping around the week.
-			for d := text[i-1] - '1'; d != text[i+1]-'1'; d = (d + 1) % 7 {
+		switch c := text[i]; {
+		case c == '~':
+			// Add the days of the range, wrapping around the week. The last day is added in the next step, as a digit.
+			first, last := text[i-1]-'1', text[i+1]-'1'
+			for d := first; d != last; d = (d + 1) % 7 {
 				set |= 1 << d
 			}
-		default:
-			set |= 1 << (text[i] - '1')
+		case c != ',':
+			set |= 1 << (c - '1')
 		}
 	}
 	return set
@@ -231,8 +231,9 @@ func parseHours(cell string) (h shiftHours, err error) {
 	// Remove the hours from text. The rest is the shift's name.
 	if m := clockRange.FindStringSubmatch(text); m != nil {
 		var errEnd error
-		h.start, err = parseClock(m[1:7])
-		h.end, errEnd = parseClock(m[7:])
+		startGroups, endGroups := m[1:7], m[7:]
+		h.start, err = parseClock(startGroups)
+		h.end, errEnd = parseClock(endGroups)
 		text = strings.Replace(text, m[0], "", 1)
 		err = errors.Join(err, errEnd)
 	} else if m := clockAlone.FindStringSubmatch(text); m != nil && strings.ContainsAny(m[0], ":点时") {

@@ -133,7 +133,8 @@ func timeAt(date, clock string) time.Time {
 // Latest returns the roster that begins last, or nil if there is none.
 func (svc *Service) Latest() (*Roster, error) {
 	all, err := svc.rosters.All()
-	return inForce(all, "9999-12-31"), err
+	const farFuture = "9999-12-31"
+	return inForce(all, farFuture), err
 }
 
 // inForce returns the last roster that begins on or before date, or nil. all is keyed by start date.
@@ -160,7 +161,10 @@ func (svc *Service) SetRoster(ctx context.Context, r Roster) error {
 	if r.ID != r.From { // r is not an edited copy of the roster stored for that day
 		// A roster's ID is its start date. Use the version of the roster stored under that ID, or 0 if there is none,
 		// so that the write passes the store's version check.
-		r.Head = docstore.Head{ID: r.From, Version: cmp.Or(all[r.From], &Roster{}).Version}
+		r.Head = docstore.Head{ID: r.From}
+		if stored := all[r.From]; stored != nil {
+			r.Version = stored.Version
+		}
 	}
 	var changes []docstore.Change
 	// oldest is the roster that applied at the start of the retention period. Earlier rosters are removed.
@@ -176,7 +180,9 @@ func (svc *Service) SetRoster(ctx context.Context, r Roster) error {
 
 // check validates r. It also sorts the shifts and posts, and replaces the persons' names with their IDs.
 func (r *Roster) check(v *directory.View, firstOfSite bool) error {
-	if first := timeAt(r.From, "00:00"); time.Since(first).Abs() > retention || len(r.Shifts) == 0 {
+	// An invalid date yields the zero time, which is also too far from now.
+	tooFarFromNow := time.Since(timeAt(r.From, "00:00")).Abs() > retention
+	if tooFarFromNow || len(r.Shifts) == 0 {
 		return docstore.Invalidf("a roster has shifts, and begins on a day like 2026-12-01 within a year from now")
 	}
 	if !firstOfSite && r.From < formatDate(time.Now()) {
@@ -227,9 +233,9 @@ func (svc *Service) Swap(ctx context.Context, s Swap) error {
 	if err = errors.Join(err, errPeople, errWatch); err != nil {
 		return err
 	}
-	// The watch must exist, must not have ended, must begin within the retention period, and must have the post.
-	if w == nil || !w.End.After(time.Now()) || time.Until(w.Start) > retention ||
-		!slices.ContainsFunc(w.Holders, func(holder PostHolder) bool { return holder.Post == s.Post }) {
+	isCurrentOrUpcoming := w != nil && w.End.After(time.Now()) && time.Until(w.Start) <= retention
+	isSwappedPost := func(holder PostHolder) bool { return holder.Post == s.Post }
+	if !isCurrentOrUpcoming || !slices.ContainsFunc(w.Holders, isSwappedPost) {
 		return docstore.Invalidf("no shift in the coming year has the post %q at that time", s.Post)
 	}
 	if err := resolvePersonID(v, &s.Person); err != nil {

@@ -36,10 +36,10 @@ type schedule struct {
 	// slots is indexed by the day's Unix time, and then by the shift's start in minutes of the day. Entries that name
 	// no shift are stored under the constant unstated, and apply to the whole day.
 	slots  map[int64]map[int]*slot
-	names  map[int]string // shift names, by start minute
-	starts []int          // start minutes of the shifts, in ascending order
-	notes  []string
-	fail   func(Fault, error)
+	names  map[int]string     // shift names, by start minute
+	starts []int              // start minutes of the shifts, in ascending order
+	notes  []string           // tell the user how the table was interpreted
+	fail   func(Fault, error) // reports an error in a cell of the table
 }
 
 func (s *schedule) note(format string, args ...any) {
@@ -212,13 +212,14 @@ func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
 				name = cmp.Or(sl.name, name)
 			}
 			s.noteEarlyEnd(sl, s.starts[(i+1)%len(s.starts)])
-		// The table has no shift at this time and the previous one has ended, so the posts are vacant. Otherwise the
-		// previous shift continues.
 		case !running.covers(start + dayOffset):
+			// No shift starts now and the previous shift has ended, so list a shift with vacant posts.
 			sl = &slot{}
-		case s.weekly: // every day of a weekly roster must have the same shifts
+		case s.weekly:
+			// The previous shift continues. List it again, because all days of a weekly roster need the same shifts.
 			sl = running
 		default:
+			// The previous shift continues, so no shift is listed for this start time.
 			continue
 		}
 		list = append(list, Shift{

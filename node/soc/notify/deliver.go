@@ -290,15 +290,17 @@ func (dd dueDelivery) outcome(state string) Delivery {
 	}
 	d.State = Failed
 	d.Error = fmt.Sprintf("%.160s", dd.err)
+	dropped := state != Waiting
 	switch {
-	// The delivery was never attempted and has been dropped in the meantime, so it keeps that state.
-	case dd.throttled && state != Waiting:
+	case dd.throttled && dropped:
+		// The delivery was not attempted, so it has not failed and stays dropped.
 		d.State = state
 		d.Error = ""
-	// The delivery stays Failed if it was dropped, has used all its attempts, or got a permanent error.
-	case state != Waiting || d.Tries >= maxAttempts || errors.Is(dd.err, gateway.ErrRefused):
-	// The robot's rate limit was hit, so retry when its cooldown ends.
+	case dropped || d.Tries >= maxAttempts || errors.Is(dd.err, gateway.ErrRefused):
+		// The failure is final. ErrRefused is a permanent error.
+		return d
 	case !dd.resume.IsZero():
+		// The robot's rate limit was hit, so retry when its cooldown ends.
 		d.State = Waiting
 		d.At = dd.resume.UTC()
 	default:

@@ -190,6 +190,7 @@ func (s *snapshot) buildNotices(m Message) (list []*Notice) {
 		}
 	}
 	notified := map[Recipient]bool{}
+	needsNotice := func(r Recipient) bool { return !notified[r] }
 	for _, a := range m.To {
 		for _, p := range s.parties(a) {
 			// Copy marks every notice of the message but the first, so that shared channels get the message only once.
@@ -199,7 +200,7 @@ func (s *snapshot) buildNotices(m Message) (list []*Notice) {
 				n.State = NoRecipient
 				n.Rounds = []Round{{}}
 			// Skip a party if earlier notices already reach everyone in its first round.
-			case !slices.ContainsFunc(p.rounds[0].People, func(r Recipient) bool { return !notified[r] }):
+			case !slices.ContainsFunc(p.rounds[0].People, needsNotice):
 				continue
 			// Without confirmation there is no escalation. Keep only the first round, less those already notified.
 			case !m.Confirm:

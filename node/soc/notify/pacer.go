@@ -66,20 +66,24 @@ func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice)
 			if d.At.Before(now.Add(-paceWindow)) || queueKey(d.Channel, s.channel(d.Channel)) != c.Address {
 				continue
 			}
-			// The deliveries of one summary share a timestamp and count as one post. For a rate-limited delivery, At is
-			// the time of its next attempt. Times are computed as offsets from now, so that they are monotonic and a
-			// change of the clock does not move them.
+			// Restored times are computed from now plus an offset. That gives them a monotonic clock reading, so
+			// a change of the system clock does not move them.
+			offset := d.At.Sub(now)
+			// The deliveries of one summary share a timestamp and count as one post.
 			alreadyCounted := d.Summary && countedSummaries[d.At.UnixNano()]
-			rateLimited := d.State == Waiting && strings.HasPrefix(d.Error, gateway.ErrRateLimited.Error())
-			channelEditedSince := n.Changed.Before(c.Changed)
 			if d.State == Accepted && !alreadyCounted {
 				if d.Summary {
 					countedSummaries[d.At.UnixNano()] = true
 				}
-				p.posts = append(p.posts, now.Add(min(d.At.Sub(now), 0)))
-				// Otherwise, a rate-limited delivery restores the cooldown, unless the channel has been edited since.
-			} else if rateLimited && d.At.After(p.resume) && !channelEditedSince {
-				p.resume = now.Add(min(d.At.Sub(now), c.Cooldown()+paceMargin))
+				p.posts = append(p.posts, now.Add(min(offset, 0))) // a post cannot lie in the future
+				continue
+			}
+			// For a rate-limited delivery, At is the time of its next attempt, which marks the end of the cooldown.
+			// The cooldown is dropped if the channel was edited after the notice last changed.
+			rateLimited := d.State == Waiting && strings.HasPrefix(d.Error, gateway.ErrRateLimited.Error())
+			channelEditedSince := n.Changed.Before(c.Changed)
+			if rateLimited && d.At.After(p.resume) && !channelEditedSince {
+				p.resume = now.Add(min(offset, c.Cooldown()+paceMargin))
 			}
 		}
 	}

@@ -40,7 +40,7 @@ type snapshot struct {
 	now             time.Time
 	people          *directory.View
 	shift           *duty.Watch
-	members         func() map[string][]string
+	members         func() map[string][]string // returns the account names in each account group
 	rules           *Rules
 	channels        []*Channel
 	escalationPosts []string // the posts to which the emergency plan escalates after the duty officer
@@ -147,11 +147,13 @@ func (s *snapshot) startNextRound(n *Notice) {
 	r.At = s.now
 	for _, c := range s.channels {
 		d := Delivery{Channel: c.ID, Kind: c.Kind, State: Waiting, At: sendAt}
-		switch {
 		// Skip channels that the rules or the emergency plan do not select for this message.
-		case !s.rules.uses(&n.Message, c), !s.planAllows(&n.Message, c):
+		if !s.rules.uses(&n.Message, c) || !s.planAllows(&n.Message, c) {
+			continue
+		}
 		// A channel such as SMS or mail delivers to each person separately. The other channels, such as chat robots,
 		// are shared.
+		switch {
 		case c.IsPerRecipient():
 			for _, person := range r.People {
 				d.Person = person.Person

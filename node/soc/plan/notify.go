@@ -125,7 +125,7 @@ func (r *reader) notify(n *node) {
 func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 	before := len(r.problems)
 	r.readMap(n, "a rule of notify", append(r.source(n, &rule.Source), []handler{
-		{"id", func(*node) {}},
+		{"id", func(*node) {}}, // allowed, but not stored
 		{"for", func(n *node) { rule.For = r.choice(n, notifyKinds...) }},
 		{"severity", func(n *node) {
 			for _, name := range r.choices(n, severities) {

@@ -210,9 +210,10 @@ func (r *reader) word(namespace string, n *node) Word {
 	case !defines:
 		r.addProblem(n, "%s has no English name yet; write \"%s | …\" where it stands first", w.ZH, w.ZH)
 	default:
-		for zh, en := range known {
-			if en == w.EN && zh != w.ZH && slices.Contains(uniqueNameNamespaces, namespace) {
-				r.addProblem(n, "%q already stands for %s", en, zh)
+		// This is a definition. Check that no other term has the same English name.
+		for otherZH, otherEN := range known {
+			if otherEN == w.EN && otherZH != w.ZH && slices.Contains(uniqueNameNamespaces, namespace) {
+				r.addProblem(n, "%q already stands for %s", otherEN, otherZH)
 			}
 		}
 	}

@@ -239,7 +239,10 @@ func (r *rulesReader) sums(n *node) {
 		r.readMap(rule, "sums", []handler{
 			{"by", func(n *node) { s.By = r.field(n) }},
 			{"of", func(n *node) { s.Of = r.typedField(n, ColumnNumber, "数") }},
-			{"above", func(n *node) { s.Above = r.intBetween(n, 1, 1_000_000_000); r.requireKeys(rule, "sums", "of") }},
+			{"above", func(n *node) {
+				s.Above = r.intBetween(n, 1, 1_000_000_000)
+				r.requireKeys(rule, "sums", "of") // the threshold applies to the maximum of that field
+			}},
 		})
 		r.requireKeys(rule, "sums", "by")
 		r.rules.Sums = append(r.rules.Sums, s)

@@ -30,12 +30,12 @@ func (r *reader) patterns(n *node) []Pattern {
 // event reads the Chinese or English name of an event, and returns the English name, which is the one that is stored.
 func (r *reader) event(n *node) string {
 	name := r.text(n)
-	i := slices.IndexFunc(r.plan.Events, func(w Word) bool { return w.ZH == name || w.EN == name })
-	if i < 0 {
+	index := slices.IndexFunc(r.plan.Events, func(w Word) bool { return w.ZH == name || w.EN == name })
+	if index < 0 {
 		r.addProblem(n, "%s is nothing that can happen in this plan; name it under events", name)
 		return name
 	}
-	return r.plan.Events[i].EN
+	return r.plan.Events[index].EN
 }
 
 // conds reads conditions, such as {影响对象: [关键信息基础设施], 重要系统家数: ">=2"}.
@@ -75,7 +75,7 @@ func (r *reader) factValues(c *Cond, f Fact, n *node) {
 				c.In = append(c.In, text)
 			}
 		case f.Kind == FactBool:
-			r.boolean(i)
+			r.boolean(i) // called only to report a value that is not a boolean
 			c.In = append(c.In, text)
 		default:
 			j := slices.IndexFunc(f.Values, func(w Word) bool { return w.ZH == text || w.EN == text })

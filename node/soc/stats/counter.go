@@ -32,7 +32,7 @@ type Counter struct {
 
 	Workload    func(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error)
 	Findings    func(scope string) (open, fixed int, err error)
-	EachFinding func(eachCase func(site identity.Site, unit string, level int)) error // yields each open vulnerability
+	EachFinding func(yield func(site identity.Site, unit string, level int)) error
 	// returns nil if the scope has no assets
 	Score func(ctx context.Context, scope string) (*int, error)
 }
@@ -98,17 +98,17 @@ func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, err
 	// Until is truncated to milliseconds, because browsers query with at most this precision.
 	t.Summary = Summary{Scope: scope, Period: p, Until: until.Truncate(time.Millisecond), Total: Counts{}}
 	for _, s := range sites {
-		code := s.Code.String()
-		t.siteNames[code] = cmp.Or(s.Name, code)
+		siteCode := s.Code.String()
+		t.siteNames[siteCode] = cmp.Or(s.Name, siteCode)
 		if s.Code == t.top {
-			name := t.siteNames[code]
+			name := t.siteNames[siteCode]
 			if s.Code == c.Site || slices.ContainsFunc(sites, func(child Site) bool { return child.Parent == s.Code }) {
 				// The suffix means "this tier only": the row excludes the sites below.
 				name += "本级"
 			}
-			t.Regions = append(t.Regions, Row{Name: name, Scope: code + "!", Counts: Counts{}})
+			t.Regions = append(t.Regions, Row{Name: name, Scope: siteCode + "!", Counts: Counts{}})
 		} else if s.Parent == t.top && !alone {
-			t.Regions = append(t.Regions, Row{Name: t.siteNames[code], Scope: code, Counts: Counts{}})
+			t.Regions = append(t.Regions, Row{Name: t.siteNames[siteCode], Scope: siteCode, Counts: Counts{}})
 		}
 	}
 	if scope != "" && t.siteNames[code] == "" {

@@ -177,7 +177,9 @@ func insertItem(list []Item, r *cases.Row) []Item {
 	}
 	at, _ := slices.BinarySearchFunc(list, item, func(a, b Item) int {
 		// Rank 1 is the most severe. A case without a level has rank 0, and is sorted last.
-		return cmp.Or(cmp.Or(a.Level.Rank, ungraded)-cmp.Or(b.Level.Rank, ungraded), b.Late-a.Late,
+		rankA := cmp.Or(a.Level.Rank, ungraded)
+		rankB := cmp.Or(b.Level.Rank, ungraded)
+		return cmp.Or(rankA-rankB, b.Late-a.Late,
 			a.Opened.Compare(b.Opened), cmp.Compare(a.Number, b.Number))
 	})
 	list = slices.Insert(list, at, item)

@@ -101,11 +101,12 @@ func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, 
 	slices.SortStableFunc(correlated.attacks, func(a, b *correlate.Attack) int {
 		return cmp.Or(cmp.Compare(urgency(a), urgency(b)), b.Last.Compare(a.Last))
 	})
+	limit := min(cmp.Or(f.Limit, attacksMax), attacksMax)
 	for i, a := range correlated.attacks {
 		if a.Breached {
 			out.Breaches++
 		}
-		if i < min(cmp.Or(f.Limit, attacksMax), attacksMax) {
+		if i < limit {
 			out.Attacks = append(out.Attacks, correlated.describe(a, now))
 		}
 	}

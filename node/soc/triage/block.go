@@ -118,8 +118,10 @@ func (svc *Service) checkConfirmation(decision *Decision, g *Group, address stri
 	// The site's own victim cannot be blocked even with a confirmation; it must be isolated instead.
 	case decision.Verb == Block && own && address == g.Victim && address != g.Attacker:
 		r = refuse("victim", "%s is the victim: to cut it off, isolate it", label)
-	case slices.Contains(decision.Confirm, address), decision.Verb == Block && !own:
+	case slices.Contains(decision.Confirm, address):
 		return nil
+	case decision.Verb == Block && !own:
+		return nil // blocking an outside address needs no confirmation
 	case decision.Verb == Isolate:
 		r = refuse("confirm", "isolating %s cuts the host off the network: confirm its address", label)
 	default:

@@ -285,6 +285,7 @@ func (svc *Service) draftActs(
 		expires := dayStart.Add(actRetention)
 		// A group's acts are kept for actRetention from the start of the group's day. Refuse the action if they have
 		// expired, or would expire before the action's order ends.
+		// For an action without an order, the comparison is with the current time.
 		if action != nil && !expires.After(action.Order.endOrLater(time.Now())) {
 			refusal = refuse("old", "what is decided about it is kept until %s only",
 				beijing.Format(expires, time.DateOnly))

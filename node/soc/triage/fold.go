@@ -109,18 +109,19 @@ func countSameRequest(sorted []connectionRow, rows []row) (n int) {
 		previous := rows[sorted[n-1].index].group
 		g := rows[sorted[n].index].group
 		elapsed := time.Duration(sorted[n].at - windowStart)
-		switch {
-		case elapsed == 0, g.SourcePort != 0 && elapsed <= requestSpan:
-			// The row belongs to the same request: it has the same packet time, or lies within requestSpan. Without a
-			// source port, connections cannot be distinguished, so only the same packet time qualifies.
-		case previous.Detector == webattack.Name && g.Detector == alert.Signature && windowStart == sorted[0].at &&
-			elapsed <= signatureLag:
-			// A signature matched the delayed response to a web attack, so restart the window at this row. The
-			// comparison with sorted[0].at allows only one restart per request.
-			windowStart = sorted[n].at
-		default:
+		// Without a source port, connections cannot be distinguished, so only the same packet time qualifies.
+		withinWindow := elapsed == 0 || (g.SourcePort != 0 && elapsed <= requestSpan)
+		if withinWindow {
+			continue
+		}
+		// A later row still belongs to the request if it is a signature that matched the delayed response to a web
+		// attack. The window then restarts at this row, but only once per request.
+		followsWebAttack := previous.Detector == webattack.Name && g.Detector == alert.Signature
+		alreadyRestarted := windowStart != sorted[0].at
+		if !followsWebAttack || alreadyRestarted || elapsed > signatureLag {
 			return n
 		}
+		windowStart = sorted[n].at
 	}
 	return n
 }

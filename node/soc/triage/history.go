@@ -158,8 +158,10 @@ func deriveHistory(list []acts.Act) (h history) {
 			continue
 		}
 		a.By.Site = raw.Origin // do not trust the site in the body
-		if undone := h.find(a.Undoes); a.Verb == Undo && canUndo(a.By.Site, undone) {
-			undone.Undone = true
+		if a.Verb == Undo {
+			if target := h.find(a.Undoes); canUndo(a.By.Site, target) {
+				target.Undone = true
+			}
 		}
 		h.acts = append(h.acts, a)
 	}

@@ -69,17 +69,14 @@ func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onM
 	// First drop the groups that fail a filter that needs no status: count, source, target, IDs, bucket, text or
 	// business system.
 	groups = slices.DeleteFunc(groups, func(g *Group) bool {
-		switch {
-		case g.Count < f.MinCount,
-			!inNetwork(m.source, g.Source),
-			!inNetwork(m.target, g.Target),
-			len(f.IDs) > 0 && !slices.Contains(f.IDs, string(g.ID)),
-			m.bucket != nil && !m.bucket(g),
-			!m.matchesText(g),
-			f.System != "" && systemOf(g) != f.System:
-			return true
-		}
-		return false
+		keep := g.Count >= f.MinCount &&
+			inNetwork(m.source, g.Source) &&
+			inNetwork(m.target, g.Target) &&
+			(len(f.IDs) == 0 || slices.Contains(f.IDs, string(g.ID))) &&
+			(m.bucket == nil || m.bucket(g)) &&
+			m.matchesText(g) &&
+			(f.System == "" || systemOf(g) == f.System)
+		return !keep
 	})
 	statuses, err := svc.statusesOf(groups)
 	if err != nil {
@@ -110,7 +107,12 @@ func (m *matcher) matchesText(g *Group) bool {
 	} {
 		m.text = append(appendLower(m.text, s), ' ')
 	}
-	return !slices.ContainsFunc(m.terms, func(has termMatcher) bool { return !has(g, m.text) })
+	for _, matches := range m.terms {
+		if !matches(g, m.text) {
+			return false
+		}
+	}
+	return true
 }
 
 // appendLower appends s in lower case. It needs no temporary string for ASCII, which most texts are.

@@ -21,9 +21,12 @@ type topN[T any] struct {
 // exceeds twice the limit.
 func (t *topN[T]) offer(item T) {
 	t.items = append(t.items, item)
-	if n := len(t.items) - 1; t.more && t.compare(&t.items[n], &t.items[t.limit-1]) > 0 {
-		t.items = t.items[:n]
-	} else if n >= 2*t.limit {
+	// The item is appended before it is compared, because passing &item to compare would move it to the heap.
+	newIndex := len(t.items) - 1
+	sortsAfterKept := t.more && t.compare(&t.items[newIndex], &t.items[t.limit-1]) > 0
+	if sortsAfterKept {
+		t.items = t.items[:newIndex]
+	} else if len(t.items) > 2*t.limit {
 		t.trim()
 	}
 }
@@ -69,9 +72,10 @@ func newPage[T any](o *order, limit int) *page[T] {
 	}
 }
 
-func (p *page[T]) offer(at position, item T) {
-	if p.order.after == nil || p.order.compare(&at, p.order.after) > 0 {
-		p.top.offer(positioned[T]{position: at, item: item})
+// offer considers an item for the page, unless the item belongs on an earlier page.
+func (p *page[T]) offer(pos position, item T) {
+	if p.order.after == nil || p.order.compare(&pos, p.order.after) > 0 {
+		p.top.offer(positioned[T]{position: pos, item: item})
 	}
 }
 

@@ -54,9 +54,10 @@ func (g *Group) pair() pair { return pair{g.Origin, g.Attacker, g.Victim} }
 // canStillSucceed reports whether later alerts may show that the group's attempt succeeded. That excludes scans, and
 // honeypots, which are never compromised.
 func (g *Group) canStillSucceed() bool {
-	return g.Outcome == alert.OutcomeAttempt && g.Attacker != "" && g.Victim != "" &&
-		// "decoy" is the name of the honeypot detector.
-		g.Stage != correlate.Reconnaissance && g.Detector != "decoy"
+	const honeypotDetector = "decoy"
+	hasBothParties := g.Attacker != "" && g.Victim != ""
+	isScanOrHoneypot := g.Stage == correlate.Reconnaissance || g.Detector == honeypotDetector
+	return g.Outcome == alert.OutcomeAttempt && hasBothParties && !isScanOrHoneypot
 }
 
 // provesCompromise reports whether a group shows that its attacker got in: its outcome says so, or the victim calls

@@ -73,12 +73,17 @@ func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 				return api.OwnAlerts{}, ctx.Err()
 			}
 			e := &l.entries[n]
-			switch {
-			// The first three cases skip an entry that is too old, has changed owner, or was already counted.
-			case e.nanos < since.UnixNano():
-			case outdated && !e.belongsToAny(ownership, q.Owners[i:i+1]):
-			case i > 0 && e.belongsToAny(ownership, q.Owners[:i]): // it was counted in an earlier list
-			case search.matches(e):
+			if e.nanos < since.UnixNano() {
+				continue // too old
+			}
+			if outdated && !e.belongsToAny(ownership, q.Owners[i:i+1]) {
+				continue // it no longer belongs to this owner
+			}
+			if i > 0 && e.belongsToAny(ownership, q.Owners[:i]) {
+				continue // it was counted in an earlier owner's list
+			}
+			// The total covers all pages, but only entries older than the previous page can be on this one.
+			if search.matches(e) {
 				page.Total++
 				if after == nil || e.compare(*after) < 0 {
 					newest.offer(e)

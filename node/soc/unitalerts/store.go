@@ -98,7 +98,8 @@ func summarize(a *api.Alert) entry {
 
 // add puts an alert into the list of each owner of its addresses.
 func (s *store) add(e entry) {
-	if e.nanos < s.since || !e.source.IsValid() && !e.target.IsValid() {
+	hasAddress := e.source.IsValid() || e.target.IsValid()
+	if e.nanos < s.since || !hasAddress {
 		return
 	}
 	sourceOwners := s.ownership.OwnersOf(e.source)

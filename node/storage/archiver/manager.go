@@ -159,7 +159,9 @@ func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 		if dropTried[runRef(j.run)] && j.action == actionDrop {
 			return
 		}
-		dropTried[runRef(j.run)] = j.action == actionDrop
+		// Any other job on the run clears the entry, which permits another attempt to drop the run.
+		isDrop := j.action == actionDrop
+		dropTried[runRef(j.run)] = isDrop
 		if jobErr := j.do(ctx); jobErr != nil {
 			err = fmt.Errorf("%s %s: %w", j.action, runRef(j.run), jobErr)
 		}

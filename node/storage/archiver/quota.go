@@ -139,9 +139,10 @@ func (s *survey) firstEvictableRun(now time.Time, site identity.Site, protected 
 			i := slices.IndexFunc(s.runs[class], func(r *journal.Run) bool {
 				// The law requires history (log) classes to be retained for at least LegalFloor.
 				isProtected := class.History() && now.Sub(time.Unix(0, r.Newest)) < journal.LegalFloor
-				// The run must exist only as a segment (Dropped), be unexpired, be under no operator's hold, have no
-				// replacement segment pending, and contain records of the site.
-				evictable := r.Dropped && !r.Expired && !r.Held && !r.Next.Exists() && s.bytesByRun[r][site] > 0
+				// Dropped means that the records have left the ledger, and exist only in the segment. Held means that
+				// an operator has forbidden their deletion. Next is a pending replacement of the segment.
+				onlyInArchive := r.Dropped && !r.Expired
+				evictable := onlyInArchive && !r.Held && !r.Next.Exists() && s.bytesByRun[r][site] > 0
 				isDelivered := r.End() <= s.delivered[class]
 				return evictable && isProtected == protected && isDelivered == delivered
 			})

@@ -154,6 +154,7 @@ func (m *Manager) replaceTrimmedRun(ctx context.Context, r *journal.Run) error {
 		// Only the previous leader knew the gaps of this trim, so it cannot be completed. An empty digest cancels it.
 		return m.propose(ctx, journal.KindTrim, journal.TrimBody(runRef(r), journal.Hash{}, 0))
 	case !slices.Contains(r.Next.Holders, m.cfg.Node):
+		// Fetch the trimmed segment, and record that this node holds it.
 		if err := m.cfg.Archive.Ensure(ctx, archive.Digest(r.Next.Segment)); err != nil {
 			return err
 		}

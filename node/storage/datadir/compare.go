@@ -68,7 +68,7 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 	case c.current.Problem != "" && p != running:
 		c.problem = c.current.Problem
 		c.current.Problem = ""
-	case c.current.Problem != "":
+	case c.current.Problem != "": // already reported; skip the checks
 	case k.Form == Rewritten:
 		c.checkRewritten(ctx)
 	case k.Form == Immutable:

@@ -38,13 +38,10 @@ const (
 type period int
 
 const (
-	// foreign means that another program, such as an earlier release, ran here, or that nothing is known. crashed means
-	// that this release was killed. stopped means that it shut down cleanly, so every difference is damage. running
-	// means that the node is running now.
-	foreign period = iota
-	crashed
-	stopped
-	running
+	foreign period = iota // another program, such as an earlier release, ran here, or nothing is known
+	crashed               // this release was killed
+	stopped               // this release shut down cleanly, so every difference is damage
+	running               // the node is running now
 )
 
 // Config configures an Inventory. All fields are required.

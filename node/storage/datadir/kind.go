@@ -69,7 +69,10 @@ type Kind struct {
 	UserEdited      bool // edited by people, so only Restore replaces it
 	DetectsDamage   bool // Valid detects every truncation; a Database is moved aside by the code that opens it
 
-	Valid   func([]byte) bool      // checks the content of a Copied file; optional
+	// Valid checks the content of a Copied file, and is optional. With DetectsDamage, Valid is relied on to detect
+	// every truncation. For a Database, DetectsDamage instead means that a damaged file stays in place, because the
+	// code that opens it moves it aside.
+	Valid   func([]byte) bool
 	Expired func(name string) bool // reports whether a Folder may have been removed by now
 	// MoveAside, if set, disposes of a damaged file in place of the usual move to damaged/. It is also called for a
 	// deleted file.

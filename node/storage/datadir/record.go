@@ -75,8 +75,10 @@ func readRecord(dir string) (newest *record, problems [2]string) {
 		}
 		r := &record{}
 		// The first line is the CRC-32 of the JSON that follows.
-		if sum, text, _ := bytes.Cut(b, []byte("\n")); string(sum) != fmt.Sprintf("%08x", crc32.ChecksumIEEE(text)) ||
-			json.Unmarshal(text, r) != nil || r.Files == nil {
+		sum, text, _ := bytes.Cut(b, []byte("\n"))
+		checksumMatches := string(sum) == fmt.Sprintf("%08x", crc32.ChecksumIEEE(text))
+		intact := checksumMatches && json.Unmarshal(text, r) == nil && r.Files != nil
+		if !intact {
 			problems[i] = Unreadable
 		} else if newest == nil || r.Number > newest.Number {
 			newest, newestBytes = r, b

@@ -126,16 +126,18 @@ func validateWrites(b *bbolt.Bucket, writes []write) error {
 		}
 		seen[key] = true
 		stored, _ := decode[docMeta](b.Get([]byte(key)))
+		isNew := w.FromVersion == 0
+		isRemoval := w.Sealed == nil
 		switch {
 		// The version must match, and a document that does not exist cannot be removed.
-		case stored.Version != w.FromVersion, w.FromVersion == 0 && w.Sealed == nil:
+		case stored.Version != w.FromVersion, isNew && isRemoval:
 			return &ledger.Refusal{
 				Code: codeChanged,
 				Text: fmt.Sprintf("%s %s is at version %d, not %d", w.Collection, w.ID, stored.Version, w.FromVersion),
 			}
-		case w.Sealed == nil:
+		case isRemoval:
 			added[w.Collection]--
-		case w.FromVersion == 0:
+		case isNew:
 			counts, _ := decode[counters](b.Get([]byte(w.Collection + keyCounters)))
 			added[w.Collection]++
 			if int(counts.Docs)+added[w.Collection] > int(w.MaxDocs) {

@@ -351,7 +351,8 @@ func (f *feeder) insertOrBisect(ctx context.Context, b *event.Batch) (refused ui
 	var halves [2]event.Batch
 	for i := range b.Len() {
 		b.Event(i, &e)
-		halves[2*i/b.Len()].Add(&e)
+		half := 2 * i / b.Len() // 0 for the first half of the events, and 1 for the second
+		halves[half].Add(&e)
 	}
 	for i := range halves {
 		n, err := f.insertOrBisect(ctx, &halves[i])

@@ -84,7 +84,7 @@ func (p Proposer) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger
 	c := cmds[0]
 	id, number := state.next(c.Kind)
 	c.ID = id
-	c.Flags = c.Flags | flagOnce
+	c.Flags |= flagOnce // makes the ledger refuse a later command with the same ID as a duplicate
 	if slices.Contains(p.PreparatoryKinds, c.Kind) {
 		_, _ = rand.Read(c.ID[:]) // never fails
 	}
@@ -92,15 +92,16 @@ func (p Proposer) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger
 	if errors.Is(err, cluster.ErrUnknownOutcome) {
 		results, err = p.resolveOutcome(ctx, c)
 	}
-	switch {
-	// An error needs no handling here, and is returned below.
-	case err != nil:
-	case isDuplicate(results[0]):
+	if err != nil {
+		return results, err
+	}
+	if isDuplicate(results[0]) {
 		return nil, ErrDone
-	case results[0].Err != nil:
+	}
+	if refused := results[0].Err != nil; refused {
 		state.releaseNumber(c.Kind, number)
 	}
-	return results, err
+	return results, nil
 }
 
 // resolveOutcome proposes a command with an unknown outcome again. If it was already executed, it fetches the stored

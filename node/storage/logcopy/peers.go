@@ -68,6 +68,7 @@ func (s *Service) watchPeers(ctx context.Context) {
 
 // pollPeer lists the files that a peer holds for this node, every minute and soon after a failed call.
 func (s *Service) pollPeer(ctx context.Context, p *peer) {
+	// Close the connection on return. callLock is a channel that serves as a mutex, and allows one call at a time.
 	defer func() {
 		p.callLock <- struct{}{}
 		if p.conn != nil {

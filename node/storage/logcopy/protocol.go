@@ -94,10 +94,12 @@ func (s *Service) handleRequest(from string, h header, data []byte) (size int64,
 	if !isNodeName(h.Owner) || h.Owner == s.cfg.Node {
 		return 0, nil, fmt.Errorf("there are no copies for %q here", h.Owner)
 	}
-	if h.Owner != from { // allowed only for adopting the files of a removed node
-		// A node may never append to another owner's files. It may access them otherwise only if the owner is known to
-		// have left the site: the list of members is not empty, and does not contain the owner.
-		if peers := s.cfg.Peers(); h.Op == opAppend || len(peers) == 0 || slices.Contains(peers, h.Owner) {
+	if h.Owner != from {
+		// A node may access another owner's files only to take them over after that owner has left the site. It may
+		// never append to them. An empty list of peers does not prove that the owner has left.
+		peers := s.cfg.Peers()
+		ownerHasLeft := len(peers) > 0 && !slices.Contains(peers, h.Owner)
+		if h.Op == opAppend || !ownerHasLeft {
 			return 0, nil, fmt.Errorf("the copies of %s are not accessible to %s", h.Owner, from)
 		}
 	}

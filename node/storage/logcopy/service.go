@@ -85,7 +85,7 @@ type Service struct {
 	pending      []*pendingFile // files of this run that are still being written or lack a copy, oldest first
 	copiedLogs   uint64         // number of the journal's logs that have a copy
 	copyDeadline time.Time      // deadline for copying the journal's first deadlineLogs logs; zero once they are copied
-	deadlineLogs uint64         //
+	deadlineLogs uint64         // number of the journal's logs that must have a copy by copyDeadline
 	changed      chan struct{}  // closed and replaced when copiedLogs or peers change
 
 	// uncopiedBytes is the size of this node's files of which no peer has a complete copy. diskBytes is the size of all

@@ -79,6 +79,7 @@ func (g *guardedDB) replaceIfDamaged(err error) *boltfile.DB {
 			_ = g.db.Close() // the damaged file is no longer needed
 		})
 	}
+	// The file may also have been replaced by a concurrent transaction, so any error is worth a retry there.
 	if current := s.file.Load().db; err != nil && current != g {
 		return current.db
 	}

@@ -105,11 +105,12 @@ type candidate struct {
 // oldestFirst lists this site's rows of a collection, including tombstones, oldest first.
 func (s *Store) oldestFirst(collection string) (list []candidate, err error) {
 	err = s.walk(itemKey{collection: collection, origin: s.cfg.Site}.bytes(), func(k []byte, r row) {
+		const notComputed = -1 // see priorityOf
 		list = append(list, candidate{
 			key:      bytes.Clone(k),
 			at:       r.timestamp(),
 			usage:    usageOf(s.decryptKey(k), r),
-			priority: -1, // not computed yet; see priorityOf
+			priority: notComputed,
 		})
 	}, func() bool { return true } /* continue after each page */)
 	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Compare(a.at, b.at) })

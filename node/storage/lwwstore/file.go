@@ -245,32 +245,19 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 		for _, e := range list {
 			diskKey := s.encryptKey(e.itemKey)
 			old := row(t.items.Get(diskKey))
-			inFuture := from != nil && from.child && e.at > now.Add(maxClockSkew).UnixNano()
-			switch {
-			case e.collection == cutoffCollection && inFuture:
-				// Drop a cutoff that is dated too far in the future. Giving it the current time, as the next case does
-				// for other entries, would evict all existing items.
-				continue
-			case e.collection != cutoffCollection && (from == nil || inFuture):
-				// A local write, or a child's write that is dated too far in the future, gets its timestamp here.
-				e.at = s.assignTimestamp(t, e.itemKey, old, now)
-			case s.isEvicted(t, e.itemKey, e.at):
-				continue
-			case !e.isTombstone() && s.isExpired(e.itemKey, e.at):
+			at, accepted := s.timestampToStore(t, e, old, from, now)
+			if !accepted {
 				continue
 			}
-			// A proof is the origin's signature of an item. If e is a signed copy of a row that is stored unsigned, it
-			// only adds the proof, and the row keeps its arrival time. Otherwise e is skipped if it is a local deletion
-			// of an item that does not exist, or if it is not newer than the stored row.
+			e.at = at
+			// A proof is the origin's signature of an item. A signed copy of a row that is stored unsigned only adds
+			// the proof, and the row keeps its arrival time.
+			onlyAddsProof := old != nil && s.gainsProof(t, e, diskKey, old)
+			e.unchanged = onlyAddsProof // watchers are not notified of an unchanged value
 			arrived := now
-			e.unchanged = old != nil && s.gainsProof(t, e, diskKey, old)
-			deletesMissingItem := from == nil && e.isTombstone() && !old.live()
-			switch {
-			case e.unchanged:
+			if onlyAddsProof {
 				arrived = old.arrived()
-			case deletesMissingItem:
-				continue
-			case old != nil && !s.isNewer(e, diskKey, old):
+			} else if !s.changesItem(e, diskKey, old, from) {
 				continue
 			}
 			changeNumber := t.nextChangeNumber(now)
@@ -296,6 +283,37 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 		return stored, t.peers.Put([]byte(from.peer), append(from.file[:], encodeUint64(from.number)...))
 	})
 	return refused, err
+}
+
+// timestampToStore returns the timestamp under which e is to be stored. accepted is false if e must be dropped. from is
+// nil for a local write.
+func (s *Store) timestampToStore(t tables, e entry, old row, from *peerCursor, now time.Time) (at int64, accepted bool) {
+	isCutoff := e.collection == cutoffCollection
+	inFuture := from != nil && from.child && e.at > now.Add(maxClockSkew).UnixNano()
+	switch {
+	case isCutoff && inFuture:
+		// Drop a child's cutoff that is dated too far in the future. Giving it the current time, as the next case does
+		// for other entries, would evict all existing items.
+		return 0, false
+	case !isCutoff && (from == nil || inFuture):
+		// A local write, or a child's write that is dated too far in the future, gets its timestamp here.
+		return s.assignTimestamp(t, e.itemKey, old, now), true
+	case s.isEvicted(t, e.itemKey, e.at):
+		return 0, false
+	case !e.isTombstone() && s.isExpired(e.itemKey, e.at):
+		return 0, false
+	}
+	return e.at, true
+}
+
+// changesItem reports whether e should replace old, the stored row, which is nil for a new item. It returns false for
+// a local deletion of an item that does not exist, and for an entry that is not newer than old.
+func (s *Store) changesItem(e entry, diskKey []byte, old row, from *peerCursor) bool {
+	deletesMissingItem := from == nil && e.isTombstone() && !old.live()
+	if deletesMissingItem {
+		return false
+	}
+	return old == nil || s.isNewer(e, diskKey, old)
 }
 
 // assignTimestamp returns the timestamp for a write. The timestamp is later than both the replaced row and the cutoff.

@@ -25,12 +25,13 @@ const (
 // walkUpwardItems calls each with the key and digest of every item of origin that replicates upward, including
 // tombstones. The digest covers the item's key and the time of its write.
 func (s *Store) walkUpwardItems(origin identity.Site, each func(k []byte, digest uint64)) error {
-	return s.walk(nil, func(k []byte, r row) {
+	continueAfterPage := func() bool { return true }
+	return s.walk(nil /* prefix */, func(k []byte, r row) {
 		if r.replicateUp() && parseItemKey(k).origin == origin {
 			sum := gmcrypto.SM3(s.decryptKey(k).bytes(), encodeUint64(uint64(r.timestamp())))
 			each(k, binary.BigEndian.Uint64(sum[:]))
 		}
-	}, func() bool { return true })
+	}, continueAfterPage)
 }
 
 // HandedBack reports whether this store has received its site's items from the parent. It is false if the store's file
@@ -118,7 +119,8 @@ func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identit
 	}); err != nil {
 		return 0, err
 	}
-	binary.BigEndian.PutUint32(request, uint32(len(request)/8))
+	digestCount := (len(request) - 4) / 8
+	binary.BigEndian.PutUint32(request, uint32(digestCount))
 	if _, err := conn.Write(request); err != nil {
 		return 0, err
 	}

@@ -171,14 +171,15 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 			if _, err := conn.Write(page); err != nil {
 				return err
 			}
-			<-acks
-		// There are no new changes, so wait for one. If all changes on a page were filtered out, no case applies and
-		// only the position advances.
+			<-acks // wait until the peer has stored the page
 		case last == sentUpTo:
+			// There are no new changes, so wait for one.
 			select {
 			case <-ctx.Done():
 			case <-changed:
 			}
+		default:
+			// There were changes, but none of them is for this peer. Only the position advances.
 		}
 		sentUpTo = last
 	}

@@ -58,14 +58,17 @@ func (s *Store) loadTotals(t tables, into *totals) {
 		if strings.Count(string(k), "\x00") < 2 {
 			continue
 		}
-		// A collection has two counters per origin. The one with an empty key counts items, and the other counts
-		// charged bytes.
+		// A collection has two counters for each origin. The third part of the key is empty for the number of items,
+		// and "bytes" for their charged bytes.
 		n, _ := binary.Varint(v)
-		if key := parseItemKey(k); key.key == "" {
-			into[s.totalsIndex(key.origin)].Add(fileBytes(0, n))
+		counter := parseItemKey(k)
+		var charged, items int64
+		if counter.key == "" {
+			items = n
 		} else {
-			into[s.totalsIndex(key.origin)].Add(fileBytes(n, 0))
+			charged = n
 		}
+		into[s.totalsIndex(counter.origin)].Add(fileBytes(charged, items))
 	}
 }
 

@@ -118,11 +118,10 @@ func (c *client) call(ctx context.Context, path string, form url.Values, body []
 		r.Header.Set("AccountID", strconv.FormatUint(uint64(c.account), 10))
 	}
 	resp, err := c.http.Do(r)
-	switch {
-	case err == nil:
-	case ctx.Err() != nil:
-		return nil, context.Cause(ctx)
-	default:
+	if err != nil {
+		if ctx.Err() != nil {
+			return nil, context.Cause(ctx)
+		}
 		return nil, fmt.Errorf("%s: %w (%w)", c.class.name, ErrDown, err)
 	}
 	if resp.StatusCode/100 == 2 {

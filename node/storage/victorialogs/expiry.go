@@ -69,13 +69,16 @@ func (p *process) deleteExpiredDays(ctx context.Context, lastEmergency *time.Tim
 		return err
 	}
 	for _, day := range stored {
-		// UnconfirmedSpanAge takes the system clock at face value, whereas SpanAge discounts jumps that are not yet
-		// confirmed.
-		if p.cfg.Clock.UnconfirmedSpanAge(day.start, day.end) < p.class.retention {
+		// UnconfirmedSpanAge takes the system clock at face value.
+		looksExpired := p.cfg.Clock.UnconfirmedSpanAge(day.start, day.end) >= p.class.retention
+		if !looksExpired {
 			continue
 		}
-		if p.cfg.Clock.SpanAge(day.start, day.end) < p.class.retention {
-			if !p.isAboutToRefuse() || time.Since(*lastEmergency) < emergencyInterval {
+		// SpanAge discounts the jumps of the clock that are not yet confirmed.
+		certainlyExpired := p.cfg.Clock.SpanAge(day.start, day.end) >= p.class.retention
+		if !certainlyExpired {
+			emergencyDue := p.isAboutToRefuse() && time.Since(*lastEmergency) >= emergencyInterval
+			if !emergencyDue {
 				return nil
 			}
 			*lastEmergency = time.Now()

@@ -225,7 +225,7 @@ func (p *process) runOnce(ctx context.Context) error {
 			p.recordState(true, "")
 			p.log.Info("the event store's engine answers", "pid", cmd.Process.Pid)
 			startTimer.Stop()
-			ready = nil
+			ready = nil // a nil channel is never selected, so this case runs only once
 		case <-startTimer.C:
 			_ = cmd.Process.Kill() // the exit is reported on the exited channel
 			p.log.Debug("the event store's engine was killed", "ended", <-exited)

@@ -94,7 +94,7 @@ func (s *Store) Query(ctx context.Context, c event.Class, q Query, yield func(Ro
 			line = append(overlongLine, line...)
 			overlongLine = overlongLine[:0]
 		}
-		if len(line) > 1 {
+		if len(line) > 1 { // skip empty lines
 			row, parseErr := parseRow(&p, line)
 			if parseErr != nil {
 				return parseErr
@@ -105,6 +105,7 @@ func (s *Store) Query(ctx context.Context, c event.Class, q Query, yield func(Ro
 		}
 		switch {
 		case err == nil:
+			continue
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
 		case errors.Is(err, io.EOF):

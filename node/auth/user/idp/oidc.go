@@ -133,6 +133,7 @@ func (g *groups) UnmarshalJSON(claim []byte) error {
 	if json.Unmarshal(claim, (*[]string)(g)) == nil {
 		return nil
 	}
+	// The claim is not a list, so decode it as the only element of one.
 	*g = groups{""}
 	if json.Unmarshal(claim, &(*g)[0]) != nil {
 		return fmt.Errorf("the claim groups is %.80s, want a name or a list of names", claim)

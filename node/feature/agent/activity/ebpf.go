@@ -105,8 +105,9 @@ func (s *ebpfSource) Run(ctx context.Context, handle func(Activity)) error {
 		// The deadline interrupts reading about once a second, to refresh the count of lost records.
 		s.ring.SetDeadline(time.Now().Add(time.Second))
 		err := s.ring.ReadInto(&r)
-		for ; err == nil; err = s.ring.ReadInto(&r) {
+		for err == nil {
 			handle(decode(r.RawSample))
+			err = s.ring.ReadInto(&r)
 		}
 		if ctx.Err() != nil {
 			return nil
@@ -114,8 +115,10 @@ func (s *ebpfSource) Run(ctx context.Context, handle func(Activity)) error {
 		if !errors.Is(err, os.ErrDeadlineExceeded) {
 			return fmt.Errorf("read from the eBPF programs: %w", err)
 		}
-		if n := uint64(0); s.missed.Lookup(uint32(0), &n) == nil {
-			s.lost.Store(n)
+		const counterIndex uint32 = 0
+		var count uint64
+		if err := s.missed.Lookup(counterIndex, &count); err == nil {
+			s.lost.Store(count)
 		}
 	}
 }

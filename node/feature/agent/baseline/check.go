@@ -91,8 +91,8 @@ func Compile(own string) ([]Check, error) {
 		site.Checks[i].Own = true
 		site.Skip = append(site.Skip, site.Checks[i].ID)
 	}
-	return append(slices.DeleteFunc(base.Checks, func(c Check) bool { return slices.Contains(site.Skip, c.ID) }),
-		site.Checks...), nil
+	kept := slices.DeleteFunc(base.Checks, func(c Check) bool { return slices.Contains(site.Skip, c.ID) })
+	return append(kept, site.Checks...), nil
 }
 
 func parse(text string) (d document, err error) {

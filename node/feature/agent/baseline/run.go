@@ -98,6 +98,8 @@ func (c *checkRun) run(programs []inventory.Program) (passed bool, found string,
 		}
 		return true, "", nil
 	}
+	// The remaining tests are Has and Lacks. c.pattern is the compiled form of the one that is set. Find the first
+	// line that matches it.
 	err = c.eachLine(func(where, line string) bool {
 		if found == "" && c.pattern.MatchString(line) {
 			found = where

@@ -252,12 +252,15 @@ func CopyPublic(to io.Writer, root, name string, maxBytes int64) error {
 		// Every user must also be able to traverse the directories above the file. Use the real path of the open file,
 		// because a parent directory may have been replaced by a link.
 		path, err := os.Readlink(fmt.Sprint("/proc/self/fd/", f.Fd()))
+		if err != nil {
+			return false
+		}
 		for dir := filepath.Dir(path); dir != root && len(dir) > 1; dir = filepath.Dir(dir) {
 			if info, err := os.Stat(dir); err != nil || info.Mode()&othersExecute == 0 {
 				return false
 			}
 		}
-		return err == nil
+		return true
 	})
 }
 

@@ -222,7 +222,8 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 			if err := f.ParseArgs(args, 0, 1, ""); err != nil {
 				return err
 			}
-			r.Alert, r.Since = strings.Join(f.Args, ""), time.Now().Add(-*last)
+			r.Alert = strings.Join(f.Args, "") // the only argument, or "" if there is none
+			r.Since = time.Now().Add(-*last)
 			// Exactly one of an alert and --system must be given.
 			if (r.Alert == "") == (r.System == "") {
 				return command.Usagef("name an alert, or a --system")

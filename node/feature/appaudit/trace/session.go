@@ -32,7 +32,9 @@ func splitSessions(actions []action) (sessions [][]action) {
 			timedOut := act.At.Sub(last.At) > sessionIdleTimeout
 			startsNew := newLogin || last.Verb == business.Logout || timedOut
 			i = lastIndex
-			known = !startsNew && (act.Session == "" || last.Session == "")
+			// If both actions have an ID here, the IDs differ, because this action's ID has not been seen before.
+			differentID := act.Session != "" && last.Session != ""
+			known = !startsNew && !differentID
 			if known {
 				act.Session = cmp.Or(act.Session, last.Session)
 			}

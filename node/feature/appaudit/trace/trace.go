@@ -186,9 +186,10 @@ func (t *Trace) Report(translate func(string) string) string {
 				m.UserAgent)
 		}
 		for _, step := range s.Steps {
-			line(beijing.Format(step.At, time.TimeOnly),
-				textIf(step.IsSeed, "▶ ")+translate(string(step.Verb))+" "+textIf(step.Table, translate("table "))+
-					step.Resource,
+			seedMarker := textIf(step.IsSeed, "▶ ")
+			verb := translate(string(step.Verb))
+			resource := textIf(step.Table, translate("table ")) + step.Resource
+			line(beijing.Format(step.At, time.TimeOnly), seedMarker+verb+" "+resource,
 				textIf(step.ActionCount > 1, fmt.Sprintf(translate("%d times"), step.ActionCount)),
 				textIf(step.Rows > 0, fmt.Sprintf(translate("%d rows"), step.Rows)),
 				textIf(step.Refused, translate("refused")), textIf(step.Inferred, translate("inferred")))

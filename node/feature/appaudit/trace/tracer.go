@@ -284,16 +284,19 @@ func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action 
 	requests := t.find(ctx, `fengsui.db.statement:""`, since, until)
 	requests = slices.DeleteFunc(requests, func(act action) bool { return act.Account == "" })
 	isSimultaneous := func(act action) bool { return act.At.Sub(seed.At).Abs() <= simultaneousWindow }
-	tests := []func(action) bool{func(act action) bool { return act.Address == seed.Address && isSimultaneous(act) }}
+	sameAddressAndTime := func(act action) bool { return act.Address == seed.Address && isSimultaneous(act) }
+	tests := []func(action) bool{sameAddressAndTime}
 	if seed.Database {
-		tests = []func(action) bool{
-			func(act action) bool { return seed.Rows > 1 && act.Rows == seed.Rows },
-			// Whole means that the statement affects all rows of its table.
-			func(act action) bool { return seed.Reads() && seed.Whole && act.Reads() && act.Verb == business.Export },
-			func(act action) bool {
-				return isSimultaneous(act) && (act.Reads() == seed.Reads() || seed.Verb == business.Alter)
-			},
+		sameRowCount := func(act action) bool { return seed.Rows > 1 && act.Rows == seed.Rows }
+		// A statement that reads a whole table may have been caused by an export.
+		exportOfWholeTable := func(act action) bool {
+			return seed.Reads() && seed.Whole && act.Reads() && act.Verb == business.Export
 		}
+		// Either both return data or neither does. A statement with the verb Alter fits any request.
+		sameTimeAndKind := func(act action) bool {
+			return isSimultaneous(act) && (act.Reads() == seed.Reads() || seed.Verb == business.Alter)
+		}
+		tests = []func(action) bool{sameRowCount, exportOfWholeTable, sameTimeAndKind}
 	}
 	var found []action
 	for i := 0; i < len(tests) && found == nil; i++ {

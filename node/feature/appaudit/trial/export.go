@@ -34,7 +34,7 @@ func hasTableExtension(path string) bool {
 // they were not recognized.
 func (p *player) playExport(path string, emit func(*event.Event)) (handled bool, headings []string, err error) {
 	data, err := p.readExport(path)
-	if data == nil && err == nil {
+	if notAnExport := data == nil && err == nil; notAnExport {
 		return false, nil, nil
 	}
 	if err == nil {
@@ -65,9 +65,13 @@ func (p *player) readExport(path string) ([]byte, error) {
 	n, _ := f.ReadAt(magic[:], 0)
 	if signature := string(magic[:n]); signature == "PK\x03\x04" || signature == "\xd0\xcf\x11\xe0" {
 		data, err := io.ReadAll(io.NewSectionReader(f, 0, table.BytesMax+1))
-		if err != nil || table.IsWorkbook(data) || hasTableExtension(path) {
-			return data, cmp.Or(err, checkSize(data))
+		if err != nil {
+			return data, err
 		}
+		if table.IsWorkbook(data) || hasTableExtension(path) {
+			return data, checkSize(data)
+		}
+		// Any other ZIP file may be an archive of text files, which is unpacked below.
 	}
 	text, err := logfile.Unpack(f)
 	if err != nil {

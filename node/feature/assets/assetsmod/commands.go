@@ -167,8 +167,9 @@ rate is probes per second.
 				if err != nil {
 					return command.Usagef("--until %q is not a date like 2027-06-30", *until)
 				}
-				p.Targets, p.Purposes, p.Until = f.Args, strings.Split(*purposes, ","),
-					last.AddDate(0, 0, 1).Add(-time.Second)
+				p.Until = last.AddDate(0, 0, 1).Add(-time.Second)
+				p.Targets = f.Args
+				p.Purposes = strings.Split(*purposes, ",")
 				saved, err := Authorise.Call(ctx, c, api.BodyOf(p))
 				return command.Present(f, saved, err, func(p *scanpermit.Permit) string {
 					return assettext.For(f).Authorisations([]*scanpermit.Permit{p})

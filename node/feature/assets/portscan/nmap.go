@@ -72,10 +72,11 @@ func readNmap(report []byte) (list []asset.Sighting, err error) {
 			Addresses []struct {
 				Addr string `xml:"addr,attr"`
 			} `xml:"address"`
-			Others []nmapState `xml:"ports>extraports"`
-			Ports  []struct {
+			// Summarized holds the states of the ports that nmap only counts and does not list.
+			Summarized []nmapState `xml:"ports>extraports"`
+			Ports      []struct {
 				Number  uint16      `xml:"portid,attr"`
-				Is      nmapState   `xml:"state"`
+				Status  nmapState   `xml:"state"`
 				Service nmapService `xml:"service"`
 			} `xml:"ports>port"`
 		} `xml:"host"`
@@ -91,15 +92,15 @@ func readNmap(report []byte) (list []asset.Sighting, err error) {
 				s.Addr = addr
 			}
 		}
+		allStates := h.Summarized
 		for _, p := range h.Ports {
-			// Others holds the states of the ports that nmap only summarizes. Add those of the listed ports.
-			h.Others = append(h.Others, p.Is)
-			if p.Is.State == "open" {
+			allStates = append(allStates, p.Status)
+			if p.Status.State == "open" {
 				s.Services = append(s.Services, p.Service.toOpenPort(p.Number))
 				s.OS = cmp.Or(s.OS, p.Service.OS)
 			}
 		}
-		for _, state := range h.Others {
+		for _, state := range allStates {
 			s.Silent = s.Silent && state.State == "filtered"
 		}
 		list = append(list, s)

@@ -131,7 +131,7 @@ func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, p
 	sequence := rand.Uint32()
 	replies := make(chan reply, len(ports))
 	pending := slices.Sorted(slices.Values(ports))
-	defer listen(conn, func(b []byte) {
+	handlePacket := func(b []byte) {
 		var in layers.TCP
 		// Ignore every packet that does not acknowledge one of our SYNs.
 		if in.DecodeFromBytes(b, gopacket.NilDecodeFeedback) != nil {
@@ -144,7 +144,9 @@ func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, p
 			pending = slices.Delete(pending, i, i+1)
 			replies <- reply{port: uint16(in.SrcPort), open: in.SYN}
 		}
-	})()
+	}
+	stopListening := listen(conn, handlePacket)
+	defer stopListening()
 	// The option announces a maximum segment size of 1460 bytes.
 	out := layers.TCP{
 		SrcPort: srcPort,

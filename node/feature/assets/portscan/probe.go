@@ -60,9 +60,8 @@ func (p *Prober) Probe(ctx context.Context, target Target) (asset.Sighting, erro
 		return s, err
 	}
 	// Scanned ports that were open before and gave no answer are tried again with ordinary connections.
-	unconfirmed := slices.DeleteFunc(portsSeen.unanswered(target.KnownOpen), func(port uint16) bool {
-		return !slices.Contains(target.Ports, port)
-	})
+	notScanned := func(port uint16) bool { return !slices.Contains(target.Ports, port) }
+	unconfirmed := slices.DeleteFunc(portsSeen.unanswered(target.KnownOpen), notScanned)
 	more, err := p.connectScan(ctx, target.Addr, unconfirmed)
 	if err != nil {
 		return s, err
@@ -141,8 +140,10 @@ func (p *Prober) dial(ctx context.Context, to netip.AddrPort) (conn net.Conn, re
 	}
 	conn, err = (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", to.String())
 	refused = errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, syscall.ECONNRESET)
-	if refused || os.IsTimeout(err) || errors.Is(err, syscall.EHOSTUNREACH) || errors.Is(err, syscall.ENETUNREACH) ||
-		errors.Is(err, syscall.EACCES) {
+	unreachable := os.IsTimeout(err) || errors.Is(err, syscall.EHOSTUNREACH) || errors.Is(err, syscall.ENETUNREACH) ||
+		errors.Is(err, syscall.EACCES)
+	if refused || unreachable {
+		// This is a result of the scan, so there is no error unless ctx has ended.
 		err = ctx.Err()
 	}
 	return conn, refused, err

@@ -137,16 +137,15 @@ func postureText(text assettext.Text, p cloud.Posture) string {
 			}
 		}) + "\n"
 	}
-	// ZoneError explains why traffic cannot be attributed to the right VPCs. It shares the last line of the output with
-	// the note about incomplete counts.
-	p.ZoneError = text.Message(p.ZoneError)
+	// ZoneError explains why traffic cannot be attributed to the right VPCs.
+	problems := text.Message(p.ZoneError)
 	if p.Incomplete {
-		p.ZoneError += text.T(" not everything is counted")
+		problems += text.T(" not everything is counted")
 	}
 	return statsTable("view", p.Views) + statsTable("platform", p.Platforms) + statsTable("tenant", p.Tenants) +
 		statsTable("vpc", p.VPCs) + text.T("Probes\n") +
 		assettext.Table(text, p.Probes, []string{"node", "last", "flows", "bytes"}, func(p *cloud.Probe) []any {
 			return []any{p.Node, assettext.FormatTime(p.Last), p.Flows, p.Bytes}
 		}) +
-		text.Fields("trouble", p.ZoneError)
+		text.Fields("trouble", problems)
 }

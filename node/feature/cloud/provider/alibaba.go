@@ -28,9 +28,11 @@ var (
 
 // publicURL returns the URL template of a service on the public cloud.
 func (a alibaba) publicURL(service string) string {
+	isGovernmentRegion := strings.Contains(a.Region, "-gov-")
 	switch {
-	case service == "tds", // Security Center has one host for all of the mainland
-		(service == "vpc" || service == "ecs") && strings.Contains(a.Region, "-gov-"),
+	// These use the central host. Security Center has only that host for all of mainland China.
+	case service == "tds",
+		(service == "vpc" || service == "ecs") && isGovernmentRegion,
 		service == "actiontrail" && slices.Contains(trailCentralRegions, a.Region):
 		return "https://{service}.aliyuncs.com"
 	case service == "actiontrail" && slices.Contains(trailTokyoRegions, a.Region):

@@ -131,6 +131,7 @@ func (v value) list(paths ...string) (items []value) {
 		}
 		switch at := v.at(path).v.(type) {
 		case nil:
+			// A missing member adds no items.
 		case []any:
 			for _, item := range at {
 				items = append(items, value{item})

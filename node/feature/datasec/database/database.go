@@ -145,9 +145,10 @@ func (db *DB) Tables(ctx context.Context) (tables []Table, err error) {
 		}
 		last := &tables[len(tables)-1]
 		columns++
-		if columns > columnsMax || len(last.Columns) == tableColumnsMax ||
-			max(len(t.Schema), len(t.Name), len(c.Name), len(c.Type)) > nameMax {
-			tables = tables[:len(tables)-1]
+		tooManyColumns := columns > columnsMax || len(last.Columns) == tableColumnsMax
+		nameTooLong := max(len(t.Schema), len(t.Name), len(c.Name), len(c.Type)) > nameMax
+		if tooManyColumns || nameTooLong {
+			tables = tables[:len(tables)-1] // drop the incomplete table
 			return fmt.Errorf(
 				"it lists more than %d columns, or an invalid table: restrict what the account can see",
 				columnsMax)

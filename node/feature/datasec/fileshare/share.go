@@ -88,7 +88,9 @@ func OpenSMB(ctx context.Context, address, name, user, password string) (*Share,
 type deadlineConn struct{ net.Conn }
 
 func (c deadlineConn) Write(p []byte) (int, error) {
-	if err := c.SetDeadline(time.Now().Add(10 * dialTimeout)); err != nil {
+	// No request is sent while the caller processes a file. The timeout must be longer than such a pause.
+	const idleTimeout = 10 * time.Minute
+	if err := c.SetDeadline(time.Now().Add(idleTimeout)); err != nil {
 		return 0, err
 	}
 	return c.Conn.Write(p)
@@ -110,6 +112,7 @@ func (s *Share) Walk(skip func(name string) bool, visit func(name string, info f
 		for _, entry := range list {
 			switch name := path.Join(dir, entry.Name()); {
 			case skip(name):
+				continue
 			case entry.IsDir():
 				folders = append(folders, name)
 			case entry.Type().IsRegular():
@@ -137,14 +140,20 @@ func (s *Share) listDir(dir string, limit int) (list []fs.DirEntry, err error) {
 		return nil, err
 	}
 	defer func() { _ = f.Close() }() // only read
-	entries, ok := f.(fs.ReadDirFile)
-	for ok && len(list) <= limit {
-		more, err := entries.ReadDir(1000)
+	dirFile, isDir := f.(fs.ReadDirFile)
+	if !isDir {
+		return nil, nil
+	}
+	const batchSize = 1000
+	for len(list) <= limit {
+		batch, err := dirFile.ReadDir(batchSize)
 		if err != nil && !errors.Is(err, io.EOF) {
 			return list, err
 		}
-		list = append(list, more...)
-		ok = len(more) > 0
+		if len(batch) == 0 {
+			break
+		}
+		list = append(list, batch...)
 	}
 	return list, nil
 }

@@ -123,29 +123,31 @@ func CountRules(d api.Detection) int {
 	return n
 }
 
+// noRules returns the blind spot of a node that has no detection rules at all.
 func noRules(d api.Detection) api.BlindSpot {
+	advice := wordingf("启用内置检测（fengsui builtin on），或下发规则集",
+		"switch on built-in detection (fengsui builtin on), or issue a rule set")
+	if d.Builtin == api.BuiltinOn {
+		advice = wordingf("内置检测的相应部分已关闭：用 fengsui builtin list 查看，或下发规则集",
+			"built-in detection for it is switched off: see fengsui builtin list, or issue a rule set")
+	}
 	return api.BlindSpot{
 		ID: NoRules, Severity: api.SeverityBlind, Title: wordingf("无生效的检测规则", "No detection rules in force"),
 		Detail: wordingf("特征规则、Sigma 规则、行为场景和 Web 攻击检测均未生效",
 			"no signature, Sigma rule or scenario is in force, and the web attack detector is off"),
-		// Select the advice by whether built-in detection is on: the key false is for off, and true is for on.
-		Advice: map[bool]api.Wording{
-			false: wordingf("启用内置检测（fengsui builtin on），或下发规则集",
-				"switch on built-in detection (fengsui builtin on), or issue a rule set"),
-			true: wordingf("内置检测的相应部分已关闭：用 fengsui builtin list 查看，或下发规则集",
-				"built-in detection for it is switched off: see fengsui builtin list, or issue a rule set"),
-		}[d.Builtin == api.BuiltinOn],
+		Advice: advice,
 	}
 }
 
 func (f *Facts) ruleSpots() []api.BlindSpot {
-	d, s := f.Detection, noRules(f.Detection)
+	d := f.Detection
+	s := noRules(d) // the warnings below reuse its ID and advice
 	switch {
-	// Having no rules is only a note on a node that merely receives alerts from child sites. On any other node, the
-	// next case keeps the blind spot as noRules made it.
-	case CountRules(d) == 0 && f.needsNoSource() && !f.SiblingHasSource:
-		s.Severity = api.SeverityNote
 	case CountRules(d) == 0:
+		onlyReceivesChildAlerts := f.needsNoSource() && !f.SiblingHasSource
+		if onlyReceivesChildAlerts {
+			s.Severity = api.SeverityNote
+		}
 	case readsPackets(f.Capture) && d.Signatures == 0 && !d.Web:
 		s.Severity = api.SeverityWarning
 		s.Title = wordingf("缺少流量内容检测规则", "No rules for the content of traffic")
@@ -193,17 +195,20 @@ func (f *Facts) trafficSpots() (list []api.BlindSpot) {
 // confirm.
 func (f *Facts) isUnplugged(c api.CaptureStatus) bool {
 	return slices.ContainsFunc(f.Interfaces, func(i net.Interface) bool {
-		return i.Name == c.Interface && i.Flags&(net.FlagUp|net.FlagRunning) == net.FlagUp
+		isUp := i.Flags&net.FlagUp != 0
+		hasCarrier := i.Flags&net.FlagRunning != 0
+		return i.Name == c.Interface && isUp && !hasCarrier
 	})
 }
 
 // Links returns the link state of each captured interface.
 func Links(f Facts) (list []api.CaptureLink) {
 	for _, c := range f.Capture {
+		if c.Kind != "interface" {
+			continue
+		}
 		link := api.CaptureLink{Name: c.Name, State: api.LinkUp}
 		switch s, silent := f.silentSource(c); {
-		case c.Kind != "interface":
-			continue
 		case f.isUnplugged(c):
 			link.State = api.LinkUnplugged
 		case c.Error != "":

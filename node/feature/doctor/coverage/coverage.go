@@ -92,7 +92,9 @@ func areasOf(region string) []string {
 func Evaluate(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]string) ProbeCoverage {
 	own := regionOf(tree.Site)
 	probes := map[string]ProbeState{}
-	for id := range assigned { // replaced below if the probe still exists
+	// Enter every probe that has assigned areas as offline. The next two loops overwrite the entries of the probes
+	// that they find, so only those that have disappeared stay offline.
+	for id := range assigned {
 		p := ProbeState{ID: id, Name: id, Region: regionOf(id), State: Offline}
 		if node, source, local := strings.Cut(id, "/"); local {
 			p.Node = node

@@ -78,11 +78,12 @@ func (r doctorRun) diagnose(ctx context.Context, c *api.Client, modules bool) er
 	d, err := Diagnose.Call(ctx, c, api.NoInput{})
 	if err != nil {
 		dir, _ := r.flags.DataDir() // a remote node has no local directory
-		// If a local node is merely not running, fall back to the checks of the machine. err is still returned at the
-		// end.
-		if _, statErr := os.Stat(dir); modules || statErr != nil || api.CodeOf(err) != api.CodeNotRunning {
+		_, statErr := os.Stat(dir)
+		isStoppedLocalNode := statErr == nil && api.CodeOf(err) == api.CodeNotRunning
+		if modules || !isStoppedLocalNode {
 			return err
 		}
+		// The node is merely not running, so check the machine without it. err is still returned at the end.
 		if err := format.Check(dir); err != nil {
 			return err
 		}

@@ -151,6 +151,8 @@ func (m *Module) open(h *module.Host) error {
 		Restart: true,
 		Why:     "it reads the counters of capture and logs",
 	})
+	// The capture alarm raises alerts about capture outages. It must stop before capture does, or it would report
+	// the shutdown as an outage.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "capture alarm",
 		Order:   502,

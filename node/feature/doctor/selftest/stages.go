@@ -142,10 +142,13 @@ func (t *Tester) notify(ctx context.Context, id string) outcome {
 	if err != nil {
 		return internalFailure(err)
 	}
-	if s := blindspot.NotNotified(reach); reach.Channels == 0 {
-		return outcome{api.StageNotSetUp, s.Detail, s.Advice}
-	} else if reach.Deliveries == 0 {
-		return outcome{api.StageFailed, s.Detail, s.Advice}
+	// NotNotified supplies the texts that explain why an alert would reach nobody.
+	explanation := blindspot.NotNotified(reach)
+	if reach.Channels == 0 {
+		return outcome{api.StageNotSetUp, explanation.Detail, explanation.Advice}
+	}
+	if reach.Deliveries == 0 {
+		return outcome{api.StageFailed, explanation.Detail, explanation.Advice}
 	}
 	recent, err := t.Notifier.Notices(func(n *notify.Notice) bool {
 		return strings.HasPrefix(n.Key, keyPrefix) && time.Since(n.At) < 10*time.Minute
@@ -158,6 +161,9 @@ func (t *Tester) notify(ctx context.Context, id string) outcome {
 			wordingf("十分钟后再试", "try again in ten minutes"),
 		}
 	}
+	if err != nil {
+		return internalFailure(err)
+	}
 	m := notify.AlertMessage()
 	m.Key = keyPrefix + id
 	m.Title = notify.Text{ZH: "【测试】烽燧自测，未发生攻击", EN: "[TEST] Fengsui self-test: no attack"}
@@ -165,14 +171,13 @@ func (t *Tester) notify(ctx context.Context, id string) outcome {
 		ZH: "真实告警将按相同途径送达。无需处理。编号 " + id,
 		EN: "A real alert would come the same way. There is nothing to do. ID " + id,
 	}
-	if err == nil {
-		err = t.Notifier.Send(ctx, m)
+	if err := t.Notifier.Send(ctx, m); err != nil {
+		return internalFailure(err)
 	}
+	// The notifier tracks the deliveries of the message in one or more notices.
 	var notices []*notify.Notice
 	pollUntil(ctx, func() bool {
-		if err == nil {
-			notices, err = t.Notifier.Notices(func(n *notify.Notice) bool { return n.Key == m.Key })
-		}
+		notices, err = t.Notifier.Notices(func(n *notify.Notice) bool { return n.Key == m.Key })
 		if err != nil {
 			return true
 		}
@@ -241,7 +246,8 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 				if _, ok := targetByEpoch[stream.Epoch]; !ok {
 					targetByEpoch[stream.Epoch] = stream.Produced
 				}
-				allAcked = allAcked && stream.Produced-stream.Pending >= targetByEpoch[stream.Epoch]
+				acked := stream.Produced - stream.Pending
+				allAcked = allAcked && acked >= targetByEpoch[stream.Epoch]
 			}
 		}
 		if allAcked {

@@ -54,8 +54,9 @@ func fileAnalyzeCommand() command.Command {
 					exitStatus = command.Exit(command.ExitFailed)
 				}
 				switch {
-				// The command was interrupted. Print nothing, and return err below.
+				// Print the report or the error. After this switch, err is set only if the command must stop.
 				case ctx.Err() != nil:
+					// The command was interrupted, so print nothing and keep err.
 				case err != nil && (e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL):
 					// These formats end with a single error object, so collect the errors until the end.
 					fileErrors = errors.Join(fileErrors, fmt.Errorf("%s: %s", name, command.ErrorText(err)))

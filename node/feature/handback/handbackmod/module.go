@@ -122,9 +122,11 @@ func (m *Module) reassignWork(ctx context.Context, from, to string) (err error) 
 // revokeSite revokes a site again, unless it has re-enrolled since the restore. It reports whether it tried to.
 func (m *Module) revokeSite(ctx context.Context, code, reason string, restored time.Time) (bool, error) {
 	sites, err := m.tree.Sites(ctx)
-	if err != nil || !slices.ContainsFunc(sites, func(s api.Site) bool {
-		return s.Site == code && (s.State == "approved" || s.State == "standby") && s.Requested.Before(restored)
-	}) {
+	needsRevoking := func(s api.Site) bool {
+		isActive := s.State == "approved" || s.State == "standby"
+		return s.Site == code && isActive && s.Requested.Before(restored)
+	}
+	if err != nil || !slices.ContainsFunc(sites, needsRevoking) {
 		return false, err
 	}
 	_, err = m.tree.Decide(ctx, code, "revoked", reason)

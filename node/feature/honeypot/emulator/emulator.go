@@ -91,13 +91,14 @@ type session struct {
 func Serve(conn net.Conn, role Role, emit func(Line)) {
 	s := &session{Conn: conn, Role: role, emit: emit}
 	s.in = bufio.NewReader(s)
-	if serve := map[string]func(*session){
+	servers := map[string]func(*session){
 		"ssh":   serveSSH,
 		"web":   serveWeb,
 		"smb":   serveSMB,
 		"redis": serveRedis,
 		"mysql": serveMySQL,
-	}[role.Service]; serve != nil {
+	}
+	if serve := servers[role.Service]; serve != nil {
 		serve(s)
 	}
 	s.mu.Lock()

@@ -139,7 +139,8 @@ func honeypotConnectionsCommand() command.Command {
     fengsui honeypot connections exploit`, func(f *command.Flags) command.Action {
 			limit := f.Int("limit", 50, "how many")
 			return func(ctx context.Context, c *api.Client) error {
-				all, err := HoneypotConnections.Call(ctx, c, honeypot.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
+				word := cmp.Or(f.Args...) // the optional argument, or ""
+				all, err := HoneypotConnections.Call(ctx, c, honeypot.Filter{Text: word, Limit: *limit})
 				if err != nil {
 					return err
 				}

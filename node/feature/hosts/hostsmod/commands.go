@@ -258,7 +258,9 @@ func showHost(f *command.Flags) hostAction {
 			addLine("library", "%s %s", l.Name, l.Version)
 		}
 		for _, m := range h.Missing {
-			switch programs := strings.Join(m.Programs, ", "); {
+			// m is a missing update, and programs are the running programs that it affects.
+			programs := strings.Join(m.Programs, ", ")
+			switch {
 			case m.NeedsRestart:
 				addLine("restart", "%s, for %s %s", programs, m.Name, m.TargetVersion)
 			case programs != "":
@@ -270,8 +272,8 @@ func showHost(f *command.Flags) hostAction {
 			}
 		}
 		for _, check := range h.Checks {
-			switch found := strings.TrimSpace(check.ID + " (" + f.T(check.Severity) +
-				") " + f.Env.Message(check.Found)); check.State {
+			found := strings.TrimSpace(check.ID + " (" + f.T(check.Severity) + ") " + f.Env.Message(check.Found))
+			switch check.State {
 			case baseline.Failed:
 				addLine("fails", "%s", found)
 			case baseline.Unreadable:

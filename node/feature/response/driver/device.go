@@ -39,8 +39,9 @@ func (d *Device) Check() error {
 		}
 	}
 	for name, defaultValue := range d.Profile.Settings {
-		if value := cmp.Or(d.Settings[name],
-			defaultValue); !safeWord.MatchString(value) || len(value) > maxExtractedBytes {
+		// A setting is substituted into commands, so it has the same limits as a value extracted from a response.
+		value := cmp.Or(d.Settings[name], defaultValue)
+		if !safeWord.MatchString(value) || len(value) > maxExtractedBytes {
 			return fmt.Errorf("the setting %s wants one word of letters, digits and _.:/+=@-", name)
 		}
 	}

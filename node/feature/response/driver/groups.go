@@ -103,8 +103,13 @@ func (a alibabaRule) rule() rule {
 	// A rule with empty ports counts as applying to all traffic with its peer. So set ports if the rule has any further
 	// restriction: on the destination ports, the source ports or the machine's own address. "-1/-1" means all ports.
 	r.peer = peer
-	r.ports = cmp.Or(emptyIfAny(a.PortRange, "-1/-1"), a.PortList, emptyIfAny(a.SourcePortRange, "-1/-1"),
-		emptyIfAny(own, allIPv4, allIPv6))
+	const allPorts = "-1/-1"
+	destinationPorts := cmp.Or(emptyIfAny(a.PortRange, allPorts), a.PortList)
+	sourcePorts := emptyIfAny(a.SourcePortRange, allPorts)
+	machineAddresses := emptyIfAny(own, allIPv4, allIPv6)
+	// An empty r.ports means that the rule applies to all traffic with its peer. So r.ports must hold any further
+	// restriction, even one on the machine's addresses.
+	r.ports = cmp.Or(destinationPorts, sourcePorts, machineAddresses)
 	return r
 }
 

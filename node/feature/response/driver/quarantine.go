@@ -123,8 +123,8 @@ func (g securityGroup) findLeak() string {
 			if r.outbound {
 				direction = "outbound traffic to"
 			}
-			return fmt.Sprintf("allows %s %.100q: remove that rule", direction,
-				strings.Join(strings.Fields(r.peer+" "+r.protocol+" "+r.ports), " "))
+			nonEmptyParts := strings.Fields(r.peer + " " + r.protocol + " " + r.ports)
+			return fmt.Sprintf("allows %s %.100q: remove that rule", direction, strings.Join(nonEmptyParts, " "))
 		}
 	}
 	if g.openOutbound && !g.denies(rule{outbound: true, priority: defaultPriority}, allIPv4) {

@@ -105,9 +105,9 @@ func (s *Session) Find(ctx context.Context, j Job) (Values, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Check that the placeholders of Do and Undo can be filled. The 0 means that none of these steps may extract
-	// values.
-	if err := validateSteps(v, slices.Concat(act.Do, act.Undo), 0); err != nil {
+	// Check that the placeholders of Do and Undo can be filled.
+	const stepsAllowedToExtract = 0
+	if err := validateSteps(v, slices.Concat(act.Do, act.Undo), stepsAllowedToExtract); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
 	return extracted, nil
@@ -152,6 +152,7 @@ func (s *Session) IsInForce(ctx context.Context, j Job) (bool, error) {
 	answer, err := s.exchange(ctx, &e, act.Check.Step, v)
 	inForce, err := act.Check.evaluate(v, answer, err)
 	if err == nil {
+		// The check was conclusive. A refusal that shows the action to be absent is not recorded as an error.
 		e.Error = ""
 		e.Shows = "absent"
 		if inForce {

@@ -160,6 +160,7 @@ func (v Values) extract(selector, answer string) (found []string, err error) {
 func descend(node any, path []string) (found []string) {
 	switch node := node.(type) {
 	case nil:
+		// A missing key or a JSON null yields no value.
 	case []any:
 		for _, element := range node {
 			found = append(found, descend(element, path)...)

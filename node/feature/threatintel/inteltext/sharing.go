@@ -146,11 +146,12 @@ func (te Text) Lesson(l sharing.LessonEntry) (out string) {
 		{"handling", l.Handling},
 		{"advice", l.Advice},
 	} {
-		for line := range strings.SplitSeq(cmp.Or(field[1], "-"), "\n") {
+		name, value := field[0], field[1]
+		for line := range strings.SplitSeq(cmp.Or(value, "-"), "\n") {
 			const nameWidth = 9
-			out += te.pair(nameWidth, field[0], line)
+			out += te.pair(nameWidth, name, line)
 			// Only the first line of a field shows its name.
-			field[0] = ""
+			name = ""
 		}
 	}
 	return out

@@ -126,6 +126,9 @@ func (te Text) Findings(all []threatintel.Finding, took time.Duration) (out stri
 
 // Details formats the details of one entry.
 func (te Text) Details(d threatintel.Details) (out string) {
+	const nameWidth = 12
+	// HoldReason is set if the entry is not in force because it would probably match harmless traffic. Grade is the
+	// confidence as a word. "kin" lists other entries with the same malware family, actor or /24 network.
 	for _, field := range [][2]string{
 		{"indicator", d.Key},
 		{"name", d.Name},
@@ -141,15 +144,13 @@ func (te Text) Details(d threatintel.Details) (out string) {
 		{"expires", te.formatTime(d.Expires, time.DateOnly)},
 		{"kin", strings.Join(d.Related, " ")},
 	} {
-		// 12 is the width of the column of names.
-		out += te.pair(12, field[0], cmp.Or(field[1], "-"))
+		out += te.pair(nameWidth, field[0], cmp.Or(field[1], "-"))
 	}
 	if d.AlertOnly {
-		out += te.pair(12, "response", te.T("none automatically: only one other site has reported it"))
+		out += te.pair(nameWidth, "response", te.T("none automatically: only one other site has reported it"))
 	}
 	for _, b := range d.Blocks {
-		out += te.pair(12,
-			"blocked",
+		out += te.pair(nameWidth, "blocked",
 			te.Sprintf("%s by %s/%s at %s", b.Network, b.Issuer, b.List, cmp.Or(b.Site, te.T("its targets"))))
 	}
 	out += "\n" +

@@ -79,8 +79,10 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 		if err == nil {
 			err = adapter.read(c, body, facts)
 		}
+		if err == nil {
+			continue
+		}
 		switch {
-		case err == nil:
 		case i > 0 || errors.Is(err, errIncomplete): // many licences cover only the first call, so later ones may fail
 			answer.State = "partial"
 			answer.Why = cmp.Or(answer.Why, err.Error())

@@ -57,11 +57,15 @@ func (s *Service) branches() (func(identity.Site) identity.Site, []identity.Site
 		}
 		isAncestorInTree := func(child identity.Site) bool { return s.cfg.Tree.Contains(child, origin) }
 		isAncestorByCode := func(child identity.Site) bool { return child.Contains(origin) }
-		if inTree := slices.IndexFunc(children, isAncestorInTree); inTree >= 0 {
+		inTree := slices.IndexFunc(children, isAncestorInTree)
+		byCode := slices.IndexFunc(children, isAncestorByCode)
+		switch {
+		case inTree < 0:
+			branch = "" // the site is not below this one
+		case byCode >= 0:
+			branch = children[byCode]
+		default:
 			branch = children[inTree]
-			if byCode := slices.IndexFunc(children, isAncestorByCode); byCode >= 0 {
-				branch = children[byCode]
-			}
 		}
 		known[origin] = branch
 		return branch
@@ -198,13 +202,17 @@ func (in *intake) addItem(origin identity.Site, it item) bool {
 		old = in.stored[r.ID]
 	}
 	switch {
-	case old != nil && old.Item.Version >= it.Version:
-		return true
-	case old == nil && !in.reserveSlot(origin):
-		return false
-	case old != nil && !old.Item.Withdrawn:
+	case old == nil:
+		// Only a new item needs a slot in the quotas.
+		if !in.reserveSlot(origin) {
+			return false
+		}
+	case old.Item.Version >= it.Version:
+		return true // this version is not newer, so it is ignored
+	case !old.Item.Withdrawn:
 		r.Received = old.Received
 	}
+	// Keep the stored header. The document store accepts an update only if it carries the stored revision.
 	if stored := in.stored[r.ID]; stored != nil {
 		r.Head = stored.Head
 	}

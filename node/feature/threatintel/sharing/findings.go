@@ -105,12 +105,13 @@ func (e *outboxEdit) addFinding(o outgoing) {
 	// or caused by a block.
 	case decidedByUser, oldIsLive && restsOnUserAction:
 		return
-	// BasisAlert marks an attacker that a user has blocked. Such an item replaces an automatic finding, and is not
-	// subject to findingsMax.
 	case basis == BasisAlert:
+		// BasisAlert marks an attacker that a user has blocked. Store the item without further checks: it replaces an
+		// automatic finding, and is not subject to findingsMax.
 	case reportedRecently, predatesWithdrawal:
 		return
 	case oldIsLive:
+		// Refresh the existing item, but keep the times at which it was first shared and first seen.
 		o.Since = old.Since
 		o.Item.Evidence.First = oldEvidence.First
 	case e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] >= findingsMax:
@@ -131,7 +132,7 @@ func (e *outboxEdit) addFinding(o outgoing) {
 func (l *leader) advanceBookmark(
 	ctx context.Context,
 	name string,
-	read func(from uint64, e func() (*outboxEdit, error)) (uint64, error),
+	read func(from uint64, openEdit func() (*outboxEdit, error)) (uint64, error),
 ) error {
 	mark, err := l.bookmark(name)
 	if err != nil {
@@ -255,8 +256,10 @@ func (e *outboxEdit) applyVerdict(ctx context.Context, v triage.Verdict, guard f
 		return err
 	}
 	o, notShareable := e.s.outgoingFromFinding(&Finding{Group: g}, BasisAlert, guard)
+	if notShareable != nil {
+		return nil
+	}
 	switch {
-	case notShareable != nil:
 	case v.FalsePositive:
 		// The indicator may have been shared for another alert group of the same ongoing finding.
 		old := e.get(indicators.id(o.Item.key()))

@@ -287,28 +287,27 @@ func (l *leader) publish(ctx context.Context) error {
 	}
 	return l.runIfChanged("publish", [...]any{ledgerChanged, decisionsChange, outboxChange, len(reports) > 0},
 		func() error {
-			// isBehind reports whether a site below holds a later version of a policy than this site. The catalogue is
-			// checked first, and then the lessons.
-			needsReissue, err := l.isBehind(issue.Key{
+			// isBehind reports whether a site below holds a later version of a policy than this site.
+			catalogueBehind, catalogueErr := l.isBehind(issue.Key{
 				Issuer: l.cfg.Site,
 				Kind:   threatintel.DocumentKind,
 				Name:   threatintel.DocumentName,
 			})
-			// The catalogue can list adoptions only if sites below have reported something.
-			if needsReissue && len(reports) > 0 {
-				err = l.cfg.Intel.Republish(ctx)
+			// The catalogue can list adoptions only if sites below have submitted something.
+			if catalogueBehind && len(reports) > 0 {
+				catalogueErr = l.cfg.Intel.Republish(ctx)
 			}
 			key := issue.Key{Issuer: l.cfg.Site, Kind: DocumentKind, Name: DocumentName}
-			needsReissue, lessonsErr := l.isBehind(key)
-			if needsReissue {
+			lessonsBehind, lessonsErr := l.isBehind(key)
+			if lessonsBehind {
 				const force = true
-				return errors.Join(err, l.publishLessons(ctx, key, force))
+				return errors.Join(catalogueErr, l.publishLessons(ctx, key, force))
 			}
 			publishErr := l.runIfChanged("lessons", [...]uint64{decisionsChange, outboxChange}, func() error {
 				const force = false
 				return l.publishLessons(ctx, key, force)
 			})
-			return errors.Join(err, lessonsErr, publishErr)
+			return errors.Join(catalogueErr, lessonsErr, publishErr)
 		})
 }
 

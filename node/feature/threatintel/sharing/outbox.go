@@ -160,6 +160,7 @@ func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unreadableSou
 		basis := o.Item.Evidence.Basis
 		switch {
 		case c == nil || !o.Item.isLive(e.now) || wanted[c.Key()]:
+			continue // a lesson, already inactive, or still marked
 		// The source could not be read, so the indicator may still be marked.
 		case basis == BasisImport && slices.Contains(unreadableSources, o.Item.Evidence.Source):
 		case basis == BasisManual || basis == BasisImport || e.s.cfg.Intel.IsPrivate(c.Key()) || guard(c) != "":
@@ -271,7 +272,7 @@ func (s *Service) withdraw(ctx context.Context, k kind, key, noun string, force 
 		if !force && !e.get(k.id(key)).Item.isLive(e.now) {
 			return fmt.Errorf("%w: this site does not share %.200s", docstore.ErrUnknown, key)
 		}
-		e.withdraw(k.id(key), true)
+		e.withdraw(k.id(key), true /* byUser */)
 		return s.commit(ctx, fmt.Sprintf("%s %.200s", noun, key), "withdrawn from the sites above", e.changes())
 	})
 }

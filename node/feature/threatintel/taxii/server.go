@@ -256,7 +256,11 @@ func (f filter) matches(o threat.Object) bool {
 		}
 	}
 	return slices.ContainsFunc(strings.Split(f.Get("match[version]"), ","), func(version string) bool {
-		at, _ := time.Parse(time.RFC3339Nano, version) // fails for the keywords below
-		return slices.Contains([]string{"", "first", "last", "all"}, version) || at.Equal(o.Time("modified"))
+		if slices.Contains([]string{"", "first", "last", "all"}, version) {
+			return true
+		}
+		// In STIX, an object's version is its modification time. A malformed value yields the zero time.
+		at, _ := time.Parse(time.RFC3339Nano, version)
+		return at.Equal(o.Time("modified"))
 	})
 }

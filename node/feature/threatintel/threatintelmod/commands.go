@@ -224,7 +224,11 @@ func intelTagCommand() command.Command {
 
     fengsui intel tag bad.example 护网 已通报`, func(f *command.Flags) command.Action {
 			d := &threatintel.Decision{Act: threatintel.Tag}
-			return intelDecisionAction(f, d, "tagged", func() []string { d.Tags = f.Args[1:]; return f.Args[:1] })
+			return intelDecisionAction(f, d, "tagged", func() []string {
+				// The first argument is the indicator, and the others are its tags.
+				d.Tags = f.Args[1:]
+				return f.Args[:1]
+			})
 		})
 }
 
@@ -378,8 +382,9 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 				switch {
 				case f.Args[0] == "set":
 					return setIntelSource(ctx, c, f, s)
-				// Only "set" takes further arguments. This empty case leads to the usage error below.
 				case len(f.Args) > 2:
+					// Only "set" takes further arguments.
+					return command.Usagef("want set, pull, undo or remove, and one name")
 				case f.Args[0] == "pull":
 					progress := f.Env.Progress()
 					progress.Show("pulling %s …", s.Name)

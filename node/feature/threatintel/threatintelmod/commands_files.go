@@ -138,8 +138,9 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	in.Columns = f.columns
-	// A plain dry run needs no node and is done locally below.
-	if !in.DryRun || in.Source != "" || in.As != "" {
+	// A dry run without --source and --as needs no node, and is done locally below.
+	localPreview := in.DryRun && in.Source == "" && in.As == ""
+	if !localPreview {
 		return f.importIntoNode(ctx, in)
 	}
 	c, readings, err := f.read(ctx)
@@ -193,7 +194,8 @@ func runIntelConvert(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 1, -1, "FILE…"); err != nil {
 		return err
 	}
-	switch formats := []string{feed.STIX, feed.MISP, feed.MISPFeed, feed.GBT, feed.CSV, feed.List}; {
+	formats := []string{feed.STIX, feed.MISP, feed.MISPFeed, feed.GBT, feed.CSV, feed.List}
+	switch {
 	case !slices.Contains(formats, *to):
 		return command.Usagef("--to wants one of %s", strings.Join(formats, ", "))
 	case *to == feed.MISPFeed && *out == "":

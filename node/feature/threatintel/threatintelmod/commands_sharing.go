@@ -104,7 +104,8 @@ func intelShareCommand() command.Command {
 attacker or its file. TLP:RED, private sources, mail addresses and patterns stay at this site.
 
     fengsui intel share 203.0.113.150:3333`, func(f *command.Flags) command.Action {
-			return shareAction(f, false, "shared")
+			const withdraw = false
+			return shareAction(f, withdraw, "shared")
 		})
 }
 
@@ -114,7 +115,8 @@ func intelUnshareCommand() command.Command {
 		`They stay in this site's library. An adoption above ends unless other sites report the same. Imports and findings do not share a withdrawn VALUE again.
 
     fengsui intel unshare 203.0.113.150:3333`, func(f *command.Flags) command.Action {
-			return shareAction(f, true, "withdrawn")
+			const withdraw = true
+			return shareAction(f, withdraw, "withdrawn")
 		})
 }
 
@@ -124,7 +126,8 @@ func intelSharedCommand() command.Command {
 		`It covers what users have marked, attackers that they have blocked, attackers of honeypots, and malicious files.
 
     fengsui intel shared`, func(f *command.Flags) command.Action {
-			return listAction(f, ListShared, false, inteltext.For(f).Shared)
+			const withStateFlag = false
+			return listAction(f, ListShared, withStateFlag, inteltext.For(f).Shared)
 		})
 }
 
@@ -134,7 +137,8 @@ func intelCandidatesCommand() command.Command {
 		`Each report has a row, with its origin and evidence. The column "independent" counts this site and its direct children: a city and all its counties are one.
 
     fengsui intel candidates --state new`, func(f *command.Flags) command.Action {
-			return listAction(f, ListCandidates, true, inteltext.For(f).Candidates)
+			const withStateFlag = true
+			return listAction(f, ListCandidates, withStateFlag, inteltext.For(f).Candidates)
 		})
 }
 
@@ -198,7 +202,8 @@ func lessonListCommand() command.Command {
 		`Lists this site's own, the candidates from below (new), and those received from above. Every word of TEXT must occur.
 
     fengsui lesson list 勒索 备份`, func(f *command.Flags) command.Action {
-			return listAction(f, ListLessons, true, inteltext.For(f).Lessons)
+			const withStateFlag = true
+			return listAction(f, ListLessons, withStateFlag, inteltext.For(f).Lessons)
 		})
 }
 

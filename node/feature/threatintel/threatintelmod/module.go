@@ -178,8 +178,9 @@ func (m *Module) registeredHosts(below bool) (values []string) {
 	}
 	views, _ := m.dispatch.Service.Directory.Views() // if the ledger is unreadable, the import itself fails
 	for site, v := range views {
-		// Take the other sites' assets if below is set, and this site's own otherwise.
-		if below == (site != m.Site) {
+		// views holds the directory of this site and those of the sites below.
+		isSiteBelow := site != m.Site
+		if isSiteBelow == below {
 			for _, a := range v.Assets {
 				values = append(values, a.IP)
 			}

@@ -68,9 +68,14 @@ func sharingRoutes(r *api.Router, m *Module) {
 }
 
 func (m *Module) share(ctx context.Context, s IntelShare) (string, error) {
-	switch subject := cmp.Or(s.Key, s.Source, s.Alert); {
-	// The first non-empty field equals the concatenation only if exactly one is set.
-	case subject == "" || subject != s.Key+s.Source+s.Alert:
+	fieldsSet := 0
+	for _, field := range []string{s.Key, s.Source, s.Alert} {
+		if field != "" {
+			fieldsSet++
+		}
+	}
+	switch {
+	case fieldsSet != 1:
 		return "", docstore.Invalidf("name one of an indicator, a source and a group of alerts")
 	case s.Source != "":
 		// Share, or stop sharing, all present and future indicators of the source.

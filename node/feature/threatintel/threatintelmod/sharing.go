@@ -115,22 +115,8 @@ func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, emit fu
 	// Own reads only the records that originate at this site, until the callback returns false.
 	next, err := reader.Own(ctx, wire.ClassAlarm, alertcodec.TypeAlert, from,
 		func(position uint64, payload []byte) bool {
-			decoded, err := alertcodec.DecodeAlert(alertcodec.TypeAlert, payload)
-			// The basis is the kind of evidence that a detector provides. It is empty for detectors whose alerts are
-			// not shared.
-			if basis := sharing.BasisOf(decoded.GetDetector()); err == nil && basis != "" {
-				a := alertcodec.ToAPI(decoded, l.m.Site.String(), nil)
-				// For a file, severity 1 means malicious, not just suspicious.
-				if basis != sharing.BasisFile || a.Severity == 1 {
-					f := sharing.Finding{
-						// A finding is described as an alert group, here one made from this single alert.
-						Group: *feed.PartialGroup(&a),
-						// Take the first value, or "" if there is none.
-						Family: append(a.Metadata["malware_family"], "")[0],
-					}
-					f.ID = f.ComputeID()
-					emit(f)
-				}
+			if finding, ok := l.decodeFinding(payload); ok {
+				emit(finding)
 			}
 			// Stop at the end that was read above, so that a flood of alerts does not keep the other work waiting.
 			return position < end
@@ -140,4 +126,27 @@ func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, emit fu
 		err = nil
 	}
 	return next, err
+}
+
+// decodeFinding decodes an alert, and reports whether it is a finding that may be shared.
+func (l sharingLedger) decodeFinding(payload []byte) (sharing.Finding, bool) {
+	decoded, err := alertcodec.DecodeAlert(alertcodec.TypeAlert, payload)
+	// The basis is the kind of evidence that a detector provides. It is empty for detectors whose alerts are not
+	// shared.
+	basis := sharing.BasisOf(decoded.GetDetector())
+	if err != nil || basis == "" {
+		return sharing.Finding{}, false
+	}
+	a := alertcodec.ToAPI(decoded, l.m.Site.String(), nil)
+	// A file is shared only if it is malicious, which is severity 1, and not if it is just suspicious.
+	if basis == sharing.BasisFile && a.Severity != 1 {
+		return sharing.Finding{}, false
+	}
+	// A finding is described as an alert group, here one made from this single alert.
+	finding := sharing.Finding{Group: *feed.PartialGroup(&a)}
+	if families := a.Metadata["malware_family"]; len(families) > 0 {
+		finding.Family = families[0]
+	}
+	finding.ID = finding.ComputeID()
+	return finding, true
 }

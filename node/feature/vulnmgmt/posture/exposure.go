@@ -77,7 +77,7 @@ type exposureTarget struct{ numbers, detectors []string }
 // targetOf collects the vulnerability numbers, rules and indicators that q refers to. Both lists are sorted.
 func (svc *Service) targetOf(ctx context.Context, q Query) (target exposureTarget, err error) {
 	texts := []string{q.Text}
-	packageFound := q.Package == ""
+	packageMissing := q.Package != "" // until the named package is found
 	if q.Warning != "" {
 		v, err := svc.cfg.Cases.View(ctx, staffCaller, q.Warning)
 		if err != nil {
@@ -90,11 +90,13 @@ func (svc *Service) targetOf(ctx context.Context, q Query) (target exposureTarge
 			}
 		}
 	}
-	target.numbers = append([]string{}, publicNumber.FindAllString(strings.ToUpper(strings.Join(texts, " ")), 1000)...)
+	const maxNumbersInTexts = 1000
+	allText := strings.ToUpper(strings.Join(texts, " "))
+	target.numbers = append([]string{}, publicNumber.FindAllString(allText, maxNumbersInTexts)...)
 	for _, p := range svc.cfg.Vulnerabilities.Packages() {
 		belongsToWarning := q.Warning != "" && p.Warning == q.Warning
 		if p.Name == q.Package || belongsToWarning {
-			packageFound = true
+			packageMissing = false
 			target.detectors = slices.Concat(target.detectors, p.Rules, p.Indicators)
 			// Flaws lists the package's vulnerabilities.
 			for _, f := range p.Flaws {
@@ -102,7 +104,7 @@ func (svc *Service) targetOf(ctx context.Context, q Query) (target exposureTarge
 			}
 		}
 	}
-	if !packageFound {
+	if packageMissing {
 		return target, fmt.Errorf("%w: no package %q is in force here", docstore.ErrUnknown, q.Package)
 	}
 	slices.Sort(target.numbers)
@@ -121,8 +123,9 @@ func containsAny(sorted []string, texts ...string) bool {
 // matchesAlert reports whether an alert group shows an attack on the vulnerabilities. Its rule, indicator or one of its
 // addresses must be among the detectors, or its message must name one of the numbers.
 func (t exposureTarget) matchesAlert(g *triage.Group) bool {
+	const maxNumbersInMessage = 8
 	return containsAny(t.detectors, g.Rule, g.Indicator, g.Source, g.Target) ||
-		containsAny(t.numbers, publicNumber.FindAllString(g.Msg, 8)...)
+		containsAny(t.numbers, publicNumber.FindAllString(g.Msg, maxNumbersInMessage)...)
 }
 
 // Exposure matches vulnerabilities against the assets of a scope.
@@ -156,7 +159,8 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 		began = earlier(began, earlier(timeline.Vulnerable, timeline.Attacked))
 		if len(timelines) <= exposedMax {
 			e := Exposed{AssetRef: s.ref(), Timeline: timeline}
-			if worst.EnrichedDefinition != nil {
+			hasVulnerability := worst.EnrichedDefinition != nil // false if the asset was only attacked
+			if hasVulnerability {
 				e.Vulnerability = new(snap.ranking.Row(worst))
 			}
 			out.Assets = append(out.Assets, e)
@@ -181,18 +185,21 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 // timeline returns an asset's Timeline, and worst, its most urgent matching vulnerability. Times are capped at the
 // snapshot's time, in case the clock of a site below is ahead.
 func (sn *snapshot) timeline(s *assetState, target exposureTarget) (times Timeline, worst vulnmgmt.Ranked) {
+	// capped limits a time to that of the snapshot, in case the clock of a site below is ahead.
+	capped := func(t time.Time) time.Time { return earlier(t, sn.at) }
 	for w := range sn.vulnerabilities(s) {
 		if w.State == vulnmgmt.FalsePositive || !containsAny(target.numbers, w.Number, w.Alias) {
 			continue
 		}
 		first, fixed := w.FirstSeenAndFixed()
-		times.Vulnerable = earlier(times.Vulnerable, earlier(first, sn.at))
+		times.Vulnerable = earlier(times.Vulnerable, capped(first))
 		if fixed.After(times.Fixed) {
-			times.Fixed = earlier(fixed, sn.at)
+			times.Fixed = capped(fixed)
 		}
 		// Prefer a vulnerability that still exists, and among those the highest priority.
 		outranksWorst := w.State.Exists() && (!worst.State.Exists() || w.Priority > worst.Priority)
-		if worst.EnrichedDefinition == nil || outranksWorst {
+		isFirstMatch := worst.EnrichedDefinition == nil
+		if isFirstMatch || outranksWorst {
 			worst = w
 		}
 	}
@@ -203,7 +210,7 @@ func (sn *snapshot) timeline(s *assetState, target exposureTarget) (times Timeli
 	}
 	for _, g := range s.alerts {
 		if target.matchesAlert(g) {
-			times.Attacked = earlier(times.Attacked, earlier(g.First, sn.at))
+			times.Attacked = earlier(times.Attacked, capped(g.First))
 		}
 	}
 	for _, g := range s.alerts {
@@ -213,7 +220,7 @@ func (sn *snapshot) timeline(s *assetState, target exposureTarget) (times Timeli
 		}
 		assetIsSource := sn.find(g.Origin, g.Source) == s
 		if indicatesBreach(g, assetIsSource) {
-			times.Compromised = earlier(times.Compromised, earlier(g.First, sn.at))
+			times.Compromised = earlier(times.Compromised, capped(g.First))
 		}
 	}
 	return times, worst

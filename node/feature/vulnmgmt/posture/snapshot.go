@@ -202,7 +202,8 @@ func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 			vulnerability.IsSevere() && vulnerability.State == vulnmgmt.Open && sn.at.Sub(first) > unticketedAfter)
 		// If this is the most urgent vulnerability so far, it goes to the front of remoteAccessVulns.
 		insertAt := len(s.remoteAccessVulns)
-		if s.worst.EnrichedDefinition == nil || vulnerability.Priority > s.worst.Priority {
+		isFirst := s.worst.EnrichedDefinition == nil
+		if isFirst || vulnerability.Priority > s.worst.Priority {
 			s.worst = vulnerability
 			insertAt = 0
 		}

@@ -100,23 +100,29 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 			if err != nil {
 				return err
 			}
-			file.Count, findings = len(file.Findings), append(findings, file.Findings...)
-			// A report of which nothing could be read is dropped. A retest also needs a complete report, because the
-			// absence of a finding must be trustworthy.
-			err = file.Usable()
-			if err != nil && file.Count == 0 {
-				file.Report = nil
-			} else if err == nil && *retest {
-				err = file.Complete()
+			file.Count = len(file.Findings)
+			findings = append(findings, file.Findings...)
+			// Usable fails if a table's columns were not understood, or if no entry could be read.
+			if err := file.Usable(); err != nil {
+				if file.Count == 0 {
+					file.Report = nil // there is nothing to summarize
+				}
+				return err
 			}
-			return err
+			// In a retest, an earlier finding that is absent now counts as fixed. Complete fails if the report may
+			// lack findings for another reason, such as a failed scan.
+			if *retest {
+				return file.Complete()
+			}
+			return nil
 		})
 		progress.Done()
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
 		case err != nil:
-			file.Error, readErrs = err.Error(), append(readErrs, err)
+			file.Error = err.Error()
+			readErrs = append(readErrs, err)
 		}
 	}
 	// Add a finding for each known vulnerability that the catalog lists for the detected products. Then merge duplicate
@@ -138,6 +144,7 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 			Important: isImportant[vulnerability.Host],
 		}
 	})
+	anyFileSucceeded := len(readErrs) < len(files)
 	if *f.JSON {
 		err = command.PrintJSON(e.Stdout, map[string]any{
 			"files":      files,
@@ -145,7 +152,7 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 			"weaknesses": vulns,
 			"stored":     false,
 		})
-	} else if len(readErrs) < len(files) || len(findings) > 0 {
+	} else if anyFileSucceeded || len(findings) > 0 {
 		err = printVulnerabilities(e, files, findings, vulns, *showAll)
 	}
 	return errors.Join(append(readErrs, err)...)
@@ -247,18 +254,19 @@ func compressReport(r io.Reader) ([]byte, error) {
 	for inputBytes := int64(0); inputBytes <= maxInputBytes && out.Len() <= ScanBytesMax; {
 		n, err := io.CopyN(dst, in, 1<<20)
 		inputBytes += n
-		if err == nil {
-			continue
-		}
-		// The end of the input is not an error. Close the compressor, if it was used, to complete the output.
 		if errors.Is(err, io.EOF) {
-			err = nil
+			// The input has ended. Close the compressor, if it was used, to complete the output.
 			if dst == gz {
-				err = gz.Close()
+				if err := gz.Close(); err != nil {
+					return out.Bytes(), err
+				}
 			}
+			if out.Len() > ScanBytesMax {
+				break // the last bytes have pushed the output over its limit
+			}
+			return out.Bytes(), nil
 		}
-		// Closing may have pushed the output over its limit. In that case the loop ends, and the size is reported.
-		if err != nil || out.Len() <= ScanBytesMax {
+		if err != nil {
 			return out.Bytes(), err
 		}
 	}

@@ -103,7 +103,9 @@ func (m *Module) open(h *module.Host) error {
 			return name
 		},
 	})
-	m.svc, m.posture = vulns, posture.New(posture.Config{
+	m.svc = vulns
+	// The posture service scores the site's overall security from its assets, vulnerabilities, alerts and tickets.
+	m.posture = posture.New(posture.Config{
 		Context:         assets,
 		Name:            m.SiteName(),
 		Vulnerabilities: vulns,

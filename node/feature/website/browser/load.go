@@ -76,7 +76,8 @@ type PageLoad struct {
 func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	defer time.AfterFunc(pageLoadTimeout, func() { cancel(errors.New("it timed out")) }).Stop()
+	timeout := time.AfterFunc(pageLoadTimeout, func() { cancel(errors.New("it timed out")) })
+	defer timeout.Stop()
 	p, err := start(ctx, program)
 	if err != nil {
 		return PageLoad{}, err

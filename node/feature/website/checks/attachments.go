@@ -311,9 +311,10 @@ func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetc
 	case !successStatus:
 		updated.Sum = nil
 		err = fetchError(answer.Err)
-	// The file is unchanged, so the earlier result stands.
 	case answer.Err == nil && bytes.Equal(a.Sum, sum[:]):
+		// The file is unchanged, so the earlier result stands.
 	default:
+		// The file is new or has changed, or only a part of it arrived.
 		updated.LeakCounts, err = c.readFile(ctx, a.Name, answer)
 		updated.Sum = sum[:]
 		updated.UnreadReason = ""

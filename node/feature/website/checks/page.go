@@ -71,7 +71,8 @@ func (c Checker) Read(ctx context.Context, a *fetch.Answer) View {
 func (c Checker) findSigns(p *webpage.Page) []webpage.Sign {
 	signs := c.Lexicon.Signs(c.Client.Website, p)
 	for _, r := range p.Refs {
-		if (r.Use == webpage.Redirect || r.URL.Host != p.URL.Host) && c.Listed(r.URL.String()) {
+		isRedirectOrExternal := r.Use == webpage.Redirect || r.URL.Host != p.URL.Host
+		if isRedirectOrExternal && c.Listed(r.URL.String()) {
 			signs = append(signs, webpage.NewSign(webpage.Trojan, webpage.Sure,
 				"threat intelligence lists the address", "地址命中威胁情报", r.URL.Scheme+"://"+r.URL.Host))
 		}
@@ -137,6 +138,7 @@ func (c Checker) Render(ctx context.Context) (View, error) {
 			v.Signs = append(v.Signs, webpage.NewSign(webpage.Trojan, webpage.Odd,
 				"the page reaches for the visitor's inner network", "页面试图访问内网", target.Host))
 		case !step.FromFrame && slices.Contains([]string{"script", "xhr", "fetch", "ping", browser.Socket}, step.Type):
+			// The page itself, not an embedded frame, loaded a script or made the kind of request that scripts make.
 			v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Script, URL: target})
 		}
 	}

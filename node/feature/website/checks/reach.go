@@ -50,8 +50,11 @@ func ReachabilitySigns(a *fetch.Answer, now time.Time) (signs []webpage.Sign) {
 	case a.Phases.Total() > slowThreshold:
 		add(Slow, "the page takes longer than", "响应时间超过", slowThreshold)
 	}
-	switch c := a.Certificate; {
-	case c == nil:
+	c := a.Certificate
+	if c == nil {
+		return signs
+	}
+	switch {
 	case c.InvalidReason != "":
 		add(Certificate, "the certificate is not valid", "证书无效", c.InvalidReason)
 	case c.Until.Sub(now) < certExpiryNotice:
@@ -131,25 +134,30 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, known 
 	if len(c.Client.Addresses) == 0 {
 		return true
 	}
-	a := c.Get(ctx)
-	validCert := a.Certificate != nil && a.Certificate.InvalidReason == "" &&
-		!c.Lexicon.IsThirdParty(c.Client.Website, a.URL)
-	page := c.Read(ctx, a).Outline
-	switch {
-	// Accept the first addresses ever seen, and any server with a valid certificate.
-	case len(known.Learned) == 0, validCert:
-	case a.Status == 0:
-		// The new addresses did not respond. That is tolerated if the resolver also returned a known address, because
-		// the new ones may be in an address family or network that this node cannot reach.
-		return len(c.Client.Addresses) < len(found)
-	// The server has no valid certificate. Reject it if the website has had one before. Otherwise compare its page with
-	// the known page, and reject it if it serves no page or at least half of the text differs.
-	case known.HadValidCert:
-		return false
-	case known.Page != nil:
-		const maxChangedPercent = 50
-		if page == nil || webpage.Compare(known.Page, page).Text >= maxChangedPercent {
+	response := c.Get(ctx)
+	// A certificate does not count if the request was redirected to a third party's domain.
+	validCert := response.Certificate != nil && response.Certificate.InvalidReason == "" &&
+		!c.Lexicon.IsThirdParty(c.Client.Website, response.URL)
+	page := c.Read(ctx, response).Outline
+	// The first addresses ever seen, and any server with a valid certificate, are accepted without further checks.
+	isFirstCheck := len(known.Learned) == 0
+	if !isFirstCheck && !validCert {
+		if response.Status == 0 {
+			// The new addresses did not respond. That is tolerated if the resolver also returned a known address,
+			// because the new ones may be in an address family or network that this node cannot reach.
+			includesKnownAddress := len(c.Client.Addresses) < len(found)
+			return includesKnownAddress
+		}
+		// The real website would present a valid certificate again.
+		if known.HadValidCert {
 			return false
+		}
+		// Reject a server that serves no page, or a page in which at least half of the text differs.
+		if known.Page != nil {
+			const maxChangedPercent = 50
+			if page == nil || webpage.Compare(known.Page, page).Text >= maxChangedPercent {
+				return false
+			}
 		}
 	}
 	// Remember the new addresses, and forget the oldest ones beyond the limit.

@@ -356,10 +356,14 @@ func websiteEvaluateCommand() command.Command {
 			if result.IncompleteReason != "" {
 				f.Notef("analysed in part: %q\n", e.Message(result.IncompleteReason))
 			}
-			if err := command.PrintPairs(e.Stdout,
-				append([]any{"verdict", command.Word(result.Verdict), "url", result.URL},
-					signLines(e, result.Signs)...)...); err != nil || len(result.Trace) == 0 {
+			lines := []any{"verdict", command.Word(result.Verdict), "url", result.URL}
+			lines = append(lines, signLines(e, result.Signs)...)
+			if err := command.PrintPairs(e.Stdout, lines...); err != nil {
 				return err
+			}
+			// Trace lists the requests that the page made.
+			if len(result.Trace) == 0 {
+				return nil
 			}
 			fmt.Fprintln(e.Stdout)
 			return command.PrintAll(f, result.Trace, []string{"request", "status", "bytes", "url…"},

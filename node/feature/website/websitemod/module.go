@@ -115,7 +115,8 @@ func commands() []command.Command {
 // this one. Otherwise it returns all the others.
 func (m *Module) monitoredURLs(below bool) (list []string) {
 	for _, site := range m.Service.Overview(website.Filter{Limit: math.MaxInt}).Rows {
-		if below == m.Lineage.Above(m.Site, site.Owner) {
+		ownerIsBelow := m.Lineage.Above(m.Site, site.Owner)
+		if ownerIsBelow == below {
 			list = append(list, site.URL)
 		}
 	}

@@ -62,8 +62,10 @@ func Each(file []byte, turns int, page func(Page)) error {
 			picture, _, err = image.Decode(bytes.NewReader(file))
 		}
 		if err != nil {
-			if kind == "bmp" || errors.As(err, new(tiff.UnsupportedError)) ||
-				errors.As(err, new(jpeg.UnsupportedError)) {
+			// Every error in a BMP file is treated as an unsupported encoding, and not as damage.
+			unsupported := kind == "bmp" || errors.As(err, new(tiff.UnsupportedError)) ||
+				errors.As(err, new(jpeg.UnsupportedError))
+			if unsupported {
 				return ErrFormat
 			}
 			return err
@@ -239,8 +241,11 @@ func whiten(g *image.Gray) {
 				background--
 				lighter += levels[background]
 			}
+			if background == 255 {
+				continue // already white
+			}
 			// Brighten the block, so that its background becomes white.
-			for y := top; y < bottom && background < 255; y++ {
+			for y := top; y < bottom; y++ {
 				for x := left; x < right; x++ {
 					g.Pix[y*w+x] = uint8(min(255, int(g.Pix[y*w+x])*255/background))
 				}

@@ -268,9 +268,10 @@ func (g grid) joinBands(line textLine, gap int) (text *image.Gray, place image.R
 		height = max(height, b.Dy())
 		place = place.Union(b)
 	}
-	if line.middle > 0 {
-		place.Min.Y = line.middle - gap*3/4
-		place.Max.Y = line.middle + gap*3/4 + 1
+	if isCell := line.middle > 0; isCell {
+		halfLineHeight := gap * 3 / 4 // gap is two thirds of a line's height
+		place.Min.Y = line.middle - halfLineHeight
+		place.Max.Y = line.middle + halfLineHeight + 1
 	}
 	text = newWhiteImage(width+2*padding, height+2*padding)
 	left := 0

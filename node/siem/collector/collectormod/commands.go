@@ -26,18 +26,18 @@ type collectionKind struct {
 
 func collectCommands() []command.Command {
 	sources := collectionKind{
-		"capture",
-		SourceEndpoints,
-		"interface",
-		"packets",
-		func(s api.Settings) []api.CollectorItem { return s.Sources },
+		commandName: "capture",
+		endpoints:   SourceEndpoints,
+		firstArgKey: "interface",
+		unit:        "packets",
+		list:        func(s api.Settings) []api.CollectorItem { return s.Sources },
 	}
 	inputs := collectionKind{
-		"input",
-		InputEndpoints,
-		"type",
-		"lines",
-		func(s api.Settings) []api.CollectorItem { return s.Inputs },
+		commandName: "input",
+		endpoints:   InputEndpoints,
+		firstArgKey: "type",
+		unit:        "lines",
+		list:        func(s api.Settings) []api.CollectorItem { return s.Inputs },
 	}
 	const persistenceNote = "It takes effect at once and is kept over a restart."
 	// The two numbers after each help text are the minimum and maximum number of arguments, where -1 means no limit.
@@ -279,15 +279,13 @@ func lastLines(ctx context.Context, f *command.Flags, c *api.Client) error {
 
 func homeNetworks(ctx context.Context, f *command.Flags, c *api.Client) error {
 	s, err := Settings.Call(ctx, c, api.NoInput{})
-	switch {
 	// Without arguments, the command only shows the networks.
-	case err != nil || len(f.Args) == 0:
-	case slices.Equal(f.Args, []string{"default"}):
-		// An empty list restores the default.
-		s.HomeNetworks, err = SetHomeNetworks.Call(ctx, c, api.BodyOf(HomeNetworksRequest{[]string{}}))
-	default:
-		s.HomeNetworks, err = SetHomeNetworks.Call(ctx, c,
-			api.BodyOf(HomeNetworksRequest{append([]string{}, f.Args...)}))
+	if err == nil && len(f.Args) > 0 {
+		networks := []string{} // an empty list restores the default
+		if !slices.Equal(f.Args, []string{"default"}) {
+			networks = append(networks, f.Args...)
+		}
+		s.HomeNetworks, err = SetHomeNetworks.Call(ctx, c, api.BodyOf(HomeNetworksRequest{networks}))
 	}
 	if err != nil {
 		return err

@@ -150,13 +150,16 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 		cutoff := time.Time{}
 		line, err = in.Next()
 		if err != nil {
-			// Flush emits the incomplete entries that have been pending since before cutoff. At the end of the input,
-			// that is all of them. Until then, the zero cutoff flushes none.
 			cutoff = time.Now()
-		} else if r.Line(from, line, time.Now(), &ev).IsEvent() || r.Trace().Packs.Fate == normalize.Dropped {
-			// The line has completed an event, or a pack has deliberately dropped it.
-			show(from)
+		} else {
+			completedEvent := r.Line(from, line, time.Now(), &ev).IsEvent()
+			// A line that a pack has deliberately dropped is explained too.
+			if completedEvent || r.Trace().Packs.Fate == normalize.Dropped {
+				show(from)
+			}
 		}
+		// A log entry may span several lines. Flush emits the incomplete entries that have been pending since before
+		// cutoff. At the end of the input, that is all of them. Until then, the zero cutoff flushes none.
 		r.Flush(cutoff, time.Now(), &ev, show)
 		if _, err := fmt.Fprint(e.Stdout, b.String()); err != nil {
 			return err

@@ -82,7 +82,9 @@ func (h settingsHandler) LastLines(ctx context.Context, name string) ([]LastLine
 		masks.Start(e)
 		seals.Start(e)
 		protect := func(name event.Name, text string) string {
-			return strings.ToValidUTF8(string(seals.Text(nil, name, masks.Text(nil, name, []byte(text)))), "\ufffd")
+			masked := masks.Text(nil, name, []byte(text))
+			encrypted := seals.Text(nil, name, masked)
+			return strings.ToValidUTF8(string(encrypted), "\ufffd")
 		}
 		text := protect(event.EventOriginal, e.Text(event.EventOriginal))
 		if text == "" { // a structured event, such as a flow record

@@ -99,7 +99,9 @@ func (s *Service) Run(ctx context.Context) {
 	for task.Sleep(ctx, 5*pollInterval) {
 		all, _ := s.assignments.All() // the inputs report the error
 		for _, a := range all {
-			if me := s.cfg.Node; (a.Owner == me || a.Home == me) && !s.has(a.ID) {
+			me := s.cfg.Node
+			assignedHere := a.Owner == me || a.Home == me
+			if assignedHere && !s.has(a.ID) {
 				next := *a
 				if a.Home == me {
 					next.Home = ""

@@ -136,10 +136,11 @@ line and reason, and are never partly applied. "fengsui detect --help" lists all
     fengsui detect --rules etopen.tar.gz --interface eth1 --eve eve.json`,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			// With --interface, the command prints until it is interrupted.
-			args, err := command.CommonFlags(e, args, slices.ContainsFunc(args, func(a string) bool {
+			isEndlessStream := slices.ContainsFunc(args, func(a string) bool {
 				name, _, _ := command.SplitFlag(a)
 				return name == "interface"
-			}))
+			})
+			args, err := command.CommonFlags(e, args, isEndlessStream)
 			if err != nil {
 				return err
 			}

@@ -60,23 +60,22 @@ func (ex *exchanges) record(t *http.Transaction, dir flow.Direction, now time.Ti
 		t.Ext = e
 		// If the list is full and the alert's transaction may still follow, drop the oldest one.
 		if len(ex.list) == exchangesMax && !t.Begun.After(ex.alertTime) {
-			*ex.list[0] = exchange{}
+			*ex.list[0] = exchange{} // releases its data and, by clearing tx, marks it as dropped
 			ex.list = slices.Delete(ex.list, 0, 1)
 		}
 		if len(ex.list) < exchangesMax {
 			ex.list = append(ex.list, e)
 		} else {
-			e.tx = nil
+			e.tx = nil // the list is full, so the new exchange is dropped
 		}
 	}
-	// Ext is the parser's slot for the caller's own data. An exchange whose tx is nil was dropped because of
-	// exchangesMax.
 	e := t.Ext.(*exchange)
+	dropped := e.tx == nil
 	sideSeen := t.RequestSeen
 	if dir == flow.ToClient {
 		sideSeen = t.ResponseSeen
 	}
-	if e.tx == nil || !sideSeen {
+	if dropped || !sideSeen {
 		return
 	}
 	if e.sides[dir] == nil {
@@ -123,7 +122,7 @@ func (m *message) copy(t *http.Transaction, dir flow.Direction) {
 	failed := slices.Contains(t.Anomalies, "gzip_decompression_failed") ||
 		slices.Contains(t.Anomalies, "too_many_encoding_layers")
 	switch {
-	case len(encoding) == 0 || parsed.Body.Wire == 0:
+	case len(encoding) == 0 || parsed.Body.Wire == 0: // there was nothing to decompress
 	// The encoding is unsupported, decompression failed, or a body too large to be empty decompressed to nothing.
 	case !decodable || failed || decompressedToNothing:
 		m.notes = append(m.notes, Note{Code: "not_unpacked"})

@@ -27,8 +27,9 @@ func (l location) mark() { l.field.marks = append(l.field.marks, [2]int{l.from, 
 
 // validHits drops hits with invalid bounds. Hits come from another site, so they are untrusted.
 func validHits(hits []Hit) []Hit {
+	const maxExcerptBytes = 1024
 	hits = slices.DeleteFunc(slices.Clone(hits), func(h Hit) bool {
-		return h.From < 0 || h.To <= h.From || h.To > len(h.Data) || len(h.Data) > 1024
+		return h.From < 0 || h.To <= h.From || h.To > len(h.Data) || len(h.Data) > maxExcerptBytes
 	})
 	return hits[:min(len(hits), hitsMax)]
 }

@@ -151,7 +151,10 @@ func (r *reader) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 		return
 	}
 	dir := flow.ToClient
-	if c := r.session.client; p.Src == c.Addr() && (p.SrcPort == c.Port() || p.IsICMP()) {
+	client := r.session.client
+	// ICMP has no ports, so the address alone decides.
+	fromClient := p.Src == client.Addr() && (p.SrcPort == client.Port() || p.IsICMP())
+	if fromClient {
 		dir = flow.ToServer
 	}
 	r.stream.packet(p, dir)

@@ -78,10 +78,12 @@ func (c *chunks) drain(dir flow.Direction, now time.Time) {
 // add appends data to the last chunk. It starts a new chunk if the direction changes or bytes are missing before data.
 func (c *chunks) add(dir flow.Direction, data []byte, now time.Time) {
 	if n := len(c.list); n == 0 || c.list[n-1].dir != dir || c.missing[dir] > 0 {
+		// A chunk has the time at which its first bytes arrived, if that is known.
+		at := now
 		if !c.pendingSince[dir].IsZero() {
-			now = c.pendingSince[dir]
+			at = c.pendingSince[dir]
 		}
-		c.list = append(c.list, &chunk{dir: dir, at: now, missing: c.missing[dir]})
+		c.list = append(c.list, &chunk{dir: dir, at: at, missing: c.missing[dir]})
 	}
 	last := c.list[len(c.list)-1]
 	last.data = append(last.data, data...)

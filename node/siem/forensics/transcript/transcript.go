@@ -31,7 +31,7 @@ const (
 	binaryMax    = 4 << 10   // the same, for a hex dump
 	shownMax     = 512 << 10 // bytes shown of all transactions together, and separately of the stream
 	shownMin     = 256       // bytes shown of each body or chunk once shownMax is used up
-	hitsMax      = 32
+	hitsMax      = 32        // hits of the alert that are looked for
 )
 
 // Alert identifies the alert to look for in a capture.
@@ -158,8 +158,11 @@ func Build(ctx context.Context, capture []byte, a Alert) (*Transcript, error) {
 	}
 	r.describe(t)
 	hits := validHits(a.Hits)
-	inHTTP := r.http.write(t, r.side, hits)
-	if inStream := r.stream.write(t, a.Time, r.side, hits); len(hits) > 0 && !inHTTP && !inStream {
+	// Add the HTTP transactions and the stream to t. The hits are looked for in r.side, the direction that raised the
+	// alert.
+	markedInHTTP := r.http.write(t, r.side, hits)
+	markedInStream := r.stream.write(t, a.Time, r.side, hits)
+	if len(hits) > 0 && !markedInHTTP && !markedInStream {
 		t.note("match_not_shown", 0)
 	}
 	return t, nil

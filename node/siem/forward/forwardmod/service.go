@@ -49,8 +49,9 @@ func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
 			return nil, err
 		}
 	}
-	rules, err := privacy.Parse("share",
-		strings.Join(append(ruleLines(c.Hide, " hide"), ruleLines(c.Mask, " mask")...), "\n"))
+	// Turn the target's lists of data to hide and to mask into privacy rules, one "NAME ACTION" per line.
+	lines := append(ruleLines(c.Hide, " hide"), ruleLines(c.Mask, " mask")...)
+	rules, err := privacy.Parse("share", strings.Join(lines, "\n"))
 	if err != nil {
 		return nil, err
 	}

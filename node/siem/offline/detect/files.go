@@ -67,8 +67,9 @@ func (f *files) addFile(name string) error {
 	before := len(f.sources)
 	for _, file := range inner {
 		full := name + ":" + file.Name
-		// Anything other than rules or a classification.config is a data file.
-		if !strings.HasSuffix(full, ".rules") && override.ConfKind(file.Name) != override.Class {
+		isClassification := override.ConfKind(file.Name) == override.Class
+		isDataFile := !strings.HasSuffix(full, ".rules") && !isClassification
+		if isDataFile {
 			f.archivedData[full] = file.Content
 			continue
 		}
@@ -85,7 +86,8 @@ func (f *files) addFile(name string) error {
 
 // add records a classification.config as such, and any other file as rules.
 func (f *files) add(name string, content []byte) error {
-	if override.ConfKind(name) != override.Class || strings.HasSuffix(name, ".rules") {
+	isClassification := override.ConfKind(name) == override.Class && !strings.HasSuffix(name, ".rules")
+	if !isClassification {
 		f.sources = append(f.sources, signature.Source{Name: name, Text: string(rulefile.RuleText(content))})
 		return nil
 	}

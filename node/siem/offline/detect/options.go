@@ -115,8 +115,9 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 	s.reputation = raw.reputation
 	s.indicators = raw.indicators
 	s.yara = raw.yara
-	// Turning off checksum validation also enables the repair of IP headers whose length is zero.
-	s.repairs.ZeroLength = s.repairs.ZeroLength || !s.checksums // both faults come from capturing on the sender
+	// A capture taken on the sending host has both wrong checksums and IP headers whose length is zero. Turning off
+	// checksum validation therefore also enables the repair of those headers.
+	s.repairs.ZeroLength = s.repairs.ZeroLength || !s.checksums
 	s.statsInterval = time.Duration(raw.statsSeconds) * time.Second
 	if set.NArg() > 0 {
 		return nil, fmt.Errorf("argument %q is not understood; files are given by --rules and --pcap", set.Arg(0))

@@ -24,21 +24,22 @@ type Summary struct {
 	Invalid, BadChecksum          uint64
 	Truncated                     []string // captures that end inside a packet
 
-	kernelDrops, filtered         uint64
-	flowsEvicted, txLost          uint64
-	searchesCut, hostStateEvicted uint64 // rule searches cut short; hosts' counters and bits evicted early
-	memoryBudget                  budget.Stats
-	faults                        []pipeline.Fault
-	eveRecords                    uint64 // EVE records written
-	eveFile                       string
-	topRules                      []ruleCount
-	alertingRules                 int
-	protocols                     []string
-	malformed                     map[string]uint64
-	store                         *file.StoreStats
-	storeDir                      string
-	evidence                      *evidence.Stats
-	evidenceDir                   string
+	kernelDrops, filtered uint64
+	flowsEvicted, txLost  uint64
+	searchesCut           uint64 // pattern searches of rules that were aborted as too slow
+	hostStateEvicted      uint64 // per-host threshold counters and flags of rules, evicted for lack of space
+	memoryBudget          budget.Stats
+	faults                []pipeline.Fault
+	eveRecords            uint64 // EVE records written
+	eveFile               string
+	topRules              []ruleCount
+	alertingRules         int
+	protocols             []string
+	malformed             map[string]uint64
+	store                 *file.StoreStats
+	storeDir              string
+	evidence              *evidence.Stats
+	evidenceDir           string
 }
 
 func (s *Summary) addPipelineStats(cfg pipeline.Config, st pipeline.Stats, elapsed time.Duration) {
@@ -58,8 +59,9 @@ func (s *Summary) addPipelineStats(cfg pipeline.Config, st pipeline.Stats, elaps
 	}
 	var list []count
 	for i, n := range st.FlowsByApp {
-		// The first two entries are not protocols: they count flows whose protocol is unknown or was not recognized.
-		if name := appName(i); n > 0 && i > 1 {
+		// The first two entries count flows whose protocol is unknown or was not recognized.
+		isProtocol := i > 1
+		if name := appName(i); n > 0 && isProtocol {
 			list = append(list, count{name: name, flows: n, transactions: st.Transactions[i]})
 		}
 	}
@@ -129,8 +131,10 @@ func (s *Summary) print(w io.Writer) {
 		}
 	}
 	if len(s.protocols) > 0 {
-		localize.Fprintf(out, "flows by protocol: %s\n",
-			strings.ReplaceAll(strings.Join(s.protocols, ", "), " transactions)", localize.T(out, " transactions)")))
+		// The entries were formatted in English, so translate the word "transactions" in them.
+		english := strings.Join(s.protocols, ", ")
+		translated := strings.ReplaceAll(english, " transactions)", localize.T(out, " transactions)"))
+		localize.Fprintf(out, "flows by protocol: %s\n", translated)
 	}
 	if s.eveFile != "" && s.eveFile != "-" {
 		localize.Fprintf(out, "%d EVE records in %s\n", s.eveRecords, s.eveFile)

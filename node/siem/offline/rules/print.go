@@ -35,7 +35,8 @@ func (p *printer) explanation(explanation *signature.Explanation, maxAttempts in
 		p.attempt(i+1, &explanation.Attempts[i])
 	}
 	// Overlooked counts further attempts that the explanation does not list.
-	if more := uint64(max(len(explanation.Attempts)-maxAttempts, 0)) + explanation.Overlooked; more > 0 {
+	notPrinted := uint64(max(len(explanation.Attempts)-maxAttempts, 0))
+	if more := notPrinted + explanation.Overlooked; more > 0 {
 		p.line("")
 		p.line("%d further attempts got no further than these; --attempts N shows more", more)
 	}

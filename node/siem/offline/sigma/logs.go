@@ -293,19 +293,23 @@ func (r *reader) parseObject(text []byte, do func(*event.Event)) error {
 // setLogSource applies --logsource to an event that is not a Windows event. If no log source is known, it classifies an
 // event from the sensor as traffic.
 func (r *reader) setLogSource(e *event.Event) {
-	switch {
-	case r.source != logSource{}: // --logsource overrides the event's own fields
+	if r.source != (logSource{}) { // --logsource overrides the event's own fields
 		for _, n := range []event.Name{event.LogsourceProduct, event.LogsourceCategory, event.LogsourceService} {
 			e.Remove(n)
 		}
 		e.Str(event.LogsourceProduct, r.source.product)
 		e.Str(event.LogsourceCategory, r.source.category)
 		e.Str(event.LogsourceService, r.source.service)
-	// The event already names its log source.
-	case e.Find(event.LogsourceProduct) != nil || e.Find(event.LogsourceCategory) != nil:
+		return
+	}
+	if e.Find(event.LogsourceProduct) != nil || e.Find(event.LogsourceCategory) != nil {
+		return // the event already names its log source
+	}
 	// In node mode, only an event with a flow ID counts as traffic.
-	case r.asNode && e.Find(event.FlowID) == nil:
-	case e.Kind != "": // an event with a kind comes from the sensor
+	if r.asNode && e.Find(event.FlowID) == nil {
+		return
+	}
+	if e.Kind != "" { // an event with a kind comes from the sensor
 		e.Class = event.ClassTraffic
 	}
 }

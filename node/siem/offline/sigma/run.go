@@ -114,8 +114,11 @@ func Run(ctx context.Context, c Config) error {
 	}
 	r.correlateBuffered()
 	r.counter.End(r.set, r.recordFinding)
-	if err := r.report(time.Since(start)); err != nil || r.unreadableFiles == 0 {
+	if err := r.report(time.Since(start)); err != nil {
 		return err
+	}
+	if r.unreadableFiles == 0 {
+		return nil
 	}
 	return fmt.Errorf("%d of %d files could not be read; the result is incomplete", r.unreadableFiles, r.files)
 }

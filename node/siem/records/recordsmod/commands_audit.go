@@ -58,13 +58,13 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 			return command.PrintAll(f, list, []string{
 				"at", "site", "actor", "name", "from", "command", "about", "what", "refused",
 			}, func(l api.AuditLine) []any {
-				kind := kindName(l.Kind)
+				commandName := kindName(l.Kind)
 				if e.Lang() == "zh" {
 					l.Name = audit.ChineseName(l.Actor, l.Name)
 					l.Object = audit.ChineseObject(l.Object)
 					l.Refused = audit.ChineseRefusal(l.Refused)
 					if action, detail := audit.ChineseAction(l.Kind, l.Action); action != "" {
-						kind = action
+						commandName = action
 						l.Action = detail
 					}
 					// An actor is written as its kind and, optionally, a number. Only the kind is translated.
@@ -77,7 +77,7 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 					l.Actor,
 					l.Name,
 					l.From,
-					kind,
+					commandName,
 					strings.TrimSpace(l.Object + " " + l.ObjectName),
 					l.Action,
 					l.Refused,

@@ -36,6 +36,7 @@ func LedgerRoutes(
 	}, func(ctx context.Context, _ *api.NoInput) (api.Balances, error) {
 		return balance(ctx)
 	})
+	// List the receipts, in which the sites above confirm how much of each stream they hold.
 	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    api.RouteReceipts,
@@ -91,6 +92,8 @@ func auditRoutes(r *api.Router, svc LedgerService, auditModule *Module) {
 	api.Handle(r, tag, Audit, func(ctx context.Context, in *api.AuditFilter) ([]api.AuditLine, error) {
 		return svc.Audit(ctx, *in)
 	})
+	// Count the audit entries ("lines") by topic. Each site's entries form a hash chain, and the summary also
+	// reports up to which entry each site has signed its chain.
 	api.Handle(r, tag, api.Operation{
 		Method:  "GET",
 		Path:    api.RouteAuditSummary,

@@ -50,7 +50,8 @@ func (m *Module) auditLines(ctx context.Context, f api.AuditFilter) records.Audi
 	nameOf := m.Users.AuditNameResolver()
 	return m.Reader.AuditLines(ctx, f, func(l *api.AuditLine) {
 		if l.Site == m.Site.String() {
-			l.Action, l.ObjectName = m.masking.Seals.Open(l.Action), nameOf(l.Object)
+			l.Action = m.masking.Seals.Open(l.Action) // decrypts the search values within the text
+			l.ObjectName = nameOf(l.Object)
 		}
 	})
 }

@@ -321,14 +321,14 @@ func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, r *ap
 	indexByID := map[string]int{}
 	var ids []string
 	for i, e := range r.Events {
-		// Select the events that contain an encrypted value, and that were received by a node of the site that returned
-		// them. A node's name has the form SITE/NODE.
-		if strings.HasPrefix(e["fengsui.node"], e["fengsui.site"]+"/") &&
-			slices.ContainsFunc(slices.Collect(maps.Values(e)), func(s string) bool {
-				return strings.Contains(s, "<sealed_")
-			}) {
-			// Collect the event's ID, and remember its position in the result.
-			ids, indexByID[id(e)] = append(ids, id(e)), i
+		// Skip an event unless a node of the site that returned it has received it. A node's name is SITE/NODE.
+		if !strings.HasPrefix(e["fengsui.node"], e["fengsui.site"]+"/") {
+			continue
+		}
+		isEncrypted := func(value string) bool { return strings.Contains(value, "<sealed_") }
+		if slices.ContainsFunc(slices.Collect(maps.Values(e)), isEncrypted) {
+			ids = append(ids, id(e))
+			indexByID[id(e)] = i
 		}
 	}
 	for batch := range slices.Chunk(ids, unmaskBatchSize) {

@@ -48,7 +48,7 @@ of the site who may search sees it, also in the console.
 				Shared: *shared,
 			}
 			// Look only among the caller's own searches, and ask before replacing one.
-			if old, err := findSavedSearch(ctx, c, name, true); err != nil {
+			if old, err := findSavedSearch(ctx, c, name, true /* ownOnly */); err != nil {
 				return err
 			} else if old != nil {
 				if err := f.Confirm("The saved search %q (%s) will be replaced.", name, old.Expr); err != nil {
@@ -120,7 +120,7 @@ func searchRemoveCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			s, err := findSavedSearch(ctx, c, f.Args[0], false)
+			s, err := findSavedSearch(ctx, c, f.Args[0], false /* ownOnly */)
 			if err != nil {
 				return err
 			}
@@ -141,9 +141,12 @@ func findSavedSearch(ctx context.Context, c *api.Client, name string, ownOrNil b
 	}
 	var found *SavedSearch
 	for i := range list {
-		// The caller's own search always wins. Another user's is taken only as the first match, and only without
-		// ownOrNil.
-		if list[i].Name == name && (list[i].Mine || found == nil && !ownOrNil) {
+		if list[i].Name != name {
+			continue
+		}
+		// The caller's own search always wins. Another user's is taken only if nothing has matched yet.
+		acceptOtherUser := found == nil && !ownOrNil
+		if list[i].Mine || acceptOtherUser {
 			found = &list[i]
 		}
 	}
@@ -155,7 +158,7 @@ func findSavedSearch(ctx context.Context, c *api.Client, name string, ownOrNil b
 
 // applySavedSearch fills in a request from a saved search. A query on the command line narrows it further.
 func (f *queryFlags) applySavedSearch(ctx context.Context, c *api.Client, r *api.QueryRequest) error {
-	s, err := findSavedSearch(ctx, c, *f.saved, false)
+	s, err := findSavedSearch(ctx, c, *f.saved, false /* ownOnly */)
 	if err != nil {
 		return err
 	}

@@ -114,13 +114,12 @@ func QueryRoutes(router *api.Router, deferred *Module, queries QueryService, sav
 					return
 				}
 				w.Header().Set("Content-Disposition", `attachment; filename="events.`+in.Body.Format+`"`)
-				api.Stream(w,
-					map[string]string{
-						"csv":     "text/csv; charset=utf-8",
-						"jsonl":   "application/x-ndjson",
-						"parquet": "application/vnd.apache.parquet",
-					}[in.Body.Format],
-					func() error { return write(w) })
+				contentTypes := map[string]string{
+					"csv":     "text/csv; charset=utf-8",
+					"jsonl":   "application/x-ndjson",
+					"parquet": "application/vnd.apache.parquet",
+				}
+				api.Stream(w, contentTypes[in.Body.Format], func() error { return write(w) })
 			}}, nil
 		})
 	SavedRoutes(router, saved, tag)

@@ -71,7 +71,7 @@ func (m *Module) openPackets(ctx context.Context, name string) (io.ReadCloser, s
 		if !errors.Is(err, fs.ErrNotExist) {
 			return found, name, err
 		}
-		errors.As(err, &missing)
+		errors.As(err, &missing) // update missing with the cause for this second file
 	}
 	// missing now describes the last file that was tried. Prefer the store's own explanation to one inferred from the
 	// alert.
@@ -125,12 +125,13 @@ func explainLoss(id string, e *evidence.MissingError) *api.Problem {
 func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api.Problem {
 	// The label LabelEvidence names the file of the alert's packets.
 	hasEvidenceName := a != nil && len(a.Metadata[api.LabelEvidence]) > 0
+	raisedHere := a != nil && a.Origin == m.Site.String() && a.Sensor == m.Config.Node
 	switch {
 	case a != nil && a.Proto == "" && !hasEvidenceName:
 		return api.Problemf(api.CodeNotFound, "`fengsui triage evidence ID` shows the events behind an alert",
 			"alert %s was not raised on a packet, so it has none", id)
 	// The alert has packets, but another site or node raised it.
-	case hasEvidenceName && (a.Origin != m.Site.String() || a.Sensor != m.Config.Node):
+	case hasEvidenceName && !raisedHere:
 		return api.Problemf(api.CodeNotFound, "fetch them with `fengsui triage evidence ID`",
 			"alert %s was raised on %s/%s, and its packets stay there", id, a.Origin, a.Sensor)
 	case hasEvidenceName:
@@ -150,7 +151,7 @@ func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api
 			"the packets of %s are not on the disk, and were not evicted: evidence storage had no space, their write failed or was interrupted, or the file was removed",
 			id)
 	// This node stores no packets, and the alert is either unknown or was raised by this node.
-	case !m.settings.Manager.Evidence() && (a == nil || a.Origin == m.Site.String() && a.Sensor == m.Config.Node):
+	case !m.settings.Manager.Evidence() && (a == nil || raisedHere):
 		return api.Problemf(api.CodeNotFound, "to keep them from now on: fengsui capture evidence on",
 			"this node keeps no packets")
 	case a != nil:

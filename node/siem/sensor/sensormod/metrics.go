@@ -60,7 +60,7 @@ func (m *Module) registerLoadMetrics() {
 		func(l api.LoadStatus) float64 { return float64(l.TrafficMemory) })
 	addMetric(telemetry.Gauge, "fengsui_traffic_memory_limit_bytes",
 		"Bytes that may be held for it (limits.traffic_memory).", func(api.LoadStatus) float64 {
-			return float64(m.Service.Pipeline().Budget.Total())
+			return float64(m.Service.Pipeline().Budget.Total()) // the configured limit for all workers together
 		})
 	addMetric(telemetry.Counter, "fengsui_traffic_memory_given_way_total",
 		"Times a flow had to let go of what it held because that memory was full.", func(l api.LoadStatus) float64 {

@@ -91,7 +91,7 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	m.Alerts = m
+	m.Alerts = m // a field of Host, through which the other modules raise their alerts
 	m.Lifecycle.OnClose(func() error {
 		if m.Evidence != nil {
 			_ = m.Evidence.Close() // a sensor that has run has already closed it and reported any error

@@ -86,7 +86,8 @@ func ReplayRoutes(
 		if err := router.CheckPath(ctx, r.Path); err != nil {
 			return api.Replay{}, err
 		}
-		if r.Speed < 0 || math.IsNaN(r.Speed) || math.IsInf(r.Speed, 0) || r.Repeat < 0 {
+		invalidSpeed := r.Speed < 0 || math.IsNaN(r.Speed) || math.IsInf(r.Speed, 0)
+		if invalidSpeed || r.Repeat < 0 {
 			return api.Replay{}, api.Problemf(api.CodeBadRequest, "", "speed and repeat may not be negative")
 		}
 		job, err := replays.Start(ctx, r)
@@ -121,7 +122,8 @@ func ReplayRoutes(
 		}
 		return replays.Replay(ctx, in.ID)
 	})
-	type job struct {
+	// Cancelling a replay keeps the alerts that it has already raised.
+	type cancelParams struct {
 		ID string `path:"id"`
 	}
 	api.Handle(router, tag, api.Operation{
@@ -130,7 +132,7 @@ func ReplayRoutes(
 		ID:      "cancel-replay",
 		Need:    user.RightSystem,
 		Summary: "Stop a replay; what it has raised stays",
-	}, func(ctx context.Context, in *job) (api.Replay, error) {
+	}, func(ctx context.Context, in *cancelParams) (api.Replay, error) {
 		return replays.Cancel(ctx, in.ID)
 	})
 }

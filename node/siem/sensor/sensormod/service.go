@@ -127,8 +127,9 @@ func (m *Module) openSensor() error {
 
 // trafficMemory returns the memory budget that all sources and replays share.
 func (m *Module) trafficMemory() *budget.Budget {
-	// Self returns a function that samples the machine. An unknown size is 0, which gives the smallest default.
-	machine, _ := governor.Self()()
+	sampleMachine := governor.Self()
+	// On error the memory size is 0, which gives the smallest default budget.
+	machine, _ := sampleMachine()
 	if percent := m.Config.Governor.Memory; percent > 0 {
 		machine.Memory = uint64(float64(machine.Memory) * percent / 100)
 	}
@@ -265,7 +266,8 @@ func (m *Module) prioritizeCapture(ctx context.Context) error {
 	tick := time.NewTicker(priorityCheckInterval)
 	defer tick.Stop()
 	backlogged := false
-	for errorLogged := false; ; {
+	errorLogged := false
+	for {
 		select {
 		case <-ctx.Done():
 			return nil
@@ -275,7 +277,8 @@ func (m *Module) prioritizeCapture(ctx context.Context) error {
 		// PinnedBytes is the part of the journal that the store still needs. backlogged is set when that exceeds half
 		// of the journal, and stays set until it has fallen to a quarter.
 		backlogged = st.PinnedBytes > st.BytesMax/2 || backlogged && st.PinnedBytes > st.BytesMax/4
-		if err := m.events.Store.SetLowPriority(m.Service.IsReading() && !backlogged); err != nil && !errorLogged {
+		lowPriority := m.Service.IsReading() && !backlogged
+		if err := m.events.Store.SetLowPriority(lowPriority); err != nil && !errorLogged {
 			errorLogged = true
 			m.Log.Info("packet processing and the event store run at the same CPU priority", "reason", err)
 		}
@@ -290,7 +293,8 @@ func (m *Module) counters() reconciler.Counters {
 		c.Packets = c.Packets + s.Packets
 		c.Dropped = c.Dropped + s.Dropped
 	}
-	if r, err := governor.Self()(); err == nil && r.Processors > 0 {
+	sampleMachine := governor.Self()
+	if r, err := sampleMachine(); err == nil && r.Processors > 0 {
 		c.Busy = time.Duration(float64(r.CPU) / r.Processors)
 	}
 	return c

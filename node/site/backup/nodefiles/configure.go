@@ -45,8 +45,8 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	}
 	// Ignore capture.external_net if the file has it only as the default for new sites. It is then not a user's choice,
 	// so it must not override the backup.
-	if bytes.Contains(previousText, []byte(config.NewSiteDefaultsYAML)) &&
-		settingText(existing.Keys, "capture.external_net") == "any" {
+	hasNewSiteDefaults := bytes.Contains(previousText, []byte(config.NewSiteDefaultsYAML))
+	if hasNewSiteDefaults && settingText(existing.Keys, "capture.external_net") == "any" {
 		existing.Keys = slices.DeleteFunc(existing.Keys, func(s config.Setting) bool {
 			return s.Key == "capture.external_net"
 		})
@@ -149,6 +149,7 @@ func (r *restorer) adaptKeys(existing config.Portable) (adapted []config.Setting
 		// The node's identity and location, and settings that the file already has, are never taken from the backup.
 		case slices.Contains([]string{"site", "node", "data", "listen"}, s.Key),
 			settingIndex(existing.Keys, s.Key) >= 0:
+			continue
 		case s.Key == "advertise" && r.listen != settingText(r.Config.Keys, "listen"):
 			r.Changed = append(r.Changed, Note{
 				What: s.Key,

@@ -66,14 +66,18 @@ func (l *listBuilder) convertFile(s listfile.Source) {
 		return
 	}
 	if s.Text != nil && len(l.Columns) == 0 && beginsWithAddress(s.Text) {
-		l.convertLines(s.Text, false)
+		l.convertLines(s.Text, false /* isSheet */)
 		return
 	}
-	switch t, text := l.Table(s); {
+	isSheet := s.Text == nil
+	// If the file has no known heading, t is nil and text holds the file's lines.
+	t, text := l.Table(s)
+	switch {
 	case t == nil:
-		l.convertLines(text, s.Text == nil)
-	case s.Text != nil && len(t.Summary.Columns) == 1 && len(l.Columns) == 0:
-		l.convertLines(s.Text, false) // a list below a title: its commas separate no columns
+		l.convertLines(text, isSheet)
+	case !isSheet && len(t.Summary.Columns) == 1 && len(l.Columns) == 0:
+		// The only heading is the title of a plain list, so the commas below it do not separate columns.
+		l.convertLines(s.Text, isSheet)
 	default:
 		l.convertTable(t)
 	}
@@ -196,12 +200,14 @@ func (l *listBuilder) handleTitle(place, s string) {
 	resemblesAddress := addressLike.MatchString(s) && strings.Count(s, ".") > 2
 	isASCII := len(s) == len([]rune(s))
 	followsEntries := len(l.seen) > 0
+	// Among entries, an ASCII line with digits may be a mistyped entry even if it does not resemble an address.
+	mayBeMistypedEntry := followsEntries && isASCII && strings.ContainsAny(s, "0123456789")
 	switch word := cmp.Or(doNotBlockWords.FindString(s), victimWords.FindString(s), destinationWords.FindString(s)); {
 	case word != "":
 		l.AddError(place,
 			"%q announces addresses that may not be meant for blocking: remove them, or name the column to block with --column HEADING=address",
 			word)
-	case resemblesAddress, followsEntries && isASCII && strings.ContainsAny(s, "0123456789"):
+	case resemblesAddress, mayBeMistypedEntry:
 		l.AddError(place, "%v", notAddressError(s))
 	default:
 		l.Skip(place, "%.40q has no address", s)
@@ -252,18 +258,20 @@ type pairDetector struct {
 	lastSecond   netip.Prefix
 }
 
-func (p *pairDetector) add(number int, line string, l parsedLine) {
-	if l.count != 2 {
+func (p *pairDetector) add(number int, line string, parsed parsedLine) {
+	if parsed.count != 2 {
 		p.otherLines++
 		return
 	}
-	a := l.prefixes[0]
-	b := l.prefixes[len(l.prefixes)-1]
-	p.looksTabular = p.looksTabular || strings.Contains(line, "\t") || b == p.lastSecond ||
-		a.Addr().IsPrivate() != b.Addr().IsPrivate()
+	first := parsed.prefixes[0]
+	second := parsed.prefixes[len(parsed.prefixes)-1]
+	onlyOneIsPrivate := first.Addr().IsPrivate() != second.Addr().IsPrivate()
+	if strings.Contains(line, "\t") || second == p.lastSecond || onlyOneIsPrivate {
+		p.looksTabular = true
+	}
 	p.firstLine = cmp.Or(p.firstLine, number)
-	p.pairLines = p.pairLines + 1
-	p.lastSecond = b
+	p.pairLines++
+	p.lastSecond = second
 }
 
 // ambiguous reports whether the text looks like a table, and most of its entries are pairs of addresses.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/netip"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -153,7 +154,7 @@ func (l *parsedLine) readAddress(a netip.Addr, s string) (rest string, err error
 		rest = rest[1:]
 	}
 	l.prefixes = append(l.prefixes, list...)
-	l.count = l.count + 1
+	l.count++
 	l.hasPort = l.hasPort || port
 	return strings.TrimPrefix(rest, "."), nil
 }
@@ -207,20 +208,25 @@ func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 	startsWithDigit := countLeading(word, "0123456789") > 0
 	afterAddress := l.count > 0
 	isFirstWord := len(l.words) == 0
+	isMalformedAddress := addressLike.MatchString(word) && (!afterAddress || startsWithDigit)
+	isLeadingHostName := !afterAddress && hostNameLike.MatchString(word)
+	isLeadingLabel := !afterAddress && isFirstWord && labelPattern.MatchString(word)
+	isConjunction := afterAddress && isFirstWord && strings.Contains(" 和 及 与 以及 and & ", " "+word+" ")
+	// A bare number after an address may be an abbreviated address, as in "192.0.2.7、8", or a prefix length, as in
+	// "192.0.2.0 24".
+	isAmbiguousNumber := afterAddress && isNumber && isFirstWord &&
+		(strings.Contains(gap, "、") || l.endsInZero())
+	// The word "at" may be meant to restrict the entry to a site.
+	mayNameSite := afterAddress && word == "at"
 	switch {
 	case dateOrTime.MatchString(word):
 		l.looksLikeRecord = true
-	// Refuse a word that looks like a malformed address or, before the first address, like a host name.
-	case addressLike.MatchString(word) && (!afterAddress || startsWithDigit),
-		!afterAddress && hostNameLike.MatchString(word):
+	case isMalformedAddress, isLeadingHostName:
 		return "", notAddressError(word)
-	// Skip a known label before the first address and, in the next case, a conjunction between addresses.
-	case !afterAddress && isFirstWord && labelPattern.MatchString(word):
-	case afterAddress && isFirstWord && strings.Contains(" 和 及 与 以及 and & ", " "+word+" "):
-	// A bare number after an address may be an abbreviated address, as in "192.0.2.7、8", or a prefix length, as in
-	// "192.0.2.0 24". The word "at" may be meant to restrict the entry to a site. Refuse the line rather than guess.
-	case afterAddress && isNumber && isFirstWord && (strings.Contains(gap, "、") || l.endsInZero()),
-		afterAddress && word == "at":
+	case isLeadingLabel, isConjunction:
+	// These words do not change the meaning of the line, so they are skipped.
+	case isAmbiguousNumber, mayNameSite:
+		// Refuse the line rather than guess.
 		return "", fmt.Errorf(
 			"%.20q after %s is not understood: write each address or prefix in full, and comments after #", word,
 			entryText(l.prefixes[len(l.prefixes)-1]))
@@ -238,7 +244,7 @@ func (l *parsedLine) endsInZero() bool {
 }
 
 func (l *parsedLine) remark() string {
-	return strings.Join(append(l.words[:len(l.words):len(l.words)], l.remarks...), " ")
+	return strings.Join(slices.Concat(l.words, l.remarks), " ")
 }
 
 // check refuses a line whose words may mean something other than "block these".

@@ -175,8 +175,9 @@ func (l *listBuilder) checkUnambiguous(t *table.Table) error {
 			return fmt.Errorf("the column %q does not seem meant for blocking: %s", c.Heading, chooseColumn)
 		case isChosen:
 			chosen = append(chosen, c.Heading)
-		// Ignore a column that the user has mapped, or that holds no addresses.
 		case mappedByUser || !slices.ContainsFunc(c.Examples, hasAddress):
+			// A column that the user has mapped, or that holds no addresses, does not compete with the chosen one.
+			continue
 		// An unrecognized column of addresses competes with the chosen one if the chosen heading is vague, or if its
 		// own heading reads like a label for blocking. A column of victims or targets does not compete.
 		case c.Field == "" && !namesVictims && !destinationWords.MatchString(c.Heading):
@@ -256,7 +257,10 @@ func checkNotRetracted(row table.Row, field string, unknown map[string]bool) err
 		if slices.Contains([]string{"是", "√", "y", "yes", "true", "1"}, strings.ToLower(cell)) {
 			text = heading
 		}
-		if len(text) <= 2*roleCellBytesMax && retractionWords.MatchString(text) && unknown[document.Heading(heading)] {
+		// A longer text is prose, which may mention these words without withdrawing the block.
+		const retractionBytesMax = 2 * roleCellBytesMax
+		retractsBlock := len(text) <= retractionBytesMax && retractionWords.MatchString(text)
+		if retractsBlock && unknown[document.Heading(heading)] {
 			return fmt.Errorf(
 				"%.40q has %q in the column %.40q: remove the row, or leave that column out with --column HEADING=",
 				listfile.Cell(row, field), cell, heading)
@@ -312,9 +316,11 @@ func entriesOf(row table.Row, field string) (all parsedLine, err error) {
 	}
 	mask := listfile.Cell(row, "mask")
 	last := normalizeLine(listfile.Cell(row, "last"))
-	switch single := len(all.prefixes) == 1 && all.prefixes[0].IsSingleIP(); {
-	// Without an address, or without a mask or last address, there is nothing to combine.
-	case all.count == 0, listfile.Blank(mask) && listfile.Blank(last):
+	if all.count == 0 || (listfile.Blank(mask) && listfile.Blank(last)) {
+		return all, nil // there is nothing to extend, or nothing to extend it with
+	}
+	single := len(all.prefixes) == 1 && all.prefixes[0].IsSingleIP()
+	switch {
 	case !listfile.Blank(last):
 		end, n := addressAt(last)
 		if n != len(last) || !single {

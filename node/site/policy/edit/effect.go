@@ -89,12 +89,12 @@ func newChangeIndex(kind string, changes []api.PolicyChange) changeIndex {
 
 // findIn returns the changes that a list covers, grouped by the site that the covering line is restricted to; "" means
 // all sites.
-func (i changeIndex) findIn(kind, text string) map[string][]int {
+func (index changeIndex) findIn(kind, text string) map[string][]int {
 	found := map[string][]int{}
 	seen := map[listEntry]bool{}
 	for l := range lines(kind, text) {
 		entry, ok := parseListEntry(kind, l.text)
-		changes := i[listEntry{prefix: entry.prefix, text: entry.text}] // the index ignores the site
+		changes := index[listEntry{prefix: entry.prefix, text: entry.text}] // the index ignores the site
 		if ok && changes != nil && !seen[entry] {
 			found[entry.site] = append(found[entry.site], changes...)
 			seen[entry] = true

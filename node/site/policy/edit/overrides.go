@@ -319,9 +319,10 @@ func editOverrideList(text string, added []override.Change, remove []string) (af
 				isRemoved = true
 			}
 		}
+		isOverride := err == nil // any other line, such as a comment, is kept
 		if isRemoved {
 			removed++
-		} else if err != nil || !replaced[c.Subject()] {
+		} else if !isOverride || !replaced[c.Subject()] {
 			b.WriteString(strings.TrimRight(line, "\r\n") + "\n")
 		}
 	}

@@ -100,8 +100,8 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 		}
 	}
 	// a rule that does not compile is still listed, without a level
-	set, _ := signature.Compile(toCompile, overrides.options)
-	set.Rules(func(m *signature.Meta) {
+	compiled, _ := signature.Compile(toCompile, overrides.options)
+	compiled.Rules(func(m *signature.Meta) {
 		i, _ := strconv.Atoi(m.File)
 		r := &out.Rules[i]
 		r.Rev, r.Msg, r.Metadata, r.Class = m.Rev, m.Msg, m.Metadata(), m.Class

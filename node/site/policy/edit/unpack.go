@@ -129,6 +129,7 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 		// A rule may continue over several lines of text. Consume the refusals for all of those lines.
 		lastLine := l.number + strings.Count(strings.TrimSuffix(raw, "\n"), "\n")
 		for len(refusals) > 0 && refusals[0].Line <= lastLine {
+			// The prefix is trimmed when the refusal names no keyword.
 			reason = strings.TrimPrefix(refusals[0].Keyword+": "+refusals[0].Reason, ": ")
 			refusals = refusals[1:]
 		}

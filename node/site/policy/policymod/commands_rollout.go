@@ -141,8 +141,8 @@ site also tries it on a sample of its own recent traffic, beside what it runs no
 			}
 			PrintSkipped(e, out.Changes.Skipped)
 			if *f.JSON {
+				// Rows names the member of the JSON output that holds the list of rows.
 				f.Rows("sites")
-				// The call of Rows names the member of the JSON output that holds the list of rows.
 				return errors.Join(command.PrintJSON(e.Stdout, out), rollouttext.CheckError(out))
 			}
 			err = rollouttext.Check(e.Stdout, out, *dryRun)

@@ -137,12 +137,15 @@ func (mgr *Manager) dryRun(
 			return nil, err
 		}
 	}
-	frames := map[int][2][]string{} // alerts raised on each frame: [0] currently, [1] with the draft
-	for i, runner := range []Runner{current, draft} {
+	// A hit is an alert, named by the list entry or the rule that raised it. Each pair below has the hits before and
+	// after the draft is applied.
+	const before, after = 0, 1
+	frames := map[int][2][]string{}
+	for i, runner := range []Runner{before: current, after: draft} {
 		record := func(frame int, a *alert.Alert) {
+			name := cmp.Or(a.Indicator, fmt.Sprintf("sid %d %s", a.SID, a.Msg))
 			raised := frames[frame]
-			raised[i] = append(raised[i],
-				fmt.Sprintf("%.100s", cmp.Or(a.Indicator, fmt.Sprintf("sid %d %s", a.SID, a.Msg))))
+			raised[i] = append(raised[i], fmt.Sprintf("%.100s", name))
 			frames[frame] = raised
 		}
 		if err := dryrun.Replay(ctx, traffic, runner.NewInspector, record); err != nil {
@@ -154,7 +157,7 @@ func (mgr *Manager) dryRun(
 	for _, raised := range frames {
 		// The other kinds are lists, which report only their first matching entry.
 		if key.Kind != policy.KindRuleset {
-			attributeToExisting(raised[0], raised[1])
+			attributeToExisting(raised[before], raised[after])
 		}
 		for i, names := range raised {
 			for _, name := range names {
@@ -165,14 +168,15 @@ func (mgr *Manager) dryRun(
 		}
 	}
 	for name, pair := range counts {
-		out.Before += pair[0]
-		out.After += pair[1]
-		out.Hits = append(out.Hits, api.DryRunHit{RuleOrEntry: name, Before: pair[0], After: pair[1]})
+		out.Before += pair[before]
+		out.After += pair[after]
+		out.Hits = append(out.Hits, api.DryRunHit{RuleOrEntry: name, Before: pair[before], After: pair[after]})
 	}
 	out.Hits = MostChanged(out.Hits)
 	// Extrapolate the draft's hits from the sampled packets to all packets, and to a whole day.
 	if traffic.Span >= time.Minute {
-		perDay := uint64(float64(out.After) * float64(traffic.Seen) / float64(traffic.Kept) * 24 / traffic.Span.Hours())
+		hitsInAllPackets := float64(out.After) * float64(traffic.Seen) / float64(traffic.Kept)
+		perDay := uint64(hitsInAllPackets * 24 / traffic.Span.Hours())
 		out.PerDay = &perDay
 	}
 	return out, nil

@@ -295,13 +295,15 @@ func (mgr *Manager) report(ctx context.Context, reported map[issue.Key]issue.Rep
 			State:   o.State,
 			Reason:  wire.Clip(o.Reason),
 			InForce: o.inForce,
-			At:      time.Now().Round(0),
+			At:      time.Now().Round(0), // Round(0) strips the monotonic reading, so wall clock times are compared
 		}
 		// recordVersionChange updates lastVersionChanges. For a version that is being rolled out, it returns the node's
 		// rates (of alerts, drops and so on) from before the roll-out. The report carries these baseline rates in
 		// Usual.
 		r.Usual = mgr.recordVersionChange(ctx, o, last)
-		if r.Version == last.Version && r.State == last.State && r.Reason == last.Reason && r.InForce == last.InForce {
+		sameVersions := r.Version == last.Version && r.InForce == last.InForce
+		sameState := r.State == last.State && r.Reason == last.Reason
+		if sameVersions && sameState {
 			continue
 		}
 		// The ledger keeps the report with the later time. Date the new report after the last one, even if the clock

@@ -60,7 +60,8 @@ func (svc *Service) buildDraft(
 		return draft, nil, err
 	}
 	sites = svc.targetSites(header, all)
-	if len(sites) == 0 && (len(r.Terms.Labels)+len(r.Terms.Tiers) > 0 || r.Rollout != nil) {
+	hasFilters := len(r.Terms.Labels)+len(r.Terms.Tiers) > 0
+	if len(sites) == 0 && (hasFilters || r.Rollout != nil) {
 		return draft, nil, badRequestf("no site of the subtree of %s meets all of these targets, tiers and labels",
 			svc.Site)
 	}
@@ -125,8 +126,10 @@ func baseFor(t *wire.Terms, history *issue.DocumentInfo, now time.Time) uint64 {
 	if t.Rollout == nil && t.NotBefore <= now.UnixNano() && len(t.Needs) == 0 {
 		return 0
 	}
-	for _, v := range history.Versions {
-		if h := v.GetHeader(); !issue.Unfinished(h, history.Progress) && issue.TermsOf(h).NotBefore <= now.UnixNano() {
+	for _, v := range history.Versions { // newest first
+		h := v.GetHeader()
+		rolledOut := !issue.Unfinished(h, history.Progress)
+		if rolledOut && issue.TermsOf(h).NotBefore <= now.UnixNano() {
 			return h.GetVersion()
 		}
 	}
@@ -171,7 +174,7 @@ func (svc *Service) buildTerms(key issue.Key, terms api.PolicyTerms, labels map[
 		other, err := svc.OwnPolicy(kind, name, 0 /* any version */)
 		if err != nil {
 			// This site has issued no such policy, so look for one from another issuer.
-			other, err = svc.find("", kind, name)
+			other, err = svc.find("" /* any issuer */, kind, name)
 			if err != nil {
 				return nil, err
 			}

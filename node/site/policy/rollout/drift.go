@@ -98,9 +98,11 @@ func findDrift(
 	case !targeted && running.Version > 0 && running.Version != issue.TermsOf(history.Newest()).Base:
 		return "stray", runsText + ", and is no longer meant"
 	case !targeted:
-	// The node runs nothing, or the base version, so there is no drift.
-	case reported.State == "applied" && running.Version != newest, reported.State == "ended" && running.Version > 0:
-		// "ended" means that the node reported the policy as no longer in force.
+		// The node runs nothing, or the base version, so there is no drift.
+		return "", ""
+	// The state "ended" means that the node reported the policy as no longer in force.
+	case reported.State == "applied" && running.Version != newest,
+		reported.State == "ended" && running.Version > 0:
 		return "untrue", fmt.Sprintf("reported version %d as %s, and %s", newest, reported.State, runsText)
 	case running.Version != newest && reported.State != "ended" && reported.State != "waiting":
 		return "behind", strings.TrimSuffix(fmt.Sprintf("%s; version %d is %s: %s", runsText, newest,

@@ -133,6 +133,7 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 				siteCheck.State = c.State
 				siteCheck.Reason = wire.Clip(c.Reason)
 			}
+			// Cost is the number of evaluation steps per packet. The site reports that of its most expensive node.
 			siteCheck.Cost = max(siteCheck.Cost, reply.Check.Cost)
 			siteCheck.DryRun = addDryRuns(siteCheck.DryRun, reply.Check.DryRun)
 		}

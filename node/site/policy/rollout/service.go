@@ -192,8 +192,8 @@ func (svc *Service) Act(
 	}
 	// After this site was restored from a backup, only the sites below may still have the policy. It can be withdrawn
 	// nevertheless.
-	if verb == "withdraw" && act.Version == 0 && svc.CheckEditable(kind, name) == nil &&
-		svc.isKnownOnlyBelow(kind, name) {
+	withdrawsAnyVersion := verb == "withdraw" && act.Version == 0
+	if withdrawsAnyVersion && svc.CheckEditable(kind, name) == nil && svc.isKnownOnlyBelow(kind, name) {
 		return svc.publish(ctx, issue.Draft{Kind: kind, Name: name, Terms: &wire.Terms{Withdrawn: true}})
 	}
 	history, err := svc.OwnPolicy(kind, name, act.Version)

@@ -329,9 +329,12 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 		if s.State == wire.StateApplied { // third-party platforms and older releases do not report InForce
 			out.VersionInForce = max(out.VersionInForce, s.Version)
 		}
-		switch {
 		// Ignore reports on other versions, and unknown states.
-		case s.Version != version || !slices.Contains(order, s.State):
+		if s.Version != version || !slices.Contains(order, s.State) {
+			continue
+		}
+		switch {
+		// This report is the site's receipt of the version, not the state of a node.
 		case s.Node == "" && s.State == wire.StateReceived:
 			out.State = "received"
 			out.Received = timeOf(s.At)
@@ -422,14 +425,15 @@ func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
 			Passed: timeOf(times[i+1]),
 		})
 	}
+	interrupted := rolledOut != d
 	switch {
-	// The newest version interrupted the roll-out. That is a rollback if it withdraws the policy or restores the
-	// content of the base version.
-	case rolledOut != d &&
+	// An interruption is a rollback if the newest version withdraws the policy, or restores the content of the base
+	// version, which is the version from before the roll-out.
+	case interrupted &&
 		(issue.TermsOf(d.Newest()).Withdrawn ||
 			bytes.Equal(d.Newest().BodyDigest, d.Version(terms.Base).GetHeader().GetBodyDigest())):
 		out.State = "rolled-back"
-	case rolledOut != d:
+	case interrupted:
 		out.State = "replaced"
 	case !issue.Unfinished(d.Newest(), progress):
 		out.State = "finished"

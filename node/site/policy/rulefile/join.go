@@ -210,8 +210,8 @@ func joinRules(all []part) (body []byte, err error) {
 	// Classifications from files that are given directly come last, so that they take precedence.
 	var classesFromContainers, classesGivenDirectly string
 	for _, p := range all {
-		switch kind := override.ConfKind(p.Name); {
-		case kind == override.Class:
+		confKind := override.ConfKind(p.Name)
+		if confKind == override.Class {
 			lines, err := ClassLines(File{p.fullName(), p.Content})
 			if err != nil {
 				return nil, err
@@ -222,10 +222,13 @@ func joinRules(all []part) (body []byte, err error) {
 				classesFromContainers += lines
 			}
 			continue
-		case kind != "" && !strings.HasSuffix(p.Name, ".rules"):
+		}
+		if confKind != "" && !strings.HasSuffix(p.Name, ".rules") {
 			return nil, fmt.Errorf("%s holds overrides, not rules: issue it as a policy of the kind overrides, or run `fengsui override import`",
 				p.Name)
-		case len(all) > 1 || p.container != "":
+		}
+		// A single file that was given directly needs no line that marks its beginning.
+		if len(all) > 1 || p.container != "" {
 			body = append(endLine(body), override.FileLine(p.fullName())...)
 		}
 		text, err := Rules(File{p.fullName(), p.Content})

@@ -154,12 +154,12 @@ func upgradePrinter(f *command.Flags, isNewOrder bool) func(context.Context, *ap
 			defer cancel()
 			s = followUpgrade(ctx, f.Env, c, s)
 		}
-		switch err := printUpgrade(f, s); {
-		case err != nil:
+		if err := printUpgrade(f, s); err != nil {
 			return err
-		case slices.ContainsFunc(s.Nodes, func(p rollingupgrade.Progress) bool {
-			return p.Stage == rollingupgrade.Failed
-		}):
+		}
+		hasFailed := func(p rollingupgrade.Progress) bool { return p.Stage == rollingupgrade.Failed }
+		switch {
+		case slices.ContainsFunc(s.Nodes, hasFailed):
 			return errors.New("it has failed on some nodes; fix the cause and order it again")
 		case isNewOrder && slices.ContainsFunc(s.Nodes, func(p rollingupgrade.Progress) bool { return p.Overtaken }):
 			return errors.New("some nodes were installed after this order, or their clocks are ahead; check the clocks and order it again")
@@ -182,9 +182,11 @@ func followUpgrade(ctx context.Context, e command.Env, c *api.Client, s rollingu
 			continue
 		}
 		for i, p := range next.Nodes {
-			if i >= len(s.Nodes) || p.Stage != s.Nodes[i].Stage || p.Detail != s.Nodes[i].Detail {
-				fmt.Fprintln(e.Stderr, terminal.Clean(strings.TrimSuffix(e.Sprintf("%s/%s %s: %s", p.Site, p.Node,
-					stageWord(p), e.Message(p.Detail)), ": ")))
+			changed := i >= len(s.Nodes) || p.Stage != s.Nodes[i].Stage || p.Detail != s.Nodes[i].Detail
+			if changed {
+				line := e.Sprintf("%s/%s %s: %s", p.Site, p.Node, stageWord(p), e.Message(p.Detail))
+				line = strings.TrimSuffix(line, ": ") // if there is no detail
+				fmt.Fprintln(e.Stderr, terminal.Clean(line))
 			}
 		}
 		s = next
@@ -283,7 +285,8 @@ func runBundleMake(_ context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
-	if *keyFile == "" || *out == "" || *program != "" && c.Version == "" {
+	programLacksVersion := *program != "" && c.Version == ""
+	if *keyFile == "" || *out == "" || programLacksVersion {
 		return command.Usagef("want --key FILE --out FILE, and with --program its --version")
 	}
 	pass, err := passphrase()

@@ -67,7 +67,7 @@ func siteApproveCommand() command.Command {
     fengsui site approve 440106` + command.NodeFlagsHelp,
 		Run: decide(func(c *api.Client, ctx context.Context, site, _ string) (api.Site, error) {
 			return c.ApproveSite(ctx, site)
-		}, false, nil),
+		}, false /* hasReason */, nil /* confirm */),
 	}
 }
 
@@ -77,7 +77,7 @@ func siteRejectCommand() command.Command {
 		Help: `The site is told the reason.
 
     fengsui site reject 440106 --reason "ask again after the move"` + command.NodeFlagsHelp,
-		Run: decide((*api.Client).RejectSite, true, nil),
+		Run: decide((*api.Client).RejectSite, true /* hasReason */, nil /* confirm */),
 	}
 }
 
@@ -87,7 +87,7 @@ func siteRevokeCommand() command.Command {
 		Help: `Its sessions are closed and no new ones are accepted. What it delivered before stays.
 
     fengsui site revoke 440106 --reason "keys lost"` + command.NodeFlagsHelp,
-		Run: decide((*api.Client).RevokeSite, true, func(f *command.Flags) error {
+		Run: decide((*api.Client).RevokeSite, true /* hasReason */, func(f *command.Flags) error {
 			return f.Confirm("Site %s will be revoked. Its link closes at once, and nothing more arrives from it or through it.\nIt needs a new invitation to join again.",
 				f.Args[0])
 		}),

@@ -115,12 +115,14 @@ its history and its cases, and its policies replace the old parent's. Moving it 
 
 // moveBlocker returns the reason why a move is not complete, or "" if it is.
 func moveBlocker(tree api.TopologySite, site, to identity.Site) string {
-	switch s := tree.Find(site.String()); {
+	s := tree.Find(site.String())
+	// Place is the site's entry in the topology document. Its Next field names the new parent until the site has
+	// arrived there.
+	isMovePending := s.Place != nil && s.Place.Next != ""
+	switch {
 	case s.MoveError != "":
 		return s.MoveError
-	// The site has not arrived: it is not reachable below the new parent, or the move is still pending. Place is the
-	// site's entry in the topology document, and its Next field names the new parent until the site has arrived there.
-	case s.Parent != to.String() || !s.IsReachable() || s.Place != nil && s.Place.Next != "":
+	case s.Parent != to.String() || !s.IsReachable() || isMovePending:
 		return fmt.Sprintf("%s has not been heard at %s yet", site, to)
 	// Former is the old parent, which stays set until it has handed over the site's data.
 	case s.Place != nil && s.Place.Former != "":
@@ -148,10 +150,10 @@ and the most severe alerts straight to the top site when no other answers. It sw
 			if err := o.parseArgs(args); err != nil {
 				return err
 			}
-			// Either --none or at least one of --to and --direct must be given. The two sides are equal if both or
-			// neither were given.
 			setsBackup := o.To != "" || o.Direct
-			if *none == setsBackup {
+			contradictory := *none && setsBackup
+			nothingGiven := !*none && !setsBackup
+			if contradictory || nothingGiven {
 				return command.Usagef("want --to PARENT, --direct or both; or --none")
 			}
 			return o.submit(ctx, "", func(tree api.TopologySite) string {
@@ -196,16 +198,21 @@ func topologyDrainCommand() command.Command {
 			return o.submit(ctx, o.Sprintf("%s is drained: no children, no backlog", o.Site),
 				func(tree api.TopologySite) string {
 					for s := range tree.All() {
-						// A child is still moving away from the drained site. Its destination is Next or, once it has
-						// arrived, Parent.
-						if p := s.Place; p != nil && !p.NotMoving() && (p.Parent == o.Site || p.Former == o.Site) {
+						p := s.Place
+						if p == nil || p.NotMoving() {
+							continue
+						}
+						// Wait for a child that is still moving away from the drained site. Its destination is Next or,
+						// once it has arrived, Parent.
+						if p.Parent == o.Site || p.Former == o.Site {
 							return moveBlocker(tree, identity.Site(s.Site), cmp.Or(p.Next, p.Parent))
 						}
 					}
 					// The drained site must have the current document, which includes this order, and must report no
 					// backlog.
-					if s := tree.Find(o.Site.String()); s.TopologyVersion != tree.TopologyVersion ||
-						s.TopologyVersion < o.result.Version || s.Backlog > 0 {
+					s := tree.Find(o.Site.String())
+					isUpToDate := s.TopologyVersion == tree.TopologyVersion && s.TopologyVersion >= o.result.Version
+					if !isUpToDate || s.Backlog > 0 {
 						return fmt.Sprintf("%s has yet to say that all is delivered (backlog %d)", o.Site, s.Backlog)
 					}
 					return ""
@@ -289,8 +296,10 @@ func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func
 	}
 	progress := terminal.NewProgress(o.Env.Stderr)
 	defer progress.Done()
-	// Poll until the order is complete or the time is over. With a wait of zero, the loop does not run at all.
-	for deadline := time.Now().Add(*o.wait); *o.wait > 0; task.Sleep(ctx, treePollInterval) {
+	// Poll until the order is complete or the deadline has passed. A timeout of zero means not to wait at all.
+	deadline := time.Now().Add(*o.wait)
+	shouldWait := *o.wait > 0
+	for shouldWait {
 		tree, err := c.Topology(ctx)
 		if err != nil {
 			return fmt.Errorf("the order remains in effect; checking its progress: %w", err)
@@ -303,6 +312,7 @@ func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func
 			return fmt.Errorf("not done within %v: %s. The order stands: see fengsui topology show", *o.wait, reason)
 		}
 		progress.Show("%s", o.Env.Message(reason))
+		task.Sleep(ctx, treePollInterval) // if ctx ends, the next request fails
 	}
 	progress.Done()
 	if *o.JSON {
@@ -312,7 +322,7 @@ func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func
 		}
 		return command.PrintJSON(o.Env.Stdout, topo)
 	}
-	if doneMessage == "" || *o.wait <= 0 {
+	if doneMessage == "" || !shouldWait {
 		doneMessage = strings.ReplaceAll(terminal.Clean(o.result.Note), "; ", "\n")
 	}
 	_, err = fmt.Fprintln(o.Env.Stdout, doneMessage)

@@ -59,7 +59,8 @@ func Print(w io.Writer, root api.TopologySite, all bool) error {
 func (p *printer) addSite(s api.TopologySite, branch, stem string) {
 	shown := s.Children
 	notes := notesOf(p.tr, s)
-	if p.collapse && branch != "" {
+	isRoot := branch == ""
+	if p.collapse && !isRoot {
 		shown = slices.DeleteFunc(slices.Clone(shown), p.isUnremarkable)
 	}
 	if hidden := len(s.Children) - len(shown); hidden > 0 && s.IsReachable() {

@@ -67,8 +67,8 @@ func (k caseKind) list() command.Command {
 			filter.Text = strings.Join(f.Args, "")
 			const pageMax = 500
 			var rows []cases.Row
-			// Fetch pages until the limit is reached or no page follows. After holds the cursor of the next page.
-			for more := true; more && len(rows) < *limit; more = filter.After != "" {
+			// Fetch pages until the limit is reached. After holds the cursor of the next page, or "" if none follows.
+			for len(rows) < *limit {
 				filter.Limit = min(pageMax, *limit-len(rows))
 				page, err := Cases.Call(ctx, c, *filter)
 				if err != nil {
@@ -76,6 +76,9 @@ func (k caseKind) list() command.Command {
 				}
 				rows = append(rows, page.Rows...)
 				filter.After = page.Next
+				if page.Next == "" {
+					break
+				}
 			}
 			if filter.After != "" {
 				defer e.Notef("there are more: raise --limit\n")

@@ -61,7 +61,10 @@ func printRegisters(f *command.Flags, list ...cases.RecordList) error {
 	return command.PrintAll(f, list, []string{"register", "what", "cycle", "records>", "due", "state", "clause"},
 		func(r cases.RecordList) []any {
 			// A Clock is a deadline. Show the register's first deadline, or a blank one if there is none.
-			next := append(r.Clocks, cases.Clock{})[0]
+			var next cases.Clock
+			if len(r.Clocks) > 0 {
+				next = r.Clocks[0]
+			}
 			return []any{
 				r.ID, r.What.ZH, r.Cycle.ZH, r.Count, formatMinute(next.Due), command.Word(next.State), r.Clause,
 			}
@@ -207,7 +210,8 @@ func planEvaluateCommand() command.Command {
 			export, root, err := casefile.Open(file)
 			// root is the fingerprint of the root certificate under which the file was signed. It must match --root.
 			// Without --root, any root is accepted.
-			if err == nil && cmp.Or(wantRoot, root) != root {
+			rootGiven := wantRoot != gmcrypto.Fingerprint{}
+			if err == nil && rootGiven && wantRoot != root {
 				err = fmt.Errorf("it is signed in another tree, whose root is %s", root)
 			}
 			if err != nil {

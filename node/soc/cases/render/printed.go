@@ -90,7 +90,9 @@ func (s Sender) qualifyRole(role string) string {
 	sameTier := map[string]string{"省": "省", "自治区": "区", "市": "市州盟", "州": "州", "盟": "盟", "县": "县区旗", "区": "区", "旗": "旗"}
 	for tier, endings := range sameTier {
 		// The role must begin with the tier word, and the site's name must end in one of the tier's characters.
-		if rest, ok := strings.CutPrefix(role, tier); ok && strings.TrimRight(s.Site, endings) != s.Site {
+		rest, roleHasTier := strings.CutPrefix(role, tier)
+		siteHasTier := strings.TrimRight(s.Site, endings) != s.Site
+		if roleHasTier && siteHasTier {
 			return s.Site + rest
 		}
 	}

@@ -67,9 +67,11 @@ func setupOverview(
 		return out, nil
 	}
 	top, treeErr := topologyOf(ctx)
-	// Walk the tree breadth first. Each step removes the first site from the queue and appends its children.
-	for queue := []api.TopologySite{top}; len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
+	// Walk the tree breadth first.
+	queue := []api.TopologySite{top}
+	for len(queue) > 0 {
 		site := queue[0]
+		queue = append(queue[1:], site.Children...)
 		out.Sites = append(out.Sites, api.SetupOverviewSite{
 			Site:   site.Site,
 			Name:   site.Name,

@@ -165,17 +165,20 @@ Entries that have changed since, or that others name, stay and are listed, and t
 
     fengsui directory undo assets`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				// The optional second argument is the ID of the import. Joining yields it, or "" if it is absent.
-				which := cmp.Or(strings.Join(f.Args[1:], ""), f.T("the latest"))
+				importID := ""
+				if len(f.Args) > 1 {
+					importID = f.Args[1]
+				}
+				which := cmp.Or(importID, f.T("the latest"))
 				if err := f.Confirm(
 					"An import of %s (%s) will be undone: what it added is removed, and what it changed is restored.",
 					command.Word(f.Args[0]), which); err != nil {
 					return err
 				}
-				result, err := UndoImport(f.Args[0]).Call(ctx, c,
-					api.BodyOf(ImportUndo{ID: strings.Join(f.Args[1:], "")}))
-				if err = command.Present(f, result, err,
-					dispatchtext.For(f.Env.Stdout).Undone); err == nil && result.Refused > 0 {
+				result, err := UndoImport(f.Args[0]).Call(ctx, c, api.BodyOf(ImportUndo{ID: importID}))
+				err = command.Present(f, result, err, dispatchtext.For(f.Env.Stdout).Undone)
+				// Refused counts the entries whose change could not be undone.
+				if err == nil && result.Refused > 0 {
 					return command.Exit(command.ExitFailed)
 				}
 				return err
@@ -191,8 +194,10 @@ func directoryTemplateCommand() command.Command {
     fengsui directory template assets 资产.xlsx`, func(f *command.Flags) command.Action {
 			language := f.String("language", "zh", "of the headings")
 			return func(ctx context.Context, c *api.Client) error {
-				// The optional second argument is the file. Joining yields it, or "" if it is absent.
-				name := strings.Join(f.Args[1:], "")
+				name := "" // the file to write; "" means standard output
+				if len(f.Args) > 1 {
+					name = f.Args[1]
+				}
 				format := spreadsheet.CSV
 				if name != "" {
 					format = strings.ToLower(strings.TrimPrefix(filepath.Ext(name), "."))
@@ -255,7 +260,9 @@ func parseDutyTime(text string) (time.Time, error) {
 	}
 	const layout = "2006-01-02 15:04"
 	// Append the default time, and cut it off again if text already has a time.
-	t, err := time.ParseInLocation(layout, (text + " 12:00")[:min(len(text)+6, len(layout))], duty.Zone)
+	withTime := text + " 12:00"
+	withTime = withTime[:min(len(withTime), len(layout))]
+	t, err := time.ParseInLocation(layout, withTime, duty.Zone)
 	if err != nil || len(text) > len(layout) {
 		return t, command.Usagef("%q is not now, or a Beijing time like '2026-12-20 20:00'", text)
 	}

@@ -137,7 +137,8 @@ func commands() []command.Command {
 // LookupAddress returns the name of the asset at an address, and reports whether the address belongs to the site.
 func (m *Module) LookupAddress(a netip.Addr) (asset string, inside bool) {
 	known := m.Service.Asset(m.Site, a.String())
-	return known.Name, known.Name != "" || known.Unit != "" || a.IsPrivate() || a.IsLoopback() || m.enrich.InHomeNet(a)
+	inDirectory := known.Name != "" || known.Unit != ""
+	return known.Name, inDirectory || a.IsPrivate() || a.IsLoopback() || m.enrich.InHomeNet(a)
 }
 
 // commitDirectory writes directory records to the ledger and waits for the commit. From there they are replicated

@@ -84,7 +84,8 @@ func rosterRoutes(router *api.Router, disp *dispatch.Service) {
 	}
 	huma.Register(router.Huma, described, func(ctx context.Context, in *templateParams) (*file, error) {
 		var out bytes.Buffer
-		rows := duty.Template(in.Language != "en")
+		inChinese := in.Language != "en"
+		rows := duty.Template(inChinese) // the headings, followed by an example row
 		if err := spreadsheet.Write(&out, in.Format, spreadsheet.Table{
 			Name:    "roster",
 			Columns: rows[0],

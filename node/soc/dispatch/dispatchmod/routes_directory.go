@@ -164,7 +164,8 @@ func entryRoutes[E any, P directory.Pointer[E]](
 	}
 	huma.Register(r.Huma, template.Describe(tag),
 		func(_ context.Context, in *templateParams) (*huma.StreamResponse, error) {
-			return tableResponse(plural, in.Format, list(disp).Template(in.Language != "en")), nil
+			inChinese := in.Language != "en"
+			return tableResponse(plural, in.Format, list(disp).Template(inChinese)), nil
 		})
 	export := api.Operation{
 		Method:   "POST",
@@ -177,7 +178,8 @@ func entryRoutes[E any, P directory.Pointer[E]](
 	}
 	huma.Register(r.Huma, export.Describe(tag),
 		func(ctx context.Context, in *api.Body[TableExport]) (*huma.StreamResponse, error) {
-			rows, err := list(disp).Export(identity.Site(in.Body.Site), in.Body.Language != "en")
+			inChinese := in.Body.Language != "en"
+			rows, err := list(disp).Export(identity.Site(in.Body.Site), inChinese)
 			if err != nil {
 				return nil, r.Problem(ctx, export.ID, err)
 			}

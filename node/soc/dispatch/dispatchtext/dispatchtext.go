@@ -109,8 +109,8 @@ func (p Printer) Roles(c dispatch.Contacts) string {
 		// MustFill means that this site must fill the role. Shortfall is "nobody" if the role lacks a holder, and
 		// "deputy" if it lacks a deputy.
 		if r.MustFill || len(r.Persons) > 0 {
-			t.Row(r.ZH, r.Role, map[string]terminal.Word{"nobody": "a holder", "deputy": "a deputy"}[r.Shortfall],
-				terminal.Cut(name("person", r.Persons...), 60))
+			lacks := map[string]terminal.Word{"nobody": "a holder", "deputy": "a deputy"}[r.Shortfall]
+			t.Row(r.ZH, r.Role, lacks, terminal.Cut(name("person", r.Persons...), 60))
 		}
 	}
 	return p.render(t)
@@ -174,7 +174,8 @@ func (p Printer) watchTable(watches []duty.Watch, now *duty.Watch) string {
 			row[0] = p.T("now")
 		}
 		for _, s := range w.Holders {
-			row[3+slices.Index(duty.Posts(), s.Post)] = cmp.Or(s.Name, p.T("NOBODY"))
+			const firstPostColumn = 3
+			row[firstPostColumn+slices.Index(duty.Posts(), s.Post)] = cmp.Or(s.Name, p.T("NOBODY"))
 		}
 		week.Row(row...)
 	}
@@ -216,20 +217,22 @@ func (p Printer) Receipts(r dispatch.Receipts) string {
 		// A round is one step of the notice's escalation, in which several people are notified at once.
 		for _, round := range n.Rounds {
 			names := map[string]string{}
-			for _, p := range round.People {
-				names[p.Person] = p.Name
-				if !p.Read.IsZero() {
-					deliveryLine(p.Read, p.Name, inbox, "read", "")
-				} else if p.Account != "" && !round.At.IsZero() {
-					deliveryLine(round.At, p.Name, inbox, "unread", "")
+			// A recipient who has an account also gets the notice in the console's inbox.
+			for _, recipient := range round.People {
+				names[recipient.Person] = recipient.Name
+				if !recipient.Read.IsZero() {
+					deliveryLine(recipient.Read, recipient.Name, inbox, "read", "")
+				} else if recipient.Account != "" && !round.At.IsZero() {
+					deliveryLine(round.At, recipient.Name, inbox, "unread", "")
 				}
 			}
 			// A delivery that names no person is shown as addressed to all.
 			names[""] = p.T("all")
 			for _, d := range round.Deliveries {
+				// The last column shows d.Error, so remarks go there too. Summary means that the message was combined
+				// with others.
 				if d.State == notify.Unchecked {
 					d.Error = gateway.ErrUnchecked.Error()
-					// Summary means that the message was combined with others.
 				} else if d.Summary {
 					d.Error = "in a summary"
 				}

@@ -69,8 +69,11 @@ func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step s
 	if err != nil {
 		return "", err
 	}
-	defer func() { _ = raw.Close() }()                                         // the exchange is over
-	defer context.AfterFunc(ctx, func() { _ = raw.SetDeadline(time.Now()) })() // fails only if the connection is closed
+	defer func() { _ = raw.Close() }() // the exchange is over, so the error does not matter
+	// When ctx ends, an expired deadline interrupts any blocked read or write. SetDeadline fails only if the connection
+	// is already closed.
+	stopWatching := context.AfterFunc(ctx, func() { _ = raw.SetDeadline(time.Now()) })
+	defer stopWatching()
 	var conn net.Conn = limitedConn{raw, io.LimitReader(raw, maxResponseBytes)}
 	if u.Scheme == "smtps" {
 		conn = tls.Client(conn, g.tlsConfig(u.Hostname()))
@@ -115,10 +118,12 @@ var qualifiedName = sync.OnceValue(func() *regexp.Regexp {
 // ehloName returns the name for EHLO. RFC 5321 §4.1.1.1 requires a fully qualified name or an address literal, and many
 // servers reject anything else.
 func ehloName(host, from string, local net.Addr) string {
-	for _, name := range []string{host, from[strings.LastIndex(from, "@")+1:]} {
+	senderDomain := from[strings.LastIndex(from, "@")+1:]
+	for _, name := range []string{host, senderDomain} {
 		name = strings.ToLower(name)
-		if qualifiedName().MatchString(name) && !strings.HasPrefix(name, "localhost.") &&
-			!slices.Contains([]string{".localdomain", ".local", ".novalocal"}, path.Ext(name)) {
+		isLocalOnly := strings.HasPrefix(name, "localhost.") ||
+			slices.Contains([]string{".localdomain", ".local", ".novalocal"}, path.Ext(name))
+		if qualifiedName().MatchString(name) && !isLocalOnly {
 			return name
 		}
 	}
@@ -140,15 +145,15 @@ func (a *smtpAuth) Start(server *smtp.ServerInfo) (string, []byte, error) {
 }
 
 func (a *smtpAuth) Next(_ []byte, more bool) (answer []byte, err error) {
-	switch {
-	case !more:
-	case len(a.credentials) == 0:
-		err = errors.New("the server asks for more than user and password")
-	default:
-		answer = []byte(a.credentials[0])
-		a.credentials = a.credentials[1:]
+	if !more {
+		return nil, nil
 	}
-	return answer, err
+	if len(a.credentials) == 0 {
+		return nil, errors.New("the server asks for more than user and password")
+	}
+	answer = []byte(a.credentials[0])
+	a.credentials = a.credentials[1:]
+	return answer, nil
 }
 
 // encodeSubject encodes a title as a header value. mime.WordEncoder would exceed the 76 characters per line that RFC

@@ -145,9 +145,11 @@ func (c *calendar) readTable(t *table.Table) {
 		} else if !listfile.Blank(end) {
 			date += "~" + end
 		}
+		if strings.HasPrefix(date, "#") {
+			continue // the row is a comment
+		}
+		// A row may have dates in up to three columns: date, days_off and days_worked.
 		switch {
-		case strings.HasPrefix(date, "#"):
-			continue
 		case listfile.Blank(date) && listfile.Blank(daysOff) && listfile.Blank(daysWorked):
 			c.AddError(place,
 				"it has no date; if the dates are in a column that was not recognised, name it with --column HEADING=date")

@@ -99,12 +99,14 @@ func (ev *evaluator) refuseDisallowedReport(i int) *Refusal {
 	var disallowed *plan.Clock
 	for n := range ev.Clocks {
 		c := &ev.Clocks[n]
-		switch {
-		// A rule for another report is ignored.
-		case !matchesReport(c):
-		case !c.May || levelMatches(ev.level(i), c.Levels):
+		if !matchesReport(c) {
+			continue
+		}
+		isMandatory := !c.May
+		if isMandatory || levelMatches(ev.level(i), c.Levels) {
 			return nil
-		case disallowed == nil:
+		}
+		if disallowed == nil {
 			disallowed = c
 		}
 	}
@@ -131,7 +133,8 @@ func (ev *evaluator) refuseExtension(i int) *Refusal {
 			continue
 		}
 		newest := &runs[len(runs)-1]
-		if newest.end != ev.last() || newest.Done() || !ev.refersTo(e, c) {
+		isCurrent := newest.end == ev.last() // end is the index of the last event that the run covers
+		if !isCurrent || newest.Done() || !ev.refersTo(e, c) {
 			continue
 		}
 		switch {
@@ -251,10 +254,11 @@ func (ev *evaluator) unmetNeeds(needs []plan.Need, since, i int) []plan.Need {
 				outcome.Where = append(outcome.Where, c)
 			}
 		}
-		if at := ev.latestMatch([]plan.Pattern{identity}, i-1); at <= since || !ev.matches(outcome, at) {
-			if !ev.precedesFirstStep(n.Event) {
-				all = append(all, n)
-			}
+		newest := ev.latestMatch([]plan.Pattern{identity}, i-1)
+		isMet := newest > since && ev.matches(outcome, newest)
+		// A case may begin in the middle of a procedure. The steps before that point are not required.
+		if !isMet && !ev.precedesFirstStep(n.Event) {
+			all = append(all, n)
 		}
 	}
 	return all

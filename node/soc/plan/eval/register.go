@@ -150,6 +150,7 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 			}
 			continue
 		} else {
+			// The record is outstanding. All recipients wait for it, or one unnamed recipient if the register lists none.
 			run.Open = []string{""}
 			if len(r.To) > 0 {
 				run.Open = r.To

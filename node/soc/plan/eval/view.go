@@ -116,7 +116,8 @@ func (ev *evaluator) addClocks(v *View, runs []clockRun, now time.Time) {
 			continue
 		}
 		// Escalate if the deadline has passed and was not met in time. An "at once" deadline passes when it starts.
-		if end := r.Due.LastInstant(); len(r.EscalateTo) > 0 {
+		if len(r.EscalateTo) > 0 {
+			end := r.Due.LastInstant() // zero if the deadline has no fixed time
 			if r.Due.Word == plan.AtOnce {
 				end = r.Start
 			}

@@ -265,6 +265,7 @@ func (c *comparison) checkChain(want []ApprovalStep) {
 			}
 			next := want[matched]
 			sameRole := roleName(c.plan, next.Who) == s.Who
+			// An example names a step by its verb, so compare that with the verb of the step's event.
 			if sameRole && slices.Equal(stems(next.Does), stems(eval.Verb(s.Event.EN))) {
 				matched++
 			}
@@ -361,6 +362,7 @@ func stems(text string) (list []string) {
 	for word := range strings.FieldsSeq(strings.ToLower(text)) {
 		switch word {
 		case "the", "a", "an", "its", "their":
+			continue // dropped
 		case "is", "are":
 			list = append(list, "is")
 		default:

@@ -179,7 +179,8 @@ func Read(file string, r io.Reader) (*Scenario, error) {
 		first, _, _ := strings.Cut(err.Error(), "\n")
 		return nil, fmt.Errorf("%s: %s", file, first)
 	}
-	if s.Title == "" || s.Plan == "" || s.Expect == nil && s.Rows == nil {
+	hasExpectations := s.Expect != nil || s.Rows != nil
+	if s.Title == "" || s.Plan == "" || !hasExpectations {
 		return nil, fmt.Errorf("%s: an example has a title, a plan, and expect or rows", file)
 	}
 	return s, nil

@@ -440,8 +440,8 @@ func exampleFiles(args []string) ([]string, error) {
 	var files []string
 	for _, arg := range args {
 		err := filepath.WalkDir(arg, func(path string, d fs.DirEntry, err error) error {
-			if err == nil && !d.IsDir() &&
-				(path == arg || filepath.Ext(path) == ".yaml" || filepath.Ext(path) == ".yml") {
+			isYAML := filepath.Ext(path) == ".yaml" || filepath.Ext(path) == ".yml"
+			if err == nil && !d.IsDir() && (path == arg || isYAML) {
 				files = append(files, path)
 			}
 			return err

@@ -45,15 +45,18 @@ func reportStatsCommand() command.Command {
 				if summary.Missing != nil {
 					total.Name += f.Sprintf(", without answers of %d sites", len(summary.Missing))
 				}
-				return command.PrintAll(f, append(rows, total),
-					// A trailing ">" aligns a column to the right.
-					strings.Fields("name "+strings.Join(stats.Measures(), "> ")+">"), func(r stats.Row) []any {
-						cells := []any{cmp.Or(r.Name, f.T("others"))}
-						for _, m := range stats.Measures() {
-							cells = append(cells, r.Counts[m])
-						}
-						return cells
-					})
+				// Each measure (a quantity that is counted) has a column. A trailing ">" aligns a column to the right.
+				header := []string{"name"}
+				for _, measure := range stats.Measures() {
+					header = append(header, measure+">")
+				}
+				return command.PrintAll(f, append(rows, total), header, func(r stats.Row) []any {
+					cells := []any{cmp.Or(r.Name, f.T("others"))}
+					for _, m := range stats.Measures() {
+						cells = append(cells, r.Counts[m])
+					}
+					return cells
+				})
 			}
 		})
 }
@@ -191,11 +194,12 @@ With submit, --issuer names the office under the masthead and --units sends it t
 			issuer := f.String("issuer", "", "")
 			units := f.Bool("units", false, "")
 			return showReportAction(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
-				prompt := map[string]string{
+				// Actions that cannot be undone need a confirmation. The arguments are REPORT and ACTION.
+				promptByAction := map[string]string{
 					periodic.Discard: "The draft %s will be deleted, with the texts written for it.",
 					periodic.Send:    "The report %s will be sent to its receivers, and cannot be taken back.",
-				}[f.Args[1]]
-				if prompt != "" {
+				}
+				if prompt := promptByAction[f.Args[1]]; prompt != "" {
 					if err := f.Confirm(prompt, f.Args[0]); err != nil {
 						return periodic.View{}, err
 					}

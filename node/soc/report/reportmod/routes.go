@@ -153,8 +153,8 @@ func assessmentRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.
 		})
 }
 
-func reportRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.Service) {
-	svc := reports
+// reportRoutes registers the routes of statistics and reports.
+func reportRoutes(r *api.Router, engine casesmod.CasesPort, svc *report.Service) {
 	type (
 		printInput struct {
 			ID     string `path:"id" maxLength:"64"`

@@ -339,6 +339,7 @@ func (s storedRow) partialGroup() *triage.Group {
 	}
 	g := PartialGroup(&a)
 	g.Newest, g.TitleZH = s.number("event.sequence"), s.label("title_zh")
+	// If PartialGroup has trusted the newest alert's own time, trust that of the oldest alert too.
 	if g.Last.Equal(a.Time) {
 		g.First = s.time("oldest")
 	}

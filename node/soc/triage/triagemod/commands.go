@@ -298,9 +298,10 @@ else are skipped without --over. On a terminal, a block, an isolation and a supp
 			if err := f.ParseArgs(args, 2, -1, "a verb and the id of a group"); err != nil {
 				return err
 			}
-			d.Verb, d.Confirm = triage.Verb(f.Args[0]), strings.FieldsFunc(*confirm, func(r rune) bool {
-				return strings.ContainsRune(",，、 ", r)
-			})
+			d.Verb = triage.Verb(f.Args[0])
+			// --confirm lists the site's own addresses that the user agrees to block. Chinese commas separate them too.
+			isSeparator := func(r rune) bool { return strings.ContainsRune(",，、 ", r) }
+			d.Confirm = strings.FieldsFunc(*confirm, isSeparator)
 			for _, id := range f.Args[1:] {
 				d.Groups = append(d.Groups, triage.ID(id))
 			}

@@ -63,9 +63,10 @@ type UndoRequest struct {
 	Acts []triage.Receipt `json:"acts" minItems:"1" maxItems:"500"`
 }
 
-func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter) {
+// triageRoutes registers all triage routes. Operations that are passed by name, such as AlertGroups, are declared in
+// endpoints.go.
+func triageRoutes(router *api.Router, builtins *builtin.Service, svc *Adapter) {
 	const tag = "triage"
-	svc := groups
 	// A scope is a site code. It includes the sites below, unless it ends in "!".
 	type scopeParam struct {
 		Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$"`
@@ -74,6 +75,7 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 		return MapError(svc.Search(ctx, svc.Caller(ctx), *q))
 	}
 	api.Handle(router, tag, AlertGroups, list)
+	// The export returns the same list as AlertGroups, for the client to save as a file. The call is audited.
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteAlertExport,
@@ -96,6 +98,7 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 		func(ctx context.Context, f *triage.Filter) (triage.Distribution, error) {
 			return MapError(svc.BySystem(ctx, svc.Caller(ctx), *f))
 		})
+	// This route returns the IDs of all matching groups, so that the client can apply one decision to all of them.
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteAlertMatches,
@@ -112,6 +115,8 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 				return builtinOf(router, builtins, g) != nil
 			}))
 		})
+	// This route summarizes the groups that need attention: urgent ones that are unassigned, and those that were handed
+	// over to the caller or the caller's site.
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteWaiting,
@@ -135,6 +140,7 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 			}
 			return found, err
 		})
+	// This route returns the text of the rule that raised a group.
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteAlertRule,
@@ -143,6 +149,7 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 		Summary: "The rule that raised it",
 	},
 		func(ctx context.Context, in *IDInput) (AlertRule, error) { return MapError(svc.Rule(ctx, in.ID)) })
+	// This route lists the users of this site to whom a group can be assigned.
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteColleagues,

@@ -128,8 +128,9 @@ func (ad *Adapter) triagePeople() ([]triage.Person, error) {
 	accounts, err := ad.m.Users.Accounts()
 	list := []triage.Person{}
 	for _, a := range accounts {
-		// Keep the accounts that have the right, are not disabled and have not expired.
-		if a.HasRight(user.RightTriage) && a.Stopped == "" && (a.Until.IsZero() || a.Until.After(time.Now())) {
+		enabled := a.Stopped == "" // Stopped is the reason why an account is disabled
+		unexpired := a.Until.IsZero() || a.Until.After(time.Now())
+		if a.HasRight(user.RightTriage) && enabled && unexpired {
 			list = append(list, triage.Person{Site: ad.m.Site, Name: a.Name, FullName: a.FullName})
 		}
 	}

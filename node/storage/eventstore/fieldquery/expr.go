@@ -11,7 +11,7 @@ type Expr struct {
 	source string
 	root   node
 
-	hasComparison bool
+	hasComparison bool // at least one term compares a field with a value
 	hasLogsQLWord bool // a bare word looks like LogsQL, the other query language
 }
 

@@ -113,7 +113,7 @@ func (p *parser) next() error {
 		p.tok = token{tokEnd, "", start}
 		return nil
 	}
-	kind, n := tokOp, 1
+	kind, n := tokOp, 1 // n is the token's length in bytes
 	switch c := p.src[start]; c {
 	case '(':
 		kind = tokOpen
@@ -124,6 +124,7 @@ func (p *parser) next() error {
 	case '"':
 		return p.scanQuoted()
 	case '=', '~':
+		// These are operators of one byte, for which kind and n are already set.
 	case '!', '>', '<':
 		if strings.HasPrefix(p.src[start+1:], "=") {
 			n = 2
@@ -272,11 +273,10 @@ func (p *parser) parseComparison(name token) (node, error) {
 			return nil, err
 		}
 		list = append(list, n)
-		switch p.tok.kind {
-		case tokComma:
-		case tokClose:
+		if p.tok.kind == tokClose {
 			return list, p.next()
-		default:
+		}
+		if p.tok.kind != tokComma {
 			return nil, p.errorAt(p.tok.pos, "a comma or a closing bracket must stand here, not %s", p.tok)
 		}
 	}

@@ -237,8 +237,8 @@ func (e *expander) expandFieldFilter(negated bool) bool {
 	}
 	operator := e.current()
 	switch {
-	// There is no name.
-	case e.pos == begin:
+	case e.pos == begin: // there is no name
+		return false
 	case operator.is(":"):
 		e.pos++
 		e.recordUnknownField(name)
@@ -378,19 +378,21 @@ func (e *expander) expandValue(name string, negated bool) {
 			widened = e.networkFilter(name, text, true /* wholeValue */)
 		}
 	}
-	switch {
-	case widened == "":
-	case negated:
-		e.recordNarrowNegation(text)
-	default:
-		if _, isNetwork := networkOf(text); e.useIndex && name == "" && !isNetwork {
-			if prefilter := bloomPrefilter(text, isPrefix); prefilter != "" {
-				widened = prefilter + " " + widened
-				e.addedPrefilter = true
-			}
-		}
-		e.replace(start, e.peek(-1).end, joinOr(e.src[start:e.peek(-1).end], widened))
+	if widened == "" { // the value has no alternatives
+		return
 	}
+	if negated {
+		e.recordNarrowNegation(text)
+		return
+	}
+	if _, isNetwork := networkOf(text); e.useIndex && name == "" && !isNetwork {
+		if prefilter := bloomPrefilter(text, isPrefix); prefilter != "" {
+			widened = prefilter + " " + widened
+			e.addedPrefilter = true
+		}
+	}
+	endOffset := e.peek(-1).end
+	e.replace(start, endOffset, joinOr(e.src[start:endOffset], widened))
 }
 
 // filterFunctions returns the names of the engine's filters that take arguments.

@@ -93,42 +93,52 @@ func (r *rewriter) quoteSentence() bool {
 	if !beginsSentence || r.opensRange(0) || r.opensRange(1) {
 		return false
 	}
-	end := r.pos
-	openParens := 0
-	hasPunctuation := false
-	isProse := false
-scan:
-	// Scan up to the next space or LogsQL operator. The text is quoted only if it has Chinese punctuation and reads as
-	// prose.
-	for ; end < len(r.tok) && (end == r.pos || !r.tok[end].spaceBefore); end++ {
-		switch t := r.tok[end]; {
-		case t.isWord() || t.is(".", "-", "/"):
-			isProse = isProse || hasHan(t.text)
-			continue
-		case t.is("（") && (isProse || end == r.pos):
-			openParens++
-		case t.is("）") && openParens > 0:
-			openParens--
-		case t.isProsePunctuation():
-			// Between Latin words these may be meant as LogsQL punctuation, so they do not prove that this is prose.
-			mayBeLogsQL := end > r.pos && t.is("，", "。", "、", "；")
-			if !mayBeLogsQL {
-				isProse = true
-			}
-		case isProse && t.is("：", "！"):
-		// A full-width colon or exclamation mark continues prose.
-		default:
-			break scan
-		}
-		hasPunctuation = true
-	}
-	if !hasPunctuation || !isProse {
+	end, isSentence := r.scanSentence()
+	if !isSentence {
 		return false
 	}
 	stop := r.tok[end-1].end
 	r.replace(first.start, stop, strconv.Quote(r.src[first.start:stop]))
 	r.pos = end
 	return true
+}
+
+// scanSentence scans from the current token up to the next space or LogsQL operator. It returns the index of the first
+// token after the scanned text. isSentence reports whether that text has Chinese punctuation and is prose. A Chinese
+// character shows that it is prose, and so does punctuation that cannot be meant as LogsQL.
+func (r *rewriter) scanSentence() (end int, isSentence bool) {
+	openParens := 0
+	hasPunctuation := false
+	isProse := false
+	for end = r.pos; end < len(r.tok); end++ {
+		t := r.tok[end]
+		isFirst := end == r.pos
+		if !isFirst && t.spaceBefore {
+			break
+		}
+		switch {
+		case t.isWord() || t.is(".", "-", "/"):
+			isProse = isProse || hasHan(t.text)
+		case t.is("（") && (isProse || isFirst):
+			hasPunctuation = true
+			openParens++
+		case t.is("）") && openParens > 0:
+			hasPunctuation = true
+			openParens--
+		case t.isProsePunctuation():
+			hasPunctuation = true
+			// Between Latin words these may be meant as LogsQL punctuation, so they do not prove that this is prose.
+			mayBeLogsQL := !isFirst && t.is("，", "。", "、", "；")
+			if !mayBeLogsQL {
+				isProse = true
+			}
+		case isProse && t.is("：", "！"): // within prose, these are not operators
+			hasPunctuation = true
+		default: // a LogsQL operator
+			return end, hasPunctuation && isProse
+		}
+	}
+	return end, hasPunctuation && isProse
 }
 
 // isProsePunctuation reports whether t is non-ASCII punctuation that is neither a quote nor the full-width form of an

@@ -169,7 +169,7 @@ func (r *rewriter) rewriteFilter(named bool) {
 // atFieldName reports whether a name and a colon come next.
 func (r *rewriter) atFieldName() bool {
 	start := r.pos
-	r.readCompound(true)
+	r.readCompound(true /* isFieldName */)
 	found := r.pos > start && r.current().is(":")
 	r.pos = start
 	return found
@@ -178,7 +178,8 @@ func (r *rewriter) atFieldName() bool {
 // rewriteFieldOrWord rewrites a filter that has no field yet: it either begins with a field name, or is a bare word.
 func (r *rewriter) rewriteFieldOrWord(first token) {
 	begin := r.pos
-	text := r.readCompound(true)
+	text := r.readCompound(true /* isFieldName */)
+	// A "*" may stand alone, or directly follow the text.
 	star := r.current().is("*") && (text == "" || !r.current().spaceBefore)
 	if star {
 		r.pos++
@@ -191,9 +192,10 @@ func (r *rewriter) rewriteFieldOrWord(first token) {
 		r.rewriteField(text, first.start)
 		return
 	}
+	// No colon follows, so the text was not a field name. Go back and read it as a value.
 	r.pos = begin
-	// a bare "*" matches everything
-	if star && text == "" && (r.peek(1).spaceBefore || r.peek(1).is(")", "|", ";", "")) {
+	nextTokenEndsFilter := r.peek(1).spaceBefore || r.peek(1).is(")", "|", ";", "")
+	if star && text == "" && nextTokenEndsFilter { // a bare "*" matches everything
 		r.pos++
 		return
 	}
@@ -252,7 +254,7 @@ func (r *rewriter) rewriteValue() {
 		}
 	}
 	before := r.pos
-	text := r.readCompound(false)
+	text := r.readCompound(false /* isFieldName */)
 	if r.pos == before {
 		return
 	}
@@ -297,7 +299,7 @@ func (r *rewriter) rewriteField(name string, start int) {
 		}
 	case name == "message":
 		r.replace(start, value.start, "_msg:")
-		r.rewriteFilter(true)
+		r.rewriteFilter(true /* named */)
 	case name == "event.id":
 		r.rewriteEventID(start)
 	case name == "event.severity":
@@ -305,7 +307,7 @@ func (r *rewriter) rewriteField(name string, start int) {
 	case isList && value.is("=", "in"):
 		r.rewriteListFilter()
 	default:
-		r.rewriteFilter(true)
+		r.rewriteFilter(true /* named */)
 	}
 }
 
@@ -330,7 +332,7 @@ func (r *rewriter) skipTimeRange() {
 	}
 	if r.current().is("offset") {
 		r.pos++
-		r.readCompound(false)
+		r.readCompound(false /* isFieldName */)
 	}
 }
 
@@ -341,7 +343,7 @@ func (r *rewriter) rewriteEventID(start int) {
 	if r.current().is("=") {
 		r.pos++
 	}
-	text := r.readCompound(false)
+	text := r.readCompound(false /* isFieldName */)
 	slash := strings.LastIndexByte(text, '/')
 	n, err := strconv.ParseUint(text[slash+1:], 10, 64)
 	// Text that does not have the form node/sequence is an alert's ID.
@@ -350,7 +352,7 @@ func (r *rewriter) rewriteEventID(start int) {
 			r.requiredID = text
 		}
 		r.pos = begin
-		r.rewriteFilter(true)
+		r.rewriteFilter(true /* named */)
 		return
 	}
 	r.replace(start, r.peek(-1).end, fmt.Sprintf("(%s:=%q event.sequence:=%d)", event.Node, text[:slash], n))
@@ -378,7 +380,7 @@ func parseSeverity(word string) (event.Severity, bool) {
 // rewriteSeverity rewrites a filter on event.severity, replacing severity names with numbers.
 func (r *rewriter) rewriteSeverity() {
 	begin := r.pos
-	r.rewriteFilter(true)
+	r.rewriteFilter(true /* named */)
 	for _, t := range r.tok[begin:min(r.pos, len(r.tok))] {
 		if severity, ok := parseSeverity(t.value()); ok {
 			r.replace(t.start, t.end, strconv.Itoa(int(severity)))
@@ -396,7 +398,7 @@ func (r *rewriter) rewriteListFilter() {
 		r.rewriteValueList()
 		return
 	}
-	text := r.readCompound(false)
+	text := r.readCompound(false /* isFieldName */)
 	isPrefixMatch := r.current().is("*") && !r.current().spaceBefore
 	if isPrefixMatch || text == "" { // leave a prefix match or an empty value to the engine, unchanged
 		r.matchesSubstring = true

@@ -97,9 +97,10 @@ func (r *Row) addFormatted(name string, write func([]byte) []byte) {
 func (r *Row) resolveFormatted() {
 	begin := 0
 	for i := 0; i < len(r.ends); i += 2 {
-		piece := r.text[begin:r.ends[i+1]]
-		r.fields[r.ends[i]].Value = unsafe.String(unsafe.SliceData(piece), len(piece))
-		begin = r.ends[i+1]
+		fieldIndex, end := r.ends[i], r.ends[i+1]
+		value := r.text[begin:end]
+		r.fields[fieldIndex].Value = unsafe.String(unsafe.SliceData(value), len(value))
+		begin = end
 	}
 }
 

@@ -61,11 +61,11 @@ func (r *rewriter) readTimeFilter(start int) (timeFilter, bool) {
 	}
 	if !r.current().is("[", "(") {
 		filter.values = []span{r.readTimeValue()}
-		return filter, !filter.isRecurring
+		return filter, !filter.isRecurring // a day_range or week_range needs brackets
 	}
 	// Read the two ends of the range: the first is followed by a comma, and the second by a closing bracket.
 	for _, separators := range [][]string{{","}, {"]", ")"}} {
-		r.pos++
+		r.pos++ // skip the opening bracket, or the comma
 		filter.values = append(filter.values, r.readTimeValue())
 		if !r.current().is(separators...) {
 			return filter, false
@@ -103,7 +103,8 @@ func addChinaZone(query string) string {
 		}
 		for _, value := range filter.values {
 			if !filter.isRecurring && timeWithoutZone.MatchString(query[value.start:value.end]) {
-				insert(value.end, time.Time{}.In(chinatime.Zone()).Format("-07:00"))
+				zoneSuffix := time.Time{}.In(chinatime.Zone()).Format("-07:00") // "+08:00"
+				insert(value.end, zoneSuffix)
 			}
 		}
 	}

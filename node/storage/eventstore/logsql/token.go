@@ -94,8 +94,10 @@ func tokenize(s string) []token {
 // length.
 func tokenLen(s string, r rune, size int) int {
 	n := 0
-	for c, w := r, size; n < len(s) && isWordRune(c); c, w = utf8.DecodeRuneInString(s[n:]) {
-		n += w
+	next, nextSize := r, size
+	for n < len(s) && isWordRune(next) {
+		n += nextSize
+		next, nextSize = utf8.DecodeRuneInString(s[n:])
 	}
 	if n > 0 {
 		return n

@@ -68,7 +68,9 @@ func (m *Move) Run(
 		if err != nil {
 			return rows, err
 		}
-		_, dedupe := checkpoint.Done[className] // after an earlier run, the cluster may have part of the next chunk
+		// A checkpoint shows that an earlier run has worked on this class. That run may have been interrupted inside
+		// the next chunk, so that chunk must be deduplicated.
+		_, dedupe := checkpoint.Done[className]
 		for _, day := range list {
 			at, err := time.Parse(dayLayout, day)
 			if err != nil {
@@ -100,7 +102,7 @@ func (m *Move) moveDay(
 		return 0, nil
 	}
 	minutes, err := m.From.Histogram(ctx, class, victorialogs.Query{Query: moveFilter(class), Start: begin, End: end},
-		time.Minute, 0)
+		time.Minute, 0 /* offset */)
 	if err != nil {
 		return 0, err
 	}

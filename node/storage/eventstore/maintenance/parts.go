@@ -141,6 +141,9 @@ func checkSize(part string) error {
 		return err
 	}
 	names, err := listFiles(part)
+	if err != nil {
+		return err
+	}
 	var size int64
 	for _, name := range names {
 		info, err := os.Stat(filepath.Join(part, name))
@@ -151,10 +154,10 @@ func checkSize(part string) error {
 			size += info.Size()
 		}
 	}
-	if err == nil && size != meta.CompressedSizeBytes {
+	if size != meta.CompressedSizeBytes {
 		return fmt.Errorf("it has %d bytes, and was written with %d", size, meta.CompressedSizeBytes)
 	}
-	return err
+	return nil
 }
 
 // writeParts writes the engine's lists of a day's parts. The index list is written first, because events cannot be

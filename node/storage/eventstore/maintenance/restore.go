@@ -99,9 +99,10 @@ func mergeDay(stagingDir, dayDir string, disjoint bool, out *CopySummary) error 
 		return err
 	}
 	candidates = slices.DeleteFunc(candidates, func(p string) bool { return slices.Contains(existingParts, p) })
-	added := slices.DeleteFunc(slices.Clone(candidates), func(p string) bool {
+	mayDuplicateEvents := func(p string) bool {
 		return !disjoint && holdsEvents(p) && overlaps(filepath.Join(stagingDir, p), dayDir, existingParts)
-	})
+	}
+	added := slices.DeleteFunc(slices.Clone(candidates), mayDuplicateEvents)
 	if len(added) < len(candidates) {
 		out.Skipped = append(out.Skipped, filepath.Base(dayDir))
 	}

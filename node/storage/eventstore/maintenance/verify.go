@@ -91,12 +91,13 @@ func signDay(dir, day string, sign SignFunc, verify VerifyFunc) error {
 	}
 	digests := map[string]string{}
 	for _, p := range list {
-		digests[p] = signedDigests[p]
-		if digests[p] != "" {
+		if signed := signedDigests[p]; signed != "" {
+			digests[p] = signed
 			continue
 		}
+		// A part holds either events or the index of log streams. A part with events is damaged if its size differs
+		// from the size in its metadata. Leave it out, because a signature would make it look intact.
 		if holdsEvents(p) && checkSize(filepath.Join(dayPath(dir, day), p)) != nil {
-			delete(digests, p) // a signature would make the damaged part look intact
 			continue
 		}
 		digests[p], _, err = partDigest(filepath.Join(dayPath(dir, day), p))

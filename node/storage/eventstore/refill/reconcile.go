@@ -138,6 +138,7 @@ func (r *round) refill(
 	}); err != nil {
 		return err
 	}
+	// Copying has updated found[target]. The closure above sees the new total too.
 	total = found[target].sum()
 	countedHours := slices.Collect(maps.Keys(want.hours))
 	isComplete := total >= want.total && !slices.ContainsFunc(countedHours, isShort)

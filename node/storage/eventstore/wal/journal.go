@@ -242,6 +242,7 @@ func (j *Journal) Run(ctx context.Context) error {
 		_ = j.Commit(ctx) // Stats reports a failed flush; the node keeps running
 		j.mu.Lock()
 		if j.fullErr != nil {
+			// Let blocked Append calls retry, because disk space may have been freed in the meantime.
 			j.wake()
 		}
 		j.mu.Unlock()
@@ -275,8 +276,8 @@ type Stats struct {
 	Next        uint64            // sequence number of the next event
 	Bytes       int64             // on disk
 	PinnedBytes int64             // size of the segments that cannot be removed, because the store still needs them
-	BytesMax    int64             //
-	Segments    int               //
+	BytesMax    int64             // the configured limit on Bytes
+	Segments    int               // number of segment files
 	Dropped     map[string]uint64 // events dropped since Open, by kind
 	Err         error             // why the journal currently rejects events; nil if it accepts them
 }

@@ -19,9 +19,9 @@ const segmentSuffix = ".events"
 type segment struct {
 	path         string
 	first        uint64
-	totalsBefore Totals // counts, by class, of the events accepted before it
-	size         int64  // bytes used by records
-	allocated    int64
+	totalsBefore Totals   // counts, by class, of the events accepted before it
+	size         int64    // bytes used by records
+	allocated    int64    // bytes reserved on disk, including those used by records
 	file         *os.File // nil once the segment is closed for writing
 	dirSynced    bool     // its directory entry is durable
 	hasManifest  bool     // its manifest, a file with its signed digest, was written or attempted
@@ -138,7 +138,7 @@ func (j *Journal) recoverTail(file segmentFile) (end int64, err error) {
 			break
 		}
 		if err = codec.load(file, at, &h); errors.Is(err, errDamaged) {
-			at++
+			at++ // resume the search for a header just after the start of the damaged record
 			continue
 		}
 		if err != nil {

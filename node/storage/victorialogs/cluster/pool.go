@@ -281,15 +281,15 @@ func (p *Pool) syncMembers(addresses []string) error {
 		}
 		dir := filepath.Join(p.cfg.Dir, e.Name())
 		address, err := os.ReadFile(filepath.Join(dir, addressFile))
+		hasAddressFile := err == nil
 		// An outbox whose address is not listed is an orphan: its storage node has been removed. If the address file
 		// still exists, that removal has not been recorded yet. Record it, and then delete the file.
 		if i := slices.Index(addresses, string(address)); i < 0 {
 			orphans = append(orphans, dir)
-			if err == nil {
-				err = p.noteRemoval(dir)
-			}
-			if err == nil {
-				err = durable.Remove(filepath.Join(dir, addressFile))
+			if hasAddressFile {
+				if err = p.noteRemoval(dir); err == nil {
+					err = durable.Remove(filepath.Join(dir, addressFile))
+				}
 			}
 		} else if isNewMember := !slices.Contains(old, members[i]); isNewMember {
 			members[i].outbox = &outbox{dir: dir}

@@ -206,7 +206,8 @@ func (p *Pool) insertInto(ctx context.Context, m *member, body []byte) (done boo
 	if err != nil {
 		staysInOutbox := true
 		if full || isRejected(err) {
-			staysInOutbox = box.undo(body) != nil
+			undoErr := box.undo(body)
+			staysInOutbox = undoErr != nil
 		}
 		if staysInOutbox {
 			p.markDown(m, err)
@@ -250,13 +251,16 @@ func (p *Pool) sessions() (up []session, gap error) {
 
 // flush makes the accepted rows of every storage node searchable. It fails at once if a search would be incomplete.
 func (p *Pool) flush(ctx context.Context) error {
-	up, err := p.sessions()
+	up, gap := p.sessions()
+	if gap != nil {
+		return gap
+	}
 	for _, to := range up {
-		if err == nil {
-			err = p.call(ctx, to, pathFlush, nil)
+		if err := p.call(ctx, to, pathFlush, nil); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // gapKey is the context key set by AllowPartial. Its value is an *atomic.Value that receives the reason why a result is

@@ -88,14 +88,15 @@ func Robot(t testing.TB, kind string) *Server {
 		code := 0
 		mac.Write([]byte(q.Get("timestamp") + "\n" + secret))
 		at, _ := strconv.ParseInt(q.Get("timestamp"), 10, 64) // on error it is 0, which is rejected as too old
+		// DingTalk requires a recent timestamp, signed with the robot's secret.
+		outdated := time.Since(time.UnixMilli(at)).Abs() > time.Hour
+		validSignature := q.Get("sign") == base64.StdEncoding.EncodeToString(mac.Sum(nil))
 		switch {
 		case json.Unmarshal(body, &m) != nil || m.Text.Content == "":
 			code = 40035 // invalid parameters
 		case kind == gateway.WeCom && len(m.Text.Content) > 2048:
 			code = 40058 // the text is too long
-		case kind == gateway.DingTalk &&
-			(time.Since(time.UnixMilli(at)).Abs() > time.Hour ||
-				q.Get("sign") != base64.StdEncoding.EncodeToString(mac.Sum(nil))):
+		case kind == gateway.DingTalk && (outdated || !validSignature):
 			code = 310000 // the signature is outdated or invalid
 		default:
 			code = limit.Admit()
