@@ -40,7 +40,7 @@ func (a *Alert) AppendEVE(dst []byte) ([]byte, error) {
 	if a.AppProto != "" {
 		dst = appendText(dst, `,"app_proto":`, a.AppProto)
 	}
-	return append(a.appendExtra(dst), '}'), nil
+	return append(a.appendFengsuiObject(dst), '}'), nil
 }
 
 // appendRule appends the "alert" object without its closing brace.
@@ -70,7 +70,7 @@ func (a *Alert) appendRule(dst []byte) []byte {
 	return append(dst, '}')
 }
 
-func (a *Alert) appendExtra(dst []byte) []byte {
+func (a *Alert) appendFengsuiObject(dst []byte) []byte {
 	dst = hex.AppendEncode(append(dst, `,"fengsui":{"id":"`...), a.ID[:])
 	dst = appendText(dst, `","detector":`, a.Detector)
 	if a.Indicator != "" {
@@ -100,17 +100,17 @@ func appendList(dst []byte, values []string) []byte {
 	return append(dst, ']')
 }
 
-func appendEndpoint(dst []byte, beforeAddr, beforePort string, end netip.AddrPort, withPort bool) []byte {
-	if addr := end.Addr(); addr.Zone() != "" {
-		dst = appendText(dst, beforeAddr, addr.String())
+func appendEndpoint(dst []byte, addrPrefix, portPrefix string, endpoint netip.AddrPort, withPort bool) []byte {
+	if addr := endpoint.Addr(); addr.Zone() != "" {
+		dst = appendText(dst, addrPrefix, addr.String())
 	} else {
-		dst = append(dst, beforeAddr...)
+		dst = append(dst, addrPrefix...)
 		dst = append(dst, '"')
 		dst = addr.AppendTo(dst)
 		dst = append(dst, '"')
 	}
 	if withPort {
-		dst = appendNumber(dst, beforePort, uint64(end.Port()))
+		dst = appendNumber(dst, portPrefix, uint64(endpoint.Port()))
 	}
 	return dst
 }

@@ -42,22 +42,22 @@ type Fold struct {
 	// Passed counts the alerts emitted without aggregation because the table was full.
 	Passed uint64
 
-	maxWindows int
-	window     time.Duration
-	newID      func() [16]byte
-	emit       func(*Alert)
-	windows    map[foldKey]*openWindow
-	order      []foldKey // by end of window
+	maxWindows   int
+	windowLength time.Duration
+	newID        func() [16]byte
+	emit         func(*Alert)
+	windows      map[foldKey]*openWindow
+	keysByEnd    []foldKey // by end of window
 }
 
 // NewFold returns a Fold. id generates the IDs of its summary alerts. A window of 0 disables aggregation.
-func NewFold(window time.Duration, id func() [16]byte, emit func(*Alert)) *Fold {
+func NewFold(windowLength time.Duration, id func() [16]byte, emit func(*Alert)) *Fold {
 	return &Fold{
-		maxWindows: defaultMaxWindows,
-		window:     window,
-		newID:      id,
-		emit:       emit,
-		windows:    map[foldKey]*openWindow{},
+		maxWindows:   defaultMaxWindows,
+		windowLength: windowLength,
+		newID:        id,
+		emit:         emit,
+		windows:      map[foldKey]*openWindow{},
 	}
 }
 
@@ -74,7 +74,7 @@ func (f *Fold) Add(a *Alert) {
 		a.First = a.Time
 		a.Last = a.Time
 	}
-	if f.window <= 0 {
+	if f.windowLength <= 0 {
 		f.emit(a)
 		return
 	}
@@ -90,8 +90,8 @@ func (f *Fold) Add(a *Alert) {
 		f.emit(a)
 		return
 	}
-	f.windows[key] = &openWindow{first: a, end: a.Time.Add(f.window)}
-	f.order = append(f.order, key)
+	f.windows[key] = &openWindow{first: a, end: a.Time.Add(f.windowLength)}
+	f.keysByEnd = append(f.keysByEnd, key)
 	f.emit(a)
 }
 
@@ -116,9 +116,9 @@ func keyOf(a *Alert) foldKey {
 
 // Previous returns the newest alert that a would repeat if it were passed to Add. It returns nil if Add would emit a at
 // once.
-func (f *Fold) Previous(a *Alert) *Alert {
-	f.Advance(a.Time)
-	open := f.windows[keyOf(a)]
+func (f *Fold) Previous(candidate *Alert) *Alert {
+	f.Advance(candidate.Time)
+	open := f.windows[keyOf(candidate)]
 	if open == nil {
 		return nil
 	}
@@ -128,19 +128,19 @@ func (f *Fold) Previous(a *Alert) *Alert {
 // Advance closes the windows that ended before now.
 func (f *Fold) Advance(now time.Time) {
 	n := 0
-	for n < len(f.order) && !now.Before(f.windows[f.order[n]].end) {
-		f.close(f.order[n])
+	for n < len(f.keysByEnd) && !now.Before(f.windows[f.keysByEnd[n]].end) {
+		f.close(f.keysByEnd[n])
 		n++
 	}
-	f.order = f.order[n:] // reslice rather than shift, which in a flood would copy the whole table for each alert
+	f.keysByEnd = f.keysByEnd[n:] // reslice rather than shift, which in a flood would copy the whole table for each alert
 }
 
 // Flush closes every window.
 func (f *Fold) Flush() {
-	for _, key := range f.order {
+	for _, key := range f.keysByEnd {
 		f.close(key)
 	}
-	f.order = f.order[:0]
+	f.keysByEnd = f.keysByEnd[:0]
 }
 
 // close removes a window, and emits its summary alert if it had repeats.
