@@ -9,8 +9,10 @@ import (
 	"time"
 )
 
-// AppendEVE appends the alert as one JSON line without the line end. The output equals that of encoding/json for type
-// eve, but uses no reflection.
+// AppendEVE appends the alert in Suricata's EVE format, as one JSON line without the line end. The output equals that
+// of encoding/json for type eve, but uses no reflection.
+//
+// Each helper takes a prefix, which is the literal JSON text that precedes the value.
 func (a *Alert) AppendEVE(dst []byte) ([]byte, error) {
 	hasPorts := a.Proto == "TCP" || a.Proto == "UDP" || a.Proto == "SCTP"
 	dst = appendTime(dst, `{"timestamp":`, a.Time)
@@ -28,6 +30,7 @@ func (a *Alert) AppendEVE(dst []byte) ([]byte, error) {
 	}
 	dst = a.appendRule(dst)
 	if a.Target != SideUnknown && a.Src.IsValid() && a.Dst.IsValid() {
+		// a.Target is the side that is attacked. In EVE, "source" is the attacker and "target" is the victim.
 		source, target := a.Src, a.Dst
 		if a.Target == SideSource {
 			source, target = target, source
@@ -70,6 +73,7 @@ func (a *Alert) appendRule(dst []byte) []byte {
 	return append(dst, '}')
 }
 
+// appendFengsuiObject appends the "fengsui" object, which holds the fields that Suricata's format lacks.
 func (a *Alert) appendFengsuiObject(dst []byte) []byte {
 	dst = hex.AppendEncode(append(dst, `,"fengsui":{"id":"`...), a.ID[:])
 	dst = appendText(dst, `","detector":`, a.Detector)
@@ -101,6 +105,7 @@ func appendList(dst []byte, values []string) []byte {
 }
 
 func appendEndpoint(dst []byte, addrPrefix, portPrefix string, endpoint netip.AddrPort, withPort bool) []byte {
+	// An IPv6 zone is arbitrary text, so it may need escaping.
 	if addr := endpoint.Addr(); addr.Zone() != "" {
 		dst = appendText(dst, addrPrefix, addr.String())
 	} else {

@@ -35,11 +35,11 @@ type openWindow struct {
 	end   time.Time
 }
 
-// Fold aggregates repeated alerts. Of the alerts that agree in detector, rule, indicator, entity, zones, addresses,
-// destination port and outcome within a window, the first is emitted at once. The others are emitted as one summary
-// alert with a count when the window closes.
+// Fold aggregates repeated alerts. An alert repeats another if they agree in detector, rule, indicator, entity, zones,
+// addresses, destination port and outcome. The first such alert is emitted at once, and opens a window of time. The
+// repeats within that window are emitted as one summary alert with a count when the window closes.
 type Fold struct {
-	// Passed counts the alerts emitted without aggregation because the table was full.
+	// Passed counts the alerts emitted without aggregation because the limit on open windows was reached.
 	Passed uint64
 
 	maxWindows   int
@@ -47,10 +47,10 @@ type Fold struct {
 	newID        func() [16]byte
 	emit         func(*Alert)
 	windows      map[foldKey]*openWindow
-	keysByEnd    []foldKey // by end of window
+	keysByEnd    []foldKey // keys of the open windows, earliest end first
 }
 
-// NewFold returns a Fold. id generates the IDs of its summary alerts. A window of 0 disables aggregation.
+// NewFold returns a Fold. id generates the IDs of its summary alerts. A windowLength of 0 disables aggregation.
 func NewFold(windowLength time.Duration, id func() [16]byte, emit func(*Alert)) *Fold {
 	return &Fold{
 		maxWindows:   defaultMaxWindows,
@@ -69,6 +69,7 @@ func (f *Fold) Len() int { return len(f.windows) }
 
 // Add processes an alert. The alerts drive the time: windows that ended before a.Time are closed first.
 func (f *Fold) Add(a *Alert) {
+	// An alert without a count stands for a single occurrence.
 	if a.Count == 0 {
 		a.Count = 1
 		a.First = a.Time
@@ -114,8 +115,8 @@ func keyOf(a *Alert) foldKey {
 	}
 }
 
-// Previous returns the newest alert that a would repeat if it were passed to Add. It returns nil if Add would emit a at
-// once.
+// Previous returns the newest alert that candidate would repeat if it were passed to Add. It returns nil if Add would
+// emit candidate at once.
 func (f *Fold) Previous(candidate *Alert) *Alert {
 	f.Advance(candidate.Time)
 	open := f.windows[keyOf(candidate)]
