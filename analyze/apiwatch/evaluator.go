@@ -20,12 +20,12 @@ const (
 )
 
 const (
-	minListPeople   = 5   // a response with data about this many people counts as a list
-	minBulkPeople   = 100 // a response about this many people is a leak, regardless of the caller
-	classifyFirst   = 8   // this many first responses of an endpoint are classified by data class
-	classifyEvery   = 64  // of later responses, one in this many
-	columnsMax      = 200
-	maxQuickMembers = 32 // most values parsed from a response that is not classified
+	minListPeople          = 5   // a response with data about this many people counts as a list
+	minBulkPeople          = 100 // a response about this many people is a leak, regardless of the caller
+	initialSampleSize      = 8   // this many first responses of an endpoint are classified by data class
+	sampleInterval         = 64  // of later responses, one in this many
+	columnsMax             = 200
+	maxUnclassifiedMembers = 32 // most values parsed from a response that is not classified
 )
 
 // Verdict is the result of evaluating one call. Labels holds the data classes of the values in the response, and
@@ -83,7 +83,7 @@ func decodeBody(body []byte) []byte {
 
 // Call evaluates one call.
 func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
-	call := parsedCall{Call: c, vocabulary: &scheme.APIs, members: c.response.fields(maxQuickMembers)}
+	call := parsedCall{Call: c, vocabulary: &scheme.APIs, members: c.response.fields(maxUnclassifiedMembers)}
 	v.Path, call.parameters = c.route()
 	credentials := call.credentials()
 	v.Endpoint = c.endpoint(v.Path)
@@ -167,7 +167,7 @@ func (e *Evaluator) classifyResponse(
 	hasPersonName := false
 	history.responses++
 	// Besides the sample, classify any response with personal data while the endpoint has no grade yet.
-	sampled := history.responses <= classifyFirst || history.responses%classifyEvery == 0
+	sampled := history.responses <= initialSampleSize || history.responses%sampleInterval == 0
 	needsGrade := tally != nil && history.grade == 0
 	if sampled || needsGrade {
 		call.members = call.response.fields(fieldsMax)

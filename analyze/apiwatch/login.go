@@ -109,8 +109,8 @@ func (pc *parsedCall) loginSucceeded() bool {
 func (pc *parsedCall) checkPasswords(v *Verdict) {
 	encoded, usesBasicAuth := strings.CutPrefix(pc.request.headers["authorization"], "Basic ")
 	if usesBasicAuth && pc.status < 300 && !pc.failed() {
-		if account, secret, ok := strings.Cut(tryDecodeBase64(encoded), ":"); ok {
-			pc.ratePassword(v, account, field{name: "Authorization", value: secret})
+		if account, passwordValue, ok := strings.Cut(tryDecodeBase64(encoded), ":"); ok {
+			pc.ratePassword(v, account, field{name: "Authorization", value: passwordValue})
 		}
 	}
 	// Look for an account name and a password among the request's parameters.
@@ -135,19 +135,19 @@ func (pc *parsedCall) checkPasswords(v *Verdict) {
 
 // ratePassword adds the vulnerabilities of one accepted password to v: that it travels in the clear, and that it is
 // weak.
-func (pc *parsedCall) ratePassword(v *Verdict, account string, f field) {
-	f.value = tryDecodeBase64(f.value)
+func (pc *parsedCall) ratePassword(v *Verdict, account string, passwordField field) {
+	passwordField.value = tryDecodeBase64(passwordField.value)
 	// A hashed or encrypted password can be neither read nor rated.
-	if dataclass.LooksHashedOrEncrypted(f.value) {
+	if dataclass.LooksHashedOrEncrypted(passwordField.value) {
 		return
 	}
 	// Report the password as sent in the clear, unless a gateway has terminated TLS: the sensor then sees plaintext
 	// that is not visible outside. A password in the URL is reported even then, because URLs are written to logs.
-	if f.inURL || pc.request.headers["x-forwarded-proto"] != "https" {
-		v.addVulnerability(PlainPassword, f.name)
+	if passwordField.inURL || pc.request.headers["x-forwarded-proto"] != "https" {
+		v.addVulnerability(PlainPassword, passwordField.name)
 	}
-	if password.Weak(account, f.value) {
-		v.addVulnerability(WeakPassword, f.name)
+	if password.Weak(account, passwordField.value) {
+		v.addVulnerability(WeakPassword, passwordField.name)
 	}
 }
 

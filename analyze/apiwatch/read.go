@@ -152,9 +152,9 @@ func (c *Call) route() (template string, parameters fields) {
 	}
 	segments := strings.Split(unescape(rawPath), "/")
 	for i := range segments {
-		var matrix string
-		segments[i], matrix, _ = strings.Cut(segments[i], ";") // path parameters, such as ;jsessionid=…
-		parameters.addQuery(matrix, true /* inURL */)
+		var pathParameters string
+		segments[i], pathParameters, _ = strings.Cut(segments[i], ";") // path parameters, such as ;jsessionid=…
+		parameters.addQuery(pathParameters, true /* inURL */)
 	}
 	// Normalize the path. Segments beyond segmentsMax stay joined to the last one.
 	segments = strings.SplitN(path.Clean("/"+strings.Join(segments, "/")), "/", segmentsMax+1)
