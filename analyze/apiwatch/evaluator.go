@@ -22,10 +22,10 @@ const (
 const (
 	minListPeople          = 5   // a response with data about this many people counts as a list
 	minBulkPeople          = 100 // a response about this many people is a leak, regardless of the caller
-	initialSampleSize      = 8   // this many first responses of an endpoint are classified by data class
-	sampleInterval         = 64  // of later responses, one in this many
+	initialSampleSize      = 8   // an endpoint's first responses, up to this many, are all classified
+	sampleInterval         = 64  // of its later responses, one in this many is classified
 	columnsMax             = 200
-	maxUnclassifiedMembers = 32 // most values parsed from a response that is not classified
+	maxUnclassifiedMembers = 32 // limit on the values parsed from a response that is not classified
 )
 
 // Verdict is the result of evaluating one call. Labels holds the data classes of the values in the response, and
@@ -105,8 +105,8 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	// An anonymous call should have needed a login if it disclosed personal or sensitive data, modified data, or got a
 	// substantial response from a path whose name marks it as not public.
 	modifies := slices.Contains([]string{"PUT", "PATCH", "DELETE"}, c.method) && (v.IsAPI || c.status == 204)
-	// The vocabulary's Guarded list holds the words that mark a path as not public. A response with more than three
-	// members counts as substantial.
+	// call.vocabulary.Guarded, which is unrelated to v.Guarded, lists the words that mark a path as not public. A
+	// response with more than three members counts as substantial.
 	privatePath := len(call.members) > 3 && call.vocabulary.Guarded.OccurIn(dataclass.NameOf(v.Path)) &&
 		!containsAny(strings.ToLower(v.Path), "login", "captcha")
 	disclosesData := len(hits) > 0 || disclosedGrade >= dataclass.Sensitive
@@ -127,8 +127,8 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	return v
 }
 
-// disclosedPersonalData returns the personal identifiers in the response. It leaves out those that the caller sent, and
-// the phone numbers of a few contacts in a notice.
+// disclosedPersonalData returns the personal identifiers in the response, except those that the caller sent. It returns
+// nil if they are only a few phone numbers in prose, such as the contacts in a public announcement.
 func (pc *parsedCall) disclosedPersonalData() []personal.Hit {
 	text := personal.Plain(pc.response.body)
 	hits := slices.DeleteFunc(personal.Find(text), func(h personal.Hit) bool {
@@ -140,10 +140,11 @@ func (pc *parsedCall) disclosedPersonalData() []personal.Hit {
 		return bytes.HasSuffix(before, []byte(`"`)) || bytes.HasSuffix(before, []byte(`":`)) ||
 			bytes.HasSuffix(before, []byte(">"))
 	}
+	// Serious reports whether there is an identity card, bank card or passport number, or a list of phone numbers.
 	if personal.Count(hits).Serious() {
 		return hits
 	}
-	// A few identifiers count only if they are values in a structured response.
+	// A few phone numbers count only if they are values in a structured response.
 	if len(pc.members) > 0 && slices.ContainsFunc(hits, isMemberValue) {
 		return hits
 	}
@@ -184,8 +185,8 @@ func (e *Evaluator) classifyResponse(
 			if !hasPersonName && class.Form == "name" {
 				hasPersonName = !strings.Contains(column.Values[0], "*")
 			}
-			// Count personal data that has no fixed format and is not masked. Identifiers with a format are counted in
-			// tally.
+			// Count personal data that has no fixed format, unless its values are Protected (masked, hashed or
+			// encrypted). Identifiers with a format are counted in tally.
 			if class.Form == "" && class.Category == dataclass.Personal && label.Basis != dataclass.Protected {
 				disclosedGrade = max(disclosedGrade, class.Grade)
 			}
@@ -230,7 +231,7 @@ func (e *Evaluator) trackEnumeration(call *parsedCall, v *Verdict, credentials s
 	for _, p := range call.parameters {
 		stem, number, ok := splitCounter(p.value)
 		// Skip values that do not end in a number, unnamed parameters, paging parameters, and parameters beyond the
-		// limit.
+		// limit. p.words is the parameter's name split into words.
 		if !ok || p.words == "" || call.vocabulary.Paging.OccurIn(p.words) || tracked == maxTrackedParameters {
 			continue
 		}

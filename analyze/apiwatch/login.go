@@ -19,6 +19,7 @@ func (pc *parsedCall) credentials() string {
 	var found []string
 	collect := func(name, value string, anyName bool) {
 		value = strings.TrimSpace(strings.TrimPrefix(value, "Bearer"))
+		// NameOf splits a name into lower-case words, each preceded by a space: oldPassword becomes " old password".
 		words := dataclass.NameOf(name)
 		// Skip placeholders and CSRF tokens. Unless anyName is set, the name must contain a credential word or end in a
 		// password word.
@@ -122,7 +123,8 @@ func (pc *parsedCall) checkPasswords(v *Verdict) {
 			if account == "" && pc.vocabulary.Accounts.OccurIn(p.words) {
 				account = p.value
 			}
-		// The name is that of a password. Skip flags such as "remember password", and the old password of a change.
+		// The name is that of a password. Skip flags such as "remember password", and the old password of a change. In
+		// p.words, a space precedes each word, so " old" matches only at the start of a word.
 		case len(p.value) > 2 && p.value != "true" && p.value != "false" &&
 			!containsAny(string(p.words), " old", " current", " remember"):
 			secret = p

@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	fieldsMax   = 2000 // of one message
+	fieldsMax   = 2000 // per request or response
 	nameMax     = 64
 	valueMax    = 1024
 	segmentsMax = 10
@@ -36,6 +36,7 @@ type field struct {
 
 type fields []field
 
+// add appends f with its value truncated to valueMax. It drops f if the list is full or the name is too long.
 func (fi *fields) add(f field) {
 	if len(*fi) < fieldsMax && len(f.name) <= nameMax {
 		f.value = f.value[:min(len(f.value), valueMax)]
@@ -59,7 +60,8 @@ func unescape(s string) string {
 	return s
 }
 
-// addJSON parses as much of body as it can, because sensors keep only the beginning of a long body.
+// addJSON adds the scalar values in body until the list has limit fields. It parses as much of body as it can, because
+// sensors keep only the beginning of a long body.
 func (fi *fields) addJSON(body []byte, limit int) {
 	type level struct {
 		name    string
@@ -90,6 +92,7 @@ func (fi *fields) addJSON(body []byte, limit int) {
 			stack = append(stack, level{name: top.name, object: delim == '{'})
 		default:
 			top.haveKey = false
+			// The token is a scalar value. Nulls are skipped.
 			if token != nil {
 				fi.add(field{name: top.name, value: fmt.Sprint(token), depth: len(stack) - 1})
 			}
@@ -100,7 +103,7 @@ func (fi *fields) addJSON(body []byte, limit int) {
 func (fi *fields) addXML(body []byte, limit int) {
 	decoder := xml.NewDecoder(bytes.NewReader(body))
 	name := ""
-	// the body is already decoded
+	// The body has already been converted to UTF-8, so ignore the character set that it declares.
 	decoder.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
 	for token, err := decoder.RawToken(); err == nil && len(*fi) < limit; token, err = decoder.RawToken() {
 		switch t := token.(type) {
@@ -142,8 +145,9 @@ func (m *message) fields(limit int) (list fields) {
 	return list
 }
 
-// route returns the path with a wildcard for each segment that names one record, and all parameters, those segments
-// among them.
+// route returns the path as a template, in which a wildcard replaces each segment that identifies one record. For
+// example, /users/123 becomes /users/{id}. It also returns all parameters of the request, including the replaced
+// segments.
 func (c *Call) route() (template string, parameters fields) {
 	rawPath, query, _ := strings.Cut(c.uri, "?")
 	if _, rest, ok := strings.Cut(rawPath, "://"); ok && rawPath[0] != '/' {
@@ -192,8 +196,9 @@ func isVariable(word string) bool {
 	return len(word) > 40 || digits > 3 || beginsWithDigit
 }
 
-// endpoint returns the name of the called endpoint. The client controls the Host header, so it is used only if the
-// target was configured by host name.
+// endpoint returns the name of the called endpoint: the method, the host and the path template. The client controls the
+// Host header, so c.host is set only if the monitored API was configured by host name. Otherwise the server's address
+// is used.
 func (c *Call) endpoint(template string) string {
 	method := c.method
 	if isVariable(method) {

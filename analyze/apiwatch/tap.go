@@ -65,7 +65,8 @@ func (t *Target) matches(server netip.AddrPort, host []byte) bool {
 	return t.network.Contains(server.Addr()) || (t.host != "" && t.host == string(host))
 }
 
-// Call is a request with its response.
+// Call is a request with its response. Source and host come from the Target that matched. host is "" if that target is
+// an address or a network.
 type Call struct {
 	Source         string
 	Time           time.Time
@@ -110,7 +111,8 @@ const (
 	queueBytesMax = 32 << 20
 )
 
-// Tap is the detector that queues calls.
+// Tap copies the HTTP calls to the target servers into a queue. It implements engine.TrafficDetector in order to see
+// the traffic, but raises no alerts itself.
 type Tap struct {
 	targets     []Target
 	dropped     *atomic.Uint64
