@@ -105,29 +105,29 @@ var (
 
 // Recognise identifies a server's software from its protocol and banner.
 func Recognise(protocol, banner string) OpenPort {
-	s := OpenPort{Protocol: protocol}
+	port := OpenPort{Protocol: protocol}
 	banner = sanitize(banner)
-	lower := strings.ToLower(banner)
+	searchText := strings.ToLower(banner)
 	// Rewrite some banners so that they contain a keyword of products, followed by the version. A database's banner
 	// may be only a version, and Apache's may lack the slash of its keyword.
 	switch {
 	case banner == "":
-		return s
-	case protocol == "mysql" && strings.Contains(lower, "-mariadb"):
-		lower = "mariadb " + strings.TrimPrefix(lower, "5.5.5-") // a prefix that MariaDB sends for old clients
+		return port
+	case protocol == "mysql" && strings.Contains(searchText, "-mariadb"):
+		searchText = "mariadb " + strings.TrimPrefix(searchText, "5.5.5-") // a prefix that MariaDB sends for old clients
 	case protocol == "mysql" || protocol == "pgsql" || protocol == "mssql":
-		lower = protocol + " " + lower
-	case lower == "apache":
-		lower += "/"
+		searchText = protocol + " " + searchText
+	case searchText == "apache":
+		searchText += "/"
 	}
 	for _, p := range products {
-		_, rest, found := strings.Cut(lower, p.word)
+		_, rest, found := strings.Cut(searchText, p.word)
 		if !found {
 			continue
 		}
 		version, update := "*", "*"
 		if m := leadingVersion.FindStringSubmatch(rest); m != nil {
-			s.Version = m[1] + m[2]
+			port.Version = m[1] + m[2]
 			version = m[1] + m[2]
 			// A suffix such as OpenSSH's "p1" goes into the CPE's update field. A single letter stays in the version.
 			if len(m[2]) > 1 {
@@ -135,18 +135,18 @@ func Recognise(protocol, banner string) OpenPort {
 				update = m[2]
 			}
 		}
-		s.Product = p.name
-		s.CPE = fmt.Sprintf("cpe:2.3:a:%s:%s:%s:*:*:*:*:*:*", p.cpe, version, update)
-		return s
+		port.Product = p.name
+		port.CPE = fmt.Sprintf("cpe:2.3:a:%s:%s:%s:*:*:*:*:*:*", p.cpe, version, update)
+		return port
 	}
 	// If the protocol has a field for the product name, an unknown name is taken as it is. The greetings of other
 	// protocols are free text, with dates in them.
 	if m := productNamePattern.FindStringSubmatch(banner); m != nil &&
 		(protocol == "http" || protocol == "ssh" || protocol == "rtsp") {
-		s.Product = strings.TrimSpace(m[1])
-		s.Version = m[2]
+		port.Product = strings.TrimSpace(m[1])
+		port.Version = m[2]
 	}
-	return s
+	return port
 }
 
 // ReadAnswer identifies the service and the operating system from the first bytes that a server sent. Unknown fields

@@ -11,3 +11,15 @@ func (l *Listener) Held() (waiting int64, shed uint64) {
 //
 // Deprecated: Use [Change].
 type Turn = Change
+
+// Sound is the earlier name of [Machine.Valid].
+//
+// Deprecated: Use [Machine.Valid].
+func (m *Machine) Sound() bool {
+	return m.Valid()
+}
+
+// PrintChanged is the earlier name of [FingerprintChanged].
+//
+// Deprecated: Use [FingerprintChanged].
+const PrintChanged = FingerprintChanged

@@ -124,32 +124,32 @@ func (i *Index) See(s Sighting) Effect {
 	if withMark == nil && !replaced {
 		effect.Before = atAddr
 	}
-	u := newUpdate(effect.Before, &s)
+	upd := newUpdate(effect.Before, &s)
 	// Another record has the address. If it describes the same machine, it is merged in. Otherwise it loses the
 	// address, and is deleted if it has no other.
 	if atAddr != nil && atAddr != effect.Before {
 		effect.Writes[atAddr.Addr()] = nil
 		if !replaced {
-			u.mergeFrom(atAddr)
+			upd.mergeFrom(atAddr)
 		} else {
-			u.recordChange(Change{What: Replaced})
+			upd.recordChange(Change{What: Replaced})
 			if len(atAddr.Addresses) > 1 {
-				rest := *atAddr
-				rest.Addresses = without(atAddr.Addresses, s.Addr)
-				effect.Writes[rest.Addr()] = &rest
+				remainder := *atAddr
+				remainder.Addresses = without(atAddr.Addresses, s.Addr)
+				effect.Writes[remainder.Addr()] = &remainder
 			}
 		}
 	}
-	u.apply()
-	if !u.changed {
+	upd.apply()
+	if !upd.changed {
 		return Effect{}
 	}
 	if effect.Before != nil {
 		effect.Writes[effect.Before.Addr()] = nil // overwritten below, unless the machine's first address has changed
 	}
-	effect.After = u.Machine
-	effect.Turns = u.changes
-	effect.Writes[u.Addr()] = u.Machine
+	effect.After = upd.Machine
+	effect.Turns = upd.changes
+	effect.Writes[upd.Addr()] = upd.Machine
 	for a, m := range effect.Writes {
 		i.Remove(a)
 		if m != nil {

@@ -69,14 +69,14 @@ func (l *Listener) QueueStats() (waiting int64, shed uint64) {
 
 // Drain returns and clears the queued sightings, and the external addresses that communicated with the site, each with
 // the time when it was first seen.
-func (l *Listener) Drain() (sightings []Sighting, outsiders map[netip.Addr]time.Time) {
+func (l *Listener) Drain() (sightings []Sighting, external map[netip.Addr]time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	sightings = l.sightings
-	outsiders = l.external
+	external = l.external
 	l.sightings = nil
 	l.external = map[netip.Addr]time.Time{}
-	return sightings, outsiders
+	return sightings, external
 }
 
 // eventSummary holds the values collected in one pass over an event's fields.
@@ -189,14 +189,14 @@ func (l *Listener) recordOnce(e *event.Event, key dedupKey, record func() bool) 
 	}
 }
 
-func (l *Listener) addSighting(e *event.Event, a netip.Addr, key dedupKey, read func() Sighting) {
+func (l *Listener) addSighting(e *event.Event, a netip.Addr, key dedupKey, build func() Sighting) {
 	key.addr = a.As16()
 	l.recordOnce(e, key, func() bool {
 		// Datagrams can be forged, so sightings that are based on them may fill only half of the queue.
 		if len(l.sightings) >= l.maxWaiting || (!key.tcp && len(l.sightings) >= l.maxWaiting/2) {
 			return false
 		}
-		s := read()
+		s := build()
 		s.Addr = a
 		s.At = e.When()
 		s.Source = Traffic
@@ -362,16 +362,16 @@ func (l *Listener) addLease(e *event.Event) {
 		addressField = event.DHCPClientIP
 	}
 	a, err := netip.ParseAddr(e.Text(addressField))
-	mark := withKindPrefix("mac", e.Text(event.DHCPClientMAC))
-	if err != nil || mark == "" || !isUnicast(a) || !l.inside(a) {
+	machineID := withKindPrefix("mac", e.Text(event.DHCPClientMAC))
+	if err != nil || machineID == "" || !isUnicast(a) || !l.inside(a) {
 		return
 	}
 	// The key includes the field, so that a request and its acknowledgement are not taken for duplicates.
-	l.addSighting(e, a, dedupKey{digest: maphash.String(l.seed, mark+e.Text(event.DHCPID)) + uint64(addressField)},
+	l.addSighting(e, a, dedupKey{digest: maphash.String(l.seed, machineID+e.Text(event.DHCPID)) + uint64(addressField)},
 		func() Sighting {
 			return Sighting{
 				// Mark is an identifier that is unique to the machine.
-				Mark:   mark,
+				Mark:   machineID,
 				Leased: true,
 				Names:  []string{hostName(e.Text(event.DHCPHostname))},
 				OS:     SystemOf(e.Text(event.DHCPVendorClassIdentifier)),

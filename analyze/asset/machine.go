@@ -50,9 +50,9 @@ func (m *Machine) Exposed() bool {
 	return false
 }
 
-// Sound reports whether the record is valid: it has at least one address, no zero address, and no list that exceeds its
+// Valid reports whether the record is valid: it has at least one address, no zero address, and no list that exceeds its
 // limit. It is used to check records that are received from elsewhere.
-func (m *Machine) Sound() bool {
+func (m *Machine) Valid() bool {
 	return len(m.Addresses) > 0 && !slices.Contains(m.Addresses, netip.Addr{}) && len(m.Services) <= ServicesMax &&
 		len(m.History) <= historyMax &&
 		max(len(m.Addresses), len(m.Marks), len(m.Names), len(m.Prints), len(m.Sources)) <= listMax
@@ -99,16 +99,16 @@ func (p *OpenPort) Software() string {
 
 // Kinds of change, the values of Change.What.
 const (
-	Found          = "found"
-	Moved          = "moved"    // to another address
-	Replaced       = "replaced" // another machine had its address before
-	WentOffline    = "offline"
-	CameOnline     = "online"
-	PortOpened     = "port_opened"
-	PortClosed     = "port_closed"
-	ServiceChanged = "service_changed"
-	PrintChanged   = "print_changed"
-	BecameExposed  = "exposed"
+	Found              = "found"
+	Moved              = "moved"    // to another address
+	Replaced           = "replaced" // another machine had its address before
+	WentOffline        = "offline"
+	CameOnline         = "online"
+	PortOpened         = "port_opened"
+	PortClosed         = "port_closed"
+	ServiceChanged     = "service_changed"
+	FingerprintChanged = "print_changed"
+	BecameExposed      = "exposed"
 )
 
 // Change is one change in the history of a machine.

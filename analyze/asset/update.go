@@ -52,13 +52,13 @@ func newUpdate(before *Machine, s *Sighting) *update {
 	return u
 }
 
-func (u *update) recordChange(t Change) {
-	t.At = u.sighting.At
-	u.changes = append(u.changes, t)
+func (u *update) recordChange(change Change) {
+	change.At = u.sighting.At
+	u.changes = append(u.changes, change)
 	u.changed = true
 	// Drop the oldest entries. Clip makes append copy the history, which older versions may share.
 	excess := max(len(u.History)+1-historyMax, 0)
-	u.History = append(slices.Clip(u.History[excess:]), t)
+	u.History = append(slices.Clip(u.History[excess:]), change)
 }
 
 // addUnique appends new values to a list, up to listMax, and reports whether it added any. It copies the list first,
@@ -180,22 +180,22 @@ func (u *update) apply() {
 
 // applyAddress gives the machine the address of the sighting.
 func (u *update) applyAddress() {
-	a := u.sighting.Addr
+	addr := u.sighting.Addr
 	// Machine.Leased is the address that the machine has from DHCP. Sighting.Leased reports whether the sighted address
 	// is such a lease.
 	former := u.Leased
-	if u.sighting.Leased && former != a {
-		u.Leased = a
+	if u.sighting.Leased && former != addr {
+		u.Leased = addr
 		u.changed = true
 		if former.IsValid() {
 			// The new lease replaces the former one, and becomes the machine's first address.
-			rest := without(without(u.Addresses, former), a)
-			u.Addresses = []netip.Addr{a}
+			rest := without(without(u.Addresses, former), addr)
+			u.Addresses = []netip.Addr{addr}
 			addUnique(&u.Addresses, rest...)
-			u.recordChange(Change{What: Moved, From: former.String(), To: a.String()})
+			u.recordChange(Change{What: Moved, From: former.String(), To: addr.String()})
 		}
 	}
-	u.changed = addUnique(&u.Addresses, a) || u.changed
+	u.changed = addUnique(&u.Addresses, addr) || u.changed
 }
 
 func (u *update) applyService(observed OpenPort) {
@@ -247,10 +247,10 @@ func (u *update) identify(port *OpenPort, observed OpenPort) {
 	observed.Version = sanitize(observed.Version)
 	observed.Source = cmp.Or(observed.Source, u.sighting.Source)
 	fromTraffic := observed.Source == Traffic
-	otherProtocol := bothSetAndDifferent(port.Protocol, observed.Protocol) && !fromTraffic &&
+	protocolChanged := bothSetAndDifferent(port.Protocol, observed.Protocol) && !fromTraffic &&
 		port.Source == observed.Source
-	otherProduct := bothSetAndDifferent(port.Product, observed.Product) && port.Source == observed.Source
-	otherVersion := port.Product == observed.Product && bothSetAndDifferent(port.Version, observed.Version)
+	productChanged := bothSetAndDifferent(port.Product, observed.Product) && port.Source == observed.Source
+	versionChanged := port.Product == observed.Product && bothSetAndDifferent(port.Version, observed.Version)
 	// Traffic may only fill in a missing product or version. Other sources may also overwrite them.
 	fillsProduct := port.Product == "" && (observed.Product != "" || !fromTraffic)
 	setsVersion := port.Product == observed.Product && observed.Version != "" && (port.Version == "" || !fromTraffic)
@@ -258,7 +258,7 @@ func (u *update) identify(port *OpenPort, observed OpenPort) {
 	accept := fillsProduct || setsVersion || replacesProduct
 	// A real change overrides the rules above. It is accepted from any source, unless recordUnlessRepeat skips it as a
 	// repeat.
-	if otherProtocol || otherProduct || otherVersion {
+	if protocolChanged || productChanged || versionChanged {
 		accept = u.recordUnlessRepeat(Change{
 			What: ServiceChanged,
 			Port: port.Name(),
@@ -278,7 +278,7 @@ func (u *update) identify(port *OpenPort, observed OpenPort) {
 	}
 	// Store the port's fingerprint, unless it is a change that was skipped as a repeat.
 	if bothSetAndDifferent(port.Print, observed.Print) {
-		change := Change{What: PrintChanged, Port: port.Name(), From: port.Print, To: sanitize(observed.Print)}
+		change := Change{What: FingerprintChanged, Port: port.Name(), From: port.Print, To: sanitize(observed.Print)}
 		if recorded := u.recordUnlessRepeat(change); !recorded {
 			return
 		}
@@ -290,14 +290,14 @@ func bothSetAndDifferent(a, b string) bool { return a != "" && b != "" && a != b
 
 // recordUnlessRepeat records a change, and reports whether it did. It skips a return to an earlier value seen in
 // traffic, because servers behind a load balancer alternate all day.
-func (u *update) recordUnlessRepeat(t Change) bool {
+func (u *update) recordUnlessRepeat(change Change) bool {
 	if u.sighting.Source == Traffic &&
 		slices.ContainsFunc(u.History, func(earlier Change) bool {
-			return earlier.What == t.What && earlier.Port == t.Port && earlier.From == t.To
+			return earlier.What == change.What && earlier.Port == change.Port && earlier.From == change.To
 		}) {
 		return false
 	}
-	u.recordChange(t)
+	u.recordChange(change)
 	return true
 }
 

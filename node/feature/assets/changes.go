@@ -40,20 +40,20 @@ var changeKinds = map[string]struct {
 	title string
 	level alert.Level
 }{
-	unregistered:         {"Unregistered machine", 0},
-	Shadow:               {"Shadow asset", alert.Low},
-	tooMany:              {"Further changes of assets in this hour are events only", alert.Medium},
-	leaseIgnored:         {"DHCP contradicts a server's address and was ignored", alert.Low},
-	asset.Found:          {"Registered asset seen for the first time", 0},
-	asset.Moved:          {"Machine has another address", 0},
-	asset.Replaced:       {"Another machine has taken the address", alert.Low},
-	asset.WentOffline:    {"Machine offline", 0},
-	asset.CameOnline:     {"Machine online", 0},
-	asset.PortOpened:     {"Port opened", alert.Medium},
-	asset.PortClosed:     {"Port closed", alert.Low},
-	asset.ServiceChanged: {"Service changed", alert.Low},
-	asset.PrintChanged:   {"Fingerprint changed", 0},
-	asset.BecameExposed:  {"Service now answers the Internet", alert.Medium},
+	unregistered:             {"Unregistered machine", 0},
+	Shadow:                   {"Shadow asset", alert.Low},
+	tooMany:                  {"Further changes of assets in this hour are events only", alert.Medium},
+	leaseIgnored:             {"DHCP contradicts a server's address and was ignored", alert.Low},
+	asset.Found:              {"Registered asset seen for the first time", 0},
+	asset.Moved:              {"Machine has another address", 0},
+	asset.Replaced:           {"Another machine has taken the address", alert.Low},
+	asset.WentOffline:        {"Machine offline", 0},
+	asset.CameOnline:         {"Machine online", 0},
+	asset.PortOpened:         {"Port opened", alert.Medium},
+	asset.PortClosed:         {"Port closed", alert.Low},
+	asset.ServiceChanged:     {"Service changed", alert.Low},
+	asset.FingerprintChanged: {"Fingerprint changed", 0},
+	asset.BecameExposed:      {"Service now answers the Internet", alert.Medium},
 }
 
 // reportChanges records changes as events. It also raises alerts for changes to registered assets and for new shadow

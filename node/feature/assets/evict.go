@@ -27,7 +27,7 @@ func (svc *Service) evictAtLimits() {
 func (svc *Service) machinePriority(it lwwstore.Item[*asset.Machine]) lwwstore.Priority {
 	m := it.Value
 	// Sound reports whether the record is valid and within the limits on its size.
-	if !m.Sound() {
+	if !m.Valid() {
 		return lwwstore.Transient
 	}
 	// Keep a machine that is registered in the asset directory. If the directory cannot be read, any machine may be

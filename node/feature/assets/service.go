@@ -150,7 +150,7 @@ func (svc *Service) indexUpdater(own bool) func(lwwstore.Item[*asset.Machine]) {
 			svc.sites[it.Origin].Remove(keyAddr)
 		// Reject a record that is not Sound, meaning that it exceeds the limits for locally created records. Also
 		// reject a record whose key is not its own address.
-		case !it.Value.Sound() || it.Value.Addr() != keyAddr:
+		case !it.Value.Valid() || it.Value.Addr() != keyAddr:
 			svc.refused.Add(1)
 		default:
 			svc.sites[it.Origin].Set(it.Value)
