@@ -96,11 +96,17 @@ func SystemOf(text string) string {
 }
 
 var (
-	leadingVersion     = regexp.MustCompile(`^[ /_(v-]*(\d+(?:\.\d+)*)(p\d+|[a-z]\b)?`)
+	// leadingVersion matches the version that follows a product's keyword. It captures the dotted number, and a suffix
+	// such as "p1" or "k".
+	leadingVersion = regexp.MustCompile(`^[ /_(v-]*(\d+(?:\.\d+)*)(p\d+|[a-z]\b)?`)
+	// productNamePattern captures the name and the optional version at the start of a banner, as in "Name/1.2".
 	productNamePattern = regexp.MustCompile(`^([A-Za-z][\w .-]{0,40}?)(?:[/_ -]v?(\d+(?:\.\d+)+)|[/(,;]|$)`)
-	serverLine         = regexp.MustCompile(`(?im)^server:[ \t]*([^\r\n]+)`)
-	tomcatPage         = regexp.MustCompile(`<(?:title|h3)>Apache (Tomcat/[\d.]+)`)
-	elasticPage        = regexp.MustCompile(`(?s)"number" ?: ?"([\d.]+)".*"lucene_version"`)
+	// serverLine captures the value of the Server header.
+	serverLine = regexp.MustCompile(`(?im)^server:[ \t]*([^\r\n]+)`)
+	// tomcatPage captures the name and version in the heading of a page that Tomcat has generated.
+	tomcatPage = regexp.MustCompile(`<(?:title|h3)>Apache (Tomcat/[\d.]+)`)
+	// elasticPage captures the version in the JSON that Elasticsearch serves at its root.
+	elasticPage = regexp.MustCompile(`(?s)"number" ?: ?"([\d.]+)".*"lucene_version"`)
 )
 
 // Recognise identifies a server's software from its protocol and banner.
@@ -139,8 +145,8 @@ func Recognise(protocol, banner string) OpenPort {
 		port.CPE = fmt.Sprintf("cpe:2.3:a:%s:%s:%s:*:*:*:*:*:*", p.cpe, version, update)
 		return port
 	}
-	// If the protocol has a field for the product name, an unknown name is taken as it is. The greetings of other
-	// protocols are free text, with dates in them.
+	// No known product matches. HTTP, SSH and RTSP have a field for the product name, so the name in the banner is
+	// taken as it is. That is not done for other protocols, whose greetings are free text with dates in them.
 	if m := productNamePattern.FindStringSubmatch(banner); m != nil &&
 		(protocol == "http" || protocol == "ssh" || protocol == "rtsp") {
 		port.Product = strings.TrimSpace(m[1])
@@ -156,11 +162,14 @@ func ReadAnswer(answer []byte) (s OpenPort, system string) {
 	return Recognise(protocol, banner), SystemOf(banner)
 }
 
+// identifyProtocol recognises a protocol from a server's first bytes. banner is the part of them that describes the
+// software.
 func identifyProtocol(text string) (protocol, banner string) {
 	line, _, _ := strings.Cut(text, "\n")
 	begins := func(prefix string) bool { return strings.HasPrefix(text, prefix) }
 	switch upper := strings.ToUpper(text); {
 	case begins("SSH-"):
+		// The line has the form "SSH-protocolversion-software".
 		_, banner, _ = strings.Cut(line[len("SSH-"):], "-")
 		return "ssh", banner
 	case begins("HTTP/") || begins("RTSP/"):
@@ -168,6 +177,7 @@ func identifyProtocol(text string) (protocol, banner string) {
 		if version := submatch(elasticPage, body); version != "" {
 			return "http", "elasticsearch " + version
 		}
+		// The first four letters are the protocol's name.
 		return strings.ToLower(text[:4]), cmp.Or(submatch(tomcatPage, body), submatch(serverLine, head))
 	case begins("220") && (strings.Contains(upper, "FTP") || strings.Contains(upper, "FILEZILLA")) &&
 		!strings.Contains(upper, "SMTP"):
@@ -177,6 +187,7 @@ func identifyProtocol(text string) (protocol, banner string) {
 	case begins("+OK"):
 		return "pop3", line
 	case begins("* OK"):
+		// Skip the list of capabilities, which is in brackets.
 		return "imap", line[strings.LastIndexByte(line, ']')+1:]
 	case begins("$") && strings.Contains(text, "redis_version:"), begins("-NOAUTH"), begins("-DENIED"),
 		begins("-ERR wrong number"):

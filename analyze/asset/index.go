@@ -14,9 +14,10 @@ import (
 const MachinesMax = 200_000
 
 // Index holds the machines of one site. It finds a machine by any of its addresses, or by a mark. A mark is an
-// identifier that is unique to a machine, such as "mac:…" or "agent:…".
+// identifier that is unique to a machine, such as "mac:…" or "agent:…". A machine's first address, which Machine.Addr
+// returns, is its primary address.
 type Index struct {
-	byPrimary map[netip.Addr]*Machine // by their first address
+	byPrimary map[netip.Addr]*Machine // by primary address
 	byAddress map[netip.Addr]*Machine
 	byMark    map[string]*Machine
 
@@ -45,7 +46,7 @@ func (i *Index) All() iter.Seq[*Machine] { return maps.Values(i.byPrimary) }
 // At returns the machine that has an address; nil when none has.
 func (i *Index) At(a netip.Addr) *Machine { return i.byAddress[a.Unmap()] }
 
-// Set adds a machine, replacing the one with the same first address.
+// Set adds a machine, replacing the one with the same primary address.
 func (i *Index) Set(m *Machine) {
 	i.Remove(m.Addr())
 	i.byPrimary[m.Addr()] = m
@@ -60,7 +61,7 @@ func (i *Index) Set(m *Machine) {
 	}
 }
 
-// Remove deletes the machine whose first address is primary.
+// Remove deletes the machine that has the given primary address.
 func (i *Index) Remove(primary netip.Addr) {
 	m := i.byPrimary[primary]
 	if m == nil {
@@ -87,8 +88,8 @@ type Effect struct {
 	Before, After *Machine // Before is nil for a new machine; both are nil if nothing changed
 	// Turns are the changes, such as a move or a newly opened port, that were added to the machine's history.
 	Turns     []Change
-	Writes    map[netip.Addr]*Machine // records to store, by address; nil means delete
-	Full      bool                    // the index had reached its limit
+	Writes    map[netip.Addr]*Machine // machines to store, by primary address; a nil value means delete
+	Full      bool                    // the sighting was ignored, because the index has reached its limit of machines
 	Contested *Machine                // set if the sighting was a DHCP lease that was ignored to protect this server
 }
 
@@ -117,16 +118,17 @@ func (i *Index) See(s Sighting) Effect {
 	if server := contestedServer(&s, atAddr, withMark); server != nil {
 		return Effect{Contested: server}
 	}
-	// The machine to update is the one with the sighting's mark, or else the one at its address, unless the mark shows
-	// that a different machine has taken that address.
+	// Choose the machine to update, effect.Before. A machine with the sighting's mark comes first. Otherwise it is the
+	// machine at the address, unless the mark shows that a different machine has replaced it there. If neither applies,
+	// a new machine is created.
 	effect := Effect{Before: withMark, Writes: map[netip.Addr]*Machine{}}
 	replaced := atAddr != nil && atAddr != withMark && atAddr.contradicts(s.Mark)
 	if withMark == nil && !replaced {
 		effect.Before = atAddr
 	}
 	upd := newUpdate(effect.Before, &s)
-	// Another record has the address. If it describes the same machine, it is merged in. Otherwise it loses the
-	// address, and is deleted if it has no other.
+	// The index lists another machine at the address. Unless that machine was replaced, it is a duplicate of the
+	// updated machine and is merged in. A replaced machine loses the address, and is deleted if it has no other.
 	if atAddr != nil && atAddr != effect.Before {
 		effect.Writes[atAddr.Addr()] = nil
 		if !replaced {
@@ -145,7 +147,7 @@ func (i *Index) See(s Sighting) Effect {
 		return Effect{}
 	}
 	if effect.Before != nil {
-		effect.Writes[effect.Before.Addr()] = nil // overwritten below, unless the machine's first address has changed
+		effect.Writes[effect.Before.Addr()] = nil // overwritten below, unless the machine's primary address has changed
 	}
 	effect.After = upd.Machine
 	effect.Turns = upd.changes

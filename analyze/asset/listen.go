@@ -35,7 +35,8 @@ type Listener struct {
 	external   map[netip.Addr]time.Time
 }
 
-// NewListener returns a Listener. An address belongs to the site if inside returns true for it, or if it is in a zone.
+// NewListener returns a Listener. An address belongs to the site if inside returns true for it, or if a traffic event
+// assigns it to one of the site's network zones.
 func NewListener(inside func(netip.Addr) bool) *Listener {
 	return &Listener{
 		inside:     inside,
@@ -158,7 +159,9 @@ func (s *eventSummary) showsService(e *event.Event) bool {
 	return !s.tcp && s.replied && s.protocol != nil && s.port < ephemeral
 }
 
-// dedupKey is equal for events that carry the same information.
+// dedupKey is equal for events that carry the same information. addr is the machine that was seen. peer is its client,
+// or an external address. digest is a hash of the identifying fields, and period numbers the dedupPeriod of the event.
+// tcp is false for observations that rest on datagrams.
 type dedupKey struct {
 	addr, peer [16]byte
 	digest     uint64
@@ -222,7 +225,8 @@ func (l *Listener) addExternal(e *event.Event, a netip.Addr) {
 func (l *Listener) Event(e *event.Event) {
 	summary := l.summarize(e)
 	switch {
-	// If one end is outside the site, and the other is inside or is an unknown server, record the external address.
+	// Record an external client that contacts the site, or whose server the event does not name. Likewise, record an
+	// external server that a client of the site contacts.
 	case !summary.clientInside && isUnicast(summary.client) && (summary.serverInside || !summary.server.IsValid()):
 		l.addExternal(e, summary.client)
 	case summary.clientInside && !summary.serverInside && isUnicast(summary.server):
@@ -248,6 +252,7 @@ func (l *Listener) Event(e *event.Event) {
 		})
 	}
 	if summary.serverInside && summary.port != 0 && summary.showsService(e) {
+		// Repeated sightings of the same service are recorded only once.
 		key := dedupKey{
 			port:   uint64(summary.port),
 			digest: summary.serverDigest + maphash.Bytes(l.seed, summary.protocol),
@@ -325,6 +330,7 @@ func serverSighting(e *event.Event, summary *eventSummary) Sighting {
 		service.Transport = "tcp"
 	}
 	if summary.fromInternet() {
+		// Exposed is the time at which the service was seen to be reachable from the Internet.
 		service.Exposed = e.When()
 	} else {
 		service.Clients = []netip.Addr{summary.client}

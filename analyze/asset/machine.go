@@ -19,11 +19,13 @@ const (
 // Machine is the record of a discovered machine.
 type Machine struct {
 	Addresses []netip.Addr `json:"addresses" doc:"the first is the one it is listed under"`
-	Leased    netip.Addr   `json:"leased,omitzero" doc:"the one it has from DHCP"`
-	// Marks are identifiers that are unique to the machine.
-	Marks    []string   `json:"marks,omitempty" doc:"what tells it from all others: mac:…, instance:…, agent:…"`
-	Names    []string   `json:"names,omitempty"`
-	OS       string     `json:"os,omitempty"`
+	// Leased is the address that the machine has from DHCP.
+	Leased netip.Addr `json:"leased,omitzero" doc:"the one it has from DHCP"`
+	// Marks are identifiers that are unique to the machine, such as its MAC address, cloud instance ID or agent ID.
+	Marks []string `json:"marks,omitempty" doc:"what tells it from all others: mac:…, instance:…, agent:…"`
+	Names []string `json:"names,omitempty"`
+	OS    string   `json:"os,omitempty"`
+	// Prints holds the fingerprints of the machine's client software.
 	Prints   []string   `json:"prints,omitempty" doc:"fingerprints of it as a client: ja3:…, hassh:…, dhcp:…"`
 	Services []OpenPort `json:"services,omitempty" doc:"by port"`
 	Zone     string     `json:"zone,omitempty"`
@@ -50,8 +52,8 @@ func (m *Machine) Exposed() bool {
 	return false
 }
 
-// Valid reports whether the record is valid: it has at least one address, no zero address, and no list that exceeds its
-// limit. It is used to check records that are received from elsewhere.
+// Valid reports whether the record has at least one address, no zero address, and no list that exceeds its limit. It is
+// used to check records that are received from elsewhere.
 func (m *Machine) Valid() bool {
 	return len(m.Addresses) > 0 && !slices.Contains(m.Addresses, netip.Addr{}) && len(m.Services) <= ServicesMax &&
 		len(m.History) <= historyMax &&
@@ -76,14 +78,16 @@ type OpenPort struct {
 	Product  string `json:"product,omitempty"`
 	Version  string `json:"version,omitempty"`
 	CPE      string `json:"cpe,omitempty" doc:"cpe:2.3:…, where the product is known"`
-	Print    string `json:"print,omitempty" doc:"its fingerprint: hassh:…, cert:…"`
+	// Print is the fingerprint of the service.
+	Print string `json:"print,omitempty" doc:"its fingerprint: hassh:…, cert:…"`
 	// Source is the source of the sighting that identified Product.
 	Source  string       `json:"source,omitempty" doc:"who has named the product"`
 	Reached bool         `json:"reached,omitempty" doc:"a scan has reached it"`
 	Clients []netip.Addr `json:"clients,omitempty" doc:"the first 16 machines of the site that it has served"`
-	Exposed time.Time    `json:"exposed,omitzero" doc:"when it last served the Internet"`
-	First   time.Time    `json:"first"`
-	Last    time.Time    `json:"last"`
+	// Exposed is the time at which the service last served a client on the Internet, or zero if it never has.
+	Exposed time.Time `json:"exposed,omitzero" doc:"when it last served the Internet"`
+	First   time.Time `json:"first"`
+	Last    time.Time `json:"last"`
 }
 
 // Name returns the port and transport, such as 443/tcp.
@@ -132,7 +136,7 @@ type Sighting struct {
 	OS       string
 	Prints   []string
 	Zone     string
-	Services []OpenPort // times are unset, except Exposed
+	Services []OpenPort // their time fields are unset, except Exposed
 	Probed   Ports      // TCP ports that were tried: those that are not among the services are closed
 	UDPOnly  bool       // based on datagrams, whose sender can be forged
 	Silent   bool       // it was probed, and nothing answered

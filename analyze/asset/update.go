@@ -98,6 +98,8 @@ func (u *update) setText(field *string, text string) {
 	}
 }
 
+// updateLastSeen advances *last to the time of the sighting. Only an advance of at least lastSeenPrecision counts as a
+// change.
 func (u *update) updateLastSeen(last *time.Time) {
 	if since := u.sighting.At.Sub(*last); since > 0 {
 		*last = u.sighting.At
@@ -132,12 +134,14 @@ func byPort(a, b OpenPort) int {
 	return cmp.Or(cmp.Compare(a.Port, b.Port), cmp.Compare(a.Transport, b.Transport))
 }
 
+// apply merges the sighting into the machine.
 func (u *update) apply() {
 	s := u.sighting
 	// Silent means that the address was probed and nothing answered.
 	if s.Silent {
-		// A machine that was recently seen in traffic is not offline, only unreachable for the scanner. Only silence at
-		// the machine's first address, u.Addr(), counts.
+		// A machine that was seen in traffic recently, and after its last scan, is not offline but only unreachable for
+		// the scanner. A machine can have several addresses, and only silence at the first one, u.Addr(), marks it
+		// offline.
 		seenInTraffic := u.Last.After(u.Scanned) && s.At.Sub(u.Last) < 2*lastSeenPrecision
 		if !u.Offline && !seenInTraffic && s.Addr == u.Addr() {
 			u.Offline = true
@@ -149,6 +153,7 @@ func (u *update) apply() {
 		u.Offline = false
 		u.recordChange(Change{What: CameOnline})
 	}
+	// UDPOnly marks a machine that is known only from UDP, whose senders can be forged. Any other sighting confirms it.
 	if u.UDPOnly && !s.UDPOnly {
 		u.UDPOnly = false
 		u.changed = true
@@ -171,7 +176,8 @@ func (u *update) apply() {
 	u.prune()
 	u.updateLastSeen(&u.Last)
 	if s.Probed != "" && s.Source == Scan {
-		// Probed accumulates the TCP ports that scans have tried.
+		// Sighting.Probed is the set of TCP ports that this scan tried, encoded as a string. Machine.Probed accumulates
+		// the sets of all scans.
 		u.Probed = u.Probed.with(s.Probed)
 		u.Scanned = s.At
 		u.changed = true
@@ -198,6 +204,7 @@ func (u *update) applyAddress() {
 	u.changed = addUnique(&u.Addresses, addr) || u.changed
 }
 
+// applyService adds an observed port to the machine's services, or updates the port if it is already known.
 func (u *update) applyService(observed OpenPort) {
 	pastLearning := u.sighting.At.Sub(u.First) > Learning && u.sighting.Source == Traffic
 	i, known := slices.BinarySearchFunc(u.Services, observed, byPort)
@@ -217,8 +224,9 @@ func (u *update) applyService(observed OpenPort) {
 	if port.Product == "" || !u.sighting.At.Before(port.Last) {
 		u.identify(port, observed)
 	}
-	// A new port is reported as opened if it appears in traffic after the learning period, or if an earlier scan tried
-	// it and found it closed.
+	// A new port is reported as opened in two cases. The first is that it appears in traffic after the learning period.
+	// The second is that an earlier scan tried it and found it closed, which requires a sighting at the machine's first
+	// address that is not older than that scan.
 	wasProbed := port.Transport == "tcp" && u.Probed.Has(port.Port)
 	wasClosed := wasProbed && !u.sighting.At.Before(u.Scanned) && u.sighting.Addr == u.Addr()
 	if !known && (pastLearning || wasClosed) {
@@ -239,9 +247,10 @@ func (u *update) applyService(observed OpenPort) {
 	u.updateLastSeen(&port.Last)
 }
 
-// identify records the software at a port. The history gets an entry only if the software has really changed. More
-// detail about the same software is not such a change. Neither is a different product name that comes from another
-// source.
+// identify records the software at a port. The history gets an entry only if the software has really changed. That is
+// the case if the same source reports another product, if the same source (other than traffic) reports another
+// protocol, or if any source reports another version of the same product. More detail about the same software is not
+// such a change, and neither is a different product name from another source.
 func (u *update) identify(port *OpenPort, observed OpenPort) {
 	observed.Product = sanitize(observed.Product)
 	observed.Version = sanitize(observed.Version)
@@ -256,8 +265,8 @@ func (u *update) identify(port *OpenPort, observed OpenPort) {
 	setsVersion := port.Product == observed.Product && observed.Version != "" && (port.Version == "" || !fromTraffic)
 	replacesProduct := !fromTraffic && bothSetAndDifferent(port.Product, observed.Product)
 	accept := fillsProduct || setsVersion || replacesProduct
-	// A real change overrides the rules above. It is accepted from any source, unless recordUnlessRepeat skips it as a
-	// repeat.
+	// If the software has really changed, recordUnlessRepeat decides instead of the rules above. The new values are
+	// then accepted from any source, unless the change is skipped as a repeat.
 	if protocolChanged || productChanged || versionChanged {
 		accept = u.recordUnlessRepeat(Change{
 			What: ServiceChanged,
@@ -276,7 +285,8 @@ func (u *update) identify(port *OpenPort, observed OpenPort) {
 	if port.Protocol == "" || accept {
 		u.setText(&port.Protocol, observed.Protocol)
 	}
-	// Store the port's fingerprint, unless it is a change that was skipped as a repeat.
+	// Print is the service's fingerprint, such as that of its certificate. Store it, unless it is a change that was
+	// skipped as a repeat.
 	if bothSetAndDifferent(port.Print, observed.Print) {
 		change := Change{What: FingerprintChanged, Port: port.Name(), From: port.Print, To: sanitize(observed.Print)}
 		if recorded := u.recordUnlessRepeat(change); !recorded {
@@ -288,8 +298,9 @@ func (u *update) identify(port *OpenPort, observed OpenPort) {
 
 func bothSetAndDifferent(a, b string) bool { return a != "" && b != "" && a != b }
 
-// recordUnlessRepeat records a change, and reports whether it did. It skips a return to an earlier value seen in
-// traffic, because servers behind a load balancer alternate all day.
+// recordUnlessRepeat records a change, and reports whether it did. For a sighting in traffic, it skips a change back to
+// a value that the history shows the port had before. Servers behind a load balancer would otherwise cause such changes
+// all day.
 func (u *update) recordUnlessRepeat(change Change) bool {
 	if u.sighting.Source == Traffic &&
 		slices.ContainsFunc(u.History, func(earlier Change) bool {
@@ -301,9 +312,11 @@ func (u *update) recordUnlessRepeat(change Change) bool {
 	return true
 }
 
-// prune drops services that have ended, and clears exposure times that have expired. A port that a scan fails to find
-// may only be blocked by a firewall. Such a port is therefore closed only if an earlier scan has reached it, or if it
-// has been unused for a day.
+// prune drops services that have ended, and clears exposure times that have expired.
+//
+// A port that a scan fails to find may only be blocked by a firewall. Such a port is therefore closed only if an
+// earlier scan has reached it, or if it has been unused for a day. A port that no scan has reached also ends when it
+// has been unused for staleAfter.
 func (u *update) prune() {
 	sighting := u.sighting
 	u.Services = slices.DeleteFunc(u.Services, func(port OpenPort) bool {
