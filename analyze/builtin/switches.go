@@ -20,11 +20,11 @@ type Selector string
 
 // Selects reports whether the selector matches d.
 func (s Selector) Selects(d *Detection) bool {
-	part, category, both := strings.Cut(string(s), "/")
-	if both {
-		return part == string(d.Part) && category == d.Category
+	name, category, hasCategory := strings.Cut(string(s), "/")
+	if hasCategory {
+		return name == string(d.Part) && category == d.Category
 	}
-	return s == All || part == string(d.Part) || part == d.ID
+	return s == All || name == string(d.Part) || name == d.ID
 }
 
 // Switch turns detections on or off.
@@ -49,9 +49,9 @@ type Switches []Switch
 // match nothing, because the document may come from a newer release. Check finds those.
 func ParseSwitches(text string) (Switches, error) {
 	var list Switches
-	number := 0
+	lineNumber := 0
 	for line := range strings.Lines(strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n")) {
-		number++
+		lineNumber++
 		// Accept text that was typed with a Chinese input method or pasted. Full-width characters become ASCII, and
 		// commas and invisible spaces also separate words.
 		line, _, _ = strings.Cut(width.Fold.String(line), "#")
@@ -62,15 +62,15 @@ func ParseSwitches(text string) (Switches, error) {
 		case len(words) == 0:
 			continue
 		case words[0] != "on" && words[0] != "off":
-			return nil, fmt.Errorf("line %d: %.40q is neither on nor off", number, words[0])
+			return nil, fmt.Errorf("line %d: %.40q is neither on nor off", lineNumber, words[0])
 		case len(words) == 1:
-			return nil, fmt.Errorf("line %d: %s wants all, a part, PART/CATEGORY or the id of a detection", number,
+			return nil, fmt.Errorf("line %d: %s wants all, a part, PART/CATEGORY or the id of a detection", lineNumber,
 				words[0])
 		case len(list)+len(words)-1 > SwitchesMax:
-			return nil, fmt.Errorf("line %d: more than %d switches", number, SwitchesMax)
+			return nil, fmt.Errorf("line %d: more than %d switches", lineNumber, SwitchesMax)
 		}
 		for _, word := range words[1:] {
-			list = append(list, Switch{On: words[0] == "on", Selector: Selector(word), Line: number})
+			list = append(list, Switch{On: words[0] == "on", Selector: Selector(word), Line: lineNumber})
 		}
 	}
 	return list, nil
