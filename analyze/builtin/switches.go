@@ -31,7 +31,7 @@ func (s Selector) Selects(d *Detection) bool {
 type Switch struct {
 	On       bool
 	Selector Selector
-	Line     int // where it was read, from 1
+	Line     int // line number in the document, from 1; 0 if the switch was not parsed from one
 }
 
 // String returns the switch as a line of a document.
@@ -85,7 +85,7 @@ func (sw Switches) String() string {
 	return b.String()
 }
 
-// Check reports the first switch that names none of the detections.
+// Check returns an error for the first switch that selects none of the detections in all.
 func (sw Switches) Check(all []Detection) error {
 	for _, s := range sw {
 		if !slices.ContainsFunc(all, func(d Detection) bool { return s.Selector.Selects(&d) }) {
@@ -109,13 +109,15 @@ func (sw Switches) Lookup(d *Detection) (on, found bool) {
 	return false, false
 }
 
-// With appends a switch, and drops the earlier ones that it wholly overrides.
+// With returns the list with next appended, and without the earlier switches that next wholly overrides. all is the
+// list of known detections.
 func (sw Switches) With(next Switch, all []Detection) Switches {
 	overridden := func(s Switch) bool {
 		if next.Selector == All || next.Selector == s.Selector {
 			return true
 		}
 		selected := slices.DeleteFunc(slices.Clone(all), func(d Detection) bool { return !s.Selector.Selects(&d) })
+		// Keep a switch that may select detections that are not in all, such as those of a newer release.
 		if s.Selector == All || len(selected) == 0 {
 			return false
 		}
