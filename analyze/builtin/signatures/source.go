@@ -18,7 +18,12 @@ import (
 // firstSID and lastSID bound the signature IDs (sids) of the built-in rules.
 const firstSID, lastSID = 9100000, 9199999
 
-// entry is one block of a source file: a detection, or a helper that sets a flowbit for detections.
+// entry is one block of a source file. It is either a detection, which is a rule that alerts, or a helper rule that
+// only sets a flowbit for detections to test.
+//
+// stage is the stage of an attack that a detection indicates. class and rev are the rule's classtype and revision.
+// target names the attacked address, src_ip or dest_ip. outcome is "likely_succeeded", "failed" or empty. header and
+// options are the two parts of the rule's text.
 type entry struct {
 	builtin.Detection
 	stage                       correlate.Stage
@@ -185,6 +190,7 @@ func expandWide(options string) string {
 		}
 		var text string
 		text, options, _ = strings.Cut(rest, `"`)
+		// In a content option, |00| is a zero byte and |5c| is a backslash.
 		wide := strings.Join(strings.Split(text, ""), "|00|")
 		b.WriteString(`content:"` + strings.ReplaceAll(wide, `\`, "|5c|") + `"`)
 	}
