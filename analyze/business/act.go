@@ -192,7 +192,7 @@ func (s *System) classifyRequest(a *Act, target, module, action string) {
 		if matchAnyGlob(r.actions, action) || matchAnyGlob(r.actions, label) {
 			return true
 		}
-		matchesRequest := func(p pagePattern) bool { return p.matchGlob(a.Method, target, query) }
+		matchesRequest := func(p pagePattern) bool { return p.matches(a.Method, target, query) }
 		return target != "" && slices.ContainsFunc(r.pages, matchesRequest)
 	})
 }
@@ -200,12 +200,12 @@ func (s *System) classifyRequest(a *Act, target, module, action string) {
 // actionName replaces the details in the text of an action with *. The details differ each time, and are often a
 // citizen's name or ID number.
 func actionName(action string) string {
-	_, first := utf8.DecodeRuneInString(action)
-	at := actionDetails.FindStringIndex(action[first:]) // an action may begin with a bracket or a number
-	if at == nil || strings.Trim(action, "0123456789") == "" {
+	_, firstRuneSize := utf8.DecodeRuneInString(action)
+	match := actionDetails.FindStringIndex(action[firstRuneSize:]) // an action may begin with a bracket or a number
+	if match == nil || strings.Trim(action, "0123456789") == "" {
 		return action
 	}
-	end := first + at[0]
+	end := firstRuneSize + match[0]
 	// A match may begin with the last letter of the action's name, which is kept.
 	if r, size := utf8.DecodeRuneInString(action[end:]); unicode.IsLetter(r) {
 		end += size
@@ -302,9 +302,9 @@ func unescape(text string) string {
 func pathTemplate(target string) string {
 	segments := strings.Split(target, "/")
 	for i, s := range segments {
-		version := len(s) == 2 && s[0] == 'v' && unicode.IsDigit(rune(s[1]))
+		isVersion := len(s) == 2 && s[0] == 'v' && unicode.IsDigit(rune(s[1]))
 		isPlainWord := len(s) <= 32 && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz._-") == ""
-		if !version && !isPlainWord {
+		if !isVersion && !isPlainWord {
 			segments[i] = "*"
 		}
 	}

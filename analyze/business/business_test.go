@@ -133,7 +133,7 @@ func TestAWrongDescriptionRaisesFewAlertsAndHidesNothing(t *testing.T) {
 
 func TestThePastOutlivesARestart(t *testing.T) {
 	before, o := new(office).open(t, described, Site{}), new(office)
-	for range learnDays + 1 {
+	for range baselineLearningDays + 1 {
 		for _, who := range []string{"clerk1", "clerk2", "clerk3"} {
 			before.line(who, "path", "/list", "rows", "50", "source.ip", "10.1.0.7")
 		}

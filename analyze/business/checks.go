@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	learnDays       = 5
-	dormantAfter    = 60 * 24 * time.Hour
-	addressesWindow = 10 * time.Minute
+	baselineLearningDays = 5
+	dormantAfter         = 60 * 24 * time.Hour
+	addressesWindow      = 10 * time.Minute
 	// An hour is a surge if the actor reads more than surgeFactor times as many rows as in its usual busiest hour, and
 	// more than surgeFloor rows.
 	surgeFactor = 10
@@ -162,7 +162,7 @@ func (i *checkInput) checkAgainstPeers() *finding {
 	if views < limits.Views || i.actor.inCooldown(BulkViewing, i.At) {
 		return nil
 	}
-	peers := i.system.peerBaseline(i.actor, i.At)
+	peers := i.system.baselineFor(i.actor, i.At)
 	// Limits.Peers is the multiple of the peers' usual views at which an actor raises an alert. The allowance, a factor
 	// from 1 to 2, raises that threshold for an actor who is usually busier than the peers.
 	if peers.views == 0 || float64(views) < float64(limits.Peers*peers.views)*peers.allowance(i.actor) {
@@ -178,7 +178,7 @@ func (i *checkInput) checkVolume() *finding {
 		return nil
 	}
 	verdict, rows := i.actor.Volume.Add(i.At, float64(i.RowsOrOne()), baseline.Limits{
-		LearnDays: learnDays,
+		LearnDays: baselineLearningDays,
 		Times:     surgeFactor,
 		Floor:     surgeFloor,
 	})
@@ -243,7 +243,7 @@ func (i *checkInput) checkAddress() *finding {
 	// Without described networks, learn the actor's usual ones: /16 for IPv4 and /32 for IPv6.
 	network := netip.PrefixFrom(i.Address, min(i.Address.BitLen()/2, 32)).Masked()
 	// Add records the network, and reports whether it is unusual for the actor.
-	if i.Role != "" && i.actor.Networks.Add(i.At, learnDays, network.String()) {
+	if i.Role != "" && i.actor.Networks.Add(i.At, baselineLearningDays, network.String()) {
 		return newFinding(OddAddress, "the account does not usually come from %s", "该账号平时不从 %s 访问", network)
 	}
 	return nil

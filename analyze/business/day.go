@@ -73,13 +73,13 @@ func (d *Day) Add(u Use) {
 		d.indexByLink[u.Link] = len(d.Uses)
 		d.Uses = append(d.Uses, Use{Link: u.Link})
 	}
-	to := &d.Uses[i]
-	to.Described = to.Described || u.Described
-	to.Sensitive = to.Sensitive || u.Sensitive
-	to.Reads = to.Reads + u.Reads
-	to.Rows = to.Rows + u.Rows
-	to.Changes = to.Changes + u.Changes
-	to.Alerts = to.Alerts + u.Alerts
+	total := &d.Uses[i]
+	total.Described = total.Described || u.Described
+	total.Sensitive = total.Sensitive || u.Sensitive
+	total.Reads = total.Reads + u.Reads
+	total.Rows = total.Rows + u.Rows
+	total.Changes = total.Changes + u.Changes
+	total.Alerts = total.Alerts + u.Alerts
 }
 
 // Merge adds the counters of another Day of the same system.
@@ -147,13 +147,13 @@ func (d *Day) count(a *Act, alerts int) {
 func (m *Memory) TakeDays() (days []*Day) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for _, r := range m.systems {
-		r.mu.Lock()
-		for _, d := range r.days {
+	for _, system := range m.systems {
+		system.mu.Lock()
+		for _, d := range system.days {
 			days = append(days, d)
 		}
-		clear(r.days)
-		r.mu.Unlock()
+		clear(system.days)
+		system.mu.Unlock()
 	}
 	return days
 }

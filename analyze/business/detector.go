@@ -171,9 +171,9 @@ func (ev *evaluator) matchByServer(e *event.Event) {
 func (ev *evaluator) matchByLog(e *event.Event) {
 	fails := func(cond Condition) bool { return !slices.Contains(cond.Values, e.TextOf(cond.Field)) }
 	for _, index := range ev.logIndexes {
-		for _, c := range index.matchers[index.field.read(e)] {
-			if !slices.Contains(ev.matched, c.system) && !slices.ContainsFunc(c.otherConditions, fails) {
-				ev.matched = append(ev.matched, c.system)
+		for _, matcher := range index.matchers[index.field.read(e)] {
+			if !slices.Contains(ev.matched, matcher.system) && !slices.ContainsFunc(matcher.otherConditions, fails) {
+				ev.matched = append(ev.matched, matcher.system)
 			}
 		}
 	}
@@ -181,8 +181,8 @@ func (ev *evaluator) matchByLog(e *event.Event) {
 
 // raise emits an alert that refers to the event without quoting it, because the logs of business systems contain
 // citizens' records and session keys.
-func (ev *evaluator) raise(a *alert.Alert, e *event.Event, from netip.Addr) {
-	a.Src, a.Dst = netip.AddrPortFrom(from, 0), ServerOf(e)
+func (ev *evaluator) raise(a *alert.Alert, e *event.Event, source netip.Addr) {
+	a.Src, a.Dst = netip.AddrPortFrom(source, 0), ServerOf(e)
 	if e.Sequence != 0 {
 		a.Events = []uint64{e.Sequence}
 	}
@@ -231,7 +231,7 @@ func (w *watchedSystem) checkAct(act *Act, fromLog bool) (alerts []*alert.Alert)
 		// The system also logs its requests, with their accounts, so skip the copy seen in traffic.
 		return nil
 	}
-	input := checkInput{Act: act, actor: w.actor(act), system: w.systemState, site: w.site, fromLog: fromLog}
+	input := checkInput{Act: act, actor: w.actorFor(act), system: w.systemState, site: w.site, fromLog: fromLog}
 	for _, check := range actChecks {
 		// A finding is dropped during the check's cooldown, or if the check is turned off in the terms (the settings
 		// that apply to this actor).
@@ -251,11 +251,11 @@ func (w *watchedSystem) checkAct(act *Act, fromLog bool) (alerts []*alert.Alert)
 	if !act.Refused && act.At.After(input.actor.Seen) {
 		input.actor.Seen = act.At
 	}
-	w.day(act.At).count(act, len(alerts))
+	w.dayStats(act.At).count(act, len(alerts))
 	return alerts
 }
 
-func (w *watchedSystem) actor(act *Act) *actor {
+func (w *watchedSystem) actorFor(act *Act) *actor {
 	name := act.Actor()
 	who := w.actors[name]
 	if who == nil {
@@ -315,11 +315,11 @@ func (w *watchedSystem) rateLimitedAlert(f *finding, at time.Time) *alert.Alert 
 			"%s has raised %d alerts within an hour, and further ones are only counted: see whether the description is right",
 			"%s 在 1 小时内已告警 %d 次，其余只计数：核对系统描述是否正确", f.check, maxAlertsPerHour)
 	}
-	w.day(at).Alerts++
+	w.dayStats(at).Alerts++
 	return f.alert(w.System, at)
 }
 
-func (w *watchedSystem) day(at time.Time) *Day {
+func (w *watchedSystem) dayStats(at time.Time) *Day {
 	date := Beijing(at).Format(time.DateOnly)
 	if w.days[date] == nil {
 		if len(w.days) >= daysMax {
@@ -334,11 +334,11 @@ func (w *watchedSystem) day(at time.Time) *Day {
 func (w *watchedSystem) checkOddPort(server netip.AddrPort, at time.Time) *alert.Alert {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	lastAlert := w.ports.getOrAdd(server)
-	if slices.Contains(w.Off, OddPort) || at.Sub(*lastAlert).Abs() < checks[OddPort].cooldown {
+	lastAlertAt := w.ports.getOrAdd(server)
+	if slices.Contains(w.Off, OddPort) || at.Sub(*lastAlertAt).Abs() < checks[OddPort].cooldown {
 		return nil
 	}
-	*lastAlert = at
+	*lastAlertAt = at
 	return w.rateLimitedAlert(newFinding(OddPort, "port %d was reached, and is not in the description",
 		"端口 %d 被访问，但不在系统描述中", server.Port()), at)
 }

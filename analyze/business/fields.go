@@ -165,8 +165,8 @@ func lookupHeading(name string) (headingInfo, bool) {
 type field []fieldName
 
 type fieldName struct {
-	text  string
-	known event.Name // 0 for a sender-specific field
+	text         string
+	standardName event.Name // 0 for a sender-specific field
 }
 
 func fieldOf(names ...string) (f field) {
@@ -179,8 +179,8 @@ func fieldOf(names ...string) (f field) {
 
 func (f field) read(e *event.Event) (text string) {
 	for _, name := range f {
-		if name.known != 0 {
-			text = e.Text(name.known)
+		if name.standardName != 0 {
+			text = e.Text(name.standardName)
 		} else if e.Class == event.ClassLog {
 			text = e.TextOf(name.text)
 		}
@@ -259,13 +259,13 @@ func (s *System) AreHeadings(names []string) bool {
 // TimeText returns the record's date and time as text, and whether the description names either field.
 func (s *System) TimeText(e *event.Event) (date, clock string, named bool) {
 	r := s.readRecord(e)
-	return r.text[slotDate], r.text[slotTime], r.named[slotDate] || r.named[slotTime]
+	return r.text[slotDate], r.text[slotTime], r.fromNamedField[slotDate] || r.fromNamedField[slotTime]
 }
 
 // GuessedFields returns, by key, the names in a record that were recognised as common column headings.
 func (s *System) GuessedFields(e *event.Event) map[string]string {
 	guessed := map[string]string{}
-	for i, name := range s.readRecord(e).guessed {
+	for i, name := range s.readRecord(e).guessedHeading {
 		guessed[vocabulary[i].key] = name
 	}
 	maps.DeleteFunc(guessed, func(_, name string) bool { return name == "" })
@@ -274,9 +274,9 @@ func (s *System) GuessedFields(e *event.Event) map[string]string {
 
 // slotValues holds one record's value for each slot.
 type slotValues struct {
-	text    [slotCount]string
-	named   [slotCount]bool
-	guessed [slotCount]string // the recognised heading
+	text           [slotCount]string
+	fromNamedField [slotCount]bool
+	guessedHeading [slotCount]string // the recognised heading
 }
 
 // readRecord fills the slots from an event. It prefers the fields that the description names, then the standard fields,
@@ -284,9 +284,9 @@ type slotValues struct {
 func (s *System) readRecord(e *event.Event) (r slotValues) {
 	for i, f := range s.fields {
 		r.text[i] = f.read(e)
-		r.named[i] = r.text[i] != ""
+		r.fromNamedField[i] = r.text[i] != ""
 	}
-	var best [slotCount]struct {
+	var bestHeading [slotCount]struct {
 		name, text string
 		rank       int
 	}
@@ -295,8 +295,8 @@ func (s *System) readRecord(e *event.Event) (r slotValues) {
 			text = ""
 		}
 		for i, f := range s.fields { // the log's parser may have renamed the field, so try its original name
-			if len(f) > 0 && !r.named[i] && f[0].text == name && text != "" {
-				r.text[i], r.named[i] = text, true
+			if len(f) > 0 && !r.fromNamedField[i] && f[0].text == name && text != "" {
+				r.text[i], r.fromNamedField[i] = text, true
 			}
 		}
 		// The preferred column wins even if it is empty. The next best column may describe a different person, such as
@@ -305,19 +305,19 @@ func (s *System) readRecord(e *event.Event) (r slotValues) {
 		if !ok {
 			continue
 		}
-		current := &best[heading.slot]
+		current := &bestHeading[heading.slot]
 		preferred := current.name == "" || heading.rank < current.rank
 		if preferred && !s.isNamedField(name) {
 			current.name, current.text, current.rank = name, text, heading.rank
 		}
 	}
 	for i, standard := range standardFields() {
-		if r.named[i] {
+		if r.fromNamedField[i] {
 			continue
 		}
 		r.text[i] = standard.read(e)
-		if r.text[i] == "" && best[i].text != "" {
-			r.text[i], r.guessed[i] = best[i].text, best[i].name
+		if r.text[i] == "" && bestHeading[i].text != "" {
+			r.text[i], r.guessedHeading[i] = bestHeading[i].text, bestHeading[i].name
 		}
 	}
 	return r

@@ -127,22 +127,22 @@ func Checks() []Check {
 // finding is the result of a failed check. Its reason texts name no account and no record, because alerts are forwarded
 // to higher sites.
 type finding struct {
-	check  Check
-	en, zh string
-	args   []any
+	check      Check
+	en, zh     string
+	formatArgs []any
 }
 
 func newFinding(c Check, en, zh string, args ...any) *finding { return &finding{c, en, zh, args} }
 
 func (f *finding) alert(s *System, at time.Time) *alert.Alert {
-	c := checks[f.check]
+	properties := checks[f.check]
 	a := &alert.Alert{
 		Detector: Name,
 		Class:    Name,
 		Rule:     string(f.check),
-		Msg:      s.Title + ": " + c.title,
-		Grade:    c.level,
-		Severity: max(int(c.level)-1, 1), // Suricata's priority, from 1 to 3
+		Msg:      s.Title + ": " + properties.title,
+		Grade:    properties.level,
+		Severity: max(int(properties.level)-1, 1), // Suricata's priority, from 1 to 3
 		Action:   "allowed",
 		Time:     at,
 		First:    at,
@@ -150,15 +150,15 @@ func (f *finding) alert(s *System, at time.Time) *alert.Alert {
 		Count:    1,
 		Entity:   "system:" + s.Name,
 		Metadata: map[string][]string{
-			"title_zh": {s.Title + "：" + c.titleZH}, LabelSystem: {s.Name},
-			scenario.LabelWhy: {fmt.Sprintf(f.en, f.args...)}, scenario.LabelWhyZH: {fmt.Sprintf(f.zh, f.args...)},
+			"title_zh": {s.Title + "：" + properties.titleZH}, LabelSystem: {s.Name},
+			scenario.LabelWhy: {fmt.Sprintf(f.en, f.formatArgs...)}, scenario.LabelWhyZH: {fmt.Sprintf(f.zh, f.formatArgs...)},
 		},
 	}
-	if c.stage != "" {
-		a.Metadata[correlate.LabelStage] = []string{string(c.stage)}
+	if properties.stage != "" {
+		a.Metadata[correlate.LabelStage] = []string{string(properties.stage)}
 	}
-	if c.technique != "" {
-		a.Metadata[correlate.LabelTechnique] = []string{c.technique}
+	if properties.technique != "" {
+		a.Metadata[correlate.LabelTechnique] = []string{properties.technique}
 	}
 	return a
 }

@@ -17,7 +17,7 @@ import (
 const (
 	actorsMax       = 100_000 // across all systems
 	systemShare     = 5       // one system gets at most 1/systemShare of the actors
-	recentMax       = 16      // addresses and resources per actor
+	lruCapacity     = 16      // addresses and resources per actor
 	maxHistoryHours = 40      // hours of view counts per actor: a working week
 	minHistoryHours = 4       // hours needed to estimate an actor's usual rate
 	minPeers        = 3       // including the actor
@@ -88,10 +88,10 @@ type actor struct {
 	Told     map[Check]time.Time `json:"told,omitempty"`
 
 	// These sum up recent activity: calls over the last minute, and the others over the last hour.
-	views, calls, exportedRows, exportedBytes, changedRows, refusals window
+	views, calls, exportedRows, exportedBytes, changedRows, refusals slidingSum
 
 	// resources counts the last minute's requests for each resource. addresses holds the last use of each address.
-	resources lruCache[string, window]
+	resources lruCache[string, slidingSum]
 	addresses lruCache[netip.Addr, time.Time]
 }
 
@@ -116,39 +116,39 @@ func (a *actor) inCooldown(c Check, at time.Time) bool {
 
 // peerBaseline is how many views a typical member of a peer group makes in an hour.
 type peerBaseline struct {
-	views     int64 // 0 if there are too few peers
-	peerCount int
-	usual     int64 // median of past hours, ignoring the current one
-	at        time.Time
-	lookups   int
+	views      int64 // 0 if there are too few peers
+	peerCount  int
+	usual      int64 // median of past hours, ignoring the current one
+	computedAt time.Time
+	lookups    int
 }
 
-// peerBaseline returns the baseline of an actor's group. It is the higher of two medians across the members: that of
+// baselineFor returns the baseline of an actor's group. It is the higher of two medians across the members: that of
 // their usual hourly views, and that of their views in the last hour. A rush that affects everyone then raises no
 // alert, and one person cannot move the baseline.
-func (s *systemState) peerBaseline(of *actor, at time.Time) *peerBaseline {
-	cached := s.peerBaselines.getOrAdd(of.peerGroup)
+func (s *systemState) baselineFor(subject *actor, computedAt time.Time) *peerBaseline {
+	cached := s.peerBaselines.getOrAdd(subject.peerGroup)
 	cached.lookups++
 	// Recomputing reads every actor, so reuse the result for up to a minute, or for as many lookups as there are
 	// actors.
-	if cached.lookups < len(s.actors) && at.Sub(cached.at).Abs() < time.Minute {
+	if cached.lookups < len(s.actors) && computedAt.Sub(cached.computedAt).Abs() < time.Minute {
 		return cached
 	}
-	var usual, now []int64
-	*cached = peerBaseline{at: at}
+	var usual, lastHour []int64
+	*cached = peerBaseline{computedAt: computedAt}
 	for _, a := range s.actors {
-		if a.peerGroup != of.peerGroup || len(a.Hours) == 0 {
+		if a.peerGroup != subject.peerGroup || len(a.Hours) == 0 {
 			continue
 		}
-		if n := a.views.sum(at, time.Hour); n > 0 {
-			now = append(now, n)
+		if n := a.views.sum(computedAt, time.Hour); n > 0 {
+			lastHour = append(lastHour, n)
 		}
-		if closed := a.Hours[:len(a.Hours)-1]; len(closed) > 0 {
-			usual = append(usual, Median(closed))
+		if pastHours := a.Hours[:len(a.Hours)-1]; len(pastHours) > 0 {
+			usual = append(usual, Median(pastHours))
 		}
 	}
 	cached.usual = Median(usual)
-	for _, views := range [][]int64{usual, now} {
+	for _, views := range [][]int64{usual, lastHour} {
 		if len(views) >= minPeers {
 			cached.views = max(cached.views, Median(views))
 			cached.peerCount = max(cached.peerCount, len(views))
@@ -230,43 +230,43 @@ func (m *Memory) Restore(text []byte) error {
 
 const windowSlots = 12
 
-// window is a sliding-window sum with twelve slots. It allocates on the first add.
-type window struct {
-	newest  int64
-	amounts []int64 // the newest first
+// slidingSum is a sliding-window sum with twelve slots. It allocates on the first add.
+type slidingSum struct {
+	newestSlot int64
+	amounts    []int64 // the newest first
 }
 
 // add adds amount at the given time, and returns the total of the span that ends then.
-func (w *window) add(at time.Time, span time.Duration, amount int64) int64 {
+func (s *slidingSum) add(at time.Time, span time.Duration, amount int64) int64 {
 	slot := at.UnixNano() / int64(span/windowSlots)
-	ahead := slot - w.newest
+	slotsAhead := slot - s.newestSlot
 	switch {
-	case w.amounts == nil:
-		w.newest = slot
-		w.amounts = make([]int64, windowSlots)
-	case ahead >= windowSlots || ahead <= -windowSlots: // also reset on a jump back, to recover from a wrong clock
-		w.newest = slot
-		clear(w.amounts)
-	case ahead > 0:
-		w.newest = slot
-		copy(w.amounts[ahead:], w.amounts)
-		clear(w.amounts[:ahead])
+	case s.amounts == nil:
+		s.newestSlot = slot
+		s.amounts = make([]int64, windowSlots)
+	case slotsAhead >= windowSlots || slotsAhead <= -windowSlots: // also reset on a jump back, to recover from a wrong clock
+		s.newestSlot = slot
+		clear(s.amounts)
+	case slotsAhead > 0:
+		s.newestSlot = slot
+		copy(s.amounts[slotsAhead:], s.amounts)
+		clear(s.amounts[:slotsAhead])
 	}
-	w.amounts[w.newest-slot] += amount
-	return w.sum(at, span)
+	s.amounts[s.newestSlot-slot] += amount
+	return s.sum(at, span)
 }
 
-func (w *window) sum(at time.Time, span time.Duration) (total int64) {
-	ahead := at.UnixNano()/int64(span/windowSlots) - w.newest
-	for i, amount := range w.amounts {
-		if ahead+int64(i) < windowSlots {
+func (s *slidingSum) sum(at time.Time, span time.Duration) (total int64) {
+	slotsAhead := at.UnixNano()/int64(span/windowSlots) - s.newestSlot
+	for i, amount := range s.amounts {
+		if slotsAhead+int64(i) < windowSlots {
 			total += amount
 		}
 	}
 	return total
 }
 
-// lruCache holds the values of the recentMax most recently used keys.
+// lruCache holds the values of the lruCapacity most recently used keys.
 type lruCache[K comparable, V any] []entry[K, V]
 
 type entry[K comparable, V any] struct {
@@ -282,6 +282,6 @@ func (c *lruCache[K, V]) getOrAdd(key K) *V {
 		e = (*c)[i]
 		*c = slices.Delete(*c, i, i+1)
 	}
-	*c = slices.Insert((*c)[:min(len(*c), recentMax-1)], 0, e)
+	*c = slices.Insert((*c)[:min(len(*c), lruCapacity-1)], 0, e)
 	return &(*c)[0].value
 }

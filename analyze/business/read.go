@@ -67,8 +67,8 @@ func Named(list []*System, name string) *System {
 // its trailing arguments are the required keys. Pairs iterates over a mapping with arbitrary keys.
 type reader struct {
 	*form.Reader
-	s        *System
-	patterns int
+	s            *System
+	patternCount int
 }
 
 func (r *reader) system(doc form.Node) {
@@ -97,7 +97,7 @@ func (r *reader) system(doc form.Node) {
 	s.Title = cmp.Or(s.Title, s.Name)
 	r.Need(len(s.Logs)+len(s.Servers) > 0, doc,
 		"without logs or servers this would match everything: say which are the system's")
-	r.Need(r.patterns+len(s.Logs)+len(s.Servers)+len(s.Roles) <= patternsMax, doc,
+	r.Need(r.patternCount+len(s.Logs)+len(s.Servers)+len(s.Roles) <= patternsMax, doc,
 		"more than %d patterns, roles, logs and servers: join some with *", patternsMax)
 }
 
@@ -111,17 +111,17 @@ var broadFields = []string{
 
 // selector reads the field values that identify the system's log lines. At least one field must not be in broadFields.
 func (r *reader) selector(n form.Node) (s Selector) {
-	narrow := false
+	hasSpecificField := false
 	r.Pairs(n, func(field string, values form.Node) {
 		c := Condition{field, form.List(r.Reader, values, r.Text)}
 		r.Need(!strings.Contains(field+strings.Join(c.Values, ""), "*"), values,
 			"* would match the lines of other systems: write whole values")
 		s = append(s, c)
 		if !slices.Contains(broadFields, field) {
-			narrow = true
+			hasSpecificField = true
 		}
 	})
-	r.Need(narrow, n,
+	r.Need(hasSpecificField, n,
 		"this matches the lines of every system: add a field that tells whose they are, such as fengsui.collector or host.name")
 	return s
 }
@@ -146,9 +146,9 @@ func (r *reader) fields(n form.Node) {
 // hours, days and networks, the volume limits, and the checks that are turned off.
 func (r *reader) withTerms(t *Terms, keys form.Keys) form.Keys {
 	l := &t.Limits
-	limit := func(to *int64, upperBound int) func(form.Node) {
+	readLimit := func(field *int64, upperBound int) func(form.Node) {
 		// A limit must be between 2 and upperBound.
-		return func(n form.Node) { *to = int64(r.Number(n, 2, upperBound)) }
+		return func(n form.Node) { *field = int64(r.Number(n, 2, upperBound)) }
 	}
 	maps.Copy(keys, form.Keys{
 		"hours":    func(n form.Node) { t.Hours = r.hours(n) },
@@ -159,15 +159,15 @@ func (r *reader) withTerms(t *Terms, keys form.Keys) form.Keys {
 			r.Members(n, form.Keys{
 				// An account raises an alert when its hourly views reach "peers" times the usual number among its
 				// peers, and also reach "views".
-				"peers":     limit(&l.Peers, 1000),
-				"views":     limit(&l.Views, AmountMax),
-				"repeats":   limit(&l.Repeats, AmountMax),
-				"calls":     limit(&l.Calls, AmountMax),
-				"addresses": limit(&l.Addresses, recentMax),
-				"exported":  limit(&l.Exported, AmountMax),
-				"megabytes": limit(&l.Megabytes, AmountMax),
-				"changed":   limit(&l.Changed, AmountMax),
-				"read":      limit(&l.Read, AmountMax),
+				"peers":     readLimit(&l.Peers, 1000),
+				"views":     readLimit(&l.Views, AmountMax),
+				"repeats":   readLimit(&l.Repeats, AmountMax),
+				"calls":     readLimit(&l.Calls, AmountMax),
+				"addresses": readLimit(&l.Addresses, lruCapacity),
+				"exported":  readLimit(&l.Exported, AmountMax),
+				"megabytes": readLimit(&l.Megabytes, AmountMax),
+				"changed":   readLimit(&l.Changed, AmountMax),
+				"read":      readLimit(&l.Read, AmountMax),
 			})
 		},
 	})
@@ -179,13 +179,13 @@ func (r *reader) hours(n form.Node) Hours {
 	if text == "always" {
 		return Hours{}
 	}
-	minutes := func(clock string) int {
+	minuteOfDay := func(clock string) int {
 		t, err := time.Parse("15:04", strings.Replace(strings.TrimSpace(clock), "24:00", "00:00", 1))
 		r.Need(err == nil, n, "hours are written 07:30-19:00, or always")
 		return t.Hour()*60 + t.Minute()
 	}
 	from, to, _ := strings.Cut(text, "-")
-	return Hours{minutes(from), minutes(to)}
+	return Hours{minuteOfDay(from), minuteOfDay(to)}
 }
 
 func (r *reader) network(n form.Node) netip.Prefix {
@@ -198,9 +198,9 @@ func (r *reader) network(n form.Node) netip.Prefix {
 	return p.Masked()
 }
 
-func (r *reader) role(name string, from form.Node) {
+func (r *reader) role(name string, definition form.Node) {
 	role := &Role{Name: strings.ToLower(name), Terms: r.s.Terms}
-	account := func(n form.Node) string {
+	addAccount := func(n form.Node) string {
 		text := strings.ToLower(r.Text(n))
 		if strings.Contains(text, "*") {
 			role.patterns = append(role.patterns, r.pattern(n))
@@ -212,22 +212,22 @@ func (r *reader) role(name string, from form.Node) {
 		}
 		return text
 	}
-	r.Members(from, r.withTerms(&role.Terms, form.Keys{
-		"accounts": func(n form.Node) { form.List(r.Reader, n, account) },
+	r.Members(definition, r.withTerms(&role.Terms, form.Keys{
+		"accounts": func(n form.Node) { form.List(r.Reader, n, addAccount) },
 		"program":  func(n form.Node) { role.Program = r.Bool(n) },
 	}))
 	r.s.Roles = append(r.s.Roles, role)
 }
 
-func (r *reader) resource(name string, from form.Node) {
+func (r *reader) resource(name string, definition form.Node) {
 	res := &Resource{Name: name}
-	role := func(n form.Node) string {
+	readRoleName := func(n form.Node) string {
 		text := strings.ToLower(r.Text(n))
 		// The account is empty, so roleOf looks the role up by its name.
 		r.Need(r.s.roleOf("", text) != nil, n, "%q is not among the roles", text)
 		return text
 	}
-	r.Members(from, form.Keys{
+	r.Members(definition, form.Keys{
 		"path":   func(n form.Node) { res.pages = form.List(r.Reader, n, r.page) },
 		"action": func(n form.Node) { res.actions = form.List(r.Reader, n, r.pattern) },
 		"table":  func(n form.Node) { res.tables = form.List(r.Reader, n, r.pattern) },
@@ -235,9 +235,9 @@ func (r *reader) resource(name string, from form.Node) {
 			res.Does = form.OneOf(r.Reader, n, View, Change, Export, Login, Logout, Nothing)
 		},
 		"sensitive": func(n form.Node) { res.Sensitive = r.Bool(n) },
-		"roles":     func(n form.Node) { res.Roles = form.List(r.Reader, n, role) },
+		"roles":     func(n form.Node) { res.Roles = form.List(r.Reader, n, readRoleName) },
 	})
-	r.Need(len(res.pages)+len(res.actions)+len(res.tables) > 0, from, "a resource has a path, an action or a table")
+	r.Need(len(res.pages)+len(res.actions)+len(res.tables) > 0, definition, "a resource has a path, an action or a table")
 	res.Sensitive = res.Sensitive || len(res.Roles) > 0
 	r.s.Resources = append(r.s.Resources, res)
 }
@@ -247,7 +247,7 @@ func (r *reader) pattern(n form.Node) string {
 	_, err := path.Match(text, "")
 	r.Need(err == nil, n, "%q is no pattern: write \\[ for a bracket", text)
 	r.Need(text == "/" || strings.Trim(text, "*?/") != "", n, "%q matches everything: name what is meant", text)
-	r.patterns++
+	r.patternCount++
 	return text
 }
 

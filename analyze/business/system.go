@@ -153,7 +153,7 @@ type pagePattern struct {
 	recursive               bool // the path ended in /**
 }
 
-func (p pagePattern) matchGlob(method, target, query string) bool {
+func (p pagePattern) matches(method, target, query string) bool {
 	if p.method != "" && p.method != method {
 		return false
 	}
