@@ -79,7 +79,7 @@ type Act struct {
 	Database bool
 	Whole    bool // the statement affects all rows
 	Refused  bool
-	Counted  bool // Rows is known
+	Counted  bool // Rows holds the number of affected rows; otherwise that number is unknown
 	Rows     int64
 	Bytes    int64
 
@@ -179,6 +179,7 @@ func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood boo
 
 // classifyRequest sets the target, verb and resource of an act that is a web request or a named action.
 func (s *System) classifyRequest(a *Act, target, module, action string) {
+	// From here on, target is only the normalized path. label is the action without the details of a specific record.
 	target, query := normalizePath(target)
 	label := actionName(action)
 	a.Target = cmp.Or(target, action)
@@ -201,7 +202,8 @@ func (s *System) classifyRequest(a *Act, target, module, action string) {
 // citizen's name or ID number.
 func actionName(action string) string {
 	_, firstRuneSize := utf8.DecodeRuneInString(action)
-	match := actionDetails.FindStringIndex(action[firstRuneSize:]) // an action may begin with a bracket or a number
+	match := actionDetails.FindStringIndex(action[firstRuneSize:]) // skip the first character, which may be a bracket or a digit
+	// An action that consists only of digits is kept whole.
 	if match == nil || strings.Trim(action, "0123456789") == "" {
 		return action
 	}
@@ -240,19 +242,21 @@ func (s *System) appendStatementActs(list []Act, base Act, sql string, truncated
 		base.Database = true
 		base.Method = shape.Operation
 		base.Verb = sqlVerbs[shape.Operation]
+		// If the logged statement is truncated, its WHERE clause may have been cut off.
 		base.Whole = shape.Whole && !truncated
 		// Out means that the statement exports rows in bulk, as COPY TO and INTO OUTFILE do.
 		if shape.Out {
 			base.Verb = Export
 		}
-		// These statements count even when they name no table, so they get the placeholder object "database". ALTER is
-		// left out, because drivers send ALTER SESSION routinely.
+		// DROP, GRANT, REVOKE and FETCH (which reads rows from a cursor) produce an act even when they name no table.
+		// They get the placeholder object "database". ALTER is left out, because drivers send ALTER SESSION routinely.
 		if len(shape.Objects) == 0 && slices.Contains([]string{"DROP", "GRANT", "REVOKE", "FETCH"}, shape.Operation) {
 			shape.Objects = []string{"database"}
 			base.Whole = false
 		}
 		for i, object := range shape.Objects {
 			a, name := base, lowerAndClip(object)
+			// Skip operations that are not in sqlVerbs, and the database's own system tables.
 			if a.Verb == "" || strings.HasPrefix(name, "pg_") || strings.HasPrefix(name, "information_schema.") {
 				continue
 			}

@@ -19,11 +19,15 @@ const (
 	surgeFloor  = 300
 )
 
-// checkInput is an act (one operation by a person or program in a business system) with the context that checks need.
+// checkInput is an Act, which is one operation by a person or program in a business system, together with the context
+// that checks need. The actor is that person or program, with its counters and learned habits.
 //
-// Operators write a description of each system, which lists its resources, roles and networks. In an act, Described
-// means that the resource is listed there, Whole that a statement affects all rows, and Counted that the number of rows
-// is known. The act's terms are the permitted hours, networks and limits.
+// Operators write a description of each system, which lists its resources, roles and networks. These fields of the Act
+// are used below:
+//
+// Described means that the description lists the resource. Role is the actor's role in the description, or "" if it has
+// none. Database means that the operation is an SQL statement, and Whole that the statement affects all rows. Counted
+// means that the number of rows is known. terms holds the hours, networks and limits that are permitted to the actor.
 type checkInput struct {
 	*Act
 	actor   *actor
@@ -60,6 +64,7 @@ func (a *Act) resourceLabel(placeholder string) string {
 	return placeholder
 }
 
+// checkSchemaChange detects an attempt to alter a database schema by an account that is not a person's.
 func (i *checkInput) checkSchemaChange() *finding {
 	if i.Verb != Alter || i.isPerson() {
 		return nil
@@ -72,6 +77,8 @@ func (i *checkInput) checkSchemaChange() *finding {
 		i.Resource)
 }
 
+// checkBulkExport detects exports that reach the hourly limit of rows (Limits.Exported) or of megabytes, and the export
+// of a whole table of unknown size.
 func (i *checkInput) checkBulkExport() *finding {
 	if i.Verb != Export || i.Refused {
 		return nil
@@ -97,6 +104,8 @@ func (i *checkInput) checkBulkExport() *finding {
 	return nil
 }
 
+// checkTableDump detects a query that reads a whole table that is large, or sensitive and of unknown size. It also
+// detects a single response that reaches the row limit Limits.Read.
 func (i *checkInput) checkTableDump() *finding {
 	if i.Verb != View || i.Refused {
 		return nil
@@ -112,6 +121,9 @@ func (i *checkInput) checkTableDump() *finding {
 	return nil
 }
 
+// checkMassUpdate detects changes to at least Limits.Changed rows. For a person it counts the rows of the last hour,
+// and for other actors those of this one statement. It also detects an update or deletion of a whole table that is
+// sensitive or of unknown size. Insertions are ignored.
 func (i *checkInput) checkMassUpdate() *finding {
 	if i.Verb != Change || i.Refused || i.Method == "INSERT" || i.Method == "COPY" {
 		return nil
@@ -132,6 +144,7 @@ func (i *checkInput) checkMassUpdate() *finding {
 	return nil
 }
 
+// checkRoleAccess detects the use of a resource by a role that is not allowed to use it, and repeated refused attempts.
 func (i *checkInput) checkRoleAccess() *finding {
 	if len(i.allowedRoles) == 0 || slices.Contains(i.allowedRoles, i.Role) {
 		return nil
@@ -153,6 +166,8 @@ func (i *checkInput) checkRoleAccess() *finding {
 	return nil
 }
 
+// checkAgainstPeers detects a person who reads far more often in an hour than their peers, the actors with the same
+// role. It does nothing during the cooldown that follows an alert for the same reason.
 func (i *checkInput) checkAgainstPeers() *finding {
 	if !i.Reads() || !i.isPerson() || i.isAnonymousPublicUser() {
 		return nil
@@ -163,8 +178,9 @@ func (i *checkInput) checkAgainstPeers() *finding {
 		return nil
 	}
 	peers := i.system.baselineFor(i.actor, i.At)
-	// Limits.Peers is the multiple of the peers' usual views at which an actor raises an alert. The allowance, a factor
-	// from 1 to 2, raises that threshold for an actor who is usually busier than the peers.
+	// peers.views is the peers' usual number of views in an hour, or 0 if there are too few peers. The threshold is
+	// Limits.Peers times that number. The allowance, a factor from 1 to 2, raises the threshold for an actor who is
+	// usually busier than the peers.
 	if peers.views == 0 || float64(views) < float64(limits.Peers*peers.views)*peers.allowance(i.actor) {
 		return nil
 	}
@@ -173,6 +189,8 @@ func (i *checkInput) checkAgainstPeers() *finding {
 		views, views/peers.views, peers.views, peers.peerCount-1)
 }
 
+// checkVolume detects a surge in the rows that an actor reads, compared with its own history. It does not report a
+// surge if the actor has recently raised a BulkViewing or TableDump alert.
 func (i *checkInput) checkVolume() *finding {
 	if !i.Reads() || i.Verb == Export || i.isAnonymousPublicUser() {
 		return nil
@@ -189,6 +207,7 @@ func (i *checkInput) checkVolume() *finding {
 		"本小时读取 %.0f 条，平日最忙的一小时 %.0f 条", rows, i.actor.Volume.Usual)
 }
 
+// checkRepeats detects a person who uses one resource too often within a minute.
 func (i *checkInput) checkRepeats() *finding {
 	if !i.isPerson() {
 		return nil
@@ -201,6 +220,7 @@ func (i *checkInput) checkRepeats() *finding {
 	return nil
 }
 
+// checkBurst detects too many calls within a minute. SQL statements do not count.
 func (i *checkInput) checkBurst() *finding {
 	if i.Database {
 		return nil
@@ -211,6 +231,7 @@ func (i *checkInput) checkBurst() *finding {
 	return nil
 }
 
+// checkHours detects a person's activity outside the permitted hours and days, in Beijing time.
 func (i *checkInput) checkHours() *finding {
 	isLoginWithoutAccount := i.Verb == Login && i.Account == ""
 	if !i.isPerson() || i.isAnonymousPublicUser() || i.Refused || i.Verb == Logout || isLoginWithoutAccount {
@@ -229,6 +250,8 @@ func (i *checkInput) checkHours() *finding {
 	return nil
 }
 
+// checkAddress detects a client address outside the permitted networks. If no networks are described, it detects an
+// address that is unusual for an account with a role.
 func (i *checkInput) checkAddress() *finding {
 	isLocalDatabaseClient := i.Database && i.Address.IsLoopback()
 	if !i.Address.IsValid() || i.Refused || isLocalDatabaseClient {
@@ -249,10 +272,12 @@ func (i *checkInput) checkAddress() *finding {
 	return nil
 }
 
+// checkAddressCount detects a person's account that is used from too many addresses within addressesWindow.
 func (i *checkInput) checkAddressCount() *finding {
 	if i.Account == "" || !i.isPerson() || !i.Address.IsValid() {
 		return nil
 	}
+	// actor.addresses holds the time at which each address was last seen.
 	*i.actor.addresses.getOrAdd(i.Address) = i.At
 	var n int64
 	for _, seen := range i.actor.addresses {
@@ -266,6 +291,7 @@ func (i *checkInput) checkAddressCount() *finding {
 	return newFinding(ManyAddresses, "%d addresses within ten minutes", "10 分钟内来自 %d 个地址", n)
 }
 
+// checkDormant detects the use of an account with a role that has been idle for longer than dormantAfter.
 func (i *checkInput) checkDormant() *finding {
 	// Seen is the time of the actor's latest act that was not refused.
 	away := i.At.Sub(i.actor.Seen)

@@ -14,7 +14,7 @@ const (
 )
 
 // Day holds the usage statistics of one business system on one day. It counts acts: single operations, such as requests
-// and SQL statements, that a person or program performed in the system.
+// and SQL statements, that a person or program performed in the system. Last is the time of the latest act.
 type Day struct {
 	System string    `json:"system"`
 	Title  string    `json:"title"`
@@ -28,8 +28,8 @@ type Day struct {
 }
 
 // Link is a pair of an account, with its role, and a resource that the account used. Table is true if the resource is
-// in a database. An empty Account or Resource stands for all that have no name. The zero Link also collects the uses
-// beyond usesMax.
+// in a database. All unnamed accounts share the empty Account, and all unnamed resources the empty Resource. The zero
+// Link also collects the uses beyond usesMax.
 type Link struct {
 	Account  string `json:"account"`
 	Role     string `json:"role"`
@@ -40,7 +40,8 @@ type Link struct {
 // Use holds the usage counters of one Link.
 type Use struct {
 	Link
-	// Described is true if the system's description lists the resource.
+	// Described is true if the resource is listed in the system's description, the document that says how the system is
+	// normally used.
 	Described bool  `json:"described,omitempty"`
 	Sensitive bool  `json:"sensitive,omitempty"`
 	Reads     int64 `json:"reads"`
@@ -115,6 +116,7 @@ func (d *Day) ByRole() Day {
 	return out
 }
 
+// count adds an act, and the number of alerts that it raised, to the day.
 func (d *Day) count(a *Act, alerts int) {
 	d.Hours[Beijing(a.At).Hour()]++
 	if a.At.After(d.Last) {
@@ -126,8 +128,9 @@ func (d *Day) count(a *Act, alerts int) {
 		Sensitive: a.Sensitive,
 		Alerts:    int64(alerts),
 	}
-	// If use is restricted to certain networks, clients are internal and an address identifies a workstation. The
-	// actor then stands in for a missing account.
+	// a.terms.Networks lists the networks from which use is permitted. If there is such a restriction, clients are
+	// internal and an address identifies a workstation. An act without an account is then counted under its actor, such
+	// as the client's address.
 	if len(a.terms.Networks) > 0 {
 		u.Account = cmp.Or(u.Account, a.Actor())
 	}
@@ -137,6 +140,7 @@ func (d *Day) count(a *Act, alerts int) {
 		u.Rows = a.RowsOrOne()
 	case !a.Refused && (a.Verb == Change || a.Verb == Alter):
 		u.Changes = 1
+	// The act neither read nor changed data, and raised no alert, so it counts only in Hours.
 	case alerts == 0:
 		return
 	}

@@ -15,19 +15,22 @@ import (
 	"fengsui/capture/event"
 )
 
-// maxAlertsPerHour is how many alerts one check may raise for one system in an hour. The quota is per check, so that a
-// noisy check cannot hide the others.
+// maxAlertsPerHour is how many alerts one check may raise for one system in an hour. A system is a business application
+// that is monitored, and a check is one kind of misuse to look for. The quota is per check, so that a noisy check
+// cannot hide the others.
 const maxAlertsPerHour = 20
 
-// sensitiveGrade is the lowest data grade at which a table is sensitive, regardless of its description.
+// sensitiveGrade is the lowest data grade at which a database table counts as sensitive, even if the system's
+// description does not mark it so. Grades run from 1 to 4, and 4 is the most sensitive. The description of a system
+// (System) is its configuration: its servers, logs, resources and permitted use.
 const sensitiveGrade = 3
 
 // Site holds the callbacks through which a detector gets local information. Each may be nil, and must be fast.
 type Site struct {
 	Worked func(day time.Time) bool    // reports whether day is a working day; nil: Monday to Friday
 	Mask   func(account string) string // masks an account for use in an alert
-	// Table returns the data asset that a table belongs to and its grade from 1 to 4, or "" and 0 if the table is
-	// unknown.
+	// Table returns the data asset that a database table belongs to, with the asset's grade from 1 to 4 and its data
+	// classes. It returns "" and 0 if the table is unknown.
 	Table func(database, table string) (asset string, grade int, classes []string)
 }
 
@@ -45,9 +48,10 @@ type Detector struct {
 	logIndexes []logIndex
 }
 
-// logIndex indexes selectors by the field of their first condition. A selector is a list of conditions that identifies
-// a system's log lines. With the index, an unrelated line costs one lookup per indexed field, regardless of the number
-// of systems.
+// logIndex finds the systems that a log line may belong to. Each system has selectors, which are lists of conditions
+// that identify its log lines. One logIndex holds all selectors whose first condition tests the same field, keyed by
+// the values that this condition accepts. An unrelated line thus costs one lookup per indexed field, regardless of the
+// number of systems.
 type logIndex struct {
 	field    field
 	matchers map[string][]logMatcher
@@ -67,14 +71,14 @@ type watchedSystem struct {
 	maxActors int
 }
 
-// NewDetector returns a detector for systems that continues from their state in m. The state of all other systems is
-// removed from m.
+// NewDetector returns a detector for the given systems. m holds the state that earlier detectors have built up. The new
+// detector continues from the state of its systems, and removes the state of all other systems from m.
 func NewDetector(systems []*System, site Site, m *Memory) *Detector {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	d := &Detector{servers: map[netip.Addr][]*watchedSystem{}}
-	// An actor is an account or address whose activity is tracked. Each system gets an equal share of the overall limit
-	// on actors, but at most 1/systemShare of that limit.
+	// An actor is an account or address whose activity is tracked. The overall limit on actors is divided into equal
+	// shares, one for each system. There are at least systemShare shares, which caps the share of any one system.
 	shares := max(len(systems), systemShare)
 	actorsPerSystem := max(cmp.Or(m.ActorsMax, actorsMax)/shares, 1)
 	states := map[string]*systemState{}
@@ -101,6 +105,7 @@ func NewDetector(systems []*System, site Site, m *Memory) *Detector {
 }
 
 func (d *Detector) addLogMatcher(first Condition, matcher logMatcher) {
+	// A field is a list of alternative names. The field of an index has only one name.
 	i := slices.IndexFunc(d.logIndexes, func(index logIndex) bool { return index.field[0].text == first.Field })
 	if i < 0 {
 		i = len(d.logIndexes)
@@ -114,11 +119,12 @@ func (d *Detector) addLogMatcher(first Condition, matcher logMatcher) {
 // Name implements engine.Detector.
 func (d *Detector) Name() string { return Name }
 
-// NewJudge implements engine.EventDetector.
+// NewJudge implements engine.EventDetector. It returns an evaluator, which checks events and passes its alerts to emit.
 func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 	return &evaluator{Detector: d, emit: emit}
 }
 
+// evaluator checks one event at a time. matched and acts are buffers that it reuses for each event.
 type evaluator struct {
 	*Detector
 	emit    func(*alert.Alert)
@@ -168,6 +174,7 @@ func (ev *evaluator) matchByServer(e *event.Event) {
 	}
 }
 
+// matchByLog adds the systems that have a selector whose conditions all hold for the log event.
 func (ev *evaluator) matchByLog(e *event.Event) {
 	fails := func(cond Condition) bool { return !slices.Contains(cond.Values, e.TextOf(cond.Field)) }
 	for _, index := range ev.logIndexes {
@@ -228,18 +235,20 @@ func (w *watchedSystem) checkAct(act *Act, fromLog bool) (alerts []*alert.Alert)
 	if isRequest && fromLog {
 		w.lastLoggedRequest = act.At
 	} else if isRequest && act.At.Sub(w.lastLoggedRequest).Abs() < time.Hour {
-		// The system also logs its requests, with their accounts, so skip the copy seen in traffic.
+		// The system has logged a request within the last hour, so assume that it logs this one too. The log entry
+		// names the account, so skip the copy seen in traffic.
 		return nil
 	}
 	input := checkInput{Act: act, actor: w.actorFor(act), system: w.systemState, site: w.site, fromLog: fromLog}
 	for _, check := range actChecks {
-		// A finding is dropped during the check's cooldown, or if the check is turned off in the terms (the settings
-		// that apply to this actor).
+		// A finding is dropped while the check is in its cooldown, the quiet time after an alert about the same actor.
+		// It is also dropped if the check is turned off in act.terms, the rules of permitted use for this actor.
 		f := check(&input)
 		if f == nil || input.actor.inCooldown(f.check, act.At) || slices.Contains(act.terms.Off, f.check) {
 			continue
 		}
-		// Told holds the time of each check's last alert, which starts its cooldown.
+		// Record the alert, which starts the check's cooldown. Told maps each check to the time of its last alert about
+		// this actor.
 		if input.actor.Told == nil {
 			input.actor.Told = map[Check]time.Time{}
 		}
@@ -248,6 +257,7 @@ func (w *watchedSystem) checkAct(act *Act, fromLog bool) (alerts []*alert.Alert)
 			alerts = append(alerts, w.addActDetails(a, act))
 		}
 	}
+	// Seen is the time of the actor's last act that the system did not refuse. It is used to recognize dormant actors.
 	if !act.Refused && act.At.After(input.actor.Seen) {
 		input.actor.Seen = act.At
 	}
@@ -255,12 +265,14 @@ func (w *watchedSystem) checkAct(act *Act, fromLog bool) (alerts []*alert.Alert)
 	return alerts
 }
 
+// actorFor returns the state of the act's actor, and creates it if necessary. It also updates the actor's peer group,
+// the set of similar actors that it is compared with.
 func (w *watchedSystem) actorFor(act *Act) *actor {
 	name := act.Actor()
 	who := w.actors[name]
 	if who == nil {
 		if len(w.actors) >= w.maxActors {
-			// Crowded counts evictions that are due to size limits.
+			// Evict some actors to make space, and count them.
 			w.memory.Crowded.Add(w.evictActors())
 		}
 		who = &actor{}
@@ -283,7 +295,8 @@ func (w *watchedSystem) addActDetails(a *alert.Alert, act *Act) *alert.Alert {
 	}
 	if checks[Check(a.Rule)].concernsData {
 		if act.Sensitive {
-			// Raise the alert by one level. Lower values are more severe.
+			// Raise the alert's severity by one level. a.Grade is that level, on which lower values are more severe. It
+			// is unrelated to the data grade in act.grade.
 			a.Grade = max(a.Grade-1, alert.Critical)
 		}
 		// Without a known data asset, name the system and the resource instead. resourceLabel returns its argument,
@@ -319,6 +332,8 @@ func (w *watchedSystem) rateLimitedAlert(f *finding, at time.Time) *alert.Alert 
 	return f.alert(w.System, at)
 }
 
+// dayStats returns the statistics of the day, in Beijing time, that contains at. If it has to add a day and daysMax are
+// already kept, it evicts the oldest.
 func (w *watchedSystem) dayStats(at time.Time) *Day {
 	date := Beijing(at).Format(time.DateOnly)
 	if w.days[date] == nil {
@@ -331,6 +346,8 @@ func (w *watchedSystem) dayStats(at time.Time) *Day {
 	return w.days[date]
 }
 
+// checkOddPort returns an alert about an open port that the system's description does not list. It returns nil if the
+// check is turned off, or is in its cooldown for that port.
 func (w *watchedSystem) checkOddPort(server netip.AddrPort, at time.Time) *alert.Alert {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -17,13 +17,13 @@ import (
 )
 
 const (
-	membersMax = 256 // per record
+	membersMax = 256 // members (named values) read from one record
 	depthMax   = 4
 	nameMax    = 100
 )
 
-// slot identifies one attribute of an act (an operation that a person or program performed in a business system). The
-// attributes are read from a log record.
+// slot identifies one attribute of an operation that a person or program performed in a business system. The attributes
+// are read from a log record.
 type slot int
 
 const (
@@ -166,7 +166,7 @@ type field []fieldName
 
 type fieldName struct {
 	text         string
-	standardName event.Name // 0 for a sender-specific field
+	standardName event.Name // 0 for a sender-specific field, which is looked up by text
 }
 
 func fieldOf(names ...string) (f field) {
@@ -177,6 +177,7 @@ func fieldOf(names ...string) (f field) {
 	return f
 }
 
+// read returns the first of the alternatives that has a value in e. Logs write "-" for a missing value.
 func (f field) read(e *event.Event) (text string) {
 	for _, name := range f {
 		if name.standardName != 0 {
@@ -217,7 +218,8 @@ func (s *System) SetField(key, name string) error {
 	return nil
 }
 
-// NamedFields returns, by key, the names that the description or SetField gave.
+// NamedFields returns, by key, the named fields: the log fields that the description or SetField has explicitly mapped
+// to slots.
 func (s *System) NamedFields() map[string]string {
 	named := map[string]string{}
 	for i, f := range s.fields {
@@ -256,7 +258,8 @@ func (s *System) AreHeadings(names []string) bool {
 	return hasTime && hasOperation && hasActor
 }
 
-// TimeText returns the record's date and time as text, and whether the description names either field.
+// TimeText returns the record's date and time as text. named reports whether either of them was read from a field that
+// the description names.
 func (s *System) TimeText(e *event.Event) (date, clock string, named bool) {
 	r := s.readRecord(e)
 	return r.text[slotDate], r.text[slotTime], r.fromNamedField[slotDate] || r.fromNamedField[slotTime]
@@ -276,11 +279,15 @@ func (s *System) GuessedFields(e *event.Event) map[string]string {
 type slotValues struct {
 	text           [slotCount]string
 	fromNamedField [slotCount]bool
-	guessedHeading [slotCount]string // the recognised heading
+	guessedHeading [slotCount]string // the name of the member, if the value was found through a common heading
 }
 
 // readRecord fills the slots from an event. It prefers the fields that the description names, then the standard fields,
 // then common headings.
+//
+// It works in three passes. The first reads the named fields from the event. The second scans the record's members for
+// named fields that are still missing, and for each slot's best heading. The third fills the remaining slots from the
+// standard fields or, failing that, from the best heading.
 func (s *System) readRecord(e *event.Event) (r slotValues) {
 	for i, f := range s.fields {
 		r.text[i] = f.read(e)
@@ -323,6 +330,7 @@ func (s *System) readRecord(e *event.Event) (r slotValues) {
 	return r
 }
 
+// isNamedField reports whether the description explicitly maps the field name to some slot.
 func (s *System) isNamedField(name string) bool {
 	return slices.ContainsFunc(s.fields[:], func(f field) bool { return len(f) > 0 && f[0].text == name })
 }

@@ -14,7 +14,7 @@ import (
 // Name is the detector's name in alerts.
 const Name = "business"
 
-// LabelSystem names the system in an alert's metadata.
+// LabelSystem is the key under which an alert's metadata names the business system.
 const LabelSystem = "business_system"
 
 // Check names one kind of detection. It is used as the rule of an alert.
@@ -42,12 +42,13 @@ const (
 
 const workShift = 12 * time.Hour
 
-// checks holds the alert properties of each check. If concernsData is set, the check's alerts name the data asset that
-// was accessed. Such an alert is one level more severe if that asset is sensitive.
+// checks holds the alert properties of each check. stage is the stage of an attack that the alert indicates, and
+// technique is its MITRE ATT&CK ID. If concernsData is set, the check's alerts name the data asset that was accessed.
+// Such an alert is one level more severe if that asset is sensitive.
 var checks = map[Check]struct {
 	title, titleZH string
 	level          alert.Level
-	cooldown       time.Duration // per actor, after an alert
+	cooldown       time.Duration // time after an alert in which the same actor raises no other
 	concernsData   bool
 	stage          correlate.Stage
 	technique      string
@@ -124,8 +125,8 @@ func Checks() []Check {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(checks)), func(c Check) bool { return c == TooManyAlerts })
 }
 
-// finding is the result of a failed check. Its reason texts name no account and no record, because alerts are forwarded
-// to higher sites.
+// finding is a violation that a check has detected. en and zh are format strings for the reason, in English and
+// Chinese. The reason names no account and no record, because alerts are forwarded to higher sites.
 type finding struct {
 	check      Check
 	en, zh     string
@@ -142,13 +143,14 @@ func (f *finding) alert(s *System, at time.Time) *alert.Alert {
 		Rule:     string(f.check),
 		Msg:      s.Title + ": " + properties.title,
 		Grade:    properties.level,
-		Severity: max(int(properties.level)-1, 1), // Suricata's priority, from 1 to 3
-		Action:   "allowed",
-		Time:     at,
-		First:    at,
-		Last:     at,
-		Count:    1,
-		Entity:   "system:" + s.Name,
+		Severity: max(int(properties.level)-1, 1), // Suricata's priority: Critical and High are 1, Medium 2, Low 3
+		// As in Suricata, "allowed" means that nothing was blocked.
+		Action: "allowed",
+		Time:   at,
+		First:  at,
+		Last:   at,
+		Count:  1,
+		Entity: "system:" + s.Name,
 		Metadata: map[string][]string{
 			"title_zh": {s.Title + "：" + properties.titleZH}, LabelSystem: {s.Name},
 			scenario.LabelWhy: {fmt.Sprintf(f.en, f.formatArgs...)}, scenario.LabelWhyZH: {fmt.Sprintf(f.zh, f.formatArgs...)},

@@ -24,7 +24,8 @@ const (
 )
 
 // Memory holds a node's state about the actors of all monitored business systems. An actor is an account or an address
-// that uses such a system. The zero value is ready to use.
+// that uses such a system. A view is an action of an actor that only reads data. A Check is one kind of anomaly that
+// raises an alert. The zero value is ready to use.
 type Memory struct {
 	ActorsMax int // across all systems, for detectors created afterwards; 0 means 100 000
 
@@ -52,11 +53,13 @@ type systemState struct {
 	mu            sync.Mutex
 	actors        map[string]*actor
 	peerBaselines lruCache[peerGroup, peerBaseline]
-	// ports missing from the system's description, with the time of their last alert
+	// ports holds the server ports that were seen but are missing from the system's description, with the time of their
+	// last alert.
 	ports             lruCache[netip.AddrPort, time.Time]
 	quotas            map[Check]*quota
 	lastLoggedRequest time.Time // time of the last request seen in a log
-	days              map[string]*Day
+	// days holds the system's daily statistics.
+	days map[string]*Day
 }
 
 func newSystemState() *systemState {
@@ -72,12 +75,12 @@ type quota struct {
 // peerGroup identifies a set of actors that are compared with each other.
 type peerGroup struct {
 	Role  string `json:"role,omitempty"`
-	Named bool   `json:"named,omitempty"` // accounts, not addresses
+	Named bool   `json:"named,omitempty"` // the actors are accounts, not addresses
 }
 
 // actor is the state of one account or address. Its exported fields survive a restart. Volume learns how many rows the
 // actor usually reads, and Networks learns where it usually connects from. Told holds the time of each check's last
-// alert.
+// alert about the actor.
 type actor struct {
 	peerGroup
 	Seen     time.Time           `json:"seen"`
@@ -161,7 +164,7 @@ func (s *systemState) baselineFor(subject *actor, computedAt time.Time) *peerBas
 // cannot raise its threshold by reading a little more each day.
 func (b *peerBaseline) allowance(a *actor) float64 {
 	if len(a.Hours) <= minHistoryHours || b.usual == 0 {
-		// There is too little history, so use the middle of the range.
+		// There is too little history, so use the middle of the range from 1 to 2.
 		return 1.5
 	}
 	return min(max(float64(Median(a.Hours))/float64(b.usual), 1), 2)
@@ -179,7 +182,7 @@ func Median(values []int64) int64 {
 // a flood of new names evicts only other new names.
 func (s *systemState) evictActors() uint64 {
 	names := slices.SortedFunc(maps.Keys(s.actors), func(x, y string) int {
-		// The number of recorded peaks measures the length of an actor's history.
+		// Volume records peaks of the actor's reading over time, so their number measures the length of its history.
 		a, b := s.actors[x], s.actors[y]
 		return cmp.Or(cmp.Compare(len(a.Volume.Peaks), len(b.Volume.Peaks)), a.Seen.Compare(b.Seen))
 	})
@@ -230,10 +233,11 @@ func (m *Memory) Restore(text []byte) error {
 
 const windowSlots = 12
 
-// slidingSum is a sliding-window sum with twelve slots. It allocates on the first add.
+// slidingSum is the sum of the amounts in a sliding time window. The window is divided into twelve slots of equal
+// length, which are numbered from the Unix epoch. A slidingSum allocates on the first add.
 type slidingSum struct {
 	newestSlot int64
-	amounts    []int64 // the newest first
+	amounts    []int64 // by slot, the newest first
 }
 
 // add adds amount at the given time, and returns the total of the span that ends then.
@@ -252,10 +256,12 @@ func (s *slidingSum) add(at time.Time, span time.Duration, amount int64) int64 {
 		copy(s.amounts[slotsAhead:], s.amounts)
 		clear(s.amounts[:slotsAhead])
 	}
+	// The index is 0 unless the amount arrives late and belongs to an older slot.
 	s.amounts[s.newestSlot-slot] += amount
 	return s.sum(at, span)
 }
 
+// sum returns the total of the slots that are still within the span that ends at the given time.
 func (s *slidingSum) sum(at time.Time, span time.Duration) (total int64) {
 	slotsAhead := at.UnixNano()/int64(span/windowSlots) - s.newestSlot
 	for i, amount := range s.amounts {

@@ -159,27 +159,34 @@ func (r *reader) withTerms(t *Terms, keys form.Keys) form.Keys {
 			r.Members(n, form.Keys{
 				// An account raises an alert when its hourly views reach "peers" times the usual number among its
 				// peers, and also reach "views".
-				"peers":     readLimit(&l.Peers, 1000),
-				"views":     readLimit(&l.Views, AmountMax),
-				"repeats":   readLimit(&l.Repeats, AmountMax),
-				"calls":     readLimit(&l.Calls, AmountMax),
+				"peers": readLimit(&l.Peers, 1000),
+				"views": readLimit(&l.Views, AmountMax),
+				// "repeats" counts the uses of one resource in a minute, and "calls" all calls in a minute.
+				"repeats": readLimit(&l.Repeats, AmountMax),
+				"calls":   readLimit(&l.Calls, AmountMax),
+				// "addresses" counts distinct client addresses in ten minutes. Only lruCapacity are remembered.
 				"addresses": readLimit(&l.Addresses, lruCapacity),
+				// "exported" (rows) and "megabytes" count exports in an hour.
 				"exported":  readLimit(&l.Exported, AmountMax),
 				"megabytes": readLimit(&l.Megabytes, AmountMax),
-				"changed":   readLimit(&l.Changed, AmountMax),
-				"read":      readLimit(&l.Read, AmountMax),
+				// "changed" counts the rows changed by one statement, or by a person in an hour. "read" counts the rows
+				// in one response.
+				"changed": readLimit(&l.Changed, AmountMax),
+				"read":    readLimit(&l.Read, AmountMax),
 			})
 		},
 	})
 	return keys
 }
 
+// hours reads a daily time range, which may span midnight. The zero Hours means always.
 func (r *reader) hours(n form.Node) Hours {
 	text := r.Text(n)
 	if text == "always" {
 		return Hours{}
 	}
 	minuteOfDay := func(clock string) int {
+		// time.Parse rejects 24:00, so write midnight as 00:00.
 		t, err := time.Parse("15:04", strings.Replace(strings.TrimSpace(clock), "24:00", "00:00", 1))
 		r.Need(err == nil, n, "hours are written 07:30-19:00, or always")
 		return t.Hour()*60 + t.Minute()
@@ -198,8 +205,11 @@ func (r *reader) network(n form.Node) netip.Prefix {
 	return p.Masked()
 }
 
+// role reads one role and adds it to the system. A role is a group of accounts with its own terms of use.
 func (r *reader) role(name string, definition form.Node) {
 	role := &Role{Name: strings.ToLower(name), Terms: r.s.Terms}
+	// addAccount assigns an account, or a pattern of accounts, to the role. It returns the text only because form.List
+	// requires a result.
 	addAccount := func(n form.Node) string {
 		text := strings.ToLower(r.Text(n))
 		if strings.Contains(text, "*") {
@@ -214,11 +224,13 @@ func (r *reader) role(name string, definition form.Node) {
 	}
 	r.Members(definition, r.withTerms(&role.Terms, form.Keys{
 		"accounts": func(n form.Node) { form.List(r.Reader, n, addAccount) },
-		"program":  func(n form.Node) { role.Program = r.Bool(n) },
+		// "program" says that the role's accounts are used by software, not by people.
+		"program": func(n form.Node) { role.Program = r.Bool(n) },
 	}))
 	r.s.Roles = append(r.s.Roles, role)
 }
 
+// resource reads one resource, a named set of pages, actions or tables, and adds it to the system.
 func (r *reader) resource(name string, definition form.Node) {
 	res := &Resource{Name: name}
 	readRoleName := func(n form.Node) string {
@@ -231,6 +243,8 @@ func (r *reader) resource(name string, definition form.Node) {
 		"path":   func(n form.Node) { res.pages = form.List(r.Reader, n, r.page) },
 		"action": func(n form.Node) { res.actions = form.List(r.Reader, n, r.pattern) },
 		"table":  func(n form.Node) { res.tables = form.List(r.Reader, n, r.pattern) },
+		// "does" is the kind of operation that using the resource performs. Nothing is for requests that are not worth
+		// counting, such as images and polling.
 		"does": func(n form.Node) {
 			res.Does = form.OneOf(r.Reader, n, View, Change, Export, Login, Logout, Nothing)
 		},
@@ -238,12 +252,15 @@ func (r *reader) resource(name string, definition form.Node) {
 		"roles":     func(n form.Node) { res.Roles = form.List(r.Reader, n, readRoleName) },
 	})
 	r.Need(len(res.pages)+len(res.actions)+len(res.tables) > 0, definition, "a resource has a path, an action or a table")
+	// A resource that is restricted to certain roles is always sensitive.
 	res.Sensitive = res.Sensitive || len(res.Roles) > 0
 	r.s.Resources = append(r.s.Resources, res)
 }
 
+// pattern reads a glob pattern, and counts it towards patternsMax.
 func (r *reader) pattern(n form.Node) string {
 	text := strings.ToLower(r.Text(n))
+	// Match is called only to check the pattern's syntax.
 	_, err := path.Match(text, "")
 	r.Need(err == nil, n, "%q is no pattern: write \\[ for a bracket", text)
 	r.Need(text == "/" || strings.Trim(text, "*?/") != "", n, "%q matches everything: name what is meant", text)

@@ -11,8 +11,8 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// System describes one business system, an application whose use is audited. An actor is a person or a program that
-// uses it.
+// System describes one business system, an application whose use is audited. It is read from a description, a YAML file
+// that an operator writes. An actor is a person or a program that uses the system.
 type System struct {
 	Name, Title string
 	Logs        []Selector // a log line that matches any of these selectors belongs to the system
@@ -21,7 +21,7 @@ type System struct {
 	Roles       []*Role
 	Resources   []*Resource // the first match wins
 
-	fields        [slotCount]field // the log field that holds each piece of information, as the description names it
+	fields        [slotCount]field // for each attribute of an operation (account, path, ...): the log field that the description names
 	roleByAccount map[string]*Role
 }
 
@@ -46,8 +46,9 @@ type Terms struct {
 
 // Limits are the amounts at which one account raises an alert.
 //
-// Peers and Views belong to the peer comparison, which compares an actor's views in an hour with the usual number among
-// its peers. The threshold is raised by a factor of up to 2 for an actor who is usually busier than its peers.
+// Peers and Views belong to the peer comparison. A view is an operation that reads data. The comparison sets a person's
+// views in an hour against the usual number among that person's peers. The threshold is raised by a factor of up to 2
+// for a person who is usually busier than the peers.
 type Limits struct {
 	Peers     int64 // alert at this multiple of the peers' usual hourly views
 	Views     int64 // fewer views than this in an hour never raise the peer alert
@@ -147,7 +148,8 @@ func (h Hours) String() string {
 	return fmt.Sprintf("%02d:%02d-%02d:%02d", h.From/60, h.From%60, h.To/60, h.To%60)
 }
 
-// pagePattern matches requests, as in "POST /citizens/*/notes?op=save".
+// pagePattern matches requests, as in "POST /citizens/*/notes?op=save". path is a glob, and parameter is a name=value
+// pair that the query must contain. An empty method or parameter matches any request.
 type pagePattern struct {
 	method, path, parameter string
 	recursive               bool // the path ended in /**
