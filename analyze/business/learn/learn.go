@@ -32,7 +32,7 @@ type Learner struct {
 	Crowded      int // times that a value was dropped because of a size limit
 
 	system       *business.System
-	acts         []business.Act
+	actsBuffer   []business.Act
 	days         map[string]bool
 	sourceCounts map[[2]string]int // lines by field and value; the zero key for lines without a source field
 	servers      map[netip.AddrPort]*daySet
@@ -61,13 +61,13 @@ func (s *daySet) add(day string) {
 type account struct {
 	name, role       string
 	acts, statements int
-	hours            [24]daySet
+	daysByHour       [24]daySet
 	resourceUses     map[string]int
-	days             map[string]*peaks
+	peaksByDay       map[string]*peaks
 }
 
 // peaks holds the maximum rates of one account on one day.
-type peaks struct{ calls, exported, bytes, changed, read peak }
+type peaks struct{ callsPerMinute, exportedRowsPerHour, exportedBytesPerHour, changedRowsPerAct, readRowsPerAct peak }
 
 // peak tracks the highest sum reached in any one bucket. The caller numbers the buckets, for example by minute or hour.
 type peak struct{ bucket, sum, highest int64 }
@@ -82,8 +82,8 @@ func (p *peak) add(bucket, amount int64) {
 }
 
 type resourceKey struct {
-	name  string
-	table bool
+	name    string
+	isTable bool
 }
 
 type resource struct {
@@ -134,16 +134,16 @@ func (l *Learner) Event(e *event.Event) {
 		l.Crowded++
 		return
 	}
-	l.acts = l.system.Acts(l.acts[:0], e)
+	l.actsBuffer = l.system.Acts(l.actsBuffer[:0], e)
 	if server.IsValid() && business.PortAnswered(e) {
 		getOrAdd(l, l.servers, server).add(day)
 		l.days[day] = true
-		if len(l.acts) > 0 && l.servers[server] != nil {
+		if len(l.actsBuffer) > 0 && l.servers[server] != nil {
 			l.servingHosts[server.Addr()] = true
 		}
 	}
-	for i := range l.acts {
-		a := &l.acts[i]
+	for i := range l.actsBuffer {
+		a := &l.actsBuffer[i]
 		if a.Refused {
 			continue
 		}
@@ -153,7 +153,7 @@ func (l *Learner) Event(e *event.Event) {
 			l.addAct(a, day)
 		}
 	}
-	if len(l.acts) > 0 && e.Class == event.ClassLog {
+	if len(l.actsBuffer) > 0 && e.Class == event.ClassLog {
 		var source [2]string
 		i := slices.IndexFunc(sourceFields, func(field string) bool { return e.TextOf(field) != "" })
 		if i >= 0 && len(l.sourceCounts) < keysMax {
@@ -190,38 +190,38 @@ func (l *Learner) addAct(a *business.Act, day string) {
 	if a.Account == "" {
 		return
 	}
-	who := getOrAdd(l, l.accounts, a.Account)
-	who.acts++
-	if who.resourceUses == nil {
-		who.name = a.Account
-		who.resourceUses = map[string]int{}
-		who.days = map[string]*peaks{}
+	acct := getOrAdd(l, l.accounts, a.Account)
+	acct.acts++
+	if acct.resourceUses == nil {
+		acct.name = a.Account
+		acct.resourceUses = map[string]int{}
+		acct.peaksByDay = map[string]*peaks{}
 	}
-	who.role = cmp.Or(a.Role, who.role)
-	who.hours[business.Beijing(a.At).Hour()].add(day)
+	acct.role = cmp.Or(a.Role, acct.role)
+	acct.daysByHour[business.Beijing(a.At).Hour()].add(day)
 	if a.Verb != business.Login && a.Verb != business.Logout {
-		withinLimit := len(who.resourceUses) < maxResourcesPerAccount || who.resourceUses[a.Resource] > 0
+		withinLimit := len(acct.resourceUses) < maxResourcesPerAccount || acct.resourceUses[a.Resource] > 0
 		if withinLimit {
-			who.resourceUses[a.Resource]++
+			acct.resourceUses[a.Resource]++
 		}
 	}
-	p := getOrAdd(l, who.days, day)
+	p := getOrAdd(l, acct.peaksByDay, day)
 	hour := a.At.Unix() / 3600
 	// Each act gets a bucket of its own for changed and read, so those peaks hold the largest single act.
 	uniqueBucket := int64(l.Acts)
 	if a.Database {
-		who.statements++
+		acct.statements++
 	} else {
-		p.calls.add(a.At.Unix()/60, 1)
+		p.callsPerMinute.add(a.At.Unix()/60, 1)
 	}
 	switch a.Verb {
 	case business.Export:
-		p.exported.add(hour, a.RowsOrOne())
-		p.bytes.add(hour, a.Bytes)
+		p.exportedRowsPerHour.add(hour, a.RowsOrOne())
+		p.exportedBytesPerHour.add(hour, a.Bytes)
 	case business.Change:
-		p.changed.add(uniqueBucket, a.RowsOrOne())
+		p.changedRowsPerAct.add(uniqueBucket, a.RowsOrOne())
 	case business.View:
-		p.read.add(uniqueBucket, a.RowsOrOne())
+		p.readRowsPerAct.add(uniqueBucket, a.RowsOrOne())
 	}
 }
 
@@ -231,10 +231,10 @@ func (l *Learner) isUsual(set daySet) bool { return len(set) > 1 || (len(set) ==
 
 // role is a group of accounts that seem to do the same work.
 type role struct {
-	name    string
-	fromLog bool // the name comes from the log
-	program bool
-	members []*account
+	name      string
+	fromLog   bool // the name comes from the log
+	isProgram bool
+	members   []*account
 }
 
 // inferRoles groups accounts by the role that the log names, and the others by the resources that they use. Each
@@ -243,50 +243,50 @@ func (l *Learner) inferRoles() (list []*role) {
 	busiest := slices.SortedFunc(maps.Values(l.accounts), func(a, b *account) int {
 		return cmp.Or(b.acts-a.acts, cmp.Compare(a.name, b.name))
 	})
-	for _, who := range busiest {
-		program := l.isProgram(who)
+	for _, acct := range busiest {
+		isProgram := l.isProgram(acct)
 		i := slices.IndexFunc(list, func(r *role) bool {
 			// Roles from the log are matched by name, and programs are never grouped. Other accounts join a group if
 			// they share 60% of their resource use with its busiest member.
-			if program || r.program {
+			if isProgram || r.isProgram {
 				return false
 			}
-			if who.role != "" || r.fromLog {
-				return r.fromLog && r.name == who.role
+			if acct.role != "" || r.fromLog {
+				return r.fromLog && r.name == acct.role
 			}
-			return overlap(who, r.members[0]) >= 0.6
+			return overlap(acct, r.members[0]) >= 0.6
 		})
 		if i < 0 && len(list) < rolesMax {
-			r := &role{name: fmt.Sprintf("group-%d", len(list)+1), program: program}
-			if program {
+			r := &role{name: fmt.Sprintf("group-%d", len(list)+1), isProgram: isProgram}
+			if isProgram {
 				r.name = fmt.Sprintf("program-%d", len(list)+1)
-			} else if who.role != "" {
-				r.name = who.role
+			} else if acct.role != "" {
+				r.name = acct.role
 				r.fromLog = true
 			}
 			i = len(list)
 			list = append(list, r)
 		}
 		if i >= 0 {
-			list[i].members = append(list[i].members, who)
+			list[i].members = append(list[i].members, acct)
 		}
 	}
 	return list
 }
 
 // isProgram reports whether an account is active at least 18 hours a day, or mostly sends database statements.
-func (l *Learner) isProgram(who *account) bool {
+func (l *Learner) isProgram(acct *account) bool {
 	activeHours := 0
-	for _, days := range who.hours {
+	for _, days := range acct.daysByHour {
 		activeHours += len(days)
 	}
-	return activeHours >= 18*len(who.days) || who.statements*2 > who.acts
+	return activeHours >= 18*len(acct.peaksByDay) || acct.statements*2 > acct.acts
 }
 
 // overlap returns the share of resource use that two accounts have in common, from 0 to 1.
 func overlap(a, b *account) (share float64) {
-	total := func(who *account) (sum float64) {
-		for _, n := range who.resourceUses {
+	total := func(acct *account) (sum float64) {
+		for _, n := range acct.resourceUses {
 			sum += float64(n)
 		}
 		return max(sum, 1)
@@ -305,8 +305,8 @@ func (l *Learner) proposeHours(r *role, defaultHours business.Hours) business.Ho
 	var allowed [24]bool
 	for hour := range allowed {
 		days := daySet{}
-		for _, who := range r.members {
-			maps.Copy(days, who.hours[hour])
+		for _, acct := range r.members {
+			maps.Copy(days, acct.daysByHour[hour])
 		}
 		if l.isUsual(days) {
 			previous, next := (hour+23)%24, (hour+1)%24
@@ -318,16 +318,16 @@ func (l *Learner) proposeHours(r *role, defaultHours business.Hours) business.Ho
 	}
 	var best business.Hours
 	// Go around the clock twice, to find an idle period that spans midnight.
-	run, longest := 0, 0 // lengths of the current and the longest idle period, in hours
+	idleHours, longest := 0, 0 // lengths of the current and the longest idle period, in hours
 	for hour := range 48 {
-		run++
+		idleHours++
 		if allowed[hour%24] {
-			run = 0
+			idleHours = 0
 		}
-		if run > longest {
-			longest = run
+		if idleHours > longest {
+			longest = idleHours
 			// Work begins when the idle period ends, and ends when it begins.
-			idleStart, idleEnd := (hour+1-run)%24, (hour+1)%24
+			idleStart, idleEnd := (hour+1-idleHours)%24, (hour+1)%24
 			best = business.Hours{From: idleEnd * 60, To: idleStart * 60}
 		}
 	}
@@ -338,8 +338,8 @@ func (l *Learner) proposeHours(r *role, defaultHours business.Hours) business.Ho
 // there are fewer than three peaks.
 func (r *role) proposeLimit(peakOf func(*peaks) int64) int64 {
 	var all []int64
-	for _, who := range r.members {
-		for _, p := range who.days {
+	for _, acct := range r.members {
+		for _, p := range acct.peaksByDay {
 			if n := peakOf(p); n > 0 {
 				all = append(all, n)
 			}

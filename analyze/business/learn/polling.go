@@ -27,10 +27,10 @@ const (
 var tolerances = []float64{0.3, 0.15, 0.1, 0.08}
 
 var (
-	cacheBuster = regexp.MustCompile(
+	cacheBusterName = regexp.MustCompile(
 		`^(_+[a-z]*|t|ts|r|rn|rnd|rand|random|nonce|stamp|timestamp|nocache|cachebust(er)?)$`)
-	fraction  = regexp.MustCompile(`^0\.\d{6,}$`)
-	wordValue = regexp.MustCompile(`^[a-z/][a-z_./-]{0,47}$`)
+	randomFraction = regexp.MustCompile(`^0\.\d{6,}$`)
+	wordValue      = regexp.MustCompile(`^[a-z/][a-z_./-]{0,47}$`)
 	// describableParameter matches a name=value pair that can be written in a description. A description is the
 	// document, proposed by this package, that says how a business system is normally used.
 	describableParameter = regexp.MustCompile(`^[a-z0-9_.-]{1,32}=[a-z0-9_./-]{1,48}$`)
@@ -64,27 +64,27 @@ type shapeKey struct{ resource, parameters string }
 
 // shape holds the statistics of the requests with one shapeKey.
 type shape struct {
-	acts     int
-	exports  bool
-	days     daySet
-	constant []string // name=value pairs common to all requests
-	clients  map[string]*client
+	acts             int
+	exports          bool
+	days             daySet
+	commonParameters []string // name=value pairs common to all requests
+	clients          map[string]*client
 }
 
 // client is one account at one address.
 type client struct {
-	times                   []time.Time // request times in the current window
-	windows, regularWindows int
-	period                  time.Duration
-	targets                 [2]string // the last two distinct targets (path and query), the latest first
-	acts                    int
-	changes, reversions     int // how often the target changed, and how often it changed back to the previous target
+	times                           []time.Time // request times in the current window
+	windows, regularWindows         int
+	period                          time.Duration
+	targets                         [2]string // the last two distinct targets (path and query), the latest first
+	acts                            int
+	targetChanges, targetReversions int // how often the target changed, and how often it changed back to the previous target
 }
 
 // pollDetector finds polling among acts. An act is one request, application action or database statement.
 type pollDetector struct {
-	shapes  map[shapeKey]*shape
-	clients int
+	shapes      map[shapeKey]*shape
+	clientCount int
 }
 
 // significantParameters returns the sorted query parameters that select data, without cache busters and the account
@@ -98,9 +98,9 @@ func significantParameters(a *business.Act) (list []string) {
 		n, _ := strconv.ParseInt(value, 10, 64) // a non-number gives 0, which is not a current timestamp
 		isCurrentTime := time.Unix(n, 0).Sub(a.At).Abs() < 24*time.Hour ||
 			time.UnixMilli(n).Sub(a.At).Abs() < 24*time.Hour
-		buster := isCurrentTime || fraction.MatchString(value) ||
-			(cacheBuster.MatchString(name) && !wordValue.MatchString(value))
-		if p != "" && !buster && value != a.Account && len(list) < parametersMax {
+		isCacheBuster := isCurrentTime || randomFraction.MatchString(value) ||
+			(cacheBusterName.MatchString(name) && !wordValue.MatchString(value))
+		if p != "" && !isCacheBuster && value != a.Account && len(list) < parametersMax {
 			list = append(list, strings.Clone(p[:min(len(p), 100)]))
 		}
 	}
@@ -128,17 +128,17 @@ func (d *pollDetector) add(a *business.Act, day string) {
 		if len(d.shapes) >= keysMax { // the act is not tracked; pollsOf notices this from the resource's total
 			return
 		}
-		s = &shape{constant: slices.Clone(list), clients: map[string]*client{}}
+		s = &shape{commonParameters: slices.Clone(list), clients: map[string]*client{}}
 		d.shapes[key] = s
 	}
 	s.acts++
 	s.days.add(day)
 	s.exports = s.exports || a.Verb == business.Export
-	s.constant = slices.DeleteFunc(s.constant, func(p string) bool { return !slices.Contains(list, p) })
+	s.commonParameters = slices.DeleteFunc(s.commonParameters, func(p string) bool { return !slices.Contains(list, p) })
 	who := a.Account + "@" + a.Address.String()
-	if s.clients[who] == nil && d.clients < clientsMax {
+	if s.clients[who] == nil && d.clientCount < clientsMax {
 		s.clients[who] = &client{}
-		d.clients++
+		d.clientCount++
 	}
 	if c := s.clients[who]; c != nil {
 		target := a.Target + "?" + strings.Join(list, "&")
@@ -152,9 +152,9 @@ func (c *client) add(at time.Time, target string) {
 	c.acts++
 	if target != c.targets[0] {
 		if target == c.targets[1] {
-			c.reversions++
+			c.targetReversions++
 		}
-		c.changes++
+		c.targetChanges++
 		c.targets = [2]string{target, c.targets[0]}
 	}
 	c.times = append(c.times, at)
@@ -179,14 +179,14 @@ func periodOf(times []time.Time) time.Duration {
 			gaps = append(gaps, int64(times[j].Sub(times[j-i-1])))
 		}
 		median := time.Duration(business.Median(gaps))
-		near := 0
+		gapsNearMedian := 0
 		for _, gap := range gaps {
 			// many logs have a resolution of one second
 			if (time.Duration(gap) - median).Abs() <= max(time.Second, time.Duration(tolerance*float64(median))) {
-				near++
+				gapsNearMedian++
 			}
 		}
-		if median > 0 && 3*near >= 2*len(gaps) {
+		if median > 0 && 3*gapsNearMedian >= 2*len(gaps) {
 			return median
 		}
 	}
@@ -197,7 +197,7 @@ func periodOf(times []time.Time) time.Duration {
 // different record each time, and the other clients are not regular.
 func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 	var periods []int64
-	var evaluatedClients, windows, acts, changes, reversions int
+	var evaluatedClients, regularWindows, acts, changes, reversions int
 	for _, c := range s.clients {
 		if c.windows > 0 {
 			evaluatedClients++
@@ -205,10 +205,10 @@ func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 		// A client is regular if at least half of its windows are.
 		if c.regularWindows > 0 && 2*c.regularWindows >= c.windows {
 			periods = append(periods, int64(c.period))
-			windows = windows + c.regularWindows
+			regularWindows = regularWindows + c.regularWindows
 			acts = acts + c.acts
-			changes = changes + c.changes
-			reversions = reversions + c.reversions
+			changes = changes + c.targetChanges
+			reversions = reversions + c.targetReversions
 		}
 	}
 	// The targets are varied if most requests change the target and few return to the previous one.
@@ -217,7 +217,7 @@ func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 	// three days (isUsual). The regular clients must be a majority of the clients that have a full window, and at least
 	// a quarter of all clients. If the targets are varied, there must also be at least three regular clients.
 	regularClients := len(periods)
-	enoughEvidence := windows >= windowsMin && l.isUsual(s.days)
+	enoughEvidence := regularWindows >= windowsMin && l.isUsual(s.days)
 	enoughClients := 2*regularClients > evaluatedClients && 4*regularClients >= len(s.clients)
 	if !enoughEvidence || !enoughClients || (varied && regularClients < 3) {
 		return p, false
@@ -239,11 +239,11 @@ func (s *shape) variesOnlyInCacheBusters() bool {
 	for _, c := range s.clients {
 		lastPath, query, _ := strings.Cut(c.targets[0], "?")
 		earlierPath, earlierQuery, _ := strings.Cut(c.targets[1], "?")
-		if c.changes > 1 && lastPath != earlierPath {
+		if c.targetChanges > 1 && lastPath != earlierPath {
 			return false
 		}
 		for p := range strings.SplitSeq(query, "&") {
-			if c.changes > 1 && recordKey.MatchString(p) && !slices.Contains(strings.Split(earlierQuery, "&"), p) {
+			if c.targetChanges > 1 && recordKey.MatchString(p) && !slices.Contains(strings.Split(earlierQuery, "&"), p) {
 				return false
 			}
 		}
@@ -277,11 +277,11 @@ func (l *Learner) Polls() []Poll {
 
 // pollsOf returns the polls among the shapes keys of the resource name. A poll can be left out of the statistics only
 // if its pattern matches no other request. Otherwise it is marked Counted, and stays in them.
-func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
+func (l *Learner) pollsOf(resourceName string, keys []shapeKey) (list []Poll) {
 	found := map[shapeKey]Poll{}
 	// others are the shapes that stay in the statistics, so a poll's pattern must not match them.
 	others := []shapeKey{}
-	untrackedActs := l.resources[resourceKey{name: name}].acts
+	untrackedActs := l.resources[resourceKey{name: resourceName}].acts
 	for _, key := range keys {
 		untrackedActs -= l.pollDetector.shapes[key].acts
 		p, ok := l.detectPoll(l.pollDetector.shapes[key])
@@ -306,7 +306,7 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 		if !ok {
 			continue
 		}
-		p.Resource = name
+		p.Resource = resourceName
 		// If the resource also gets other requests, the poll can be left out only if a parameter distinguishes it from
 		// them.
 		if len(others) > 0 || untrackedActs > 0 {
@@ -315,8 +315,8 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 		}
 		// Also keep the poll in the statistics if its name suggests sensitive data, or if its pattern matches another
 		// resource.
-		p.Counted = p.Counted || sensitiveName.MatchString(path.Base(name)+" "+p.Parameter) ||
-			l.matchesOtherResource(name)
+		p.Counted = p.Counted || sensitiveName.MatchString(path.Base(resourceName)+" "+p.Parameter) ||
+			l.matchesOtherResource(resourceName)
 			// Merge polls that would be described in the same way.
 		i := slices.IndexFunc(list, func(poll Poll) bool {
 			return poll.Parameter == p.Parameter && poll.Counted == p.Counted
@@ -344,7 +344,7 @@ func (d *pollDetector) isAccidentalWordVariant(other, key shapeKey) bool {
 		// In a shape, "name=" stands for any value that is not a word. Let it match a word too, unless the parameter
 		// has the same value in all requests.
 		sameName := strings.HasSuffix(want, "=") && strings.HasPrefix(got, want)
-		constant := slices.ContainsFunc(d.shapes[key].constant, func(p string) bool {
+		constant := slices.ContainsFunc(d.shapes[key].commonParameters, func(p string) bool {
 			return strings.HasPrefix(p, want)
 		})
 		return sameName && !constant
@@ -354,12 +354,12 @@ func (d *pollDetector) isAccidentalWordVariant(other, key shapeKey) bool {
 
 // distinguishingParameter returns a parameter that all requests of key have and none of the others can have, or "".
 func (d *pollDetector) distinguishingParameter(key shapeKey, others []shapeKey) string {
-	for _, p := range d.shapes[key].constant {
+	for _, p := range d.shapes[key].commonParameters {
 		name, _, _ := strings.Cut(p, "=")
 		// Another shape may have p if it has a parameter of that name, unless its value there is constant and
 		// different.
 		shared := func(other shapeKey) bool {
-			constant := d.shapes[other].constant
+			constant := d.shapes[other].commonParameters
 			differs := !slices.Contains(constant, p) &&
 				slices.ContainsFunc(constant, func(q string) bool { return strings.HasPrefix(q, name+"=") })
 			return strings.Contains(other.parameters, "&"+name+"=") && !differs
@@ -374,7 +374,7 @@ func (d *pollDetector) distinguishingParameter(key shapeKey, others []shapeKey) 
 // matchesOtherResource reports whether a pattern with * also matches another resource.
 func (l *Learner) matchesOtherResource(pattern string) bool {
 	for key := range l.resources {
-		if ok, _ := path.Match(pattern, key.name); ok && key.name != pattern && !key.table {
+		if ok, _ := path.Match(pattern, key.name); ok && key.name != pattern && !key.isTable {
 			return true
 		}
 	}
@@ -386,18 +386,18 @@ func (l *Learner) matchesOtherResource(pattern string) bool {
 // distorts the result: it makes roles look alike, and a browser that is left open makes a clerk look like a program.
 func (l *Learner) StartSecondPass() bool {
 	polls := l.Polls()
-	polled := 0
+	excludedActs := 0
 	for _, p := range polls {
 		if !p.Counted {
-			polled += p.Acts
+			excludedActs += p.Acts
 		}
 	}
-	if l.secondPass || polled == 0 || polled >= l.Acts {
+	if l.secondPass || excludedActs == 0 || excludedActs >= l.Acts {
 		return false
 	}
-	reader := l.system
+	system := l.system
 	*l = *New()
-	l.system = reader
+	l.system = system
 	l.polls = polls
 	l.secondPass = true
 	return true

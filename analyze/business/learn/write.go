@@ -61,12 +61,12 @@ func (l *Learner) Propose(name string) ([]byte, error) {
 // writeSources writes the log selectors and the servers that identify the system's events.
 func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 	var logs, servers []string
-	for source, lines := range l.sourceCounts {
+	for source, lineCount := range l.sourceCounts {
 		// A log source is identified by an event field and its value. The field is empty if the lines have none.
 		field, value := source[0], source[1]
 		unusableAsSelector := field == "" || strings.Contains(value, "*") || len(value) > 200
 		// Among ten or more sources, leave out those whose line count is below 1% of the number of acts.
-		isMinor := lines*100 < l.Acts && len(l.sourceCounts) >= 10
+		isMinor := lineCount*100 < l.Acts && len(l.sourceCounts) >= 10
 		if unusableAsSelector {
 			logs = append(logs, fmt.Sprintf(
 				"  - {fengsui.collector: %s}  # write the name of the input that takes these lines\n", quote(name)))
@@ -144,17 +144,17 @@ func (l *Learner) writeRoles(b *bytes.Buffer) {
 			b.WriteString("roles:\n")
 		}
 		var parts, names []string
-		for _, who := range r.members {
+		for _, account := range r.members {
 			// List the accounts only for a role that was inferred. If the log names the role, no list is needed.
-			if !r.fromLog && !strings.Contains(who.name, "*") {
-				names = append(names, who.name)
+			if !r.fromLog && !strings.Contains(account.name, "*") {
+				names = append(names, account.name)
 			}
 		}
 		slices.Sort(names)
 		if len(names) > 0 {
 			parts = append(parts, "accounts: "+yamlList(names))
 		}
-		if r.program {
+		if r.isProgram {
 			parts = append(parts, "program: true")
 		} else if hours := l.proposeHours(r, l.system.Hours); hours != l.system.Hours {
 			parts = append(parts, "hours: "+quote(hours.String()))
@@ -168,22 +168,22 @@ func (l *Learner) writeRoles(b *bytes.Buffer) {
 
 // raisedLimits returns the limits that must be raised because the role's ordinary days come too close to the defaults.
 func (l *Learner) raisedLimits(r *role) (raised []string) {
-	raise := func(name string, defaultLimit int64, of func(*peaks) int64) {
-		if n := r.proposeLimit(of); n > defaultLimit {
+	raise := func(name string, defaultLimit int64, peakOf func(*peaks) int64) {
+		if n := r.proposeLimit(peakOf); n > defaultLimit {
 			raised = append(raised, fmt.Sprintf("%s: %d", name, n))
 		}
 	}
-	standard := l.system.Limits
-	if !r.program {
+	defaultLimits := l.system.Limits
+	if !r.isProgram {
 		// The repeats limit counts the uses of one resource in a minute. The peak of all calls is an upper bound for
 		// that.
-		raise("repeats", standard.Repeats, func(p *peaks) int64 { return p.calls.highest })
+		raise("repeats", defaultLimits.Repeats, func(p *peaks) int64 { return p.callsPerMinute.highest })
 	}
-	raise("calls", standard.Calls, func(p *peaks) int64 { return p.calls.highest })
-	raise("exported", standard.Exported, func(p *peaks) int64 { return p.exported.highest })
-	raise("megabytes", standard.Megabytes, func(p *peaks) int64 { return p.bytes.highest >> 20 })
-	raise("changed", standard.Changed, func(p *peaks) int64 { return p.changed.highest })
-	raise("read", standard.Read, func(p *peaks) int64 { return p.read.highest })
+	raise("calls", defaultLimits.Calls, func(p *peaks) int64 { return p.callsPerMinute.highest })
+	raise("exported", defaultLimits.Exported, func(p *peaks) int64 { return p.exportedRowsPerHour.highest })
+	raise("megabytes", defaultLimits.Megabytes, func(p *peaks) int64 { return p.exportedBytesPerHour.highest >> 20 })
+	raise("changed", defaultLimits.Changed, func(p *peaks) int64 { return p.changedRowsPerAct.highest })
+	raise("read", defaultLimits.Read, func(p *peaks) int64 { return p.readRowsPerAct.highest })
 	return raised
 }
 
@@ -227,7 +227,7 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 		}
 		// writePolls already describes the polls that are left out of the statistics.
 		describesResource := func(p Poll) bool { return !p.Counted && p.Pattern() == k.name }
-		return !k.table && slices.ContainsFunc(polls, describesResource)
+		return !k.isTable && slices.ContainsFunc(polls, describesResource)
 	})
 	keys = keys[:min(len(keys), maxListEntries)]
 	// The first matching pattern wins, so patterns with fewer wildcards go first.
@@ -242,7 +242,7 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 		r := l.resources[k]
 		name, kind := k.name, kindOf(k.name)
 		extraKeys := ""
-		if k.table {
+		if k.isTable {
 			kind = "table"
 			// If a resource that is not a table has the same name, add a suffix to keep the YAML keys distinct.
 			if l.resources[resourceKey{name: name}] != nil {
@@ -251,7 +251,7 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 		}
 		if verbs := slices.Collect(maps.Keys(r.verbs)); pollingPath.MatchString(name) {
 			extraKeys = ", does: nothing"
-		} else if len(verbs) == 1 && !k.table && verbs[0] != business.View && verbs[0] != business.Change {
+		} else if len(verbs) == 1 && !k.isTable && verbs[0] != business.View && verbs[0] != business.Change {
 			// View and Change need not be written, because they are inferred from the method.
 			extraKeys = ", does: " + string(verbs[0])
 		}
