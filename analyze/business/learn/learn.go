@@ -34,17 +34,18 @@ type Learner struct {
 	system       *business.System
 	actsBuffer   []business.Act
 	days         map[string]bool
-	sourceCounts map[[2]string]int // lines by field and value; the zero key for lines without a source field
+	sourceCounts map[[2]string]int // log lines by {source field, its value}; the zero key counts the rest
 	servers      map[netip.AddrPort]*daySet
 	servingHosts map[netip.Addr]bool
 	networks     map[netip.Prefix]*daySet
 	accounts     map[string]*account
 	resources    map[resourceKey]*resource
-	// log lines by field key and by the record's column heading that was guessed to hold that field
+	// guessedFields counts log lines by {field key, column heading}. The heading names the column of the log record
+	// that was guessed to hold the field.
 	guessedFields map[[2]string]int
 
 	pollDetector pollDetector
-	secondPass   bool   // the events are being fed for the second time
+	secondPass   bool   // the caller is feeding the same events again, to count them without the polls
 	polls        []Poll // requests that clients repeat on a timer; found in the first pass, and ignored in the second
 }
 
@@ -66,7 +67,7 @@ type account struct {
 	peaksByDay       map[string]*peaks
 }
 
-// peaks holds the maximum rates of one account on one day.
+// peaks holds the maximum amounts of one account on one day.
 type peaks struct{ callsPerMinute, exportedRowsPerHour, exportedBytesPerHour, changedRowsPerAct, readRowsPerAct peak }
 
 // peak tracks the highest sum reached in any one bucket. The caller numbers the buckets, for example by minute or hour.
@@ -111,7 +112,8 @@ func New() *Learner {
 // part of the proposal.
 func (l *Learner) System() *business.System { return l.system }
 
-// getOrAdd returns the value of key, adding it if needed. If the map is full, it returns a value that is not stored.
+// getOrAdd returns the value of key, adding it if needed. If the map is full, it counts a dropped value and returns a
+// throwaway one, so that callers need no check.
 func getOrAdd[K comparable, V any](l *Learner, table map[K]*V, key K) *V {
 	v := table[key]
 	if v == nil {
@@ -130,6 +132,7 @@ func (l *Learner) Event(e *event.Event) {
 	l.Events++
 	day := business.Beijing(e.When()).Format(time.DateOnly)
 	server := business.ServerOf(e)
+	// Once daysMax days are known, events of other days are ignored.
 	if !l.days[day] && len(l.days) >= daysMax {
 		l.Crowded++
 		return
@@ -138,6 +141,8 @@ func (l *Learner) Event(e *event.Event) {
 	if server.IsValid() && business.PortAnswered(e) {
 		getOrAdd(l, l.servers, server).add(day)
 		l.days[day] = true
+		// servingHosts holds the servers on which an act was seen. The nil check excludes a server that did not fit
+		// into l.servers.
 		if len(l.actsBuffer) > 0 && l.servers[server] != nil {
 			l.servingHosts[server.Addr()] = true
 		}
@@ -207,7 +212,7 @@ func (l *Learner) addAct(a *business.Act, day string) {
 	}
 	p := getOrAdd(l, acct.peaksByDay, day)
 	hour := a.At.Unix() / 3600
-	// Each act gets a bucket of its own for changed and read, so those peaks hold the largest single act.
+	// The numbers of changed and read rows use a new bucket for each act, so their peaks are the largest single act.
 	uniqueBucket := int64(l.Acts)
 	if a.Database {
 		acct.statements++
@@ -237,8 +242,8 @@ type role struct {
 	members   []*account
 }
 
-// inferRoles groups accounts by the role that the log names, and the others by the resources that they use. Each
-// program gets its own role.
+// inferRoles groups accounts by the role that the log names, and the others by the resources that they use. An account
+// that software uses instead of a person (see isProgram) gets a role of its own.
 func (l *Learner) inferRoles() (list []*role) {
 	busiest := slices.SortedFunc(maps.Values(l.accounts), func(a, b *account) int {
 		return cmp.Or(b.acts-a.acts, cmp.Compare(a.name, b.name))

@@ -14,9 +14,10 @@ import (
 )
 
 const (
-	// a window is a run of one client's requests that is evaluated together; it spans this many gaps between requests
+	// The requests of one client are evaluated in groups called windows. A window has windowGaps+1 consecutive
+	// requests, and so windowGaps gaps between them.
 	windowGaps    = 24
-	windowsMin    = 3 // windows with a regular period that are needed, summed over all clients of a request
+	windowsMin    = 3 // regular windows that polling needs, summed over all clients that send the request
 	clientsMax    = 50_000
 	parametersMax = 12
 )
@@ -27,6 +28,7 @@ const (
 var tolerances = []float64{0.3, 0.15, 0.1, 0.08}
 
 var (
+	// cacheBusterName matches the usual names of a cache buster, a parameter that changes only to bypass caches.
 	cacheBusterName = regexp.MustCompile(
 		`^(_+[a-z]*|t|ts|r|rn|rnd|rand|random|nonce|stamp|timestamp|nocache|cachebust(er)?)$`)
 	randomFraction = regexp.MustCompile(`^0\.\d{6,}$`)
@@ -36,15 +38,16 @@ var (
 	describableParameter = regexp.MustCompile(`^[a-z0-9_.-]{1,32}=[a-z0-9_./-]{1,48}$`)
 )
 
-// Poll is a request that clients repeat on a timer.
+// Poll is a request that clients repeat on a timer. Polling is normally left out of the usage statistics, because it is
+// not the work of a user. Clients is the number of clients that poll regularly, and Acts the number of requests.
 type Poll struct {
 	Resource  string // a path or an action
 	Parameter string // such as op=unread, where the path serves other requests too
 	Period    time.Duration
 	Clients   int
 	Acts      int
-	// Counted means that the requests stay in the statistics, although they are polling. They may return data or look
-	// like other requests, so a person must decide whether to leave them out.
+	// Counted marks an exception: the requests stay in the statistics, although they are polling. They may return data
+	// or look like other requests, so a person must decide whether to leave them out.
 	Counted bool
 }
 
@@ -62,7 +65,7 @@ func (p Poll) covers(a *business.Act) bool {
 // parameter values that are words.
 type shapeKey struct{ resource, parameters string }
 
-// shape holds the statistics of the requests with one shapeKey.
+// shape holds the statistics of the requests with one shapeKey. exports is set if any of them exported data.
 type shape struct {
 	acts             int
 	exports          bool
@@ -108,6 +111,7 @@ func significantParameters(a *business.Act) (list []string) {
 	return list
 }
 
+// add records an act in the statistics of its shape and of its client.
 func (d *pollDetector) add(a *business.Act, day string) {
 	if a.Database || a.Verb == business.Login || a.Verb == business.Logout {
 		return
@@ -115,7 +119,8 @@ func (d *pollDetector) add(a *business.Act, day string) {
 	list := significantParameters(a)
 	key := shapeKey{resource: a.Resource}
 	for _, p := range list {
-		// A value is part of the shape only if it is a word. Other values, such as record numbers, are left out.
+		// A value is part of the shape only if it is a word. Other values, such as record numbers, are left out, so
+		// id=7 becomes "id=". A bare value without a name becomes "=".
 		if name, value, paired := strings.Cut(p, "="); paired && !wordValue.MatchString(value) {
 			p = name + "="
 		} else if !paired && !wordValue.MatchString(p) {
@@ -125,7 +130,7 @@ func (d *pollDetector) add(a *business.Act, day string) {
 	}
 	s := d.shapes[key]
 	if s == nil {
-		if len(d.shapes) >= keysMax { // the act is not tracked; pollsOf notices this from the resource's total
+		if len(d.shapes) >= keysMax { // the act is not tracked; pollsOf counts such acts as untrackedActs
 			return
 		}
 		s = &shape{commonParameters: slices.Clone(list), clients: map[string]*client{}}
@@ -211,7 +216,7 @@ func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 			reversions = reversions + c.targetReversions
 		}
 	}
-	// The targets are varied if most requests change the target and few return to the previous one.
+	// The targets are varied if most requests change the target (path and query), and few return to the previous one.
 	varied := 2*changes > acts && 2*reversions < changes
 	// Polling needs enough regular windows. It must also occur on more than one day, unless the sample has fewer than
 	// three days (isUsual). The regular clients must be a majority of the clients that have a full window, and at least
@@ -222,7 +227,8 @@ func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 	if !enoughEvidence || !enoughClients || (varied && regularClients < 3) {
 		return p, false
 	}
-	// a few requests leave the usual target and return to it, so the request is occasionally used for something else
+	// If a few requests leave the usual target and then return to it, the request is occasionally used for something
+	// other than polling.
 	hasOtherUses := reversions >= 3 && 4*reversions < acts
 	period := time.Duration(business.Median(periods))
 	return Poll{
@@ -234,7 +240,9 @@ func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 }
 
 // variesOnlyInCacheBusters reports whether the requests vary neither in their path nor in a parameter that is named
-// like a record key.
+// like a record key. Any other varying parameter is assumed to be a cache buster. For each client, the last two
+// distinct targets are compared. A client's first request counts as a change, so only a client with more than one
+// change has two targets.
 func (s *shape) variesOnlyInCacheBusters() bool {
 	for _, c := range s.clients {
 		lastPath, query, _ := strings.Cut(c.targets[0], "?")
@@ -275,12 +283,13 @@ func (l *Learner) Polls() []Poll {
 	return all[:min(len(all), maxListEntries)]
 }
 
-// pollsOf returns the polls among the shapes keys of the resource name. A poll can be left out of the statistics only
-// if its pattern matches no other request. Otherwise it is marked Counted, and stays in them.
+// pollsOf returns the polls of one resource, whose shapes are listed in keys. A poll can be left out of the statistics
+// only if its pattern matches no other request. Otherwise it is marked Counted, and stays in the statistics.
 func (l *Learner) pollsOf(resourceName string, keys []shapeKey) (list []Poll) {
 	found := map[shapeKey]Poll{}
 	// others are the shapes that stay in the statistics, so a poll's pattern must not match them.
 	others := []shapeKey{}
+	// After the loop, untrackedActs is the number of the resource's acts that belong to no shape.
 	untrackedActs := l.resources[resourceKey{name: resourceName}].acts
 	for _, key := range keys {
 		untrackedActs -= l.pollDetector.shapes[key].acts
@@ -337,6 +346,7 @@ func (d *pollDetector) isAccidentalWordVariant(other, key shapeKey) bool {
 	if d.shapes[other].acts != 1 {
 		return false
 	}
+	// got is a parameter of the shape other, and want is the corresponding parameter of the shape key.
 	matches := func(got, want string) bool {
 		if got == want {
 			return true
@@ -352,7 +362,8 @@ func (d *pollDetector) isAccidentalWordVariant(other, key shapeKey) bool {
 	return slices.EqualFunc(strings.Split(other.parameters, "&"), strings.Split(key.parameters, "&"), matches)
 }
 
-// distinguishingParameter returns a parameter that all requests of key have and none of the others can have, or "".
+// distinguishingParameter returns a name=value pair that all requests of the shape key have, and that no request of the
+// other shapes can have. It returns "" if there is none.
 func (d *pollDetector) distinguishingParameter(key shapeKey, others []shapeKey) string {
 	for _, p := range d.shapes[key].commonParameters {
 		name, _, _ := strings.Cut(p, "=")
@@ -392,6 +403,7 @@ func (l *Learner) StartSecondPass() bool {
 			excludedActs += p.Acts
 		}
 	}
+	// A second pass is pointless if it would leave out nothing, or everything.
 	if l.secondPass || excludedActs == 0 || excludedActs >= l.Acts {
 		return false
 	}

@@ -27,7 +27,8 @@ var (
 
 // Propose returns the proposed description of the business system as YAML, with comments on the points that a person
 // should review. The proposal is based on the acts that the Learner has seen. An act is one request, logged action or
-// database statement.
+// database statement. l.system is the description that the Learner started from, and supplies the default hours and
+// limits.
 func (l *Learner) Propose(name string) ([]byte, error) {
 	if l.Acts == 0 {
 		return nil, fmt.Errorf("none of %d events is a request, an action or a statement: see how the lines are read with `fengsui normalize test auto`",
@@ -79,7 +80,8 @@ func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 		b.WriteString("logs:\n" + strings.Join(slices.Compact(logs), ""))
 	}
 	for _, server := range slices.SortedFunc(maps.Keys(l.servers), netip.AddrPort.Compare) {
-		// isUsual reports whether something was seen on more than one day, or at all in a very short sample.
+		// List a port only if its host has served at least one act (servingHosts), and if the port is usual. isUsual
+		// reports whether something was seen on more than one day, or at all in a sample of fewer than three days.
 		if l.servingHosts[server.Addr()] && l.isUsual(*l.servers[server]) && len(servers) < maxListEntries {
 			servers = append(servers, server.String())
 		}
@@ -91,14 +93,15 @@ func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 	fmt.Fprintf(b, "servers: %s\n", yamlList(servers))
 }
 
-// writeFields writes which log column (heading) supplies each field of an act, such as the account. A heading was
-// either given by the user or guessed. It is written so that a person can correct it, and so that a trace of a user's
-// activity can search by it.
+// writeFields writes the heading of the log column that supplies each field of an act, such as the account. A heading
+// was either given by the user or guessed. Writing it down lets a person correct it, and lets a search for a user's
+// activity query that column.
 func (l *Learner) writeFields(b *bytes.Buffer) {
 	named := l.system.NamedFields()
 	parts := []string{}
 	for _, key := range business.FieldKeys() {
 		// A heading that was given wins. Otherwise use the most frequent guess, and the alphabetically first on a tie.
+		// Guesses for the date and the time are never written.
 		heading, bestCount := named[key], 0
 		for guess, n := range l.guessedFields {
 			guessedKey, guessedHeading := guess[0], guess[1]
@@ -138,6 +141,8 @@ func (l *Learner) writeNetworks(b *bytes.Buffer) {
 	}
 }
 
+// writeRoles writes the roles, which are groups of accounts that do the same work. A role marked as a program is an
+// account that software uses, so it gets no working hours.
 func (l *Learner) writeRoles(b *bytes.Buffer) {
 	for i, r := range l.inferRoles() {
 		if i == 0 {
@@ -145,7 +150,8 @@ func (l *Learner) writeRoles(b *bytes.Buffer) {
 		}
 		var parts, names []string
 		for _, account := range r.members {
-			// List the accounts only for a role that was inferred. If the log names the role, no list is needed.
+			// List the accounts only for a role that was inferred. If the log names the role, no list is needed. A name
+			// with "*" is left out, because it would be read as a pattern.
 			if !r.fromLog && !strings.Contains(account.name, "*") {
 				names = append(names, account.name)
 			}
@@ -167,6 +173,7 @@ func (l *Learner) writeRoles(b *bytes.Buffer) {
 }
 
 // raisedLimits returns the limits that must be raised because the role's ordinary days come too close to the defaults.
+// A peaks value holds the highest rates of one account on one day. proposeLimit derives a limit from these daily peaks.
 func (l *Learner) raisedLimits(r *role) (raised []string) {
 	raise := func(name string, defaultLimit int64, peakOf func(*peaks) int64) {
 		if n := r.proposeLimit(peakOf); n > defaultLimit {
@@ -216,6 +223,8 @@ func writePolls(b *bytes.Buffer, polls []Poll) {
 	}
 }
 
+// writeResources writes the polls, followed by the most used resources. A resource is a URL path, an action or a
+// database table. Its key "does" holds the verb, which says what a use of the resource does.
 func (l *Learner) writeResources(b *bytes.Buffer) {
 	polls := l.Polls()
 	keys := slices.SortedFunc(maps.Keys(l.resources), func(x, y resourceKey) int {
