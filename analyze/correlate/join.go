@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// Gap is the time without findings after which an attack has ended.
-	Gap = 6 * time.Hour
+	// IdleTimeout is the time without findings after which an attack has ended.
+	IdleTimeout = 6 * time.Hour
 	// NamesMax is the maximum length of an attack's list of attackers, and of its list of victims.
 	NamesMax = 32
 	// criticalStageCount is the minimum number of stages that makes a breach critical.
@@ -58,9 +58,9 @@ type Attack struct {
 // party is an address or a host. Private addresses and host names are unique only within one site.
 type party struct{ site, name string }
 
-// party returns the party with the given address or host name. Unless the name is empty or a public address, it is
+// partyNamed returns the party with the given address or host name. Unless the name is empty or a public address, it is
 // qualified with the finding's site.
-func (f *Finding) party(name string) party {
+func (f *Finding) partyNamed(name string) party {
 	a, err := netip.ParseAddr(name)
 	isPublicAddress := err == nil && a.IsGlobalUnicast() && !a.IsPrivate()
 	if name == "" || isPublicAddress {
@@ -80,8 +80,8 @@ func (f *Finding) host() string {
 	return ""
 }
 
-// progress is the stage that an attack has reached on a machine.
-type progress struct {
+// victimProgress is the stage that an attack has reached on a machine.
+type victimProgress struct {
 	attack *Attack
 	stage  Stage
 }
@@ -89,7 +89,7 @@ type progress struct {
 type joiner struct {
 	attacks          []*Attack
 	attackByAttacker map[party]*Attack
-	progressByVictim map[party]progress
+	progressByVictim map[party]victimProgress
 }
 
 // Join returns the attacks among findings, in the order in which they began.
@@ -98,18 +98,18 @@ func Join(findings []Finding) []*Attack {
 		at          int64
 		rank, index int
 	}
-	order := make([]sortKey, len(findings))
+	sortKeys := make([]sortKey, len(findings))
 	for i := range findings {
-		order[i] = sortKey{at: findings[i].First.UnixNano(), rank: findings[i].Stage.rank(), index: i}
+		sortKeys[i] = sortKey{at: findings[i].First.UnixNano(), rank: findings[i].Stage.rank(), index: i}
 	}
-	slices.SortFunc(order, func(a, b sortKey) int {
+	slices.SortFunc(sortKeys, func(a, b sortKey) int {
 		if c := cmp.Or(cmp.Compare(a.at, b.at), a.rank-b.rank); c != 0 {
 			return c
 		}
 		return strings.Compare(findings[a.index].ID, findings[b.index].ID)
 	})
-	j := joiner{attackByAttacker: map[party]*Attack{}, progressByVictim: map[party]progress{}}
-	for _, key := range order {
+	j := joiner{attackByAttacker: map[party]*Attack{}, progressByVictim: map[party]victimProgress{}}
+	for _, key := range sortKeys {
 		j.assign(key.index, &findings[key.index])
 	}
 	// Findings count as an attack only if they span at least two stages.
@@ -118,17 +118,17 @@ func Join(findings []Finding) []*Attack {
 
 // ifActiveAt returns a if the attack is still going on at the time of f, and nil otherwise. a may be nil.
 func (a *Attack) ifActiveAt(f *Finding) *Attack {
-	if a == nil || f.First.Sub(a.Last) > Gap {
+	if a == nil || f.First.Sub(a.Last) > IdleTimeout {
 		return nil
 	}
 	return a
 }
 
-// roles returns the victim of a finding and the other end. outward reports whether the activity originates from the
+// victimAndOther returns the victim of a finding and the other end. outward reports whether the activity originates from the
 // victim.
-func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
-	source := f.party(f.Source)
-	target := f.party(cmp.Or(f.Target, f.host()))
+func (j *joiner) victimAndOther(f *Finding) (victim, other party, outward bool) {
+	source := f.partyNamed(f.Source)
+	target := f.partyNamed(cmp.Or(f.Target, f.host()))
 	r := f.Roles
 	if r == (Roles{}) && f.Stage != "" {
 		// With nil, RolesOf treats private addresses as internal.
@@ -163,39 +163,39 @@ func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 // assign adds finding number i to the attack that it continues, or starts a new attack. A finding without a stage can
 // only join the attack of a known attacker.
 func (j *joiner) assign(i int, f *Finding) {
-	victim, other, outward := j.roles(f)
-	a := j.attackByAttacker[other].ifActiveAt(f)
+	victim, other, outward := j.victimAndOther(f)
+	attack := j.attackByAttacker[other].ifActiveAt(f)
 	// In a pivot, the other end is itself a victim of an ongoing attack, which now spreads from it.
-	pivot := false
+	isPivot := false
 	otherProgress := j.progressByVictim[other]
 	comesFromVictim := !outward && otherProgress.attack.ifActiveAt(f) != nil
 	// If the other end is also a known attacker, it counts as a pivot only after it has been breached.
-	if comesFromVictim && (a == nil || otherProgress.stage.isBreach()) {
-		a = otherProgress.attack
-		pivot = true
+	if comesFromVictim && (attack == nil || otherProgress.stage.isBreach()) {
+		attack = otherProgress.attack
+		isPivot = true
 	}
 	// Activity from a victim toward an unknown party continues the attack on that victim.
-	if a == nil && outward && f.Stage != "" {
-		a = j.progressByVictim[victim].attack.ifActiveAt(f)
+	if attack == nil && outward && f.Stage != "" {
+		attack = j.progressByVictim[victim].attack.ifActiveAt(f)
 	}
-	if f.Stage == "" && (a == nil || pivot) { // such a finding from a victim may be unrelated to the attack
+	if f.Stage == "" && (attack == nil || isPivot) { // such a finding from a victim may be unrelated to the attack
 		return
 	}
-	if a == nil {
-		a = &Attack{Level: alert.Low}
-		j.attacks = append(j.attacks, a)
+	if attack == nil {
+		attack = &Attack{Level: alert.Low}
+		j.attacks = append(j.attacks, attack)
 	}
-	a.add(i, f)
-	if other.name != "" && !pivot {
-		j.attackByAttacker[other] = a
-		a.Attackers = appendUnique(a.Attackers, other.name)
+	attack.add(i, f)
+	if other.name != "" && !isPivot {
+		j.attackByAttacker[other] = attack
+		attack.Attackers = appendUnique(attack.Attackers, other.name)
 	}
 	if victim.name != "" && f.Stage.rank() >= Access.rank() {
-		a.Victims = appendUnique(a.Victims, victim.name)
+		attack.Victims = appendUnique(attack.Victims, victim.name)
 		// While an attack on the victim goes on, the recorded stage never moves backward.
 		reached := j.progressByVictim[victim]
 		if reached.attack.ifActiveAt(f) == nil || f.Stage.rank() >= reached.stage.rank() {
-			j.progressByVictim[victim] = progress{attack: a, stage: f.Stage}
+			j.progressByVictim[victim] = victimProgress{attack: attack, stage: f.Stage}
 		}
 	}
 }

@@ -28,29 +28,29 @@ func Private(a netip.Addr) bool { return a.IsPrivate() || a.IsLoopback() || a.Is
 type roleContext struct {
 	*alert.Alert
 	ruleTraits
-	client alert.Side // the end that opened the connection
-	inside alert.Side // the end with an internal address, if exactly one has
-	home   alert.Side // the inside end if there is one, or else the end that the rule treats as the home network
+	clientSide   alert.Side // the end that opened the connection
+	internalSide alert.Side // the end with an internal address, if exactly one has
+	homeSide     alert.Side // the inside end if there is one, or else the end that the rule treats as the home network
 }
 
 // RolesOf decides the roles of an alert. Roles set by the detector take precedence; then it considers the rule's kind
 // of activity, which end opened the connection, and which end is internal. inside reports whether an address is the
 // site's own; nil means [Private].
-func RolesOf(a *alert.Alert, inside func(netip.Addr) bool) Roles {
-	if inside == nil {
-		inside = Private
+func RolesOf(a *alert.Alert, isOwnAddress func(netip.Addr) bool) Roles {
+	if isOwnAddress == nil {
+		isOwnAddress = Private
 	}
-	c := roleContext{Alert: a, ruleTraits: traitsOf(a), client: cmp.Or(a.Client, clientOf(a))}
-	isInternal := func(end netip.AddrPort) bool { return end.IsValid() && inside(end.Addr().Unmap()) }
+	c := roleContext{Alert: a, ruleTraits: traitsOf(a), clientSide: cmp.Or(a.Client, clientOf(a))}
+	isInternal := func(end netip.AddrPort) bool { return end.IsValid() && isOwnAddress(end.Addr().Unmap()) }
 	switch srcInternal, dstInternal := isInternal(a.Src), isInternal(a.Dst); {
 	case srcInternal && !dstInternal:
-		c.inside = alert.SideSource
+		c.internalSide = alert.SideSource
 	case dstInternal && !srcInternal:
-		c.inside = alert.SideDestination
+		c.internalSide = alert.SideDestination
 	}
-	c.home = cmp.Or(c.inside, a.Home)
-	if c.home == alert.SideUnknown && c.inbound {
-		c.home = alert.SideDestination
+	c.homeSide = cmp.Or(c.internalSide, a.Home)
+	if c.homeSide == alert.SideUnknown && c.inbound {
+		c.homeSide = alert.SideDestination
 	}
 
 	r := Roles{Victim: cmp.Or(a.Target, c.victim())}
@@ -109,41 +109,41 @@ func (c *roleContext) victim() alert.Side {
 	switch c.activity {
 	case attacking: // scans and exploits
 		// the data is a response: either the server's reaction to an attack, or an attack on the client
-		if c.client == dst {
-			return cmp.Or(c.home, c.victimRole.side(c.client))
+		if c.clientSide == dst {
+			return cmp.Or(c.homeSide, c.victimRole.side(c.clientSide))
 		}
 		// The rule matches data that a victim sends, and the data comes from the home network.
-		if c.client == alert.SideUnknown && c.home == src && c.matchesOutput {
+		if c.clientSide == alert.SideUnknown && c.homeSide == src && c.matchesOutput {
 			return src
 		}
 		return dst
 	case luring: // phishing and exploit kits
-		return cmp.Or(c.home, c.client)
+		return cmp.Or(c.homeSide, c.clientSide)
 	case controlling: // a compromised host talks to its controller
 		// An outside address that queries the site's name server does not show a victim.
-		if c.Detector == alert.Intel && c.inside == dst && c.Dst.Port() == dnsPort {
+		if c.Detector == alert.Intel && c.internalSide == dst && c.Dst.Port() == dnsPort {
 			return alert.SideUnknown
 		}
 		// A connection to an administration port is lateral movement by an intruder's tool.
-		if c.home == alert.SideUnknown && slices.Contains(adminPorts, c.Dst.Port()) {
+		if c.homeSide == alert.SideUnknown && slices.Contains(adminPorts, c.Dst.Port()) {
 			return dst
 		}
-		return cmp.Or(c.home, c.victimRole.side(c.client), c.client)
+		return cmp.Or(c.homeSide, c.victimRole.side(c.clientSide), c.clientSide)
 	case intruding: // an intruder's commands and their output, or exfiltration
-		if c.Detector != alert.Signature && c.inside == alert.SideUnknown {
+		if c.Detector != alert.Signature && c.internalSide == alert.SideUnknown {
 			return dst
 		}
-		if c.home == alert.SideUnknown && c.matchesOutput {
+		if c.homeSide == alert.SideUnknown && c.matchesOutput {
 			return src
 		}
-		return cmp.Or(c.home, c.victimRole.side(c.client), c.responder())
+		return cmp.Or(c.homeSide, c.victimRole.side(c.clientSide), c.successfulResponder())
 	case delivering: // a malicious file
 		if c.Detector == alert.YARA { // the source of a YARA alert is the file's sender
-			return cmp.Or(c.inside, dst)
+			return cmp.Or(c.internalSide, dst)
 		}
-		return c.inside
-	case unclear: // suspicious, but of no known kind
-		if c.inside == dst && c.client == src {
+		return c.internalSide
+	case unknownActivity: // suspicious, but of no known kind
+		if c.internalSide == dst && c.clientSide == src {
 			return dst
 		}
 	}
@@ -156,29 +156,29 @@ func (c *roleContext) victimOfOneEnd() alert.Side {
 	switch {
 	case c.activity == harmless:
 		return alert.SideUnknown
-	case c.activity == unclear:
+	case c.activity == unknownActivity:
 		// Activity of no known kind has a victim only if it comes from an outside address.
-		if !c.Src.IsValid() || c.inside == alert.SideSource {
+		if !c.Src.IsValid() || c.internalSide == alert.SideSource {
 			return alert.SideUnknown
 		}
 	case c.activity == controlling || c.activity == luring:
 		// The outside address is merely a client of the host that wrote the log.
-		if c.Src.IsValid() && c.inside == alert.SideUnknown && c.Detector == alert.Intel {
+		if c.Src.IsValid() && c.internalSide == alert.SideUnknown && c.Detector == alert.Intel {
 			return alert.SideUnknown
 		}
 		// The victim is the host that opens the connection, which is the source. The exception is an alert whose only
 		// address is an internal destination.
-		if c.Src.IsValid() || c.inside == alert.SideUnknown {
+		if c.Src.IsValid() || c.internalSide == alert.SideUnknown {
 			return alert.SideSource
 		}
 	}
 	return alert.SideDestination
 }
 
-// responder returns SideSource if the matched data is a server's response that shows a successful attack, and
+// successfulResponder returns SideSource if the matched data is a server's response that shows a successful attack, and
 // SideUnknown otherwise.
-func (c *roleContext) responder() alert.Side {
-	if c.client == alert.SideDestination && c.success {
+func (c *roleContext) successfulResponder() alert.Side {
+	if c.clientSide == alert.SideDestination && c.success {
 		return alert.SideSource
 	}
 	return alert.SideUnknown
@@ -201,10 +201,10 @@ func (c *roleContext) indicatorSide() alert.Side {
 // or the receiver of a file that the victim sends.
 func (c *roleContext) isOtherEndBystander(victim alert.Side) bool {
 	other := c.End(victim.Other())
-	switch at := other.Addr().Unmap(); {
+	switch otherAddr := other.Addr().Unmap(); {
 	case c.indicatorSide() != alert.SideUnknown:
 		return false
-	case at.IsMulticast(), at.IsUnspecified(), at == netip.AddrFrom4([4]byte{255, 255, 255, 255}):
+	case otherAddr.IsMulticast(), otherAddr.IsUnspecified(), otherAddr == netip.AddrFrom4([4]byte{255, 255, 255, 255}):
 		return true
 	case c.Detector == alert.YARA && victim == alert.SideSource:
 		return true
@@ -212,7 +212,7 @@ func (c *roleContext) isOtherEndBystander(victim alert.Side) bool {
 	// TCP traffic to port 53 need not be DNS: remote shells use that port because firewalls let it out.
 	notDNS := c.Proto == "TCP" && c.Detector == alert.Signature && c.AppProto != "dns"
 	otherHasResolverPort := other.Port() == dnsPort && !notDNS
-	victimIsDNSClient := c.AppProto == "dns" && c.client == victim
+	victimIsDNSClient := c.AppProto == "dns" && c.clientSide == victim
 	return otherHasResolverPort || victimIsDNSClient
 }
 
@@ -228,13 +228,13 @@ func (c *roleContext) outcome(r Roles) alert.Outcome {
 	case c.failure, c.refusal && fromVictim:
 		return alert.OutcomeFailed
 	case c.Detector != alert.Signature: // an event or an indicator shows a contact, not its outcome
-		controllerConnects := c.activity == controlling && c.client == r.Attacker
+		controllerConnects := c.activity == controlling && c.clientSide == r.Attacker
 		if c.activity == attacking || controllerConnects {
 			return alert.OutcomeAttempt
 		}
 		return ""
 	// The server refused the request, and the exploit is not a blind one, which may work regardless of the response.
-	case c.activity == attacking && c.Refused() && !c.blindExploit && r.Victim != c.client:
+	case c.activity == attacking && c.Refused() && !c.blindExploit && r.Victim != c.clientSide:
 		return alert.OutcomeFailed
 	case fromVictim && c.onlyHint, r.Attacker == alert.SideUnknown: // a hint or a DNS lookup proves nothing
 		return ""

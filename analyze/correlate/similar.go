@@ -17,16 +17,16 @@ const (
 	SimilarFrom = 60
 	// trigramsMin excludes payloads that are too short to compare.
 	trigramsMin = 6
-	sketchBits  = 12
+	hashBits    = 12
 
-	labelWhy = "why"
+	metadataKeyWhy = "why"
 )
 
 // PayloadOf returns the beginning of the attacker's payload as quoted in an alert: a web attack's payload, or the
 // request in the line that a Sigma rule matched. It returns "" for other alerts.
 func PayloadOf(detector string, metadata map[string][]string, line string) string {
 	payload := ""
-	for _, why := range metadata[labelWhy] {
+	for _, why := range metadata[metadataKeyWhy] {
 		if quoted, ok := strings.CutPrefix(why, alert.PayloadPrefix); ok {
 			payload = quoted
 		}
@@ -56,15 +56,15 @@ func requestTarget(line string) string {
 
 // Sketch is the set of a payload's trigrams, hashed into a fixed size.
 type Sketch struct {
-	bits [1 << sketchBits / 64]uint64
-	size int
+	bits    [1 << hashBits / 64]uint64
+	bitsSet int
 }
 
 // Set replaces the sketch with that of payload. It normalizes case, numbers and runs of white space, which tools vary
 // between requests.
 func (s *Sketch) Set(payload string) {
 	*s = Sketch{}
-	var window uint32
+	var trigram uint32
 	normalizedBytes := 0
 	for i := range min(len(payload), PayloadBytesMax) {
 		c := payload[i]
@@ -77,17 +77,17 @@ func (s *Sketch) Set(payload string) {
 			c = ' '
 		}
 		// Collapse runs of digits and of spaces. window holds the last three bytes.
-		if (c == '0' || c == ' ') && c == byte(window) {
+		if (c == '0' || c == ' ') && c == byte(trigram) {
 			continue
 		}
-		window = (window<<8 | uint32(c)) & 0xffffff
+		trigram = (trigram<<8 | uint32(c)) & 0xffffff
 		normalizedBytes++
 		if normalizedBytes >= 3 {
 			// Hash the trigram to a bit (Fibonacci hashing), and count the bit if it was not yet set.
-			bit := window * 0x9e3779b1 >> (32 - sketchBits)
+			bit := trigram * 0x9e3779b1 >> (32 - hashBits)
 			word, mask := bit/64, uint64(1)<<(bit%64)
 			if s.bits[word]&mask == 0 {
-				s.size++
+				s.bitsSet++
 			}
 			s.bits[word] |= mask
 		}
@@ -96,14 +96,14 @@ func (s *Sketch) Set(payload string) {
 
 // Similarity is the share of trigrams that two payloads have in common, in percent. It is 0 where either is too short.
 func (s *Sketch) Similarity(other *Sketch) int {
-	if s.size < trigramsMin || other.size < trigramsMin {
+	if s.bitsSet < trigramsMin || other.bitsSet < trigramsMin {
 		return 0
 	}
 	common := 0
 	for i := range s.bits {
 		common += bits.OnesCount64(s.bits[i] & other.bits[i])
 	}
-	return Overlap(common, s.size, other.size)
+	return Overlap(common, s.bitsSet, other.bitsSet)
 }
 
 // Overlap returns the Dice coefficient, in percent, of two sets of sizes a and b that share common members.
@@ -132,10 +132,10 @@ func FamilyOf(metadata map[string][]string) string {
 // ToolOf returns the attack tool that a rule's title names, in lower case without spaces; "" for none.
 func ToolOf(title string) string {
 	const maxTitleBytes = 2 * PayloadBytesMax
-	list := words(title[:min(len(title), maxTitleBytes)])
-	for i, word := range list {
+	titleWords := words(title[:min(len(title), maxTitleBytes)])
+	for i, word := range titleWords {
 		// Also try the word joined to the previous one, as in "Cobalt Strike".
-		for _, name := range []string{word, list[max(i-1, 0)] + word} {
+		for _, name := range []string{word, titleWords[max(i-1, 0)] + word} {
 			if at, ok := slices.BinarySearch(tools, name); ok {
 				return tools[at]
 			}

@@ -37,8 +37,8 @@ const (
 	LabelTechnique = "mitre_technique_id"
 )
 
-// stageBySign maps signature classes (as spelled in alerts), tactics and the most common techniques to stages.
-var stageBySign = invertLists(map[Stage]string{
+// stageByClassOrTechnique maps signature classes (as spelled in alerts), tactics and the most common techniques to stages.
+var stageByClassOrTechnique = invertLists(map[Stage]string{
 	Reconnaissance: "Attempted Information Leak|Information Leak|Detection of a Network Scan|access to a potentially vulnerable web application|" +
 		"reconnaissance|T1046|T1590|T1592|T1595",
 	Access: "Attempted User Privilege Gain|Attempted Administrator Privilege Gain|Unsuccessful User Privilege Gain|Web Application Attack|" +
@@ -73,16 +73,16 @@ func StageOf(class string, metadata map[string][]string) Stage {
 	if declared := metadata[LabelStage]; len(declared) > 0 && Stage(declared[0]).rank() >= 0 {
 		return Stage(declared[0])
 	}
-	if s := stageBySign[class]; s != "" {
+	if s := stageByClassOrTechnique[class]; s != "" {
 		return s
 	}
 	for _, technique := range metadata[LabelTechnique] {
-		if parent, _, _ := strings.Cut(technique, "."); stageBySign[parent] != "" {
-			return stageBySign[parent]
+		if parent, _, _ := strings.Cut(technique, "."); stageByClassOrTechnique[parent] != "" {
+			return stageByClassOrTechnique[parent]
 		}
 	}
 	for _, tactic := range metadata[LabelTactic] {
-		if s := stageBySign[strings.ToLower(tactic)]; s != "" {
+		if s := stageByClassOrTechnique[strings.ToLower(tactic)]; s != "" {
 			return s
 		}
 	}

@@ -13,13 +13,13 @@ import (
 type activity uint8
 
 const (
-	unclear     activity = iota // suspicious, but of no known kind
-	harmless                    // policy, information, the platform's own state
-	attacking                   // scans and exploits: the client attacks
-	luring                      // phishing and exploit kits: the client is attacked
-	controlling                 // malware, mining, tunnels: the compromised host talks to its controller
-	intruding                   // commands and their output, exfiltration
-	delivering                  // a malicious file
+	unknownActivity activity = iota // suspicious, but of no known kind
+	harmless                        // policy, information, the platform's own state
+	attacking                       // scans and exploits: the client attacks
+	luring                          // phishing and exploit kits: the client is attacked
+	controlling                     // malware, mining, tunnels: the compromised host talks to its controller
+	intruding                       // commands and their output, exfiltration
+	delivering                      // a malicious file
 )
 
 // victimRole is the role that a rule's victims have in a connection.
@@ -107,11 +107,11 @@ func messageFamily(msg string) string {
 func traitsOf(a *alert.Alert) (traits ruleTraits) {
 	stage := StageOf(a.Class, a.Metadata)
 	traits.activity = activityByDetector[a.Detector]
-	if traits.activity != unclear {
+	if traits.activity != unknownActivity {
 		return traits
 	}
 	traits.activity = activityByClass[a.Class]
-	if traits.activity == unclear || len(a.Metadata[LabelStage]) > 0 {
+	if traits.activity == unknownActivity || len(a.Metadata[LabelStage]) > 0 {
 		traits.activity = activityAt(stage, a.Metadata[LabelTechnique])
 	}
 	if a.Detector == alert.Signature {
@@ -159,8 +159,8 @@ func (t *ruleTraits) readMessage(a *alert.Alert) {
 // cases below keep the activity from the class.
 func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, isResponse, namesBackdoor bool) {
 	// hasClassOrStage is set if the activity was derived from the rule's class or declared stage, and not only from its
-	// techniques. stageBySign maps classes to stages.
-	hasClassOrStage := activityByClass[a.Class] != unclear || stageBySign[a.Class] != "" ||
+	// techniques. stageByClassOrTechnique maps classes to stages.
+	hasClassOrStage := activityByClass[a.Class] != unknownActivity || stageByClassOrTechnique[a.Class] != "" ||
 		len(a.Metadata[LabelStage]) > 0
 	familyActivity := activityByFamily[family]
 	switch {
@@ -173,7 +173,7 @@ func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, isResponse, n
 		if !incoming && (!hasClassOrStage || requestClassedAsAttack) {
 			t.activity = harmless
 		}
-	case familyActivity == unclear:
+	case familyActivity == unknownActivity:
 	// The family implies nothing.
 	case familyActivity == attacking && t.activity == intruding && hasClassOrStage,
 		familyActivity == attacking && t.activity == luring:
@@ -186,7 +186,7 @@ func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, isResponse, n
 	case (family == "USER_AGENTS" || family == "JA3") && t.activity != controlling:
 		// A client fingerprint from the home network is not enough to tell the activity.
 		if a.Home == alert.SideSource {
-			t.activity = unclear
+			t.activity = unknownActivity
 		}
 	default:
 		t.activity = familyActivity
@@ -199,7 +199,7 @@ const techniqueMining = "T1496"
 func activityAt(stage Stage, techniques []string) activity {
 	switch {
 	case stage == "":
-		return unclear
+		return unknownActivity
 	case stage == Control,
 		stage == Impact &&
 			slices.ContainsFunc(techniques, func(t string) bool { return strings.HasPrefix(t, techniqueMining) }):
