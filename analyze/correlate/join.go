@@ -15,7 +15,7 @@ const (
 	IdleTimeout = 6 * time.Hour
 	// NamesMax is the maximum length of an attack's list of attackers, and of its list of victims.
 	NamesMax = 32
-	// criticalStageCount is the minimum number of stages that makes a breach critical.
+	// criticalStageCount is the number of stages from which an attack that has breached its victim is critical.
 	criticalStageCount = 4
 	dnsPort            = 53
 )
@@ -27,10 +27,11 @@ type Finding struct {
 	Source, Target string // addresses
 	Port           uint16 // the target's port
 	Entity         string // as in alerts: "host:pc1, user:root"
-	Stage          Stage
-	Level          alert.Level
-	First, Last    time.Time
-	Roles          Roles // from its alerts; if zero, derived from the stage and addresses
+	// Stage is the step of an attack that the finding shows, from Reconnaissance to Impact. It is empty if unknown.
+	Stage       Stage
+	Level       alert.Level
+	First, Last time.Time
+	Roles       Roles // from its alerts; if zero, derived from the stage and addresses
 }
 
 // toAlert returns a partial alert with the finding's addresses and stage.
@@ -49,7 +50,7 @@ type Attack struct {
 	Findings           []int   // indexes into the argument of Join, in time order
 	Stages             []Stage // in the order in which they were reached
 	Attackers, Victims []string
-	Breached           bool // a stage after Access was reached
+	Breached           bool // a stage after Access (the attempt to break in) was reached
 	// Level is that of the most severe finding. A breach is at least high, and critical if it has four or more stages.
 	Level alert.Level
 	Last  time.Time
@@ -69,8 +70,10 @@ func (f *Finding) partyNamed(name string) party {
 	return party{site: f.Site, name: name}
 }
 
+// isPublic reports whether p is a public address. These are the only named parties without a site.
 func (p party) isPublic() bool { return p.name != "" && p.site == "" }
 
+// host returns the lower-case host name in f.Entity, or "" if there is none.
 func (f *Finding) host() string {
 	for part := range strings.SplitSeq(f.Entity, ", ") {
 		if kind, name, _ := strings.Cut(part, ":"); kind == "host" || kind == "Computer" {
@@ -80,7 +83,7 @@ func (f *Finding) host() string {
 	return ""
 }
 
-// victimProgress is the stage that an attack has reached on a machine.
+// victimProgress is the stage that an attack has reached on one of its victims.
 type victimProgress struct {
 	attack *Attack
 	stage  Stage
@@ -124,8 +127,8 @@ func (a *Attack) ifActiveAt(f *Finding) *Attack {
 	return a
 }
 
-// victimAndOther returns the victim of a finding and the other end. outward reports whether the activity originates from the
-// victim.
+// victimAndOther returns the victim of a finding and the other end, which is the zero party if there is no possible
+// attacker. outward reports whether the activity originates from the victim.
 func (j *joiner) victimAndOther(f *Finding) (victim, other party, outward bool) {
 	source := f.partyNamed(f.Source)
 	target := f.partyNamed(cmp.Or(f.Target, f.host()))
@@ -150,7 +153,7 @@ func (j *joiner) victimAndOther(f *Finding) (victim, other party, outward bool) 
 		outward = rolesUnknown && target.isPublic()
 	default:
 		// Both ends are public or both are private, as when public addresses are used internally. The activity is then
-		// outward only if it goes from a known victim to its attacker.
+		// outward only if the target is the attacker in an ongoing attack, and the source is a victim of that attack.
 		outward = j.attackByAttacker[target].ifActiveAt(f) != nil &&
 			slices.Contains(j.attackByAttacker[target].Victims, source.name)
 	}
@@ -160,8 +163,11 @@ func (j *joiner) victimAndOther(f *Finding) (victim, other party, outward bool) 
 	return target, source, false
 }
 
-// assign adds finding number i to the attack that it continues, or starts a new attack. A finding without a stage can
-// only join the attack of a known attacker.
+// assign adds finding number i to the attack that it continues, or starts a new attack. There are three ways to
+// continue an attack: the other end is its attacker, the other end is one of its victims (a pivot), or the activity
+// leaves one of its victims.
+//
+// A finding without a stage can only join in the first way, and is otherwise ignored.
 func (j *joiner) assign(i int, f *Finding) {
 	victim, other, outward := j.victimAndOther(f)
 	attack := j.attackByAttacker[other].ifActiveAt(f)
@@ -178,7 +184,7 @@ func (j *joiner) assign(i int, f *Finding) {
 	if attack == nil && outward && f.Stage != "" {
 		attack = j.progressByVictim[victim].attack.ifActiveAt(f)
 	}
-	if f.Stage == "" && (attack == nil || isPivot) { // such a finding from a victim may be unrelated to the attack
+	if f.Stage == "" && (attack == nil || isPivot) { // without a stage, only a known attacker ties a finding to an attack
 		return
 	}
 	if attack == nil {
@@ -190,6 +196,8 @@ func (j *joiner) assign(i int, f *Finding) {
 		j.attackByAttacker[other] = attack
 		attack.Attackers = appendUnique(attack.Attackers, other.name)
 	}
+	// rank is a stage's position in the usual order. A machine counts as a victim from the first attempt to break in;
+	// reconnaissance is not enough.
 	if victim.name != "" && f.Stage.rank() >= Access.rank() {
 		attack.Victims = appendUnique(attack.Victims, victim.name)
 		// While an attack on the victim goes on, the recorded stage never moves backward.

@@ -8,8 +8,11 @@ import (
 	"fengsui/analyze/alert"
 )
 
-// Roles holds the attacking end of an alert, the victim's end, and the outcome. Each may be unknown: a host that looks
-// up a malicious name is a victim, but its resolver is not an attacker.
+// Roles says which end of an alert is the attacker and which is the victim, and gives the outcome. The two ends, or
+// sides, of an alert are its source and its destination.
+//
+// Each field may be unknown. For example, a host that looks up a malicious name is a victim, but its resolver is not an
+// attacker.
 type Roles struct {
 	Attacker, Victim alert.Side
 	Outcome          alert.Outcome
@@ -21,21 +24,22 @@ func Private(a netip.Addr) bool { return a.IsPrivate() || a.IsLoopback() || a.Is
 
 // roleContext holds the facts from which the roles of an alert's two ends are decided.
 //
-// The embedded ruleTraits holds the kind of activity that the rule detects, and these properties of the rule.
-// victimRole says whether its victims are clients or servers. output means that it matches data that a victim sends,
-// and inbound that it matches data that a victim receives. vague means that a match is only a hint. success and failure
-// mean that the rule names the outcome. refusal means that it matches a response that refuses the request.
+// The embedded ruleTraits describes the alert's rule. activity is the kind of activity that the rule detects, and
+// victimRole says whether its victims are clients or servers. matchesOutput means that the rule matches data that a
+// victim sends, and inbound that it matches data that a victim receives. onlyHint means that a match proves no
+// compromise. success and failure mean that the rule names the outcome. refusal means that it matches a response that
+// refuses the request.
 type roleContext struct {
 	*alert.Alert
 	ruleTraits
 	clientSide   alert.Side // the end that opened the connection
 	internalSide alert.Side // the end with an internal address, if exactly one has
-	homeSide     alert.Side // the inside end if there is one, or else the end that the rule treats as the home network
+	homeSide     alert.Side // internalSide if that is known, or else the end that the rule treats as the home network
 }
 
-// RolesOf decides the roles of an alert. Roles set by the detector take precedence; then it considers the rule's kind
-// of activity, which end opened the connection, and which end is internal. inside reports whether an address is the
-// site's own; nil means [Private].
+// RolesOf decides the roles of an alert. Roles set by the detector take precedence. Otherwise it considers the rule's
+// kind of activity, which end opened the connection, and which end is internal. isOwnAddress reports whether an address
+// is the site's own; nil means [Private].
 func RolesOf(a *alert.Alert, isOwnAddress func(netip.Addr) bool) Roles {
 	if isOwnAddress == nil {
 		isOwnAddress = Private
@@ -54,7 +58,8 @@ func RolesOf(a *alert.Alert, isOwnAddress func(netip.Addr) bool) Roles {
 	}
 
 	r := Roles{Victim: cmp.Or(a.Target, c.victim())}
-	// The rule matches a server's reaction to an exploit, so the sender is the victim.
+	// The rule matches a server's reaction to an exploit, so the sender is the victim. This overrides even the alert's
+	// Target, which for such a rule is often the target of the exploit and not of the matched packet.
 	if c.matchesReaction {
 		r.Victim = alert.SideSource
 	}
@@ -62,6 +67,7 @@ func RolesOf(a *alert.Alert, isOwnAddress func(netip.Addr) bool) Roles {
 		r.Attacker = r.Victim.Other()
 	}
 	r.Outcome = cmp.Or(a.Outcome, alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...), c.outcome(r))
+	// An end without an address gets no role.
 	if !a.End(r.Attacker).IsValid() {
 		r.Attacker = alert.SideUnknown
 	}
@@ -77,8 +83,8 @@ const servicePortLimit, firstEphemeralPort = 1024, 32768
 // adminPorts are those of DCERPC, SMB, RDP and WinRM.
 var adminPorts = []uint16{135, 139, 445, 3389, 5985, 5986}
 
-// clientOf infers the client of an alert that does not name one. For an alert about an event, the source is the client.
-// An alert about a packet may have the client at either end, so the ports decide.
+// clientOf infers the client of an alert that does not name one. For an alert about an event, such as a log line, the
+// source is the client. An alert about a packet may have the client at either end, so the ports decide.
 func clientOf(a *alert.Alert) alert.Side {
 	isServerPort := func(port, other uint16) bool {
 		onlyServicePort := port < servicePortLimit && other >= servicePortLimit
@@ -96,7 +102,8 @@ func clientOf(a *alert.Alert) alert.Side {
 }
 
 // victim returns the victim's side, even if the alert has no address for it. The decision depends on the kind of
-// activity that the rule detects (see activity). Each cmp.Or lists its evidence from strongest to weakest.
+// activity that the rule detects. Each cmp.Or lists its evidence from strongest to weakest. victimRole.side returns the
+// side at which the rule expects its victims, given the side of the client.
 func (c *roleContext) victim() alert.Side {
 	const src, dst = alert.SideSource, alert.SideDestination
 	// If one end matches a threat indicator, the other end is the victim.
@@ -108,7 +115,8 @@ func (c *roleContext) victim() alert.Side {
 	}
 	switch c.activity {
 	case attacking: // scans and exploits
-		// the data is a response: either the server's reaction to an attack, or an attack on the client
+		// The matched data goes to the client, so it is a response. It is either the server's reaction to an attack, or
+		// an attack on the client.
 		if c.clientSide == dst {
 			return cmp.Or(c.homeSide, c.victimRole.side(c.clientSide))
 		}
@@ -130,6 +138,7 @@ func (c *roleContext) victim() alert.Side {
 		}
 		return cmp.Or(c.homeSide, c.victimRole.side(c.clientSide), c.clientSide)
 	case intruding: // an intruder's commands and their output, or exfiltration
+		// Without a signature match or an internal end to go by, the destination is taken as the victim.
 		if c.Detector != alert.Signature && c.internalSide == alert.SideUnknown {
 			return dst
 		}
@@ -151,7 +160,8 @@ func (c *roleContext) victim() alert.Side {
 }
 
 // victimOfOneEnd returns the victim of an alert that has only one address. Such an alert comes from a log line, and the
-// address is either that of a client or that of the host that the line is about.
+// address is either that of a client or that of the host that the line is about. The victim is the destination, unless
+// one of the cases below returns another result.
 func (c *roleContext) victimOfOneEnd() alert.Side {
 	switch {
 	case c.activity == harmless:
@@ -162,7 +172,8 @@ func (c *roleContext) victimOfOneEnd() alert.Side {
 			return alert.SideUnknown
 		}
 	case c.activity == controlling || c.activity == luring:
-		// The outside address is merely a client of the host that wrote the log.
+		// A threat indicator has matched an outside source address. That address is merely a client of the host that
+		// wrote the log, so there is no victim.
 		if c.Src.IsValid() && c.internalSide == alert.SideUnknown && c.Detector == alert.Intel {
 			return alert.SideUnknown
 		}
@@ -202,6 +213,7 @@ func (c *roleContext) indicatorSide() alert.Side {
 func (c *roleContext) isOtherEndBystander(victim alert.Side) bool {
 	other := c.End(victim.Other())
 	switch otherAddr := other.Addr().Unmap(); {
+	// An address that matches a threat indicator is malicious, and never a bystander.
 	case c.indicatorSide() != alert.SideUnknown:
 		return false
 	case otherAddr.IsMulticast(), otherAddr.IsUnspecified(), otherAddr == netip.AddrFrom4([4]byte{255, 255, 255, 255}):
@@ -236,7 +248,7 @@ func (c *roleContext) outcome(r Roles) alert.Outcome {
 	// The server refused the request, and the exploit is not a blind one, which may work regardless of the response.
 	case c.activity == attacking && c.Refused() && !c.blindExploit && r.Victim != c.clientSide:
 		return alert.OutcomeFailed
-	case fromVictim && c.onlyHint, r.Attacker == alert.SideUnknown: // a hint or a DNS lookup proves nothing
+	case fromVictim && c.onlyHint, r.Attacker == alert.SideUnknown: // a hint proves nothing, and neither does traffic without an attacker, such as a DNS lookup
 		return ""
 	case fromVictim && (c.success || c.activity == controlling || c.activity == intruding || c.matchesOutput):
 		return alert.OutcomeSucceeded
@@ -244,7 +256,8 @@ func (c *roleContext) outcome(r Roles) alert.Outcome {
 	return alert.OutcomeAttempt
 }
 
-// AwaitsResponse reports whether the status of a pending HTTP response may change the outcome of an alert.
+// AwaitsResponse reports whether the status of a pending HTTP response may change the outcome of an alert. That is so
+// for a signature alert about an attack in a request, if the attack fails when the server refuses the request.
 func AwaitsResponse(a *alert.Alert) bool {
 	if a.Detector != alert.Signature || a.AppProto != "http" || a.Client != alert.SideSource || a.Status != 0 ||
 		a.Outcome != "" || a.Target == alert.SideSource {

@@ -17,8 +17,11 @@ const (
 	SimilarFrom = 60
 	// trigramsMin excludes payloads that are too short to compare.
 	trigramsMin = 6
-	hashBits    = 12
+	// hashBits is the size of a trigram's hash. A Sketch has one bit for each possible hash.
+	hashBits = 12
 
+	// metadataKeyWhy is the key in an alert's metadata that lists the reasons for the alert. A reason that begins with
+	// alert.PayloadPrefix quotes the payload.
 	metadataKeyWhy = "why"
 )
 
@@ -54,7 +57,7 @@ func requestTarget(line string) string {
 	return target
 }
 
-// Sketch is the set of a payload's trigrams, hashed into a fixed size.
+// Sketch is the set of a payload's trigrams (runs of three bytes), hashed into a bit set of fixed size.
 type Sketch struct {
 	bits    [1 << hashBits / 64]uint64
 	bitsSet int
@@ -76,7 +79,8 @@ func (s *Sketch) Set(payload string) {
 		case c <= ' ' || c == '+':
 			c = ' '
 		}
-		// Collapse runs of digits and of spaces. window holds the last three bytes.
+		// Collapse runs of digits and of spaces. trigram holds the last three normalized bytes, with the newest in its
+		// low byte.
 		if (c == '0' || c == ' ') && c == byte(trigram) {
 			continue
 		}

@@ -48,9 +48,10 @@ type ruleTraits struct {
 	victimRole    victimRole
 	matchesOutput bool // matches data that a victim sends
 	inbound       bool // matches data that a victim receives
-	// matchesReaction means that the rule matches a server's reaction to an exploit. The target that such a rule names
-	// is often that of the exploit rather than that of the matched packet.
-	matchesReaction bool // the packet's sender is the victim
+	// matchesReaction means that the rule matches a server's reaction to an exploit, so the packet's sender is the
+	// victim. This overrides the target that the rule declares, which often describes the direction of the exploit
+	// rather than that of the reaction.
+	matchesReaction bool // set only for responses
 	onlyHint        bool // a match is a hint, and proves no compromise
 	// success and failure mean that the rule's class or message says that the attack succeeded, or failed.
 	success      bool
@@ -83,8 +84,9 @@ var activityByClass = invertLists(map[activity]string{
 	harmless:    "Not Suspicious Traffic|Potential Corporate Privacy Violation|Device Retrieving External IP Address Detected|Inappropriate Content was Detected",
 })
 
-// activityByFamily lists the categories with which Emerging Threats and Snort messages begin. The classes of those
-// rules are often too broad, such as trojan-activity for an exploit.
+// activityByFamily maps rule families to activities. A family is the category with which an Emerging Threats or Snort
+// message begins. It is needed because the classes of those rules are often too broad, such as trojan-activity for an
+// exploit.
 var activityByFamily = invertLists(map[activity]string{
 	attacking: "SCAN|DOS|EXPLOIT|WEB_SERVER|WEB_SPECIFIC_APPS|SQL|SERVER-WEBAPP|SERVER-APACHE|SERVER-IIS|SERVER-OTHER|INDICATOR-SCAN",
 	luring:    "WEB_CLIENT|ACTIVEX|PHISHING|EXPLOIT_KIT|EXPLOIT-KIT|BROWSER-IE|BROWSER-PLUGINS|BROWSER-OTHER",
@@ -94,7 +96,7 @@ var activityByFamily = invertLists(map[activity]string{
 	harmless:  "POLICY|INFO|CHAT|GAMES|P2P|ICMP_INFO|FILE_SHARING|REMOTE_ACCESS|DYN_DNS",
 })
 
-// messageFamily returns the category of a message such as "ET WEB_SERVER …".
+// messageFamily returns the rule family in a message, such as WEB_SERVER in "ET WEB_SERVER …".
 func messageFamily(msg string) string {
 	first, rest, _ := strings.Cut(msg, " ")
 	if first == "ET" || first == "ETPRO" || first == "GPL" {
@@ -111,6 +113,7 @@ func traitsOf(a *alert.Alert) (traits ruleTraits) {
 		return traits
 	}
 	traits.activity = activityByClass[a.Class]
+	// A stage that the rule declares takes precedence over its class.
 	if traits.activity == unknownActivity || len(a.Metadata[LabelStage]) > 0 {
 		traits.activity = activityAt(stage, a.Metadata[LabelTechnique])
 	}
@@ -127,8 +130,7 @@ func (t *ruleTraits) readMessage(a *alert.Alert) {
 	mentions := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(msg, w) })
 	}
-	// The packet is a response if its destination is the client. a.Home, used below, is the end that the rule places in
-	// the home network.
+	// The packet is a response if its destination is the client.
 	isResponse := cmp.Or(a.Client, clientOf(a)) == alert.SideDestination
 	familyActivity := activityByFamily[family]
 	t.adjustActivity(a, family, isResponse, mentions("webshell", "web shell", "backdoor"))
@@ -141,8 +143,10 @@ func (t *ruleTraits) readMessage(a *alert.Alert) {
 	t.refusal = isResponse && mentions("unsuccessful", "fail", "denied", "forbidden", "incorrect", "brute")
 	classNamesSuccess := strings.HasPrefix(a.Class, "Successful ") && t.activity != luring
 	t.success = classNamesSuccess || (mentions("success") && !mentions("unsuccess"))
-	// The rule matches a victim's output if it names a reverse shell that is not inbound, an intruder's successful
-	// command, or a response to an attack that shows success or comes from a web or SQL server.
+	// The rule matches a victim's output in three cases:
+	//   - The message names a reverse shell that is not inbound.
+	//   - The rule detects an intruder's successful command.
+	//   - The packet is a response to an attack, and shows success or comes from a web or SQL server.
 	outboundShell := mentions("reverse shell") && !t.inbound
 	successfulCommand := familyActivity == intruding && t.success
 	serverFamily := family == "WEB_SERVER" || family == "WEB_SPECIFIC_APPS" || family == "SQL"
@@ -150,39 +154,39 @@ func (t *ruleTraits) readMessage(a *alert.Alert) {
 	t.matchesOutput = outboundShell || successfulCommand || responseToAttack
 	t.onlyHint = familyActivity == harmless || family == "HUNTING" || family == "JA3" || family == "USER_AGENTS" ||
 		mentions("vulnerable")
+	// Log4Shell runs when the request is logged, whatever the server responds.
 	t.blindExploit = mentions("log4j", "log4shell", "jndi")
 	t.matchesReaction = isResponse && family == "EXPLOIT" && a.Home == alert.SideSource
 }
 
 // adjustActivity replaces the activity derived from the rule's class with the one that its family implies, except where
-// the class is the better guide. The family is the category at the start of the message, such as WEB_SERVER. The empty
-// cases below keep the activity from the class.
+// the class is the better guide. a.Home is the end of the packet that the rule places in the home network.
 func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, isResponse, namesBackdoor bool) {
 	// hasClassOrStage is set if the activity was derived from the rule's class or declared stage, and not only from its
-	// techniques. stageByClassOrTechnique maps classes to stages.
+	// techniques.
 	hasClassOrStage := activityByClass[a.Class] != unknownActivity || stageByClassOrTechnique[a.Class] != "" ||
 		len(a.Metadata[LabelStage]) > 0
 	familyActivity := activityByFamily[family]
 	switch {
 	case familyActivity == harmless, family == "HUNTING":
-		// These families also have rules for intruders' tools and for inbound traffic, which are not harmless. So the
-		// activity becomes harmless only if the packet is not a request to the home network, and the class either
-		// implies nothing or merely calls a request an attack.
+		// These families also have rules for intruders' tools and for inbound traffic, which are not harmless. So a
+		// request to the home network keeps its activity. Any other packet becomes harmless if the class implies
+		// nothing, or if the class merely calls a request an attack.
 		incoming := a.Home == alert.SideDestination && !isResponse
 		requestClassedAsAttack := t.activity == attacking && !isResponse
 		if !incoming && (!hasClassOrStage || requestClassedAsAttack) {
 			t.activity = harmless
 		}
 	case familyActivity == unknownActivity:
-	// The family implies nothing.
+	// Keep the activity, because the family implies none.
 	case familyActivity == attacking && t.activity == intruding && hasClassOrStage,
 		familyActivity == attacking && t.activity == luring:
 		// Keep the activity, because the class is more specific than a family of scans and exploits.
 		return
 	case familyActivity == attacking && t.activity == controlling && namesBackdoor:
-		// The message names a web shell or a backdoor, which confirms the class.
+		// Keep the activity, because the message names a web shell or a backdoor, which confirms the class.
 	case family == "WEB_SERVER" && t.activity == controlling && a.Home == alert.SideSource && !isResponse:
-		// A web server that connects out is talking to its controller.
+		// Keep the activity, because a web server that connects out is talking to its controller.
 	case (family == "USER_AGENTS" || family == "JA3") && t.activity != controlling:
 		// A client fingerprint from the home network is not enough to tell the activity.
 		if a.Home == alert.SideSource {
