@@ -98,8 +98,8 @@ func (c *Class) match(name Name, values []string, found personal.Tally) (basis s
 	}
 	// The name alone decides only if the values cannot be checked. An empty column never counts as personal names,
 	// because columns called "name" are too common.
-	hasNoValueFormat := c.Form == "" && c.pattern == nil
-	noValuesToCheck := len(values) == 0 && c.Form != formName
+	hasNoValueFormat := c.Form == "" && c.compiledPattern == nil
+	noValuesToCheck := len(values) == 0 && c.Form != formPersonalName
 	majorityMatches := matched*2 > len(values)
 	majorityProtected := protectedValues*2 > len(values)
 	switch {
@@ -121,8 +121,8 @@ func (c *Class) match(name Name, values []string, found personal.Tally) (basis s
 func (c *Class) matchesValue(value string, nameMatches bool) bool {
 	switch c.Form {
 	case "":
-		return c.pattern != nil && c.pattern.MatchString(value)
-	case formName:
+		return c.compiledPattern != nil && c.compiledPattern.MatchString(value)
+	case formPersonalName:
 		return personal.IsName([]byte(value))
 	}
 	// weak means that the format is too common to count without a matching name.
@@ -164,7 +164,7 @@ func (t *Text) Write(p []byte) (int, error) {
 	t.recent = append(t.recent, p...)
 	if len(t.recent) >= 32<<10 {
 		t.searchPhrases()
-		t.recent = slices.Delete(t.recent, 0, len(t.recent)-phraseMax)
+		t.recent = slices.Delete(t.recent, 0, len(t.recent)-maxPhraseBytes)
 	}
 	return t.numbers.Write(p)
 }

@@ -31,11 +31,11 @@ const (
 const Personal = "personal"
 
 const (
-	documentMax = 256 << 10
-	classesMax  = 500
-	patternMax  = 512
-	phraseMax   = 128
-	formName    = "name"
+	documentMax      = 256 << 10
+	classesMax       = 500
+	patternMax       = 512
+	maxPhraseBytes   = 128
+	formPersonalName = "name"
 )
 
 // Class is one kind of data.
@@ -55,7 +55,7 @@ type Class struct {
 	Telling bool     `json:"telling,omitempty" doc:"the values suffice, whatever the column is called"`
 	Phrases []string `json:"phrases,omitempty" doc:"a document that holds one is of this class"`
 
-	pattern *regexp.Regexp
+	compiledPattern *regexp.Regexp
 }
 
 // Vocabulary holds the words by which fields and paths of APIs are recognized.
@@ -173,23 +173,23 @@ func (c *Class) compile() (err error) {
 	case !slices.Contains([]string{Personal, "organisation", "government", "credential"}, c.Category):
 		return errors.New("its category must be personal, organisation, government or credential")
 	case !slices.Contains([]personal.Kind{
-		"", personal.Identity, personal.Phone, personal.Card, personal.Passport, formName,
+		"", personal.Identity, personal.Phone, personal.Card, personal.Passport, formPersonalName,
 	}, personal.Kind(c.Form)):
 		return errors.New("its form must be identity, phone, card, passport or name")
 	case len(c.Pattern) > patternMax, c.Pattern != "" && c.Form != "":
 		return fmt.Errorf("it may have a form or a pattern of up to %d bytes", patternMax)
 	case slices.ContainsFunc(c.Phrases, func(p string) bool {
-		return utf8.RuneCountInString(strings.TrimSpace(p)) < 3 || len(p) > phraseMax
+		return utf8.RuneCountInString(strings.TrimSpace(p)) < 3 || len(p) > maxPhraseBytes
 	}):
 		return fmt.Errorf("a phrase has at least three characters, or it matches everything, and at most %d bytes",
-			phraseMax)
+			maxPhraseBytes)
 	case c.Pattern != "":
-		c.pattern, err = regexp.Compile(c.Pattern)
+		c.compiledPattern, err = regexp.Compile(c.Pattern)
 		if err != nil {
 			return err
 		}
 		// A pattern that decides by itself must not match values that any column may hold.
-		if c.Telling && slices.ContainsFunc([]string{"", "1", "2048", "ok", "正常"}, c.pattern.MatchString) {
+		if c.Telling && slices.ContainsFunc([]string{"", "1", "2048", "ok", "正常"}, c.compiledPattern.MatchString) {
 			return errors.New(
 				"its pattern matches nearly everything: narrow it, or leave out telling and name the columns")
 		}
