@@ -23,7 +23,9 @@ const (
 	ByBoth    = "both"
 )
 
-// Label is the class of a column, or one class found in a text.
+// Label is the data class of a column, or one class found in a text. Name is the column's name or, for a text, the
+// class's ID. Sampled is the number of distinct values that were examined, and Matched the number of those that belong
+// to the class.
 type Label struct {
 	Name    string `json:"name" doc:"of the column; in a file, the class that was found"`
 	Class   string `json:"class,omitempty"`
@@ -79,8 +81,10 @@ func (s *Scheme) Classify(column Column) Label {
 // match returns the evidence that a column is of class c, as a value of Label.Basis, and the number of matching values.
 // The basis is "" if there is none. found counts the personal numbers in the column's text.
 func (c *Class) match(name Name, values []string, found personal.Tally) (basis string, matched int) {
+	// Columns lists the words in a column's name that suggest the class.
 	nameMatches := c.Columns.OccurIn(name)
-	// Form names the built-in format of the class's values, such as a phone number.
+	// Form names the built-in format of the class's values, such as a phone number. inText is the number of values in
+	// that format that were found anywhere in the column's text.
 	inText := found[personal.Kind(c.Form)]
 	// Telling means that the values alone can identify the class. Unless lists the words in a name that rule the class
 	// out.
@@ -145,6 +149,7 @@ func LooksHashedOrEncrypted(value string) bool {
 	case len(value) >= 43:
 		return strings.Trim(value, base64+"-_") == ""
 	}
+	// A shorter value must be padded, and must have more than letters, so that a long word is not mistaken for base64.
 	return len(value)%4 == 0 && strings.Trim(value, base64) == "" && strings.ContainsAny(value, "0123456789+/=")
 }
 
@@ -164,6 +169,7 @@ func (t *Text) Write(p []byte) (int, error) {
 	t.recent = append(t.recent, p...)
 	if len(t.recent) >= 32<<10 {
 		t.searchPhrases()
+		// Keep a tail as long as the longest phrase, because a phrase may continue in the next write.
 		t.recent = slices.Delete(t.recent, 0, len(t.recent)-maxPhraseBytes)
 	}
 	return t.numbers.Write(p)

@@ -27,7 +27,7 @@ const (
 	HighlySensitive
 )
 
-// Personal is the category of personal data, which is graded higher in bulk.
+// Personal is the category of personal data. A large amount of it is graded one step higher; see Scheme.Bulk.
 const Personal = "personal"
 
 const (
@@ -45,14 +45,17 @@ type Class struct {
 	NameZH   string `json:"name_zh"`
 	Category string `json:"category" enum:"personal,organisation,government,credential"`
 	Grade    int    `json:"grade" doc:"1 public, 2 internal, 3 sensitive, 4 highly sensitive"`
-	Columns  Words  `json:"columns,omitempty" doc:"words in the name or comment of a column"`
+	// Columns lists words that suggest the class when they occur in the name or comment of a database column.
+	Columns Words `json:"columns,omitempty" doc:"words in the name or comment of a column"`
 	// Unless lists words in a column's name or comment that rule the class out.
 	Unless Words `json:"unless,omitempty" doc:"words there that rule it out"`
 	// Form names a built-in format of the values, and Pattern is a regular expression for them. At most one is set.
 	Form    string `json:"form,omitempty" doc:"of its values: identity, phone, card, passport or name"`
 	Pattern string `json:"pattern,omitempty" doc:"of its values: a regular expression"`
-	// Telling means that the values alone identify the class, whatever the column's name.
-	Telling bool     `json:"telling,omitempty" doc:"the values suffice, whatever the column is called"`
+	// Telling means that matching values suffice to identify the class, whatever the column's name. Without it, the
+	// name must normally match too.
+	Telling bool `json:"telling,omitempty" doc:"the values suffice, whatever the column is called"`
+	// Phrases lists texts that put a document into this class if it contains any of them.
 	Phrases []string `json:"phrases,omitempty" doc:"a document that holds one is of this class"`
 
 	compiledPattern *regexp.Regexp
@@ -188,7 +191,8 @@ func (c *Class) compile() (err error) {
 		if err != nil {
 			return err
 		}
-		// A pattern that decides by itself must not match values that any column may hold.
+		// With Telling, the pattern alone identifies the class. It must therefore not match commonplace values such as
+		// these.
 		if c.Telling && slices.ContainsFunc([]string{"", "1", "2048", "ok", "正常"}, c.compiledPattern.MatchString) {
 			return errors.New(
 				"its pattern matches nearly everything: narrow it, or leave out telling and name the columns")
@@ -201,7 +205,8 @@ func (c *Class) compile() (err error) {
 // others only as whole words.
 type Words []string
 
-// Name is a name normalized for matching against Words.
+// Name is a name normalized for matching against Words. It is in lower case, without punctuation, and has a space
+// before each word: userIDCard becomes " user id card".
 type Name string
 
 // NameOf normalizes a name.
@@ -223,8 +228,8 @@ func (w Words) OccurIn(name Name) bool {
 	for _, word := range w {
 		before, after, found := strings.Cut(string(name), word)
 		for found {
-			// A non-ASCII word matches anywhere. Any other must follow a space, and end the name or precede a space or
-			// a digit.
+			// A non-ASCII word matches anywhere. Any other word must follow a space, and must end the name or precede a
+			// space or a digit. In a Name, only spaces and digits sort below 'a'.
 			startsWord := strings.HasSuffix(before, " ")
 			endsWord := after == "" || after[0] < 'a'
 			if word[0] >= utf8.RuneSelf || (startsWord && endsWord) {
