@@ -7,9 +7,9 @@ import (
 
 // The alphabet has the 26 letters, followed by these symbols.
 const (
-	digit = 26 + iota // any digit
-	other             // mostly a hyphen
-	edge              // before and after a label
+	digit     = 26 + iota // any digit
+	otherChar             // mostly a hyphen
+	labelEdge             // before and after a label
 	symbolCount
 )
 
@@ -24,13 +24,13 @@ const (
 func symbol(label string, i int) int {
 	switch {
 	case i < 0 || i >= len(label):
-		return edge
+		return labelEdge
 	case label[i] >= 'a' && label[i] <= 'z':
 		return int(label[i] - 'a')
 	case label[i] >= '0' && label[i] <= '9':
 		return digit
 	}
-	return other
+	return otherChar
 }
 
 // gramIndex returns the index of the n-gram that ends at i.
@@ -56,12 +56,12 @@ type Spelling struct {
 func Learn(names []Name) Spelling {
 	s := Spelling{Quads: make([]byte, fourGramBitmapBytes), Suffixes: map[string]float32{}}
 	// Each order of n-grams is smoothed with the order below it, beginning with the uniform distribution.
-	shorter := []float64{1.0 / symbolCount}
-	for order := range s.Surprise {
+	probabilities := []float64{1.0 / symbolCount}
+	for contextLen := range s.Surprise {
 		// Each probability is stored as a surprisal in one byte, in units of 1/stepsPerBit bits.
-		shorter = gramProbabilities(names, order+1, shorter)
-		for _, p := range shorter {
-			s.Surprise[order] = append(s.Surprise[order],
+		probabilities = gramProbabilities(names, contextLen+1, probabilities)
+		for _, p := range probabilities {
+			s.Surprise[contextLen] = append(s.Surprise[contextLen],
 				byte(min(math.Round(-math.Log2(p)*stepsPerBit), math.MaxUint8)))
 		}
 	}
@@ -186,7 +186,7 @@ type charStats struct{ vowels, consonantRun, vowelAlternations, digits, digitAlt
 func countChars(label string) (c charStats) {
 	const vowel, consonant = 0, 1
 	var seen [256]bool
-	previousClass, consonantRun := edge, float32(0)
+	previousClass, consonantRun := labelEdge, float32(0)
 	for i, b := range []byte(label) {
 		class := symbol(label, i)
 		isHexLetter := b >= 'a' && b <= 'f'
@@ -197,7 +197,7 @@ func countChars(label string) (c charStats) {
 		case class == digit:
 			c.digits++
 			consonantRun = 0
-		case class == other:
+		case class == otherChar:
 			c.hyphens++
 			consonantRun = 0
 		case strings.IndexByte("aeiouy", b) >= 0:

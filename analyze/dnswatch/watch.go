@@ -31,11 +31,11 @@ func (r *recentSet) add(text string) bool {
 
 // Generated detects algorithmically generated domains (DGA) among those that one host fails to resolve.
 type Generated struct {
-	seen  recentSet
-	batch []scored
+	seen        recentSet
+	recentNames []scoredName
 }
 
-type scored struct {
+type scoredName struct {
 	at    time.Time
 	name  Name
 	score float64
@@ -48,19 +48,19 @@ func (g *Generated) Add(m *Model, at time.Time, n Name) (worst Name, found bool)
 	if !n.IsScorable() || !g.seen.add(n.Domain()) {
 		return worst, false
 	}
-	g.batch = slices.DeleteFunc(g.batch, func(s scored) bool { return at.Sub(s.at).Abs() > Span })
-	g.batch = append(g.batch, scored{at: at, name: n, score: m.ScoreName(n)})
-	if len(g.batch) < Batch {
+	g.recentNames = slices.DeleteFunc(g.recentNames, func(s scoredName) bool { return at.Sub(s.at).Abs() > Span })
+	g.recentNames = append(g.recentNames, scoredName{at: at, name: n, score: m.ScoreName(n)})
+	if len(g.recentNames) < Batch {
 		return worst, false
 	}
-	sum, top := 0.0, g.batch[0]
-	for _, s := range g.batch {
+	sum, top := 0.0, g.recentNames[0]
+	for _, s := range g.recentNames {
 		sum += s.score
 		if s.score > top.score {
 			top = s
 		}
 	}
-	g.batch = slices.Delete(g.batch, 0, 1)
+	g.recentNames = slices.Delete(g.recentNames, 0, 1)
 	return top.name, sum/Batch > m.FailedBatchThreshold()
 }
 
@@ -70,7 +70,7 @@ const (
 	tunnelBytes        = 2048
 	tunnelMessages     = 20
 	tunnelLeakInterval = 4 * time.Second // per byte
-	encodedMin         = 8               // minimum length of an encoded label
+	minEncodedLabelLen = 8               // minimum length of an encoded label
 )
 
 // Tunnel tracks the data that one host exchanges with one domain. It counts information rather than length: a name that
@@ -116,7 +116,7 @@ func (t *Tunnel) Add(m *Model, at time.Time, n Name, text string) (bytes, messag
 // isEncoded reports whether a long label looks like encoded data rather than words: it is hexadecimal, or is less
 // likely than random letters under the trigram model (n-grams of length 3).
 func (m *Model) isEncoded(label string) bool {
-	return len(label) >= encodedMin &&
+	return len(label) >= minEncodedLabelLen &&
 		(m.meanSurprisal(label, 3) > randomLetterBits || strings.Trim(label, "0123456789abcdef") == "")
 }
 
