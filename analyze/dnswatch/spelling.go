@@ -5,22 +5,24 @@ import (
 	"strings"
 )
 
-// The alphabet has the 26 letters, followed by these symbols.
+// The model's alphabet has the 26 letters, followed by these symbols. A label is the part of a domain name that is
+// modelled.
 const (
 	digit     = 26 + iota // any digit
-	otherChar             // mostly a hyphen
-	labelEdge             // before and after a label
+	otherChar             // any other character, usually a hyphen
+	labelEdge             // stands for the positions before and after a label
 	symbolCount
 )
 
 const (
-	stepsPerBit         = 8 // resolution at which surprisal is stored
+	stepsPerBit         = 8 // surprisal is stored in units of 1/stepsPerBit bits
 	fourGramBitmapBytes = symbolCount*symbolCount*symbolCount*symbolCount/8 + 1
-	// smoothing is the weight of the shorter context, as a number of observations.
+	// smoothing is the weight that an n-gram's probability gives to the (n-1)-gram's probability. It is expressed as a
+	// number of observations.
 	smoothing = 12
 )
 
-// symbol returns the position in the alphabet of the character at index i. Indexes outside the label yield edge.
+// symbol returns the position in the alphabet of the character at index i. Indexes outside the label yield labelEdge.
 func symbol(label string, i int) int {
 	switch {
 	case i < 0 || i >= len(label):
@@ -43,8 +45,8 @@ func gramIndex(label string, i, n int) (index int) {
 
 // Spelling is a character n-gram model of the names that people choose.
 type Spelling struct {
-	// Surprise holds the surprisal (-log2 of the probability) of a symbol after zero, one and two others, indexed by
-	// n-gram.
+	// Surprise[k] holds the surprisal (-log2 of the probability) of a symbol, given the k symbols before it. It is
+	// indexed by the gramIndex of those k+1 symbols.
 	Surprise [3][]byte `json:"surprise"`
 	Quads    []byte    `json:"quads"` // a bit for each 4-gram that was seen
 	// Suffixes holds how common each domain suffix is, on a logarithmic scale. The value is 0 for up to one name in a
@@ -55,7 +57,8 @@ type Spelling struct {
 // Learn builds a Spelling from benign names. The names may include dictionary words, which have no suffix.
 func Learn(names []Name) Spelling {
 	s := Spelling{Quads: make([]byte, fourGramBitmapBytes), Suffixes: map[string]float32{}}
-	// Each order of n-grams is smoothed with the order below it, beginning with the uniform distribution.
+	// The probabilities for each length of n-gram are smoothed with those for the next shorter length. The first are
+	// smoothed with the uniform distribution.
 	probabilities := []float64{1.0 / symbolCount}
 	for contextLen := range s.Surprise {
 		// Each probability is stored as a surprisal in one byte, in units of 1/stepsPerBit bits.
@@ -69,7 +72,7 @@ func Learn(names []Name) Spelling {
 	for _, n := range names {
 		suffixes[n.Suffix]++
 		for i := 2; i <= len(n.Label); i++ {
-			// Mark the 4-gram as seen. The first and the last one include the edge symbol.
+			// Mark the 4-gram that ends at i as seen. The first and the last 4-gram each include one labelEdge symbol.
 			g := gramIndex(n.Label, i, 4)
 			s.Quads[g/8] |= 1 << (g % 8)
 		}
@@ -120,7 +123,8 @@ func (s *Spelling) meanSurprisal(label string, n int) float32 {
 // Feature names one input of the model.
 type Feature struct{ Name, NameZH string }
 
-// Features lists the features in the order of [Spelling.Measure]. Their names are shown to users as reasons.
+// Features lists the features in the order of [Spelling.Measure]. Their names are shown to users as reasons. "closer to
+// dice than to words" measures how much less likely the label is under the model than as random letters.
 var Features = [...]Feature{
 	{"length", "长度"},
 	{"rare letters", "少见字母"},
@@ -180,10 +184,13 @@ func (s *Spelling) Measure(n Name) [len(Features)]float32 {
 	}
 }
 
-// charStats holds the language-independent character counts of a label.
+// charStats holds the language-independent character counts of a label. consonantRun is the longest run of consonants.
+// vowelAlternations counts the changes between a vowel and a consonant, and digitAlternations those between a letter
+// and a digit.
 type charStats struct{ vowels, consonantRun, vowelAlternations, digits, digitAlternations, hex, hyphens, distinct float32 }
 
 func countChars(label string) (c charStats) {
+	// A character's class is its symbol, except that letters are reduced to these two classes.
 	const vowel, consonant = 0, 1
 	var seen [256]bool
 	previousClass, consonantRun := labelEdge, float32(0)

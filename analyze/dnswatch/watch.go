@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// Span is the longest time window of any tracker in this package.
+// Span is the longest time for which the trackers in this package (Generated, Tunnel, Flux and Forgery) consider an
+// observation.
 const Span = 6 * time.Hour
 
 // recentSet holds the checksums of the most recent strings.
@@ -41,9 +42,9 @@ type scoredName struct {
 	score float64
 }
 
-// Add records a name, unless it is a repeat or cannot be scored, as with a private or Punycode name. It then averages
-// the scores of the most recent distinct domains; the constant Batch gives their number. Add reports whether that
-// average indicates generated names, and returns the domain with the highest score.
+// Add records a name, unless it is a repeat or cannot be scored, as with a private or Punycode name. Once Batch
+// distinct domains have been recorded within Span, Add averages their scores and reports whether the average indicates
+// generated names. worst is the domain with the highest score.
 func (g *Generated) Add(m *Model, at time.Time, n Name) (worst Name, found bool) {
 	if !n.IsScorable() || !g.seen.add(n.Domain()) {
 		return worst, false
@@ -60,6 +61,7 @@ func (g *Generated) Add(m *Model, at time.Time, n Name) (worst Name, found bool)
 			top = s
 		}
 	}
+	// Drop the oldest name, so that the window slides by one name per call.
 	g.recentNames = slices.Delete(g.recentNames, 0, 1)
 	return top.name, sum/Batch > m.FailedBatchThreshold()
 }
@@ -69,7 +71,7 @@ func (g *Generated) Add(m *Model, at time.Time, n Name) (worst Name, found bool)
 const (
 	tunnelBytes        = 2048
 	tunnelMessages     = 20
-	tunnelLeakInterval = 4 * time.Second // per byte
+	tunnelLeakInterval = 4 * time.Second // time in which one byte drains from the count
 	minEncodedLabelLen = 8               // minimum length of an encoded label
 )
 
@@ -113,8 +115,8 @@ func (t *Tunnel) Add(m *Model, at time.Time, n Name, text string) (bytes, messag
 	return int(t.bytes), t.messages, t.bytes >= tunnelBytes && t.messages >= tunnelMessages
 }
 
-// isEncoded reports whether a long label looks like encoded data rather than words: it is hexadecimal, or is less
-// likely than random letters under the trigram model (n-grams of length 3).
+// isEncoded reports whether a long label looks like encoded data rather than words. That is so if the label is
+// hexadecimal, or if the model of three-letter sequences finds it less likely than random letters.
 func (m *Model) isEncoded(label string) bool {
 	return len(label) >= minEncodedLabelLen &&
 		(m.meanSurprisal(label, 3) > randomLetterBits || strings.Trim(label, "0123456789abcdef") == "")
@@ -143,11 +145,13 @@ type Flux struct {
 	responsesWithNewNetwork int // responses that added a network
 }
 
-// Add records a response and reports whether the name shows fast flux.
+// Add records a response and reports whether the name shows fast flux. It also returns the number of distinct networks
+// seen so far.
 func (f *Flux) Add(at time.Time, addresses []netip.Addr, ttl time.Duration) (networks int, found bool) {
 	if ttl > fluxMaxTTL {
 		return 0, false
 	}
+	// Start again after Span, or when the set of addresses is full and would begin to forget entries.
 	if at.Sub(f.since).Abs() > Span || len(f.addresses) == recentMax {
 		*f = Flux{since: at}
 	}
@@ -172,7 +176,8 @@ func (f *Flux) Add(at time.Time, addresses []netip.Addr, ttl time.Duration) (net
 		networks*5 >= len(f.addresses)*4
 }
 
-// Race is the time after a forged response within which the genuine one arrives. A retransmitted query comes later.
+// Race is the longest expected time between a forged response and the genuine one. A later response is taken as the
+// answer to a retransmitted query.
 const Race = 900 * time.Millisecond
 
 // Forgery tracks the responses to one query. An off-path attacker can forge a response but cannot suppress the genuine
@@ -182,8 +187,9 @@ type Forgery struct {
 	first []netip.Addr
 }
 
-// Add records a response. It compares each response with the first one that arrived within the time Race. If the two
-// share no network, Add reports a forgery and returns an address from the first response.
+// Add records a response. If no response was stored within the last Race, Add stores this one as the first. Otherwise
+// it compares this response with the stored one. If the two share no network, Add reports a forgery. earlier is an
+// address from the stored response.
 func (f *Forgery) Add(at time.Time, addresses []netip.Addr) (earlier netip.Addr, found bool) {
 	if len(addresses) == 0 {
 		return earlier, false
