@@ -62,9 +62,9 @@ func Read(path string) (*Corpus, error) {
 		Trained: Lists{}, LeftOut: Lists{}, Dictionary: Lists{},
 	}
 	for _, row := range rows {
-		name, label, source := row[0], row[1], row[2]
-		if part := c.partitionFor(name, label, source); part != nil {
-			part[source] = append(part[source], name)
+		name, class, source := row[0], row[1], row[2]
+		if partition := c.partitionFor(name, class, source); partition != nil {
+			partition[source] = append(partition[source], name)
 		}
 	}
 	for i, family := range c.Trained.Sources() {
@@ -77,13 +77,13 @@ func Read(path string) (*Corpus, error) {
 }
 
 // partitionFor returns the partition for a row of the CSV file, or nil if its label is neither dga nor benign.
-func (c *Corpus) partitionFor(name, label, source string) Lists {
+func (c *Corpus) partitionFor(name, class, source string) Lists {
 	switch percentile := crc32.ChecksumIEEE([]byte(dnswatch.Split(name).Label)) % 100; {
-	case label == "dga" && slices.Contains([]string{"gozi", "nymaim2", "suppobox"}, source):
+	case class == "dga" && slices.Contains([]string{"gozi", "nymaim2", "suppobox"}, source):
 		return c.Dictionary
-	case label == "dga":
+	case class == "dga":
 		return c.Trained
-	case label != "benign":
+	case class != "benign":
 		return nil
 	case percentile < 55:
 		return c.Train
@@ -124,8 +124,8 @@ func (l Lists) Batches(score func(dnswatch.Name) float64) (means []float64) {
 }
 
 // Threshold returns the score that at most the given fraction of scores exceed.
-func Threshold(scores []float64, share float64) float64 {
+func Threshold(scores []float64, fraction float64) float64 {
 	sorted := slices.Sorted(slices.Values(scores))
-	allowedAbove := int(share * float64(len(scores)))
+	allowedAbove := int(fraction * float64(len(scores)))
 	return sorted[len(sorted)-1-allowedAbove]
 }
