@@ -31,16 +31,18 @@ func (l Lists) All() (names []string) {
 
 // Corpus holds the partitions of the names.
 type Corpus struct {
-	// Train, Calibrate and Test hold 55%, 20% and 25% of the benign names. A hash of the registered label ("example" in
-	// www.example.com) selects the partition.
+	// Train, Calibrate and Test hold 55%, 20% and 25% of the benign names. A hash of the registered DNS label
+	// ("example" in www.example.com) selects the partition.
 	Train, Calibrate, Test Lists
-	// Trained, LeftOut and Dictionary hold the malware families, which are never split. Dictionary has the families
-	// that build names from dictionary words. Of the other families, every third in alphabetical order goes to LeftOut
-	// and is not used for training. The rest go to Trained.
+	// Trained, LeftOut and Dictionary hold the names that malware generates, by family. A family is never split.
+	// Dictionary has the families that build names from dictionary words. Of the other families, every third in
+	// alphabetical order goes to LeftOut and is not used for training. The rest are used for training, and go to
+	// Trained.
 	Trained, LeftOut, Dictionary Lists
 }
 
-// Read reads a gzip-compressed CSV file with the columns domain, label (dga or benign) and source.
+// Read reads a gzip-compressed CSV file with the columns domain, class and source. The class is "benign", or "dga" for
+// a name from a domain generation algorithm.
 func Read(path string) (*Corpus, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -76,7 +78,7 @@ func Read(path string) (*Corpus, error) {
 	return c, nil
 }
 
-// partitionFor returns the partition for a row of the CSV file, or nil if its label is neither dga nor benign.
+// partitionFor returns the partition for a row of the CSV file, or nil if its class is neither dga nor benign.
 func (c *Corpus) partitionFor(name, class, source string) Lists {
 	switch percentile := crc32.ChecksumIEEE([]byte(dnswatch.Split(name).Label)) % 100; {
 	case class == "dga" && slices.Contains([]string{"gozi", "nymaim2", "suppobox"}, source):
@@ -103,7 +105,7 @@ func Scores(names []string, score func(dnswatch.Name) float64) []float64 {
 }
 
 // Batches returns the mean scores of a thousand simulated hosts for each source. Each host queries one batch of names
-// from that source.
+// from that source. A batch is the number of names that the detector evaluates together.
 func (l Lists) Batches(score func(dnswatch.Name) float64) (means []float64) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	for _, source := range l.Sources() {
