@@ -28,9 +28,9 @@ var script string
 
 const (
 	folds = 8
-	// familyWeight caps the weight of a family, in names, so that a large family does not dominate.
-	familyWeight   = 400
-	syntheticNames = 1500 // per generation method
+	// maxFamilyWeight caps the weight of a family, in names, so that a large family does not dominate.
+	maxFamilyWeight = 400
+	syntheticNames  = 1500 // per generation method
 	// The thresholds are calibrated for these false-positive rates. They are lower than the documented rate of 0.5 %,
 	// because that rate must also hold for names outside the calibration set.
 	nameFalsePositiveRate, batchFalsePositiveRate = 0.0035, 0.001
@@ -49,11 +49,11 @@ func main() {
 }
 
 func train(namesFile, wordsFile, python, out string) error {
-	c, err := corpus.Read(namesFile)
+	data, err := corpus.Read(namesFile)
 	if err != nil {
 		return err
 	}
-	if len(c.Train) == 0 || len(c.Calibrate) == 0 {
+	if len(data.Train) == 0 || len(data.Calibrate) == 0 {
 		return fmt.Errorf("%s has too few names with the label benign", namesFile)
 	}
 	words, err := readWords(wordsFile)
@@ -62,24 +62,24 @@ func train(namesFile, wordsFile, python, out string) error {
 	}
 	// Train and Calibrate are partitions of the benign names. Trained holds the malware families that are used for
 	// training.
-	benign := distinct(c.Train.All())
-	families := syntheticFamilies(slices.Concat(benign, distinct(c.Trained.All())))
-	for _, family := range c.Trained.Sources() {
-		families = append(families, distinct(c.Trained[family]))
+	benign := distinctLabels(data.Train.All())
+	families := syntheticFamilies(slices.Concat(benign, distinctLabels(data.Trained.All())))
+	for _, family := range data.Trained.Sources() {
+		families = append(families, distinctLabels(data.Trained[family]))
 	}
-	m := &dnswatch.Model{Spelling: dnswatch.Learn(slices.Concat(benign, words))}
-	m.Forest, err = boost(python, trainingRows(benign, words, families))
+	model := &dnswatch.Model{Spelling: dnswatch.Learn(slices.Concat(benign, words))}
+	model.Forest, err = boost(python, trainingRows(benign, words, families))
 	if err != nil {
 		return err
 	}
 	// NameAbove and BatchAbove are the scores above which one name, or a batch of names, counts as generated.
-	m.NameAbove = corpus.Threshold(corpus.Scores(c.Calibrate.All(), m.ScoreName), nameFalsePositiveRate)
-	m.BatchAbove = corpus.Threshold(c.Calibrate.Batches(m.ScoreName), batchFalsePositiveRate)
+	model.NameAbove = corpus.Threshold(corpus.Scores(data.Calibrate.All(), model.ScoreName), nameFalsePositiveRate)
+	model.BatchAbove = corpus.Threshold(data.Calibrate.Batches(model.ScoreName), batchFalsePositiveRate)
 	fmt.Printf("%d ordinary labels, %d families; generated above %.2f, a batch above %.2f\n", len(benign),
-		len(c.Trained), m.NameAbove, m.BatchAbove)
+		len(data.Trained), model.NameAbove, model.BatchAbove)
 	var packed bytes.Buffer
 	w := gzip.NewWriter(&packed)
-	if err := errors.Join(json.NewEncoder(w).Encode(m), w.Close()); err != nil {
+	if err := errors.Join(json.NewEncoder(w).Encode(model), w.Close()); err != nil {
 		return err
 	}
 	return os.WriteFile(out, packed.Bytes(), 0o600)
@@ -97,9 +97,9 @@ func readWords(path string) (words []dnswatch.Name, err error) {
 	return words, err
 }
 
-// distinct keeps one name for each registered label, such as "example" in example.com. It chooses among the names at
+// distinctLabels keeps one name for each registered label, such as "example" in example.com. It chooses among the names at
 // random, because always taking the first would favour one suffix.
-func distinct(names []string) (list []dnswatch.Name) {
+func distinctLabels(names []string) (list []dnswatch.Name) {
 	seen := map[string]bool{}
 	for _, i := range rand.New(rand.NewPCG(1, 1)).Perm(len(names)) {
 		if n := dnswatch.Split(names[i]); n.IsScorable() && !seen[n.Label] {
@@ -125,8 +125,8 @@ func syntheticFamilies(others []dnswatch.Name) (families [][]dnswatch.Name) {
 			// Labels have 7 to 32 characters, and short ones are more frequent.
 			label := make([]byte, 7+rng.IntN(1+rng.IntN(26)))
 			for k := range label {
-				from := alphabets[(i+k)%len(alphabets)]
-				label[k] = from[rng.IntN(len(from))]
+				alphabet := alphabets[(i+k)%len(alphabets)]
+				label[k] = alphabet[rng.IntN(len(alphabet))]
 			}
 			family[i] = dnswatch.Name{Label: string(label), Suffix: others[rng.IntN(len(others))].Suffix}
 		}
@@ -140,23 +140,23 @@ func syntheticFamilies(others []dnswatch.Name) (families [][]dnswatch.Name) {
 // as is the case for unseen names in production.
 func trainingRows(benign, words []dnswatch.Name, families [][]dnswatch.Name) (rows [][]float32) {
 	for fold := range folds {
-		rest := slices.Clone(words)
+		learnFrom := slices.Clone(words)
 		for i, n := range benign {
 			if i%folds != fold {
-				rest = append(rest, n)
+				learnFrom = append(learnFrom, n)
 			}
 		}
-		spelling := dnswatch.Learn(rest)
-		add := func(names []dnswatch.Name, label, weight float32) {
+		spelling := dnswatch.Learn(learnFrom)
+		add := func(names []dnswatch.Name, class, weight float32) {
 			for i := fold; i < len(names); i += folds {
-				x := spelling.Measure(names[i])
-				rows = append(rows, append([]float32{label, weight}, x[:]...))
+				features := spelling.Measure(names[i])
+				rows = append(rows, append([]float32{class, weight}, features[:]...))
 			}
 		}
 		// The label is 0 for a benign name and 1 for a generated one.
 		add(benign, 0, 1)
 		for _, family := range families {
-			add(family, 1, min(1, familyWeight/float32(len(family))))
+			add(family, 1, min(1, maxFamilyWeight/float32(len(family))))
 		}
 	}
 	return rows
