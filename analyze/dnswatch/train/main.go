@@ -27,12 +27,15 @@ import (
 var script string
 
 const (
+	// folds is the number of parts into which trainingRows splits the names.
 	folds = 8
-	// maxFamilyWeight caps the weight of a family, in names, so that a large family does not dominate.
+	// maxFamilyWeight caps the total weight of a malware family's names, so that a large family does not dominate. A
+	// benign name has the weight 1.
 	maxFamilyWeight = 400
 	syntheticNames  = 1500 // per generation method
-	// The thresholds are calibrated for these false-positive rates. They are lower than the documented rate of 0.5 %,
-	// because that rate must also hold for names outside the calibration set.
+	// The thresholds are calibrated for these false-positive rates: one for a single name, and one for a batch, which
+	// is the names that one host queries. They are lower than the documented rate of 0.5 %, because that rate must also
+	// hold for names outside the calibration set.
 	nameFalsePositiveRate, batchFalsePositiveRate = 0.0035, 0.001
 )
 
@@ -60,8 +63,9 @@ func train(namesFile, wordsFile, python, out string) error {
 	if err != nil {
 		return err
 	}
-	// Train and Calibrate are partitions of the benign names. Trained holds the malware families that are used for
-	// training.
+	// The corpus splits the benign names into partitions: Train for training, and Calibrate for setting the thresholds.
+	// Despite its similar name, Trained holds malicious names: those of the malware families that are used for
+	// training, keyed by family.
 	benign := distinctLabels(data.Train.All())
 	families := syntheticFamilies(slices.Concat(benign, distinctLabels(data.Trained.All())))
 	for _, family := range data.Trained.Sources() {
@@ -97,8 +101,9 @@ func readWords(path string) (words []dnswatch.Name, err error) {
 	return words, err
 }
 
-// distinctLabels keeps one name for each registered label, such as "example" in example.com. It chooses among the names at
-// random, because always taking the first would favour one suffix.
+// distinctLabels keeps one name for each registered DNS label, such as "example" in example.com. It chooses among the
+// names at random, because always taking the first would favour one suffix. The seed is fixed, so that training is
+// reproducible.
 func distinctLabels(names []string) (list []dnswatch.Name) {
 	seen := map[string]bool{}
 	for _, i := range rand.New(rand.NewPCG(1, 1)).Perm(len(names)) {
@@ -111,8 +116,8 @@ func distinctLabels(names []string) (list []dnswatch.Name) {
 }
 
 // syntheticFamilies generates artificial malware families with simple random methods. Their names have all lengths, and
-// take their suffixes from the names in others. The real families do not cover every length and suffix, and the trees
-// would learn the missing combinations as harmless.
+// take their suffixes from the names in others. The real families do not cover every length and suffix. Without these
+// additions, the decision trees would learn the missing combinations as harmless.
 func syntheticFamilies(others []dnswatch.Name) (families [][]dnswatch.Name) {
 	const vowels, consonants, digits = "aeiouy", "bcdfghjklmnpqrstvwxz", "0123456789"
 	rng := rand.New(rand.NewPCG(1, 1))
@@ -130,14 +135,17 @@ func syntheticFamilies(others []dnswatch.Name) (families [][]dnswatch.Name) {
 			}
 			family[i] = dnswatch.Name{Label: string(label), Suffix: others[rng.IntN(len(others))].Suffix}
 		}
+		// Each method yields two families, and so gets twice the weight that one family may have.
 		families = slices.AppendSeq(families, slices.Chunk(family, syntheticNames/2))
 	}
 	return families
 }
 
-// trainingRows returns one row for each name: its class label, its weight and its features. Features are measured with
-// a Spelling, an n-gram model of benign names. Each name is measured with a Spelling that was learnt without that name,
-// as is the case for unseen names in production.
+// trainingRows returns one row for each name: its class, its weight and its features.
+//
+// Features are measured with a Spelling, an n-gram model of benign names. In production, a Spelling has not seen the
+// names that it measures. To reproduce that, the names are split into folds. Each fold is measured with a Spelling that
+// was learnt from the words and the other folds.
 func trainingRows(benign, words []dnswatch.Name, families [][]dnswatch.Name) (rows [][]float32) {
 	for fold := range folds {
 		learnFrom := slices.Clone(words)
@@ -153,7 +161,7 @@ func trainingRows(benign, words []dnswatch.Name, families [][]dnswatch.Name) (ro
 				rows = append(rows, append([]float32{class, weight}, features[:]...))
 			}
 		}
-		// The label is 0 for a benign name and 1 for a generated one.
+		// The class is 0 for a benign name and 1 for a generated one. The last argument is the weight of each name.
 		add(benign, 0, 1)
 		for _, family := range families {
 			add(family, 1, min(1, maxFamilyWeight/float32(len(family))))
@@ -186,7 +194,7 @@ func boost(python string, rows [][]float32) (ml.Forest, error) {
 		return ml.Forest{}, err
 	}
 	for i, theirs := range result.Scores {
-		// The features of a row follow its label and weight.
+		// The features of a row follow its class and weight.
 		if ours := result.Score(rows[i][2:]); math.Abs(ours-theirs) > 1e-3 {
 			return ml.Forest{}, fmt.Errorf("row %d scores %g here and %g in XGBoost", i, ours, theirs)
 		}
