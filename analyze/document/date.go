@@ -29,13 +29,13 @@ var (
 	chineseNumeralsPattern = regexp.MustCompile(`[〇○零一二三四五六七八九十]+`)
 	yearFirstPattern       = regexp.MustCompile(
 		`^(\d{4}) ?[-/.年] ?(\d{1,2}) ?[-/.月] ?(\d{1,2}) ?[日号.]?(\D.*|\d{1,2}[:时点].*)?$`)
-	compactPattern  = regexp.MustCompile(`^(\d{4})(\d\d)(\d\d)([ T].*|\d{6})?$`)
-	yearLastPattern = regexp.MustCompile(`^(\d{1,2})[-/.](\d{1,2})[-/.](\d{4})(\D.*)?$`)
-	dayMonthPattern = regexp.MustCompile(`^(\d{1,2})[- ]([A-Za-z]{3,9})\.?[- ,]+(\d{4}|\d\d)( .*)?$`)
-	monthDayPattern = regexp.MustCompile(`^([A-Za-z]{3,9})\.? (\d{1,2})(?:st|nd|rd|th)?,? (\d{4})([ ,].*)?$`)
-	serialPattern   = regexp.MustCompile(`^\d{5}(\.\d+)?$`)
-	sixDigits       = regexp.MustCompile(`^(\d\d)(\d\d)(\d\d)\b`)
-	clockPattern    = regexp.MustCompile(`(?i)^(上午|凌晨|中午|下午|晚上)? ?(\d{1,2})(?::(\d\d)(?::(\d\d)(\.\d+)?)?|[时点](?:(\d{1,2})分?(?:(\d{1,2})秒)?)?) ?([ap]m)? ?` +
+	compactPattern      = regexp.MustCompile(`^(\d{4})(\d\d)(\d\d)([ T].*|\d{6})?$`)
+	yearLastPattern     = regexp.MustCompile(`^(\d{1,2})[-/.](\d{1,2})[-/.](\d{4})(\D.*)?$`)
+	dayMonthPattern     = regexp.MustCompile(`^(\d{1,2})[- ]([A-Za-z]{3,9})\.?[- ,]+(\d{4}|\d\d)( .*)?$`)
+	monthDayPattern     = regexp.MustCompile(`^([A-Za-z]{3,9})\.? (\d{1,2})(?:st|nd|rd|th)?,? (\d{4})([ ,].*)?$`)
+	serialPattern       = regexp.MustCompile(`^\d{5}(\.\d+)?$`)
+	compactClockPattern = regexp.MustCompile(`^(\d\d)(\d\d)(\d\d)\b`)
+	clockPattern        = regexp.MustCompile(`(?i)^(上午|凌晨|中午|下午|晚上)? ?(\d{1,2})(?::(\d\d)(?::(\d\d)(\.\d+)?)?|[时点](?:(\d{1,2})分?(?:(\d{1,2})秒)?)?) ?([ap]m)? ?` +
 		`(z|utc|gmt|cst)?(?:([+-])(\d{1,2}):?(\d\d)?)?$`)
 )
 
@@ -55,11 +55,11 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 		if n < serialMin || n >= serialMax {
 			return Date{}, errNotDate
 		}
-		days, part := math.Modf(n)
+		days, dayFraction := math.Modf(n)
 		// Day 0 of spreadsheet serial numbers is 1899-12-30, and the fraction is the time of day.
 		const secondsPerDay = 24 * 60 * 60
-		seconds := int(math.Round(part * secondsPerDay))
-		return Date{Time: time.Date(1899, 12, 30+int(days), 0, 0, seconds, 0, zone), HasClock: part != 0}, nil
+		seconds := int(math.Round(dayFraction * secondsPerDay))
+		return Date{Time: time.Date(1899, 12, 30+int(days), 0, 0, seconds, 0, zone), HasClock: dayFraction != 0}, nil
 	}
 	year, month, day, rest, ambiguous := splitDate(folded)
 	if ambiguous {
@@ -75,7 +75,7 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 	if rest == "" {
 		return Date{Time: time.Date(year, midnight.Month(), day, 0, 0, 0, 0, zone)}, nil
 	}
-	sinceMidnight, zone, ok := parseClock(sixDigits.ReplaceAllString(rest, "$1:$2:$3"), zone)
+	sinceMidnight, zone, ok := parseClock(compactClockPattern.ReplaceAllString(rest, "$1:$2:$3"), zone)
 	if !ok {
 		return Date{}, errNotDate
 	}

@@ -37,9 +37,9 @@ func (f *File) checkValueLimit() error {
 }
 
 // checkWidth rejects a text in which mark occurs too often between two occurrences of end.
-func (f *File) checkWidth(end, mark string) error {
-	for part := range bytes.SplitSeq(f.Text, []byte(end)) {
-		if len(part) > widthMax && bytes.Count(part, []byte(mark)) > widthMax {
+func (f *File) checkWidth(separator, counted string) error {
+	for part := range bytes.SplitSeq(f.Text, []byte(separator)) {
+		if len(part) > widthMax && bytes.Count(part, []byte(counted)) > widthMax {
 			return fmt.Errorf("%w: more than %d fields in one place", ErrTooLarge, widthMax)
 		}
 	}
@@ -92,9 +92,9 @@ func (f *File) jsonValue(dec *json.Decoder, parent *Node, name string, depth int
 	case nil:
 		f.attach(parent, name, "", shapeNull)
 	case json.Delim:
-		n := f.attach(parent, name, "", shapeList)
+		container := f.attach(parent, name, "", shapeList)
 		if t == '{' {
-			n.shape = shapeObject
+			container.shape = shapeObject
 		}
 		for dec.More() {
 			if t == '{' {
@@ -104,7 +104,7 @@ func (f *File) jsonValue(dec *json.Decoder, parent *Node, name string, depth int
 				}
 				name, _ = key.(string)
 			}
-			if err := f.jsonValue(dec, n, name, depth+1); err != nil {
+			if err := f.jsonValue(dec, container, name, depth+1); err != nil {
 				return err
 			}
 		}
@@ -153,10 +153,10 @@ func (f *File) xmlContent(dec *xml.Decoder, n *Node, depth int) error {
 	}
 	var text []byte
 	// So far, the only children are the attributes.
-	attributes := len(n.children)
+	attributeCount := len(n.children)
 	flush := func() {
 		s := string(bytes.TrimSpace(text))
-		beforeFirstElement := len(n.children) == attributes
+		beforeFirstElement := len(n.children) == attributeCount
 		if beforeFirstElement {
 			n.text = s
 		} else if s != "" {

@@ -166,11 +166,11 @@ func (f *File) decode(raw []byte) (err error) {
 	if err := text.CheckIsText(raw); err != nil {
 		return err
 	}
-	var bad int
-	f.Text, f.Encoding, bad = text.Convert(raw)
-	if bad > 0 {
+	var invalidChars int
+	f.Text, f.Encoding, invalidChars = text.Convert(raw)
+	if invalidChars > 0 {
 		f.incomplete = true
-		loss := Loss{What: "characters", Why: "not valid " + f.Encoding, Count: bad}
+		loss := Loss{What: "characters", Why: "not valid " + f.Encoding, Count: invalidChars}
 		f.Losses.add(loss)
 		f.unreadParts.add(loss)
 	}
