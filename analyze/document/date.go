@@ -47,7 +47,8 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 	if len(s) > dateBytesMax {
 		return Date{}, errNotDate
 	}
-	// Normalize the text: use ASCII forms, drop the day of the week, and convert Chinese numerals.
+	// Normalize the text. Fold converts full-width characters to ASCII. The day of the week is then dropped, FoldName
+	// removes surplus spaces, and Chinese numerals are converted.
 	folded := FoldName(weekdayPattern.ReplaceAllString(Fold(s), " "))
 	folded = chineseNumeralsPattern.ReplaceAllStringFunc(folded, toArabicNumerals)
 	if serialPattern.MatchString(folded) {
@@ -75,6 +76,7 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 	if rest == "" {
 		return Date{Time: time.Date(year, midnight.Month(), day, 0, 0, 0, 0, zone)}, nil
 	}
+	// A time without separators, such as 093000, is first rewritten as 09:30:00.
 	sinceMidnight, zone, ok := parseClock(compactClockPattern.ReplaceAllString(rest, "$1:$2:$3"), zone)
 	if !ok {
 		return Date{}, errNotDate

@@ -6,6 +6,7 @@ import (
 	"time"
 )
 
+// shape is the type of a node's value.
 type shape uint8
 
 const (
@@ -18,11 +19,14 @@ const (
 	shapeAttribute
 )
 
-// Node is a value and its children. A nil Node is empty.
+// Node is a value in a parsed document, with its children. A nil Node is empty.
 //
 // Methods take paths: names joined by "/", with alternatives joined by "|". "*" matches any name and "." the node
 // itself. Lists are flattened, so a single value and a list of values are read in the same way. XML attributes are
 // ordinary children.
+//
+// Most methods mark the values that they return as read. Values that are never read are reported as lost, so that an
+// importer cannot drop a field unnoticed.
 type Node struct {
 	Name     string
 	text     string
@@ -161,8 +165,8 @@ func (n *Node) Prose(paths string) string {
 	return strings.Join(lines, "\n")
 }
 
-// Skip marks everything at and below a path as read. It is for structural fields, and for parts that are reported as a
-// whole.
+// Skip marks everything at and below a path as read, so that it is not reported as lost. It is for fields that only
+// give structure, and for parts whose loss the caller reports as a whole.
 func (n *Node) Skip(paths string) {
 	for _, top := range n.All(paths) {
 		top.walk(func(node *Node) { node.read = true })

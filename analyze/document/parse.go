@@ -36,7 +36,8 @@ func (f *File) checkValueLimit() error {
 	return nil
 }
 
-// checkWidth rejects a text in which mark occurs too often between two occurrences of end.
+// checkWidth splits the text at separator, and returns an error if any part contains counted more than widthMax times.
+// For example, it can limit the commas in each line.
 func (f *File) checkWidth(separator, counted string) error {
 	for part := range bytes.SplitSeq(f.Text, []byte(separator)) {
 		if len(part) > widthMax && bytes.Count(part, []byte(counted)) > widthMax {
@@ -46,7 +47,7 @@ func (f *File) checkWidth(separator, counted string) error {
 	return nil
 }
 
-// danglingEnd matches the invalid JSON with which old versions of masscan end their list.
+// danglingEnd matches the invalid JSON with which old versions of the port scanner masscan end their list.
 var danglingEnd = regexp.MustCompile(`,\s*(\{finished: 1\}\s*\]?|\])\s*$`)
 
 // parseJSON reads one value, or several one after the other.
@@ -74,6 +75,7 @@ func (f *File) parseJSON() error {
 	return nil
 }
 
+// jsonValue reads one value, including any nested values, and attaches it to parent under the given name.
 func (f *File) jsonValue(dec *json.Decoder, parent *Node, name string, depth int) error {
 	if depth > depthMax {
 		return errTooDeep
@@ -96,6 +98,7 @@ func (f *File) jsonValue(dec *json.Decoder, parent *Node, name string, depth int
 		if t == '{' {
 			container.shape = shapeObject
 		}
+		// The members of an object are named by their keys. The items of a list inherit the name of the list.
 		for dec.More() {
 			if t == '{' {
 				key, err := dec.Token()
@@ -108,6 +111,7 @@ func (f *File) jsonValue(dec *json.Decoder, parent *Node, name string, depth int
 				return err
 			}
 		}
+		// Consume the closing bracket or brace.
 		if _, err := dec.Token(); err != nil {
 			return err
 		}
@@ -123,8 +127,9 @@ func (f *File) parseXML() error {
 	if err := errors.Join(f.checkWidth("<", `"`), f.checkWidth("<", "'")); err != nil {
 		return err
 	}
-	// Replace the control characters that XML forbids with spaces, and record each one in Losses as dropped data.
-	for i, c := range f.Text { // scanners copy banners verbatim
+	// Replace the control characters that XML forbids with spaces, both literal ones and character references. f.Losses
+	// records each one as dropped data.
+	for i, c := range f.Text { // vulnerability scanners copy service banners verbatim into reports
 		if c < ' ' && c != '\t' && c != '\n' && c != '\r' {
 			f.Text[i] = ' '
 			f.Losses.Add("characters", "not allowed in XML", "")
@@ -139,6 +144,7 @@ func (f *File) parseXML() error {
 	// File.decode has already converted the text to UTF-8, so the declared encoding is ignored.
 	dec.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
 	f.Root = &Node{shape: shapeObject}
+	// The root node has no end tag, so a complete document ends with io.EOF.
 	if err := f.xmlContent(dec, f.Root, 0); !errors.Is(err, io.EOF) {
 		return fmt.Errorf("reading XML: %w", err)
 	}

@@ -28,12 +28,13 @@ func UntrustedLimits() Limits { return Limits{Bytes: 256 << 20, Values: 5_000_00
 // ErrTooLarge is the error for input that exceeds a limit.
 var ErrTooLarge = table.ErrTooLarge
 
-// File is a text in UTF-8 and, for JSON and XML, its tree. Its Losses count the data that was not imported, by kind.
+// File is an imported file, converted to UTF-8 text. A JSON or XML file is also parsed into a tree of Nodes. Losses
+// counts the data that was not imported, by kind.
 type File struct {
 	Syntax   Syntax
 	Encoding string // original encoding; "XLSX" for a workbook, whose Text is its cells as CSV
 	Text     []byte
-	Root     *Node // JSON: the list of top-level values; XML: the parent of the root element; otherwise nil, see Table
+	Root     *Node // For JSON, Root is the list of top-level values. For XML, it is the parent of the root element. For other files it is nil, and the method Table reads their content.
 	Losses   Losses
 
 	// These fields configure the method Table, which reads the file as rows and columns. Fields lists the expected
@@ -47,7 +48,8 @@ type File struct {
 	limits     Limits
 	valueCount int
 	workbook   *table.Source
-	// incomplete is set if rows, sheets or characters could not be read. unreadParts holds just those losses.
+	// incomplete is set if rows, sheets or characters could not be read. unreadParts is the subset of Losses that
+	// describes them.
 	incomplete  bool
 	unreadParts Losses
 }
@@ -128,7 +130,7 @@ func unpack(r io.Reader, bytesMax int64) ([]byte, error) {
 	r = io.LimitReader(r, bytesMax+1)
 	if size == 0 {
 		raw, err = io.ReadAll(r)
-	} else { // in one allocation, where ReadAll would need the memory twice
+	} else { // The size is known, so allocate the buffer once. io.ReadAll would need twice the memory.
 		buf := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
 		_, err = buf.ReadFrom(r)
 		raw = buf.Bytes()
