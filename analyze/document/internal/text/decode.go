@@ -27,9 +27,9 @@ func Decode(raw []byte) (text []byte, name string, err error) {
 	if err := CheckIsText(raw); err != nil {
 		return nil, "", err
 	}
-	text, name, bad := Convert(raw)
+	text, name, replaced := Convert(raw)
 	text = NormalizeLineEnds(text)
-	if bad > 0 {
+	if replaced > 0 {
 		line := lineOf(text, bytes.Index(text, []byte(replacement)))
 		return nil, "", fmt.Errorf("line %d has bytes that are not valid %s: save the file as UTF-8", line, name)
 	}
@@ -68,7 +68,7 @@ var declaresLatin = regexp.MustCompile(`(?i)^\s*<\?xml[^>]{0,60}(iso-8859-1|wind
 
 // Convert returns UTF-8 without a byte order mark, and counts the characters that it had to replace. It trusts the
 // bytes over a declared encoding, because files are often saved again with the old declaration.
-func Convert(raw []byte) (text []byte, name string, bad int) {
+func Convert(raw []byte) (text []byte, name string, replaced int) {
 	var from encoding.Encoding
 	order, isUTF16 := utf16Order(raw)
 	switch valid := utf8.Valid(raw); {
