@@ -66,8 +66,11 @@ func CheckIsText(raw []byte) error {
 
 var declaresLatin = regexp.MustCompile(`(?i)^\s*<\?xml[^>]{0,60}(iso-8859-1|windows-1252)`)
 
-// Convert returns UTF-8 without a byte order mark, and counts the characters that it had to replace. It trusts the
-// bytes over a declared encoding, because files are often saved again with the old declaration.
+// Convert converts raw to UTF-8 without a byte order mark. It also returns the name of the original encoding, and the
+// number of invalid characters that it replaced with U+FFFD.
+//
+// It uses an XML declaration of the encoding only if the bytes are neither UTF-16 nor UTF-8, because files are often
+// saved again with the old declaration. If nothing else fits, it assumes GB 18030, the superset of GBK.
 func Convert(raw []byte) (text []byte, name string, replaced int) {
 	var from encoding.Encoding
 	order, isUTF16 := utf16Order(raw)
@@ -96,7 +99,7 @@ func Convert(raw []byte) (text []byte, name string, replaced int) {
 // utf16Order recognises UTF-16 by its byte order mark, or by ASCII characters whose other byte is zero.
 func utf16Order(raw []byte) (order unicode.Endianness, ok bool) {
 	if bytes.HasPrefix(raw, []byte("\xff\xfe")) || bytes.HasPrefix(raw, []byte("\xfe\xff")) {
-		return unicode.LittleEndian, true // the byte order mark overrides this
+		return unicode.LittleEndian, true // the decoder follows the byte order mark, so this order is only a placeholder
 	}
 	sample := raw[:min(len(raw), sampleBytes)]
 	if len(raw)%2 != 0 || bytes.IndexByte(sample, 0) < 0 {
@@ -151,7 +154,8 @@ func isGBKValidAsUTF8(raw []byte) bool {
 // isDamagedUTF8 reports whether raw is UTF-8 with a few stray bytes, rather than Chinese in GB 18030, where invalid
 // UTF-8 bytes are frequent and adjacent.
 func isDamagedUTF8(raw []byte) bool {
-	// Long valid sequences and isolated bad bytes count for UTF-8. Byte patterns of GB 18030 count twice against it.
+	// score is the evidence for UTF-8. Each valid character of three or more bytes adds 1, and so does each isolated
+	// invalid byte. Each byte pattern that is typical of GB 18030 subtracts 2.
 	score := 0
 	for i := 0; i < len(raw); {
 		r, size := utf8.DecodeRune(raw[i:])
