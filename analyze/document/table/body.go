@@ -27,10 +27,10 @@ type layout struct {
 	fields         []string // the field that each column holds, or ""
 	summaryColumns []int    // each column's index in Summary.Columns, or -1
 	sawShortRow    bool     // an earlier row had fewer cells than headings
-	rows           int
+	dataRows       int
 }
 
-func (sc *scan) newLayout(headings []string) *layout {
+func (sc *scanState) newLayout(headings []string) *layout {
 	named := slices.Clone(headings)
 	for i, heading := range named {
 		named[i] = cmp.Or(heading, "("+columnName(i)+")")
@@ -62,7 +62,7 @@ func (sc *scan) newLayout(headings []string) *layout {
 }
 
 // readBody reads the rows below a sheet's headings.
-func (sc *scan) readBody(sheet string, s sheetStart) error {
+func (sc *scanState) readBody(sheet string, s sheetStart) error {
 	for _, title := range s.titles {
 		if !title.comment {
 			sc.summary.recordSkip(sheet, title, SkipTitle)
@@ -71,19 +71,19 @@ func (sc *scan) readBody(sheet string, s sheetStart) error {
 	l := sc.newLayout(s.headings)
 	afterFooter := false
 	for r, ok := s.next(); ok; r, ok = s.next() {
-		first := slices.IndexFunc(r.cells, isNonEmpty)
+		firstFilled := slices.IndexFunc(r.cells, isNonEmpty)
 		switch {
-		case first < 0, r.comment:
+		case firstFilled < 0, r.comment:
 			// Skip empty rows and comments.
-		case sc.isHeadingRow(l, r, first):
+		case sc.isHeadingRow(l, r, firstFilled):
 			sc.summary.recordSkip(sheet, r, SkipHeading)
 			l = sc.newLayout(r.cells)
 			if s.csv != nil {
-				s.csv.width = len(r.cells)
+				s.csv.columnCount = len(r.cells)
 			}
-		case first == 0 && l.hasOnlyRunningNumber(r):
+		case firstFilled == 0 && l.hasOnlyRunningNumber(r):
 			// This is a pre-numbered row of a form that was never filled in.
-		case isFooter(r, first, afterFooter):
+		case isFooter(r, firstFilled, afterFooter):
 			afterFooter = true
 			sc.summary.recordSkip(sheet, r, SkipFooter)
 		default:
@@ -97,12 +97,12 @@ func (sc *scan) readBody(sheet string, s sheetStart) error {
 
 // isHeadingRow reports whether r holds the headings of a further page, report or table: most of its cells are known or
 // previously seen headings.
-func (sc *scan) isHeadingRow(l *layout, r record, first int) bool {
-	filled, hits := r.nonEmptyCells(), 0
+func (sc *scanState) isHeadingRow(l *layout, r record, firstFilled int) bool {
+	filled, headingCells := r.nonEmptyCells(), 0
 	if filled < min(2, len(l.headingKeys)) {
 		return false
 	}
-	for i, cell := range r.cells[first:] {
+	for i, cell := range r.cells[firstFilled:] {
 		if cell == "" || len(cell) > headingBytesMax {
 			continue
 		}
@@ -112,18 +112,18 @@ func (sc *scan) isHeadingRow(l *layout, r record, first int) bool {
 			isHeading = sc.vocab.known[key].field != ""
 		}
 		if isHeading {
-			hits++
-		} else if i >= 2 && hits == 0 { // early exit for most data rows
+			headingCells++
+		} else if i >= 2 && headingCells == 0 { // early exit for most data rows
 			return false
 		}
 	}
-	return 2*hits > filled
+	return 2*headingCells > filled
 }
 
 // isFooter reports whether r is a total, a note or a signature line. first is the index of its first non-empty cell.
 // After such a row (afterFooter), a single numbered cell also counts, because it continues the note.
-func isFooter(r record, first int, afterFooter bool) bool {
-	cell := r.cells[first]
+func isFooter(r record, firstFilled int, afterFooter bool) bool {
+	cell := r.cells[firstFilled]
 	// Fast path: an ASCII footer begins with "grand total", "subtotal", "total", "note" or a parenthesis.
 	if cell[0] < 0x80 && !afterFooter && !strings.ContainsAny(cell[:1], "gGsStTnN(") {
 		return false
@@ -137,7 +137,7 @@ func isFooter(r record, first int, afterFooter bool) bool {
 
 // addRow passes a data row to the caller. It records example values, and sets the row's Fault if its cells may be
 // misread.
-func (sc *scan) addRow(sheet string, l *layout, r record, isCSV bool) error {
+func (sc *scanState) addRow(sheet string, l *layout, r record, isCSV bool) error {
 	if l.ambiguityErr != nil {
 		return l.ambiguityErr
 	}
@@ -175,12 +175,12 @@ func (sc *scan) addRow(sheet string, l *layout, r record, isCSV bool) error {
 	}
 	isShort := isCSV && len(r.cells) < len(l.raw)
 	// A short last row without a line end was probably cut off, provided that all earlier rows were complete.
-	if isShort && r.unterminated && !l.sawShortRow && l.rows > 0 {
+	if isShort && r.unterminated && !l.sawShortRow && l.dataRows > 0 {
 		row.Fault = cmp.Or(row.Fault, "the file ends in the middle of this row")
 	}
 	l.sawShortRow = l.sawShortRow || isShort
-	l.rows = l.rows + 1
-	return sc.row(row)
+	l.dataRows = l.dataRows + 1
+	return sc.onRow(row)
 }
 
 // hasOnlyRunningNumber reports whether r, whose first cell is not empty, holds nothing but a number under a heading
@@ -200,7 +200,7 @@ func tooManyRows(limit int) error {
 // callerReadsColumn reports whether the caller uses a column. Every caller uses the columns that map to a field. A
 // caller that sets IsHeader also uses all other columns, except those that its column mapping excludes, which are
 // renamed to LeftOut.
-func (sc *scan) callerReadsColumn(l *layout, column int) bool {
+func (sc *scanState) callerReadsColumn(l *layout, column int) bool {
 	if l.fields[column] != "" {
 		return true
 	}
@@ -215,7 +215,7 @@ func errorFault(heading, value string) string {
 	return fmt.Sprintf("column %.60q has the spreadsheet's error value %s", heading, value)
 }
 
-func (sc *scan) addExample(column int, cell string) {
+func (sc *scanState) addExample(column int, cell string) {
 	if column < 0 {
 		return
 	}

@@ -24,7 +24,7 @@ type csvReader struct {
 	rest          string
 	separator     string
 	allowComments bool // a line that begins with # is a comment, whatever quotes it has
-	width         int  // number of headings, once they are known
+	columnCount   int  // number of headings, once they are known
 	rowNumber     int
 	retries       int
 	err           error
@@ -35,17 +35,17 @@ func (c *csvReader) next() (record, bool) {
 		return record{}, false
 	}
 	c.rowNumber++
-	line, after, ended := strings.Cut(c.rest, "\n")
+	line, after, hasNewline := strings.Cut(c.rest, "\n")
 	if len(line) > cellsMax && strings.Count(line, c.separator) > cellsMax {
 		c.err = fmt.Errorf("%w: row %d has more than %d fields", ErrTooLarge, c.rowNumber, cellsMax)
 		return record{}, false
 	}
-	r := record{number: c.rowNumber, unterminated: !ended}
+	r := record{number: c.rowNumber, unterminated: !hasNewline}
 	switch {
 	// A line that begins with a formula error such as #N/A is a row, not a comment.
 	case c.allowComments && strings.HasPrefix(line, "#") && !IsErrorValue(strings.SplitN(line, c.separator, 2)[0]):
 		r.comment = true
-		r.cells, _, _ = c.split(strings.TrimLeft(line, "# "), true)
+		r.cells, _, _ = c.splitRecord(strings.TrimLeft(line, "# "), true)
 		// A comment near the top that is followed by rows may hold their headings.
 		r.precedesRows = c.rowNumber <= maxTitleRows && c.beginsWithRow(after)
 	case !strings.Contains(line, `"`):
@@ -76,21 +76,21 @@ func (c *csvReader) beginsWithRow(s string) bool {
 // splitting at every separator. The last two report QuoteFault. Lazy quoting treats a stray quote inside a quoted cell
 // as text.
 func (c *csvReader) readQuoted(line, after string) (cells []string, rest, fault string) {
-	cells, rest, ok := c.split(c.rest, false)
+	cells, rest, ok := c.splitRecord(c.rest, false)
 	// Accept the strict reading if it stays within the line, or if the lines that it spans do not look like separate
 	// rows.
 	if ok && (len(rest) == len(after) || !c.looksLikeTwoRows(line, after)) {
 		return cells, rest, ""
 	}
-	cells, _, ok = c.split(line, true)
-	if ok && len(cells) == c.width { // as in "a "b" c"; the number of cells confirms this reading
+	cells, _, ok = c.splitRecord(line, true)
+	if ok && len(cells) == c.columnCount { // as in "a "b" c"; the number of cells confirms this reading
 		return cells, after, ""
 	}
 	c.retries++
 	if c.retries <= retriesMax && !c.looksLikeTwoRows(line, after) {
 		// The result is used only if the remaining input fits within this limit. Otherwise rest would be incomplete.
-		cells, rest, ok = c.split(c.rest[:min(len(c.rest), 8*CellBytesMax)], true)
-		if ok && len(cells) == c.width && len(c.rest) <= 8*CellBytesMax {
+		cells, rest, ok = c.splitRecord(c.rest[:min(len(c.rest), 8*CellBytesMax)], true)
+		if ok && len(cells) == c.columnCount && len(c.rest) <= 8*CellBytesMax {
 			return cells, rest, QuoteFault
 		}
 	}
@@ -105,17 +105,17 @@ func (c *csvReader) readQuoted(line, after string) (cells []string, rest, fault 
 // spanning them is caused by stray quotes.
 func (c *csvReader) looksLikeTwoRows(line, after string) bool {
 	second, _, _ := strings.Cut(after, "\n")
-	return c.width >= 3 && strings.Count(line, c.separator) == c.width-1 &&
-		strings.Count(second, c.separator) == c.width-1 &&
+	return c.columnCount >= 3 && strings.Count(line, c.separator) == c.columnCount-1 &&
+		strings.Count(second, c.separator) == c.columnCount-1 &&
 		strings.Count(line, `"`) == 1
 }
 
-// split reads one record from the beginning of s. With lazy, a quote inside quotes that is not doubled is text.
-func (c *csvReader) split(s string, lazy bool) (cells []string, rest string, ok bool) {
+// splitRecord reads one record from the beginning of s. With lazy, a quote inside quotes that is not doubled is text.
+func (c *csvReader) splitRecord(s string, lazy bool) (cells []string, rest string, ok bool) {
 	for len(cells) <= cellsMax {
 		var cell string
-		if open, isQuoted := strings.CutPrefix(strings.TrimLeft(s, " "), `"`); isQuoted {
-			cell, s, ok = c.untilQuote(open, lazy)
+		if afterQuote, isQuoted := strings.CutPrefix(strings.TrimLeft(s, " "), `"`); isQuoted {
+			cell, s, ok = c.readQuotedCell(afterQuote, lazy)
 			if !ok {
 				return cells, "", false
 			}
@@ -136,9 +136,9 @@ func (c *csvReader) split(s string, lazy bool) (cells []string, rest string, ok 
 	return cells, "", false
 }
 
-// untilQuote reads a quoted cell from s, which starts after the opening quote. The closing quote must be followed by a
+// readQuotedCell reads a quoted cell from s, which starts after the opening quote. The closing quote must be followed by a
 // separator or the end of the record.
-func (c *csvReader) untilQuote(s string, lazy bool) (cell, rest string, ok bool) {
+func (c *csvReader) readQuotedCell(s string, lazy bool) (cell, rest string, ok bool) {
 	for at := 0; ; at++ {
 		i := strings.IndexByte(s[at:], '"')
 		if i < 0 {

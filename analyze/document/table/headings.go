@@ -21,15 +21,15 @@ type match struct {
 type vocabulary struct {
 	// known maps the normalized names and aliases of fields to their matches, and mapped holds the user's explicit
 	// mapping by normalized heading.
-	known  map[string]match
-	mapped map[string]string
+	known       map[string]match
+	userMapping map[string]string
 }
 
 func newVocabulary(o Options) (*vocabulary, error) {
-	v := &vocabulary{known: map[string]match{}, mapped: map[string]string{}}
-	var names []string
+	v := &vocabulary{known: map[string]match{}, userMapping: map[string]string{}}
+	var fieldNames []string
 	for _, f := range o.Fields {
-		names = append(names, f.Name)
+		fieldNames = append(fieldNames, f.Name)
 		for i, heading := range slices.Concat([]string{f.Name, f.ZH}, f.Aliases) {
 			key := text.Heading(heading)
 			// The name and the Chinese heading are equally certain, and each alias is less so than the one before. Only
@@ -49,11 +49,11 @@ func newVocabulary(o Options) (*vocabulary, error) {
 		field := o.Mapping[heading]
 		if m, ok := v.known[text.Heading(field)]; ok {
 			field = m.field
-		} else if field != "" && names != nil {
+		} else if field != "" && fieldNames != nil {
 			return nil, fmt.Errorf("column %.60q is mapped to %.60q, which is none of %s", heading, field,
-				strings.Join(names, ", "))
+				strings.Join(fieldNames, ", "))
 		}
-		v.mapped[text.Heading(heading)] = field
+		v.userMapping[text.Heading(heading)] = field
 	}
 	return v, nil
 }
@@ -65,7 +65,7 @@ func (v *vocabulary) find(heading string) match {
 		return match{}
 	}
 	key := text.Heading(heading)
-	if field, ok := v.mapped[key]; ok {
+	if field, ok := v.userMapping[key]; ok {
 		return match{field: field}
 	}
 	if m, ok := v.known[key]; ok {
@@ -90,22 +90,22 @@ func (v *vocabulary) score(cells []string) int {
 	return len(fields)
 }
 
-// join merges two rows of headings into one, as when 联系人 spans 姓名 and 电话 in the row below.
-func (v *vocabulary) join(upper, lower []string) []string {
+// mergeRows merges two rows of headings into one, as when 联系人 spans 姓名 and 电话 in the row below.
+func (v *vocabulary) mergeRows(upper, lower []string) []string {
 	joined := make([]string, max(len(upper), len(lower)))
-	group := ""
+	spanning := ""
 	copy(joined, upper)
 	for i, above := range joined {
 		if above != "" {
-			group = above
+			spanning = above
 		}
 		if i >= len(lower) || lower[i] == "" {
 			continue
 		}
 		joined[i] = lower[i]
 		// Keep the spanning heading as a prefix if the two together name a field.
-		if group != lower[i] && v.find(group+lower[i]).field != "" {
-			joined[i] = group + lower[i]
+		if spanning != lower[i] && v.find(spanning+lower[i]).field != "" {
+			joined[i] = spanning + lower[i]
 		}
 	}
 	return joined

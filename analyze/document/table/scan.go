@@ -111,11 +111,11 @@ type sheetStart struct {
 	csv            *csvReader
 }
 
-type scan struct {
+type scanState struct {
 	Scanner
 	vocab   *vocabulary
 	summary Summary
-	row     func(Row) error
+	onRow   func(Row) error
 }
 
 // Scan calls row for each row of every sheet, and retains none.
@@ -124,7 +124,7 @@ func (s *Source) Scan(scanner Scanner, row func(Row) error) (Summary, error) {
 	if err != nil {
 		return Summary{}, err
 	}
-	sc := &scan{Scanner: scanner, vocab: vocab, row: row}
+	sc := &scanState{Scanner: scanner, vocab: vocab, onRow: row}
 	sc.summary = Summary{
 		Format:   "csv",
 		Encoding: s.encoding,
@@ -143,10 +143,10 @@ func (s *Source) Scan(scanner Scanner, row func(Row) error) (Summary, error) {
 	return sc.summary, err
 }
 
-func (sc *scan) readCSV(all string) error {
+func (sc *scanState) readCSV(content string) error {
 	var best sheetStart
 	for _, separator := range separators {
-		in := &csvReader{rest: all, separator: separator, allowComments: sc.IsHeader != nil}
+		in := &csvReader{rest: content, separator: separator, allowComments: sc.IsHeader != nil}
 		found := sc.findHeadings(in.next)
 		if in.err != nil {
 			return in.err
@@ -161,11 +161,11 @@ func (sc *scan) readCSV(all string) error {
 		return sc.noHeaderError(best)
 	}
 	// Read the file again with the chosen separator, because the row width, now known, helps to detect stray quotes.
-	in := &csvReader{rest: all, separator: best.csv.separator, allowComments: best.csv.allowComments}
+	in := &csvReader{rest: content, separator: best.csv.separator, allowComments: best.csv.allowComments}
 	for range best.lastHeadingRow {
 		in.next()
 	}
-	in.width = len(best.headings)
+	in.columnCount = len(best.headings)
 	best.next = in.next
 	best.csv = in
 	if err := sc.readBody("", best); err != nil {
@@ -183,7 +183,7 @@ func (s sheetStart) outranks(other sheetStart) bool {
 	return len(s.headings) > len(other.headings)
 }
 
-func (sc *scan) readSheets(sheets []sheet) error {
+func (sc *scanState) readSheets(sheets []sheet) error {
 	starts := make([]sheetStart, len(sheets))
 	best := sheetStart{}
 	for i, sh := range sheets {
@@ -217,7 +217,7 @@ func (sc *scan) readSheets(sheets []sheet) error {
 
 // isSameTable reports whether a sheet belongs to the same table as best. A sheet of instructions or of drop-down
 // choices does not, though it may also name a field or two.
-func (sc *scan) isSameTable(s, best sheetStart) bool {
+func (sc *scanState) isSameTable(s, best sheetStart) bool {
 	if sc.IsHeader != nil {
 		return true
 	}
@@ -255,7 +255,7 @@ func replayRecords(records []record, next func() (record, bool)) func() (record,
 
 // findHeadings finds the row that scores best as headings, and reads only as far as needed. If the score is 0, the
 // headings are merely the cells of the widest row.
-func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
+func (sc *scanState) findHeadings(next func() (record, bool)) sheetStart {
 	var leadingRows []record
 	var best sheetStart
 	bodyStart, widest := 0, 0
@@ -298,7 +298,7 @@ func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 
 // scoreHeadings scores the last record as headings, alone or joined with the one before, and returns how many rows the
 // headings span.
-func (sc *scan) scoreHeadings(leadingRows []record) (score int, headings []string, rows int) {
+func (sc *scanState) scoreHeadings(leadingRows []record) (score int, headings []string, rows int) {
 	r := leadingRows[len(leadingRows)-1]
 	if sc.IsHeader != nil {
 		// A single cell is not a heading row if it is a comment, or if it contains a separator and so was split with
@@ -319,7 +319,7 @@ func (sc *scan) scoreHeadings(leadingRows []record) (score int, headings []strin
 	upper := leadingRows[len(leadingRows)-2]
 	isDirectlyAbove := upper.number == r.number-1
 	if isDirectlyAbove && upper.nonEmptyCells() > 1 && 2*score >= r.nonEmptyCells() {
-		joined := sc.vocab.join(upper.cells, r.cells)
+		joined := sc.vocab.mergeRows(upper.cells, r.cells)
 		if both := sc.vocab.score(joined); both > score && sc.vocab.score(upper.cells) > 0 {
 			return both, joined, 2
 		}
@@ -328,7 +328,7 @@ func (sc *scan) scoreHeadings(leadingRows []record) (score int, headings []strin
 }
 
 // rename returns the headings as IsHeader and the rows see them. A column that is left out gets the heading LeftOut.
-func (sc *scan) rename(headings []string) []string {
+func (sc *scanState) rename(headings []string) []string {
 	renamed := make([]string, len(headings))
 	for i, heading := range headings {
 		renamed[i] = heading
@@ -336,7 +336,7 @@ func (sc *scan) rename(headings []string) []string {
 			continue
 		}
 		renamed[i] = text.Label(heading)
-		if field, ok := sc.vocab.mapped[text.Heading(heading)]; ok && sc.IsHeader != nil {
+		if field, ok := sc.vocab.userMapping[text.Heading(heading)]; ok && sc.IsHeader != nil {
 			renamed[i] = cmp.Or(field, LeftOut)
 		}
 	}
@@ -346,7 +346,7 @@ func (sc *scan) rename(headings []string) []string {
 // LeftOut is the heading that IsHeader and the rows show for a column which the Mapping leaves out.
 const LeftOut = "(left out)"
 
-func (sc *scan) noHeaderError(guess sheetStart) error {
+func (sc *scanState) noHeaderError(guess sheetStart) error {
 	if guess.headings == nil {
 		return fmt.Errorf("%w: the file is empty", ErrNoHeader)
 	}
@@ -374,7 +374,7 @@ func (sc *scan) noHeaderError(guess sheetStart) error {
 }
 
 // checkMapping rejects a mapping for a column that the file does not have, because that is a typo.
-func (sc *scan) checkMapping() error {
+func (sc *scanState) checkMapping() error {
 	var errs []error
 	for heading := range sc.Mapping {
 		key := text.Heading(heading)

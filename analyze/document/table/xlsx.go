@@ -44,10 +44,10 @@ func readWorkbook(data []byte, rowsMax int) (sheets []sheet, err error) {
 		return nil, errDamaged
 	}
 	defer func() { _ = f.Close() }() // there are no temporary files to clean up
-	b := &workbook{file: f, formats: map[int]numberFormat{}, maxRows: rowsMax, bytesLeft: UnpackedMax}
-	parts, err := b.sheetParts()
+	book := &workbook{file: f, formats: map[int]numberFormat{}, maxRows: rowsMax, bytesLeft: UnpackedMax}
+	parts, err := book.sheetParts()
 	if err == nil {
-		err = b.checkSize(parts)
+		err = book.checkSize(parts)
 	}
 	if err != nil {
 		return nil, err
@@ -57,7 +57,7 @@ func readWorkbook(data []byte, rowsMax int) (sheets []sheet, err error) {
 		if parts[i] == nil { // a chart sheet
 			continue
 		}
-		records, err := b.readSheet(listed.Name, parts[i])
+		records, err := book.readSheet(listed.Name, parts[i])
 		if err != nil {
 			return nil, fmt.Errorf("sheet %.40q: %w", listed.Name, err)
 		}
@@ -135,21 +135,21 @@ func (w *workbook) sheetParts() ([][]byte, error) {
 	parts := make([][]byte, len(listed))
 	used := map[string]bool{}
 	for i, s := range listed {
-		kind, name := "", ""
+		relationType, partName := "", ""
 		for _, r := range relations.All {
 			if r.ID == s.ID {
-				kind = path.Base(r.Type)
-				name = path.Join("xl", strings.TrimPrefix(strings.ReplaceAll(r.Target, `\`, "/"), "/xl/"))
+				relationType = path.Base(r.Type)
+				partName = path.Join("xl", strings.TrimPrefix(strings.ReplaceAll(r.Target, `\`, "/"), "/xl/"))
 			}
 		}
-		if kind != "" && kind != "worksheet" {
+		if relationType != "" && relationType != "worksheet" {
 			continue
 		}
-		parts[i] = w.part(name)
-		if parts[i] == nil || used[name] {
+		parts[i] = w.part(partName)
+		if parts[i] == nil || used[partName] {
 			return nil, errDamaged
 		}
-		used[name] = true
+		used[partName] = true
 	}
 	return parts, nil
 }
@@ -181,7 +181,7 @@ func (w *workbook) checkSize(parts [][]byte) (err error) {
 func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 	// A first pass over the XML validates the sheet, and finds its merged cells and the cells whose displayed text
 	// differs from the raw value.
-	found, err := w.survey(part)
+	sheetInfo, err := w.surveySheet(part)
 	if err != nil {
 		return nil, err
 	}
@@ -191,19 +191,19 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 	}
 	var records []record
 	var openMerges []mergedCell
-	for number := 1; rows.Next(); number++ {
+	for rowNumber := 1; rows.Next(); rowNumber++ {
 		cells, err := rows.Columns(excelize.Options{RawCellValue: true})
 		if err != nil {
 			return nil, errDamaged
 		}
 		for i, cell := range cells {
-			if displayed, ok := found.displayed[position{number, i}]; ok {
+			if displayed, ok := sheetInfo.displayed[position{rowNumber, i}]; ok {
 				cell = displayed
 			}
 			cells[i] = normalizeCell(strings.ReplaceAll(cell, "\r\n", "\n"))
 		}
 		hasOwnCells := slices.ContainsFunc(cells, isNonEmpty) // a row with only merged cells repeats the one above
-		cells, openMerges = fillMerged(cells, number, append(openMerges, found.merged[number]...))
+		cells, openMerges = fillMerged(cells, rowNumber, append(openMerges, sheetInfo.merged[rowNumber]...))
 		if !hasOwnCells {
 			continue
 		}
@@ -214,7 +214,7 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 			return nil, fmt.Errorf("%w: the cells have more than %d MiB; split the workbook", ErrTooLarge,
 				UnpackedMax>>20)
 		}
-		records = append(records, record{number: number, cells: cells})
+		records = append(records, record{number: rowNumber, cells: cells})
 	}
 	if rows.Close() != nil {
 		return nil, errDamaged
@@ -225,8 +225,8 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 // mergedCell is a cell that spans the rows from first to last. Its text is copied into each of those rows. A cell that
 // is merged across columns is not copied to those columns, because it is a title or a note.
 type mergedCell struct {
-	column, first, last int
-	text                string
+	column, firstRow, lastRow int
+	text                      string
 }
 
 // fillMerged copies the text of openMerges, the merged cells that span this row, into the row's cells. It returns the
@@ -234,13 +234,13 @@ type mergedCell struct {
 func fillMerged(cells []string, rowNumber int, openMerges []mergedCell) ([]string, []mergedCell) {
 	for i, m := range openMerges {
 		switch {
-		case m.first == rowNumber && m.column < len(cells):
+		case m.firstRow == rowNumber && m.column < len(cells):
 			openMerges[i].text = cells[m.column]
 		case m.text != "":
 			cells = append(cells, make([]string, max(0, m.column+1-len(cells)))...)
 			cells[m.column] = m.text
 		}
 	}
-	openMerges = slices.DeleteFunc(openMerges, func(m mergedCell) bool { return m.last <= rowNumber })
+	openMerges = slices.DeleteFunc(openMerges, func(m mergedCell) bool { return m.lastRow <= rowNumber })
 	return cells, openMerges[:min(len(openMerges), ColumnsMax)] // any further merges would overlap
 }

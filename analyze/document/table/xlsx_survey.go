@@ -35,11 +35,11 @@ type survey struct {
 
 // cell is the state of the cell being surveyed.
 type cell struct {
-	at                position
-	kind              string
-	style             int
-	value             []byte
-	formula, hasValue bool
+	at                   position
+	kind                 string
+	style                int
+	value                []byte
+	hasFormula, hasValue bool
 }
 
 // hasResult reports whether a formula cell stores a calculated result. Only a text result may be empty.
@@ -56,9 +56,9 @@ func attribute(e xml.StartElement, name string) string {
 	return ""
 }
 
-// walk calls the function each for every token of a part, which is one XML file of the workbook's archive. It returns
+// walkXML calls the function each for every token of a part, which is one XML file of the workbook's archive. It returns
 // errDamaged if the XML is malformed or nested too deeply.
-func walk(part []byte, each func(xml.Token) error) error {
+func walkXML(part []byte, each func(xml.Token) error) error {
 	const depthMax = 32
 	in := xml.NewDecoder(bytes.NewReader(part))
 	depth := 0
@@ -86,7 +86,7 @@ var errLongCell = fmt.Errorf("%w: a cell has more than %d KiB", ErrTooLarge, tex
 
 func countSharedStrings(part []byte) (count int, err error) {
 	size := 0
-	err = walk(part, func(token xml.Token) error {
+	err = walkXML(part, func(token xml.Token) error {
 		if e, ok := token.(xml.StartElement); ok && e.Name.Local == "si" {
 			count++ // an si element is one shared string
 			size = 0
@@ -101,13 +101,13 @@ func countSharedStrings(part []byte) (count int, err error) {
 	return count, err
 }
 
-// survey validates the XML of a sheet, and collects its merged cells and displayed texts. The elements v and t hold a
+// surveySheet validates the XML of a sheet, and collects its merged cells and displayed texts. The elements v and t hold a
 // cell's value or text.
-func (w *workbook) survey(part []byte) (survey, error) {
+func (w *workbook) surveySheet(part []byte) (survey, error) {
 	s := survey{displayed: map[position]string{}, merged: map[int][]mergedCell{}}
 	var c cell
 	inValue := false
-	err := walk(part, func(token xml.Token) error {
+	err := walkXML(part, func(token xml.Token) error {
 		switch t := token.(type) {
 		case xml.StartElement:
 			inValue = t.Name.Local == "v" || t.Name.Local == "t"
@@ -152,7 +152,7 @@ func (s *survey) startElement(e xml.StartElement, c *cell) error {
 		style, _ := strconv.Atoi(attribute(e, "s")) // a cell without a style attribute has style 0
 		*c = cell{at: at, kind: attribute(e, "t"), style: style, value: c.value[:0]}
 	case "f":
-		c.formula = true
+		c.hasFormula = true
 	case "v", "is":
 		c.hasValue = true
 	// Only merges that span several rows are recorded, and only by their first column.
@@ -162,7 +162,7 @@ func (s *survey) startElement(e xml.StartElement, c *cell) error {
 		_, last, errTo := excelize.CellNameToCoordinates(to)
 		spansRows := err == nil && errTo == nil && last > first
 		if spansRows && column <= ColumnsMax && len(s.merged[first]) < ColumnsMax {
-			s.merged[first] = append(s.merged[first], mergedCell{column: column - 1, first: first, last: last})
+			s.merged[first] = append(s.merged[first], mergedCell{column: column - 1, firstRow: first, lastRow: last})
 		}
 	}
 	return nil
@@ -171,7 +171,7 @@ func (s *survey) startElement(e xml.StartElement, c *cell) error {
 // endCell validates a finished cell, and records its displayed text if that differs from the raw value. The cell kinds
 // are "s" (shared string), "b" (boolean), "n" or empty (number), and "str" (text result of a formula).
 func (w *workbook) endCell(s *survey, c *cell) error {
-	if isEmpty := len(c.value) == 0 && !c.formula; isEmpty {
+	if isEmpty := len(c.value) == 0 && !c.hasFormula; isEmpty {
 		return nil
 	}
 	switch {
@@ -179,7 +179,7 @@ func (w *workbook) endCell(s *survey, c *cell) error {
 		return fmt.Errorf("%w: row %d has more than %d columns", ErrTooLarge, c.at.row, ColumnsMax)
 	case len(c.value) > textBytesMax:
 		return errLongCell
-	case c.formula && !c.hasResult():
+	case c.hasFormula && !c.hasResult():
 		s.displayed[c.at] = notCalculated
 	case c.kind == "s":
 		if i, err := strconv.Atoi(strings.TrimSpace(string(c.value))); err != nil || i < 0 || i >= w.sharedStringCount {
@@ -204,11 +204,11 @@ type numberFormat struct {
 	digits int // minimum number of digits, for a format like 000000 that shows leading zeros
 }
 
-// literal matches the literal text in a number format.
-var literal = regexp.MustCompile(`"[^"]*"|\[[^\]]*\]|\\.|(?i:general)|G/通用格式`)
+// literalText matches the literal text in a number format.
+var literalText = regexp.MustCompile(`"[^"]*"|\[[^\]]*\]|\\.|(?i:general)|G/通用格式`)
 
-// format returns the number format of a cell style, and caches it. An unknown style has the zero format.
-func (w *workbook) format(style int) numberFormat {
+// formatOfStyle returns the number format of a cell style, and caches it. An unknown style has the zero format.
+func (w *workbook) formatOfStyle(style int) numberFormat {
 	f, known := w.formats[style]
 	if known {
 		return f
@@ -226,7 +226,7 @@ func (w *workbook) format(style int) numberFormat {
 	// A custom format is a date if it shows a year, a day or an hour.
 	for i := 0; styles.NumFmts != nil && i < len(styles.NumFmts.NumFmt); i++ {
 		if custom := styles.NumFmts.NumFmt[i]; custom.NumFmtID == id {
-			code := literal.ReplaceAllString(custom.FormatCode, "")
+			code := literalText.ReplaceAllString(custom.FormatCode, "")
 			f.date = strings.ContainsAny(code, "ydhYDH")
 			if strings.Trim(code, "0") == "" {
 				f.digits = min(len(code), 32)
@@ -239,7 +239,7 @@ func (w *workbook) format(style int) numberFormat {
 
 // formatNumber formats a value as a person would type it.
 func (w *workbook) formatNumber(n float64, style int) string {
-	f := w.format(style)
+	f := w.formatOfStyle(style)
 	const dayNumberLimit = 3_000_000 // shortly after the year 9999
 	if !f.date || n < 0 || n >= dayNumberLimit {
 		if n != math.Trunc(n) {
