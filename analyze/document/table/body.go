@@ -11,18 +11,24 @@ import (
 )
 
 var (
+	// footer matches the start of a row below the data, in Chinese or English: a total, "blank below", a note, or a
+	// signature line such as "prepared by".
 	footer = regexp.MustCompile(`(?i)^(?:(?:合计|总计|小计|共计|总数|(?:grand ?|sub)?total)(?:$|[: ]*\d|:)|共 ?\d+ ?[条个项台人]|以下空白|\(以下空白\)|` +
 		`(?:注|备注|说明|注意|注意事项|(?:填表|填报|填写|制表|审核|审批|导出|统计)(?:说明|人|日期|时间|单位)?|单位负责人|负责人|联系人|notes?)(?:\([^)]*\))? ?:)`)
-	numberedNote  = regexp.MustCompile(`^\(?\d{1,2}[.、)] ?\D`)
+	// numberedNote matches the start of a numbered item, such as "1." or "(2)".
+	numberedNote = regexp.MustCompile(`^\(?\d{1,2}[.、)] ?\D`)
+	// runningNumber matches the heading of a column of row numbers.
 	runningNumber = regexp.MustCompile(`(?i)^(?:序号|序|行号|no|#|index)$`)
 )
 
 // layout is a row of headings and the column mapping derived from it.
 type layout struct {
-	// raw holds the headings as written, and renamed holds them as the caller sees them.
-	raw, renamed   []string
-	headingKeys    map[string]bool // normalized headings, to recognize a repeated heading row
-	fieldColumns   map[string]int
+	// raw holds the headings as written, with the column's letter in place of an empty heading. renamed holds them
+	// after the caller's column mapping is applied.
+	raw, renamed []string
+	headingKeys  map[string]bool // normalized headings, to recognize a repeated heading row
+	fieldColumns map[string]int
+	// ambiguityErr is set if two columns match the same field. It is returned at the first data row.
 	ambiguityErr   error
 	fields         []string // the field that each column holds, or ""
 	summaryColumns []int    // each column's index in Summary.Columns, or -1
@@ -82,7 +88,7 @@ func (sc *scanState) readBody(sheet string, s sheetStart) error {
 				s.csv.columnCount = len(r.cells)
 			}
 		case firstFilled == 0 && l.hasOnlyRunningNumber(r):
-			// This is a pre-numbered row of a form that was never filled in.
+			// Skip this row. It is a pre-numbered row of a form that was never filled in.
 		case isFooter(r, firstFilled, afterFooter):
 			afterFooter = true
 			sc.summary.recordSkip(sheet, r, SkipFooter)
@@ -99,6 +105,7 @@ func (sc *scanState) readBody(sheet string, s sheetStart) error {
 // previously seen headings.
 func (sc *scanState) isHeadingRow(l *layout, r record, firstFilled int) bool {
 	filled, headingCells := r.nonEmptyCells(), 0
+	// A heading row needs two filled cells, or one if the table has only one heading.
 	if filled < min(2, len(l.headingKeys)) {
 		return false
 	}
@@ -113,15 +120,15 @@ func (sc *scanState) isHeadingRow(l *layout, r record, firstFilled int) bool {
 		}
 		if isHeading {
 			headingCells++
-		} else if i >= 2 && headingCells == 0 { // early exit for most data rows
+		} else if i >= 2 && headingCells == 0 { // no heading in the first three cells, as in most data rows
 			return false
 		}
 	}
 	return 2*headingCells > filled
 }
 
-// isFooter reports whether r is a total, a note or a signature line. first is the index of its first non-empty cell.
-// After such a row (afterFooter), a single numbered cell also counts, because it continues the note.
+// isFooter reports whether r is a total, a note or a signature line. firstFilled is the index of its first non-empty
+// cell. After such a row (afterFooter), a single numbered cell also counts, because it continues the note.
 func isFooter(r record, firstFilled int, afterFooter bool) bool {
 	cell := r.cells[firstFilled]
 	// Fast path: an ASCII footer begins with "grand total", "subtotal", "total", "note" or a parenthesis.
@@ -135,8 +142,8 @@ func isFooter(r record, firstFilled int, afterFooter bool) bool {
 	return afterFooter && r.nonEmptyCells() == 1 && numberedNote.MatchString(cell)
 }
 
-// addRow passes a data row to the caller. It records example values, and sets the row's Fault if its cells may be
-// misread.
+// addRow passes a data row to the caller, and records example values for the summary. If the row's cells may be
+// misread, it gives the reason in the row's Fault.
 func (sc *scanState) addRow(sheet string, l *layout, r record, isCSV bool) error {
 	if l.ambiguityErr != nil {
 		return l.ambiguityErr
@@ -163,6 +170,7 @@ func (sc *scanState) addRow(sheet string, l *layout, r record, isCSV bool) error
 		case i >= len(l.raw):
 			sc.addExample(sc.summary.addColumn("("+columnName(i)+")", ""), cell)
 		default:
+			// A column without a heading enters the summary only when it first has a value.
 			if l.summaryColumns[i] < 0 {
 				l.summaryColumns[i] = sc.summary.addColumn(truncateCell(l.raw[i]), l.fields[i])
 			}

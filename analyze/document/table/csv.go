@@ -63,6 +63,7 @@ func (c *csvReader) next() (record, bool) {
 
 // beginsWithRow reports whether the first line that is not a comment has several cells.
 func (c *csvReader) beginsWithRow(s string) bool {
+	// cellsMax serves here only as a generous limit on the bytes that are searched.
 	for line := range strings.Lines(s[:min(len(s), cellsMax)]) {
 		if strings.TrimSpace(line) != "" && line[0] != '#' {
 			return strings.Contains(line, c.separator)
@@ -72,9 +73,10 @@ func (c *csvReader) beginsWithRow(s string) bool {
 }
 
 // readQuoted reads a record that contains quotes. line is its first line, and after is the text that follows that line.
+//
 // It tries four readings in order: strict quoting, lazy quoting within the line, lazy quoting across lines, and
 // splitting at every separator. The last two report QuoteFault. Lazy quoting treats a stray quote inside a quoted cell
-// as text.
+// as text. The second argument of splitRecord selects it.
 func (c *csvReader) readQuoted(line, after string) (cells []string, rest, fault string) {
 	cells, rest, ok := c.splitRecord(c.rest, false)
 	// Accept the strict reading if it stays within the line, or if the lines that it spans do not look like separate
@@ -88,7 +90,8 @@ func (c *csvReader) readQuoted(line, after string) (cells []string, rest, fault 
 	}
 	c.retries++
 	if c.retries <= retriesMax && !c.looksLikeTwoRows(line, after) {
-		// The result is used only if the remaining input fits within this limit. Otherwise rest would be incomplete.
+		// Limit the work by passing only a prefix of the input. The result is used only if that prefix is the whole
+		// remaining input, because rest would otherwise lack the text after the prefix.
 		cells, rest, ok = c.splitRecord(c.rest[:min(len(c.rest), 8*CellBytesMax)], true)
 		if ok && len(cells) == c.columnCount && len(c.rest) <= 8*CellBytesMax {
 			return cells, rest, QuoteFault
@@ -110,7 +113,8 @@ func (c *csvReader) looksLikeTwoRows(line, after string) bool {
 		strings.Count(line, `"`) == 1
 }
 
-// splitRecord reads one record from the beginning of s. With lazy, a quote inside quotes that is not doubled is text.
+// splitRecord reads one record from the beginning of s. If lazy is set, a single quote character inside a quoted cell
+// is treated as text.
 func (c *csvReader) splitRecord(s string, lazy bool) (cells []string, rest string, ok bool) {
 	for len(cells) <= cellsMax {
 		var cell string
@@ -136,8 +140,9 @@ func (c *csvReader) splitRecord(s string, lazy bool) (cells []string, rest strin
 	return cells, "", false
 }
 
-// readQuotedCell reads a quoted cell from s, which starts after the opening quote. The closing quote must be followed by a
-// separator or the end of the record.
+// readQuotedCell reads a quoted cell from s, which starts after the opening quote. The closing quote must be followed
+// by a separator or the end of the record. A doubled quote stands for one quote. Any other quote is an error, unless
+// lazy is set, in which case it is kept as text.
 func (c *csvReader) readQuotedCell(s string, lazy bool) (cell, rest string, ok bool) {
 	for at := 0; ; at++ {
 		i := strings.IndexByte(s[at:], '"')

@@ -19,8 +19,8 @@ type match struct {
 
 // vocabulary finds fields by their headings.
 type vocabulary struct {
-	// known maps the normalized names and aliases of fields to their matches, and mapped holds the user's explicit
-	// mapping by normalized heading.
+	// Both maps are keyed by headings that text.Heading has normalized. known holds the names and aliases of the
+	// fields. userMapping holds the field that the user chose for a heading; an empty field leaves the column out.
 	known       map[string]match
 	userMapping map[string]string
 }
@@ -32,8 +32,8 @@ func newVocabulary(o Options) (*vocabulary, error) {
 		fieldNames = append(fieldNames, f.Name)
 		for i, heading := range slices.Concat([]string{f.Name, f.ZH}, f.Aliases) {
 			key := text.Heading(heading)
-			// The name and the Chinese heading are equally certain, and each alias is less so than the one before. Only
-			// an explicit mapping has penalty 0.
+			// The name (i = 0) and the Chinese heading (i = 1) both get penalty 1. Each alias gets a higher penalty
+			// than the one before. Penalty 0 is reserved for the user's mapping.
 			penalty := max(i, 1)
 			old, taken := v.known[key]
 			isBestSoFar := !taken || penalty < old.penalty
@@ -47,6 +47,8 @@ func newVocabulary(o Options) (*vocabulary, error) {
 	}
 	for _, heading := range slices.Sorted(maps.Keys(o.Mapping)) {
 		field := o.Mapping[heading]
+		// The user may name the field by any of its headings. An unknown field is an error, unless it is empty or the
+		// options define no fields at all.
 		if m, ok := v.known[text.Heading(field)]; ok {
 			field = m.field
 		} else if field != "" && fieldNames != nil {
@@ -90,7 +92,8 @@ func (v *vocabulary) score(cells []string) int {
 	return len(fields)
 }
 
-// mergeRows merges two rows of headings into one, as when 联系人 spans 姓名 and 电话 in the row below.
+// mergeRows merges two rows of headings into one. A heading in the upper row may span several columns, as when 联系人
+// (contact) stands above 姓名 (name) and 电话 (phone). The further cells of such a span are empty.
 func (v *vocabulary) mergeRows(upper, lower []string) []string {
 	joined := make([]string, max(len(upper), len(lower)))
 	spanning := ""
@@ -111,10 +114,11 @@ func (v *vocabulary) mergeRows(upper, lower []string) []string {
 	return joined
 }
 
-// assignColumns maps each field to the column whose heading matches best. A tie is an error, and the map then has the
-// first of the tied columns.
+// assignColumns maps each field to the index of the column whose heading matches best. If two columns match a field
+// equally well, it returns an error together with the map, which then holds the first of them.
 func (v *vocabulary) assignColumns(headings []string) (columns map[string]int, err error) {
 	columns = map[string]int{}
+	// ties maps a field to a later column that matches as well as the chosen one.
 	ties := map[string]int{}
 	for i, heading := range headings {
 		m := v.find(heading)

@@ -86,7 +86,8 @@ func (s *Source) Text() []byte {
 	return b.Bytes()
 }
 
-// Scanner configures how Scan finds the headings.
+// Scanner configures how Scan finds the headings. In its Options, Fields are the columns that the importer knows, and
+// Mapping is the user's assignment of the file's headings to those fields.
 type Scanner struct {
 	Options // a RowsMax of 0 means no limit
 
@@ -111,6 +112,7 @@ type sheetStart struct {
 	csv            *csvReader
 }
 
+// scanState is the state of one call to Source.Scan. vocab recognizes the headings that name known fields.
 type scanState struct {
 	Scanner
 	vocab   *vocabulary
@@ -143,6 +145,7 @@ func (s *Source) Scan(scanner Scanner, row func(Row) error) (Summary, error) {
 	return sc.summary, err
 }
 
+// readCSV tries every separator, and reads the text with the one that gives the best headings.
 func (sc *scanState) readCSV(content string) error {
 	var best sheetStart
 	for _, separator := range separators {
@@ -162,6 +165,7 @@ func (sc *scanState) readCSV(content string) error {
 	}
 	// Read the file again with the chosen separator, because the row width, now known, helps to detect stray quotes.
 	in := &csvReader{rest: content, separator: best.csv.separator, allowComments: best.csv.allowComments}
+	// Skip the title rows and the headings.
 	for range best.lastHeadingRow {
 		in.next()
 	}
@@ -183,12 +187,15 @@ func (s sheetStart) outranks(other sheetStart) bool {
 	return len(s.headings) > len(other.headings)
 }
 
+// readSheets finds the visible sheet with the best headings, and reads all sheets that belong to the same table. It
+// lists the other sheets in the summary as skipped.
 func (sc *scanState) readSheets(sheets []sheet) error {
 	starts := make([]sheetStart, len(sheets))
 	best := sheetStart{}
 	for i, sh := range sheets {
 		if !sh.hidden {
 			starts[i] = sc.findHeadings(replayRecords(sh.records, nil))
+			// Even a sheet with a score of 0 is kept at first, so that noHeaderError has headings to quote.
 			if starts[i].score > best.score || best.headings == nil {
 				best = starts[i]
 			}
@@ -204,6 +211,7 @@ func (sc *scanState) readSheets(sheets []sheet) error {
 		case starts[i].score == 0 || !sc.isSameTable(starts[i], best):
 			sc.summary.recordSkip(name, record{cells: sh.records[0].cells}, SkipSheet)
 		default:
+			// Rows are labelled with their sheet's name only if the workbook has several sheets.
 			if len(sheets) == 1 {
 				name = ""
 			}
@@ -258,6 +266,8 @@ func replayRecords(records []record, next func() (record, bool)) func() (record,
 func (sc *scanState) findHeadings(next func() (record, bool)) sheetStart {
 	var leadingRows []record
 	var best sheetStart
+	// bodyStart is the index in leadingRows of the first row below the best headings. widest is the largest number of
+	// non-empty cells in a row so far.
 	bodyStart, widest := 0, 0
 	for len(leadingRows) <= maxTitleRows {
 		r, ok := next()
@@ -288,6 +298,7 @@ func (sc *scanState) findHeadings(next func() (record, bool)) sheetStart {
 			break
 		}
 		isDataRow := len(leadingRows) > bodyStart && score == 0
+		// 2*score > cells means that more than half of the cells name fields.
 		if isDataRow && best.score > 2 && 2*best.score > (record{cells: best.headings}).nonEmptyCells() {
 			break
 		}
@@ -327,7 +338,9 @@ func (sc *scanState) scoreHeadings(leadingRows []record) (score int, headings []
 	return score, r.cells, 1
 }
 
-// rename returns the headings as IsHeader and the rows see them. A column that is left out gets the heading LeftOut.
+// rename returns the headings in the form in which they are passed to IsHeader and with each row. It removes markers
+// for required or optional columns. If IsHeader is set, it also applies the Mapping, and a column that the Mapping
+// leaves out gets the heading LeftOut. A heading longer than headingBytesMax stays unchanged.
 func (sc *scanState) rename(headings []string) []string {
 	renamed := make([]string, len(headings))
 	for i, heading := range headings {
@@ -343,9 +356,10 @@ func (sc *scanState) rename(headings []string) []string {
 	return renamed
 }
 
-// LeftOut is the heading that IsHeader and the rows show for a column which the Mapping leaves out.
+// LeftOut replaces the heading of a column that the Mapping leaves out.
 const LeftOut = "(left out)"
 
+// noHeaderError explains that no headings were recognized. guess holds the row that is most likely to be the headings.
 func (sc *scanState) noHeaderError(guess sheetStart) error {
 	if guess.headings == nil {
 		return fmt.Errorf("%w: the file is empty", ErrNoHeader)
@@ -362,6 +376,7 @@ func (sc *scanState) noHeaderError(guess sheetStart) error {
 			continue
 		}
 		column := sc.summary.addColumn(truncateCell(heading), "")
+		// addColumn returns -1 if the Summary's list of columns is full.
 		if column >= 0 && len(found) < maxQuotedHeadings {
 			found = append(found, fmt.Sprintf("%.30q", heading))
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// Limits of a workbook.
+// Limits of a workbook. An XLSX file is a zip archive, and its entries are called parts.
 const (
 	UnpackedMax  = 64 << 20 // all parts together, and the text of all cells
 	SheetsMax    = 200
@@ -34,7 +34,8 @@ func readWorkbook(data []byte, rowsMax int) (sheets []sheet, err error) {
 	if err := checkParts(data); err != nil {
 		return nil, err
 	}
-	// With equal limits nothing is written to temporary files.
+	// excelize unpacks a part to a temporary file if it exceeds UnzipXMLSizeLimit. With equal limits, that never
+	// happens.
 	f, err := excelize.OpenReader(bytes.NewReader(data), excelize.Options{
 		RawCellValue:      true,
 		UnzipSizeLimit:    UnpackedMax,
@@ -54,7 +55,7 @@ func readWorkbook(data []byte, rowsMax int) (sheets []sheet, err error) {
 	}
 	sheets = []sheet{}
 	for i, listed := range f.WorkBook.Sheets.Sheet {
-		if parts[i] == nil { // a chart sheet
+		if parts[i] == nil { // not a worksheet
 			continue
 		}
 		records, err := book.readSheet(listed.Name, parts[i])
@@ -62,6 +63,7 @@ func readWorkbook(data []byte, rowsMax int) (sheets []sheet, err error) {
 			return nil, fmt.Errorf("sheet %.40q: %w", listed.Name, err)
 		}
 		if records != nil {
+			// The State of a hidden sheet is "hidden" or "veryHidden".
 			sheets = append(sheets, sheet{
 				name:    listed.Name,
 				hidden:  strings.HasSuffix(strings.ToLower(listed.State), "hidden"),
@@ -100,7 +102,7 @@ func checkParts(data []byte) error {
 
 const sharedStrings = "xl/sharedstrings.xml"
 
-// workbook is an XLSX file that is being read. The file is a zip archive, and its entries are called parts.
+// workbook is an XLSX file that is being read.
 type workbook struct {
 	file              *excelize.File
 	formats           map[int]numberFormat // by style
@@ -135,6 +137,8 @@ func (w *workbook) sheetParts() ([][]byte, error) {
 	parts := make([][]byte, len(listed))
 	used := map[string]bool{}
 	for i, s := range listed {
+		// The sheet's relationship gives its type and the name of its part. The name may be relative to xl/ or
+		// absolute. If there is no relationship, the name stays empty and the workbook counts as damaged.
 		relationType, partName := "", ""
 		for _, r := range relations.All {
 			if r.ID == s.ID {
@@ -202,7 +206,7 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 			}
 			cells[i] = normalizeCell(strings.ReplaceAll(cell, "\r\n", "\n"))
 		}
-		hasOwnCells := slices.ContainsFunc(cells, isNonEmpty) // a row with only merged cells repeats the one above
+		hasOwnCells := slices.ContainsFunc(cells, isNonEmpty) // a row without them would only repeat merged cells from above
 		cells, openMerges = fillMerged(cells, rowNumber, append(openMerges, sheetInfo.merged[rowNumber]...))
 		if !hasOwnCells {
 			continue
@@ -222,8 +226,8 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 	return records, nil
 }
 
-// mergedCell is a cell that spans the rows from first to last. Its text is copied into each of those rows. A cell that
-// is merged across columns is not copied to those columns, because it is a title or a note.
+// mergedCell is a cell that spans the rows from firstRow to lastRow. Its text is copied into each of those rows. A cell
+// that is merged across columns is not copied to those columns, because it is a title or a note.
 type mergedCell struct {
 	column, firstRow, lastRow int
 	text                      string
@@ -235,12 +239,14 @@ func fillMerged(cells []string, rowNumber int, openMerges []mergedCell) ([]strin
 	for i, m := range openMerges {
 		switch {
 		case m.firstRow == rowNumber && m.column < len(cells):
+			// The merge begins in this row, which holds its text.
 			openMerges[i].text = cells[m.column]
 		case m.text != "":
+			// The merge began above. Extend the row to its column if necessary, and copy the text.
 			cells = append(cells, make([]string, max(0, m.column+1-len(cells)))...)
 			cells[m.column] = m.text
 		}
 	}
 	openMerges = slices.DeleteFunc(openMerges, func(m mergedCell) bool { return m.lastRow <= rowNumber })
-	return cells, openMerges[:min(len(openMerges), ColumnsMax)] // any further merges would overlap
+	return cells, openMerges[:min(len(openMerges), ColumnsMax)] // with more merges than columns, some would overlap
 }

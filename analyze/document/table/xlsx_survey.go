@@ -56,8 +56,8 @@ func attribute(e xml.StartElement, name string) string {
 	return ""
 }
 
-// walkXML calls the function each for every token of a part, which is one XML file of the workbook's archive. It returns
-// errDamaged if the XML is malformed or nested too deeply.
+// walkXML calls the function each for every token of a part, which is one XML file of the workbook's archive. It
+// returns errDamaged if the XML is malformed or nested too deeply.
 func walkXML(part []byte, each func(xml.Token) error) error {
 	const depthMax = 32
 	in := xml.NewDecoder(bytes.NewReader(part))
@@ -101,8 +101,8 @@ func countSharedStrings(part []byte) (count int, err error) {
 	return count, err
 }
 
-// surveySheet validates the XML of a sheet, and collects its merged cells and displayed texts. The elements v and t hold a
-// cell's value or text.
+// surveySheet validates the XML of a sheet, and collects its merged cells and displayed texts. The elements v and t
+// hold a cell's value or text.
 func (w *workbook) surveySheet(part []byte) (survey, error) {
 	s := survey{displayed: map[position]string{}, merged: map[int][]mergedCell{}}
 	var c cell
@@ -139,10 +139,12 @@ func (s *survey) startElement(e xml.StartElement, c *cell) error {
 		if number <= c.at.row {
 			return errDamaged
 		}
+		// Column -1 makes the row's first cell default to column 0.
 		c.at = position{number, -1}
 	case "c":
 		at := position{c.at.row, c.at.column + 1}
 		if ref := attribute(e, "r"); ref != "" {
+			// excelize counts columns from 1. Cells must appear from left to right.
 			column, _, err := excelize.CellNameToCoordinates(ref)
 			if err != nil || column-1 < at.column {
 				return errDamaged
@@ -182,12 +184,14 @@ func (w *workbook) endCell(s *survey, c *cell) error {
 	case c.hasFormula && !c.hasResult():
 		s.displayed[c.at] = notCalculated
 	case c.kind == "s":
+		// The value is an index into the shared strings.
 		if i, err := strconv.Atoi(strings.TrimSpace(string(c.value))); err != nil || i < 0 || i >= w.sharedStringCount {
 			return errDamaged
 		}
 	case c.kind == "b":
 		s.displayed[c.at] = strconv.FormatBool(string(c.value) == "1")
 	case c.kind == "" || c.kind == "n":
+		// Huge numbers keep their raw form, because formatNumber would write out all their digits.
 		if n, err := strconv.ParseFloat(string(c.value), 64); err == nil && math.Abs(n) < 1e30 {
 			if displayed := w.formatNumber(n, c.style); displayed != string(c.value) {
 				s.displayed[c.at] = displayed
@@ -204,10 +208,12 @@ type numberFormat struct {
 	digits int // minimum number of digits, for a format like 000000 that shows leading zeros
 }
 
-// literalText matches the literal text in a number format.
+// literalText matches the parts of a number format that are not digit or date codes: quoted and escaped text, bracketed
+// modifiers, and the name of the General format in English and Chinese.
 var literalText = regexp.MustCompile(`"[^"]*"|\[[^\]]*\]|\\.|(?i:general)|G/通用格式`)
 
-// formatOfStyle returns the number format of a cell style, and caches it. An unknown style has the zero format.
+// formatOfStyle returns the number format of a cell style, and caches it. An unknown style has the zero format. CellXfs
+// is the workbook's list of cell styles.
 func (w *workbook) formatOfStyle(style int) numberFormat {
 	f, known := w.formats[style]
 	if known {
@@ -223,7 +229,8 @@ func (w *workbook) formatOfStyle(style int) numberFormat {
 	id := *styles.CellXfs.Xf[style].NumFmtID
 	// built-in date formats, from ECMA-376 part 1, 18.8.30
 	f.date = (14 <= id && id <= 22) || (27 <= id && id <= 36) || (50 <= id && id <= 58)
-	// A custom format is a date if it shows a year, a day or an hour.
+	// A custom format is a date if it shows a year, a day or an hour. If it consists only of zeros, it pads to that
+	// many digits.
 	for i := 0; styles.NumFmts != nil && i < len(styles.NumFmts.NumFmt); i++ {
 		if custom := styles.NumFmts.NumFmt[i]; custom.NumFmtID == id {
 			code := literalText.ReplaceAllString(custom.FormatCode, "")
