@@ -28,7 +28,7 @@ type Options struct {
 
 type writer struct {
 	*rand.Rand
-	forms []string
+	variations []string
 }
 
 func newWriter(seed uint64) *writer {
@@ -36,21 +36,21 @@ func newWriter(seed uint64) *writer {
 }
 
 // chance selects a variation with probability 1/n. If it is selected, its description, form, is added to w.forms.
-func (w *writer) chance(n int, form string) bool {
+func (w *writer) chance(n int, description string) bool {
 	if w.IntN(n) != 0 {
 		return false
 	}
-	w.forms = append(w.forms, form)
+	w.variations = append(w.variations, description)
 	return true
 }
 
-func (w *writer) form() string { return strings.Join(w.forms, ", ") }
+func (w *writer) description() string { return strings.Join(w.variations, ", ") }
 
 // Text returns a text with a varied encoding, line ends or last line, and a description of the variations.
-func Text(seed uint64, text string) (file []byte, form string) {
+func Text(seed uint64, text string) (file []byte, description string) {
 	w := newWriter(seed)
 	file = w.encode(text)
-	return file, w.form()
+	return file, w.description()
 }
 
 func (w *writer) encode(text string) []byte {
@@ -64,25 +64,25 @@ func (w *writer) encode(text string) []byte {
 	} else if w.chance(4, "CR") {
 		text = strings.ReplaceAll(text, "\n", "\r")
 	}
-	to := unicode.UTF8
+	charset := unicode.UTF8
 	switch {
 	case w.chance(4, "UTF-8 with a mark"):
-		to = unicode.UTF8BOM
+		charset = unicode.UTF8BOM
 	case w.chance(3, "GB 18030"):
-		to = simplifiedchinese.GB18030
+		charset = simplifiedchinese.GB18030
 	case w.chance(4, "UTF-16"):
-		to = unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)
+		charset = unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)
 	case w.chance(6, "UTF-16 big-endian"):
-		to = unicode.UTF16(unicode.BigEndian, unicode.UseBOM)
+		charset = unicode.UTF16(unicode.BigEndian, unicode.UseBOM)
 	case w.chance(8, "UTF-16 without a mark"):
-		to = unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)
+		charset = unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)
 	}
-	return must(to.NewEncoder().Bytes([]byte(text)))
+	return must(charset.NewEncoder().Bytes([]byte(text)))
 }
 
 // Table encodes rows, the first of which holds the headings, as CSV or XLSX with random variations, and describes the
 // variations.
-func Table(seed uint64, rows [][]string, o Options) (file []byte, form string) {
+func Table(seed uint64, rows [][]string, o Options) (file []byte, description string) {
 	w := newWriter(seed)
 	rows = slices.Clone(rows)
 	for i := range rows {
@@ -100,13 +100,13 @@ func Table(seed uint64, rows [][]string, o Options) (file []byte, form string) {
 	} else {
 		file = w.encode(w.csv(w.addExtraRows(rows)))
 	}
-	return file, w.form()
+	return file, w.description()
 }
 
 // respell rewrites headings and cells in place, in ways that keep their meaning.
 func (w *writer) respell(rows [][]string, o Options) {
 	translate := len(o.Fields) > 0 && w.chance(3, "other language")
-	mark := w.chance(4, "marked headings")
+	addHeadingSuffix := w.chance(4, "marked headings")
 	for i, heading := range rows[0] {
 		for _, f := range o.Fields {
 			if translate && heading == f.Name && f.ZH != "" {
@@ -115,17 +115,17 @@ func (w *writer) respell(rows [][]string, o Options) {
 				rows[0][i] = f.Name
 			}
 		}
-		if mark {
+		if addHeadingSuffix {
 			rows[0][i] += []string{"*", "（必填）", " ", "\u3000"}[w.IntN(4)]
 		}
 	}
 	fullWidthCells := len(o.Folded) > 0 && w.chance(4, "full-width")
 	invisibleMarks := len(o.Folded) > 0 && w.chance(4, "invisible marks")
-	dates := len(o.Dates) > 0 && w.chance(2, "other dates")
+	otherDateFormats := len(o.Dates) > 0 && w.chance(2, "other dates")
 	padded := w.chance(4, "padded cells")
 	for _, row := range rows[1:] {
 		for i, cell := range row {
-			if day, err := time.Parse(time.DateOnly, cell); err == nil && dates && slices.Contains(o.Dates, i) {
+			if day, err := time.Parse(time.DateOnly, cell); err == nil && otherDateFormats && slices.Contains(o.Dates, i) {
 				cell = day.Format([]string{
 					"2006/1/2", "2006.1.2", "2006年1月2日", "20060102", "2006-1-2", "2-Jan-06",
 				}[w.IntN(6)])
@@ -199,37 +199,37 @@ var plainNumber = regexp.MustCompile(`^[1-9]\d{0,10}$`)
 
 func (w *writer) workbook(rows [][]string) []byte {
 	f := excelize.NewFile()
-	parts := [][][]string{rows}
+	rowsBySheet := [][][]string{rows}
 	if len(rows) > 2 && w.chance(3, "two sheets") {
-		parts = [][][]string{rows[:2], slices.Concat(rows[:1], rows[2:])}
+		rowsBySheet = [][][]string{rows[:2], slices.Concat(rows[:1], rows[2:])}
 	}
 	merge := w.chance(2, "merged cells")
-	typed := w.chance(2, "numbers and dates")
+	typedCells := w.chance(2, "numbers and dates")
 	const builtInDateFormat = 14
 	dateStyle := must(f.NewStyle(&excelize.Style{NumFmt: builtInDateFormat}))
-	for n, part := range parts {
+	for n, sheetRows := range rowsBySheet {
 		sheet := "Sheet" + strconv.Itoa(n+1)
 		must(f.NewSheet(sheet))
-		part = w.addExtraRows(part)
-		for i, row := range part {
+		sheetRows = w.addExtraRows(sheetRows)
+		for i, row := range sheetRows {
 			for j, cell := range row {
 				name := must(excelize.CoordinatesToCellName(j+1, i+1))
 				var value any = cell
-				if day, err := time.Parse(time.DateOnly, cell); typed && err == nil {
+				if day, err := time.Parse(time.DateOnly, cell); typedCells && err == nil {
 					// 25569 is Excel's day number for 1970-01-01.
 					value = int(day.Unix()/86400) + 25569
 					check(f.SetCellStyle(sheet, name, name, dateStyle))
-				} else if typed && plainNumber.MatchString(cell) {
+				} else if typedCells && plainNumber.MatchString(cell) {
 					value = must(strconv.Atoi(cell))
 				}
 				check(f.SetCellValue(sheet, name, value))
 			}
 		}
 		// Merge a non-empty cell with an equal one above it, unless the two rows are identical.
-		for i := 1; merge && i < len(part); i += 2 {
-			for j, cell := range part[i] {
-				if strings.TrimSpace(cell) != "" && j < len(part[i-1]) && part[i-1][j] == cell &&
-					!slices.Equal(part[i], part[i-1]) {
+		for i := 1; merge && i < len(sheetRows); i += 2 {
+			for j, cell := range sheetRows[i] {
+				if strings.TrimSpace(cell) != "" && j < len(sheetRows[i-1]) && sheetRows[i-1][j] == cell &&
+					!slices.Equal(sheetRows[i], sheetRows[i-1]) {
 					check(f.MergeCell(sheet, must(excelize.CoordinatesToCellName(j+1, i)),
 						must(excelize.CoordinatesToCellName(j+1, i+1))))
 				}
