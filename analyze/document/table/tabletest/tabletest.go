@@ -17,11 +17,13 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-// Options specify which optional variations preserve a table's meaning. All other variations always do.
+// Options control the variations that are safe only for some tables. The other variations never change a table's
+// meaning, and are always eligible.
 type Options struct {
-	// a heading that is the Name or ZH (Chinese name) of one of these fields may be replaced by the other
+	// Fields lists the table's fields. A heading that is a field's Name may be replaced by its Chinese name (ZH), and
+	// the reverse.
 	Fields []table.Field
-	Folded []int // columns that may be written in full-width characters, or with invisible marks
+	Folded []int // columns that may get full-width or invisible characters
 	Dates  []int // columns of dates like 2026-01-05, which may be written in other ways
 	NoXLSX bool
 }
@@ -31,11 +33,13 @@ type writer struct {
 	variations []string
 }
 
+// newWriter returns a writer whose choices depend only on seed. The generator's second seed is an arbitrary constant.
 func newWriter(seed uint64) *writer {
 	return &writer{Rand: rand.New(rand.NewPCG(seed, 25))} //nolint:gosec // a test must repeat
 }
 
-// chance selects a variation with probability 1/n. If it is selected, its description, form, is added to w.forms.
+// chance reports whether to apply a variation, which it selects with probability 1/n. The description of a selected
+// variation is added to w.variations.
 func (w *writer) chance(n int, description string) bool {
 	if w.IntN(n) != 0 {
 		return false
@@ -64,6 +68,7 @@ func (w *writer) encode(text string) []byte {
 	} else if w.chance(4, "CR") {
 		text = strings.ReplaceAll(text, "\n", "\r")
 	}
+	// In the descriptions, "a mark" is a byte order mark.
 	charset := unicode.UTF8
 	switch {
 	case w.chance(4, "UTF-8 with a mark"):
@@ -93,6 +98,7 @@ func Table(seed uint64, rows [][]string, o Options) (file []byte, description st
 		for i := range rows {
 			rows[i] = slices.Insert(rows[i], 0, strconv.Itoa(i))
 		}
+		// The heading means "serial number".
 		rows[0][0] = "序号"
 	}
 	if !o.NoXLSX && w.chance(3, "XLSX") {
@@ -116,6 +122,7 @@ func (w *writer) respell(rows [][]string, o Options) {
 			}
 		}
 		if addHeadingSuffix {
+			// Append a "required" marker or a space, as forms often do.
 			rows[0][i] += []string{"*", "（必填）", " ", "\u3000"}[w.IntN(4)]
 		}
 	}
@@ -159,6 +166,7 @@ func (w *writer) addExtraRows(rows [][]string) [][]string {
 	} else if w.chance(5, "a blank row") {
 		rows = slices.Insert(rows, 1+w.IntN(len(rows)), nil)
 	}
+	// The Chinese texts here are the typical title, date and footnotes of an official form.
 	if w.chance(3, "titles") {
 		rows = slices.Insert(rows, 0, []string{"附件2"}, []string{"2026年度情况登记表"}, nil, []string{"填报日期：2026年1月5日"})
 	}
@@ -225,7 +233,9 @@ func (w *writer) workbook(rows [][]string) []byte {
 				check(f.SetCellValue(sheet, name, value))
 			}
 		}
-		// Merge a non-empty cell with an equal one above it, unless the two rows are identical.
+		// Merge a non-empty cell with an equal one above it, unless the two rows are identical. Rows are taken in
+		// pairs, so that merged ranges never overlap. Cell coordinates count from 1, so the pair is rows i and i+1 of
+		// the sheet.
 		for i := 1; merge && i < len(sheetRows); i += 2 {
 			for j, cell := range sheetRows[i] {
 				if strings.TrimSpace(cell) != "" && j < len(sheetRows[i-1]) && sheetRows[i-1][j] == cell &&
