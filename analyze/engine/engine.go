@@ -46,7 +46,7 @@ func New(rs *Ruleset) *Engine {
 	return e
 }
 
-// Swap activates another ruleset. Workers adopt it at their next packet.
+// Swap activates another ruleset. Each worker adopts it after finishing its next packet.
 func (e *Engine) Swap(rs *Ruleset) {
 	if rs == nil {
 		rs = &Ruleset{}
@@ -60,8 +60,8 @@ func (e *Engine) Swap(rs *Ruleset) {
 // Ruleset returns the active ruleset.
 func (e *Engine) Ruleset() *Ruleset { return e.current.Load() }
 
-// Frames returns the names of the protocol's frames that the active detectors inspect. Only these are extracted from
-// flows.
+// Frames returns the names of the protocol's frames that the active detectors inspect. A frame is a named part of a
+// flow, such as an HTTP request. Only the returned frames are extracted from flows.
 func (e *Engine) Frames(app flow.App) (names []string) {
 	for _, d := range e.current.Load().Detectors {
 		if f, ok := d.(interface{ Frames(flow.App) []string }); ok {
@@ -118,9 +118,9 @@ type Worker struct {
 	gate       func()
 }
 
-// Gate sets a function that detectors call before they use state that is shared between workers, such as threshold
-// counts. wait must return once all earlier packets have been evaluated, so that results do not depend on how packets
-// are distributed. See signature.Worker.Gate.
+// Gate sets the function that detectors call before they use state that is shared between workers, such as threshold
+// counts. wait must block until all earlier packets have been evaluated, so that results do not depend on how packets
+// are distributed among workers. See signature.Worker.Gate.
 func (w *Worker) Gate(wait func()) {
 	w.gate = wait
 	w.propagateGate()
