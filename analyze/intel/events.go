@@ -84,20 +84,20 @@ func endpointOf(e *event.Event, address, port event.Name) netip.AddrPort {
 }
 
 type eventEvaluator struct {
-	seeker   Seeker
-	places   []Place
-	patterns func() *Patterns
-	view     eventView
-	hits     hits
-	emit     func(*alert.Alert)
+	seeker      Seeker
+	places      []Place
+	patterns    func() *Patterns
+	view        eventView
+	pendingHits hits
+	emit        func(*alert.Alert)
 }
 
 // NewEventEvaluator returns an evaluator that matches events against the indicators that in provides. It checks all
 // events against the STIX patterns and the indicators for mail senders. It looks up the fields of Places in all events
 // except this node's own captured traffic, which a Detector has already matched.
-func NewEventEvaluator(in Finder, patterns func() *Patterns, emit func(*alert.Alert)) engine.EventEvaluator {
+func NewEventEvaluator(indicators Finder, patterns func() *Patterns, emit func(*alert.Alert)) engine.EventEvaluator {
 	ee := &eventEvaluator{places: Places(), patterns: patterns, emit: emit}
-	ee.seeker = Seeker{In: in, Found: ee.hits.add}
+	ee.seeker = Seeker{In: indicators, Found: ee.pendingHits.add}
 	return ee
 }
 
@@ -112,7 +112,7 @@ func (ee *eventEvaluator) Event(e *event.Event) {
 	}
 	ee.seeker.At(Place{Field: event.EmailFromAddress, Kind: Email}, e)
 	ee.patterns().evaluate(e, &ee.view, func(text string) { ee.seeker.tryValue(Pattern, []byte(text)) })
-	for _, h := range ee.hits {
+	for _, h := range ee.pendingHits {
 		// cut off a URL's query: it may hold a password, and alerts are sent to the sites above
 		seen, _, _ := strings.Cut(h.observed, "?")
 		a := h.Alert(e.When(), seen)
@@ -128,5 +128,5 @@ func (ee *eventEvaluator) Event(e *event.Event) {
 		}
 		ee.emit(a)
 	}
-	ee.hits = ee.hits[:0]
+	ee.pendingHits = ee.pendingHits[:0]
 }

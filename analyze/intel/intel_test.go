@@ -200,7 +200,7 @@ func TestMerge(t *testing.T) {
 func TestNoAllocation(t *testing.T) {
 	s := load(t, sampleList)
 	name, a, key := []byte("www.Some.Other.Example"), netip.MustParseAddr("192.0.2.1"), make([]byte, 0, 256)
-	seek := Seeker{In: s, key: key}
+	seek := Seeker{In: s, scratch: key}
 	if n := testing.AllocsPerRun(100, func() {
 		s.FindDomain(name)
 		s.FindAddr(a)

@@ -34,7 +34,7 @@ func (d *Detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
 	in := &inspector{emit: emit}
 	// The seeker looks up each observed value in the finder, and passes every match to in.hits. key is its scratch
 	// buffer.
-	in.seeker = Seeker{In: d.finder, Found: in.hits.add, key: make([]byte, 0, 4096)}
+	in.seeker = Seeker{In: d.finder, Found: in.hits.add, scratch: make([]byte, 0, 4096)}
 	return in
 }
 
@@ -52,11 +52,11 @@ type hit struct {
 // hits holds the matches of one packet, transaction or event, with each indicator at most once.
 type hits []hit
 
-func (h *hits) add(indicator *Indicator, seen string) {
+func (h *hits) add(indicator *Indicator, observed string) {
 	if !slices.ContainsFunc(*h, func(other hit) bool {
 		return other.Kind == indicator.Kind && other.Value == indicator.Value
 	}) {
-		*h = append(*h, hit{indicator, seen})
+		*h = append(*h, hit{indicator, observed})
 	}
 }
 
@@ -144,7 +144,7 @@ func (in *inspector) report(p *packet.Packet, f *flow.Flow, tx proto.Transaction
 }
 
 // Alert returns the alert for a match on the observed value seen. The caller fills in the endpoints.
-func (i *Indicator) Alert(at time.Time, seen string) *alert.Alert {
+func (i *Indicator) Alert(at time.Time, observed string) *alert.Alert {
 	a := &alert.Alert{
 		ID:        alert.NewID(at),
 		Time:      at,
@@ -160,7 +160,7 @@ func (i *Indicator) Alert(at time.Time, seen string) *alert.Alert {
 		Last:      at,
 		Metadata:  map[string][]string{},
 	}
-	for name, text := range map[string]string{"seen": seen, "source": i.Source, "confidence": i.Confidence} {
+	for name, text := range map[string]string{"seen": observed, "source": i.Source, "confidence": i.Confidence} {
 		if text != "" {
 			a.Metadata[name] = []string{text}
 		}

@@ -217,7 +217,7 @@ func (p *Patterns) WithTexts(texts []string) (next *Patterns, dropped int) {
 }
 
 // evaluate runs every pattern that has time budget left on e, and calls fulfilled for each one that e completes.
-func (p *Patterns) evaluate(e *event.Event, view *eventView, fulfilled func(text string)) {
+func (p *Patterns) evaluate(e *event.Event, view *eventView, onMatch func(text string)) {
 	if p == nil || len(p.all) == 0 {
 		return
 	}
@@ -233,12 +233,12 @@ func (p *Patterns) evaluate(e *event.Event, view *eventView, fulfilled func(text
 		if matchedParts := active.matcher.Fits(view); matchedParts != 0 {
 			host := cmp.Or(e.Text(event.SourceIP), e.Text(event.HostName))
 			if active.observe(host, e.When(), matchedParts) {
-				fulfilled(active.text)
+				onMatch(active.text)
 			}
 		}
-		before := now
+		startedAt := now
 		now = time.Since(p.began)
-		view.budget.charge(&active.budget, len(p.all), before, now)
+		view.budget.charge(&active.budget, len(p.all), startedAt, now)
 	}
 }
 

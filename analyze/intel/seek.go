@@ -24,30 +24,30 @@ type Seeker struct {
 	In    Finder
 	Found func(indicator *Indicator, seen string)
 
-	key []byte
+	scratch []byte
 }
 
 // tryValue looks up one value and passes a hit to Found, with the concatenation of seen as the observed text. It
 // reports whether the search is over, which is the case after a hit. The exception is an indicator marked Weak: the
 // search then continues with wider indicators, such as the domain of a URL.
-func (s *Seeker) tryValue(k Kind, value []byte, seen ...[]byte) bool {
-	x := s.In.Find(k, value)
-	if x != nil {
-		s.Found(x, string(bytes.Join(seen, nil)))
+func (s *Seeker) tryValue(k Kind, value []byte, observedParts ...[]byte) bool {
+	indicator := s.In.Find(k, value)
+	if indicator != nil {
+		s.Found(indicator, string(bytes.Join(observedParts, nil)))
 	}
-	return x != nil && !x.Weak
+	return indicator != nil && !indicator.Weak
 }
 
 // Addr looks up an address, first with its port and then without.
 func (s *Seeker) Addr(a netip.Addr, port uint16) {
 	if port != 0 && s.In.Count(IPPort) > 0 {
-		s.key = netip.AddrPortFrom(a.Unmap(), port).AppendTo(s.key[:0])
-		if s.tryValue(IPPort, s.key, s.key) {
+		s.scratch = netip.AddrPortFrom(a.Unmap(), port).AppendTo(s.scratch[:0])
+		if s.tryValue(IPPort, s.scratch, s.scratch) {
 			return
 		}
 	}
-	if x := s.In.FindAddr(a); x != nil {
-		s.Found(x, a.String())
+	if indicator := s.In.FindAddr(a); indicator != nil {
+		s.Found(indicator, a.String())
 	}
 }
 
@@ -56,28 +56,28 @@ func (s *Seeker) Name(name []byte, port uint16) {
 	if len(name) > nameBytesMax {
 		return
 	}
-	s.key = appendName(s.key[:0], name)
-	lenWithoutPort := len(s.key)
+	s.scratch = appendNormalized(s.scratch[:0], name)
+	lenWithoutPort := len(s.scratch)
 	if port != 0 && s.In.Count(DomainPort) > 0 {
-		s.key = appendPort(s.key, port)
-		if s.tryDomains(DomainPort, s.key, name) {
+		s.scratch = appendPort(s.scratch, port)
+		if s.tryDomains(DomainPort, s.scratch, name) {
 			return
 		}
 	}
 	if s.In.Count(Domain) > 0 {
-		s.tryDomains(Domain, s.key[:lenWithoutPort], name)
+		s.tryDomains(Domain, s.scratch[:lenWithoutPort], name)
 	}
 }
 
 // tryDomains looks up name and each of its parent domains except the top-level one. It reports whether the search is
 // over.
-func (s *Seeker) tryDomains(k Kind, name, seen []byte) bool {
+func (s *Seeker) tryDomains(k Kind, name, observed []byte) bool {
 	for {
 		dot := bytes.IndexByte(name, '.')
 		if dot < 0 {
 			return false
 		}
-		if s.tryValue(k, name, seen) {
+		if s.tryValue(k, name, observed) {
 			return true
 		}
 		name = name[dot+1:]
@@ -100,35 +100,35 @@ func (s *Seeker) Request(host []byte, port uint16, uri []byte) {
 
 // tryURL looks up a URL with its query and then without. It reports whether the search is over.
 func (s *Seeker) tryURL(host []byte, port uint16, uri []byte) bool {
-	s.key = appendName(s.key[:0], host)
+	s.scratch = appendNormalized(s.scratch[:0], host)
 	// An IPv6 address needs brackets in a URL.
 	if host[0] != '[' && bytes.IndexByte(host, ':') >= 0 {
-		s.key = append(slices.Insert(s.key, 0, '['), ']')
+		s.scratch = append(slices.Insert(s.scratch, 0, '['), ']')
 	}
 	if port != 0 {
-		s.key = appendPort(s.key, port)
+		s.scratch = appendPort(s.scratch, port)
 	}
 	path := uri
 	if len(path) == 0 || path[0] != '/' {
 		path = pathOf(uri)
 	}
 	if len(path) == 0 {
-		s.key = append(s.key, '/')
+		s.scratch = append(s.scratch, '/')
 	}
-	s.key = append(s.key, path...)
-	if s.tryValue(URL, s.key, host, path) {
+	s.scratch = append(s.scratch, path...)
+	if s.tryValue(URL, s.scratch, host, path) {
 		return true
 	}
 	// An indicator without a query matches its path with any query.
-	query := bytes.IndexByte(s.key, '?')
-	return query >= 0 && s.tryValue(URL, s.key[:query], host, path)
+	queryStart := bytes.IndexByte(s.scratch, '?')
+	return queryStart >= 0 && s.tryValue(URL, s.scratch[:queryStart], host, path)
 }
 
 // Text looks for a fingerprint, a digest in hexadecimal digits or a mail address.
 func (s *Seeker) Text(k Kind, value []byte) {
 	if len(value) > 0 && s.In.Count(k) > 0 {
-		s.key = appendName(s.key[:0], value)
-		s.tryValue(k, s.key, s.key)
+		s.scratch = appendNormalized(s.scratch[:0], value)
+		s.tryValue(k, s.scratch, s.scratch)
 	}
 }
 
@@ -139,15 +139,15 @@ func (s *Seeker) File(sum func(name string) []byte) {
 		if s.In.Count(k) == 0 {
 			continue
 		}
-		s.key = hex.AppendEncode(s.key[:0], sum(k.String()))
-		if s.tryValue(k, s.key, s.key) {
+		s.scratch = hex.AppendEncode(s.scratch[:0], sum(k.String()))
+		if s.tryValue(k, s.scratch, s.scratch) {
 			return
 		}
 	}
 }
 
-// appendName appends name in lower case, without a trailing dot.
-func appendName(to, name []byte) []byte {
+// appendNormalized appends name in lower case, without a trailing dot.
+func appendNormalized(to, name []byte) []byte {
 	for _, c := range bytes.TrimSuffix(name, []byte(".")) {
 		if c >= 'A' && c <= 'Z' {
 			c |= 0x20

@@ -66,15 +66,15 @@ type Indicator struct {
 
 // Set is a compiled list.
 type Set struct {
-	size     int
-	counts   [Kinds]int
-	ips      map[netip.Addr]*Indicator
-	networks []network                    // longest prefix first
-	texts    [Kinds]map[string]*Indicator // by kind and value; nil for addresses
+	size         int
+	counts       [Kinds]int
+	ips          map[netip.Addr]*Indicator
+	prefixGroups []prefixGroup                // longest prefix first
+	texts        [Kinds]map[string]*Indicator // by kind and value; nil for addresses
 }
 
-// network holds the prefixes of one length and family.
-type network struct {
+// prefixGroup holds the prefixes of one length and family.
+type prefixGroup struct {
 	bits   int
 	v4     bool
 	values map[netip.Addr]*Indicator // by masked address
@@ -105,17 +105,17 @@ func Merge(sets ...*Set) *Set {
 }
 
 func (s *Set) each(visit func(*Indicator) bool) {
-	for _, x := range s.ips {
-		visit(x)
+	for _, indicator := range s.ips {
+		visit(indicator)
 	}
-	for _, n := range s.networks {
-		for _, x := range n.values {
-			visit(x)
+	for _, n := range s.prefixGroups {
+		for _, indicator := range n.values {
+			visit(indicator)
 		}
 	}
 	for _, m := range s.texts {
-		for _, x := range m {
-			visit(x)
+		for _, indicator := range m {
+			visit(indicator)
 		}
 	}
 }
@@ -131,7 +131,7 @@ func (s *Set) add(indicator *Indicator) bool {
 		s.ips[a] = indicator
 	case CIDR:
 		p, err := netip.ParsePrefix(indicator.Value)
-		if err != nil || !s.addNetwork(p, indicator) {
+		if err != nil || !s.addPrefix(p, indicator) {
 			return false
 		}
 	default:
@@ -146,36 +146,36 @@ func (s *Set) add(indicator *Indicator) bool {
 	return true
 }
 
-func (s *Set) addNetwork(p netip.Prefix, indicator *Indicator) bool {
-	at := slices.IndexFunc(s.networks, func(n network) bool { return n.bits == p.Bits() && n.v4 == p.Addr().Is4() })
+func (s *Set) addPrefix(p netip.Prefix, indicator *Indicator) bool {
+	at := slices.IndexFunc(s.prefixGroups, func(n prefixGroup) bool { return n.bits == p.Bits() && n.v4 == p.Addr().Is4() })
 	if at < 0 {
-		s.networks = append(s.networks, network{
+		s.prefixGroups = append(s.prefixGroups, prefixGroup{
 			bits:   p.Bits(),
 			v4:     p.Addr().Is4(),
 			values: map[netip.Addr]*Indicator{},
 		})
-		at = len(s.networks) - 1
+		at = len(s.prefixGroups) - 1
 	}
-	if s.networks[at].values[p.Addr()] != nil {
+	if s.prefixGroups[at].values[p.Addr()] != nil {
 		return false
 	}
-	s.networks[at].values[p.Addr()] = indicator
+	s.prefixGroups[at].values[p.Addr()] = indicator
 	return true
 }
 
 // sortNetworks orders the networks for lookup, longest prefix first.
 func (s *Set) sortNetworks() {
-	slices.SortFunc(s.networks, func(a, b network) int { return b.bits - a.bits })
+	slices.SortFunc(s.prefixGroups, func(a, b prefixGroup) int { return b.bits - a.bits })
 }
 
 // FindAddr returns the indicator for the address itself, or else for the most specific network that contains it.
 func (s *Set) FindAddr(a netip.Addr) *Indicator {
 	a = a.Unmap()
-	if x := s.ips[a]; x != nil {
-		return x
+	if indicator := s.ips[a]; indicator != nil {
+		return indicator
 	}
-	for i := range s.networks {
-		n := &s.networks[i]
+	for i := range s.prefixGroups {
+		n := &s.prefixGroups[i]
 		if n.v4 != a.Is4() {
 			continue
 		}
@@ -183,8 +183,8 @@ func (s *Set) FindAddr(a netip.Addr) *Indicator {
 		if err != nil {
 			continue
 		}
-		if x := n.values[p.Addr()]; x != nil {
-			return x
+		if indicator := n.values[p.Addr()]; indicator != nil {
+			return indicator
 		}
 	}
 	return nil
@@ -199,16 +199,16 @@ func (s *Set) FindDomain(name []byte) *Indicator {
 		return nil
 	}
 	var lower [nameBytesMax]byte
-	n := appendName(lower[:0], name)
+	suffix := appendNormalized(lower[:0], name)
 	for {
-		if x := s.texts[Domain][string(n)]; x != nil {
-			return x
+		if indicator := s.texts[Domain][string(suffix)]; indicator != nil {
+			return indicator
 		}
-		dot := slices.Index(n, '.')
+		dot := slices.Index(suffix, '.')
 		if dot < 0 {
 			return nil
 		}
-		n = n[dot+1:]
+		suffix = suffix[dot+1:]
 	}
 }
 
