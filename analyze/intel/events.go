@@ -11,10 +11,11 @@ import (
 	"fengsui/capture/event"
 )
 
-// Place describes an event field that is searched for indicators, and the kind of indicator that it holds.
+// Place describes an event field that is searched for indicators (known malicious values), and the kind of indicator
+// that it holds.
 type Place struct {
 	Field event.Name
-	Kind  Kind // IP also matches networks; for URL, Field holds the host and url.original holds the rest
+	Kind  Kind // IP also matches listed networks; for URL, Field holds the host and the field url.original holds the rest
 	Port  bool // the value is looked up together with the event's destination.port
 }
 
@@ -41,7 +42,8 @@ func Places() []Place {
 	}
 }
 
-// At looks up the value of the field p in the event e among the indicators, and passes any hits to s.Found.
+// At looks up the value that the event e has in the field p. It passes each indicator that matches to s.Found. The
+// methods Addr, Request, Name and Text do the lookup for an address, a URL, a host name and any other value.
 func (s *Seeker) At(p Place, e *event.Event) {
 	f := e.Find(p.Field)
 	if f == nil {
@@ -92,9 +94,9 @@ type eventEvaluator struct {
 	emit        func(*alert.Alert)
 }
 
-// NewEventEvaluator returns an evaluator that matches events against the indicators that in provides. It checks all
-// events against the STIX patterns and the indicators for mail senders. It looks up the fields of Places in all events
-// except this node's own captured traffic, which a Detector has already matched.
+// NewEventEvaluator returns an evaluator that matches events against indicators, and calls emit with an alert for each
+// hit. It checks all events against the STIX patterns and the indicators for mail senders. It looks up the fields of
+// Places in all events except this node's own captured traffic, which a Detector has already matched.
 func NewEventEvaluator(indicators Finder, patterns func() *Patterns, emit func(*alert.Alert)) engine.EventEvaluator {
 	ee := &eventEvaluator{places: Places(), patterns: patterns, emit: emit}
 	ee.seeker = Seeker{In: indicators, Found: ee.pendingHits.add}
@@ -111,6 +113,7 @@ func (ee *eventEvaluator) Event(e *event.Event) {
 		}
 	}
 	ee.seeker.At(Place{Field: event.EmailFromAddress, Kind: Email}, e)
+	// Each STIX pattern that the event satisfies is looked up by its text, to find the indicator that it belongs to.
 	ee.patterns().evaluate(e, &ee.view, func(text string) { ee.seeker.tryValue(Pattern, []byte(text)) })
 	for _, h := range ee.pendingHits {
 		// cut off a URL's query: it may hold a password, and alerts are sent to the sites above
@@ -123,6 +126,7 @@ func (ee *eventEvaluator) Event(e *event.Event) {
 		if host := e.Text(event.HostName); host != "" && !a.Src.IsValid() {
 			a.Entity = "host:" + host
 		}
+		// Sequence is the event's number on this node, or 0 if it has none yet. It links the alert to the event.
 		if e.Sequence != 0 {
 			a.Events = []uint64{e.Sequence}
 		}

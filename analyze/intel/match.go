@@ -32,8 +32,8 @@ func (d *Detector) Name() string { return alert.Intel }
 // NewInspector implements engine.Detector.
 func (d *Detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
 	in := &inspector{emit: emit}
-	// The seeker looks up each observed value in the finder, and passes every match to in.hits. key is its scratch
-	// buffer.
+	// A Finder looks up exact keys in a set of indicators. The Seeker derives those keys from an observed value, such
+	// as an address, a name or a URL. It passes every match to in.hits.
 	in.seeker = Seeker{In: d.finder, Found: in.hits.add, scratch: make([]byte, 0, 4096)}
 	return in
 }
@@ -44,6 +44,7 @@ type inspector struct {
 	emit   func(*alert.Alert)
 }
 
+// hit is an indicator that matched, together with the observed value that matched it.
 type hit struct {
 	*Indicator
 	observed string
@@ -87,8 +88,10 @@ func (in *inspector) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.
 // FlowEnd implements engine.Inspector.
 func (in *inspector) FlowEnd(*flow.Flow) {}
 
-// Transaction matches names, URLs and fingerprints when a client's side is complete, which happens once.
+// Transaction matches the names, URLs, fingerprints and files of a transaction. Most are matched when their side of the
+// transaction is complete, which happens only once.
 func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
+	// A pseudo packet marks the end of the flow, after which no more data can arrive.
 	complete := tx.Complete(dir) || p.Pseudo
 	switch t := tx.(type) {
 	case *dns.Transaction:
@@ -110,6 +113,7 @@ func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direct
 		}
 	case *ssh.Transaction:
 		if complete {
+			// Offer holds the algorithms that each side has offered, and HASSH is their fingerprint.
 			in.seeker.Text(HASSH, t.Offer[dir].HASSH)
 		}
 	}
@@ -143,12 +147,13 @@ func (in *inspector) report(p *packet.Packet, f *flow.Flow, tx proto.Transaction
 	in.hits = in.hits[:0]
 }
 
-// Alert returns the alert for a match on the observed value seen. The caller fills in the endpoints.
+// Alert returns the alert for a match of the indicator on an observed value. The caller fills in the endpoints.
 func (i *Indicator) Alert(at time.Time, observed string) *alert.Alert {
 	a := &alert.Alert{
-		ID:        alert.NewID(at),
-		Time:      at,
-		Detector:  alert.Intel,
+		ID:       alert.NewID(at),
+		Time:     at,
+		Detector: alert.Intel,
+		// GID is the generator ID in Suricata's alert format. 1 is the default, as for signatures.
 		GID:       1,
 		Msg:       cmp.Or(i.Name, "Indicator "+i.Kind.String()+" "+i.Value),
 		Class:     "Threat Intelligence Match",

@@ -26,7 +26,8 @@ func (p *Problem) Error() string {
 	return fmt.Sprintf("%s:%d:%d: %s", p.File, p.Line, p.Column, p.Reason)
 }
 
-// Parse parses a list. The set holds the valid indicators, and the problems are in line order.
+// Parse parses a list of indicators. Each line holds a type, a value, and optional key=value fields. The set holds the
+// valid indicators, and the problems are in line order. file names the list in the problems.
 func Parse(file, text string) (*Set, []Problem) {
 	s := newSet()
 	problems := eachLine(file, text, func(indicator *Indicator, _ string, _, _ int) {
@@ -46,6 +47,7 @@ func eachLine(
 		line = strings.TrimRight(line, "\r")
 		indicator, column, err := parseLine(line)
 		if indicator != nil {
+			// The value starts at column, and ends at the next space or tab.
 			written, _, _ := strings.Cut(line[column-1:], " ")
 			written, _, _ = strings.Cut(written, "\t")
 			visit(indicator, written, number, column)
@@ -95,7 +97,7 @@ func parseLine(line string) (indicator *Indicator, column int, err error) {
 	if len(words) == 0 {
 		return nil, 0, nil
 	}
-	kind := listKindCount // one past the last valid kind, so it means "not found"
+	kind := listKindCount // one past the last kind that a list can hold, so it means "not found"
 	for k, name := range kindNames[:listKindCount] {
 		if strings.EqualFold(words[0], name) {
 			kind = Kind(k)
@@ -154,7 +156,7 @@ func (i *Indicator) setField(word string) error {
 	return nil
 }
 
-// normalize validates a value and returns its canonical form. The only kind that the switch does not handle is JA4.
+// normalize validates a value and returns its canonical form. JA4 is handled after the switch.
 func normalize(kind Kind, text string) (string, error) {
 	switch kind {
 	case IP:
@@ -173,6 +175,8 @@ func normalize(kind Kind, text string) (string, error) {
 		}
 		return p.String(), nil
 	case Domain:
+		// Refang restores a name such as bad[.]example. If the result is invalid, use the text as written, so that an
+		// error quotes the original.
 		if name, err := normalizeDomain(threat.Refang(text)); err == nil {
 			return name, nil
 		}
@@ -194,6 +198,7 @@ func normalize(kind Kind, text string) (string, error) {
 	return strings.ToLower(text), nil
 }
 
+// normalizeHex validates a digest of size bytes, and returns it in lower case.
 func normalizeHex(text string, size int) (string, error) {
 	text = strings.ToLower(text)
 	if raw, err := hex.DecodeString(text); err != nil || len(raw) != size {
@@ -223,7 +228,8 @@ func normalizeDomain(text string) (string, error) {
 	return name, nil
 }
 
-// normalizeURL keeps the host, path and query. The scheme is dropped, because the traffic determines it.
+// normalizeURL keeps the host without its port, the path and the query. The scheme is dropped, because the traffic
+// determines it.
 func normalizeURL(text string) (string, error) {
 	if !strings.Contains(text, "://") {
 		text = "http://" + text

@@ -109,6 +109,7 @@ func CompilePattern(text string) (*pattern.Matcher, error) {
 	if err != nil {
 		return nil, err
 	}
+	// The function maps an object path to its index in properties, or to -1 if the path is not supported.
 	return pattern.Compile(e, func(path string) int {
 		path = strings.ToLower(strings.ReplaceAll(path, "'", ""))
 		return slices.IndexFunc(properties[:], func(p property) bool {
@@ -168,6 +169,9 @@ func (v *eventView) Values(property int) []string {
 
 // Patterns evaluates STIX patterns. Each event is one observation, and the observations that a pattern combines must
 // come from one host. A nil Patterns is empty.
+//
+// Each pattern has a time budget. While a worker is overloaded, a pattern that has used more than its share of time is
+// skipped. The budgets measure time as durations since began.
 type Patterns struct {
 	all     []*activePattern
 	began   time.Time
@@ -216,7 +220,7 @@ func (p *Patterns) WithTexts(texts []string) (next *Patterns, dropped int) {
 	return next, len(texts) - len(next.all)
 }
 
-// evaluate runs every pattern that has time budget left on e, and calls fulfilled for each one that e completes.
+// evaluate runs every pattern that has time budget left on e, and calls onMatch for each one that e completes.
 func (p *Patterns) evaluate(e *event.Event, view *eventView, onMatch func(text string)) {
 	if p == nil || len(p.all) == 0 {
 		return
@@ -236,6 +240,7 @@ func (p *Patterns) evaluate(e *event.Event, view *eventView, onMatch func(text s
 				onMatch(active.text)
 			}
 		}
+		// Charge the time that this pattern took to the worker's budget and, under overload, to the pattern's own.
 		startedAt := now
 		now = time.Since(p.began)
 		view.budget.charge(&active.budget, len(p.all), startedAt, now)

@@ -19,7 +19,10 @@ type Finder interface {
 }
 
 // Seeker looks up an observed value under each form in which it may be listed, from the most specific to the least. It
-// searches In, and calls Found for each hit. It is not safe for concurrent use. A port of 0 means unknown.
+// searches In, and calls Found for each hit, with the indicator and the text that was observed. A port of 0 means
+// unknown.
+//
+// A Seeker is not safe for concurrent use, because it builds each form in the reused buffer key.
 type Seeker struct {
 	In    Finder
 	Found func(indicator *Indicator, seen string)
@@ -27,9 +30,11 @@ type Seeker struct {
 	scratch []byte
 }
 
-// tryValue looks up one value and passes a hit to Found, with the concatenation of seen as the observed text. It
-// reports whether the search is over, which is the case after a hit. The exception is an indicator marked Weak: the
-// search then continues with wider indicators, such as the domain of a URL.
+// tryValue looks up value, and passes a hit to Found. The concatenation of observedParts is reported as the observed
+// text; it is often the value itself.
+//
+// tryValue reports whether the search is over, which is the case after a hit. The exception is an indicator marked
+// Weak. The search then continues with wider indicators, such as the domain of a URL.
 func (s *Seeker) tryValue(k Kind, value []byte, observedParts ...[]byte) bool {
 	indicator := s.In.Find(k, value)
 	if indicator != nil {
@@ -124,7 +129,7 @@ func (s *Seeker) tryURL(host []byte, port uint16, uri []byte) bool {
 	return queryStart >= 0 && s.tryValue(URL, s.scratch[:queryStart], host, path)
 }
 
-// Text looks for a fingerprint, a digest in hexadecimal digits or a mail address.
+// Text looks up a value that has only one form: a fingerprint, a digest in hexadecimal digits or a mail address.
 func (s *Seeker) Text(k Kind, value []byte) {
 	if len(value) > 0 && s.In.Count(k) > 0 {
 		s.scratch = appendNormalized(s.scratch[:0], value)
@@ -135,6 +140,7 @@ func (s *Seeker) Text(k Kind, value []byte) {
 // File looks up a file by its digests. sum returns the file's digest for the named hash algorithm, or nil if that
 // digest is not known.
 func (s *Seeker) File(sum func(name string) []byte) {
+	// digests lists the kinds of indicators that are file hashes. The name of each kind is that of its algorithm.
 	for _, k := range digests {
 		if s.In.Count(k) == 0 {
 			continue
@@ -146,7 +152,7 @@ func (s *Seeker) File(sum func(name string) []byte) {
 	}
 }
 
-// appendNormalized appends name in lower case, without a trailing dot.
+// appendNormalized appends a host name or other text in lower case, without a trailing dot.
 func appendNormalized(to, name []byte) []byte {
 	for _, c := range bytes.TrimSuffix(name, []byte(".")) {
 		if c >= 'A' && c <= 'Z' {
@@ -161,7 +167,7 @@ func appendPort(to []byte, port uint16) []byte {
 	return strconv.AppendUint(append(to, ':'), uint64(port), 10)
 }
 
-// pathOf strips the scheme and host from an absolute URI, as sent to proxies.
+// pathOf strips the scheme and host from an absolute URI, as sent to proxies. It returns a URI without "://" unchanged.
 func pathOf(uri []byte) []byte {
 	i := 0
 	for ; i+2 < len(uri); i++ {

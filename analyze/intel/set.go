@@ -26,7 +26,7 @@ const (
 	SHA512
 	Email
 	Pattern // a STIX pattern
-	Kinds   // how many there are
+	Kinds   // the number of kinds; not a kind itself
 )
 
 // listKindCount is the number of kinds that an indicator list can hold, which are those before IPPort. The other kinds
@@ -163,7 +163,7 @@ func (s *Set) addPrefix(p netip.Prefix, indicator *Indicator) bool {
 	return true
 }
 
-// sortNetworks orders the networks for lookup, longest prefix first.
+// sortNetworks orders the prefix groups for lookup, longest prefix first.
 func (s *Set) sortNetworks() {
 	slices.SortFunc(s.prefixGroups, func(a, b prefixGroup) int { return b.bits - a.bits })
 }
@@ -190,10 +190,10 @@ func (s *Set) FindAddr(a netip.Addr) *Indicator {
 	return nil
 }
 
-// nameBytesMax is how long a name in a domain look-up may be.
+// nameBytesMax is the length of the longest domain name that is looked up.
 const nameBytesMax = 255
 
-// FindDomain finds the indicator of a name or of the nearest domain above it.
+// FindDomain finds the indicator of a name or of the nearest domain above it. Case and a trailing dot are ignored.
 func (s *Set) FindDomain(name []byte) *Indicator {
 	if len(s.texts[Domain]) == 0 || len(name) == 0 || len(name) > nameBytesMax {
 		return nil
@@ -215,7 +215,7 @@ func (s *Set) FindDomain(name []byte) *Indicator {
 // Find implements Finder.
 func (s *Set) Find(k Kind, value []byte) *Indicator { return s.texts[k][string(value)] }
 
-// digests are the kinds that name files by digest. Never written.
+// digests lists the kinds of indicator that are hashes of files. It is read-only.
 var digests = [...]Kind{MD5, SHA1, SHA256, SM3}
 
 // Digests returns the names of the digests that the list uses. No others need to be computed for files.
