@@ -132,13 +132,13 @@ func (c *Claim) Expires() time.Time {
 // Freshness returns the factor by which age reduces the claim's weight. It falls from 1, slowly at first, to 0.5 just
 // before the claim expires. It is 0 for an expired or revoked claim.
 func (c *Claim) Freshness(now time.Time) float64 {
-	switch end := c.Expires(); {
-	case c.Revoked, !end.IsZero() && !now.Before(end):
+	switch expires := c.Expires(); {
+	case c.Revoked, !expires.IsZero() && !now.Before(expires):
 		return 0
-	case end.IsZero(), !now.After(c.Seen):
+	case expires.IsZero(), !now.After(c.Seen):
 		return 1
 	default:
-		age := now.Sub(c.Seen).Seconds() / end.Sub(c.Seen).Seconds()
-		return 1 - age*age/2
+		elapsedFraction := now.Sub(c.Seen).Seconds() / expires.Sub(c.Seen).Seconds()
+		return 1 - elapsedFraction*elapsedFraction/2
 	}
 }

@@ -17,7 +17,7 @@ const (
 	defaultConfidence = 75 // for a source that gives none
 	tagsMax           = 16
 	maxRelated        = 16 // related objects from which an indicator takes names
-	lastSeen          = "x_last_seen"
+	lastSeenProperty  = "x_last_seen"
 )
 
 // customProperties returns the fields that a STIX indicator has no property for, by custom property name.
@@ -45,13 +45,13 @@ func (c *Claim) Object(source string, version time.Time) threat.Object {
 	// without an expiry time gets an end that imposes no further limit.
 	end := cmp.Or(c.Until, version.Add(time.Second))
 	justBeforeEnd := end.Add(-time.Second)
-	since := slices.MinFunc([]time.Time{c.Seen, version, justBeforeEnd}, time.Time.Compare)
+	validFrom := slices.MinFunc([]time.Time{c.Seen, version, justBeforeEnd}, time.Time.Compare)
 	for key, at := range map[string]time.Time{
-		"created":     since,
-		"valid_from":  since,
-		"modified":    version,
-		"valid_until": c.Until,
-		lastSeen:      c.Seen,
+		"created":        validFrom,
+		"valid_from":     validFrom,
+		"modified":       version,
+		"valid_until":    c.Until,
+		lastSeenProperty: c.Seen,
 	} {
 		o.SetTime(key, at)
 	}
@@ -99,7 +99,7 @@ func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
 		default:
 			claim := Claim{
 				Profile: r.profile(o),
-				Seen:    cmp.Or(o.Time(lastSeen), o.Time("modified")),
+				Seen:    cmp.Or(o.Time(lastSeenProperty), o.Time("modified")),
 				Until:   o.Time("valid_until"),
 			}
 			// Treat the time as unknown if it is just the time of reading, or more than a day in the future.

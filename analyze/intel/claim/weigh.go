@@ -55,7 +55,7 @@ func (s Standing) InForce() bool { return s.State == Active || s.State == Watche
 // The confidence is the probability that at least one source calling the value malicious is right, and that all sources
 // calling it benign are wrong. Sources count as independent unless they have the same name, since a city and its
 // province may use the same feed.
-func Weigh(claims []WeightedClaim, now time.Time) (confidence int, s Standing) {
+func Weigh(claims []WeightedClaim, now time.Time) (confidence int, standing Standing) {
 	for i := range claims {
 		current := &claims[i]
 		current.Weight = int(math.Round(float64(current.Confidence*current.Trust) * current.Freshness(now) / 100))
@@ -70,8 +70,8 @@ func Weigh(claims []WeightedClaim, now time.Time) (confidence int, s Standing) {
 		if !current.Benign && current.Confidence > 0 {
 			end := current.Expires()
 			neverExpires = neverExpires || end.IsZero()
-			if end.After(s.Expires) {
-				s.Expires = end
+			if end.After(standing.Expires) {
+				standing.Expires = end
 			}
 		}
 		// Only the heaviest claim of each source counts, but all manual claims do.
@@ -91,25 +91,25 @@ func Weigh(claims []WeightedClaim, now time.Time) (confidence int, s Standing) {
 		}
 	}
 	if neverExpires {
-		s.Expires = time.Time{}
+		standing.Expires = time.Time{}
 	}
 	confidence = int(math.Round(100 * (1 - pMaliciousFalse) * pBenignFalse))
-	s.State = Expired
-	s.Grade = "low"
-	s.Disputed = pMaliciousFalse < 1 && pBenignFalse < 1
+	standing.State = Expired
+	standing.Grade = "low"
+	standing.Disputed = pMaliciousFalse < 1 && pBenignFalse < 1
 	switch {
 	case confidence >= High:
-		s.State = Active
-		s.Grade = "high"
+		standing.State = Active
+		standing.Grade = "high"
 	case confidence >= Medium:
-		s.State = Active
-		s.Grade = "medium"
+		standing.State = Active
+		standing.Grade = "medium"
 	case confidence > 0:
-		s.State = Watched
+		standing.State = Watched
 	case pBenignFalse < 1:
-		s.State = Dismissed
+		standing.State = Dismissed
 	}
-	return confidence, s
+	return confidence, standing
 }
 
 // Join merges claims sorted by Weigh into one profile. Each field comes from the heaviest claim that has it, and the
