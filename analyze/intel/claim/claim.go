@@ -11,7 +11,12 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// Profile holds the attributes that a source gives a value. Many values share one profile.
+// Profile holds the attributes that a source of threat intelligence gives a value, such as an address or a file digest.
+// Many values share one profile.
+//
+// Stage is the stage of an attack in which the value is used. Actor is the threat group or the campaign. Platform lists
+// the affected systems and products, separated by commas. Severity ranges from 1, the most severe, to 4. Benign means
+// that the source declares the value harmless.
 type Profile struct {
 	Kind        string   `json:"kind,omitempty" maxLength:"32" doc:"ip, cidr, ip:port, domain, domain:port, url, md5, sha1, sha256, sha512, sm3, ja3, ja4, hassh, email or pattern"`
 	Name        string   `json:"name,omitempty" maxLength:"200"`
@@ -23,7 +28,8 @@ type Profile struct {
 	Description string   `json:"description,omitempty" maxLength:"500"`
 	Tags        []string `json:"tags,omitempty" maxItems:"16"`
 	TLP         string   `json:"tlp,omitempty" enum:",tlp:clear,tlp:white,tlp:green,tlp:amber,tlp:amber+strict,tlp:red"`
-	// A Confidence of 0 contributes only descriptive fields, and does not affect the combined confidence.
+	// A claim with a Confidence of 0 contributes only its descriptive fields. It does not affect the confidence that is
+	// combined from all sources' claims about the value.
 	Confidence int  `json:"confidence,omitempty" minimum:"0" maximum:"100" doc:"0: it only adds words to what others say"`
 	Severity   int  `json:"severity,omitempty" minimum:"0" maximum:"4" doc:"1 is the worst"`
 	Benign     bool `json:"benign,omitempty" doc:"the value is said to be harmless"`
@@ -80,8 +86,8 @@ func (c *Claim) Observable() threat.Observable {
 	return threat.Observable{Kind: c.Kind, Value: c.Value}
 }
 
-// LookupValue returns the value in the form that an intel.Seeker looks up. For a URL, that is the host and the request
-// URI.
+// LookupValue returns the value in the form in which it is matched against traffic. For a URL, that is the host and the
+// request URI.
 func (c *Claim) LookupValue() string {
 	if c.Kind != threat.URL {
 		return c.Value
@@ -96,7 +102,7 @@ func (c *Claim) LookupValue() string {
 // Key identifies the subject of a claim, in the same form as alerts do. Claims with the same key form one entry.
 func (c *Claim) Key() string { return c.Kind + ":" + c.LookupValue() }
 
-// FromKey returns a claim with the kind and value of a key.
+// FromKey returns a claim with the kind and value of a key. The key of a URL has no scheme, so http is assumed.
 func FromKey(key string) Claim {
 	kind, value, _ := strings.Cut(key, ":")
 	// The kinds ip:port and domain:port contain a colon themselves.
@@ -112,8 +118,9 @@ func FromKey(key string) Claim {
 // Day is the unit of the lifetimes of claims.
 const Day = 24 * time.Hour
 
-// Expires returns when the claim expires, or zero for never. The default lifetime depends on the kind: addresses change
-// owner soon, names later, and a file digest never changes.
+// Expires returns when the claim expires, or zero for never. A benign claim expires only if Until is set. For other
+// claims, the default lifetime depends on the kind: addresses change owner soon, names later, and a file digest never
+// changes.
 func (c *Claim) Expires() time.Time {
 	if !c.Until.IsZero() || c.Benign {
 		return c.Until

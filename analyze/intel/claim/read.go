@@ -31,8 +31,8 @@ func (p *Profile) customProperties() map[string]*string {
 	}
 }
 
-// Object returns the claim as a STIX indicator, with version as its modification time. The id depends only on the
-// source and the key.
+// Object returns the claim as a STIX indicator, with version as its modification time. The indicator's id depends only
+// on the source and on c.Key, which is the claim's kind and value.
 func (c *Claim) Object(source string, version time.Time) threat.Object {
 	o := threat.New("indicator", source+" "+c.Key())
 	o["spec_version"] = "2.1"
@@ -41,8 +41,9 @@ func (c *Claim) Object(source string, version time.Time) threat.Object {
 	if c.Kind != KindPattern {
 		o["pattern"] = threat.AnyOf(c.Observable())
 	}
-	// The start of validity must not be after version, and must be before the claim's expiry time, Until. A claim
-	// without an expiry time gets an end that imposes no further limit.
+	// validFrom is normally c.Seen, the time at which the source last asserted the claim. It is moved back if
+	// necessary, so that it is not after version and is at least a second before the expiry time, c.Until. If the claim
+	// has no expiry time, justBeforeEnd equals version and so has no effect.
 	end := cmp.Or(c.Until, version.Add(time.Second))
 	justBeforeEnd := end.Add(-time.Second)
 	validFrom := slices.MinFunc([]time.Time{c.Seen, version, justBeforeEnd}, time.Time.Compare)
@@ -135,13 +136,17 @@ func Withheld(c *threat.Collection) (all []Claim) {
 type reader struct {
 	*threat.Collection
 	losses    *document.Losses
-	related   map[string][]threat.Object // by id: the objects that describe it, nearest first
+	related   map[string][]threat.Object // by object id: the objects that describe that object; direct relationships come before reports
 	typeCache map[[3]string]string       // cache for Classify, since a feed repeats the same texts
 }
 
 // split splits a pattern at its ORs into plain values and remaining subpatterns. A plain value needs only one lookup,
-// whereas a pattern has to be evaluated on every event. The ORs may be between bracketed observations or inside one.
+// whereas a pattern has to be evaluated on every event.
+//
+// STIX calls a part in square brackets an observation. An OR may stand between observations, as in [a] OR [b], or
+// inside one, as in [a OR b].
 func (r *reader) split(e pattern.Expr) (all []threat.Observable) {
+	// A Join is a list of terms with one operator. If the expression is something else, join.Op stays empty.
 	join, _ := e.(pattern.Join)
 	brackets, isBracketed := e.(pattern.Observation)
 	if isBracketed {
@@ -150,12 +155,15 @@ func (r *reader) split(e pattern.Expr) (all []threat.Observable) {
 	if join.Op == "OR" {
 		for _, term := range join.Terms {
 			if isBracketed {
+				// Give each term its own brackets, so that it is a complete pattern.
 				term = pattern.Observation{Of: term}
 			}
 			all = append(all, r.split(term)...)
 		}
 		return all
 	}
+	// Alternatives returns the plain values of which any one matches e. exact is false if e can also match in other
+	// ways, which are then lost.
 	if values, exact := threat.Alternatives(e); values != nil {
 		if !exact {
 			r.losses.Add("indicator.pattern", "only its single values are carried", e.String())
@@ -175,6 +183,8 @@ func isActor(o threat.Object) bool {
 
 func isFamily(o threat.Object) bool { return o.Type() == "malware" || o.Type() == "tool" }
 
+// link records that the object to describes the object with the given id. It ignores missing objects and indicators,
+// and keeps at most maxRelated links for each id.
 func (r *reader) link(id string, to threat.Object) {
 	if to != nil && to.Type() != "indicator" && len(r.related[id]) < maxRelated {
 		r.related[id] = append(r.related[id], to)
@@ -184,6 +194,7 @@ func (r *reader) link(id string, to threat.Object) {
 // indexRelations fills r.related from relationships and from objects that list members, such as reports.
 func (r *reader) indexRelations() {
 	for _, o := range r.Objects {
+		// If o is not a relationship, source and target are nil, and nothing is linked.
 		source := r.Get(o.Text("source_ref"))
 		target := r.Get(o.Text("target_ref"))
 		// Link an indicator to its target, anything to an actor or to software, and a malware family back to the actor
@@ -213,8 +224,9 @@ func (r *reader) indexRelations() {
 	}
 }
 
-// profile builds an indicator's profile from the objects up to two relations away, such as a malware and the actor that
-// uses it. The limit also rules out cycles.
+// profile builds the Profile of an indicator, which is the descriptive part of a claim. It also uses the objects up to
+// two links away, such as a malware family and the actor that uses it. Stopping after two links also prevents endless
+// loops.
 func (r *reader) profile(o threat.Object) Profile {
 	p := Profile{
 		Name:        r.truncate("name", o.Text("name"), 200),
@@ -231,7 +243,7 @@ func (r *reader) profile(o threat.Object) Profile {
 		p.Confidence = n
 	}
 	if o[threat.Severity] != nil {
-		p.Severity, _ = threat.ParseSeverity(o.Text(threat.Severity)) // 0 lets other sources decide
+		p.Severity, _ = threat.ParseSeverity(o.Text(threat.Severity)) // an invalid severity yields 0 (not given), so the claims of other sources determine the severity
 	}
 	for i, label := range o.Texts("labels") {
 		if i == tagsMax {
@@ -250,7 +262,8 @@ func (r *reader) profile(o threat.Object) Profile {
 		nearby = append(nearby, r.related[n.ID()]...)
 	}
 	hints := p.fillFrom(nearby)
-	// If the threat type is not a known one, infer it from these texts, and cache the result.
+	// If p.Type is not a known threat type, infer it. Classify takes the type from the first of the three texts that
+	// names one. The result is cached.
 	if !slices.Contains(Types(), p.Type) {
 		labels := p.Type + " " + p.Family + " " + strings.Join(p.Tags, " ")
 		texts := [3]string{labels, hints, p.Name + " " + p.Description}
@@ -267,7 +280,8 @@ var handledProperties = strings.Fields(`type id spec_version created modified cr
 description confidence labels indicator_types kill_chain_phases object_marking_refs granular_markings x_mitre_platforms x_severity x_source x_last_seen
 x_library_type x_stage x_family x_actor x_platform`)
 
-// fillFrom fills empty fields from related objects, and returns their hints about the threat type.
+// fillFrom fills the empty fields of p from related objects. It returns words from those objects, separated by spaces,
+// from which Classify can infer the threat type.
 func (p *Profile) fillFrom(objects []threat.Object) (hints string) {
 	reportName := ""
 	for _, o := range objects {

@@ -49,12 +49,12 @@ type Standing struct {
 // InForce reports whether the value is matched against traffic and logs.
 func (s Standing) InForce() bool { return s.State == Active || s.State == Watched }
 
-// Weigh sets the weight of each claim and sorts the claims, heaviest first. It returns the combined confidence, from 0
-// to 100, and the resulting state of the value.
+// Weigh sets the weight of each claim and sorts the claims by descending weight. It returns the combined confidence,
+// from 0 to 100, and the resulting state of the value.
 //
-// The confidence is the probability that at least one source calling the value malicious is right, and that all sources
-// calling it benign are wrong. Sources count as independent unless they have the same name, since a city and its
-// province may use the same feed.
+// The confidence is the probability that at least one claim that the value is malicious is true, and that all claims
+// that it is benign are false. Sources are treated as independent. Sources with the same name count as one, even at
+// different sites, because a city and its province may use the same feed.
 func Weigh(claims []WeightedClaim, now time.Time) (confidence int, standing Standing) {
 	for i := range claims {
 		current := &claims[i]
@@ -74,7 +74,7 @@ func Weigh(claims []WeightedClaim, now time.Time) (confidence int, standing Stan
 				standing.Expires = end
 			}
 		}
-		// Only the heaviest claim of each source counts, but all manual claims do.
+		// Of the claims of one source, only the one with the highest weight counts. Manual claims all count.
 		sameSource := func(earlier WeightedClaim) bool { return earlier.Source == current.Source }
 		if current.Source != ManualSource && slices.ContainsFunc(claims[:i], sameSource) {
 			continue
@@ -94,6 +94,7 @@ func Weigh(claims []WeightedClaim, now time.Time) (confidence int, standing Stan
 		standing.Expires = time.Time{}
 	}
 	confidence = int(math.Round(100 * (1 - pMaliciousFalse) * pBenignFalse))
+	// The value stays Expired if no claim leaves it any confidence, and no claim with weight calls it benign.
 	standing.State = Expired
 	standing.Grade = "low"
 	standing.Disputed = pMaliciousFalse < 1 && pBenignFalse < 1
@@ -112,8 +113,9 @@ func Weigh(claims []WeightedClaim, now time.Time) (confidence int, standing Stan
 	return confidence, standing
 }
 
-// Join merges claims sorted by Weigh into one profile. Each field comes from the heaviest claim that has it, and the
-// tags come from all.
+// Join merges claims sorted by Weigh into one Profile, the descriptive attributes of a value. Each field comes from the
+// claim with the highest weight that sets it. The tags come from all claims, and the TLP level is the strictest among
+// them.
 func Join(claims []WeightedClaim) (p Profile) {
 	for i := range claims {
 		current := &claims[i]
@@ -136,7 +138,8 @@ func Join(claims []WeightedClaim) (p Profile) {
 	return p
 }
 
-// TypeOf returns the type given by the heaviest claim that is more specific than Other.
+// TypeOf returns the type of threat given by the first claim whose type is more specific than Other. The claims are
+// expected in the order that Weigh gives them.
 func TypeOf(claims []WeightedClaim) string {
 	for i := range claims {
 		if t := claims[i].Type; t != "" && t != Other {
@@ -146,7 +149,7 @@ func TypeOf(claims []WeightedClaim) string {
 	return Other
 }
 
-// TLP levels that restrict the forwarding of a claim.
+// Levels of the Traffic Light Protocol (TLP) that restrict the forwarding of a claim.
 const (
 	Strict = "tlp:amber+strict" // stays within the tree of sites
 	Red    = "tlp:red"          // stays at the site
