@@ -40,13 +40,13 @@ type Reading struct {
 }
 
 // Read adds a file to c.
-func Read(r io.Reader, c *threat.Collection) (Reading, error) { return readOne(r, c, nil) }
+func Read(r io.Reader, c *threat.Collection) (Reading, error) { return readSelfContained(r, c, nil) }
 
 // ReadFile is like Read, for a file supplied by a user. columns maps the headings of a table to flat.Fields. It returns
 // an error if nothing in the file could be read. Even with an error, the Reading may describe the file's Table, so that
 // the user can map its columns and try again.
 func ReadFile(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, error) {
-	reading, err := readOne(r, c, columns)
+	reading, err := readSelfContained(r, c, columns)
 	nothingAccepted := reading.Objects+reading.acceptedValues == 0
 	somethingSkipped := reading.Incomplete || reading.Skipped > 0
 	if err == nil && nothingAccepted && somethingSkipped {
@@ -73,8 +73,8 @@ func (r *Reading) FirstFault() string {
 	return fmt.Sprintf("%s: %s (%.80q)", l.What, l.Why, l.Example)
 }
 
-// readOne reads a self-contained file. It rejects the manifest of a MISP feed, which only lists other files.
-func readOne(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, error) {
+// readSelfContained reads a self-contained file. It rejects the manifest of a MISP feed, which only lists other files.
+func readSelfContained(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, error) {
 	reading, err := read(r, c, columns)
 	if reading.Format == MISPFeed {
 		return Reading{}, errors.New("this is the manifest of a MISP feed: name its folder")
@@ -125,10 +125,10 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 // checkSize rejects an oversized file before parsing, because a syntax tree or a collection takes many times the memory
 // of its text.
 func checkSize(text []byte) error {
-	start := bytes.TrimSpace(text)
+	trimmed := bytes.TrimSpace(text)
 	// Text is JSON if it begins with "{", or with "[" and has a "{" soon after. Anything else is a table or a list.
-	isObject := bytes.HasPrefix(start, []byte("{"))
-	isArray := bytes.HasPrefix(start, []byte("[")) && bytes.Contains(start[:min(len(start), 256)], []byte("{"))
+	isObject := bytes.HasPrefix(trimmed, []byte("{"))
+	isArray := bytes.HasPrefix(trimmed, []byte("[")) && bytes.Contains(trimmed[:min(len(trimmed), 256)], []byte("{"))
 	if !isObject && !isArray {
 		if flat.TooLong(text) {
 			return fmt.Errorf("%w: more than %d rows or values; import them in parts", document.ErrTooLarge,
@@ -137,15 +137,15 @@ func checkSize(text []byte) error {
 		return nil
 	}
 	// Estimate the size of the JSON without parsing it. Text inside strings is ignored.
-	values, quoted := 0, false
+	values, inString := 0, false
 	depth, bundleObjects := 0, 0 // brace depth, and the objects directly inside the current top-level one
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
 		case c == '\\':
 			i++ // skip the escaped character
 		case c == '"':
-			quoted = !quoted
-		case quoted:
+			inString = !inString
+		case inString:
 			continue // punctuation in a string does not count
 		case c == ',': // each comma or opening brace counts as a value
 			values++
@@ -177,8 +177,8 @@ func checkSize(text []byte) error {
 }
 
 func (r *Reading) readLines(file *document.File, c *threat.Collection) error {
-	rows := flat.NewReader(c, &file.Losses)
-	isTable, err := rows.File(file)
+	rowReader := flat.NewReader(c, &file.Losses)
+	isTable, err := rowReader.File(file)
 	switch {
 	case err != nil:
 		return err
@@ -186,23 +186,23 @@ func (r *Reading) readLines(file *document.File, c *threat.Collection) error {
 		r.Format = CSV
 		r.Table = file.Summary
 		file.Losses.AddUnread(file.Root) // list the values that were never read
-	case len(file.Mapping) == 0 && rows.ReadWithoutHeader(file.Text):
+	case len(file.Mapping) == 0 && rowReader.ReadWithoutHeader(file.Text):
 		r.Format = CSV
-	case len(file.Mapping) == 0 && rows.ReadList(string(file.Text)):
+	case len(file.Mapping) == 0 && rowReader.ReadList(string(file.Text)):
 		r.Format = List
 	// The file looks like a table, but its column of indicators is unknown.
 	case file.Summary != nil && (len(file.Summary.Columns) > 1 || len(file.Mapping) > 0):
 		r.Table = file.Summary
 		return fmt.Errorf("%w; if it is a table, name the column of indicators with --column HEADING=value", ErrUnknown)
-	case len(rows.Faults) > 0:
-		return fmt.Errorf("%w: %s: %.80q: %s", ErrUnknown, rows.Faults[0].Place, rows.Faults[0].Value,
-			rows.Faults[0].Text)
+	case len(rowReader.Faults) > 0:
+		return fmt.Errorf("%w: %s: %.80q: %s", ErrUnknown, rowReader.Faults[0].Place, rowReader.Faults[0].Value,
+			rowReader.Faults[0].Text)
 	default:
 		return ErrUnknown
 	}
-	r.Account = rows.Account
-	r.acceptedValues = rows.Taken
-	return rows.Err()
+	r.Account = rowReader.Account
+	r.acceptedValues = rowReader.Taken
+	return rowReader.Err()
 }
 
 func (r *Reading) readJSON(file *document.File, c *threat.Collection) error {
