@@ -17,7 +17,7 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// The formats.
+// The names of the supported formats of threat intelligence. GBT is modelled on the Chinese standard GB/T 36643-2018.
 const (
 	STIX     = "stix"
 	MISP     = "misp"
@@ -45,12 +45,15 @@ func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 	}
 	var losses document.Losses
 	losses.Merge(total.Losses)
+	// total.events holds the event IDs that the manifest lists. Each event is read once, in sorted order.
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(total.events))) {
 		event, err := readFile(id + ".json")
+		// c.Err is set once the collection is full.
 		if c.Err() != nil {
 			return Reading{}, c.Err()
 		}
 		if err != nil {
+			// Skip counts the event as skipped, and adds it to losses with this reason.
 			c.Skip(&losses, "event", "is in the manifest and cannot be read", id+": "+err.Error())
 		}
 		total.Objects += event.Objects

@@ -73,7 +73,8 @@ func (r *Reading) FirstFault() string {
 	return fmt.Sprintf("%s: %s (%.80q)", l.What, l.Why, l.Example)
 }
 
-// readSelfContained reads a self-contained file. It rejects the manifest of a MISP feed, which only lists other files.
+// readSelfContained reads a file that does not depend on other files. It rejects the manifest of a MISP feed, which
+// only lists other files.
 func readSelfContained(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, error) {
 	reading, err := read(r, c, columns)
 	if reading.Format == MISPFeed {
@@ -138,7 +139,7 @@ func checkSize(text []byte) error {
 	}
 	// Estimate the size of the JSON without parsing it. Text inside strings is ignored.
 	values, inString := 0, false
-	depth, bundleObjects := 0, 0 // brace depth, and the objects directly inside the current top-level one
+	depth, bundleObjects := 0, 0 // brace depth, and objects directly inside the current outermost object
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
 		case c == '\\':
@@ -152,6 +153,8 @@ func checkSize(text []byte) error {
 		case c == '{':
 			values++
 			depth++
+			// The outermost object is a bundle, such as that of STIX. Each object directly inside it counts against the
+			// limit on the objects of a collection.
 			if depth == 1 {
 				bundleObjects = 0
 			} else if depth == 2 {
@@ -176,6 +179,9 @@ func checkSize(text []byte) error {
 	return nil
 }
 
+// readLines reads a file that is neither JSON nor XML. It tries three forms in turn: a table with a header, a CSV
+// without a header, and a list of values. Each attempt adds the indicators to c if the file has its form. The last two
+// are not tried if the user has mapped columns.
 func (r *Reading) readLines(file *document.File, c *threat.Collection) error {
 	rowReader := flat.NewReader(c, &file.Losses)
 	isTable, err := rowReader.File(file)
