@@ -10,7 +10,7 @@ import (
 // faultsMax bounds the faults listed in an Account. Further faults are still counted in Reader.losses.
 const faultsMax = 100
 
-const notValid = "not a valid value of a known type"
+const reasonInvalidValue = "not a valid value of a known type"
 
 // Fault is a row or a line that was not fully read.
 type Fault struct {
@@ -35,13 +35,13 @@ type Reader struct {
 	collection     *threat.Collection
 	losses         *document.Losses
 	labels         labelCache
-	plans          []*columnPlan          // for each distinct header: the columns that hold indicators
-	sheets         map[string]*columnPlan // by sheet: the plan of its last row
-	markColumns    map[string]bool        // by heading: whether the column holds sharing marks, such as TLP levels
-	verdictColumns map[string]bool        // by heading: whether the column holds a verdict on the row's values
-	sheetSubjects  map[string]subject     // by sheet: whether it lists threats, victims or harmless values
-	place          func() string          // describes the position of the current row, such as "line 7"
-	rowSkipped     bool                   // the current row is already counted in Skipped
+	plans          []*columnSelection          // for each distinct header: the columns that hold indicators
+	sheets         map[string]*columnSelection // by sheet: the plan of its last row
+	markColumns    map[string]bool             // by heading: whether the column holds sharing marks, such as TLP levels
+	verdictColumns map[string]bool             // by heading: whether the column holds a verdict on the row's values
+	sheetSubjects  map[string]subject          // by sheet: whether it lists threats, victims or harmless values
+	place          func() string               // describes the position of the current row, such as "line 7"
+	rowSkipped     bool                        // the current row is already counted in Skipped
 	tlp            string
 	tlpText        string // the text that states tlp
 }
@@ -49,7 +49,7 @@ type Reader struct {
 // NewReader returns a reader for one file. It adds the indicators to c, and records the data that it drops in losses.
 func NewReader(c *threat.Collection, losses *document.Losses) *Reader {
 	return &Reader{
-		collection: c, losses: losses, labels: labelCache{}, sheets: map[string]*columnPlan{},
+		collection: c, losses: losses, labels: labelCache{}, sheets: map[string]*columnSelection{},
 		markColumns: map[string]bool{}, verdictColumns: map[string]bool{}, sheetSubjects: map[string]subject{},
 	}
 }
@@ -85,13 +85,13 @@ func (r *Reader) beginRow(place func() string) {
 
 // skip records a possible indicator that was not read, which marks the result as incomplete. what names the kind of
 // item in the report of losses, such as "value".
-func (r *Reader) skip(what, reason, value string) {
-	r.collection.Skip(r.losses, what, reason, r.addFault(reason, value))
+func (r *Reader) skip(itemKind, reason, value string) {
+	r.collection.Skip(r.losses, itemKind, reason, r.addFault(reason, value))
 }
 
 // omit records a value that was understood, but is not an indicator.
-func (r *Reader) omit(what, reason, value string) {
-	r.losses.Add(what, reason, r.addFault(reason, value))
+func (r *Reader) omit(itemKind, reason, value string) {
+	r.losses.Add(itemKind, reason, r.addFault(reason, value))
 }
 
 func (r *Reader) addFault(reason, value string) (example string) {
@@ -106,11 +106,11 @@ func (r *Reader) addFault(reason, value string) (example string) {
 }
 
 // reportPhrase records the parts of a phrase (a parsed line or cell) that were not accepted as values.
-func (r *Reader) reportPhrase(what string, p phrase) {
+func (r *Reader) reportPhrase(itemKind string, p phrase) {
 	// Broken values are malformed, unsure ones are not marked as hostile, and bystanders belong to a victim or a
 	// contact.
 	for _, text := range p.malformed {
-		r.skip(what, notValid, text)
+		r.skip(itemKind, reasonInvalidValue, text)
 	}
 	for _, text := range p.unsure {
 		r.skip("value", "nothing says that it is hostile; put it on a line of its own if it is", text)
@@ -123,25 +123,25 @@ func (r *Reader) reportPhrase(what string, p phrase) {
 	}
 }
 
-// mark is a TLP level with the text that states it.
-type mark struct{ tlp, text string }
+// sharingMark is a TLP level with the text that states it.
+type sharingMark struct{ tlp, text string }
 
 // marksBeside returns the sharing marks that stand beside the values in text, which is a line or a cell. p is its
 // parsed form. A bare text is a single value without other words, so it has no marks.
-func marksBeside(text string, p phrase) []mark {
+func marksBeside(text string, p phrase) []sharingMark {
 	if isBare(text) {
 		return nil
 	}
-	marks := []mark{{tlp: threat.MarkInText(text), text: text}}
+	marks := []sharingMark{{tlp: threat.MarkInText(text), text: text}}
 	for _, word := range p.remarks {
 		if !isASCII(word) {
-			marks = append(marks, mark{tlp: threat.MarkOfTag(word), text: word})
+			marks = append(marks, sharingMark{tlp: threat.MarkOfTag(word), text: word})
 		}
 	}
 	return marks
 }
 
-func (r *Reader) applyMarks(o threat.Object, marks []mark) {
+func (r *Reader) applyMarks(o threat.Object, marks []sharingMark) {
 	for _, m := range marks {
 		o.Mark(m.tlp, m.text, r.losses)
 	}

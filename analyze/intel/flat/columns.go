@@ -60,8 +60,8 @@ func matchesHeading(heading, names string) bool {
 	return !isASCII(heading) && document.NameMatches(document.Heading(heading), names)
 }
 
-func hasHeading(h document.Header, names string) bool {
-	return slices.ContainsFunc(h, func(heading string) bool { return matchesHeading(heading, names) })
+func hasHeading(header document.Header, names string) bool {
+	return slices.ContainsFunc(header, func(heading string) bool { return matchesHeading(heading, names) })
 }
 
 var (
@@ -94,11 +94,11 @@ func headingLabel(heading string) label {
 }
 
 // IsHeader reports whether a CSV line names a column of values, and holds no value itself, not even a mistyped one.
-func IsHeader(h document.Header) bool {
-	if len(h) > table.ColumnsMax || slices.ContainsFunc(h, cannotBeHeading) {
+func IsHeader(header document.Header) bool {
+	if len(header) > table.ColumnsMax || slices.ContainsFunc(header, cannotBeHeading) {
 		return false
 	}
-	return len(planOf(h).values) > 0
+	return len(selectValueColumns(header).values) > 0
 }
 
 // cannotBeHeading reports whether a cell holds a value, even a mistyped one, or ends like a sentence.
@@ -110,41 +110,41 @@ func cannotBeHeading(cell string) bool {
 	return valueFragment.MatchString(cell) || strings.HasSuffix(cell, "如下") || strings.HasSuffix(cell, "。")
 }
 
-// columnPlan lists the columns of a table that hold indicators. The columns are chosen once, from the header. If they
+// columnSelection lists the columns of a table that hold indicators. The columns are chosen once, from the header. If they
 // were chosen for each row, an empty cell in the attacker's column could cause the victim's address to be read instead.
-type columnPlan struct {
+type columnSelection struct {
 	header           document.Header
-	values           []valueSource
+	values           []valueColumn
 	hasGenericValues bool // the value columns have generic headings; the type column gives their kind
 }
 
-// valueSource is one column that holds indicator values.
-type valueSource struct {
+// valueColumn is one column that holds indicator values.
+type valueColumn struct {
 	heading string
 	label
 	fallback bool // used only if the columns before it are empty
 }
 
-// planOf selects the value columns of a header. It prefers a column named "value", and then columns with other generic
+// selectValueColumns selects the value columns of a header. It prefers a column named "value", and then columns with other generic
 // headings, such as "ioc". A separate type column gives the kind of their values. If there is no generic heading,
-// planOf selects columns whose heading names a kind of value.
-func planOf(h document.Header) *columnPlan {
-	p := &columnPlan{header: h}
+// selectValueColumns selects columns whose heading names a kind of value.
+func selectValueColumns(header document.Header) *columnSelection {
+	p := &columnSelection{header: header}
 	genericHeadings := strings.Replace(valueColumns, "|data", "", 1) // a data column has its own rule below
 	for _, names := range []string{"value", genericHeadings} {
-		for _, heading := range h {
+		for _, heading := range header {
 			if matchesHeading(heading, names) && !p.hasColumn(heading) {
-				p.values = append(p.values, valueSource{heading: heading, fallback: names != "value"})
+				p.values = append(p.values, valueColumn{heading: heading, fallback: names != "value"})
 				p.hasGenericValues = true
 			}
 		}
 	}
-	for _, heading := range h {
+	for _, heading := range header {
 		// A generic data column is a fallback, but only in a table that has a value or type column and no column for
 		// the attacker.
-		if matchesHeading(heading, "data|content|内容") && (p.hasGenericValues || hasHeading(h, typeColumns)) &&
-			!slices.ContainsFunc(h, namesAttackerHost) {
-			p.values = append(p.values, valueSource{heading: heading, fallback: true})
+		if matchesHeading(heading, "data|content|内容") && (p.hasGenericValues || hasHeading(header, typeColumns)) &&
+			!slices.ContainsFunc(header, namesAttackerHost) {
+			p.values = append(p.values, valueColumn{heading: heading, fallback: true})
 			p.hasGenericValues = true
 		}
 	}
@@ -154,8 +154,8 @@ func planOf(h document.Header) *columnPlan {
 	return p
 }
 
-func (p *columnPlan) hasColumn(heading string) bool {
-	return slices.ContainsFunc(p.values, func(v valueSource) bool { return v.heading == heading })
+func (s *columnSelection) hasColumn(heading string) bool {
+	return slices.ContainsFunc(s.values, func(v valueColumn) bool { return v.heading == heading })
 }
 
 func namesAttackerHost(heading string) bool {
@@ -169,41 +169,41 @@ func namesAttackerHost(heading string) bool {
 // selects the neutral columns, such as "IP" or "URL". Of those, only the first filled one in a row is read, because an
 // address next to a URL is just the URL's host. Mail columns are a last resort, because a mail address next to other
 // values belongs to a contact.
-func (p *columnPlan) selectByKind() {
-	h := p.header
-	hasRange := hasHeading(h, startColumns) && hasHeading(h, endColumns+"|"+maskColumns)
-	hasAttacker := hasRange || slices.ContainsFunc(h, namesAttackerHost)
-	hasBothEnds := hasHeading(h, "src_ip|ip-src") && hasHeading(h, "dst_ip|ip-dst") // either may be the victim
-	var mail []valueSource
-	for _, heading := range h {
+func (s *columnSelection) selectByKind() {
+	header := s.header
+	hasRange := hasHeading(header, startColumns) && hasHeading(header, endColumns+"|"+maskColumns)
+	hasAttacker := hasRange || slices.ContainsFunc(header, namesAttackerHost)
+	hasSourceAndDestination := hasHeading(header, "src_ip|ip-src") && hasHeading(header, "dst_ip|ip-dst") // either may be the victim
+	var mailColumns []valueColumn
+	for _, heading := range header {
 		switch l := headingLabel(heading); {
 		// The column is already selected.
-		case p.hasColumn(heading):
+		case s.hasColumn(heading):
 		case hasRange && matchesHeading(heading, startColumns):
-			p.values = append(p.values, valueSource{heading: heading})
+			s.values = append(s.values, valueColumn{heading: heading})
 		// Always read a column that names the attacker, or a file digest. Fingerprints such as JA3 do not count as file
 		// digests.
 		case l.role == hostile, l.role == neutral && isDigest(l.kind) && !fingerprintKind.MatchString(l.kind):
-			p.values = append(p.values, valueSource{heading: heading, label: l})
+			s.values = append(s.values, valueColumn{heading: heading, label: l})
 		// Skip a column that is not neutral. Also skip a neutral column if another column names the attacker, or if the
 		// table has both a source and a destination address.
-		case l.role != neutral, hasAttacker, hasBothEnds:
+		case l.role != neutral, hasAttacker, hasSourceAndDestination:
 		case isMail(l.kind):
-			mail = append(mail, valueSource{heading: heading, label: l, fallback: true})
+			mailColumns = append(mailColumns, valueColumn{heading: heading, label: l, fallback: true})
 		default:
-			p.values = append(p.values, valueSource{heading: heading, label: l, fallback: true})
+			s.values = append(s.values, valueColumn{heading: heading, label: l, fallback: true})
 		}
 	}
 	// With no other values, use the first mail column if only row numbers, IDs and dates precede it.
-	if p.values != nil || mail == nil {
+	if s.values != nil || mailColumns == nil {
 		return
 	}
-	preceding := h[:slices.Index(h, mail[0].heading)]
+	preceding := header[:slices.Index(header, mailColumns[0].heading)]
 	hasOtherContent := func(heading string) bool {
 		return heading != "" && !matchesHeading(heading, "序号|编号|no|id|"+fromColumns)
 	}
 	if !slices.ContainsFunc(preceding, hasOtherContent) {
-		p.values = mail[:1]
+		s.values = mailColumns[:1]
 	}
 }
 
@@ -238,7 +238,7 @@ func (r *Reader) fieldOf(column table.Column, mapping table.Mapping) string {
 		}
 	}
 	for _, p := range r.plans {
-		at := slices.IndexFunc(p.values, func(v valueSource) bool { return document.Heading(v.heading) == heading })
+		at := slices.IndexFunc(p.values, func(v valueColumn) bool { return document.Heading(v.heading) == heading })
 		// A column with a generic heading may turn out to hold the types instead of the values.
 		if at >= 0 && p.hasGenericValues && len(column.Examples) > 0 && r.isTypeWord(column.Examples[0]) {
 			return "type"

@@ -60,16 +60,16 @@ func labelOf(text string) label {
 	if hostileNounAtEnd.MatchString(text) && !bystanderWords.MatchString(text) {
 		return label{role: hostile}
 	}
-	original := text
+	withParentheses := text
 	text = labelTail.ReplaceAllString(parenthetical.ReplaceAllString(text, ""), "")
-	before, kind, named := cutKind(text)
+	beforeKind, kind, endsInKind := cutKind(text)
 	// If the text does not end in the name of a kind, only a noun such as "attacker" marks the value as hostile. If it
 	// does, a qualifier before that name is enough, as in "malicious domain".
-	hostileMatch := hostileNounAtEnd.FindStringIndex(before)
-	if named {
-		hostileMatch = hostileQualifierAtEnd.FindStringIndex(strings.TrimRight(before, "_-"))
+	hostileMatch := hostileNounAtEnd.FindStringIndex(beforeKind)
+	if endsInKind {
+		hostileMatch = hostileQualifierAtEnd.FindStringIndex(strings.TrimRight(beforeKind, "_-"))
 	}
-	bystanderMatches := bystanderWords.FindAllStringIndex(original, -1)
+	bystanderMatches := bystanderWords.FindAllStringIndex(withParentheses, -1)
 	isBystander := bystanderMatches != nil
 	if isBystander && hostileMatch != nil {
 		// Both kinds of word occur, so the later one, which is nearer the value, decides.
@@ -82,7 +82,7 @@ func labelOf(text string) label {
 		return label{role: bystander, kind: kind}
 	case hostileMatch != nil:
 		return label{role: hostile, kind: kind}
-	case kind != "" && before == "":
+	case kind != "" && beforeKind == "":
 		return label{role: neutral, kind: kind}
 	}
 	return label{role: unspecifiedRole, kind: kind}
@@ -90,7 +90,7 @@ func labelOf(text string) label {
 
 // cutKind removes the longest name of a kind from the end of text. Words such as 地址 (address) and 链接 (link) announce a
 // value but not its kind, so for them named is true and kind is empty.
-func cutKind(text string) (before, kind string, named bool) {
+func cutKind(text string) (before, kind string, endsInKind bool) {
 	const kindBytesMax = 24
 	for at := max(0, len(text)-kindBytesMax); at < len(text); at++ {
 		// The name of a kind cannot begin inside a UTF-8 character, with an underscore, or with the punctuation that

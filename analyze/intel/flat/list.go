@@ -60,7 +60,7 @@ func countSeparators(text []byte) (n int) {
 }
 
 // outsideList reports whether r is neither part of a value nor a separator between values.
-func outsideList(r rune) bool { return !inValue(r) && !strings.ContainsRune(listSeparators, r) }
+func outsideList(r rune) bool { return !isValueRune(r) && !strings.ContainsRune(listSeparators, r) }
 
 func isComment(first byte) bool { return first == '#' || first == ';' || first == '!' }
 
@@ -156,17 +156,17 @@ type listReader struct {
 }
 
 var (
-	word = regexp.MustCompile(`(?:"[^"]*"|\S)+`)
+	wordPattern = regexp.MustCompile(`(?:"[^"]*"|\S)+`)
 	// tableRow matches a row of a table with an unknown header: a rank and a name, or an address and its owner.
 	tableRow = regexp.MustCompile(`^\d+,|^[^,\s/]+,[^,.:\d]+(?:,|$)`)
 	// boilerplateLine matches the lines of hosts files and Adblock lists that name no indicator.
 	boilerplateLine = regexp.MustCompile(
 		`^(?:\[Adblock|[\d.:a-f]+(?:%\w+)?\s+(?:localhost|local|broadcasthost|ip6-|0\.0\.0\.0$))`)
-	numbered    = regexp.MustCompile(`^(\d{1,4})[.．]([^.．]+[.．].+)$`)
-	fileHeading = regexp.MustCompile(`(?i)(?:(?:文件|样本|附件|进程)名称?|(?:样本|恶意|木马|释放)文件|file ?names?)(?:如下)?[:：]?$`)
+	numberedValue = regexp.MustCompile(`^(\d{1,4})[.．]([^.．]+[.．].+)$`)
+	fileHeading   = regexp.MustCompile(`(?i)(?:(?:文件|样本|附件|进程)名称?|(?:样本|恶意|木马|释放)文件|file ?names?)(?:如下)?[:：]?$`)
 	// fileName matches file extensions, some of which are also top-level domains.
-	fileName  = regexp.MustCompile(`(?i)^[^/:]*\.(?:zip|mov|sh|py|pl|so|7z|` + strings.Join(fileEndings, "|") + `)$`)
-	anyNumber = regexp.MustCompile(`^\d{1,4}[.．]`)
+	fileName         = regexp.MustCompile(`(?i)^[^/:]*\.(?:zip|mov|sh|py|pl|so|7z|` + strings.Join(fileEndings, "|") + `)$`)
+	listNumberPrefix = regexp.MustCompile(`^\d{1,4}[.．]`)
 )
 
 // readLine adds the indicators of one line. rest is the text after that line. A line that may be an indicator but
@@ -177,9 +177,9 @@ func (l *listReader) readLine(line, rest string) {
 		return
 	}
 	text, fields, comment := splitLine(l.stripNumber(line, rest))
-	section := l.section
-	if !isDigest(section.kind) { // other kinds are evident from the value, but digests can be of equal length
-		section.kind = ""
+	defaultLabel := l.section
+	if !isDigest(defaultLabel.kind) { // other kinds are evident from the value, but digests can be of equal length
+		defaultLabel.kind = ""
 	}
 	// In a hosts file, the first word is an address and the rest are names.
 	host, names, _ := strings.Cut(strings.Replace(text, "\t", " ", 1), " ")
@@ -194,21 +194,21 @@ func (l *listReader) readLine(line, rest string) {
 	case strings.HasPrefix(text, "||") && strings.HasSuffix(text, "^"):
 		text = strings.Trim(text, "|^")
 	case strings.HasPrefix(text, "@@"), strings.HasPrefix(text, "||"):
-		l.omit("line", notValid, line)
+		l.omit("line", reasonInvalidValue, line)
 		return
 	// This is a line of a hosts file.
 	case names != "" && (host == "0.0.0.0" || host == "127.0.0.1"):
 		text = strings.TrimSpace(names)
-		section.kind = threat.Domain
+		defaultLabel.kind = threat.Domain
 	// This is a row of a table whose columns are unknown, so its value need not be the attacker's.
 	case strings.Contains(text, ",") && tableRow.MatchString(text) && l.labels.holdsValue(text):
-		l.skip("line", notValid, line)
+		l.skip("line", reasonInvalidValue, line)
 		return
 	}
-	p := l.labels.readPhrase(text, section)
+	p := l.labels.readPhrase(text, defaultLabel)
 	// The line does not hold the section's kind of digest, so try again without assuming a kind.
-	if p.values == nil && section.kind != "" && section.kind != threat.Domain {
-		p = l.labels.readPhrase(text, label{role: section.role})
+	if p.values == nil && defaultLabel.kind != "" && defaultLabel.kind != threat.Domain {
+		p = l.labels.readPhrase(text, label{role: defaultLabel.role})
 	}
 	l.prevHadValue = p.values != nil
 	if len(p.values)+len(p.malformed)+len(p.unsure)+len(p.bystanders) == 0 {
@@ -217,13 +217,13 @@ func (l *listReader) readLine(line, rest string) {
 	}
 	l.reportPhrase("line", p)
 	// A line that names the attacker ends a section of victims.
-	if p.sectionLabel.role == hostile && l.section.role == bystander {
+	if p.leadingLabel.role == hostile && l.section.role == bystander {
 		l.section = label{}
 	}
 	// Collect the sharing marks that apply to this line's values, from its words and from its comment.
 	marks := marksBeside(text, p)
 	if comment != "" {
-		marks = append(marks, mark{tlp: threat.MarkOfTag(comment[1:]), text: comment})
+		marks = append(marks, sharingMark{tlp: threat.MarkOfTag(comment[1:]), text: comment})
 	}
 	for _, x := range p.values {
 		o := threat.New("indicator", threat.AnyOf(x))
@@ -238,32 +238,32 @@ func (l *listReader) readLine(line, rest string) {
 func (l *listReader) readHeading(line string, p phrase) {
 	name, detail, _ := strings.Cut(normalizeWidth(line), ":")
 	const headingBytesMax = 60
-	lineLabel := l.labels.of(name)
+	nameLabel := l.labels.of(name)
 	words := strings.Fields(line)
 	l.inFileList = fileHeading.MatchString(line)
-	announcesValue := lineLabel.role == neutral || lineLabel.role == hostile
+	announcesValue := nameLabel.role == neutral || nameLabel.role == hostile
 	switch {
 	// A label is followed by something that resembles a value but did not parse. Text with the measure word 个 is not a
 	// value but a count, as in "3个".
 	case announcesValue && strings.ContainsAny(detail, "0123456789.") && !strings.Contains(detail, "个"):
-		l.skip("line", notValid, line)
+		l.skip("line", reasonInvalidValue, line)
 		return
 	// The name of a kind is followed by a word that did not parse.
 	case !announcesValue && len(words) > 1 && threat.IsKind(words[0]) && isASCII(words[1]):
-		l.skip("line", notValid, line)
+		l.skip("line", reasonInvalidValue, line)
 		return
 		// A short heading begins a section of victims or contacts.
-	case lineLabel.role == bystander && len(name) <= headingBytesMax:
-		l.section = lineLabel
+	case nameLabel.role == bystander && len(name) <= headingBytesMax:
+		l.section = nameLabel
 		// A heading for the attacker always begins a section. One that names only a kind does not end a section of
 		// victims.
-	case p.sectionLabel.role == hostile, p.sectionLabel.role == neutral && l.section.role != bystander:
-		l.section = p.sectionLabel
+	case p.leadingLabel.role == hostile, p.leadingLabel.role == neutral && l.section.role != bystander:
+		l.section = p.leadingLabel
 	// Other labels, column headings and sharing marks leave the section unchanged.
-	case p.sectionLabel.role != unspecifiedRole, matchesHeading(line, valueColumns), threat.MarkInText(line) != "":
+	case p.leadingLabel.role != unspecifiedRole, matchesHeading(line, valueColumns), threat.MarkInText(line) != "":
 		// A lone word, or a line that begins like a name or an address, is a damaged value.
-	case isLoneWord(line), damaged.MatchString(line):
-		l.skip("line", notValid, line)
+	case isLoneWord(line), damagedValue.MatchString(line):
+		l.skip("line", reasonInvalidValue, line)
 		return
 	}
 	// The line is prose, so it does not count as a row.
@@ -281,8 +281,8 @@ func isLoneWord(line string) bool {
 	return !isRule && !strings.HasSuffix(line, ":")
 }
 
-// damaged matches a line that begins like a name or an address.
-var damaged = regexp.MustCompile(`^(?:[A-Za-z][\w-]*[.,，。][A-Za-z]|\d{1,3}[.,，。]\d{1,3}[.,，。]\d)`)
+// damagedValue matches a line that begins like a name or an address.
+var damagedValue = regexp.MustCompile(`^(?:[A-Za-z][\w-]*[.,，。][A-Za-z]|\d{1,3}[.,，。]\d{1,3}[.,，。]\d)`)
 
 // stripNumber removes a list number, such as "2." from "2.bad.example". Because "2.bad.example" is itself a valid
 // domain name, the number is removed only if it is in sequence with the adjacent lines.
@@ -292,14 +292,14 @@ func (l *listReader) stripNumber(line, rest string) string {
 	if line[0] < '0' || line[0] > '9' {
 		return line
 	}
-	if _, ok := threat.ParseObservable(threat.IP, line); ok || !anyNumber.MatchString(line) {
+	if _, ok := threat.ParseObservable(threat.IP, line); ok || !listNumberPrefix.MatchString(line) {
 		return line
 	}
 	digits := runLength(line, func(r rune) bool { return r >= '0' && r <= '9' })
 	n, _ := strconv.Atoi(line[:digits])
 	// m[1] is the number, and m[2] the rest of the line. If the number cannot be mistaken for part of a name, as when a
 	// space follows it, it is remembered but left in place.
-	m := numbered.FindStringSubmatch(line)
+	m := numberedValue.FindStringSubmatch(line)
 	if m == nil || strings.HasPrefix(m[2], " ") {
 		l.prevNumber = n
 		return line
@@ -313,7 +313,7 @@ func (l *listReader) stripNumber(line, rest string) string {
 		return m[2]
 	}
 	next, _, _ := strings.Cut(strings.TrimSpace(rest[:min(len(rest), lineBytesMax)]), "\n")
-	following := numbered.FindStringSubmatch(strings.TrimSpace(next))
+	following := numberedValue.FindStringSubmatch(strings.TrimSpace(next))
 	// A numbered list starts with 1 if the next line has 2 and a different value.
 	nextIsSecond := following != nil && following[1] == "2" && following[2] != m[2]
 	startsList := n == 1 && !l.prevHadValue && nextIsSecond
@@ -334,7 +334,7 @@ func splitLine(line string) (text string, fields []string, comment string) {
 		return line, nil, ""
 	}
 	at := 0
-	for _, span := range word.FindAllStringIndex(line, -1) {
+	for _, span := range wordPattern.FindAllStringIndex(line, -1) {
 		start, end := span[0], span[1]
 		if isComment(line[start]) {
 			return text, fields, line[start:]

@@ -17,7 +17,7 @@ type phrase struct {
 	unsure       []string // values that nothing marks as hostile
 	malformed    []string // malformed values
 	remarks      []string // the words after the first value
-	sectionLabel label    // for a line without values: the label of the lines below
+	leadingLabel label    // for a line without values: the label of the lines below
 }
 
 // phraseReader accepts a value only if it comes first, follows a label such as 恶意域名 (malicious domain), or continues a
@@ -27,9 +27,9 @@ type phrase struct {
 // bystander if it names a victim or a contact, neutral if it names only a kind, and otherwise unnamed.
 type phraseReader struct {
 	phrase
-	labels     labelCache
-	section    label  // default for text without a label
-	labelWords string // the words since the last value or separator
+	labels         labelCache
+	inheritedLabel label  // default for text without a label
+	labelWords     string // the words since the last value or separator
 	// rejectedInto points to the list, bystanders or unsure, that took the last value. It is nil if that value was
 	// accepted or a word has followed it.
 	rejectedInto   *[]string
@@ -44,20 +44,20 @@ type phraseReader struct {
 // cellBytesMax exceeds the largest cell that a spreadsheet can hold.
 const cellBytesMax = 64 << 10
 
-var numbering = regexp.MustCompile(`^(?:[\d.:/*+-]*|[一二三四五六七八九十]+)$`)
+var listNumberPattern = regexp.MustCompile(`^(?:[\d.:/*+-]*|[一二三四五六七八九十]+)$`)
 
 // readPhrase parses text. section is the label of the heading or column under which the text appears.
-func (c labelCache) readPhrase(text string, section label) phrase {
+func (c labelCache) readPhrase(text string, inheritedLabel label) phrase {
 	// Fast path: the text is a single value, as nearly every line of a feed is.
-	if isBare(text) && section.role != bystander {
-		if values := parseValue(section.kind, text); values != nil {
+	if isBare(text) && inheritedLabel.role != bystander {
+		if values := parseValue(inheritedLabel.kind, text); values != nil {
 			return phrase{values: values}
 		}
 	}
 	if len(text) > cellBytesMax {
 		return phrase{malformed: []string{threat.Brief(text)}}
 	}
-	r := phraseReader{labels: c, section: section}
+	r := phraseReader{labels: c, inheritedLabel: inheritedLabel}
 	for _, t := range tokens(text) {
 		switch t.kind {
 		case plain:
@@ -78,7 +78,7 @@ func (c labelCache) readPhrase(text string, section label) phrase {
 	return r.phrase
 }
 
-var notHostile = regexp.MustCompile(`^(?:受害|[被遭受]攻击|白名单|误报|victim)`)
+var notHostilePattern = regexp.MustCompile(`^(?:受害|[被遭受]攻击|白名单|误报|victim)`)
 
 func (r *phraseReader) readWord(text string) {
 	// A bare number after host:port is a further port of that host.
@@ -89,7 +89,7 @@ func (r *phraseReader) readWord(text string) {
 	valueLabel := r.labels.of(r.labelWords)
 	kind := valueLabel.kind
 	if r.labelWords == "" {
-		kind = cmp.Or(r.listKind, r.section.kind)
+		kind = cmp.Or(r.listKind, r.inheritedLabel.kind)
 	}
 	values := parseValue(kind, text)
 	if values == nil && strings.HasSuffix(text, ".") { // the end of a sentence
@@ -105,11 +105,11 @@ func (r *phraseReader) readWord(text string) {
 		r.malformed = append(r.malformed, text)
 		return
 	// A word with a dot inside is malformed too if it continues a list of accepted values, unless it is a list number.
-	case inAcceptedList && strings.Contains(strings.Trim(text, "."), ".") && !numbering.MatchString(text):
+	case inAcceptedList && strings.Contains(strings.Trim(text, "."), ".") && !listNumberPattern.MatchString(text):
 		r.malformed = append(r.malformed, text)
 		return
 	// A remark in brackets, such as "(victim)", withdraws the value before it.
-	case r.accepting && notHostile.MatchString(strings.ToLower(text)) && r.bracketDepth > 0:
+	case r.accepting && notHostilePattern.MatchString(strings.ToLower(text)) && r.bracketDepth > 0:
 		r.values = r.values[:max(0, len(r.values)-1)]
 		r.bystanders = append(r.bystanders, r.lastValue.Value)
 	}
@@ -117,12 +117,12 @@ func (r *phraseReader) readWord(text string) {
 		r.remarks = append(r.remarks, text)
 	}
 	// Any other word outside brackets ends the current list, and becomes part of the label for the next value.
-	if r.bracketDepth == 0 && !numbering.MatchString(text) {
+	if r.bracketDepth == 0 && !listNumberPattern.MatchString(text) {
 		r.labelWords += text
 		r.accepting = false
 		r.rejectedInto = nil
 		if l := r.labels.of(r.labelWords); !r.seenValue && (l.role != unspecifiedRole || l.kind != "") {
-			r.sectionLabel = l
+			r.leadingLabel = l
 		}
 	}
 }
@@ -132,7 +132,7 @@ func (r *phraseReader) readValue(text string, values []threat.Observable, valueL
 	isFirst := !r.seenValue
 	hasLabel := r.labelWords != ""
 	continuesList := !hasLabel && r.bracketDepth == 0 && (r.afterSeparator || sameFamily(r.lastValue, values[0]))
-	underBystanderHeading := r.section.role == bystander || r.sectionLabel.role == bystander
+	underBystanderHeading := r.inheritedLabel.role == bystander || r.leadingLabel.role == bystander
 	inBystanderList := r.rejectedInto == &r.bystanders
 	switch {
 	// The value is a victim's or a contact's if its label says so, or if it is the first under such a heading and its
@@ -149,7 +149,7 @@ func (r *phraseReader) readValue(text string, values []threat.Observable, valueL
 	//   - It continues a list of accepted values.
 	case valueLabel.role == hostile,
 		valueLabel.role == neutral && !inBystanderList,
-		isFirst && !hasLabel && r.sectionLabel.role != bystander,
+		isFirst && !hasLabel && r.leadingLabel.role != bystander,
 		isFirst && valueLabel.kind != "",
 		r.accepting && continuesList:
 		r.accepting = true

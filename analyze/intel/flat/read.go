@@ -70,8 +70,8 @@ func (r *Reader) File(f *document.File) (bool, error) {
 // addHeader prepares for the rows under a header. It adds a plan, which lists the columns that hold indicators, and
 // notes which columns hold sharing marks or verdicts. A sharing mark is a TLP level or a Chinese equivalent.
 func (r *Reader) addHeader(h document.Header) {
-	if !slices.ContainsFunc(r.plans, func(p *columnPlan) bool { return slices.Equal(p.header, h) }) {
-		r.plans = append(r.plans, planOf(slices.Clone(h)))
+	if !slices.ContainsFunc(r.plans, func(p *columnSelection) bool { return slices.Equal(p.header, h) }) {
+		r.plans = append(r.plans, selectValueColumns(slices.Clone(h)))
 	}
 	for _, heading := range h {
 		r.markColumns[heading] = isSharingMarkColumn(heading)
@@ -82,21 +82,21 @@ func (r *Reader) addHeader(h document.Header) {
 // readOutsideTable looks for sharing marks and for values in the titles and notes around a table.
 func (r *Reader) readOutsideTable(f *document.File) {
 	var titleFirstWords []string
-	for _, skip := range f.Summary.Skipped {
-		if skip.Code != table.SkipTitle && skip.Code != table.SkipFooter {
+	for _, skipped := range f.Summary.Skipped {
+		if skipped.Code != table.SkipTitle && skipped.Code != table.SkipFooter {
 			continue
 		}
-		r.ReadTitle(skip.Text)
-		if skip.Code == table.SkipTitle && listTitle.MatchString(skip.Text) {
+		r.ReadTitle(skipped.Text)
+		if skipped.Code == table.SkipTitle && listTitle.MatchString(skipped.Text) {
 			// A sheet's subject says whether it lists threats, victims or harmless values. Both the sheet's name and
 			// its title may state a subject. Take the more restrictive of the two, which has the higher value.
-			r.sheetSubjects[skip.Sheet] = max(r.sheetSubject(skip.Sheet), subjectFromTitle(skip.Text))
+			r.sheetSubjects[skipped.Sheet] = max(r.sheetSubject(skipped.Sheet), subjectFromTitle(skipped.Text))
 		}
-		start, _, _ := strings.Cut(skip.Text, " ")
+		start, _, _ := strings.Cut(skipped.Text, " ")
 		titleFirstWords = append(titleFirstWords, start)
-		if r.labels.readPhrase(skip.Text, label{}).values != nil {
+		if r.labels.readPhrase(skipped.Text, label{}).values != nil {
 			r.collection.Skip(r.losses, "value", "stands outside the table",
-				table.Place(skip.Sheet, skip.Row)+": "+skip.Text)
+				table.Place(skipped.Sheet, skipped.Row)+": "+skipped.Text)
 		}
 	}
 	// Also search the raw text for sharing marks.
@@ -107,21 +107,21 @@ func (r *Reader) readOutsideTable(f *document.File) {
 		}
 		// Three kinds of line count as titles: a line that has neither separators nor a value, a comment, and a line
 		// that begins with the first word of a title that the table reader skipped.
-		alone := !strings.ContainsAny(line, ",;\t|\"") && !r.labels.holdsValue(line)
+		isBareText := !strings.ContainsAny(line, ",;\t|\"") && !r.labels.holdsValue(line)
 		beginsLine := func(start string) bool {
 			const shortWordBytes = 4 // a word of up to this length is too common to identify a title
 			return len(start) > shortWordBytes && strings.HasPrefix(strings.TrimPrefix(line, `"`), start)
 		}
-		if alone || line[0] == '#' || slices.ContainsFunc(titleFirstWords, beginsLine) {
+		if isBareText || line[0] == '#' || slices.ContainsFunc(titleFirstWords, beginsLine) {
 			r.ReadTitle(line)
 		}
 	}
 }
 
-// planFor selects the plan for a row. The sheets of a workbook may have different headers, and so different plans.
-// planFor picks the plan whose header covers the most cells of the row. In a tie, it keeps the plan of the sheet's
+// planForRow selects the plan for a row. The sheets of a workbook may have different headers, and so different plans.
+// planForRow picks the plan whose header covers the most cells of the row. In a tie, it keeps the plan of the sheet's
 // previous row.
-func (r *Reader) planFor(row *document.Node) *columnPlan {
+func (r *Reader) planForRow(row *document.Node) *columnSelection {
 	best, bestCount := r.plans[0], -1
 	if len(r.plans) == 1 {
 		return best
@@ -144,12 +144,12 @@ func (r *Reader) planFor(row *document.Node) *columnPlan {
 
 // readTable adds the indicators of all rows. last and values hold the indicator that is still being collected.
 func (r *Reader) readTable(root *document.Node) {
-	var last threat.Object
-	var values []threat.Observable
+	var pendingIndicator threat.Object
+	var pendingValues []threat.Observable
 	certificates := 0
 	flush := func() {
-		if last != nil {
-			r.add(last, values...)
+		if pendingIndicator != nil {
+			r.add(pendingIndicator, pendingValues...)
 		}
 	}
 	for _, row := range root.All(".") {
@@ -159,7 +159,7 @@ func (r *Reader) readTable(root *document.Node) {
 		r.beginRow(row.Place)
 		// Cells that are never read are reported as lost. Below, Skip marks a row as read, because its problem has been
 		// reported.
-		found, marks := r.rowValues(row, r.planFor(row))
+		found, marks := r.rowValues(row, r.planForRow(row))
 		if found == nil {
 			row.Skip(".")
 			continue
@@ -188,14 +188,14 @@ func (r *Reader) readTable(root *document.Node) {
 			continue
 		}
 		// Consecutive rows that describe the same indicator are merged into one with several values.
-		if !reflect.DeepEqual(o, last) {
+		if !reflect.DeepEqual(o, pendingIndicator) {
 			flush()
-			last, values = o, nil
+			pendingIndicator, pendingValues = o, nil
 		}
 		// Do not add the values again if the row repeats the previous one.
-		previous := values[max(0, len(values)-len(found)):]
-		if len(values) == 0 || !slices.Equal(found, previous) {
-			values = append(values, found...)
+		previous := pendingValues[max(0, len(pendingValues)-len(found)):]
+		if len(pendingValues) == 0 || !slices.Equal(found, previous) {
+			pendingValues = append(pendingValues, found...)
 		}
 	}
 	flush()
@@ -208,7 +208,7 @@ func cellText(row *document.Node, names string) string {
 }
 
 // rowValues returns the values of a row, and the sharing marks next to them in their cells.
-func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Observable, marks []mark) {
+func (r *Reader) rowValues(row *document.Node, p *columnSelection) (found []threat.Observable, marks []sharingMark) {
 	// to_ids is MISP's flag for values that are meant for detection.
 	if row.Has("to_ids") && !row.Bool("to_ids") {
 		r.losses.Add("row", "not meant for detection", row.Peek(valueColumns))
@@ -220,24 +220,24 @@ func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Ob
 		return nil, nil
 	}
 	typeWord := ""
-	filled := false // a value column of the row has content
+	hasValueCell := false // a value column of the row has content
 	if p.hasGenericValues {
 		// The table has a type column, whose word says what kind of value the row holds.
 		typeWord = row.Text(typeColumns)
 	}
-	for _, source := range p.values {
+	for _, column := range p.values {
 		for _, n := range row.Children() {
 			// Skip other columns and blank cells. Also skip a fallback column, which counts only if the row has no
 			// value yet. Peek returns a cell's text without marking the cell as read.
-			if n.Name != source.heading || (source.fallback && filled) || isBlank(n.Peek(".")) {
+			if n.Name != column.heading || (column.fallback && hasValueCell) || isBlank(n.Peek(".")) {
 				continue
 			}
-			text, l := cellText(n, "."), source.label
+			text, l := cellText(n, "."), column.label
 			if p.hasGenericValues && typeWord == "" && len(p.values) > 1 && r.isTypeWord(text) {
 				typeWord = text // some vendors name the type column "Indicator"
 				continue
 			}
-			filled = true
+			hasValueCell = true
 			if p.hasGenericValues {
 				var ok bool
 				l, text, ok = r.parseTypeWord(typeWord, text)
@@ -250,12 +250,12 @@ func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Ob
 			if subject == victims && !p.hasGenericValues && l.role != hostile && !isDigest(l.kind) {
 				l.role = bystander
 			}
-			ph := r.parseCell(row, n.Name, text, l)
-			found = append(found, ph.values...)
-			marks = append(marks, marksBeside(text, ph)...)
+			parsed := r.parseCell(row, n.Name, text, l)
+			found = append(found, parsed.values...)
+			marks = append(marks, marksBeside(text, parsed)...)
 		}
 	}
-	if !filled {
+	if !hasValueCell {
 		r.reportEmptyRow(row)
 	}
 	return found, marks
@@ -282,9 +282,9 @@ func (r *Reader) reportEmptyRow(row *document.Node) {
 	text := rowText(row)
 	// A single cell that resembles no value is harmless. It may be a signature, or a row number that was filled in
 	// ahead.
-	alone := len(row.Children()) == 1 && !r.labels.holdsValue(text) && !malformedValue.MatchString(text)
+	isLoneNote := len(row.Children()) == 1 && !r.labels.holdsValue(text) && !malformedValue.MatchString(text)
 	// A horizontal rule, as under a Markdown header, is harmless too.
-	if alone || strings.Trim(text, "-:=/—, ") == "" {
+	if isLoneNote || strings.Trim(text, "-:=/—, ") == "" {
 		r.omit("row", "has no value", text)
 		return
 	}
@@ -316,7 +316,7 @@ func (r *Reader) parseTypeWord(word, text string) (l label, value string, ok boo
 	case isASCII(word), strings.ContainsAny(word, "名径表号") && l.kind == "":
 		// An unknown English word is an unsupported kind. So is a Chinese word with a character of file name (文件名),
 		// path (路径), registry (注册表) or vulnerability ID (漏洞编号).
-		r.skip("value", notValid, word+" "+text)
+		r.skip("value", reasonInvalidValue, word+" "+text)
 		return l, "", false
 	}
 	return l, text, true

@@ -34,17 +34,17 @@ func (r *Reader) ReadWithoutHeader(text []byte) bool {
 		r.beginRow(func() string { return "line " + strconv.Itoa(line.number) })
 		values := r.valueAt(line.cells, column)
 		if values == nil {
-			r.skip("row", notValid, line.text)
+			r.skip("row", reasonInvalidValue, line.text)
 			continue
 		}
-		o := threat.New("indicator", threat.AnyOf(values...))
+		indicator := threat.New("indicator", threat.AnyOf(values...))
 		// Any other cell may be a sharing restriction, which becomes the indicator's TLP marking.
 		for i, text := range line.cells {
 			if i != column {
-				o.Mark(threat.MarkOfTag(text), text, r.losses)
+				indicator.Mark(threat.MarkOfTag(text), text, r.losses)
 			}
 		}
-		r.add(o, values...)
+		r.add(indicator, values...)
 		// Only the value and the cell before it, which names its kind, are understood. Report any further cells as
 		// lost.
 		if column > 1 || len(line.cells) > column+1 {
@@ -58,46 +58,46 @@ func (r *Reader) ReadWithoutHeader(text []byte) bool {
 // so the rows below it are not used to guess.
 func (r *Reader) valueColumn(text []byte) int {
 	const sampleRows = 20
-	var first []string
-	count := 0
+	var firstRow []string
+	sampledRows := 0
 	hasSingleCell := false
 	uneven := false
 	for line := range rows(text) {
-		count++
-		if count == 1 {
-			first = line.cells
+		sampledRows++
+		if sampledRows == 1 {
+			firstRow = line.cells
 		}
-		uneven = uneven || len(line.cells) != len(first)
+		uneven = uneven || len(line.cells) != len(firstRow)
 		hasSingleCell = len(line.cells) < 2
-		if hasSingleCell || count == sampleRows {
+		if hasSingleCell || sampledRows == sampleRows {
 			break
 		}
 	}
-	if len(first) < 2 {
+	if len(firstRow) < 2 {
 		return -1
 	}
 	// Prefer a value that follows a cell with its kind.
-	for column := 1; column < len(first); column++ {
-		if r.valueAt(first, column) != nil {
+	for column := 1; column < len(firstRow); column++ {
+		if r.valueAt(firstRow, column) != nil {
 			return column
 		}
 	}
-	values := r.valueAt(first, 0)
-	allValues := !slices.ContainsFunc(first, func(cell string) bool {
+	values := r.valueAt(firstRow, 0)
+	allValues := !slices.ContainsFunc(firstRow, func(cell string) bool {
 		return cell != "" && parseValue("", strings.TrimSpace(cell)) == nil
 	})
-	lacksRegularColumns := uneven || count == 1
+	lacksRegularColumns := uneven || sampledRows == 1
 	switch {
 	case values == nil:
 		return -1
 	// The commas may be part of a URL.
-	case values[0].Kind == threat.URL && (hasSingleCell || count == 1):
+	case values[0].Kind == threat.URL && (hasSingleCell || sampledRows == 1):
 		return -1
 	// The commas join several values.
-	case allValues && (lacksRegularColumns || len(first) > 2):
+	case allValues && (lacksRegularColumns || len(firstRow) > 2):
 		return -1
 	// The commas join several ports of one host.
-	case strings.HasSuffix(values[0].Kind, ":port") && isNumber(first[1]) && lacksRegularColumns:
+	case strings.HasSuffix(values[0].Kind, ":port") && isNumber(firstRow[1]) && lacksRegularColumns:
 		return -1
 	}
 	return 0

@@ -50,7 +50,7 @@ var (
 // normalizeWidth converts full-width characters to ASCII, removes invisible ones, and restores defanged indicators such
 // as "example[.]com". It keeps the Chinese parentheses, commas and semicolons, which end a URL where ASCII ones do not.
 func normalizeWidth(text string) string {
-	dotless := !strings.ContainsAny(text, ".．")
+	hasNoDot := !strings.ContainsAny(text, ".．")
 	text = threat.Refang(strings.Map(func(r rune) rune {
 		switch {
 		case r < utf8.RuneSelf, strings.ContainsRune("（），；", r):
@@ -58,7 +58,7 @@ func normalizeWidth(text string) string {
 		case r >= '！' && r <= '～':
 			return r - '！' + '!'
 		// In a text without any other dot, the Chinese full stop stands for one.
-		case r == '。' && dotless:
+		case r == '。' && hasNoDot:
 			return '.'
 		case unicode.Is(unicode.Cf, r):
 			return -1
@@ -72,8 +72,8 @@ func normalizeWidth(text string) string {
 	return spacedMask.ReplaceAllString(text, "$1/$2")
 }
 
-// inValue reports whether a character may be part of a value.
-func inValue(r rune) bool {
+// isValueRune reports whether a character may be part of a value.
+func isValueRune(r rune) bool {
 	if r < utf8.RuneSelf && strings.IndexByte("._:/@*|~%+=&^$-", byte(r)) >= 0 {
 		return true
 	}
@@ -103,10 +103,10 @@ func tokens(text string) (all []token) {
 			// Chinese characters followed by a dot and an ASCII letter begin a domain name.
 			rest := text[size:]
 			if len(rest) > 1 && rest[0] == '.' && rest[1] < utf8.RuneSelf && unicode.IsLetter(rune(rest[1])) {
-				size += runLength(rest, inValue)
+				size += runLength(rest, isValueRune)
 			}
 			all = append(all, token{kind: plain, text: text[:size]})
-		case inValue(r):
+		case isValueRune(r):
 			size = valueLength(text)
 			all = append(all, token{kind: plain, text: strings.TrimRight(text[:size], ",;")})
 		}
@@ -144,12 +144,12 @@ func valueLength(text string) int {
 	case listNumber == "" && firstWord != "" && strings.HasSuffix(prefix, ":") && !isScheme && !isHex(firstWord):
 		return len(prefix)
 	// "c2:" consists of hex digits, but is a label if a dotted value follows.
-	case strings.EqualFold(prefix, "c2:") && strings.Contains(rest[:runLength(rest, inValue)], "."):
+	case strings.EqualFold(prefix, "c2:") && strings.Contains(rest[:runLength(rest, isValueRune)], "."):
 		return len(prefix)
 	case urlStart.MatchString(text):
 		return urlLength(text)
 	}
-	n := runLength(text, inValue)
+	n := runLength(text, isValueRune)
 	// a bar separates values, except that MISP writes a port after one
 	if bar := strings.IndexByte(text[:n], '|'); bar > 0 && !isNumber(text[bar+1:n]) {
 		return bar

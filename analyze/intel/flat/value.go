@@ -45,12 +45,12 @@ func parseValue(kind, word string) []threat.Observable {
 			return nil
 		}
 	}
-	x, ok := threat.ParseObservable(kind, word)
+	observable, ok := threat.ParseObservable(kind, word)
 	// Infer the kind from the word. Accept the result only if it has a host, and the declared kind is a known one other
 	// than a digest.
 	if !ok && kind != "" {
-		x, ok = threat.ParseObservable("", word)
-		if !ok || x.Host() == "" {
+		observable, ok = threat.ParseObservable("", word)
+		if !ok || observable.Host() == "" {
 			return nil
 		}
 		if !threat.IsKind(kind) || isDigest(kind) {
@@ -61,14 +61,14 @@ func parseValue(kind, word string) []threat.Observable {
 		return nil
 	}
 	// Reject a file name that parses as a domain.
-	if x.Kind == threat.Domain && slices.Contains(fileEndings, lastLabel(x.Value)) {
+	if observable.Kind == threat.Domain && slices.Contains(fileEndings, lastLabel(observable.Value)) {
 		return nil
 	}
 	// Reject a non-ASCII name without a known top-level domain.
-	if !isASCII(word) && x.Kind != threat.URL && !hasKnownTLD(x) {
+	if !isASCII(word) && observable.Kind != threat.URL && !hasKnownTLD(observable) {
 		return nil
 	}
-	return []threat.Observable{x}
+	return []threat.Observable{observable}
 }
 
 func lastLabel(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }
@@ -140,8 +140,8 @@ func coveringPrefixes(first, last netip.Addr) (all []threat.Observable) {
 			}
 			p = wider
 		}
-		x, _ := threat.ParseObservable("", p.String()) // a prefix always parses
-		all = append(all, x)
+		network, _ := threat.ParseObservable("", p.String()) // a prefix always parses
+		all = append(all, network)
 		if len(all) > 1 && !isSmall {
 			return nil
 		}

@@ -32,7 +32,7 @@ func WriteCSV(to io.Writer, c *threat.Collection) error {
 			continue
 		}
 		values, _ := o.Observables()
-		rest := []string{
+		sharedCells := []string{
 			o.Text("name"),
 			o.Text("description"),
 			o.Text(threat.Severity),
@@ -48,7 +48,7 @@ func WriteCSV(to io.Writer, c *threat.Collection) error {
 			o.ID(),
 		}
 		for _, value := range values {
-			row := append([]string{value.Kind, value.Value}, rest...)
+			row := append([]string{value.Kind, value.Value}, sharedCells...)
 			for i, text := range row {
 				row[i] = document.EscapeCell(text)
 			}
