@@ -12,15 +12,15 @@ const faultsMax = 100
 
 const reasonInvalidValue = "not a valid value of a known type"
 
-// Fault is a row or a line that was not fully read.
+// Fault is a row or a line that was not fully read. Place is its position in the file, and Text is the reason.
 type Fault struct {
 	Place string `json:"place" doc:"such as: line 7; sheet 域名, row 7"`
 	Value string `json:"value"`
 	Text  string `json:"text"`
 }
 
-// Account is the report on reading one file: how many rows of a table or lines of a list it had, and which of them
-// could not be read.
+// Account is the reading report for one file. It counts the rows of a table or the lines of a list, and names those
+// that could not be read. Rows does not count headings and comments, and Faults holds at most faultsMax entries.
 type Account struct {
 	Rows    int     `json:"rows,omitempty" doc:"of a table or a list, without headings and comments"`
 	Skipped int     `json:"skipped,omitempty" doc:"rows that were not read, or only in part"`
@@ -35,15 +35,15 @@ type Reader struct {
 	collection     *threat.Collection
 	losses         *document.Losses
 	labels         labelCache
-	plans          []*columnSelection          // for each distinct header: the columns that hold indicators
-	sheets         map[string]*columnSelection // by sheet: the plan of its last row
+	plans          []*columnSelection          // which columns hold indicators; one entry for each distinct header
+	sheets         map[string]*columnSelection // by sheet: the entry of plans that was used for the sheet's latest row
 	markColumns    map[string]bool             // by heading: whether the column holds sharing marks, such as TLP levels
 	verdictColumns map[string]bool             // by heading: whether the column holds a verdict on the row's values
 	sheetSubjects  map[string]subject          // by sheet: whether it lists threats, victims or harmless values
 	place          func() string               // describes the position of the current row, such as "line 7"
 	rowSkipped     bool                        // the current row is already counted in Skipped
 	tlp            string
-	tlpText        string // the text that states tlp
+	tlpText        string // the text that states tlp, the sharing mark of the whole file
 }
 
 // NewReader returns a reader for one file. It adds the indicators to c, and records the data that it drops in losses.
@@ -83,17 +83,20 @@ func (r *Reader) beginRow(place func() string) {
 	r.rowSkipped = false
 }
 
-// skip records a possible indicator that was not read, which marks the result as incomplete. what names the kind of
-// item in the report of losses, such as "value".
+// skip records a possible indicator that was not read, which marks the result as incomplete. itemKind names the item in
+// the report of losses, such as "value".
 func (r *Reader) skip(itemKind, reason, value string) {
 	r.collection.Skip(r.losses, itemKind, reason, r.addFault(reason, value))
 }
 
-// omit records a value that was understood, but is not an indicator.
+// omit records a value that was understood, but is not an indicator. Unlike skip, it does not mark the result as
+// incomplete.
 func (r *Reader) omit(itemKind, reason, value string) {
 	r.losses.Add(itemKind, reason, r.addFault(reason, value))
 }
 
+// addFault counts the current row as skipped and lists the fault. It returns the row's position and the value, as an
+// example for the report of losses.
 func (r *Reader) addFault(reason, value string) (example string) {
 	if !r.rowSkipped {
 		r.Skipped = r.Skipped + 1
@@ -107,8 +110,8 @@ func (r *Reader) addFault(reason, value string) (example string) {
 
 // reportPhrase records the parts of a phrase (a parsed line or cell) that were not accepted as values.
 func (r *Reader) reportPhrase(itemKind string, p phrase) {
-	// Broken values are malformed, unsure ones are not marked as hostile, and bystanders belong to a victim or a
-	// contact.
+	// Malformed values could not be parsed. Unsure values are valid, but nothing marks them as hostile. Bystanders are
+	// the values of a victim or a contact.
 	for _, text := range p.malformed {
 		r.skip(itemKind, reasonInvalidValue, text)
 	}

@@ -25,6 +25,7 @@ const (
 	fromColumns        = "valid_from|first_seen|date|发现时间|发现日期|首次发现|首次发现时间|生效时间|生效日期"
 	untilColumns       = "valid_until|valid_to|expires|expiration|expiry|expiration_date|失效时间|失效日期|过期时间|过期日期|到期时间|到期日期|有效期|有效期至|截止时间|截止日期|解封时间|解封日期|有效期限|有效截止日期|" +
 		"封禁截止时间|封禁截止日期|封禁到期时间|封禁到期日期|封禁结束时间|封禁结束日期|封堵截止时间|封堵截止日期|封堵到期时间|封堵到期日期|封堵结束时间|封堵结束日期"
+	// An address range is given by a start column, together with an end column or a mask column.
 	startColumns = "start|start_ip|ip_start|起始ip|开始ip|起始地址|起始ip地址"
 	endColumns   = "end|end_ip|ip_end|结束ip|终止ip|结束地址|结束ip地址"
 	maskColumns  = "netmask|mask|掩码|子网掩码"
@@ -110,8 +111,9 @@ func cannotBeHeading(cell string) bool {
 	return valueFragment.MatchString(cell) || strings.HasSuffix(cell, "如下") || strings.HasSuffix(cell, "。")
 }
 
-// columnSelection lists the columns of a table that hold indicators. The columns are chosen once, from the header. If they
-// were chosen for each row, an empty cell in the attacker's column could cause the victim's address to be read instead.
+// columnSelection lists the columns of a table that hold indicators. The columns are chosen once, from the header. If
+// they were chosen for each row, an empty cell in the attacker's column could cause the victim's address to be read
+// instead.
 type columnSelection struct {
 	header           document.Header
 	values           []valueColumn
@@ -125,9 +127,9 @@ type valueColumn struct {
 	fallback bool // used only if the columns before it are empty
 }
 
-// selectValueColumns selects the value columns of a header. It prefers a column named "value", and then columns with other generic
-// headings, such as "ioc". A separate type column gives the kind of their values. If there is no generic heading,
-// selectValueColumns selects columns whose heading names a kind of value.
+// selectValueColumns selects the value columns of a header. It prefers a column named "value", and then columns with
+// other generic headings, such as "ioc". A separate type column gives the kind of their values. If there is no generic
+// heading, it selects columns whose heading names a kind of value.
 func selectValueColumns(header document.Header) *columnSelection {
 	p := &columnSelection{header: header}
 	genericHeadings := strings.Replace(valueColumns, "|data", "", 1) // a data column has its own rule below
@@ -158,6 +160,7 @@ func (s *columnSelection) hasColumn(heading string) bool {
 	return slices.ContainsFunc(s.values, func(v valueColumn) bool { return v.heading == heading })
 }
 
+// namesAttackerHost reports whether a heading names the attacker, other than by a digest.
 func namesAttackerHost(heading string) bool {
 	l := headingLabel(heading)
 	return l.role == hostile && !isDigest(l.kind)
@@ -177,8 +180,9 @@ func (s *columnSelection) selectByKind() {
 	var mailColumns []valueColumn
 	for _, heading := range header {
 		switch l := headingLabel(heading); {
-		// The column is already selected.
+		// Skip a column that is already selected.
 		case s.hasColumn(heading):
+		// A range is selected by its start column. Its end or mask is added when a row is read.
 		case hasRange && matchesHeading(heading, startColumns):
 			s.values = append(s.values, valueColumn{heading: heading})
 		// Always read a column that names the attacker, or a file digest. Fingerprints such as JA3 do not count as file
@@ -216,10 +220,13 @@ func isMail(kind string) bool {
 }
 
 var (
+	// sharingMarkHeading matches further headings of a sharing mark: TLP, a secrecy level, a scope of sharing, or a
+	// yes-or-no heading such as 是否共享 ("shared or not").
 	sharingMarkHeading = regexp.MustCompile(`tlp|traffic.?light|交通灯|密级|涉密$|(?:共享|分享|分发|发布|公开|知悉|保密|敏感)(?:范围|级别|等级|属性|程度|要求|标[记识]|限制|类型)$|` +
 		`(?:否|允许|禁止).*(?:共享|分享|外传|外发|公开|保密)$`)
-	// yesForbidsSharing matches a heading under which 是 (yes) forbids sharing, and yesAllowsSharing one under which it
-	// allows it.
+	// These interpret the cell 是 (yes) in a yes-or-no column. Under a heading that matches yesForbidsSharing, such as
+	// 是否保密 ("confidential or not"), yes forbids sharing. Under any other heading that matches yesAllowsSharing, yes
+	// allows it. The 否 in both patterns comes from 是否 ("whether or not"), and is no negation.
 	yesForbidsSharing = regexp.MustCompile(`涉密|否.*保密|禁止|不[得可予宜]`)
 	yesAllowsSharing  = regexp.MustCompile(`否|允许`)
 )
@@ -237,6 +244,7 @@ func (r *Reader) fieldOf(column table.Column, mapping table.Mapping) string {
 			return column.Field
 		}
 	}
+	// r.plans holds one columnSelection for each distinct header in the file.
 	for _, p := range r.plans {
 		at := slices.IndexFunc(p.values, func(v valueColumn) bool { return document.Heading(v.heading) == heading })
 		// A column with a generic heading may turn out to hold the types instead of the values.

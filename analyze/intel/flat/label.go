@@ -9,7 +9,8 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// role is the party that a value belongs to, according to a heading, a label or a type word.
+// role is the party that a value belongs to, according to a heading, a label or a type word. A type word is the text in
+// a table's type column.
 type role int
 
 const (
@@ -56,6 +57,7 @@ func labelOf(text string) label {
 		return label{role: neutral, kind: text}
 	}
 	tail := text[max(0, len(text)-tailBytesMax):]
+	// Fold converts full-width characters to ASCII.
 	text = strings.ToLower(strings.ReplaceAll(document.Fold(tail), " ", ""))
 	if hostileNounAtEnd.MatchString(text) && !bystanderWords.MatchString(text) {
 		return label{role: hostile}
@@ -89,7 +91,7 @@ func labelOf(text string) label {
 }
 
 // cutKind removes the longest name of a kind from the end of text. Words such as 地址 (address) and 链接 (link) announce a
-// value but not its kind, so for them named is true and kind is empty.
+// value but not its kind, so for them endsInKind is true and kind is empty.
 func cutKind(text string) (before, kind string, endsInKind bool) {
 	const kindBytesMax = 24
 	for at := max(0, len(text)-kindBytesMax); at < len(text); at++ {

@@ -17,8 +17,8 @@ const (
 )
 
 // ReadList adds an indicator to c for each value in text, and reports whether the text is in a supported format. The
-// formats are a sensor's list (values with optional key=value fields), a hosts file, a list of bare values, and a
-// security notice written in prose. Anything that is not imported is recorded in losses.
+// formats are a sensor's list (one value per line, optionally followed by fields such as severity=high), a hosts file,
+// a list of bare values, and a security notice written in prose. Anything that is not imported is recorded in losses.
 func ReadList(text string, c *threat.Collection, losses *document.Losses) bool {
 	return NewReader(c, losses).ReadList(text)
 }
@@ -64,8 +64,8 @@ func outsideList(r rune) bool { return !isValueRune(r) && !strings.ContainsRune(
 
 func isComment(first byte) bool { return first == '#' || first == ';' || first == '!' }
 
-// holdsValue reports whether text has a value of any sort: an accepted one, one that nothing marks as hostile (unsure),
-// a victim's or contact's (bystanders), or a malformed one (broken).
+// holdsValue reports whether text has a value of any sort: an accepted value, a value that nothing marks as hostile
+// (unsure), a victim's or contact's value (bystanders), or a malformed value.
 func (c labelCache) holdsValue(text string) bool {
 	p := c.readPhrase(text, label{})
 	return len(p.values)+len(p.unsure)+len(p.bystanders)+len(p.malformed) > 0
@@ -137,6 +137,8 @@ func (r *Reader) ReadTitles(text string) {
 	}
 }
 
+// mayHoldSharingMark is a quick test that rules out most lines. A sharing mark either contains "TLP" or is written in
+// Chinese.
 func mayHoldSharingMark(line string) bool {
 	return !isASCII(line) || strings.Contains(strings.ToLower(line), "tlp")
 }
@@ -145,7 +147,7 @@ func mayHoldSharingMark(line string) bool {
 //
 // section is the label of the last heading. A label gives the values below it a kind, such as domain, and a role. The
 // role is hostile (the attacker's values), bystander (a victim's or a contact's), neutral (the heading names only a
-// kind) or unnamed (the heading names no kind of value).
+// kind) or unspecifiedRole (none of these).
 type listReader struct {
 	*Reader
 	section      label
@@ -162,10 +164,13 @@ var (
 	// boilerplateLine matches the lines of hosts files and Adblock lists that name no indicator.
 	boilerplateLine = regexp.MustCompile(
 		`^(?:\[Adblock|[\d.:a-f]+(?:%\w+)?\s+(?:localhost|local|broadcasthost|ip6-|0\.0\.0\.0$))`)
+	// numberedValue matches a list number followed by a dotted value, such as "2.bad.example", and captures both.
 	numberedValue = regexp.MustCompile(`^(\d{1,4})[.．]([^.．]+[.．].+)$`)
-	fileHeading   = regexp.MustCompile(`(?i)(?:(?:文件|样本|附件|进程)名称?|(?:样本|恶意|木马|释放)文件|file ?names?)(?:如下)?[:：]?$`)
+	// fileHeading matches a heading that announces file names, such as 文件名 (file name) or 恶意文件 (malicious file).
+	fileHeading = regexp.MustCompile(`(?i)(?:(?:文件|样本|附件|进程)名称?|(?:样本|恶意|木马|释放)文件|file ?names?)(?:如下)?[:：]?$`)
 	// fileName matches file extensions, some of which are also top-level domains.
-	fileName         = regexp.MustCompile(`(?i)^[^/:]*\.(?:zip|mov|sh|py|pl|so|7z|` + strings.Join(fileEndings, "|") + `)$`)
+	fileName = regexp.MustCompile(`(?i)^[^/:]*\.(?:zip|mov|sh|py|pl|so|7z|` + strings.Join(fileEndings, "|") + `)$`)
+	// listNumberPrefix matches a list number, such as "2.", regardless of the text that follows it.
 	listNumberPrefix = regexp.MustCompile(`^\d{1,4}[.．]`)
 )
 
@@ -178,7 +183,7 @@ func (l *listReader) readLine(line, rest string) {
 	}
 	text, fields, comment := splitLine(l.stripNumber(line, rest))
 	defaultLabel := l.section
-	if !isDigest(defaultLabel.kind) { // other kinds are evident from the value, but digests can be of equal length
+	if !isDigest(defaultLabel.kind) { // only digests take their kind from the heading, since different digests can look alike
 		defaultLabel.kind = ""
 	}
 	// In a hosts file, the first word is an address and the rest are names.
@@ -205,6 +210,8 @@ func (l *listReader) readLine(line, rest string) {
 		l.skip("line", reasonInvalidValue, line)
 		return
 	}
+	// Parse the text into a phrase, which holds the values of the line, sorted by whether they are accepted.
+	// defaultLabel applies to values that have no label on the line itself.
 	p := l.labels.readPhrase(text, defaultLabel)
 	// The line does not hold the section's kind of digest, so try again without assuming a kind.
 	if p.values == nil && defaultLabel.kind != "" && defaultLabel.kind != threat.Domain {
@@ -216,7 +223,7 @@ func (l *listReader) readLine(line, rest string) {
 		return
 	}
 	l.reportPhrase("line", p)
-	// A line that names the attacker ends a section of victims.
+	// A line that begins with a label for the attacker (p.leadingLabel) ends a section of victims.
 	if p.leadingLabel.role == hostile && l.section.role == bystander {
 		l.section = label{}
 	}
@@ -236,6 +243,8 @@ func (l *listReader) readLine(line, rest string) {
 // readHeading handles a line without a value. A heading may begin a new section, and a sentence is counted as prose.
 // Anything else may be a damaged value, and is recorded as skipped.
 func (l *listReader) readHeading(line string, p phrase) {
+	// name is the text before the first colon, and nameLabel is the label that this text expresses. p.leadingLabel, in
+	// contrast, is the label that the phrase parser derived from the words of the whole line.
 	name, detail, _ := strings.Cut(normalizeWidth(line), ":")
 	const headingBytesMax = 60
 	nameLabel := l.labels.of(name)
@@ -259,7 +268,8 @@ func (l *listReader) readHeading(line string, p phrase) {
 		// victims.
 	case p.leadingLabel.role == hostile, p.leadingLabel.role == neutral && l.section.role != bystander:
 		l.section = p.leadingLabel
-	// Other labels, column headings and sharing marks leave the section unchanged.
+	// Other labels, column headings and sharing marks leave the section unchanged. This empty case keeps the next case
+	// from reporting them as damaged values.
 	case p.leadingLabel.role != unspecifiedRole, matchesHeading(line, valueColumns), threat.MarkInText(line) != "":
 		// A lone word, or a line that begins like a name or an address, is a damaged value.
 	case isLoneWord(line), damagedValue.MatchString(line):

@@ -11,24 +11,30 @@ import (
 
 // phrase is the parsed content of one line of an indicator list, or of one cell of a table. values holds the accepted
 // indicators.
+//
+// leadingLabel is the label that the words before the first value form. If the line has no values, it is a heading, and
+// its leadingLabel applies to the lines below it.
 type phrase struct {
 	values       []threat.Observable
 	bystanders   []string // values of victims and contacts
 	unsure       []string // values that nothing marks as hostile
 	malformed    []string // malformed values
 	remarks      []string // the words after the first value
-	leadingLabel label    // for a line without values: the label of the lines below
+	leadingLabel label    // see above
 }
 
-// phraseReader accepts a value only if it comes first, follows a label such as 恶意域名 (malicious domain), or continues a
-// list. Any other value may be the victim's.
+// phraseReader reads a phrase word by word. It accepts a value only if the value comes first, follows a label such as
+// 恶意域名 (malicious domain), or continues a list. Any other value may be the victim's.
 //
 // A label gives the kind of the value, such as domain, and a role. The role is hostile if the label names the attacker,
-// bystander if it names a victim or a contact, neutral if it names only a kind, and otherwise unnamed.
+// bystander if it names a victim or a contact, and neutral if it names only a kind. Otherwise it is unspecifiedRole.
+//
+// listKind is the kind given by the label of the last labelled value. It also applies to the unlabelled values that
+// follow.
 type phraseReader struct {
 	phrase
 	labels         labelCache
-	inheritedLabel label  // default for text without a label
+	inheritedLabel label  // from the heading or column; applies to text without a label
 	labelWords     string // the words since the last value or separator
 	// rejectedInto points to the list, bystanders or unsure, that took the last value. It is nil if that value was
 	// accepted or a word has followed it.
@@ -46,7 +52,7 @@ const cellBytesMax = 64 << 10
 
 var listNumberPattern = regexp.MustCompile(`^(?:[\d.:/*+-]*|[一二三四五六七八九十]+)$`)
 
-// readPhrase parses text. section is the label of the heading or column under which the text appears.
+// readPhrase parses text. inheritedLabel is the label of the heading or column under which the text appears.
 func (c labelCache) readPhrase(text string, inheritedLabel label) phrase {
 	// Fast path: the text is a single value, as nearly every line of a feed is.
 	if isBare(text) && inheritedLabel.role != bystander {
@@ -91,6 +97,8 @@ func (r *phraseReader) readWord(text string) {
 	if r.labelWords == "" {
 		kind = cmp.Or(r.listKind, r.inheritedLabel.kind)
 	}
+	// One word may yield several values, because an address range is split into networks. values is nil if the word is
+	// not a value.
 	values := parseValue(kind, text)
 	if values == nil && strings.HasSuffix(text, ".") { // the end of a sentence
 		values = parseValue(kind, strings.TrimRight(text, "."))
@@ -104,11 +112,13 @@ func (r *phraseReader) readWord(text string) {
 	case malformedValue.MatchString(text) && r.bracketDepth == 0:
 		r.malformed = append(r.malformed, text)
 		return
-	// A word with a dot inside is malformed too if it continues a list of accepted values, unless it is a list number.
+	// A word with a dot inside is malformed too if it continues a list of accepted values. The number of a list item,
+	// such as "1.2", is exempt.
 	case inAcceptedList && strings.Contains(strings.Trim(text, "."), ".") && !listNumberPattern.MatchString(text):
 		r.malformed = append(r.malformed, text)
 		return
-	// A remark in brackets, such as "(victim)", withdraws the value before it.
+	// A remark in brackets, such as "(victim)", moves the value before it to the bystanders. This case does not return,
+	// so the word is also kept as a remark below.
 	case r.accepting && notHostilePattern.MatchString(strings.ToLower(text)) && r.bracketDepth > 0:
 		r.values = r.values[:max(0, len(r.values)-1)]
 		r.bystanders = append(r.bystanders, r.lastValue.Value)
@@ -127,7 +137,8 @@ func (r *phraseReader) readWord(text string) {
 	}
 }
 
-// readValue sorts a value into the accepted, bystander or unsure list, according to its label and the value before it.
+// readValue adds a value to the accepted, bystander or unsure list, according to its label and the value before it. The
+// switch chooses the list by setting accepting and rejectedInto, and the value is appended afterwards.
 func (r *phraseReader) readValue(text string, values []threat.Observable, valueLabel label) {
 	isFirst := !r.seenValue
 	hasLabel := r.labelWords != ""
@@ -154,7 +165,7 @@ func (r *phraseReader) readValue(text string, values []threat.Observable, valueL
 		r.accepting && continuesList:
 		r.accepting = true
 		r.rejectedInto = nil
-	// A value that continues a rejected list goes to the same list.
+	// A value that continues a rejected list goes to the same list, so rejectedInto stays as it is.
 	case r.rejectedInto != nil && continuesList:
 	case r.bracketDepth > 0: // a value in brackets is a remark, which does not end the current list
 		r.unsure = append(r.unsure, text)
@@ -188,9 +199,9 @@ func dropLabel(remarks []string, words string) []string {
 	return remarks
 }
 
-// sameFamily reports whether two values are of the same kind, ignoring ports and treating networks as addresses. Values
-// that are separated only by a space form a list only in that case. A domain name after an address or a digest is a
-// description instead.
+// sameFamily reports whether two values are of the same kind, ignoring ports and treating networks as addresses. Two
+// values with only a space between them form a list only if they are of the same family. For example, a domain name
+// after an address or a digest merely describes that value.
 func sameFamily(a, b threat.Observable) bool {
 	family := strings.NewReplacer(":port", "", threat.Network, threat.IP)
 	return family.Replace(a.Kind) == family.Replace(b.Kind)

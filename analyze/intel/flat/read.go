@@ -23,7 +23,11 @@ import (
 const certificatesMax = intel.PatternsMax / 5
 
 // ReadCSV adds an indicator to c for each row of root. Consecutive rows with the same id form one indicator. Data that
-// cannot be imported is counted in losses. In this file, the path "." refers to a node itself.
+// cannot be imported is counted in losses.
+//
+// Rows and cells are document nodes, which track whether they have been read. Cells that are never read are reported as
+// lost. A node's Text method marks it as read, Peek does not, and Skip marks it without reading. The path "." refers to
+// the node itself.
 func ReadCSV(root *document.Node, c *threat.Collection, losses *document.Losses) {
 	// A row has only its filled cells, so rebuild the header from all rows. A new heading is inserted after the heading
 	// of the preceding cell.
@@ -94,6 +98,7 @@ func (r *Reader) readOutsideTable(f *document.File) {
 		}
 		start, _, _ := strings.Cut(skipped.Text, " ")
 		titleFirstWords = append(titleFirstWords, start)
+		// An indicator value in a title or footer is not imported, but is reported as skipped.
 		if r.labels.readPhrase(skipped.Text, label{}).values != nil {
 			r.collection.Skip(r.losses, "value", "stands outside the table",
 				table.Place(skipped.Sheet, skipped.Row)+": "+skipped.Text)
@@ -142,7 +147,8 @@ func (r *Reader) planForRow(row *document.Node) *columnSelection {
 	return best
 }
 
-// readTable adds the indicators of all rows. last and values hold the indicator that is still being collected.
+// readTable adds the indicators of all rows. pendingIndicator and pendingValues hold the indicator that is still being
+// collected, because the next row may add values to it.
 func (r *Reader) readTable(root *document.Node) {
 	var pendingIndicator threat.Object
 	var pendingValues []threat.Observable
@@ -157,8 +163,8 @@ func (r *Reader) readTable(root *document.Node) {
 			return
 		}
 		r.beginRow(row.Place)
-		// Cells that are never read are reported as lost. Below, Skip marks a row as read, because its problem has been
-		// reported.
+		// If a row yields no values, its problem has already been reported. Mark it as read, so that its cells are not
+		// reported as lost too.
 		found, marks := r.rowValues(row, r.planForRow(row))
 		if found == nil {
 			row.Skip(".")
@@ -208,6 +214,9 @@ func cellText(row *document.Node, names string) string {
 }
 
 // rowValues returns the values of a row, and the sharing marks next to them in their cells.
+//
+// Each value has a label, which gives its kind (such as IP address) and its role. The role says whose value it is: the
+// attacker's (hostile), or a victim's or contact's (bystander). The role is neutral if the heading names only a kind.
 func (r *Reader) rowValues(row *document.Node, p *columnSelection) (found []threat.Observable, marks []sharingMark) {
 	// to_ids is MISP's flag for values that are meant for detection.
 	if row.Has("to_ids") && !row.Bool("to_ids") {
@@ -222,7 +231,7 @@ func (r *Reader) rowValues(row *document.Node, p *columnSelection) (found []thre
 	typeWord := ""
 	hasValueCell := false // a value column of the row has content
 	if p.hasGenericValues {
-		// The table has a type column, whose word says what kind of value the row holds.
+		// The value columns have generic headings. The word in the type column says what kind of value the row holds.
 		typeWord = row.Text(typeColumns)
 	}
 	for _, column := range p.values {
@@ -234,7 +243,7 @@ func (r *Reader) rowValues(row *document.Node, p *columnSelection) (found []thre
 			}
 			text, l := cellText(n, "."), column.label
 			if p.hasGenericValues && typeWord == "" && len(p.values) > 1 && r.isTypeWord(text) {
-				typeWord = text // some vendors name the type column "Indicator"
+				typeWord = text // this cell holds the type, not a value: some vendors name the type column "Indicator"
 				continue
 			}
 			hasValueCell = true
@@ -276,8 +285,8 @@ func isBlank(text string) bool {
 }
 
 // reportEmptyRow reports a row whose value columns are empty. If another column has a value, the cells may have
-// shifted. Such a row is reported with skip, which marks the import as incomplete. A harmless row is reported with
-// omit, which does not.
+// shifted. Such a row is reported with r.skip, which marks the import as incomplete. A harmless row is reported with
+// r.omit, which does not.
 func (r *Reader) reportEmptyRow(row *document.Node) {
 	text := rowText(row)
 	// A single cell that resembles no value is harmless. It may be a signature, or a row number that was filled in
@@ -322,8 +331,8 @@ func (r *Reader) parseTypeWord(word, text string) (l label, value string, ok boo
 	return l, text, true
 }
 
-// parseCell parses a cell into a phrase, which sorts the cell's values into indicators, malformed values and others. It
-// first joins the cell with the row's range end or network mask, if there is one.
+// parseCell parses a cell into a phrase, which sorts the cell's values into indicators, malformed values and others.
+// Before parsing, it appends the range end or the network mask from another column of the row, if there is one.
 func (r *Reader) parseCell(row *document.Node, heading, text string, l label) phrase {
 	if matchesHeading(heading, startColumns) {
 		if end := row.Text(endColumns); end != "" {
@@ -347,8 +356,8 @@ func (r *Reader) parseCell(row *document.Node, heading, text string, l label) ph
 	return p
 }
 
-// readRow builds the indicator of a row. It returns nil if the expiry cannot be parsed, because an expired value would
-// otherwise become active again.
+// readRow builds the indicator of a row. Unless the row has its own ID, the indicator's ID is derived from idSeed.
+// readRow returns nil if the expiry cannot be parsed, because an expired value would otherwise become active again.
 func (r *Reader) readRow(row *document.Node, idSeed string) threat.Object {
 	o := threat.New("indicator", idSeed)
 	if id, ok := document.Take(row, "id|uuid", func(s string) (string, bool) {
@@ -410,7 +419,7 @@ func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 			n.Skip(".")
 			yes := document.NameMatches(text, "是|可|可以")
 			no := document.NameMatches(text, "否")
-			// The column may ask a yes-or-no question, such as "may be shared?" or "classified?". An answer that allows
+			// The heading may call for yes or no, such as "may be shared?" or "classified?". An answer that allows
 			// sharing adds no mark.
 			yesForbids := yesForbidsSharing.MatchString(n.Name)
 			allowedByYes := yes && !yesForbids && yesAllowsSharing.MatchString(n.Name)

@@ -19,7 +19,8 @@ func ReadRows(text []byte, c *threat.Collection, losses *document.Losses) bool {
 	return NewReader(c, losses).ReadWithoutHeader(text)
 }
 
-// ReadWithoutHeader is like ReadRows, and also counts the rows that were read and skipped in r.Account.
+// ReadWithoutHeader is like ReadRows. It also counts the rows that were read and skipped, in the Reader's embedded
+// Account.
 func (r *Reader) ReadWithoutHeader(text []byte) bool {
 	column := r.valueColumn(text)
 	if column < 0 {
@@ -54,9 +55,11 @@ func (r *Reader) ReadWithoutHeader(text []byte) bool {
 	return true
 }
 
-// valueColumn returns the column of the first row's value, or -1. A first row without a value may be an unknown header,
-// so the rows below it are not used to guess.
+// valueColumn returns the column that holds the first row's value. It returns -1 if the text is not a table of values.
+// That includes text whose first row has no value: such a row may be an unknown header, so the rows below it are not
+// used to guess.
 func (r *Reader) valueColumn(text []byte) int {
+	// Sample the first rows, to learn whether they all have the same number of cells.
 	const sampleRows = 20
 	var firstRow []string
 	sampledRows := 0
@@ -82,6 +85,8 @@ func (r *Reader) valueColumn(text []byte) int {
 			return column
 		}
 	}
+	// Otherwise the value must be in the first column. The cases below reject text whose commas do not separate
+	// columns.
 	values := r.valueAt(firstRow, 0)
 	allValues := !slices.ContainsFunc(firstRow, func(cell string) bool {
 		return cell != "" && parseValue("", strings.TrimSpace(cell)) == nil

@@ -57,7 +57,7 @@ func normalizeWidth(text string) string {
 			return r
 		case r >= '！' && r <= '～':
 			return r - '！' + '!'
-		// In a text without any other dot, the Chinese full stop stands for one.
+		// If the text has no other dot, the Chinese full stop is taken as a dot, as in "example。com".
 		case r == '。' && hasNoDot:
 			return '.'
 		case unicode.Is(unicode.Cf, r):
@@ -85,8 +85,10 @@ func tokens(text string) (all []token) {
 	for text = normalizeWidth(text); text != ""; {
 		r, size := utf8.DecodeRuneInString(text)
 		switch {
+		// Only the first byte of a two-byte arrow is consumed here. Its ">" then yields a second column token.
 		case strings.HasPrefix(text, "->"), strings.HasPrefix(text, "=>"), r == '\t', r == '→', r == '>':
 			all = append(all, token{kind: column})
+		// The Chinese words for "and" and "or" separate list members too.
 		case strings.ContainsRune(",;，；、。\n|和及或与", r):
 			all = append(all, token{kind: separator, text: string(r)})
 		case strings.HasPrefix(text, "[") && ipv6WithPort.MatchString(text):
@@ -96,7 +98,7 @@ func tokens(text string) (all []token) {
 			all = append(all, token{kind: openBracket})
 		case strings.ContainsRune(")）]】〕}", r):
 			all = append(all, token{kind: closeBracket})
-		// A colon is dropped, unless it begins an IPv6 address.
+		// A colon yields no token, unless it begins an IPv6 address. Characters that match no case are skipped too.
 		case r == ':' && !strings.HasPrefix(text, "::"):
 		case unicode.Is(unicode.Han, r):
 			size = runLength(text, func(r rune) bool { return unicode.Is(unicode.Han, r) })
@@ -117,6 +119,7 @@ func tokens(text string) (all []token) {
 
 var ipv6WithPort = regexp.MustCompile(`^\[[0-9A-Fa-f]*:[0-9A-Fa-f:]+\]:\d+`)
 
+// runLength returns the length in bytes of the longest prefix of text whose runes all satisfy within.
 func runLength(text string, within func(rune) bool) int {
 	if n := strings.IndexFunc(text, func(r rune) bool { return !within(r) }); n >= 0 {
 		return n
@@ -143,14 +146,16 @@ func valueLength(text string) int {
 	// Split off a label that ends in a colon, unless it is a URL scheme or the hex digits of an IPv6 address.
 	case listNumber == "" && firstWord != "" && strings.HasSuffix(prefix, ":") && !isScheme && !isHex(firstWord):
 		return len(prefix)
-	// "c2:" consists of hex digits, but is a label if a dotted value follows.
+	// The label "c2:" (command and control) consists of hex digits, so the previous case misses it. It is a label if a
+	// value with a dot follows.
 	case strings.EqualFold(prefix, "c2:") && strings.Contains(rest[:runLength(rest, isValueRune)], "."):
 		return len(prefix)
 	case urlStart.MatchString(text):
 		return urlLength(text)
 	}
 	n := runLength(text, isValueRune)
-	// a bar separates values, except that MISP writes a port after one
+	// A bar separates values, unless a number follows it. The MISP threat-sharing format writes a port as
+	// "address|port".
 	if bar := strings.IndexByte(text[:n], '|'); bar > 0 && !isNumber(text[bar+1:n]) {
 		return bar
 	}
@@ -167,7 +172,7 @@ func urlLength(text string) int {
 	url := text[:runLength(text, func(r rune) bool {
 		return !unicode.IsSpace(r) && !strings.ContainsRune("，；、。\"<>【】“”‘’《》「」", r)
 	})]
-	// In these matches, m[2] is where the first group begins: here the separator before the next URL.
+	// m[2] is the offset at which the first capture group begins. Here that group is the separator before the next URL.
 	if m := nextURL.FindStringSubmatchIndex(url); m != nil {
 		url = url[:m[2]]
 	}
@@ -184,6 +189,7 @@ func urlLength(text string) int {
 	if m := trailingProse.FindStringSubmatchIndex(url); m != nil {
 		url = url[:m[2]]
 	}
+	// Return at least 1, so that the tokenizer always advances.
 	return max(1, len(strings.TrimRight(url, ",;")))
 }
 

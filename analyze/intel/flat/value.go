@@ -46,8 +46,8 @@ func parseValue(kind, word string) []threat.Observable {
 		}
 	}
 	observable, ok := threat.ParseObservable(kind, word)
-	// Infer the kind from the word. Accept the result only if it has a host, and the declared kind is a known one other
-	// than a digest.
+	// The word does not parse as the declared kind, so infer the kind from the word. Accept the result only if it has a
+	// host, and the declared kind is a known one other than a digest.
 	if !ok && kind != "" {
 		observable, ok = threat.ParseObservable("", word)
 		if !ok || observable.Host() == "" {
@@ -112,10 +112,12 @@ func parseRange(word string) []threat.Observable {
 		word = m[1] + m[2] + ".0-255"
 	}
 	from, to, _ := strings.Cut(strings.Replace(word, "~", "-", 1), "-")
+	// Repair undoes damage from copying and typing, such as defanging, full-width characters and zero padding.
 	first, err := netip.ParseAddr(threat.Repair(from))
 	if err != nil {
 		return nil
 	}
+	// In the short form 1.2.3.4-9, the end of the range takes its first three numbers from the start.
 	if isNumber(to) && first.Is4() {
 		to = from[:strings.LastIndexByte(from, '.')+1] + to
 	}

@@ -28,7 +28,7 @@ func WriteCSV(to io.Writer, c *threat.Collection) error {
 		return err
 	}
 	for _, o := range c.Objects {
-		if slices.Contains(o.Texts("indicator_types"), "benign") { // as a row it would be taken for hostile
+		if slices.Contains(o.Texts("indicator_types"), "benign") { // a row has no column for this, so the value would be read back as hostile
 			continue
 		}
 		values, _ := o.Observables()
@@ -61,11 +61,13 @@ func WriteCSV(to io.Writer, c *threat.Collection) error {
 	return w.Error()
 }
 
-// localTime writes a time of an object as RFC 3339 in Beijing time, so that people read the right day.
+// localTime formats a time of an object as RFC 3339 in Beijing time, so that people read the right day. It returns the
+// text unchanged if it is not a valid time, or if the conversion would pass the year 9999, the last that RFC 3339
+// allows.
 func localTime(o threat.Object, key string) string {
 	t, err := time.Parse(time.RFC3339, o.Text(key))
 	t = t.In(chinatime.Zone())
-	if err != nil || t.Year() > 9999 { // "never" is often the last second of 9999
+	if err != nil || t.Year() > 9999 { // "never" is often written as the last second of 9999 in UTC
 		return o.Text(key)
 	}
 	return t.Format(time.RFC3339Nano)
@@ -93,7 +95,7 @@ func WriteList(w io.Writer, c *threat.Collection, g *guard.Guard, losses *docume
 				continue
 			}
 			line := value.Kind + " " + strings.ReplaceAll(value.Value, `"`, "%22") + fields + "\n"
-			// one invalid line would get the whole list rejected
+			// Parse the line as a sensor would, because one invalid line would get the whole list rejected.
 			if _, problems := intel.Parse("", line); problems != nil {
 				losses.Add(value.Kind, "does not fit a list; a node's library keeps it", value.Value)
 				continue
@@ -113,6 +115,7 @@ func WriteList(w io.Writer, c *threat.Collection, g *guard.Guard, losses *docume
 // valuesInForce returns the values of o that belong in a list, or nil if o must be left out. It records the reason in
 // losses, and also the properties of o that a list cannot express.
 func valuesInForce(c *threat.Collection, o threat.Object, losses *document.Losses) []threat.Observable {
+	// exact is false if the indicator's pattern is more than a plain list of these values.
 	values, exact := o.Observables()
 	reason := ""
 	switch {
@@ -145,6 +148,7 @@ func valuesInForce(c *threat.Collection, o threat.Object, losses *document.Losse
 	if tlp := c.TLP(o); strings.HasPrefix(tlp, "tlp:amber") {
 		losses.Add(tlp, "a list has no markings: mind to whom it is issued", "")
 	}
+	// Record a single loss if o has any property that a list does not handle.
 	for key := range o {
 		if !slices.Contains(handledProperties, key) {
 			losses.Add("context of an indicator", "a list has only name, severity, confidence and source", "")
@@ -161,6 +165,8 @@ var handledProperties = []string{
 	"type", "id", "spec_version", "created", "modified",
 }
 
+// listFields returns the attributes that follow the value on a list's line: severity, confidence, name and source. Each
+// begins with a space.
 func listFields(c *threat.Collection, o threat.Object) string {
 	var b strings.Builder
 	if n, ok := threat.ParseSeverity(o.Text(threat.Severity)); ok {
