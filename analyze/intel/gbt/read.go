@@ -33,16 +33,16 @@ func Is(root *node) bool {
 // walk visits the components at and below n. A component is one of the standard's eight kinds of object, such as an
 // indicator or an observation. It is recognized by its id or by its key. parent is the node of the enclosing component,
 // or nil.
-func walk(n, parent *node, visit func(n *node, c *component, parent *node)) {
+func walk(n, parent *node, visit func(n *node, kind *component, parent *node)) {
 	for _, member := range n.All(".") {
-		inner := parent
-		if c := recognize(member); c != nil {
-			visit(member, c, parent)
-			inner = member
+		enclosing := parent
+		if kind := recognize(member); kind != nil {
+			visit(member, kind, parent)
+			enclosing = member
 		}
 		for _, child := range member.Children() {
 			if len(child.Children()) > 0 && !document.NameMatches(child.Name, "extension|extensions|relations|object") {
-				walk(child, inner, visit)
+				walk(child, enclosing, visit)
 			}
 		}
 	}
