@@ -25,15 +25,16 @@ const (
 // an id or an indicator expression.
 func Is(root *node) bool {
 	found := strings.Contains(root.Peek("standard"), "36643")
-	// The constant expression is the name of the field that holds an indicator expression.
+	// One component with an id or an indicator expression is enough.
 	walk(root, nil, func(n *node, _ *component, _ *node) { found = found || n.Has(idPaths+"|"+indicatorExpressionKey) })
 	return found
 }
 
-// walk visits the components at and below n. A component is one of the standard's eight kinds of object, such as an
-// indicator or an observation. It is recognized by its id or by its key. parent is the node of the enclosing component,
-// or nil.
+// walk calls visit for each component at and below n. A component is an object of one of the standard's eight kinds,
+// such as an indicator or an observation. The type component describes such a kind. parent is the node of the enclosing
+// component, or nil.
 func walk(n, parent *node, visit func(n *node, kind *component, parent *node)) {
+	// If n is a list, this loops over its elements. Otherwise it runs once, for n itself.
 	for _, member := range n.All(".") {
 		enclosing := parent
 		if kind := recognize(member); kind != nil {
@@ -41,6 +42,7 @@ func walk(n, parent *node, visit func(n *node, kind *component, parent *node)) {
 			enclosing = member
 		}
 		for _, child := range member.Children() {
+			// Extensions, relations and an observation's "object" hold no components. Other functions read them.
 			if len(child.Children()) > 0 && !document.NameMatches(child.Name, "extension|extensions|relations|object") {
 				walk(child, enclosing, visit)
 			}
@@ -51,6 +53,8 @@ func walk(n, parent *node, visit func(n *node, kind *component, parent *node)) {
 // idPrefix captures the component name in an id such as "indicator-0a1b2c" or "example:indicator-0a1b2c".
 var idPrefix = regexp.MustCompile(`^(?:[\w.-]+:)?([A-Za-z_-]+?)-+[0-9a-fA-F-]+$`)
 
+// recognize returns the kind of component that n is, or nil. The kind comes from the prefix of n's id. Failing that, it
+// comes from n's key in its parent, provided that n has a field that is typical of a component.
 func recognize(n *node) *component {
 	if len(n.Children()) < 2 { // a node with fewer fields is at most a reference
 		return nil
@@ -123,7 +127,7 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 	extension := embeddedObject(n.First("extension"))
 	id := n.Text(idPaths)
 	e.readObservables(kind, c, losses)
-	// Without an id, the object's ID is derived from its content.
+	// Without an id, the object's ID is derived from its content. The first of kind.types is the default object type.
 	content := n.Peek("title|名称") + n.Peek("description|描述") + threat.AnyOf(e.observables...)
 	e.object = threat.New(kind.types[0], cmp.Or(id, content))
 	o := e.object
@@ -189,9 +193,9 @@ func (e *entry) keepUnknownFields() {
 	}
 }
 
-// readObservables collects the component's values, any one of which is a match. An indicator has typed values, either
-// in its expression or directly in its own fields. An observation has equality tests in a single "object" group. Values
-// that are combined with AND are ignored.
+// readObservables collects the component's observables: the values, such as addresses, of which any one is a match. An
+// indicator has typed values, either in its expression or directly in its own fields. An observation has equality tests
+// in a single "object" group. Values that are combined with AND are ignored.
 func (e *entry) readObservables(kind *component, c *threat.Collection, losses *document.Losses) {
 	operatorPaths := "operator|" + indicatorExpressionKey + "/operator"
 	if kind.name == "indicator" && !document.NameMatches(e.node.Peek(operatorPaths), "and") {
