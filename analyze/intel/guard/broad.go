@@ -66,7 +66,7 @@ func (g *Guard) IsListed(observable threat.Observable) bool {
 // each time, so that a list cannot be crafted to avoid them.
 func (g *Guard) CheckLists() error {
 	gen := generator{rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))}
-	for _, k := range []struct {
+	for _, probe := range []struct {
 		kind, name string
 		draw       func() string
 	}{
@@ -81,13 +81,13 @@ func (g *Guard) CheckLists() error {
 	} {
 		suppressed := 0
 		for range listProbes {
-			if g.IsListed(threat.Observable{Kind: k.kind, Value: k.draw()}) {
+			if g.IsListed(threat.Observable{Kind: probe.kind, Value: probe.draw()}) {
 				suppressed++
 			}
 		}
 		if suppressed >= listProbes/broadDivisor {
 			return fmt.Errorf("the warning list is too broad: it would hold back about %d%% of all %s",
-				100*suppressed/listProbes, k.name)
+				100*suppressed/listProbes, probe.name)
 		}
 	}
 	return nil
@@ -111,12 +111,12 @@ func IsTooBroad(e pattern.Expr) bool {
 		}
 		return true
 	case pattern.Observation:
-		return broadObservation(e)
+		return isObservationTooBroad(e)
 	}
 	return false
 }
 
-func broadObservation(observation pattern.Observation) bool {
+func isObservationTooBroad(observation pattern.Observation) bool {
 	event := &randomEvent{generator: generator{rand.New(rand.NewPCG(1, 2))}}
 	// The callback numbers the properties that the pattern uses, by their index in event.paths.
 	matcher, err := pattern.Compile(observation, func(path string) int {
@@ -130,12 +130,12 @@ func broadObservation(observation pattern.Observation) bool {
 		return false
 	}
 	// Probe with events that have all properties, only those of a flow, and none.
-	for _, has := range []func(path string) bool{
+	for _, hasProperty := range []func(path string) bool{
 		func(string) bool { return true }, isFlowProperty, func(string) bool { return false },
 	} {
 		matches := 0
 		for range patternProbes {
-			event.has = has
+			event.hasProperty = hasProperty
 			event.drawn = map[int][]string{}
 			// Fits is not zero if the event matches a part of the pattern.
 			if matcher.Fits(event) != 0 {
@@ -161,14 +161,14 @@ func isFlowProperty(path string) bool {
 // randomEvent is a random event that has all properties, only those of a flow, or none.
 type randomEvent struct {
 	generator
-	paths []string
-	has   func(path string) bool
-	drawn map[int][]string
+	paths       []string
+	hasProperty func(path string) bool
+	drawn       map[int][]string
 }
 
 // Values implements pattern.Observed.
 func (e *randomEvent) Values(property int) []string {
-	if path := e.paths[property]; e.drawn[property] == nil && e.has(path) {
+	if path := e.paths[property]; e.drawn[property] == nil && e.hasProperty(path) {
 		e.drawn[property] = e.draw(path)
 	}
 	return e.drawn[property]
@@ -182,8 +182,8 @@ func (e *randomEvent) draw(path string) []string {
 	case pathHas("_ref.type"):
 		return []string{"ipv4-addr", "ipv6-addr", "domain-name"}
 	case pathHas("ipv4-addr:", "ipv6-addr:", "src_ref.value", "resolves_to"):
-		inside := "." + e.number(256) + "." + e.number(256)
-		return []string{e.ipv4(), e.ipv6(), "10." + e.number(256) + inside, "192.168" + inside}
+		lastTwoOctets := "." + e.number(256) + "." + e.number(256)
+		return []string{e.ipv4(), e.ipv6(), "10." + e.number(256) + lastTwoOctets, "192.168" + lastTwoOctets}
 	case pathHas("mac-addr:"):
 		return []string{e.hex(2) + strings.Repeat(":"+e.hex(2), 5)}
 	case pathHas("process:") && pathHas("name", "command_line"):

@@ -57,7 +57,7 @@ func (g *Guard) Protect(value string) error {
 		g.own.values = map[string]bool{}
 		g.ownAncestors = map[string]bool{}
 	}
-	if p, isNetwork := parseNetwork(x.Host()); isNetwork {
+	if p, isIP := parseNetwork(x.Host()); isIP {
 		g.own.networks = g.own.networks.with(p)
 		return nil
 	}
@@ -89,24 +89,24 @@ func parentDomain(name string) string {
 // Check returns the reason why a value must be suppressed, or "" if it is allowed.
 func (g *Guard) Check(observable threat.Observable) string {
 	host := observable.Host()
-	p, isNetwork := parseNetwork(host)
-	domain := observable.Kind == threat.Domain || observable.Kind == threat.DomainPort
+	p, isIP := parseNetwork(host)
+	isDomain := observable.Kind == threat.Domain || observable.Kind == threat.DomainPort
 	switch {
 	case slices.Contains(emptyFileDigests, observable.Value):
 		return "the digest of an empty file"
-	case isNetwork && isTooWide(p):
+	case isIP && isTooWide(p):
 		return "too wide a network"
-	case isNetwork && reserved.overlaps(p):
+	case isIP && reserved.overlaps(p):
 		return "a reserved address"
-	case isNetwork && g.own.networks.overlaps(p):
+	case isIP && g.own.networks.overlaps(p):
 		return "our own address"
-	case isNetwork && !g.Private && private.overlaps(p):
+	case isIP && !g.Private && private.overlaps(p):
 		return "a private address"
 		// Reject the site's own names and their subdomains. Reject their parent domains too, because a sensor matches
 		// all subdomains of a domain indicator.
-	case g.own.hasName(host, ""), domain && g.ownAncestors[host]:
+	case g.own.hasName(host, ""), isDomain && g.ownAncestors[host]:
 		return "our own name"
-	case domain && publicSuffix(host) == host:
+	case isDomain && publicSuffix(host) == host:
 		return "a suffix under which anybody has names"
 	}
 	for _, l := range g.lists {

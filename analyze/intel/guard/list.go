@@ -93,14 +93,14 @@ func (l *list) add(entry string) {
 	l.matchSubdomains = l.matchSubdomains || strings.HasPrefix(entry, ".")
 }
 
-// delimited matches a regular expression with PHP-style delimiters.
-var delimited = regexp.MustCompile(`^/(.*)/[a-z]*$`)
+// phpDelimitedPattern matches a regular expression with PHP-style delimiters.
+var phpDelimitedPattern = regexp.MustCompile(`^/(.*)/[a-z]*$`)
 
 func (l *list) addExpression(entry string) error {
 	if len(entry) > expressionBytesMax {
 		return fmt.Errorf("%w: an expression has more than %d bytes", document.ErrTooLarge, expressionBytesMax)
 	}
-	e, err := pattern.Regexp("(?i)"+delimited.ReplaceAllString(entry, "$1"), instructionsMax)
+	e, err := pattern.Regexp("(?i)"+phpDelimitedPattern.ReplaceAllString(entry, "$1"), instructionsMax)
 	if err != nil {
 		return fmt.Errorf("the entry %q: %w", entry, err)
 	}
