@@ -12,8 +12,10 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// A warning list names harmless values, for which indicators are suppressed. A warning list or an indicator's pattern
-// is too broad if it matches a quarter of random values, however it is written.
+// A warning list names harmless values. An indicator of compromise is suppressed if its value is on such a list.
+//
+// A warning list, or the STIX pattern of an indicator, is too broad if it matches at least 1/broadDivisor of a sample
+// of random values (probes). Probing works regardless of how the list or pattern is written.
 const (
 	broadDivisor  = 4
 	listProbes    = 512 // per kind of value
@@ -41,6 +43,7 @@ func (g generator) url() string             { return g.pick("http://", "https://
 func (g generator) email() string           { return g.word() + "@" + g.domain() }
 func (g generator) number(limit int) string { return strconv.Itoa(g.IntN(limit)) }
 
+// ipv4 returns a public address.
 func (g generator) ipv4() string {
 	for {
 		n := g.Uint32()
@@ -51,7 +54,7 @@ func (g generator) ipv4() string {
 	}
 }
 
-// ipv6 returns an address in one of the blocks from which the regional registries allocate.
+// ipv6 returns an address in one of the /12 blocks from which the regional registries allocate, such as 2400::/12.
 func (g generator) ipv6() string {
 	return netip.MustParseAddr(g.pick("240", "260", "280", "2a0", "2c0") + g.hex(1) + ":" + g.hex(4) + ":" + g.hex(4) +
 		"::" + g.hex(4)).String()
@@ -93,8 +96,8 @@ func (g *Guard) CheckLists() error {
 	return nil
 }
 
-// IsTooBroad reports whether ordinary events match a pattern. It uses the same test events each time, so that the
-// verdict on a pattern does not change between two pulls of a feed.
+// IsTooBroad reports whether a pattern matches a quarter or more of random, ordinary events. It generates the same
+// events each time, so that the verdict on a pattern does not change between two downloads of a feed.
 func IsTooBroad(e pattern.Expr) bool {
 	switch e := e.(type) {
 	case pattern.Qualified:
@@ -118,7 +121,8 @@ func IsTooBroad(e pattern.Expr) bool {
 
 func isObservationTooBroad(observation pattern.Observation) bool {
 	event := &randomEvent{generator: generator{rand.New(rand.NewPCG(1, 2))}}
-	// The callback numbers the properties that the pattern uses, by their index in event.paths.
+	// Compile calls the callback to obtain a number for each property path in the pattern, such as "url:value". The
+	// number is the path's index in event.paths.
 	matcher, err := pattern.Compile(observation, func(path string) int {
 		path = strings.ToLower(strings.ReplaceAll(path, "'", ""))
 		if !slices.Contains(event.paths, path) {
@@ -129,7 +133,8 @@ func isObservationTooBroad(observation pattern.Observation) bool {
 	if err != nil { // a pattern that does not compile is never evaluated
 		return false
 	}
-	// Probe with events that have all properties, only those of a flow, and none.
+	// Probe with three kinds of event: events with all properties, events with only the properties of a network flow,
+	// and events with no properties.
 	for _, hasProperty := range []func(path string) bool{
 		func(string) bool { return true }, isFlowProperty, func(string) bool { return false },
 	} {
@@ -137,7 +142,8 @@ func isObservationTooBroad(observation pattern.Observation) bool {
 		for range patternProbes {
 			event.hasProperty = hasProperty
 			event.drawn = map[int][]string{}
-			// Fits is not zero if the event matches a part of the pattern.
+			// Fits returns a bit for each bracketed part of the pattern that the event matches. An observation is a
+			// single such part.
 			if matcher.Fits(event) != 0 {
 				matches++
 			}
@@ -158,7 +164,9 @@ func isFlowProperty(path string) bool {
 		!strings.Contains(path, ":x_")
 }
 
-// randomEvent is a random event that has all properties, only those of a flow, or none.
+// randomEvent is an event whose property values are generated on demand. paths lists the properties that the pattern
+// uses, and hasProperty decides which of them the event has. drawn caches the generated values by index in paths;
+// resetting it yields a new event.
 type randomEvent struct {
 	generator
 	paths       []string
@@ -174,6 +182,7 @@ func (e *randomEvent) Values(property int) []string {
 	return e.drawn[property]
 }
 
+// draw returns plausible values for the STIX property with the given path.
 func (e *randomEvent) draw(path string) []string {
 	pathHas := func(parts ...string) bool {
 		return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(path, part) })

@@ -77,7 +77,7 @@ func (g *Guard) ProtectHost(value string) {
 	}
 	_, isAddress := parseNetwork(x.Host())
 	if isAddress || publicSuffix(x.Host()) != x.Host() {
-		_ = g.Protect(value) // the only error is a missing host, which is excluded above
+		_ = g.Protect(value) // fails only for an empty host, which equals its own public suffix
 	}
 }
 
@@ -102,8 +102,9 @@ func (g *Guard) Check(observable threat.Observable) string {
 		return "our own address"
 	case isIP && !g.Private && private.overlaps(p):
 		return "a private address"
-		// Reject the site's own names and their subdomains. Reject their parent domains too, because a sensor matches
-		// all subdomains of a domain indicator.
+		// Reject the site's own names and their subdomains. The "" argument makes hasName check every parent domain of
+		// host. Reject the parent domains of the site's names too, because a sensor matches all subdomains of a domain
+		// indicator.
 	case g.own.hasName(host, ""), isDomain && g.ownAncestors[host]:
 		return "our own name"
 	case isDomain && publicSuffix(host) == host:
@@ -178,6 +179,7 @@ func mustNetworks(texts ...string) (all networks) {
 	return all.sorted()
 }
 
+// parseNetwork parses a network, or an address as a network of that one address.
 func parseNetwork(text string) (netip.Prefix, bool) {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return netip.PrefixFrom(a, a.BitLen()), true
@@ -204,6 +206,7 @@ func (n networks) with(p netip.Prefix) networks {
 	switch i, _ := slices.BinarySearchFunc(n, p, byAddress); {
 	case !n.overlaps(p):
 		return slices.Insert(n, i, p)
+	// A single address that overlaps the list is already contained in it.
 	case p.IsSingleIP():
 		return n
 	}

@@ -43,6 +43,7 @@ func (g *Guard) Read(name string, r io.Reader) error {
 	}
 	kind := cmp.Or(file.Root.Text("type"), "string")
 	entries := file.Root.Texts("list")
+	// A plain text file has no root fields, so its entries come from its lines, without # comments.
 	if file.Syntax == document.Lines {
 		kind = "hostname"
 		for line := range strings.Lines(string(file.Text)) {
@@ -90,10 +91,12 @@ func (l *list) add(entry string) {
 	}
 	value, _ := threat.NormalDomain(strings.TrimSuffix(entry, "/")) // a value that is not a domain is still lower-cased
 	l.values[value] = true
+	// An entry with a leading dot, such as ".example.com", turns on subdomain matching for the whole list.
 	l.matchSubdomains = l.matchSubdomains || strings.HasPrefix(entry, ".")
 }
 
-// phpDelimitedPattern matches a regular expression with PHP-style delimiters.
+// phpDelimitedPattern matches a regular expression with PHP-style delimiters, such as /abc/i, and captures the
+// expression itself.
 var phpDelimitedPattern = regexp.MustCompile(`^/(.*)/[a-z]*$`)
 
 func (l *list) addExpression(entry string) error {
@@ -125,7 +128,7 @@ func (l *list) has(observable threat.Observable) bool {
 		slices.ContainsFunc(l.expressions, func(e *regexp.Regexp) bool { return e.MatchString(observable.Value) }) {
 		return true
 	}
-	// a listed host does not cover a URL with a path, because one file on a popular host may be malware
+	// A listed host does not cover a URL with a path, because one file on a popular host may be malware.
 	if observable.Kind == threat.URL {
 		if u, err := url.Parse(observable.Value); err == nil && u.RequestURI() != "/" {
 			return false
