@@ -25,17 +25,17 @@ func hashOf(seed maphash.Seed, k intel.Kind, value []byte) [2]uint32 {
 		a, _ := netip.ParseAddr(string(value)) // an invalid address is never looked up
 		return hashOfAddr(seed, a)
 	}
-	return halves(maphash.Bytes(seed, value) + uint64(k))
+	return splitHash(maphash.Bytes(seed, value) + uint64(k))
 }
 
 // hashOfAddr hashes the binary address, because formatting it as text would cost the packet path more than the rest of
 // the lookup.
 func hashOfAddr(seed maphash.Seed, a netip.Addr) [2]uint32 {
 	raw := a.As16()
-	return halves(maphash.Bytes(seed, raw[:]))
+	return splitHash(maphash.Bytes(seed, raw[:]))
 }
 
-func halves(h uint64) [2]uint32 { return [2]uint32{uint32(h >> 32), uint32(h)} }
+func splitHash(h uint64) [2]uint32 { return [2]uint32{uint32(h >> 32), uint32(h)} }
 
 // Table is the in-memory form of a part, which is one compressed block of a source's claims.
 type Table struct {
@@ -108,9 +108,9 @@ func (t *Table) Claim(i int) claim.Claim {
 // A slot holds a row number, counted from 1 across all tables, in its low bits and a few bits of the row's hash in its
 // high bits. The hash bits avoid most reads of the row itself.
 const (
-	numberBits = 25
+	rowNumberBits = 25
 	// ClaimsMax is how many rows the tables of an index may have together.
-	ClaimsMax = 1<<numberBits - 1
+	ClaimsMax = 1<<rowNumberBits - 1
 )
 
 // Place is the location of a claim.
@@ -118,19 +118,19 @@ type Place struct{ Source, Part, Row int }
 
 // Index finds the claims of several sources.
 type Index struct {
-	seed    maphash.Seed
-	sources [][]*Table
-	filters [intel.Kinds]filter
-	slots   []uint32
-	starts  []int   // the number of each table's first row
-	places  []Place // the place of each table's first row
-	first   []int   // by source: the index of its first table in starts and places
+	seed             maphash.Seed
+	sources          [][]*Table
+	filters          [intel.Kinds]filter
+	slots            []uint32
+	tableFirstRow    []int   // the number of each table's first row
+	tablePlaces      []Place // the place of each table's first row
+	sourceFirstTable []int   // by source: the index of its first table in starts and places
 
 	// These are indexed by row number. superseded is set if the row's source has a later claim about its value, and
 	// shared if another source has a claim about it.
-	superseded, shared bitset
-	counts             [intel.Kinds]int
-	lengths            map[uint32][]uint8 // by address block: the prefix lengths of its networks, longest first
+	superseded, shared   bitset
+	counts               [intel.Kinds]int
+	prefixLengthsByBlock map[uint32][]uint8 // by address block: the prefix lengths of its networks, longest first
 }
 
 type bitset []uint64
@@ -140,41 +140,41 @@ func (b bitset) has(i int) bool { return b[i/64]&(1<<(i%64)) != 0 }
 
 // New indexes the tables of each source, which are ordered oldest first. The caller keeps the total within ClaimsMax.
 func New(seed maphash.Seed, sources [][]*Table) *Index {
-	x := &Index{seed: seed, sources: sources, lengths: map[uint32][]uint8{}}
+	index := &Index{seed: seed, sources: sources, prefixLengthsByBlock: map[uint32][]uint8{}}
 	nextRowNumber := 1
 	for s, tables := range sources {
-		x.first = append(x.first, len(x.starts))
+		index.sourceFirstTable = append(index.sourceFirstTable, len(index.tableFirstRow))
 		for p, t := range tables {
-			x.starts = append(x.starts, nextRowNumber)
-			x.places = append(x.places, Place{Source: s, Part: p})
+			index.tableFirstRow = append(index.tableFirstRow, nextRowNumber)
+			index.tablePlaces = append(index.tablePlaces, Place{Source: s, Part: p})
 			nextRowNumber += t.Len()
 			for k, n := range t.counts {
-				x.counts[k] += n
+				index.counts[k] += n
 			}
 			for _, network := range t.networks {
-				x.addNetwork(network)
+				index.addNetwork(network)
 			}
 		}
 	}
 	// The slots form a hash table with linear probing, which is at most three quarters full. scattered is like make,
 	// but uses huge pages for large arrays, which speeds up random access.
-	x.slots = scattered[uint32](nextRowNumber*4/3 + 1)
-	x.superseded = make(bitset, nextRowNumber/64+1)
-	x.shared = make(bitset, nextRowNumber/64+1)
+	index.slots = scattered[uint32](nextRowNumber*4/3 + 1)
+	index.superseded = make(bitset, nextRowNumber/64+1)
+	index.shared = make(bitset, nextRowNumber/64+1)
 	// Each kind has a Bloom filter, which answers most lookups of absent values without reading the slots.
-	for k, n := range x.counts {
-		x.filters[k] = newFilter(n)
+	for k, n := range index.counts {
+		index.filters[k] = newFilter(n)
 	}
-	for i, at := range x.places {
-		t := sources[at.Source][at.Part]
+	for i, place := range index.tablePlaces {
+		t := sources[place.Source][place.Part]
 		for _, r := range t.rows {
-			x.filters[t.profiles[r.profile].kind].add(r.hash)
+			index.filters[t.profiles[r.profile].kind].add(r.hash)
 		}
 		for j, r := range t.rows {
-			x.insert(at.Source, x.starts[i]+j, r.hash)
+			index.insert(place.Source, index.tableFirstRow[i]+j, r.hash)
 		}
 	}
-	return x
+	return index
 }
 
 // BuiltFrom reports whether the index was built from exactly these tables.
@@ -182,23 +182,23 @@ func (in *Index) BuiltFrom(sources [][]*Table) bool {
 	return slices.EqualFunc(in.sources, sources, slices.Equal)
 }
 
-func (in *Index) insert(source, number int, hash [2]uint32) {
+func (in *Index) insert(source, newRow int, hash [2]uint32) {
 	i := in.homeSlot(hash)
 	for ; in.slots[i] != 0; i = in.nextSlot(i) {
-		at, same := in.matchSlot(i, hash)
+		place, same := in.matchSlot(i, hash)
 		// The source has an earlier claim about this value, and the new row takes over its slot. It is safe to stop
 		// probing here: sources are inserted in order, so the slots of other sources for this value come earlier and
 		// have already been marked as shared.
-		if same && at.Source == source {
-			in.superseded.set(in.rowNumber(at))
+		if same && place.Source == source {
+			in.superseded.set(in.rowNumber(place))
 			break
 		}
 		if same {
-			in.shared.set(in.rowNumber(at))
-			in.shared.set(number)
+			in.shared.set(in.rowNumber(place))
+			in.shared.set(newRow)
 		}
 	}
-	in.slots[i] = hash[1]<<numberBits | uint32(number)
+	in.slots[i] = hash[1]<<rowNumberBits | uint32(newRow)
 }
 
 func (in *Index) homeSlot(hash [2]uint32) int {
@@ -216,31 +216,35 @@ func (in *Index) nextSlot(i int) int {
 }
 
 // matchSlot reports whether a slot belongs to a hash, and returns the place of its row.
-func (in *Index) matchSlot(slot int, hash [2]uint32) (at Place, same bool) {
-	if in.slots[slot]&^ClaimsMax != hash[1]<<numberBits {
-		return at, false
+func (in *Index) matchSlot(slot int, hash [2]uint32) (place Place, same bool) {
+	if in.slots[slot]&^ClaimsMax != hash[1]<<rowNumberBits {
+		return place, false
 	}
 	number := int(in.slots[slot] & ClaimsMax)
 	// The row is in the last table that starts at or before its number.
-	next, _ := slices.BinarySearch(in.starts, number+1)
-	at = in.places[next-1]
-	at.Row = number - in.starts[next-1]
-	return at, in.hashAt(at) == hash
+	nextTable, _ := slices.BinarySearch(in.tableFirstRow, number+1)
+	place = in.tablePlaces[nextTable-1]
+	place.Row = number - in.tableFirstRow[nextTable-1]
+	return place, in.hashAt(place) == hash
 }
 
-func (in *Index) rowNumber(at Place) int { return in.starts[in.first[at.Source]+at.Part] + at.Row }
+func (in *Index) rowNumber(place Place) int {
+	return in.tableFirstRow[in.sourceFirstTable[place.Source]+place.Part] + place.Row
+}
 
-func (in *Index) hashAt(at Place) [2]uint32 { return in.sources[at.Source][at.Part].rows[at.Row].hash }
+func (in *Index) hashAt(place Place) [2]uint32 {
+	return in.sources[place.Source][place.Part].rows[place.Row].hash
+}
 
 // Count returns the number of rows of a kind, including those that are not in force.
 func (in *Index) Count(k intel.Kind) int { return in.counts[k] }
 
 // Find appends the place of each source's latest claim about a value, in the order of the sources.
-func (in *Index) Find(to []Place, k intel.Kind, value []byte) []Place {
+func (in *Index) Find(dst []Place, k intel.Kind, value []byte) []Place {
 	if hash := hashOf(in.seed, k, value); in.filters[k].mayHave(hash) {
-		return in.find(to, hash)
+		return in.find(dst, hash)
 	}
-	return to
+	return dst
 }
 
 // HasAddr reports whether Find would find an address.
@@ -249,17 +253,17 @@ func (in *Index) HasAddr(a netip.Addr) bool {
 	return in.filters[intel.IP].mayHave(hash) && in.find(nil, hash) != nil
 }
 
-func (in *Index) find(to []Place, hash [2]uint32) []Place {
+func (in *Index) find(dst []Place, hash [2]uint32) []Place {
 	for i := in.homeSlot(hash); in.slots[i] != 0; i = in.nextSlot(i) {
-		if at, same := in.matchSlot(i, hash); same {
-			to = append(to, at)
+		if place, same := in.matchSlot(i, hash); same {
+			dst = append(dst, place)
 		}
 	}
-	return to
+	return dst
 }
 
 // Superseded reports whether the source has a later claim about the same value.
-func (in *Index) Superseded(at Place) bool { return in.superseded.has(in.rowNumber(at)) }
+func (in *Index) Superseded(place Place) bool { return in.superseded.has(in.rowNumber(place)) }
 
 // All yields the result of Find once for each value, ordered by source and newest first within a source. The slice is
 // reused.
@@ -269,13 +273,13 @@ func (in *Index) All() iter.Seq[[]Place] {
 		for s, tables := range in.sources {
 			for p, t := range slices.Backward(tables) {
 				for r := t.Len() - 1; r >= 0; r-- {
-					at := Place{Source: s, Part: p, Row: r}
-					places = append(places[:0], at)
-					if in.shared.has(in.rowNumber(at)) {
-						places = in.find(places[:0], in.hashAt(at))
+					place := Place{Source: s, Part: p, Row: r}
+					places = append(places[:0], place)
+					if in.shared.has(in.rowNumber(place)) {
+						places = in.find(places[:0], in.hashAt(place))
 					}
 					// A value that several sources share is yielded only at its first source.
-					if in.Superseded(at) || places[0] != at {
+					if in.Superseded(place) || places[0] != place {
 						continue
 					}
 					if !yield(places) {
@@ -301,11 +305,11 @@ func (in *Index) addNetwork(p netip.Prefix) {
 	for i := range uint32(1) << max(0, 16-p.Bits()) {
 		b := addressBlock(p.Addr()) + i
 		longestFirst := func(have uint8, want int) int { return want - int(have) }
-		if at, found := slices.BinarySearchFunc(in.lengths[b], p.Bits(), longestFirst); !found {
-			in.lengths[b] = slices.Insert(in.lengths[b], at, uint8(p.Bits()))
+		if place, found := slices.BinarySearchFunc(in.prefixLengthsByBlock[b], p.Bits(), longestFirst); !found {
+			in.prefixLengthsByBlock[b] = slices.Insert(in.prefixLengthsByBlock[b], place, uint8(p.Bits()))
 		}
 	}
 }
 
 // PrefixLengths returns the prefix lengths of the networks that may contain an address, longest first.
-func (in *Index) PrefixLengths(a netip.Addr) []uint8 { return in.lengths[addressBlock(a)] }
+func (in *Index) PrefixLengths(a netip.Addr) []uint8 { return in.prefixLengthsByBlock[addressBlock(a)] }

@@ -36,19 +36,19 @@ func Pack(claims []claim.Claim) (part []byte, taken int) {
 	var profileNumber uint64
 	profileNumbers := map[string]uint64{}
 	for ; taken < min(len(claims), PartClaims) && len(plain) < PartBytes/2; taken++ {
-		c, known := &claims[taken], true
+		c, profileWritten := &claims[taken], true
 		var profile []byte
 		// A claim with the same profile as the previous claim reuses profileNumber.
 		if taken == 0 || !reflect.DeepEqual(&c.Profile, &claims[taken-1].Profile) {
 			profile, _ = json.Marshal(c.Profile) // a profile has only strings and numbers, so this cannot fail
-			profileNumber, known = profileNumbers[string(profile)]
-			if !known {
+			profileNumber, profileWritten = profileNumbers[string(profile)]
+			if !profileWritten {
 				profileNumber = uint64(len(profileNumbers))
 				profileNumbers[string(profile)] = profileNumber
 			}
 		}
 		plain = binary.AppendUvarint(plain, profileNumber)
-		if !known {
+		if !profileWritten {
 			plain = append(binary.AppendUvarint(plain, uint64(len(profile))), profile...)
 		}
 		plain = append(binary.AppendUvarint(plain, uint64(len(c.Value))), c.Value...)
@@ -89,14 +89,14 @@ type profile struct {
 	kind intel.Kind
 }
 
-func unpack(part []byte, visit func(p *profile, value []byte, r row)) (profiles []profile, err error) {
+func unpack(part []byte, yield func(p *profile, value []byte, r row)) (profiles []profile, err error) {
 	if len(part) == 0 || part[0] != formatVersion {
 		return nil, ErrDamaged
 	}
 	if size, err := s2.DecodedLen(part[1:]); err != nil || size > PartBytes {
 		return nil, ErrDamaged
 	}
-	var in cursor
+	var in decoder
 	in.rest, err = s2.Decode(nil, part[1:])
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
@@ -106,10 +106,10 @@ func unpack(part []byte, visit func(p *profile, value []byte, r row)) (profiles 
 		// The next unused number introduces a new profile, whose JSON follows.
 		if int(r.profile) == len(profiles) {
 			var p profile
-			var known bool
+			var knownKind bool
 			err := json.Unmarshal(in.readBytes(), &p.Profile)
-			p.kind, known = intel.KindOf(p.Kind)
-			if err != nil || !known || p.Confidence < 0 || p.Confidence > 100 || p.Severity < 0 || p.Severity > 4 {
+			p.kind, knownKind = intel.KindOf(p.Kind)
+			if err != nil || !knownKind || p.Confidence < 0 || p.Confidence > 100 || p.Severity < 0 || p.Severity > 4 {
 				return nil, ErrDamaged
 			}
 			profiles = append(profiles, p)
@@ -120,27 +120,27 @@ func unpack(part []byte, visit func(p *profile, value []byte, r row)) (profiles 
 		if in.truncated || int(r.profile) >= len(profiles) || n == PartClaims {
 			return nil, ErrDamaged
 		}
-		visit(&profiles[r.profile], value, r)
+		yield(&profiles[r.profile], value, r)
 	}
 	return profiles, nil
 }
 
-type cursor struct {
+type decoder struct {
 	rest      []byte
 	truncated bool
 }
 
-func (c *cursor) readUvarint() uint32 {
-	n, size := binary.Uvarint(c.rest)
-	c.rest = c.rest[max(size, 0):]
-	c.truncated = c.truncated || size <= 0 || n > math.MaxUint32
+func (d *decoder) readUvarint() uint32 {
+	n, size := binary.Uvarint(d.rest)
+	d.rest = d.rest[max(size, 0):]
+	d.truncated = d.truncated || size <= 0 || n > math.MaxUint32
 	return uint32(n)
 }
 
-func (c *cursor) readBytes() []byte {
-	size := int(c.readUvarint())
-	text := c.rest[:min(size, len(c.rest))]
-	c.rest = c.rest[len(text):]
-	c.truncated = c.truncated || len(text) < size
+func (d *decoder) readBytes() []byte {
+	size := int(d.readUvarint())
+	text := d.rest[:min(size, len(d.rest))]
+	d.rest = d.rest[len(text):]
+	d.truncated = d.truncated || len(text) < size
 	return text
 }
