@@ -13,8 +13,8 @@ import (
 )
 
 // row is one claim in a table. A claim is a source's statement about an indicator value. The row holds the hash of the
-// value, the index of its profile (the attributes that many claims share), and the times from and until which it
-// applies, in Unix seconds.
+// value, and the index of its profile (the attributes that many claims share). The claim applies from the time seen to
+// the time until, both in Unix seconds.
 type row struct {
 	hash                 [2]uint32 // in two halves, or the row would be padded to 24 bytes
 	profile, seen, until uint32
@@ -44,7 +44,7 @@ type Table struct {
 	networks []netip.Prefix
 	counts   [intel.Kinds]int
 
-	Patterns  []string // the values of the pattern claims; all other values are kept only as hashes
+	Patterns  []string // the values of the claims that are STIX patterns; all other values are kept only as hashes
 	Platforms []string // the platforms that its claims name as affected
 	Bytes     int      // memory use, including its share of an index
 }
@@ -55,6 +55,7 @@ func Load(seed maphash.Seed, part []byte) (t *Table, err error) {
 	t.profiles, err = unpack(part, func(p *profile, value []byte, r row) {
 		switch p.kind {
 		case intel.URL:
+			// Hash a URL in the form in which it is looked up.
 			c := claim.Claim{Value: string(value), Profile: p.Profile}
 			value = []byte(c.LookupValue())
 		case intel.CIDR:
@@ -105,15 +106,17 @@ func (t *Table) Claim(i int) claim.Claim {
 	}
 }
 
-// A slot holds a row number, counted from 1 across all tables, in its low bits and a few bits of the row's hash in its
-// high bits. The hash bits avoid most reads of the row itself.
+// An Index is a hash table of 32-bit slots. The low rowNumberBits of a slot hold a row number, counted from 1 across
+// all tables, so 0 is an empty slot. The remaining high bits hold the lowest bits of the row's hash[1]. Comparing these
+// avoids most reads of the row itself.
 const (
 	rowNumberBits = 25
 	// ClaimsMax is how many rows the tables of an index may have together.
 	ClaimsMax = 1<<rowNumberBits - 1
 )
 
-// Place is the location of a claim.
+// Place is the location of a claim: the index of its source, of the table (part) within that source, and of the row
+// within that table.
 type Place struct{ Source, Part, Row int }
 
 // Index finds the claims of several sources.
@@ -122,15 +125,15 @@ type Index struct {
 	sources          [][]*Table
 	filters          [intel.Kinds]filter
 	slots            []uint32
-	tableFirstRow    []int   // the number of each table's first row
-	tablePlaces      []Place // the place of each table's first row
-	sourceFirstTable []int   // by source: the index of its first table in starts and places
+	tableFirstRow    []int   // by table, across all sources: the number of its first row
+	tablePlaces      []Place // by table, across all sources: the place of its first row
+	sourceFirstTable []int   // by source: the index of its first table in tableFirstRow and tablePlaces
 
 	// These are indexed by row number. superseded is set if the row's source has a later claim about its value, and
 	// shared if another source has a claim about it.
 	superseded, shared   bitset
 	counts               [intel.Kinds]int
-	prefixLengthsByBlock map[uint32][]uint8 // by address block: the prefix lengths of its networks, longest first
+	prefixLengthsByBlock map[uint32][]uint8 // by addressBlock: the prefix lengths of its networks, longest first
 }
 
 type bitset []uint64
@@ -182,6 +185,7 @@ func (in *Index) BuiltFrom(sources [][]*Table) bool {
 	return slices.EqualFunc(in.sources, sources, slices.Equal)
 }
 
+// insert adds the row with the number newRow, which belongs to the given source, to the hash table.
 func (in *Index) insert(source, newRow int, hash [2]uint32) {
 	i := in.homeSlot(hash)
 	for ; in.slots[i] != 0; i = in.nextSlot(i) {
@@ -201,6 +205,7 @@ func (in *Index) insert(source, newRow int, hash [2]uint32) {
 	in.slots[i] = hash[1]<<rowNumberBits | uint32(newRow)
 }
 
+// homeSlot returns the slot at which probing for a hash begins.
 func (in *Index) homeSlot(hash [2]uint32) int {
 	// The high half of the product maps the hash to a slot without a division.
 	i, _ := bits.Mul32(hash[0], uint32(len(in.slots)))
@@ -217,6 +222,7 @@ func (in *Index) nextSlot(i int) int {
 
 // matchSlot reports whether a slot belongs to a hash, and returns the place of its row.
 func (in *Index) matchSlot(slot int, hash [2]uint32) (place Place, same bool) {
+	// ClaimsMax is also the mask of a slot's row number. First compare the other bits, which come from the hash.
 	if in.slots[slot]&^ClaimsMax != hash[1]<<rowNumberBits {
 		return place, false
 	}
@@ -265,8 +271,8 @@ func (in *Index) find(dst []Place, hash [2]uint32) []Place {
 // Superseded reports whether the source has a later claim about the same value.
 func (in *Index) Superseded(place Place) bool { return in.superseded.has(in.rowNumber(place)) }
 
-// All yields the result of Find once for each value, ordered by source and newest first within a source. The slice is
-// reused.
+// All yields the places of the latest claims about each value, as Find would return them. The values are ordered by
+// source, and newest first within a source. The yielded slice is reused.
 func (in *Index) All() iter.Seq[[]Place] {
 	return func(yield func([]Place) bool) {
 		var places []Place
@@ -278,7 +284,8 @@ func (in *Index) All() iter.Seq[[]Place] {
 					if in.shared.has(in.rowNumber(place)) {
 						places = in.find(places[:0], in.hashAt(place))
 					}
-					// A value that several sources share is yielded only at its first source.
+					// Skip a claim that its source has replaced. A value that several sources share is yielded only at
+					// its first source.
 					if in.Superseded(place) || places[0] != place {
 						continue
 					}
@@ -300,6 +307,7 @@ func addressBlock(a netip.Addr) uint32 {
 	return 1<<16 | uint32(b[0])<<8 | uint32(b[1])
 }
 
+// addNetwork records the prefix length of p in each address block that p covers.
 func (in *Index) addNetwork(p netip.Prefix) {
 	// A network wider than /16 spans several address blocks.
 	for i := range uint32(1) << max(0, 16-p.Bits()) {

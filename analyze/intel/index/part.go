@@ -30,7 +30,8 @@ const formatVersion = 1
 // ErrDamaged is the error for bytes that are not a valid part.
 var ErrDamaged = errors.New("not an intelligence store shard, or written by a later version")
 
-// Pack encodes as many claims as fit into one part, and returns their number.
+// Pack encodes claims into one part, and returns their number. It stops after PartClaims claims, or once the
+// uncompressed size reaches half of PartBytes, which leaves a margin for the last claim.
 func Pack(claims []claim.Claim) (part []byte, taken int) {
 	var plain []byte
 	var profileNumber uint64
@@ -64,6 +65,7 @@ func Same(a, b *claim.Claim) bool {
 		reflect.DeepEqual(&a.Profile, &b.Profile)
 }
 
+// unixSeconds converts t to its stored form. 0 stands for the zero time, so every other time is clamped to at least 1.
 func unixSeconds(t time.Time) uint32 {
 	if t.IsZero() {
 		return 0
@@ -84,11 +86,14 @@ func Values(part []byte) (values []string, err error) {
 	return values, err
 }
 
+// profile is a decoded profile, together with its parsed indicator kind.
 type profile struct {
 	claim.Profile
 	kind intel.Kind
 }
 
+// unpack decodes a part, and calls yield for each claim with its profile, its value, and a row that holds its profile
+// number and times. It returns all profiles, indexed by number.
 func unpack(part []byte, yield func(p *profile, value []byte, r row)) (profiles []profile, err error) {
 	if len(part) == 0 || part[0] != formatVersion {
 		return nil, ErrDamaged
@@ -125,6 +130,7 @@ func unpack(part []byte, yield func(p *profile, value []byte, r row)) (profiles 
 	return profiles, nil
 }
 
+// decoder reads varints and length-prefixed strings from rest. A failed read sets truncated, which stays set.
 type decoder struct {
 	rest      []byte
 	truncated bool
