@@ -42,32 +42,32 @@ var patternTypes = map[string]string{
 
 // patternOf returns the STIX indicator pattern for an attribute of the MISP type kind, or "" if no pattern can express
 // it.
-func patternOf(kind, value string) string {
-	if patternTypes[kind] != "" {
+func patternOf(mispType, value string) string {
+	if patternTypes[mispType] != "" {
 		return value
 	}
-	kinds := []string{kind}
-	values := []string{value}
-	if kind == "malware-sample" {
-		kind = "filename|md5"
+	partTypes := []string{mispType}
+	partValues := []string{value}
+	if mispType == "malware-sample" {
+		mispType = "filename|md5"
 	}
 	// A composite type such as filename|md5 has two values joined by "|". A host with a port is one value.
-	isComposite := strings.Contains(kind, "|") && !strings.HasSuffix(kind, "|port")
+	isComposite := strings.Contains(mispType, "|") && !strings.HasSuffix(mispType, "|port")
 	if at := strings.LastIndexByte(value, '|'); at >= 0 && isComposite {
-		kinds = strings.SplitN(kind, "|", 2)
-		values = []string{value[:at], value[at+1:]}
+		partTypes = strings.SplitN(mispType, "|", 2)
+		partValues = []string{value[:at], value[at+1:]}
 	}
 	var terms []string
-	for i, part := range kinds {
-		if x, ok := threat.ParseObservable(part, values[i]); ok {
+	for i, partType := range partTypes {
+		if x, ok := threat.ParseObservable(partType, partValues[i]); ok {
 			terms = append(terms, x.Comparison())
-		} else if patternPaths[part] != "" {
-			terms = append(terms, patternPaths[part]+" = "+pattern.Quote(values[i]))
+		} else if patternPaths[partType] != "" {
+			terms = append(terms, patternPaths[partType]+" = "+pattern.Quote(partValues[i]))
 		} else {
 			return ""
 		}
 	}
-	if kind == "domain|ip" { // MISP's own export to sensors matches either part
+	if mispType == "domain|ip" { // MISP's own export to sensors matches either part
 		return "[" + strings.Join(terms, "] OR [") + "]"
 	}
 	return "[" + strings.Join(terms, " AND ") + "]"
@@ -78,8 +78,8 @@ const (
 	categoryPayload = "Payload delivery"
 )
 
-// types maps each kind of observable that MISP supports to its MISP type and category.
-var types = map[string]struct{ kind, category string }{
+// mispTypeByKind maps each kind of observable that MISP supports to its MISP type and category.
+var mispTypeByKind = map[string]struct{ kind, category string }{
 	threat.IP:         {"ip-dst", categoryNetwork},
 	threat.Network:    {"ip-dst", categoryNetwork},
 	threat.Domain:     {"domain", categoryNetwork},
@@ -97,19 +97,19 @@ var types = map[string]struct{ kind, category string }{
 
 // attributeOf returns the MISP attribute for an object, or an empty kind if there is none. An indicator keeps its
 // original MISP type and value as long as its pattern agrees with them.
-func attributeOf(o threat.Object) (kind, category, value string) {
+func attributeOf(o threat.Object) (mispType, category, value string) {
 	if slices.Contains(o.Texts("indicator_types"), "benign") { // as an attribute it would be treated as malicious
 		return "", "", ""
 	}
-	kind = o.Text(mispPropertyPrefix + "type")
+	mispType = o.Text(mispPropertyPrefix + "type")
 	value = o.Text(mispPropertyPrefix + "value")
-	if kind != "" && value != "" && (o.Type() != "indicator" || patternOf(kind, value) == o.Text("pattern")) {
-		return kind, cmp.Or(o.Text(mispPropertyPrefix+"category"), "Other"), value
+	if mispType != "" && value != "" && (o.Type() != "indicator" || patternOf(mispType, value) == o.Text("pattern")) {
+		return mispType, cmp.Or(o.Text(mispPropertyPrefix+"category"), "Other"), value
 	}
 	// If the object is equivalent to a single observable that MISP supports, use that. MISP writes host:port as
 	// host|port.
-	if all, exact := o.Observables(); exact && len(all) == 1 && types[all[0].Kind].kind != "" {
-		t, x := types[all[0].Kind], all[0]
+	if observables, exact := o.Observables(); exact && len(observables) == 1 && mispTypeByKind[observables[0].Kind].kind != "" {
+		t, x := mispTypeByKind[observables[0].Kind], observables[0]
 		if strings.HasSuffix(t.kind, "|port") {
 			x.Value = x.Host() + "|" + x.Value[strings.LastIndexByte(x.Value, ':')+1:]
 		}

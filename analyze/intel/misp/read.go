@@ -71,27 +71,27 @@ type reader struct {
 }
 
 func (r *reader) read(n *node) {
-	e := r.readCommon("report", n, n.Peek("info")+n.Peek("date"), eventFields)
-	e.Set("name", n.Text("info"))
+	stixReport := r.readCommon("report", n, n.Peek("info")+n.Peek("date"), eventFields)
+	stixReport.Set("name", n.Text("info"))
 	// Always set the analysis property. The writer uses it to recognize a report that was a MISP event.
-	e.Set(mispPropertyPrefix+"analysis", cmp.Or(e.Text(mispPropertyPrefix+"analysis"), "0"))
-	e.SetTime("published", n.Time("publish_timestamp"))
+	stixReport.Set(mispPropertyPrefix+"analysis", cmp.Or(stixReport.Text(mispPropertyPrefix+"analysis"), "0"))
+	stixReport.SetTime("published", n.Time("publish_timestamp"))
 	if name := n.Text("Orgc/name"); name != "" {
 		org := threat.New("identity", cmp.Or(n.Text("Orgc/uuid"), name))
 		org["name"] = name
 		org["identity_class"] = "organization"
-		e["created_by_ref"] = org.ID()
-		org.SetTime("modified", e.Time("modified"))
-		defer r.addOnce(org) // last, because the event may contain the full object
+		stixReport["created_by_ref"] = org.ID()
+		org.SetTime("modified", stixReport.Time("modified"))
+		defer r.addIfAbsent(org) // last, because the event may contain the full object
 	}
-	r.event, r.tlp = e, r.collection.TLP(e)
+	r.event, r.tlp = stixReport, r.collection.TLP(stixReport)
 	for _, a := range n.All("Attribute") {
-		r.attribute(a, nil)
+		r.readAttribute(a, nil)
 	}
 	objects := n.All("Object")
 	objectIDs := make([]string, len(objects))
 	for i, object := range objects {
-		objectIDs[i] = r.object(object)
+		objectIDs[i] = r.readObject(object)
 		// Also map the object's original UUID to its ID. They differ if STIX does not allow that UUID, and references
 		// still use the original.
 		if id := object.Peek("uuid"); id != "" && r.collection.Get(objectIDs[i]) != nil {
@@ -99,22 +99,22 @@ func (r *reader) read(n *node) {
 		}
 	}
 	for i, object := range objects {
-		r.references(objectIDs[i], object)
+		r.readReferences(objectIDs[i], object)
 	}
-	r.galaxies(n)
-	for _, report := range n.All("EventReport") {
-		note := r.readCommon("note", report, report.Peek("content"), nil)
-		note["content"] = report.Text("content")
-		note.Set("abstract", report.Text("name"))
-		note.Append("object_refs", e.ID())
+	r.readGalaxies(n)
+	for _, eventReport := range n.All("EventReport") {
+		note := r.readCommon("note", eventReport, eventReport.Peek("content"), nil)
+		note["content"] = eventReport.Text("content")
+		note.Set("abstract", eventReport.Text("name"))
+		note.Append("object_refs", stixReport.ID())
 		r.add(note)
 	}
-	if e["object_refs"] == nil { // a report must refer to something
-		e.Append("object_refs", cmp.Or(e.Text("created_by_ref"), e.ID()))
+	if stixReport["object_refs"] == nil { // a report must refer to something
+		stixReport.Append("object_refs", cmp.Or(stixReport.Text("created_by_ref"), stixReport.ID()))
 	}
-	if e["name"] != nil || n.Has("uuid") { // a search response has no enclosing event
-		e["name"] = e.Text("name")
-		r.collection.Add(e, r.losses)
+	if stixReport["name"] != nil || n.Has("uuid") { // a search response has no enclosing event
+		stixReport["name"] = stixReport.Text("name")
+		r.collection.Add(stixReport, r.losses)
 	}
 }
 
@@ -176,7 +176,7 @@ func (r *reader) add(o threat.Object) bool {
 	return true
 }
 
-func (r *reader) addOnce(o threat.Object) {
+func (r *reader) addIfAbsent(o threat.Object) {
 	if r.collection.Get(o.ID()) == nil {
 		r.collection.Add(o, r.losses)
 	}
@@ -186,9 +186,9 @@ func (r *reader) addOnce(o threat.Object) {
 // are numbered 2, 3 and 4.
 var severities = map[string]int{"1": 2, "2": 3, "3": 4}
 
-// attribute reads one attribute of an event, or of the MISP object parent. It becomes an indicator only if it is meant
+// readAttribute reads one attribute of an event, or of the MISP object parent. It becomes an indicator only if it is meant
 // for detection (to_ids) and a pattern can express it.
-func (r *reader) attribute(n *node, parent threat.Object) {
+func (r *reader) readAttribute(n *node, parent threat.Object) {
 	kind := n.Text("type")
 	value := n.Text("value")
 	forDetection := n.Bool("to_ids")
@@ -233,17 +233,17 @@ func (r *reader) attribute(n *node, parent threat.Object) {
 	if parent != nil {
 		parent.Append("object_refs", o.ID())
 	}
-	for _, cluster := range r.galaxies(n) {
+	for _, cluster := range r.readGalaxies(n) {
 		link := threat.Relate("", o.ID(), "related-to", cluster)
 		link["modified"] = o["modified"]
 		r.add(link)
 	}
 	for _, s := range n.All("Sighting") {
-		r.sighting(s, o.ID())
+		r.readSighting(s, o.ID())
 	}
 }
 
-func (r *reader) sighting(n *node, sightedID string) {
+func (r *reader) readSighting(n *node, sightedID string) {
 	kind := "sighting"
 	// Type 0 is a real sighting. Any other type is a false positive or an expiry, which must not count as seen.
 	if cmp.Or(n.Peek("type"), "0") != "0" {
@@ -256,7 +256,7 @@ func (r *reader) sighting(n *node, sightedID string) {
 	r.add(o)
 }
 
-func (r *reader) object(n *node) (id string) {
+func (r *reader) readObject(n *node) (id string) {
 	name := n.Text("name")
 	if kind, ok := strings.CutPrefix(name, stixObjectPrefix); ok && n.Peek("template_uuid") == templateUUID(kind) {
 		return r.readSTIXObject(kind, n)
@@ -264,7 +264,7 @@ func (r *reader) object(n *node) (id string) {
 	o := r.readCommon("x-misp-object", n, name+strconv.Itoa(len(r.ids)), objectFields)
 	o.Set("name", name)
 	for _, a := range n.All("Attribute") {
-		r.attribute(a, o)
+		r.readAttribute(a, o)
 	}
 	r.add(o)
 	return o.ID()
@@ -276,7 +276,7 @@ func (r *reader) readSTIXObject(kind string, n *node) (id string) {
 	o := threat.Object{"type": kind, "id": kind + "--" + n.Text("uuid")}
 	for _, a := range n.All("Attribute") {
 		var value any = a.Text("value")
-		if a.Text("comment") == asJSON {
+		if a.Text("comment") == jsonValueComment {
 			dec := json.NewDecoder(strings.NewReader(a.Text("value")))
 			dec.UseNumber()
 			if err := dec.Decode(&value); err != nil {
@@ -298,7 +298,7 @@ func (r *reader) readSTIXObject(kind string, n *node) (id string) {
 	return o.ID()
 }
 
-func (r *reader) references(source string, object *node) {
+func (r *reader) readReferences(source string, object *node) {
 	for _, n := range object.All("ObjectReference") {
 		target := r.ids[n.Peek("referenced_uuid")]
 		if target == "" {
@@ -332,15 +332,15 @@ var clusterTypes = map[string]string{
 	"android":          "malware",
 }
 
-// galaxies reads the galaxy clusters of an event or an attribute, which name actors, malware and techniques, and
+// readGalaxies reads the galaxy clusters of an event or an attribute, which name actors, malware and techniques, and
 // returns their IDs.
-func (r *reader) galaxies(parent *node) (ids []string) {
+func (r *reader) readGalaxies(parent *node) (ids []string) {
 	for _, n := range parent.All("Galaxy/GalaxyCluster") {
 		galaxy := n.Text("type")
 		name := n.Text("value")
 		kind := "x-misp-galaxy-cluster"
-		for ending, known := range clusterTypes {
-			if strings.HasSuffix("-"+galaxy, "-"+ending) {
+		for suffix, known := range clusterTypes {
+			if strings.HasSuffix("-"+galaxy, "-"+suffix) {
 				kind = known
 			}
 		}

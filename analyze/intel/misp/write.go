@@ -37,10 +37,10 @@ func Feed(c *threat.Collection) map[string]any {
 	files := map[string]any{"manifest.json": manifest}
 	for _, e := range Events(c) {
 		id := e.Event.Text("uuid")
-		head := maps.Clone(e.Event)
-		delete(head, "Attribute")
-		delete(head, "Object")
-		manifest[id] = head
+		summary := maps.Clone(e.Event)
+		delete(summary, "Attribute")
+		delete(summary, "Object")
+		manifest[id] = summary
 		files[id+".json"] = e
 	}
 	return files
@@ -50,13 +50,13 @@ func Feed(c *threat.Collection) map[string]any {
 // neither published nor shared. A UUID may occur only once in MISP, so an object that several events refer to is
 // written only in the first of them.
 func Events(c *threat.Collection) []Event {
-	w := &writer{from: c, placed: map[string]bool{}}
+	w := &writer{collection: c, assigned: map[string]bool{}}
 	var reports []threat.Object
 	for _, o := range c.Objects {
 		// The reader sets the analysis property on every report that was a MISP event.
 		if o.Type() == "report" && o[mispPropertyPrefix+"analysis"] != nil {
 			reports = append(reports, o)
-			w.placed[o.ID()] = true
+			w.assigned[o.ID()] = true
 		}
 	}
 	events := []Event{}
@@ -65,7 +65,7 @@ func Events(c *threat.Collection) []Event {
 	}
 	extraReport := threat.Object{}
 	for _, o := range c.Objects {
-		if !w.placed[o.ID()] {
+		if !w.assigned[o.ID()] {
 			extraReport.Append("object_refs", o.ID())
 			if o.Time("modified").After(extraReport.Time("modified")) {
 				extraReport["modified"] = o["modified"]
@@ -83,8 +83,8 @@ func Events(c *threat.Collection) []Event {
 }
 
 type writer struct {
-	from   *threat.Collection
-	placed map[string]bool
+	collection *threat.Collection
+	assigned   map[string]bool
 }
 
 func appendMember(object record, key string, member record) {
@@ -95,7 +95,7 @@ func appendMember(object record, key string, member record) {
 func (w *writer) event(report threat.Object) Event {
 	e := record{
 		"info":            cmp.Or(report.Text("name"), "Threat intelligence from Fengsui"),
-		"date":            cmp.Or(report.Time("modified"), w.from.Now).Format(time.DateOnly),
+		"date":            cmp.Or(report.Time("modified"), w.collection.Now).Format(time.DateOnly),
 		"threat_level_id": "4", // undefined
 		"analysis":        "0", // initial
 		"distribution":    "0", // this organisation only
@@ -109,12 +109,12 @@ func (w *writer) event(report threat.Object) Event {
 	if e.Bool("published") || !isDefaultTime {
 		e["publish_timestamp"] = w.timestamp(publishedAt)
 	}
-	members := w.takeUnplaced(report.Texts("object_refs"))
+	members := w.takeUnassigned(report.Texts("object_refs"))
 	// An event in a feed must have a creating organisation, so Fengsui is the default.
 	e["Orgc"] = record{"name": "Fengsui", "uuid": threat.UUID(threat.ID("identity", "Fengsui"))}
-	if org := w.from.Get(report.Text("created_by_ref")); org != nil {
+	if org := w.collection.Get(report.Text("created_by_ref")); org != nil {
 		e["Orgc"] = record{"name": threat.Brief(org.Text("name")), "uuid": threat.UUID(org.ID())}
-		w.placed[org.ID()] = true
+		w.assigned[org.ID()] = true
 	}
 	// Write the MISP objects first, and then the attributes, each inside its parent object if it has one.
 	objects := map[string]record{}
@@ -171,19 +171,19 @@ func (w *writer) event(report threat.Object) Event {
 	return Event{e}
 }
 
-// takeUnplaced returns the objects that are in no event yet, and marks them as placed.
-func (w *writer) takeUnplaced(ids []string) (members []threat.Object) {
+// takeUnassigned returns the objects that are in no event yet, and marks them as placed.
+func (w *writer) takeUnassigned(ids []string) (members []threat.Object) {
 	for _, id := range ids {
-		if o := w.from.Get(id); o != nil && !w.placed[id] {
+		if o := w.collection.Get(id); o != nil && !w.assigned[id] {
 			members = append(members, o)
-			w.placed[id] = true
+			w.assigned[id] = true
 		}
 	}
 	return members
 }
 
 func (w *writer) timestamp(t time.Time) string {
-	return strconv.FormatInt(cmp.Or(t, w.from.Now).Unix(), 10)
+	return strconv.FormatInt(cmp.Or(t, w.collection.Now).Unix(), 10)
 }
 
 func (w *writer) newRecord(o threat.Object, fields []string) record {
@@ -205,7 +205,7 @@ func (w *writer) newRecord(o threat.Object, fields []string) record {
 
 // addTags adds tags to an event or an attribute. Nothing else has tags in MISP.
 func (w *writer) addTags(object record, o threat.Object) {
-	names := append(o.Texts("labels"), w.from.TLP(o))
+	names := append(o.Texts("labels"), w.collection.TLP(o))
 	// MISP has no fields for these properties, so they become tags. Without valid_until, an expired indicator would
 	// become active again.
 	for _, key := range []string{"valid_until", "confidence", threat.Severity} {
@@ -240,8 +240,8 @@ func (w *writer) attribute(o threat.Object) record {
 	return a
 }
 
-// asJSON is the comment on a property that is not plain text.
-const asJSON = "JSON"
+// jsonValueComment is the comment on a property that is not plain text.
+const jsonValueComment = "JSON"
 
 func templateUUID(kind string) string {
 	return threat.UUID(threat.ID("template", stixObjectPrefix+kind))
@@ -259,7 +259,7 @@ func (w *writer) wrapSTIXObject(o threat.Object) record {
 		"template_uuid":    templateUUID(o.Type()),
 		"template_version": "1",
 	}
-	tlp := w.from.TLP(o)
+	tlp := w.collection.TLP(o)
 	for _, key := range slices.Sorted(maps.Keys(o)) {
 		if key == "id" || key == "type" {
 			continue
@@ -277,7 +277,7 @@ func (w *writer) wrapSTIXObject(o threat.Object) record {
 		if text, _ := o[key].(string); text == "" || text != strings.TrimSpace(text) {
 			encoded, _ := json.Marshal(o[key]) // an object holds only JSON values, so this cannot fail
 			a["value"] = string(encoded)
-			a["comment"] = asJSON
+			a["comment"] = jsonValueComment
 		}
 		if tlp != "" {
 			appendMember(a, "Tag", record{"name": tlp})
