@@ -40,14 +40,15 @@ var patternTypes = map[string]string{
 	"bro":           "zeek",
 }
 
-// patternOf returns the STIX indicator pattern for an attribute of the MISP type kind, or "" if no pattern can express
-// it.
+// patternOf returns the indicator pattern for an attribute of the given MISP type, or "" if no pattern can express it.
+// If the value is a rule, it is returned unchanged. Otherwise the result is a STIX pattern.
 func patternOf(mispType, value string) string {
 	if patternTypes[mispType] != "" {
 		return value
 	}
 	partTypes := []string{mispType}
 	partValues := []string{value}
+	// The value of a malware-sample attribute is the sample's file name and its MD5 hash.
 	if mispType == "malware-sample" {
 		mispType = "filename|md5"
 	}
@@ -67,7 +68,7 @@ func patternOf(mispType, value string) string {
 			return ""
 		}
 	}
-	if mispType == "domain|ip" { // MISP's own export to sensors matches either part
+	if mispType == "domain|ip" { // either part is enough for a match, as in MISP's own export to sensors
 		return "[" + strings.Join(terms, "] OR [") + "]"
 	}
 	return "[" + strings.Join(terms, " AND ") + "]"
@@ -78,7 +79,7 @@ const (
 	categoryPayload = "Payload delivery"
 )
 
-// mispTypeByKind maps each kind of observable that MISP supports to its MISP type and category.
+// mispTypeByKind maps each kind of observable that MISP supports to its MISP type (the field kind) and category.
 var mispTypeByKind = map[string]struct{ kind, category string }{
 	threat.IP:         {"ip-dst", categoryNetwork},
 	threat.Network:    {"ip-dst", categoryNetwork},
@@ -95,8 +96,9 @@ var mispTypeByKind = map[string]struct{ kind, category string }{
 	"email":           {"email", categoryPayload},
 }
 
-// attributeOf returns the MISP attribute for an object, or an empty kind if there is none. An indicator keeps its
-// original MISP type and value as long as its pattern agrees with them.
+// attributeOf returns the MISP attribute for a STIX object, or an empty type if there is none. An object that was
+// imported from MISP keeps its original type and value. An indicator does so only as long as its pattern agrees with
+// them.
 func attributeOf(o threat.Object) (mispType, category, value string) {
 	if slices.Contains(o.Texts("indicator_types"), "benign") { // as an attribute it would be treated as malicious
 		return "", "", ""
@@ -131,9 +133,9 @@ func attributeOf(o threat.Object) (mispType, category, value string) {
 }
 
 const (
-	mispPropertyPrefix = "x_misp_"  // of properties that only MISP has
-	stixObjectPrefix   = "stix-"    // of the name of an object that only STIX has
-	tagPrefix          = "fengsui:" // of a tag that carries a property of an indicator
+	mispPropertyPrefix = "x_misp_"  // begins the name of a STIX property that preserves a MISP field
+	stixObjectPrefix   = "stix-"    // begins the name of a MISP object that stands for a STIX-only object
+	tagPrefix          = "fengsui:" // begins a MISP tag that carries a property of an indicator
 )
 
 // These lists name the fields of MISP events, attributes and objects that are preserved as STIX properties. They omit

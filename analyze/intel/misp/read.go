@@ -62,6 +62,9 @@ func Read(root *node, c *threat.Collection, losses *document.Losses) {
 }
 
 // reader converts one MISP event to a STIX report. The members of the event are the objects that the report refers to.
+//
+// The field event holds the report. It is nil while the report's own common fields are read. Reading a property of a
+// nil threat.Object gives the zero value.
 type reader struct {
 	collection *threat.Collection
 	losses     *document.Losses
@@ -82,7 +85,7 @@ func (r *reader) read(n *node) {
 		org["identity_class"] = "organization"
 		stixReport["created_by_ref"] = org.ID()
 		org.SetTime("modified", stixReport.Time("modified"))
-		defer r.addIfAbsent(org) // last, because the event may contain the full object
+		defer r.addIfAbsent(org) // Add the organization last. The event may contain a complete object for it, which then takes precedence.
 	}
 	r.event, r.tlp = stixReport, r.collection.TLP(stixReport)
 	for _, a := range n.All("Attribute") {
@@ -109,17 +112,19 @@ func (r *reader) read(n *node) {
 		note.Append("object_refs", stixReport.ID())
 		r.add(note)
 	}
-	if stixReport["object_refs"] == nil { // a report must refer to something
+	if stixReport["object_refs"] == nil { // STIX requires a report to refer to at least one object. Use its author, or else the report itself.
 		stixReport.Append("object_refs", cmp.Or(stixReport.Text("created_by_ref"), stixReport.ID()))
 	}
-	if stixReport["name"] != nil || n.Has("uuid") { // a search response has no enclosing event
+	if stixReport["name"] != nil || n.Has("uuid") { // The response to a search may consist of attributes without an enclosing event. It has neither a name nor a UUID, and gets no report.
+		// Make sure that the property exists. It becomes "" if the event has no name.
 		stixReport["name"] = stixReport.Text("name")
 		r.collection.Add(stixReport, r.losses)
 	}
 }
 
 // readCommon creates a STIX object of type kind from the fields that all MISP records have. fields names further MISP
-// fields to copy into custom properties. If the UUID is missing, the ID is derived from seed.
+// fields to copy into custom properties. If the record has no UUID, the ID is derived from seed, a text that
+// distinguishes the record within its event.
 func (r *reader) readCommon(kind string, n *node, seed string, fields []string) threat.Object {
 	o := threat.New(kind, cmp.Or(n.Text("uuid"), r.event.ID()+seed))
 	o.SetTime("modified", cmp.Or(n.Time("timestamp"), r.event.Time("modified")))
@@ -176,6 +181,8 @@ func (r *reader) add(o threat.Object) bool {
 	return true
 }
 
+// addIfAbsent adds an object to the collection unless its ID is already there. The object does not become a member of
+// the event.
 func (r *reader) addIfAbsent(o threat.Object) {
 	if r.collection.Get(o.ID()) == nil {
 		r.collection.Add(o, r.losses)
@@ -186,8 +193,9 @@ func (r *reader) addIfAbsent(o threat.Object) {
 // are numbered 2, 3 and 4.
 var severities = map[string]int{"1": 2, "2": 3, "3": 4}
 
-// readAttribute reads one attribute of an event, or of the MISP object parent. It becomes an indicator only if it is meant
-// for detection (to_ids) and a pattern can express it.
+// readAttribute reads one attribute. parent is the converted MISP object that contains the attribute, or nil if the
+// attribute belongs directly to the event. The attribute becomes an indicator only if it is meant for detection
+// (to_ids) and a STIX pattern can express it.
 func (r *reader) readAttribute(n *node, parent threat.Object) {
 	kind := n.Text("type")
 	value := n.Text("value")
@@ -213,8 +221,9 @@ func (r *reader) readAttribute(n *node, parent threat.Object) {
 		o["name"] = value
 	default:
 		o = r.readCommon("x-misp-attribute", n, seed, attributeFields)
-		// No pattern can express this attribute. If its kind is supported, the value is invalid, and Skip counts it as
-		// an indicator that was not read. If its kind is unsupported, it is only listed in the losses.
+		// The attribute is kept as a custom object. If it was meant for detection, it is recorded as a loss, because no
+		// pattern can express it. If its kind is supported, the reason is an invalid value. Skip then also counts it as
+		// an indicator that could not be read.
 		if forDetection && threat.IsKind(kind) {
 			r.collection.Skip(r.losses, "attribute "+kind, "kept, but not as an indicator: no pattern says it", value)
 		} else if forDetection {
@@ -256,11 +265,13 @@ func (r *reader) readSighting(n *node, sightedID string) {
 	r.add(o)
 }
 
+// readObject reads a MISP object, which is a named group of attributes, and returns its STIX ID.
 func (r *reader) readObject(n *node) (id string) {
 	name := n.Text("name")
 	if kind, ok := strings.CutPrefix(name, stixObjectPrefix); ok && n.Peek("template_uuid") == templateUUID(kind) {
 		return r.readSTIXObject(kind, n)
 	}
+	// The number of members so far distinguishes objects that have the same name and no UUID.
 	o := r.readCommon("x-misp-object", n, name+strconv.Itoa(len(r.ids)), objectFields)
 	o.Set("name", name)
 	for _, a := range n.All("Attribute") {
@@ -276,6 +287,7 @@ func (r *reader) readSTIXObject(kind string, n *node) (id string) {
 	o := threat.Object{"type": kind, "id": kind + "--" + n.Text("uuid")}
 	for _, a := range n.All("Attribute") {
 		var value any = a.Text("value")
+		// The writer sets this comment on an attribute whose value is encoded as JSON.
 		if a.Text("comment") == jsonValueComment {
 			dec := json.NewDecoder(strings.NewReader(a.Text("value")))
 			dec.UseNumber()
@@ -298,6 +310,7 @@ func (r *reader) readSTIXObject(kind string, n *node) (id string) {
 	return o.ID()
 }
 
+// readReferences converts the references of a MISP object to STIX relationships. source is the object's STIX ID.
 func (r *reader) readReferences(source string, object *node) {
 	for _, n := range object.All("ObjectReference") {
 		target := r.ids[n.Peek("referenced_uuid")]
@@ -332,8 +345,8 @@ var clusterTypes = map[string]string{
 	"android":          "malware",
 }
 
-// readGalaxies reads the galaxy clusters of an event or an attribute, which name actors, malware and techniques, and
-// returns their IDs.
+// readGalaxies reads the galaxy clusters of an event or an attribute, and returns their STIX IDs. A galaxy is a MISP
+// catalogue of actors, malware or techniques, and a cluster is one of its entries.
 func (r *reader) readGalaxies(parent *node) (ids []string) {
 	for _, n := range parent.All("Galaxy/GalaxyCluster") {
 		galaxy := n.Text("type")
@@ -344,12 +357,13 @@ func (r *reader) readGalaxies(parent *node) (ids []string) {
 				kind = known
 			}
 		}
-		o := threat.New(kind, galaxy+"="+name) // older MISPs give all clusters of a galaxy one UUID
+		o := threat.New(kind, galaxy+"="+name) // The ID is derived from the names, because older versions of MISP give all clusters of a galaxy the same UUID.
 		o["name"] = name
 		o[mispPropertyPrefix+"galaxy"] = galaxy
 		o.Set("description", n.Text("description"))
 		o.SetTime("modified", r.event.Time("modified"))
 		o.Append("labels", n.Texts("tag_name")...)
+		// In STIX, a course of action has no aliases.
 		if kind != "course-of-action" {
 			o.Append("aliases", n.Texts("meta/synonyms")...)
 		}

@@ -13,7 +13,8 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// record is a MISP event or a part of one. It is an alias, to reuse the methods of threat.Object.
+// record is a MISP event or a part of one, as a JSON object. It is an alias of threat.Object only to reuse that type's
+// methods. In this file, threat.Object always denotes a STIX object.
 type record = threat.Object
 
 // Event is the content of a file with one event.
@@ -46,14 +47,14 @@ func Feed(c *threat.Collection) map[string]any {
 	return files
 }
 
-// Events reconstructs the MISP events that c was read from. It puts all other objects into one extra event, which is
-// neither published nor shared. A UUID may occur only once in MISP, so an object that several events refer to is
-// written only in the first of them.
+// Events reconstructs the MISP events that c was read from; each had become a STIX report. It puts all other objects
+// into one extra event, which is neither published nor shared. A UUID may occur only once in MISP, so an object that
+// several events refer to is written only in the first of them.
 func Events(c *threat.Collection) []Event {
 	w := &writer{collection: c, assigned: map[string]bool{}}
 	var reports []threat.Object
 	for _, o := range c.Objects {
-		// The reader sets the analysis property on every report that was a MISP event.
+		// When this package reads a MISP event, it always sets the analysis property on the resulting report.
 		if o.Type() == "report" && o[mispPropertyPrefix+"analysis"] != nil {
 			reports = append(reports, o)
 			w.assigned[o.ID()] = true
@@ -63,6 +64,8 @@ func Events(c *threat.Collection) []Event {
 	for _, report := range reports {
 		events = append(events, w.event(report))
 	}
+	// Make up a report that refers to all remaining objects. It takes the latest modification time among them, and the
+	// name of the last report among them.
 	extraReport := threat.Object{}
 	for _, o := range c.Objects {
 		if !w.assigned[o.ID()] {
@@ -82,6 +85,7 @@ func Events(c *threat.Collection) []Event {
 	return events
 }
 
+// writer converts the objects of a collection. assigned holds the IDs of the objects that already belong to an event.
 type writer struct {
 	collection *threat.Collection
 	assigned   map[string]bool
@@ -110,13 +114,14 @@ func (w *writer) event(report threat.Object) Event {
 		e["publish_timestamp"] = w.timestamp(publishedAt)
 	}
 	members := w.takeUnassigned(report.Texts("object_refs"))
-	// An event in a feed must have a creating organisation, so Fengsui is the default.
+	// Orgc is the creating organisation. An event in a feed must have one, so Fengsui is the default.
 	e["Orgc"] = record{"name": "Fengsui", "uuid": threat.UUID(threat.ID("identity", "Fengsui"))}
 	if org := w.collection.Get(report.Text("created_by_ref")); org != nil {
 		e["Orgc"] = record{"name": threat.Brief(org.Text("name")), "uuid": threat.UUID(org.ID())}
 		w.assigned[org.ID()] = true
 	}
-	// Write the MISP objects first, and then the attributes, each inside its parent object if it has one.
+	// Write the MISP objects first, and then the attributes, each inside its parent object if it has one. The maps are
+	// keyed by STIX ID; parents maps an attribute to the object that contains it.
 	objects := map[string]record{}
 	attributes := map[string]record{}
 	parents := map[string]record{}
@@ -143,8 +148,8 @@ func (w *writer) event(report threat.Object) Event {
 			appendMember(e, "Attribute", a)
 		}
 	}
-	// The remaining members become references or sightings if their targets were written, and otherwise wrapped STIX
-	// objects.
+	// Write the remaining members. A relationship becomes a MISP reference if both of its ends were written above. A
+	// sighting that came from MISP is added to its attribute. Anything else is wrapped in a generic MISP object.
 	written := func(id string) bool { return objects[id] != nil || attributes[id] != nil }
 	for _, o := range members {
 		if written(o.ID()) {
@@ -171,7 +176,7 @@ func (w *writer) event(report threat.Object) Event {
 	return Event{e}
 }
 
-// takeUnassigned returns the objects that are in no event yet, and marks them as placed.
+// takeUnassigned returns the objects with the given IDs that are in no event yet, and marks them as assigned.
 func (w *writer) takeUnassigned(ids []string) (members []threat.Object) {
 	for _, id := range ids {
 		if o := w.collection.Get(id); o != nil && !w.assigned[id] {
@@ -186,6 +191,8 @@ func (w *writer) timestamp(t time.Time) string {
 	return strconv.FormatInt(cmp.Or(t, w.collection.Now).Unix(), 10)
 }
 
+// newRecord returns a record with the fields that all MISP records share. fields names further MISP fields to restore
+// from the x_misp_ properties in which they were preserved when o was read.
 func (w *writer) newRecord(o threat.Object, fields []string) record {
 	r := record{"uuid": threat.UUID(o.ID()), "timestamp": w.timestamp(o.Time("modified"))}
 	r.Set("comment", o.Text("description"))
@@ -230,7 +237,7 @@ func (w *writer) attribute(o threat.Object) record {
 	a["type"] = kind
 	a["category"] = category
 	a["value"] = value
-	a["to_ids"] = o.Type() == "indicator" || o.Bool(mispPropertyPrefix+"to_ids") // meant for detection
+	a["to_ids"] = o.Type() == "indicator" || o.Bool(mispPropertyPrefix+"to_ids") // to_ids: use it for detection
 	// The object did not come from MISP, so derive these fields from its STIX properties.
 	if o[mispPropertyPrefix+"type"] == nil {
 		a.Set("comment", cmp.Or(o.Text("description"), o.Text("name")))
@@ -240,7 +247,7 @@ func (w *writer) attribute(o threat.Object) record {
 	return a
 }
 
-// jsonValueComment is the comment on a property that is not plain text.
+// jsonValueComment is the MISP comment that marks an attribute whose value is encoded as JSON.
 const jsonValueComment = "JSON"
 
 func templateUUID(kind string) string {
