@@ -87,13 +87,13 @@ func (l Literal) comparator(fold func(string) string) func(string) int {
 	case Binary:
 		raw, _ = base64.StdEncoding.DecodeString(l.Text) // likewise
 	}
-	text := fold(string(raw))
-	network, _ := netip.ParsePrefix(text) // feeds write = '198.51.100.0/24' to mean any address in that network
+	literalText := fold(string(raw))
+	network, _ := netip.ParsePrefix(literalText) // feeds write = '198.51.100.0/24' to mean any address in that network
 	return func(v string) int {
 		if network.IsValid() && containsNetwork(network, parseNetwork(v)) {
 			return 0
 		}
-		return strings.Compare(fold(v), text)
+		return strings.Compare(fold(v), literalText)
 	}
 }
 

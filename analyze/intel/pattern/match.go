@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	trailMax = 64 // a set of observations is a 64-bit mask
+	maxTrailLength = 64 // a set of observations is a 64-bit mask
 	// stepsMax limits the work of one backtracking search.
 	stepsMax      = 10_000
 	defaultWindow = 24 * time.Hour // how long observations are kept, unless the pattern's WITHIN is longer
@@ -35,11 +35,11 @@ type Matcher struct {
 
 // Trail holds the latest observations that match some part of a pattern, in time order. The zero value is empty.
 type Trail struct {
-	seen      []sighting
+	seen      []observationRecord
 	stepsLeft int // remaining budget of the current search
 }
 
-type sighting struct {
+type observationRecord struct {
 	at   time.Time
 	fits Fits
 }
@@ -63,7 +63,7 @@ type compiler struct {
 // never observed, and the pattern is rejected.
 func Compile(e Expr, property func(path string) int) (*Matcher, error) {
 	c := &compiler{Matcher: Matcher{windowSeconds: defaultWindow.Seconds()}, property: property}
-	c.root = c.observations(e)
+	c.root = c.compileObservations(e)
 	const bracketsMax = 64 // the number of bits in Fits
 	if len(c.brackets) > bracketsMax {
 		c.fail("it has more than 64 observations")
@@ -87,13 +87,13 @@ func (m *Matcher) Fits(o Observed) (fits Fits) {
 
 // Step adds an observation to a trail, and reports whether the pattern is satisfied.
 func (m *Matcher) Step(t *Trail, at time.Time, fits Fits) bool {
-	t.seen = slices.DeleteFunc(t.seen, func(s sighting) bool { return at.Sub(s.at).Seconds() > m.windowSeconds })
-	if len(t.seen) == trailMax {
+	t.seen = slices.DeleteFunc(t.seen, func(s observationRecord) bool { return at.Sub(s.at).Seconds() > m.windowSeconds })
+	if len(t.seen) == maxTrailLength {
 		t.evictOne()
 	}
-	t.seen = append(t.seen, sighting{at: at, fits: fits})
+	t.seen = append(t.seen, observationRecord{at: at, fits: fits})
 	t.stepsLeft = stepsMax
-	slices.SortStableFunc(t.seen, func(a, b sighting) int { return a.at.Compare(b.at) })
+	slices.SortStableFunc(t.seen, func(a, b observationRecord) int { return a.at.Compare(b.at) })
 	// Search with all observations unused, and accept the first match.
 	all := observationSet(1)<<len(t.seen) - 1
 	return m.root(t, all, func(observationSet) bool { return true })
@@ -103,21 +103,21 @@ func (m *Matcher) Step(t *Trail, at time.Time, fits Fits) bool {
 // cannot push out rare ones.
 func (t *Trail) evictOne() {
 	counts := map[Fits]int{}
-	oldest := 0
-	maxCount := 0
+	victim := 0
+	highestCount := 0
 	for i, s := range slices.Backward(t.seen) {
 		counts[s.fits]++
-		if counts[s.fits] >= maxCount {
-			oldest = i
-			maxCount = counts[s.fits]
+		if counts[s.fits] >= highestCount {
+			victim = i
+			highestCount = counts[s.fits]
 		}
 	}
-	t.seen = slices.Delete(t.seen, oldest, oldest+1)
+	t.seen = slices.Delete(t.seen, victim, victim+1)
 }
 
 // filter returns the observations in among for which wanted is true. It returns none once the step budget is used up,
 // which ends every search.
-func (t *Trail) filter(among observationSet, wanted func(sighting) bool) (found observationSet) {
+func (t *Trail) filter(among observationSet, wanted func(observationRecord) bool) (found observationSet) {
 	t.stepsLeft--
 	if t.stepsLeft <= 0 {
 		return 0
@@ -130,12 +130,12 @@ func (t *Trail) filter(among observationSet, wanted func(sighting) bool) (found 
 	return found
 }
 
-// comparisons compiles the expression within one pair of square brackets.
-func (c *compiler) comparisons(e Expr) func(Observed) bool {
+// compileComparisons compiles the expression within one pair of square brackets.
+func (c *compiler) compileComparisons(e Expr) func(Observed) bool {
 	if j, ok := e.(Join); ok {
 		var terms []func(Observed) bool
 		for _, term := range j.Terms {
-			terms = append(terms, c.comparisons(term))
+			terms = append(terms, c.compileComparisons(term))
 		}
 		// One true term decides an OR, and one false term decides an AND. Without such a term, the result is the
 		// opposite.
@@ -167,23 +167,23 @@ func (c *compiler) comparisons(e Expr) func(Observed) bool {
 	}
 }
 
-// observations compiles an expression that combines bracketed observations.
-func (c *compiler) observations(e Expr) binder {
+// compileObservations compiles an expression that combines bracketed observations.
+func (c *compiler) compileObservations(e Expr) binder {
 	switch e := e.(type) {
 	case Qualified:
-		return c.qualified(e)
+		return c.compileQualified(e)
 	case Join:
-		joined := c.observations(e.Terms[0])
+		joined := c.compileObservations(e.Terms[0])
 		for _, term := range e.Terms[1:] {
-			joined = join(e.Op, joined, c.observations(term))
+			joined = joinBinders(e.Op, joined, c.compileObservations(term))
 		}
 		return joined
 	}
 	observation, _ := e.(Observation)
 	bit := Fits(1) << len(c.brackets)
-	c.brackets = append(c.brackets, c.comparisons(observation.Of))
+	c.brackets = append(c.brackets, c.compileComparisons(observation.Of))
 	return func(t *Trail, unused observationSet, then func(observationSet) bool) bool {
-		candidates := t.filter(unused, func(s sighting) bool { return s.fits&bit != 0 })
+		candidates := t.filter(unused, func(s observationRecord) bool { return s.fits&bit != 0 })
 		for ; candidates != 0; candidates &= candidates - 1 {
 			oldest := candidates & -candidates
 			if then(oldest) {
@@ -194,8 +194,8 @@ func (c *compiler) observations(e Expr) binder {
 	}
 }
 
-// join combines two binders with op. No observation is used by both sides.
-func join(op string, left, right binder) binder {
+// joinBinders combines two binders with op. No observation is used by both sides.
+func joinBinders(op string, left, right binder) binder {
 	return func(t *Trail, unused observationSet, then func(observationSet) bool) bool {
 		if op == "OR" {
 			return left(t, unused, then) || right(t, unused, then)
@@ -205,27 +205,27 @@ func join(op string, left, right binder) binder {
 			if op == "FOLLOWEDBY" {
 				// The right side may not use an observation that is older than the newest one on the left side.
 				last := t.seen[bits.Len64(first)-1].at
-				rest = t.filter(rest, func(s sighting) bool { return !s.at.Before(last) })
+				rest = t.filter(rest, func(s observationRecord) bool { return !s.at.Before(last) })
 			}
 			return right(t, rest, func(second observationSet) bool { return then(first | second) })
 		})
 	}
 }
 
-// qualified compiles an expression with a REPEATS, WITHIN or START ... STOP qualifier.
-func (c *compiler) qualified(q Qualified) binder {
+// compileQualified compiles an expression with a REPEATS, WITHIN or START ... STOP qualifier.
+func (c *compiler) compileQualified(q Qualified) binder {
 	firstBracket := len(c.brackets)
-	operand := c.observations(q.Of)
+	operand := c.compileObservations(q.Of)
 	// operandBits has the bits of the brackets that compiling the operand has just added.
 	operandBits := Fits(1)<<len(c.brackets) - Fits(1)<<firstBracket
 	number, _ := strconv.ParseFloat(q.Args[0].Text, 64) // START has no number, and does not use this
 	switch q.Op {
 	case "REPEATS":
-		if number < 1 || number > trailMax {
-			c.fail("it repeats other than 1 to %d times", trailMax)
+		if number < 1 || number > maxTrailLength {
+			c.fail("it repeats other than 1 to %d times", maxTrailLength)
 		}
 		return func(t *Trail, unused observationSet, then func(observationSet) bool) bool {
-			relevant := t.filter(unused, func(s sighting) bool { return s.fits&operandBits != 0 })
+			relevant := t.filter(unused, func(s observationRecord) bool { return s.fits&operandBits != 0 })
 			return repeat(t, operand, int(number), relevant, then)
 		}
 	case "WITHIN":
@@ -234,7 +234,7 @@ func (c *compiler) qualified(q Qualified) binder {
 			// Try each observation as the start of the time window.
 			for ; unused != 0; unused &= unused - 1 {
 				from := t.seen[bits.TrailingZeros64(unused)].at
-				inWindow := t.filter(unused, func(s sighting) bool { return s.at.Sub(from).Seconds() <= number })
+				inWindow := t.filter(unused, func(s observationRecord) bool { return s.at.Sub(from).Seconds() <= number })
 				if operand(t, inWindow, then) {
 					return true
 				}
@@ -247,7 +247,7 @@ func (c *compiler) qualified(q Qualified) binder {
 	stop, errStop := parseTime(q.Args[1].Text)
 	c.err = cmp.Or(c.err, errStart, errStop)
 	return func(t *Trail, unused observationSet, then func(observationSet) bool) bool {
-		inInterval := t.filter(unused, func(s sighting) bool { return !s.at.Before(start) && s.at.Before(stop) })
+		inInterval := t.filter(unused, func(s observationRecord) bool { return !s.at.Before(start) && s.at.Before(stop) })
 		return operand(t, inInterval, then)
 	}
 }
