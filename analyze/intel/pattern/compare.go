@@ -17,7 +17,8 @@ import (
 // instructionsMax limits the size of a regular expression: "(.*){1000}" is short, but costs a thousand steps per byte.
 const instructionsMax = 500
 
-// predicate returns a function that reports whether one value satisfies the comparison, ignoring its NOT.
+// predicate returns a function that reports whether one value satisfies the comparison, ignoring its NOT. A Comparison
+// is one term of a STIX pattern: the path of a property, an operator, and one literal or, for IN, several.
 func (c Comparison) predicate() (func(string) bool, error) {
 	flags := "(?s)"
 	fold := func(s string) string { return s }
@@ -50,6 +51,7 @@ func (c Comparison) predicate() (func(string) bool, error) {
 		">":  {1},
 		">=": {0, 1},
 	}[c.Op]
+	// A value satisfies the comparison if comparing it with any of the literals gives an accepted result.
 	var comparators []func(string) int
 	for _, l := range c.Values {
 		comparators = append(comparators, l.comparator(fold))
@@ -73,7 +75,8 @@ func isCaseInsensitive(path string) bool {
 // incomparable is the comparison result for values of different types.
 const incomparable = 2
 
-// comparator returns a function that compares a value with the literal.
+// comparator returns a function that compares a value with the literal. Its result is -1, 0, 1 or incomparable. fold is
+// applied to both sides of a text comparison.
 func (l Literal) comparator(fold func(string) string) func(string) int {
 	raw := []byte(l.Text)
 	switch l.Kind {
@@ -88,7 +91,7 @@ func (l Literal) comparator(fold func(string) string) func(string) int {
 		raw, _ = base64.StdEncoding.DecodeString(l.Text) // likewise
 	}
 	literalText := fold(string(raw))
-	network, _ := netip.ParsePrefix(literalText) // feeds write = '198.51.100.0/24' to mean any address in that network
+	network, _ := netip.ParsePrefix(literalText) // a feed may write addr = '198.51.100.0/24' to mean any address in it
 	return func(v string) int {
 		if network.IsValid() && containsNetwork(network, parseNetwork(v)) {
 			return 0
@@ -132,8 +135,8 @@ func Regexp(expression string, maxInstructions int) (*regexp.Regexp, error) {
 	return regexp.Compile(expression)
 }
 
-// countInstructions estimates the program size without expanding repeats, which for a single line can take a hundred
-// megabytes.
+// countInstructions estimates the size of the compiled program from the syntax tree. It does not expand repeats as the
+// compiler does, because that can take a hundred megabytes for a single line.
 func countInstructions(e *syntax.Regexp) (n int) {
 	for _, sub := range e.Sub {
 		n += countInstructions(sub)
@@ -149,6 +152,7 @@ func countInstructions(e *syntax.Regexp) (n int) {
 		branches := max(e.Max-e.Min, 1)
 		return n*copies + branches
 	default:
+		// Any other operator takes about one instruction for each operand, and at least one.
 		return n + max(len(e.Sub), 1)
 	}
 }

@@ -10,13 +10,16 @@ import (
 )
 
 const (
-	maxTrailLength = 64 // a set of observations is a 64-bit mask
+	maxTrailLength = 64 // maximum number of observations in a Trail, because a set of them is a 64-bit mask
 	// stepsMax limits the work of one backtracking search.
 	stepsMax      = 10_000
 	defaultWindow = 24 * time.Hour // how long observations are kept, unless the pattern's WITHIN is longer
 )
 
-// Observed is one observed event.
+// Observed is one observed event, called an observation.
+//
+// A STIX pattern consists of comparisons in square brackets, such as [a = 1] FOLLOWEDBY [b = 2]. Each pair of brackets
+// must be satisfied by a single observation. In the syntax tree, a pair of brackets has the type Observation.
 type Observed interface {
 	// Values returns the values of a property, identified by the number that Compile got for its path.
 	Values(property int) []string
@@ -28,8 +31,10 @@ type Fits uint64
 
 // Matcher is a compiled STIX pattern. It is immutable.
 type Matcher struct {
-	brackets      []func(Observed) bool
-	root          binder
+	// brackets holds one test for each pair of square brackets. Its index is the pair's bit in Fits.
+	brackets []func(Observed) bool
+	root     binder
+	// windowSeconds is how long a Trail keeps an observation.
 	windowSeconds float64
 }
 
@@ -39,6 +44,7 @@ type Trail struct {
 	stepsLeft int // remaining budget of the current search
 }
 
+// observationRecord is all that a Trail keeps of an observation: its time and the brackets that it satisfies.
 type observationRecord struct {
 	at   time.Time
 	fits Fits
@@ -48,9 +54,12 @@ type observationRecord struct {
 // lowest bit and s &= s-1 to clear that bit.
 type observationSet = uint64
 
-// binder is a compiled observation expression, evaluated by backtracking. It looks for subsets of the observations in
-// unused that satisfy the expression, and passes each to the callback then, which tries to match the rest of the
-// pattern. It stops as soon as then returns true, and reports whether that happened.
+// binder is a compiled part of a pattern. It binds (assigns) observations to the brackets in that part, by
+// backtracking.
+//
+// unused is the set of observations that are still available. For each subset of them that satisfies the part, the
+// binder calls then with that subset. then tries to match the rest of the pattern. The binder stops as soon as then
+// returns true, and reports whether that happened.
 type binder func(t *Trail, unused observationSet, then func(observationSet) bool) bool
 
 type compiler struct {
@@ -75,7 +84,7 @@ func (c *compiler) fail(format string, args ...any) {
 	c.err = cmp.Or(c.err, fmt.Errorf(format, args...))
 }
 
-// Fits returns the parts of the pattern that an observation matches, or 0 if it is irrelevant to the pattern.
+// Fits returns the pairs of brackets that an observation satisfies, or 0 if it is irrelevant to the pattern.
 func (m *Matcher) Fits(o Observed) (fits Fits) {
 	for i, holds := range m.brackets {
 		if holds(o) {
@@ -105,6 +114,8 @@ func (t *Trail) evictOne() {
 	counts := map[Fits]int{}
 	victim := 0
 	highestCount := 0
+	// Go from newest to oldest. A Fits value reaches its full count at its oldest observation, so the last assignment
+	// selects the oldest observation of the most frequent value.
 	for i, s := range slices.Backward(t.seen) {
 		counts[s.fits]++
 		if counts[s.fits] >= highestCount {
@@ -167,7 +178,7 @@ func (c *compiler) compileComparisons(e Expr) func(Observed) bool {
 	}
 }
 
-// compileObservations compiles an expression that combines bracketed observations.
+// compileObservations compiles an expression that consists of one or more pairs of square brackets.
 func (c *compiler) compileObservations(e Expr) binder {
 	switch e := e.(type) {
 	case Qualified:
@@ -179,6 +190,8 @@ func (c *compiler) compileObservations(e Expr) binder {
 		}
 		return joined
 	}
+	// The expression is a single pair of brackets. Its binder tries each observation that satisfies the pair, oldest
+	// first.
 	observation, _ := e.(Observation)
 	bit := Fits(1) << len(c.brackets)
 	c.brackets = append(c.brackets, c.compileComparisons(observation.Of))
@@ -194,7 +207,7 @@ func (c *compiler) compileObservations(e Expr) binder {
 	}
 }
 
-// joinBinders combines two binders with op. No observation is used by both sides.
+// joinBinders combines two binders with op, which is OR, AND or FOLLOWEDBY. No observation is used by both sides.
 func joinBinders(op string, left, right binder) binder {
 	return func(t *Trail, unused observationSet, then func(observationSet) bool) bool {
 		if op == "OR" {
@@ -218,7 +231,7 @@ func (c *compiler) compileQualified(q Qualified) binder {
 	operand := c.compileObservations(q.Of)
 	// operandBits has the bits of the brackets that compiling the operand has just added.
 	operandBits := Fits(1)<<len(c.brackets) - Fits(1)<<firstBracket
-	number, _ := strconv.ParseFloat(q.Args[0].Text, 64) // START has no number, and does not use this
+	number, _ := strconv.ParseFloat(q.Args[0].Text, 64) // the count of REPEATS or the seconds of WITHIN; unused for START
 	switch q.Op {
 	case "REPEATS":
 		if number < 1 || number > maxTrailLength {
@@ -231,7 +244,8 @@ func (c *compiler) compileQualified(q Qualified) binder {
 	case "WITHIN":
 		c.windowSeconds = max(c.windowSeconds, number)
 		return func(t *Trail, unused observationSet, then func(observationSet) bool) bool {
-			// Try each observation as the start of the time window.
+			// Try each observation as the start of the time window. The loop removes the older ones from unused, so the
+			// filter needs to check only the end of the window.
 			for ; unused != 0; unused &= unused - 1 {
 				from := t.seen[bits.TrailingZeros64(unused)].at
 				inWindow := t.filter(unused, func(s observationRecord) bool { return s.at.Sub(from).Seconds() <= number })

@@ -13,7 +13,8 @@ const (
 	depthMax = 32
 )
 
-// joinOperators are ordered by precedence, lowest first. FOLLOWEDBY joins observations only.
+// joinOperators are ordered by precedence, lowest first. FOLLOWEDBY joins observations only, so comparisons use
+// joinOperators[1:].
 var joinOperators = []string{"FOLLOWEDBY", "OR", "AND"}
 
 var (
@@ -44,7 +45,8 @@ var qualifiers = map[string]struct {
 	then  string
 }{"WITHIN": {[]Kind{Int, Float}, "SECONDS"}, "REPEATS": {[]Kind{Int}, "TIMES"}, "START": {[]Kind{Time}, "STOP"}}
 
-// Parse reads a pattern.
+// Parse parses a STIX pattern, such as [ipv4-addr:value = '10.0.0.1'] WITHIN 60 SECONDS. The part in square brackets is
+// an observation, which consists of comparisons. Qualifiers such as WITHIN may follow it.
 func Parse(text string) (Expr, error) {
 	if len(text) > bytesMax {
 		return nil, fmt.Errorf("the pattern is longer than %d bytes", bytesMax)
@@ -62,7 +64,8 @@ func Parse(text string) (Expr, error) {
 	return e, nil
 }
 
-// parser is a recursive descent parser. After an error the lexer returns no more tokens, so every loop ends.
+// parser is a recursive descent parser. The embedded lexer holds the current token as a Literal, in which keywords and
+// symbols have a Text but no Kind. After an error the lexer returns no more tokens, so every loop ends.
 type parser struct {
 	lexer
 	depth int
@@ -136,6 +139,7 @@ func (p *parser) observation() Expr {
 		}
 		q := Qualified{e, op, []Literal{p.literal(form.takes)}}
 		p.expect(form.then)
+		// START takes a second time, after the keyword STOP.
 		if op == "START" {
 			q.Args = append(q.Args, p.literal(form.takes))
 		}
@@ -143,6 +147,8 @@ func (p *parser) observation() Expr {
 	}
 }
 
+// comparison parses a comparison, or a parenthesized group of them. NOT may come before EXISTS, or between the path and
+// the operator.
 func (p *parser) comparison() Expr {
 	if p.accept("(") {
 		return p.group(joinOperators[1:], p.comparison, ")")
@@ -174,6 +180,7 @@ func (p *parser) comparison() Expr {
 	return c
 }
 
+// path parses an object path, such as file:hashes.MD5, and returns it in canonical form.
 func (p *parser) path() string {
 	var b strings.Builder
 	b.WriteString(p.name() + ":")
@@ -198,7 +205,8 @@ func (p *parser) path() string {
 
 var plainKey = regexp.MustCompile(`^[A-Za-z_]\w*$`)
 
-// key parses a path key. It accepts hashes.SHA-256 without the required quotes, because feeds often omit them.
+// key parses one key of a path, and returns it quoted if the syntax requires that. It accepts hashes.SHA-256 without
+// the required quotes, because feeds often omit them.
 func (p *parser) key() string {
 	key := p.token.Text
 	if p.token.Kind == String {
