@@ -26,7 +26,7 @@ var mention = regexp.MustCompile(`(?i)h(tt|xx)ps?://[\w.:/?=&%~+-]+|([a-z0-9-]+\
 func Extract(name string, sample []byte, losses *document.Losses) (all []Claim) {
 	sum := sha256.Sum256(sample)
 	p := Profile{
-		Name:        threat.Brief(name),
+		Name:        threat.Truncate(name),
 		Type:        Other,
 		Confidence:  95,
 		Description: fmt.Sprintf("from the sample %.100q, SHA-256 %x", name, sum),

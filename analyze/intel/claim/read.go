@@ -285,7 +285,7 @@ x_library_type x_stage x_family x_actor x_platform`)
 func (p *Profile) fillFrom(objects []threat.Object) (hints string) {
 	reportName := ""
 	for _, o := range objects {
-		name := threat.Brief(o.Text("name"))
+		name := threat.Truncate(o.Text("name"))
 		switch {
 		case isFamily(o):
 			p.Family = cmp.Or(p.Family, name)
@@ -298,7 +298,7 @@ func (p *Profile) fillFrom(objects []threat.Object) (hints string) {
 		}
 		if phases, _ := o["kill_chain_phases"].([]any); len(phases) > 0 {
 			phase, _ := phases[0].(map[string]any)
-			p.Stage = cmp.Or(p.Stage, threat.Brief(threat.Object(phase).Text("phase_name")))
+			p.Stage = cmp.Or(p.Stage, threat.Truncate(threat.Object(phase).Text("phase_name")))
 		}
 		p.Platform = cmp.Or(p.Platform, joinFirstFew(o, "x_mitre_platforms"))
 		if o.Type() == "tool" {

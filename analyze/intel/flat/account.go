@@ -103,7 +103,7 @@ func (r *Reader) addFault(reason, value string) (example string) {
 		r.rowSkipped = true
 	}
 	if len(r.Faults) < faultsMax {
-		r.Faults = append(r.Faults, Fault{Place: r.place(), Value: threat.Brief(value), Text: reason})
+		r.Faults = append(r.Faults, Fault{Place: r.place(), Value: threat.Truncate(value), Text: reason})
 	}
 	return r.place() + ": " + value
 }

@@ -61,7 +61,7 @@ func (c labelCache) readPhrase(text string, inheritedLabel label) phrase {
 		}
 	}
 	if len(text) > cellBytesMax {
-		return phrase{malformed: []string{threat.Brief(text)}}
+		return phrase{malformed: []string{threat.Truncate(text)}}
 	}
 	r := phraseReader{labels: c, inheritedLabel: inheritedLabel}
 	for _, t := range tokens(text) {

@@ -179,7 +179,7 @@ func listFields(c *threat.Collection, o threat.Object) string {
 		{"name", cmp.Or(o.Text("name"), o.Text("description"))}, {"source", c.SourceOf(o)},
 	} {
 		// The list format has no escapes, so a line break in a name would inject a line that bypasses the guard.
-		words := strings.FieldsFunc(threat.Brief(field[1]), func(r rune) bool {
+		words := strings.FieldsFunc(threat.Truncate(field[1]), func(r rune) bool {
 			return r == '"' || r == ' ' || !unicode.IsPrint(r)
 		})
 		if len(words) > 0 {

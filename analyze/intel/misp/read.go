@@ -210,7 +210,7 @@ func (r *reader) readAttribute(n *node, parent threat.Object) {
 	case forDetection && pattern != "":
 		o = r.readCommon("indicator", n, seed, attributeFields)
 		o["pattern"], o["pattern_type"] = pattern, cmp.Or(patternTypes[kind], "stix")
-		o.Set("name", threat.Brief(r.event.Text("name")))
+		o.Set("name", threat.Truncate(r.event.Text("name")))
 		o.SetTime("valid_from", n.Time("first_seen"))
 		threatLevel := r.event.Text(mispPropertyPrefix + "threat_level_id")
 		if severity, ok := severities[threatLevel]; ok && o[threat.Severity] == nil {

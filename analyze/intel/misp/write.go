@@ -117,7 +117,7 @@ func (w *writer) event(report threat.Object) Event {
 	// Orgc is the creating organisation. An event in a feed must have one, so Fengsui is the default.
 	e["Orgc"] = record{"name": "Fengsui", "uuid": threat.UUID(threat.ID("identity", "Fengsui"))}
 	if org := w.collection.Get(report.Text("created_by_ref")); org != nil {
-		e["Orgc"] = record{"name": threat.Brief(org.Text("name")), "uuid": threat.UUID(org.ID())}
+		e["Orgc"] = record{"name": threat.Truncate(org.Text("name")), "uuid": threat.UUID(org.ID())}
 		w.assigned[org.ID()] = true
 	}
 	// Write the MISP objects first, and then the attributes, each inside its parent object if it has one. The maps are

@@ -62,11 +62,11 @@ func (c *Collection) Skipped() int { return c.skipped }
 
 // SourceOf returns the name of an object's source, short enough to be repeated on every line of a list.
 func (c *Collection) SourceOf(o Object) string {
-	return Brief(cmp.Or(o.Text(Source), c.Get(o.Text("created_by_ref")).Text("name")))
+	return Truncate(cmp.Or(o.Text(Source), c.Get(o.Text("created_by_ref")).Text("name")))
 }
 
-// Brief truncates a text that many objects will repeat, so that a small file cannot expand hugely.
-func Brief(text string) string { return fmt.Sprintf("%.200s", text) }
+// Truncate truncates a text that many objects will repeat, so that a small file cannot expand hugely.
+func Truncate(text string) string { return fmt.Sprintf("%.200s", text) }
 
 // isID reports whether s has the form type--UUID, with a valid STIX type name.
 func isID(s string) bool {
@@ -189,9 +189,9 @@ func (o Object) propertyEquals(other Object, key string) bool {
 	case reflect.DeepEqual(o[key], other[key]):
 		return true
 	case key == "pattern":
-		ours, exact := o.Observables()
-		theirs, exactToo := other.Observables()
-		return exact && exactToo && slices.Equal(ours, theirs)
+		ours, oursExact := o.Observables()
+		theirs, theirsExact := other.Observables()
+		return oursExact && theirsExact && slices.Equal(ours, theirs)
 	case strings.HasSuffix(key, "_refs"):
 		ours := slices.Sorted(slices.Values(o.Texts(key)))
 		return ours != nil && slices.Equal(ours, slices.Sorted(slices.Values(other.Texts(key))))

@@ -31,3 +31,10 @@ func (o Object) IsFact() bool {
 func (c *Collection) SettleMarks(objects []Object, losses *document.Losses) {
 	c.AddStandardMarks(objects, losses)
 }
+
+// Brief is the earlier name of [Truncate].
+//
+// Deprecated: Use [Truncate].
+func Brief(text string) string {
+	return Truncate(text)
+}

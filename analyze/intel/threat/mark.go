@@ -43,10 +43,10 @@ const (
 )
 
 var (
-	noSharingPattern  = regexp.MustCompile(noSharingPhrases)
-	tlpInText         = regexp.MustCompile(`(?i)(?:^|[^a-z0-9._/-])tlp(?:[ _-]?v?[12]\.0)?(?:[ :=_(\[【"-]*(red|amber[ +_-]*strict|amber|yellow|green|white|clear|红|黄|琥珀|绿|白)| *: *\pL)`)
-	restrictedWords   = strings.Fields(restrictedTags)
-	unrestrictedWords = strings.Fields(unrestrictedTags)
+	noSharingPattern    = regexp.MustCompile(noSharingPhrases)
+	tlpInText           = regexp.MustCompile(`(?i)(?:^|[^a-z0-9._/-])tlp(?:[ _-]?v?[12]\.0)?(?:[ :=_(\[【"-]*(red|amber[ +_-]*strict|amber|yellow|green|white|clear|红|黄|琥珀|绿|白)| *: *\pL)`)
+	restrictedTagList   = strings.Fields(restrictedTags)
+	unrestrictedTagList = strings.Fields(unrestrictedTags)
 )
 
 // lowerLetters returns only the letters of a text, in lower case: "TLP：Red" and "tlp 2.0 RED" both give "tlpred".
@@ -62,16 +62,16 @@ func lowerLetters(text string) string {
 // ParseMark parses a field that holds only a sharing mark, such as a TLP column, and returns its TLP label, or "" if
 // sharing is not restricted. For an unrecognized text it returns Red and false.
 func ParseMark(text string) (tlp string, understood bool) {
-	word := lowerLetters(text)
-	tlp = tlpByName[strings.TrimPrefix(word, "tlp")]
+	letters := lowerLetters(text)
+	tlp = tlpByName[strings.TrimPrefix(letters, "tlp")]
 	switch {
 	case tlp != "":
 		return tlp, true
-	case strings.Trim(document.Fold(text), " -/—") == "", slices.Contains(unrestrictedWords, word):
+	case strings.Trim(document.Fold(text), " -/—") == "", slices.Contains(unrestrictedTagList, letters):
 		return "", true
 	}
 	// Any other text gives Red, but it counts as understood only if it is a known way of forbidding sharing.
-	forbidsSharing := slices.Contains(restrictedWords, word) || noSharingPattern.MatchString(word)
+	forbidsSharing := slices.Contains(restrictedTagList, letters) || noSharingPattern.MatchString(letters)
 	return Red, forbidsSharing
 }
 
@@ -80,9 +80,9 @@ func MarkOfTag(tag string) string {
 	if len(tag) > valueBytesMax {
 		return MarkInText(tag)
 	}
-	word := lowerLetters(tag)
+	letters := lowerLetters(tag)
 	// A tag that begins with "tlp" is a mark if a known level follows, or if "tlp" is a word of its own.
-	if rest, ok := strings.CutPrefix(word, "tlp"); ok && (tlpByName[rest] != "" || !continuesWord(tag)) {
+	if rest, ok := strings.CutPrefix(letters, "tlp"); ok && (tlpByName[rest] != "" || !tlpStartsLongerWord(tag)) {
 		if rest == "exchr" { // MISP's name for the Chatham House Rule, which hides the source and not the value
 			return ""
 		}
@@ -90,14 +90,14 @@ func MarkOfTag(tag string) string {
 		return tlp
 	}
 	// 密级 means "classification level".
-	if rest := strings.TrimPrefix(word, "密级"); slices.Contains(restrictedWords, rest) {
+	if rest := strings.TrimPrefix(letters, "密级"); slices.Contains(restrictedTagList, rest) {
 		return Red
 	}
 	return MarkInText(tag)
 }
 
-// continuesWord reports whether the "tlp" at the start of tag is part of a longer word, such as "TLPLoader".
-func continuesWord(tag string) bool {
+// tlpStartsLongerWord reports whether the "tlp" at the start of tag is part of a longer word, such as "TLPLoader".
+func tlpStartsLongerWord(tag string) bool {
 	tag = strings.ToLower(document.Fold(tag))
 	return len(tag) > 3 && strings.HasPrefix(tag, "tlp") && tag[3] >= 'a' && tag[3] <= 'z'
 }

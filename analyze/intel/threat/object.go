@@ -74,9 +74,9 @@ func (o Object) Time(key string) time.Time {
 }
 
 // Texts returns the strings in a list property.
-func (o Object) Texts(key string) []string { return members[string](o[key]) }
+func (o Object) Texts(key string) []string { return listItems[string](o[key]) }
 
-func members[T any](value any) []T {
+func listItems[T any](value any) []T {
 	list, _ := value.([]any)
 	var all []T
 	for _, v := range list {
@@ -125,12 +125,12 @@ func Relate(seed, source, relationshipType, target string) Object {
 	o := New("relationship", cmp.Or(seed, source+relationshipType+target))
 	o["source_ref"] = source
 	o["target_ref"] = target
-	o["relationship_type"] = cmp.Or(strings.Join(words.FindAllString(strings.ToLower(relationshipType), -1), "-"),
+	o["relationship_type"] = cmp.Or(strings.Join(wordPattern.FindAllString(strings.ToLower(relationshipType), -1), "-"),
 		"related-to")
 	return o
 }
 
-var words = regexp.MustCompile(`[a-z0-9]+`)
+var wordPattern = regexp.MustCompile(`[a-z0-9]+`)
 
 // ParseConfidence reads 0 to 100, a fraction, or a grade.
 func ParseConfidence(s string) (int, bool) {

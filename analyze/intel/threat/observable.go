@@ -173,15 +173,15 @@ func normalHostPort(normalHost func(string) (string, bool)) func(string) (string
 }
 
 var (
-	scheme      = regexp.MustCompile(`^[A-Za-z][\w+.-]*://`)
-	likeNetwork = regexp.MustCompile(`^[\d.]+/(\d{1,3}|(\d{1,3}\.){3}\d{1,3})$`)
+	schemePattern  = regexp.MustCompile(`^[A-Za-z][\w+.-]*://`)
+	networkPattern = regexp.MustCompile(`^[\d.]+/(\d{1,3}|(\d{1,3}\.){3}\d{1,3})$`)
 )
 
 // normalURL returns the normal form of a URL. It also accepts the forms without a scheme: IP:URI, IP:Port/URI and
 // domain:Port/URI.
 func normalURL(s string) (string, bool) {
 	// Add a missing scheme, unless s looks like a network such as 10.0.0.0/8.
-	if !scheme.MatchString(s) && !likeNetwork.MatchString(s) {
+	if !schemePattern.MatchString(s) && !networkPattern.MatchString(s) {
 		// Reject a URL that has extra text before its scheme.
 		if at := strings.Index(s, "://"); at >= 0 && !strings.Contains(s[:at], "/") {
 			return "", false

@@ -117,34 +117,34 @@ func observablesOfComparison(c pattern.Comparison) (all []Observable, exact bool
 func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact bool) {
 	var digests, hosts []Observable
 	var ports []string
-	otherTerms := 0 // terms that make the pattern narrower than the endpoint alone
+	extraConditions := 0 // terms that make the pattern narrower than the endpoint alone
 	isDestination := false
 	for _, term := range flatten(terms) {
 		c, _ := term.(pattern.Comparison) // c is the zero value if the term is not a comparison
-		equal := c.Op == "=" && !c.Negated
+		isEquality := c.Op == "=" && !c.Negated
 		isEndpointType := c.Path == destinationTypePath || c.Path == "network-traffic:src_ref.type"
 		switch {
 		case isAboutFile(term):
 			some, _ := Alternatives(term)
 			digests = append(digests, some...)
-			otherTerms++
-		case equal && endpointPaths[c.Path] != nil && hosts == nil: // a second host counts as an extra condition
+			extraConditions++
+		case isEquality && endpointPaths[c.Path] != nil && hosts == nil: // a second host counts as an extra condition
 			hosts, _ = observablesOfComparison(c)
 			if hosts == nil {
-				otherTerms++
+				extraConditions++
 			}
 			isDestination = c.Path == destinationPath
-		case equal && c.Path == destinationPortPath:
+		case isEquality && c.Path == destinationPortPath:
 			ports = append(ports, c.Values[0].Text)
-		case equal && isEndpointType:
+		case isEquality && isEndpointType:
 			continue // the type is ignored, and does not count as an extra condition
 		default:
-			otherTerms++
+			extraConditions++
 		}
 	}
 	switch {
 	// An endpoint cannot be used alone if there are other terms, but a file's digests still can.
-	case otherTerms > 0 || hosts == nil:
+	case extraConditions > 0 || hosts == nil:
 		return digests, false
 	// A host alone is not exact, because the observable matches on either side of a connection.
 	case ports == nil:

@@ -55,7 +55,7 @@ func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
 	}
 	// Accept a single string in place of a list, here and for the labels below.
 	refs := append(o.Texts("object_marking_refs"), o.Text("object_marking_refs"))
-	for _, part := range members[map[string]any](o["granular_markings"]) {
+	for _, part := range listItems[map[string]any](o["granular_markings"]) {
 		refs = append(refs, Object(part).Text("marking_ref"))
 	}
 	undefinedID := ""

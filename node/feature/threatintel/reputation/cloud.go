@@ -149,7 +149,7 @@ func valuesAtPath(tree any, path string) (found []string) {
 	var members []any
 	switch t := tree.(type) {
 	case string:
-		found = []string{threat.Brief(t)}
+		found = []string{threat.Truncate(t)}
 	case float64:
 		found = []string{strconv.FormatFloat(t, 'f', -1, 64)}
 	case []any:
