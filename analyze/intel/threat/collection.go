@@ -65,7 +65,7 @@ func (c *Collection) SourceOf(o Object) string {
 	return Truncate(cmp.Or(o.Text(Source), c.Get(o.Text("created_by_ref")).Text("name")))
 }
 
-// Truncate truncates a text that many objects will repeat, so that a small file cannot expand hugely.
+// Truncate shortens a text that many objects will repeat, so that a small file cannot expand hugely.
 func Truncate(text string) string { return fmt.Sprintf("%.200s", text) }
 
 // isID reports whether s has the form type--UUID, with a valid STIX type name.
@@ -79,13 +79,15 @@ func isID(s string) bool {
 	return hasOnlyAllowedChars && uuid.Validate(UUID(s)) == nil
 }
 
-// Add validates an object and fills in the properties that STIX 2.1 requires. Of two versions, the later is kept. Add
-// reports whether the collection has the id afterwards.
+// Add validates an object and fills in the properties that STIX 2.1 requires. If the collection already has an object
+// with the same id, the one that was modified later is kept. Add reports whether the object was valid and the
+// collection has its id afterwards.
 func (c *Collection) Add(o Object, losses *document.Losses) bool {
 	if !isID(o.ID()) || o.ID() != o.Type()+"--"+UUID(o.ID()) {
 		c.Skip(losses, "object", "has no id of the form type--UUID", o.ID())
 		return false
 	}
+	// An invalid relationship is a loss, but does not count in Skipped, because it holds no indicator.
 	if o.Type() == "relationship" && (!isID(o.Text("source_ref")) || !isID(o.Text("target_ref"))) {
 		losses.Add("relationship", "does not name both its ends", o.ID())
 		return false
@@ -159,8 +161,8 @@ func (c *Collection) fillDefaults(o Object) {
 	}
 }
 
-// Compare records as losses the data of c that is missing or different in roundTripped, which is c after a round trip
-// through a format.
+// Compare checks how well c survives conversion to another format and back. roundTripped is the result of that
+// conversion. Each object or property that is missing or different in it is added to losses.
 func (c *Collection) Compare(roundTripped *Collection, losses *document.Losses) {
 	for _, o := range c.Objects {
 		other := roundTripped.Get(o.ID())
@@ -189,6 +191,8 @@ func (o Object) propertyEquals(other Object, key string) bool {
 	case reflect.DeepEqual(o[key], other[key]):
 		return true
 	case key == "pattern":
+		// Compare the values that the patterns match. That is conclusive only if each list represents its pattern
+		// exactly.
 		ours, oursExact := o.Observables()
 		theirs, theirsExact := other.Observables()
 		return oursExact && theirsExact && slices.Equal(ours, theirs)

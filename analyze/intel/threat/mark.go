@@ -10,8 +10,11 @@ import (
 	"fengsui/analyze/document"
 )
 
-// Red is the TLP (Traffic Light Protocol) label of data that must not be shared. A sharing mark is any text that says
-// how far data may be shared, and an unrecognized mark is treated as Red.
+// Red is the TLP (Traffic Light Protocol) label of data that must not be shared.
+//
+// A sharing mark is any text that says how far data may be shared, such as "TLP:AMBER" or "internal use only". The
+// functions in this file convert marks to TLP labels, which are canonical strings such as "tlp:amber". An unrecognized
+// mark is treated as Red.
 const Red = "tlp:red"
 
 // tlpByName maps the names of TLP levels, as normalized by lowerLetters, to their labels.
@@ -43,7 +46,9 @@ const (
 )
 
 var (
-	noSharingPattern    = regexp.MustCompile(noSharingPhrases)
+	noSharingPattern = regexp.MustCompile(noSharingPhrases)
+	// tlpInText matches a TLP mark in running text, and captures its level. The capture is empty if "TLP:" is followed
+	// by a word that is not a known level.
 	tlpInText           = regexp.MustCompile(`(?i)(?:^|[^a-z0-9._/-])tlp(?:[ _-]?v?[12]\.0)?(?:[ :=_(\[【"-]*(red|amber[ +_-]*strict|amber|yellow|green|white|clear|红|黄|琥珀|绿|白)| *: *\pL)`)
 	restrictedTagList   = strings.Fields(restrictedTags)
 	unrestrictedTagList = strings.Fields(unrestrictedTags)
@@ -75,7 +80,8 @@ func ParseMark(text string) (tlp string, understood bool) {
 	return Red, forbidsSharing
 }
 
-// MarkOfTag returns the TLP label for a tag, or "" if the tag is not a sharing mark.
+// MarkOfTag returns the TLP label for a tag, which is a keyword attached to a piece of intelligence. It returns "" if
+// the tag is not a sharing mark. An overlong tag is searched as running text.
 func MarkOfTag(tag string) string {
 	if len(tag) > valueBytesMax {
 		return MarkInText(tag)
@@ -105,6 +111,7 @@ func tlpStartsLongerWord(tag string) bool {
 // MarkInText returns the strictest TLP label that a title or a remark states, as "TLP:AMBER" or as a phrase like 不得外传
 // (do not distribute). It returns "" if there is none.
 func MarkInText(text string) (tlp string) {
+	// The phrases that forbid sharing are Chinese, so text that is pure ASCII need not be searched for them.
 	if strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf }) {
 		text = document.Fold(text)
 		if noSharingPattern.MatchString(text) {
@@ -132,6 +139,7 @@ func Stricter(a, b string) string {
 	return a
 }
 
+// tlpRank returns a number that rises with the strictness of label. It is -1 for an empty or unknown label.
 func tlpRank(label string) int {
 	return slices.IndexFunc(tlpMarkings, func(m marking) bool { return m.label == label })
 }

@@ -15,21 +15,22 @@ import (
 	"fengsui/analyze/document"
 )
 
-// Object is one piece of intelligence. Its values have the types that encoding/json decodes to, with json.Number. It is
-// a map rather than a struct, because a site must pass on properties that it does not understand.
+// Object is one piece of threat intelligence, with the type and properties that STIX 2.1 defines. Its values have the
+// types that encoding/json decodes to, with json.Number for numbers. It is a map rather than a struct, because a site
+// must pass on properties that it does not understand.
 type Object map[string]any
 
 // Custom properties that Fengsui defines.
 const (
 	Severity = "x_severity" // 1 (worst) to 4, like alert levels
-	Source   = "x_source"   // the source, if only its name is known
+	Source   = "x_source"   // the name of the object's source, if nothing else is known about that source
 )
 
-// New returns an object with only a type and an id. See ID for the seed.
+// New returns an object with only a type and an id. The id is made from seed; see ID.
 func New(kind, seed string) Object { return Object{"type": kind, "id": ID(kind, seed)} }
 
-// ID returns an id that uses seed if it is a UUID, and is derived from seed otherwise, so that reading a file twice
-// gives the same objects.
+// ID returns an id of the form kind--UUID. If seed is a valid UUID, it is used as is. Otherwise the UUID is derived
+// from seed, so that reading a file twice gives the same objects.
 func ID(kind, seed string) string {
 	u, err := uuid.Parse(seed)
 	if err != nil || u.Variant() != uuid.RFC4122 || u.Version() < 1 || u.Version() > 8 {
@@ -38,7 +39,7 @@ func ID(kind, seed string) string {
 	return kind + "--" + u.String()
 }
 
-// UUID returns an id without its type.
+// UUID returns the UUID in an id, which is its last 36 characters.
 func UUID(id string) string { return id[max(0, len(id)-36):] }
 
 // Type returns the object's type, such as "indicator" or "malware".
@@ -103,6 +104,7 @@ func (o Object) SetTime(key string, t time.Time) {
 		return
 	}
 	layout := "2006-01-02T15:04:05.000Z"
+	// Write more than three decimals only if the time is more precise than milliseconds.
 	if t.Nanosecond()%1e6 != 0 {
 		layout = time.RFC3339Nano
 	}
@@ -120,7 +122,8 @@ func (o Object) Append(key string, texts ...string) {
 	}
 }
 
-// Relate returns a relationship. If seed is empty, the id is derived from the source, the type and the target.
+// Relate returns a relationship. If seed is empty, the id is derived from the source, the type and the target. The type
+// is rewritten as lower-case words joined by hyphens, and defaults to "related-to".
 func Relate(seed, source, relationshipType, target string) Object {
 	o := New("relationship", cmp.Or(seed, source+relationshipType+target))
 	o["source_ref"] = source
@@ -132,7 +135,8 @@ func Relate(seed, source, relationshipType, target string) Object {
 
 var wordPattern = regexp.MustCompile(`[a-z0-9]+`)
 
-// ParseConfidence reads 0 to 100, a fraction, or a grade.
+// ParseConfidence parses a confidence on the scale of 0 to 100. It accepts a number or percentage, a fraction such as
+// 0.8, or a grade such as "high".
 func ParseConfidence(s string) (int, bool) {
 	// Each key lists alternative names, separated by "|".
 	for grade, n := range map[string]int{"low|低": 15, "medium|med|中": 50, "high|高": 85} { // STIX 2.1, appendix A
@@ -148,7 +152,7 @@ func ParseConfidence(s string) (int, bool) {
 	return int(math.Round(n)), err == nil && n >= 0 && n <= 100
 }
 
-// ParseSeverity reads 1 to 4, or a word.
+// ParseSeverity parses a severity from 1 (critical) to 4 (low), given as a digit or as an English or Chinese word.
 func ParseSeverity(s string) (int, bool) {
 	grades := []string{"1|critical|危急|严重", "2|high|高危|高", "3|medium|中危|中", "4|low|低危|低"}
 	i := slices.IndexFunc(grades, func(grade string) bool { return document.NameMatches(s, grade) })

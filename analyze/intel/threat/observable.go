@@ -21,7 +21,8 @@ type Observable struct {
 	Value string `json:"value"`
 }
 
-// These are the kinds of observable that identify a network location. The others are listed only in kinds.
+// These are the kinds of observable that identify a network location. The other kinds, such as hashes, have no
+// constants, and are named only in the table kinds.
 const (
 	IP         = "ip"
 	Network    = "cidr"
@@ -40,9 +41,11 @@ type kind struct {
 	normalize func(string) (string, bool)
 }
 
-// kinds are in the order in which a value without a type is tried.
+// kinds lists all kinds of observable. To infer the kind of a value, ParseObservable tries them in this order.
 var kinds = []kind{
-	// The columns are name, aliases, path and normalize. A host with a port has no single path.
+	// The columns are name, aliases, path and normalize. Kinds may share an alias, and the form of the value then
+	// decides between them. For example, feeds also list networks under "ip". A host with a port has no single STIX
+	// path.
 	{IP, addressAliases, "ipv4-addr:value", normalIP},
 	{Network, addressAliases + "|ip|network|subnet|网段|IP段|地址段|IP地址段", "ipv4-addr:value", normalNetwork},
 	{IPPort, "ip-dst port|ip-src port|IP端口", "", normalHostPort(normalIP)},
@@ -85,7 +88,7 @@ func ParseObservable(name, value string) (Observable, bool) {
 	if len(value) > 2*valueBytesMax {
 		return Observable{}, false
 	}
-	// Repair undoes defanging and similar changes to how a value is written.
+	// Repair restores a value that was altered for publication, for example defanged so that it cannot be clicked.
 	value = Repair(value)
 	if len(value) > valueBytesMax {
 		return Observable{}, false
@@ -94,7 +97,7 @@ func ParseObservable(name, value string) (Observable, bool) {
 		if name != "" && !k.hasName(name) {
 			continue
 		}
-		// Without a name, every kind is tried, but a URL must contain a slash.
+		// When the kind is inferred, a value counts as a URL only if it contains a slash.
 		if name == "" && k.name == URL && !strings.Contains(value, "/") {
 			continue
 		}
@@ -108,6 +111,7 @@ func ParseObservable(name, value string) (Observable, bool) {
 // Host returns the address, network or domain in the value, or "" for a kind that has none.
 func (o Observable) Host() string {
 	switch o.Kind {
+	// These values consist of the host alone.
 	case IP, Network, Domain:
 		return o.Value
 	case IPPort, DomainPort:
@@ -180,7 +184,8 @@ var (
 // normalURL returns the normal form of a URL. It also accepts the forms without a scheme: IP:URI, IP:Port/URI and
 // domain:Port/URI.
 func normalURL(s string) (string, bool) {
-	// Add a missing scheme, unless s looks like a network such as 10.0.0.0/8.
+	// Add a missing scheme, unless s looks like a network such as 10.0.0.0/8. A network thus gets no host name, and is
+	// rejected below.
 	if !schemePattern.MatchString(s) && !networkPattern.MatchString(s) {
 		// Reject a URL that has extra text before its scheme.
 		if at := strings.Index(s, "://"); at >= 0 && !strings.Contains(s[:at], "/") {

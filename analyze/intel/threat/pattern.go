@@ -16,7 +16,8 @@ const (
 	destinationPortPath = "network-traffic:dst_port"
 )
 
-// Comparison returns the observable as a comparison, for use between the brackets of a pattern.
+// Comparison returns the observable as a comparison, for use between the brackets of a STIX pattern. A comparison tests
+// a path, which names a property of an object, such as "ipv4-addr:value".
 func (o Observable) Comparison() string {
 	i := slices.IndexFunc(kinds, func(k kind) bool { return k.name == o.Kind })
 	path := kinds[i].path
@@ -79,7 +80,7 @@ func Alternatives(e pattern.Expr) (all []Observable, exact bool) {
 }
 
 // endpointPaths maps the paths that name one side of a connection or of an email to the kinds of observable that they
-// can hold. A comparison on such a path is narrower than the observable, which matches on either side.
+// can hold. An observable matches on either side, so it matches more than a comparison on such a path does.
 var endpointPaths = map[string][]string{
 	destinationPath: {IP, Domain}, "network-traffic:src_ref.value": {IP}, "email-message:from_ref.value": {"email"},
 	"hostname:value": {Domain}, "x-opencti-hostname:value": {Domain}, // OpenCTI's type for the name of a machine
@@ -112,12 +113,13 @@ func observablesOfComparison(c pattern.Comparison) (all []Observable, exact bool
 	return all, exact && allValuesParsed
 }
 
-// observablesOfConjunction handles the two conjunctions that reduce to single values: a file, which its digest
-// identifies regardless of the other terms, and a connection endpoint with its type or port.
+// observablesOfConjunction returns the observables of terms that must all hold. Only two forms of conjunction yield
+// any. The first describes a file, whose digest identifies it regardless of the other terms. The second describes one
+// endpoint of a connection by its host, and optionally its type and port.
 func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact bool) {
 	var digests, hosts []Observable
 	var ports []string
-	extraConditions := 0 // terms that make the pattern narrower than the endpoint alone
+	extraConditions := 0 // terms other than the endpoint's host, type and port
 	isDestination := false
 	for _, term := range flatten(terms) {
 		c, _ := term.(pattern.Comparison) // c is the zero value if the term is not a comparison
@@ -143,7 +145,8 @@ func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact boo
 		}
 	}
 	switch {
-	// An endpoint cannot be used alone if there are other terms, but a file's digests still can.
+	// The host cannot be used if the pattern has extra conditions, because it would match without them. A file's
+	// digests can still be used.
 	case extraConditions > 0 || hosts == nil:
 		return digests, false
 	// A host alone is not exact, because the observable matches on either side of a connection.

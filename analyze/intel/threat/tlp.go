@@ -38,9 +38,11 @@ func (o Object) Label(label string) {
 	}
 }
 
-// TLP returns the strictest TLP label on an object or on any part of it, or "" if there is none. Besides STIX markings,
-// it considers free-text sharing restrictions ("marks") in the object's labels and in its tlp and x_tlp properties. A
-// restriction that is not recognized counts as Red, which forbids sharing.
+// TLP returns the strictest TLP label on an object or on any part of it, or "" if there is none.
+//
+// It considers STIX markings, which an object refers to by ID. It also considers marks, which are sharing restrictions
+// in free text. These can occur in the object's labels, and in its tlp and x_tlp properties. A restriction that is not
+// recognized counts as Red, which forbids sharing.
 func (c *Collection) TLP(o Object) string {
 	tlp, _ := c.strictestMark(o)
 	return tlp
@@ -70,11 +72,13 @@ func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
 			undefinedID = cmp.Or(undefinedID, id)
 		}
 	}
+	// MarkOfTag returns "" for a label that is not about sharing.
 	for _, tag := range append(o.Texts("labels"), o.Text("labels")) {
 		if tag != "" {
 			consider(MarkOfTag(tag), tag)
 		}
 	}
+	// These properties can only be about sharing, so ParseMark returns Red for any text that it does not recognize.
 	for _, key := range []string{"tlp", "x_tlp"} {
 		if text := o.Text(key); text != "" {
 			candidate, _ := ParseMark(text)
