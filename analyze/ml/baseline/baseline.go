@@ -148,14 +148,14 @@ func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) 
 }
 
 // closeDay records the day's peak and returns the median of the last days, or 0 if there are too few.
-func (v *Volume) closeDay(days int) float64 {
+func (v *Volume) closeDay(learnDays int) float64 {
 	v.Peaks = append(v.Peaks, v.Peak)
 	v.Peak = 0
-	if len(v.Peaks) < days {
+	if len(v.Peaks) < learnDays {
 		return 0
 	}
-	v.Peaks = slices.Delete(v.Peaks, 0, len(v.Peaks)-days)
-	median := slices.Sorted(slices.Values(v.Peaks))[days/2]
+	v.Peaks = slices.Delete(v.Peaks, 0, len(v.Peaks)-learnDays)
+	median := slices.Sorted(slices.Values(v.Peaks))[learnDays/2]
 	v.Usual = cmp.Or(v.Usual, median)
 	return median
 }
