@@ -22,7 +22,8 @@ func hourOf(t time.Time) int64 { return t.Unix()/3600 + 8 }
 // Hour returns the hour of the day in Beijing, from 0 to 23, also for times before 1970.
 func Hour(t time.Time) int { return int(hourOf(t)%24+24) % 24 }
 
-// Habit is the set of values that are usual for a person or host.
+// Habit is the set of values of one kind that are usual for a person or host, such as the addresses that a person logs
+// in from.
 type Habit struct {
 	// Days is the number of days with activity so far.
 	Days   int     `json:"days"`
@@ -30,10 +31,11 @@ type Habit struct {
 	Values []value `json:"values"`
 }
 
+// value is one value that a Habit remembers.
 type value struct {
 	Text string `json:"text"`
-	Day  int64  `json:"day"`            // when it was last seen
-	Owed int    `json:"owed,omitempty"` // remaining reports before it becomes usual
+	Day  int64  `json:"day"`            // the day on which the value was last seen, in days since 1970
+	Owed int    `json:"owed,omitempty"` // days on which it is still to be reported; 0 means that it is usual
 }
 
 // Add records the value text and reports whether it is unusual. A value is reported at most once a day. Nothing is
@@ -79,11 +81,12 @@ func (h *Habit) Add(at time.Time, learnDays int, text string, near ...string) (u
 
 // Volume tracks the activity of a person or host in the busiest hour of each day.
 type Volume struct {
-	Usual float64   `json:"usual"` // the median daily peak of the learning period; 0 until it is over
-	Peaks []float64 `json:"peaks"` // the daily peaks of the last days
+	Usual float64   `json:"usual"` // median daily peak of the learning period; 0 while learning
+	Peaks []float64 `json:"peaks"` // the peaks of the last Limits.LearnDays completed days
 	Peak  float64   `json:"peak"`  // today's highest hourly total
-	Hour  int64     `json:"hour"`
-	Sum   float64   `json:"sum"` // the total of Hour, the current hour
+	// Hour is the current hour, in hours since 1970.
+	Hour int64   `json:"hour"`
+	Sum  float64 `json:"sum"` // the total of the current hour
 
 	// OtherHour and OtherSum hold the total of a second hour, which can still be added to. Without them, one event from
 	// a clock that is ahead would advance Hour, and all correct events would then count as late.
@@ -91,11 +94,11 @@ type Volume struct {
 	OtherSum  float64 `json:"other_sum,omitempty"`
 }
 
-// Limits are the thresholds for a Volume.
+// Limits are the thresholds for a Volume. LearnDays is the length of the learning period, in days with activity.
 type Limits struct {
 	LearnDays int
-	Times     float64 // factor over the usual volume that is a surge
-	Floor     float64 // a smaller hourly amount is never a surge
+	Times     float64 // an hourly total above Times × Volume.Usual is a surge
+	Floor     float64 // an hourly total up to Floor is never a surge
 }
 
 // Verdict is the result of Volume.Add.
@@ -104,11 +107,12 @@ type Verdict uint8
 // Verdicts.
 const (
 	Ordinary Verdict = iota
-	Surge            // in this hour
-	Drift            // over the last days; reported when a day begins
+	Surge            // the total of the event's hour is far above the usual peak
+	Drift            // the peaks of the last days are well above the usual peak; reported when a day begins
 )
 
-// Add counts an amount. Unless the verdict is Ordinary, it also returns the hourly amount that caused it.
+// Add adds amount to the total of the hour that contains at. It returns the verdict and the value behind it: the hour's
+// total for a Surge, the median of the recent daily peaks for a Drift, and 0 otherwise.
 func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) {
 	sum := &v.Sum       // the total of the hour that the event belongs to
 	recentMedian := 0.0 // set only if this event closes a day
@@ -122,8 +126,9 @@ func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) 
 		v.OtherSum = 0
 		sum = &v.OtherSum
 	default:
-		// The event starts a new current hour. If that hour is on a later day, the previous day is closed. The
-		// exception is that OtherHour already lies in the new day, because the previous day was closed then.
+		// The event starts a new current hour. If that hour is on a later day, the current day is closed. One case is
+		// excluded: if OtherHour is already on the event's day, an earlier event has begun that day, and no day must be
+		// closed for it a second time.
 		day := hour / 24
 		beginsNewDay := day > v.Hour/24 && day != v.OtherHour/24
 		if beginsNewDay && v.Peak > 0 {
@@ -147,7 +152,8 @@ func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) 
 	return Ordinary, 0
 }
 
-// closeDay records the day's peak and returns the median of the last days, or 0 if there are too few.
+// closeDay records the day's peak, and returns the median of the last learnDays peaks. It returns 0 if fewer peaks have
+// been recorded. The first median ends the learning period: it becomes Usual, which never changes afterwards.
 func (v *Volume) closeDay(learnDays int) float64 {
 	v.Peaks = append(v.Peaks, v.Peak)
 	v.Peak = 0
