@@ -60,10 +60,10 @@ func Apply(sources []signature.Source, opt signature.Options, changes []Change) 
 		a.entries = append(a.entries, parseEntries(i, s.Name, s.Text)...)
 	}
 	a.matchChanges()
-	a.modify()
-	a.enable()
+	a.applyModifications()
+	a.enableCommentedRules()
 	a.keepBitSetters()
-	res.Sources = a.write(sources, res.Effects)
+	res.Sources = a.writeSources(sources, res.Effects)
 	return res
 }
 
@@ -79,10 +79,10 @@ type applier struct {
 func (a *applier) matchChanges() {
 	bySID := map[uint32][]int{}
 	// Changes with single ids are looked up by sid. The others must be tried on every rule.
-	patternChanges := []int{}
+	changesToTry := []int{}
 	for i, c := range a.changes {
 		if c.selects.matches != nil || c.Action == Class {
-			patternChanges = append(patternChanges, i)
+			changesToTry = append(changesToTry, i)
 		}
 		for _, id := range c.selects.ids {
 			bySID[id.first] = append(bySID[id.first], i)
@@ -95,7 +95,7 @@ func (a *applier) matchChanges() {
 				selecting = append(selecting, i)
 			}
 		}
-		for _, i := range patternChanges {
+		for _, i := range changesToTry {
 			if a.changes[i].selectsByPattern(e) {
 				selecting = append(selecting, i)
 			}
@@ -145,8 +145,8 @@ func (a *applier) fail(changeNumber int, e *entry, reason string) {
 	}
 }
 
-// current returns a signature with its modifications.
-func (a *applier) current(e *entry) *rule.Rule {
+// currentRule returns a signature with its modifications.
+func (a *applier) currentRule(e *entry) *rule.Rule {
 	if r := a.modified[e]; r != nil {
 		return r
 	}
@@ -161,7 +161,7 @@ func (a *applier) compileErrors(list []*entry) map[*entry]string {
 	}
 	var text strings.Builder
 	for _, e := range list {
-		text.WriteString(a.current(e).Text + "\n")
+		text.WriteString(a.currentRule(e).Text + "\n")
 	}
 	_, refusals := signature.Compile([]signature.Source{{Text: text.String()}}, a.opt)
 	for _, r := range refusals {
@@ -175,9 +175,9 @@ func (a *applier) compileErrors(list []*entry) map[*entry]string {
 // ruleBytesMax limits the size of a modified rule, because each modification could multiply its length.
 const ruleBytesMax = 64 << 10
 
-// modify applies the modify changes to the enabled rules. It reverts all modifications of a rule that no longer
+// applyModifications applies the modify changes to the enabled rules. It reverts all modifications of a rule that no longer
 // compiles.
-func (a *applier) modify() {
+func (a *applier) applyModifications() {
 	var altered []*entry
 	for _, e := range a.entries {
 		// Apply each modification, and keep only those that altered the rule.
@@ -207,7 +207,7 @@ func (a *applier) modify() {
 // modifyOne applies the change with the given 1-based number to a rule, and reports whether it altered the rule.
 func (a *applier) modifyOne(e *entry, changeNumber int) bool {
 	c := &a.changes[changeNumber-1]
-	before := a.current(e).Text
+	before := a.currentRule(e).Text
 	matchCount := len(c.pattern.FindAllStringIndex(before, -1))
 	if matchCount == 0 {
 		return false
@@ -236,8 +236,8 @@ func (a *applier) modifyOne(e *entry, changeNumber int) bool {
 	return false
 }
 
-// enable enables commented-out rules, except those that have an enabled copy or that the engine rejects.
-func (a *applier) enable() {
+// enableCommentedRules enables commented-out rules, except those that have an enabled copy or that the engine rejects.
+func (a *applier) enableCommentedRules() {
 	idInUse := a.enabledSourceIDs()
 	var uncommented []*entry
 	for _, e := range a.entries {
@@ -287,7 +287,7 @@ func (a *applier) keepBitSetters() {
 	}
 	// The queue grows, because a setter that is kept may itself test bits.
 	for i := 0; i < len(queue); i++ {
-		_, tested := bitsOf(a.current(queue[i]))
+		_, tested := bitsOf(a.currentRule(queue[i]))
 		for _, name := range tested {
 			for _, e := range setters[name] {
 				if e.silent {
@@ -314,7 +314,7 @@ func (a *applier) keepBitSetters() {
 
 // finalText returns the text of the signature as it will be compiled.
 func (a *applier) finalText(e *entry) string {
-	r := a.current(e)
+	r := a.currentRule(e)
 	if e.silent {
 		// The rule runs only for its bits, so drop the options that have other visible effects.
 		dropped := []string{"alert", "noalert", "tag", "filestore", "bypass"}
@@ -336,9 +336,9 @@ func (a *applier) finalText(e *entry) string {
 	return rewrite(r, r.Action.Text, without, with...)
 }
 
-// write returns the sources with the final text of each changed rule, and fills in effects. It pads with empty lines,
+// writeSources returns the sources with the final text of each changed rule, and fills in effects. It pads with empty lines,
 // so that every rule keeps its line number.
-func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []signature.Source {
+func (a *applier) writeSources(sources []signature.Source, effects map[Place]Effect) []signature.Source {
 	texts := make([]strings.Builder, len(sources))
 	// copied holds, for each source, the offset up to which its text has been written.
 	copied := make([]int, len(sources))
@@ -353,7 +353,7 @@ func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []
 			continue
 		}
 		text := a.finalText(e)
-		place := Place{Source: e.source, Line: e.line}
+		place := Place{Source: e.sourceIndex, Line: e.firstLine}
 		effects[place] = Effect{On: e.enabled, Silent: e.silent, Text: text, Changes: deciding}
 		if e.silent && e.switchChange != 0 {
 			a.outcomes[e.switchChange-1].Kept++
@@ -361,10 +361,10 @@ func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []
 		if !e.enabled && !e.silent {
 			text = "# " + text
 		}
-		b := &texts[e.source]
-		b.WriteString(sources[e.source].Text[copied[e.source]:e.start])
-		b.WriteString(text + strings.Repeat("\n", e.lines-1))
-		copied[e.source] = e.end
+		b := &texts[e.sourceIndex]
+		b.WriteString(sources[e.sourceIndex].Text[copied[e.sourceIndex]:e.start])
+		b.WriteString(text + strings.Repeat("\n", e.lineCount-1))
+		copied[e.sourceIndex] = e.end
 	}
 	out := slices.Clone(sources)
 	for i := range out {
@@ -381,7 +381,7 @@ func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []
 func ApplySigma(set *sigma.Set, changes []Change) []Outcome {
 	outcomes := make([]Outcome, len(changes))
 	set.Disable(func(r *sigma.Rule) bool {
-		switched := -1 // index of the last enable or disable that selects r
+		lastToggle := -1 // index of the last enable or disable that selects r
 		for i := range changes {
 			c := &changes[i]
 			if c.selects.sigma == nil || !c.selects.sigma(r.Rule) {
@@ -391,13 +391,13 @@ func ApplySigma(set *sigma.Set, changes []Change) []Outcome {
 			if c.Action == Level {
 				r.Level = c.Value
 			} else {
-				switched = i
+				lastToggle = i
 			}
 		}
-		off := switched >= 0 && changes[switched].Action == Disable
+		off := lastToggle >= 0 && changes[lastToggle].Action == Disable
 		// A disabled rule keeps running if a correlation counts it, unless it is itself a correlation.
 		if off && r.FeedsCorrelation() && r.Window == nil {
-			outcomes[switched].Kept++
+			outcomes[lastToggle].Kept++
 		}
 		return off
 	})

@@ -76,27 +76,27 @@ var chineseLevels = map[string]string{"严重": "critical", "危急": "critical"
 func Parse(text string) ([]Change, []Problem) { return parseLines(text, ParseLine) }
 
 func parseLines(text string, parse func(string) (Change, error)) (changes []Change, problems []Problem) {
-	number, patterns := 0, 0
+	lineNumber, patternCount := 0, 0
 	for line := range strings.Lines(strings.TrimPrefix(text, "\ufeff")) {
-		number++
+		lineNumber++
 		line = strings.TrimSpace(line)
 		if line == "" || line[0] == '#' {
 			continue
 		}
 		c, err := parse(line)
 		if err != nil {
-			problems = append(problems, Problem{Line: number, Reason: err.Error()})
+			problems = append(problems, Problem{Line: lineNumber, Reason: err.Error()})
 		} else {
-			c.Line = number
+			c.Line = lineNumber
 			if c.selects.matches != nil || c.selects.sigma != nil {
-				patterns++
+				patternCount++
 			}
 			changes = append(changes, c)
 		}
-		if len(changes)+len(problems) > ChangesMax || patterns > PatternsMax {
+		if len(changes)+len(problems) > ChangesMax || patternCount > PatternsMax {
 			return nil, []Problem{
 				{
-					Line: number,
+					Line: lineNumber,
 					Reason: fmt.Sprintf(
 						"a list holds at most %d overrides, and %d of them may select by something else than single ids", ChangesMax, PatternsMax),
 				},
@@ -333,8 +333,8 @@ func MatcherFor(text string) func(Change) bool {
 	if action != Level && action != Threshold && action != Modify && action != Class {
 		action, selector = "", text
 	}
-	if _, stored, err := parseSelector(selector); err == nil {
-		selector = stored
+	if _, canonical, err := parseSelector(selector); err == nil {
+		selector = canonical
 	}
 	return func(c Change) bool { return c.Selector == selector && (action == "" || c.Action == action) }
 }

@@ -53,7 +53,7 @@ func ParseFile(name, text string) ([]Change, []Problem) {
 	case Disable, Enable:
 		return parseLines(text, func(line string) (Change, error) {
 			selector, note := line, ""
-			if at := trailingNote.FindStringIndex(line); at != nil {
+			if at := noteStart.FindStringIndex(line); at != nil {
 				selector = line[:at[0]]
 				note = line[at[1]:]
 			}
@@ -63,7 +63,7 @@ func ParseFile(name, text string) ([]Change, []Problem) {
 	return Parse(text)
 }
 
-var trailingNote = regexp.MustCompile(`[\s\x{3000}]#`)
+var noteStart = regexp.MustCompile(`[\s\x{3000}]#`)
 
 // parseModify reads `SELECTOR "FROM" "TO"`, Oinkmaster's `modifysid SELECTOR "FROM" | "TO"`, and `metadata-add SELECTOR
 // KEY VALUE`.
@@ -89,11 +89,11 @@ func parseModify(line string) (Change, error) {
 
 // groupName returns a capture group name for a metadata key. The group serves only to give each key a different
 // pattern, so that overrides that add different keys do not replace each other.
-func groupName(key string) string { return "add_" + notWord.ReplaceAllString(key, "_") }
+func groupName(key string) string { return "add_" + nonWordChar.ReplaceAllString(key, "_") }
 
 var (
-	notWord   = regexp.MustCompile(`\W`)
-	classLine = regexp.MustCompile(
+	nonWordChar = regexp.MustCompile(`\W`)
+	classLine   = regexp.MustCompile(
 		`^config\s+classification\s*[:：]\s*([\w-]+)\s*[,，]\s*(.+?)\s*[,，]\s*([0-9０-９]+)\s*(#.*)?$`)
 )
 
@@ -167,16 +167,16 @@ func UnknownClasses(set *signature.Set) (names []string) {
 // UnknownClassesInText is like UnknownClasses, but takes the text of a rule set. To avoid compiling all the rules, it
 // compiles one minimal rule for each classtype that they use.
 func UnknownClassesInText(text string) []string {
-	var probes strings.Builder
+	var minimalRules strings.Builder
 	seen := map[string]bool{}
 	rule.Read("", text, func(r *rule.Rule) {
 		if name, ok := r.First("classtype"); ok && !seen[name] {
 			seen[name] = true
-			fmt.Fprintf(&probes, "alert ip any any -> any any (classtype:%s; sid:%d;)\n", name, len(seen))
+			fmt.Fprintf(&minimalRules, "alert ip any any -> any any (classtype:%s; sid:%d;)\n", name, len(seen))
 		}
 	}, func(*rule.Problem) {})
 	// rejected rules are reported elsewhere
-	set, _ := signature.Compile([]signature.Source{{Text: probes.String()}},
+	set, _ := signature.Compile([]signature.Source{{Text: minimalRules.String()}},
 		signature.Options{Classes: Classes([]signature.Source{{Text: text}}, nil)})
 	return UnknownClasses(set)
 }

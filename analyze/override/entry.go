@@ -9,13 +9,13 @@ import (
 
 // entry is one signature in a source (a text of rules), whether it is enabled or commented out.
 type entry struct {
-	rule          *rule.Rule
-	source        int
-	line, lines   int // first line and number of lines
-	start, end    int // in the source's text, without the last line break
-	file          string
-	gid, sid, rev uint32
-	lowerText     string // the rule's text in lower case, cached by lowered
+	rule                 *rule.Rule
+	sourceIndex          int
+	firstLine, lineCount int // first line and number of lines
+	start, end           int // in the source's text, without the last line break
+	file                 string
+	gid, sid, rev        uint32
+	lowerText            string // the rule's text in lower case, cached by lowered
 
 	enabledInSource bool
 	enabled         bool
@@ -67,29 +67,29 @@ func FileOf(line string) (string, bool) {
 }
 
 // parseEntries lists the signatures of a text. Lines are joined as rule.Read joins them.
-func parseEntries(source int, file, text string) (list []*entry) {
+func parseEntries(sourceIndex int, file, text string) (list []*entry) {
 	const joinedBytesMax = 64 << 10
 	offset := 0
 	line := 1
 	for offset < len(text) {
-		e := entry{source: source, line: line, start: offset}
+		e := entry{sourceIndex: sourceIndex, firstLine: line, start: offset}
 		var joined string
-		for more := true; more; {
+		for continues := true; continues; {
 			raw, _, _ := strings.Cut(text[offset:], "\n")
 			e.end = offset + len(raw)
 			offset = min(offset+len(raw)+1, len(text))
-			e.lines++
+			e.lineCount++
 			part := strings.TrimRight(raw, " \t\r\f\v")
-			comment := joined == "" && strings.HasPrefix(strings.TrimLeft(part, " \t"), "#")
+			isComment := joined == "" && strings.HasPrefix(strings.TrimLeft(part, " \t"), "#")
 			// A trailing backslash joins the next line to this one. It does not do so in a comment, at the end of the
 			// text, or once the joined line has reached 64 KiB.
-			more = !comment && strings.HasSuffix(part, `\`) && offset < len(text) && len(joined) < joinedBytesMax
-			if more {
+			continues = !isComment && strings.HasSuffix(part, `\`) && offset < len(text) && len(joined) < joinedBytesMax
+			if continues {
 				part = part[:len(part)-1]
 			}
 			joined += part
 		}
-		line += e.lines
+		line += e.lineCount
 		if name, ok := FileOf(joined); ok {
 			file = name
 		}

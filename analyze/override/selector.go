@@ -48,23 +48,23 @@ func parseSelector(text string) (s selector, stored string, err error) {
 		}
 		return selector{ids: ids}, stored, nil
 	}
-	by, value := cutSelector(text)
-	stored = by + ":" + value
+	kind, value := cutSelector(text)
+	stored = kind + ":" + value
 	switch {
 	case text == "*":
 		return selector{matches: func(*entry) bool { return true }}, text, nil
-	case by == "re" && value != "":
+	case kind == "re" && value != "":
 		s.matches, err = textMatcher(value)
-	case by == "sigma" && value != "":
+	case kind == "sigma" && value != "":
 		s.sigma, err = sigmaMatcher(value)
-	case by == "filename" && value != "":
+	case kind == "filename" && value != "":
 		s.matches, err = fileMatcher(value, func(file string) []string { return []string{file} })
-	case by == "group" && value != "":
+	case kind == "group" && value != "":
 		s.matches, err = fileMatcher(value, groupNames)
-	case (by == "classtype" || by == "class") && value != "":
+	case (kind == "classtype" || kind == "class") && value != "":
 		s.matches = func(e *entry) bool { return strings.EqualFold(e.option("classtype"), value) }
 		stored = "classtype:" + value
-	case by == "metadata" && len(strings.Fields(value)) >= 2:
+	case kind == "metadata" && len(strings.Fields(value)) >= 2:
 		s.matches = metadataMatcher(value)
 	case strings.HasSuffix(text, ".rules") && value == "":
 		s.matches, err = fileMatcher(text, groupNames)
@@ -77,7 +77,7 @@ func parseSelector(text string) (s selector, stored string, err error) {
 }
 
 // cutSelector splits at the first colon, which may be full-width.
-func cutSelector(text string) (by, value string) {
+func cutSelector(text string) (kind, value string) {
 	i := strings.IndexAny(text, ":：")
 	if i < 0 {
 		return text, ""
@@ -96,7 +96,7 @@ func parseUint32(text string) (uint32, bool) {
 
 // parseIDs reads [gid:]sid[:rev] and [gid:]sid-[gid:]sid, with commas between them.
 func parseIDs(text string) (ids []idRange, stored string, ok bool) {
-	var written []string
+	var canonical []string
 	// Convert Chinese punctuation and full-width characters to ASCII, then remove spaces within an id or a range.
 	text = width.Narrow.String(strings.ReplaceAll(text, "、", ","))
 	text = strings.NewReplacer(": ", ":", " :", ":", " - ", "-").Replace(text)
@@ -118,9 +118,9 @@ func parseIDs(text string) (ids []idRange, stored string, ok bool) {
 			item = strconv.FormatUint(uint64(r.first), 10)
 		}
 		ids = append(ids, r)
-		written = append(written, item)
+		canonical = append(canonical, item)
 	}
-	return ids, strings.Join(written, ","), len(ids) > 0
+	return ids, strings.Join(canonical, ","), len(ids) > 0
 }
 
 // parseID parses sid, gid:sid or gid:sid:rev. The default gid is 1.
@@ -149,8 +149,8 @@ func textMatcher(pattern string) (func(*entry) bool, error) {
 	if err != nil {
 		return nil, fmt.Errorf("re (RE2 syntax): %w", err)
 	}
-	needed := requiredLiteral(pattern)
-	return func(e *entry) bool { return strings.Contains(e.lowered(), needed) && re.MatchString(e.rule.Text) }, nil
+	literal := requiredLiteral(pattern)
+	return func(e *entry) bool { return strings.Contains(e.lowered(), literal) && re.MatchString(e.rule.Text) }, nil
 }
 
 // requiredLiteral returns a string, in lower case, that every match contains. Checking it first avoids running the
@@ -190,9 +190,9 @@ func groupNames(file string) []string {
 	return []string{base, strings.TrimSuffix(base, path.Ext(base))}
 }
 
-func fileMatcher(pattern string, names func(file string) []string) (func(*entry) bool, error) {
+func fileMatcher(pattern string, namesOf func(file string) []string) (func(*entry) bool, error) {
 	re, err := glob(pattern)
-	return func(e *entry) bool { return slices.ContainsFunc(names(e.file), re.MatchString) }, err
+	return func(e *entry) bool { return slices.ContainsFunc(namesOf(e.file), re.MatchString) }, err
 }
 
 func metadataMatcher(pair string) func(*entry) bool {
@@ -215,32 +215,32 @@ func metadataMatcher(pair string) func(*entry) bool {
 // sigmaMatcher compiles the part of a selector that follows "sigma:". A text without a known prefix is a pattern for
 // the rule's id, name or title.
 func sigmaMatcher(text string) (func(*sigmarule.Rule) bool, error) {
-	by, value := cutSelector(text)
-	if by == "re" {
+	kind, value := cutSelector(text)
+	if kind == "re" {
 		re, err := regexp.Compile("(?i)" + value)
 		if err != nil {
 			return nil, fmt.Errorf("re (RE2 syntax): %w", err)
 		}
 		return func(r *sigmarule.Rule) bool { return re.MatchString(r.Title) }, nil
 	}
-	names, known := map[string]func(*sigmarule.Rule) []string{
+	namesOf, known := map[string]func(*sigmarule.Rule) []string{
 		"product":  func(r *sigmarule.Rule) []string { return []string{r.Source.Product} },
 		"category": func(r *sigmarule.Rule) []string { return []string{r.Source.Category} },
 		"service":  func(r *sigmarule.Rule) []string { return []string{r.Source.Service} },
 		"status":   func(r *sigmarule.Rule) []string { return []string{r.Status} },
 		"tag":      func(r *sigmarule.Rule) []string { return r.Tags },
 		"group":    sigmaGroups,
-	}[by]
+	}[kind]
 	if !known {
-		names = func(r *sigmarule.Rule) []string { return []string{r.ID, r.Name, r.Title} }
+		namesOf = func(r *sigmarule.Rule) []string { return []string{r.ID, r.Name, r.Title} }
 		value = text
 	}
 	if value == "" {
-		return nil, errors.New("sigma:" + by + " needs a value, such as sigma:product:windows")
+		return nil, errors.New("sigma:" + kind + " needs a value, such as sigma:product:windows")
 	}
 	re, err := glob(value)
 	return func(r *sigmarule.Rule) bool {
-		return slices.ContainsFunc(names(r), func(name string) bool { return name != "" && re.MatchString(name) })
+		return slices.ContainsFunc(namesOf(r), func(name string) bool { return name != "" && re.MatchString(name) })
 	}, err
 }
 
