@@ -10,10 +10,11 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// Outcome summarizes the effect of one change.
+// Outcome summarizes the effect of one change. A change is one override: it selects rules, and disables, enables or
+// modifies them, or sets their level or threshold.
 type Outcome struct {
 	Matched int    // rules that it selects; for a modify, those that it alters
-	Kept    int    // of these, disabled ones that keep running without alerts because others need them
+	Kept    int    // of these, disabled rules that keep running because others need them
 	Failed  int    // of these, left unchanged because the engine would reject them
 	Reason  string // of the first failure
 }
@@ -24,7 +25,7 @@ type Place struct{ Source, Line int }
 // Effect is the result of all changes on one signature.
 type Effect struct {
 	On      bool   // it raises alerts, unless it has noalert itself
-	Silent  bool   // it is disabled, but runs for the bits that it sets
+	Silent  bool   // it is disabled, but still runs to set flowbits for other rules
 	Text    string // with level, threshold and modifications; not commented out
 	Changes []int  // indexes of the changes that determine the result
 }
@@ -40,6 +41,7 @@ type Result struct {
 // Apply applies changes to signatures. Compile Result.Sources with Result.Options.
 func Apply(sources []signature.Source, opt signature.Options, changes []Change) Result {
 	res := Result{Sources: sources, Options: opt, Outcomes: make([]Outcome, len(changes)), Effects: map[Place]Effect{}}
+	// The classtypes that the sources and changes define take precedence over those in opt.
 	if classes := Classes(sources, changes); classes != nil {
 		for name, class := range opt.Classes {
 			if _, defined := classes[name]; !defined {
@@ -67,6 +69,7 @@ func Apply(sources []signature.Source, opt signature.Options, changes []Change) 
 	return res
 }
 
+// applier applies changes to entries, each of which is one signature in a source.
 type applier struct {
 	changes  []Change
 	outcomes []Outcome
@@ -75,10 +78,12 @@ type applier struct {
 	modified map[*entry]*rule.Rule
 }
 
-// matchChanges finds the changes that select each signature. Selectors see the rule as it is in its source.
+// matchChanges finds the changes that select each signature, and records them in its entry. Of several changes of one
+// type the last wins, except that all modifications apply. Selectors see the rule as it is in its source.
 func (a *applier) matchChanges() {
 	bySID := map[uint32][]int{}
-	// Changes with single ids are looked up by sid. The others must be tried on every rule.
+	// Changes that list single ids are looked up by sid. Each such id is stored as a range of one, so first is its sid.
+	// All other changes must be tried on every rule, including Class changes, which select by classtype.
 	changesToTry := []int{}
 	for i, c := range a.changes {
 		if c.selects.matches != nil || c.Action == Class {
@@ -105,7 +110,8 @@ func (a *applier) matchChanges() {
 			switch a.changes[i].Action {
 			case Disable, Enable:
 				e.enabled = a.changes[i].Action == Enable
-				// Entries store 1-based change numbers, so that 0 means none.
+				// switchChange is the change that switched the rule on or off. Entries store 1-based change numbers, so
+				// that 0 means none.
 				e.switchChange = i + 1
 			case Level:
 				e.levelChange = i + 1
@@ -164,6 +170,7 @@ func (a *applier) compileErrors(list []*entry) map[*entry]string {
 		text.WriteString(a.currentRule(e).Text + "\n")
 	}
 	_, refusals := signature.Compile([]signature.Source{{Text: text.String()}}, a.opt)
+	// Each rule is on a line of its own, so the line number identifies the entry.
 	for _, r := range refusals {
 		if r.Line >= 1 && r.Line <= len(list) {
 			reasons[list[r.Line-1]] = strings.TrimPrefix(r.Keyword+": "+r.Reason, ": ")
@@ -175,12 +182,13 @@ func (a *applier) compileErrors(list []*entry) map[*entry]string {
 // ruleBytesMax limits the size of a modified rule, because each modification could multiply its length.
 const ruleBytesMax = 64 << 10
 
-// applyModifications applies the modify changes to the enabled rules. It reverts all modifications of a rule that no longer
-// compiles.
+// applyModifications applies the modify changes to the enabled rules. It reverts all modifications of a rule that no
+// longer compiles.
 func (a *applier) applyModifications() {
 	var altered []*entry
 	for _, e := range a.entries {
-		// Apply each modification, and keep only those that altered the rule.
+		// Apply each modification in turn, and keep in the list only those that altered the rule. A modification may
+		// disable the rule, and the remaining ones are then dropped.
 		e.modifyChanges = slices.DeleteFunc(e.modifyChanges, func(n int) bool {
 			if !e.enabled {
 				return true
@@ -225,6 +233,7 @@ func (a *applier) modifyOne(e *entry, changeNumber int) bool {
 	}
 	next := entry{rule: parseRule(after)}
 	switch {
+	// The result must still be a rule, with the same id and at least the same revision.
 	case next.rule == nil || !next.readIDs():
 		a.fail(changeNumber, e, "what comes out is no rule")
 	case next.id() != e.id() || next.rev < e.rev:
@@ -236,7 +245,8 @@ func (a *applier) modifyOne(e *entry, changeNumber int) bool {
 	return false
 }
 
-// enableCommentedRules enables commented-out rules, except those that have an enabled copy or that the engine rejects.
+// enableCommentedRules checks the commented-out rules that a change has enabled. It disables them again if they have an
+// enabled copy, or if the engine rejects them.
 func (a *applier) enableCommentedRules() {
 	idInUse := a.enabledSourceIDs()
 	var uncommented []*entry
@@ -307,6 +317,7 @@ func (a *applier) keepBitSetters() {
 			}
 		}
 	}
+	// A restored setter stays off if it does not compile.
 	for e := range a.compileErrors(uncommented) {
 		e.silent = false
 	}
@@ -336,8 +347,8 @@ func (a *applier) finalText(e *entry) string {
 	return rewrite(r, r.Action.Text, without, with...)
 }
 
-// writeSources returns the sources with the final text of each changed rule, and fills in effects. It pads with empty lines,
-// so that every rule keeps its line number.
+// writeSources returns the sources with the final text of each changed rule, and fills in effects. It pads with empty
+// lines, so that every rule keeps its line number.
 func (a *applier) writeSources(sources []signature.Source, effects map[Place]Effect) []signature.Source {
 	texts := make([]strings.Builder, len(sources))
 	// copied holds, for each source, the offset up to which its text has been written.
@@ -395,7 +406,8 @@ func ApplySigma(set *sigma.Set, changes []Change) []Outcome {
 			}
 		}
 		off := lastToggle >= 0 && changes[lastToggle].Action == Disable
-		// A disabled rule keeps running if a correlation counts it, unless it is itself a correlation.
+		// A disabled rule keeps running if a correlation counts it, unless it is itself a correlation. Window is set
+		// only for correlations.
 		if off && r.FeedsCorrelation() && r.Window == nil {
 			outcomes[lastToggle].Kept++
 		}

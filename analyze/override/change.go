@@ -13,7 +13,8 @@ import (
 	"fengsui/analyze/signature"
 )
 
-// Actions of a change.
+// These are the actions of a Change. A Change is an override: one line with which an operator adjusts detection rules
+// without editing them. Class defines a classification, which is a rule's classtype with its description and priority.
 const (
 	Disable   = "disable"
 	Enable    = "enable"
@@ -88,6 +89,7 @@ func parseLines(text string, parse func(string) (Change, error)) (changes []Chan
 			problems = append(problems, Problem{Line: lineNumber, Reason: err.Error()})
 		} else {
 			c.Line = lineNumber
+			// Count the selectors that are predicates over rules, as opposed to lists of single ids.
 			if c.selects.matches != nil || c.selects.sigma != nil {
 				patternCount++
 			}
@@ -157,6 +159,7 @@ func New(words []string, note string) (c Change, err error) {
 	if err != nil {
 		return c, err
 	}
+	// parseSelector also returns the selector's canonical text.
 	c.selects, c.Selector, err = parseSelector(c.Selector)
 	if err != nil {
 		return c, err
@@ -250,7 +253,7 @@ func (c Change) String() string {
 }
 
 // Subject returns a key for the setting that the change affects. If two changes have the same key, the later one
-// completely replaces the earlier one.
+// completely replaces the earlier one. Enable and Disable affect the same setting, so they share a key.
 func (c Change) Subject() string {
 	switch c.Action {
 	case Enable:
@@ -272,8 +275,8 @@ func quote(word string) string {
 	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(word) + `"`
 }
 
-// splitWords splits a line into words as a shell does, but keeps a backslash that escapes nothing, because it belongs
-// to a regular expression.
+// splitWords splits a line into words as a shell does, and returns a trailing # comment as note. It keeps a backslash
+// that escapes nothing, because such a backslash belongs to a regular expression.
 func splitWords(line string) (words []string, note string, err error) {
 	var word strings.Builder
 	var openQuote rune
@@ -329,6 +332,8 @@ func MatcherFor(text string) func(Change) bool {
 	if parsed, err := ParseLine(text); err == nil {
 		return func(c Change) bool { return c.Action == parsed.Action && c.Subject() == parsed.Subject() }
 	}
+	// text is not a whole line. Only these four actions can appear here, because disable or enable with a selector is
+	// already a whole line.
 	action, selector, _ := strings.Cut(strings.TrimSpace(text), " ")
 	if action != Level && action != Threshold && action != Modify && action != Class {
 		action, selector = "", text

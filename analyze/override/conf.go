@@ -14,8 +14,9 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// confKinds are suricata-update's files and Suricata's classification.config, in the order in which they are applied.
-// It is read-only.
+// confKinds are the kinds of file that this package imports, in the order in which they are applied: Suricata's
+// classification.config, and suricata-update's disable.conf, enable.conf and modify.conf. Each kind is also the Action
+// of the overrides (Change values) that such a file yields. The slice is read-only.
 var confKinds = []string{Class, Disable, Enable, Modify}
 
 // ConfKind returns the kind of a configuration file from its name, such as disable.conf or local-enable.conf. It
@@ -33,8 +34,8 @@ func ConfKind(name string) string {
 	return ""
 }
 
-// ConfOrder returns the position of a file among those that are read together. A list in this package's own format
-// comes last.
+// ConfOrder returns the sort key by which a file is ordered among files that are read together. A file of no known kind
+// holds overrides in this package's own format, and comes last.
 func ConfOrder(name string) int {
 	if i := slices.Index(confKinds, ConfKind(name)); i >= 0 {
 		return i
@@ -42,8 +43,8 @@ func ConfOrder(name string) int {
 	return len(confKinds)
 }
 
-// ParseFile reads disable.conf, enable.conf, modify.conf or classification.config, and a file of any other name as a
-// list of overrides.
+// ParseFile parses disable.conf, enable.conf, modify.conf or classification.config. It parses a file of any other name
+// as overrides in this package's own format.
 func ParseFile(name, text string) ([]Change, []Problem) {
 	switch kind := ConfKind(name); kind {
 	case Class:
@@ -63,6 +64,8 @@ func ParseFile(name, text string) ([]Change, []Problem) {
 	return Parse(text)
 }
 
+// noteStart matches the start of a comment at the end of a line: a "#" after white space or an ideographic space
+// (U+3000).
 var noteStart = regexp.MustCompile(`[\s\x{3000}]#`)
 
 // parseModify reads `SELECTOR "FROM" "TO"`, Oinkmaster's `modifysid SELECTOR "FROM" | "TO"`, and `metadata-add SELECTOR
@@ -93,10 +96,14 @@ func groupName(key string) string { return "add_" + nonWordChar.ReplaceAllString
 
 var (
 	nonWordChar = regexp.MustCompile(`\W`)
-	classLine   = regexp.MustCompile(
+	// classLine captures the name, description and priority of a classification. It also accepts full-width punctuation
+	// and digits.
+	classLine = regexp.MustCompile(
 		`^config\s+classification\s*[:：]\s*([\w-]+)\s*[,，]\s*(.+?)\s*[,，]\s*([0-9０-９]+)\s*(#.*)?$`)
 )
 
+// parseClass parses a line of classification.config. In the result, Selector is the name of the classtype, and Value is
+// "DESCRIPTION,PRIORITY".
 func parseClass(line string) (Change, error) {
 	m := classLine.FindStringSubmatch(line)
 	if m == nil {
@@ -113,7 +120,8 @@ func parseClass(line string) (Change, error) {
 // not support such lines, treat the line as a comment.
 const classLinePrefix = "#@"
 
-// ClassLines writes a classification.config as lines of a rule set.
+// ClassLines converts a classification.config to lines that can be embedded in a rule set. Each line begins with
+// classLinePrefix.
 func ClassLines(text string) (string, []Problem) {
 	changes, problems := parseLines(text, parseClass)
 	var b strings.Builder
@@ -123,10 +131,11 @@ func ClassLines(text string) (string, []Problem) {
 	return b.String(), problems
 }
 
-// Classes collects the classtypes that the rule sets define, followed by those of the changes. It returns nil if there
-// are none.
+// Classes collects the classtypes that the rule sets and the changes define. A later definition replaces an earlier
+// one, and the changes come last. It returns nil if there are none.
 func Classes(sources []signature.Source, changes []Change) (classes map[string]signature.Class) {
 	add := func(c Change) {
+		// Value is "DESCRIPTION,PRIORITY", and the description may contain commas.
 		i := strings.LastIndexByte(c.Value, ',')
 		priority, _ := parseUint32(c.Value[i+1:])
 		if classes == nil {
@@ -155,7 +164,7 @@ func Classes(sources []signature.Source, changes []Change) (classes map[string]s
 // their own.
 func UnknownClasses(set *signature.Set) (names []string) {
 	set.Rules(func(m *signature.Meta) {
-		// the engine uses the name of an undefined class as its description
+		// Category is the description of the class. For an undefined class, the compiler uses the class's name instead.
 		if m.Class != "" && strings.EqualFold(m.Category, m.Class) {
 			names = append(names, m.Class)
 		}
@@ -175,7 +184,7 @@ func UnknownClassesInText(text string) []string {
 			fmt.Fprintf(&minimalRules, "alert ip any any -> any any (classtype:%s; sid:%d;)\n", name, len(seen))
 		}
 	}, func(*rule.Problem) {})
-	// rejected rules are reported elsewhere
+	// Rules that fail to parse or compile are ignored here, because they are reported elsewhere.
 	set, _ := signature.Compile([]signature.Source{{Text: minimalRules.String()}},
 		signature.Options{Classes: Classes([]signature.Source{{Text: text}}, nil)})
 	return UnknownClasses(set)

@@ -7,19 +7,19 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// entry is one signature in a source (a text of rules), whether it is enabled or commented out.
+// entry is one signature, whether it is enabled or commented out. It comes from a source, which is a text of rules.
 type entry struct {
 	rule                 *rule.Rule
 	sourceIndex          int
-	firstLine, lineCount int // first line and number of lines
-	start, end           int // in the source's text, without the last line break
+	firstLine, lineCount int // the lines that it occupies in the source
+	start, end           int // byte offsets in the source's text, without the last line break
 	file                 string
 	gid, sid, rev        uint32
 	lowerText            string // the rule's text in lower case, cached by lowered
 
 	enabledInSource bool
 	enabled         bool
-	silent          bool // disabled, but kept without alerts for the flowbits that it sets
+	silent          bool // disabled, but still run without alerts, because other rules need the flowbits that it sets
 
 	// These fields refer to the changes (the overrides) that apply to the rule, by their 1-based numbers; 0 means none.
 	// switchChange is the last change that enables or disables the rule. levelChange sets its alert level,
@@ -66,7 +66,8 @@ func FileOf(line string) (string, bool) {
 	return name[strings.LastIndexByte(name, ':')+1:], true
 }
 
-// parseEntries lists the signatures of a text. Lines are joined as rule.Read joins them.
+// parseEntries lists the signatures of a text. file is the name of the file that they come from, until a comment line
+// written by FileLine names another one. Continued lines are joined as rule.Read joins them.
 func parseEntries(sourceIndex int, file, text string) (list []*entry) {
 	const joinedBytesMax = 64 << 10
 	offset := 0
@@ -74,6 +75,7 @@ func parseEntries(sourceIndex int, file, text string) (list []*entry) {
 	for offset < len(text) {
 		e := entry{sourceIndex: sourceIndex, firstLine: line, start: offset}
 		var joined string
+		// Read one line, and any lines that continue it, into joined.
 		for continues := true; continues; {
 			raw, _, _ := strings.Cut(text[offset:], "\n")
 			e.end = offset + len(raw)
@@ -152,7 +154,8 @@ func bitsOf(r *rule.Rule) (changed, tested []string) {
 	return changed, tested
 }
 
-// rewrite formats a rule with a new action, dropping the options in without and appending those in with.
+// rewrite formats a rule with a new action. It drops the options that are named in without, and appends the option
+// texts in with. without may also contain severityKey, which is not an option but an item of the metadata option.
 func rewrite(r *rule.Rule, action string, without []string, with ...string) string {
 	var b strings.Builder
 	arrow := [...]string{rule.OneWay: "->", rule.BothWays: "<>", rule.BothInTransaction: "=>"}[r.Direction]
@@ -160,7 +163,7 @@ func rewrite(r *rule.Rule, action string, without []string, with ...string) stri
 		action, r.Proto.Text, r.Src.Text, r.SrcPorts.Text, arrow, r.Dst.Text, r.DstPorts.Text, "(",
 	}, " "))
 	for _, o := range r.Options {
-		// The severity is one item of the metadata option. Remove only that item, and keep the others.
+		// Remove only the severity from the metadata option, and keep the other items.
 		if o.Name == "metadata" && slices.Contains(without, severityKey) {
 			items := strings.Split(rule.Unquote(o.Value), ",")
 			items = slices.DeleteFunc(items, func(item string) bool {
@@ -178,7 +181,7 @@ func rewrite(r *rule.Rule, action string, without []string, with ...string) stri
 		if o.HasValue {
 			b.WriteString(":" + o.Value)
 		}
-		if strings.HasSuffix(o.Value, `\`) { // it would escape the semicolon
+		if strings.HasSuffix(o.Value, `\`) { // a trailing backslash would escape the semicolon
 			b.WriteByte(' ')
 		}
 		b.WriteString("; ")

@@ -15,14 +15,16 @@ import (
 	sigmarule "fengsui/analyze/sigma/rule"
 )
 
-// selector selects rules. Exactly one of its fields is set.
+// selector selects rules. Exactly one of its fields is set. ids and matches select signatures (Suricata rules), each
+// represented by an entry. sigma selects Sigma rules.
 type selector struct {
-	ids     []idRange // single ids, which are looked up
+	ids     []idRange // ranges of exactly one id each, so that their signatures can be looked up without a scan
 	matches func(*entry) bool
 	sigma   func(*sigmarule.Rule) bool
 }
 
-// idRange selects the rules of one gid whose sid is between first and last, inclusive. A rev of 0 matches any revision.
+// idRange selects the rules of one gid (generator id) whose sid (signature id) is between first and last, inclusive. A
+// rev of 0 matches any revision.
 type idRange struct{ gid, first, last, rev uint32 }
 
 func (r idRange) contains(e *entry) bool {
@@ -34,6 +36,7 @@ var uuidForm = regexp.MustCompile(`^(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12
 // parseSelector parses a selector, and also returns its canonical form for storage.
 func parseSelector(text string) (s selector, stored string, err error) {
 	text = strings.TrimSpace(text)
+	// A bare UUID is the id of a Sigma rule.
 	if uuidForm.MatchString(text) {
 		text = "sigma:" + text
 	}
@@ -76,7 +79,8 @@ func parseSelector(text string) (s selector, stored string, err error) {
 	return s, stored, err
 }
 
-// cutSelector splits at the first colon, which may be full-width.
+// cutSelector splits a selector into its kind, in lower case, and its value. It cuts at the first colon, which may be
+// full-width. Without a colon, it returns text unchanged as the kind.
 func cutSelector(text string) (kind, value string) {
 	i := strings.IndexAny(text, ":：")
 	if i < 0 {
@@ -94,7 +98,8 @@ func parseUint32(text string) (uint32, bool) {
 	return uint32(n), err == nil
 }
 
-// parseIDs reads [gid:]sid[:rev] and [gid:]sid-[gid:]sid, with commas between them.
+// parseIDs parses a list of items of the forms [gid:]sid[:rev] and [gid:]sid-[gid:]sid, separated by commas or spaces.
+// It also returns the canonical form of the list. ok is false if text is not such a list.
 func parseIDs(text string) (ids []idRange, stored string, ok bool) {
 	var canonical []string
 	// Convert Chinese punctuation and full-width characters to ASCII, then remove spaces within an id or a range.
@@ -108,6 +113,7 @@ func parseIDs(text string) (ids []idRange, stored string, ok bool) {
 			var end idRange
 			end, ok = parseID(to)
 			r.last = end.first
+			// A range must ascend, and its start must not have a revision. Only the sid of its end is used.
 			ok = ok && end.first >= r.first && r.rev == 0
 		}
 		if !ok {
@@ -190,6 +196,8 @@ func groupNames(file string) []string {
 	return []string{base, strings.TrimSuffix(base, path.Ext(base))}
 }
 
+// fileMatcher returns a test that accepts a signature if the glob pattern matches one of the names that namesOf returns
+// for the signature's file.
 func fileMatcher(pattern string, namesOf func(file string) []string) (func(*entry) bool, error) {
 	re, err := glob(pattern)
 	return func(e *entry) bool { return slices.ContainsFunc(namesOf(e.file), re.MatchString) }, err
@@ -223,6 +231,7 @@ func sigmaMatcher(text string) (func(*sigmarule.Rule) bool, error) {
 		}
 		return func(r *sigmarule.Rule) bool { return re.MatchString(r.Title) }, nil
 	}
+	// Choose the function that returns the values of a rule against which the pattern is matched.
 	namesOf, known := map[string]func(*sigmarule.Rule) []string{
 		"product":  func(r *sigmarule.Rule) []string { return []string{r.Source.Product} },
 		"category": func(r *sigmarule.Rule) []string { return []string{r.Source.Category} },
@@ -248,7 +257,7 @@ func sigmaMatcher(text string) (func(*sigmarule.Rule) bool, error) {
 // in its path.
 func sigmaGroups(r *sigmarule.Rule) []string {
 	file := r.File
-	if _, inner, ok := strings.Cut(file, ": "); ok { // the path follows the name of its document
+	if _, inner, ok := strings.Cut(file, ": "); ok { // File may have the form "name of the enclosing document: path"; keep only the path
 		file = inner
 	}
 	names := groupNames(file)
