@@ -20,7 +20,7 @@ func Find(text []byte) []Hit { return new(finder).find(nil, text) }
 func Redact(text string) string {
 	b := []byte(text)
 	for n, ok := nextNumber(b, 0); ok; n, ok = nextNumber(b, n.to) {
-		if k, _ := formOf(n.bytes()); k != "" {
+		if k, _ := kindByFormat(n.bytes()); k != "" {
 			copy(b[n.from:], Mask(text[n.from:n.to]))
 		}
 	}
@@ -28,10 +28,10 @@ func Redact(text string) string {
 }
 
 const (
-	cellsMax     = 256 // a line with more is not a table row
-	headingGap   = 3   // lines above the first number that are searched for a heading
-	nameDistance = 48  // bytes searched for a name on each side of a number
-	listMin      = 5   // numbers that make a list
+	cellsMax           = 256 // a line with more is not a table row
+	headingSearchLines = 3   // lines above the first number that are searched for a heading
+	nameDistance       = 48  // bytes searched for a name on each side of a number
+	listNumbersMin     = 5   // numbers that make a list
 )
 
 // finder holds the search state. It keeps a table's heading from one chunk of a text to the next. A number's label is
@@ -51,29 +51,29 @@ type columnKey struct {
 }
 
 type column struct {
-	all, wellFormed, sequential int
-	last                        number
+	total, wellFormed, sequential int
+	last                          number
 }
 
 // add records a number, and whether it differs from the previous one only in its last digits, as serial numbers do.
 func (c *column) add(n number, wellFormed bool) {
-	c.all++
+	c.total++
 	if wellFormed {
 		c.wellFormed++
 	}
-	if bytes.HasPrefix(c.last.bytes(), n.digits[:n.size-2]) {
+	if bytes.HasPrefix(c.last.bytes(), n.digits[:n.digitCount-2]) {
 		c.sequential++
 	}
 	c.last = n
 }
 
-// isRandom reports whether the column has at least listMin numbers, of which fewer than half have an identifier's
+// isRandom reports whether the column has at least listNumbersMin numbers, of which fewer than half have an identifier's
 // format. The numbers that have the format then probably have it by chance.
-func (c *column) isRandom() bool { return c.all >= listMin && c.wellFormed*2 < c.all }
+func (c *column) isRandom() bool { return c.total >= listNumbersMin && c.wellFormed*2 < c.total }
 
 // isList reports whether at least 90% of the numbers have an identifier's format, and most are not sequential.
 func (c *column) isList() bool {
-	return c.wellFormed >= listMin && c.wellFormed*10 >= c.all*9 && c.sequential*2 < c.all
+	return c.wellFormed >= listNumbersMin && c.wellFormed*10 >= c.total*9 && c.sequential*2 < c.total
 }
 
 // candidate is a number with an identifier's format. Its context decides whether it becomes a Hit.
@@ -129,25 +129,25 @@ func hasNameNearby(text []byte, n number) bool {
 
 // scanLine evaluates the numbers on the last line of text, which begins at start. n is the first of them. The search
 // for a label begins at the offset scanned.
-func (f *finder) scanLine(text []byte, scanned, start int, n number) {
+func (f *finder) scanLine(text []byte, prevEnd, lineStart int, n number) {
 	var label, previousKind Kind
 	cell := 0
-	cellStart := start
-	for ok := true; ok; n, ok = nextNumber(text, scanned) {
+	cellStart := lineStart
+	for ok := true; ok; n, ok = nextNumber(text, prevEnd) {
 		// Advance to the cell that contains n.
-		for ; cell < len(f.cells) && start+f.cells[cell] <= n.from; cell++ {
-			cellStart = start + f.cells[cell]
+		for ; cell < len(f.cells) && lineStart+f.cells[cell] <= n.from; cell++ {
+			cellStart = lineStart + f.cells[cell]
 		}
-		key := columnKey{cell: -1, size: n.size}
+		key := columnKey{cell: -1, size: n.digitCount}
 		// The number begins its cell if only separators, quotes and signs precede it there.
 		if cell < len(f.cells) && len(bytes.TrimLeft(text[cellStart:n.from], " \t,|\"'=+")) == 0 {
 			key.cell = cell
 		}
-		// formOf returns the kind of identifier whose format the number has. weak means that the format is so common
+		// kindByFormat returns the kind of identifier whose format the number has. weak means that the format is so common
 		// that the number counts only if its label names the kind.
-		kind, weak := formOf(n.bytes())
+		kind, weak := kindByFormat(n.bytes())
 		const separatorBytesMax = len(`", "`)
-		followsNumber := scanned > start && n.from-scanned <= separatorBytesMax
+		followsNumber := prevEnd > lineStart && n.from-prevEnd <= separatorBytesMax
 		switch {
 		// The table's heading labels this cell.
 		case key.cell >= 0 && len(f.heading) == len(f.cells) && f.heading[cell] != "":
@@ -155,10 +155,10 @@ func (f *finder) scanLine(text []byte, scanned, start int, n number) {
 		case followsNumber && (kind == previousKind || label == otherLabel):
 			// A number directly after another keeps its label, as in "phone: 138…, 139…".
 		default:
-			label = labelKind(labelIn(text[scanned:n.from]))
+			label = labelKind(lastPhrase(text[prevEnd:n.from]))
 		}
 		key.label = label
-		scanned = n.to
+		prevEnd = n.to
 		previousKind = kind
 		f.addNumber(key, n, kind, weak)
 	}
@@ -194,7 +194,7 @@ func (f *finder) addNumber(key columnKey, n number, kind Kind, weak bool) {
 
 // seekHeading searches the last lines of above for a heading that names the cells of the current line.
 func (f *finder) seekHeading(above []byte) {
-	for range headingGap {
+	for range headingSearchLines {
 		above = bytes.TrimRight(above, "\r\n")
 		if len(above) == 0 {
 			return
@@ -220,7 +220,7 @@ func headingOf(line []byte, cells int) (heading []Kind) {
 	for i, to := range ends {
 		cell := bytes.TrimSpace(line[from:to])
 		from = to
-		if len(cell) > labelMax {
+		if len(cell) > labelBytesMax {
 			continue
 		}
 		if label := labelKind(cell); label != "" {

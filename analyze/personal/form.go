@@ -89,9 +89,9 @@ func luhn(n []byte) bool {
 	return sum%10 == 0
 }
 
-// formOf returns the kind whose format a number has. A weak format is so common that the number counts only if its
+// kindByFormat returns the kind whose format a number has. A weak format is so common that the number counts only if its
 // label names the kind.
-func formOf(n []byte) (k Kind, weak bool) {
+func kindByFormat(n []byte) (k Kind, weak bool) {
 	switch {
 	case isLetter(n[0]):
 		return Passport, true
@@ -128,7 +128,7 @@ func Form(value string) (k Kind, weak bool) {
 		text = bytes.TrimPrefix(text, []byte(country))
 	}
 	if n, ok := nextNumber(text, 0); ok && n.from == 0 && n.to == len(text) {
-		return formOf(n.bytes())
+		return kindByFormat(n.bytes())
 	}
 	return "", false
 }

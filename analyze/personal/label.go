@@ -53,8 +53,8 @@ var wordsByEnd = sync.OnceValue(func() *[256][]labelWord {
 	return &table
 })
 
-// labelMax is the maximum length of a label in bytes, which is twenty Chinese characters.
-const labelMax = 60
+// labelBytesMax is the maximum length of a label in bytes, which is twenty Chinese characters.
+const labelBytesMax = 60
 
 // AppendWords appends a name in lower case with a space before each of its words: userIDCard and user_id_card become "
 // user id card". Forms pad short labels with spaces, so 姓 名 is one word.
@@ -102,7 +102,7 @@ func mayBeginSpace(c byte) bool { return c == ' ' || c == "\u3000"[0] || c == "\
 // labelKind returns the kind that a label names. The last significant word wins: order_phone is a phone, and 手机订单号
 // (phone order number) is an order.
 func labelKind(label []byte) (kind Kind) {
-	var buf [2 * labelMax]byte
+	var buf [2 * labelBytesMax]byte
 	text := AppendWords(buf[:0], label)
 	table := wordsByEnd()
 	for end := len(text); end > 0; end-- {
@@ -121,10 +121,10 @@ func labelKind(label []byte) (kind Kind) {
 	return kind
 }
 
-// labelIn returns the last phrase of the text before a number.
-func labelIn(before []byte) []byte {
+// lastPhrase returns the last phrase of the text before a number.
+func lastPhrase(before []byte) []byte {
 	before = bytes.TrimRight(before, " \t\r\n,|\"'")
-	before = before[max(0, len(before)-labelMax):]
+	before = before[max(0, len(before)-labelBytesMax):]
 	lastSeparator := bytes.LastIndexFunc(before, func(r rune) bool {
 		switch r {
 		case '\n', '\t', ',', ';', '|', '{', '&', '?', '<', '，', '。', '；':

@@ -9,12 +9,12 @@ const (
 
 // number is a long standalone run of digits, or a passport's letters and digits.
 type number struct {
-	from, to int
-	size     int
-	digits   [digitsMax]byte // without separators and country code
+	from, to   int
+	digitCount int
+	digits     [digitsMax]byte // without separators and country code
 }
 
-func (n *number) bytes() []byte { return n.digits[:n.size] }
+func (n *number) bytes() []byte { return n.digits[:n.digitCount] }
 
 // groupings are the usual digit groups of long numbers, longest first. It is read-only.
 var groupings = [][]int{{4, 4, 4, 4, 3}, {4, 4, 4, 4}, {6, 4, 4, 4}, {6, 8, 4}, {3, 4, 4}, {6, 13}}
@@ -61,8 +61,8 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		}
 		for _, c := range digits {
 			if c != ' ' && c != '-' {
-				n.digits[n.size] = c
-				n.size++
+				n.digits[n.digitCount] = c
+				n.digitCount++
 			}
 		}
 		return n, true

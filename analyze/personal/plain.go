@@ -37,14 +37,14 @@ func Plain(body []byte) []byte {
 // character X was typed as a similar symbol.
 func normalizeCheckX(text []byte) []byte {
 	const digitsBeforeX = 17
-	for _, sign := range [][]byte{[]byte("×"), []byte("Ⅹ"), []byte("Ｘ")} {
-		if !bytes.Contains(text, sign) {
+	for _, lookalike := range [][]byte{[]byte("×"), []byte("Ⅹ"), []byte("Ｘ")} {
+		if !bytes.Contains(text, lookalike) {
 			continue
 		}
 		out := make([]byte, 0, len(text))
-		for part := range bytes.SplitAfterSeq(text, sign) {
-			before, endsInSign := bytes.CutSuffix(part, sign)
-			if endsInSign && countTrailingDigits(before) == digitsBeforeX {
+		for part := range bytes.SplitAfterSeq(text, lookalike) {
+			before, endsInLookalike := bytes.CutSuffix(part, lookalike)
+			if endsInLookalike && countTrailingDigits(before) == digitsBeforeX {
 				out = append(append(out, before...), 'X')
 			} else {
 				out = append(out, part...)
@@ -115,32 +115,32 @@ func unescape(text []byte) []byte {
 func flatten(markup []byte) []byte {
 	out := make([]byte, 0, len(markup)/2)
 	inCell := false
-	var layout table
-	z := html.NewTokenizer(bytes.NewReader(markup))
-	z.AllowCDATA(true)
-	for token := z.Next(); token != html.ErrorToken; token = z.Next() {
+	var cells table
+	tokenizer := html.NewTokenizer(bytes.NewReader(markup))
+	tokenizer.AllowCDATA(true)
+	for token := tokenizer.Next(); token != html.ErrorToken; token = tokenizer.Next() {
 		if token == html.TextToken || token == html.CommentToken {
-			text := z.Text()
+			text := tokenizer.Text()
 			if inCell {
 				text = bytes.Join(bytes.Fields(text), []byte(" "))
 			}
 			out = append(out, text...)
 			continue
 		}
-		name, hasAttr := z.TagName()
+		name, hasAttr := tokenizer.TagName()
 		opens := token != html.EndTagToken
 		switch tag := atom.Lookup(name); tag {
 		case atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font:
 			// Inline tags add no separator, because word processors put them in the middle of numbers.
 		case atom.Tr, atom.Table:
-			out = layout.endRow(out)
+			out = cells.endRow(out)
 			inCell = false
 			if tag == atom.Table {
-				layout = table{}
+				cells = table{}
 			}
 		case atom.Td, atom.Th:
 			if opens {
-				out = layout.cell(out, z, hasAttr)
+				out = cells.cell(out, tokenizer, hasAttr)
 			}
 			inCell = true
 		default:
@@ -159,7 +159,7 @@ func flatten(markup []byte) []byte {
 			// Keep all attributes of an XML element, and the name and value of an HTML input.
 			for hasAttr && (isXML || tag == atom.Input) {
 				var key, value []byte
-				key, value, hasAttr = z.TagAttr()
+				key, value, hasAttr = tokenizer.TagAttr()
 				if isXML || string(key) == "name" || string(key) == "value" {
 					out = append(out, key...)
 					out = append(out, '=')
