@@ -34,8 +34,10 @@ const (
 	listNumbersMin     = 5   // numbers that make a list
 )
 
-// finder holds the search state. It keeps a table's heading from one chunk of a text to the next. A number's label is
-// the kind of data that the words before it, or its column heading, say it is.
+// finder holds the search state. It keeps a table's heading from one chunk of a text to the next.
+//
+// A number is a long standalone run of digits, or a passport's letters and digits. Its label is the kind of data that
+// is named by the words before it or by its column heading.
 type finder struct {
 	heading    []Kind
 	cells      []int // end offsets of the current line's cells
@@ -67,8 +69,8 @@ func (c *column) add(n number, wellFormed bool) {
 	c.last = n
 }
 
-// isRandom reports whether the column has at least listNumbersMin numbers, of which fewer than half have an identifier's
-// format. The numbers that have the format then probably have it by chance.
+// isRandom reports whether the column has at least listNumbersMin numbers, of which fewer than half have an
+// identifier's format. The numbers that have the format then probably have it by chance.
 func (c *column) isRandom() bool { return c.total >= listNumbersMin && c.wellFormed*2 < c.total }
 
 // isList reports whether at least 90% of the numbers have an identifier's format, and most are not sequential.
@@ -127,8 +129,9 @@ func hasNameNearby(text []byte, n number) bool {
 	return hasName(text[from:to])
 }
 
-// scanLine evaluates the numbers on the last line of text, which begins at start. n is the first of them. The search
-// for a label begins at the offset scanned.
+// scanLine evaluates the numbers on the last line of text, which begins at lineStart. n is the first of them. A
+// number's label is searched for between prevEnd and the number. At first, prevEnd is the end of the text that was
+// scanned before. After that, it is the end of the previous number on the line.
 func (f *finder) scanLine(text []byte, prevEnd, lineStart int, n number) {
 	var label, previousKind Kind
 	cell := 0
@@ -153,7 +156,8 @@ func (f *finder) scanLine(text []byte, prevEnd, lineStart int, n number) {
 		case key.cell >= 0 && len(f.heading) == len(f.cells) && f.heading[cell] != "":
 			label = f.heading[cell]
 		case followsNumber && (kind == previousKind || label == otherLabel):
-			// A number directly after another keeps its label, as in "phone: 138…, 139…".
+			// Leave label unchanged. A number directly after another of the same kind shares its label, as in "phone:
+			// 138…, 139…". The label otherLabel, for numbers that identify things, carries over to any kind.
 		default:
 			label = labelKind(lastPhrase(text[prevEnd:n.from]))
 		}
@@ -233,8 +237,9 @@ func headingOf(line []byte, cells int) (heading []Kind) {
 	return heading
 }
 
-// cellEnds appends the end offsets of a line's cells. It splits at tabs; without tabs, at commas and bars outside
-// quotes; and without those, at spaces that do not group digits.
+// cellEnds appends the end offsets of a line's cells. It splits at tabs. In a line without tabs, it splits at commas
+// and bars outside quotes. In a line without those either, it splits at spaces that do not group digits. It returns no
+// cells for a line that has too many to be a table row.
 func cellEnds(ends []int, line []byte) []int {
 	line = bytes.TrimRight(line, " \r")
 	hasTabs := bytes.IndexByte(line, '\t') >= 0

@@ -39,6 +39,7 @@ func IsIdentity(n []byte) bool {
 	if century < 18 || century > 20 || !isMonthAndDay(n[10:]) {
 		return false
 	}
+	// The weights are the powers of 2 modulo 11, counted from the right.
 	sum, weight := 0, 1
 	for i := 16; i >= 0; i-- {
 		weight = weight * 2 % 11
@@ -89,8 +90,8 @@ func luhn(n []byte) bool {
 	return sum%10 == 0
 }
 
-// kindByFormat returns the kind whose format a number has. A weak format is so common that the number counts only if its
-// label names the kind.
+// kindByFormat returns the kind whose format the number n has, or "". weak means that the format is too common to
+// identify the kind alone. Such a number counts only if a label near it, such as a column heading, names the kind.
 func kindByFormat(n []byte) (k Kind, weak bool) {
 	switch {
 	case isLetter(n[0]):
@@ -106,9 +107,9 @@ func kindByFormat(n []byte) (k Kind, weak bool) {
 		return Card, false
 	case len(n) >= 16 && len(n) <= 19 && n[0] >= '3' && luhn(n): // debit cards from before UnionPay
 		return Card, true
-	case len(n) == 20 && IsIdentity(n[:18]) && hasProvinceCode(n): // a disability card adds the kind and degree
+	case len(n) == 20 && IsIdentity(n[:18]) && hasProvinceCode(n): // a disability card: an identity number and two more digits
 		return Identity, true
-	case len(n) == 15 && hasProvinceCode(n) && isMonthAndDay(n[8:]): // issued until 1999, without a check digit
+	case len(n) == 15 && hasProvinceCode(n) && isMonthAndDay(n[8:]): // an old identity number, without a check digit
 		return Identity, true
 	}
 	return "", false
@@ -120,9 +121,10 @@ func isExamplePhone(n []byte) bool {
 	return string(n) == "13800138000" || bytes.Count(n[3:], n[3:4]) == 8
 }
 
-// Form returns the kind whose format a standalone value, such as a cell, has. weak reports that the format is too
-// common to mean anything without a label.
+// Form returns the kind whose format a standalone value, such as a cell, has. It returns "" if there is none. weak
+// reports that the format is too common to mean anything without a label.
 func Form(value string) (k Kind, weak bool) {
+	// Remove the apostrophe that marks a cell as text in a spreadsheet, and China's country code +86.
 	text := []byte(strings.TrimLeft(strings.TrimSpace(value), "'+"))
 	for _, country := range []string{"86 ", "86-"} {
 		text = bytes.TrimPrefix(text, []byte(country))
@@ -133,7 +135,7 @@ func Form(value string) (k Kind, weak bool) {
 	return "", false
 }
 
-// surnames covers about 95 percent of the population.
+// surnames lists common Chinese surnames, which cover about 95 percent of the population.
 const surnames = "王李张刘陈杨黄赵吴周徐孙马朱胡郭何林高罗郑梁谢宋唐许邓韩冯曹彭曾肖田董潘袁蔡蒋余于杜叶程魏苏吕丁任卢姚沈钟姜崔谭陆范汪廖石金韦贾夏付方邹熊白孟秦邱侯江尹薛闫段雷龙黎史陶贺毛郝顾龚邵万" +
 	"覃武钱戴严欧莫孔向常汤康易乔赖文施洪牛樊葛邢安齐伍庞颜倪庄聂章鲁岳翟殷詹申耿关兰焦俞左柳甘祝包宁尚符舒阮柯纪梅童凌毕季裴霍涂苗谷盛曲翁冉骆蓝游辛靳柴蒙鲍喻祁蒲滕屈饶牟艾尤穆卓傅萧阎司诸"
 
@@ -144,7 +146,7 @@ const notNames = " 金额 方式 方法 方案 方向 文件 文号 文章 文�
 func IsName(word []byte) bool {
 	first, size := utf8.DecodeRune(word)
 	last, _ := utf8.DecodeLastRune(word)
-	// A name has two or three characters, or four if it may begin with a compound surname.
+	// A name has two or three characters. It may have four if its first character can begin a compound surname.
 	n := utf8.RuneCount(word)
 	hasNameLength := n == 2 || n == 3 || (n == 4 && strings.ContainsRune("欧司诸", first))
 	if !hasNameLength || !strings.ContainsRune(surnames, first) {
@@ -166,7 +168,8 @@ func isNonNameRune(r rune) bool {
 	return r != '*' && (r < utf8.RuneSelf || !unicode.Is(unicode.Han, r))
 }
 
-// Mask leaves enough of a number to recognise it in its source, and too little to use it.
+// Mask replaces the middle of a number with asterisks. It leaves enough to recognise the number in its source, but too
+// little to use it.
 func Mask(value string) string {
 	before, after := 3, 4
 	// A value that is shorter than a phone number, such as a passport number, keeps fewer characters.

@@ -8,10 +8,12 @@ import (
 	"unicode/utf8"
 )
 
-// Pseudo-kinds that a label may have besides the real ones.
+// A label is the text that names a number, such as a column heading. Besides a Kind of personal data, it can indicate
+// one of these pseudo-kinds.
 const (
 	otherLabel Kind = "other" // the number identifies a thing, not a person
-	// like otherLabel, unless another word is more specific: 编号 (number), but 身份证编号 (ID card number)
+	// vagueLabel is like otherLabel, but yields to a more specific word. 编号 (number) alone is not personal, but 身份证编号
+	// (ID card number) is.
 	vagueLabel     Kind = "vague"
 	publishedLabel Kind = "published" // an office's number or an example; overrides all other words
 )
@@ -21,8 +23,7 @@ type labelWord struct {
 	kind Kind
 }
 
-// wordsByEnd returns the words that occur in labels, indexed by their last byte. A label is the text that names a
-// number, such as a column heading.
+// wordsByEnd returns the words that occur in labels, indexed by their last byte.
 var wordsByEnd = sync.OnceValue(func() *[256][]labelWord {
 	var table [256][]labelWord
 	for _, list := range []struct {
@@ -53,11 +54,12 @@ var wordsByEnd = sync.OnceValue(func() *[256][]labelWord {
 	return &table
 })
 
-// labelBytesMax is the maximum length of a label in bytes, which is twenty Chinese characters.
+// labelBytesMax is the maximum length of a label, which is enough for twenty Chinese characters.
 const labelBytesMax = 60
 
-// AppendWords appends a name in lower case with a space before each of its words: userIDCard and user_id_card become "
-// user id card". Forms pad short labels with spaces, so 姓 名 is one word.
+// AppendWords appends a name in lower case, with a space before each of its words, including the first. For example,
+// userIDCard and user_id_card both give the words user, id and card. Printed forms pad short Chinese labels with
+// spaces, so 姓 名 counts as one word.
 func AppendWords(dst, name []byte) []byte {
 	upper := func(i int) bool { return i < len(name) && name[i] >= 'A' && name[i] <= 'Z' }
 	lower := func(i int) bool { return i < len(name) && name[i] >= 'a' && name[i] <= 'z' }
@@ -111,8 +113,8 @@ func labelKind(label []byte) (kind Kind) {
 			continue
 		}
 		for _, w := range table[text[end-1]] {
-			// The text is scanned backwards, so an earlier word replaces the result only if that is vague, or if the
-			// word marks a published number.
+			// The text is scanned backwards, so the first match is the last word. An earlier word replaces it only if
+			// the last word is vague, or if the earlier word marks a published number.
 			if (kind == "" || kind == vagueLabel || w.kind == publishedLabel) && bytes.HasSuffix(text[:end], w.text) {
 				kind = w.kind
 			}
@@ -121,7 +123,7 @@ func labelKind(label []byte) (kind Kind) {
 	return kind
 }
 
-// lastPhrase returns the last phrase of the text before a number.
+// lastPhrase returns the last phrase of the text before a number. That phrase serves as the number's label.
 func lastPhrase(before []byte) []byte {
 	before = bytes.TrimRight(before, " \t\r\n,|\"'")
 	before = before[max(0, len(before)-labelBytesMax):]

@@ -7,7 +7,7 @@ const (
 	digitsMax = 20
 )
 
-// number is a long standalone run of digits, or a passport's letters and digits.
+// number is a long standalone run of digits, or a passport's letters and digits. It occupies text[from:to].
 type number struct {
 	from, to   int
 	digitCount int
@@ -29,11 +29,11 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		at = endOfDigits(text, at)
 		to := at
 		switch size := to - from; {
-		// The number of a disability card is an identity card number and two more digits. If the identity card number
-		// ends in X, the run has stopped there.
+		// A Chinese identity card number has 18 characters, of which the last may be X. A disability certificate's
+		// number appends two more digits. After an X, the run has ended too early, so include those two digits.
 		case size == 18 && endOfDigits(text, to) == to+2:
 			to += 2
-		// A run of this length is a number as it is.
+		// A run of this length needs no adjustment.
 		case size >= digitsMin && size <= digitsMax:
 		// A passport number is E or G with eight digits, or E and a letter with seven.
 		case size == 8 && from >= 1 && (text[from-1] == 'E' || text[from-1] == 'G'):
@@ -41,6 +41,8 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		case size == 7 && from >= 2 && text[from-2] == 'E' && isLetter(text[from-1]):
 			from -= 2
 		default:
+			// The run may be the first group of a number that is written with spaces or hyphens. If it is not,
+			// endOfGroups returns 0, and the search continues after the run.
 			to = endOfGroups(text, from, to)
 			if to == 0 {
 				continue
@@ -52,7 +54,7 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		n.from = from
 		n.to = to
 		digits := text[from:to]
-		// Strip China's country code from a phone number.
+		// Strip China's country code from a mobile phone number, which has exactly digitsMin digits without it.
 		if prefixLen := len(digits) - digitsMin; prefixLen > 0 {
 			prefix := digits[:prefixLen]
 			if string(prefix) == "86" || string(prefix) == "0086" {
@@ -70,7 +72,8 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 	return n, false
 }
 
-// endOfDigits returns the end of a run of digits. The X of an identity card counts as a digit.
+// endOfDigits returns the end of a run of digits. It includes one trailing X, which can be the check character of an
+// identity number.
 func endOfDigits(text []byte, at int) int {
 	for at < len(text) && isDigit(text[at]) {
 		at++
@@ -81,7 +84,8 @@ func endOfDigits(text []byte, at int) int {
 	return at
 }
 
-// endOfGroups returns the end of a grouped number whose first group is text[from:to], or 0.
+// endOfGroups returns the end of a grouped number whose first group is text[from:to]. It returns 0 if the text there
+// matches none of the groupings.
 func endOfGroups(text []byte, from, to int) int {
 	if to == len(text) {
 		return 0

@@ -13,9 +13,9 @@ import (
 	"golang.org/x/text/width"
 )
 
-// Plain converts a server's response into text for Find. It decodes GB 18030 and UTF-16, and resolves JSON escapes and
-// full-width digits. Markup is reduced to a line for each row or paragraph, with tabs between cells. It may return body
-// itself.
+// Plain converts a server's response into text in which Find can search for personal data. It decodes GB 18030 and
+// UTF-16, and resolves JSON escapes and full-width digits. Markup is reduced to a line for each row or paragraph, with
+// tabs between cells. It may return body itself.
 func Plain(body []byte) []byte {
 	if enc := Encoding(body); enc != encoding.Nop {
 		if decoded, err := enc.NewDecoder().Bytes(body); err == nil {
@@ -91,6 +91,7 @@ func unescape(text []byte) []byte {
 	var out []byte
 	for {
 		before, after, _ := bytes.Cut(text, []byte(`\`))
+		// There is no further escape. out is still nil if the text had none at all.
 		if len(after) == 0 {
 			if out == nil {
 				return text
@@ -115,6 +116,7 @@ func unescape(text []byte) []byte {
 func flatten(markup []byte) []byte {
 	out := make([]byte, 0, len(markup)/2)
 	inCell := false
+	// cells writes the tabs and newlines of the current table, and keeps its columns aligned when cells are merged.
 	var cells table
 	tokenizer := html.NewTokenizer(bytes.NewReader(markup))
 	tokenizer.AllowCDATA(true)
