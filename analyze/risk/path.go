@@ -68,7 +68,7 @@ func Paths(machines []Machine) (paths [][]Step) {
 		}
 	}
 	// Search breadth first, starting with the machines at which an attacker can enter.
-	extend(nil, g.entries)
+	extend(nil, g.entrySteps)
 	for len(queue) > 0 {
 		path := queue[0]
 		queue = queue[1:]
@@ -78,9 +78,9 @@ func Paths(machines []Machine) (paths [][]Step) {
 		}
 		if len(path) < stepsMax && m.Address.IsValid() {
 			extend(path, g.byClient[m.Address])
-			extend(path, g.bySegment[segment(m.Address)])
+			extend(path, g.bySubnet[subnetOf(m.Address)])
 			// Each segment is expanded only once, which keeps the search linear.
-			delete(g.bySegment, segment(m.Address))
+			delete(g.bySubnet, subnetOf(m.Address))
 		}
 	}
 	return paths
@@ -88,23 +88,23 @@ func Paths(machines []Machine) (paths [][]Step) {
 
 // graph holds the possible steps, indexed by their starting point.
 type graph struct {
-	entries   []Step
-	byClient  map[netip.Addr][]Step
-	bySegment map[netip.Prefix][]Step
+	entrySteps []Step
+	byClient   map[netip.Addr][]Step
+	bySubnet   map[netip.Prefix][]Step
 }
 
 func newGraph(machines []Machine) graph {
-	g := graph{byClient: map[netip.Addr][]Step{}, bySegment: map[netip.Prefix][]Step{}}
+	g := graph{byClient: map[netip.Addr][]Step{}, bySubnet: map[netip.Prefix][]Step{}}
 	for i, m := range machines {
 		if at := slices.IndexFunc(m.Openings, func(o Opening) bool { return o.Exposed }); at >= 0 {
 			exposed := m.Openings[at]
-			g.entries = append(g.entries, Step{Machine: i, How: FromOutside, Port: exposed.Port, Opening: exposed.ID})
+			g.entrySteps = append(g.entrySteps, Step{Machine: i, How: FromOutside, Port: exposed.Port, Opening: exposed.ID})
 		} else if m.Marks.Has(Compromised) {
-			g.entries = append(g.entries, Step{Machine: i, How: IsThere})
+			g.entrySteps = append(g.entrySteps, Step{Machine: i, How: IsThere})
 		}
 		if len(m.Openings) > 0 {
-			subnet := segment(m.Address)
-			g.bySegment[subnet] = append(g.bySegment[subnet], Step{
+			subnet := subnetOf(m.Address)
+			g.bySubnet[subnet] = append(g.bySubnet[subnet], Step{
 				Machine: i, How: AsNeighbour, Port: m.Openings[0].Port, Opening: m.Openings[0].ID,
 			})
 		}
@@ -125,7 +125,7 @@ func newGraph(machines []Machine) graph {
 	return g
 }
 
-func segment(a netip.Addr) netip.Prefix {
+func subnetOf(a netip.Addr) netip.Prefix {
 	if a.Is4() {
 		return netip.PrefixFrom(a, 24).Masked()
 	}

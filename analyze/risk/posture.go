@@ -71,32 +71,34 @@ func (m Marks) ThreatGrade() int {
 // measure is a proportion of assets that costs points. Its denominator is the assets that have all the marks in among.
 // Its numerator is those of them that also have all the marks in with, and none in without.
 type measure struct {
-	part, name           string
-	among, with, without Marks
-	points               int // the most that it can cost, out of its part's 100
+	part, name                     string
+	population, required, excluded Marks
+	points                         int // the most that it can cost, out of its part's 100
 }
 
 // measures are deliberately not configurable, because scores are comparable only if they are computed in the same way.
 // The measures of one part must be adjacent.
 var measures = []measure{
-	{part: "threat", name: "attacked", with: Attacked, points: 30},
-	{part: "threat", name: "targeted", with: Attacked | Vulnerable, points: 30},
-	{part: "threat", name: "fallen", with: Compromised, points: 40},
-	{part: "asset", name: "unregistered", with: Unregistered, points: 40},
-	{part: "asset", name: "unowned", with: Unowned, points: 20},
-	{part: "asset", name: "important_reachable", among: Important, with: Reachable, points: 40},
-	{part: "weakness", name: "unsurveyed", without: Scanned, points: 40},
-	{part: "weakness", name: "surveyed_weak", among: Scanned, with: Vulnerable, points: 30},
-	{part: "weakness", name: "surveyed_exploitable", among: Scanned, with: Exploitable, points: 30},
-	{part: "data", name: "data_exposed", among: HoldsData, with: Exposed, points: 30},
-	{part: "data", name: "data_weak", among: HoldsData, with: Vulnerable, points: 40},
-	{part: "data", name: "data_attacked", among: HoldsData, with: Attacked, points: 30},
-	{part: "response", name: "unanswered", among: Attacked, with: AlertUnclaimed, points: 40},
-	{part: "response", name: "untended", among: Vulnerable, with: VulnUnticketed, points: 30},
-	{part: "response", name: "overdue", among: Ticketed, with: Overdue, points: 30},
+	{part: "threat", name: "attacked", required: Attacked, points: 30},
+	{part: "threat", name: "targeted", required: Attacked | Vulnerable, points: 30},
+	{part: "threat", name: "fallen", required: Compromised, points: 40},
+	{part: "asset", name: "unregistered", required: Unregistered, points: 40},
+	{part: "asset", name: "unowned", required: Unowned, points: 20},
+	{part: "asset", name: "important_reachable", population: Important, required: Reachable, points: 40},
+	{part: "weakness", name: "unsurveyed", excluded: Scanned, points: 40},
+	{part: "weakness", name: "surveyed_weak", population: Scanned, required: Vulnerable, points: 30},
+	{part: "weakness", name: "surveyed_exploitable", population: Scanned, required: Exploitable, points: 30},
+	{part: "data", name: "data_exposed", population: HoldsData, required: Exposed, points: 30},
+	{part: "data", name: "data_weak", population: HoldsData, required: Vulnerable, points: 40},
+	{part: "data", name: "data_attacked", population: HoldsData, required: Attacked, points: 30},
+	{part: "response", name: "unanswered", population: Attacked, required: AlertUnclaimed, points: 40},
+	{part: "response", name: "untended", population: Vulnerable, required: VulnUnticketed, points: 30},
+	{part: "response", name: "overdue", population: Ticketed, required: Overdue, points: 30},
 }
 
-func (m measure) counts(marks Marks) bool { return marks.Has(m.among|m.with) && marks&m.without == 0 }
+func (m measure) counts(marks Marks) bool {
+	return marks.Has(m.population|m.required) && marks&m.excluded == 0
+}
 
 // Selector returns a predicate for the assets that the named measure counts, or that have the named mark. For "" it
 // accepts all.
@@ -105,7 +107,7 @@ func Selector(name string) (selects func(Marks) bool, known bool) {
 		return measures[i].counts, true
 	}
 	if i := slices.Index(markNames, name); i >= 0 {
-		return measure{with: 1 << i}.counts, true
+		return measure{required: 1 << i}.counts, true
 	}
 	return measure{}.counts, name == ""
 }
@@ -122,7 +124,7 @@ func (c Census) Add(other Census) {
 }
 
 // Count returns the number of assets that have all the given marks.
-func (c Census) Count(all Marks) int { return c.count(measure{with: all}) }
+func (c Census) Count(all Marks) int { return c.count(measure{required: all}) }
 
 func (c Census) count(m measure) (sum int) {
 	for marks, n := range c {
@@ -168,7 +170,7 @@ func (c Census) Posture() Posture {
 		if i == 0 || m.part != measures[i-1].part {
 			p.Parts = append(p.Parts, Part{Name: m.part})
 		}
-		in := Input{Name: m.name, Count: c.count(m), Among: c.Count(m.among), Points: m.points}
+		in := Input{Name: m.name, Count: c.count(m), Among: c.Count(m.population), Points: m.points}
 		if in.Among > 0 {
 			proportion := float64(in.Count) / float64(in.Among)
 			in.Lost = math.Round(10*float64(m.points)*math.Sqrt(proportion)) / 10 // rounded to one decimal
@@ -177,7 +179,7 @@ func (c Census) Posture() Posture {
 		part.Inputs = append(part.Inputs, in)
 	}
 	// Score each part that has an applicable input. The overall score is the mean of these.
-	var sum, scored float64
+	var sum, scoredParts float64
 	for i, part := range p.Parts {
 		var points, lost float64
 		for _, in := range part.Inputs {
@@ -190,11 +192,11 @@ func (c Census) Posture() Posture {
 			score := math.Round(100 * (points - lost) / points)
 			p.Parts[i].Score = new(int(score))
 			sum = sum + score
-			scored = scored + 1
+			scoredParts = scoredParts + 1
 		}
 	}
-	if scored > 0 {
-		p.Score = new(int(math.Round(sum / scored)))
+	if scoredParts > 0 {
+		p.Score = new(int(math.Round(sum / scoredParts)))
 	}
 	return p
 }
