@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-// Machine is an asset from an attacker's point of view.
+// Machine is an asset from an attacker's point of view. Marks holds its properties, such as Important and Compromised.
+// Openings lists its vulnerabilities that can be exploited over the network.
 type Machine struct {
 	Address  netip.Addr // zero for an asset known only by name
 	Marks    Marks
@@ -13,7 +14,8 @@ type Machine struct {
 	Services []Service
 }
 
-// Opening is a vulnerability through which a machine can be compromised over the network.
+// Opening is a vulnerability through which a machine can be compromised over the network. Exposed means that it can be
+// reached from outside the site.
 type Opening struct {
 	ID      string
 	Port    uint16 // 0 means any open port
@@ -79,14 +81,16 @@ func Paths(machines []Machine) (paths [][]Step) {
 		if len(path) < stepsMax && m.Address.IsValid() {
 			extend(path, g.byClient[m.Address])
 			extend(path, g.bySubnet[subnetOf(m.Address)])
-			// Each segment is expanded only once, which keeps the search linear.
+			// Each subnet is expanded only once, which keeps the search linear.
 			delete(g.bySubnet, subnetOf(m.Address))
 		}
 	}
 	return paths
 }
 
-// graph holds the possible steps, indexed by their starting point.
+// graph holds the possible steps, indexed by their starting point. entrySteps start a path. byClient holds the steps
+// from a client's address to the machines that it uses. bySubnet holds the steps to the vulnerable machines of a
+// subnet.
 type graph struct {
 	entrySteps []Step
 	byClient   map[netip.Addr][]Step
@@ -108,6 +112,8 @@ func newGraph(machines []Machine) graph {
 				Machine: i, How: AsNeighbour, Port: m.Openings[0].Port, Opening: m.Openings[0].ID,
 			})
 		}
+		// A client can take over the machine through a service that is vulnerable, or that is on one of the adminPorts.
+		// Other services give no step.
 		for _, s := range m.Services {
 			step := Step{Machine: i, How: WithAccess, Port: s.Port}
 			affectsService := func(o Opening) bool { return o.Port == 0 || o.Port == s.Port }

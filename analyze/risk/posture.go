@@ -8,7 +8,7 @@ import (
 // Marks is a bit set of an asset's properties.
 type Marks uint16
 
-// These are the properties of an asset. Their external names are in markNames.
+// These are the properties of an asset. A unit is the organization that is responsible for an asset.
 const (
 	Important Marks = 1 << iota
 	HoldsData
@@ -27,6 +27,8 @@ const (
 	Overdue // has an overdue ticket
 )
 
+// markNames holds the external name of each mark, in bit order. Some differ from the Go names: "surveyed" is Scanned,
+// "weak" is Vulnerable, "fallen" is Compromised, "unanswered" is AlertUnclaimed, and "untended" is VulnUnticketed.
 var markNames = []string{
 	"important", "data", "unregistered", "unowned", "exposed", "surveyed",
 	"weak", "exploitable", "reachable", "attacked", "fallen", "unanswered",
@@ -54,7 +56,9 @@ func (m Marks) Names() []string {
 	return names
 }
 
-// ThreatGrade grades how often the asset can expect to be attacked, from 2 to 5. A compromised asset has 5.
+// ThreatGrade grades how often the asset can expect to be attacked, from 2 to 5. A compromised asset has 5. Otherwise
+// the grade rises by one for each of three reasons: the asset is exposed or reachable, it is exploitable, or it was
+// attacked.
 func (m Marks) ThreatGrade() int {
 	if m.Has(Compromised) {
 		return 5
@@ -68,8 +72,11 @@ func (m Marks) ThreatGrade() int {
 	return grade
 }
 
-// measure is a proportion of assets that costs points. Its denominator is the assets that have all the marks in among.
-// Its numerator is those of them that also have all the marks in with, and none in without.
+// measure is a proportion of assets that lowers the posture score. The score has five parts, such as "threat" and
+// "data", and each measure belongs to one part.
+//
+// The denominator is the number of assets that have all the marks in population. The numerator counts those of them
+// that also have all the marks in required, and none in excluded.
 type measure struct {
 	part, name                     string
 	population, required, excluded Marks
@@ -96,6 +103,7 @@ var measures = []measure{
 	{part: "response", name: "overdue", population: Ticketed, required: Overdue, points: 30},
 }
 
+// counts reports whether an asset with these marks belongs to the measure's numerator.
 func (m measure) counts(marks Marks) bool {
 	return marks.Has(m.population|m.required) && marks&m.excluded == 0
 }
@@ -112,8 +120,8 @@ func Selector(name string) (selects func(Marks) bool, known bool) {
 	return measure{}.counts, name == ""
 }
 
-// Census counts assets by their marks. A city's census is the sum of its counties'. It is stored, so new marks may only
-// be appended.
+// Census counts assets by their marks. A site's census is the sum of those of the sites below it, as a city's is of its
+// counties'. A census is stored, so the bits of existing marks must not change, and new marks may only be appended.
 type Census map[Marks]int
 
 // Add adds the counts of another census.
