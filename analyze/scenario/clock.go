@@ -80,5 +80,5 @@ func (as *activeStep) stateForEvent(state *keyState, view *eventView) *keyState 
 // completed. The event must not precede the completing event (c.from). It must also be at most within after c.at, the
 // time of the key's newest event at completion.
 func (c *completion) isFollowedAt(at time.Time, within time.Duration) bool {
-	return c != nil && !at.Before(c.from) && at.Sub(c.at) <= within
+	return c != nil && !at.Before(c.triggeredAt) && at.Sub(c.keyLastSeen) <= within
 }

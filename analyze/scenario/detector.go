@@ -29,11 +29,11 @@ type Detector struct {
 // table holds a gauge, which accumulates matching events until it triggers.
 type activeStep struct {
 	*table
-	scenario *Scenario
-	step     *step
-	previous *table // of the previous step; nil for the first
-	idleTTL  time.Duration
-	maxKeys  int
+	scenario      *Scenario
+	step          *step
+	previousTable *table // of the previous step; nil for the first
+	idleTTL       time.Duration
+	maxKeys       int
 
 	evicted, backdated *atomic.Uint64
 }
@@ -41,23 +41,23 @@ type activeStep struct {
 // NewDetector returns a detector that runs all the given scenarios, even disabled ones; use [Enabled] to filter them
 // first. The scenarios continue with the gauges that m already holds for them. m drops the gauges of all other
 // scenarios.
-func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, m *Memory) *Detector {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, memory *Memory) *Detector {
+	memory.mu.Lock()
+	defer memory.mu.Unlock()
 	d := &Detector{site: site, model: model}
 	tables := map[string]*table{}
 	for _, s := range scenarios {
 		var previousTable *table
 		for i, st := range s.steps {
-			t := cmp.Or(m.tables[s.id(i)], newTable(st.gauge))
+			t := cmp.Or(memory.tables[s.id(i)], newTable(st.gauge))
 			d.steps = append(d.steps, &activeStep{
-				table:     t,
-				scenario:  s,
-				step:      st,
-				previous:  previousTable,
-				idleTTL:   st.idleTTL(),
-				evicted:   &m.evicted,
-				backdated: &m.backdated,
+				table:         t,
+				scenario:      s,
+				step:          st,
+				previousTable: previousTable,
+				idleTTL:       st.idleTTL(),
+				evicted:       &memory.evicted,
+				backdated:     &memory.backdated,
 			})
 			tables[s.id(i)] = t
 			previousTable = t
@@ -67,12 +67,12 @@ func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, m *Mem
 	var matches []*rule.Expr
 	for _, as := range d.steps {
 		// The steps share the key limit equally, and none gets more than 1/stepShare of it.
-		totalKeys := cmp.Or(m.KeysMax, keysMax)
+		totalKeys := cmp.Or(memory.KeysMax, keysMax)
 		shares := max(len(d.steps), stepShare)
 		as.maxKeys = max(totalKeys/shares, 1)
 		matches = append(matches, as.step.match)
 	}
-	m.tables, d.set = tables, sigma.SetOf(matches)
+	memory.tables, d.set = tables, sigma.SetOf(matches)
 	return d
 }
 
@@ -119,44 +119,46 @@ func (as *activeStep) observe(view *eventView) *completion {
 		return nil
 	}
 	// Any step but the first counts an event only if the key has completed the previous step recently enough.
-	previous := &completion{}
-	if as.previous != nil {
-		previous = as.previous.findCompletion(key, view.at, as.scenario.maxStepInterval)
-		if previous == nil {
+	previousCompletion := &completion{}
+	if as.previousTable != nil {
+		previousCompletion = as.previousTable.findCompletion(key, view.at, as.scenario.maxStepInterval)
+		if previousCompletion == nil {
 			return nil
 		}
 	}
 	as.mu.Lock()
 	defer as.mu.Unlock()
-	state := as.find(key, view.at)
+	state := as.findOrCreateKey(key, view.at)
 	// One event may stand for several identical ones.
 	state.count += sigma.Repeats(view.Event)
 	// A log that is dated long before the key's newest event is counted in a separate state, so that it cannot reset
 	// the key's gauge.
 	state = as.stateForEvent(state, view)
 	if view.Sequence != 0 {
-		state.events = append(newest(state.events, as.step.maxEvidence()-1), view.Sequence)
+		state.events = append(keepLast(state.events, as.step.maxEvidence()-1), view.Sequence)
 	}
 	reason := state.gauge.add(as.step, view)
 	// Stop if the gauge did not trigger, or if this key raised an alert within the scenario's quiet period.
 	if reason == nil {
 		return nil
 	}
-	alertedBefore := as.step.isLast && state.completed != nil
-	if alertedBefore && state.lastSeen.Sub(state.completed.at).Abs() < as.scenario.suppressFor {
+	alertedBefore := as.step.isLast && state.lastCompletion != nil
+	if alertedBefore && state.lastSeen.Sub(state.lastCompletion.keyLastSeen).Abs() < as.scenario.suppressFor {
 		return nil
 	}
-	state.completed = &completion{
-		from:    view.earliest(),
-		at:      state.lastSeen,
-		reasons: append(slices.Clone(previous.reasons), *reason),
-		events:  newest(slices.Concat(previous.events, state.events), alert.EventsMax),
+	state.lastCompletion = &completion{
+		triggeredAt: view.earliest(),
+		keyLastSeen: state.lastSeen,
+		reasons:     append(slices.Clone(previousCompletion.reasons), *reason),
+		events:      keepLast(slices.Concat(previousCompletion.events, state.events), alert.EventsMax),
 	}
-	return state.completed
+	return state.lastCompletion
 }
 
-// newest returns the last n elements of events. It modifies events.
-func newest(events []uint64, n int) []uint64 { return slices.Delete(events, 0, max(0, len(events)-n)) }
+// keepLast returns the last n elements of events. It modifies events.
+func keepLast(events []uint64, n int) []uint64 {
+	return slices.Delete(events, 0, max(0, len(events)-n))
+}
 
 // maxEvidence returns how many of its latest events a step contributes to the alert. That depends on the kind of gauge:
 // "once" triggers on any event, "habit" on one event with an unusual value, and "bucket" is a leaky bucket that
@@ -202,19 +204,19 @@ func (as *activeStep) alert(view *eventView, completed *completion) *alert.Alert
 	a.Metadata = map[string][]string{}
 	a.Target = sc.Target
 	a.Outcome = sc.Outcome
-	label := func(name, value string) {
+	addLabel := func(name, value string) {
 		if value != "" {
 			a.Metadata[name] = append(a.Metadata[name], value)
 		}
 	}
-	label("title_zh", sc.TitleZH)
-	label(correlate.LabelStage, string(sc.Stage))
+	addLabel("title_zh", sc.TitleZH)
+	addLabel(correlate.LabelStage, string(sc.Stage))
 	for _, technique := range sc.Techniques {
-		label(correlate.LabelTechnique, technique)
+		addLabel(correlate.LabelTechnique, technique)
 	}
 	for _, r := range completed.reasons {
-		label(LabelWhy, r.en)
-		label(LabelWhyZH, r.zh)
+		addLabel(LabelWhy, r.en)
+		addLabel(LabelWhyZH, r.zh)
 	}
 	return a
 }

@@ -40,7 +40,7 @@ var gauges = map[string]struct {
 }{
 	"once":      {make: func() gauge { return once{} }},
 	"bucket":    {make: func() gauge { return &bucket{} }},
-	"rhythm":    {make: func() gauge { return &rhythm{} }, keep: maxInterval},
+	"rhythm":    {make: func() gauge { return &periodicity{} }, keep: maxInterval},
 	"habit":     {make: func() gauge { return &habit{} }, keep: baselineTTL, learns: true},
 	"volume":    {make: func() gauge { return &volume{} }, keep: baselineTTL, learns: true},
 	"generated": {make: func() gauge { return &generated{} }, keep: dnswatch.Span},
@@ -66,9 +66,9 @@ const maxEventDelay = time.Hour
 
 // bucket is a leaky bucket. Each event adds a drop, and one drop drains in each leak interval.
 type bucket struct {
-	level, events int
-	since, leaked time.Time
-	values        []uint32 // hashes of distinct values, oldest first
+	level, events          int
+	fillingSince, lastLeak time.Time
+	values                 []uint32 // hashes of distinct values, oldest first
 }
 
 func (b *bucket) add(st *step, view *eventView) *reason {
@@ -76,19 +76,19 @@ func (b *bucket) add(st *step, view *eventView) *reason {
 	if view.Time == 0 && view.Ingest == 0 {
 		b.level = 0
 	}
-	switch passed := view.at.Sub(b.leaked); {
+	switch passed := view.at.Sub(b.lastLeak); {
 	// The bucket is empty, or has drained completely.
 	case b.level == 0 || int(passed/st.leakInterval) >= b.level:
-		*b = bucket{since: view.at, leaked: view.at}
+		*b = bucket{fillingSince: view.at, lastLeak: view.at}
 	case passed > 0:
 		drops := int(passed / st.leakInterval)
 		b.level = b.level - drops
-		b.leaked = b.leaked.Add(passed.Truncate(st.leakInterval))
+		b.lastLeak = b.lastLeak.Add(passed.Truncate(st.leakInterval))
 		b.values = b.values[min(drops, len(b.values)):]
 	// The clock was set back. Keep the level and restart the timing.
 	case passed < -maxEventDelay:
-		b.since = view.at
-		b.leaked = view.at
+		b.fillingSince = view.at
+		b.lastLeak = view.at
 	}
 	// An event normally adds one drop for each repetition that it stands for, as in "message repeated 5 times". If the
 	// step names a field (st.of), the bucket counts the distinct values of that field instead.
@@ -108,7 +108,7 @@ func (b *bucket) add(st *step, view *eventView) *reason {
 		return nil
 	}
 	b.level = 0
-	took := max(view.at.Sub(b.since).Round(time.Second), time.Second)
+	took := max(view.at.Sub(b.fillingSince).Round(time.Second), time.Second)
 	if st.measuredField.read != nil {
 		return newReason("%[2]d different %[3]s in %[1]s", "%s 内出现 %d 个不同的 %s", took, b.events, st.measuredField)
 	}
@@ -121,31 +121,31 @@ const (
 	jitter = 0.3
 )
 
-// rhythm detects periodic events.
-type rhythm struct {
+// periodicity detects periodic events.
+type periodicity struct {
 	last      time.Time
 	intervals []time.Duration
 }
 
-func (r *rhythm) add(st *step, view *eventView) *reason {
+func (p *periodicity) add(st *step, view *eventView) *reason {
 	at := view.at
 	if f := view.Find(event.EventStart); f != nil && f.Type() == event.TypeTime { // a flow is dated by its end
 		at = time.UnixMicro(int64(f.Number()))
 	}
-	switch pause := at.Sub(r.last); {
+	switch pause := at.Sub(p.last); {
 	case pause.Abs() > maxInterval:
-		*r = rhythm{last: at}
+		*p = periodicity{last: at}
 	case pause >= minInterval:
-		r.last = at
-		r.intervals = append(r.intervals, pause)
+		p.last = at
+		p.intervals = append(p.intervals, pause)
 	case pause > 0: // a burst counts as one event
-		r.last = at
+		p.last = at
 	}
-	if len(r.intervals) < st.count-1 {
+	if len(p.intervals) < st.count-1 {
 		return nil
 	}
-	sorted := slices.Sorted(slices.Values(r.intervals))
-	r.intervals = slices.Delete(r.intervals, 0, 1)
+	sorted := slices.Sorted(slices.Values(p.intervals))
+	p.intervals = slices.Delete(p.intervals, 0, 1)
 	median := sorted[len(sorted)/2]
 	nearMedian := func(d time.Duration) bool { return (d - median).Abs().Seconds() <= jitter*median.Seconds() }
 	outliers := slices.DeleteFunc(sorted, nearMedian)

@@ -50,9 +50,9 @@ func (m *Memory) Backdated() uint64 { return m.backdated.Load() }
 type table struct {
 	gaugeKind string
 
-	mu    sync.Mutex
-	keys  map[string]*list.Element
-	order list.List // of *keyState, least recently seen first
+	mu   sync.Mutex
+	keys map[string]*list.Element
+	lru  list.List // of *keyState, least recently seen first
 }
 
 func newTable(gauge string) *table { return &table{gaugeKind: gauge, keys: map[string]*list.Element{}} }
@@ -64,16 +64,16 @@ type keyState struct {
 	lastSeen       time.Time
 	count          int         // number of the key's events; halved by evictKeys
 	events         []uint64    // sequence numbers of the key's latest events
-	completed      *completion // set when the gauge last triggered; nil if it never has
+	lastCompletion *completion // set when the gauge last triggered; nil if it never has
 	backdatedState *keyState   // separate state for logs that are dated long before lastSeen; it is not saved
 }
 
 // completion records that a key has completed a step and all steps before it. It is immutable.
 type completion struct {
-	from    time.Time // time of the event that completed the step; the next step must not be earlier
-	at      time.Time // time of the key's newest event at completion; the next step's time limit counts from it
-	reasons []reason
-	events  []uint64
+	triggeredAt time.Time // time of the event that completed the step; the next step must not be earlier
+	keyLastSeen time.Time // time of the key's newest event at completion; the next step's time limit counts from it
+	reasons     []reason
+	events      []uint64
 }
 
 // findCompletion returns a completion of the key that an event at the given time may follow, or nil.
@@ -82,23 +82,23 @@ func (t *table) findCompletion(key string, at time.Time, within time.Duration) *
 	defer t.mu.Unlock()
 	if e := t.keys[key]; e != nil {
 		for state := e.Value.(*keyState); state != nil; state = state.backdatedState {
-			if state.completed.isFollowedAt(at, within) {
-				return state.completed
+			if state.lastCompletion.isFollowedAt(at, within) {
+				return state.lastCompletion
 			}
 		}
 	}
 	return nil
 }
 
-// find returns the state of a key, creating it if necessary. It must be called with mu held.
-func (as *activeStep) find(key string, at time.Time) *keyState {
+// findOrCreateKey returns the state of a key, creating it if necessary. It must be called with mu held.
+func (as *activeStep) findOrCreateKey(key string, at time.Time) *keyState {
 	if e := as.keys[key]; e != nil {
-		as.order.MoveToBack(e)
+		as.lru.MoveToBack(e)
 		return e.Value.(*keyState)
 	}
 	as.evictKeys(at)
 	state := &keyState{key: key, gauge: gauges[as.table.gaugeKind].make()}
-	as.keys[key] = as.order.PushBack(state)
+	as.keys[key] = as.lru.PushBack(state)
 	return state
 }
 
@@ -109,12 +109,12 @@ func (as *activeStep) evictKeys(at time.Time) {
 	// Remove up to two idle keys on each call, and continue for as long as the table is full.
 	removed := 0
 	for len(as.keys) > 0 && (removed < 2 || len(as.keys) >= as.maxKeys) {
-		oldest := as.order.Front()
+		oldest := as.lru.Front()
 		state := oldest.Value.(*keyState)
 		idle := at.Sub(state.lastSeen) > as.idleTTL
-		if idle && state.completed != nil {
+		if idle && state.lastCompletion != nil {
 			// A completion is kept while the next step may follow it, or while it suppresses further alerts.
-			idle = at.Sub(state.completed.at) > max(as.scenario.maxStepInterval, as.scenario.suppressFor)
+			idle = at.Sub(state.lastCompletion.keyLastSeen) > max(as.scenario.maxStepInterval, as.scenario.suppressFor)
 		}
 		if !idle {
 			// An active key is removed only from a full table. Unlike an idle key, it then counts as evicted.
@@ -124,12 +124,12 @@ func (as *activeStep) evictKeys(at time.Time) {
 			if state.count > 1 {
 				// Spare this key, and examine the next oldest.
 				state.count /= 2
-				as.order.MoveToBack(oldest)
+				as.lru.MoveToBack(oldest)
 				continue
 			}
 			as.evicted.Add(1)
 		}
-		delete(as.keys, as.order.Remove(oldest).(*keyState).key)
+		delete(as.keys, as.lru.Remove(oldest).(*keyState).key)
 		removed++
 	}
 }
@@ -169,7 +169,7 @@ func (t *table) save(id string) (all []savedBaseline, err error) {
 	if !gauges[t.gaugeKind].learns {
 		return nil, nil
 	}
-	for e := t.order.Front(); e != nil; e = e.Next() {
+	for e := t.lru.Front(); e != nil; e = e.Next() {
 		ks := e.Value.(*keyState)
 		state, err := json.Marshal(ks.gauge)
 		if err != nil {
@@ -206,7 +206,7 @@ func (m *Memory) Restore(saved []byte) error {
 		if err := json.Unmarshal(entry.State, state.gauge); err != nil {
 			return fmt.Errorf("read a baseline of %s: %w", entry.Step, err)
 		}
-		t.keys[entry.Key] = t.order.PushBack(state)
+		t.keys[entry.Key] = t.lru.PushBack(state)
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()

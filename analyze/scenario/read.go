@@ -32,7 +32,7 @@ const (
 
 // Read parses the scenarios of a file, one per YAML document. A scenario detects a sequence of steps over time for one
 // key, such as an address or an account. Read returns a *rule.Error for each scenario that it rejects.
-func Read(file string, text []byte, options rule.Options) (list []*Scenario, refused []error) {
+func Read(file string, text []byte, options rule.Options) (list []*Scenario, rejected []error) {
 	if len(text) > fileBytesMax || !utf8.Valid(text) {
 		return nil, []error{
 			&rule.Error{File: file, Line: 1, Column: 1, Reason: "scenarios are UTF-8, at most 1 MiB a file"},
@@ -54,7 +54,7 @@ func Read(file string, text []byte, options rule.Options) (list []*Scenario, ref
 			"%q is there twice", s.Name)
 		r.Need(len(list) < Max, doc.Body, "there are more than %d scenarios", Max)
 		if r.Err != nil {
-			refused = append(refused, &rule.Error{
+			rejected = append(rejected, &rule.Error{
 				File:   file,
 				Line:   r.Err.Line,
 				Column: r.Err.Column,
@@ -64,7 +64,7 @@ func Read(file string, text []byte, options rule.Options) (list []*Scenario, ref
 		}
 		list = append(list, s)
 	}
-	return list, refused
+	return list, rejected
 }
 
 // reader parses one scenario and keeps its first error.
@@ -118,15 +118,15 @@ func (r *reader) scenario(doc ast.Node) *Scenario {
 // detects a field value that is new for the key. "bucket" is a leaky bucket, which triggers at "holds" events and
 // drains one event in every "leak" interval. "volume" triggers when an hour's sum exceeds both "floor" and "times"
 // times the busiest hour of a usual day.
-func (r *reader) step(from ast.Node) *step {
+func (r *reader) step(mapping ast.Node) *step {
 	s := &step{count: 1, limits: baseline.Limits{LearnDays: 7, Times: 5}}
 	setGauge := func(gauge string) {
-		r.Need(s.gauge == "", from, "a step has one gauge, not %s and %s", s.gauge, gauge)
+		r.Need(s.gauge == "", mapping, "a step has one gauge, not %s and %s", s.gauge, gauge)
 		s.gauge = gauge
 	}
 	readField := func(n ast.Node) { s.measuredField = r.field(n) }
 	readLearnDays := func(n ast.Node) { s.limits.LearnDays = r.Number(n, 1, 90) }
-	r.Members(from, form.Keys{
+	r.Members(mapping, form.Keys{
 		"match":     func(n ast.Node) { s.match = r.match(n) },
 		"direction": func(n ast.Node) { s.direction = form.OneOf(r.Reader, n, inbound, outbound, internal) },
 		"by":        func(n ast.Node) { s.keyFields = form.List(r.Reader, n, r.field) },
