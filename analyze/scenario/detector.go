@@ -22,25 +22,28 @@ type Detector struct {
 	site  Site
 	model *dnswatch.Model
 	set   *sigma.Set
-	steps []*activeStep // by the number of their rule in set
+	steps []*activeStep // indexed by the number of each step's rule in set
 }
 
-// activeStep is a step of a scenario together with its runtime state. For each key, such as an address or account, its
-// table holds a gauge, which accumulates matching events until it triggers.
+// activeStep is a step of a scenario together with its runtime state. Events are grouped by a key, such as an address
+// or account. For each key, the step's table holds a gauge, which accumulates matching events until it triggers. The
+// key has then completed the step.
 type activeStep struct {
 	*table
 	scenario      *Scenario
 	step          *step
-	previousTable *table // of the previous step; nil for the first
+	previousTable *table // the table of the scenario's previous step; nil for the first step
 	idleTTL       time.Duration
 	maxKeys       int
 
+	// These are the Memory's counters of evicted keys, and of logs that were dated long before their key's newest
+	// event.
 	evicted, backdated *atomic.Uint64
 }
 
 // NewDetector returns a detector that runs all the given scenarios, even disabled ones; use [Enabled] to filter them
-// first. The scenarios continue with the gauges that m already holds for them. m drops the gauges of all other
-// scenarios.
+// first. The scenarios continue with the gauges that memory already holds for them. The gauges of all other scenarios
+// are dropped from memory.
 func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, memory *Memory) *Detector {
 	memory.mu.Lock()
 	defer memory.mu.Unlock()
@@ -66,7 +69,8 @@ func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, memory
 	slices.Reverse(d.steps) // Later steps come first, so that one event never completes two consecutive steps.
 	var matches []*rule.Expr
 	for _, as := range d.steps {
-		// The steps share the key limit equally, and none gets more than 1/stepShare of it.
+		// The steps share the limit on keys equally. The limit is divided into at least stepShare shares, so that one
+		// step never gets a large part of it.
 		totalKeys := cmp.Or(memory.KeysMax, keysMax)
 		shares := max(len(d.steps), stepShare)
 		as.maxKeys = max(totalKeys/shares, 1)
@@ -112,7 +116,8 @@ func (ev *evaluator) Event(e *event.Event) {
 	})
 }
 
-// observe adds a matching event to the gauge of its key, and returns the completion if the gauge triggers.
+// observe adds a matching event to the gauge of its key. If the gauge triggers, observe returns the record that the key
+// has completed this step. Otherwise it returns nil.
 func (as *activeStep) observe(view *eventView) *completion {
 	key := as.step.key(view)
 	if key == "" {
@@ -134,6 +139,7 @@ func (as *activeStep) observe(view *eventView) *completion {
 	// A log that is dated long before the key's newest event is counted in a separate state, so that it cannot reset
 	// the key's gauge.
 	state = as.stateForEvent(state, view)
+	// Remember the sequence numbers of the latest events, as evidence for the alert.
 	if view.Sequence != 0 {
 		state.events = append(keepLast(state.events, as.step.maxEvidence()-1), view.Sequence)
 	}
@@ -173,8 +179,8 @@ func (st *step) maxEvidence() int {
 	return alert.EventsMax / 2
 }
 
-// key returns the key under which an event counts, or "" if it does not count. The key consists of the values of the
-// fields in st.by.
+// key returns the key under which an event counts. The key consists of the values of st.keyFields, shortened and in
+// lower case. It is "" if the event does not count, because it has the wrong direction or lacks one of the fields.
 func (st *step) key(view *eventView) (key string) {
 	if st.direction != "" && st.direction != view.direction() {
 		return ""
@@ -197,7 +203,7 @@ func (as *activeStep) alert(view *eventView, completed *completion) *alert.Alert
 	a.Msg = sc.Title
 	a.Class = Name
 	a.Grade = sc.Level
-	a.Severity = max(int(sc.Level)-1, 1) // 1 for critical and high, 2 for medium, 3 for low
+	a.Severity = max(int(sc.Level)-1, 1) // Suricata's scale: 1 for critical and high, 2 for medium, 3 for low
 	a.Time, a.First, a.Last = view.at, view.at, view.at
 	a.Entity = as.step.entity(view)
 	a.Events = slices.Clone(completed.events)
@@ -221,8 +227,9 @@ func (as *activeStep) alert(view *eventView, completed *completion) *alert.Alert
 	return a
 }
 
-// entity returns the subject of the alert: the host, and the parts of the key other than the alert's endpoints. Values
-// are written exactly as in the event, because the masking of personal data searches for them in that form.
+// entity returns the subject of the alert. It consists of the host and those key fields that the alert does not already
+// show, as it does its source and destination. The values are written as in the event, rather than in lower case as in
+// the key, because the masking of personal data searches for them in that form.
 func (st *step) entity(view *eventView) string {
 	var parts []string
 	if host := view.host(); host != "" {

@@ -12,7 +12,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// Directions.
+// Directions of an event, relative to the site's own networks.
 const (
 	inbound  = "inbound"
 	outbound = "outbound"
@@ -37,8 +37,8 @@ type field struct {
 
 func (f field) String() string { return f.name }
 
-// value returns the field's value, shortened for storage and in lower case, since most login systems treat Admin and
-// admin as one account.
+// value returns the field's value in lower case, since most login systems treat Admin and admin as one account. A value
+// longer than textMax is shortened for storage by cutting out its middle.
 func (f field) value(s *eventView) string {
 	text := f.read(s)
 	if len(text) > textMax {
@@ -47,7 +47,11 @@ func (f field) value(s *eventView) string {
 	return strings.ToLower(text)
 }
 
-// derivedFields are the computed fields, which no event has.
+// derivedFields are the fields that are computed from an event instead of being stored in it:
+//
+// "hour" is the hour of the day in Beijing. "place" is the source's location. "target" is the destination address, or
+// else the host or the sender of the log. "domain" is the registered domain. "file" is the last element of a file or
+// URL path. "resolved" is the network of the first address in a DNS answer.
 var derivedFields = map[string]func(*eventView) string{
 	"hour":  func(s *eventView) string { return strconv.Itoa(baseline.Hour(s.at)) },
 	"place": (*eventView).place,
@@ -132,7 +136,8 @@ func (v *eventView) place() string {
 
 func (v *eventView) outside(a netip.Addr) bool { return a.IsGlobalUnicast() && !v.site.Inside(a) }
 
-// direction classifies the event. A missing endpoint counts as inside, because a server's log omits the server.
+// direction returns inbound, outbound or internal, or "" if both endpoints are outside the site. A missing endpoint
+// counts as inside, because a server's log omits the server.
 func (v *eventView) direction() string {
 	sourceOutside := v.outside(v.address(event.SourceIP))
 	destinationOutside := v.outside(v.address(event.DestinationIP))

@@ -31,8 +31,8 @@ func newReason(en, zh string, args ...any) *reason {
 // baselineTTL is how long the baseline of an inactive key is kept.
 const baselineTTL = 180 * 24 * time.Hour
 
-// gauges lists all kinds of gauge. keep is how long a gauge keeps its state without events. A bucket has no such value,
-// because idleTTL computes it from the leak rate.
+// gauges lists all kinds of gauge, by the name that scenarios use. keep is how long a gauge keeps its state without
+// events. A bucket has no such value, because idleTTL computes it from the leak rate.
 var gauges = map[string]struct {
 	make   func() gauge
 	keep   time.Duration
@@ -64,7 +64,9 @@ func (once) add(*step, *eventView) *reason { return &reason{} }
 // maxEventDelay is how late an event may arrive. An earlier timestamp means that a clock was reset.
 const maxEventDelay = time.Hour
 
-// bucket is a leaky bucket. Each event adds a drop, and one drop drains in each leak interval.
+// bucket is a leaky bucket. Each event adds a drop, and one drop drains in each leak interval. The gauge triggers when
+// level, the number of drops in the bucket, reaches the step's count. events counts all drops added since fillingSince,
+// including those that have drained.
 type bucket struct {
 	level, events          int
 	fillingSince, lastLeak time.Time
@@ -91,7 +93,8 @@ func (b *bucket) add(st *step, view *eventView) *reason {
 		b.lastLeak = view.at
 	}
 	// An event normally adds one drop for each repetition that it stands for, as in "message repeated 5 times". If the
-	// step names a field (st.of), the bucket counts the distinct values of that field instead.
+	// step names a field to measure, measuredField.read is set, and the bucket counts the distinct values of that field
+	// instead.
 	drops := sigma.Repeats(view.Event)
 	if st.measuredField.read != nil {
 		drops = 1
@@ -117,11 +120,13 @@ func (b *bucket) add(st *step, view *eventView) *reason {
 
 const (
 	minInterval, maxInterval = 3 * time.Second, 2 * time.Hour
-	// jitter is the fraction of their median by which nine intervals in ten may deviate.
+	// jitter is how far an interval may deviate from the median interval, as a fraction of that median. Nine intervals
+	// in ten must stay within it.
 	jitter = 0.3
 )
 
-// periodicity detects periodic events.
+// periodicity detects periodic events. It triggers when the intervals between the last st.count events are nearly
+// equal.
 type periodicity struct {
 	last      time.Time
 	intervals []time.Duration
@@ -129,7 +134,7 @@ type periodicity struct {
 
 func (p *periodicity) add(st *step, view *eventView) *reason {
 	at := view.at
-	if f := view.Find(event.EventStart); f != nil && f.Type() == event.TypeTime { // a flow is dated by its end
+	if f := view.Find(event.EventStart); f != nil && f.Type() == event.TypeTime { // use a flow's start, because its event time is its end
 		at = time.UnixMicro(int64(f.Number()))
 	}
 	switch pause := at.Sub(p.last); {
@@ -171,12 +176,13 @@ func (h *habit) add(st *step, view *eventView) *reason {
 	if value == "" || !h.Add(view.at, st.limits.LearnDays, value, near...) {
 		return nil
 	}
-	// Leave the value out of the reason if it could not be masked. Masking recognizes sensitive values by finding them
-	// in the event of the scenario's last step, and that event lacks the fields of an earlier step. Computed (derived)
-	// fields are always shown.
+	// Alerts are masked by looking for the sensitive values of one event, that of the scenario's last step. A value
+	// from an earlier step may not occur in that event, and would then stay unmasked. Such a value is therefore left
+	// out of the reason. Derived fields, which are computed rather than read from the event, are always shown.
 	if !st.isLast && derivedFields[st.measuredField.name] == nil {
 		return newReason("an unusual %s", "%s 不合习惯", st.measuredField)
 	}
+	// h.Days counts the days with activity, including today. The reason gives the number of earlier days.
 	return newReason("%s %s is not among the habits of %d days", "%s 为 %s，不在此前 %d 天的习惯之内", st.measuredField,
 		clip(st.measuredField.read(view)),
 		h.Days-1)
@@ -233,6 +239,7 @@ func (t *tunnel) add(_ *step, view *eventView) *reason {
 	if kind := view.Text(event.DNSQuestionType); kind == "TXT" || kind == "NULL" {
 		text = view.Text(event.DNSAnswersData)
 	}
+	// view.newest is the time of the newest event with the same key.
 	if bytes, messages, found := t.Add(view.model, view.newest, view.domainName(), text); found {
 		return newReason("%d bytes of data in %d messages", "%[2]d 条报文夹带了 %[1]d 字节数据", bytes, messages)
 	}

@@ -9,8 +9,9 @@ import (
 	"time"
 )
 
-// Limits on the keys of all steps together. A key is the value, such as an address or an account, for which a scenario
-// step accumulates events. A key takes about 300 bytes, and a few kilobytes at worst.
+// Limits on the keys of all steps together. A scenario describes an attack as a sequence of steps, each of which
+// selects certain events. A key is the value, such as an address or an account, for which a step accumulates events. A
+// key takes about 300 bytes, and a few kilobytes at worst.
 const (
 	keysMax   = 1 << 19
 	stepShare = 16 // one step may hold at most 1/stepShare of all keys
@@ -19,12 +20,12 @@ const (
 // Memory holds the gauges of a node. A gauge accumulates the events of one step for one key until it triggers; examples
 // are a leaky bucket and a baseline of normal behaviour. The zero value is ready to use.
 type Memory struct {
-	KeysMax int // limit for all steps together, used by detectors made from now on; 0 means 524,288
+	KeysMax int // limit for all steps together, used by detectors made from now on; 0 means keysMax
 
 	evicted, backdated atomic.Uint64
 
 	mu     sync.Mutex
-	tables map[string]*table // by Scenario.id
+	tables map[string]*table // one table for each step, by the ID of the step
 }
 
 // Evicted returns the number of keys that were dropped because a table was full.
@@ -76,7 +77,9 @@ type completion struct {
 	events      []uint64
 }
 
-// findCompletion returns a completion of the key that an event at the given time may follow, or nil.
+// findCompletion returns the key's completion of this table's step, if an event at time at may continue the scenario
+// from it. That event must not precede the completion, and must follow it by no more than within. Both the key's main
+// state and its backdatedState are searched. The result is nil if there is no such completion.
 func (t *table) findCompletion(key string, at time.Time, within time.Duration) *completion {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -90,7 +93,8 @@ func (t *table) findCompletion(key string, at time.Time, within time.Duration) *
 	return nil
 }
 
-// findOrCreateKey returns the state of a key, creating it if necessary. It must be called with mu held.
+// findOrCreateKey returns the state of a key, creating it if necessary. activeStep embeds the table of its step, and
+// the caller must hold that table's mu.
 func (as *activeStep) findOrCreateKey(key string, at time.Time) *keyState {
 	if e := as.keys[key]; e != nil {
 		as.lru.MoveToBack(e)

@@ -49,7 +49,7 @@ func Read(file string, text []byte, options rule.Options) (list []*Scenario, rej
 		}
 		r := reader{&form.Reader{ListMax: listItemsMax}, selections}
 		s := r.scenario(doc.Body)
-		// Need records an error at the node unless its condition holds.
+		// Need records an error at the given YAML node unless its condition holds. Only the first error is kept.
 		r.Need(!slices.ContainsFunc(list, func(other *Scenario) bool { return other.Name == s.Name }), doc.Body,
 			"%q is there twice", s.Name)
 		r.Need(len(list) < Max, doc.Body, "there are more than %d scenarios", Max)
@@ -80,7 +80,8 @@ func (r *reader) scenario(doc ast.Node) *Scenario {
 	s := &Scenario{Level: alert.Medium, maxStepInterval: 10 * time.Minute, suppressFor: time.Hour}
 	levels := []string{"critical", "high", "medium", "low"}
 	var keyFields []field
-	// Members calls the function for each key of the mapping. The keys listed after the functions are required.
+	// Members calls the matching function for each key of the YAML mapping. The keys listed after the functions are
+	// required.
 	r.Members(doc, form.Keys{
 		"scenario": func(n ast.Node) { s.Name = r.Text(n) },
 		"title":    func(n ast.Node) { s.Title = r.Text(n) },
@@ -111,13 +112,21 @@ func (r *reader) scenario(doc ast.Node) *Scenario {
 	return s
 }
 
-// step reads one step. A step may name one gauge, which is the measurement that decides when the step is complete.
-// Without a gauge, a single matching event completes the step.
+// step reads one step. "match" selects the step's events, and "by" overrides the scenario's key fields. A step may name
+// one gauge, which is the measurement that decides when the step is complete. Without a gauge, a single matching event
+// completes the step.
 //
-// The gauge "dns" analyses DNS traffic. "rhythm" detects the given number of events at regular intervals. "habit"
-// detects a field value that is new for the key. "bucket" is a leaky bucket, which triggers at "holds" events and
-// drains one event in every "leak" interval. "volume" triggers when an hour's sum exceeds both "floor" and "times"
-// times the busiest hour of a usual day.
+// The gauge "dns" looks for the named kind of DNS abuse.
+//
+// The gauge "rhythm" detects the given number of events at regular intervals.
+//
+// The gauge "habit" detects a value of the field "of" that is new for the key, after a learning period of "learn_days".
+//
+// The gauge "bucket" is a leaky bucket. It triggers when it contains "holds" events, and drains one event in every
+// "leak" interval. With "distinct", it counts the distinct values of that field instead of events.
+//
+// The gauge "volume" triggers when an hour's sum exceeds two thresholds. One is "floor". The other is the busiest hour
+// of a usual day, multiplied by the factor "times".
 func (r *reader) step(mapping ast.Node) *step {
 	s := &step{count: 1, limits: baseline.Limits{LearnDays: 7, Times: 5}}
 	setGauge := func(gauge string) {
@@ -143,7 +152,7 @@ func (r *reader) step(mapping ast.Node) *step {
 				"leak":     func(n ast.Node) { s.leakInterval = r.duration(n) },
 				"distinct": readField,
 			}, "holds", "leak")
-			// The field has a read function only if "distinct" was given.
+			// measuredField is set, and so has a read function, only if "distinct" was given.
 			r.Need(s.measuredField.read == nil || s.count <= distinctMax, n,
 				"a bucket holds at most %d distinct values",
 				distinctMax)
@@ -164,6 +173,7 @@ func (r *reader) step(mapping ast.Node) *step {
 func (r *reader) match(n ast.Node) *rule.Expr {
 	r.Need(n.Type() != ast.NullType, n, "match is empty")
 	x, err := r.selections.Read(n)
+	// Prefer the error's own position. For any other error, Need below reports the position of n.
 	if problem, ok := errors.AsType[*rule.Error](err); ok && r.Err == nil {
 		r.Err = &yamltext.Error{Line: problem.Line, Column: problem.Column, Reason: problem.Reason}
 	}
