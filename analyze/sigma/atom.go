@@ -65,12 +65,12 @@ func newAtom(t *rule.Test, fieldSlot, otherSlot slot) (atom, string) {
 // foldPiece folds the case of p, keeping the bytes that stand for "?".
 func foldPiece(p string) string {
 	// AnyOne is the byte that stands for the "?" wildcard.
-	one := string([]byte{rule.AnyOne})
-	parts := strings.Split(p, one)
+	anyOne := string([]byte{rule.AnyOne})
+	parts := strings.Split(p, anyOne)
 	for i := range parts {
 		parts[i] = foldText(parts[i])
 	}
-	return strings.Join(parts, one)
+	return strings.Join(parts, anyOne)
 }
 
 // shapeOf classifies a pattern, given as the pieces between its "*" wildcards, and returns its literal text unless it
@@ -98,15 +98,15 @@ func shapeOf(pieces []string) (shape, string) {
 func (a *atom) literal() string {
 	switch {
 	case a.shape == shapeGlob:
-		best := ""
+		longest := ""
 		for _, p := range a.pieces {
-			for _, q := range strings.Split(p, string([]byte{rule.AnyOne})) {
-				if len(q) > len(best) {
-					best = q
+			for _, fragment := range strings.Split(p, string([]byte{rule.AnyOne})) {
+				if len(fragment) > len(longest) {
+					longest = fragment
 				}
 			}
 		}
-		return foldText(best)
+		return foldText(longest)
 	case a.shape != shapeOther:
 		return foldText(a.text)
 	case a.test.Kind == rule.Regex:
@@ -144,16 +144,16 @@ func (a *atom) frequency() float64 {
 // commonness estimates the share of events that contain literal. Each byte, up to 12, makes it rarer, unless it
 // resembles one of commonTexts.
 func commonness(literal string) float64 {
-	c := 0.5
+	share := 0.5
 	for range min(len(literal), 12) {
-		c *= 0.6
+		share *= 0.6
 	}
-	for _, w := range commonTexts {
-		partOfCommon := strings.Contains(w, literal)
-		barelyLonger := len(literal) < len(w)+3 && strings.Contains(literal, w)
+	for _, common := range commonTexts {
+		partOfCommon := strings.Contains(common, literal)
+		barelyLonger := len(literal) < len(common)+3 && strings.Contains(literal, common)
 		if partOfCommon || barelyLonger {
-			c = max(c, 0.2)
+			share = max(share, 0.2)
 		}
 	}
-	return c
+	return share
 }

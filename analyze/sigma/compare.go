@@ -15,20 +15,20 @@ import (
 // linked list in ev.links, which starts at ev.heads[a.slot] and ends at index 0.
 func (ev *Evaluator) matchesAnyValue(a *atom) bool {
 	if a.test.Kind == rule.Empty {
-		for l := ev.heads[a.slot]; l != 0; l = ev.links[l].next {
-			if ev.isNonEmpty(ev.links[l].field) {
+		for link := ev.slotHeads[a.slot]; link != 0; link = ev.fieldNodes[link].next {
+			if ev.isNonEmpty(ev.fieldNodes[link].field) {
 				return false
 			}
 		}
 		return true
 	}
-	if a.useEventTime && ev.heads[a.slot] == 0 && ev.e.Time != 0 {
+	if a.useEventTime && ev.slotHeads[a.slot] == 0 && ev.e.Time != 0 {
 		// The field is absent, so compare a part of the event's own time, such as its hour, with the rule's number.
 		// Order is the comparison operator, and Value.Near is the number as a float64.
 		return a.test.Order.Holds(timePart(a.test.Part, ev.e.When()), a.test.Value.Near)
 	}
-	for l := ev.heads[a.slot]; l != 0; l = ev.links[l].next {
-		if ev.compare(a, ev.links[l].field) {
+	for link := ev.slotHeads[a.slot]; link != 0; link = ev.fieldNodes[link].next {
+		if ev.compare(a, ev.fieldNodes[link].field) {
 			return true
 		}
 	}
@@ -48,7 +48,7 @@ func (ev *Evaluator) compare(a *atom, i int32) bool {
 		if t.Cased {
 			return a.matchesPattern(ev.text(i))
 		}
-		return a.matchesPattern(ev.folded(i))
+		return a.matchesPattern(ev.lowercaseValue(i))
 	case rule.Exists:
 		return ev.isNonEmpty(i)
 	case rule.Regex:
@@ -64,8 +64,8 @@ func (ev *Evaluator) compare(a *atom, i int32) bool {
 		return ok && t.Order.Holds(timePart(t.Part, at), t.Value.Near)
 	// Compare with each value of another field.
 	case rule.Other:
-		for l := ev.heads[a.otherSlot]; l != 0; l = ev.links[l].next {
-			if ev.compareFields(t, i, ev.links[l].field) {
+		for link := ev.slotHeads[a.otherSlot]; link != 0; link = ev.fieldNodes[link].next {
+			if ev.compareFields(t, i, ev.fieldNodes[link].field) {
 				return true
 			}
 		}
@@ -117,9 +117,9 @@ func (ev *Evaluator) compareFields(t *rule.Test, i, other int32) bool {
 	} else {
 		// folded caches lower-case values in a shared buffer, and adding a value may reallocate that buffer. The first
 		// call only fills the cache, so that both values are in the buffer before the slice x is taken.
-		ev.folded(i)
-		y = ev.folded(other)
-		x = ev.folded(i)
+		ev.lowercaseValue(i)
+		y = ev.lowercaseValue(other)
+		x = ev.lowercaseValue(i)
 	}
 	switch {
 	case t.Before && t.After:

@@ -10,17 +10,17 @@ import (
 // correlationInput records that hits of a rule count for a correlation, and which of the rule's fields the correlation
 // uses.
 type correlationInput struct {
-	correlation   *Rule
-	ruleIndex     int // which of the correlation's rules this is
-	group, values []string
+	correlation                *Rule
+	ruleIndex                  int // which of the correlation's rules this is
+	groupByFields, valueFields []string
 }
 
 // boundInput is a correlationInput whose field names are resolved to slots. A slot is the number of a field within one
 // matcher.
 type boundInput struct {
 	*correlationInput
-	group, values []slot
-	then          []boundInput // inputs to feed when the correlation fires
+	groupBySlots, valueSlots []slot
+	downstream               []boundInput // inputs to feed when the correlation fires
 }
 
 // chainMax is the maximum nesting depth of correlations.
@@ -31,26 +31,26 @@ const chainMax = 8
 func (s *Set) resolveCorrelations() []*rule.Error {
 	var refused []*rule.Error
 	for {
-		bad := map[*Rule]string{}
+		rejectReasons := map[*Rule]string{}
 		for _, r := range s.rules {
 			if reason := s.linkInputs(r); reason != "" {
-				bad[r] = reason
+				rejectReasons[r] = reason
 			}
 		}
 		for _, r := range s.rules {
-			if bad[r] == "" && r.Correlates && r.chainDepth(0) > chainMax {
-				bad[r] = fmt.Sprintf("more than %d correlations stand one upon the other, or in a circle", chainMax)
+			if rejectReasons[r] == "" && r.Correlates && r.chainDepth(0) > chainMax {
+				rejectReasons[r] = fmt.Sprintf("more than %d correlations stand one upon the other, or in a circle", chainMax)
 			}
 		}
-		if len(bad) == 0 {
+		if len(rejectReasons) == 0 {
 			return refused
 		}
 		// Other correlations may name a rejected one, so try again without it.
 		s.rules = slices.DeleteFunc(s.rules, func(r *Rule) bool {
-			if bad[r] != "" {
-				refused = append(refused, refuse(r.Rule, bad[r]))
+			if rejectReasons[r] != "" {
+				refused = append(refused, newRuleError(r.Rule, rejectReasons[r]))
 			}
-			return bad[r] != ""
+			return rejectReasons[r] != ""
 		})
 		for i, r := range s.rules {
 			r.Number = i
@@ -68,10 +68,10 @@ func (s *Set) linkInputs(r *Rule) string {
 		return ""
 	}
 	if !r.Correlates { // the legacy "| count()" syntax: the rule counts its own hits
-		r.feeds = append(r.feeds, correlationInput{correlation: r, group: r.Window.GroupBy, values: r.Window.Fields})
+		r.feeds = append(r.feeds, correlationInput{correlation: r, groupByFields: r.Window.GroupBy, valueFields: r.Window.Fields})
 		return ""
 	}
-	for part, name := range r.Window.Rules {
+	for ruleIndex, name := range r.Window.Rules {
 		i := slices.IndexFunc(s.rules, func(input *Rule) bool {
 			return name != "" && (input.ID == name || input.Name == name)
 		})
@@ -87,10 +87,10 @@ func (s *Set) linkInputs(r *Rule) string {
 		// A rule that feeds a correlation raises no alert of its own, unless the correlation sets generate.
 		source.Silent = source.Silent || !r.Window.Generate
 		source.feeds = append(source.feeds, correlationInput{
-			correlation: r,
-			ruleIndex:   part,
-			group:       source.fieldsFor(r.Window, r.Window.GroupBy),
-			values:      source.fieldsFor(r.Window, r.Window.Fields),
+			correlation:   r,
+			ruleIndex:     ruleIndex,
+			groupByFields: source.fieldsFor(r.Window, r.Window.GroupBy),
+			valueFields:   source.fieldsFor(r.Window, r.Window.Fields),
 		})
 	}
 	return ""
@@ -132,7 +132,7 @@ func (b *builder) bindInputs(r *Rule) []boundInput {
 	own := func(input correlationInput) bool { return input.correlation == r }
 	all := b.bindAll(slices.DeleteFunc(slices.Clone(r.feeds), func(input correlationInput) bool { return !own(input) }))
 	// The rule has exactly one input of its own. All its other inputs are fed when that one fires.
-	all[0].then = b.bindAll(slices.DeleteFunc(slices.Clone(r.feeds), own))
+	all[0].downstream = b.bindAll(slices.DeleteFunc(slices.Clone(r.feeds), own))
 	return all
 }
 
@@ -140,9 +140,9 @@ func (b *builder) bindAll(feeds []correlationInput) []boundInput {
 	all := make([]boundInput, len(feeds))
 	for i := range feeds {
 		f := &feeds[i]
-		all[i] = boundInput{correlationInput: f, group: b.slotsOf(f.group), values: b.slotsOf(f.values)}
+		all[i] = boundInput{correlationInput: f, groupBySlots: b.slotsOf(f.groupByFields), valueSlots: b.slotsOf(f.valueFields)}
 		if f.correlation.Correlates {
-			all[i].then = b.bindAll(f.correlation.feeds)
+			all[i].downstream = b.bindAll(f.correlation.feeds)
 		}
 	}
 	return all
@@ -151,7 +151,7 @@ func (b *builder) bindAll(feeds []correlationInput) []boundInput {
 func (b *builder) slotsOf(fields []string) []slot {
 	all := make([]slot, len(fields))
 	for i, f := range fields {
-		all[i] = b.field(f)
+		all[i] = b.slotFor(f)
 	}
 	return all
 }

@@ -38,8 +38,8 @@ func (ev *Evaluator) evalMeasured(ruleIndex int32, onMatch func(int32)) {
 func (ev *Evaluator) measureComparison(atomIndex, fieldIndex int32) {
 	start := time.Now()
 	ev.compare(&ev.m.atoms[atomIndex], fieldIndex)
-	timePerRule := time.Since(start) / time.Duration(len(ev.m.triggers[atomIndex]))
-	for _, r := range ev.m.triggers[atomIndex] {
+	timePerRule := time.Since(start) / time.Duration(len(ev.m.rulesByTrigger[atomIndex]))
+	for _, r := range ev.m.rulesByTrigger[atomIndex] {
 		ev.costs[ev.m.rules[r].Number].Time += timePerRule
 	}
 }

@@ -94,40 +94,40 @@ func splitGroup(group string) (values []string) {
 func (c *Counter) count(ev *Evaluator, inputs []boundInput, times int, found func(Finding)) {
 	for i := range inputs {
 		input := &inputs[i]
-		w := c.windows[input.correlation]
-		h := correlate.Hit{Time: ev.e.Time, Rule: input.ruleIndex, Event: c.lastEventID, Sequence: ev.e.Sequence}
+		window := c.windows[input.correlation]
+		hit := correlate.Hit{Time: ev.e.Time, Rule: input.ruleIndex, Event: c.lastEventID, Sequence: ev.e.Sequence}
 		var hasGroup bool
-		h.Group, hasGroup = ev.groupKey(input.group)
+		hit.Group, hasGroup = ev.groupKey(input.groupBySlots)
 		if !hasGroup {
 			continue // an event without the field belongs to no group
 		}
 		// Some correlations also need a value from the event. They skip events that lack it.
 		switch input.correlation.Window.Type {
 		case rule.ValueCount:
-			v, present := ev.groupKey(input.values)
+			v, present := ev.groupKey(input.valueSlots)
 			if !present {
 				continue
 			}
-			h.Value = maphash.String(c.seed, v)
+			hit.Value = maphash.String(c.seed, v)
 		case rule.ValueSum, rule.ValueAverage, rule.ValuePercentile, rule.ValueMedian:
-			if len(input.values) == 0 || ev.heads[input.values[0]] == 0 {
+			if len(input.valueSlots) == 0 || ev.slotHeads[input.valueSlots[0]] == 0 {
 				continue
 			}
-			firstLink := ev.links[ev.heads[input.values[0]]]
+			firstLink := ev.fieldNodes[ev.slotHeads[input.valueSlots[0]]]
 			n, isNumber := ev.number(firstLink.field)
 			if !isNumber {
 				continue
 			}
-			h.Number = n.Near // the number as a float64
+			hit.Number = n.Near // the number as a float64
 		}
-		w.AddTimes(h, times, func(m correlate.Match) {
+		window.AddTimes(hit, times, func(m correlate.Match) {
 			f := c.finding(input.correlation, m)
 			// TriggerCount is positive for a correlation that has only lower bounds. Such a correlation fires on the
 			// current event rather than at the end of its window, so it can feed the further correlations in
 			// input.then.
 			if input.correlation.Window.TriggerCount() > 0 {
 				f.Event = ev.e
-				c.count(ev, input.then, 1, found)
+				c.count(ev, input.downstream, 1, found)
 			}
 			if !input.correlation.Silent {
 				found(f)
@@ -176,12 +176,12 @@ func (ev *Evaluator) groupKey(fields []slot) (string, bool) {
 		if i > 0 {
 			b.WriteByte(groupSeparator)
 		}
-		l := ev.heads[s]
-		if l == 0 {
+		linkIndex := ev.slotHeads[s]
+		if linkIndex == 0 {
 			return "", false
 		}
-		for ; l != 0; l = ev.links[l].next {
-			value := ev.folded(ev.links[l].field)
+		for ; linkIndex != 0; linkIndex = ev.fieldNodes[linkIndex].next {
+			value := ev.lowercaseValue(ev.fieldNodes[linkIndex].field)
 			b.Grow(len(value))
 			for _, c := range value {
 				if c == groupSeparator || c == groupEscape {
@@ -189,7 +189,7 @@ func (ev *Evaluator) groupKey(fields []slot) (string, bool) {
 				}
 				b.WriteByte(c)
 			}
-			if ev.links[l].next != 0 {
+			if ev.fieldNodes[linkIndex].next != 0 {
 				b.WriteByte(',')
 			}
 		}

@@ -70,8 +70,8 @@ func (l *liveEvaluator) Event(e *event.Event) {
 	})
 }
 
-// grades maps Sigma's levels to alert levels and severities.
-var grades = map[string]struct {
+// alertLevels maps Sigma's levels to alert levels and severities.
+var alertLevels = map[string]struct {
 	grade    alert.Level
 	severity int
 }{
@@ -104,7 +104,7 @@ func AlertFromEvent(e *event.Event) *alert.Alert {
 
 func (f *Finding) alert() *alert.Alert {
 	a := AlertFromEvent(f.Event)
-	g := grades[f.Rule.Level]
+	g := alertLevels[f.Rule.Level]
 	a.Detector = alert.Sigma
 	a.Rule = f.Rule.Key()
 	a.Msg = f.Rule.Title
@@ -149,7 +149,7 @@ func (f *Finding) group() string {
 
 // entity returns the subject of an event other than its addresses, such as a host or a user.
 func entity(e *event.Event) string {
-	for _, n := range []struct {
+	for _, candidate := range []struct {
 		name event.Name
 		word string
 	}{
@@ -161,8 +161,8 @@ func entity(e *event.Event) string {
 		{event.DNSQuestionName, "domain:"},
 		{event.FilePath, "file:"},
 	} {
-		if f := e.Find(n.name); f != nil {
-			return n.word + e.Text(n.name)
+		if f := e.Find(candidate.name); f != nil {
+			return candidate.word + e.Text(candidate.name)
 		}
 	}
 	return ""

@@ -23,23 +23,23 @@ type Evaluator struct {
 	matchers map[sourceKey]*matcher
 	scratch  rule.Scratch
 
-	m           *matcher
-	e           *event.Event
-	generation  uint32   // incremented for each event; cached entries of other generations are stale
-	atomResults []uint32 // by atom: generation<<1 | whether it holds
-	atomTriedOn []uint64 // by atom: generation<<32 | the field it was last tried on
-	triggeredIn []uint32 // by rule: the generation in which it was triggered
-	triggered   []int32
-	heads       []int32 // by slot: the index in links at which its list of fields starts, 0 for none
-	links       []link
-	values      []span // by field: its range in lowercase
-	lowercase   []byte
-	plain       []byte // buffer for the text of a non-text value
-	costs       []Cost // by Rule.Number; nil: not measured
+	m              *matcher
+	e              *event.Event
+	generation     uint32   // incremented for each event; cached entries of other generations are stale
+	atomResults    []uint32 // by atom: generation<<1 | whether it holds
+	atomTriedOn    []uint64 // by atom: generation<<32 | the field it was last tried on
+	triggeredIn    []uint32 // by rule: the generation in which it was triggered
+	triggered      []int32
+	slotHeads      []int32 // by slot: the index in links at which its list of fields starts, 0 for none
+	fieldNodes     []fieldNode
+	lowercaseSpans []span // by field: its range in lowercase
+	lowercase      []byte
+	textBuf        []byte // buffer for the text of a non-text value
+	costs          []Cost // by Rule.Number; nil: not measured
 }
 
-// link is a node in the list of the event's fields that belong to a slot.
-type link struct{ field, next int32 }
+// fieldNode is a node in the list of the event's fields that belong to a slot.
+type fieldNode struct{ field, next int32 }
 
 type span struct{ from, to int32 } // a range of Evaluator.lowercase; to is 0 until the field has been folded
 
@@ -97,10 +97,10 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 	ev.atomResults = grown(ev.atomResults, len(m.atoms))
 	ev.atomTriedOn = grown(ev.atomTriedOn, len(m.atoms))
 	ev.triggeredIn = grown(ev.triggeredIn, len(m.rules))
-	ev.heads = zeroed(ev.heads, len(m.slots))
-	ev.values = zeroed(ev.values, len(e.Fields()))
+	ev.slotHeads = zeroed(ev.slotHeads, len(m.indexBySlot))
+	ev.lowercaseSpans = zeroed(ev.lowercaseSpans, len(e.Fields()))
 	// Link 0 is a placeholder, so that 0 can mark the end of a list.
-	ev.links = append(ev.links[:0], link{})
+	ev.fieldNodes = append(ev.fieldNodes[:0], fieldNode{})
 	ev.lowercase = ev.lowercase[:0]
 	ev.triggered = append(ev.triggered[:0], m.always...)
 	fields := e.Fields()
@@ -109,16 +109,16 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 		var slots []slot
 		// A field of the schema is looked up by its number, and any other field by its name.
 		if f.Name().Known() {
-			slots = m.byName[f.Name()]
+			slots = m.slotsByNameID[f.Name()]
 		} else {
-			slots = m.byText[e.NameOf(f)]
+			slots = m.slotsByNameText[e.NameOf(f)]
 		}
 		for _, s := range slots {
-			ev.link(s, int32(i))
+			ev.addToSlot(s, int32(i))
 		}
 		if m.hasKeywords && isOriginalField(e, f) {
 			// Slot 0 holds the values that keywords are matched against.
-			ev.link(0, int32(i))
+			ev.addToSlot(0, int32(i))
 		}
 	}
 }
@@ -126,9 +126,9 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 // isOriginalField reports whether a field came with the event. Keywords do not match fields that this program added.
 func isOriginalField(e *event.Event, f *event.Field) bool { return !event.IsReserved(e.NameOf(f)) }
 
-func (ev *Evaluator) link(s slot, field int32) {
-	ev.links = append(ev.links, link{field: field, next: ev.heads[s]})
-	ev.heads[s] = int32(len(ev.links) - 1)
+func (ev *Evaluator) addToSlot(s slot, field int32) {
+	ev.fieldNodes = append(ev.fieldNodes, fieldNode{field: field, next: ev.slotHeads[s]})
+	ev.slotHeads[s] = int32(len(ev.fieldNodes) - 1)
 }
 
 func grown[T any](s []T, n int) []T {
@@ -147,35 +147,35 @@ func zeroed[T any](s []T, n int) []T {
 
 // search looks up the event's values in the index of each slot. The index passes the atoms that may hold to checkAtoms.
 func (ev *Evaluator) search() {
-	for s, index := range ev.m.slots {
+	for s, index := range ev.m.indexBySlot {
 		if index == nil {
 			continue
 		}
-		for l := ev.heads[s]; l != 0; l = ev.links[l].next {
-			i := ev.links[l].field
-			index.lookup(ev, i, ev.folded(i))
+		for node := ev.slotHeads[s]; node != 0; node = ev.fieldNodes[node].next {
+			i := ev.fieldNodes[node].field
+			index.lookup(ev, i, ev.lowercaseValue(i))
 		}
 	}
 }
 
 // checkAtoms tests atoms against field i. Those that hold trigger their rules.
-func (ev *Evaluator) checkAtoms(atoms []int32, i int32) {
-	for _, a := range atoms {
-		stamp := uint64(ev.generation)<<32 | uint64(i)
+func (ev *Evaluator) checkAtoms(atoms []int32, fieldIndex int32) {
+	for _, atomID := range atoms {
+		stamp := uint64(ev.generation)<<32 | uint64(fieldIndex)
 		// Skip an atom that already holds for this event, or was already tried on this field.
-		if ev.atomResults[a] == ev.generation<<1|1 || ev.atomTriedOn[a] == stamp {
+		if ev.atomResults[atomID] == ev.generation<<1|1 || ev.atomTriedOn[atomID] == stamp {
 			continue // the index finds an atom by four of its bytes, which may occur repeatedly in a value
 		}
-		ev.atomTriedOn[a] = stamp
+		ev.atomTriedOn[atomID] = stamp
 		if ev.costs != nil {
 			// Costs are being measured, so add the time of this comparison to the rules that the atom triggers.
-			ev.measureComparison(a, i)
+			ev.measureComparison(atomID, fieldIndex)
 		}
-		if !ev.compare(&ev.m.atoms[a], i) {
+		if !ev.compare(&ev.m.atoms[atomID], fieldIndex) {
 			continue
 		}
-		ev.atomResults[a] = ev.generation<<1 | 1
-		for _, r := range ev.m.triggers[a] {
+		ev.atomResults[atomID] = ev.generation<<1 | 1
+		for _, r := range ev.m.rulesByTrigger[atomID] {
 			if ev.triggeredIn[r] != ev.generation {
 				ev.triggeredIn[r] = ev.generation
 				ev.triggered = append(ev.triggered, r)
@@ -209,10 +209,10 @@ func (ev *Evaluator) eval(c *cond) bool {
 
 // holds reports whether atom a holds for the current event, and caches the result.
 func (ev *Evaluator) holds(a int32) bool {
-	if k := ev.atomResults[a]; k>>1 == ev.generation {
-		return k&1 != 0
+	if stampedResult := ev.atomResults[a]; stampedResult>>1 == ev.generation {
+		return stampedResult&1 != 0
 	}
-	if ev.m.triggers[a] != nil {
+	if ev.m.rulesByTrigger[a] != nil {
 		return false // the atom is indexed, so search would have marked it if it held
 	}
 	k := ev.generation << 1
@@ -223,9 +223,9 @@ func (ev *Evaluator) holds(a int32) bool {
 	return k&1 != 0
 }
 
-// folded returns the value of field i as lower-case text, valid until the next event.
-func (ev *Evaluator) folded(i int32) []byte {
-	v := &ev.values[i]
+// lowercaseValue returns the value of field i as lower-case text, valid until the next event.
+func (ev *Evaluator) lowercaseValue(i int32) []byte {
+	v := &ev.lowercaseSpans[i]
 	if v.to == 0 {
 		from := len(ev.lowercase)
 		f := &ev.e.Fields()[i]
@@ -247,17 +247,17 @@ func (ev *Evaluator) text(i int32) []byte {
 	if f.Type() == event.TypeText {
 		return ev.e.Raw(f)
 	}
-	ev.plain = ev.e.AppendValue(ev.plain[:0], f)
-	return ev.plain
+	ev.textBuf = ev.e.AppendValue(ev.textBuf[:0], f)
+	return ev.textBuf
 }
 
 // SourcesSeen reports for each rule, by Rule.Number, whether an event from its log source has been seen.
 func (ev *Evaluator) SourcesSeen() []bool {
-	fed := make([]bool, len(ev.set.rules))
+	seen := make([]bool, len(ev.set.rules))
 	for _, m := range ev.matchers {
 		for _, r := range m.rules {
-			fed[r.Number] = true
+			seen[r.Number] = true
 		}
 	}
-	return fed
+	return seen
 }

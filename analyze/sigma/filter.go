@@ -30,9 +30,9 @@ func (r *Rule) Filter(class event.Class) (string, bool) {
 	// atoms of which at least one holds in every matching event.
 	m := build([]*Rule{r}, o)
 	var triggerQueries []string
-	for a := range m.atoms {
-		if m.triggers[a] != nil {
-			triggerQueries = append(triggerQueries, m.atoms[a].filter(o))
+	for atomIndex := range m.atoms {
+		if m.rulesByTrigger[atomIndex] != nil {
+			triggerQueries = append(triggerQueries, m.atoms[atomIndex].storeQuery(o))
 		}
 	}
 	slices.Sort(triggerQueries)
@@ -48,10 +48,10 @@ func (r *Rule) Filter(class event.Class) (string, bool) {
 	return sourceQuery, true
 }
 
-// filter returns the store query for an atom. The query requires one of the atom's fields to contain a piece of the
+// storeQuery returns the store query for an atom. The query requires one of the atom's fields to contain a piece of the
 // atom's literal text. The store keeps lists as JSON, where some characters may be escaped, so the piece is the longest
 // one without such characters.
-func (a *atom) filter(o Origin) string {
+func (a *atom) storeQuery(o Origin) string {
 	text := ""
 	for _, piece := range strings.FieldsFunc(a.literal(), func(c rune) bool {
 		return c < ' ' || strings.ContainsRune(`\"/<>&`, c)

@@ -9,17 +9,17 @@ import (
 )
 
 const (
-	keyMax   = 8  // bytes by which prefixes and suffixes are looked up
-	gramBits = 16 // log2 of the size of the 4-gram bit table: 8 KiB per field
+	maxAffixBytes = 8  // bytes by which prefixes and suffixes are looked up
+	gramBits      = 16 // log2 of the size of the 4-gram bit table: 8 KiB per field
 )
 
 // index finds the atoms (single comparisons) of one field that a value may satisfy. It holds atom numbers, keyed by the
 // whole text, a prefix, a suffix or a 4-gram.
 type index struct {
 	equal        map[string][]int32
-	prefixes     [keyMax + 1]map[string][]int32 // by length
-	suffixes     [keyMax + 1]map[string][]int32
-	bits         *[1 << gramBits / 64]uint64 // Bloom filter for the keys of grams
+	prefixes     [maxAffixBytes + 1]map[string][]int32 // by length
+	suffixes     [maxAffixBytes + 1]map[string][]int32
+	gramFilter   *[1 << gramBits / 64]uint64 // Bloom filter for the keys of grams
 	grams        map[uint32][]int32
 	unindexed    []int32 // tried on every value
 	atomsPerGram map[uint32]int
@@ -27,38 +27,38 @@ type index struct {
 
 // add indexes atom a, whose number is n. A prefix or suffix needs at least three bytes and a 4-gram four. An atom whose
 // text is too short for these stays unindexed.
-func (in *index) add(a *atom, n int32) {
+func (in *index) add(a *atom, atomID int32) {
 	literal := a.literal()
 	switch {
 	case a.shape == shapeEqual:
 		if in.equal == nil {
 			in.equal = map[string][]int32{}
 		}
-		in.equal[literal] = append(in.equal[literal], n)
+		in.equal[literal] = append(in.equal[literal], atomID)
 	case a.shape == shapePrefix && len(literal) > 2:
-		put(&in.prefixes, literal[:min(len(literal), keyMax)], n)
+		addByLength(&in.prefixes, literal[:min(len(literal), maxAffixBytes)], atomID)
 	case a.shape == shapeSuffix && len(literal) > 2:
-		put(&in.suffixes, literal[len(literal)-min(len(literal), keyMax):], n)
+		addByLength(&in.suffixes, literal[len(literal)-min(len(literal), maxAffixBytes):], atomID)
 	case len(literal) < 4:
-		in.unindexed = append(in.unindexed, n)
+		in.unindexed = append(in.unindexed, atomID)
 	default:
-		in.addGram(literal, n)
+		in.addGram(literal, atomID)
 	}
 }
 
-func put(by *[keyMax + 1]map[string][]int32, key string, n int32) {
-	if by[len(key)] == nil {
-		by[len(key)] = map[string][]int32{}
+func addByLength(byLength *[maxAffixBytes + 1]map[string][]int32, key string, atomID int32) {
+	if byLength[len(key)] == nil {
+		byLength[len(key)] = map[string][]int32{}
 	}
-	by[len(key)][key] = append(by[len(key)][key], n)
+	byLength[len(key)][key] = append(byLength[len(key)][key], atomID)
 }
 
 // addGram indexes an atom under the rarest four bytes of its text: those that the fewest other atoms use, then those
 // with the least common letters.
-func (in *index) addGram(literal string, n int32) {
+func (in *index) addGram(literal string, atomID int32) {
 	if in.grams == nil {
 		in.grams = map[uint32][]int32{}
-		in.bits = new([1 << gramBits / 64]uint64)
+		in.gramFilter = new([1 << gramBits / 64]uint64)
 		in.atomsPerGram = map[uint32]int{}
 	}
 	best, bestScore := uint32(0), math.MaxInt
@@ -76,38 +76,38 @@ func (in *index) addGram(literal string, n int32) {
 		}
 	}
 	in.atomsPerGram[best]++
-	in.grams[best] = append(in.grams[best], n)
-	b := hash(best)
-	in.bits[b/64] |= 1 << (b % 64)
+	in.grams[best] = append(in.grams[best], atomID)
+	bit := hash(best)
+	in.gramFilter[bit/64] |= 1 << (bit % 64)
 }
 
 // hash maps a 4-gram to a position in the bit table by multiplicative hashing.
 func hash(g uint32) uint32 { return g * 2654435761 >> (32 - gramBits) }
 
 // lookup checks the atoms that v, the lower-case value of field i, may satisfy.
-func (in *index) lookup(ev *Evaluator, i int32, v []byte) {
+func (in *index) lookup(ev *Evaluator, field int32, value []byte) {
 	if in.equal != nil {
-		ev.checkAtoms(in.equal[unsafeString(v)], i)
+		ev.checkAtoms(in.equal[unsafeString(value)], field)
 	}
-	for n := 3; n <= min(len(v), keyMax); n++ {
-		if m := in.prefixes[n]; m != nil {
-			ev.checkAtoms(m[unsafeString(v[:n])], i)
+	for length := 3; length <= min(len(value), maxAffixBytes); length++ {
+		if m := in.prefixes[length]; m != nil {
+			ev.checkAtoms(m[unsafeString(value[:length])], field)
 		}
-		if m := in.suffixes[n]; m != nil {
-			ev.checkAtoms(m[unsafeString(v[len(v)-n:])], i)
+		if m := in.suffixes[length]; m != nil {
+			ev.checkAtoms(m[unsafeString(value[len(value)-length:])], field)
 		}
 	}
-	if in.grams != nil && len(v) >= 4 {
+	if in.grams != nil && len(value) >= 4 {
 		// Slide a four-byte window over v. The first iteration undoes this shift.
-		g := binary.LittleEndian.Uint32(v) << 8
-		for _, c := range v[3:] {
+		g := binary.LittleEndian.Uint32(value) << 8
+		for _, c := range value[3:] {
 			g = g>>8 | uint32(c)<<24
-			if b := hash(g); in.bits[b/64]&(1<<(b%64)) != 0 {
-				ev.checkAtoms(in.grams[g], i)
+			if bit := hash(g); in.gramFilter[bit/64]&(1<<(bit%64)) != 0 {
+				ev.checkAtoms(in.grams[g], field)
 			}
 		}
 	}
-	ev.checkAtoms(in.unindexed, i)
+	ev.checkAtoms(in.unindexed, field)
 }
 
 // trigger returns atoms of which at least one holds whenever the condition does, and an estimate of how often that
@@ -128,17 +128,17 @@ func (m *matcher) trigger(c *cond) ([]int32, float64) {
 		}
 		return best, rarest
 	case rule.Or:
-		var all []int32
+		var union []int32
 		sum := 0.0
 		for i := range c.of {
 			atoms, frequency := m.trigger(&c.of[i])
 			if atoms == nil {
 				return nil, 1
 			}
-			all = append(all, atoms...)
+			union = append(union, atoms...)
 			sum = sum + frequency
 		}
-		return all, min(sum, 0.999) // stay below 1, so that an enclosing AND can still choose these atoms
+		return union, min(sum, 0.999) // stay below 1, so that an enclosing AND can still choose these atoms
 	}
 	return nil, 1
 }

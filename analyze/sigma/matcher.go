@@ -24,35 +24,35 @@ type cond struct {
 // must hold for the rule to match. Triggers are indexed by field value, so that most rules need not be evaluated for an
 // event.
 type matcher struct {
-	rules       []*Rule
-	conds       []cond
-	atoms       []atom
-	triggers    [][]int32         // by atom: the rules that it triggers
-	inputs      [][]boundInput    // by rule: the correlations that count its matches
-	always      []int32           // rules without a trigger
-	slots       []*index          // by slot: the index of the field's trigger atoms, or nil if it has none
-	byName      [][]slot          // by event.Name: the slots that read this event field
-	byText      map[string][]slot // like byName, for fields that have no event.Name
-	hasKeywords bool              // some rule has keywords
-	isFallback  bool              // for all log sources that have no matcher of their own
+	rules           []*Rule
+	conds           []cond
+	atoms           []atom
+	rulesByTrigger  [][]int32         // by atom: the rules that it triggers
+	inputs          [][]boundInput    // by rule: the correlations that count its matches
+	always          []int32           // rules without a trigger
+	indexBySlot     []*index          // by slot: the index of the field's trigger atoms, or nil if it has none
+	slotsByNameID   [][]slot          // by event.Name: the slots that read this event field
+	slotsByNameText map[string][]slot // like slotsByNameID, for fields that have no event.Name
+	hasKeywords     bool              // some rule has keywords
+	isFallback      bool              // for all log sources that have no matcher of their own
 }
 
 // build compiles the rules for events of one origin.
 func build(all []*Rule, o Origin) *matcher {
 	b := builder{
 		matcher: &matcher{
-			rules:  rulesFor(all, o),
-			slots:  make([]*index, 1),
-			byName: make([][]slot, event.Names()),
-			byText: map[string][]slot{},
+			rules:           rulesFor(all, o),
+			indexBySlot:     make([]*index, 1),
+			slotsByNameID:   make([][]slot, event.Names()),
+			slotsByNameText: map[string][]slot{},
 		},
-		origin: o, atoms: map[string]int32{}, fields: map[string]slot{"": 0},
+		origin: o, atomByKey: map[string]int32{}, slotByFields: map[string]slot{"": 0},
 	}
 	for _, r := range b.rules {
-		b.conds = append(b.conds, b.cond(o.condition(r)))
+		b.conds = append(b.conds, b.compileCond(o.condition(r)))
 		b.inputs = append(b.inputs, b.bindInputs(r))
 	}
-	b.triggers = make([][]int32, len(b.matcher.atoms))
+	b.rulesByTrigger = make([][]int32, len(b.matcher.atoms))
 	for i := range b.conds {
 		triggerAtoms, _ := b.trigger(&b.conds[i])
 		if triggerAtoms == nil {
@@ -60,10 +60,10 @@ func build(all []*Rule, o Origin) *matcher {
 		}
 		slices.Sort(triggerAtoms)
 		for _, a := range slices.Compact(triggerAtoms) {
-			if b.triggers[a] == nil {
-				b.index(a)
+			if b.rulesByTrigger[a] == nil {
+				b.addToIndex(a)
 			}
-			b.triggers[a] = append(b.triggers[a], int32(i))
+			b.rulesByTrigger[a] = append(b.rulesByTrigger[a], int32(i))
 		}
 	}
 	return b.matcher
@@ -71,75 +71,75 @@ func build(all []*Rule, o Origin) *matcher {
 
 type builder struct {
 	*matcher
-	origin Origin
-	atoms  map[string]int32 // atom numbers, by the key that newAtom returns
-	fields map[string]slot  // slots, by the space-separated names of their event fields
+	origin       Origin
+	atomByKey    map[string]int32 // atom numbers, by the key that newAtom returns
+	slotByFields map[string]slot  // slots, by the space-separated names of their event fields
 }
 
-func (b *builder) cond(expr *rule.Expr) cond {
+func (b *builder) compileCond(expr *rule.Expr) cond {
 	if expr.Op == rule.Is {
-		c := cond{op: rule.Is, atom: b.atom(expr.Test)}
+		c := cond{op: rule.Is, atom: b.atomFor(expr.Test)}
 		// Firewall vendors use different words for the same action, so also accept the equivalent tests.
 		if more := firewallActionTests(expr.Test, b.origin); more != nil {
 			c = cond{op: rule.Or, of: []cond{c}}
 			for _, t := range more {
-				c.of = append(c.of, cond{op: rule.Is, atom: b.atom(t)})
+				c.of = append(c.of, cond{op: rule.Is, atom: b.atomFor(t)})
 			}
 		}
 		return c
 	}
 	c := cond{op: expr.Op}
 	for _, part := range expr.Of {
-		c.of = append(c.of, b.cond(part))
+		c.of = append(c.of, b.compileCond(part))
 	}
 	return c
 }
 
-func (b *builder) atom(t *rule.Test) int32 {
+func (b *builder) atomFor(t *rule.Test) int32 {
 	otherSlot := slot(0)
 	// The test compares its field with the field named by With.
 	if t.Kind == rule.Other {
-		otherSlot = b.field(t.With)
+		otherSlot = b.slotFor(t.With)
 	}
-	a, key := newAtom(t, b.field(t.Field), otherSlot)
-	n, ok := b.atoms[key]
+	a, key := newAtom(t, b.slotFor(t.Field), otherSlot)
+	n, ok := b.atomByKey[key]
 	if !ok {
 		n = int32(len(b.matcher.atoms))
-		b.atoms[key] = n
+		b.atomByKey[key] = n
 		b.matcher.atoms = append(b.matcher.atoms, a)
 	}
 	return n
 }
 
-// field returns the slot of a rule's field. Names that map to the same event fields share a slot.
-func (b *builder) field(name string) slot {
+// slotFor returns the slot of a rule's field. Names that map to the same event fields share a slot.
+func (b *builder) slotFor(name string) slot {
 	if name == "" {
 		b.hasKeywords = true
 		return 0
 	}
 	names := fieldNames(name, b.origin)
 	key := strings.Join(names, " ")
-	if s, ok := b.fields[key]; ok {
+	if s, ok := b.slotByFields[key]; ok {
 		return s
 	}
-	s := slot(len(b.slots))
-	b.slots = append(b.slots, nil)
-	b.fields[key] = s
+	s := slot(len(b.indexBySlot))
+	b.indexBySlot = append(b.indexBySlot, nil)
+	b.slotByFields[key] = s
 	for _, n := range names {
 		if known, ok := event.Lookup(n); ok {
-			b.byName[known] = append(b.byName[known], s)
+			b.slotsByNameID[known] = append(b.slotsByNameID[known], s)
 		} else {
-			b.byText[n] = append(b.byText[n], s)
+			b.slotsByNameText[n] = append(b.slotsByNameText[n], s)
 		}
 	}
 	return s
 }
 
-// index adds atom n to the index of its field.
-func (b *builder) index(n int32) {
+// addToIndex adds atom n to the index of its field.
+func (b *builder) addToIndex(n int32) {
 	a := &b.matcher.atoms[n]
-	if b.slots[a.slot] == nil {
-		b.slots[a.slot] = &index{}
+	if b.indexBySlot[a.slot] == nil {
+		b.indexBySlot[a.slot] = &index{}
 	}
-	b.slots[a.slot].add(a, n)
+	b.indexBySlot[a.slot].add(a, n)
 }

@@ -59,7 +59,7 @@ func Compile(files []File, options rule.Options) (*Set, []*rule.Error) {
 		refused = append(refused, errs...)
 		for _, r := range rules {
 			if other := byID[r.ID]; r.ID != "" && other != nil {
-				refused = append(refused, refuse(r, "its id is that of "+other.File))
+				refused = append(refused, newRuleError(r, "its id is that of "+other.File))
 				continue
 			}
 			byID[r.ID] = r
@@ -72,7 +72,7 @@ func Compile(files []File, options rule.Options) (*Set, []*rule.Error) {
 	}
 	for _, f := range filters {
 		if !s.applyFilter(f) {
-			refused = append(refused, refuse(f, "the filter names no rule of this set and log source"))
+			refused = append(refused, newRuleError(f, "the filter names no rule of this set and log source"))
 		}
 	}
 	refused = append(refused, s.resolveCorrelations()...)
@@ -92,20 +92,20 @@ func SetOf(conditions []*rule.Expr) *Set {
 	return s
 }
 
-func refuse(r *rule.Rule, reason string) *rule.Error {
+func newRuleError(r *rule.Rule, reason string) *rule.Error {
 	return &rule.Error{File: r.File, Line: r.Line, Column: 1, Reason: reason}
 }
 
 // applyFilter adds a filter's condition to the rules that it names, and reports whether there were any.
-func (s *Set) applyFilter(f *rule.Rule) bool {
+func (s *Set) applyFilter(filter *rule.Rule) bool {
 	found := false
 	for _, r := range s.rules {
 		o := Origin{Product: r.Source.Product, Category: r.Source.Category, Service: r.Source.Service}
-		if r.Condition == nil || !o.matchesSource(f.Source) || !isNamedIn(f.Filters, r.Rule) {
+		if r.Condition == nil || !o.matchesSource(filter.Source) || !isNamedIn(filter.Filters, r.Rule) {
 			continue
 		}
 		found = true
-		r.Condition = &rule.Expr{Op: rule.And, Of: []*rule.Expr{r.Condition, f.Condition}}
+		r.Condition = &rule.Expr{Op: rule.And, Of: []*rule.Expr{r.Condition, filter.Condition}}
 	}
 	return found
 }

@@ -185,9 +185,9 @@ var zeekLogKinds = map[string]string{
 	"postgresql": "pgsql",
 }
 
-// extraLinuxLogs are the logs in which a Linux service's lines also appear. The lines of all other services appear in
+// linuxLogsByService are the logs in which a Linux service's lines also appear. The lines of all other services appear in
 // syslog.
-var extraLinuxLogs = map[string]string{
+var linuxLogsByService = map[string]string{
 	"sshd": "auth,syslog", "sudo": "auth,syslog", "su": "auth,syslog", "login": "auth,syslog",
 }
 
@@ -273,15 +273,15 @@ func (k sourceKey) origin() Origin {
 		Category: strings.ToLower(k.category),
 		Service:  strings.ToLower(k.service),
 	}
-	if t, ok := trafficOrigins[zeekLogKinds[o.Service]]; ok && o.Product == "zeek" && o.Category == "" {
-		o.Category = t.Category
+	if traffic, ok := trafficOrigins[zeekLogKinds[o.Service]]; ok && o.Product == "zeek" && o.Category == "" {
+		o.Category = traffic.Category
 	}
 	// Add the other services whose rules apply. On Linux, every service except auditd also logs to syslog.
 	switch {
 	case o.Service == "":
 		o.Service = combinedLogServices[o.Product]
 	case o.Product == "linux" && o.Service != "auditd" && o.Service != "syslog":
-		o.Service += "," + cmp.Or(extraLinuxLogs[o.Service], "syslog")
+		o.Service += "," + cmp.Or(linuxLogsByService[o.Service], "syslog")
 	}
 	return o
 }
