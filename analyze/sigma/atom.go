@@ -7,7 +7,8 @@ import (
 	"fengsui/analyze/sigma/rule"
 )
 
-// shape is the kind of comparison of a text atom. Other atoms compare by their rule.Test.
+// shape is the kind of comparison of a text atom, one that matches a value against a wildcard pattern (rule.Like). All
+// other atoms have shapeOther, and are evaluated according to the kind of their rule.Test.
 type shape uint8
 
 const (
@@ -25,7 +26,7 @@ type atom struct {
 	otherSlot    slot // for a comparison with another field
 	shape        shape
 	text         string   // for all shapes but glob; lower case unless case-sensitive
-	pieces       []string // for glob
+	pieces       []string // for glob: the pieces of the pattern between its "*" wildcards
 	useEventTime bool     // for a time comparison: fall back to the event's time if the field is absent
 	test         *rule.Test
 }
@@ -54,15 +55,15 @@ func newAtom(t *rule.Test, fieldSlot, otherSlot slot) (atom, string) {
 		a.useEventTime = t.Kind == rule.TimePart && eventTimeFields[t.Field]
 		// Order is the comparison operator, and Part is the component of a time that is compared.
 		key += fmt.Sprintf(" %d %d %v", t.Order, t.Part, t.Value)
-	// The field is compared with another field. Before and After allow extra text around that field's value, and
-	// ByNumber compares numerically.
+	// rule.Other compares the field with another field. Before and After allow extra text around that field's value,
+	// and ByNumber compares numerically.
 	case rule.Other:
 		key += fmt.Sprintf(" %t %t %t %d", t.Before, t.After, t.ByNumber, t.Order)
 	}
 	return a, key
 }
 
-// foldPiece folds the case of p, keeping the bytes that stand for "?".
+// foldPiece converts p to lower case, keeping the bytes that stand for the "?" wildcard.
 func foldPiece(p string) string {
 	// AnyOne is the byte that stands for the "?" wildcard.
 	anyOne := string([]byte{rule.AnyOne})
@@ -128,21 +129,23 @@ func (a *atom) frequency() float64 {
 	literal := a.literal()
 	switch {
 	case a.shape == shapeEqual:
+		// Being equal to a text is rarer than containing it.
 		return commonness(literal) / 2
 	case a.shape != shapeOther || a.test.Kind == rule.Regex:
+		// Such a short literal occurs almost everywhere.
 		if len(literal) < 3 {
 			return 0.95
 		}
 		return commonness(literal)
 	case a.test.Kind == rule.Empty || a.useEventTime:
-		// the atom may hold for an event that lacks the field, so it cannot be indexed by that field
+		// The atom may hold for an event that lacks the field, so it cannot be indexed by that field.
 		return 1
 	}
 	return 0.9
 }
 
-// commonness estimates the share of events that contain literal. Each byte, up to 12, makes it rarer, unless it
-// resembles one of commonTexts.
+// commonness estimates the share of events that contain literal. Each byte, up to 12, makes it rarer. A literal that
+// resembles one of commonTexts is estimated at 0.2 or more, however long it is.
 func commonness(literal string) float64 {
 	share := 0.5
 	for range min(len(literal), 12) {

@@ -11,8 +11,12 @@ import (
 	"fengsui/capture/event"
 )
 
-// matchesAnyValue reports whether an atom (a single comparison) holds for any value of its field. The values form a
-// linked list in ev.links, which starts at ev.heads[a.slot] and ends at index 0.
+// matchesAnyValue reports whether an atom, a single comparison of a rule, holds for any value of its field in the event
+// ev.e.
+//
+// An event may have several values for one field name. a.slot numbers that name. The values form a linked list in
+// ev.links, which starts at the index ev.heads[a.slot] and ends at index 0. Each link gives the index of a value in
+// ev.e.Fields().
 func (ev *Evaluator) matchesAnyValue(a *atom) bool {
 	if a.test.Kind == rule.Empty {
 		for link := ev.slotHeads[a.slot]; link != 0; link = ev.fieldNodes[link].next {
@@ -23,8 +27,9 @@ func (ev *Evaluator) matchesAnyValue(a *atom) bool {
 		return true
 	}
 	if a.useEventTime && ev.slotHeads[a.slot] == 0 && ev.e.Time != 0 {
-		// The field is absent, so compare a part of the event's own time, such as its hour, with the rule's number.
-		// Order is the comparison operator, and Value.Near is the number as a float64.
+		// The field is absent, so use the event's own time instead. Compare a part of that time, such as its hour, with
+		// the rule's number. Order is the comparison operator, and Value.Near is the float64 nearest to the rule's
+		// number.
 		return a.test.Order.Holds(timePart(a.test.Part, ev.e.When()), a.test.Value.Near)
 	}
 	for link := ev.slotHeads[a.slot]; link != 0; link = ev.fieldNodes[link].next {
@@ -40,7 +45,8 @@ func (ev *Evaluator) isNonEmpty(i int32) bool {
 	return f.Type() != event.TypeText || len(ev.e.Raw(f)) > 0
 }
 
-// compare reports whether an atom holds for the value of field i.
+// compare reports whether an atom holds for the value of field i. Text is compared case-sensitively if the test has
+// Cased set, and otherwise in lower case ("folded").
 func (ev *Evaluator) compare(a *atom, i int32) bool {
 	t := a.test
 	switch t.Kind {
@@ -111,7 +117,7 @@ func (ev *Evaluator) compareFields(t *rule.Test, i, other int32) bool {
 	if t.Cased {
 		x = ev.text(i)
 		if ev.e.Fields()[i].Type() != event.TypeText {
-			x = bytes.Clone(x) // the next call uses the same memory
+			x = bytes.Clone(x) // text formats such values in one buffer, which the next call overwrites
 		}
 		y = ev.text(other)
 	} else {

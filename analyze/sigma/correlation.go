@@ -7,11 +7,14 @@ import (
 	"fengsui/analyze/sigma/rule"
 )
 
-// correlationInput records that hits of a rule count for a correlation, and which of the rule's fields the correlation
-// uses.
+// correlationInput links a source rule to a correlation, which is a rule that combines the hits of other rules within a
+// time window. The source rule lists these links in Rule.feeds.
+//
+// groupByFields are the source rule's fields by which hits are grouped. valueFields are its fields whose values are
+// counted or summed.
 type correlationInput struct {
 	correlation                *Rule
-	ruleIndex                  int // which of the correlation's rules this is
+	ruleIndex                  int // position of the source rule in the correlation's list of rules
 	groupByFields, valueFields []string
 }
 
@@ -45,7 +48,8 @@ func (s *Set) resolveCorrelations() []*rule.Error {
 		if len(rejectReasons) == 0 {
 			return refused
 		}
-		// Other correlations may name a rejected one, so try again without it.
+		// Other correlations may name a rejected one. Remove the rejected correlations, clear all links, and link the
+		// rest again.
 		s.rules = slices.DeleteFunc(s.rules, func(r *Rule) bool {
 			if rejectReasons[r] != "" {
 				refused = append(refused, newRuleError(r.Rule, rejectReasons[r]))
@@ -63,7 +67,8 @@ func (s *Set) resolveCorrelations() []*rule.Error {
 // linkInputs adds r to the feeds of each rule that r names, so that the hits of those rules count for r. It returns ""
 // on success, and otherwise the reason for rejecting r.
 func (s *Set) linkInputs(r *Rule) string {
-	// Window holds the correlation settings of a rule. Correlates is set if the rule is a correlation of other rules.
+	// Despite its name, Window holds all correlation settings of a rule, and is nil for an ordinary rule. Correlates is
+	// set if the rule combines other rules.
 	if r.Window == nil {
 		return ""
 	}
@@ -78,7 +83,8 @@ func (s *Set) linkInputs(r *Rule) string {
 		switch {
 		case i < 0:
 			return fmt.Sprintf("correlation: no rule of this set has the id or name %q", name)
-		// No count of hits makes this rule fire, so its result is known only when its time window ends.
+		// TriggerCount is 0 if no number of hits makes the named rule fire at once. Its result is then known only when
+		// its time window ends, which is too late to feed another correlation.
 		case s.rules[i].Window != nil && s.rules[i].Window.TriggerCount() == 0:
 			return fmt.Sprintf(
 				"correlation: rule %q is known only when its time is over, and cannot be correlated further", name)
@@ -109,7 +115,9 @@ func (r *Rule) fieldsFor(correlation *rule.Correlation, names []string) []string
 	return out
 }
 
-// chainDepth returns how many levels of correlations are built on a rule.
+// chainDepth returns depth plus the number of levels of correlations that are built on r. depth counts the levels
+// already followed, and is 0 in the outermost call. The recursion stops once it exceeds chainMax, so that it also ends
+// for a cycle.
 func (r *Rule) chainDepth(depth int) int {
 	deepest := depth
 	if depth > chainMax {
@@ -123,8 +131,9 @@ func (r *Rule) chainDepth(depth int) int {
 	return deepest
 }
 
-// bindInputs resolves the fields that correlations need from a rule. A rule with the legacy "| count()" syntax counts
-// its own hits. Such a rule feeds other correlations only when its own count fires, not on every hit.
+// bindInputs returns the inputs that each hit of r feeds, with their fields resolved to slots. A rule with the legacy
+// "| count()" syntax counts its own hits. Such a rule feeds other correlations only when its own count fires, not on
+// every hit.
 func (b *builder) bindInputs(r *Rule) []boundInput {
 	if r.Window == nil || r.Correlates {
 		return b.bindAll(r.feeds)
@@ -136,6 +145,8 @@ func (b *builder) bindInputs(r *Rule) []boundInput {
 	return all
 }
 
+// bindAll resolves the fields of each input to slots. It recurses into the correlations that are fed in turn when the
+// input's correlation fires.
 func (b *builder) bindAll(feeds []correlationInput) []boundInput {
 	all := make([]boundInput, len(feeds))
 	for i := range feeds {

@@ -38,15 +38,16 @@ func (s *Set) NewCounter() *Counter {
 	return c
 }
 
-// Find calls found for each rule that e matches on its own, and for each correlation that it completes.
+// Find calls found for each rule that e matches on its own, and for each correlation that e completes.
 func (ev *Evaluator) Find(e *event.Event, c *Counter, found func(Finding)) {
 	ev.evaluate(e, func(r int32) {
-		// ev.m holds the rules for the event's log source, and ev.e is the current event. A Silent rule reports no
-		// findings of its own and only feeds correlations. A rule with a Window is a correlation.
+		// r is an index into ev.m, which holds the rules for the event's log source. A Silent rule reports no findings
+		// of its own and only feeds correlations. A rule with a Window is a correlation.
 		matched := ev.m.rules[r]
 		if !matched.Silent && matched.Window == nil {
 			found(Finding{Rule: matched, Event: e})
 		}
+		// Count the current event (ev.e) in the correlations that this rule feeds.
 		if inputs := ev.m.inputs[r]; len(inputs) > 0 {
 			c.mu.Lock()
 			defer c.mu.Unlock()
@@ -89,8 +90,11 @@ func splitGroup(group string) (values []string) {
 	return append(values, string(v))
 }
 
-// count adds the current event, as times occurrences, to the window of each correlation in inputs. An input names a
-// correlation that the matched rule feeds, the fields to group by, and the fields whose values are aggregated.
+// count adds the current event (ev.e), as times occurrences, to the window of each correlation in inputs. An input
+// names a correlation that the matched rule feeds, the fields to group by, and the fields whose values are aggregated.
+//
+// Fields are identified by slot, which is the number of a field among those that the rules use. The event's values for
+// slot s form a linked list in ev.links. ev.heads[s] is the index of the first link, or 0 if the event lacks the field.
 func (c *Counter) count(ev *Evaluator, inputs []boundInput, times int, found func(Finding)) {
 	for i := range inputs {
 		input := &inputs[i]
@@ -168,8 +172,7 @@ func (c *Counter) Evicted() (n uint64) {
 // groupKey joins the values of some fields of the current event, in lower case. It returns false if a field is absent.
 // Several values of one field are joined by commas.
 //
-// A slot is the number of a field that the rules use. The event's values for slot s form a linked list in ev.links.
-// ev.heads[s] is the index of the first link, and 0 ends the list.
+// Counter.count describes slots, ev.heads and ev.links. A link index of 0 ends a list.
 func (ev *Evaluator) groupKey(fields []slot) (string, bool) {
 	var b strings.Builder
 	for i, s := range fields {

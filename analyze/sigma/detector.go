@@ -11,8 +11,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// Detector evaluates a set of Sigma rules against live events. All evaluators of a detector share the counts of its
-// correlation rules, which are kept for as long as the detector is in use.
+// Detector evaluates a set of Sigma rules against live events. A correlation rule counts events within a time window.
+// All evaluators of a detector share these counts, which the Counter keeps in one window for each correlation rule.
 type Detector struct {
 	set     *Set
 	counter *Counter
@@ -35,7 +35,8 @@ func (d *Detector) SetMaxGroups(groups int) {
 	}
 }
 
-// Groups returns the number of groups in the fullest correlation, and the total number of evicted groups.
+// Groups returns the highest number of groups that any one correlation rule tracks, and the total number of groups that
+// were evicted.
 func (d *Detector) Groups() (largest int, evicted uint64) {
 	d.counter.mu.Lock()
 	defer d.counter.mu.Unlock()
@@ -49,7 +50,7 @@ func (d *Detector) Groups() (largest int, evicted uint64) {
 // Name implements engine.Detector.
 func (d *Detector) Name() string { return alert.Sigma }
 
-// NewJudge implements engine.EventDetector. It returns an evaluator that passes its alerts to emit.
+// NewJudge implements engine.EventDetector. It returns a new evaluator of events, which passes its alerts to emit.
 func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 	return &liveEvaluator{evaluator: d.set.NewEvaluator(), counter: d.counter, emit: emit}
 }
@@ -70,7 +71,8 @@ func (l *liveEvaluator) Event(e *event.Event) {
 	})
 }
 
-// alertLevels maps Sigma's levels to alert levels and severities.
+// alertLevels maps a Sigma rule's level to two fields of an alert: its Grade (low to critical) and its numeric
+// Severity, in which 1 is the most severe. A rule without a level counts as medium.
 var alertLevels = map[string]struct {
 	grade    alert.Level
 	severity int
@@ -83,7 +85,7 @@ var alertLevels = map[string]struct {
 	"informational": {alert.Low, 4},
 }
 
-// lineMax is how much of an event's text an alert carries.
+// lineMax is the maximum number of bytes of an event's text that an alert carries.
 const lineMax = 4096
 
 // AlertFromEvent returns a partial alert filled from an event. e may be nil.
@@ -95,6 +97,7 @@ func AlertFromEvent(e *event.Event) *alert.Alert {
 		a.Entity = entity(e)
 		a.Src = endpointOf(e, event.SourceIP, event.SourcePort)
 		a.Dst = endpointOf(e, event.DestinationIP, event.DestinationPort)
+		// An alert refers to its events by their sequence numbers. 0 means that an event has none.
 		if e.Sequence != 0 {
 			a.Events = []uint64{e.Sequence}
 		}
@@ -122,6 +125,7 @@ func (f *Finding) alert() *alert.Alert {
 	}
 	a.First = a.Time
 	a.Last = a.Time
+	// Match is set only for a correlation rule.
 	if m := f.Match; m != nil {
 		// The alert of a correlation describes the whole group, not only the event that completed it.
 		a.First = time.Unix(0, m.First).UTC()
@@ -147,7 +151,8 @@ func (f *Finding) group() string {
 	return strings.Join(parts, ", ")
 }
 
-// entity returns the subject of an event other than its addresses, such as a host or a user.
+// entity returns the subject of an event other than its addresses, such as "host:pc1" or "user:root". It uses the first
+// of the listed fields that the event has.
 func entity(e *event.Event) string {
 	for _, candidate := range []struct {
 		name event.Name
@@ -192,7 +197,7 @@ func eventText(e *event.Event) string {
 	return text
 }
 
-// sourceText names a source: "windows process_creation".
+// sourceText names a rule's log source, such as "windows process_creation".
 func sourceText(s rule.Source) string {
 	return strings.Join(strings.Fields(s.Product+" "+s.Category+" "+s.Service), " ")
 }

@@ -30,18 +30,19 @@ type Evaluator struct {
 	atomTriedOn    []uint64 // by atom: generation<<32 | the field it was last tried on
 	triggeredIn    []uint32 // by rule: the generation in which it was triggered
 	triggered      []int32
-	slotHeads      []int32 // by slot: the index in links at which its list of fields starts, 0 for none
+	slotHeads      []int32 // by slot: the index in fieldNodes at which its list of fields starts, 0 for none
 	fieldNodes     []fieldNode
-	lowercaseSpans []span // by field: its range in lowercase
+	lowercaseSpans []span // by field: the range of its value in lowercase
 	lowercase      []byte
 	textBuf        []byte // buffer for the text of a non-text value
 	costs          []Cost // by Rule.Number; nil: not measured
 }
 
-// fieldNode is a node in the list of the event's fields that belong to a slot.
+// fieldNode is a node in the linked list of the event's fields that belong to a slot. field is an index into the
+// event's fields, and next is an index into Evaluator.fieldNodes.
 type fieldNode struct{ field, next int32 }
 
-type span struct{ from, to int32 } // a range of Evaluator.lowercase; to is 0 until the field has been folded
+type span struct{ from, to int32 } // a range of Evaluator.lowercase; to is 0 until the field has been converted
 
 // NewEvaluator returns an Evaluator of the set, for use by one goroutine.
 func (s *Set) NewEvaluator() *Evaluator {
@@ -64,6 +65,7 @@ func (ev *Evaluator) evaluate(e *event.Event, hit func(r int32)) {
 			ev.matchers[key.clone()] = m
 		}
 	}
+	// The number of matchers is limited. Further log sources share a fallback matcher, and their events are counted.
 	if m.isFallback {
 		ev.set.overflows.Add(1)
 	}
@@ -99,7 +101,7 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 	ev.triggeredIn = grown(ev.triggeredIn, len(m.rules))
 	ev.slotHeads = zeroed(ev.slotHeads, len(m.indexBySlot))
 	ev.lowercaseSpans = zeroed(ev.lowercaseSpans, len(e.Fields()))
-	// Link 0 is a placeholder, so that 0 can mark the end of a list.
+	// Node 0 is a placeholder, so that 0 can mark the end of a list.
 	ev.fieldNodes = append(ev.fieldNodes[:0], fieldNode{})
 	ev.lowercase = ev.lowercase[:0]
 	ev.triggered = append(ev.triggered[:0], m.always...)
@@ -131,6 +133,7 @@ func (ev *Evaluator) addToSlot(s slot, field int32) {
 	ev.slotHeads[s] = int32(len(ev.fieldNodes) - 1)
 }
 
+// grown returns s extended with zero elements to a length of at least n.
 func grown[T any](s []T, n int) []T {
 	if n > len(s) {
 		return append(s, make([]T, n-len(s))...)
@@ -158,7 +161,7 @@ func (ev *Evaluator) search() {
 	}
 }
 
-// checkAtoms tests atoms against field i. Those that hold trigger their rules.
+// checkAtoms tests atoms against one field of the event. Those that hold trigger their rules.
 func (ev *Evaluator) checkAtoms(atoms []int32, fieldIndex int32) {
 	for _, atomID := range atoms {
 		stamp := uint64(ev.generation)<<32 | uint64(fieldIndex)
@@ -174,6 +177,7 @@ func (ev *Evaluator) checkAtoms(atoms []int32, fieldIndex int32) {
 		if !ev.compare(&ev.m.atoms[atomID], fieldIndex) {
 			continue
 		}
+		// Record that the atom holds for this event.
 		ev.atomResults[atomID] = ev.generation<<1 | 1
 		for _, r := range ev.m.rulesByTrigger[atomID] {
 			if ev.triggeredIn[r] != ev.generation {
@@ -209,6 +213,7 @@ func (ev *Evaluator) eval(c *cond) bool {
 
 // holds reports whether atom a holds for the current event, and caches the result.
 func (ev *Evaluator) holds(a int32) bool {
+	// The upper bits say for which event the result was cached, and the lowest bit is the result.
 	if stampedResult := ev.atomResults[a]; stampedResult>>1 == ev.generation {
 		return stampedResult&1 != 0
 	}
@@ -232,6 +237,7 @@ func (ev *Evaluator) lowercaseValue(i int32) []byte {
 		if f.Type() == event.TypeText {
 			ev.lowercase = fold(ev.lowercase, ev.e.Raw(f))
 		} else {
+			// Append the value as text, and then convert it in place. fold appends its second argument in lower case.
 			ev.lowercase = ev.e.AppendValue(ev.lowercase, f)
 			ev.lowercase = fold(ev.lowercase[:from], ev.lowercase[from:])
 		}

@@ -14,9 +14,12 @@ import (
 // filterMax is the maximum length of a filter, in bytes. A rule that needs more is queried by its log source alone.
 const filterMax = 12 << 10
 
-// Filter returns an event store query that every event matching the rule passes. It tests the log source and the texts
-// that trigger the rule. More events pass than match, so an Evaluator must check the results. It returns false if no
-// event of this class belongs to the rule's log source.
+// Filter returns an event store query that every event matching the rule passes. The query tests the log source, and
+// literal texts of which a matching event must contain at least one. More events pass than match, so an Evaluator must
+// check the results. Filter returns false if no event of this class belongs to the rule's log source.
+//
+// In the query language, a space means AND. field:~"x" matches a regular expression, field:="x" matches exactly, and
+// field:* matches any value.
 func (r *Rule) Filter(class event.Class) (string, bool) {
 	if r.Condition == nil {
 		return "", false
@@ -64,7 +67,7 @@ func (a *atom) storeQuery(o Origin) string {
 	if text != "" {
 		value = "~" + strconv.Quote("(?i)"+regexp.QuoteMeta(text))
 	}
-	// A keyword may occur in any field.
+	// A Sigma keyword is a test without a field name. It may match in any field.
 	if a.test.Field == "" {
 		return "*:" + value
 	}
@@ -87,6 +90,8 @@ func sourceFilter(s rule.Source, class event.Class) (string, bool) {
 		}
 		return "event.dataset:in(" + strings.Join(kinds, ",") + ")", len(kinds) > 0
 	}
+	// Windows log sources are identified by their event log channels. The categories webserver and antivirus are
+	// exceptions, and are queried by product and category below.
 	if s.Product == "windows" && !slices.Contains([]string{"webserver", "antivirus"}, s.Category) {
 		return windowsFilter(s)
 	}

@@ -9,24 +9,25 @@ import (
 )
 
 const (
-	maxAffixBytes = 8  // bytes by which prefixes and suffixes are looked up
-	gramBits      = 16 // log2 of the size of the 4-gram bit table: 8 KiB per field
+	maxAffixBytes = 8  // longest part of a prefix or suffix that is used as a key
+	gramBits      = 16 // log2 of the number of bits in index.gramFilter, which makes 8 KiB per field
 )
 
-// index finds the atoms (single comparisons) of one field that a value may satisfy. It holds atom numbers, keyed by the
-// whole text, a prefix, a suffix or a 4-gram.
+// index finds the atoms (single comparisons) of one field that a value may satisfy. It holds atom IDs, which are
+// indexes into matcher.atoms. Each atom is keyed by its whole text, a prefix, a suffix or a gram. A gram is four
+// consecutive bytes of the text, packed into a uint32.
 type index struct {
 	equal        map[string][]int32
-	prefixes     [maxAffixBytes + 1]map[string][]int32 // by length
+	prefixes     [maxAffixBytes + 1]map[string][]int32 // indexed by the length of the key, like suffixes
 	suffixes     [maxAffixBytes + 1]map[string][]int32
-	gramFilter   *[1 << gramBits / 64]uint64 // Bloom filter for the keys of grams
+	gramFilter   *[1 << gramBits / 64]uint64 // Bloom filter over the keys of the map grams, to avoid most lookups in that map
 	grams        map[uint32][]int32
 	unindexed    []int32 // tried on every value
 	atomsPerGram map[uint32]int
 }
 
-// add indexes atom a, whose number is n. A prefix or suffix needs at least three bytes and a 4-gram four. An atom whose
-// text is too short for these stays unindexed.
+// add indexes atom a under its literal, the longest text that every matching value contains. A prefix or suffix needs
+// at least three bytes and a gram four. An atom whose literal is too short for these stays unindexed.
 func (in *index) add(a *atom, atomID int32) {
 	literal := a.literal()
 	switch {
@@ -81,10 +82,10 @@ func (in *index) addGram(literal string, atomID int32) {
 	in.gramFilter[bit/64] |= 1 << (bit % 64)
 }
 
-// hash maps a 4-gram to a position in the bit table by multiplicative hashing.
+// hash maps a gram to a bit of index.gramFilter by multiplicative hashing.
 func hash(g uint32) uint32 { return g * 2654435761 >> (32 - gramBits) }
 
-// lookup checks the atoms that v, the lower-case value of field i, may satisfy.
+// lookup has ev test the atoms that value may satisfy. value is the lower-case value of the given field.
 func (in *index) lookup(ev *Evaluator, field int32, value []byte) {
 	if in.equal != nil {
 		ev.checkAtoms(in.equal[unsafeString(value)], field)
@@ -98,7 +99,8 @@ func (in *index) lookup(ev *Evaluator, field int32, value []byte) {
 		}
 	}
 	if in.grams != nil && len(value) >= 4 {
-		// Slide a four-byte window over v. The first iteration undoes this shift.
+		// Slide a four-byte window over value. Each iteration drops the window's oldest (lowest) byte and adds c. The
+		// initial shift by 8 makes the first iteration yield the first four bytes.
 		g := binary.LittleEndian.Uint32(value) << 8
 		for _, c := range value[3:] {
 			g = g>>8 | uint32(c)<<24
@@ -110,14 +112,17 @@ func (in *index) lookup(ev *Evaluator, field int32, value []byte) {
 	ev.checkAtoms(in.unindexed, field)
 }
 
-// trigger returns atoms of which at least one holds whenever the condition does, and an estimate of how often that
-// happens. It returns nil if there are none.
+// trigger returns atoms of which at least one holds whenever the condition does. It also estimates how often one of
+// them holds, from 0 to 1. If there is no such set of atoms, it returns nil and 1, because the condition must then be
+// evaluated for every event.
 func (m *matcher) trigger(c *cond) ([]int32, float64) {
 	switch c.op {
+	// The condition is a single atom. An atom with frequency 1 is useless as a trigger.
 	case rule.Is:
 		if frequency := m.atoms[c.atom].frequency(); frequency < 1 {
 			return []int32{c.atom}, frequency
 		}
+	// All operands (c.of) must hold, so the triggers of the rarest operand are enough.
 	case rule.And:
 		var best []int32
 		rarest := 1.0
@@ -127,6 +132,7 @@ func (m *matcher) trigger(c *cond) ([]int32, float64) {
 			}
 		}
 		return best, rarest
+	// Any operand may hold, so the triggers of all operands are needed.
 	case rule.Or:
 		var union []int32
 		sum := 0.0

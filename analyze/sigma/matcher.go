@@ -8,7 +8,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// slot is the number of a rule's field within one matcher. Slot 0 stands for any field, and is used for keywords.
+// slot is the number of a rule's field within one matcher. Slot 0 stands for any field. It is used for keywords, which
+// are texts that a Sigma rule searches for in the whole event.
 type slot uint32
 
 // cond is a compiled condition.
@@ -28,8 +29,8 @@ type matcher struct {
 	conds           []cond
 	atoms           []atom
 	rulesByTrigger  [][]int32         // by atom: the rules that it triggers
-	inputs          [][]boundInput    // by rule: the correlations that count its matches
-	always          []int32           // rules without a trigger
+	inputs          [][]boundInput    // by rule: the correlation rules that count its matches
+	always          []int32           // rules without a trigger, which are evaluated for every event
 	indexBySlot     []*index          // by slot: the index of the field's trigger atoms, or nil if it has none
 	slotsByNameID   [][]slot          // by event.Name: the slots that read this event field
 	slotsByNameText map[string][]slot // like slotsByNameID, for fields that have no event.Name
@@ -60,6 +61,7 @@ func build(all []*Rule, o Origin) *matcher {
 		}
 		slices.Sort(triggerAtoms)
 		for _, a := range slices.Compact(triggerAtoms) {
+			// Index an atom when it first becomes a trigger.
 			if b.rulesByTrigger[a] == nil {
 				b.addToIndex(a)
 			}
@@ -95,9 +97,10 @@ func (b *builder) compileCond(expr *rule.Expr) cond {
 	return c
 }
 
+// atomFor returns the index of the atom for a test. Equal tests share one atom.
 func (b *builder) atomFor(t *rule.Test) int32 {
 	otherSlot := slot(0)
-	// The test compares its field with the field named by With.
+	// A test of the kind Other compares two fields of the event. With names the second field.
 	if t.Kind == rule.Other {
 		otherSlot = b.slotFor(t.With)
 	}
@@ -111,7 +114,8 @@ func (b *builder) atomFor(t *rule.Test) int32 {
 	return n
 }
 
-// slotFor returns the slot of a rule's field. Names that map to the same event fields share a slot.
+// slotFor returns the slot of a rule's field. An empty name means a keyword. Names that map to the same event fields
+// share a slot.
 func (b *builder) slotFor(name string) slot {
 	if name == "" {
 		b.hasKeywords = true

@@ -8,8 +8,8 @@ import (
 	"fengsui/capture/normalize"
 )
 
-// fieldMapping maps the field names of some rules to event field names. A value in names may list several event fields,
-// separated by spaces, and any of them may match.
+// fieldMapping maps the field names that Sigma rules use for one log source to event field names. A value in names may
+// list several event fields, separated by spaces, and any of them may match.
 type fieldMapping struct {
 	product, category, service string // the log source of the events to which the mapping applies; "" matches any
 	names                      map[string]string
@@ -47,6 +47,8 @@ var webFields = map[string]string{
 	"dst_port":        "destination.port",
 }
 
+// fieldMappings holds the mappings for all log sources. Every mapping whose log source matches an event applies to it.
+// The first mapping names no log source, so it applies to all events.
 var fieldMappings = []fieldMapping{
 	{names: map[string]string{
 		"SourceName":   "winlog.provider_name",
@@ -206,7 +208,8 @@ var eventTimeFields = map[string]bool{
 	"ts":                     true,
 }
 
-// fieldNames lists the event fields that a rule's field may refer to, for events of one origin.
+// fieldNames lists the event fields that a rule's field may refer to, for events from the log source o. The product,
+// category and service of o may each list several names, separated by commas.
 func fieldNames(field string, o Origin) []string {
 	var all []string
 	add := func(names ...string) {
@@ -226,7 +229,8 @@ func fieldNames(field string, o Origin) []string {
 			add(strings.Fields(mapping.names[field])...)
 		}
 	}
-	// Sensor marks an event from captured traffic. Such an event is not a normalized log, so no fields were copied.
+	// When a product's log is normalized, some of its fields are copied into fields of the common event schema. Events
+	// from captured traffic (o.Sensor) are not normalized logs, so they have no such copies.
 	if o.Product != "" && !o.Sensor {
 		for product := range strings.SplitSeq(o.Product, ",") {
 			// Add the schema fields into which normalization copies this field of the product.
@@ -238,6 +242,7 @@ func fieldNames(field string, o Origin) []string {
 			add("zeek." + service + "." + field)
 		}
 	}
+	// Finally, try the name as written, both as a top-level field and within the data of a Windows event.
 	add(field, "winlog.event_data."+field)
 	return all
 }

@@ -101,6 +101,7 @@ func (s *Set) applyFilter(filter *rule.Rule) bool {
 	found := false
 	for _, r := range s.rules {
 		o := Origin{Product: r.Source.Product, Category: r.Source.Category, Service: r.Source.Service}
+		// A correlation rule has no condition, so a filter cannot apply to it.
 		if r.Condition == nil || !o.matchesSource(filter.Source) || !isNamedIn(filter.Filters, r.Rule) {
 			continue
 		}
@@ -131,13 +132,15 @@ func (s *Set) matcher(o Origin) *matcher {
 	}
 	if m == nil {
 		m = build(s.rules, o)
+		// The fallback is the shared matcher for the origins beyond the limit.
 		m.isFallback = len(s.matchers) >= originsMax
 		s.matchers[o] = m
 	}
 	return m
 }
 
-// catchAllOrigin returns an origin to which every rule applies.
+// catchAllOrigin returns an origin to which every rule applies. Each field of an Origin may list several names,
+// separated by commas, so it lists all names that the rules use.
 func (s *Set) catchAllOrigin() Origin {
 	var products, categories, services []string
 	for _, r := range s.rules {

@@ -9,7 +9,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// Origin is the Sigma log source of an event. Each part may list several names, separated by commas.
+// Origin is the Sigma log source of an event, whereas rule.Source is the log source that a rule requires. Each part of
+// an Origin may list several names, separated by commas.
 type Origin struct {
 	Product, Category, Service string
 	// Sensor marks traffic seen by a sensor, which has only the fields that names.go lists for it.
@@ -185,8 +186,8 @@ var zeekLogKinds = map[string]string{
 	"postgresql": "pgsql",
 }
 
-// linuxLogsByService are the logs in which a Linux service's lines also appear. The lines of all other services appear in
-// syslog.
+// linuxLogsByService lists the logs in which a Linux service's lines also appear. The lines of all other services
+// appear in syslog.
 var linuxLogsByService = map[string]string{
 	"sshd": "auth,syslog", "sudo": "auth,syslog", "su": "auth,syslog", "login": "auth,syslog",
 }
@@ -205,7 +206,7 @@ var combinedLogServices = map[string]string{
 
 // sourceKey holds the raw fields from which an origin is derived. It is the key for caching matchers.
 type sourceKey struct {
-	product, category, service string // as set by a mapping pack; for Windows the service is the channel
+	product, category, service string // as set by the rules that parsed the log; for Windows the service is the channel
 	id                         uint64
 	kind                       string // for traffic
 	missingFields              uint8  // mask of the fields missing from Windows event 4688
@@ -257,6 +258,7 @@ func uintValue(e *event.Event, f *event.Field) uint64 {
 	return n
 }
 
+// origin derives the Origin from the raw fields.
 func (k sourceKey) origin() Origin {
 	switch {
 	case k.kind != "":
@@ -273,6 +275,7 @@ func (k sourceKey) origin() Origin {
 		Category: strings.ToLower(k.category),
 		Service:  strings.ToLower(k.service),
 	}
+	// An imported Zeek log without a category gets the category of the sensor's equivalent events.
 	if traffic, ok := trafficOrigins[zeekLogKinds[o.Service]]; ok && o.Product == "zeek" && o.Category == "" {
 		o.Category = traffic.Category
 	}
@@ -298,6 +301,7 @@ func (k sourceKey) clone() sourceKey {
 // rulesFor lists the rules that apply to events of an origin.
 func rulesFor(rules []*Rule, o Origin) []*Rule {
 	return slices.DeleteFunc(slices.Clone(rules), func(r *Rule) bool {
+		// o.condition returns nil if no event of this origin can match the rule.
 		if !o.matchesSource(r.Source) || o.condition(r) == nil {
 			return true
 		}
@@ -305,9 +309,10 @@ func rulesFor(rules []*Rule, o Origin) []*Rule {
 	})
 }
 
-// hasAllFields reports whether events of this origin can have every field of a condition. If a field never exists,
-// "not" would be true for all events.
+// hasAllFields reports whether events of this origin can have every field of a condition. A rule that fails this check
+// must be dropped, because the negated test of a field that never exists would be true for all events.
 func (o Origin) hasAllFields(expr *rule.Expr) bool {
+	// rule.Is is a single comparison. Any other operator combines the subexpressions in expr.Of.
 	if expr.Op != rule.Is {
 		return !slices.ContainsFunc(expr.Of, func(part *rule.Expr) bool { return !o.hasAllFields(part) })
 	}
