@@ -60,10 +60,10 @@ type Window struct {
 	threshold     int // hits required within the span; 0 if the condition is evaluated at the end
 	latestHitTime int64
 	groups        map[string]*group
-	order         []*group // oldest first
+	queue         []*group // oldest first
 	hitCount      int
 
-	groupsMax, hitsMax int
+	groupLimit, hitLimit int
 
 	Evicted uint64 // groups dropped for lack of space
 }
@@ -71,20 +71,20 @@ type Window struct {
 // New makes the window of a correlation.
 func New(c *rule.Correlation) *Window {
 	return &Window{
-		rule:      c,
-		span:      int64(c.Timespan),
-		threshold: min(c.TriggerCount(), hitsMax),
-		groups:    map[string]*group{},
-		groupsMax: groupsMax,
-		hitsMax:   hitsMax,
+		rule:       c,
+		span:       int64(c.Timespan),
+		threshold:  min(c.TriggerCount(), hitsMax),
+		groups:     map[string]*group{},
+		groupLimit: groupsMax,
+		hitLimit:   hitsMax,
 	}
 }
 
 // Limit sets the maximum number of groups. The limit on hits is scaled in proportion, but always lets one group reach
 // the rule's threshold.
 func (w *Window) Limit(groups int) {
-	w.groupsMax = groups
-	w.hitsMax = max(groups*(hitsMax/groupsMax), w.threshold)
+	w.groupLimit = groups
+	w.hitLimit = max(groups*(hitsMax/groupsMax), w.threshold)
 }
 
 // Groups is how many groups the window holds.
@@ -111,7 +111,7 @@ func (w *Window) Add(h Hit, match func(Match)) {
 	if g == nil {
 		g = &group{key: h.Group, windowStart: h.Time, quietUntil: never}
 		w.groups[h.Group] = g
-		w.order = append(w.order, g)
+		w.queue = append(w.queue, g)
 	}
 	g.lastHitAt = w.latestHitTime
 	if h.Time <= g.quietUntil {
@@ -127,7 +127,7 @@ func (w *Window) Add(h Hit, match func(Match)) {
 			w.fire(g, first, last, float64(w.threshold), match)
 		}
 	}
-	for len(w.groups) > w.groupsMax || w.hitCount > w.hitsMax {
+	for len(w.groups) > w.groupLimit || w.hitCount > w.hitLimit {
 		w.evict()
 	}
 }
@@ -159,10 +159,10 @@ func (w *Window) insert(g *group, h Hit) int {
 		if n := len(g.hits); n > 0 {
 			newest = max(newest, g.hits[n-1].Time)
 		}
-		old, _ := slices.BinarySearchFunc(g.hits, newest-lateness-w.span, func(h Hit, t int64) int {
+		expired, _ := slices.BinarySearchFunc(g.hits, newest-lateness-w.span, func(h Hit, t int64) int {
 			return compareTime(h.Time, t)
 		})
-		w.drop(g, 0, old)
+		w.drop(g, 0, expired)
 	}
 	if w.countsDistinct() {
 		if i := slices.IndexFunc(g.hits, func(hit Hit) bool { return hit.sameDistinctKey(&h, w.rule.Type) }); i >= 0 {
@@ -231,7 +231,7 @@ func (w *Window) findFullSpan(g *group, at int) (first, last int, ok bool) {
 func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
 	// For each step, begins holds the index of the chain's first hit plus 1, or 0 if no chain has reached the step.
 	// events holds the event that matched the step.
-	begins := make([]int, w.threshold)
+	startPlusOne := make([]int, w.threshold)
 	events := make([]uint64, w.threshold)
 	for i := range g.hits {
 		h := &g.hits[i]
@@ -239,15 +239,15 @@ func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
 		case step >= w.threshold:
 			// The chain needs only the first threshold steps, so this hit is ignored.
 		case step == 0:
-			begins[0] = i + 1
+			startPlusOne[0] = i + 1
 			events[0] = h.Event
 		// A chain advances only by an event other than the one that matched the previous step.
-		case begins[step-1] > 0 && events[step-1] != h.Event:
-			begins[step] = begins[step-1]
+		case startPlusOne[step-1] > 0 && events[step-1] != h.Event:
+			startPlusOne[step] = startPlusOne[step-1]
 			events[step] = h.Event
 		}
 		lastStep := w.threshold - 1
-		start := begins[lastStep] - 1
+		start := startPlusOne[lastStep] - 1
 		chainComplete := start >= 0 && h.Rule == lastStep
 		if chainComplete && h.Time-g.hits[start].Time <= w.span {
 			return start, i, true
@@ -275,8 +275,8 @@ func (w *Window) fire(g *group, first, last int, count float64, match func(Match
 // groups may be queued behind active ones. Each call therefore moves up to two active groups to the end of the queue,
 // so that later calls reach the expired ones.
 func (w *Window) closeExpired(now int64, match func(Match)) {
-	for moved := 0; len(w.order) > 0 && moved < 2; {
-		g := w.order[0]
+	for moved := 0; len(w.queue) > 0 && moved < 2; {
+		g := w.queue[0]
 		// A group expires one span after its reference time. In a sliding window, that is the arrival of its last hit.
 		// In a fixed window, it is the window's start, or later if the group is still ignoring hits after a match.
 		reference := max(g.windowStart, g.quietUntil-w.span)
@@ -285,16 +285,16 @@ func (w *Window) closeExpired(now int64, match func(Match)) {
 		}
 		switch {
 		case g.deleted:
-			w.order = w.order[1:]
+			w.queue = w.queue[1:]
 		case reference < now-w.span:
-			w.order = w.order[1:]
+			w.queue = w.queue[1:]
 			w.evaluateAtEnd(g, match)
 			w.deleteGroup(g)
 		// Fixed windows are queued in the order in which they began, so stop at the first open one.
 		case w.isFixed():
 			return
 		default:
-			w.order = append(w.order[1:], g)
+			w.queue = append(w.queue[1:], g)
 			moved++
 		}
 	}
@@ -330,11 +330,11 @@ func (w *Window) measure(hits []Hit) float64 {
 			numbers[i] = hits[i].Number
 		}
 		slices.Sort(numbers)
-		share := 0.5
+		fraction := 0.5
 		if w.rule.Type == rule.ValuePercentile {
-			share = w.rule.Percentile / 100
+			fraction = w.rule.Percentile / 100
 		}
-		rank := int(math.Ceil(share * float64(len(numbers)))) // the nearest rank, counted from 1
+		rank := int(math.Ceil(fraction * float64(len(numbers)))) // the nearest rank, counted from 1
 		return numbers[max(rank-1, 0)]
 	}
 	sum := 0.0
@@ -354,9 +354,9 @@ func (w *Window) deleteGroup(g *group) {
 }
 
 func (w *Window) evict() {
-	for len(w.order) > 0 {
-		g := w.order[0]
-		w.order = w.order[1:]
+	for len(w.queue) > 0 {
+		g := w.queue[0]
+		w.queue = w.queue[1:]
 		if !g.deleted {
 			w.Evicted++
 			w.deleteGroup(g)
