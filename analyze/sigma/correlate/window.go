@@ -8,7 +8,10 @@ import (
 	"fengsui/analyze/sigma/rule"
 )
 
-// Limits of one rule. lateness is how long after newer hits a hit may arrive and still be counted in its window.
+// These are the limits of one correlation rule. groupsMax and hitsMax are defaults, which Window.Limit can change.
+//
+// Hits may arrive out of order. lateness is how far a hit's time may lie behind the newest hit's time for the hit to be
+// still counted in its window.
 const (
 	groupsMax = 1 << 16
 	hitsMax   = 1 << 20
@@ -19,18 +22,19 @@ const (
 // never is a time far in the past, from which spans can be subtracted without overflow.
 const never = math.MinInt64 / 2
 
-// Hit is an event that matched one of the rules.
+// Hit is an event that matched one of the rules to which a correlation refers.
 type Hit struct {
-	Time     int64  // ns
-	Group    string // the values of the group-by fields
-	Rule     int    // which of the correlation's rules
-	Value    uint64 // value_count: a hash of the value
+	Time  int64  // ns
+	Group string // the values of the group-by fields
+	Rule  int    // index among the correlation's rules
+	Value uint64 // value_count: a hash of the value
+	// Number is the field value for the correlation types that compute a sum, average, median or percentile.
 	Number   float64
 	Event    uint64 // distinguishes events
 	Sequence uint64 // of the event in the store, 0 when it has none
 }
 
-// EventsMax is how many events a match names.
+// EventsMax is the maximum length of Match.Events.
 const EventsMax = 16
 
 // Match is a group that met the condition.
@@ -41,7 +45,7 @@ type Match struct {
 	Events      []uint64 // sequence numbers of the latest events
 }
 
-// group is the state of one group.
+// group holds the hits that have the same values in the correlation's group-by fields.
 type group struct {
 	key         string
 	hits        []Hit // by time
@@ -49,18 +53,23 @@ type group struct {
 	// After a match, the group ignores hits up to quietUntil.
 	quietUntil int64
 	lastHitAt  int64 // Window.latestHitTime when the group's last hit arrived
-	deleted    bool
+	// deleted marks a group that has left Window.groups, but may still be in Window.queue.
+	deleted bool
 }
 
-// Window counts the hits of one correlation rule, by group. If the rule has a threshold, the window slides and a group
-// fires as soon as it reaches the threshold. Otherwise each group has a fixed window, which is evaluated when it ends.
+// Window counts the hits of one correlation rule, by group. Each group has its own time window, whose length (span) is
+// the rule's timespan. The time windows are of one of two types.
+//
+// If the rule has a threshold, such as "at least 10 hits", they are sliding windows. A group then matches as soon as it
+// reaches the threshold. Otherwise, as for "fewer than 10 hits" or an average, they are fixed windows. A fixed window
+// is evaluated when it ends.
 type Window struct {
 	rule          *rule.Correlation
 	span          int64
-	threshold     int // hits required within the span; 0 if the condition is evaluated at the end
+	threshold     int // hits required within the span; 0 with fixed windows
 	latestHitTime int64
 	groups        map[string]*group
-	queue         []*group // oldest first
+	queue         []*group // groups in the order in which they are checked for expiry and evicted
 	hitCount      int
 
 	groupLimit, hitLimit int
@@ -132,7 +141,7 @@ func (w *Window) Add(h Hit, match func(Match)) {
 	}
 }
 
-// repeatsMax limits the hits that one event adds to a window that is evaluated at its end.
+// repeatsMax limits the hits that one event adds to a fixed window.
 const repeatsMax = 1024
 
 // AddTimes is Add for an event that stands for n identical events. The event is added only once if the correlation
@@ -165,6 +174,7 @@ func (w *Window) insert(g *group, h Hit) int {
 		w.drop(g, 0, expired)
 	}
 	if w.countsDistinct() {
+		// If the group already has a hit with the same value or rule, keep only the later of the two.
 		if i := slices.IndexFunc(g.hits, func(hit Hit) bool { return hit.sameDistinctKey(&h, w.rule.Type) }); i >= 0 {
 			if g.hits[i].Time > h.Time {
 				return i
@@ -173,7 +183,7 @@ func (w *Window) insert(g *group, h Hit) int {
 		}
 	}
 	if w.rule.Type == rule.TemporalOrdered && len(g.hits) >= stepsMax {
-		w.drop(g, 0, 1) // a later start is more likely to fit the span
+		w.drop(g, 0, 1) // drop the oldest hit, since a chain with a later start is more likely to fit the span
 	}
 	at := len(g.hits)
 	for at > 0 && g.hits[at-1].Time > h.Time {
@@ -229,8 +239,8 @@ func (w *Window) findFullSpan(g *group, at int) (first, last int, ok bool) {
 // findOrderedSpan finds a chain of hits, one for each of the correlation's rules in order, that lies within the span.
 // Each rule is a step of the chain. For each step, it tracks the latest start of a chain that reached that step.
 func (w *Window) findOrderedSpan(g *group) (first, last int, ok bool) {
-	// For each step, begins holds the index of the chain's first hit plus 1, or 0 if no chain has reached the step.
-	// events holds the event that matched the step.
+	// For each step, startPlusOne holds the index of the chain's first hit plus 1, or 0 if no chain has reached the
+	// step. events holds the event that matched the step.
 	startPlusOne := make([]int, w.threshold)
 	events := make([]uint64, w.threshold)
 	for i := range g.hits {
@@ -303,7 +313,8 @@ func (w *Window) closeExpired(now int64, match func(Match)) {
 // End ends all windows: no more hits will come.
 func (w *Window) End(match func(Match)) { w.closeExpired(math.MaxInt64, match) }
 
-// evaluateAtEnd evaluates a group whose window has ended.
+// evaluateAtEnd evaluates a group whose fixed window has ended. It does nothing for a sliding window, which Add has
+// already evaluated.
 func (w *Window) evaluateAtEnd(g *group, match func(Match)) {
 	if w.isSliding() || len(g.hits) == 0 {
 		return
@@ -353,6 +364,7 @@ func (w *Window) deleteGroup(g *group) {
 	delete(w.groups, g.key)
 }
 
+// evict deletes the group at the front of the queue without evaluating it.
 func (w *Window) evict() {
 	for len(w.queue) > 0 {
 		g := w.queue[0]
