@@ -23,22 +23,22 @@ func (r *reader) detection(d *node) (*Expr, *Correlation, error) {
 	if n == nil {
 		return nil, nil, d.errorf("there is no condition")
 	}
-	list := []*node{n}
+	conditions := []*node{n}
 	if n.kind == kindList {
-		list = n.list
+		conditions = n.list
 	}
 	var all []*Expr
 	var correlation *Correlation
-	for _, one := range list {
-		if one.kind == kindList || one.kind == kindMap || one.text == "" {
-			return nil, nil, one.errorf("a condition is text")
+	for _, condition := range conditions {
+		if condition.kind == kindList || condition.kind == kindMap || condition.text == "" {
+			return nil, nil, condition.errorf("a condition is text")
 		}
-		x, aggregation, err := c.parse(one, d.get("timeframe"))
+		x, aggregation, err := c.parse(condition, d.get("timeframe"))
 		if err != nil {
 			return nil, nil, err
 		}
-		if aggregation != nil && len(list) > 1 {
-			return nil, nil, one.errorf("a condition that counts must stand alone")
+		if aggregation != nil && len(conditions) > 1 {
+			return nil, nil, condition.errorf("a condition that counts must stand alone")
 		}
 		all = append(all, x)
 		correlation = aggregation
@@ -108,8 +108,8 @@ func (r *reader) values(m *modifiers, n *node) (*Expr, error) {
 		return nil, n.errorf("%s has no values", m.fieldLabel())
 	}
 	var all []*Expr
-	for _, one := range list {
-		alternatives, err := r.value(m, one)
+	for _, item := range list {
+		alternatives, err := r.value(m, item)
 		if err != nil {
 			return nil, err
 		}

@@ -13,9 +13,9 @@ const dashChars = "-/–—―"
 
 // expandDashes implements the windash modifier. It spells every option prefix (a dash before a word, with no word
 // before it) with each of the five dashChars, and returns all combinations. It returns false if there would be more
-// than formsMax. A Pattern is a list of the pieces of text between its "*" wildcards.
+// than comparisonsPerValueMax. A Pattern is a list of the pieces of text between its "*" wildcards.
 func expandDashes(p Pattern) ([]Pattern, bool) {
-	all := []Pattern{{}}
+	patterns := []Pattern{{}}
 	for _, piece := range p {
 		pieceVariants := []string{""}
 		before := ' '
@@ -26,22 +26,22 @@ func expandDashes(p Pattern) ([]Pattern, bool) {
 			if strings.ContainsRune(dashChars, c) && !isWordChar(before) && isWordChar(after) {
 				spellings = strings.Split(dashChars, "")
 			}
-			if len(all)*len(pieceVariants)*len(spellings) > formsMax {
+			if len(patterns)*len(pieceVariants)*len(spellings) > comparisonsPerValueMax {
 				return nil, false
 			}
 			pieceVariants = crossProduct(pieceVariants, spellings)
 			before, i = c, i+size
 		}
-		next := make([]Pattern, 0, len(all)*len(pieceVariants))
-		for _, a := range all {
-			for _, f := range pieceVariants {
+		extended := make([]Pattern, 0, len(patterns)*len(pieceVariants))
+		for _, prefix := range patterns {
+			for _, variant := range pieceVariants {
 				// Limiting the capacity makes append copy a, so that the new patterns share no memory.
-				next = append(next, append(a[:len(a):len(a)], f))
+				extended = append(extended, append(prefix[:len(prefix):len(prefix)], variant))
 			}
 		}
-		all = next
+		patterns = extended
 	}
-	return all, true
+	return patterns, true
 }
 
 func isWordChar(c rune) bool { return c == '_' || unicode.IsLetter(c) || unicode.IsDigit(c) }
@@ -64,9 +64,9 @@ func crossProduct(a, b []string) []string {
 }
 
 // applyEncodings applies the encoding modifiers in the order written.
-func (m *modifiers) applyEncodings(n *node, all []Pattern) ([]Pattern, error) {
+func (m *modifiers) applyEncodings(n *node, patterns []Pattern) ([]Pattern, error) {
 	var out []Pattern
-	for _, p := range all {
+	for _, p := range patterns {
 		text, plain := p.Plain()
 		if !plain {
 			return nil, n.errorf("%s of a value with wildcards has no meaning: escape them", m.encode[0])

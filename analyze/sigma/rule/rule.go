@@ -109,14 +109,14 @@ func Read(file string, text []byte, options Options) ([]*Rule, []*Error) {
 		if doc.isUnrelatedYAML() {
 			continue
 		}
-		one, err := r.rule(doc)
+		parsed, err := r.rule(doc)
 		if err != nil {
 			refused = append(refused, fileError(file, err))
 			continue
 		}
-		one.File = file
-		one.Line = doc.line
-		rules = append(rules, one)
+		parsed.File = file
+		parsed.Line = doc.line
+		rules = append(rules, parsed)
 	}
 	return rules, refused
 }
@@ -142,13 +142,13 @@ type reader struct{ options Options }
 // applyActions expands the legacy syntax for rule variants, in which a document with "action: global" passes its
 // members to those that follow.
 func (r *reader) applyActions(docs []*node) []*node {
-	var global, last *node
+	var global, previous *node
 	var all []*node
 	for _, doc := range docs {
 		action := doc.get("action")
 		if action == nil {
-			last = merge(global, doc)
-			all = append(all, last)
+			previous = merge(global, doc)
+			all = append(all, previous)
 			continue
 		}
 		switch action.text {
@@ -157,8 +157,8 @@ func (r *reader) applyActions(docs []*node) []*node {
 		case "reset":
 			global = nil
 		case "repeat":
-			last = merge(last, doc)
-			all = append(all, last)
+			previous = merge(previous, doc)
+			all = append(all, previous)
 		default:
 			all = append(all, doc)
 		}
@@ -167,21 +167,21 @@ func (r *reader) applyActions(docs []*node) []*node {
 }
 
 // merge returns a with the members of b merged over it.
-func merge(a, b *node) *node {
-	if a == nil || a.kind != kindMap || b.kind != kindMap {
-		return b
+func merge(base, overlay *node) *node {
+	if base == nil || base.kind != kindMap || overlay.kind != kindMap {
+		return overlay
 	}
-	out := &node{kind: kindMap, line: b.line, column: b.column}
-	for _, e := range a.keys {
-		if over := b.get(e.key); over != nil {
-			e.value = merge(e.value, over)
+	out := &node{kind: kindMap, line: overlay.line, column: overlay.column}
+	for _, e := range base.keys {
+		if overriding := overlay.get(e.key); overriding != nil {
+			e.value = merge(e.value, overriding)
 		}
 		if e.key != "action" {
 			out.keys = append(out.keys, e)
 		}
 	}
-	for _, e := range b.keys {
-		if a.get(e.key) == nil && e.key != "action" {
+	for _, e := range overlay.keys {
+		if base.get(e.key) == nil && e.key != "action" {
 			out.keys = append(out.keys, e)
 		}
 	}
@@ -311,15 +311,15 @@ func (r *reader) filter(out *Rule, n *node) error {
 	if len(out.Filters) == 0 {
 		return rules.errorf("the filter names no rules")
 	}
-	rest := &node{kind: kindMap, line: n.line, column: n.column}
+	detection := &node{kind: kindMap, line: n.line, column: n.column}
 	for _, e := range n.keys {
 		if e.key != "rules" {
-			rest.keys = append(rest.keys, e)
+			detection.keys = append(detection.keys, e)
 		}
 	}
-	var window *Correlation
-	out.Condition, window, err = r.detection(rest)
-	if err == nil && window != nil {
+	var correlation *Correlation
+	out.Condition, correlation, err = r.detection(detection)
+	if err == nil && correlation != nil {
 		return n.errorf("a filter cannot count")
 	}
 	return err

@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// formsMax is the maximum number of comparisons that one value may turn into under the Sigma modifiers windash,
+// comparisonsPerValueMax is the maximum number of comparisons that one value may turn into under the Sigma modifiers windash,
 // base64offset and expand.
-const formsMax = 3125
+const comparisonsPerValueMax = 3125
 
 // value converts one value of a Sigma detection key, such as CommandLine|contains, to comparisons. The value matches if
 // any of them holds. m holds the key's field and modifiers, and m.groups has a bit for each kind of modifier on the
@@ -72,13 +72,13 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 	}
 	var all []*Expr
 	for _, text := range texts {
-		forms, err := m.comparisons(v, text)
+		comparisons, err := m.comparisons(v, text)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, forms...)
-		if len(all) > formsMax {
-			return nil, v.errorf("this value stands for more than %d others", formsMax)
+		all = append(all, comparisons...)
+		if len(all) > comparisonsPerValueMax {
+			return nil, v.errorf("this value stands for more than %d others", comparisonsPerValueMax)
 		}
 	}
 	return all, nil
@@ -135,7 +135,7 @@ func (m *modifiers) comparisons(n *node, text string) ([]*Expr, error) {
 		var ok bool
 		all, ok = expandDashes(all[0])
 		if !ok {
-			return nil, n.errorf("windash makes more than %d values of this one", formsMax)
+			return nil, n.errorf("windash makes more than %d values of this one", comparisonsPerValueMax)
 		}
 	}
 	cased := m.groups&groupCased != 0
@@ -183,7 +183,7 @@ func (r *reader) expand(m *modifiers, n *node) ([]string, error) {
 	// appendToEach appends each of more to each text so far. It returns false if that would give too many texts, which
 	// cannot happen with a single argument.
 	appendToEach := func(more ...string) bool {
-		if len(texts)*len(more) > formsMax {
+		if len(texts)*len(more) > comparisonsPerValueMax {
 			return false
 		}
 		next := make([]string, 0, len(texts)*len(more))
@@ -220,7 +220,7 @@ func (r *reader) expand(m *modifiers, n *node) ([]string, error) {
 			values = quoted
 		}
 		if !appendToEach(values...) {
-			return nil, n.errorf("this value stands for more than %d others", formsMax)
+			return nil, n.errorf("this value stands for more than %d others", comparisonsPerValueMax)
 		}
 	}
 	appendToEach(n.text[consumed:])
