@@ -32,7 +32,7 @@ type token struct {
 var tokenPattern = regexp.MustCompile(`[()|,]|[<>!=]=?|[^\s()|,<>!=]+`)
 
 // parse parses the condition in n. The Correlation is nil unless the condition ends in an aggregation, such as "|
-// count() > 5".
+// count() > 5". timeframe is the rule's "timeframe" value, or nil; only an aggregation needs it.
 func (c *conditionParser) parse(n, timeframe *node) (*Expr, *Correlation, error) {
 	c.source = n
 	c.tokens = c.tokens[:0]
@@ -163,6 +163,7 @@ func (c *conditionParser) parseQuantifier() (*Expr, error) {
 	return join(op, all), nil
 }
 
+// comparisonOperators maps each operator to its Order, the type that represents a kind of comparison.
 var comparisonOperators = map[string]Order{
 	"<":  Less,
 	"<=": LessEqual,

@@ -16,6 +16,8 @@ var correlationKeys = []string{
 	"type", "rules", "aliases", "alias", "group-by", "timespan", "timeframe", "condition", "generate",
 }
 
+// correlation parses a Sigma correlation. n is the "correlation" member of the YAML document doc. The key "generate"
+// may be in either of them.
 func (r *reader) correlation(doc, n *node) (*Correlation, error) {
 	if n.kind != kindMap {
 		return nil, n.errorf("correlation has members: type, rules, timespan, condition")
@@ -71,6 +73,8 @@ func firstNonNil(a, b *node) *node {
 	return b
 }
 
+// parseAliases parses the aliases, which give one name to fields that are named differently in the correlated rules.
+// The result maps an alias to a rule, and that rule to its field.
 func parseAliases(n *node) (map[string]map[string]string, error) {
 	if n == nil {
 		return nil, nil
@@ -127,6 +131,7 @@ var boundOperators = map[string]Order{
 	"neq": Unequal,
 }
 
+// parseCondition parses the "condition" member of the correlation n. A temporal correlation needs none.
 func (co *Correlation) parseCondition(n *node) error {
 	condition := n.get("condition")
 	temporal := co.Type == Temporal || co.Type == TemporalOrdered

@@ -2,7 +2,8 @@ package rule
 
 import "strings"
 
-// detection parses the selections and the condition over them.
+// detection parses the selections and the condition over them. The condition may also be a list of conditions, any of
+// which must hold. The Correlation is nil unless the condition ends in an aggregation, such as "| count() > 5".
 func (r *reader) detection(d *node) (*Expr, *Correlation, error) {
 	if d.kind != kindMap {
 		return nil, nil, d.errorf("detection has members: selections and a condition")
@@ -72,6 +73,7 @@ func (r *reader) selection(n *node) (*Expr, error) {
 		}
 		return join(Or, all), nil
 	}
+	// A single value is a keyword, so it has no field and no modifiers.
 	alternatives, err := r.value(&modifiers{}, n)
 	if err != nil {
 		return nil, err
@@ -98,7 +100,8 @@ func (r *reader) fields(n *node) (*Expr, error) {
 	return join(And, all), nil
 }
 
-// values reads the value or values under one key.
+// values reads the value or values under one key. m holds the key's field and modifiers, and m.groups has a bit for
+// each kind of modifier on the key.
 func (r *reader) values(m *modifiers, n *node) (*Expr, error) {
 	list := []*node{n}
 	if n.kind == kindList {

@@ -11,9 +11,11 @@ import (
 // dashChars are the characters that Windows programs accept at the start of an option.
 const dashChars = "-/–—―"
 
-// expandDashes implements the windash modifier. It spells every option prefix (a dash before a word, with no word
-// before it) with each of the five dashChars, and returns all combinations. It returns false if there would be more
-// than comparisonsPerValueMax. A Pattern is a list of the pieces of text between its "*" wildcards.
+// expandDashes implements the windash modifier. It replaces every option prefix in p with each of the five dashChars,
+// and returns all combinations. An option prefix is a dash that has a word character after it, but none before it.
+// expandDashes returns false if there would be more than comparisonsPerValueMax combinations.
+//
+// A Pattern is a list of the pieces of text between its "*" wildcards.
 func expandDashes(p Pattern) ([]Pattern, bool) {
 	patterns := []Pattern{{}}
 	for _, piece := range p {
@@ -35,7 +37,7 @@ func expandDashes(p Pattern) ([]Pattern, bool) {
 		extended := make([]Pattern, 0, len(patterns)*len(pieceVariants))
 		for _, prefix := range patterns {
 			for _, variant := range pieceVariants {
-				// Limiting the capacity makes append copy a, so that the new patterns share no memory.
+				// Limiting the capacity makes append copy prefix, so that the new patterns share no memory.
 				extended = append(extended, append(prefix[:len(prefix):len(prefix)], variant))
 			}
 		}
@@ -46,7 +48,7 @@ func expandDashes(p Pattern) ([]Pattern, bool) {
 
 func isWordChar(c rune) bool { return c == '_' || unicode.IsLetter(c) || unicode.IsDigit(c) }
 
-// crossProduct returns each string of a followed by each string of b. It may overwrite a.
+// crossProduct returns the concatenation of every string of a with every string of b. It may overwrite a.
 func crossProduct(a, b []string) []string {
 	if len(b) == 1 {
 		for i := range a {
@@ -63,7 +65,8 @@ func crossProduct(a, b []string) []string {
 	return out
 }
 
-// applyEncodings applies the encoding modifiers in the order written.
+// applyEncodings applies the encoding modifiers, which m.encode lists in the order written, to each pattern. n is the
+// rule's YAML node, for error messages.
 func (m *modifiers) applyEncodings(n *node, patterns []Pattern) ([]Pattern, error) {
 	var out []Pattern
 	for _, p := range patterns {
@@ -108,12 +111,16 @@ func encode(text, encoding string) []string {
 // shift bytes precede it.
 func base64AtOffset(text string, shift int) string {
 	coded := base64.StdEncoding.EncodeToString(append(make([]byte, shift), text...))
-	// Drop the characters at each end that share bits with the neighbouring bytes, and the padding.
+	// Drop the characters at each end that share bits with the neighbouring bytes, and the padding. The first table
+	// gives the number of characters to drop at the start, by shift. The second gives the number to drop at the end, by
+	// the number of bytes in the last, incomplete group of three.
 	from := [3]int{0, 2, 3}[shift]
 	to := len(coded) - [3]int{0, 3, 2}[(len(text)+shift)%3]
 	return coded[from:to]
 }
 
+// utf16Text encodes text as big-endian UTF-16 for "utf16be", and otherwise as little-endian. "utf16" also adds a byte
+// order mark.
 func utf16Text(text, encoding string) string {
 	var b []byte
 	if encoding == "utf16" {

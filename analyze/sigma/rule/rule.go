@@ -19,10 +19,10 @@ type Rule struct {
 	Status     string
 	Level      string // informational, low, medium, high, critical, or ""
 	Tags       []string
-	Fields     []string // fields that its author wants to be shown
+	Fields     []string // fields that the rule's author wants to be shown in an alert
 	Source     Source
 	Condition  *Expr        // a detection's condition, or the condition that a filter adds
-	Window     *Correlation // set for a correlation, and for a detection with the old "| count() …"
+	Window     *Correlation // how matches are correlated; set for a correlation, and for a detection that uses the legacy syntax "| count() …"
 	Filters    []string     // for a filter, the rules it narrows, by id or name; "any" for all
 	IsFilter   bool
 	Correlates bool // the document is a correlation and has no condition of its own
@@ -69,7 +69,7 @@ const (
 	ValueMedian     CorrelationType = "value_median"
 )
 
-// Bound is one limit of a count.
+// Bound is a limit on the result of a correlation, such as "more than 10". Order is the comparison operator.
 type Bound struct {
 	Order Order
 	Value float64
@@ -78,19 +78,19 @@ type Bound struct {
 // Correlation combines the matches of rules within a time window.
 type Correlation struct {
 	Type       CorrelationType
-	Rules      []string                     // by id or name; none for the old "| count()": the rule itself
-	Aliases    map[string]map[string]string // name in GroupBy or Fields → rule → that rule's field
+	Rules      []string                     // by id or name; empty for the legacy "| count()", which counts the rule's own matches
+	Aliases    map[string]map[string]string // Aliases[name][rule] is the field of that rule for which a name in GroupBy or Fields stands
 	GroupBy    []string
 	Fields     []string // the fields whose values are counted or summed
 	Percentile float64
 	Timespan   time.Duration
 	Bounds     []Bound // all must hold
-	Generate   bool    // the rules it names alert on their own as well
+	Generate   bool    // the rules in Rules also raise their own alerts
 }
 
 // Options are the site-specific inputs for parsing rules.
 type Options struct {
-	Values map[string][]string // placeholder values, such as Administrators → their names
+	Values map[string][]string // the values of each placeholder, such as the account names for Administrators
 	// Check only validates the rules. Placeholders may then lack a value, because each site supplies its own.
 	Check bool
 }
@@ -139,8 +139,10 @@ func fileError(file string, err error) *Error {
 
 type reader struct{ options Options }
 
-// applyActions expands the legacy syntax for rule variants, in which a document with "action: global" passes its
-// members to those that follow.
+// applyActions expands the legacy syntax for rule variants. A document with "action: global" passes its members to the
+// documents that follow, until one with "action: reset". A document with "action: repeat" stands for the previous rule
+// with its own members merged over it. A document with an unknown action is passed on unchanged, and reader.rule
+// rejects it.
 func (r *reader) applyActions(docs []*node) []*node {
 	var global, previous *node
 	var all []*node
@@ -166,7 +168,7 @@ func (r *reader) applyActions(docs []*node) []*node {
 	return all
 }
 
-// merge returns a with the members of b merged over it.
+// merge returns base with the members of overlay merged over it, recursively. The member "action" is dropped.
 func merge(base, overlay *node) *node {
 	if base == nil || base.kind != kindMap || overlay.kind != kindMap {
 		return overlay
@@ -311,6 +313,7 @@ func (r *reader) filter(out *Rule, n *node) error {
 	if len(out.Filters) == 0 {
 		return rules.errorf("the filter names no rules")
 	}
+	// Apart from "rules", a filter has the same members as a detection, so parse it as one.
 	detection := &node{kind: kindMap, line: n.line, column: n.column}
 	for _, e := range n.keys {
 		if e.key != "rules" {

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// comparisonsPerValueMax is the maximum number of comparisons that one value may turn into under the Sigma modifiers windash,
-// base64offset and expand.
+// comparisonsPerValueMax is the maximum number of comparisons that one value may turn into under the Sigma modifiers
+// windash, base64offset and expand.
 const comparisonsPerValueMax = 3125
 
 // value converts one value of a Sigma detection key, such as CommandLine|contains, to comparisons. The value matches if
@@ -28,8 +28,9 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 		return []*Expr{testExpr(Test{Field: m.field, Kind: Empty})}, nil
 	case m.groups&groupExists != 0:
 		return m.existsTest(v)
-	// The value names another field to compare with, which makes a test of kind Other. m.before and m.after allow extra
-	// text before or after the match: endswith sets before, startswith sets after, and contains sets both.
+	// The value names another field to compare with. That makes a test of kind Other, whose With is that other field.
+	// m.before and m.after allow extra text before or after the match: endswith sets before, startswith sets after, and
+	// contains sets both.
 	case m.groups&groupFieldRef != 0:
 		return []*Expr{testExpr(Test{
 			Field:    m.field,
@@ -130,6 +131,8 @@ func (m *modifiers) comparisons(n *node, text string) ([]*Expr, error) {
 		}
 		return []*Expr{testExpr(Test{Field: m.field, Kind: Network, Network: p.Masked()})}, nil
 	}
+	// Any other value is a wildcard pattern. The windash modifier turns it into one pattern for each way of writing its
+	// option dashes.
 	all := []Pattern{parsePattern(text)}
 	if m.groups&groupWindash != 0 {
 		var ok bool
@@ -160,9 +163,10 @@ func (m *modifiers) comparisons(n *node, text string) ([]*Expr, error) {
 // tests that the field has no value. The pattern "*", which is two empty pieces, tests that it has a value.
 func (m *modifiers) patternTest(p Pattern, cased bool) Test {
 	t := Test{
-		Field:   m.field,
-		Kind:    Like,
-		Cased:   cased,
+		Field: m.field,
+		Kind:  Like,
+		Cased: cased,
+		// Add a star at each end that allows extra text.
 		Pattern: p.withStars(m.before || m.field == "", m.after || m.field == ""),
 	}
 	switch {
