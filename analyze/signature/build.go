@@ -40,15 +40,15 @@ type stepList struct {
 
 // builder compiles one rule.
 type builder struct {
-	c     *compiler
-	src   *rule.Rule
-	out   *sig
-	lists []*stepList // lists[0] is the payload
-	cur   *stepList   // receives new keywords; added to lists at its first keyword
+	c           *compiler
+	src         *rule.Rule
+	out         *sig
+	lists       []*stepList // lists[0] is the payload
+	currentList *stepList   // receives new keywords; added to lists at its first keyword
 	// sticky is set while a sticky buffer is in force. A sticky buffer, such as http.uri, applies to all keywords that
 	// follow it. Relative keywords then stay in that buffer, regardless of earlier keywords.
 	sticky           bool
-	lastList         *stepList // the list of the last content or pcre
+	lastPatternList  *stepList // the list of the last content or pcre
 	lastContent      *inspect.Content
 	fastPattern      *inspect.Content // the content marked fast_pattern
 	fastPatternRange [2]int           // from fast_pattern:offset,length
@@ -71,7 +71,7 @@ func newBuilder(c *compiler, src *rule.Rule) *builder {
 		src:           src,
 		out:           &sig{Meta: Meta{GID: 1, Priority: 3, File: src.Pos.File, Line: src.Pos.Line}, dirs: bothDirs},
 		lists:         []*stepList{payload},
-		cur:           payload,
+		currentList:   payload,
 		listOfContent: map[*inspect.Content]*stepList{},
 		vars:          map[string]inspect.Var{},
 	}
@@ -142,16 +142,16 @@ func (b *builder) option(o rule.Option) *Refusal {
 // refuse returns the refusal for an option's error, positioned at the error's offset within the value.
 func (b *builder) refuse(o rule.Option, err error) *Refusal {
 	pos := o.ValuePos
-	var at *valueError
-	var addr *address.Error
-	var syntax *pcre.SyntaxError
+	var valueErr *valueError
+	var addressErr *address.Error
+	var syntaxErr *pcre.SyntaxError
 	switch {
-	case errors.As(err, &at):
-		pos.Column += at.offset
-	case errors.As(err, &addr):
-		pos.Column += addr.Offset
-	case errors.As(err, &syntax):
-		pos.Column += syntax.Offset
+	case errors.As(err, &valueErr):
+		pos.Column += valueErr.offset
+	case errors.As(err, &addressErr):
+		pos.Column += addressErr.Offset
+	case errors.As(err, &syntaxErr):
+		pos.Column += syntaxErr.Offset
 	}
 	return b.refuseAt(pos, o.Name, err.Error())
 }
@@ -171,15 +171,15 @@ func (b *builder) refuseAt(pos rule.Pos, keyword, reason string) *Refusal {
 // directionalBuffer returns a copy of bf that is restricted to one direction, as in file.data:to_client. Rules that
 // match both the request and the response of a transaction (=>) need this. It returns nil if the buffer does not exist
 // in that direction.
-func (c *compiler) directionalBuffer(bf *buffer, side string) *buffer {
+func (c *compiler) directionalBuffer(bf *buffer, direction string) *buffer {
 	dirsByName := map[string]field.Dirs{"to_server": field.ToServer, "to_client": field.ToClient}
-	dirs, isDirection := dirsByName[side]
+	dirs, isDirection := dirsByName[direction]
 	if bf == nil || !isDirection {
 		return nil
 	}
-	name := bf.name + ":" + side
-	if known := c.directionalBuffers[name]; known != nil {
-		return known
+	name := bf.name + ":" + direction
+	if cached := c.directionalBuffers[name]; cached != nil {
+		return cached
 	}
 	restricted := &buffer{name: name, multiValued: bf.multiValued, grows: bf.grows}
 	bf.apps.each(func(app flow.App) {
@@ -200,7 +200,7 @@ func (c *compiler) directionalBuffer(bf *buffer, side string) *buffer {
 func (b *builder) setBuffer(bf *buffer) {
 	b.sticky = true
 	b.inBase64Data = false
-	b.cur = &stepList{buffer: bf}
+	b.currentList = &stepList{buffer: bf}
 }
 
 // addTransform applies a transform, such as to_lowercase, to the keywords that follow in the current sticky buffer.
@@ -209,33 +209,33 @@ func (b *builder) addTransform(o rule.Option) error {
 	if err != nil {
 		return err
 	}
-	if b.cur.buffer == nil {
+	if b.currentList.buffer == nil {
 		return errorAt(0, "transform without a sticky buffer before it")
 	}
-	if slices.Contains(b.lists, b.cur) { // earlier keywords keep the untransformed buffer
-		b.cur = &stepList{buffer: b.cur.buffer}
+	if slices.Contains(b.lists, b.currentList) { // earlier keywords keep the untransformed buffer
+		b.currentList = &stepList{buffer: b.currentList.buffer}
 	}
-	b.cur.transforms = append(b.cur.transforms, f)
-	b.cur.transformNames += "+" + o.Name + ":" + o.Value
+	b.currentList.transforms = append(b.currentList.transforms, f)
+	b.currentList.transformNames += "+" + o.Name + ":" + o.Value
 	return nil
 }
 
 // commitList adds the current list to the rule's lists. A buffer that is used again continues its existing list, unless
 // it has multiple values.
 func (b *builder) commitList() *stepList {
-	if slices.Contains(b.lists, b.cur) {
-		return b.cur
+	if slices.Contains(b.lists, b.currentList) {
+		return b.currentList
 	}
-	if !b.cur.buffer.multiValued {
+	if !b.currentList.buffer.multiValued {
 		for _, l := range b.lists {
-			if l.buffer == b.cur.buffer && l.transformNames == b.cur.transformNames {
-				b.cur = l
+			if l.buffer == b.currentList.buffer && l.transformNames == b.currentList.transformNames {
+				b.currentList = l
 				return l
 			}
 		}
 	}
-	b.lists = append(b.lists, b.cur)
-	return b.cur
+	b.lists = append(b.lists, b.currentList)
+	return b.currentList
 }
 
 // addStep adds a keyword to the current buffer. Outside sticky buffers, a relative keyword goes to the buffer of the
@@ -246,8 +246,8 @@ func (b *builder) addStep(s inspect.Step, relative bool) {
 		return
 	}
 	l := b.commitList()
-	if relative && !b.sticky && b.lastList != nil {
-		l = b.lastList
+	if relative && !b.sticky && b.lastPatternList != nil {
+		l = b.lastPatternList
 	}
 	l.steps = append(l.steps, s)
 }
@@ -257,9 +257,9 @@ func (b *builder) addStep(s inspect.Step, relative bool) {
 func (b *builder) previousContent() *inspect.Content {
 	steps := b.base64Steps
 	if !b.inBase64Data {
-		l := b.cur
-		if !b.sticky && b.lastList != nil {
-			l = b.lastList
+		l := b.currentList
+		if !b.sticky && b.lastPatternList != nil {
+			l = b.lastPatternList
 		}
 		steps = l.steps
 	}
@@ -311,8 +311,8 @@ func (b *builder) newVariable(name string) (inspect.Var, error) {
 	return v, nil
 }
 
-// number reads a number or a variable's name.
-func (b *builder) number(text string, low, high int64) (inspect.Number, error) {
+// parseNumberOrVariable reads a number or a variable's name.
+func (b *builder) parseNumberOrVariable(text string, low, high int64) (inspect.Number, error) {
 	if v, ok := b.variable(text); ok {
 		return inspect.Number{Var: v}, nil
 	}

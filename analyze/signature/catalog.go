@@ -27,10 +27,10 @@ type buffer struct {
 func appBit(a flow.App) appSet { return 1 << a }
 
 // each calls visit for each protocol in the set.
-func (s appSet) each(visit func(app flow.App)) {
+func (s appSet) each(fn func(app flow.App)) {
 	for app := range flow.App(appsMax) {
 		if s&appBit(app) != 0 {
-			visit(app)
+			fn(app)
 		}
 	}
 }
@@ -55,9 +55,9 @@ type catalog struct {
 	fileDirs [appsMax]field.Dirs
 	// stages holds the points within each protocol's requests and responses to which a rule can be hooked.
 	stages [appsMax]field.Stages
-	// silent holds, for each protocol, a function that reports whether one side of a transaction, the request or the
+	// neverSent holds, for each protocol, a function that reports whether one side of a transaction, the request or the
 	// response, was never sent.
-	silent [appsMax]func(v *field.View) bool
+	neverSent [appsMax]func(v *field.View) bool
 }
 
 // fieldCatalog is the catalog of this build. It is read-only.
@@ -104,7 +104,7 @@ func makeCatalog(list []field.Protocol) *catalog {
 			kind := frameKind{p.App, name}
 			c.frames[kind] = frameBuffer(kind)
 		}
-		c.stages[p.App], c.silent[p.App] = p.Stages, p.Silent
+		c.stages[p.App], c.neverSent[p.App] = p.Stages, p.Silent
 		c.addEvents(prefix, p)
 	}
 	return c
@@ -160,9 +160,9 @@ func (c *catalog) addEvents(prefix string, p *field.Protocol) {
 	}
 }
 
-// isSilent reports whether a side of a transaction was never sent.
-func (c *catalog) isSilent(app flow.App, v *field.View) bool {
-	return c.silent[app] != nil && c.silent[app](v)
+// wasNeverSent reports whether a side of a transaction was never sent.
+func (c *catalog) wasNeverSent(app flow.App, v *field.View) bool {
+	return c.neverSent[app] != nil && c.neverSent[app](v)
 }
 
 // findBuffer looks a sticky buffer up by keyword.
@@ -186,16 +186,16 @@ func withCarrierFlows(apps appSet) appSet {
 // inspects, and the protocols of the flows in which those can occur. For example, a rule for DCE/RPC also applies to
 // SMB, which can carry it.
 func appsForName(app flow.App) (transactions, flows appSet) {
-	bit := appBit(app)
+	apps := appBit(app)
 	switch app {
 	case flow.AppHTTP:
-		bit |= appBit(flow.AppHTTP2)
+		apps |= appBit(flow.AppHTTP2)
 	case flow.AppDCERPC:
-		bit |= appBit(flow.AppSMB)
+		apps |= appBit(flow.AppSMB)
 	case flow.AppDoH2:
-		return bit | appBit(flow.AppHTTP2) | appBit(flow.AppDNS), bit
+		return apps | appBit(flow.AppHTTP2) | appBit(flow.AppDNS), apps
 	}
-	return bit, withCarrierFlows(bit)
+	return apps, withCarrierFlows(apps)
 }
 
 // packetBuffers are the buffers for packet headers. It is read-only.

@@ -13,15 +13,15 @@ import (
 
 // compiler holds the state that the rules of one set share while they are built.
 type compiler struct {
-	opt                Options
-	addresses          addressCache
-	names              *Names
-	datasets           map[string]*dataset.Set
-	sortKeys           map[*sig]*sortKey
-	prefilter          map[*sig]prefilterPattern
-	keywords           map[string]keyword
-	directionalBuffers map[string]*buffer // cache for directionalBuffer
-	recognised         appSet
+	opt                 Options
+	addresses           addressCache
+	names               *Names
+	datasets            map[string]*dataset.Set
+	sortKeys            map[*sig]*sortKey
+	prefilter           map[*sig]prefilterPattern
+	keywords            map[string]keyword
+	directionalBuffers  map[string]*buffer // cache for directionalBuffer
+	recognisedProtocols appSet
 }
 
 // sortKey holds the values, besides the action, that determine the evaluation order of rules.
@@ -44,14 +44,14 @@ func (c *compiler) sortKeyOf(s *sig) *sortKey {
 // otherwise.
 func Compile(sources []Source, opt Options) (*Set, []Refusal) {
 	c := &compiler{
-		opt:                opt,
-		names:              opt.Names,
-		datasets:           map[string]*dataset.Set{},
-		sortKeys:           map[*sig]*sortKey{},
-		prefilter:          map[*sig]prefilterPattern{},
-		keywords:           buildKeywords(),
-		directionalBuffers: map[string]*buffer{},
-		recognised:         recognisedApps(),
+		opt:                 opt,
+		names:               opt.Names,
+		datasets:            map[string]*dataset.Set{},
+		sortKeys:            map[*sig]*sortKey{},
+		prefilter:           map[*sig]prefilterPattern{},
+		keywords:            buildKeywords(),
+		directionalBuffers:  map[string]*buffer{},
+		recognisedProtocols: recognisedApps(),
 	}
 	if c.names == nil {
 		c.names = &Names{}
@@ -59,7 +59,7 @@ func Compile(sources []Source, opt Options) (*Set, []Refusal) {
 	c.addresses = addressCache{vars: c.opt.lookup, sets: map[string]*address.Set{}, ports: map[string]*address.Ports{}}
 	var refusals []Refusal
 	var sigs []*sig
-	byID := map[[2]uint32]int{}
+	indexByID := map[[2]uint32]int{}
 	for _, src := range sources {
 		rule.Read(src.Name, src.Text, func(r *rule.Rule) {
 			b := newBuilder(c, r)
@@ -70,29 +70,29 @@ func Compile(sources []Source, opt Options) (*Set, []Refusal) {
 			}
 			c.prefilter[s] = b.choosePattern()
 			id := [2]uint32{s.GID, s.SID}
-			if at, ok := byID[id]; ok {
-				if s.Rev <= sigs[at].Rev {
+			if earlier, ok := indexByID[id]; ok {
+				if s.Rev <= sigs[earlier].Rev {
 					refusals = append(refusals,
-						*b.refuseAt(r.Pos, "sid", "rule with this sid stands in "+sigs[at].File+" line "+
-							strconv.Itoa(sigs[at].Line)+" with the same or a higher rev"))
+						*b.refuseAt(r.Pos, "sid", "rule with this sid stands in "+sigs[earlier].File+" line "+
+							strconv.Itoa(sigs[earlier].Line)+" with the same or a higher rev"))
 					return
 				}
-				sigs[at] = s
-				c.sortKeyOf(s).position = at + 1
+				sigs[earlier] = s
+				c.sortKeyOf(s).position = earlier + 1
 				return
 			}
-			byID[id] = len(sigs)
+			indexByID[id] = len(sigs)
 			sigs = append(sigs, s)
 			c.sortKeyOf(s).position = len(sigs)
 		}, func(p *rule.Problem) {
 			refusals = append(refusals, problemRefusal(p))
 		})
 	}
-	loaded := len(sigs)
+	ruleCount := len(sigs)
 	sigs = c.addMirrors(sigs)
 	refusals = append(refusals, c.applyThresholds(sigs)...)
 	c.sort(sigs)
-	return c.assemble(sigs, loaded), refusals
+	return c.assemble(sigs, ruleCount), refusals
 }
 
 func problemRefusal(p *rule.Problem) Refusal {
@@ -117,13 +117,13 @@ func (c *compiler) addMirrors(sigs []*sig) []*sig {
 		if reflect.DeepEqual(s.src, s.dst) && reflect.DeepEqual(s.srcPort, s.dstPort) {
 			continue
 		}
-		m := *s
-		m.src, m.dst, m.srcPort, m.dstPort = s.dst, s.src, s.dstPort, s.srcPort
+		mirror := *s
+		mirror.src, mirror.dst, mirror.srcPort, mirror.dstPort = s.dst, s.src, s.dstPort, s.srcPort
 		// Duplicate marks the mirror. Home is the end in the home network, so it swaps too.
-		m.Duplicate, m.Home = true, s.Home.Other()
-		sigs = append(sigs, &m)
-		*c.sortKeyOf(&m) = *c.sortKeyOf(s)
-		c.prefilter[&m] = c.prefilter[s]
+		mirror.Duplicate, mirror.Home = true, s.Home.Other()
+		sigs = append(sigs, &mirror)
+		*c.sortKeyOf(&mirror) = *c.sortKeyOf(s)
+		c.prefilter[&mirror] = c.prefilter[s]
 	}
 	return sigs
 }

@@ -53,12 +53,12 @@ func (c *compiler) applyThresholds(sigs []*sig) []Refusal {
 		}
 		line, err := c.parseConfigLine(text)
 		if err != nil {
-			word, _, _ := strings.Cut(text, " ")
+			command, _, _ := strings.Cut(text, " ")
 			refusals = append(refusals, Refusal{
 				File:    c.opt.ThresholdName,
 				Line:    i + 1,
 				Column:  1,
-				Keyword: word,
+				Keyword: command,
 				Reason:  err.Error(),
 			})
 			continue
@@ -71,9 +71,9 @@ func (c *compiler) applyThresholds(sigs []*sig) []Refusal {
 			}
 			switch {
 			case line.suppress != nil:
-				s.suppress = append(s.suppress, *line.suppress)
+				s.suppressions = append(s.suppressions, *line.suppress)
 			case line.rate != nil:
-				s.rate = append(s.rate, *line.rate)
+				s.rateFilters = append(s.rateFilters, *line.rate)
 			default:
 				// A threshold line overrides a rule's own threshold or detection_filter only if it names the sid.
 				namesSID := line.sid != 0
@@ -124,12 +124,12 @@ func splitOutsideBrackets(text string) []string {
 func (c *compiler) parseConfigLine(text string) (configLine, error) {
 	var line configLine
 	command, rest, _ := strings.Cut(text, " ")
-	words := splitOutsideBrackets(rest)
-	var thresholdWords []string
+	options := splitOutsideBrackets(rest)
+	var thresholdOptions []string
 	var suppress suppression
 	var rate rateFilter
-	for _, word := range words {
-		name, value, _ := strings.Cut(word, " ")
+	for _, option := range options {
+		name, value, _ := strings.Cut(option, " ")
 		value = strings.TrimSpace(value)
 		switch {
 		case name == "gen_id" || name == "gid":
@@ -165,16 +165,16 @@ func (c *compiler) parseConfigLine(text string) (configLine, error) {
 			}
 			rate.action = action
 		default:
-			thresholdWords = append(thresholdWords, word)
+			thresholdOptions = append(thresholdOptions, option)
 		}
 	}
-	return c.finishLine(line, command, thresholdWords, suppress, rate)
+	return c.finishLine(line, command, thresholdOptions, suppress, rate)
 }
 
 // finishLine validates the parsed options against the line's command, and stores the result in line. thresholdWords
 // holds the options that parseConfigLine did not recognize, such as count and seconds.
 func (c *compiler) finishLine(
-	line configLine, command string, thresholdWords []string, suppress suppression, rate rateFilter,
+	line configLine, command string, thresholdOptions []string, suppress suppression, rate rateFilter,
 ) (configLine, error) {
 	switch command {
 	case "suppress":
@@ -187,19 +187,19 @@ func (c *compiler) finishLine(
 		default:
 			return line, errorAt(0, "track %q is not by_src, by_dst or by_either", suppress.by)
 		}
-		if len(thresholdWords) > 0 {
-			return line, errorAt(0, "%q is not known in suppress", thresholdWords[0])
+		if len(thresholdOptions) > 0 {
+			return line, errorAt(0, "%q is not known in suppress", thresholdOptions[0])
 		}
 		line.suppress = &suppress
 	case "threshold", "event_filter":
 		// The second argument says whether a type option is required. A threshold needs one; a rate_filter has none.
-		spec, err := parseThreshold(thresholdWords, true)
+		spec, err := parseThreshold(thresholdOptions, true)
 		if err != nil {
 			return line, err
 		}
 		line.threshold = &spec
 	case "rate_filter":
-		spec, err := parseThreshold(thresholdWords, false)
+		spec, err := parseThreshold(thresholdOptions, false)
 		if err != nil {
 			return line, err
 		}

@@ -27,7 +27,7 @@ type Explanation struct {
 	// Misfits lists the reasons why the rule's header did not match, the most frequent first.
 	Misfits    []Misfit
 	Attempts   []Attempt // sorted so that the attempts that got furthest come first
-	Overlooked uint64    // attempts that are not listed, because of explainAttemptsMax or explainListed
+	Overlooked uint64    // attempts that are not listed, because of explainAttemptsMax or explainListedMax
 }
 
 // Misfit is a reason why the rule's header did not match, with the number of packets affected.
@@ -67,7 +67,7 @@ type ExplainStep struct {
 // Limits of an explanation.
 const (
 	explainAttemptsMax = 4096 // attempts kept while traffic runs
-	explainListed      = 32   // attempts in the Explanation
+	explainListedMax   = 32   // attempts in the Explanation
 	excerptBytes       = 64   // bytes shown around a position
 )
 
@@ -75,16 +75,16 @@ const (
 // pipeline.Inspector. It is slow, because a second evaluator tries every packet on that rule and records each step.
 type Explainer struct {
 	worker          *Worker
-	targets         []*tracedRule
+	tracedRules     []*tracedRule
 	out             Explanation
 	misfitCounts    map[string]uint64
 	attempts        map[attemptKey]*Attempt
 	attemptsInOrder []*Attempt
 
 	chunks  []explainChunk
-	views   []txView
+	txViews []txView
 	matched bool // the rule matched on the current packet
-	raised  bool // the match became an alert
+	alerted bool // the match became an alert
 }
 
 // explainChunk is a copy of reassembled stream data for the current packet. Its first seenBytes bytes were already part
@@ -111,26 +111,26 @@ func NewExplainer(sources []Source, opt Options, gid, sid uint32) (*Explainer, e
 	opt.watch = collector.recordOption
 	set, refusals := Compile(sources, opt)
 	e := &Explainer{misfitCounts: map[string]uint64{}, attempts: map[attemptKey]*Attempt{}}
-	var d *ruleDescription
+	var description *ruleDescription
 	// a bidirectional (<>) rule is compiled to two rules, and only one of them may have the description
 	for _, s := range set.sigs {
 		if s.GID == gid && s.SID == sid && collector.found[s] != nil {
-			d = collector.found[s]
+			description = collector.found[s]
 		}
 	}
-	if d == nil {
+	if description == nil {
 		return nil, missingRuleError(refusals, gid, sid)
 	}
 	for _, s := range set.sigs {
 		if s.GID == gid && s.SID == sid {
 			s.effects = append(slices.Clone(s.effects), func(*Worker) { e.matched = true })
-			e.targets = append(e.targets, &tracedRule{sig: s, ruleDescription: d})
-			e.out.Rule, e.out.Meta, e.out.TxRule = d.src.Text, s.Meta, s.phase == phaseTx
+			e.tracedRules = append(e.tracedRules, &tracedRule{sig: s, ruleDescription: description})
+			e.out.Rule, e.out.Meta, e.out.TxRule = description.parsed.Text, s.Meta, s.phase == phaseTx
 		}
 	}
 	e.worker = NewWorker(set, &Shared{}, func(a *alert.Alert) {
 		if a.GID == gid && a.SID == sid {
-			e.raised = true
+			e.alerted = true
 			e.out.Alerts++
 		}
 	})
@@ -169,7 +169,7 @@ func (e *Explainer) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Directi
 	v.Tx = tx
 	v.Dir = dir
 	v.Now = p.Time
-	e.views = append(e.views, v)
+	e.txViews = append(e.txViews, v)
 	e.worker.Transaction(p, f, dir, tx)
 }
 
@@ -179,7 +179,7 @@ func (e *Explainer) Frames(app flow.App) []string { return e.worker.Frames(app) 
 // FlowEnd implements capture's pipeline.Inspector.
 func (e *Explainer) FlowEnd(f *flow.Flow) {
 	e.chunks = e.chunks[:0]
-	e.views = e.views[:0]
+	e.txViews = e.txViews[:0]
 	e.worker.FlowEnd(f)
 }
 
@@ -192,7 +192,7 @@ func (e *Explainer) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	}
 	traces := e.trace(p, f, dir)
 	e.matched = false
-	e.raised = false
+	e.alerted = false
 	e.worker.Packet(p, f, dir)
 	if e.matched {
 		e.out.Matches++
@@ -203,7 +203,7 @@ func (e *Explainer) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 		e.recordAttempt(t, p, f, dir)
 	}
 	e.chunks = e.chunks[:0]
-	e.views = e.views[:0]
+	e.txViews = e.txViews[:0]
 }
 
 // recordAttempt stores an attempt. If there is one for the same flow or transaction, it keeps the better of the two.
@@ -220,7 +220,7 @@ func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, 
 		Dst:         netip.AddrPortFrom(p.Dst, p.DstPort),
 		Proto:       protoName(p),
 		ToClient:    dir == flow.ToClient,
-		Tx:          t.tx,
+		Tx:          t.txLabel,
 		Tried:       1,
 		Steps:       t.steps,
 		stepsPassed: t.heldCount(),
@@ -230,15 +230,15 @@ func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, 
 	}
 	a.Matched = e.matched && t.mayHaveMatched()
 	if a.Matched {
-		a.Alerted = e.raised
-		a.Steps = e.afterMatch(t, a)
+		a.Alerted = e.alerted
+		a.Steps = e.stepsWithOutcome(t, a)
 	} else if t.failedStep() == nil {
 		a.Steps = append(a.Steps, ExplainStep{
 			What:   "all of it holds here",
 			Detail: "but the rule is not due yet: more of the buffer may come, or it has matched on this side before",
 		})
 	}
-	key := attemptKey{dir: dir, reversed: t.target.sig.Duplicate, tx: t.txID, hasTx: t.tx != ""}
+	key := attemptKey{dir: dir, reversed: t.traced.sig.Duplicate, tx: t.txID, hasTx: t.txLabel != ""}
 	if f != nil {
 		key.flow = f.ID
 	}
@@ -269,9 +269,9 @@ func (a *Attempt) isBetterThan(other *Attempt) bool {
 	return a.stepsPassed > other.stepsPassed
 }
 
-// afterMatch appends a step for the result of a match: an alert, or the reason why there was none.
-func (e *Explainer) afterMatch(t *ruleTrace, a *Attempt) []ExplainStep {
-	s := t.target.sig
+// stepsWithOutcome appends a step for the result of a match: an alert, or the reason why there was none.
+func (e *Explainer) stepsWithOutcome(t *ruleTrace, a *Attempt) []ExplainStep {
+	s := t.traced.sig
 	var step ExplainStep
 	switch {
 	case a.Alerted:
@@ -280,9 +280,9 @@ func (e *Explainer) afterMatch(t *ruleTrace, a *Attempt) []ExplainStep {
 		step = ExplainStep{What: "noalert", Held: true, Detail: "the rule only leaves marks for other rules"}
 	case s.Action == Pass:
 		step = ExplainStep{What: "pass", Held: true, Detail: "the flow is let go; nothing alerts"}
-	case len(s.suppress) > 0 || s.filter != nil || len(s.thresholds) > 0:
+	case len(s.suppressions) > 0 || s.filter != nil || len(s.thresholds) > 0:
 		step = ExplainStep{
-			What:   t.target.limits,
+			What:   t.traced.limits,
 			Detail: "the rule matched, but its limit kept this match from becoming an alert",
 		}
 	default:
@@ -320,9 +320,9 @@ func (e *Explainer) Explain() *Explanation {
 		}
 		return 0
 	})
-	for _, a := range list[:min(len(list), explainListed)] {
+	for _, a := range list[:min(len(list), explainListedMax)] {
 		out.Attempts = append(out.Attempts, *a)
 	}
-	out.Overlooked += uint64(max(len(list)-explainListed, 0))
+	out.Overlooked += uint64(max(len(list)-explainListedMax, 0))
 	return &out
 }

@@ -14,10 +14,10 @@ import (
 
 // ruleTrace is one step-by-step evaluation of the traced rule.
 type ruleTrace struct {
-	target         *tracedRule
+	traced         *tracedRule
 	w              *Worker
 	headerMismatch string // why the header did not match; nothing else was tried
-	tx             string
+	txLabel        string
 	txID           uint64
 	steps          []ExplainStep
 	wrongDirection bool // the only mismatch is the packet's direction
@@ -76,8 +76,8 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 		w.flowState = nil
 	}()
 	var out []*ruleTrace
-	for _, target := range e.targets {
-		s := target.sig
+	for _, traced := range e.tracedRules {
+		s := traced.sig
 		// A rule's phase says when it is evaluated: once per flow and direction (phaseAddress), on each packet
 		// (phasePacket), or on transactions (phaseTx). A pseudo packet is the one that the engine generates at the end
 		// of a flow.
@@ -88,7 +88,7 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 			if s.payload != nil && len(e.chunks) == 0 && len(w.payload()) == 0 {
 				continue // a bare acknowledgement has nothing to inspect
 			}
-			t := &ruleTrace{target: target, w: w}
+			t := &ruleTrace{traced: traced, w: w}
 			// Each stage records its steps in t, and the first one that fails ends the trace.
 			heldSoFar := t.traceHeader() && t.traceConditions() && t.tracePacketHeaders()
 			if heldSoFar && s.payload != nil {
@@ -97,15 +97,15 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 			out = append(out, t)
 			continue
 		}
-		for i := range e.views {
-			if t := e.traceTx(target, &e.views[i]); t != nil {
+		for i := range e.txViews {
+			if t := e.traceTx(traced, &e.txViews[i]); t != nil {
 				out = append(out, t)
 			}
 		}
 	}
 	// No transaction was seen, so at least report a header that does not match.
-	if len(out) == 0 && len(e.targets) > 0 && e.targets[0].sig.phase == phaseTx {
-		t := &ruleTrace{target: e.targets[0], w: w}
+	if len(out) == 0 && len(e.tracedRules) > 0 && e.tracedRules[0].sig.phase == phaseTx {
+		t := &ruleTrace{traced: e.tracedRules[0], w: w}
 		if !t.traceHeader() && !t.wrongDirection {
 			out = append(out, t)
 		}
@@ -114,35 +114,35 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 }
 
 // traceTx tries the rule on one side of a transaction. It returns nil if the rule does not inspect that side.
-func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
-	s, w := target.sig, e.worker
-	app, ok := flow.ParseApp(v.Tx.Protocol())
+func (e *Explainer) traceTx(traced *tracedRule, side *txView) *ruleTrace {
+	s, w := traced.sig, e.worker
+	app, ok := flow.ParseApp(side.Tx.Protocol())
 	if !ok || w.flow == nil {
 		return nil
 	}
 	t := &ruleTrace{
-		target: target,
-		w:      w,
-		tx:     fmt.Sprintf("transaction %d (%s)", v.Tx.ID(), v.Tx.Protocol()),
-		txID:   v.Tx.ID(),
+		traced:  traced,
+		w:       w,
+		txLabel: fmt.Sprintf("transaction %d (%s)", side.Tx.ID(), side.Tx.Protocol()),
+		txID:    side.Tx.ID(),
 	}
 	// A frame is evaluated like a transaction with a single buffer, under the pseudo-protocol appFrames. Skip the frame
 	// unless the rule inspects frames of this kind.
-	if frame, ok := v.Tx.(*proto.Frame); ok {
-		if s.scheduleFor(appFrames) == nil || s.parts[0].buffer.frame != (frameKind{app: app, name: frame.Name}) {
+	if frame, ok := side.Tx.(*proto.Frame); ok {
+		if s.scheduleFor(appFrames) == nil || s.txBuffers[0].buffer.frame != (frameKind{app: app, name: frame.Name}) {
 			return nil
 		}
 		app = appFrames
-		t.tx = "frame " + frame.Protocol() + "." + frame.Name
+		t.txLabel = "frame " + frame.Protocol() + "." + frame.Name
 	}
-	v.app = app
+	side.app = app
 	// The plan says in which directions, and from which parser progress on, the rule is evaluated for this protocol.
-	plan := s.scheduleFor(app)
-	if plan == nil {
-		t.headerMismatch = "the transaction is " + v.Tx.Protocol() + ", the rule looks at others"
+	schedule := s.scheduleFor(app)
+	if schedule == nil {
+		t.headerMismatch = "the transaction is " + side.Tx.Protocol() + ", the rule looks at others"
 		return t
 	}
-	if !s.bothSidesOfTx && !plan.dirs.has(v.Dir) {
+	if !s.bothSidesOfTx && !schedule.dirs.has(side.Dir) {
 		return nil // the rule is for the other side
 	}
 	// Looked counts the transaction sides that were inspected.
@@ -156,7 +156,7 @@ func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 	w.scratch.StartRule()
 	if s.payload != nil {
 		// The flow's state records the rules whose payload keywords have already matched in this direction.
-		if w.flowState != nil && slices.Contains(w.flowState.payloadMatched[v.Dir], s.num) {
+		if w.flowState != nil && slices.Contains(w.flowState.payloadMatched[side.Dir], s.num) {
 			t.addCondition("payload", true, "")
 		} else if !e.tracePayload(t) {
 			return t
@@ -164,16 +164,16 @@ func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 	}
 	for i := range s.txChecks {
 		protocolTest := s.txChecks[i].testFor(app)
-		keywordText := textAt(target.txChecks, i, s.txChecks[i].name)
-		held := protocolTest.test(w.sideOf(s, v, protocolTest.dirs))
+		keywordText := textAt(traced.txChecks, i, s.txChecks[i].name)
+		held := protocolTest.test(w.sideOf(s, side, protocolTest.dirs))
 		if !t.addCondition(keywordText, held, "does not hold for this transaction") {
 			return t
 		}
 	}
-	for i := range s.parts {
-		part := &s.parts[i]
-		f := part.buffer.byApp[app]
-		if !e.tracePart(t, part, f, w.sideOf(s, v, dirSet(f.Dirs)), plan, v) {
+	for i := range s.txBuffers {
+		part := &s.txBuffers[i]
+		buffer := part.buffer.byApp[app]
+		if !e.traceBuffer(t, part, buffer, w.sideOf(s, side, dirSet(buffer.Dirs)), schedule, side) {
 			return t
 		}
 	}
@@ -190,7 +190,7 @@ func textAt(list []string, i int, fallback string) string {
 // traceHeader checks protocol, addresses, ports and direction. A failure is recorded as a header mismatch and does not
 // count as an attempt.
 func (t *ruleTrace) traceHeader() bool {
-	s, w := t.target.sig, t.w
+	s, w := t.traced.sig, t.w
 	p := w.pkt
 	src := p.Src
 	dst := p.Dst
@@ -199,20 +199,20 @@ func (t *ruleTrace) traceHeader() bool {
 	if s.bothSidesOfTx && w.dir == flow.ToClient {
 		src, dst, srcPort, dstPort = dst, src, dstPort, srcPort
 	}
-	written := t.target.src
+	ruleText := t.traced.parsed
 	switch {
 	case s.protos&kindBits[kindOf(p)] == 0:
-		t.headerMismatch = fmt.Sprintf("the packet is %s, the rule asks for %s", protoText(p), written.Proto.Text)
+		t.headerMismatch = fmt.Sprintf("the packet is %s, the rule asks for %s", protoText(p), ruleText.Proto.Text)
 	case s.excludesIPVersion(p.IPVersion):
-		t.headerMismatch = fmt.Sprintf("the packet is IPv%d, the rule asks for %s", p.IPVersion, written.Proto.Text)
+		t.headerMismatch = fmt.Sprintf("the packet is IPv%d, the rule asks for %s", p.IPVersion, ruleText.Proto.Text)
 	case !s.src.Contains(src):
-		t.headerMismatch = fmt.Sprintf("source %s is not in %s", src, written.Src.Text)
+		t.headerMismatch = fmt.Sprintf("source %s is not in %s", src, ruleText.Src.Text)
 	case !s.dst.Contains(dst):
-		t.headerMismatch = fmt.Sprintf("destination %s is not in %s", dst, written.Dst.Text)
+		t.headerMismatch = fmt.Sprintf("destination %s is not in %s", dst, ruleText.Dst.Text)
 	case !s.srcPort.Contains(srcPort):
-		t.headerMismatch = "source port is not in " + written.SrcPorts.Text
+		t.headerMismatch = "source port is not in " + ruleText.SrcPorts.Text
 	case !s.dstPort.Contains(dstPort):
-		t.headerMismatch = "destination port is not in " + written.DstPorts.Text
+		t.headerMismatch = "destination port is not in " + ruleText.DstPorts.Text
 	case !s.bothSidesOfTx && !s.dirs.has(w.dir):
 		t.wrongDirection = true
 		t.headerMismatch = "the packet goes " + [2]string{"to the server", "to the client"}[w.dir] +
@@ -225,7 +225,7 @@ func (t *ruleTrace) traceHeader() bool {
 		What: "header",
 		Held: true,
 		Detail: strings.Join([]string{
-			written.Proto.Text, written.Src.Text, written.SrcPorts.Text, "->", written.Dst.Text, written.DstPorts.Text,
+			ruleText.Proto.Text, ruleText.Src.Text, ruleText.SrcPorts.Text, "->", ruleText.Dst.Text, ruleText.DstPorts.Text,
 		}, " "),
 	})
 	return true
@@ -240,7 +240,7 @@ func protoText(p *packet.Packet) string {
 
 // traceConditions checks the conditions other than byte keywords, in the engine's order.
 func (t *ruleTrace) traceConditions() bool {
-	s := t.target.sig
+	s := t.traced.sig
 	w := t.w
 	p := t.w.pkt
 	if s.apps != 0 {
@@ -277,9 +277,9 @@ func (t *ruleTrace) traceConditions() bool {
 		!t.addCondition("protocol recognition", w.protocolJustDecided(), "not decided on this packet") {
 		return false
 	}
-	for i, c := range s.checks {
-		text := textAt(t.target.checks, i, "condition")
-		if !t.addCondition(text, c(w), failureDetail(text)) {
+	for i, check := range s.checks {
+		text := textAt(t.traced.checks, i, "condition")
+		if !t.addCondition(text, check(w), failureDetail(text)) {
 			t.failedOnState = isStateKeyword(text)
 			return false
 		}
@@ -313,17 +313,17 @@ func failureDetail(text string) string {
 	return "the " + word + " have other values"
 }
 
-func appListText(s appSet) string {
+func appListText(apps appSet) string {
 	var list []string
-	s.each(func(app flow.App) { list = append(list, app.String()) })
+	apps.each(func(app flow.App) { list = append(list, app.String()) })
 	return strings.Join(list, " or ")
 }
 
 // tracePacketHeaders tries the keywords on packet header buffers.
 func (t *ruleTrace) tracePacketHeaders() bool {
 	t.w.scratch.StartRule()
-	for i := range t.target.sig.headers {
-		h := &t.target.sig.headers[i]
+	for i := range t.traced.sig.headers {
+		h := &t.traced.sig.headers[i]
 		data := h.buffer.header(t.w.pkt)
 		if data == nil {
 			return t.addCondition(h.buffer.name, false, "the packet has no such header")
@@ -337,7 +337,7 @@ func (t *ruleTrace) tracePacketHeaders() bool {
 
 // tracePayload tries the payload keywords on the same data as the engine: stream chunks, and then the packet.
 func (e *Explainer) tracePayload(t *ruleTrace) bool {
-	s, w := t.target.sig, t.w
+	s, w := t.traced.sig, t.w
 	var values [][]byte
 	var labels []string
 	if w.pkt.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
@@ -369,28 +369,28 @@ func (e *Explainer) tracePayload(t *ruleTrace) bool {
 	return t.traceProgram(labels[0], s.payload, values, labels)
 }
 
-// tracePart tries the keywords on one buffer of a transaction. bufferSide is the side that holds the buffer, and
+// traceBuffer tries the keywords on one buffer of a transaction. bufferSide is the side that holds the buffer, and
 // evaluated is the side being evaluated. They differ only for rules with the direction "=>", which inspect both sides.
-func (e *Explainer) tracePart(
-	t *ruleTrace, p *bufferMatcher, f *field.Buffer, bufferSide *field.View, plan *txSchedule, evaluated *txView,
+func (e *Explainer) traceBuffer(
+	t *ruleTrace, matcher *bufferMatcher, buffer *field.Buffer, bufferSide *field.View, schedule *txSchedule, evaluated *txView,
 ) bool {
-	label := p.buffer.name
-	if p.transformNames != "" {
-		label += " (" + strings.TrimPrefix(p.transformNames, "+") + ")"
+	label := matcher.buffer.name
+	if matcher.transformNames != "" {
+		label += " (" + strings.TrimPrefix(matcher.transformNames, "+") + ")"
 	}
 	var values [][]byte
 	for i := 0; ; i++ {
-		data, ok := f.Get(bufferSide, i, nil)
+		data, ok := buffer.Get(bufferSide, i, nil)
 		if !ok {
 			break
 		}
-		values = append(values, slices.Clone(t.w.transform(p.transforms, data)))
-		if !f.Multi {
+		values = append(values, slices.Clone(t.w.transform(matcher.transforms, data)))
+		if !buffer.Multi {
 			break
 		}
 	}
 	if len(values) == 0 {
-		if p.absent {
+		if matcher.absent {
 			t.steps = append(t.steps, ExplainStep{
 				What:   "absent",
 				Buffer: label,
@@ -399,8 +399,8 @@ func (e *Explainer) tracePart(
 			})
 			return true
 		}
-		detail := "the transaction has no " + p.buffer.name
-		if need := plan.minProgress[evaluated.Dir]; !evaluated.Tx.Complete(evaluated.Dir) &&
+		detail := "the transaction has no " + matcher.buffer.name
+		if need := schedule.minProgress[evaluated.Dir]; !evaluated.Tx.Complete(evaluated.Dir) &&
 			evaluated.Tx.Progress(evaluated.Dir) < need {
 			detail += " yet: more of this side must come"
 		}
@@ -408,21 +408,21 @@ func (e *Explainer) tracePart(
 		return false
 	}
 	// The rule requires the buffer to be absent. With orElse, a buffer that is present may match the keywords instead.
-	if p.absent && !p.orElse {
+	if matcher.absent && !matcher.orElse {
 		t.steps = append(t.steps, excerpt(ExplainStep{What: "absent", Buffer: label, Detail: "the buffer is there"},
 			values[0], inspect.Span{From: -1}))
 		return false
 	}
-	return t.traceProgram(label, p.program, values, nil)
+	return t.traceProgram(label, matcher.program, values, nil)
 }
 
 // traceProgram tries keywords on each value of a buffer and keeps the trace that got furthest. labels, if not nil,
 // names each value and replaces label.
-func (t *ruleTrace) traceProgram(label string, p *inspect.Program, values [][]byte, labels []string) bool {
+func (t *ruleTrace) traceProgram(label string, program *inspect.Program, values [][]byte, labels []string) bool {
 	// Reached is the number of keywords that held before the first failure.
 	best, bestIndex := inspect.Trace{Reached: -1}, 0
 	for i, data := range values {
-		got := p.Trace(&t.w.scratch, &inspect.Buffer{Data: data})
+		got := program.Trace(&t.w.scratch, &inspect.Buffer{Data: data})
 		if got.Matched || got.Reached > best.Reached {
 			best, bestIndex = got, i
 		}
@@ -437,7 +437,7 @@ func (t *ruleTrace) traceProgram(label string, p *inspect.Program, values [][]by
 	if len(values) > 1 && labels == nil {
 		label += fmt.Sprintf(" [%d of %d]", bestIndex+1, len(values))
 	}
-	steps := p.Steps()
+	steps := program.Steps()
 	for i := range best.Reached {
 		span := best.Found[i]
 		detail := ""
@@ -448,7 +448,7 @@ func (t *ruleTrace) traceProgram(label string, p *inspect.Program, values [][]by
 			}
 		}
 		t.steps = append(t.steps, excerpt(ExplainStep{
-			What:   t.target.stepText(steps[i]),
+			What:   t.traced.stepText(steps[i]),
 			Buffer: label,
 			Held:   true,
 			Detail: detail,
@@ -458,7 +458,7 @@ func (t *ruleTrace) traceProgram(label string, p *inspect.Program, values [][]by
 		return true
 	}
 	t.steps = append(t.steps, excerpt(ExplainStep{
-		What:   t.target.stepText(steps[best.Reached]),
+		What:   t.traced.stepText(steps[best.Reached]),
 		Buffer: label,
 		Detail: best.Failed,
 	}, data, best.Near))
@@ -467,9 +467,9 @@ func (t *ruleTrace) traceProgram(label string, p *inspect.Program, values [][]by
 
 // excerpt adds the bytes around span to a step. A span whose From is negative means that there is no position: a failed
 // step then shows the start of the buffer, and a step that held shows nothing.
-func excerpt(s ExplainStep, data []byte, span inspect.Span) ExplainStep {
-	if s.Held && span.From < 0 {
-		return s
+func excerpt(step ExplainStep, data []byte, span inspect.Span) ExplainStep {
+	if step.Held && span.From < 0 {
+		return step
 	}
 	const (
 		minMarginBytes  = 8                // shown before the span, however long the span is
@@ -484,10 +484,10 @@ func excerpt(s ExplainStep, data []byte, span inspect.Span) ExplainStep {
 	if end-start > maxExcerptBytes {
 		end = start + maxExcerptBytes
 	}
-	s.Data = slices.Clone(data[start:end])
-	s.Offset = start
+	step.Data = slices.Clone(data[start:end])
+	step.Offset = start
 	if span.From >= 0 {
-		s.Mark = [2]int{min(from-start, end-start), min(to-start, end-start)}
+		step.Mark = [2]int{min(from-start, end-start), min(to-start, end-start)}
 	}
-	return s
+	return step
 }

@@ -16,7 +16,7 @@ type tracedRule struct {
 
 // ruleDescription maps each part of a compiled rule to the text of the rule option that produced it.
 type ruleDescription struct {
-	src      *rule.Rule
+	parsed   *rule.Rule
 	checks   []string // by index of sig.checks
 	txChecks []string // by index of sig.txChecks
 	steps    map[inspect.Step]string
@@ -38,7 +38,7 @@ func (de *describer) recordOption(b *builder, o rule.Option) {
 		if v, ok := b.src.First("sid"); !ok || strings.TrimSpace(v) != de.sid {
 			return
 		}
-		d = &ruleDescription{src: b.src, steps: map[inspect.Step]string{}}
+		d = &ruleDescription{parsed: b.src, steps: map[inspect.Step]string{}}
 		de.found[b.out] = d
 	}
 	d.recordOption(b, o)

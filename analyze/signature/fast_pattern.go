@@ -45,7 +45,7 @@ func (b *builder) choosePattern() prefilterPattern {
 		}
 		// A buffer that grows over time, such as a body, is long, and most rules on it also match a more selective
 		// buffer. Halve its score so that the other buffers are preferred, unless fast_pattern is set.
-		if part >= 0 && b.out.parts[part].buffer.grows && score < fastPatternScore {
+		if part >= 0 && b.out.txBuffers[part].buffer.grows && score < fastPatternScore {
 			score /= 2
 		}
 		if score > bestScore {
@@ -69,18 +69,18 @@ func (b *builder) choosePattern() prefilterPattern {
 			return best
 		}
 	}
-	for i := range b.out.parts {
-		if b.out.parts[i].absent {
+	for i := range b.out.txBuffers {
+		if b.out.txBuffers[i].absent {
 			continue // this part also matches a missing buffer, so its contents need not occur
 		}
-		for _, step := range b.out.parts[i].program.Steps() {
+		for _, step := range b.out.txBuffers[i].program.Steps() {
 			if c, ok := step.(*inspect.Content); ok {
 				consider(c, i)
 			}
 		}
 	}
 	if best.part >= 0 {
-		if from, to, ok := b.out.parts[best.part].program.Bounds(chosen); ok {
+		if from, to, ok := b.out.txBuffers[best.part].program.Bounds(chosen); ok {
 			best.from = from
 			best.to = to
 		}

@@ -76,12 +76,12 @@ func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 	if w.flow != nil {
 		flowID = w.flow.ID
 	}
-	for i := range s.suppress {
-		if s.suppress[i].covers(src, dst) {
+	for i := range s.suppressions {
+		if s.suppressions[i].covers(src, dst) {
 			return Alert, true // the rule's action is suppressed too
 		}
 	}
-	if s.filter != nil || len(s.thresholds) > 0 || len(s.rate) > 0 {
+	if s.filter != nil || len(s.thresholds) > 0 || len(s.rateFilters) > 0 {
 		if w.isAlreadySilenced(s, flowID) {
 			return Alert, true
 		}
@@ -104,8 +104,8 @@ func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 			silent = true
 		}
 	}
-	for i := range s.rate {
-		r := &s.rate[i]
+	for i := range s.rateFilters {
+		r := &s.rateFilters[i]
 		key := track.MakeKey(s.GID, s.SID, uint8(i+1), r.spec.By, src, dst, flowID)
 		if w.shared.rates.Exceeded(&r.spec, r.timeout, key, now) {
 			action = r.action
@@ -118,13 +118,13 @@ func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 // yet to count. It is an optimization: most matches of a rule with a limit occur after the limit is reached, and these
 // need not wait for the other workers. It handles only alert rules with exactly one threshold and no rate filter.
 func (w *Worker) isAlreadySilenced(s *sig, flowID uint64) bool {
-	if s.Action != Alert || len(s.rate) > 0 || len(s.thresholds) != 1 {
+	if s.Action != Alert || len(s.rateFilters) > 0 || len(s.thresholds) != 1 {
 		return false
 	}
 	if s.filter != nil {
 		key := track.MakeKey(s.GID, s.SID, 0, s.filter.By, w.pkt.Src, w.pkt.Dst, flowID)
 		// Settled gives a result only if it cannot depend on matches that other workers have yet to count.
-		if pass, ok := w.shared.thresholds.Settled(s.filter, key, w.pkt.Time); !ok || !pass {
+		if mayAlert, certain := w.shared.thresholds.Settled(s.filter, key, w.pkt.Time); !certain || !mayAlert {
 			return false
 		}
 	}
@@ -136,7 +136,7 @@ func (w *Worker) isAlreadySilenced(s *sig, flowID uint64) bool {
 func (w *Worker) emitAlert(m *match, action Action) {
 	s, p := m.sig, w.pkt
 	w.stats.Alerts++
-	w.hits[s.num]++
+	w.alertsByRule[s.num]++
 	a := &alert.Alert{
 		ID: alert.NewID(p.Time), Time: p.Time, Detector: alert.Signature,
 		GID: s.GID, SID: s.SID, Rev: s.Rev, Msg: s.Msg,

@@ -77,15 +77,15 @@ func optFrame(b *builder, o rule.Option) error {
 	return errorAt(0, "frame %q is not known", name)
 }
 
-// planFrame sets the plan of a rule that inspects a frame. A plan says for which protocol and directions the rule is
+// scheduleFrame sets the plan of a rule that inspects a frame. A plan says for which protocol and directions the rule is
 // evaluated.
-func (b *builder) planFrame() error {
+func (b *builder) scheduleFrame() error {
 	s := b.out
 	// A part holds the rule's keywords for one buffer. All parts must inspect the same frame, and none may test
 	// for its absence.
-	isOutsideFrame := func(p bufferMatcher) bool { return p.buffer != s.parts[0].buffer || p.absent }
+	isOutsideFrame := func(p bufferMatcher) bool { return p.buffer != s.txBuffers[0].buffer || p.absent }
 	needsTxOrPayload := len(s.txChecks) > 0 || s.payload != nil || s.bothSidesOfTx
-	if needsTxOrPayload || slices.ContainsFunc(s.parts, isOutsideFrame) {
+	if needsTxOrPayload || slices.ContainsFunc(s.txBuffers, isOutsideFrame) {
 		return errors.New("a frame rule is evaluated on that frame alone: link it to other buffers with flowbits")
 	}
 	s.schedules = []txSchedule{{app: appFrames, dirs: s.dirs, grows: true}}
@@ -102,7 +102,7 @@ func (s *Set) wantedFrames() map[flow.App][]string {
 		if r.scheduleFor(appFrames) == nil {
 			continue
 		}
-		if k := r.parts[0].buffer.frame; !slices.Contains(wanted[k.app], k.name) {
+		if k := r.txBuffers[0].buffer.frame; !slices.Contains(wanted[k.app], k.name) {
 			wanted[k.app] = append(wanted[k.app], k.name)
 		}
 	}

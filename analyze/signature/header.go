@@ -21,8 +21,8 @@ var ipProtocols = map[string]uint8{
 
 // header reads action, protocol, addresses and ports.
 func (b *builder) header() *Refusal {
-	s, src := b.out, b.src
-	switch src.Action.Text {
+	s, parsed := b.out, b.src
+	switch parsed.Action.Text {
 	case "alert":
 		s.Action = Alert
 	case "pass":
@@ -35,42 +35,42 @@ func (b *builder) header() *Refusal {
 		s.Action = Alert
 		s.NoAlert = true
 	default:
-		return b.refuseAt(src.Action.Pos, src.Action.Text, "action is not alert, pass, drop, reject or config")
+		return b.refuseAt(parsed.Action.Pos, parsed.Action.Text, "action is not alert, pass, drop, reject or config")
 	}
 	// A hook, as in http1:request_headers, names the stage of a transaction at which the rule is evaluated.
-	name, hookName, hasHook := strings.Cut(src.Proto.Text, ":")
+	name, hookName, hasHook := strings.Cut(parsed.Proto.Text, ":")
 	if reason := b.protocol(name); reason != "" {
-		return b.refuseAt(src.Proto.Pos, src.Proto.Text, reason)
+		return b.refuseAt(parsed.Proto.Pos, parsed.Proto.Text, reason)
 	}
 	if hasHook {
 		if err := b.hook(hookName); err != nil {
-			return b.refuseAt(src.Proto.Pos, src.Proto.Text, err.Error())
+			return b.refuseAt(parsed.Proto.Pos, parsed.Proto.Text, err.Error())
 		}
 	}
-	s.bothSidesOfTx = src.Direction == rule.BothInTransaction
-	s.bothWays = src.Direction == rule.BothWays
-	s.Home = homeSide(src.Src.Text, src.Dst.Text)
+	s.bothSidesOfTx = parsed.Direction == rule.BothInTransaction
+	s.bothWays = parsed.Direction == rule.BothWays
+	s.Home = homeSide(parsed.Src.Text, parsed.Dst.Text)
 	// word tracks the part of the header that is being parsed, for the position of an error.
 	var err error
-	word := src.Src
+	word := parsed.Src
 	s.src, err = b.c.addresses.set(word.Text)
 	if err == nil {
-		word = src.Dst
+		word = parsed.Dst
 		s.dst, err = b.c.addresses.set(word.Text)
 	}
 	if err == nil {
-		word = src.SrcPorts
+		word = parsed.SrcPorts
 		s.srcPort, err = b.c.addresses.portSet(word.Text)
 	}
 	if err == nil {
-		word = src.DstPorts
+		word = parsed.DstPorts
 		s.dstPort, err = b.c.addresses.portSet(word.Text)
 	}
 	if err != nil {
 		pos := word.Pos
-		var at *address.Error
-		if errors.As(err, &at) {
-			pos.Column += at.Offset
+		var addrErr *address.Error
+		if errors.As(err, &addrErr) {
+			pos.Column += addrErr.Offset
 		}
 		return b.refuseAt(pos, "", err.Error())
 	}
@@ -121,7 +121,7 @@ func (b *builder) protocol(name string) string {
 		// txApps holds the protocols whose transactions the rule may inspect, and apps the protocols of the flows that
 		// it accepts.
 		b.txApps, s.apps = appsForName(app)
-		if b.c.recognised&s.apps == 0 {
+		if b.c.recognisedProtocols&s.apps == 0 {
 			return "protocol is not recognised in this build"
 		}
 		s.protos = protoTCP | protoUDP
@@ -178,10 +178,10 @@ func parseUint(text string, limit uint64) (uint64, error) {
 // homeSide infers from the variable names in a header which end the author considers the defender's. This also works
 // when both ends of a packet are private addresses and EXTERNAL_NET is any.
 func homeSide(src, dst string) alert.Side {
-	switch from, to := homeScore(src), homeScore(dst); {
-	case from > to:
+	switch srcScore, dstScore := homeScore(src), homeScore(dst); {
+	case srcScore > dstScore:
 		return alert.SideSource
-	case from < to:
+	case srcScore < dstScore:
 		return alert.SideDestination
 	}
 	return alert.SideUnknown

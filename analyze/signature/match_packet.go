@@ -26,11 +26,11 @@ func (w *Worker) evaluate() {
 		w.stats.Candidates += uint64(len(w.packetCandidates.IDs))
 		slices.Sort(w.packetCandidates.IDs)
 		for _, num := range w.packetCandidates.IDs {
-			w.tryPacket(w.set.sigs[num])
+			w.evaluateAndProfile(w.set.sigs[num])
 		}
 	}
-	for i := range w.views {
-		w.evaluateTx(&w.views[i])
+	for i := range w.advancedTxs {
+		w.evaluateTx(&w.advancedTxs[i])
 	}
 }
 
@@ -51,11 +51,11 @@ func (w *Worker) gatherCandidates(g *group) {
 	w.gatherList(&g.patternless)
 	payload := w.payload()
 	if len(payload) > 0 {
-		w.scan(g.packet, payload)
+		w.scanPayload(g.packet, payload)
 		// g.unstreamed holds the patterns of stream rules. They are searched in the packet only if no stream has its
 		// bytes.
 		if g.unstreamed != nil && !w.inStream() {
-			w.scan(g.unstreamed, payload)
+			w.scanPayload(g.unstreamed, payload)
 		}
 	}
 	for _, c := range w.chunks {
@@ -64,12 +64,12 @@ func (w *Worker) gatherCandidates(g *group) {
 		}
 		if t := w.tableFor(g.stream); t != nil {
 			// c.seen is the number of leading bytes that were already evaluated with an earlier chunk.
-			t.ScanChunk(w.bytes[c.from:c.to], c.seen, &w.packetCandidates)
+			t.ScanChunk(w.chunkBytes[c.from:c.to], c.seen, &w.packetCandidates)
 		}
 	}
 	if len(payload) > 0 || len(w.chunks) > 0 {
 		// These rules inspect payload or stream bytes, but have no pattern for the prefilter.
-		w.gatherList(&g.chunked)
+		w.gatherList(&g.patternlessPayload)
 	}
 }
 
@@ -89,8 +89,8 @@ func (w *Worker) payload() []byte {
 	return w.pkt.Payload
 }
 
-// scan searches a packet's payload for the patterns of s, a set of prefilter patterns, and adds their rules to w.found.
-func (w *Worker) scan(s *slot, data []byte) {
+// scanPayload searches a packet's payload for the patterns of s, a set of prefilter patterns, and adds their rules to w.found.
+func (w *Worker) scanPayload(s *slot, data []byte) {
 	if s == nil {
 		return
 	}
@@ -207,8 +207,8 @@ func (w *Worker) protocolJustDecided() bool {
 	return fs.packetAfterDecision[w.dir] == packetOrdinal
 }
 
-// tryPacket evaluates a rule on packet and stream bytes.
-func (w *Worker) tryPacket(s *sig) {
+// evaluateAndProfile evaluates a rule on packet and stream bytes.
+func (w *Worker) evaluateAndProfile(s *sig) {
 	if w.costs == nil {
 		w.evaluatePacketRule(s)
 		return
@@ -265,7 +265,7 @@ func (w *Worker) evaluatePacketRule(s *sig) {
 func (w *Worker) payloadMatches(s *sig) bool {
 	if w.pkt.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
 		for _, c := range w.chunks {
-			data := w.bytes[c.from:c.to]
+			data := w.chunkBytes[c.from:c.to]
 			// A rule's absolute offsets count from the first byte that has not been evaluated before, as in Suricata.
 			// That byte starts a message if the protocol parser knows the message boundaries.
 			if s.usesAbsoluteOffsets {

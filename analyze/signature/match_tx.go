@@ -33,42 +33,42 @@ type txState struct {
 }
 
 type txSide struct {
-	nextFixed       int            // the prefilters in txGroup.fixed before this index have been run
-	nextPatternless int            // rules without a pattern before this index are among the candidates
-	candidates      []uint32       // rules to evaluate
-	matched         []uint32       // rules that have matched
-	progress        []scanProgress // one entry for each value seen in a growing buffer
-	latest          int            // index in progress at which progressOf last stopped
-	done            bool           // the side was complete when it was last scanned
+	nextFixed       int         // the prefilters in txGroup.fixed before this index have been run
+	nextPatternless int         // rules without a pattern before this index are among the candidates
+	candidates      []uint32    // rules to evaluate
+	matched         []uint32    // rules that have matched
+	scans           []scanState // one entry for each value seen in a growing buffer
+	lastScanIndex   int         // index in progress at which scanStateOf last stopped
+	done            bool        // the side was complete when it was last scanned
 }
 
-// scanProgress records how much of one value of a growing buffer has been scanned.
-type scanProgress struct {
-	buffer     int // index in txGroup.growing
-	value      int
-	seen       int // bytes scanned; -1 before the first scan
-	nextScanAt int // size at which to scan again; -1 once the value has ended
+// scanState records how much of one value of a growing buffer has been scanned.
+type scanState struct {
+	bufferIndex int // index in txGroup.growing
+	valueIndex  int
+	seen        int // bytes scanned; -1 before the first scan
+	nextScanAt  int // size at which to scan again; -1 once the value has ended
 }
 
-// progressOf finds or creates the scanProgress of one value of a growing buffer. A form or a mail may have a thousand
+// scanStateOf finds or creates the scanState of one value of a growing buffer. A form or a mail may have a thousand
 // values, which are requested in order. The search therefore resumes after the previous result.
-func (s *txSide) progressOf(buffer, value int) *scanProgress {
-	for range s.progress {
-		s.latest++
-		if s.latest >= len(s.progress) {
-			s.latest = 0
+func (s *txSide) scanStateOf(buffer, value int) *scanState {
+	for range s.scans {
+		s.lastScanIndex++
+		if s.lastScanIndex >= len(s.scans) {
+			s.lastScanIndex = 0
 		}
-		if g := &s.progress[s.latest]; g.buffer == buffer && g.value == value {
-			return g
+		if scan := &s.scans[s.lastScanIndex]; scan.bufferIndex == buffer && scan.valueIndex == value {
+			return scan
 		}
 	}
-	s.progress = append(s.progress, scanProgress{
-		buffer:     buffer,
-		value:      value,
-		seen:       -1,
-		nextScanAt: firstBodyScanBytes,
+	s.scans = append(s.scans, scanState{
+		bufferIndex: buffer,
+		valueIndex:  value,
+		seen:        -1,
+		nextScanAt:  firstBodyScanBytes,
 	})
-	return &s.progress[len(s.progress)-1]
+	return &s.scans[len(s.scans)-1]
 }
 
 func (t *txState) reset(set *Set) {
@@ -76,7 +76,7 @@ func (t *txState) reset(set *Set) {
 	t.bits = t.bits[:0]
 	for i := range t.sides {
 		x := &t.sides[i]
-		*x = txSide{candidates: x.candidates[:0], matched: x.matched[:0], progress: x.progress[:0]}
+		*x = txSide{candidates: x.candidates[:0], matched: x.matched[:0], scans: x.scans[:0]}
 	}
 }
 
@@ -130,9 +130,9 @@ func (w *Worker) evaluateTx(t *txView) {
 	if _, done := t.Tx.Base().Ext.(txDone); done {
 		return
 	}
-	g := &w.set.txs[t.app][t.Dir]
+	group := &w.set.txs[t.app][t.Dir]
 	// Do not create state if no rule can apply to this side.
-	if len(g.patternless) == 0 && len(g.fixed) == 0 && len(g.growing) == 0 {
+	if len(group.patternless) == 0 && len(group.fixed) == 0 && len(group.growing) == 0 {
 		hasPayloadMatches := w.flowState != nil && len(w.flowState.payloadMatched[t.Dir]) > 0
 		if !hasPayloadMatches && !hasPendingCandidates(t) {
 			return
@@ -144,19 +144,19 @@ func (w *Worker) evaluateTx(t *txView) {
 	// A pseudo packet marks the end of the flow, after which no more data arrives.
 	complete := t.Tx.Complete(t.Dir) || w.pkt.Pseudo
 	progress := t.Tx.Progress(t.Dir)
-	bodyDue := w.collectCandidates(g, t, side, progress, complete)
+	growingDue := w.collectCandidates(group, t, side, progress, complete)
 	// A rule whose payload keywords have already matched in this direction is also a candidate.
 	if w.flowState != nil && w.flowState.set == w.set {
-		for _, num := range w.flowState.payloadMatched[t.Dir] {
-			if w.set.sigs[num].scheduleFor(t.app) != nil {
-				side.add(num)
+		for _, ruleNum := range w.flowState.payloadMatched[t.Dir] {
+			if w.set.sigs[ruleNum].scheduleFor(t.app) != nil {
+				side.addCandidate(ruleNum)
 			}
 		}
 	}
 	if len(side.candidates) > 0 {
 		w.currentTxApp = txApp
 		w.currentTxState = state
-		w.tryCandidates(t, state, progress, complete, bodyDue)
+		w.tryCandidates(t, state, progress, complete, growingDue)
 		w.currentTxApp = 0
 		w.currentTxState = nil
 	}
@@ -193,16 +193,16 @@ func (s *txState) isSideDone(dir flow.Direction, t *txView) bool {
 	return dir == t.Dir || s.sides[dir].done
 }
 
-// add adds a rule to the candidates, unless it is already one or has matched.
-func (s *txSide) add(num uint32) {
-	if !slices.Contains(s.candidates, num) && !slices.Contains(s.matched, num) {
-		s.candidates = append(s.candidates, num)
+// addCandidate adds a rule to the candidates, unless it is already one or has matched.
+func (s *txSide) addCandidate(ruleNum uint32) {
+	if !slices.Contains(s.candidates, ruleNum) && !slices.Contains(s.matched, ruleNum) {
+		s.candidates = append(s.candidates, ruleNum)
 	}
 }
 
 // collectCandidates scans the buffers that have become final since the last call, and the growing buffers that have
 // enough new data. It reports whether any growing buffer was due for a scan.
-func (w *Worker) collectCandidates(g *txGroup, t *txView, side *txSide, progress int, complete bool) bool {
+func (w *Worker) collectCandidates(group *txGroup, t *txView, side *txSide, progress int, complete bool) bool {
 	w.txCandidates.Reset(len(w.set.sigs))
 	base := t.Tx.Base()
 	revised := base.Revised[t.Dir]
@@ -213,73 +213,73 @@ func (w *Worker) collectCandidates(g *txGroup, t *txView, side *txSide, progress
 		base.Revised[t.Dir] = false
 	}
 	// Need is the progress that the side must have reached before a buffer is available.
-	for ; side.nextFixed < len(g.fixed); side.nextFixed++ {
-		table := &g.fixed[side.nextFixed]
-		if table.field.Need[t.Dir] > progress && !complete {
+	for ; side.nextFixed < len(group.fixed); side.nextFixed++ {
+		filter := &group.fixed[side.nextFixed]
+		if filter.field.Need[t.Dir] > progress && !complete {
 			break
 		}
-		w.scanTable(table, t)
+		w.scanBuffer(filter, t)
 	}
-	bodyDue := complete
-	for i := range g.growing {
-		if g.growing[i].field.Need[t.Dir] <= progress || complete {
-			due := w.scanGrowing(g, i, t, side, complete)
-			bodyDue = bodyDue || due
+	growingDue := complete
+	for i := range group.growing {
+		if group.growing[i].field.Need[t.Dir] <= progress || complete {
+			due := w.scanGrowing(group, i, t, side, complete)
+			growingDue = growingDue || due
 		}
 	}
 	side.done = side.done || complete
 	w.stats.Candidates += uint64(len(w.txCandidates.IDs))
-	for _, num := range w.txCandidates.IDs {
-		side.add(num)
+	for _, ruleNum := range w.txCandidates.IDs {
+		side.addCandidate(ruleNum)
 	}
-	for ; side.nextPatternless < len(g.patternless); side.nextPatternless++ {
-		r := g.patternless[side.nextPatternless]
+	for ; side.nextPatternless < len(group.patternless); side.nextPatternless++ {
+		r := group.patternless[side.nextPatternless]
 		if r.neededProgress > progress && !complete {
 			break
 		}
 		w.stats.Candidates++
 		if revised || w.set.sigs[r.num].bothSidesOfTx { // it may already be a candidate or have matched
-			side.add(r.num)
+			side.addCandidate(r.num)
 		} else {
 			side.candidates = append(side.candidates, r.num)
 		}
 	}
-	return bodyDue
+	return growingDue
 }
 
-// scanTable runs a prefilter over all values of its buffer.
-func (w *Worker) scanTable(table *bufferPrefilter, t *txView) {
+// scanBuffer runs a prefilter over all values of its buffer.
+func (w *Worker) scanBuffer(filter *bufferPrefilter, t *txView) {
 	for i := 0; ; i++ {
-		data, ok := table.field.Get(&t.View, i, w.value[:0])
+		data, ok := filter.field.Get(&t.View, i, w.valueBuf[:0])
 		if !ok {
 			return
 		}
-		w.scanValue(table, data, 0)
-		if !table.field.Multi {
+		w.scanValue(filter, data, 0)
+		if !filter.field.Multi {
 			return
 		}
 	}
 }
 
 // scanValue runs a prefilter over one value; seen is how much of it has been scanned before.
-func (w *Worker) scanValue(table *bufferPrefilter, data []byte, seen int) {
-	if len(table.transforms) > 0 {
-		data = w.transform(table.transforms, data)
+func (w *Worker) scanValue(filter *bufferPrefilter, data []byte, seen int) {
+	if len(filter.transforms) > 0 {
+		data = w.transform(filter.transforms, data)
 		seen = 0
 	}
-	table.patterns.ScanNew(data, min(seen, len(data)), &w.txCandidates)
+	filter.patterns.ScanNew(data, min(seen, len(data)), &w.txCandidates)
 }
 
 // scanGrowing runs the prefilters over the new bytes of each value of a growing buffer that has grown enough or has
 // ended. It reports whether there was such a value.
-func (w *Worker) scanGrowing(g *txGroup, bufferIndex int, t *txView, side *txSide, complete bool) (due bool) {
-	b := &g.growing[bufferIndex]
+func (w *Worker) scanGrowing(group *txGroup, bufferIndex int, t *txView, side *txSide, complete bool) (due bool) {
+	b := &group.growing[bufferIndex]
 	for i := 0; ; i++ {
-		data, ok := b.field.Get(&t.View, i, w.value[:0])
+		data, ok := b.field.Get(&t.View, i, w.valueBuf[:0])
 		if !ok {
 			return due
 		}
-		scanned := side.progressOf(bufferIndex, i)
+		scanned := side.scanStateOf(bufferIndex, i)
 		ended := complete
 		if !ended && b.field.Ended != nil {
 			ended = b.field.Ended(&t.View, i)
@@ -287,8 +287,8 @@ func (w *Worker) scanGrowing(g *txGroup, bufferIndex int, t *txView, side *txSid
 		if scanned.nextScanAt >= 0 && (ended || len(data) >= scanned.nextScanAt) {
 			due = true
 			if len(data) > scanned.seen {
-				for k := range b.tables {
-					w.scanValue(&b.tables[k], data, max(scanned.seen, 0))
+				for k := range b.prefilters {
+					w.scanValue(&b.prefilters[k], data, max(scanned.seen, 0))
 				}
 			}
 			scanned.seen = len(data)
@@ -315,37 +315,37 @@ func (w *Worker) transform(list []transform.Func, data []byte) []byte {
 }
 
 // tryCandidates evaluates those candidates of a side for which enough data has arrived.
-func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete, bodyDue bool) {
+func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete, growingDue bool) {
 	side := &state.sides[t.Dir]
 	slices.Sort(side.candidates)
 	kept := side.candidates[:0]
-	for _, num := range side.candidates {
-		s := w.set.sigs[num]
-		rulePlan := s.scheduleFor(t.app)
+	for _, ruleNum := range side.candidates {
+		s := w.set.sigs[ruleNum]
+		schedule := s.scheduleFor(t.app)
 		other := t.Dir.Other()
 		// A rule is ready when the side is complete. Before that, the side must have reached the progress that the rule
 		// needs. A rule on a growing buffer (grows) also waits until that buffer is due for a scan. The exception is a
 		// rule with a late condition, which may become true at any later point.
 		ready := complete
-		if !complete && rulePlan.minProgress[t.Dir] <= progress && !s.needsCompleteSide {
-			waitsForBody := rulePlan.grows && !bodyDue && !rulePlan.mayMatchLater
+		if !complete && schedule.minProgress[t.Dir] <= progress && !s.needsCompleteSide {
+			waitsForBody := schedule.grows && !growingDue && !schedule.mayMatchLater
 			ready = !waitsForBody
 		}
 		if s.bothSidesOfTx && ready {
 			// The rule's pattern was found on this side, but the other side may be the one that completes the match.
-			state.sides[other].add(num)
-			ready = rulePlan.minProgress[other] <= t.Tx.Progress(other) || t.Tx.Complete(other)
+			state.sides[other].addCandidate(ruleNum)
+			ready = schedule.minProgress[other] <= t.Tx.Progress(other) || t.Tx.Complete(other)
 		}
 		if !ready {
-			kept = append(kept, num)
+			kept = append(kept, ruleNum)
 			continue
 		}
-		if w.txMatches(s, rulePlan, t) {
-			side.matched = append(side.matched, num)
+		if w.txMatches(s, schedule, t) {
+			side.matched = append(side.matched, ruleNum)
 			if s.bothSidesOfTx {
 				otherSide := &state.sides[other]
-				otherSide.matched = append(otherSide.matched, num)
-				otherSide.candidates = slices.DeleteFunc(otherSide.candidates, func(n uint32) bool { return n == num })
+				otherSide.matched = append(otherSide.matched, ruleNum)
+				otherSide.candidates = slices.DeleteFunc(otherSide.candidates, func(n uint32) bool { return n == ruleNum })
 			}
 			w.clearPayloadMatch(s)
 			for _, applyEffect := range s.txEffects {
@@ -355,9 +355,9 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 			continue
 		}
 		// The rule did not match. Keep it if more data could still make it match.
-		awaitsThisSide := !complete && (rulePlan.grows || rulePlan.hasOpenLateCondition(progress) || s.payload != nil)
+		awaitsThisSide := !complete && (schedule.grows || schedule.hasOpenLateCondition(progress) || s.payload != nil)
 		if awaitsThisSide || (s.bothSidesOfTx && !t.Tx.Complete(other)) {
-			kept = append(kept, num)
+			kept = append(kept, ruleNum)
 		}
 	}
 	side.candidates = kept
@@ -381,12 +381,12 @@ func (w *Worker) clearPayloadMatch(s *sig) {
 
 // txMatches reports whether the whole rule holds for one side of a transaction. A rule with the direction "=>" inspects
 // both sides, and must hold for both.
-func (w *Worker) txMatches(s *sig, p *txSchedule, t *txView) bool {
+func (w *Worker) txMatches(s *sig, schedule *txSchedule, t *txView) bool {
 	if w.costs == nil {
-		return w.evaluateTxRule(s, p, t)
+		return w.evaluateTxRule(s, schedule, t)
 	}
 	begun, matches := time.Now(), 0
-	ok := w.evaluateTxRule(s, p, t)
+	ok := w.evaluateTxRule(s, schedule, t)
 	if ok {
 		matches = 1
 	}
@@ -394,8 +394,8 @@ func (w *Worker) txMatches(s *sig, p *txSchedule, t *txView) bool {
 	return ok
 }
 
-func (w *Worker) evaluateTxRule(s *sig, p *txSchedule, t *txView) bool {
-	if !s.bothSidesOfTx && !p.dirs.has(t.Dir) {
+func (w *Worker) evaluateTxRule(s *sig, schedule *txSchedule, t *txView) bool {
+	if !s.bothSidesOfTx && !schedule.dirs.has(t.Dir) {
 		return false
 	}
 	if !w.conditionsMatch(s) {
@@ -419,8 +419,8 @@ func (w *Worker) evaluateTxRule(s *sig, p *txSchedule, t *txView) bool {
 			return false
 		}
 	}
-	for i := range s.parts {
-		part := &s.parts[i]
+	for i := range s.txBuffers {
+		part := &s.txBuffers[i]
 		f := part.buffer.byApp[t.app]
 		v := w.sideOf(s, t, dirSet(f.Dirs))
 		if !w.partMatches(part, f, v) {
@@ -428,7 +428,7 @@ func (w *Worker) evaluateTxRule(s *sig, p *txSchedule, t *txView) bool {
 		}
 		// A buffer does not count as absent if its side was never sent and the flow is still open: the response might
 		// still have come when the capture ended.
-		if part.absent && w.flow.State != flow.StateClosed && fieldCatalog.isSilent(t.app, v) {
+		if part.absent && w.flow.State != flow.StateClosed && fieldCatalog.wasNeverSent(t.app, v) {
 			return false
 		}
 	}
@@ -450,7 +450,7 @@ func (w *Worker) sideOf(s *sig, t *txView, dirs dirSet) *field.View {
 func (w *Worker) partMatches(p *bufferMatcher, f *field.Buffer, v *field.View) bool {
 	present := false
 	for i := 0; ; i++ {
-		data, ok := f.Get(v, i, w.value[:0])
+		data, ok := f.Get(v, i, w.valueBuf[:0])
 		if !ok {
 			break
 		}

@@ -12,9 +12,9 @@ import (
 // asn1Check holds the anomalies that the asn1 keyword looks for in a sequence of BER elements.
 type asn1Check struct {
 	bitStringOverflow bool // look for a bit string that declares more unused bits than it contains
-	doubleOverflow    bool // look for a real number in text form that is longer than doubleMax
-	oversize          uint64
-	hasOversize       bool
+	doubleOverflow    bool // look for a real number in text form that is longer than maxRealBytes
+	maxLength         uint64
+	hasMaxLength      bool
 	offset            int
 	relative          bool
 }
@@ -40,10 +40,10 @@ func optASN1(b *builder, o rule.Option) error {
 			if err != nil {
 				return err
 			}
-			spec.oversize = n
-			spec.hasOversize = true
+			spec.maxLength = n
+			spec.hasMaxLength = true
 		case "absolute_offset", "relative_offset":
-			n, err := b.number(strings.TrimSpace(value), -65535, 65535)
+			n, err := b.parseNumberOrVariable(strings.TrimSpace(value), -65535, 65535)
 			if err != nil {
 				return err
 			}
@@ -55,7 +55,7 @@ func optASN1(b *builder, o rule.Option) error {
 				name)
 		}
 	}
-	if !spec.bitStringOverflow && !spec.doubleOverflow && !spec.hasOversize {
+	if !spec.bitStringOverflow && !spec.doubleOverflow && !spec.hasMaxLength {
 		return errorAt(0, "nothing to look for")
 	}
 	// base is the end of the previous match for a relative check, and otherwise 0.
@@ -89,8 +89,8 @@ const (
 	berBMP       = 30
 )
 
-// doubleMax is the size of the buffer for a real number in old, vulnerable parsers.
-const doubleMax = 256
+// maxRealBytes is the size of the buffer for a real number in old, vulnerable parsers.
+const maxRealBytes = 256
 
 // Bit fields of the BER encoding (X.690).
 const (
@@ -105,16 +105,16 @@ const (
 // and ignores that element's anomalies. Arbitrary bytes can look like an element header, so only valid contents show
 // that the data is really BER. Data that continues after asn1ElementsMax elements does not match.
 func (c *asn1Check) matches(data []byte) bool {
-	hit := false
+	anomalous := false
 	for range asn1ElementsMax {
-		rest, found, ok := c.parseElement(data, asn1ElementsMax)
+		rest, elementAnomalous, ok := c.parseElement(data, asn1ElementsMax)
 		if !ok {
-			return hit
+			return anomalous
 		}
-		hit = hit || found
+		anomalous = anomalous || elementAnomalous
 		data = rest
 		if len(data) == 0 {
-			return hit
+			return anomalous
 		}
 	}
 	return false
@@ -123,7 +123,7 @@ func (c *asn1Check) matches(data []byte) bool {
 // parseElement parses the element at the start of data, and returns the bytes after it. depth is the number of nesting
 // levels still allowed. hit reports whether the element has an anomaly, and ok whether it is valid. It looks for
 // anomalies inside sequences and sets, but not inside other constructed elements.
-func (c *asn1Check) parseElement(data []byte, depth int) (rest []byte, hit, ok bool) {
+func (c *asn1Check) parseElement(data []byte, depth int) (rest []byte, anomalous, ok bool) {
 	idLen, tag, constructed, universal := berIdentifier(data)
 	if idLen == 0 || depth == 0 {
 		return nil, false, false
@@ -134,7 +134,7 @@ func (c *asn1Check) parseElement(data []byte, depth int) (rest []byte, hit, ok b
 	}
 	indefinite := data[idLen] == berIndefiniteLength
 	body := data[idLen+lengthLen:]
-	descend := universal && constructed && (tag == berSequence || tag == berSet)
+	isSequenceOrSet := universal && constructed && (tag == berSequence || tag == berSet)
 	if indefinite && !constructed {
 		return nil, false, false
 	}
@@ -143,30 +143,30 @@ func (c *asn1Check) parseElement(data []byte, depth int) (rest []byte, hit, ok b
 	}
 	if !indefinite {
 		body, rest = body[:length], body[length:]
-		hit = c.hasOversize && length > c.oversize
+		anomalous = c.hasMaxLength && length > c.maxLength
 	}
-	if !descend && !indefinite {
+	if !isSequenceOrSet && !indefinite {
 		if !universal || constructed {
-			return rest, hit, true
+			return rest, anomalous, true
 		}
-		return rest, hit || c.overflows(tag, body), berIsValid(tag, body)
+		return rest, anomalous || c.overflows(tag, body), berIsValid(tag, body)
 	}
 	// Parse the children. An element of indefinite length must be parsed to find its end, but anomalies in its
 	// children count only if it is a sequence or a set.
 	for indefinite || len(body) > 0 {
 		if indefinite && len(body) >= 2 && body[0] == berEnd && body[1] == 0 {
-			return body[2:], hit, true
+			return body[2:], anomalous, true
 		}
-		var found bool
-		body, found, ok = c.parseElement(body, depth-1)
+		var childAnomalous bool
+		body, childAnomalous, ok = c.parseElement(body, depth-1)
 		if !ok {
 			return nil, false, false
 		}
-		if found && descend {
-			hit = true
+		if childAnomalous && isSequenceOrSet {
+			anomalous = true
 		}
 	}
-	return rest, hit, true
+	return rest, anomalous, true
 }
 
 // overflows reports whether a value would overflow old, vulnerable parsers.
@@ -179,7 +179,7 @@ func (c *asn1Check) overflows(tag uint32, body []byte) bool {
 		return c.bitStringOverflow && unusedBits > 8*len(body)
 	case tag == berReal:
 		isText := body[0]&berRealFormatMask == 0
-		return c.doubleOverflow && isText && len(body) > doubleMax
+		return c.doubleOverflow && isText && len(body) > maxRealBytes
 	}
 	return false
 }

@@ -49,7 +49,7 @@ func optIsDataAt(b *builder, o rule.Option) error {
 		}
 	}
 	var err error
-	d.Offset, err = b.number(parts[0], 0, 65535)
+	d.Offset, err = b.parseNumberOrVariable(parts[0], 0, 65535)
 	if err != nil {
 		return err
 	}
@@ -172,7 +172,7 @@ func optByteTest(b *builder, o rule.Option) error {
 		return errorAt(len(parts[0])+1, "operator %q is not known", parts[1])
 	}
 	var err error
-	t.Source.Bytes, err = b.number(parts[0], 0, 23)
+	t.Source.Bytes, err = b.parseNumberOrVariable(parts[0], 0, 23)
 	if err != nil {
 		return err
 	}
@@ -180,7 +180,7 @@ func optByteTest(b *builder, o rule.Option) error {
 	if err != nil {
 		return err
 	}
-	t.Source.Offset, err = b.number(parts[3], -1<<31, 1<<31)
+	t.Source.Offset, err = b.parseNumberOrVariable(parts[3], -1<<31, 1<<31)
 	if err != nil {
 		return err
 	}
@@ -223,11 +223,11 @@ func optByteJump(b *builder, o rule.Option) error {
 	}
 	j := &inspect.ByteJump{Multiplier: 1, PostOffset: inspect.Plain(0)}
 	var err error
-	j.Source.Bytes, err = b.number(parts[0], 0, 23)
+	j.Source.Bytes, err = b.parseNumberOrVariable(parts[0], 0, 23)
 	if err != nil {
 		return err
 	}
-	j.Source.Offset, err = b.number(parts[1], -65535, 65535)
+	j.Source.Offset, err = b.parseNumberOrVariable(parts[1], -65535, 65535)
 	if err != nil {
 		return err
 	}
@@ -247,7 +247,7 @@ func optByteJump(b *builder, o rule.Option) error {
 				return err
 			}
 		case "post_offset":
-			j.PostOffset, err = b.number(value, -65535, 65535)
+			j.PostOffset, err = b.parseNumberOrVariable(value, -65535, 65535)
 			if err != nil {
 				return err
 			}
@@ -279,11 +279,11 @@ func optByteExtract(b *builder, o rule.Option) error {
 	}
 	e := &inspect.ByteExtract{Multiplier: 1}
 	var err error
-	e.Source.Bytes, err = b.number(parts[0], 1, 23)
+	e.Source.Bytes, err = b.parseNumberOrVariable(parts[0], 1, 23)
 	if err != nil {
 		return err
 	}
-	e.Source.Offset, err = b.number(parts[1], -65535, 65535)
+	e.Source.Offset, err = b.parseNumberOrVariable(parts[1], -65535, 65535)
 	if err != nil {
 		return err
 	}
@@ -343,9 +343,9 @@ func optByteMath(b *builder, o rule.Option) error {
 		var err error
 		switch name {
 		case "bytes":
-			m.Source.Bytes, err = b.number(value, 1, 10)
+			m.Source.Bytes, err = b.parseNumberOrVariable(value, 1, 10)
 		case "offset":
-			m.Source.Offset, err = b.number(value, -65535, 65535)
+			m.Source.Offset, err = b.parseNumberOrVariable(value, -65535, 65535)
 		case "oper":
 			var ok bool
 			m.Op, ok = mathOperators[value]

@@ -42,18 +42,18 @@ func contentKeywords() map[string]keyword {
 // parseContent decodes the text of a content: |hex| pieces and escaped characters. Its errors carry their offset in
 // value, which is the first argument of errorAt.
 func parseContent(value string) (pattern []byte, negated bool, err error) {
-	at := 0
+	valueOffset := 0
 	if strings.HasPrefix(value, "!") {
 		negated = true
 		trimmed := strings.TrimLeft(value[1:], " \t")
-		at = len(value) - len(trimmed)
+		valueOffset = len(value) - len(trimmed)
 		value = trimmed
 	}
 	if len(value) < 2 || value[0] != '"' || value[len(value)-1] != '"' {
-		return nil, false, errorAt(at, "content is not in double quotes")
+		return nil, false, errorAt(valueOffset, "content is not in double quotes")
 	}
 	value = value[1 : len(value)-1]
-	at++
+	valueOffset++
 	// high is the first digit of an unfinished hexadecimal byte, or -1.
 	hexMode, high := false, -1
 	for i := 0; i < len(value); i++ {
@@ -61,7 +61,7 @@ func parseContent(value string) (pattern []byte, negated bool, err error) {
 		switch {
 		case c == '|':
 			if hexMode && high >= 0 {
-				return nil, false, errorAt(at+i, "hexadecimal part has an odd number of digits")
+				return nil, false, errorAt(valueOffset+i, "hexadecimal part has an odd number of digits")
 			}
 			hexMode = !hexMode
 		case hexMode:
@@ -70,7 +70,7 @@ func parseContent(value string) (pattern []byte, negated bool, err error) {
 			}
 			digit, err := strconv.ParseUint(string(c), 16, 8)
 			if err != nil {
-				return nil, false, errorAt(at+i, "%q is not hexadecimal", c)
+				return nil, false, errorAt(valueOffset+i, "%q is not hexadecimal", c)
 			}
 			if high < 0 {
 				high = int(digit)
@@ -81,22 +81,22 @@ func parseContent(value string) (pattern []byte, negated bool, err error) {
 		case c == '\\':
 			i++
 			if i == len(value) || strings.IndexByte(`:;"\`, value[i]) < 0 {
-				return nil, false, errorAt(at+i-1, `only : ; " and \ may follow a backslash`)
+				return nil, false, errorAt(valueOffset+i-1, `only : ; " and \ may follow a backslash`)
 			}
 			pattern = append(pattern, value[i])
 		case c == '"':
-			return nil, false, errorAt(at+i, "double quote without a backslash")
+			return nil, false, errorAt(valueOffset+i, "double quote without a backslash")
 		default:
 			pattern = append(pattern, c)
 		}
 	}
 	switch {
 	case hexMode:
-		return nil, false, errorAt(at, "hexadecimal part has no | at its end")
+		return nil, false, errorAt(valueOffset, "hexadecimal part has no | at its end")
 	case len(pattern) == 0:
-		return nil, false, errorAt(at, "content is empty")
+		return nil, false, errorAt(valueOffset, "content is empty")
 	case len(pattern) > contentBytesMax:
-		return nil, false, errorAt(at, "content is longer than %d bytes", contentBytesMax)
+		return nil, false, errorAt(valueOffset, "content is longer than %d bytes", contentBytesMax)
 	}
 	return pattern, negated, nil
 }
@@ -114,8 +114,8 @@ func optContent(b *builder, o rule.Option) error {
 	// Remember the content's list, for later keywords that move the content or are relative to it. After
 	// base64_data, steps inspect the decoded data and are in none of the lists.
 	if !b.inBase64Data {
-		b.lastList = b.cur
-		b.listOfContent[c] = b.cur
+		b.lastPatternList = b.currentList
+		b.listOfContent[c] = b.currentList
 	}
 	return nil
 }
@@ -152,7 +152,7 @@ func legacyModifier(target string) func(*builder, rule.Option) error {
 		}
 		to.steps = append(to.steps, b.lastContent)
 		b.listOfContent[b.lastContent] = to
-		b.lastList = to
+		b.lastPatternList = to
 		return nil
 	}
 }
@@ -196,7 +196,7 @@ func optDepth(b *builder, o rule.Option) error {
 	if c.HasDepth || c.StartsWith {
 		return errorAt(0, "content has a depth already")
 	}
-	c.Depth, err = b.number(o.Value, 0, streamBytesMax)
+	c.Depth, err = b.parseNumberOrVariable(o.Value, 0, streamBytesMax)
 	if err != nil {
 		return err
 	}
@@ -221,7 +221,7 @@ func optOffset(b *builder, o rule.Option) error {
 	if c.HasOffset || c.StartsWith {
 		return errorAt(0, "content has an offset already")
 	}
-	c.Offset, err = b.number(o.Value, 0, streamBytesMax)
+	c.Offset, err = b.parseNumberOrVariable(o.Value, 0, streamBytesMax)
 	if err != nil {
 		return err
 	}
@@ -240,7 +240,7 @@ func optDistance(b *builder, o rule.Option) error {
 	if c.HasDistance {
 		return errorAt(0, "content has a distance already")
 	}
-	c.Distance, err = b.number(o.Value, -relativeMax, relativeMax)
+	c.Distance, err = b.parseNumberOrVariable(o.Value, -relativeMax, relativeMax)
 	c.HasDistance = true
 	return err
 }
@@ -253,7 +253,7 @@ func optWithin(b *builder, o rule.Option) error {
 	if c.HasWithin {
 		return errorAt(0, "content has a within already")
 	}
-	c.Within, err = b.number(o.Value, -relativeMax, relativeMax)
+	c.Within, err = b.parseNumberOrVariable(o.Value, -relativeMax, relativeMax)
 	if err != nil {
 		return err
 	}
@@ -319,7 +319,7 @@ func optFastPattern(b *builder, o rule.Option) error {
 
 func optPktData(b *builder, _ rule.Option) error {
 	// Return to the first list, which inspects the payload.
-	b.cur = b.lists[0]
+	b.currentList = b.lists[0]
 	b.sticky = false
 	b.inBase64Data = false
 	return nil
@@ -330,7 +330,7 @@ func optBsize(b *builder, o rule.Option) error {
 	if err != nil {
 		return err
 	}
-	if b.cur.buffer == nil && !b.inBase64Data {
+	if b.currentList.buffer == nil && !b.inBase64Data {
 		return errorAt(0, "bsize needs a sticky buffer before it")
 	}
 	sizeMatches := func(data []byte) bool { return cond.Match(uint64(len(data))) }
@@ -340,7 +340,7 @@ func optBsize(b *builder, o rule.Option) error {
 
 func optAbsent(b *builder, o rule.Option) error {
 	// absent applies neither to the payload (no buffer) nor to a buffer that is a packet header.
-	if b.cur.buffer == nil || b.cur.buffer.header != nil {
+	if b.currentList.buffer == nil || b.currentList.buffer.header != nil {
 		return errorAt(0, "absent needs a sticky buffer before it")
 	}
 	if o.HasValue && o.Value != "or_else" {
@@ -355,33 +355,33 @@ func optAbsent(b *builder, o rule.Option) error {
 
 // optPcre reads /expression/flags, with an optional leading ! and optional trailing variables for its groups.
 func optPcre(b *builder, o rule.Option) error {
-	value, at := o.Value, 0
+	value, valueOffset := o.Value, 0
 	negated := strings.HasPrefix(value, "!")
 	if negated {
 		trimmed := strings.TrimLeft(value[1:], " \t")
-		at = len(value) - len(trimmed)
+		valueOffset = len(value) - len(trimmed)
 		value = trimmed
 	}
 	if strings.HasPrefix(value, `"`) {
 		if len(value) < 2 || value[len(value)-1] != '"' {
-			return errorAt(at, "expression is not in double quotes")
+			return errorAt(valueOffset, "expression is not in double quotes")
 		}
 		value = value[1 : len(value)-1]
-		at++
+		valueOffset++
 	}
 	value, captures := cutCaptures(value)
 	end := strings.LastIndexByte(value, '/')
 	if !strings.HasPrefix(value, "/") || end == 0 {
-		return errorAt(at, "expression is not between slashes")
+		return errorAt(valueOffset, "expression is not between slashes")
 	}
 	flags, _, _ := strings.Cut(value[end+1:], ",")
 	opt, relative, bufferName, err := pcreFlags(strings.TrimSpace(flags))
 	if err != nil {
-		return errorAt(at+end+1, "%v", err)
+		return errorAt(valueOffset+end+1, "%v", err)
 	}
 	expr, err := pcre.Compile(value[1:end], opt)
 	if err != nil {
-		return errorAt(at+1, "%v", err)
+		return errorAt(valueOffset+1, "%v", err)
 	}
 	step := &inspect.Regex{Expr: expr, Relative: relative, Negated: negated}
 	if err := b.addCaptures(step, value[1:end], opt, captures); err != nil {
@@ -390,13 +390,13 @@ func optPcre(b *builder, o rule.Option) error {
 	if bufferName != "" && !b.sticky {
 		l := b.listOf(findBuffer(bufferName))
 		l.steps = append(l.steps, step)
-		b.lastList = l
+		b.lastPatternList = l
 		return nil
 	}
 	// Inside a sticky buffer the buffer flag is ignored, as in Suricata.
 	b.addStep(step, false /* relative */)
 	if !b.inBase64Data {
-		b.lastList = b.cur
+		b.lastPatternList = b.currentList
 	}
 	return nil
 }

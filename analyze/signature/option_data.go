@@ -24,8 +24,8 @@ type datasetSpec struct {
 	name, kind                 string
 	load, save, state          string
 	format, valueKey, arrayKey string
-	memory                     int
-	scored, subdomains         bool
+	memoryCap                  int
+	scored, matchSubdomains    bool
 }
 
 // parseDatasetOptions parses the options of a dataset or datarep keyword. Each is a name and a value, such as "type
@@ -57,7 +57,7 @@ func parseDatasetOptions(words []string) (spec datasetSpec, err error) {
 			if value != "subdomain" {
 				return spec, errorAt(0, "match %q is not subdomain", value)
 			}
-			spec.subdomains = true
+			spec.matchSubdomains = true
 		case "value_key":
 			spec.valueKey = value
 		case "array_key":
@@ -69,7 +69,7 @@ func parseDatasetOptions(words []string) (spec datasetSpec, err error) {
 			if err != nil {
 				return spec, errorAt(0, "memcap %q is no number of bytes", value)
 			}
-			spec.memory = int(cond.Number())
+			spec.memoryCap = int(cond.Number())
 		case "hashsize", "enrichment_key", "context_key", "remove_key":
 			// Rules do not choose the size of tables, and logging options do not affect detection.
 		default:
@@ -98,8 +98,8 @@ func (b *builder) openDataset(spec datasetSpec) (*dataset.Set, error) {
 	}
 	// b.c.datasets holds the sets of this compilation, and b.c.names those that survive reloads.
 	existing := b.c.datasets[spec.name]
-	static := spec.load != "" && spec.save == ""
-	if existing == nil && !static {
+	isLoadOnly := spec.load != "" && spec.save == ""
+	if existing == nil && !isLoadOnly {
 		existing = b.c.names.dataset(spec.name)
 	}
 	if existing != nil {
@@ -113,7 +113,7 @@ func (b *builder) openDataset(spec datasetSpec) (*dataset.Set, error) {
 		return nil, errorAt(0, "data set %s has no type", spec.name)
 	}
 	kind, _ := dataset.ParseKind(spec.kind)
-	set := dataset.New(spec.name, kind, spec.memory)
+	set := dataset.New(spec.name, kind, spec.memoryCap)
 	// At most one of save and state is set, so the concatenation is the name of the file to save to, if any.
 	set.Save = spec.save + spec.state
 	if spec.load != "" {
@@ -138,7 +138,7 @@ func (b *builder) openDataset(spec datasetSpec) (*dataset.Set, error) {
 		}
 	}
 	b.c.datasets[spec.name] = set
-	if !static {
+	if !isLoadOnly {
 		b.c.names.keepDataset(set)
 	}
 	return set, nil
@@ -159,7 +159,7 @@ func optDataset(b *builder, o rule.Option) error {
 	if len(parts) < 2 {
 		return errorAt(0, "want dataset:command,name[,type …][,load …]")
 	}
-	if b.cur.buffer == nil {
+	if b.currentList.buffer == nil {
 		return errorAt(0, "dataset needs a sticky buffer before it")
 	}
 	spec, err := parseDatasetOptions(parts[2:])
@@ -178,7 +178,7 @@ func optDataset(b *builder, o rule.Option) error {
 		return err
 	}
 	wantMember := command == "isset"
-	if spec.subdomains {
+	if spec.matchSubdomains {
 		isLookup := command == "isset" || command == "isnotset"
 		if set.Kind != dataset.String || !isLookup {
 			return errorAt(0, "match subdomain needs isset or isnotset, and type string")
@@ -206,7 +206,7 @@ func optDatarep(b *builder, o rule.Option) error {
 	if len(parts) < 3 {
 		return errorAt(0, "want datarep:name,operator,score[,load file][,type …]")
 	}
-	if b.cur.buffer == nil {
+	if b.currentList.buffer == nil {
 		return errorAt(0, "datarep needs a sticky buffer before it")
 	}
 	cond, err := number.Parse(parts[1]+parts[2], 65535)
@@ -217,7 +217,7 @@ func optDatarep(b *builder, o rule.Option) error {
 	if err != nil {
 		return err
 	}
-	if spec.subdomains {
+	if spec.matchSubdomains {
 		return errorAt(0, "match subdomain is for dataset, not datarep")
 	}
 	spec.name = parts[0]

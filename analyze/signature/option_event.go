@@ -103,8 +103,8 @@ func optAppEvent(b *builder, o rule.Option) error {
 	if events == nil {
 		return errorAt(0, "events of %s are not raised: the protocol is not parsed in this build", protocol)
 	}
-	if other := eventAliases[protocol+"."+event]; other != "" {
-		event = other
+	if canonical := eventAliases[protocol+"."+event]; canonical != "" {
+		event = canonical
 	}
 	if isNeverRaised(protocol, event) {
 		b.neverMatch()
@@ -114,13 +114,13 @@ func optAppEvent(b *builder, o rule.Option) error {
 	if !ok {
 		return errorAt(len(protocol)+1, "event is not raised here")
 	}
-	c := txCheck{name: o.Name, apps: events.apps}
+	check := txCheck{name: o.Name, apps: events.apps}
 	test := func(v *field.View) bool { return slices.Contains(v.Tx.Base().Anomalies, event) }
 	// late repeats the test, as the event may be raised until the transaction ends
 	events.apps.each(func(app flow.App) {
-		c.tests = append(c.tests, appTest{app: app, dirs: bothDirs, mayMatchLater: true, test: test})
+		check.tests = append(check.tests, appTest{app: app, dirs: bothDirs, mayMatchLater: true, test: test})
 	})
-	b.out.txChecks = append(b.out.txChecks, c)
+	b.out.txChecks = append(b.out.txChecks, check)
 	return nil
 }
 

@@ -104,7 +104,7 @@ func optFileSize(b *builder, o rule.Option) error {
 
 // optFileDigest returns the parser for filemd5:[!]list, or for its SHA-1 or SHA-256 counterpart. list names a text file
 // with one hexadecimal digest per line. A transferred file of which bytes are missing has no digest, and never matches.
-func optFileDigest(kind string, sum func([]byte) []byte) func(*builder, rule.Option) error {
+func optFileDigest(algorithm string, sum func([]byte) []byte) func(*builder, rule.Option) error {
 	size := len(sum(nil))
 	return func(b *builder, o rule.Option) error {
 		name, negated := strings.CutPrefix(o.Value, "!")
@@ -131,7 +131,7 @@ func optFileDigest(kind string, sum func([]byte) []byte) func(*builder, rule.Opt
 			if f.State != file.Closed {
 				return false
 			}
-			digest := f.Sum(kind)
+			digest := f.Sum(algorithm)
 			if digest == nil && !f.Cut() { // not computed while streaming, but the whole file is available
 				digest = sum(f.Data)
 			}

@@ -35,11 +35,11 @@ func flowKeywords() map[string]keyword {
 		})},
 		"flow.pkts": {
 			value: valueNeeded,
-			parse: optFlowSides(func(c *flow.Counters) uint64 { return c.Packets }),
+			parse: optFlowCountByDirection(func(c *flow.Counters) uint64 { return c.Packets }),
 		},
 		"flow.bytes": {
 			value: valueNeeded,
-			parse: optFlowSides(func(c *flow.Counters) uint64 { return c.Bytes }),
+			parse: optFlowCountByDirection(func(c *flow.Counters) uint64 { return c.Bytes }),
 		},
 		"flow.elephant":      {value: valueNeeded, parse: optElephant},
 		"app-layer-protocol": {value: valueNeeded, parse: optAppProto},
@@ -122,10 +122,10 @@ func optFlowCount(get func(*flow.Flow) uint64) func(*builder, rule.Option) error
 	}
 }
 
-// optFlowSides reads keywords such as flow.pkts:toserver,>3.
-func optFlowSides(get func(*flow.Counters) uint64) func(*builder, rule.Option) error {
+// optFlowCountByDirection reads keywords such as flow.pkts:toserver,>3.
+func optFlowCountByDirection(get func(*flow.Counters) uint64) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
-		side, text, ok := strings.Cut(o.Value, ",")
+		direction, text, ok := strings.Cut(o.Value, ",")
 		if !ok {
 			return errorAt(0, "want toserver|toclient|both|either,number")
 		}
@@ -133,28 +133,28 @@ func optFlowSides(get func(*flow.Counters) uint64) func(*builder, rule.Option) e
 		if err != nil {
 			return err
 		}
-		side = strings.TrimSpace(side)
-		switch side {
+		direction = strings.TrimSpace(direction)
+		switch direction {
 		case "toserver", "toclient", "both", "either":
 		default:
-			return errorAt(0, "%q is not toserver, toclient, both or either", side)
+			return errorAt(0, "%q is not toserver, toclient, both or either", direction)
 		}
 		b.needsPerPacketCheck = true
 		b.out.checks = append(b.out.checks, func(w *Worker) bool {
 			if w.flow == nil {
 				return false
 			}
-			up := cond.Match(get(&w.flow.Count[flow.ToServer]))
-			down := cond.Match(get(&w.flow.Count[flow.ToClient]))
-			switch side {
+			toServerMatches := cond.Match(get(&w.flow.Count[flow.ToServer]))
+			toClientMatches := cond.Match(get(&w.flow.Count[flow.ToClient]))
+			switch direction {
 			case "toserver":
-				return up
+				return toServerMatches
 			case "toclient":
-				return down
+				return toClientMatches
 			case "both":
-				return up && down
+				return toServerMatches && toClientMatches
 			}
-			return up || down
+			return toServerMatches || toClientMatches
 		})
 		return nil
 	}
@@ -208,7 +208,7 @@ func (b *builder) namedApps(name string, exact bool) (appSet, error) {
 		return appBit(flow.AppUnknown), nil
 	case !ok:
 		return 0, errorAt(0, "protocol %q is not known", name)
-	case !b.c.recognised.has(app):
+	case !b.c.recognisedProtocols.has(app):
 		return 0, errorAt(0, "protocol %q is not recognised in this build", name)
 	// Unlike "http", the name "http1" does not cover HTTP/2.
 	case exact || name == "http1":
@@ -221,14 +221,14 @@ func (b *builder) namedApps(name string, exact bool) (appSet, error) {
 // optAppProto reads app-layer-protocol:[!]name[|name…][,mode][,exact].
 func optAppProto(b *builder, o rule.Option) error {
 	words := splitCommas(o.Value)
-	flowProtocols, exact := appModes["direction"], false
+	protocolsToCheck, exact := appModes["direction"], false
 	for _, word := range words[1:] {
 		if word == "exact" {
 			exact = true
 			continue
 		}
-		flowProtocols = appModes[word]
-		if flowProtocols == nil {
+		protocolsToCheck = appModes[word]
+		if protocolsToCheck == nil {
 			return errorAt(len(words[0])+1, "mode %q is not known", word)
 		}
 	}
@@ -250,11 +250,11 @@ func optAppProto(b *builder, o rule.Option) error {
 		if w.flow == nil {
 			return false
 		}
-		one, other := flowProtocols(w)
-		if negated && one == flow.AppUnknown && other == flow.AppUnknown {
+		first, second := protocolsToCheck(w)
+		if negated && first == flow.AppUnknown && second == flow.AppUnknown {
 			return false // an undetected protocol does not count as a different one
 		}
-		listed := want.has(one) || want.has(other)
+		listed := want.has(first) || want.has(second)
 		return listed != negated
 	})
 	return nil

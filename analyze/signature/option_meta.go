@@ -220,7 +220,7 @@ func optRequires(b *builder, o rule.Option) error {
 				return errUnmetRequirement
 			}
 		case "version":
-			if !versionOK(strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(clause), "version"))) {
+			if !engineSatisfies(strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(clause), "version"))) {
 				return errUnmetRequirement
 			}
 		default:
@@ -230,39 +230,39 @@ func optRequires(b *builder, o rule.Option) error {
 	return nil
 }
 
-// versionOK evaluates version constraints such as ">= 8", ">= 7.0.3 < 8" and "< 8 | >= 9".
-func versionOK(text string) bool {
+// engineSatisfies evaluates version constraints such as ">= 8", ">= 7.0.3 < 8" and "< 8 | >= 9".
+func engineSatisfies(text string) bool {
 	for _, alternative := range strings.Split(text, "|") {
-		ok := true
+		allMet := true
 		fields := strings.Fields(strings.NewReplacer(">=", " >= ", "<=", " <= ").Replace(alternative))
 		// A single field is a strict comparison without a space, such as "<8".
 		if len(fields) == 1 {
 			fields = strings.Fields(strings.NewReplacer("<", " < ", ">", " > ").Replace(alternative))
 		}
 		for i := 0; i+1 < len(fields); i += 2 {
-			order := compareVersion(fields[i+1])
+			comparison := compareEngineVersion(fields[i+1])
 			switch fields[i] {
 			case ">=":
-				ok = ok && order >= 0
+				allMet = allMet && comparison >= 0
 			case ">":
-				ok = ok && order > 0
+				allMet = allMet && comparison > 0
 			case "<":
-				ok = ok && order < 0
+				allMet = allMet && comparison < 0
 			case "<=":
-				ok = ok && order <= 0
+				allMet = allMet && comparison <= 0
 			default:
-				ok = false
+				allMet = false
 			}
 		}
-		if ok && len(fields) > 0 {
+		if allMet && len(fields) > 0 {
 			return true
 		}
 	}
 	return false
 }
 
-// compareVersion returns 1, 0 or -1 if the engine's version is above, equal to or below text.
-func compareVersion(text string) int {
+// compareEngineVersion returns 1, 0 or -1 if the engine's version is above, equal to or below text.
+func compareEngineVersion(text string) int {
 	// ours is the Suricata version that this engine claims to be: major, minor and patch release.
 	ours := []int{engineMajor, engineMinor, 8}
 	for i, word := range strings.Split(text, ".") {

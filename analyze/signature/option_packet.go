@@ -89,7 +89,7 @@ func packetKeywords() map[string]keyword {
 		},
 		"icmpv6.mtu": {
 			value: valueNeeded,
-			parse: packetNumberKeyword(1<<32-1, isTooBig, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Rest) }),
+			parse: packetNumberKeyword(1<<32-1, isPacketTooBig, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Rest) }),
 		},
 		"flags":     {value: valueNeeded, parse: optFlags},
 		"tcp.flags": {value: valueNeeded, parse: optFlags},
@@ -140,7 +140,7 @@ func isTCP(p *packet.Packet) bool     { return p.Kind == packet.KindTCP }
 func hasICMPID(p *packet.Packet) bool { return p.IsICMP() && p.ICMP.HasID }
 func hasMSS(p *packet.Packet) bool    { return p.Kind == packet.KindTCP && p.TCP.Options.HasMSS }
 func hasWScale(p *packet.Packet) bool { return p.Kind == packet.KindTCP && p.TCP.Options.HasWScale }
-func isTooBig(p *packet.Packet) bool {
+func isPacketTooBig(p *packet.Packet) bool {
 	return p.Kind == packet.KindICMPv6 && p.ICMP.Type == icmpv6PacketTooBig
 }
 
@@ -155,14 +155,14 @@ func (b *builder) addPacketCheck(test func(p *packet.Packet) bool) {
 
 // packetNumberKeyword returns the parser of a keyword that tests a numeric field of the packet.
 func packetNumberKeyword(
-	limit uint64, hasField func(*packet.Packet) bool, get func(*packet.Packet) uint64,
+	maxValue uint64, hasField func(*packet.Packet) bool, get func(*packet.Packet) uint64,
 ) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		text := rule.Unquote(o.Value)
 		if sign, hex, ok := strings.Cut(text, "x"); ok && (sign == "" || sign == "!") { // tos allows the form xNN
 			text = sign + "0x" + hex
 		}
-		cond, err := number.Parse(text, limit)
+		cond, err := number.Parse(text, maxValue)
 		if err != nil {
 			return err
 		}
@@ -207,7 +207,7 @@ var flagLetters = map[rune]uint8{
 func optFlags(b *builder, o rule.Option) error {
 	text, ignored, _ := strings.Cut(rule.Unquote(o.Value), ",")
 	mode := byte('=')
-	var want, skip uint8
+	var want, ignoredFlags uint8
 	for i, c := range strings.TrimSpace(text) {
 		if strings.ContainsRune("!*+=", c) {
 			mode = byte(c)
@@ -224,13 +224,13 @@ func optFlags(b *builder, o rule.Option) error {
 		if !ok {
 			return errorAt(len(text)+1+i, "%q is no TCP flag", c)
 		}
-		skip |= bit
+		ignoredFlags |= bit
 	}
 	b.addPacketCheck(func(p *packet.Packet) bool {
 		if p.Kind != packet.KindTCP || !passesFlagGroups(p.TCP.Flags, want) {
 			return false
 		}
-		have := p.TCP.Flags &^ skip
+		have := p.TCP.Flags &^ ignoredFlags
 		switch mode {
 		case '!':
 			if want == 0 { // "!0" means that some flag is set
@@ -321,13 +321,13 @@ func optIPProto(b *builder, o rule.Option) error {
 		op = text[0]
 		text = strings.TrimSpace(text[1:])
 	}
-	n, ok := ipProtocols[strings.ToLower(text)]
+	want, ok := ipProtocols[strings.ToLower(text)]
 	if !ok {
 		value, err := parseUint(text, 255)
 		if err != nil {
 			return err
 		}
-		n = uint8(value)
+		want = uint8(value)
 	}
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
 		have := uint8(w.pkt.Proto)
@@ -335,13 +335,13 @@ func optIPProto(b *builder, o rule.Option) error {
 		case w.pkt.IPVersion == 0:
 			return false
 		case op == '!':
-			return have != n
+			return have != want
 		case op == '<':
-			return have < n
+			return have < want
 		case op == '>':
-			return have > n
+			return have > want
 		}
-		return have == n
+		return have == want
 	})
 	return nil
 }

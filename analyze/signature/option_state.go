@@ -93,23 +93,23 @@ func optFlowbits(b *builder, o rule.Option) error {
 		return errorAt(0, "flowbits:%s needs a name", word)
 	}
 	b.recordBitUse(&b.c.sortKeyOf(b.out).flowbits, command)
-	var nums []uint32
+	var nameIDs []uint32
 	for _, n := range strings.Split(name, "|") {
 		n = strings.TrimSpace(n)
 		takesSeveralNames := command == bitIsSet || command == bitIsNotSet
-		tooManyNames := len(nums) > 0 && !takesSeveralNames
+		tooManyNames := len(nameIDs) > 0 && !takesSeveralNames
 		if n == "" || tooManyNames {
 			return errorAt(len(word)+1, "only isset and isnotset take several names")
 		}
-		nums = append(nums, b.c.names.number("flowbits", n))
+		nameIDs = append(nameIDs, b.c.names.number("flowbits", n))
 	}
 	switch command {
 	case bitIsSet:
-		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.anyFlowbit(nums) })
+		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.anyFlowbit(nameIDs) })
 	case bitIsNotSet:
-		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.flow != nil && !w.allFlowbits(nums) })
+		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.flow != nil && !w.allFlowbits(nameIDs) })
 	default:
-		b.out.effects = append(b.out.effects, func(w *Worker) { w.changeFlowbit(nums[0], command) })
+		b.out.effects = append(b.out.effects, func(w *Worker) { w.changeFlowbit(nameIDs[0], command) })
 	}
 	return nil
 }
@@ -131,12 +131,12 @@ func optXbits(b *builder, o rule.Option) error {
 	if len(parts) < 3 {
 		return errorAt(0, "want xbits:command,name,track ip_src|ip_dst|ip_pair|tx[,expire seconds]")
 	}
-	num := b.c.names.number("xbits", parts[1])
-	by, expire := "", defaultXbitTTL
+	nameID := b.c.names.number("xbits", parts[1])
+	trackBy, expire := "", defaultXbitTTL
 	for _, word := range parts[2:] {
 		name, text, _ := strings.Cut(word, " ")
 		if name == "track" {
-			by = text
+			trackBy = text
 			continue
 		}
 		if name != "expire" {
@@ -149,17 +149,17 @@ func optXbits(b *builder, o rule.Option) error {
 		expire = time.Duration(n) * time.Second
 	}
 	var key func(w *Worker) track.BitKey
-	switch strings.TrimSpace(by) {
+	switch strings.TrimSpace(trackBy) {
 	case "tx":
-		return b.addTxBit(command, num)
+		return b.addTxBit(command, nameID)
 	case "ip_src":
-		key = func(w *Worker) track.BitKey { return track.BitKey{Name: num, A: w.pkt.Src} }
+		key = func(w *Worker) track.BitKey { return track.BitKey{Name: nameID, A: w.pkt.Src} }
 	case "ip_dst":
-		key = func(w *Worker) track.BitKey { return track.BitKey{Name: num, A: w.pkt.Dst} }
+		key = func(w *Worker) track.BitKey { return track.BitKey{Name: nameID, A: w.pkt.Dst} }
 	case "ip_pair":
-		key = func(w *Worker) track.BitKey { return track.PairKey(num, w.pkt.Src, w.pkt.Dst) }
+		key = func(w *Worker) track.BitKey { return track.PairKey(nameID, w.pkt.Src, w.pkt.Dst) }
 	default:
-		return errorAt(0, "%q is not ip_src, ip_dst, ip_pair or tx", by)
+		return errorAt(0, "%q is not ip_src, ip_dst, ip_pair or tx", trackBy)
 	}
 	b.addBit(command, key, expire)
 	b.recordBitUse(&b.c.sortKeyOf(b.out).xbits, command)
@@ -167,17 +167,17 @@ func optXbits(b *builder, o rule.Option) error {
 }
 
 // addTxBit adds an operation on a bit of the current transaction.
-func (b *builder) addTxBit(command bitCommand, num uint32) error {
+func (b *builder) addTxBit(command bitCommand, nameID uint32) error {
 	switch command {
 	case bitSet:
 		b.out.effects = append(b.out.effects, func(w *Worker) {
-			if t := w.currentTxState; t != nil && len(t.bits) < flowbitsMax && !slices.Contains(t.bits, num) {
-				t.bits = append(t.bits, num)
+			if t := w.currentTxState; t != nil && len(t.bits) < flowbitsMax && !slices.Contains(t.bits, nameID) {
+				t.bits = append(t.bits, nameID)
 			}
 		})
 	case bitIsSet:
 		b.out.checks = append(b.out.checks, func(w *Worker) bool {
-			return w.currentTxState != nil && slices.Contains(w.currentTxState.bits, num)
+			return w.currentTxState != nil && slices.Contains(w.currentTxState.bits, nameID)
 		})
 	default:
 		return errorAt(0, "bits of a transaction can be set and asked for by isset")
@@ -215,9 +215,9 @@ func optHostbits(b *builder, o rule.Option) error {
 		}
 		expire = time.Duration(n) * time.Second
 	}
-	num := b.c.names.number("hostbits", parts[1])
-	src := func(w *Worker) track.BitKey { return track.BitKey{Name: num, A: w.pkt.Src} }
-	dst := func(w *Worker) track.BitKey { return track.BitKey{Name: num, A: w.pkt.Dst} }
+	nameID := b.c.names.number("hostbits", parts[1])
+	src := func(w *Worker) track.BitKey { return track.BitKey{Name: nameID, A: w.pkt.Src} }
+	dst := func(w *Worker) track.BitKey { return track.BitKey{Name: nameID, A: w.pkt.Dst} }
 	switch side {
 	case "src":
 		b.addBit(command, src, expire)
@@ -269,13 +269,13 @@ func optFlowint(b *builder, o rule.Option) error {
 	if len(parts) < 2 || parts[0] == "" {
 		return errorAt(0, "want flowint:name,operation[,value]")
 	}
-	num := b.c.names.number("flowint", parts[0])
+	nameID := b.c.names.number("flowint", parts[0])
 	op := parts[1]
 	use := &b.c.sortKeyOf(b.out).flowint
 	if op == "isset" || op == "isnotset" || op == "notset" {
 		*use |= bitReads
 		b.out.checks = append(b.out.checks, func(w *Worker) bool {
-			_, ok := w.flowint(num)
+			_, ok := w.flowint(nameID)
 			return w.flow != nil && ok == (op == "isset")
 		})
 		return nil
@@ -296,16 +296,16 @@ func optFlowint(b *builder, o rule.Option) error {
 		*use |= bitChanges
 		b.out.effects = append(b.out.effects, func(w *Worker) {
 			v, ok := value(w)
-			have, _ := w.flowint(num)
+			have, _ := w.flowint(nameID)
 			switch {
 			// Nothing changes if the operand is a flowint that is not set, or if the packet has no flow.
 			case !ok || w.flow == nil:
 			case op == "+":
-				w.setFlowint(num, have+v)
+				w.setFlowint(nameID, have+v)
 			case op == "-":
-				w.setFlowint(num, have-v)
+				w.setFlowint(nameID, have-v)
 			default:
-				w.setFlowint(num, v)
+				w.setFlowint(nameID, v)
 			}
 		})
 		return nil
@@ -317,7 +317,7 @@ func optFlowint(b *builder, o rule.Option) error {
 	*use |= bitReads
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
 		v, _ := value(w) // another flowint that is not set counts as 0
-		have, set := w.flowint(num)
+		have, set := w.flowint(nameID)
 		return set && compare(have, v)
 	})
 	return nil
@@ -346,14 +346,14 @@ func optIPRep(b *builder, o rule.Option) error {
 	if !rep.Known(category) {
 		return errorAt(len(parts[0])+1, "category %q is in no category file", category)
 	}
-	var want uint64
+	var threshold uint64
 	var err error
 	switch op {
 	case "<", ">", "=", "!=", ">=", "<=":
 		if len(parts) != 4 {
 			return errorAt(0, "operator %s needs a score", op)
 		}
-		want, err = parseUint(parts[3], 127)
+		threshold, err = parseUint(parts[3], 127)
 		if err != nil {
 			return err
 		}
@@ -370,17 +370,17 @@ func optIPRep(b *builder, o rule.Option) error {
 		}
 		switch n := uint64(score); op {
 		case "<":
-			return n < want
+			return n < threshold
 		case ">":
-			return n > want
+			return n > threshold
 		case "<=":
-			return n <= want
+			return n <= threshold
 		case ">=":
-			return n >= want
+			return n >= threshold
 		case "=":
-			return n == want
+			return n == threshold
 		case "!=":
-			return n != want
+			return n != threshold
 		}
 		return op == "isset"
 	}

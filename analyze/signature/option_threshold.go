@@ -31,14 +31,14 @@ var thresholdKinds = map[string]track.Kind{
 
 // parseThreshold reads the words that threshold, detection_filter and threshold.config share: track, count, and seconds
 // or multiplier. If needType is set, type is required too.
-func parseThreshold(words []string, needType bool) (spec track.Spec, err error) {
+func parseThreshold(parts []string, needType bool) (spec track.Spec, err error) {
 	seen := map[string]bool{}
 	partCount := 3
 	if needType {
 		partCount = 4
 	}
-	for _, word := range words {
-		name, value, _ := strings.Cut(strings.TrimSpace(word), " ")
+	for _, part := range parts {
+		name, value, _ := strings.Cut(strings.TrimSpace(part), " ")
 		value = strings.TrimSpace(value)
 		// As in Suricata, all text after the value of the last required part is ignored. That applies to further
 		// parts, and to anything that follows the last value after a space.

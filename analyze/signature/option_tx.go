@@ -41,17 +41,17 @@ func (b *builder) fieldKeyword(o rule.Option) (done bool, err error) {
 // addApps adds to c one test for each application protocol that supports a keyword. byApp holds the keyword's
 // definition for each protocol, and makeTest compiles one definition. addApps skips a protocol for which makeTest
 // fails, and returns the first error if it fails for all.
-func addApps[T any](c *txCheck, byApp map[flow.App]*T, makeTest func(k *T) (appTest, error)) error {
-	var first error
+func addApps[T any](c *txCheck, byApp map[flow.App]*T, makeTest func(def *T) (appTest, error)) error {
+	var firstErr error
 	for app := range flow.App(appsMax) {
-		k := byApp[app]
-		if k == nil {
+		def := byApp[app]
+		if def == nil {
 			continue
 		}
-		t, err := makeTest(k)
+		t, err := makeTest(def)
 		if err != nil {
-			if first == nil {
-				first = err
+			if firstErr == nil {
+				firstErr = err
 			}
 			continue
 		}
@@ -60,7 +60,7 @@ func addApps[T any](c *txCheck, byApp map[flow.App]*T, makeTest func(k *T) (appT
 		c.tests = append(c.tests, t)
 	}
 	if c.apps == 0 {
-		return first
+		return firstErr
 	}
 	return nil
 }
@@ -69,13 +69,13 @@ func (b *builder) numberTests(check *txCheck, byApp map[flow.App]*field.Number, 
 	if o.Value == "" {
 		return errorAt(0, "needs a value")
 	}
-	return addApps(check, byApp, func(k *field.Number) (appTest, error) {
-		m, err := number.ParseMulti(rule.Unquote(o.Value), k.Max, k.Words, k.Bits)
+	return addApps(check, byApp, func(def *field.Number) (appTest, error) {
+		m, err := number.ParseMulti(rule.Unquote(o.Value), def.Max, def.Words, def.Bits)
 		if err != nil {
 			return appTest{}, err
 		}
-		t := appTest{dirs: dirSet(k.Dirs), minProgress: k.Need, mayMatchLater: k.Late}
-		get := k.Get
+		t := appTest{dirs: dirSet(def.Dirs), minProgress: def.Need, mayMatchLater: def.Late}
+		get := def.Get
 		// This condition needs the complete list of values. Any other holds as soon as one value matches.
 		if m.NeedsAllValues() {
 			check.needsCompleteSide = true
@@ -99,22 +99,22 @@ func (b *builder) numberTests(check *txCheck, byApp map[flow.App]*field.Number, 
 }
 
 func (b *builder) otherTests(check *txCheck, byApp map[flow.App]*field.Test, o rule.Option) error {
-	return addApps(check, byApp, func(t *field.Test) (appTest, error) {
+	return addApps(check, byApp, func(def *field.Test) (appTest, error) {
 		switch {
-		case t.Value == field.ValueNeeded && o.Value == "":
+		case def.Value == field.ValueNeeded && o.Value == "":
 			return appTest{}, errorAt(0, "needs a value")
-		case t.Value == field.ValueNone && o.HasValue:
+		case def.Value == field.ValueNone && o.HasValue:
 			return appTest{}, errorAt(0, "takes no value")
 		}
-		test, err := t.Parse(o.Value)
+		test, err := def.Parse(o.Value)
 		if err != nil {
 			return appTest{}, err
 		}
 		return appTest{
-			dirs:          dirSet(t.Dirs),
-			minProgress:   t.Need,
-			mayMatchLater: t.Late,
-			lastProgress:  t.Until,
+			dirs:          dirSet(def.Dirs),
+			minProgress:   def.Need,
+			mayMatchLater: def.Late,
+			lastProgress:  def.Until,
 			test:          test,
 		}, nil
 	})
@@ -123,21 +123,21 @@ func (b *builder) otherTests(check *txCheck, byApp map[flow.App]*field.Test, o r
 // optURILen reads urilen:condition[,norm|raw], which tests the length of http.uri or http.uri.raw. As in Suricata it
 // ends a sticky buffer, so later keywords apply to the payload.
 func optURILen(b *builder, o rule.Option) error {
-	text, which, _ := strings.Cut(o.Value, ",")
+	text, uriForm, _ := strings.Cut(o.Value, ",")
 	cond, err := number.Parse(text, 65535)
 	if err != nil {
 		return err
 	}
 	name := "http.uri"
-	switch strings.TrimSpace(which) {
+	switch strings.TrimSpace(uriForm) {
 	case "", "norm":
 	case "raw":
 		name = "http.uri.raw"
 	default:
-		return errorAt(len(text)+1, "%q is not norm or raw", which)
+		return errorAt(len(text)+1, "%q is not norm or raw", uriForm)
 	}
-	l := b.listOf(findBuffer(name))
-	l.steps = append(l.steps, &inspect.Check{Test: func(data []byte) bool { return cond.Match(uint64(len(data))) }})
+	uriList := b.listOf(findBuffer(name))
+	uriList.steps = append(uriList.steps, &inspect.Check{Test: func(data []byte) bool { return cond.Match(uint64(len(data))) }})
 	return optPktData(b, o)
 }
 
@@ -184,20 +184,20 @@ func (b *builder) addStage(name string, compile func(stages []field.Stage) appTe
 		return fmt.Errorf("%s has no stages: name an application protocol in the header", protocol)
 	}
 	for dir, side := range [2]string{"request", "response"} {
-		first := field.Stage{Name: side + "_started"}
-		last := field.Stage{Name: side + "_complete", Need: math.MaxInt}
-		stages := slices.Concat([]field.Stage{first}, fieldCatalog.stages[app][dir], []field.Stage{last})
-		at := slices.IndexFunc(stages, func(s field.Stage) bool { return s.Name == name })
-		if at < 0 {
+		started := field.Stage{Name: side + "_started"}
+		complete := field.Stage{Name: side + "_complete", Need: math.MaxInt}
+		stages := slices.Concat([]field.Stage{started}, fieldCatalog.stages[app][dir], []field.Stage{complete})
+		stageIndex := slices.IndexFunc(stages, func(s field.Stage) bool { return s.Name == name })
+		if stageIndex < 0 {
 			continue
 		}
-		t := compile(stages[at:])
+		t := compile(stages[stageIndex:])
 		t.app = app
 		t.dirs = 1 << dir
 		// A side that has sent nothing is still marked complete when its flow ends. Such a side must not match a stage
 		// that needs progress.
-		if test := t.test; stages[at].Need > 0 {
-			t.test = func(v *field.View) bool { return !fieldCatalog.isSilent(app, v) && test(v) }
+		if test := t.test; stages[stageIndex].Need > 0 {
+			t.test = func(v *field.View) bool { return !fieldCatalog.wasNeverSent(app, v) && test(v) }
 		}
 		b.out.txChecks = append(b.out.txChecks, txCheck{name: name, apps: appBit(app), tests: []appTest{t}})
 		return nil

@@ -14,22 +14,22 @@ const (
 	capturesMax  = 8  // capture groups per regular expression
 )
 
-// variables holds the texts that regular expressions have captured. The key is the number that the compiler has
+// variableValues holds the texts that regular expressions have captured. The key is the number that the compiler has
 // assigned to the variable's name.
-type variables map[uint32][]byte
+type variableValues map[uint32][]byte
 
-func (v *variables) set(name uint32, text []byte) {
+func (v *variableValues) set(nameID uint32, text []byte) {
 	if *v == nil {
-		*v = variables{}
+		*v = variableValues{}
 	}
-	if _, known := (*v)[name]; known || len(*v) < variablesMax {
-		(*v)[name] = text
+	if _, known := (*v)[nameID]; known || len(*v) < variablesMax {
+		(*v)[nameID] = text
 	}
 }
 
-// variables returns the variables of the current packet ("pkt") or of its flow ("flow"). For "flow" it returns nil if
+// variablesIn returns the variables of the current packet ("pkt") or of its flow ("flow"). For "flow" it returns nil if
 // the packet has no flow.
-func (w *Worker) variables(scope string) *variables {
+func (w *Worker) variablesIn(scope string) *variableValues {
 	switch {
 	case scope == "pkt":
 		// The packet counter identifies the current packet. Discard variables that belong to an earlier one.
@@ -59,7 +59,7 @@ func optVariable(b *builder, o rule.Option) error {
 		return errorAt(len(name)+1, "%v", err)
 	}
 	scope := strings.TrimSuffix(o.Name, "var")
-	num := b.c.names.number(o.Name, name)
+	nameID := b.c.names.number(o.Name, name)
 	// b.out is the rule being compiled. Record that it reads variables, which affects the order in which rules are
 	// evaluated.
 	b.c.sortKeyOf(b.out).variables |= bitReads
@@ -68,24 +68,24 @@ func optVariable(b *builder, o rule.Option) error {
 		if scope == "flow" && (w.flowState == nil || w.flowState.rare == nil) {
 			return false
 		}
-		return bytes.Contains((*w.variables(scope))[num], want)
+		return bytes.Contains((*w.variablesIn(scope))[nameID], want)
 	})
 	return nil
 }
 
 // cutCaptures splits /expression/flags from the list of variables that follows it, whose names may contain slashes.
 func cutCaptures(value string) (expression string, list []string) {
-	for at := 1; at < len(value); at++ {
-		if value[at] == '\\' {
-			at++
+	for i := 1; i < len(value); i++ {
+		if value[i] == '\\' {
+			i++
 			continue
 		}
-		if value[at] != '/' {
+		if value[i] != '/' {
 			continue
 		}
 		// This slash ends the expression if it is followed by optional PCRE flags, a comma or space, and a scope such
 		// as "flow:".
-		afterFlags := strings.TrimLeft(value[at+1:], "imsxABCDEGHIMOPQRSUVWYZ")
+		afterFlags := strings.TrimLeft(value[i+1:], "imsxABCDEGHIMOPQRSUVWYZ")
 		names := strings.TrimLeft(afterFlags, ", ")
 		hasSeparator := names != afterFlags
 		scope, _, hasColon := strings.Cut(names, ":")
@@ -127,12 +127,12 @@ func (b *builder) addCaptures(step *inspect.Regex, pattern string, opt pcre.Opti
 		if err != nil {
 			return err
 		}
-		num := b.c.names.number(scope+"var", name)
-		step.Groups = append(step.Groups, inspect.Group{Expr: group, Name: num})
+		nameID := b.c.names.number(scope+"var", name)
+		step.Groups = append(step.Groups, inspect.Group{Expr: group, Name: nameID})
 		b.c.sortKeyOf(b.out).variables |= bitChanges
 		b.out.effects = append(b.out.effects, func(w *Worker) {
-			if text, to := w.scratch.Captured[num], w.variables(scope); text != nil && to != nil {
-				to.set(num, text)
+			if text, target := w.scratch.Captured[nameID], w.variablesIn(scope); text != nil && target != nil {
+				target.set(nameID, text)
 			}
 		})
 	}

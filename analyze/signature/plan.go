@@ -29,7 +29,7 @@ func (b *builder) finish() (keyword string, err error) {
 			return name, err
 		}
 	}
-	if keyword, err := b.plan(); err != nil {
+	if keyword, err := b.schedule(); err != nil {
 		return keyword, err
 	}
 	return b.classify()
@@ -59,7 +59,7 @@ func (b *builder) addList(l *stepList) error {
 			program:    program,
 		})
 	default:
-		b.out.parts = append(b.out.parts, bufferMatcher{
+		b.out.txBuffers = append(b.out.txBuffers, bufferMatcher{
 			buffer:         l.buffer,
 			transforms:     l.transforms,
 			transformNames: l.transformNames,
@@ -71,32 +71,32 @@ func (b *builder) addList(l *stepList) error {
 	return nil
 }
 
-// plan determines on which transactions the rule can match, and when. The rule's transaction keywords are its buffers
+// schedule determines on which transactions the rule can match, and when. The rule's transaction keywords are its buffers
 // (s.parts) and its other tests (s.txChecks). The rule gets one plan for each protocol that supports all these keywords
 // in a common direction.
-func (b *builder) plan() (keyword string, err error) {
-	s := b.out
-	if len(s.parts) == 0 && len(s.txChecks) == 0 {
+func (b *builder) schedule() (keyword string, err error) {
+	compiled := b.out
+	if len(compiled.txBuffers) == 0 && len(compiled.txChecks) == 0 {
 		return "", nil
 	}
 	// A rule with the frame keyword inspects the parser's raw records, and is planned separately.
-	if s.inspectsRecords() {
-		return "frame", b.planFrame()
+	if compiled.inspectsRecords() {
+		return "frame", b.scheduleFrame()
 	}
 	apps := b.txApps
 	if apps == 0 {
 		apps = ^appSet(0) // the header names no protocol, so begin with all of them
 	}
-	for i := range s.parts {
-		bf := s.parts[i].buffer
-		if apps&bf.apps == 0 {
-			return bf.name, fmt.Errorf("%s belongs to %s, which the rule's protocol or other keywords exclude",
-				bf.name, bf.apps)
+	for i := range compiled.txBuffers {
+		buf := compiled.txBuffers[i].buffer
+		if apps&buf.apps == 0 {
+			return buf.name, fmt.Errorf("%s belongs to %s, which the rule's protocol or other keywords exclude",
+				buf.name, buf.apps)
 		}
-		apps &= bf.apps
+		apps &= buf.apps
 	}
-	for i := range s.txChecks {
-		c := &s.txChecks[i]
+	for i := range compiled.txChecks {
+		c := &compiled.txChecks[i]
 		if apps&c.apps == 0 {
 			return c.name, fmt.Errorf("%s belongs to %s, which the rule's protocol or other keywords exclude", c.name,
 				c.apps)
@@ -108,132 +108,132 @@ func (b *builder) plan() (keyword string, err error) {
 	}
 	badKeyword := ""
 	apps.each(func(app flow.App) {
-		p, conflict := b.planFor(app)
+		sched, conflict := b.scheduleFor(app)
 		if conflict != "" {
 			badKeyword = conflict
 			return
 		}
-		s.schedules = append(s.schedules, p)
+		compiled.schedules = append(compiled.schedules, sched)
 	})
-	if len(s.schedules) == 0 {
+	if len(compiled.schedules) == 0 {
 		return badKeyword, fmt.Errorf("%s is not there in the direction that the rule's flow or other buffers ask for",
 			badKeyword)
 	}
-	dirs, flows := dirSet(0), appSet(0)
-	for i := range s.schedules {
-		dirs |= s.schedules[i].dirs
-		flows |= appBit(s.schedules[i].app)
+	dirs, flowApps := dirSet(0), appSet(0)
+	for i := range compiled.schedules {
+		dirs |= compiled.schedules[i].dirs
+		flowApps |= appBit(compiled.schedules[i].app)
 	}
-	if !s.bothSidesOfTx {
-		s.dirs = dirs
+	if !compiled.bothSidesOfTx {
+		compiled.dirs = dirs
 	}
 	// Also accept the flows that can carry these protocols, such as DNS over HTTP/2.
-	flows = withCarrierFlows(flows)
-	if s.apps != 0 {
-		flows &= s.apps
+	flowApps = withCarrierFlows(flowApps)
+	if compiled.apps != 0 {
+		flowApps &= compiled.apps
 	}
-	s.apps = flows
+	compiled.apps = flowApps
 	return "", nil
 }
 
-// planFor makes the plan for one protocol. badKeyword names the keyword that leaves no possible direction.
-func (b *builder) planFor(app flow.App) (p txSchedule, badKeyword string) {
-	s := b.out
-	p = txSchedule{app: app, dirs: s.dirs}
+// scheduleFor makes the plan for one protocol. badKeyword names the keyword that leaves no possible direction.
+func (b *builder) scheduleFor(app flow.App) (sched txSchedule, badKeyword string) {
+	compiled := b.out
+	sched = txSchedule{app: app, dirs: compiled.dirs}
 	// addRequirement restricts the plan to one keyword's directions, and reports whether a direction remains. need
 	// gives, for each direction, the parsing progress that the transaction must reach before the keyword can be
 	// evaluated.
 	addRequirement := func(name string, dirs dirSet, need [2]int) bool {
-		if !s.bothSidesOfTx {
-			p.dirs &= dirs
+		if !compiled.bothSidesOfTx {
+			sched.dirs &= dirs
 		}
 		for dir := range need {
 			if dirs.has(flow.Direction(dir)) {
-				p.minProgress[dir] = max(p.minProgress[dir], need[dir])
+				sched.minProgress[dir] = max(sched.minProgress[dir], need[dir])
 			}
 		}
-		if p.dirs == 0 {
+		if sched.dirs == 0 {
 			badKeyword = name
 		}
-		return p.dirs != 0
+		return sched.dirs != 0
 	}
-	for i := range s.parts {
-		f := s.parts[i].buffer.byApp[app]
-		if !addRequirement(s.parts[i].buffer.name, dirSet(f.Dirs), f.Need) {
-			return p, badKeyword
+	for i := range compiled.txBuffers {
+		access := compiled.txBuffers[i].buffer.byApp[app]
+		if !addRequirement(compiled.txBuffers[i].buffer.name, dirSet(access.Dirs), access.Need) {
+			return sched, badKeyword
 		}
-		p.grows = p.grows || f.Grows
+		sched.grows = sched.grows || access.Grows
 	}
-	for i := range s.txChecks {
-		t := s.txChecks[i].testFor(app)
-		if !addRequirement(s.txChecks[i].name, t.dirs, t.minProgress) {
-			return p, badKeyword
+	for i := range compiled.txChecks {
+		test := compiled.txChecks[i].testFor(app)
+		if !addRequirement(compiled.txChecks[i].name, test.dirs, test.minProgress) {
+			return sched, badKeyword
 		}
-		if !t.mayMatchLater {
+		if !test.mayMatchLater {
 			continue
 		}
 		// A late test may become true after its first evaluation, so it is repeated. t.until is the progress at which
 		// the repetition stops; 0 means that it continues until that side of the transaction is complete. The plan is
 		// repeated for as long as any of its late tests is.
 		switch {
-		case !p.mayMatchLater: // the plan's first late test
-			p.lastProgress = t.lastProgress
-		case p.lastProgress == 0 || t.lastProgress == 0:
-			p.lastProgress = 0
+		case !sched.mayMatchLater: // the plan's first late test
+			sched.lastProgress = test.lastProgress
+		case sched.lastProgress == 0 || test.lastProgress == 0:
+			sched.lastProgress = 0
 		default:
-			p.lastProgress = max(p.lastProgress, t.lastProgress)
+			sched.lastProgress = max(sched.lastProgress, test.lastProgress)
 		}
-		p.mayMatchLater = true
+		sched.mayMatchLater = true
 	}
-	return p, ""
+	return sched, ""
 }
 
 // classify determines the phase in which the rule is evaluated: on transactions (phaseTx), on every packet
 // (phasePacket), or once per flow and direction (phaseAddress).
 func (b *builder) classify() (keyword string, err error) {
-	s := b.out
-	isTx := len(s.parts) > 0 || len(s.txChecks) > 0
-	if s.bothSidesOfTx && !isTx {
+	compiled := b.out
+	isTx := len(compiled.txBuffers) > 0 || len(compiled.txChecks) > 0
+	if compiled.bothSidesOfTx && !isTx {
 		return "=>", errors.New("a => rule needs a transaction buffer")
 	}
 	if isTx {
-		s.phase = phaseTx
-		for i := range s.parts {
-			p := &s.parts[i]
+		compiled.phase = phaseTx
+		for i := range compiled.txBuffers {
+			part := &compiled.txBuffers[i]
 			// Absence, and conditions on the end of a growing buffer, can be decided only when the side is complete.
-			dependsOnEnd := p.buffer.grows && needsEnd(p.program)
-			if p.absent || dependsOnEnd {
-				s.needsCompleteSide = true
+			dependsOnEnd := part.buffer.grows && needsEnd(part.program)
+			if part.absent || dependsOnEnd {
+				compiled.needsCompleteSide = true
 			}
 		}
-		for i := range s.txChecks {
-			s.needsCompleteSide = s.needsCompleteSide || s.txChecks[i].needsCompleteSide
+		for i := range compiled.txChecks {
+			compiled.needsCompleteSide = compiled.needsCompleteSide || compiled.txChecks[i].needsCompleteSide
 		}
-		if s.protos&(protoTCP|protoUDP) == 0 {
+		if compiled.protos&(protoTCP|protoUDP) == 0 {
 			return "", errors.New("transaction buffers need tcp, udp or an application protocol")
 		}
 		return "", nil
 	}
-	s.phase = phasePacket
+	compiled.phase = phasePacket
 	// A rule with stream_size skips the pseudo packet at the end of a flow. Transaction rules are exempt, because they
 	// are also evaluated on the pseudo packet that completes a transaction.
-	s.needsRealPacket = s.needsRealPacket || b.hasStreamSize
-	inspectsBytes := s.payload != nil || len(s.headers) > 0
-	s.protocolDetectionOnly = b.hasAppProto && !inspectsBytes && b.isProtocolOnly()
+	compiled.needsRealPacket = compiled.needsRealPacket || b.hasStreamSize
+	inspectsBytes := compiled.payload != nil || len(compiled.headers) > 0
+	compiled.protocolDetectionOnly = b.hasAppProto && !inspectsBytes && b.isProtocolOnly()
 	if !inspectsBytes && !b.needsPerPacketCheck && b.isAddressOnly() {
 		// As in Suricata, rules with negated addresses are evaluated on every packet.
-		s.addressOnlyButNegated = s.src.Negated() || s.dst.Negated()
-		if !s.addressOnlyButNegated {
-			s.phase = phaseAddress
+		compiled.addressOnlyButNegated = compiled.src.Negated() || compiled.dst.Negated()
+		if !compiled.addressOnlyButNegated {
+			compiled.phase = phaseAddress
 			return "", nil
 		}
 	}
 	// A TCP rule that asks for neither packets nor the stream inspects the stream. It also inspects packets if it uses
 	// stream_size, depth or offset.
-	if s.protos&protoTCP != 0 && !s.wantsPacket && !s.wantsStream {
-		s.wantsStream = true
-		if b.hasStreamSize || s.hasDepthOrOffset {
-			s.wantsPacket = true
+	if compiled.protos&protoTCP != 0 && !compiled.wantsPacket && !compiled.wantsStream {
+		compiled.wantsStream = true
+		if b.hasStreamSize || compiled.hasDepthOrOffset {
+			compiled.wantsPacket = true
 		}
 	}
 	return "", nil
@@ -242,8 +242,8 @@ func (b *builder) classify() (keyword string, err error) {
 // isAddressOnly reports whether the rule tests only the endpoints. Such a rule is evaluated once per flow and
 // direction, as in Suricata.
 func (b *builder) isAddressOnly() bool {
-	s := b.out
-	if s.apps != 0 || s.protos&protoPkt != 0 || s.dirs != bothDirs {
+	compiled := b.out
+	if compiled.apps != 0 || compiled.protos&protoPkt != 0 || compiled.dirs != bothDirs {
 		return false
 	}
 	for _, o := range b.src.Options {
@@ -261,12 +261,12 @@ func (b *builder) isAddressOnly() bool {
 // such a rule is evaluated when the protocol is detected. Any test of packets or of the flow's state makes it a rule
 // for every packet.
 func (b *builder) isProtocolOnly() bool {
-	s := b.out
-	if s.apps != 0 || s.protos&protoPkt != 0 {
+	compiled := b.out
+	if compiled.apps != 0 || compiled.protos&protoPkt != 0 {
 		return false
 	}
-	testsFlowState := s.established || s.notEstablished
-	selectsPackets := s.onlyStream || s.wantsPacket || s.noFrag || s.onlyFrag
+	testsFlowState := compiled.established || compiled.notEstablished
+	selectsPackets := compiled.onlyStream || compiled.wantsPacket || compiled.noFrag || compiled.onlyFrag
 	if testsFlowState || selectsPackets {
 		return false
 	}

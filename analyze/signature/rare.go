@@ -11,7 +11,7 @@ import (
 // rareState is the detector's state for the few flows that a rarely used keyword has inspected.
 type rareState struct {
 	tags           []activeTag
-	flowvars       variables
+	flowvars       variableValues
 	rates          [2]rateWindow
 	elephant       [2]bool
 	appEventSeenAt [8]uint64 // the flow's packet count, plus one, when each protocol detection event was first seen

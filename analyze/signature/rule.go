@@ -183,7 +183,7 @@ type sig struct {
 	usesAbsoluteOffsets bool             // some payload keyword counts from the start of the payload
 	dsizeMax            int              // the longest packet payload that dsize allows; 0: no bound
 	headers             []bufferMatcher  // packet header buffers
-	parts               []bufferMatcher  // transaction buffers
+	txBuffers           []bufferMatcher  // transaction buffers
 	txChecks            []txCheck
 	schedules           []txSchedule // phaseTx: one for each protocol whose transactions it inspects
 	needsCompleteSide   bool         // tests for absence or for the end of a buffer
@@ -194,8 +194,8 @@ type sig struct {
 	tags             []tagSpec
 	thresholds       []track.Spec
 	filter           *track.Spec // detection_filter
-	rate             []rateFilter
-	suppress         []suppression
+	rateFilters      []rateFilter
+	suppressions     []suppression
 }
 
 // scheduleFor returns the rule's schedule for transactions of a protocol, or nil if the rule does not inspect them.

@@ -79,8 +79,8 @@ type txGroup struct {
 
 // growingBuffer is a buffer that gains bytes over time, with the prefilters over its raw and transformed forms.
 type growingBuffer struct {
-	field  *field.Buffer
-	tables []bufferPrefilter
+	field      *field.Buffer
+	prefilters []bufferPrefilter
 }
 
 // patternlessRule is a rule without a prefilter pattern, with the progress from which it can be evaluated.
@@ -92,22 +92,22 @@ type patternlessRule struct {
 func (g *txGroup) addGrowing(prefilter bufferPrefilter) {
 	for i := range g.growing {
 		if g.growing[i].field == prefilter.field {
-			g.growing[i].tables = append(g.growing[i].tables, prefilter)
+			g.growing[i].prefilters = append(g.growing[i].prefilters, prefilter)
 			return
 		}
 	}
-	g.growing = append(g.growing, growingBuffer{field: prefilter.field, tables: []bufferPrefilter{prefilter}})
+	g.growing = append(g.growing, growingBuffer{field: prefilter.field, prefilters: []bufferPrefilter{prefilter}})
 }
 
 // group holds the rules and prefilters for the packets of one kind and direction.
 type group struct {
-	addressRules  []uint32 // numbers of the rules that are evaluated only once per flow and direction
-	patternless   ruleList // evaluated on every packet
-	packet        *slot    // payload of single packets
-	unstreamed    *slot    // payload of packets that are in no stream, for rules that prefer streams
-	stream        *slot    // stream chunks
-	chunked       ruleList // rules without a pattern that inspect stream chunks or payload
-	txNeedsChunks bool     // a transaction rule also inspects stream chunks, so workers must keep them
+	addressRules       []uint32 // numbers of the rules that are evaluated only once per flow and direction
+	patternless        ruleList // evaluated on every packet
+	packet             *slot    // payload of single packets
+	unstreamed         *slot    // payload of packets that are in no stream, for rules that prefer streams
+	stream             *slot    // stream chunks
+	patternlessPayload ruleList // rules without a pattern that inspect stream chunks or payload
+	txNeedsChunks      bool     // a transaction rule also inspects stream chunks, so workers must keep them
 }
 
 // Set is a compiled rule set, immutable and safe for concurrent use.
@@ -136,8 +136,8 @@ func (s *Set) Rules(visit func(m *Meta)) {
 type assembler struct {
 	set      *Set
 	slots    [kindCount][2][slotsPerGroup]slot // by packet kind and direction
-	patterns map[tableKey]*prefilter.Builder
-	parts    map[tableKey]bufferMatcher
+	builders map[tableKey]*prefilter.Builder
+	matchers map[tableKey]bufferMatcher
 }
 
 type tableKey struct {
@@ -149,11 +149,11 @@ type tableKey struct {
 
 // assemble builds a Set from compiled rules. It files each rule by its phase, which says whether the rule is evaluated
 // once per flow, on each packet or on transactions. loaded is the result for Set.Len.
-func (c *compiler) assemble(sigs []*sig, loaded int) *Set {
+func (c *compiler) assemble(sigs []*sig, ruleCount int) *Set {
 	a := &assembler{
-		set:      &Set{sigs: sigs, ruleCount: loaded},
-		patterns: map[tableKey]*prefilter.Builder{},
-		parts:    map[tableKey]bufferMatcher{},
+		set:      &Set{sigs: sigs, ruleCount: ruleCount},
+		builders: map[tableKey]*prefilter.Builder{},
+		matchers: map[tableKey]bufferMatcher{},
 	}
 	for _, s := range sigs {
 		a.set.needsRecords = a.set.needsRecords || s.inspectsRecords()
@@ -168,14 +168,14 @@ func (c *compiler) assemble(sigs []*sig, loaded int) *Set {
 		case s.phase == phasePacket:
 			a.eachGroup(s, func(g *group, kind packetKind, _ int) {
 				if s.payload != nil && kind == kindTCP {
-					g.chunked.add(s)
+					g.patternlessPayload.add(s)
 				} else {
 					g.patternless.add(s)
 				}
 			})
 		case choice.part >= 0:
 			a.keepChunks(s)
-			a.addTx(s, &s.parts[choice.part], choice)
+			a.addTx(s, &s.txBuffers[choice.part], choice)
 		default:
 			a.keepChunks(s)
 			a.addPatternlessTx(s)
@@ -201,8 +201,8 @@ func (a *assembler) eachGroup(s *sig, visit func(g *group, kind packetKind, dir 
 
 // inspectsRecords reports whether a rule needs the raw records that parsers keep.
 func (s *sig) inspectsRecords() bool {
-	for i := range s.parts {
-		for _, f := range s.parts[i].buffer.byApp {
+	for i := range s.txBuffers {
+		for _, f := range s.txBuffers[i].buffer.byApp {
 			if f != nil && f.Record {
 				return true
 			}
@@ -249,22 +249,22 @@ func (a *assembler) addPayload(s *sig, pattern prefilterPattern) {
 
 // addTx registers the pattern of a rule in the prefilter of the buffer that p inspects. It does so for each of the
 // rule's protocols (s.plans has one entry for each), and for each direction in which that protocol has the buffer.
-func (a *assembler) addTx(s *sig, p *bufferMatcher, pattern prefilterPattern) {
+func (a *assembler) addTx(s *sig, matcher *bufferMatcher, pattern prefilterPattern) {
 	for i := range s.schedules {
-		pl := &s.schedules[i]
-		f := p.buffer.byApp[pl.app]
+		schedule := &s.schedules[i]
+		buffer := matcher.buffer.byApp[schedule.app]
 		for dir := range 2 {
 			d := flow.Direction(dir)
-			ruleInspectsSide := s.bothSidesOfTx || pl.dirs.has(d)
-			if !f.Dirs.Has(d) || !ruleInspectsSide {
+			ruleInspectsSide := s.bothSidesOfTx || schedule.dirs.has(d)
+			if !buffer.Dirs.Has(d) || !ruleInspectsSide {
 				continue
 			}
-			key := tableKey{app: pl.app, dir: d, name: p.buffer.name, transformNames: p.transformNames}
-			b := a.patterns[key]
+			key := tableKey{app: schedule.app, dir: d, name: matcher.buffer.name, transformNames: matcher.transformNames}
+			b := a.builders[key]
 			if b == nil {
 				b = &prefilter.Builder{}
-				a.patterns[key] = b
-				a.parts[key] = *p
+				a.builders[key] = b
+				a.matchers[key] = *matcher
 			}
 			b.AddWithin(pattern.pattern, s.num, pattern.from, pattern.to)
 		}
@@ -308,8 +308,8 @@ func (a *assembler) finish() {
 			}
 		}
 	}
-	for key, b := range a.patterns {
-		p := a.parts[key]
+	for key, b := range a.builders {
+		p := a.matchers[key]
 		t := bufferPrefilter{
 			field:      p.buffer.byApp[key.app],
 			transforms: p.transforms,

@@ -52,15 +52,15 @@ type portClasses struct {
 	ports   []uint16 // the lowest port of each class
 }
 
-func (c *portClasses) class(port uint16) uint16 {
+func (c *portClasses) classOfPort(port uint16) uint16 {
 	if c.classOf == nil {
 		return 0
 	}
 	return c.classOf[port]
 }
 
-// port returns a representative port of a class.
-func (c *portClasses) port(class uint16) uint16 {
+// representative returns a representative port of a class.
+func (c *portClasses) representative(class uint16) uint16 {
 	if c.classOf == nil {
 		return 0
 	}
@@ -70,34 +70,34 @@ func (c *portClasses) port(class uint16) uint16 {
 // classifyPorts computes the equivalence classes of ports under the given sets.
 func classifyPorts(sets []*address.Ports) portClasses {
 	var c portClasses
-	edges := []int{0}
+	boundaries := []int{0}
 	for _, s := range sets {
-		s.Edges(func(port int) { edges = append(edges, port) })
+		s.Edges(func(port int) { boundaries = append(boundaries, port) })
 	}
-	slices.Sort(edges)
-	edges = slices.Compact(edges)
-	if len(edges) == 1 {
+	slices.Sort(boundaries)
+	boundaries = slices.Compact(boundaries)
+	if len(boundaries) == 1 {
 		return c
 	}
 	c.classOf = make([]uint16, 1<<16)
-	known := map[string]uint16{}
+	classByMembership := map[string]uint16{}
 	// Between two edges, all ports belong to the same sets. Ranges with the same membership form one class.
-	members := make([]byte, len(sets))
-	for i, from := range edges {
+	membership := make([]byte, len(sets))
+	for i, from := range boundaries {
 		to := 1 << 16
-		if i+1 < len(edges) {
-			to = edges[i+1]
+		if i+1 < len(boundaries) {
+			to = boundaries[i+1]
 		}
 		for k, s := range sets {
-			members[k] = '0'
+			membership[k] = '0'
 			if s.Contains(uint16(from)) {
-				members[k] = '1'
+				membership[k] = '1'
 			}
 		}
-		class, ok := known[string(members)]
+		class, ok := classByMembership[string(membership)]
 		if !ok {
 			class = uint16(len(c.ports))
-			known[string(members)] = class
+			classByMembership[string(membership)] = class
 			c.ports = append(c.ports, uint16(from))
 		}
 		for port := from; port < to; port++ {
@@ -108,9 +108,9 @@ func classifyPorts(sets []*address.Ports) portClasses {
 }
 
 // add registers a rule's pattern.
-func (s *slot) add(x *sig, pattern prefilterPattern) {
-	if p, ok := prefilter.Prepare(pattern.pattern, x.num, pattern.from, pattern.to); ok {
-		s.entries = append(s.entries, slotEntry{pattern: p, sig: x})
+func (s *slot) add(compiled *sig, pattern prefilterPattern) {
+	if p, ok := prefilter.Prepare(pattern.pattern, compiled.num, pattern.from, pattern.to); ok {
+		s.entries = append(s.entries, slotEntry{pattern: p, sig: compiled})
 	}
 }
 
@@ -118,13 +118,13 @@ func (s *slot) add(x *sig, pattern prefilterPattern) {
 func (s *slot) finish() {
 	var dst, src []*address.Ports
 	for i := range s.entries {
-		x := s.entries[i].sig
-		s.apps |= x.apps
-		if !slices.Contains(dst, x.dstPort) {
-			dst = append(dst, x.dstPort)
+		compiled := s.entries[i].sig
+		s.apps |= compiled.apps
+		if !slices.Contains(dst, compiled.dstPort) {
+			dst = append(dst, compiled.dstPort)
 		}
-		if !slices.Contains(src, x.srcPort) {
-			src = append(src, x.srcPort)
+		if !slices.Contains(src, compiled.srcPort) {
+			src = append(src, compiled.srcPort)
 		}
 	}
 	s.dst, s.src = classifyPorts(dst), classifyPorts(src)
@@ -149,10 +149,10 @@ func (s *slot) build(cache *prefilter.Cache, count int, include func(s *sig) boo
 
 // tables caches the class tables of a set. Workers share it, and each also caches the tables that it has requested.
 type tables struct {
-	mu      sync.Mutex
-	classes map[classKey]*prefilter.Table
-	members map[membersKey]*prefilter.Table // by member rules, because many classes have the same
-	cache   prefilter.Cache
+	mu        sync.Mutex
+	byClass   map[classKey]*prefilter.Table
+	byMembers map[membersKey]*prefilter.Table // by member rules, because many classes have the same
+	cache     prefilter.Cache
 }
 
 type membersKey struct {
@@ -164,15 +164,15 @@ type membersKey struct {
 func (t *tables) get(s *slot, k classKey) *prefilter.Table {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if found, ok := t.classes[k]; ok {
+	if found, ok := t.byClass[k]; ok {
 		return found
 	}
-	if len(t.classes) >= tablesMax {
+	if len(t.byClass) >= tablesMax {
 		return s.fullTable
 	}
-	if t.classes == nil {
-		t.classes = map[classKey]*prefilter.Table{}
-		t.members = map[membersKey]*prefilter.Table{}
+	if t.byClass == nil {
+		t.byClass = map[classKey]*prefilter.Table{}
+		t.byMembers = map[membersKey]*prefilter.Table{}
 	}
 	return t.buildClassTable(s, k)
 }
@@ -181,8 +181,8 @@ func (t *tables) get(s *slot, k classKey) *prefilter.Table {
 func (t *tables) buildClassTable(s *slot, k classKey) *prefilter.Table {
 	// Unpack the key; see slot.key.
 	app := flow.App(k >> 32)
-	dst := s.dst.port(uint16(k >> 16))
-	src := s.src.port(uint16(k))
+	dst := s.dst.representative(uint16(k >> 16))
+	src := s.src.representative(uint16(k))
 	memberBits := make([]byte, (len(s.entries)+7)/8)
 	memberCount := 0
 	for i := range s.entries {
@@ -202,7 +202,7 @@ func (t *tables) buildClassTable(s *slot, k classKey) *prefilter.Table {
 		}
 	}
 	mk := membersKey{slot: s, members: string(memberBits)}
-	found, ok := t.members[mk]
+	found, ok := t.byMembers[mk]
 	if !ok {
 		// build calls the function once for each entry, in order.
 		next := 0
@@ -211,9 +211,9 @@ func (t *tables) buildClassTable(s *slot, k classKey) *prefilter.Table {
 			next++
 			return isMember
 		})
-		t.members[mk] = found
+		t.byMembers[mk] = found
 	}
-	t.classes[k] = found
+	t.byClass[k] = found
 	return found
 }
 
@@ -249,8 +249,8 @@ func (w *Worker) tableFor(s *slot) *prefilter.Table {
 	// Fibonacci hashing maps the key to a cache entry.
 	cached := &w.recentTables[recentKey*0x9E3779B97F4A7C15>>(64-recentBits)]
 	if cached.key != recentKey {
-		class := s.key(app, s.dst.class(w.pkt.DstPort), s.src.class(w.pkt.SrcPort)) | state
-		*cached = recentTable{key: recentKey, table: w.classTable(s, class)}
+		key := s.key(app, s.dst.classOfPort(w.pkt.DstPort), s.src.classOfPort(w.pkt.SrcPort)) | state
+		*cached = recentTable{key: recentKey, table: w.classTable(s, key)}
 	}
 	return cached.table
 }

@@ -28,19 +28,19 @@ func TestClassify(t *testing.T) {
 		for _, s := range sets {
 			now += map[bool]string{true: "1", false: "0"}[s.Contains(uint16(port))]
 		}
-		class := c.class(uint16(port))
+		class := c.classOfPort(uint16(port))
 		if before, ok := members[class]; ok && before != now {
 			t.Fatalf("port %d is in class %d, whose rules are %s, not %s", port, class, before, now)
 		}
 		members[class] = now
-		if rep := c.class(c.port(class)); rep != class {
+		if rep := c.classOfPort(c.representative(class)); rep != class {
 			t.Fatalf("the port of class %d is of class %d", class, rep)
 		}
 	}
 	if len(members) != 6 { // 80; 443; below 1024; 8000 to 8080; 65535; the rest
 		t.Errorf("%d classes: %v", len(members), members)
 	}
-	if c := classifyPorts(sets[:1]); c.classOf != nil || c.class(80) != 0 {
+	if c := classifyPorts(sets[:1]); c.classOf != nil || c.classOfPort(80) != 0 {
 		t.Error("rules for any port tell ports apart")
 	}
 }

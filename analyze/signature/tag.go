@@ -39,17 +39,17 @@ const (
 
 // tagSpec is a tag keyword.
 type tagSpec struct {
-	host   bool
-	source bool // for host: the packet's source rather than its destination
-	metric tagMetric
-	count  uint64
+	onHost   bool
+	onSource bool // for host: the packet's source rather than its destination
+	metric   tagMetric
+	count    uint64
 }
 
 // activeTag is a tag that is in force on a flow or a host.
 type activeTag struct {
 	gid, sid    uint32
 	metric      tagMetric
-	left        uint64    // packets or bytes
+	remaining   uint64    // packets or bytes
 	until       time.Time // for the metric seconds
 	startPacket uint64    // number of the packet that began it
 }
@@ -64,21 +64,21 @@ func (t *activeTag) consume(p *packet.Packet) (applies, exhausted bool) {
 		return !p.Time.After(t.until), p.Time.After(t.until)
 	case tagBytes:
 		n := uint64(len(p.Data))
-		if n >= t.left {
+		if n >= t.remaining {
 			return true, true
 		}
-		t.left -= n
+		t.remaining -= n
 		return true, false
 	}
-	t.left--
-	return true, t.left == 0
+	t.remaining--
+	return true, t.remaining == 0
 }
 
 // hostTags are the tags of hosts, shared by the workers of an engine.
 type hostTags struct {
-	active atomic.Int64 // len(hosts), so that packets can skip the lock
-	mu     sync.Mutex
-	hosts  map[netip.Addr][]activeTag
+	hostCount atomic.Int64 // len(hosts), so that packets can skip the lock
+	mu        sync.Mutex
+	hosts     map[netip.Addr][]activeTag
 }
 
 // startTags activates the tags of a rule that has alerted.
@@ -87,21 +87,21 @@ func (w *Worker) startTags(s *sig) {
 		return
 	}
 	for _, spec := range s.tags {
-		t := activeTag{gid: s.GID, sid: s.SID, metric: spec.metric, left: spec.count, startPacket: w.pkt.Number}
+		t := activeTag{gid: s.GID, sid: s.SID, metric: spec.metric, remaining: spec.count, startPacket: w.pkt.Number}
 		if spec.metric == tagSeconds {
 			t.until = w.pkt.Time.Add(time.Duration(spec.count) * time.Second)
 		}
 		switch {
-		case spec.host && w.pkt.IPVersion != 0:
+		case spec.onHost && w.pkt.IPVersion != 0:
 			addr := w.pkt.Dst
-			if spec.source {
+			if spec.onSource {
 				addr = w.pkt.Src
 			}
 			w.shared.tags.add(addr, t)
-		case !spec.host && w.flow != nil:
+		case !spec.onHost && w.flow != nil:
 			// rare returns the part of the flow's state that is allocated only when needed.
-			r := w.rare()
-			r.tags = addTag(r.tags, t)
+			rareState := w.rare()
+			rareState.tags = addTag(rareState.tags, t)
 		}
 	}
 }
@@ -130,7 +130,7 @@ func (h *hostTags) add(addr netip.Addr, t activeTag) {
 		return
 	}
 	h.hosts[addr] = addTag(h.hosts[addr], t)
-	h.active.Store(int64(len(h.hosts)))
+	h.hostCount.Store(int64(len(h.hosts)))
 }
 
 // reportTagged reports the packet once for each tag that applies to it.
@@ -142,7 +142,7 @@ func (w *Worker) reportTagged() {
 		w.flowState.rare.tags = w.applyTags(w.flowState.rare.tags)
 	}
 	h := &w.shared.tags
-	if h.active.Load() == 0 || w.pkt.IPVersion == 0 {
+	if h.hostCount.Load() == 0 || w.pkt.IPVersion == 0 {
 		return
 	}
 	h.mu.Lock()
@@ -159,7 +159,7 @@ func (w *Worker) reportTagged() {
 			delete(h.hosts, addr)
 		}
 	}
-	h.active.Store(int64(len(h.hosts)))
+	h.hostCount.Store(int64(len(h.hosts)))
 }
 
 func (w *Worker) applyTags(tags []activeTag) []activeTag {
@@ -184,16 +184,16 @@ func optTag(b *builder, o rule.Option) error {
 	switch parts[0] {
 	case "session":
 	case "host":
-		spec.host = true
+		spec.onHost = true
 	default:
 		return errorAt(0, "tag is session or host")
 	}
 	rest := parts[1:]
 	if n := len(rest); n > 0 && (rest[n-1] == "src" || rest[n-1] == "dst") {
-		if !spec.host {
+		if !spec.onHost {
 			return errorAt(0, "a session has no src or dst")
 		}
-		spec.source = rest[n-1] == "src"
+		spec.onSource = rest[n-1] == "src"
 		rest = rest[:n-1]
 	}
 	switch len(rest) {

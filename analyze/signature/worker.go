@@ -65,7 +65,7 @@ type Worker struct {
 	shared        *Shared
 	emit          func(*alert.Alert)
 	stats         Stats
-	hits          []uint64                       // alerts by rule number of the set
+	alertsByRule  []uint64                       // alerts by rule number of the set
 	metadataCache map[uint32]map[string][]string // metadata of rules that have alerted
 
 	pkt       *packet.Packet
@@ -77,11 +77,11 @@ type Worker struct {
 	txCandidates     prefilter.Hits
 	scratch          inspect.Scratch
 	input            inspect.Buffer // input of the compiled rule being tried
-	value            []byte         // built by buffer getters
+	valueBuf         []byte         // built by buffer getters
 	transformed      [2][]byte      // results of transforms
 	chunks           []chunk        // of the current packet
-	bytes            []byte         // backing storage for chunks
-	views            []txView       // transactions that advanced on the current packet
+	chunkBytes       []byte         // backing storage for chunks
+	advancedTxs      []txView       // transactions that advanced on the current packet
 	otherSide        field.View     // the other side of the current transaction
 	currentTxApp     appSet         // the protocol of that transaction, which differs from its flow's after an upgrade
 	matched          []match
@@ -94,7 +94,7 @@ type Worker struct {
 	costs            []Cost // by rule number of the set; nil unless Profile is on
 	gate             func() // waits for other workers, see Gate
 
-	pktvars       variables
+	pktvars       variableValues
 	pktvarsPacket uint64 // the packet they belong to, by Stats.Packets
 }
 
@@ -129,7 +129,7 @@ type flowState struct {
 // NewWorker returns a worker that calls emit for each alert. emit takes ownership of the alert. shared must be the same
 // for all workers of an engine.
 func NewWorker(set *Set, shared *Shared, emit func(*alert.Alert)) *Worker {
-	w := &Worker{shared: shared, emit: emit, value: make([]byte, 0, 4096)}
+	w := &Worker{shared: shared, emit: emit, valueBuf: make([]byte, 0, 4096)}
 	w.Swap(set)
 	return w
 }
@@ -137,7 +137,7 @@ func NewWorker(set *Set, shared *Shared, emit func(*alert.Alert)) *Worker {
 // Swap makes the worker use another set from the next packet on. The bits and variables of flows and hosts are kept.
 func (w *Worker) Swap(set *Set) {
 	w.set = set
-	w.hits = make([]uint64, len(set.sigs))
+	w.alertsByRule = make([]uint64, len(set.sigs))
 	w.metadataCache = map[uint32]map[string][]string{}
 	if w.costs != nil {
 		w.costs = make([]Cost, len(set.sigs))
@@ -147,8 +147,8 @@ func (w *Worker) Swap(set *Set) {
 	w.tables = map[classKey]*prefilter.Table{}
 	clear(w.recentTables[:])
 	w.chunks = w.chunks[:0]
-	w.views = w.views[:0]
-	w.bytes = w.bytes[:0]
+	w.advancedTxs = w.advancedTxs[:0]
+	w.chunkBytes = w.chunkBytes[:0]
 }
 
 // Gate makes the worker call wait before it uses state shared with other workers: threshold counts and host bits. wait
@@ -174,7 +174,7 @@ func (w *Worker) Stats() Stats {
 
 // EachHit calls visit for each rule that has alerted since the last Swap.
 func (w *Worker) EachHit(visit func(m *Meta, alerts uint64)) {
-	for i, n := range w.hits {
+	for i, n := range w.alertsByRule {
 		if n > 0 {
 			visit(&w.set.sigs[i].Meta, n)
 		}
@@ -187,25 +187,25 @@ func (w *Worker) Stream(_ *packet.Packet, f *flow.Flow, dir flow.Direction, c *s
 		return // a session that was never established has no stream; its packets were evaluated individually
 	}
 	// Keep the bytes only if some TCP rule for this direction inspects stream chunks.
-	g := &w.set.groups[kindTCP][dir]
-	if g.chunked.empty() && g.stream == nil && !g.txNeedsChunks {
+	ruleGroup := &w.set.groups[kindTCP][dir]
+	if ruleGroup.patternlessPayload.empty() && ruleGroup.stream == nil && !ruleGroup.txNeedsChunks {
 		return
 	}
-	from := len(w.bytes)
-	w.bytes = append(w.bytes, c.Data...)
-	w.chunks = append(w.chunks, chunk{from: from, to: len(w.bytes), seen: len(c.Data) - c.New})
+	from := len(w.chunkBytes)
+	w.chunkBytes = append(w.chunkBytes, c.Data...)
+	w.chunks = append(w.chunks, chunk{from: from, to: len(w.chunkBytes), seen: len(c.Data) - c.New})
 }
 
 // Transaction records that a side of a transaction has advanced. It is evaluated with the packet that advanced it.
 func (w *Worker) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction, tx proto.Transaction) {
-	w.views = append(w.views, txView{View: field.View{Tx: tx, Dir: dir}})
+	w.advancedTxs = append(w.advancedTxs, txView{View: field.View{Tx: tx, Dir: dir}})
 }
 
 // FlowEnd forgets the flow.
 func (w *Worker) FlowEnd(f *flow.Flow) {
 	w.chunks = w.chunks[:0]
-	w.views = w.views[:0]
-	w.bytes = w.bytes[:0]
+	w.advancedTxs = w.advancedTxs[:0]
+	w.chunkBytes = w.chunkBytes[:0]
 	f.Ext = nil
 }
 
@@ -235,8 +235,8 @@ func (w *Worker) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 		w.reportTagged()
 	}
 	w.chunks = w.chunks[:0]
-	w.views = w.views[:0]
-	w.bytes = w.bytes[:0]
+	w.advancedTxs = w.advancedTxs[:0]
+	w.chunkBytes = w.chunkBytes[:0]
 	w.pkt = nil
 	w.flow = nil
 	w.flowState = nil
@@ -261,11 +261,11 @@ func (w *Worker) state() *flowState {
 	return w.flowState
 }
 
-func (w *Worker) anyFlowbit(nums []uint32) bool {
+func (w *Worker) anyFlowbit(bitIDs []uint32) bool {
 	if w.flowState == nil {
 		return false
 	}
-	for _, n := range nums {
+	for _, n := range bitIDs {
 		if slices.Contains(w.flowState.flowbits, n) {
 			return true
 		}
@@ -273,46 +273,46 @@ func (w *Worker) anyFlowbit(nums []uint32) bool {
 	return false
 }
 
-func (w *Worker) allFlowbits(nums []uint32) bool {
+func (w *Worker) allFlowbits(bitIDs []uint32) bool {
 	return w.flowState != nil &&
-		!slices.ContainsFunc(nums, func(n uint32) bool { return !slices.Contains(w.flowState.flowbits, n) })
+		!slices.ContainsFunc(bitIDs, func(n uint32) bool { return !slices.Contains(w.flowState.flowbits, n) })
 }
 
 // flowbitsMax bounds the bits of one flow.
 const flowbitsMax = 1024
 
-func (w *Worker) changeFlowbit(num uint32, command bitCommand) {
+func (w *Worker) changeFlowbit(bitID uint32, command bitCommand) {
 	if w.flow == nil {
 		return
 	}
 	fs := w.state()
 	// Set and toggle add a missing bit. Unset and toggle remove a present one.
-	at := slices.Index(fs.flowbits, num)
+	at := slices.Index(fs.flowbits, bitID)
 	switch {
 	case at < 0 && command != bitUnset:
 		if len(fs.flowbits) < flowbitsMax {
-			fs.flowbits = append(fs.flowbits, num)
+			fs.flowbits = append(fs.flowbits, bitID)
 		}
 	case at >= 0 && command != bitSet:
 		fs.flowbits = slices.Delete(fs.flowbits, at, at+1)
 	}
 }
 
-func (w *Worker) flowint(num uint32) (uint32, bool) {
+func (w *Worker) flowint(intID uint32) (uint32, bool) {
 	if w.flowState == nil {
 		return 0, false
 	}
-	v, ok := w.flowState.ints[num]
+	v, ok := w.flowState.ints[intID]
 	return v, ok
 }
 
-func (w *Worker) setFlowint(num, value uint32) {
+func (w *Worker) setFlowint(intID, value uint32) {
 	fs := w.state()
 	if fs.ints == nil {
 		fs.ints = map[uint32]uint32{}
 	}
 	if len(fs.ints) < flowbitsMax {
-		fs.ints[num] = value
+		fs.ints[intID] = value
 	}
 }
 
