@@ -28,9 +28,11 @@ func errorAt(offset int, format string, args ...any) error {
 	return &valueError{offset: offset, reason: fmt.Sprintf(format, args...)}
 }
 
-// stepList is a buffer of the rule being built, with the keywords that apply to it.
+// stepList holds the steps that the rule being built applies to one buffer. A buffer is a source of bytes, such as
+// http.uri. A step is the compiled form of a keyword that inspects bytes, such as content or pcre. transforms are
+// applied to the buffer before the steps. transformNames lists them as text, so that two lists can be compared.
 type stepList struct {
-	buffer         *buffer // nil: packet or stream bytes
+	buffer         *buffer // nil for the payload: the bytes of the packet or stream
 	transformNames string
 	transforms     []transform.Func
 	steps          []inspect.Step
@@ -38,15 +40,17 @@ type stepList struct {
 	orElse         bool // absent:or_else: also match if the buffer exists and the steps match
 }
 
-// builder compiles one rule.
+// builder compiles one rule, src, into a signature, out. A rule consists of a header and of options. Each option is a
+// keyword with an optional value.
 type builder struct {
 	c           *compiler
 	src         *rule.Rule
 	out         *sig
 	lists       []*stepList // lists[0] is the payload
-	currentList *stepList   // receives new keywords; added to lists at its first keyword
+	currentList *stepList   // receives new steps; commitList adds it to lists at its first step
 	// sticky is set while a sticky buffer is in force. A sticky buffer, such as http.uri, applies to all keywords that
-	// follow it. Relative keywords then stay in that buffer, regardless of earlier keywords.
+	// follow it. A relative keyword is one that continues from the previous match. Within a sticky buffer it stays in
+	// that buffer, wherever the previous content or pcre was.
 	sticky           bool
 	lastPatternList  *stepList // the list of the last content or pcre
 	lastContent      *inspect.Content
@@ -54,7 +58,7 @@ type builder struct {
 	fastPatternRange [2]int           // from fast_pattern:offset,length
 	listOfContent    map[*inspect.Content]*stepList
 	vars             map[string]inspect.Var
-	base64           *inspect.Base64 // the rule's base64_decode, which gets the keywords after base64_data
+	base64           *inspect.Base64 // the rule's base64_decode; the steps after base64_data go to base64Steps
 	base64Steps      []inspect.Step
 	inBase64Data     bool
 
@@ -67,8 +71,9 @@ type builder struct {
 func newBuilder(c *compiler, src *rule.Rule) *builder {
 	payload := &stepList{}
 	return &builder{
-		c:             c,
-		src:           src,
+		c:   c,
+		src: src,
+		// GID 1 and priority 3 are the defaults, which the rule's options may override.
 		out:           &sig{Meta: Meta{GID: 1, Priority: 3, File: src.Pos.File, Line: src.Pos.Line}, dirs: bothDirs},
 		lists:         []*stepList{payload},
 		currentList:   payload,
@@ -90,6 +95,7 @@ func (b *builder) build() (*sig, *Refusal) {
 		if r := b.option(o); r != nil {
 			return nil, r
 		}
+		// The Explainer sets this hook to learn which option produced which part of the signature.
 		if b.c.opt.watch != nil {
 			b.c.opt.watch(b, o)
 		}
@@ -104,7 +110,8 @@ func (b *builder) build() (*sig, *Refusal) {
 func (b *builder) option(o rule.Option) *Refusal {
 	k, ok := b.c.keywords[o.Name]
 	if !ok {
-		// The option is not in the keyword table. It may be a sticky buffer, a transaction field or a transform.
+		// The option is not in the keyword table. Try it in turn as a sticky buffer, a sticky buffer with a direction,
+		// a field of a transaction, and a transform.
 		if bf := findBuffer(o.Name); bf != nil && !o.HasValue {
 			b.setBuffer(bf)
 			return nil
@@ -156,6 +163,8 @@ func (b *builder) refuse(o rule.Option, err error) *Refusal {
 	return b.refuseAt(pos, o.Name, err.Error())
 }
 
+// refuseAt returns a refusal at pos. If the rule's sid option has not been compiled yet, it reads the SID from the
+// rule's text.
 func (b *builder) refuseAt(pos rule.Pos, keyword, reason string) *Refusal {
 	sid := b.out.SID
 	if sid == 0 {
@@ -182,6 +191,8 @@ func (c *compiler) directionalBuffer(bf *buffer, direction string) *buffer {
 		return cached
 	}
 	restricted := &buffer{name: name, multiValued: bf.multiValued, grows: bf.grows}
+	// A buffer has one definition per application protocol. Copy the definitions that cover the direction, and narrow
+	// each copy to it.
 	bf.apps.each(func(app flow.App) {
 		if f := *bf.byApp[app]; f.Dirs&dirs != 0 {
 			f.Dirs = dirs
@@ -220,8 +231,9 @@ func (b *builder) addTransform(o rule.Option) error {
 	return nil
 }
 
-// commitList adds the current list to the rule's lists. A buffer that is used again continues its existing list, unless
-// it has multiple values.
+// commitList adds the current list to the rule's lists, if it is not among them yet, and returns it. If the rule
+// already has a list for the same buffer and transforms, that list becomes the current one instead. A buffer with
+// multiple values is the exception: each use of it gets a list of its own.
 func (b *builder) commitList() *stepList {
 	if slices.Contains(b.lists, b.currentList) {
 		return b.currentList
@@ -238,8 +250,8 @@ func (b *builder) commitList() *stepList {
 	return b.currentList
 }
 
-// addStep adds a keyword to the current buffer. Outside sticky buffers, a relative keyword goes to the buffer of the
-// last content or pcre.
+// addStep adds a step to the list of the current buffer. Outside a sticky buffer, a relative step goes to the list of
+// the last content or pcre instead.
 func (b *builder) addStep(s inspect.Step, relative bool) {
 	if b.inBase64Data {
 		b.base64Steps = append(b.base64Steps, s)
@@ -252,8 +264,9 @@ func (b *builder) addStep(s inspect.Step, relative bool) {
 	l.steps = append(l.steps, s)
 }
 
-// previousContent returns the content to which a relative keyword at this point would refer, or nil if it would refer
-// to another kind of keyword.
+// previousContent returns the content to which a relative keyword at this point would refer, or nil if there is none.
+// Outside a sticky buffer, the content must be the last step. Within a sticky buffer, other steps may follow the
+// content, except for a pcre.
 func (b *builder) previousContent() *inspect.Content {
 	steps := b.base64Steps
 	if !b.inBase64Data {
@@ -311,7 +324,7 @@ func (b *builder) newVariable(name string) (inspect.Var, error) {
 	return v, nil
 }
 
-// parseNumberOrVariable reads a number or a variable's name.
+// parseNumberOrVariable parses the name of a variable, or a number between low and high.
 func (b *builder) parseNumberOrVariable(text string, low, high int64) (inspect.Number, error) {
 	if v, ok := b.variable(text); ok {
 		return inspect.Number{Var: v}, nil

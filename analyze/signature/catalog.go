@@ -26,7 +26,7 @@ type buffer struct {
 
 func appBit(a flow.App) appSet { return 1 << a }
 
-// each calls visit for each protocol in the set.
+// each calls fn for each protocol in the set.
 func (s appSet) each(fn func(app flow.App)) {
 	for app := range flow.App(appsMax) {
 		if s&appBit(app) != 0 {
@@ -35,7 +35,8 @@ func (s appSet) each(fn func(app flow.App)) {
 	}
 }
 
-// eventSet holds the parser anomalies that the rule keyword app-layer-event accepts after one protocol prefix.
+// eventSet holds the parser anomalies that rules can name for one prefix. A rule names an anomaly as in
+// "app-layer-event:http.range_invalid", where "http" is the prefix.
 type eventSet struct {
 	apps  appSet
 	names map[string]string // from the name in rules to the parser's name
@@ -53,7 +54,8 @@ type catalog struct {
 	files   appSet // protocols that carry files
 	// fileDirs holds the directions in which each protocol carries files.
 	fileDirs [appsMax]field.Dirs
-	// stages holds the points within each protocol's requests and responses to which a rule can be hooked.
+	// stages holds, for each protocol, the stages of parsing a request or response. A rule can name the stage at which
+	// it is evaluated.
 	stages [appsMax]field.Stages
 	// neverSent holds, for each protocol, a function that reports whether one side of a transaction, the request or the
 	// response, was never sent.
@@ -160,12 +162,12 @@ func (c *catalog) addEvents(prefix string, p *field.Protocol) {
 	}
 }
 
-// wasNeverSent reports whether a side of a transaction was never sent.
+// wasNeverSent reports whether the side of a transaction that v shows was never sent.
 func (c *catalog) wasNeverSent(app flow.App, v *field.View) bool {
 	return c.neverSent[app] != nil && c.neverSent[app](v)
 }
 
-// findBuffer looks a sticky buffer up by keyword.
+// findBuffer returns the buffer that a rule keyword such as http.uri selects, or nil.
 func findBuffer(name string) *buffer { return fieldCatalog.buffers[name] }
 
 // hasKeyword reports whether a keyword is in the tables.
@@ -173,8 +175,9 @@ func (c *catalog) hasKeyword(name string) bool {
 	return c.buffers[name] != nil || c.numbers[name] != nil || c.tests[name] != nil
 }
 
-// withCarrierFlows returns the protocols of the flows in which transactions of apps may occur. These are apps
-// themselves, plus DNS over HTTP/2 if apps includes DNS or HTTP/2, because such a flow carries transactions of both.
+// withCarrierFlows returns the protocols of the flows in which transactions of apps may occur. The result includes apps
+// itself. If apps includes DNS or HTTP/2, the result also includes DNS over HTTP/2, because such a flow carries
+// transactions of both.
 func withCarrierFlows(apps appSet) appSet {
 	if apps&(appBit(flow.AppDNS)|appBit(flow.AppHTTP2)) != 0 {
 		apps |= appBit(flow.AppDoH2)
@@ -235,7 +238,8 @@ func transportOf(kind packet.Kind) func(*packet.Packet) []byte {
 	}
 }
 
-// legacyModifiers maps each legacy modifier to the buffer into which it moves the preceding content. It is read-only.
+// legacyModifiers maps the old Snort-style keywords to buffers. Such a keyword follows a content keyword, and makes
+// that content match in the given buffer. The map is read-only.
 var legacyModifiers = map[string]string{
 	"http_uri":         "http.uri",
 	"http_raw_uri":     "http.uri.raw",

@@ -11,7 +11,7 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// compiler holds the state that the rules of one set share while they are built.
+// compiler holds the state that the rules of one set share while they are built. A sig is one compiled rule.
 type compiler struct {
 	opt                 Options
 	addresses           addressCache
@@ -24,7 +24,8 @@ type compiler struct {
 	recognisedProtocols appSet
 }
 
-// sortKey holds the values, besides the action, that determine the evaluation order of rules.
+// sortKey holds the values, besides the action, that determine the evaluation order of rules. Each bitUse says whether
+// the rule reads or changes that kind of state. position is the rule's number in load order, counted from 1.
 type sortKey struct {
 	flowbits, flowint, variables, xbits, hostbits bitUse
 	position                                      int
@@ -88,6 +89,7 @@ func Compile(sources []Source, opt Options) (*Set, []Refusal) {
 			refusals = append(refusals, problemRefusal(p))
 		})
 	}
+	// Count the rules before their mirrors are added, so that a bidirectional rule counts once.
 	ruleCount := len(sigs)
 	sigs = c.addMirrors(sigs)
 	refusals = append(refusals, c.applyThresholds(sigs)...)
@@ -107,8 +109,9 @@ func problemRefusal(p *rule.Problem) Refusal {
 	}
 }
 
-// addMirrors adds the second half of each <> rule: the same rule with source and destination swapped.
+// addMirrors adds the mirror of each bidirectional (<>) rule: the same rule with source and destination swapped.
 func (c *compiler) addMirrors(sigs []*sig) []*sig {
+	// The loop covers only the original rules, and not the mirrors that it appends.
 	for _, s := range sigs[:len(sigs):len(sigs)] {
 		if !s.bothWays {
 			continue
@@ -119,7 +122,8 @@ func (c *compiler) addMirrors(sigs []*sig) []*sig {
 		}
 		mirror := *s
 		mirror.src, mirror.dst, mirror.srcPort, mirror.dstPort = s.dst, s.src, s.dstPort, s.srcPort
-		// Duplicate marks the mirror. Home is the end in the home network, so it swaps too.
+		// Duplicate marks the rule as a mirror. Home says whether the source or the destination is in the home network,
+		// so it swaps too.
 		mirror.Duplicate, mirror.Home = true, s.Home.Other()
 		sigs = append(sigs, &mirror)
 		*c.sortKeyOf(&mirror) = *c.sortKeyOf(s)
@@ -128,8 +132,8 @@ func (c *compiler) addMirrors(sigs []*sig) []*sig {
 	return sigs
 }
 
-// sort puts rules in evaluation order: by action, then those that change bits before those that read them, then by
-// priority, then by sid, regardless of their file. This is Suricata's order.
+// sort puts rules in Suricata's evaluation order, regardless of their file, and numbers them. Rules are ordered by
+// action, then by their use of state (see bitUseRank), then by priority, and then by sid.
 func (c *compiler) sort(sigs []*sig) {
 	slices.SortStableFunc(sigs, func(a, b *sig) int {
 		x, y := c.sortKeyOf(a), c.sortKeyOf(b)
@@ -150,8 +154,8 @@ func (c *compiler) sort(sigs []*sig) {
 	}
 }
 
-// bitUseRank ranks rules by their use of bits, highest first: those that only change them, those that do both, those
-// that only read them, and the rest.
+// bitUseRank ranks a rule by its use of one kind of state, such as flowbits. A higher rank is evaluated first, so that
+// state is changed before it is read.
 func bitUseRank(u bitUse) int {
 	switch u {
 	case bitChanges:

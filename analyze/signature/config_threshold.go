@@ -11,7 +11,7 @@ import (
 
 // suppression silences a rule, for some addresses or for all.
 type suppression struct {
-	by  string // "", by_src, by_dst, by_either
+	by  string // the address to look up in set: by_src, by_dst or by_either; "" silences all addresses
 	set *address.Set
 }
 
@@ -27,16 +27,17 @@ func (s *suppression) covers(src, dst netip.Addr) bool {
 	return true
 }
 
-// rateFilter is a rate_filter. It changes a rule's action while the rule matches too often.
+// rateFilter is a parsed rate_filter line. When a rule matches more often than spec allows, action replaces the rule's
+// own action for the duration timeout.
 type rateFilter struct {
 	spec    track.Spec
 	timeout time.Duration
 	action  Action
 }
 
-// configLine is one parsed line of a threshold.config.
+// configLine is one parsed line of a threshold.config. Exactly one of threshold, rate and suppress is set.
 type configLine struct {
-	gid, sid  uint32 // sid 0: all rules of the gid; gid 0: all rules
+	gid, sid  uint32 // select the rules by generator and signature ID; 0 matches any
 	threshold *track.Spec
 	rate      *rateFilter
 	suppress  *suppression
@@ -121,6 +122,8 @@ func splitOutsideBrackets(text string) []string {
 	return append(parts, strings.TrimSpace(text[from:]))
 }
 
+// parseConfigLine parses a command followed by comma-separated options, such as "suppress gen_id 1, sig_id 2, track
+// by_src, ip 10.0.0.1".
 func (c *compiler) parseConfigLine(text string) (configLine, error) {
 	var line configLine
 	command, rest, _ := strings.Cut(text, " ")
@@ -171,7 +174,7 @@ func (c *compiler) parseConfigLine(text string) (configLine, error) {
 	return c.finishLine(line, command, thresholdOptions, suppress, rate)
 }
 
-// finishLine validates the parsed options against the line's command, and stores the result in line. thresholdWords
+// finishLine validates the parsed options against the line's command, and stores the result in line. thresholdOptions
 // holds the options that parseConfigLine did not recognize, such as count and seconds.
 func (c *compiler) finishLine(
 	line configLine, command string, thresholdOptions []string, suppress suppression, rate rateFilter,

@@ -17,17 +17,18 @@ import (
 
 // Explanation describes why a rule did or did not alert on the traffic that an Explainer has seen.
 type Explanation struct {
-	Rule    string // as written
+	Rule    string // the rule's text, as written
 	Meta    Meta
-	Packets uint64 // seen
+	Packets uint64 // number of packets seen
 	TxRule  bool   // the rule inspects transactions
 	Looked  uint64 // number of requests and responses seen in the rule's protocols
 	Matches uint64 // times the whole rule matched
 	Alerts  uint64 // matches that became alerts
-	// Misfits lists the reasons why the rule's header did not match, the most frequent first.
+	// Misfits lists the reasons why the rule's header (its protocol, addresses and ports) did not match a packet, the
+	// most frequent first.
 	Misfits    []Misfit
 	Attempts   []Attempt // sorted so that the attempts that got furthest come first
-	Overlooked uint64    // attempts that are not listed, because of explainAttemptsMax or explainListedMax
+	Overlooked uint64    // attempts omitted because of explainAttemptsMax or explainListedMax
 }
 
 // Misfit is a reason why the rule's header did not match, with the number of packets affected.
@@ -39,13 +40,13 @@ type Misfit struct {
 // Attempt summarizes the evaluations of the rule on the packets of one flow and direction, or on one side (request or
 // response) of a transaction. It shows the packet that satisfied the most conditions.
 type Attempt struct {
-	Packet      uint64 // its position in the capture, 0 at the end of a flow
+	Packet      uint64 // number of the shown packet in the capture; 0 at the end of a flow
 	At          time.Time
 	Src, Dst    netip.AddrPort
-	Proto       string // "TCP/http"
+	Proto       string // transport and application protocol, such as "TCP/http"
 	ToClient    bool
 	Tx          string // "transaction 3 (http)"; "" if the rule does not inspect transactions
-	Tried       int    // packets it was tried on
+	Tried       int    // number of packets on which the rule was evaluated
 	Matched     bool
 	Alerted     bool
 	Steps       []ExplainStep // in order, up to and including the one that failed
@@ -54,14 +55,15 @@ type Attempt struct {
 
 // ExplainStep is one condition of the rule and its result. Held reports whether the condition was true.
 type ExplainStep struct {
-	What   string // the keyword as written, "header", …
+	What   string // the condition: a keyword as written, or a label such as "header"
 	Buffer string // the buffer that it inspects; "" for other conditions
 	Held   bool
-	Detail string // where it was found, or why it did not hold
-	// excerpt of the buffer around the place where the keyword matched or failed; nil if there is none to show
+	Detail string // where the condition matched, or why it was false
+	// Data is an excerpt of the buffer around the bytes at which the keyword matched or failed. It is nil if there is
+	// nothing to show.
 	Data   []byte
 	Offset int    // the position of Data in the buffer
-	Mark   [2]int // start and end of that place within Data; empty if there is none
+	Mark   [2]int // start and end of those bytes within Data; empty if there are none
 }
 
 // Limits of an explanation.
@@ -107,12 +109,14 @@ type attemptKey struct {
 // rejected.
 func NewExplainer(sources []Source, opt Options, gid, sid uint32) (*Explainer, error) {
 	collector := &describer{sid: strconv.FormatUint(uint64(sid), 10), found: map[*sig]*ruleDescription{}}
-	// During compilation, collect a description of each rule with this SID.
+	// The compiler calls opt.watch for each option of each rule. The collector uses these calls to build a description
+	// of each rule with this SID. A description maps the compiled checks back to the text of their options.
 	opt.watch = collector.recordOption
 	set, refusals := Compile(sources, opt)
 	e := &Explainer{misfitCounts: map[string]uint64{}, attempts: map[attemptKey]*Attempt{}}
 	var description *ruleDescription
-	// a bidirectional (<>) rule is compiled to two rules, and only one of them may have the description
+	// A bidirectional (<>) rule is compiled into two rules, but only one of them may have a description. Find that
+	// description first, and then use it for both.
 	for _, s := range set.sigs {
 		if s.GID == gid && s.SID == sid && collector.found[s] != nil {
 			description = collector.found[s]
@@ -123,6 +127,8 @@ func NewExplainer(sources []Source, opt Options, gid, sid uint32) (*Explainer, e
 	}
 	for _, s := range set.sigs {
 		if s.GID == gid && s.SID == sid {
+			// The worker runs a rule's effects whenever the rule matches. The added effect reveals every match, even
+			// one that raises no alert.
 			s.effects = append(slices.Clone(s.effects), func(*Worker) { e.matched = true })
 			e.tracedRules = append(e.tracedRules, &tracedRule{sig: s, ruleDescription: description})
 			e.out.Rule, e.out.Meta, e.out.TxRule = description.parsed.Text, s.Meta, s.phase == phaseTx
@@ -184,9 +190,13 @@ func (e *Explainer) FlowEnd(f *flow.Flow) {
 }
 
 // Packet implements capture's pipeline.Inspector. It first traces the selected rule, and then lets the worker evaluate
-// all rules on the packet. Another rule may set state, such as a flowbit, during that evaluation. If the trace failed
-// only on such state, the selected rule is therefore traced again.
+// all rules on the packet.
+//
+// The trace may fail on stored state, such as a flowbit, that another rule sets during the worker's evaluation. If a
+// trace failed on such state and the worker found no match either, the selected rule is traced again with the new
+// state.
 func (e *Explainer) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
+	// A pseudo packet is made up by the pipeline, for example at the end of a flow.
 	if !p.Pseudo {
 		e.out.Packets++
 	}
@@ -232,12 +242,14 @@ func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, 
 	if a.Matched {
 		a.Alerted = e.alerted
 		a.Steps = e.stepsWithOutcome(t, a)
+		// Otherwise, if no step of the trace failed, explain why the worker still found no match.
 	} else if t.failedStep() == nil {
 		a.Steps = append(a.Steps, ExplainStep{
 			What:   "all of it holds here",
 			Detail: "but the rule is not due yet: more of the buffer may come, or it has matched on this side before",
 		})
 	}
+	// Duplicate marks the copy of a bidirectional rule that has source and destination swapped.
 	key := attemptKey{dir: dir, reversed: t.traced.sig.Duplicate, tx: t.txID, hasTx: t.txLabel != ""}
 	if f != nil {
 		key.flow = f.ID
@@ -245,7 +257,7 @@ func (e *Explainer) recordAttempt(t *ruleTrace, p *packet.Packet, f *flow.Flow, 
 	existing := e.attempts[key]
 	switch {
 	case existing == nil && len(e.attempts) >= explainAttemptsMax:
-		// Overlooked counts the attempts that are not listed.
+		// There is no space for another attempt, so only count it as omitted.
 		e.out.Overlooked++
 	case existing == nil:
 		e.attempts[key] = a
@@ -269,7 +281,8 @@ func (a *Attempt) isBetterThan(other *Attempt) bool {
 	return a.stepsPassed > other.stepsPassed
 }
 
-// stepsWithOutcome appends a step for the result of a match: an alert, or the reason why there was none.
+// stepsWithOutcome returns the steps of a trace that matched, followed by one step for the outcome: an alert, or the
+// reason why there was none.
 func (e *Explainer) stepsWithOutcome(t *ruleTrace, a *Attempt) []ExplainStep {
 	s := t.traced.sig
 	var step ExplainStep
@@ -282,6 +295,7 @@ func (e *Explainer) stepsWithOutcome(t *ruleTrace, a *Attempt) []ExplainStep {
 		step = ExplainStep{What: "pass", Held: true, Detail: "the flow is let go; nothing alerts"}
 	case len(s.suppressions) > 0 || s.filter != nil || len(s.thresholds) > 0:
 		step = ExplainStep{
+			// limits is the text of the rule's thresholds, detection filter and suppressions.
 			What:   t.traced.limits,
 			Detail: "the rule matched, but its limit kept this match from becoming an alert",
 		}
@@ -291,7 +305,8 @@ func (e *Explainer) stepsWithOutcome(t *ruleTrace, a *Attempt) []ExplainStep {
 	return append(t.steps, step)
 }
 
-// Hits returns the attempts that matched, in traffic order, and whether all attempts were kept.
+// Hits returns the attempts that matched, in traffic order. all is false if attempts were omitted because of
+// explainAttemptsMax, so that the list may be incomplete.
 func (e *Explainer) Hits() (list []Attempt, all bool) {
 	for _, a := range e.attemptsInOrder {
 		if a.Matched {

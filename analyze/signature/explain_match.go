@@ -12,7 +12,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// ruleTrace is one step-by-step evaluation of the traced rule.
+// ruleTrace is one step-by-step evaluation of the traced rule. A tracedRule holds the compiled rule (sig) together with
+// the text of its options. Each step records one condition, and whether it held.
 type ruleTrace struct {
 	traced         *tracedRule
 	w              *Worker
@@ -60,7 +61,7 @@ func (t *ruleTrace) addCondition(condition string, held bool, detail string) boo
 }
 
 // trace tries the traced rule on the packet, its stream chunks and its transactions. A bidirectional (<>) rule has two
-// targets, the second with source and destination swapped, and both are tried.
+// entries in e.tracedRules, the second with source and destination swapped, and both are tried.
 func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []*ruleTrace {
 	w := e.worker
 	w.pkt = p
@@ -97,6 +98,7 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 			out = append(out, t)
 			continue
 		}
+		// e.views holds the sides (request or response) of the transactions that advanced on this packet.
 		for i := range e.txViews {
 			if t := e.traceTx(traced, &e.txViews[i]); t != nil {
 				out = append(out, t)
@@ -136,12 +138,14 @@ func (e *Explainer) traceTx(traced *tracedRule, side *txView) *ruleTrace {
 		t.txLabel = "frame " + frame.Protocol() + "." + frame.Name
 	}
 	side.app = app
-	// The plan says in which directions, and from which parser progress on, the rule is evaluated for this protocol.
+	// The schedule says in which directions, and from which parser progress on, the rule is evaluated for this
+	// protocol.
 	schedule := s.scheduleFor(app)
 	if schedule == nil {
 		t.headerMismatch = "the transaction is " + side.Tx.Protocol() + ", the rule looks at others"
 		return t
 	}
+	// bothSidesOfTx is set for a rule with the direction "=>", which inspects both the request and the response.
 	if !s.bothSidesOfTx && !schedule.dirs.has(side.Dir) {
 		return nil // the rule is for the other side
 	}
@@ -162,6 +166,7 @@ func (e *Explainer) traceTx(traced *tracedRule, side *txView) *ruleTrace {
 			return t
 		}
 	}
+	// txChecks are the keywords that test the transaction itself. sideOf selects the side that a keyword applies to.
 	for i := range s.txChecks {
 		protocolTest := s.txChecks[i].testFor(app)
 		keywordText := textAt(traced.txChecks, i, s.txChecks[i].name)
@@ -170,6 +175,7 @@ func (e *Explainer) traceTx(traced *tracedRule, side *txView) *ruleTrace {
 			return t
 		}
 	}
+	// Each part holds the keywords that match one buffer of the transaction, such as http.uri.
 	for i := range s.txBuffers {
 		part := &s.txBuffers[i]
 		buffer := part.buffer.byApp[app]
@@ -180,6 +186,7 @@ func (e *Explainer) traceTx(traced *tracedRule, side *txView) *ruleTrace {
 	return t
 }
 
+// textAt returns list[i], the text of a keyword as written in the rule, or fallback if the list is too short.
 func textAt(list []string, i int, fallback string) string {
 	if i < len(list) {
 		return list[i]
@@ -187,8 +194,8 @@ func textAt(list []string, i int, fallback string) string {
 	return fallback
 }
 
-// traceHeader checks protocol, addresses, ports and direction. A failure is recorded as a header mismatch and does not
-// count as an attempt.
+// traceHeader checks the rule's header: protocol, addresses, ports and direction. A failure is recorded in
+// headerMismatch rather than as a step, because the rule then does not apply to the packet at all.
 func (t *ruleTrace) traceHeader() bool {
 	s, w := t.traced.sig, t.w
 	p := w.pkt
@@ -196,6 +203,7 @@ func (t *ruleTrace) traceHeader() bool {
 	dst := p.Dst
 	srcPort := p.SrcPort
 	dstPort := p.DstPort
+	// The header of a "=>" rule describes the request, so swap the ends of a response.
 	if s.bothSidesOfTx && w.dir == flow.ToClient {
 		src, dst, srcPort, dstPort = dst, src, dstPort, srcPort
 	}
@@ -238,7 +246,7 @@ func protoText(p *packet.Packet) string {
 	return "not IP"
 }
 
-// traceConditions checks the conditions other than byte keywords, in the engine's order.
+// traceConditions checks the conditions that do not match bytes, such as flow and flowbits, in the engine's order.
 func (t *ruleTrace) traceConditions() bool {
 	s := t.traced.sig
 	w := t.w
@@ -272,6 +280,7 @@ func (t *ruleTrace) traceConditions() bool {
 	if s.noFrag && !t.addCondition("flow:no_frag", !p.Rebuilt, "the packet was put together from fragments") {
 		return false
 	}
+	// Some rules are evaluated only on the packet that decides the flow's application protocol.
 	needsDetection := s.protocolDetectionOnly && s.phase == phasePacket && s.payload == nil
 	if needsDetection &&
 		!t.addCondition("protocol recognition", w.protocolJustDecided(), "not decided on this packet") {
@@ -343,6 +352,8 @@ func (e *Explainer) tracePayload(t *ruleTrace) bool {
 	if w.pkt.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
 		for i := range e.chunks {
 			data := e.chunks[i].data
+			// A chunk begins with bytes that were inspected before. Leave them out, so that offsets count from the new
+			// data.
 			if s.usesAbsoluteOffsets {
 				data = data[e.chunks[i].seenBytes:]
 			}
@@ -438,6 +449,7 @@ func (t *ruleTrace) traceProgram(label string, program *inspect.Program, values 
 		label += fmt.Sprintf(" [%d of %d]", bestIndex+1, len(values))
 	}
 	steps := program.Steps()
+	// Record a step for each keyword that held. Found gives the bytes that it matched.
 	for i := range best.Reached {
 		span := best.Found[i]
 		detail := ""
@@ -458,6 +470,7 @@ func (t *ruleTrace) traceProgram(label string, program *inspect.Program, values 
 		return true
 	}
 	t.steps = append(t.steps, excerpt(ExplainStep{
+		// This is the keyword that failed. Failed says why, and Near is the part of the data to show with it.
 		What:   t.traced.stepText(steps[best.Reached]),
 		Buffer: label,
 		Detail: best.Failed,

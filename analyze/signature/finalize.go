@@ -25,8 +25,12 @@ func (w *Worker) recordMatch(s *sig, tx proto.Transaction, wholeFlow bool) {
 	}
 }
 
-// emitAlerts turns the packet's matches into alerts, in rule order and with thresholds applied. Pass rules come first
-// in that order, and a matching pass rule discards the remaining matches. At most alertsPerPacketMax alerts are raised.
+// emitAlerts turns the packet's matches into alerts, in rule order and with thresholds applied. At most
+// alertsPerPacketMax alerts are raised.
+//
+// A pass rule exempts traffic from detection. Pass rules come first in rule order, and a matching one discards the
+// remaining matches. If it applies to the whole flow, it sets the flow's pass flag, which stops all further inspection
+// of the flow.
 func (w *Worker) emitAlerts() {
 	slices.SortStableFunc(w.matched, func(a, b match) int { return cmp.Compare(a.sig.num, b.sig.num) })
 	alertsBefore := w.stats.Alerts
@@ -51,9 +55,8 @@ func (w *Worker) emitAlerts() {
 		default:
 			w.emitAlert(m, action)
 		}
-		// As in Suricata, a drop or reject can end detection for the flow. A rule's own action does so only if the rule
-		// matched on a stream or a transaction. An action that a rate filter has set always does. Setting pass stops
-		// the inspection.
+		// As in Suricata, a drop or reject can also end the inspection of the flow. A rule's own action does so only if
+		// it applies to the whole flow. An action that a rate filter has set always does.
 		if w.flow != nil && (action == Drop || action == Reject) {
 			setByRateFilter := action != m.sig.Action
 			if m.wholeFlow || setByRateFilter {
@@ -66,7 +69,11 @@ func (w *Worker) emitAlerts() {
 }
 
 // applyLimits applies a rule's suppressions, detection filter, thresholds and rate filters to a match. silent is true
-// if the match must raise no alert. action is the rule's action, unless a rate filter has changed it.
+// if the match must raise no alert.
+//
+// action is normally the rule's action, or the one that a rate filter has substituted. If a suppression or the
+// detection filter rejects the match, action is Alert. Together with silent, that means that the match neither alerts,
+// passes nor drops.
 func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 	action = s.Action
 	now := w.pkt.Time
@@ -92,7 +99,7 @@ func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 	if s.filter != nil {
 		// The third argument separates a rule's counters: 0 is its detection_filter, and thresholds count from 1.
 		key := track.MakeKey(s.GID, s.SID, 0, s.filter.By, src, dst, flowID)
-		// Pass counts the match, and reports whether it may alert.
+		// The method Pass is unrelated to pass rules. It counts the match, and reports whether the match may alert.
 		if !w.shared.thresholds.Pass(s.filter, key, now) {
 			return Alert, true
 		}
@@ -123,7 +130,9 @@ func (w *Worker) isAlreadySilenced(s *sig, flowID uint64) bool {
 	}
 	if s.filter != nil {
 		key := track.MakeKey(s.GID, s.SID, 0, s.filter.By, w.pkt.Src, w.pkt.Dst, flowID)
-		// Settled gives a result only if it cannot depend on matches that other workers have yet to count.
+		// Settled predicts whether the match may alert, without counting it. The prediction is certain only if it
+		// cannot depend on matches that other workers have yet to count. The detection filter must be certain to let
+		// the match through to the threshold.
 		if mayAlert, certain := w.shared.thresholds.Settled(s.filter, key, w.pkt.Time); !certain || !mayAlert {
 			return false
 		}
@@ -196,7 +205,8 @@ func protoName(p *packet.Packet) string {
 // fillRoles sets the roles of an alert's endpoints and its outcome, from the rule and the flow.
 func (w *Worker) fillRoles(a *alert.Alert, m *match) {
 	a.Target = alert.ParseSide(m.sig.Target)
-	// Home and Target are taken from the rule, and Client from the direction of the flow.
+	// Target is the attacked end and Home the end in the home network, both according to the rule. Client follows from
+	// the direction of the flow.
 	a.Home = m.sig.Home
 	a.Outcome = alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...)
 	if w.flow != nil {

@@ -19,7 +19,7 @@ var ipProtocols = map[string]uint8{
 	"ipv6-icmp": 58, "icmpv6": 58, "ospf": 89, "pim": 103, "vrrp": 112, "sctp": 132,
 }
 
-// header reads action, protocol, addresses and ports.
+// header compiles the action, protocol, addresses and ports of the parsed rule b.src into the signature b.out.
 func (b *builder) header() *Refusal {
 	s, parsed := b.out, b.src
 	switch parsed.Action.Text {
@@ -121,6 +121,7 @@ func (b *builder) protocol(name string) string {
 		// txApps holds the protocols whose transactions the rule may inspect, and apps the protocols of the flows that
 		// it accepts.
 		b.txApps, s.apps = appsForName(app)
+		// b.c.recognised holds the protocols that capture can identify; see recognisedApps.
 		if b.c.recognisedProtocols&s.apps == 0 {
 			return "protocol is not recognised in this build"
 		}

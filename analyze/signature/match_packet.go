@@ -12,6 +12,7 @@ import (
 // evaluate finds the rules that match the packet, in Suricata's order. Address rules, which test only addresses, come
 // first and run once per flow and direction. Packet and stream rules follow, and then transaction rules.
 func (w *Worker) evaluate() {
+	// A group holds the rules for one kind of packet and one direction.
 	g := &w.set.groups[kindOf(w.pkt)][w.dir]
 	if len(g.addressRules) > 0 && !w.pkt.Pseudo && (w.flow == nil || w.isFirstInDirection()) {
 		for _, num := range g.addressRules {
@@ -29,6 +30,7 @@ func (w *Worker) evaluate() {
 			w.evaluateAndProfile(w.set.sigs[num])
 		}
 	}
+	// views holds the transactions that have advanced on this packet.
 	for i := range w.advancedTxs {
 		w.evaluateTx(&w.advancedTxs[i])
 	}
@@ -44,8 +46,9 @@ func (w *Worker) isFirstInDirection() bool {
 	return c[w.dir].Packets <= 1
 }
 
-// gatherCandidates runs the prefilter on the packet's own bytes and on its stream chunks. It collects the rules that
-// may match in w.found.
+// gatherCandidates runs the prefilter, a multi-pattern search, on the packet's own bytes and on its stream chunks. The
+// chunks are the reassembled TCP bytes that this packet has delivered. The rules that may match are collected in
+// w.packetCandidates.
 func (w *Worker) gatherCandidates(g *group) {
 	w.packetCandidates.Reset(len(w.set.sigs))
 	w.gatherList(&g.patternless)
@@ -73,9 +76,10 @@ func (w *Worker) gatherCandidates(g *group) {
 	}
 }
 
-// payload returns the packet bytes that rules may inspect. It returns nil in four cases. The packet is a pseudo packet,
-// which only flushes a flow. The packet encapsulates another (Carrier). Matching in its direction was turned off to
-// shed load (Cut). The flow has become encrypted or is bypassed (NoPayload).
+// payload returns the packet bytes that rules may inspect. It returns nil in four cases: the packet is a pseudo packet,
+// which only flushes a flow; the packet encapsulates another (Carrier); matching in its direction was turned off to
+// shed load (Cut); or the flow has become encrypted or is bypassed (NoPayload). NoPayload applies only to the packets
+// after number NoPayloadAt.
 func (w *Worker) payload() []byte {
 	if w.pkt.Pseudo || w.pkt.Carrier {
 		return nil
@@ -89,7 +93,8 @@ func (w *Worker) payload() []byte {
 	return w.pkt.Payload
 }
 
-// scanPayload searches a packet's payload for the patterns of s, a set of prefilter patterns, and adds their rules to w.found.
+// scanPayload searches a packet's payload for the patterns of s, and adds their rules to w.packetCandidates. A slot is
+// a set of prefilter patterns, and tableFor returns its search table for the current packet.
 func (w *Worker) scanPayload(s *slot, data []byte) {
 	if s == nil {
 		return
@@ -184,6 +189,7 @@ func (w *Worker) meetsConditions(s *sig) bool {
 }
 
 // protocolJustDecided reports whether protocol detection for this direction succeeded or gave up on the current packet.
+// It takes the first packet for which it sees a result as the deciding one, and remembers it in the flow's state.
 func (w *Worker) protocolJustDecided() bool {
 	if w.flow == nil || w.flow.AppDir[w.dir] == flow.AppUnknown {
 		return false
@@ -200,14 +206,14 @@ func (w *Worker) protocolJustDecided() bool {
 	if w.pkt.Kind == packet.KindTCP {
 		return false
 	}
-	// Without a stream, both the deciding packet and the next in its direction count, as in Suricata.
+	// For protocols other than TCP, the next packet in the same direction counts too, as in Suricata.
 	if fs.packetAfterDecision[w.dir] == 0 {
 		fs.packetAfterDecision[w.dir] = packetOrdinal
 	}
 	return fs.packetAfterDecision[w.dir] == packetOrdinal
 }
 
-// evaluateAndProfile evaluates a rule on packet and stream bytes.
+// evaluateAndProfile evaluates a rule on packet and stream bytes. If profiling is on, it also records the rule's cost.
 func (w *Worker) evaluateAndProfile(s *sig) {
 	if w.costs == nil {
 		w.evaluatePacketRule(s)
@@ -238,6 +244,7 @@ func (w *Worker) evaluatePacketRule(s *sig) {
 		return
 	}
 	w.scratch.StartRule()
+	// Match the keywords that inspect raw packet headers, such as tcp.hdr.
 	for i := range s.headers {
 		headerPart := &s.headers[i]
 		data := headerPart.buffer.header(w.pkt)
@@ -249,7 +256,8 @@ func (w *Worker) evaluatePacketRule(s *sig) {
 			return
 		}
 	}
-	// wholeFlow means that the rule's action applies to the flow, not just to this packet.
+	// wholeFlow means that the rule's action applies to the flow, not just to this packet. That is so if the rule has
+	// payload keywords and the packet delivered stream bytes, or if the rule tests the application protocol.
 	wholeFlow := false
 	if s.payload != nil {
 		if !w.payloadMatches(s) {

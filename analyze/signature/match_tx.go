@@ -15,21 +15,26 @@ import (
 // further scan waits for twice as many.
 const firstBodyScanBytes = 4096
 
-// txView is one side of a transaction, such as the request or the response.
+// txView is one side of a transaction, such as the request or the response. The progress of a side is a number that
+// grows as the parser advances through it.
 //
-// Rules inspect the buffers of a side. A fixed buffer is final once it is present, while a growing buffer, such as a
-// body, gains bytes over time. A prefilter searches each buffer for the rules' patterns. A rule whose pattern is found
-// becomes a candidate, and only candidates are evaluated in full.
+// Rules inspect the buffers of a side, such as its URI or its body. A buffer may have several values, such as one for
+// each file. A fixed buffer is final once it is present, while a growing buffer, such as a body, gains bytes over time.
+// A prefilter searches each buffer for the rules' patterns. A rule whose pattern is found becomes a candidate, and only
+// candidates are evaluated in full. Rules are referred to by their number, which is their index in Set.sigs.
+//
+// A rule may also have payload keywords, which match the raw bytes of a packet or stream and not a buffer. Their
+// matches are remembered for each flow in payloadMatched.
 type txView struct {
 	field.View
 	app flow.App
 }
 
-// txState is the detector's state for a transaction.
+// txState is the detector's state for a transaction. set is the rule set to which its rule numbers refer.
 type txState struct {
 	set   *Set
 	sides [2]txSide
-	bits  []uint32 // the xbits that rules have set with "track tx"
+	bits  []uint32 // the named flags (xbits) that rules have set on this transaction with "track tx"
 }
 
 type txSide struct {
@@ -38,7 +43,7 @@ type txSide struct {
 	candidates      []uint32    // rules to evaluate
 	matched         []uint32    // rules that have matched
 	scans           []scanState // one entry for each value seen in a growing buffer
-	lastScanIndex   int         // index in progress at which scanStateOf last stopped
+	lastScanIndex   int         // index in scans at which scanStateOf last stopped
 	done            bool        // the side was complete when it was last scanned
 }
 
@@ -51,7 +56,7 @@ type scanState struct {
 }
 
 // scanStateOf finds or creates the scanState of one value of a growing buffer. A form or a mail may have a thousand
-// values, which are requested in order. The search therefore resumes after the previous result.
+// values, which are requested in order. The search therefore resumes after the previous result, and wraps around.
 func (s *txSide) scanStateOf(buffer, value int) *scanState {
 	for range s.scans {
 		s.lastScanIndex++
@@ -80,8 +85,8 @@ func (t *txState) reset(set *Set) {
 	}
 }
 
-// txDone marks a transaction that has been evaluated on all its sides, so that a late notification does not evaluate it
-// twice.
+// txDone replaces the txState of a transaction that has been evaluated on all its sides. It keeps a late notification
+// from evaluating the transaction twice.
 type txDone struct{}
 
 // txStateOf returns the state of a transaction, creating it on first use.
@@ -112,6 +117,7 @@ func (w *Worker) evaluateTx(t *txView) {
 	if w.flow == nil {
 		return
 	}
+	// A transaction may belong to another protocol than its flow, as with DNS inside HTTP/2.
 	name := t.Tx.Protocol()
 	t.app = w.flow.App
 	if t.app.String() != name {
@@ -121,8 +127,8 @@ func (w *Worker) evaluateTx(t *txView) {
 			return
 		}
 	}
-	// A frame is a named part of a side's data, such as a record or a line. The rules for frames are grouped under
-	// appFrames, so txApp preserves the real protocol.
+	// A frame is a named part of a side's data, such as a record or a line. It arrives here as a transaction. The rules
+	// for frames are grouped under the pseudo-protocol appFrames, so save the real protocol in txApp first.
 	txApp := appBit(t.app)
 	if _, frame := t.Tx.(*proto.Frame); frame {
 		t.app = appFrames
@@ -200,8 +206,9 @@ func (s *txSide) addCandidate(ruleNum uint32) {
 	}
 }
 
-// collectCandidates scans the buffers that have become final since the last call, and the growing buffers that have
-// enough new data. It reports whether any growing buffer was due for a scan.
+// collectCandidates adds candidates to a side. It scans the buffers that have become final since the last call, and the
+// growing buffers that have enough new data. It also adds the rules without a pattern whose required progress has been
+// reached. It reports whether the side is complete or any growing buffer was due for a scan.
 func (w *Worker) collectCandidates(group *txGroup, t *txView, side *txSide, progress int, complete bool) bool {
 	w.txCandidates.Reset(len(w.set.sigs))
 	base := t.Tx.Base()
@@ -324,8 +331,10 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 		schedule := s.scheduleFor(t.app)
 		other := t.Dir.Other()
 		// A rule is ready when the side is complete. Before that, the side must have reached the progress that the rule
-		// needs. A rule on a growing buffer (grows) also waits until that buffer is due for a scan. The exception is a
-		// rule with a late condition, which may become true at any later point.
+		// needs. A rule on a growing buffer (grows) also waits until that buffer is due for a scan.
+		//
+		// A rule with a late condition (mayMatchLater) does not wait for the buffer. A late condition is one that is
+		// false now but may become true at any later point of the transaction.
 		ready := complete
 		if !complete && schedule.minProgress[t.Dir] <= progress && !s.needsCompleteSide {
 			waitsForBody := schedule.grows && !growingDue && !schedule.mayMatchLater
@@ -364,7 +373,7 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 }
 
 // hasOpenLateCondition reports whether a late condition of the rule may still become true on a side that has reached
-// progress. p.until is the progress at which the condition is last evaluated; 0 means the end of the side.
+// progress. s.lastProgress is the progress at which the condition is last evaluated; 0 means the end of the side.
 func (s *txSchedule) hasOpenLateCondition(progress int) bool {
 	return s.mayMatchLater && (s.lastProgress == 0 || progress < s.lastProgress)
 }
@@ -379,8 +388,9 @@ func (w *Worker) clearPayloadMatch(s *sig) {
 	}
 }
 
-// txMatches reports whether the whole rule holds for one side of a transaction. A rule with the direction "=>" inspects
-// both sides, and must hold for both.
+// txMatches reports whether the whole rule holds for one side of a transaction. A rule with the direction "=>"
+// (bothSidesOfTx) inspects both sides, and must hold for both. If profiling is on (w.costs), txMatches also records the
+// time taken.
 func (w *Worker) txMatches(s *sig, schedule *txSchedule, t *txView) bool {
 	if w.costs == nil {
 		return w.evaluateTxRule(s, schedule, t)
@@ -413,12 +423,14 @@ func (w *Worker) evaluateTxRule(s *sig, schedule *txSchedule, t *txView) bool {
 			return false
 		}
 	}
+	// Run the rule's tests on the transaction's fields.
 	for i := range s.txChecks {
 		protocolTest := s.txChecks[i].testFor(t.app)
 		if !protocolTest.test(w.sideOf(s, t, protocolTest.dirs)) {
 			return false
 		}
 	}
+	// Each part of the rule holds the keywords that apply to one buffer.
 	for i := range s.txBuffers {
 		part := &s.txBuffers[i]
 		f := part.buffer.byApp[t.app]
@@ -426,8 +438,8 @@ func (w *Worker) evaluateTxRule(s *sig, schedule *txSchedule, t *txView) bool {
 		if !w.partMatches(part, f, v) {
 			return false
 		}
-		// A buffer does not count as absent if its side was never sent and the flow is still open: the response might
-		// still have come when the capture ended.
+		// The keyword "absent" matches if a buffer is missing. It does not match if the buffer's whole side was never
+		// sent and the flow is still open. The response might still have come when the capture ended.
 		if part.absent && w.flow.State != flow.StateClosed && fieldCatalog.wasNeverSent(t.app, v) {
 			return false
 		}
@@ -446,7 +458,8 @@ func (w *Worker) sideOf(s *sig, t *txView, dirs dirSet) *field.View {
 	return &w.otherSide
 }
 
-// partMatches reports whether any value of one buffer matches.
+// partMatches reports whether any value of one buffer matches. With the keyword "absent", it also matches if the buffer
+// has no value.
 func (w *Worker) partMatches(p *bufferMatcher, f *field.Buffer, v *field.View) bool {
 	present := false
 	for i := 0; ; i++ {

@@ -9,10 +9,12 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// asn1Check holds the anomalies that the asn1 keyword looks for in a sequence of BER elements.
+// asn1Check holds the anomalies that the asn1 keyword looks for in a sequence of BER elements. If hasMaxLength is set,
+// an element longer than maxLength is an anomaly. Parsing starts at offset, which counts from the previous match if
+// relative is set, and otherwise from the start of the buffer.
 type asn1Check struct {
 	bitStringOverflow bool // look for a bit string that declares more unused bits than it contains
-	doubleOverflow    bool // look for a real number in text form that is longer than maxRealBytes
+	doubleOverflow    bool // look for a real number in text form longer than maxRealBytes
 	maxLength         uint64
 	hasMaxLength      bool
 	offset            int
@@ -101,9 +103,11 @@ const (
 	berRealFormatMask   = 0xc0 // in the first byte of a real number; 0 is the text form
 )
 
-// matches parses consecutive elements and reports whether any has an anomaly. It stops at the first invalid element,
-// and ignores that element's anomalies. Arbitrary bytes can look like an element header, so only valid contents show
-// that the data is really BER. Data that continues after asn1ElementsMax elements does not match.
+// matches parses consecutive elements and reports whether any has an anomaly.
+//
+// It stops at the first invalid element, and ignores that element's anomalies. The reason is that arbitrary bytes can
+// look like an element header, so only valid contents show that the data is really BER. If more data follows after
+// asn1ElementsMax elements, the result is false even if an anomaly was found.
 func (c *asn1Check) matches(data []byte) bool {
 	anomalous := false
 	for range asn1ElementsMax {
@@ -121,8 +125,8 @@ func (c *asn1Check) matches(data []byte) bool {
 }
 
 // parseElement parses the element at the start of data, and returns the bytes after it. depth is the number of nesting
-// levels still allowed. hit reports whether the element has an anomaly, and ok whether it is valid. It looks for
-// anomalies inside sequences and sets, but not inside other constructed elements.
+// levels still allowed. anomalous reports whether the element has an anomaly, and ok whether it is valid. Anomalies in
+// child elements count for sequences and sets, but not for other constructed elements.
 func (c *asn1Check) parseElement(data []byte, depth int) (rest []byte, anomalous, ok bool) {
 	idLen, tag, constructed, universal := berIdentifier(data)
 	if idLen == 0 || depth == 0 {
@@ -145,6 +149,8 @@ func (c *asn1Check) parseElement(data []byte, depth int) (rest []byte, anomalous
 		body, rest = body[:length], body[length:]
 		anomalous = c.hasMaxLength && length > c.maxLength
 	}
+	// This element's children, if any, need no parsing. Its contents are checked only if it is a primitive of a
+	// standard (universal) type.
 	if !isSequenceOrSet && !indefinite {
 		if !universal || constructed {
 			return rest, anomalous, true

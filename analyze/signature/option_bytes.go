@@ -54,9 +54,9 @@ func optIsDataAt(b *builder, o rule.Option) error {
 		return err
 	}
 	// "isdataat:!1,relative" says that no data follows the previous content. It is compiled as a flag of that content
-	// instead of a separate step.
+	// instead of a separate step. Plain(1) is the constant 1, as opposed to a variable.
 	if c := b.previousContent(); c != nil && d.Negated && d.Relative && d.Offset == inspect.Plain(1) {
-		c.EndsWith = true // also for a negated content, where it means "at the end" too
+		c.EndsWith = true // this applies to a negated content too
 		return nil
 	}
 	b.addStep(d, d.Relative)
@@ -75,7 +75,8 @@ var byteOperators = map[string]inspect.Operator{
 	"^":  inspect.Xor,
 }
 
-// parseSourceOption parses an option that the byte keywords share. It reports whether word was one of them.
+// parseSourceOption parses an option that the byte keywords share, and reports whether word was one of them. src
+// describes where and how the keyword reads its number from the payload. A bitmask option is stored in mask.
 func parseSourceOption(src *inspect.Source, mask *uint64, word string) (bool, error) {
 	name, value, _ := strings.Cut(word, " ")
 	value = strings.TrimSpace(value)
@@ -88,6 +89,7 @@ func parseSourceOption(src *inspect.Source, mask *uint64, word string) (bool, er
 		src.Little = true
 	case "string":
 		src.Text = true
+		// The base may follow after a space, as in "string hex".
 		if value != "" {
 			return parseSourceOption(src, mask, value)
 		}
@@ -120,8 +122,9 @@ func parseSourceOption(src *inspect.Source, mask *uint64, word string) (bool, er
 	return true, nil
 }
 
-// useDCE does nothing unless src takes its byte order from DCE/RPC. In that case it marks the rule and, if the rule's
-// header names no application protocol (txApps is 0), restricts the rule to the protocols that carry DCE/RPC.
+// useDCE does nothing unless src takes its byte order from DCE/RPC. In that case it marks the rule as using that byte
+// order. If the rule's header names no application protocol (txApps is 0), useDCE also restricts the rule to the
+// protocols that carry DCE/RPC.
 func (b *builder) useDCE(src *inspect.Source) {
 	if !src.DCE {
 		return
@@ -135,8 +138,8 @@ func (b *builder) useDCE(src *inspect.Source) {
 }
 
 // checkWidth validates the number of bytes that src reads: at most 8 for a binary number, and 23 for a number written
-// as text. A width that comes from a variable is not checked. checkWidth also applies the source's DCE/RPC byte order
-// to the rule.
+// as text. That width, src.Bytes, is either a constant (Plain) or a variable (Var). A variable width is not checked.
+// checkWidth also calls useDCE.
 func (b *builder) checkWidth(src *inspect.Source) error {
 	b.useDCE(src)
 	if src.Bytes.Var != inspect.NoVar {
@@ -291,6 +294,7 @@ func optByteExtract(b *builder, o rule.Option) error {
 	if err != nil {
 		return err
 	}
+	// byte_extract has no bitmask option, so a mask that gets set is rejected below.
 	var mask uint64
 	for _, word := range parts[3:] {
 		name, value, _ := strings.Cut(word, " ")

@@ -19,6 +19,7 @@ const streamBytesMax = 1<<16 - 1
 // relativeMax bounds distance and within, as Suricata does.
 const relativeMax = 1 << 20
 
+// contentKeywords returns the parsers of the Suricata rule keywords that match bytes or modify such a match.
 func contentKeywords() map[string]keyword {
 	return map[string]keyword{
 		"content":      {value: valueNeeded, parse: optContent},
@@ -39,8 +40,8 @@ func contentKeywords() map[string]keyword {
 	}
 }
 
-// parseContent decodes the text of a content: |hex| pieces and escaped characters. Its errors carry their offset in
-// value, which is the first argument of errorAt.
+// parseContent decodes the text of a content: |hex| pieces and escaped characters. Each error carries the offset in
+// value at which it was found.
 func parseContent(value string) (pattern []byte, negated bool, err error) {
 	valueOffset := 0
 	if strings.HasPrefix(value, "!") {
@@ -205,7 +206,8 @@ func optDepth(b *builder, o rule.Option) error {
 		if c.Depth.Plain < int64(len(c.Pattern)) {
 			return errorAt(0, "depth is smaller than the content's %d bytes", len(c.Pattern))
 		}
-		// A constant depth counts from the offset, so their sum is stored, as in Suricata.
+		// The rule's depth counts from the offset, but c.Depth counts from the start of the buffer, as in Suricata. If
+		// both are constants, the offset is therefore added here.
 		if c.HasOffset && c.Offset.Var == inspect.NoVar {
 			c.Depth.Plain += c.Offset.Plain
 		}
@@ -226,6 +228,7 @@ func optOffset(b *builder, o rule.Option) error {
 		return err
 	}
 	c.HasOffset = true
+	// The depth came first, so add the offset to it now, as optDepth does in the opposite order.
 	if c.HasDepth && c.Depth.Var == inspect.NoVar && c.Offset.Var == inspect.NoVar {
 		c.Depth.Plain += c.Offset.Plain
 	}
@@ -288,6 +291,7 @@ func optEndsWith(b *builder, _ rule.Option) error {
 	return nil
 }
 
+// optFastPattern marks the last content, or a part of it, as the pattern by which the prefilter selects the rule.
 func optFastPattern(b *builder, o rule.Option) error {
 	c, err := b.modifiedContent()
 	if err != nil {
@@ -338,6 +342,8 @@ func optBsize(b *builder, o rule.Option) error {
 	return nil
 }
 
+// optAbsent makes the rule match if the current buffer does not exist. With the value or_else, the rule also matches if
+// the buffer exists and its steps match.
 func optAbsent(b *builder, o rule.Option) error {
 	// absent applies neither to the payload (no buffer) nor to a buffer that is a packet header.
 	if b.currentList.buffer == nil || b.currentList.buffer.header != nil {
@@ -353,7 +359,8 @@ func optAbsent(b *builder, o rule.Option) error {
 	return nil
 }
 
-// optPcre reads /expression/flags, with an optional leading ! and optional trailing variables for its groups.
+// optPcre reads /expression/flags. A leading ! negates the match. The flags may be followed by a list of variables in
+// which the expression's capture groups are stored.
 func optPcre(b *builder, o rule.Option) error {
 	value, valueOffset := o.Value, 0
 	negated := strings.HasPrefix(value, "!")
@@ -387,13 +394,18 @@ func optPcre(b *builder, o rule.Option) error {
 	if err := b.addCaptures(step, value[1:end], opt, captures); err != nil {
 		return err
 	}
+	// A flag such as U names the buffer to inspect, so the step goes to that buffer's list.
 	if bufferName != "" && !b.sticky {
 		l := b.listOf(findBuffer(bufferName))
 		l.steps = append(l.steps, step)
 		b.lastPatternList = l
 		return nil
 	}
-	// Inside a sticky buffer the buffer flag is ignored, as in Suricata.
+	// The step goes to the current buffer. Inside a sticky buffer, a flag that names a buffer is ignored, as in
+	// Suricata.
+	//
+	// addStep's argument "relative" only redirects a step to the list of the last content or pcre. A pcre is not
+	// redirected, even if step.Relative is set.
 	b.addStep(step, false /* relative */)
 	if !b.inBase64Data {
 		b.lastPatternList = b.currentList

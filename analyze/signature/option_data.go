@@ -19,7 +19,11 @@ func dataKeywords() map[string]keyword {
 	}
 }
 
-// datasetSpec holds a rule's options for its data set.
+// datasetSpec holds a rule's options for its data set, a named set of values that rules can test and change.
+//
+// load, save and state are file names. The set is initialized from load, and written to save. state names one file that
+// serves both purposes. valueKey and arrayKey locate the values in a JSON file. scored means that each value has a
+// reputation score, as datarep requires.
 type datasetSpec struct {
 	name, kind                 string
 	load, save, state          string
@@ -63,15 +67,16 @@ func parseDatasetOptions(words []string) (spec datasetSpec, err error) {
 		case "array_key":
 			spec.arrayKey = value
 		case "memcap":
-			// 1<<40 is the largest value accepted. The result is a numeric comparison, of which only the number is
-			// used.
+			// number.Parse reads a condition on numbers, here up to 1<<40. memcap is a plain size, so only the
+			// condition's number is used.
 			cond, err := number.Parse(value, 1<<40)
 			if err != nil {
 				return spec, errorAt(0, "memcap %q is no number of bytes", value)
 			}
 			spec.memoryCap = int(cond.Number())
 		case "hashsize", "enrichment_key", "context_key", "remove_key":
-			// Rules do not choose the size of tables, and logging options do not affect detection.
+			// These options are accepted and ignored. hashsize would set the size of the hash table, which rules may
+			// not choose. The others only affect logging.
 		default:
 			return spec, errorAt(0, "%q is not known", name)
 		}
@@ -90,13 +95,14 @@ func parseDatasetOptions(words []string) (spec datasetSpec, err error) {
 	return spec, nil
 }
 
-// openDataset finds or loads the named data set. A writable set survives a reload of the rules, while one that only
-// loads a file is read again.
+// openDataset finds or loads the named data set. A set that is only loaded from a file is read again whenever the rules
+// are reloaded. Any other set keeps its contents across a reload.
 func (b *builder) openDataset(spec datasetSpec) (*dataset.Set, error) {
 	if spec.name == "" {
 		return nil, errorAt(0, "data set has no name")
 	}
-	// b.c.datasets holds the sets of this compilation, and b.c.names those that survive reloads.
+	// b.c is the current compilation of the rules. b.c.datasets holds the sets that it has opened, and b.c.names holds
+	// those that survive reloads.
 	existing := b.c.datasets[spec.name]
 	isLoadOnly := spec.load != "" && spec.save == ""
 	if existing == nil && !isLoadOnly {
@@ -154,6 +160,8 @@ func loadDataset(set *dataset.Set, text string, spec datasetSpec) error {
 	return set.Load(text, spec.scored)
 }
 
+// optDataset reads dataset:command,name[,type …][,load …]. The command is applied to the current sticky buffer. isset
+// and isnotset test membership. set and unset change the set, and match only if it has changed.
 func optDataset(b *builder, o rule.Option) error {
 	parts := splitCommas(o.Value)
 	if len(parts) < 2 {
@@ -195,12 +203,14 @@ func optDataset(b *builder, o rule.Option) error {
 			return set.Remove(data)
 		}
 		_, isMember := set.Has(data)
+		// Data that is not valid for the set's type matches neither isset nor isnotset.
 		return set.IsValidValue(data) && isMember == wantMember
 	}}, false /* relative */)
 	return nil
 }
 
-// optDatarep reads datarep:name,operator,score[,type …][,load …].
+// optDatarep reads datarep:name,operator,score[,type …][,load …]. It matches if the current sticky buffer is in the
+// set, with a reputation score that satisfies the comparison.
 func optDatarep(b *builder, o rule.Option) error {
 	parts := splitCommas(o.Value)
 	if len(parts) < 3 {
@@ -209,6 +219,7 @@ func optDatarep(b *builder, o rule.Option) error {
 	if b.currentList.buffer == nil {
 		return errorAt(0, "datarep needs a sticky buffer before it")
 	}
+	// The operator and the score together form a condition such as ">200". The largest score is 65535.
 	cond, err := number.Parse(parts[1]+parts[2], 65535)
 	if err != nil {
 		return err

@@ -12,6 +12,8 @@ import (
 	"fengsui/capture/stream"
 )
 
+// eventKeywords returns the rule keywords that match engine events, stream sizes and checksums. In their parsers, the
+// first argument of errorAt is the offset of the error within the option's value.
 func eventKeywords() map[string]keyword {
 	return map[string]keyword{
 		"decode-event":    {value: valueNeeded, parse: optDecodeEvent},
@@ -39,7 +41,7 @@ func optDecodeEvent(b *builder, o rule.Option) error {
 		return optStreamEvent(b, o)
 	}
 	e, ok := packet.ParseEvent(name)
-	if name == "afpacket.trunc_pkt" { // raised for truncated frames, but this engine's live capture never truncates one
+	if name == "afpacket.trunc_pkt" { // Suricata raises this for truncated frames, but this engine's live capture never truncates one
 		b.neverMatch()
 		return nil
 	}
@@ -51,13 +53,13 @@ func optDecodeEvent(b *builder, o rule.Option) error {
 }
 
 // neverRaisedStreamEvents lists Suricata's stream events that cannot occur in this engine. Rules on them load and never
-// match. The map is read-only. The reasons, in the order of the entries, are:
-//
-// A flow's packets always reach the worker that owns the flow. A SYN flood that overflows the table gets no further
-// state. Data before the first wanted byte of a stream is never kept.
+// match. The map is read-only.
 var neverRaisedStreamEvents = map[string]bool{
-	"wrong_thread":                       true,
-	"3whs_syn_flood":                     true,
+	// A flow's packets always reach the worker that owns the flow.
+	"wrong_thread": true,
+	// A SYN flood that overflows the table gets no further state.
+	"3whs_syn_flood": true,
+	// Data before the first wanted byte of a stream is never kept.
 	"reassembly_segment_before_base_seq": true,
 }
 
@@ -77,23 +79,26 @@ func optStreamEvent(b *builder, o rule.Option) error {
 	return nil
 }
 
-// optAppEvent reads app-layer-event:protocol.event.
+// optAppEvent parses app-layer-event:protocol.event.
 func optAppEvent(b *builder, o rule.Option) error {
 	protocol, event, ok := strings.Cut(strings.TrimSpace(o.Value), ".")
 	if !ok {
-		// A value without a dot names an event of protocol detection, which belongs to the flow instead of a protocol.
+		// The value has no dot, so the variable protocol holds the whole value. It must name an event of protocol
+		// detection, such as applayer_mismatch_protocol_both_directions. Such an event belongs to the flow instead of a
+		// protocol.
 		appEvent, known := flow.ParseAppEvent(strings.TrimPrefix(protocol, "applayer_"))
 		if !known || !strings.HasPrefix(protocol, "applayer_") {
 			return errorAt(0, "want app-layer-event:protocol.event, or an event of protocol recognition (applayer_…)")
 		}
 		b.needsPerPacketCheck = true
 		b.out.checks = append(b.out.checks, func(w *Worker) bool {
-			// The flow keeps the event's bit set, so raisedNow limits the match to one packet.
+			// The event's bit stays set on the flow. raisedNow is true only for the first packet that sees it, so the
+			// rule matches once.
 			return w.flow != nil && w.flow.AppEvents&appEvent != 0 && w.raisedNow(appEvent)
 		})
 		return nil
 	}
-	if protocol == "ikev2" { // its name up to Suricata 6
+	if protocol == "ikev2" { // the name of the protocol up to Suricata 6
 		protocol = "ike"
 	}
 	events := fieldCatalog.events[protocol]
@@ -110,13 +115,15 @@ func optAppEvent(b *builder, o rule.Option) error {
 		b.neverMatch()
 		return nil
 	}
+	// Translate the name that rules use into the name under which the parser records the anomaly.
 	event, ok = events.names[event]
 	if !ok {
 		return errorAt(len(protocol)+1, "event is not raised here")
 	}
 	check := txCheck{name: o.Name, apps: events.apps}
 	test := func(v *field.View) bool { return slices.Contains(v.Tx.Base().Anomalies, event) }
-	// late repeats the test, as the event may be raised until the transaction ends
+	// Add the test for each application protocol that can raise the event. mayMatchLater makes the engine repeat the
+	// test, because the event may be raised until the transaction ends.
 	events.apps.each(func(app flow.App) {
 		check.tests = append(check.tests, appTest{app: app, dirs: bothDirs, mayMatchLater: true, test: test})
 	})
@@ -195,9 +202,9 @@ func optChecksum(kind packet.Kind, version uint8) func(*builder, rule.Option) er
 	}
 }
 
-// neverRaisedAppEvents are events of Suricata's parsers that cannot occur here, because they report limits that this
-// engine does not have or errors that it tolerates. Rules on them load and never match, so that a set is not rejected
-// for rules that would never alert. It is read-only.
+// neverRaisedAppEvents maps a protocol to the space-separated events of Suricata's parser that cannot occur here. They
+// report limits that this engine does not have, or errors that it tolerates. Rules on them load and never match, so
+// that a rule set is not rejected for rules that would never alert. The map is read-only.
 var neverRaisedAppEvents = map[string]string{
 	"ftp":   "too_many_preliminary_responses",
 	"http":  "invalid_server_port_in_request lzma_memlimit_reached request_line_invalid too_many_warnings unknown_error",
@@ -210,7 +217,7 @@ var neverRaisedAppEvents = map[string]string{
 		"certificate_invalid_validity certificate_invalid_x509name error_message_encountered invalid_tls_header too_many_records_in_packet",
 }
 
-// eventAliases are alternative spellings of events. It is read-only.
+// eventAliases maps an alternative spelling, as protocol.event, to the event's usual name. It is read-only.
 var eventAliases = map[string]string{
 	"http.compression_bomb_limit_reached": "compression_bomb",
 	"ike.weak_crypto_no_auth":             "weak_crypto_noauth",

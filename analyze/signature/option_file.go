@@ -42,6 +42,7 @@ func optFileText(bufferName, prefix string, atEnd bool) func(*builder, rule.Opti
 		if text == "" {
 			return errorAt(0, "text is empty")
 		}
+		// Plain makes a constant operand, as opposed to a variable. Zero leaves the position of the match unrestricted.
 		zero := inspect.Plain(0)
 		c := &inspect.Content{
 			Pattern:  toLowerASCII([]byte(prefix + text)),
@@ -71,8 +72,8 @@ func (b *builder) addFileCheck(name string, dirs dirSet, test func(f *file.File)
 		}
 		return false
 	}
-	// Add the test for each protocol that carries files in one of dirs. The test is late: it may become true only as
-	// more data arrives, so it is evaluated repeatedly.
+	// Add the test for each protocol that carries files in one of dirs. The test may become true only as more data
+	// arrives, so mayMatchLater has it evaluated repeatedly.
 	fieldCatalog.files.each(func(app flow.App) {
 		if in := dirSet(fieldCatalog.fileDirs[app]) & dirs; in != 0 {
 			c.apps |= appBit(app)
@@ -132,7 +133,7 @@ func optFileDigest(algorithm string, sum func([]byte) []byte) func(*builder, rul
 				return false
 			}
 			digest := f.Sum(algorithm)
-			if digest == nil && !f.Cut() { // not computed while streaming, but the whole file is available
+			if digest == nil && !f.Cut() { // The digest was not computed while the file was streaming. Cut is false if Data holds all of the file's bytes.
 				digest = sum(f.Data)
 			}
 			if digest == nil {
@@ -146,7 +147,7 @@ func optFileDigest(algorithm string, sum func([]byte) []byte) func(*builder, rul
 }
 
 // optFileStore reads filestore[:direction[,scope]], which marks the files of a matching transaction for storage. The
-// rule matches only if there is a file.
+// rule matches only if there is a file. The scope is validated, but has no effect.
 func optFileStore(b *builder, o rule.Option) error {
 	var dirs dirSet
 	scope := ""

@@ -12,8 +12,12 @@ import (
 	"fengsui/capture/stream"
 )
 
-// flowKeywords returns the Suricata keywords that test a flow. In their parsers, b.out is the signature being built,
-// and the first argument of errorAt is the offset of the error in the option's value.
+// flowKeywords returns the Suricata keywords that test a flow.
+//
+// In their parsers, b.out is the signature being built, and each function in its checks must return true for the
+// signature to match. Setting b.needsPerPacketCheck stops the engine from evaluating the signature only once per flow.
+// The first argument of errorAt is the offset of the error in the option's value. The second argument of number.Parse
+// is the largest number allowed.
 func flowKeywords() map[string]keyword {
 	return map[string]keyword{
 		"flow":        {value: valueNeeded, parse: optFlow},
@@ -75,8 +79,9 @@ func optFlow(b *builder, o rule.Option) error {
 			return errorAt(strings.Index(o.Value, word), "%q is no state of a flow", strings.TrimSpace(word))
 		}
 	}
-	// A TCP rule cannot inspect both the reassembled stream and single packets. Other keywords can set these two flags
-	// too, so the conflict is reported here only if this option contains only_stream or no_stream.
+	// A TCP rule cannot require both the reassembled stream and single packets. Other keywords can set wantsStream and
+	// wantsPacket too. The conflict is therefore reported here only if this option took part in it, by containing
+	// only_stream or no_stream.
 	inspectsBoth := s.wantsStream && s.wantsPacket && s.protos == protoTCP
 	streamConflict := inspectsBoth && strings.Contains(o.Value, "_stream")
 	switch {
@@ -110,6 +115,7 @@ func optFlowAge(b *builder, o rule.Option) error {
 	return nil
 }
 
+// optFlowCount returns the parser of a keyword such as flow.pkts_toserver:>3. get reads the counter to test.
 func optFlowCount(get func(*flow.Flow) uint64) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		cond, err := number.Parse(o.Value, 1<<62)
@@ -122,7 +128,8 @@ func optFlowCount(get func(*flow.Flow) uint64) func(*builder, rule.Option) error
 	}
 }
 
-// optFlowCountByDirection reads keywords such as flow.pkts:toserver,>3.
+// optFlowCountByDirection returns the parser of a keyword whose value names the direction, such as
+// flow.pkts:toserver,>3. get reads the counter to test.
 func optFlowCountByDirection(get func(*flow.Counters) uint64) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		direction, text, ok := strings.Cut(o.Value, ",")
@@ -197,8 +204,8 @@ func optTCPSession(b *builder, o rule.Option) error {
 	return nil
 }
 
-// namedApps returns the flow protocols that a name in app-layer-protocol covers. Unless exact is set, these include the
-// protocols that carry it.
+// namedApps returns the application protocols that a name in app-layer-protocol matches. Unless exact is set, these
+// include the protocols that can carry the named one. For example, "dcerpc" also matches SMB flows.
 func (b *builder) namedApps(name string, exact bool) (appSet, error) {
 	app, ok := parseApp(name)
 	switch {
@@ -263,9 +270,12 @@ func optAppProto(b *builder, o rule.Option) error {
 // has reports whether the set contains a protocol.
 func (s appSet) has(app flow.App) bool { return s&appBit(app) != 0 }
 
-// appModes maps each mode of app-layer-protocol to a function that returns the two protocols of the flow to check. It
-// is enough that either is listed in the rule, and a mode that checks a single protocol returns it twice. The map is
-// read-only.
+// appModes maps each mode of app-layer-protocol to a function that returns two protocols of the flow. The rule matches
+// if it lists either of them. A mode that checks a single protocol returns it twice. The map is read-only.
+//
+// In a flow, App is the protocol of the whole flow, and AppDir holds the protocol detected in each direction. AppBefore
+// is the protocol before the latest protocol change. w.dir is the direction of the current packet. The mode "final"
+// falls back to the protocol of that direction while App is unknown.
 var appModes = map[string]func(w *Worker) (one, other flow.App){
 	"final":    func(w *Worker) (flow.App, flow.App) { return w.flow.App, cmp.Or(w.flow.App, w.flow.AppDir[w.dir]) },
 	"original": func(w *Worker) (flow.App, flow.App) { return w.flow.AppBefore, w.flow.AppBefore },

@@ -10,8 +10,12 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// metaKeywords returns the keywords that describe a rule. A rule that tests only addresses is evaluated once per flow
-// and direction instead of for every packet. allowedInAddressOnly marks the keywords that such a rule may contain.
+// metaKeywords returns the keywords that describe a rule. Their parse functions store the results in b.out, the rule
+// being compiled. They report an invalid value with errorAt, whose first argument is the offset of the error in the
+// value.
+//
+// A rule that tests only addresses is evaluated once per flow and direction instead of for every packet.
+// allowedInAddressOnly marks the keywords that such a rule may contain.
 func metaKeywords() map[string]keyword {
 	return map[string]keyword{
 		"msg": {value: valueNeeded, parse: optMsg, allowedInAddressOnly: true},
@@ -56,6 +60,7 @@ func optMsg(b *builder, o rule.Option) error {
 	return nil
 }
 
+// optNumber returns a parse function that stores a 32-bit number in the given field of the rule.
 func optNumber(field func(*sig) *uint32) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		n, err := parseUint(rule.Unquote(o.Value), 1<<32-1)
@@ -67,6 +72,8 @@ func optNumber(field func(*sig) *uint32) func(*builder, rule.Option) error {
 	}
 }
 
+// optClass sets the rule's class. A configured class takes precedence over a built-in one. The class also supplies the
+// priority, unless the rule has a priority option.
 func optClass(b *builder, o rule.Option) error {
 	name := strings.ToLower(o.Value)
 	class, ok := b.c.opt.Classes[name]
@@ -147,8 +154,8 @@ func optAlert(b *builder, _ rule.Option) error {
 	return nil
 }
 
-// optConfig reads config:logging disable,type tx,scope tx, which suppresses the transaction's event. Rules cannot
-// change other settings.
+// optConfig parses the option "config:logging disable,type tx,scope tx", which suppresses the event of the matching
+// transaction. Rules cannot change other settings.
 func optConfig(b *builder, o rule.Option) error {
 	parts := splitCommas(o.Value)
 	collapseSpaces := func(s string) string { return strings.Join(strings.Fields(s), " ") }
@@ -193,6 +200,7 @@ func (b *builder) buildPlaceholder() (*sig, *Refusal) {
 		}
 	}
 	s := b.out
+	// Fill in a valid header. Its values are arbitrary, because the rule never matches.
 	s.Action = Alert
 	s.phase = phasePacket
 	s.protos = protoTCP
@@ -230,7 +238,8 @@ func optRequires(b *builder, o rule.Option) error {
 	return nil
 }
 
-// engineSatisfies evaluates version constraints such as ">= 8", ">= 7.0.3 < 8" and "< 8 | >= 9".
+// engineSatisfies reports whether the engine's version meets constraints such as ">= 8", ">= 7.0.3 < 8" and "< 8 | >=
+// 9". "|" separates alternatives, and all comparisons within an alternative must hold.
 func engineSatisfies(text string) bool {
 	for _, alternative := range strings.Split(text, "|") {
 		allMet := true
@@ -261,7 +270,8 @@ func engineSatisfies(text string) bool {
 	return false
 }
 
-// compareEngineVersion returns 1, 0 or -1 if the engine's version is above, equal to or below text.
+// compareEngineVersion returns 1, 0 or -1 if the engine's version is above, equal to or below the version in text. It
+// compares only the parts that text has, and returns -1 if it reaches a part that is invalid.
 func compareEngineVersion(text string) int {
 	// ours is the Suricata version that this engine claims to be: major, minor and patch release.
 	ours := []int{engineMajor, engineMinor, 8}

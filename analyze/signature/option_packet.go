@@ -10,8 +10,9 @@ import (
 	"fengsui/capture/packet"
 )
 
-// packetKeywords returns the rule keywords that test a single packet. The first argument of packetNumberKeyword is the
-// field's largest value. allowedInAddressOnly allows a keyword in rules that are evaluated only once per flow.
+// packetKeywords returns the rule keywords that test a single packet. The arguments of packetNumberKeyword are the
+// field's largest value, a function that reports whether a packet has the field, and one that returns the field.
+// allowedInAddressOnly allows a keyword in address-only rules, which are evaluated only once per flow.
 func packetKeywords() map[string]keyword {
 	return map[string]keyword{
 		"dsize": {value: valueNeeded, parse: optDsize},
@@ -144,8 +145,12 @@ func isPacketTooBig(p *packet.Packet) bool {
 	return p.Kind == packet.KindICMPv6 && p.ICMP.Type == icmpv6PacketTooBig
 }
 
-// addPacketCheck adds a condition on the packet itself, so that the rule is evaluated on each packet. The pseudo
-// packet, which the engine generates at the end of a flow, never meets the condition.
+// addPacketCheck adds a condition on the packet itself to the rule being compiled, b.out. The rule is then evaluated on
+// each packet rather than once per flow. The pseudo packet, which the engine generates at the end of a flow, never
+// meets the condition.
+//
+// Keywords that test only the addresses or the protocol, which are the same for a whole flow, append to b.out.checks
+// directly instead.
 func (b *builder) addPacketCheck(test func(p *packet.Packet) bool) {
 	b.out.needsRealPacket = true
 	b.out.wantsPacket = true
@@ -180,7 +185,8 @@ func optDsize(b *builder, o rule.Option) error {
 	if maxSize, ok := cond.Max(); ok {
 		b.out.dsizeMax = int(maxSize)
 	}
-	// this condition is about payload bytes, so they must be available for inspection
+	// A condition of the form !n, or one that an empty payload fails, also needs a payload that rules may inspect.
+	// w.payload returns none if, for example, the flow is encrypted or bypassed.
 	if cond.IsNotEqual() || !cond.Match(0) {
 		b.out.checks = append(b.out.checks, func(w *Worker) bool { return len(w.payload()) > 0 })
 	}
@@ -266,7 +272,8 @@ func toUpperRune(c rune) rune {
 	return c
 }
 
-// optFragBits reads fragbits:[!|*|+]MDR. The letters stand for more fragments, don't fragment and reserved.
+// optFragBits reads fragbits:[!|*|+]MDR. The letters stand for more fragments, don't fragment and reserved. The
+// modifiers are those of optFlags, except that + also requires another bit to be set.
 func optFragBits(b *builder, o rule.Option) error {
 	mode := byte('=')
 	var want uint8
@@ -388,6 +395,7 @@ func optGeoIP(b *builder, o rule.Option) error {
 	}
 	countryMatches := func(addr netip.Addr) bool {
 		country := locate(addr)
+		// The country must be in the list or, if the list is negated, not in it. An unknown country never matches.
 		return country != "" && countries[country] != negated
 	}
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {

@@ -77,6 +77,9 @@ func (b *builder) recordBitUse(use *bitUse, c bitCommand) {
 // optFlowbits reads flowbits:command,name[|name…] and flowbits:noalert. Like the other keywords in this file, it adds
 // to the compiled rule b.out either a check, which must hold for the rule to match, or an effect, which runs after a
 // match.
+//
+// b.c is the compiler of the whole rule set. Its names table gives each name of a bit or variable a number, by which
+// the rules refer to it. The first argument of errorAt is the offset of the error in the option's value.
 func optFlowbits(b *builder, o rule.Option) error {
 	word, name, hasName := strings.Cut(o.Value, ",")
 	word = strings.TrimSpace(word)
@@ -276,6 +279,7 @@ func optFlowint(b *builder, o rule.Option) error {
 		*use |= bitReads
 		b.out.checks = append(b.out.checks, func(w *Worker) bool {
 			_, ok := w.flowint(nameID)
+			// The variable must be set for isset, and unset for the other two operations.
 			return w.flow != nil && ok == (op == "isset")
 		})
 		return nil

@@ -29,8 +29,9 @@ var thresholdKinds = map[string]track.Kind{
 	"limit": track.Limit, "threshold": track.Threshold, "both": track.Both, "backoff": track.Backoff,
 }
 
-// parseThreshold reads the words that threshold, detection_filter and threshold.config share: track, count, and seconds
-// or multiplier. If needType is set, type is required too.
+// parseThreshold parses the comma-separated parts that threshold, detection_filter and threshold.config share. Each
+// part is a name and a value. The required parts are track, count, and either seconds or multiplier. If needType is
+// set, type is required too.
 func parseThreshold(parts []string, needType bool) (spec track.Spec, err error) {
 	seen := map[string]bool{}
 	partCount := 3

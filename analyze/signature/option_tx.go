@@ -13,6 +13,7 @@ import (
 	"fengsui/capture/flow"
 )
 
+// txKeywords returns the keywords on transactions that have a parser of their own.
 func txKeywords() map[string]keyword {
 	return map[string]keyword{
 		"urilen":          {value: valueNeeded, parse: optURILen},
@@ -21,8 +22,9 @@ func txKeywords() map[string]keyword {
 	}
 }
 
-// fieldKeyword compiles a keyword that package field defines as a Number or a Test, and adds it to the rule's checks on
-// transactions. done is false if package field defines no such keyword.
+// fieldKeyword compiles a keyword that package field defines, and adds it to the rule's checks on transactions. The
+// keyword is either a field.Number, which compares numbers, or a field.Test, which parses its own value. done is false
+// if package field defines no such keyword.
 func (b *builder) fieldKeyword(o rule.Option) (done bool, err error) {
 	c := txCheck{name: o.Name}
 	if byApp := fieldCatalog.numbers[o.Name]; byApp != nil {
@@ -65,6 +67,8 @@ func addApps[T any](c *txCheck, byApp map[flow.App]*T, makeTest func(def *T) (ap
 	return nil
 }
 
+// numberTests compiles a numeric keyword for each protocol. In a keyword's definition, Need is the progress that a side
+// must reach before it is tested, and Late means that values may still appear after that.
 func (b *builder) numberTests(check *txCheck, byApp map[flow.App]*field.Number, o rule.Option) error {
 	if o.Value == "" {
 		return errorAt(0, "needs a value")
@@ -76,7 +80,7 @@ func (b *builder) numberTests(check *txCheck, byApp map[flow.App]*field.Number, 
 		}
 		t := appTest{dirs: dirSet(def.Dirs), minProgress: def.Need, mayMatchLater: def.Late}
 		get := def.Get
-		// This condition needs the complete list of values. Any other holds as soon as one value matches.
+		// This condition needs the complete list of values. Any other condition holds as soon as one value matches.
 		if m.NeedsAllValues() {
 			check.needsCompleteSide = true
 			t.test = func(v *field.View) bool { return m.Match(func(i int) (uint64, bool) { return get(v, i) }) }
@@ -98,6 +102,8 @@ func (b *builder) numberTests(check *txCheck, byApp map[flow.App]*field.Number, 
 	})
 }
 
+// otherTests compiles a field.Test keyword for each protocol. If the definition sets Late, the test is repeated as the
+// side is parsed. The repetition ends at the progress Until or, if Until is 0, when the side is complete.
 func (b *builder) otherTests(check *txCheck, byApp map[flow.App]*field.Test, o rule.Option) error {
 	return addApps(check, byApp, func(def *field.Test) (appTest, error) {
 		switch {
@@ -138,6 +144,7 @@ func optURILen(b *builder, o rule.Option) error {
 	}
 	uriList := b.listOf(findBuffer(name))
 	uriList.steps = append(uriList.steps, &inspect.Check{Test: func(data []byte) bool { return cond.Match(uint64(len(data))) }})
+	// End the sticky buffer, as the keyword pkt_data does.
 	return optPktData(b, o)
 }
 
@@ -167,16 +174,18 @@ func optAppState(b *builder, o rule.Option) error {
 		return b.addStage(rest, beforeStage)
 	}
 	if rest, ok := strings.CutPrefix(name, ">"); ok {
+		// "After a stage" is compiled as "at the next stage".
 		return b.addStage(rest, func(stages []field.Stage) appTest { return atStage(stages[1:]) })
 	}
 	return b.addStage(name, atStage)
 }
 
-// addStage adds a condition on a stage, which is a named point in the progress of one side of a transaction. compile
-// builds the test. Its argument lists the named stage, followed by all later stages of the same side.
+// addStage adds a condition on the stage with the given name. compile builds the test. The argument of compile lists
+// the named stage, followed by all later stages of the same side.
 func (b *builder) addStage(name string, compile func(stages []field.Stage) appTest) error {
 	protocol, _, _ := strings.Cut(b.src.Proto.Text, ":")
 	app, _ := parseApp(protocol)
+	// DNS over HTTP/2 uses the stages of HTTP/2.
 	if app == flow.AppDoH2 {
 		app = flow.AppHTTP2
 	}
@@ -184,6 +193,8 @@ func (b *builder) addStage(name string, compile func(stages []field.Stage) appTe
 		return fmt.Errorf("%s has no stages: name an application protocol in the header", protocol)
 	}
 	for dir, side := range [2]string{"request", "response"} {
+		// Every side has these two stages, around those that the protocol defines. Need is the progress at which a
+		// stage is reached.
 		started := field.Stage{Name: side + "_started"}
 		complete := field.Stage{Name: side + "_complete", Need: math.MaxInt}
 		stages := slices.Concat([]field.Stage{started}, fieldCatalog.stages[app][dir], []field.Stage{complete})
@@ -205,14 +216,16 @@ func (b *builder) addStage(name string, compile func(stages []field.Stage) appTe
 	return fmt.Errorf("%q is not a stage of %s", name, protocol)
 }
 
-// atStage returns a test that holds once a side has reached stages[0]. If stages[1] needs more progress, the test is
-// marked late, which means that it is evaluated again until the side reaches stages[1].
+// atStage returns a test that holds once a side has reached stages[0]. It never holds if stages is empty. If stages[1]
+// needs more progress, a failed test is repeated until the side reaches stages[1].
 func atStage(stages []field.Stage) appTest {
 	if len(stages) == 0 {
 		return appTest{test: func(*field.View) bool { return false }}
 	}
 	s := stages[0]
 	t := appTest{
+		// After sets the same progress for both sides. Passed, which is optional, rules out a side that skipped the
+		// stage because its flow ended.
 		minProgress: field.After(s.Need),
 		test:        func(v *field.View) bool { return s.Passed == nil || s.Passed(v) },
 	}

@@ -27,8 +27,8 @@ func (v *variableValues) set(nameID uint32, text []byte) {
 	}
 }
 
-// variablesIn returns the variables of the current packet ("pkt") or of its flow ("flow"). For "flow" it returns nil if
-// the packet has no flow.
+// variablesIn returns the variables of the current packet (scope "pkt") or of its flow (scope "flow"). For "flow" it
+// returns nil if the packet has no flow.
 func (w *Worker) variablesIn(scope string) *variableValues {
 	switch {
 	case scope == "pkt":
@@ -64,7 +64,7 @@ func optVariable(b *builder, o rule.Option) error {
 	// evaluated.
 	b.c.sortKeyOf(b.out).variables |= bitReads
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
-		// A flow without rare state has no variables. Return before w.variables allocates that state.
+		// A flow without rare state has no variables. Return before w.variablesIn allocates that state.
 		if scope == "flow" && (w.flowState == nil || w.flowState.rare == nil) {
 			return false
 		}
@@ -127,9 +127,11 @@ func (b *builder) addCaptures(step *inspect.Regex, pattern string, opt pcre.Opti
 		if err != nil {
 			return err
 		}
+		// Names are numbered per keyword, so this is the number that flowvar or pktvar gets for the same name.
 		nameID := b.c.names.number(scope+"var", name)
 		step.Groups = append(step.Groups, inspect.Group{Expr: group, Name: nameID})
 		b.c.sortKeyOf(b.out).variables |= bitChanges
+		// An effect runs once the whole rule has matched. It copies the captured text into the variable.
 		b.out.effects = append(b.out.effects, func(w *Worker) {
 			if text, target := w.scratch.Captured[nameID], w.variablesIn(scope); text != nil && target != nil {
 				target.set(nameID, text)

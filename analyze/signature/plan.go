@@ -19,7 +19,7 @@ func (b *builder) finish() (keyword string, err error) {
 	} else if b.inBase64Data {
 		return "base64_data", errors.New("nothing follows base64_data")
 	}
-	// A sticky buffer without keywords imposes no condition.
+	// Compile the keywords of each buffer. addList skips a buffer that the rule selects but does not test.
 	for _, l := range b.lists {
 		if err := b.addList(l); err != nil {
 			name := "content"
@@ -37,7 +37,7 @@ func (b *builder) finish() (keyword string, err error) {
 
 // addList compiles the keywords of one buffer and adds them to the rule. A list without a buffer applies to the
 // payload, a header buffer applies to a packet header, and any other buffer is part of an application-layer
-// transaction.
+// transaction. l.absent means that the rule matches if the buffer does not exist.
 func (b *builder) addList(l *stepList) error {
 	if len(l.steps) == 0 && !l.absent {
 		return nil
@@ -71,15 +71,15 @@ func (b *builder) addList(l *stepList) error {
 	return nil
 }
 
-// schedule determines on which transactions the rule can match, and when. The rule's transaction keywords are its buffers
-// (s.parts) and its other tests (s.txChecks). The rule gets one plan for each protocol that supports all these keywords
-// in a common direction.
+// schedule determines on which transactions the rule can match, and when. The rule's transaction keywords are its
+// buffers (parts) and its other tests (txChecks). The rule gets one txSchedule for each protocol that supports all
+// these keywords in a common direction.
 func (b *builder) schedule() (keyword string, err error) {
 	compiled := b.out
 	if len(compiled.txBuffers) == 0 && len(compiled.txChecks) == 0 {
 		return "", nil
 	}
-	// A rule with the frame keyword inspects the parser's raw records, and is planned separately.
+	// A rule with the frame keyword inspects the parser's raw records, and is scheduled separately.
 	if compiled.inspectsRecords() {
 		return "frame", b.scheduleFrame()
 	}
@@ -136,13 +136,13 @@ func (b *builder) schedule() (keyword string, err error) {
 	return "", nil
 }
 
-// scheduleFor makes the plan for one protocol. badKeyword names the keyword that leaves no possible direction.
+// scheduleFor makes the schedule for one protocol. badKeyword names the keyword that leaves no possible direction.
 func (b *builder) scheduleFor(app flow.App) (sched txSchedule, badKeyword string) {
 	compiled := b.out
 	sched = txSchedule{app: app, dirs: compiled.dirs}
-	// addRequirement restricts the plan to one keyword's directions, and reports whether a direction remains. need
+	// addRequirement restricts the schedule to one keyword's directions, and reports whether a direction remains. need
 	// gives, for each direction, the parsing progress that the transaction must reach before the keyword can be
-	// evaluated.
+	// evaluated. A rule that inspects both sides of a transaction is not restricted.
 	addRequirement := func(name string, dirs dirSet, need [2]int) bool {
 		if !compiled.bothSidesOfTx {
 			sched.dirs &= dirs
@@ -172,11 +172,11 @@ func (b *builder) scheduleFor(app flow.App) (sched txSchedule, badKeyword string
 		if !test.mayMatchLater {
 			continue
 		}
-		// A late test may become true after its first evaluation, so it is repeated. t.until is the progress at which
-		// the repetition stops; 0 means that it continues until that side of the transaction is complete. The plan is
-		// repeated for as long as any of its late tests is.
+		// This test may become true after its first evaluation, so it is repeated. lastProgress is the parsing progress
+		// at which the repetition stops. 0 means that it continues until that side of the transaction is complete. The
+		// schedule takes the latest stop among its repeated tests.
 		switch {
-		case !sched.mayMatchLater: // the plan's first late test
+		case !sched.mayMatchLater: // the schedule's first repeated test
 			sched.lastProgress = test.lastProgress
 		case sched.lastProgress == 0 || test.lastProgress == 0:
 			sched.lastProgress = 0
@@ -200,7 +200,8 @@ func (b *builder) classify() (keyword string, err error) {
 		compiled.phase = phaseTx
 		for i := range compiled.txBuffers {
 			part := &compiled.txBuffers[i]
-			// Absence, and conditions on the end of a growing buffer, can be decided only when the side is complete.
+			// Two kinds of condition can be decided only when the side is complete. One is that a buffer is absent. The
+			// other depends on the end of a buffer that grows as more data arrives.
 			dependsOnEnd := part.buffer.grows && needsEnd(part.program)
 			if part.absent || dependsOnEnd {
 				compiled.needsCompleteSide = true

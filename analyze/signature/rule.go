@@ -14,7 +14,7 @@ import (
 // Action is a rule's action. The constants are in the order in which rules are evaluated.
 type Action uint8
 
-// Actions.
+// These are the actions that a rule can have.
 const (
 	Pass Action = iota
 	Drop
@@ -122,13 +122,16 @@ type txCheck struct {
 	needsCompleteSide bool // can only be evaluated when the side is complete
 }
 
-// appTest is the test of a txCheck for one protocol's transactions.
+// appTest is the test of a txCheck for one protocol's transactions. dirs holds the sides that it inspects, where the
+// request is toServer. minProgress, indexed by direction, is the progress that each side must reach before the test can
+// run.
 type appTest struct {
 	app           flow.App
 	dirs          dirSet
 	minProgress   [2]int
 	mayMatchLater bool // may become true later, so it is evaluated again until the side is complete
-	// with mayMatchLater: stop after an evaluation at this progress; 0 means when the side is complete
+	// lastProgress applies only with mayMatchLater. Once the test has run at this progress, it is not repeated. 0 means
+	// that it is repeated until the side is complete.
 	lastProgress int
 	test         func(v *field.View) bool
 }
@@ -150,11 +153,16 @@ type txSchedule struct {
 	minProgress   [2]int // progress that each side must reach before the rule can be evaluated
 	grows         bool   // one of its buffers may still grow after that
 	mayMatchLater bool   // a condition may become true later, so it is evaluated again until the side is complete
-	// with mayMatchLater: stop after an evaluation at this progress; 0 means when the side is complete
+	// lastProgress has the same meaning as in appTest.
 	lastProgress int
 }
 
-// sig is one compiled rule.
+// sig is one compiled rule (signature). Its fields hold, in order, the conditions of the rule's header, its conditions
+// on the flow and the packet, its conditions on bytes and transactions, and the actions that follow a match.
+//
+// wantsPacket and wantsStream say whether the payload keywords inspect single packets or the reassembled TCP stream.
+// tags come from the tag keyword. thresholds, filter and suppressions limit which matches become alerts, and
+// rateFilters change the rule's action while it matches too often.
 type sig struct {
 	Meta
 	num   uint32 // index in Set.sigs, which is the evaluation order
@@ -174,7 +182,7 @@ type sig struct {
 	noFrag, onlyFrag            bool
 	onlyStream                  bool // never inspects single packets
 	matchesEmpty                bool // its payload keywords match an empty payload
-	addressOnlyButNegated       bool // tests only the endpoints, but a negated address keeps it out of phaseAddress
+	addressOnlyButNegated       bool // would be in phaseAddress if it had no negated address
 	protocolDetectionOnly       bool // evaluated only on the packet that decides the protocol
 
 	checks              []check
@@ -185,7 +193,7 @@ type sig struct {
 	headers             []bufferMatcher  // packet header buffers
 	txBuffers           []bufferMatcher  // transaction buffers
 	txChecks            []txCheck
-	schedules           []txSchedule // phaseTx: one for each protocol whose transactions it inspects
+	schedules           []txSchedule // in phaseTx, one for each protocol whose transactions the rule inspects
 	needsCompleteSide   bool         // tests for absence or for the end of a buffer
 
 	usesDCEByteOrder bool // reads numbers in the byte order of a DCE/RPC call

@@ -101,16 +101,17 @@ func (g *txGroup) addGrowing(prefilter bufferPrefilter) {
 
 // group holds the rules and prefilters for the packets of one kind and direction.
 type group struct {
-	addressRules       []uint32 // numbers of the rules that are evaluated only once per flow and direction
+	addressRules       []uint32 // numbers of the phaseAddress rules, which are evaluated once per flow and direction
 	patternless        ruleList // evaluated on every packet
 	packet             *slot    // payload of single packets
 	unstreamed         *slot    // payload of packets that are in no stream, for rules that prefer streams
 	stream             *slot    // stream chunks
-	patternlessPayload ruleList // rules without a pattern that inspect stream chunks or payload
+	patternlessPayload ruleList // TCP rules without a pattern; evaluated only when there is payload or a stream chunk
 	txNeedsChunks      bool     // a transaction rule also inspects stream chunks, so workers must keep them
 }
 
-// Set is a compiled rule set, immutable and safe for concurrent use.
+// Set is a compiled rule set, immutable and safe for concurrent use. Each compiled rule is a sig (signature), and a
+// rule's number is its index in the evaluation order.
 type Set struct {
 	sigs         []*sig
 	ruleCount    int
@@ -140,6 +141,8 @@ type assembler struct {
 	matchers map[tableKey]bufferMatcher
 }
 
+// tableKey identifies the prefilter table of one transaction buffer: the protocol, the direction, the buffer's name,
+// and the transforms that are applied to the buffer before the search.
 type tableKey struct {
 	app            flow.App
 	dir            flow.Direction
@@ -148,7 +151,7 @@ type tableKey struct {
 }
 
 // assemble builds a Set from compiled rules. It files each rule by its phase, which says whether the rule is evaluated
-// once per flow, on each packet or on transactions. loaded is the result for Set.Len.
+// once per flow (phaseAddress), on each packet or on transactions. ruleCount is the result for Set.Len.
 func (c *compiler) assemble(sigs []*sig, ruleCount int) *Set {
 	a := &assembler{
 		set:      &Set{sigs: sigs, ruleCount: ruleCount},
@@ -221,6 +224,10 @@ func (a *assembler) keepChunks(s *sig) {
 
 // addPayload registers the payload pattern of a rule in the prefilters of its groups. When a single packet is searched,
 // the rule's dsize keyword also limits the offset at which the pattern can end. A pattern.to of 0 means no limit.
+//
+// Only TCP has streams, so the other kinds use the packet slot alone. A TCP rule can inspect single packets
+// (wantsPacket), the reassembled stream (wantsStream), or both. If it does not ask for single packets, it is still
+// tried on the packets that are in no stream.
 func (a *assembler) addPayload(s *sig, pattern prefilterPattern) {
 	inPacket := pattern
 	if s.phase == phasePacket && s.dsizeMax > 0 && (pattern.to == 0 || s.dsizeMax < pattern.to) {
@@ -247,8 +254,9 @@ func (a *assembler) addPayload(s *sig, pattern prefilterPattern) {
 	})
 }
 
-// addTx registers the pattern of a rule in the prefilter of the buffer that p inspects. It does so for each of the
-// rule's protocols (s.plans has one entry for each), and for each direction in which that protocol has the buffer.
+// addTx registers the pattern of a rule in the prefilter of the buffer that matcher inspects. s.schedules has one entry
+// for each of the rule's protocols. The pattern is registered for each of those protocols, in each direction in which
+// the protocol has the buffer and the rule inspects it.
 func (a *assembler) addTx(s *sig, matcher *bufferMatcher, pattern prefilterPattern) {
 	for i := range s.schedules {
 		schedule := &s.schedules[i]
@@ -292,6 +300,7 @@ func (a *assembler) finish() {
 	for kind := range a.slots {
 		for dir := range a.slots[kind] {
 			g := &a.set.groups[kind][dir]
+			// groupFields points to the field of g that receives each slot. The field stays nil if the slot is empty.
 			groupFields := [slotsPerGroup]**slot{
 				packetSlot:     &g.packet,
 				unstreamedSlot: &g.unstreamed,

@@ -10,28 +10,29 @@ import (
 )
 
 // slot holds the payload patterns for one kind of packet, one direction and one source of data (packets or stream
-// chunks).
+// chunks). The patterns are compiled into prefilter tables. One search with such a table finds the rules that are worth
+// evaluating, which are called candidates.
 //
-// Rules specify protocols and ports, so only a few of the patterns apply to any one packet. Packets are therefore
-// divided into classes, by their application protocol and the classes of their two ports. Each class has a table of
-// just its own patterns, built by the worker that sees its first packet.
+// Rules specify protocols and ports, so only a few of the patterns apply to any one packet. Ports that no rule of the
+// slot tells apart form a port class. Packets with the same application protocol and the same two port classes form a
+// packet class. Each packet class has a table of just its own patterns, built by the worker that sees its first packet.
 type slot struct {
 	entries   []slotEntry
-	fullTable *prefilter.Table // all patterns, for when there are too many classes
-	apps      appSet           // protocols that its rules distinguish
+	fullTable *prefilter.Table // all patterns, for when there are too many packet classes
+	apps      appSet           // application protocols that the slot's rules name
 	dst, src  portClasses
 	number    uint8 // index among the slots of its rule set
-	tcp       bool  // distinguishes established flows from others, as nearly all TCP rules do
+	tcp       bool  // packets outside established flows get separate tables, because nearly all TCP rules skip them
 }
 
-// slotEntry is a rule's pattern.
+// slotEntry is a pattern with the compiled rule (sig) that it belongs to.
 type slotEntry struct {
 	pattern prefilter.Pattern
 	sig     *sig
 }
 
-// classKey identifies a table. From the high bits down, it holds the slot's number (8 bits), the application protocol
-// (8 bits), and the classes of the destination and source ports (16 bits each).
+// classKey identifies a packet class, and so its table. From the high bits down, it holds the slot's number (8 bits),
+// the application protocol (8 bits), and the port classes of the destination and the source (16 bits each).
 type classKey uint64
 
 // notEstablished marks the key of packets outside established flows.
@@ -59,7 +60,7 @@ func (c *portClasses) classOfPort(port uint16) uint16 {
 	return c.classOf[port]
 }
 
-// representative returns a representative port of a class.
+// representative returns the lowest port of a port class.
 func (c *portClasses) representative(class uint16) uint16 {
 	if c.classOf == nil {
 		return 0
@@ -70,6 +71,7 @@ func (c *portClasses) representative(class uint16) uint16 {
 // classifyPorts computes the equivalence classes of ports under the given sets.
 func classifyPorts(sets []*address.Ports) portClasses {
 	var c portClasses
+	// A boundary is a port at which a range of one of the sets begins, or the first port after such a range.
 	boundaries := []int{0}
 	for _, s := range sets {
 		s.Edges(func(port int) { boundaries = append(boundaries, port) })
@@ -81,7 +83,7 @@ func classifyPorts(sets []*address.Ports) portClasses {
 	}
 	c.classOf = make([]uint16, 1<<16)
 	classByMembership := map[string]uint16{}
-	// Between two edges, all ports belong to the same sets. Ranges with the same membership form one class.
+	// Between two boundaries, all ports belong to the same sets. Ranges with the same membership form one class.
 	membership := make([]byte, len(sets))
 	for i, from := range boundaries {
 		to := 1 << 16
@@ -147,11 +149,12 @@ func (s *slot) build(cache *prefilter.Cache, count int, include func(s *sig) boo
 	return b.BuildShared(cache)
 }
 
-// tables caches the class tables of a set. Workers share it, and each also caches the tables that it has requested.
+// tables caches the tables of the packet classes of a rule set. All workers share it. Each worker also keeps its own
+// map of the tables that it has requested.
 type tables struct {
 	mu        sync.Mutex
 	byClass   map[classKey]*prefilter.Table
-	byMembers map[membersKey]*prefilter.Table // by member rules, because many classes have the same
+	byMembers map[membersKey]*prefilter.Table // lets classes with the same rules share a table
 	cache     prefilter.Cache
 }
 
@@ -187,8 +190,8 @@ func (t *tables) buildClassTable(s *slot, k classKey) *prefilter.Table {
 	memberCount := 0
 	for i := range s.entries {
 		entryRule := s.entries[i].sig
-		// Outside established flows, leave out the packet rules that require one. The flow keyword of a transaction
-		// rule is checked later.
+		// Outside established flows, leave out the rules that inspect packets and require an established flow. Rules
+		// that inspect application transactions stay in, because their flow keyword is checked later.
 		if k&notEstablished != 0 && entryRule.established && entryRule.phase == phasePacket {
 			continue
 		}
@@ -232,8 +235,8 @@ const (
 
 // tableFor returns the table for the current packet, or nil if no rule of the slot can match it.
 func (w *Worker) tableFor(s *slot) *prefilter.Table {
-	// Parted is true if the prefilter implementation is faster with smaller tables. If it is not, one table serves all
-	// classes.
+	// Parted is a build constant. It is false with Hyperscan, which gains nothing from smaller tables, so one table
+	// then serves all classes.
 	if !prefilter.Parted {
 		return s.fullTable
 	}
@@ -269,11 +272,12 @@ func (w *Worker) classTable(s *slot, k classKey) *prefilter.Table {
 	return t
 }
 
-// ruleList holds rules without a pattern. Most name a port, so a bitmap of ports lets most packets skip them.
+// ruleList holds the numbers of rules that have no pattern, and so cannot be prefiltered. Most of these rules name a
+// port, so a bitmap of ports lets most packets skip them.
 type ruleList struct {
 	anyPort  []uint32
 	withPort []uint32
-	src, dst *portBitmap // the ports of a rule in withPort are in dst, or in src if it takes any destination port
+	src, dst *portBitmap // dst has the withPort rules' destination ports; src the source ports of those with none
 }
 
 type portBitmap [1 << 16 / 64]uint64

@@ -12,8 +12,9 @@ import (
 	"fengsui/capture/packet"
 )
 
-// TaggedPacket is called for a packet that follows an alert whose rule has a tag. It gets the packet, its flow (nil if
-// it has none), and the rule.
+// TaggedPacket is called for each tagged packet. When a rule with the tag keyword alerts, the following packets of the
+// same flow or host are tagged, for a number of packets, bytes or seconds. The function gets the packet, its flow (nil
+// if it has none), and the IDs of the rule.
 type TaggedPacket func(p *packet.Packet, f *flow.Flow, gid, sid uint32)
 
 // OnTagged sets the callback for packets that rules have tagged. Without one, tags have no effect.
@@ -40,7 +41,7 @@ const (
 // tagSpec is a tag keyword.
 type tagSpec struct {
 	onHost   bool
-	onSource bool // for host: the packet's source rather than its destination
+	onSource bool // with onHost: tag the packet's source rather than its destination
 	metric   tagMetric
 	count    uint64
 }
@@ -56,6 +57,7 @@ type activeTag struct {
 
 // consume reports whether the tag applies to the packet and whether it is exhausted, and deducts the packet from it.
 func (t *activeTag) consume(p *packet.Packet) (applies, exhausted bool) {
+	// Neither the packet that raised the alert nor a synthetic packet at the end of a flow counts.
 	if p.Number == t.startPacket || p.Pseudo {
 		return false, false
 	}
@@ -70,6 +72,7 @@ func (t *activeTag) consume(p *packet.Packet) (applies, exhausted bool) {
 		t.remaining -= n
 		return true, false
 	}
+	// The remaining metric is tagPackets.
 	t.remaining--
 	return true, t.remaining == 0
 }
@@ -138,6 +141,7 @@ func (w *Worker) reportTagged() {
 	if w.onTaggedPacket == nil {
 		return
 	}
+	// A flow's tags are in the rarely needed part of its state, which is nil until it is first used.
 	if w.flowState != nil && w.flowState.rare != nil {
 		w.flowState.rare.tags = w.applyTags(w.flowState.rare.tags)
 	}
@@ -162,6 +166,8 @@ func (w *Worker) reportTagged() {
 	h.hostCount.Store(int64(len(h.hosts)))
 }
 
+// applyTags reports the current packet for each of the tags that applies to it, and returns the tags that are not
+// exhausted.
 func (w *Worker) applyTags(tags []activeTag) []activeTag {
 	kept := tags[:0]
 	for i := range tags {

@@ -15,9 +15,10 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Shared is the state that the workers of one engine have in common. It holds the threshold counts, rate counts and
-// bits (flags that rules set and test) that belong to hosts rather than flows. It is kept when the Set of compiled
-// rules is replaced. The zero value is ready to use.
+// Shared is the state that the workers of one engine have in common. It holds the threshold counts, rate counts, bits
+// and tags that belong to hosts rather than flows. Bits are flags that rules set and test. A tag selects the packets
+// that follow an alert, so that they can be recorded. The state is kept when the Set of compiled rules is replaced. The
+// zero value is ready to use.
 type Shared struct {
 	thresholds track.Thresholds
 	rates      track.Rate
@@ -47,7 +48,7 @@ func (s *Shared) Held() int { return max(s.thresholds.Len(), s.rates.Len(), s.bi
 // Stats counts a worker's work.
 type Stats struct {
 	Packets    uint64 // packets evaluated
-	Candidates uint64 // rules selected by the prefilters and by the lists of rules without a pattern
+	Candidates uint64 // rules that were tried in full, because their fast pattern was found or they have none
 	Matches    uint64 // rules that matched
 	Alerts     uint64 // alerts emitted
 	Overflow   uint64 // alerts beyond alertsPerPacketMax
@@ -65,7 +66,7 @@ type Worker struct {
 	shared        *Shared
 	emit          func(*alert.Alert)
 	stats         Stats
-	alertsByRule  []uint64                       // alerts by rule number of the set
+	alertsByRule  []uint64                       // number of alerts, indexed by the rule's number in the set
 	metadataCache map[uint32]map[string][]string // metadata of rules that have alerted
 
 	pkt       *packet.Packet
@@ -77,30 +78,31 @@ type Worker struct {
 	txCandidates     prefilter.Hits
 	scratch          inspect.Scratch
 	input            inspect.Buffer // input of the compiled rule being tried
-	valueBuf         []byte         // built by buffer getters
-	transformed      [2][]byte      // results of transforms
-	chunks           []chunk        // of the current packet
+	valueBuf         []byte         // scratch space in which the value of an inspection buffer is built
+	transformed      [2][]byte      // scratch space for the results of transforms
+	chunks           []chunk        // stream bytes that the current packet has delivered
 	chunkBytes       []byte         // backing storage for chunks
 	advancedTxs      []txView       // transactions that advanced on the current packet
 	otherSide        field.View     // the other side of the current transaction
-	currentTxApp     appSet         // the protocol of that transaction, which differs from its flow's after an upgrade
+	currentTxApp     appSet         // protocol of the current transaction; differs from the flow's after a protocol upgrade
 	matched          []match
 	currentTxState   *txState
 	freeTxStates     []*txState                    // for reuse
 	tables           map[classKey]*prefilter.Table // local cache of the set's prefilter tables
-	recentTables     [1 << recentBits]recentTable  // the most recently used of them, by ports
+	recentTables     [1 << recentBits]recentTable  // the most recently used entries of tables, looked up by ports
 	reportedAborts   uint64                        // aborted searches that have been added to shared
 	onTaggedPacket   TaggedPacket
-	costs            []Cost // by rule number of the set; nil unless Profile is on
+	costs            []Cost // indexed by the rule's number in the set; nil unless Profile is on
 	gate             func() // waits for other workers, see Gate
 
+	// pktvars holds the texts that regular expressions have captured on one packet.
 	pktvars       variableValues
-	pktvarsPacket uint64 // the packet they belong to, by Stats.Packets
+	pktvarsPacket uint64 // the packet that set pktvars, identified by the value of Stats.Packets
 }
 
 // chunk is a piece of stream that is kept until the packet is evaluated.
 type chunk struct {
-	from, to int // in Worker.bytes
+	from, to int // offsets in Worker.chunkBytes
 	seen     int // leading bytes that have been evaluated before
 }
 
@@ -111,19 +113,20 @@ type match struct {
 	wholeFlow bool // its action applies to the flow
 }
 
-// flowState is the detector's state for a flow.
+// flowState is the detector's state for a flow. flowbits lists the flow's bits that are set, and ints holds its flowint
+// counters. Both are identified by the numbers that the compiler has assigned to their names.
 type flowState struct {
 	flowbits       []uint32
 	ints           map[uint32]uint32
 	set            *Set        // the set to which the rule numbers in payloadMatched refer
-	payloadMatched [2][]uint32 // transaction rules whose payload part has matched
+	payloadMatched [2][]uint32 // by direction, the numbers of the transaction rules whose payload keywords have matched
 	pass           bool        // a pass rule ended inspection of the flow
 	rare           *rareState  // state of rarely used keywords; nil for nearly all flows
 
 	// protocolDecidedAt identifies, for each direction, the first packet that was evaluated after protocol detection
 	// had finished. It holds the flow's packet count plus one, so that 0 can mean "not yet".
 	protocolDecidedAt   [2]uint64
-	packetAfterDecision [2]uint64 // the same for the next packet in that direction; unused for TCP
+	packetAfterDecision [2]uint64 // identifies the packet after that one in the same way; unused for TCP
 }
 
 // NewWorker returns a worker that calls emit for each alert. emit takes ownership of the alert. shared must be the same
@@ -186,13 +189,15 @@ func (w *Worker) Stream(_ *packet.Packet, f *flow.Flow, dir flow.Direction, c *s
 	if len(c.Data) == 0 || f.TCP != nil && f.TCP.State <= stream.StateSynSent {
 		return // a session that was never established has no stream; its packets were evaluated individually
 	}
-	// Keep the bytes only if some TCP rule for this direction inspects stream chunks.
+	// Keep the bytes only if some TCP rule for this direction inspects stream chunks. That may be a rule without a fast
+	// pattern (chunked), a rule with one (stream), or a transaction rule (txNeedsChunks).
 	ruleGroup := &w.set.groups[kindTCP][dir]
 	if ruleGroup.patternlessPayload.empty() && ruleGroup.stream == nil && !ruleGroup.txNeedsChunks {
 		return
 	}
 	from := len(w.chunkBytes)
 	w.chunkBytes = append(w.chunkBytes, c.Data...)
+	// Only the last c.New bytes of the chunk are new.
 	w.chunks = append(w.chunks, chunk{from: from, to: len(w.chunkBytes), seen: len(c.Data) - c.New})
 }
 
@@ -278,7 +283,7 @@ func (w *Worker) allFlowbits(bitIDs []uint32) bool {
 		!slices.ContainsFunc(bitIDs, func(n uint32) bool { return !slices.Contains(w.flowState.flowbits, n) })
 }
 
-// flowbitsMax bounds the bits of one flow.
+// flowbitsMax bounds the number of flowbits of one flow, and separately the number of its flowints.
 const flowbitsMax = 1024
 
 func (w *Worker) changeFlowbit(bitID uint32, command bitCommand) {
@@ -316,7 +321,8 @@ func (w *Worker) setFlowint(intID, value uint32) {
 	}
 }
 
-// streamSize is how much a side has sent by its sequence numbers since the handshake; the SYN counts as one.
+// streamSize returns how many bytes one side has sent, according to its sequence numbers. A SYN counts as one byte.
+// Data counts only once the connection is established.
 func (w *Worker) streamSize(dir flow.Direction) uint64 {
 	n := uint64(0)
 	if w.flow.TCP.State >= stream.StateEstablished {
