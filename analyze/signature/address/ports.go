@@ -64,14 +64,14 @@ func (p *Ports) Contains(port uint16) bool {
 // ParsePorts reads a port expression: any, 80, 1024:, :1023, 80:90, groups, negation, variables. Errors are *Error.
 func ParsePorts(text string, vars Vars) (*Ports, error) {
 	var included, excluded []portSpan
-	all, negatedOnly := false, true
+	hasAny, negatedOnly := false, true
 	// Visit each member of the expression. The arguments false and 0 are the initial negation and nesting depth.
 	err := walk(text, vars, false, 0, func(member string, negated bool) error {
 		if strings.EqualFold(member, "any") {
 			if negated {
 				return fmt.Errorf("!any matches nothing")
 			}
-			all, negatedOnly = true, false
+			hasAny, negatedOnly = true, false
 			return nil
 		}
 		s, err := parsePortSpan(member)
@@ -90,7 +90,7 @@ func ParsePorts(text string, vars Vars) (*Ports, error) {
 		return nil, err
 	}
 	// With "any", or with only negated members, start from all ports.
-	if all || negatedOnly {
+	if hasAny || negatedOnly {
 		if len(excluded) == 0 {
 			return AnyPort(), nil
 		}
@@ -104,21 +104,21 @@ func ParsePorts(text string, vars Vars) (*Ports, error) {
 }
 
 func parsePortSpan(text string) (portSpan, error) {
-	low, high, ranged := strings.Cut(text, ":")
-	if !ranged {
+	low, high, isRange := strings.Cut(text, ":")
+	if !isRange {
 		high = low
 	}
 	s := portSpan{0, 65535}
 	var err error
 	low = strings.TrimSpace(low)
-	if low != "" || !ranged {
+	if low != "" || !isRange {
 		s.lo, err = parsePort(low)
 		if err != nil {
 			return s, err
 		}
 	}
 	high = strings.TrimSpace(high)
-	if high != "" || !ranged {
+	if high != "" || !isRange {
 		s.hi, err = parsePort(high)
 		if err != nil {
 			return s, err

@@ -12,16 +12,16 @@ type span struct{ lo, hi netip.Addr }
 
 // Set is a set of addresses.
 type Set struct {
-	any     bool
-	negated bool
-	spans   []span // sorted, disjoint
+	any              bool
+	hasNegatedMember bool
+	spans            []span // sorted, disjoint
 }
 
 // Any is the set of all addresses.
 func Any() *Set { return &Set{any: true} }
 
 // Negated reports whether the expression has a negated member.
-func (s *Set) Negated() bool { return s.negated }
+func (s *Set) Negated() bool { return s.hasNegatedMember }
 
 // IsAny reports whether every address is in s.
 func (s *Set) IsAny() bool { return s.any }
@@ -49,7 +49,7 @@ func (s *Set) Contains(a netip.Addr) bool {
 // Parse reads an address expression. Errors are *Error.
 func Parse(text string, vars Vars) (*Set, error) {
 	var included, excluded []span
-	all, negatedOnly := false, true
+	includesAny, negatedOnly := false, true
 	// Visit each member of the expression, starting without negation at depth 0.
 	err := walk(text, vars, false, 0, func(member string, negated bool) error {
 		spans, err := parseMember(member)
@@ -65,7 +65,7 @@ func Parse(text string, vars Vars) (*Set, error) {
 			return nil
 		}
 		negatedOnly = false
-		all = all || isAny
+		includesAny = includesAny || isAny
 		included = append(included, spans...)
 		return nil
 	})
@@ -73,13 +73,13 @@ func Parse(text string, vars Vars) (*Set, error) {
 		return nil, err
 	}
 	// With "any", or with only negated members, start from all addresses.
-	if all || negatedOnly {
+	if includesAny || negatedOnly {
 		if len(excluded) == 0 {
 			return Any(), nil
 		}
 		included = everything()
 	}
-	set := &Set{negated: len(excluded) > 0, spans: subtract(merge(included), merge(excluded))}
+	set := &Set{hasNegatedMember: len(excluded) > 0, spans: subtract(merge(included), merge(excluded))}
 	if len(set.spans) == 0 {
 		return nil, failAt(0, "%s matches no address", strings.TrimSpace(text))
 	}
@@ -141,12 +141,12 @@ func parseNetwork(text, base, mask string) ([]span, error) {
 		bits, onlyOnesSoFar := 0, true
 		for _, octet := range b {
 			for i := 7; i >= 0; i-- {
-				set := octet>>i&1 == 1
-				if set && !onlyOnesSoFar {
+				bitIsSet := octet>>i&1 == 1
+				if bitIsSet && !onlyOnesSoFar {
 					return nil, fmt.Errorf("%q is not a network mask", mask)
 				}
-				onlyOnesSoFar = onlyOnesSoFar && set
-				if set {
+				onlyOnesSoFar = onlyOnesSoFar && bitIsSet
+				if bitIsSet {
 					bits++
 				}
 			}
