@@ -103,6 +103,8 @@ func ParsePorts(text string, vars Vars) (*Ports, error) {
 	return p, nil
 }
 
+// parsePortSpan parses one port, or a range low:high. Either end of a range may be omitted, and then defaults to 0 or
+// 65535.
 func parsePortSpan(text string) (portSpan, error) {
 	low, high, isRange := strings.Cut(text, ":")
 	if !isRange {
@@ -153,6 +155,7 @@ func subtractPorts(included, excluded []portSpan) []portSpan {
 			bitmap[p>>6] &^= 1 << (p & 63)
 		}
 	}
+	// Convert each run of set bits to a span.
 	for p := 0; p < 65536; p++ {
 		if bitmap[p>>6]&(1<<(p&63)) == 0 {
 			continue

@@ -46,7 +46,8 @@ func (s *Set) Contains(a netip.Addr) bool {
 	return false
 }
 
-// Parse reads an address expression. Errors are *Error.
+// Parse reads an address expression, which is a list of members that may be negated. A member is "any", an address, a
+// network or a range. vars defines the variables that the expression may use. Errors are *Error.
 func Parse(text string, vars Vars) (*Set, error) {
 	var included, excluded []span
 	includesAny, negatedOnly := false, true
@@ -97,7 +98,7 @@ func everything() []span {
 	}
 }
 
-// parseMember reads any, an address, a network or a range; nil means any.
+// parseMember parses "any", an address, a network or a range. For "any" it returns nil spans.
 func parseMember(text string) ([]span, error) {
 	if strings.EqualFold(text, "any") {
 		return nil, nil
@@ -136,6 +137,7 @@ func parseAddr(text string) (netip.Addr, error) {
 
 // parseNetwork reads a.b.c.d/24 and a.b.c.d/255.255.255.0.
 func parseNetwork(text, base, mask string) ([]span, error) {
+	// Convert a dotted mask to a prefix length. The mask's one bits must all come before its zero bits.
 	if m, err := netip.ParseAddr(mask); err == nil && m.Is4() {
 		b := m.As4()
 		bits, onlyOnesSoFar := 0, true
@@ -198,6 +200,7 @@ func subtract(included, excluded []span) []span {
 	for _, s := range included {
 		rest, covered := s, false
 		for _, hole := range excluded {
+			// Skip a hole that does not overlap the rest of the span.
 			if hole.lo.Is4() != rest.lo.Is4() || hole.hi.Less(rest.lo) || rest.hi.Less(hole.lo) {
 				continue
 			}
