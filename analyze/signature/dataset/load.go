@@ -15,26 +15,26 @@ import (
 // Load reads one value a line: base64 for strings, hexadecimal for digests, text for addresses; then, if scored, a
 // comma and a number.
 func (s *Set) Load(text string, scored bool) error {
-	line := 0
-	for row := range strings.Lines(text) {
-		line++
-		row = strings.TrimSpace(row)
-		if row == "" || row[0] == '#' {
+	lineNumber := 0
+	for lineText := range strings.Lines(text) {
+		lineNumber++
+		lineText = strings.TrimSpace(lineText)
+		if lineText == "" || lineText[0] == '#' {
 			continue
 		}
-		value, score, hasScore := strings.Cut(row, ",")
+		value, scoreText, hasScore := strings.Cut(lineText, ",")
 		raw, err := s.decode(strings.TrimSpace(value))
 		if err != nil {
-			return fmt.Errorf("line %d: %w", line, err)
+			return fmt.Errorf("line %d: %w", lineNumber, err)
 		}
 		var reputation uint64
 		if scored {
 			if !hasScore {
-				return fmt.Errorf("line %d: no score", line)
+				return fmt.Errorf("line %d: no score", lineNumber)
 			}
-			reputation, err = strconv.ParseUint(strings.TrimSpace(score), 10, 16)
+			reputation, err = strconv.ParseUint(strings.TrimSpace(scoreText), 10, 16)
 			if err != nil {
-				return fmt.Errorf("line %d: score %q is not a number", line, score)
+				return fmt.Errorf("line %d: score %q is not a number", lineNumber, scoreText)
 			}
 		}
 		s.put(string(raw), uint16(reputation))
@@ -90,7 +90,7 @@ var errNoValue = errors.New("no element has the value key")
 // found at arrayKey, a path with dots. If lines is set, each line is one object instead.
 func (s *Set) LoadJSON(text, valueKey, arrayKey string, lines bool) error {
 	if lines {
-		return s.loadLines(text, valueKey)
+		return s.loadJSONLines(text, valueKey)
 	}
 	var doc any
 	if err := json.Unmarshal([]byte(text), &doc); err != nil {
@@ -123,11 +123,11 @@ func (s *Set) LoadJSON(text, valueKey, arrayKey string, lines bool) error {
 // lineBytesMax bounds one line of a file of JSON lines.
 const lineBytesMax = 1 << 20
 
-func (s *Set) loadLines(text, valueKey string) error {
+func (s *Set) loadJSONLines(text, valueKey string) error {
 	scan := bufio.NewScanner(strings.NewReader(text))
 	scan.Buffer(nil, lineBytesMax)
 	found := false
-	for line := 1; scan.Scan(); line++ {
+	for lineNumber := 1; scan.Scan(); lineNumber++ {
 		if strings.TrimSpace(scan.Text()) == "" {
 			continue
 		}
@@ -138,7 +138,7 @@ func (s *Set) loadLines(text, valueKey string) error {
 			hasValue, err = s.addElement(element, valueKey)
 		}
 		if err != nil {
-			return fmt.Errorf("line %d: %w", line, err)
+			return fmt.Errorf("line %d: %w", lineNumber, err)
 		}
 		found = found || hasValue
 	}

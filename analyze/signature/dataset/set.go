@@ -48,23 +48,23 @@ type Set struct {
 
 	mu sync.RWMutex
 	// values maps the normalized form of each value to its reputation score.
-	values   map[string]uint16
-	maxBytes int
-	used     int
-	dropped  uint64
+	values    map[string]uint16
+	maxBytes  int
+	usedBytes int
+	dropped   uint64
 }
 
 // New returns an empty set with a memory limit in bytes; 0 selects MemoryDefault.
-func New(name string, kind Kind, memory int) *Set {
-	if memory <= 0 {
-		memory = MemoryDefault
+func New(name string, kind Kind, maxBytes int) *Set {
+	if maxBytes <= 0 {
+		maxBytes = MemoryDefault
 	}
-	return &Set{Name: name, Kind: kind, maxBytes: memory, values: map[string]uint16{}}
+	return &Set{Name: name, Kind: kind, maxBytes: maxBytes, values: map[string]uint16{}}
 }
 
 // normalize returns the stored form of a value, in which IPv4-mapped IPv6 addresses are plain IPv4. ok is false if the
 // value is not of the set's kind.
-func (s *Set) normalize(value []byte, buf *[16]byte) (form []byte, ok bool) {
+func (s *Set) normalize(value []byte, buf *[16]byte) (key []byte, ok bool) {
 	switch s.Kind {
 	case MD5:
 		return value, len(value) == 16
@@ -89,13 +89,13 @@ func (s *Set) normalize(value []byte, buf *[16]byte) (form []byte, ok bool) {
 // Has reports whether a value is in the set, and returns its reputation.
 func (s *Set) Has(value []byte) (reputation uint16, ok bool) {
 	var buf [16]byte
-	form, ok := s.normalize(value, &buf)
+	key, ok := s.normalize(value, &buf)
 	if !ok {
 		return 0, false
 	}
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	reputation, ok = s.values[string(form)]
+	reputation, ok = s.values[string(key)]
 	return reputation, ok
 }
 
@@ -126,43 +126,43 @@ func (s *Set) IsValidValue(value []byte) bool {
 // Add adds a value, and reports whether it was new and fitted.
 func (s *Set) Add(value []byte) bool {
 	var buf [16]byte
-	form, ok := s.normalize(value, &buf)
-	return ok && s.put(string(form), 0)
+	key, ok := s.normalize(value, &buf)
+	return ok && s.put(string(key), 0)
 }
 
-func (s *Set) put(form string, reputation uint16) bool {
+func (s *Set) put(key string, reputation uint16) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if _, exists := s.values[form]; exists {
+	if _, exists := s.values[key]; exists {
 		return false
 	}
-	if s.used+len(form)+entryBytes > s.maxBytes {
+	if s.usedBytes+len(key)+entryBytes > s.maxBytes {
 		s.dropped++
 		return false
 	}
-	s.used += len(form) + entryBytes
-	s.values[form] = reputation
+	s.usedBytes += len(key) + entryBytes
+	s.values[key] = reputation
 	return true
 }
 
 // Remove deletes a value, and reports whether it was present.
 func (s *Set) Remove(value []byte) bool {
 	var buf [16]byte
-	form, ok := s.normalize(value, &buf)
+	key, ok := s.normalize(value, &buf)
 	if !ok {
 		return false
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if _, ok = s.values[string(form)]; ok {
-		s.used -= len(form) + entryBytes
-		delete(s.values, string(form))
+	if _, ok = s.values[string(key)]; ok {
+		s.usedBytes -= len(key) + entryBytes
+		delete(s.values, string(key))
 	}
 	return ok
 }
 
 // Len returns the number of values, and the number dropped because the set was full.
-func (s *Set) Len() (values int, full uint64) {
+func (s *Set) Len() (values int, dropped uint64) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return len(s.values), s.dropped
