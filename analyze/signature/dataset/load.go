@@ -12,8 +12,8 @@ import (
 	"strings"
 )
 
-// Load reads one value a line: base64 for strings, hexadecimal for digests, text for addresses; then, if scored, a
-// comma and a number.
+// Load adds the values in text to the set, one per line. Strings are written in base64, digests in hexadecimal, and
+// addresses in their usual notation. If scored is set, each value is followed by a comma and its reputation score.
 func (s *Set) Load(text string, scored bool) error {
 	lineNumber := 0
 	for lineText := range strings.Lines(text) {
@@ -86,8 +86,9 @@ func (s *Set) decodeJSONValue(text string) ([]byte, error) {
 // errNoValue means that a file has no value under the requested key.
 var errNoValue = errors.New("no element has the value key")
 
-// LoadJSON reads an array of objects that have their value under valueKey. The array is the document itself, or is
-// found at arrayKey, a path with dots. If lines is set, each line is one object instead.
+// LoadJSON reads an array of objects that have their value under valueKey. The array is found under arrayKey, or is the
+// document itself if arrayKey is "". Both keys are paths with dots. If lines is set, each line of text is one object
+// instead.
 func (s *Set) LoadJSON(text, valueKey, arrayKey string, lines bool) error {
 	if lines {
 		return s.loadJSONLines(text, valueKey)

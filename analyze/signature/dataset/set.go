@@ -39,7 +39,7 @@ const MemoryDefault = 100 << 20
 // entryBytes is the memory overhead of each value.
 const entryBytes = 64
 
-// Set is one data set.
+// Set is a named set of values that rules test and modify with Suricata's dataset keyword.
 type Set struct {
 	Name string
 	Kind Kind
@@ -62,8 +62,8 @@ func New(name string, kind Kind, maxBytes int) *Set {
 	return &Set{Name: name, Kind: kind, maxBytes: maxBytes, values: map[string]uint16{}}
 }
 
-// normalize returns the stored form of a value, in which IPv4-mapped IPv6 addresses are plain IPv4. ok is false if the
-// value is not of the set's kind.
+// normalize returns the key under which a value is stored. In a key, an IPv4-mapped IPv6 address is plain IPv4. buf
+// provides the storage for an address. ok is false if the value is not of the set's kind.
 func (s *Set) normalize(value []byte, buf *[16]byte) (key []byte, ok bool) {
 	switch s.Kind {
 	case MD5:
@@ -99,8 +99,8 @@ func (s *Set) Has(value []byte) (reputation uint16, ok bool) {
 	return reputation, ok
 }
 
-// domainBytesMax is the longest domain name with a dot before it. Longer suffixes are not looked up, or a buffer full
-// of dots would cost its length squared.
+// domainBytesMax is the length of the longest domain name, including a leading dot. Longer suffixes are not looked up,
+// because the time for a buffer full of dots would otherwise be quadratic in its length.
 const domainBytesMax = 256
 
 // HasDomain reports whether a set of strings holds the name, or a suffix of it that begins with a dot.
@@ -123,7 +123,8 @@ func (s *Set) IsValidValue(value []byte) bool {
 	return ok
 }
 
-// Add adds a value, and reports whether it was new and fitted.
+// Add adds a value, and reports whether it did. It returns false if the value is invalid, is already present, or
+// exceeds the memory limit.
 func (s *Set) Add(value []byte) bool {
 	var buf [16]byte
 	key, ok := s.normalize(value, &buf)
