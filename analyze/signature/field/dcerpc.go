@@ -80,7 +80,7 @@ func parseInterface(value string) (func(v *View) bool, error) {
 		return nil, fmt.Errorf("%q is not an interface UUID", strings.TrimSpace(parts[0]))
 	}
 	anyFragment := false
-	compare := byte(0)
+	operator := byte(0)
 	version := uint16(0)
 	for i, p := range parts[1:] {
 		p = strings.TrimSpace(p)
@@ -92,7 +92,7 @@ func parseInterface(value string) (func(v *View) bool, error) {
 			if err != nil {
 				return nil, fmt.Errorf("interface version %q is not a 16-bit number", p[1:])
 			}
-			compare = p[0]
+			operator = p[0]
 			version = uint16(n)
 		default:
 			return nil, fmt.Errorf("%q is neither a version with operator nor any_frag", p)
@@ -112,7 +112,7 @@ func parseInterface(value string) (func(v *View) bool, error) {
 			return false
 		}
 		for i := range c.Interfaces {
-			if c.Interfaces[i].UUID == uuid && versionHolds(compare, c.Interfaces[i].Major, version) {
+			if c.Interfaces[i].UUID == uuid && versionMatches(operator, c.Interfaces[i].Major, version) {
 				return true
 			}
 		}
@@ -120,8 +120,8 @@ func parseInterface(value string) (func(v *View) bool, error) {
 	}, nil
 }
 
-func versionHolds(compare byte, got, want uint16) bool {
-	switch compare {
+func versionMatches(operator byte, got, want uint16) bool {
+	switch operator {
 	case '<':
 		return got < want
 	case '>':
@@ -139,13 +139,13 @@ func parseOpnum(value string) (func(v *View) bool, error) {
 	type span struct{ from, to uint16 }
 	var list []span
 	for _, p := range strings.Split(value, ",") {
-		low, high, ranged := strings.Cut(strings.TrimSpace(p), "-")
+		low, high, isRange := strings.Cut(strings.TrimSpace(p), "-")
 		from, err := strconv.ParseUint(strings.TrimSpace(low), 10, 16)
 		if err != nil {
 			return nil, fmt.Errorf("operation %q is not a 16-bit number", p)
 		}
 		to := from
-		if ranged {
+		if isRange {
 			to, err = strconv.ParseUint(strings.TrimSpace(high), 10, 16)
 			if err != nil {
 				return nil, fmt.Errorf("operation range %q does not end with a number of 16 bits", p)

@@ -20,13 +20,13 @@ func enipPDU(v *View) *enipproto.PDU {
 }
 
 // enipNumber defines a numeric keyword with one value per message. names lists its spellings, separated by spaces.
-func enipNumber(names string, limit uint64, words map[string]uint64, get func(p *enipproto.PDU) (uint64, bool)) Number {
+func enipNumber(names string, limit uint64, namedValues map[string]uint64, get func(p *enipproto.PDU) (uint64, bool)) Number {
 	return Number{
 		Names: strings.Fields(names),
 		Dirs:  Both,
 		Need:  After(enipproto.Done),
 		Max:   limit,
-		Words: words,
+		Words: namedValues,
 		Get: func(v *View, i int) (uint64, bool) {
 			p := enipPDU(v)
 			if p == nil || i > 0 {

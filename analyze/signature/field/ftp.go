@@ -10,9 +10,9 @@ import (
 
 func ftpOf(v *View) *ftpproto.Transaction { return v.Tx.(*ftpproto.Transaction) }
 
-// ftpCommand defines a single-valued buffer for a part of the command line. Need holds the required parser progress for
+// ftpCommandBuffer defines a single-valued buffer for a part of the command line. Need holds the required parser progress for
 // the client's side and the server's, in that order.
-func ftpCommand(name string, get func(t *ftpproto.Transaction) []byte) Buffer {
+func ftpCommandBuffer(name string, get func(t *ftpproto.Transaction) []byte) Buffer {
 	return Buffer{
 		Names: []string{name},
 		Dirs:  ToServer,
@@ -27,8 +27,8 @@ func ftpCommand(name string, get func(t *ftpproto.Transaction) []byte) Buffer {
 	}
 }
 
-// ftpReplies defines a buffer over the reply lines for which get returns a value.
-func ftpReplies(name string, get func(r *ftpproto.Reply) []byte) Buffer {
+// ftpReplyBuffer defines a buffer over the reply lines for which get returns a value.
+func ftpReplyBuffer(name string, get func(r *ftpproto.Reply) []byte) Buffer {
 	return Buffer{
 		Names: []string{name},
 		Dirs:  ToClient,
@@ -87,28 +87,28 @@ func parseFTPReplyReceived(value string) (func(v *View) bool, error) {
 }
 
 func ftp() Protocol {
-	done := After(ftpproto.Done)
+	bothSidesDone := After(ftpproto.Done)
 	return Protocol{
 		App: flow.AppFTP,
 		Buffers: []Buffer{
-			ftpCommand("ftp.command", func(t *ftpproto.Transaction) []byte { return t.Command }),
-			ftpCommand("ftp.command_data", func(t *ftpproto.Transaction) []byte { return t.Data }),
-			ftpReplies("ftp.reply", func(r *ftpproto.Reply) []byte { return r.Text }),
-			ftpReplies("ftp.completion_code", func(r *ftpproto.Reply) []byte { return r.Code }),
+			ftpCommandBuffer("ftp.command", func(t *ftpproto.Transaction) []byte { return t.Command }),
+			ftpCommandBuffer("ftp.command_data", func(t *ftpproto.Transaction) []byte { return t.Data }),
+			ftpReplyBuffer("ftp.reply", func(r *ftpproto.Reply) []byte { return r.Text }),
+			ftpReplyBuffer("ftp.completion_code", func(r *ftpproto.Reply) []byte { return r.Code }),
 		},
 		Numbers: []Number{{
-			Names: []string{"ftp.dynamic_port"}, Dirs: Both, Need: done, Max: 65535,
+			Names: []string{"ftp.dynamic_port"}, Dirs: Both, Need: bothSidesDone, Max: 65535,
 			Get: func(v *View, i int) (uint64, bool) {
 				t := ftpOf(v)
 				return uint64(t.Port), i == 0 && t.Port > 0
 			},
 		}},
 		Tests: []Test{
-			{Names: []string{"ftp.mode"}, Dirs: Both, Need: done, Value: ValueNeeded, Parse: parseFTPMode},
+			{Names: []string{"ftp.mode"}, Dirs: Both, Need: bothSidesDone, Value: ValueNeeded, Parse: parseFTPMode},
 			{
 				Names: []string{"ftp.reply_received"},
 				Dirs:  ToClient,
-				Need:  done,
+				Need:  bothSidesDone,
 				Value: ValueNeeded,
 				Parse: parseFTPReplyReceived,
 			},

@@ -16,9 +16,9 @@ func httpOf(v *View) *httpproto.Transaction {
 	return &v.Tx.(*http2proto.Transaction).Transaction
 }
 
-// httpSide defines a single-valued buffer over the message of the view's side. need is the parser progress at which the
+// httpMessage defines a single-valued buffer over the message of the view's side. need is the parser progress at which the
 // value is final. Here and below, Get receives the index i of a value, so a single-valued buffer has nothing for i > 0.
-func httpSide(name string, dirs Dirs, need int, get func(m *httpproto.Message) []byte) Buffer {
+func httpMessage(name string, dirs Dirs, need int, get func(m *httpproto.Message) []byte) Buffer {
 	return Buffer{
 		Names: []string{name}, Dirs: dirs, Need: After(need),
 		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
@@ -102,8 +102,8 @@ func httpHost(v *View, i int, scratch []byte) ([]byte, bool) {
 	case i == 0:
 		return r.Host, true
 	}
-	sent, _, _ := bytes.Cut(bytes.TrimSpace(r.HostRaw), []byte{':'})
-	if !bytes.HasSuffix(sent, []byte{'.'}) {
+	rawHost, _, _ := bytes.Cut(bytes.TrimSpace(r.HostRaw), []byte{':'})
+	if !bytes.HasSuffix(rawHost, []byte{'.'}) {
 		return nil, false
 	}
 	return append(append(scratch, r.Host...), '.'), true
@@ -123,7 +123,7 @@ func httpResponseLine(v *View, i int, scratch []byte) ([]byte, bool) {
 
 // httpBody defines a buffer for a message body, which grows as more of it arrives.
 func httpBody(name string, dirs Dirs) Buffer {
-	b := httpSide(name, dirs, httpproto.InBody, func(m *httpproto.Message) []byte {
+	b := httpMessage(name, dirs, httpproto.InBody, func(m *httpproto.Message) []byte {
 		if len(m.Body.Data) == 0 {
 			return nil
 		}
@@ -210,14 +210,14 @@ func http() Protocol {
 			Need:  Need{0, httpproto.InHeaders},
 			Get:   httpResponseLine,
 		},
-		httpSide("http.protocol", Both, httpproto.InHeaders, func(m *httpproto.Message) []byte { return m.Protocol }),
-		httpSide("http.header", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.NormHeaders }),
-		httpSide("http.header.raw", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.RawHeaders }),
-		httpSide("http.header_names", Both, httpproto.InBody, func(m *httpproto.Message) []byte {
+		httpMessage("http.protocol", Both, httpproto.InHeaders, func(m *httpproto.Message) []byte { return m.Protocol }),
+		httpMessage("http.header", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.NormHeaders }),
+		httpMessage("http.header.raw", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.RawHeaders }),
+		httpMessage("http.header_names", Both, httpproto.InBody, func(m *httpproto.Message) []byte {
 			return m.HeaderNames
 		}),
-		httpSide("http.start", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.Start }),
-		httpSide("http.cookie", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.Cookie }),
+		httpMessage("http.start", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.Start }),
+		httpMessage("http.cookie", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.Cookie }),
 		httpHeaderLines("http.request_header", ToServer),
 		httpHeaderLines("http.response_header", ToClient),
 		httpBody("http.request_body", ToServer),

@@ -105,8 +105,8 @@ func withDNS(p *Protocol) {
 		}
 		return nil
 	}
-	inner := dns()
-	for _, b := range inner.Buffers {
+	dnsKeywords := dns()
+	for _, b := range dnsKeywords.Buffers {
 		get := b.Get
 		b.Need = After(httpproto.Done)
 		b.Get = func(v *View, i int, scratch []byte) ([]byte, bool) {
@@ -118,7 +118,7 @@ func withDNS(p *Protocol) {
 		}
 		p.Buffers = append(p.Buffers, b)
 	}
-	for _, n := range inner.Numbers {
+	for _, n := range dnsKeywords.Numbers {
 		get := n.Get
 		n.Need = After(httpproto.Done)
 		n.Get = func(v *View, i int) (uint64, bool) {
@@ -135,16 +135,16 @@ func withDNS(p *Protocol) {
 // parseHTTP2Settings parses a setting name, optionally followed by a condition on its value.
 func parseHTTP2Settings(value string) (func(v *View) bool, error) {
 	text := strings.Trim(value, `" `)
-	at := strings.IndexAny(text, " =<>!")
+	nameEnd := strings.IndexAny(text, " =<>!")
 	// A name without a condition matches any value.
-	if at < 0 && text != "" {
-		text, at = text+">=0", len(text)
+	if nameEnd < 0 && text != "" {
+		text, nameEnd = text+">=0", len(text)
 	}
-	if at <= 0 {
+	if nameEnd <= 0 {
 		return nil, fmt.Errorf("%q is not a setting with a condition like SETTINGS_ENABLE_PUSH=0", text)
 	}
-	name := strings.ToUpper(text[:at])
-	condition := text[at:]
+	name := strings.ToUpper(text[:nameEnd])
+	condition := text[nameEnd:]
 	id, ok := http2proto.SettingNames[name]
 	if !ok {
 		n, err := strconv.ParseUint(name, 0, 16)
@@ -153,13 +153,13 @@ func parseHTTP2Settings(value string) (func(v *View) bool, error) {
 		}
 		id = uint16(n)
 	}
-	test, err := number.Parse(condition, 1<<32-1)
+	matcher, err := number.Parse(condition, 1<<32-1)
 	if err != nil {
 		return nil, err
 	}
 	return func(v *View) bool {
 		for _, s := range http2Frames(v).Settings {
-			if s.ID == id && test.Match(uint64(s.Value)) {
+			if s.ID == id && matcher.Match(uint64(s.Value)) {
 				return true
 			}
 		}

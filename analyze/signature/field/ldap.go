@@ -37,7 +37,7 @@ func ldapPerResponse(name string, get func(r *ldapproto.Response) []byte) Buffer
 // ldapLocate finds item i in the concatenated lists of the responses. size gives the length of one response's list.
 func ldapLocate(
 	list []ldapproto.Response, i int, size func(r *ldapproto.Response) int,
-) (r *ldapproto.Response, at int) {
+) (r *ldapproto.Response, index int) {
 	for k := range list {
 		n := size(&list[k])
 		if i < n {
@@ -90,21 +90,21 @@ func ldapBuffers() []Buffer {
 		{
 			Names: []string{"ldap.responses.attribute_type"}, Dirs: ToClient, Need: After(ldapproto.Done), Multi: true,
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				r, at := ldapLocate(ldapResponses(v), i, func(r *ldapproto.Response) int { return len(r.Types) })
+				r, index := ldapLocate(ldapResponses(v), i, func(r *ldapproto.Response) int { return len(r.Types) })
 				if r == nil {
 					return nil, false
 				}
-				return r.Types[at], true
+				return r.Types[index], true
 			},
 		},
 		{
 			Names: []string{"ldap.responses.attributes"}, Dirs: ToClient, Need: After(ldapproto.Done), Multi: true,
 			Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
-				r, at := ldapLocate(ldapResponses(v), i, func(r *ldapproto.Response) int { return len(r.Attributes) })
+				r, index := ldapLocate(ldapResponses(v), i, func(r *ldapproto.Response) int { return len(r.Attributes) })
 				if r == nil {
 					return nil, false
 				}
-				return appendAttribute(scratch, &r.Attributes[at]), true
+				return appendAttribute(scratch, &r.Attributes[index]), true
 			},
 		},
 	}

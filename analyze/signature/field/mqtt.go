@@ -19,7 +19,7 @@ func mqttTx(v *View) *mqttproto.Transaction {
 }
 
 // mqttBytes defines a buffer for one field of the transaction's first message of a type.
-func mqttBytes(name string, kind uint8, get func(msg *mqttproto.Message) []byte) Buffer {
+func mqttBytes(name string, msgType uint8, get func(msg *mqttproto.Message) []byte) Buffer {
 	return Buffer{
 		Names: []string{name},
 		Dirs:  Both,
@@ -29,11 +29,11 @@ func mqttBytes(name string, kind uint8, get func(msg *mqttproto.Message) []byte)
 			if t == nil || i > 0 {
 				return nil, false
 			}
-			msg := t.First(kind)
+			msg := t.First(msgType)
 			if msg == nil {
 				return nil, false
 			}
-			lacksConnectFields := kind == mqttproto.Connect && msg.Connect == nil
+			lacksConnectFields := msgType == mqttproto.Connect && msg.Connect == nil
 			if lacksConnectFields {
 				return nil, false
 			}
@@ -44,7 +44,7 @@ func mqttBytes(name string, kind uint8, get func(msg *mqttproto.Message) []byte)
 }
 
 // mqttTopics defines a buffer for the topics of the transaction's first message of a type.
-func mqttTopics(name string, kind uint8) Buffer {
+func mqttTopics(name string, msgType uint8) Buffer {
 	return Buffer{
 		Names: []string{name},
 		Dirs:  Both,
@@ -55,7 +55,7 @@ func mqttTopics(name string, kind uint8) Buffer {
 			if t == nil {
 				return nil, false
 			}
-			if msg := t.First(kind); msg != nil && i < len(msg.Topics) {
+			if msg := t.First(msgType); msg != nil && i < len(msg.Topics) {
 				return msg.Topics[i], true
 			}
 			return nil, false
@@ -92,12 +92,12 @@ func parseFlagList(value string, bits map[string]uint64) (func(n uint64) bool, e
 	}
 	for _, word := range strings.Split(value, ",") {
 		word = strings.ToLower(strings.TrimSpace(word))
-		name, not := strings.CutPrefix(word, "!")
+		name, negated := strings.CutPrefix(word, "!")
 		bit, ok := bits[strings.TrimSpace(name)]
 		switch {
 		case !ok:
 			return nil, fmt.Errorf("flag %q is not known", name)
-		case not:
+		case negated:
 			unset |= bit
 		default:
 			set |= bit
@@ -112,7 +112,7 @@ func parseFlagList(value string, bits map[string]uint64) (func(n uint64) bool, e
 // parseMaskCondition parses mask=value and mask!=value.
 func parseMaskCondition(text string) (func(n uint64) bool, error) {
 	maskText, valueText, found := strings.Cut(text, "=")
-	maskText, differs := strings.CutSuffix(maskText, "!")
+	maskText, negated := strings.CutSuffix(maskText, "!")
 	mask, err := strconv.ParseUint(strings.TrimSpace(maskText), 0, 64)
 	if err != nil || !found {
 		return nil, fmt.Errorf("want &mask=value or &mask!=value, not %q", text)
@@ -124,7 +124,7 @@ func parseMaskCondition(text string) (func(n uint64) bool, error) {
 	if want&^mask != 0 {
 		return nil, fmt.Errorf("value %#x has bits outside of the mask %#x", want, mask)
 	}
-	return func(n uint64) bool { return (n&mask == want) != differs }, nil
+	return func(n uint64) bool { return (n&mask == want) != negated }, nil
 }
 
 // mqttFlags defines a keyword that matches if the flags of any message of the transaction meet the rule's list; see
@@ -240,8 +240,8 @@ func mqttReason(v *View, i int) (uint64, bool) {
 	if t == nil {
 		return 0, false
 	}
-	for k := range t.Messages {
-		codes := t.Messages[k].Reasons
+	for msgIndex := range t.Messages {
+		codes := t.Messages[msgIndex].Reasons
 		if i < len(codes) {
 			return uint64(codes[i]), true
 		}

@@ -26,9 +26,9 @@ func tlsBuffer(
 	}
 }
 
-// tlsText defines a single-valued buffer for a text that is derived from a hello message. An empty text counts as
+// tlsHelloText defines a single-valued buffer for a text that is derived from a hello message. An empty text counts as
 // absent.
-func tlsText(dirs Dirs, get func(t *tlsproto.Transaction) string, names ...string) Buffer {
+func tlsHelloText(dirs Dirs, get func(t *tlsproto.Transaction) string, names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: dirs, Need: After(tlsproto.HelloDone),
 		Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
@@ -47,8 +47,8 @@ func leafCertificate(v *View) (*tlsproto.Certificate, bool) {
 	return &chain[0], true
 }
 
-// tlsCert defines a buffer for a text field of the leaf certificate.
-func tlsCert(get func(c *tlsproto.Certificate) string, names ...string) Buffer {
+// tlsCertText defines a buffer for a text field of the leaf certificate.
+func tlsCertText(get func(c *tlsproto.Certificate) string, names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: Both, Need: After(tlsproto.CertDone),
 		Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
@@ -118,7 +118,7 @@ func tls() Protocol {
 		Stages: tlsStages(),
 		Silent: tlsSilent,
 		Buffers: []Buffer{
-			withNames(tlsBuffer("tls.sni", ToServer, tlsproto.HelloDone,
+			withAliases(tlsBuffer("tls.sni", ToServer, tlsproto.HelloDone,
 				func(t *tlsproto.Transaction, _ flow.Direction, i int) ([]byte, bool) {
 					return t.Client.SNI, i == 0 && t.Client.SNI != nil
 				}), "tls_sni"),
@@ -126,15 +126,15 @@ func tls() Protocol {
 			tlsBuffer("tls.random", Both, tlsproto.HelloDone, tlsRandom(0, 32)),
 			tlsBuffer("tls.random_time", Both, tlsproto.HelloDone, tlsRandom(0, 4)),
 			tlsBuffer("tls.random_bytes", Both, tlsproto.HelloDone, tlsRandom(4, 32)),
-			tlsText(ToServer, func(t *tlsproto.Transaction) string { return t.Client.JA3Hash }, "ja3.hash", "ja3_hash"),
-			tlsText(ToServer, func(t *tlsproto.Transaction) string { return t.Client.JA3 }, "ja3.string", "ja3_string"),
-			tlsText(ToClient, func(t *tlsproto.Transaction) string { return t.Server.JA3SHash }, "ja3s.hash"),
-			tlsText(ToClient, func(t *tlsproto.Transaction) string { return t.Server.JA3S }, "ja3s.string"),
-			tlsText(ToServer, func(t *tlsproto.Transaction) string { return t.Client.JA4 }, "ja4.hash", "ja4_hash"),
-			tlsCert(func(c *tlsproto.Certificate) string { return c.Subject }, "tls.cert_subject", "tls_cert_subject"),
-			tlsCert(func(c *tlsproto.Certificate) string { return c.Issuer }, "tls.cert_issuer", "tls_cert_issuer"),
-			tlsCert(func(c *tlsproto.Certificate) string { return c.Serial }, "tls.cert_serial", "tls_cert_serial"),
-			tlsCert(func(c *tlsproto.Certificate) string { return c.Fingerprint }, "tls.cert_fingerprint",
+			tlsHelloText(ToServer, func(t *tlsproto.Transaction) string { return t.Client.JA3Hash }, "ja3.hash", "ja3_hash"),
+			tlsHelloText(ToServer, func(t *tlsproto.Transaction) string { return t.Client.JA3 }, "ja3.string", "ja3_string"),
+			tlsHelloText(ToClient, func(t *tlsproto.Transaction) string { return t.Server.JA3SHash }, "ja3s.hash"),
+			tlsHelloText(ToClient, func(t *tlsproto.Transaction) string { return t.Server.JA3S }, "ja3s.string"),
+			tlsHelloText(ToServer, func(t *tlsproto.Transaction) string { return t.Client.JA4 }, "ja4.hash", "ja4_hash"),
+			tlsCertText(func(c *tlsproto.Certificate) string { return c.Subject }, "tls.cert_subject", "tls_cert_subject"),
+			tlsCertText(func(c *tlsproto.Certificate) string { return c.Issuer }, "tls.cert_issuer", "tls_cert_issuer"),
+			tlsCertText(func(c *tlsproto.Certificate) string { return c.Serial }, "tls.cert_serial", "tls_cert_serial"),
+			tlsCertText(func(c *tlsproto.Certificate) string { return c.Fingerprint }, "tls.cert_fingerprint",
 				"tls_cert_fingerprint"),
 			multiValued(tlsBuffer("tls.certs", Both, tlsproto.CertDone, tlsChainDER)),
 			tlsAltNames(),
@@ -178,9 +178,9 @@ func tls() Protocol {
 			}),
 			tlsCertDate("tls_cert_notbefore", func(c *tlsproto.Certificate) time.Time { return c.NotBefore }),
 			tlsCertDate("tls_cert_notafter", func(c *tlsproto.Certificate) time.Time { return c.NotAfter }),
-			tlsCertWord("tls.subject", func(c *tlsproto.Certificate) string { return c.Subject }),
-			tlsCertWord("tls.issuerdn", func(c *tlsproto.Certificate) string { return c.Issuer }),
-			tlsCertWord("tls.fingerprint", func(c *tlsproto.Certificate) string { return c.Fingerprint }),
+			tlsCertContains("tls.subject", func(c *tlsproto.Certificate) string { return c.Subject }),
+			tlsCertContains("tls.issuerdn", func(c *tlsproto.Certificate) string { return c.Issuer }),
+			tlsCertContains("tls.fingerprint", func(c *tlsproto.Certificate) string { return c.Fingerprint }),
 			// tls.store asks to save the certificate. The packets kept as evidence of an alert contain it anyway, so
 			// there is nothing to do.
 			{
@@ -199,8 +199,8 @@ func parseAlwaysTrue(string) (func(v *View) bool, error) {
 	return func(*View) bool { return true }, nil
 }
 
-func withNames(b Buffer, more ...string) Buffer {
-	b.Names = append(b.Names, more...)
+func withAliases(b Buffer, aliases ...string) Buffer {
+	b.Names = append(b.Names, aliases...)
 	return b
 }
 
@@ -322,8 +322,8 @@ func tlsCertTest(name string, test func(c *tlsproto.Certificate, now time.Time) 
 	}
 }
 
-// tlsCertWord defines one of the older keywords that take the search text as their value.
-func tlsCertWord(name string, get func(c *tlsproto.Certificate) string) Test {
+// tlsCertContains defines one of the older keywords that take the search text as their value.
+func tlsCertContains(name string, get func(c *tlsproto.Certificate) string) Test {
 	return Test{
 		Names: []string{name}, Dirs: Both, Need: After(tlsproto.CertDone), Value: ValueNeeded,
 		Parse: func(value string) (func(v *View) bool, error) {
