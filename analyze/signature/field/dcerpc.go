@@ -10,8 +10,8 @@ import (
 	"fengsui/capture/proto/dcerpc"
 )
 
-// rpcCarrier is a transaction that may hold an RPC call. The transactions of packages dcerpc and smb implement it, and
-// share their progress constants.
+// rpcCarrier is a transaction that may hold an RPC call. The transactions of packages dcerpc and smb implement it. Both
+// report their progress with the same constants, such as dcerpc.Begun and dcerpc.Done.
 type rpcCarrier interface {
 	RPC() *dcerpc.Call // nil when there is none
 }
@@ -29,8 +29,9 @@ func rpcCall(v *View) *dcerpc.Call {
 	return c
 }
 
-// DCEOrder reports whether the side of v sends its numbers in little-endian order, which byte_test and byte_jump need
-// for the option dce. known is false if the transaction is not DCE/RPC.
+// DCEOrder reports whether the numbers sent in direction v.Dir are in little-endian order. The keywords byte_test and
+// byte_jump need this for their option dce. known is false if the transaction is not DCE/RPC, or has no data in that
+// direction.
 func DCEOrder(v *View) (little, known bool) {
 	t, ok := v.Tx.(rpcCarrier)
 	if !ok {
@@ -43,7 +44,8 @@ func DCEOrder(v *View) (little, known bool) {
 	return c.Sides[v.Dir].Little, true
 }
 
-// rpcBuffers returns the buffer keywords for RPC calls, which the dcerpc and smb tables share.
+// rpcBuffers returns the keywords that select a buffer of an RPC call. The dcerpc and smb protocols share them. Need is
+// the progress that a transaction must have reached before the keyword is evaluated.
 func rpcBuffers() []Buffer {
 	return []Buffer{{
 		Names: []string{"dcerpc.stub_data", "dce_stub_data"}, Dirs: Both, Need: After(dcerpc.Done),
@@ -57,9 +59,9 @@ func rpcBuffers() []Buffer {
 	}}
 }
 
-// rpcTests returns the other keywords for RPC calls, which the dcerpc and smb tables share.
+// rpcTests returns the keywords that test a property of an RPC call. The dcerpc and smb protocols share them.
 func rpcTests() []Test {
-	need := Need{flow.ToServer: dcerpc.Begun} // a response is matched by the values of its request
+	need := Need{flow.ToServer: dcerpc.Begun} // the values come from the request, even when a response is matched
 	return []Test{
 		{
 			Names: []string{"dcerpc.iface", "dce_iface"},
@@ -103,6 +105,7 @@ func parseInterface(value string) (func(v *View) bool, error) {
 		if c == nil {
 			return false
 		}
+		// Use the current direction's side of the call, or the request if that side has not been seen.
 		side := &c.Sides[v.Dir]
 		if !side.Seen {
 			side = &c.Sides[flow.ToServer]
@@ -120,6 +123,8 @@ func parseInterface(value string) (func(v *View) bool, error) {
 	}, nil
 }
 
+// versionMatches reports whether got compares to want as operator requires. An operator of 0 means that the rule names
+// no version, and matches any.
 func versionMatches(operator byte, got, want uint16) bool {
 	switch operator {
 	case '<':

@@ -7,8 +7,9 @@ import (
 
 func dnsOf(v *View) *dnsproto.Transaction { return v.Tx.(*dnsproto.Transaction) }
 
-// dnsBuffer defines a buffer keyword whose values become available once the message is parsed. get returns value i, or
-// false if there is none.
+// dnsBuffer defines a buffer keyword: a rule keyword, such as dns.query, that selects the bytes for content matching.
+// Its values become available once the message is parsed. A message may have several values, such as one for each
+// question. get returns value i, or false if there is none.
 func dnsBuffer(dirs Dirs, get func(m *dnsproto.Message, i int) ([]byte, bool), names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: dirs, Need: After(dnsproto.Done), Multi: true,
@@ -29,7 +30,7 @@ func questionName(m *dnsproto.Message, i int) ([]byte, bool) {
 	return nil, false
 }
 
-// queryName returns the names that a client queries. It skips responses, which may have the direction to_server if
+// queryName returns the i-th name that a client queries. It skips responses, which may have the direction to_server if
 // their query was not captured.
 func queryName(m *dnsproto.Message, i int) ([]byte, bool) {
 	if m.Response {
@@ -74,7 +75,7 @@ func responseName(m *dnsproto.Message, i int) ([]byte, bool) {
 			if i%2 == 0 {
 				return r.Name, true
 			}
-			return r.Data, true // names in the data count too; other data never looks like a name
+			return r.Data, true // the data may be a name, as in a CNAME; other data never looks like one
 		}
 		i -= 2 * len(section)
 	}
@@ -137,9 +138,11 @@ func recordType(m *dnsproto.Message, i int) (uint64, bool) {
 	return 0, false
 }
 
+// dns returns the table of rule keywords for DNS.
 func dns() Protocol {
 	return Protocol{
 		App: flow.AppDNS, Events: dnsproto.Anomalies,
+		// EventNames maps alternative spellings in rules to the parser's names of these anomalies.
 		EventNames: map[string]string{"not_request": "not_a_request", "not_response": "not_a_response"},
 		Buffers: append(dnsNames("dns."),
 			dnsBuffer(ToServer, queryName, "dns.query", "dns_query"),
@@ -148,6 +151,7 @@ func dns() Protocol {
 			dnsBuffer(ToClient, responseName, "dns.response.rrname"),
 		),
 		Numbers: []Number{
+			// A message has only one opcode and one response code, so only value 0 exists for these two keywords.
 			dnsNumber("dns.opcode", 255, nil, func(m *dnsproto.Message, i int) (uint64, bool) {
 				return uint64(m.Opcode), i == 0
 			}),

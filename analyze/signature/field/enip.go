@@ -20,6 +20,11 @@ func enipPDU(v *View) *enipproto.PDU {
 }
 
 // enipNumber defines a numeric keyword with one value per message. names lists its spellings, separated by spaces.
+// limit is the largest value that a rule may name, and namedValues holds the words that a rule may use instead of
+// numbers.
+//
+// Like all keywords in this file, it applies in both directions (Dirs), once the message is completely parsed (Need).
+// The engine calls Get with i = 0, 1, … until Get reports that there is no further value.
 func enipNumber(names string, limit uint64, namedValues map[string]uint64, get func(p *enipproto.PDU) (uint64, bool)) Number {
 	return Number{
 		Names: strings.Fields(names),
@@ -47,7 +52,8 @@ func enipIdentity(name string, limit uint64, get func(identity *enipproto.Identi
 	})
 }
 
-// enipCIP defines a number that occurs several times in CIP messages.
+// enipCIP defines a numeric keyword that may have several values in each CIP message. One EtherNet/IP message may carry
+// several CIP messages, and i counts through the values of all of them.
 func enipCIP(name string, limit uint64, get func(m *enipproto.CIP) []uint32) Number {
 	return Number{
 		Names: []string{name},
@@ -116,7 +122,7 @@ func parseCIPService(value string) (func(v *View) bool, error) {
 			if uint32(m.Service) != want[service] {
 				continue
 			}
-			if hasClass && m.Answer { // responses have no path
+			if hasClass && m.Answer { // the class is in the request path, which responses lack
 				continue
 			}
 			if hasClass && !slices.Contains(m.Classes, want[class]) {

@@ -10,8 +10,11 @@ import (
 
 func ftpOf(v *View) *ftpproto.Transaction { return v.Tx.(*ftpproto.Transaction) }
 
-// ftpCommandBuffer defines a single-valued buffer for a part of the command line. Need holds the required parser progress for
-// the client's side and the server's, in that order.
+// ftpCommandBuffer defines a buffer, a named source of bytes that rules can match, for a part of the command line. A
+// buffer's Get returns its value number i, and this buffer has only one value.
+//
+// Need holds the progress that the parser must have reached on the client's side and on the server's, in that order.
+// Here the command must have been read, and nothing is required of the server.
 func ftpCommandBuffer(name string, get func(t *ftpproto.Transaction) []byte) Buffer {
 	return Buffer{
 		Names: []string{name},
@@ -27,7 +30,7 @@ func ftpCommandBuffer(name string, get func(t *ftpproto.Transaction) []byte) Buf
 	}
 }
 
-// ftpReplyBuffer defines a buffer over the reply lines for which get returns a value.
+// ftpReplyBuffer defines a buffer with one value for each reply line for which get does not return nil.
 func ftpReplyBuffer(name string, get func(r *ftpproto.Reply) []byte) Buffer {
 	return Buffer{
 		Names: []string{name},
@@ -86,6 +89,7 @@ func parseFTPReplyReceived(value string) (func(v *View) bool, error) {
 	}, nil
 }
 
+// ftp defines the rule keywords of FTP.
 func ftp() Protocol {
 	bothSidesDone := After(ftpproto.Done)
 	return Protocol{

@@ -8,7 +8,8 @@ import (
 	http2proto "fengsui/capture/proto/http2"
 )
 
-// httpOf returns the view's request and response, for HTTP/1 or for one stream of HTTP/2.
+// httpOf returns the request and response of a view, for HTTP/1 or for one stream of HTTP/2. A view is a transaction
+// seen from one direction.
 func httpOf(v *View) *httpproto.Transaction {
 	if x, ok := v.Tx.(*httpproto.Transaction); ok {
 		return x
@@ -16,8 +17,14 @@ func httpOf(v *View) *httpproto.Transaction {
 	return &v.Tx.(*http2proto.Transaction).Transaction
 }
 
-// httpMessage defines a single-valued buffer over the message of the view's side. need is the parser progress at which the
-// value is final. Here and below, Get receives the index i of a value, so a single-valued buffer has nothing for i > 0.
+// httpMessage defines a buffer over the request or the response, depending on the view's direction. A buffer is a named
+// source of bytes that a rule can match, such as http.uri.
+//
+// need is the state that the parser must have reached for the value to be final. That is the state after the one that
+// reads the value: InHeaders for a part of the first line, and InBody for a header.
+//
+// Here and below, Get is called with the index i of a value. Most buffers have only one value, and so have nothing for
+// i > 0.
 func httpMessage(name string, dirs Dirs, need int, get func(m *httpproto.Message) []byte) Buffer {
 	return Buffer{
 		Names: []string{name}, Dirs: dirs, Need: After(need),
@@ -133,7 +140,8 @@ func httpBody(name string, dirs Dirs) Buffer {
 	return b
 }
 
-// httpFileData gives the body of a response, and the files of a request: the parts of a form are files of their own.
+// httpFileData returns value i of the buffer file.data. For a request that carries files, such as the parts of a form,
+// each file is one value. For any other request, and for a response, the only value is the body.
 func httpFileData(v *View, i int, scratch []byte) ([]byte, bool) {
 	if files := FilesOf(v); v.Dir == flow.ToServer && len(files) > 0 {
 		return fileData(v, i, scratch)
@@ -142,6 +150,7 @@ func httpFileData(v *View, i int, scratch []byte) ([]byte, bool) {
 	return data, i == 0 && len(data) > 0
 }
 
+// httpFileEnded reports whether value i of httpFileData is complete.
 func httpFileEnded(v *View, i int) bool {
 	if files := FilesOf(v); v.Dir == flow.ToServer && len(files) > 0 {
 		return fileEnded(v, i)
@@ -165,8 +174,8 @@ func httpHeaderLines(name string, dirs Dirs) Buffer {
 	}
 }
 
-// httpLegacyNames gives the older spellings of the HTTP sticky buffers. It is read-only. The engine handles content
-// modifiers such as http_uri, because they apply to the preceding content.
+// httpLegacyNames gives the older spellings of the buffer names. It is read-only. Content modifiers such as http_uri
+// are not listed. The engine handles those itself, because they apply to the content keyword that precedes them.
 var httpLegacyNames = map[string]string{
 	"http.header_names":  "http_header_names",
 	"http.protocol":      "http_protocol",
@@ -184,6 +193,7 @@ var httpLegacyNames = map[string]string{
 	"http.server":        "http_server",
 }
 
+// http returns the table of the rule keywords for HTTP.
 func http() Protocol {
 	p := Protocol{App: flow.AppHTTP, Events: httpproto.Anomalies, Files: Both, Buffers: []Buffer{
 		httpRequest("http.method", httpproto.InHeaders, func(r *httpproto.Request) []byte { return r.Method }),

@@ -12,8 +12,9 @@ import (
 	http2proto "fengsui/capture/proto/http2"
 )
 
-// http2Frames returns the frame data of the view's side: all of the client's, but only the server's connection-level
-// frames. As in Suricata, rules do not see the frames of responses.
+// http2Frames returns the frame data that rules can inspect in v, a transaction as seen from one side. For the client's
+// side, that is all frames. For the server's side, it is only the frames of stream 0, the connection itself. As in
+// Suricata, rules do not see the frames of responses.
 func http2Frames(v *View) *http2proto.Frames {
 	t := v.Tx.(*http2proto.Transaction)
 	if v.Dir == flow.ToClient && t.Stream != 0 {
@@ -23,7 +24,7 @@ func http2Frames(v *View) *http2proto.Frames {
 }
 
 // http2Number defines a numeric keyword over the values of one kind of frame. limit is the largest value, and words
-// holds symbolic names for values. get returns value i, or false if there is none.
+// holds the symbolic names that a rule may use for values. get returns value i, or false if there is none.
 func http2Number(
 	name string,
 	limit uint64,
@@ -52,13 +53,15 @@ func http2() Protocol {
 	p.Events = http2proto.Anomalies
 	p.EventPrefix = ""
 	p.Frames = http2proto.FrameNames
-	// Drop the parts that apply only to HTTP/1: its intermediate rule hooks (Stages), and its test for a side that has
-	// sent nothing (Silent).
+	// Drop the parts that apply only to HTTP/1. Stages lists the intermediate points of a transaction at which a rule
+	// can ask to run. Silent tests whether a side has sent nothing.
 	p.Stages = Stages{}
 	p.Silent = nil
 	p.Buffers = slices.DeleteFunc(p.Buffers, func(b Buffer) bool { // these exist only in HTTP/1
 		return b.Names[0] == "http.start" || b.Names[0] == "http.response_header"
 	})
+	// Need is the progress from which the buffer can be inspected; InBody means that the headers are complete. Multi
+	// means that the buffer has several values, one for each i.
 	p.Buffers = append(p.Buffers, Buffer{
 		Names: []string{"http2.header_name"}, Dirs: ToServer, Need: After(httpproto.InBody), Multi: true,
 		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
@@ -97,7 +100,8 @@ func http2() Protocol {
 	return p
 }
 
-// withDNS adds the DNS keywords, for rules that match a stream and the DNS message that it carries (RFC 8484).
+// withDNS adds the DNS keywords to p, for DNS over HTTPS (RFC 8484). Each keyword is redirected to the DNS message that
+// an HTTP/2 stream carries, and is inspected once that side of the stream is complete.
 func withDNS(p *Protocol) {
 	dnsView := func(v *View) *View {
 		if t := v.Tx.(*http2proto.Transaction).DNS[v.Dir]; t != nil {

@@ -20,7 +20,8 @@ func ldapResponses(v *View) []ldapproto.Response {
 	return nil
 }
 
-// ldapPerResponse makes a buffer with a value for each response, empty where it has none.
+// ldapPerResponse defines a buffer with one value for each response. A buffer is a named source of bytes that a rule
+// can match. If get finds nothing in a response, the value for that response is empty.
 func ldapPerResponse(name string, get func(r *ldapproto.Response) []byte) Buffer {
 	return Buffer{
 		Names: []string{name}, Dirs: ToClient, Need: After(ldapproto.Done), Multi: true,
@@ -34,7 +35,9 @@ func ldapPerResponse(name string, get func(r *ldapproto.Response) []byte) Buffer
 	}
 }
 
-// ldapLocate finds item i in the concatenated lists of the responses. size gives the length of one response's list.
+// ldapLocate finds item i among the items of all responses, such as their attributes, counted in order. size returns
+// the number of items in one response. The results are the response that has the item, and the item's index within it.
+// r is nil if there are too few items.
 func ldapLocate(
 	list []ldapproto.Response, i int, size func(r *ldapproto.Response) int,
 ) (r *ldapproto.Response, index int) {
@@ -159,7 +162,7 @@ func ldap() Protocol {
 				Need:  After(ldapproto.Done),
 				Max:   1<<32 - 1,
 				Words: ldapproto.Results,
-				Get: func(v *View, i int) (uint64, bool) { // i counts only the responses that have a result
+				Get: func(v *View, i int) (uint64, bool) { // i counts only the responses that have a result, so each response has one item or none
 					r, _ := ldapLocate(ldapResponses(v), i, func(r *ldapproto.Response) int {
 						if r.HasResult {
 							return 1

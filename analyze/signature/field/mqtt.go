@@ -9,8 +9,8 @@ import (
 	mqttproto "fengsui/capture/proto/mqtt"
 )
 
-// mqttTx returns the view's MQTT transaction, or nil if the view is of the other direction. Each MQTT transaction has a
-// single direction, t.Only.
+// mqttTx returns the view's MQTT transaction. An MQTT transaction can be inspected in only one direction, t.Only, so
+// mqttTx returns nil for a view of the other direction.
 func mqttTx(v *View) *mqttproto.Transaction {
 	if t, ok := v.Tx.(*mqttproto.Transaction); ok && v.Dir == t.Only {
 		return t
@@ -18,7 +18,8 @@ func mqttTx(v *View) *mqttproto.Transaction {
 	return nil
 }
 
-// mqttBytes defines a buffer for one field of the transaction's first message of a type.
+// mqttBytes defines a buffer for one field of the transaction's first message of the given type. Need is how far the
+// transaction must be parsed before a keyword is evaluated: here, it only has to have begun.
 func mqttBytes(name string, msgType uint8, get func(msg *mqttproto.Message) []byte) Buffer {
 	return Buffer{
 		Names: []string{name},
@@ -43,7 +44,7 @@ func mqttBytes(name string, msgType uint8, get func(msg *mqttproto.Message) []by
 	}
 }
 
-// mqttTopics defines a buffer for the topics of the transaction's first message of a type.
+// mqttTopics defines a buffer for the topics of the transaction's first message of the given type.
 func mqttTopics(name string, msgType uint8) Buffer {
 	return Buffer{
 		Names: []string{name},
@@ -63,7 +64,8 @@ func mqttTopics(name string, msgType uint8) Buffer {
 	}
 }
 
-// mqttNumber defines a numeric keyword with one value for each message of the transaction.
+// mqttNumber defines a numeric keyword with one value for each message of the transaction. words maps the names that a
+// rule may write instead of a number to their values.
 func mqttNumber(name string, words map[string]uint64, get func(msg *mqttproto.Message) uint64) Number {
 	return Number{
 		Names: []string{name},
@@ -81,7 +83,8 @@ func mqttNumber(name string, words map[string]uint64, get func(msg *mqttproto.Me
 	}
 }
 
-// parseFlagList parses a list of named bits such as "a,!b", all of which must match, or an integer mask condition.
+// parseFlagList parses a condition on flags. It accepts three forms: "&mask=value" or "&mask!=value"; a number, which
+// the flags must equal; and a list of named bits such as "a,!b", all of which must match.
 func parseFlagList(value string, bits map[string]uint64) (func(n uint64) bool, error) {
 	var set, unset uint64
 	if mask, ok := strings.CutPrefix(strings.TrimSpace(value), "&"); ok {
@@ -158,10 +161,11 @@ func mqttFlags(name string, bits map[string]uint64, get func(msg *mqttproto.Mess
 
 func mqtt() Protocol {
 	types := map[string]uint64{}
+	// The packet type is a 4-bit number.
 	for i := range uint8(16) {
 		types[strings.ToLower(mqttproto.TypeName(i))] = uint64(i)
 	}
-	// connectBuffer defines a buffer for one field of a CONNECT packet, whose fields mqttproto.Opening holds.
+	// connectBuffer defines a buffer for one field of a CONNECT packet. mqttproto.Opening is the parsed CONNECT packet.
 	connectBuffer := func(name string, get func(c *mqttproto.Opening) []byte) Buffer {
 		return mqttBytes(name, mqttproto.Connect, func(msg *mqttproto.Message) []byte { return get(msg.Connect) })
 	}

@@ -12,8 +12,9 @@ import (
 
 func tlsOf(v *View) *tlsproto.Transaction { return v.Tx.(*tlsproto.Transaction) }
 
-// tlsBuffer defines a buffer that can be inspected once the handshake has reached the progress need. get returns value
-// i of the side dir, and false if there is no such value.
+// tlsBuffer defines a buffer that can be inspected once the handshake has progressed as far as need, such as HelloDone.
+// A handshake has two sides, the client's and the server's. get returns value i of the side that sends in direction
+// dir, and false if there is no such value.
 func tlsBuffer(
 	name string,
 	dirs Dirs,
@@ -165,7 +166,8 @@ func tls() Protocol {
 				Names: []string{"ssl_state"},
 				Dirs:  Both,
 				Value: ValueNeeded,
-				// Late repeats the test as messages arrive. Until makes the result final once the hello is done.
+				// The state changes with each handshake message, so Late has the test repeated as messages arrive.
+				// Until ends the repetition: the result is final once the side's hello is done.
 				Late:  true,
 				Until: tlsproto.HelloDone,
 				Parse: parseSSLState,
@@ -272,11 +274,13 @@ func parseSSLVersion(value string) (func(v *View) bool, error) {
 				return !negated
 			}
 		}
+		// A side that has sent no hello does not match even a negated list.
 		return negated && have != 0
 	}, nil
 }
 
-// sslStates are the messages that ssl_state names; "unknown" never matches. It is read-only.
+// sslStates maps the names that ssl_state accepts to handshake messages. "unknown" has a value that no message has, so
+// it never matches. The map is read-only.
 var sslStates = map[string]tlsproto.Stage{
 	"client_hello": tlsproto.ClientHelloStage, "server_hello": tlsproto.ServerHelloStage,
 	"client_keyx": tlsproto.ClientKeyStage, "server_keyx": tlsproto.ServerKeyStage, "unknown": 0xff,
@@ -310,6 +314,7 @@ func parseSSLState(value string) (func(v *View) bool, error) {
 	}, nil
 }
 
+// tlsCertTest defines a keyword without a value that tests the leaf certificate at the view's current time.
 func tlsCertTest(name string, test func(c *tlsproto.Certificate, now time.Time) bool) Test {
 	return Test{
 		Names: []string{name}, Dirs: Both, Need: After(tlsproto.CertDone), Value: ValueNone,
@@ -322,7 +327,8 @@ func tlsCertTest(name string, test func(c *tlsproto.Certificate, now time.Time) 
 	}
 }
 
-// tlsCertContains defines one of the older keywords that take the search text as their value.
+// tlsCertContains defines a keyword that matches if a text field of the leaf certificate contains the keyword's value.
+// A leading "!" negates the match.
 func tlsCertContains(name string, get func(c *tlsproto.Certificate) string) Test {
 	return Test{
 		Names: []string{name}, Dirs: Both, Need: After(tlsproto.CertDone), Value: ValueNeeded,
@@ -332,7 +338,7 @@ func tlsCertContains(name string, get func(c *tlsproto.Certificate) string) Test
 			if text == "" {
 				return nil, fmt.Errorf("text is empty")
 			}
-			if name == "tls.fingerprint" { // browsers and openssl print it in capitals
+			if name == "tls.fingerprint" { // the stored fingerprint is lower case, but browsers and openssl print capitals
 				text = strings.ToLower(text)
 			}
 			return func(v *View) bool {
