@@ -10,12 +10,12 @@ type At struct {
 func (a *At) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	offset := 0
 	if a.Relative {
-		offset = s.offset
+		offset = s.matchEnd
 	}
 	if !a.Test(b.Data, offset) {
 		// Backtracking cannot change the result of an absolute test, so end the search.
 		s.stop = s.stop || !a.Relative
 		return false
 	}
-	return p.next(index+1, s, b)
+	return p.matchFrom(index+1, s, b)
 }

@@ -22,7 +22,7 @@ type Base64 struct {
 func (ba *Base64) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	data := b.Data
 	if ba.Relative {
-		data = data[min(s.offset, len(data)):]
+		data = data[min(s.matchEnd, len(data)):]
 	}
 	if ba.Offset > 0 {
 		if ba.Offset >= len(data) {
@@ -38,11 +38,11 @@ func (ba *Base64) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 		return false
 	}
 	if ba.Then != nil {
-		saved := s.offset
-		s.offset = 0
+		saved := s.matchEnd
+		s.matchEnd = 0
 		s.inner = Buffer{Data: s.decoded}
-		ok := ba.Then.run(s, &s.inner)
-		s.offset = saved
+		ok := ba.Then.outerRun(s, &s.inner)
+		s.matchEnd = saved
 		if !ok {
 			// The inner program may have set s.stop, which ends all backtracking. Another position in the outer buffer
 			// could still match, so keep s.stop only if the step limit was exceeded.
@@ -50,7 +50,7 @@ func (ba *Base64) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 			return false
 		}
 	}
-	return p.next(index+1, s, b)
+	return p.matchFrom(index+1, s, b)
 }
 
 // AppendBase64 appends the decoded data. An incomplete last group is decoded as far as possible, except in strict mode.

@@ -8,7 +8,7 @@ const unbounded = math.MaxInt32
 // UsesAbsoluteOffsets reports whether any keyword depends on an absolute position, so that it matters where the buffer
 // begins. A relative keyword with no predecessor counts as absolute.
 func (p *Program) UsesAbsoluteOffsets() bool {
-	for i, step := range p.steps {
+	for i, step := range p.keywords {
 		var relative bool
 		switch t := step.(type) {
 		case *Content:
@@ -44,7 +44,7 @@ func (p *Program) UsesAbsoluteOffsets() bool {
 // of the preceding content.
 func (p *Program) Bounds(c *Content) (from, to int, ok bool) {
 	prevEndMin, prevEndMax := int64(0), int64(0) // the range in which the previous match may have ended
-	for _, step := range p.steps {
+	for _, step := range p.keywords {
 		switch t := step.(type) {
 		case *Content:
 			if t.Negated {

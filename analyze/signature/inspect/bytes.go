@@ -24,7 +24,7 @@ func (so *Source) read(s *Scratch, b *Buffer) (value uint64, at, used int, ok bo
 	n := so.Bytes.value(s)
 	start := so.Offset.value(s)
 	if so.Relative {
-		start += int64(s.offset)
+		start += int64(s.matchEnd)
 	}
 	if start < 0 || n < 0 || n > textBytesMax || start+n > int64(len(b.Data)) {
 		return 0, 0, 0, false
@@ -165,7 +165,7 @@ func (t *ByteTest) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	default:
 		ok = value == want
 	}
-	return ok != t.Negated && p.next(index+1, s, b)
+	return ok != t.Negated && p.matchFrom(index+1, s, b)
 }
 
 // ByteJump is the keyword byte_jump. It reads a number and moves the position of later relative keywords by that many
@@ -204,8 +204,8 @@ func (j *ByteJump) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	if to > int64(len(b.Data)) {
 		return false
 	}
-	s.offset = int(to)
-	return p.next(index+1, s, b)
+	s.matchEnd = int(to)
+	return p.matchFrom(index+1, s, b)
 }
 
 // ByteExtract is the keyword byte_extract. It reads a number into a variable for later keywords.
@@ -226,8 +226,8 @@ func (e *ByteExtract) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 		value += e.Align - value%e.Align
 	}
 	s.Values[e.Into] = value
-	s.offset = start + used
-	return p.next(index+1, s, b)
+	s.matchEnd = start + used
+	return p.matchFrom(index+1, s, b)
 }
 
 // ByteMath is the keyword byte_math. It reads a number, applies Op with Right, and stores the result in a variable.
@@ -263,6 +263,6 @@ func (m *ByteMath) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 		value += right
 	}
 	s.Values[m.Into] = mask(value, m.Mask)
-	s.offset = start + used
-	return p.next(index+1, s, b)
+	s.matchEnd = start + used
+	return p.matchFrom(index+1, s, b)
 }

@@ -21,9 +21,9 @@ type Content struct {
 // Relative reports whether the content starts where the last match ended.
 func (c *Content) Relative() bool { return c.HasDistance || c.HasWithin }
 
-// window returns the range of the buffer that must contain the pattern. prevEnd is where the previous match ended. ok
+// searchRange returns the range of the buffer that must contain the pattern. prevEnd is where the previous match ended. ok
 // is false if the range is empty.
-func (c *Content) window(s *Scratch, b *Buffer, prevEnd int) (from, to int64, ok bool) {
+func (c *Content) searchRange(s *Scratch, b *Buffer, prevEnd int) (from, to int64, ok bool) {
 	size := int64(len(b.Data))
 	to = size
 	const maxStreamStart = 1 << 40 // keeps the conversion to int64 from overflowing
@@ -79,8 +79,8 @@ func (c *Content) window(s *Scratch, b *Buffer, prevEnd int) (from, to int64, ok
 // If a keyword that is not relative fails, other matches of the earlier keywords cannot change that. match then sets
 // s.stop, which ends the whole search without backtracking.
 func (c *Content) match(p *Program, index int, s *Scratch, b *Buffer) bool {
-	prevEnd := s.offset
-	from, to, ok := c.window(s, b, prevEnd)
+	prevEnd := s.matchEnd
+	from, to, ok := c.searchRange(s, b, prevEnd)
 	if c.EndsWith && to < int64(len(b.Data)) {
 		ok = false
 	}
@@ -91,7 +91,7 @@ func (c *Content) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	for {
 		foundAt := c.find(b.Data[from:to])
 		// Charge the scanned bytes to the search's budget of steps, and give up if the budget is used up.
-		if !s.spend(c.bytesScanned(foundAt, int(to-from)) / bytesPerStep) {
+		if !s.spend(c.bytesScanned(foundAt, int(to-from)) / bytesPerWorkUnit) {
 			return false
 		}
 		if foundAt < 0 {
@@ -106,8 +106,8 @@ func (c *Content) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 		}
 		firstAttempt = false
 		start := from + int64(foundAt)
-		s.offset = int(start) + len(c.Pattern)
-		if p.next(index+1, s, b) {
+		s.matchEnd = int(start) + len(c.Pattern)
+		if p.matchFrom(index+1, s, b) {
 			return true
 		}
 		// Try a later occurrence only if it could change the result of the following keywords.
@@ -135,7 +135,7 @@ func (c *Content) bytesScanned(foundAt, size int) int {
 // onNotFound continues or fails the program when the pattern is absent.
 func (c *Content) onNotFound(p *Program, index int, s *Scratch, b *Buffer) bool {
 	if c.Negated {
-		return p.next(index+1, s, b)
+		return p.matchFrom(index+1, s, b)
 	}
 	s.stop = s.stop || !c.Relative()
 	return false

@@ -4,7 +4,7 @@
 // A Program is the list of these keywords in rule order, and is evaluated as in Suricata. A relative keyword starts
 // where the previous match ended. When a relative keyword fails, the content or pcre that it depends on is retried at
 // its next occurrence. When an absolute keyword fails, backtracking cannot help and the search ends. The whole search
-// is bounded by stepsMax.
+// is bounded by baseWorkLimit.
 //
 // The package knows nothing of rules, flows, alerts, or the source of a buffer.
 //

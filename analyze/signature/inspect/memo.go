@@ -16,13 +16,13 @@ const (
 )
 
 // memoKinds returns the memoKind of each keyword. The first keyword is tried only once and needs none.
-func memoKinds(steps []Step) []memoKind {
-	list := make([]memoKind, len(steps))
-	for i, step := range steps {
+func memoKinds(keywords []Step) []memoKind {
+	list := make([]memoKind, len(keywords))
+	for i, keyword := range keywords {
 		if i > 0 && i < keywordsMax {
-			list[i] = memoKindOf(step)
+			list[i] = memoKindOf(keyword)
 		}
-		switch step.(type) {
+		switch keyword.(type) {
 		// Keywords after this one keep memoNone.
 		case *ByteExtract, *ByteMath:
 			return list // later keywords may depend on the variable that it writes
@@ -31,8 +31,8 @@ func memoKinds(steps []Step) []memoKind {
 	return list
 }
 
-func memoKindOf(step Step) memoKind {
-	switch t := step.(type) {
+func memoKindOf(keyword Step) memoKind {
+	switch t := keyword.(type) {
 	case *Content:
 		switch {
 		case t.Negated:
@@ -60,8 +60,8 @@ const (
 	keywordsMax   = 1 << 10
 	runsMax       = 1 << 22
 	memoTableSize = 1 << 12
-	// memoAfterSteps is how many steps a program takes before failures at single starts are memoized.
-	memoAfterSteps = 20
+	// memoAfterWork is how many steps a program takes before failures at single starts are memoized.
+	memoAfterWork = 20
 )
 
 // failsFromLaterStarts reports whether a keyword that has failed once also fails from every later start.
@@ -80,7 +80,7 @@ type failureMemo struct {
 }
 
 // begin prepares for a program, and returns the values that end needs to resume the enclosing one.
-func (m *failureMemo) begin(steps int) (outerRun, outerOffset int) {
+func (m *failureMemo) begin(keywordCount int) (outerRun, outerOffset int) {
 	outerRun = m.currentRun
 	outerOffset = m.keywordOffset
 	m.runCount++
@@ -90,7 +90,7 @@ func (m *failureMemo) begin(steps int) (outerRun, outerOffset int) {
 	}
 	m.currentRun = m.runCount
 	m.keywordOffset = len(m.failsFrom)
-	for range steps {
+	for range keywordCount {
 		m.failsFrom = append(m.failsFrom, math.MaxInt32)
 	}
 	return outerRun, outerOffset
@@ -110,26 +110,26 @@ func (m *failureMemo) keyAndSlot(index, offset int) (key uint64, slot int) {
 }
 
 // isKnownFailure reports whether a keyword is known to fail from s.offset.
-func (s *Scratch) isKnownFailure(m memoKind, index int) bool {
-	if m != memoSameStart {
-		return s.offset >= int(s.memo.failsFrom[s.memo.keywordOffset+index])
+func (s *Scratch) isKnownFailure(kind memoKind, index int) bool {
+	if kind != memoSameStart {
+		return s.matchEnd >= int(s.memo.failsFrom[s.memo.keywordOffset+index])
 	}
-	if s.steps < memoAfterSteps || s.memo.table == nil {
+	if s.workDone < memoAfterWork || s.memo.table == nil {
 		return false
 	}
-	key, slot := s.memo.keyAndSlot(index, s.offset)
+	key, slot := s.memo.keyAndSlot(index, s.matchEnd)
 	return s.memo.table[slot] == key
 }
 
 // recordFailure records that a keyword failed from a start.
-func (s *Scratch) recordFailure(m memoKind, index, offset int) {
+func (s *Scratch) recordFailure(kind memoKind, index, offset int) {
 	switch {
-	case m == memoAnyStart:
+	case kind == memoAnyStart:
 		s.stop = true
-	case m == memoLaterStarts:
+	case kind == memoLaterStarts:
 		from := &s.memo.failsFrom[s.memo.keywordOffset+index]
 		*from = min(*from, int32(offset))
-	case s.steps >= memoAfterSteps:
+	case s.workDone >= memoAfterWork:
 		if s.memo.table == nil {
 			s.memo.table = make([]uint64, memoTableSize)
 		}

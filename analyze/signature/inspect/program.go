@@ -7,11 +7,11 @@ import (
 )
 
 const (
-	// stepsMax bounds the work of one rule on one buffer: the limit is stepsMax steps plus one step for each byte of
+	// baseWorkLimit bounds the work of one rule on one buffer: the limit is baseWorkLimit steps plus one step for each byte of
 	// the buffer. Trying a keyword costs one step. A rule that exceeds the limit does not match.
-	stepsMax = 30000
-	// bytesPerStep is how many bytes of a content search cost one step.
-	bytesPerStep = 16
+	baseWorkLimit = 30000
+	// bytesPerWorkUnit is how many bytes of a content search cost one step.
+	bytesPerWorkUnit = 16
 )
 
 // VarsMax is how many byte_extract and byte_math results one rule may name.
@@ -51,9 +51,9 @@ type Scratch struct {
 	decoded  []byte            // output of base64_decode
 	inner    Buffer            // wraps decoded, for the keywords that follow base64_data
 
-	offset     int // where relative keywords start
-	steps      int
-	limit      int         // maximum value of steps for the current buffer
+	matchEnd   int // where relative keywords start
+	workDone   int
+	workLimit  int         // maximum value of steps for the current buffer
 	stop       bool        // ends the search, because backtracking cannot help
 	overBudget bool        // the step limit was exceeded
 	memo       failureMemo // attempts that have already failed, so that backtracking can skip them
@@ -73,7 +73,7 @@ type Buffer struct {
 	Start uint64
 }
 
-// Step is one keyword of a program. It is distinct from the steps in which work is counted (see stepsMax).
+// Step is one keyword of a program. It is distinct from the steps in which work is counted (see baseWorkLimit).
 type Step interface {
 	// match tries the keyword at s.offset and then the rest of the program.
 	match(p *Program, index int, s *Scratch, b *Buffer) bool
@@ -83,7 +83,7 @@ type Step interface {
 // relative keyword starts where the previous match ended, so its failure makes an earlier keyword look for its next
 // match.
 type Program struct {
-	steps     []Step
+	keywords  []Step
 	memoKinds []memoKind // for each keyword: how its failures are remembered
 }
 
@@ -104,7 +104,7 @@ func NewProgram(steps []Step) *Program {
 			}
 		}
 	}
-	return &Program{steps: steps, memoKinds: memoKinds(steps)}
+	return &Program{keywords: steps, memoKinds: memoKinds(steps)}
 }
 
 func isRelative(step Step) bool {
@@ -146,60 +146,60 @@ func markDependent(step Step) bool {
 }
 
 // Empty reports whether the program has no keyword.
-func (p *Program) Empty() bool { return p == nil || len(p.steps) == 0 }
+func (p *Program) Empty() bool { return p == nil || len(p.keywords) == 0 }
 
 // Steps lists the keywords.
-func (p *Program) Steps() []Step { return p.steps }
+func (p *Program) Steps() []Step { return p.keywords }
 
 // Match tries the program on a buffer.
 func (p *Program) Match(s *Scratch, b *Buffer) bool {
 	s.Regex.Reset(len(b.Data))
-	s.offset = 0
-	s.steps = 0
+	s.matchEnd = 0
+	s.workDone = 0
 	s.stop = false
 	s.length = len(b.Data)
-	s.limit = stepsMax + len(b.Data)
+	s.workLimit = baseWorkLimit + len(b.Data)
 	s.overBudget = false
-	ok := p.run(s, b)
-	s.Spent += uint64(s.steps)
+	ok := p.outerRun(s, b)
+	s.Spent += uint64(s.workDone)
 	return ok
 }
 
-// run tries the program from s.offset on.
-func (p *Program) run(s *Scratch, b *Buffer) bool {
-	run, base := s.memo.begin(len(p.steps))
-	ok := p.next(0, s, b)
-	s.memo.end(run, base)
+// outerRun tries the program from s.offset on.
+func (p *Program) outerRun(s *Scratch, b *Buffer) bool {
+	outerRun, outerOffset := s.memo.begin(len(p.keywords))
+	ok := p.matchFrom(0, s, b)
+	s.memo.end(outerRun, outerOffset)
 	return ok
 }
 
-// next runs the program from the keyword at index, and skips an attempt that is known to fail.
-func (p *Program) next(index int, s *Scratch, b *Buffer) bool {
-	if index == len(p.steps) {
+// matchFrom runs the program from the keyword at index, and skips an attempt that is known to fail.
+func (p *Program) matchFrom(index int, s *Scratch, b *Buffer) bool {
+	if index == len(p.keywords) {
 		return true
 	}
 	if !s.spend(1) {
 		return false
 	}
-	m, offset := p.memoKinds[index], s.offset
-	if m == memoNone {
-		return p.steps[index].match(p, index, s, b)
+	memo, offset := p.memoKinds[index], s.matchEnd
+	if memo == memoNone {
+		return p.keywords[index].match(p, index, s, b)
 	}
-	if s.isKnownFailure(m, index) {
+	if s.isKnownFailure(memo, index) {
 		return false
 	}
-	if p.steps[index].match(p, index, s, b) {
+	if p.keywords[index].match(p, index, s, b) {
 		return true
 	}
-	s.recordFailure(m, index, offset)
+	s.recordFailure(memo, index, offset)
 	return false
 }
 
 // spend adds steps to the work done on the current buffer, and reports whether the search may continue. It stops the
 // search when the limit is exceeded.
-func (s *Scratch) spend(steps int) bool {
-	s.steps += steps
-	if s.steps <= s.limit {
+func (s *Scratch) spend(units int) bool {
+	s.workDone += units
+	if s.workDone <= s.workLimit {
 		return true
 	}
 	if !s.overBudget {
@@ -221,7 +221,7 @@ func (c *Check) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 		s.stop = true
 		return false
 	}
-	return p.next(index+1, s, b)
+	return p.matchFrom(index+1, s, b)
 }
 
 // DataAt is the keyword isdataat, which tests whether the buffer extends to an offset.
@@ -235,7 +235,7 @@ func (d *DataAt) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	offset := d.Offset.value(s)
 	var has bool
 	if d.Relative {
-		has = int64(s.offset)+offset <= int64(len(b.Data))
+		has = int64(s.matchEnd)+offset <= int64(len(b.Data))
 	} else {
 		has = offset < int64(len(b.Data))
 	}
@@ -244,7 +244,7 @@ func (d *DataAt) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 		s.stop = s.stop || !d.Relative
 		return false
 	}
-	return p.next(index+1, s, b)
+	return p.matchFrom(index+1, s, b)
 }
 
 // Regex is the pcre keyword.
@@ -260,7 +260,7 @@ type Regex struct {
 func (r *Regex) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	base := 0
 	if r.Relative {
-		base = s.offset
+		base = s.matchEnd
 	}
 	if base > len(b.Data) {
 		return false
@@ -274,7 +274,7 @@ func (r *Regex) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 			}
 			return false
 		}
-		return p.next(index+1, s, b)
+		return p.matchFrom(index+1, s, b)
 	}
 	// Try each match in turn until the rest of the program holds.
 	from := 0
@@ -286,8 +286,8 @@ func (r *Regex) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 			}
 			return false
 		}
-		s.offset = base + end
-		if p.next(index+1, s, b) {
+		s.matchEnd = base + end
+		if p.matchFrom(index+1, s, b) {
 			r.capture(s, subject, start)
 			return true
 		}

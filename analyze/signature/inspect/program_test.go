@@ -284,7 +284,7 @@ func TestMemoryChangesNothing(t *testing.T) {
 			steps = append(steps, draw())
 		}
 		learns := NewProgram(steps)
-		forgets := &Program{steps: steps, memoKinds: make([]memoKind, len(steps))}
+		forgets := &Program{keywords: steps, memoKinds: make([]memoKind, len(steps))}
 		for range 4 {
 			data := make([]byte, rng.IntN(30))
 			for i := range data {
@@ -353,8 +353,8 @@ func FuzzMatch(f *testing.F) {
 		}
 		var s Scratch
 		NewProgram(steps).Match(&s, &Buffer{Data: data})
-		if s.offset < 0 || s.offset > len(data) {
-			t.Fatalf("offset %d of %d", s.offset, len(data))
+		if s.matchEnd < 0 || s.matchEnd > len(data) {
+			t.Fatalf("offset %d of %d", s.matchEnd, len(data))
 		}
 	})
 }

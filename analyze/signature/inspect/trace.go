@@ -48,7 +48,7 @@ type traceState struct {
 // match implements Step: it notes how far the search has come, then lets the keyword do its work.
 func (r *recorder) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	t := r.state
-	t.path = append(t.path[:r.index], s.offset)
+	t.path = append(t.path[:r.index], s.matchEnd)
 	if len(t.path) > len(t.best) {
 		t.best = append(t.best[:0], t.path...)
 		t.variables = append(t.variables, s.Values)
@@ -59,27 +59,27 @@ func (r *recorder) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 // endStep is a final keyword that always holds, so that the end of the last real one is recorded.
 type endStep struct{}
 
-func (endStep) match(p *Program, at int, s *Scratch, b *Buffer) bool { return p.next(at+1, s, b) }
+func (endStep) match(p *Program, at int, s *Scratch, b *Buffer) bool { return p.matchFrom(at+1, s, b) }
 
 // Trace runs the program as Match does, and explains the result. It is slow and allocates, but adds no cost to Match.
 func (p *Program) Trace(s *Scratch, b *Buffer) Trace {
 	run := &traceState{}
 	traced := &Program{}
-	for i, step := range p.steps {
-		traced.steps = append(traced.steps, &recorder{inner: step, index: i, state: run})
+	for i, step := range p.keywords {
+		traced.keywords = append(traced.keywords, &recorder{inner: step, index: i, state: run})
 	}
-	traced.steps = append(traced.steps, &recorder{inner: endStep{}, index: len(p.steps), state: run})
-	traced.memoKinds = make([]memoKind, len(traced.steps)) // no memoization, so that every attempt is recorded
+	traced.keywords = append(traced.keywords, &recorder{inner: endStep{}, index: len(p.keywords), state: run})
+	traced.memoKinds = make([]memoKind, len(traced.keywords)) // no memoization, so that every attempt is recorded
 	// Exceeds counts the searches that were abandoned at the step limit.
-	before := s.Exceeds
+	exceedsBefore := s.Exceeds
 	t := Trace{Matched: traced.Match(s, b), Near: noSpan}
-	t.Cut = s.Exceeds > before
+	t.Cut = s.Exceeds > exceedsBefore
 	// The last entry of best belongs to the keyword that failed, or to endStep, so it is not counted.
 	t.Reached = max(len(run.best)-1, 0)
 	for i := range t.Reached {
-		t.Found = append(t.Found, matchSpan(p.steps[i], run.best[i+1], b))
+		t.Found = append(t.Found, matchSpan(p.keywords[i], run.best[i+1], b))
 	}
-	if t.Matched || t.Reached >= len(p.steps) {
+	if t.Matched || t.Reached >= len(p.keywords) {
 		return t
 	}
 	// Restore the variables and the offset with which the failing keyword was reached.
@@ -87,11 +87,11 @@ func (p *Program) Trace(s *Scratch, b *Buffer) Trace {
 		s.Values = run.variables[n]
 	}
 	if n := len(run.best); n > 0 {
-		s.offset = run.best[n-1]
+		s.matchEnd = run.best[n-1]
 	}
-	t.Failed, t.Near = explainFailure(p.steps[t.Reached], s, b)
+	t.Failed, t.Near = explainFailure(p.keywords[t.Reached], s, b)
 	if t.Cut {
-		t.Failed = fmt.Sprintf("given up after %d steps; %s", s.limit, t.Failed)
+		t.Failed = fmt.Sprintf("given up after %d steps; %s", s.workLimit, t.Failed)
 	}
 	return t
 }
@@ -138,11 +138,11 @@ func explainFailure(step Step, s *Scratch, b *Buffer) (string, Span) {
 }
 
 func explainContent(c *Content, s *Scratch, b *Buffer) (string, Span) {
-	from, to, ok := c.window(s, b, s.offset)
+	from, to, hasWindow := c.searchRange(s, b, s.matchEnd)
 	if c.Negated {
 		size := int64(len(b.Data))
 		window := b.Data[min(max(from, 0), size):min(max(to, 0), size)]
-		if at := c.find(window); ok && at >= 0 {
+		if at := c.find(window); hasWindow && at >= 0 {
 			n := int(from) + at
 			return fmt.Sprintf("is there, at %d", n), Span{n, n + len(c.Pattern)}
 		}
@@ -154,9 +154,9 @@ func explainContent(c *Content, s *Scratch, b *Buffer) (string, Span) {
 		at = c.indexFrom(b.Data, 0)
 	}
 	if at < 0 {
-		if fold := IndexFold(b.Data, bytes.ToLower(c.Pattern)); !c.NoCase && fold >= 0 {
+		if caselessAt := IndexFold(b.Data, bytes.ToLower(c.Pattern)); !c.NoCase && caselessAt >= 0 {
 			return fmt.Sprintf("not found; at %d it stands in other case, and the rule has no nocase",
-				fold), Span{fold, fold + len(c.Pattern)}
+				caselessAt), Span{caselessAt, caselessAt + len(c.Pattern)}
 		}
 		return "not found", noSpan
 	}
@@ -172,7 +172,7 @@ func (c *Content) unmetModifiers(s *Scratch, from, to int64, end, size int) stri
 	switch {
 	case at < from && c.Relative():
 		parts = append(parts, fmt.Sprintf("the last match ended at %d and distance:%d asks for it at %d or later",
-			s.offset, c.Distance.valueOr0(s, c.HasDistance), from))
+			s.matchEnd, c.Distance.valueOr0(s, c.HasDistance), from))
 	case at < from:
 		parts = append(parts,
 			fmt.Sprintf("offset:%d asks for it at %d or later", c.Offset.valueOr0(s, c.HasOffset), from))
@@ -181,7 +181,7 @@ func (c *Content) unmetModifiers(s *Scratch, from, to int64, end, size int) stri
 		switch {
 		case c.HasWithin:
 			parts = append(parts, fmt.Sprintf(
-				"the last match ended at %d and within:%d asks that it ends at %d or before", s.offset,
+				"the last match ended at %d and within:%d asks that it ends at %d or before", s.matchEnd,
 				c.Within.value(s), to))
 		case c.HasDepth:
 			parts = append(parts, fmt.Sprintf("depth:%d asks that it ends at %d or before", c.Depth.value(s), to))
@@ -223,7 +223,7 @@ func (c *Content) indexFrom(data []byte, from int) int {
 func explainRegex(r *Regex, s *Scratch, b *Buffer) (string, Span) {
 	base := 0
 	if r.Relative {
-		base = min(s.offset, len(b.Data))
+		base = min(s.matchEnd, len(b.Data))
 	}
 	start, end, ok := r.Expr.Find(&s.Regex, b.Data[base:], 0)
 	switch {
@@ -241,7 +241,7 @@ func explainRegex(r *Regex, s *Scratch, b *Buffer) (string, Span) {
 func explainDataAt(d *DataAt, s *Scratch, b *Buffer) string {
 	offset := d.Offset.value(s)
 	if d.Relative {
-		offset += int64(s.offset)
+		offset += int64(s.matchEnd)
 	}
 	if d.Negated {
 		return fmt.Sprintf("the buffer has %d bytes, so there is something at %d", len(b.Data), offset)
@@ -265,12 +265,12 @@ func explainByteTest(t *ByteTest, s *Scratch, b *Buffer) (string, Span) {
 	if !ok {
 		return explainNumber(&t.Source, s, b), noSpan
 	}
-	not := ""
+	negation := ""
 	if t.Negated {
-		not = "!"
+		negation = "!"
 	}
 	return fmt.Sprintf("read %d (0x%x) at %d, the rule asks for %s%s %d", mask(value, t.Mask), mask(value, t.Mask), at,
-		not, comparisons[t.Op], t.Value.value(s)), Span{at, at + used}
+		negation, comparisons[t.Op], t.Value.value(s)), Span{at, at + used}
 }
 
 func explainJump(j *ByteJump, s *Scratch, b *Buffer) (string, Span) {
@@ -285,7 +285,7 @@ func explainJump(j *ByteJump, s *Scratch, b *Buffer) (string, Span) {
 func explainNumber(source *Source, s *Scratch, b *Buffer) string {
 	start := source.Offset.value(s)
 	if source.Relative {
-		start += int64(s.offset)
+		start += int64(s.matchEnd)
 	}
 	if n := source.Bytes.value(s); start < 0 || start+n > int64(len(b.Data)) {
 		return "wants " + strconv.FormatInt(n, 10) + " bytes at " + strconv.FormatInt(start, 10) +
