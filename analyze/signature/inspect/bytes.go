@@ -8,7 +8,9 @@ import (
 // textBytesMax is the longest number in text form.
 const textBytesMax = 23
 
-// Source specifies where and how byte_test and related keywords read a number.
+// Source specifies where and how byte_test and related keywords read a number. Bytes is the number's length and Offset
+// its position; a Number is a constant or a rule variable. If Relative is set, Offset counts from the end of the
+// previous match (Scratch.offset). Little selects little-endian byte order.
 type Source struct {
 	Bytes    Number
 	Offset   Number
@@ -142,6 +144,8 @@ type ByteTest struct {
 	Mask    uint64
 }
 
+// match evaluates the keyword, which is step index of p. Like every match method in this file, it then runs the
+// remaining keywords with p.next, and reports whether all of them matched.
 func (t *ByteTest) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	value, _, _, ok := t.Source.read(s, b)
 	if !ok {
@@ -180,6 +184,8 @@ type ByteJump struct {
 	Mask       uint64
 }
 
+// match rounds the jump up to a multiple of 4 if Align is set, and then adds PostOffset. The jump counts from the end
+// of the number that was read, unless FromStart or FromEnd selects an end of the buffer.
 func (j *ByteJump) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	value, start, used, ok := j.Source.read(s, b)
 	if !ok {
@@ -213,7 +219,7 @@ type ByteExtract struct {
 	Source     Source
 	Into       Var
 	Multiplier uint64
-	Align      uint64 // 0, 2 or 4
+	Align      uint64 // the value is rounded up to a multiple of this: 2 or 4, or 0 for no rounding
 }
 
 func (e *ByteExtract) match(p *Program, index int, s *Scratch, b *Buffer) bool {

@@ -2,7 +2,8 @@ package inspect
 
 import "bytes"
 
-// Content is one content keyword with its modifiers.
+// Content is one content keyword of a Suricata rule, with its modifiers. Each Number is a constant, or a variable that
+// an earlier keyword sets.
 type Content struct {
 	Pattern    []byte // in lower case when NoCase
 	NoCase     bool
@@ -21,8 +22,10 @@ type Content struct {
 // Relative reports whether the content starts where the last match ended.
 func (c *Content) Relative() bool { return c.HasDistance || c.HasWithin }
 
-// searchRange returns the range of the buffer that must contain the pattern. prevEnd is where the previous match ended. ok
-// is false if the range is empty.
+// searchRange returns the range of the buffer that must contain the pattern. prevEnd is where the previous match ended.
+// ok is false if the range is empty. s supplies the values of variables.
+//
+// The buffer may be a later piece of a stream. b.Start is then its position in that stream.
 func (c *Content) searchRange(s *Scratch, b *Buffer, prevEnd int) (from, to int64, ok bool) {
 	size := int64(len(b.Data))
 	to = size
@@ -73,14 +76,15 @@ func (c *Content) searchRange(s *Scratch, b *Buffer, prevEnd int) (from, to int6
 	return from, to, from <= to && to > 0
 }
 
-// match tries each occurrence of the pattern in its window until the rest of the program matches. index is this
-// keyword's position in p.
+// match tries each occurrence of the pattern in its search range until the rest of the program matches. The program p
+// is the sequence of keywords that a rule applies to the buffer, and index is this keyword's position in it.
 //
 // If a keyword that is not relative fails, other matches of the earlier keywords cannot change that. match then sets
 // s.stop, which ends the whole search without backtracking.
 func (c *Content) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	prevEnd := s.matchEnd
 	from, to, ok := c.searchRange(s, b, prevEnd)
+	// The pattern cannot end the buffer if its search range ends earlier.
 	if c.EndsWith && to < int64(len(b.Data)) {
 		ok = false
 	}
@@ -121,7 +125,8 @@ func (c *Content) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	}
 }
 
-// bytesScanned returns how many bytes a search of size bytes examined, given its result foundAt.
+// bytesScanned returns how many bytes a search of size bytes examined, given its result foundAt. With EndsWith nothing
+// is scanned, because only the end is compared.
 func (c *Content) bytesScanned(foundAt, size int) int {
 	switch {
 	case c.EndsWith:

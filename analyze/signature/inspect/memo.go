@@ -2,13 +2,17 @@ package inspect
 
 import "math"
 
-// memoKind is the conclusion that can be drawn when a keyword fails. The result of a keyword and all later ones depends
-// only on the offset at which the keyword starts, and on variables. As long as no variable has been written, a start
-// offset that has failed need not be tried again. A keyword that may match anywhere after its start offset also fails
-// from every later one.
+// memoKind is the conclusion that can be drawn when a keyword fails. A Program is the list of a rule's keywords, each
+// of which is a Step, and it is matched by backtracking. A keyword fails if no match of it lets all later keywords
+// match too.
+//
+// This result depends only on the offset at which the keyword starts, and on variables. As long as no variable has been
+// written, a start offset that has failed need not be tried again. A keyword that may match anywhere after its start
+// offset also fails from every later offset.
 type memoKind uint8
 
 const (
+	// memoNone means that failures of the keyword are not recorded.
 	memoNone        memoKind = iota
 	memoSameStart            // fails again from the same start
 	memoLaterStarts          // fails from every later start too
@@ -48,7 +52,8 @@ func memoKindOf(keyword Step) memoKind {
 			return memoSameStart
 		case !t.Relative:
 			return memoAnyStart
-		// The expression's match depends only on the text from its own start on, so it has none in any suffix either.
+		// Whether the expression matches at a position does not depend on the text before that position. A later start
+		// offset therefore offers no match that has not been tried already.
 		case t.Expr.IsPrefixIndependent():
 			return memoLaterStarts
 		}
@@ -57,10 +62,12 @@ func memoKindOf(keyword Step) memoKind {
 }
 
 const (
+	// These limits follow from the bit widths in keyAndSlot.
 	keywordsMax   = 1 << 10
 	runsMax       = 1 << 22
 	memoTableSize = 1 << 12
-	// memoAfterWork is how many steps a program takes before failures at single starts are memoized.
+	// memoAfterWork is the work, as counted in Scratch.workDone, that a run must have done before memoSameStart
+	// failures are recorded. Short runs therefore never use the hash table.
 	memoAfterWork = 20
 )
 
@@ -72,18 +79,20 @@ func (p *Program) failsFromLaterStarts(index int) bool {
 // failureMemo records the failed attempts of the programs that a Scratch runs. A run is one execution of one program.
 // One program may run inside another.
 type failureMemo struct {
-	failsFrom     []int32  // by keyword: it fails from this start on
-	currentRun    int      // the current run
+	failsFrom     []int32  // by keyword: the lowest start known to fail, or math.MaxInt32
+	currentRun    int      // number of the current run, which is part of each key in table
 	keywordOffset int      // offset of the current run's keywords in failsFrom
 	runCount      int      // runs started so far
 	table         []uint64 // hash table of failed starts, by run and keyword; collisions overwrite
 }
 
-// begin prepares for a program, and returns the values that end needs to resume the enclosing one.
+// begin starts a run of a program with keywordCount keywords. It returns the values that end needs to resume the
+// enclosing run.
 func (m *failureMemo) begin(keywordCount int) (outerRun, outerOffset int) {
 	outerRun = m.currentRun
 	outerOffset = m.keywordOffset
 	m.runCount++
+	// The run numbers wrap around, so old keys must be removed before their numbers are reused.
 	if m.runCount == runsMax {
 		m.runCount = 1
 		clear(m.table)

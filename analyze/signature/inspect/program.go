@@ -7,29 +7,29 @@ import (
 )
 
 const (
-	// baseWorkLimit bounds the work of one rule on one buffer: the limit is baseWorkLimit steps plus one step for each byte of
-	// the buffer. Trying a keyword costs one step. A rule that exceeds the limit does not match.
+	// baseWorkLimit bounds the work of one rule on one buffer. The limit is baseWorkLimit units of work, plus one unit
+	// for each byte of the buffer. Trying a keyword costs one unit. A rule that exceeds the limit does not match.
 	baseWorkLimit = 30000
-	// bytesPerWorkUnit is how many bytes of a content search cost one step.
+	// bytesPerWorkUnit is how many bytes of a content search cost one unit of work.
 	bytesPerWorkUnit = 16
 )
 
 // VarsMax is how many byte_extract and byte_math results one rule may name.
 const VarsMax = 32
 
-// Var is the index of a byte_extract or byte_math result. NoVar means that the keyword has a constant.
+// Var is the index of a byte_extract or byte_math result in Scratch.Values.
 type Var int8
 
 // NoVar marks a Number as a constant.
 const NoVar Var = -1
 
-// Number is a constant or a variable.
+// Number is a numeric argument of a keyword. It is the constant Plain if Var is NoVar, and otherwise the variable Var.
 type Number struct {
 	Plain int64
 	Var   Var
 }
 
-// Plain makes a Number of n.
+// Plain returns the Number that is the constant n.
 func Plain(n int64) Number { return Number{Plain: n, Var: NoVar} }
 
 func (n Number) value(s *Scratch) int64 {
@@ -44,8 +44,8 @@ func (n Number) value(s *Scratch) int64 {
 type Scratch struct {
 	Regex    pcre.Scratch
 	Values   [VarsMax]uint64
-	Exceeds  uint64            // number of searches that were cut off at the step limit
-	Spent    uint64            // total steps taken, excluding those counted in Regex
+	Exceeds  uint64            // counts the searches that were cut off at the work limit
+	Spent    uint64            // total units of work, excluding those counted in Regex
 	Little   bool              // the current DCE/RPC call is little-endian
 	Captured map[uint32][]byte // by Group.Name; cleared by StartRule
 	decoded  []byte            // output of base64_decode
@@ -53,9 +53,9 @@ type Scratch struct {
 
 	matchEnd   int // where relative keywords start
 	workDone   int
-	workLimit  int         // maximum value of steps for the current buffer
+	workLimit  int         // maximum value of workDone for the current buffer
 	stop       bool        // ends the search, because backtracking cannot help
-	overBudget bool        // the step limit was exceeded
+	overBudget bool        // the work limit was exceeded
 	memo       failureMemo // attempts that have already failed, so that backtracking can skip them
 	length     int         // length of the buffer that was passed to Match
 }
@@ -73,7 +73,7 @@ type Buffer struct {
 	Start uint64
 }
 
-// Step is one keyword of a program. It is distinct from the steps in which work is counted (see baseWorkLimit).
+// Step is one keyword of a program.
 type Step interface {
 	// match tries the keyword at s.offset and then the rest of the program.
 	match(p *Program, index int, s *Scratch, b *Buffer) bool
@@ -87,17 +87,19 @@ type Program struct {
 	memoKinds []memoKind // for each keyword: how its failures are remembered
 }
 
-// NewProgram returns a program of the steps. It marks each content and pcre that a relative keyword depends on.
+// NewProgram returns a program of the steps. It prepares the steps that precede a relative keyword for backtracking.
 func NewProgram(steps []Step) *Program {
 	for i, step := range steps {
 		if !isRelative(step) {
 			continue
 		}
+		// Every earlier pcre must report where its match ends, because a relative keyword may start there.
 		for _, earlier := range steps[:i] {
 			if r, ok := earlier.(*Regex); ok {
 				r.positionMatters = true
 			}
 		}
+		// The nearest earlier content or pcre must also try its next match if this keyword fails.
 		for j := i - 1; j >= 0; j-- {
 			if markDependent(steps[j]) {
 				break
@@ -167,6 +169,7 @@ func (p *Program) Match(s *Scratch, b *Buffer) bool {
 
 // outerRun tries the program from s.offset on.
 func (p *Program) outerRun(s *Scratch, b *Buffer) bool {
+	// Runs can be nested, so the memo's state for the enclosing run is saved here and restored afterwards.
 	outerRun, outerOffset := s.memo.begin(len(p.keywords))
 	ok := p.matchFrom(0, s, b)
 	s.memo.end(outerRun, outerOffset)
@@ -195,7 +198,7 @@ func (p *Program) matchFrom(index int, s *Scratch, b *Buffer) bool {
 	return false
 }
 
-// spend adds steps to the work done on the current buffer, and reports whether the search may continue. It stops the
+// spend adds units to the work done on the current buffer, and reports whether the search may continue. It stops the
 // search when the limit is exceeded.
 func (s *Scratch) spend(units int) bool {
 	s.workDone += units
@@ -233,6 +236,8 @@ type DataAt struct {
 
 func (d *DataAt) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	offset := d.Offset.value(s)
+	// A relative test asks whether at least offset bytes follow the previous match. An absolute test asks whether the
+	// buffer has a byte at the index offset.
 	var has bool
 	if d.Relative {
 		has = int64(s.matchEnd)+offset <= int64(len(b.Data))
@@ -247,7 +252,8 @@ func (d *DataAt) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	return p.matchFrom(index+1, s, b)
 }
 
-// Regex is the pcre keyword.
+// Regex is the pcre keyword. hasDependent is set if this is the nearest content or pcre before a relative keyword. Only
+// then does a failure of the rest of the program make it try its next match.
 type Regex struct {
 	Expr            *pcre.Regex
 	Relative        bool // starts where the last match ended
@@ -298,7 +304,8 @@ func (r *Regex) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	}
 }
 
-// Group is a capture group whose text is stored.
+// Group is a capture group whose text is stored in Scratch.Captured. Name is the number that stands for the name of the
+// variable that receives the text.
 type Group struct {
 	Expr *pcre.Capture
 	Name uint32

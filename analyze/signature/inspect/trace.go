@@ -138,6 +138,7 @@ func explainFailure(step Step, s *Scratch, b *Buffer) (string, Span) {
 }
 
 func explainContent(c *Content, s *Scratch, b *Buffer) (string, Span) {
+	// The window is the range of the buffer in which the modifiers, such as offset and within, allow the pattern.
 	from, to, hasWindow := c.searchRange(s, b, s.matchEnd)
 	if c.Negated {
 		size := int64(len(b.Data))
@@ -148,7 +149,8 @@ func explainContent(c *Content, s *Scratch, b *Buffer) (string, Span) {
 		}
 		return "is there", noSpan
 	}
-	// Look for the pattern regardless of its modifiers: from the window on, then anywhere, then in any case.
+	// Find the nearest occurrence of the pattern regardless of its modifiers. Search from the start of the window
+	// first, then the whole buffer, and finally ignoring letter case.
 	at := c.indexFrom(b.Data, max(int(from), 0))
 	if at < 0 {
 		at = c.indexFrom(b.Data, 0)
@@ -165,7 +167,8 @@ func explainContent(c *Content, s *Scratch, b *Buffer) (string, Span) {
 		c.unmetModifiers(s, from, to, end, len(b.Data))), Span{at, end}
 }
 
-// unmetModifiers describes the modifiers of a content that its nearest occurrence violates.
+// unmetModifiers describes the modifiers of a content that its nearest occurrence violates. from and to are the range
+// that the modifiers allow. end is where the occurrence ends, and size is the length of the buffer.
 func (c *Content) unmetModifiers(s *Scratch, from, to int64, end, size int) string {
 	at := int64(end - len(c.Pattern))
 	var parts []string
