@@ -25,10 +25,10 @@ type Multi struct {
 	value    Condition
 	selector selector
 	count    Condition // for matchCount and totalCount
-	position int       // for atIndex; a negative one counts from the end
+	index    int       // for atIndex; a negative one counts from the end
 
-	sliced    bool // only the values from low up to high count; negative bounds count from the end
-	low, high int
+	hasRange           bool // only the values from low up to high count; negative bounds count from the end
+	rangeFrom, rangeTo int
 }
 
 // ParseMulti parses value[,index[,from:to]], or "count" and a condition. limit is the largest valid value, and names
@@ -60,7 +60,7 @@ func ParseMulti(text string, limit uint64, names, bitNames map[string]uint64) (m
 		}
 	}
 	if len(parts) > 2 {
-		err = m.parseSlice(strings.TrimSpace(parts[2]))
+		err = m.parseRange(strings.TrimSpace(parts[2]))
 	}
 	return m, err
 }
@@ -92,30 +92,30 @@ func (m *Multi) parseSelector(word string) (err error) {
 			word = strings.TrimSpace(rest)
 		}
 	}
-	m.position, err = strconv.Atoi(word)
+	m.index, err = strconv.Atoi(word)
 	if err != nil {
 		return fmt.Errorf("index %q is not any, all, all_or_absent, or_absent, nb with a condition, or a place", word)
 	}
 	return nil
 }
 
-func (m *Multi) parseSlice(text string) (err error) {
+func (m *Multi) parseRange(text string) (err error) {
 	from, to, ok := strings.Cut(text, ":")
 	if ok {
-		m.low, err = strconv.Atoi(from)
+		m.rangeFrom, err = strconv.Atoi(from)
 	}
 	if ok && err == nil {
-		m.high, err = strconv.Atoi(to)
+		m.rangeTo, err = strconv.Atoi(to)
 	}
 	if !ok || err != nil {
 		return fmt.Errorf("range %q is not from:to", text)
 	}
-	m.sliced = true
+	m.hasRange = true
 	return nil
 }
 
 // NeedsAllValues reports whether the condition can only be evaluated when all values are known.
-func (m *Multi) NeedsAllValues() bool { return m.selector != anyOf || m.sliced }
+func (m *Multi) NeedsAllValues() bool { return m.selector != anyOf || m.hasRange }
 
 // Value returns the condition on each value. If NeedsAllValues is false, the list matches as soon as one value meets
 // it.
@@ -163,11 +163,11 @@ func (m *Multi) Match(get func(i int) (uint64, bool)) bool {
 
 // bounds returns the range of values to evaluate, which is empty if the slice is out of range.
 func (m *Multi) bounds(total int) (from, to int) {
-	if !m.sliced {
+	if !m.hasRange {
 		return 0, total
 	}
-	from = m.low
-	to = m.high
+	from = m.rangeFrom
+	to = m.rangeTo
 	if from < 0 {
 		from += total
 	}
@@ -185,9 +185,9 @@ func (m *Multi) matchRange(get func(i int) (uint64, bool), from, to int) bool {
 	case totalCount:
 		return m.count.Match(uint64(to - from))
 	case atIndex, atIndexOrAbsent:
-		at := from + m.position
-		if m.position < 0 {
-			at = to + m.position
+		at := from + m.index
+		if m.index < 0 {
+			at = to + m.index
 		}
 		if at < from || at >= to {
 			return m.selector == atIndexOrAbsent

@@ -67,16 +67,16 @@ func ParseNamed(text string, limit uint64, names map[string]uint64) (Condition, 
 		c.lo = n
 		return c, nil
 	}
-	low, high, ranged := strings.Cut(text, "<>")
-	if !ranged {
-		low, high, ranged = strings.Cut(text, "-")
+	low, high, isRange := strings.Cut(text, "<>")
+	if !isRange {
+		low, high, isRange = strings.Cut(text, "-")
 	}
 	var err error
 	c.lo, err = parseNumber(low, limit)
 	if err != nil {
 		return c, err
 	}
-	if !ranged {
+	if !isRange {
 		return c, nil
 	}
 	c.hi, err = parseNumber(high, limit)
@@ -161,8 +161,8 @@ func parseNumber(text string, limit uint64) (uint64, error) {
 		}
 	}
 	n, err := strconv.ParseUint(word, base, 64)
-	high, n := bits.Mul64(n, unit)
-	if err != nil || high != 0 || n > limit {
+	overflow, n := bits.Mul64(n, unit)
+	if err != nil || overflow != 0 || n > limit {
 		return 0, fmt.Errorf("%q is not a number up to %d", text, limit)
 	}
 	return n, nil
