@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// selector selects the values of a list to which a condition applies.
+// selector decides how the values of a list are combined into one result. The default, anyOf, needs any one value to
+// match.
 type selector uint8
 
 const (
@@ -14,10 +15,10 @@ const (
 	allOf                    // all match, and there is at least one
 	allOrAbsent              // all match, or there are none
 	anyOrAbsent              // any matches, or there are none
-	matchCount               // the number of matching values
-	atIndex                  // the value at an index
-	atIndexOrAbsent          // the value at an index, or the index is out of range
-	totalCount               // the number of values
+	matchCount               // the number of matching values meets Multi.count
+	atIndex                  // the value at Multi.index matches
+	atIndexOrAbsent          // the value at Multi.index matches, or the index is out of range
+	totalCount               // the number of values meets Multi.count
 )
 
 // Multi is a condition on a list of numbers.
@@ -25,15 +26,18 @@ type Multi struct {
 	value    Condition
 	selector selector
 	count    Condition // for matchCount and totalCount
-	index    int       // for atIndex; a negative one counts from the end
+	index    int       // for atIndex and atIndexOrAbsent; a negative index counts from the end
 
-	hasRange           bool // only the values from low up to high count; negative bounds count from the end
+	hasRange           bool // only the values in [rangeFrom, rangeTo) are used; negative bounds count from the end
 	rangeFrom, rangeTo int
 }
 
-// ParseMulti parses value[,index[,from:to]], or "count" and a condition. limit is the largest valid value, and names
-// maps the names that may stand for values to their numbers. bitNames may be nil; if not, a list of those names may
-// replace the value.
+// ParseMulti parses a condition on a list of numbers. The text has one of three forms. The usual form is
+// value[,selector[,from:to]], where the selector is a word such as "all", or an index. The second form is "count"
+// followed by a condition on the length of the list. The third is a list of the bit names in bitNames, which may be
+// nil.
+//
+// limit is the largest valid value. names maps the names that may stand for values to their numbers.
 func ParseMulti(text string, limit uint64, names, bitNames map[string]uint64) (m Multi, err error) {
 	text = strings.TrimSpace(text)
 	if len(bitNames) > 0 {
@@ -127,16 +131,18 @@ func (m *Multi) MatchesEmpty() bool {
 	case allOrAbsent, anyOrAbsent, atIndexOrAbsent:
 		return true
 	case matchCount, atIndex, totalCount:
-		// For atIndex, count is the zero Condition ("equal to 0"), so the result is true.
+		// An empty list has a count of 0. atIndex leaves count as the zero Condition, which means "equal to 0", so the
+		// result is always true for it. That errs on the safe side: Match itself fails for atIndex on an empty list.
 		return m.count.Match(0)
 	}
 	return false
 }
 
-// valuesMax bounds the values looked at.
+// valuesMax is the maximum number of values that Match reads from a list. Further values are ignored.
 const valuesMax = 1 << 16
 
-// Match evaluates the values that get returns for 0, 1, … until it returns false.
+// Match reports whether a list meets the condition. It reads the list by calling get with 0, 1, … until get returns
+// false.
 func (m *Multi) Match(get func(i int) (uint64, bool)) bool {
 	if !m.NeedsAllValues() {
 		for i := range valuesMax {
@@ -161,7 +167,8 @@ func (m *Multi) Match(get func(i int) (uint64, bool)) bool {
 	return m.matchRange(get, from, to)
 }
 
-// bounds returns the range of values to evaluate, which is empty if the slice is out of range.
+// bounds returns the indexes [from, to) to evaluate in a list of total values. The result is empty if the condition's
+// range does not fit the list.
 func (m *Multi) bounds(total int) (from, to int) {
 	if !m.hasRange {
 		return 0, total

@@ -1,6 +1,6 @@
 // Package number parses the numeric conditions of rule options: "80", "<70", ">=4", "!0", "10-20", "10<>20" and
-// "&0xc0=0x80", in decimal or hexadecimal, with the units kb, mb and gb. For keywords with several values, a selector
-// after a comma chooses among them.
+// "&0xc0=0x80". Numbers are decimal or hexadecimal, and decimal ones may have the unit kb, mb or gb. Some keywords test
+// a list of values. For those, a word after a comma selects the values to which the condition applies; see Multi.
 //
 // Both range forms exclude their ends, as Suricata's do. Everything is immutable and safe for concurrent use.
 package number
@@ -30,7 +30,8 @@ const (
 // Condition is one test of an unsigned number.
 type Condition struct {
 	mode mode
-	// the operand in lo, or the ends of a range; for masked and notMasked, lo is the value and hi the mask
+	// The meaning of lo and hi depends on mode. A comparison has its operand in lo. A range (between, notBetween) runs
+	// from lo to hi. A bit test (masked, notMasked) applies the mask hi to the number, and compares the result with lo.
 	lo, hi   uint64
 	endSlack uint64 // 1 widens a range by one at each end, so that it includes its ends; otherwise 0
 }
@@ -47,7 +48,8 @@ var prefixes = []struct {
 // Parse reads a condition on numbers up to limit.
 func Parse(text string, limit uint64) (Condition, error) { return ParseNamed(text, limit, nil) }
 
-// ParseNamed reads a condition whose numbers may be given by name, in lower case.
+// ParseNamed is like Parse, but also accepts a name in place of a single number. The keys of names must be in lower
+// case.
 func ParseNamed(text string, limit uint64, names map[string]uint64) (Condition, error) {
 	text = strings.TrimSpace(text)
 	if mask, ok := strings.CutPrefix(text, "&"); ok {
@@ -116,13 +118,15 @@ func parseMask(text string, limit uint64) (c Condition, err error) {
 	if err != nil {
 		return c, err
 	}
+	// c.hi is the mask, and c.lo is the value.
 	if c.lo&^c.hi != 0 {
 		return c, fmt.Errorf("value %d has bits outside the mask %d", c.lo, c.hi)
 	}
 	return c, nil
 }
 
-// ParseBits parses a list of bit names. Each bit must be set, or clear if it has a ! in front.
+// ParseBits parses a comma-separated list of bit names into a bit test. The test requires each named bit to be set, or
+// to be clear if the name is preceded by "!". ok is false if a name is unknown.
 func ParseBits(text string, names map[string]uint64) (c Condition, ok bool) {
 	c.mode = masked
 	for _, word := range strings.Split(text, ",") {
