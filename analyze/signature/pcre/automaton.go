@@ -12,18 +12,18 @@ import (
 
 const (
 	// Kinds of the byte before a state.
-	beforeNothing uint8 = iota // the start of the subject
-	beforeWord
-	beforeLF
-	beforeOther
+	prevNone uint8 = iota // the start of the subject
+	prevWord
+	prevLF
+	prevOther
 
 	statesMax = 2000 // per automaton, before it is reset
 	// cellsMax bounds the tables of all automata of a Scratch: 4 bytes each.
 	cellsMax = 4 << 20
 	// wastedResetsMax is how many unprofitable resets an automaton may have before it is abandoned.
 	wastedResetsMax = 4
-	// bytesPerState is how many bytes must be read for each state built, for a reset to count as profitable.
-	bytesPerState = 16
+	// minBytesPerState is how many bytes must be read for each state built, for a reset to count as profitable.
+	minBytesPerState = 16
 
 	// Table cells that name no state: not computed yet, no match is possible, and a match was found.
 	cellUnknown = -1
@@ -39,7 +39,7 @@ type automaton struct {
 	stride       int
 	table        []int32 // at state*stride + class: the next state times stride, or one of the cell constants
 	sets         [][]uint16
-	before       []uint8
+	prevKinds    []uint8
 	byKey        map[string]int32
 	startStates  [4]int32 // start state plus one, by kind of previous byte; 0 if not built yet
 	bytesRead    int      // bytes read since the last reset
@@ -47,14 +47,14 @@ type automaton struct {
 	wastedResets int
 	// closure, mark and round are scratch space for epsilonClosure. An instruction has been seen if its mark equals
 	// round.
-	closure []uint16
-	mark    []uint32
-	round   uint32
-	key     []byte
+	closure     []uint16
+	seenInRound []uint32
+	round       uint32
+	key         []byte
 }
 
 func newAutomaton(p *program) *automaton {
-	return &automaton{prog: p, stride: p.classCount + 1, byKey: map[string]int32{}, mark: make([]uint32, len(p.code))}
+	return &automaton{prog: p, stride: p.classCount + 1, byKey: map[string]int32{}, seenInRound: make([]uint32, len(p.code))}
 }
 
 // verdict is the result of running an automaton.
@@ -90,11 +90,11 @@ func (a *automaton) run(s *Scratch, subject []byte, from int) (v verdict, read i
 		}
 		state = next
 	}
-	end := table[int(state)+a.prog.classCount]
-	if end == cellUnknown {
-		end = a.step(s, state, a.prog.classCount, 0)
+	endCell := table[int(state)+a.prog.classCount]
+	if endCell == cellUnknown {
+		endCell = a.step(s, state, a.prog.classCount, 0)
 	}
-	return verdictOf(end), len(rest)
+	return verdictOf(endCell), len(rest)
 }
 
 func verdictOf(cell int32) verdict {
@@ -109,18 +109,18 @@ func verdictOf(cell int32) verdict {
 
 // begin returns the start state for a scan from the given offset, or false if the automaton has been abandoned.
 func (a *automaton) begin(s *Scratch, subject []byte, from int) (int32, bool) {
-	before := beforeNothing
+	prevKind := prevNone
 	if from > 0 {
-		before = a.kindOf(subject[from-1])
+		prevKind = a.kindOf(subject[from-1])
 	}
-	if state := a.startStates[before]; state > 0 {
+	if state := a.startStates[prevKind]; state > 0 {
 		return state - 1, true
 	}
-	at := a.findOrAddState(s, []uint16{a.prog.start}, before)
+	at := a.findOrAddState(s, []uint16{a.prog.start}, prevKind)
 	if at < 0 {
 		return 0, false
 	}
-	a.startStates[before] = at + 1
+	a.startStates[prevKind] = at + 1
 	return at, true
 }
 
@@ -129,11 +129,11 @@ func (a *automaton) kindOf(c byte) uint8 {
 	switch {
 	// Line assertions are ^ and $ in multi-line mode, and word assertions are \b and \B.
 	case a.prog.hasLineAssertions && c == '\n':
-		return beforeLF
+		return prevLF
 	case a.prog.hasWordAssertions && isWord(c):
-		return beforeWord
+		return prevWord
 	}
-	return beforeOther
+	return prevOther
 }
 
 func isWord(c byte) bool {
@@ -144,37 +144,37 @@ func isWord(c byte) bool {
 // step computes the transition of a state on a class, of which c is a member. It returns the new cell, or cellUnknown
 // if the automaton has been abandoned.
 func (a *automaton) step(s *Scratch, current int32, class int, c byte) int32 {
-	number := int(current) / a.stride
-	end := class == a.prog.classCount
-	if a.epsilonClosure(a.sets[number], a.before[number], end, c) {
+	stateIndex := int(current) / a.stride
+	atEnd := class == a.prog.classCount
+	if a.epsilonClosure(a.sets[stateIndex], a.prevKinds[stateIndex], atEnd, c) {
 		a.table[int(current)+class] = cellMatch
 		return cellMatch
 	}
-	if end {
+	if atEnd {
 		a.table[int(current)+class] = cellDead
 		return cellDead
 	}
 	// The next state holds the successor (x) of each instruction that consumes c.
-	var next []uint16
+	var nextSet []uint16
 	for _, pc := range a.closure {
-		if i := &a.prog.code[pc]; i.op == opSet && i.set.has(c) && !slices.Contains(next, i.x) {
-			next = append(next, i.x)
+		if inst := &a.prog.code[pc]; inst.op == opSet && inst.set.has(c) && !slices.Contains(nextSet, inst.next) {
+			nextSet = append(nextSet, inst.next)
 		}
 	}
 	// An unanchored match may also begin at the next byte.
-	if !slices.Contains(next, a.prog.start) && !a.onlyAtStart() {
-		next = append(next, a.prog.start)
+	if !slices.Contains(nextSet, a.prog.start) && !a.onlyAtStart() {
+		nextSet = append(nextSet, a.prog.start)
 	}
-	if len(next) == 0 {
+	if len(nextSet) == 0 {
 		a.table[int(current)+class] = cellDead
 		return cellDead
 	}
 	resetsBefore := a.resets
-	to := a.findOrAddState(s, next, a.kindOf(c))
-	if to >= 0 && a.resets == resetsBefore { // the tables were not reset in between
-		a.table[int(current)+class] = to
+	nextState := a.findOrAddState(s, nextSet, a.kindOf(c))
+	if nextState >= 0 && a.resets == resetsBefore { // the tables were not reset in between
+		a.table[int(current)+class] = nextState
 	}
-	return to
+	return nextState
 }
 
 // onlyAtStart reports whether a match can begin only at the start of the search or of the subject.
@@ -182,54 +182,54 @@ func (a *automaton) onlyAtStart() bool {
 	if a.prog.anchored {
 		return true
 	}
-	i := &a.prog.code[a.prog.start]
-	return i.op == opAssert && i.assert == kindBegin
+	inst := &a.prog.code[a.prog.start]
+	return inst.op == opAssert && inst.assert == kindTextBegin
 }
 
 // epsilonClosure collects the instructions reachable from set without consuming a byte, and reports whether a match is
 // among them.
-func (a *automaton) epsilonClosure(set []uint16, before uint8, end bool, c byte) bool {
+func (a *automaton) epsilonClosure(set []uint16, prevKind uint8, atEnd bool, c byte) bool {
 	a.round++
 	a.closure = append(a.closure[:0], set...)
 	matched := false
 	for _, pc := range set {
-		a.mark[pc] = a.round
+		a.seenInRound[pc] = a.round
 	}
 	push := func(pc uint16) {
-		if a.mark[pc] != a.round {
-			a.mark[pc] = a.round
+		if a.seenInRound[pc] != a.round {
+			a.seenInRound[pc] = a.round
 			a.closure = append(a.closure, pc)
 		}
 	}
 	for k := 0; k < len(a.closure); k++ {
-		switch i := &a.prog.code[a.closure[k]]; i.op {
+		switch inst := &a.prog.code[a.closure[k]]; inst.op {
 		case opMatch:
 			matched = true
 		case opSplit:
-			push(i.x)
-			push(i.y)
+			push(inst.next)
+			push(inst.alt)
 		case opAssert:
-			if assertionHolds(i.assert, before, end, c) {
-				push(i.x)
+			if assertionHolds(inst.assert, prevKind, atEnd, c) {
+				push(inst.next)
 			}
 		}
 	}
 	return matched
 }
 
-func assertionHolds(assert kind, before uint8, end bool, c byte) bool {
+func assertionHolds(assert kind, prevKind uint8, atEnd bool, c byte) bool {
 	switch assert {
-	case kindBegin:
-		return before == beforeNothing
+	case kindTextBegin:
+		return prevKind == prevNone
 	case kindBeginLine:
-		return before == beforeNothing || (before == beforeLF && !end) // PCRE: a line feed at the end begins no line
+		return prevKind == prevNone || (prevKind == prevLF && !atEnd) // PCRE: a line feed at the end begins no line
 	case kindEnd:
-		return end
+		return atEnd
 	case kindEndLine:
-		return end || c == '\n'
+		return atEnd || c == '\n'
 	}
 	// Only \b and \B remain.
-	wordBefore, wordAfter := before == beforeWord, !end && isWord(c)
+	wordBefore, wordAfter := prevKind == prevWord, !atEnd && isWord(c)
 	if assert == kindWord {
 		return wordBefore != wordAfter
 	}
@@ -238,9 +238,9 @@ func assertionHolds(assert kind, before uint8, end bool, c byte) bool {
 
 // findOrAddState returns the state for a set of instructions, and creates it if necessary. It returns cellUnknown if
 // the automaton has been abandoned.
-func (a *automaton) findOrAddState(s *Scratch, set []uint16, before uint8) int32 {
+func (a *automaton) findOrAddState(s *Scratch, set []uint16, prevKind uint8) int32 {
 	slices.Sort(set)
-	a.key = append(a.key[:0], before)
+	a.key = append(a.key[:0], prevKind)
 	for _, pc := range set {
 		a.key = binary.LittleEndian.AppendUint16(a.key, pc)
 	}
@@ -258,21 +258,21 @@ func (a *automaton) findOrAddState(s *Scratch, set []uint16, before uint8) int32
 	}
 	s.tableCells += a.stride
 	a.sets = append(a.sets, slices.Clone(set))
-	a.before = append(a.before, before)
+	a.prevKinds = append(a.prevKinds, prevKind)
 	a.byKey[string(a.key)] = at
 	return at
 }
 
 // resetStates drops all states. It returns false if the automaton builds too many to be worth its memory.
 func (a *automaton) resetStates(s *Scratch) bool {
-	if a.bytesRead < bytesPerState*len(a.sets) {
+	if a.bytesRead < minBytesPerState*len(a.sets) {
 		a.wastedResets++
 	}
 	a.resets++
 	s.tableCells -= len(a.table)
 	a.table = a.table[:0]
 	a.sets = a.sets[:0]
-	a.before = a.before[:0]
+	a.prevKinds = a.prevKinds[:0]
 	a.startStates = [4]int32{}
 	a.bytesRead = 0
 	clear(a.byKey)

@@ -16,12 +16,12 @@ func CompileCapture(pattern string, opt Options) (*Capture, error) {
 
 // GroupNames lists the groups of an expression in their order; one without a name has "".
 func GroupNames(pattern string, opt Options) ([]string, error) {
-	p := &parser{text: pattern, opt: opt, names: map[string]int{}}
+	p := &parser{text: pattern, opt: opt, groupIndexByName: map[string]int{}}
 	if _, err := p.alternation(); err != nil {
 		return nil, err
 	}
-	list := make([]string, p.captures)
-	for name, index := range p.names {
+	list := make([]string, p.captureCount)
+	for name, index := range p.groupIndexByName {
 		list[index-1] = name
 	}
 	return list, nil

@@ -11,16 +11,16 @@ func (p *parser) class() (*node, error) {
 	var s byteSet
 	first := true
 	for {
-		if !p.more() {
+		if !p.hasMore() {
 			return nil, p.fail("missing ]")
 		}
 		// A ] in the first position is a literal.
-		if p.text[p.at] == ']' && !first {
-			p.at++
+		if p.text[p.pos] == ']' && !first {
+			p.pos++
 			break
 		}
 		first = false
-		if p.has("[:") {
+		if p.hasPrefix("[:") {
 			ok, err := p.posix(&s)
 			if err != nil {
 				return nil, err
@@ -47,29 +47,29 @@ func (p *parser) class() (*node, error) {
 
 // classItem parses one member: a set, a byte, or a range.
 func (p *parser) classItem(s *byteSet) error {
-	low, sub, err := p.classAtom()
+	low, escapeSet, err := p.classAtom()
 	if err != nil {
 		return err
 	}
-	if sub != nil {
-		s.addSet(sub)
+	if escapeSet != nil {
+		s.addSet(escapeSet)
 		return nil
 	}
 	// A hyphen directly before the closing bracket is a literal.
-	startsRange := p.has("-") && p.at+1 < len(p.text) && p.text[p.at+1] != ']'
+	startsRange := p.hasPrefix("-") && p.pos+1 < len(p.text) && p.text[p.pos+1] != ']'
 	if !startsRange {
 		s.add(low)
 		return nil
 	}
-	p.at++
-	high, sub, err := p.classAtom()
+	p.pos++
+	high, escapeSet, err := p.classAtom()
 	if err != nil {
 		return err
 	}
-	if sub != nil { // [a-\d] means a, - and digits
+	if escapeSet != nil { // [a-\d] means a, - and digits
 		s.add(low)
 		s.add('-')
-		s.addSet(sub)
+		s.addSet(escapeSet)
 		return nil
 	}
 	if high < low {
@@ -81,17 +81,17 @@ func (p *parser) classItem(s *byteSet) error {
 
 // classAtom parses one element of a class. It returns a byte or, for an escape such as \d, a set.
 func (p *parser) classAtom() (byte, *byteSet, error) {
-	c := p.text[p.at]
-	p.at++
+	c := p.text[p.pos]
+	p.pos++
 	if c != '\\' {
 		return c, nil, nil
 	}
-	if !p.more() {
+	if !p.hasMore() {
 		return 0, nil, p.fail("backslash at the end")
 	}
-	c = p.text[p.at]
-	p.at++
-	if s, ok := classLetter(c); ok {
+	c = p.text[p.pos]
+	p.pos++
+	if s, ok := escapeClass(c); ok {
 		return 0, s, nil
 	}
 	switch c {
@@ -120,11 +120,11 @@ func (p *parser) charEscape(c byte) (byte, error) {
 	case 'e':
 		return 0x1b, nil
 	case 'c':
-		if !p.more() {
+		if !p.hasMore() {
 			return 0, p.fail(`\c at the end`)
 		}
-		c = p.text[p.at]
-		p.at++
+		c = p.text[p.pos]
+		p.pos++
 		if c >= 'a' && c <= 'z' {
 			c -= 0x20
 		}
@@ -137,15 +137,15 @@ func (p *parser) charEscape(c byte) (byte, error) {
 	}
 	// An octal escape has up to three digits.
 	if c >= '0' && c <= '7' {
-		end := p.at
-		for end < len(p.text) && end < p.at+2 && p.text[end] >= '0' && p.text[end] <= '7' {
+		end := p.pos
+		for end < len(p.text) && end < p.pos+2 && p.text[end] >= '0' && p.text[end] <= '7' {
 			end++
 		}
-		n, err := strconv.ParseUint(string(c)+p.text[p.at:end], 8, 16)
+		n, err := strconv.ParseUint(string(c)+p.text[p.pos:end], 8, 16)
 		if err != nil || n > 255 {
 			return 0, p.fail("octal value above 377")
 		}
-		p.at = end
+		p.pos = end
 		return byte(n), nil
 	}
 	if isLetter(c) {
@@ -159,28 +159,28 @@ func (p *parser) charEscape(c byte) (byte, error) {
 
 func (p *parser) hexEscape() (byte, error) {
 	if p.consume("{") {
-		name, err := p.until('}')
+		digits, err := p.until('}')
 		if err != nil {
 			return 0, err
 		}
-		n, err := strconv.ParseUint(name, 16, 8)
+		n, err := strconv.ParseUint(digits, 16, 8)
 		if err != nil {
-			return 0, p.fail(`\x{%s} is not a byte`, name)
+			return 0, p.fail(`\x{%s} is not a byte`, digits)
 		}
 		return byte(n), nil
 	}
-	end := p.at
-	for end < len(p.text) && end < p.at+2 && isHex(p.text[end]) {
+	end := p.pos
+	for end < len(p.text) && end < p.pos+2 && isHex(p.text[end]) {
 		end++
 	}
-	if end == p.at {
+	if end == p.pos {
 		return 0, nil // \x alone is NUL
 	}
-	n, err := strconv.ParseUint(p.text[p.at:end], 16, 8)
+	n, err := strconv.ParseUint(p.text[p.pos:end], 16, 8)
 	if err != nil {
 		return 0, p.fail("bad hexadecimal escape")
 	}
-	p.at = end
+	p.pos = end
 	return byte(n), nil
 }
 
@@ -190,11 +190,11 @@ func isHex(c byte) bool {
 
 // posix parses [:name:]. ok is false if the text is not such a class, so that the bracket is a literal.
 func (p *parser) posix(s *byteSet) (ok bool, err error) {
-	end := strings.Index(p.text[p.at:], ":]")
+	end := strings.Index(p.text[p.pos:], ":]")
 	if end < 2 { // in "[:]" one colon would both open and close the name
 		return false, nil
 	}
-	name := p.text[p.at+2 : p.at+end]
+	name := p.text[p.pos+2 : p.pos+end]
 	negated := strings.HasPrefix(name, "^")
 	name = strings.TrimPrefix(name, "^")
 	for i := 0; i < len(name); i++ {
@@ -202,18 +202,18 @@ func (p *parser) posix(s *byteSet) (ok bool, err error) {
 			return false, nil
 		}
 	}
-	var c byteSet
+	var members byteSet
 	for b := 0; b < 256; b++ {
 		in, known := posixHas(name, byte(b))
 		if !known {
 			return false, p.fail("class [:%s:] is not known", name)
 		}
 		if in != negated {
-			c.add(byte(b))
+			members.add(byte(b))
 		}
 	}
-	s.addSet(&c)
-	p.at += end + 2
+	s.addSet(&members)
+	p.pos += end + 2
 	return true, nil
 }
 

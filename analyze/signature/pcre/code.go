@@ -29,7 +29,7 @@ const (
 // in code.list, or noPos. The fields n, low, high, set and other are operands, whose meaning is given with each action
 // above. "The group at n" is the capture group whose registers begin at n.
 type command struct {
-	do         action
+	op         action
 	reached    bool // has a predecessor
 	join       bool // has several predecessors, so failures are worth memoizing
 	contextual bool // the rest of the match depends on captured groups, or on a look-behind's position
@@ -69,10 +69,10 @@ const (
 
 // code is an expression compiled for the backtracking search. It is immutable.
 type code struct {
-	list                []command
+	commands            []command
 	spans               []span
 	start               int32
-	first               *byteSet // bytes that a match can begin with; nil if it may be empty
+	firstBytes          *byteSet // bytes that a match can begin with; nil if it may be empty
 	minLen              int      // minimum length of a match
 	registers           int
 	referencedRegisters []int32 // registers of the groups that back references and conditions use

@@ -23,28 +23,28 @@ type compiler struct {
 }
 
 // compile translates root into code. group is the group to capture, or 0 for none.
-func compile(root *node, group int) (*code, error) {
+func compile(root *node, captureGroup int) (*code, error) {
 	// Register 0 is keepRegister, which holds the position of \K.
 	c := &compiler{code: code{registers: 1}, groups: map[int]int32{}}
 	c.minLen, _ = root.width()
 	c.allocReferencedGroups(root)
-	if group > 0 {
-		c.captureRegister = c.group(group)
+	if captureGroup > 0 {
+		c.captureRegister = c.groupRegister(captureGroup)
 	}
-	c.start = c.build(root, c.add(command{do: doAccept, x: noPos, y: noPos}))
+	c.start = c.build(root, c.add(command{op: doAccept, x: noPos, y: noPos}))
 	if c.err != nil {
 		return nil, c.err
 	}
 	// link analyses the finished code, for example to find the bytes with which each command can begin.
 	c.link()
 	// Copy the slices to drop their spare capacity.
-	c.list = slices.Clone(c.list)
+	c.commands = slices.Clone(c.commands)
 	c.spans = slices.Clone(c.spans)
 	return &c.code, nil
 }
 
-// group returns the first register of a group, allocating its registers if necessary.
-func (c *compiler) group(index int) int32 {
+// groupRegister returns the first register of a group, allocating its registers if necessary.
+func (c *compiler) groupRegister(index int) int32 {
 	firstRegister, ok := c.groups[index]
 	if !ok {
 		firstRegister = int32(c.registers)
@@ -61,7 +61,7 @@ func (c *compiler) allocReferencedGroups(n *node) {
 	conditionOnGroup := n.kind == kindConditional && n.index > 0
 	if n.kind == kindBackref || conditionOnGroup {
 		if _, ok := c.groups[n.index]; !ok {
-			firstRegister := c.group(n.index)
+			firstRegister := c.groupRegister(n.index)
 			// context lists the registers on which the outcome of a command may depend.
 			c.referencedRegisters = append(c.referencedRegisters, firstRegister+groupBegin, firstRegister+groupEnd,
 				firstRegister+groupOpen)
@@ -80,11 +80,11 @@ func (c *compiler) fail(reason string) int32 {
 }
 
 func (c *compiler) add(cmd command) int32 {
-	if len(c.list) >= commandsMax {
+	if len(c.commands) >= commandsMax {
 		return c.fail("counted repeats make the expression too large")
 	}
-	c.list = append(c.list, cmd)
-	return int32(len(c.list) - 1)
+	c.commands = append(c.commands, cmd)
+	return int32(len(c.commands) - 1)
 }
 
 // addLinear adds a command with a single successor.
@@ -94,7 +94,7 @@ func (c *compiler) addLinear(cmd command, next int32) int32 {
 	return c.add(cmd)
 }
 
-func (c *compiler) fork(x, y int32) int32 { return c.add(command{do: doFork, x: x, y: y}) }
+func (c *compiler) addFork(x, y int32) int32 { return c.add(command{op: doFork, x: x, y: y}) }
 
 // build adds the commands of n, which continue at next, and returns their entry point.
 func (c *compiler) build(n *node, next int32) int32 {
@@ -103,9 +103,9 @@ func (c *compiler) build(n *node, next int32) int32 {
 	}
 	if s := c.asSet(n); s != nil {
 		if b, ok := s.single(); ok {
-			return c.addLinear(command{do: doByte, low: b}, next)
+			return c.addLinear(command{op: doByte, low: b}, next)
 		}
-		return c.addLinear(command{do: doSet, set: s}, next)
+		return c.addLinear(command{op: doSet, set: s}, next)
 	}
 	switch n.kind {
 	case kindConcat:
@@ -122,14 +122,14 @@ func (c *compiler) build(n *node, next int32) int32 {
 		if !ok {
 			return c.build(n.subs[0], next)
 		}
-		end := c.addLinear(command{do: doClose, n: firstRegister}, next)
-		return c.addLinear(command{do: doSave, n: firstRegister + groupOpen}, c.build(n.subs[0], end))
+		end := c.addLinear(command{op: doClose, n: firstRegister}, next)
+		return c.addLinear(command{op: doSave, n: firstRegister + groupOpen}, c.build(n.subs[0], end))
 	case kindAtomic:
-		return c.addLinear(command{do: doAtomic, n: c.buildSubSearch(n.subs[0], doAccept)}, next)
+		return c.addLinear(command{op: doAtomic, n: c.buildSubSearch(n.subs[0], doAccept)}, next)
 	case kindLook:
 		return c.look(n, next, noPos)
 	case kindBackref:
-		cmd := command{do: doBackref, n: c.group(n.index)}
+		cmd := command{op: doBackref, n: c.groupRegister(n.index)}
 		if n.fold {
 			// For a back reference, low = 1 means that case is ignored.
 			cmd.low = 1
@@ -142,14 +142,14 @@ func (c *compiler) build(n *node, next int32) int32 {
 		if n.index == 0 {
 			return c.look(n.subs[2], yes, no)
 		}
-		return c.add(command{do: doIfGroup, n: c.group(n.index), x: yes, y: no})
+		return c.add(command{op: doIfGroup, n: c.groupRegister(n.index), x: yes, y: no})
 	case kindKeep:
-		return c.addLinear(command{do: doSave, n: keepRegister}, next)
+		return c.addLinear(command{op: doSave, n: keepRegister}, next)
 	case kindEmpty:
 		return next
 	}
 	// The remaining kinds are zero-width assertions. The operand low says which.
-	return c.addLinear(command{do: doAssert, low: byte(n.kind)}, next)
+	return c.addLinear(command{op: doAssert, low: byte(n.kind)}, next)
 }
 
 // alternate compiles branches as a binary tree of forks, so that the next byte selects a path without trying each
@@ -160,7 +160,7 @@ func (c *compiler) alternate(branches []*node, next int32) int32 {
 	}
 	half := len(branches) / 2
 	later := c.alternate(branches[half:], next)
-	return c.fork(c.alternate(branches[:half], next), later)
+	return c.addFork(c.alternate(branches[:half], next), later)
 }
 
 // asSet returns the set of a node that consumes exactly one byte and captures nothing, or nil for other nodes.
@@ -192,7 +192,7 @@ func (c *compiler) asSet(n *node) *byteSet {
 
 // buildSubSearch compiles a part that is run as a separate search.
 func (c *compiler) buildSubSearch(n *node, end action) int32 {
-	return c.build(n, c.addLinear(command{do: end}, noPos))
+	return c.build(n, c.addLinear(command{op: end}, noPos))
 }
 
 // look compiles a look-around that continues at yes if it holds, and otherwise at no.
@@ -201,19 +201,19 @@ func (c *compiler) look(n *node, yes, no int32) int32 {
 		yes, no = no, yes
 	}
 	if !n.behind {
-		return c.add(command{do: doLookAhead, n: c.buildSubSearch(n.subs[0], doAccept), x: yes, y: no})
+		return c.add(command{op: doLookAhead, n: c.buildSubSearch(n.subs[0], doAccept), x: yes, y: no})
 	}
-	low, high := n.subs[0].width()
-	if high > behindMax {
+	minWidth, maxWidth := n.subs[0].width()
+	if maxWidth > behindMax {
 		return c.fail("look-behind without a limit of 255 bytes")
 	}
 	return c.add(command{
-		do:   doLookBehind,
+		op:   doLookBehind,
 		n:    c.buildSubSearch(n.subs[0], doBehindEnd),
 		x:    yes,
 		y:    no,
-		low:  byte(low),
-		high: byte(high),
+		low:  byte(minWidth),
+		high: byte(maxWidth),
 	})
 }
 
@@ -221,41 +221,41 @@ func (c *compiler) look(n *node, yes, no int32) int32 {
 // required copies, followed by a loop or by its optional copies.
 func (c *compiler) repeat(n *node, next int32) int32 {
 	sub := n.subs[0]
-	low := n.min
-	high := n.max
-	if high == noMax {
-		high = spanMax
+	minCount := n.min
+	maxCount := n.max
+	if maxCount == noMax {
+		maxCount = spanMax
 	}
 	if s := c.asSet(sub); s != nil {
-		c.spans = append(c.spans, span{set: s, min: int32(low), max: int32(high), form: n.form, stop: stopOf(s)})
-		return c.addLinear(command{do: doSpan, n: int32(len(c.spans) - 1)}, next)
+		c.spans = append(c.spans, span{set: s, min: int32(minCount), max: int32(maxCount), form: n.form, stop: stopOf(s)})
+		return c.addLinear(command{op: doSpan, n: int32(len(c.spans) - 1)}, next)
 	}
 	if n.form == possessive {
 		greedyNode := *n
 		greedyNode.form = greedy
-		return c.addLinear(command{do: doAtomic, n: c.buildSubSearch(&greedyNode, doAccept)}, next)
+		return c.addLinear(command{op: doAtomic, n: c.buildSubSearch(&greedyNode, doAccept)}, next)
 	}
 	minWidth, maxWidth := sub.width()
 	if maxWidth == 0 { // after two empty iterations all groups are set, so a third changes nothing
-		low = min(low, 2)
-		high = min(high, 2)
+		minCount = min(minCount, 2)
+		maxCount = min(maxCount, 2)
 	}
 	entry := next
-	if high == spanMax {
-		mayBeEmpty, atLeastOnce := minWidth == 0, low > 0
+	if maxCount == spanMax {
+		mayBeEmpty, atLeastOnce := minWidth == 0, minCount > 0
 		entry = c.loop(n, next, mayBeEmpty, atLeastOnce)
 		if atLeastOnce {
-			low-- // the loop provides one of the required copies
+			minCount-- // the loop provides one of the required copies
 		}
 	} else {
-		for range high - low {
-			entry = c.choice(n.form, c.build(sub, entry), next)
+		for range maxCount - minCount {
+			entry = c.addChoice(n.form, c.build(sub, entry), next)
 			if c.err != nil {
 				return 0
 			}
 		}
 	}
-	for range low {
+	for range minCount {
 		entry = c.build(sub, entry)
 		if c.err != nil {
 			return 0
@@ -264,52 +264,52 @@ func (c *compiler) repeat(n *node, next int32) int32 {
 	return entry
 }
 
-// choice adds a fork that prefers another iteration, or the exit if the repeat is lazy.
-func (c *compiler) choice(form repeatForm, iteration, out int32) int32 {
+// addChoice adds a fork that prefers another iteration, or the exit if the repeat is lazy.
+func (c *compiler) addChoice(form repeatForm, iteration, exit int32) int32 {
 	if form == lazy {
-		return c.fork(out, iteration)
+		return c.addFork(exit, iteration)
 	}
-	return c.fork(iteration, out)
+	return c.addFork(iteration, exit)
 }
 
 // loop compiles an unbounded repeat. mayBeEmpty means that an iteration can consume nothing. If atLeastOnce is set, the
 // loop begins with an iteration instead of the choice.
 func (c *compiler) loop(n *node, next int32, mayBeEmpty, atLeastOnce bool) int32 {
 	// The iteration is not built yet, so the fork's branch to it is filled in below.
-	choice := c.choice(n.form, noPos, next)
-	afterIteration := choice
+	choiceFork := c.addChoice(n.form, noPos, next)
+	afterIteration := choiceFork
 	register := int32(c.registers)
 	if mayBeEmpty { // PCRE leaves the loop after an empty iteration
 		c.registers++
 		c.loopRegisters = append(c.loopRegisters, register)
-		afterIteration = c.add(command{do: doLoopCheck, n: register, x: choice, y: next})
+		afterIteration = c.add(command{op: doLoopCheck, n: register, x: choiceFork, y: next})
 	}
 	iteration := c.build(n.subs[0], afterIteration)
 	if mayBeEmpty {
-		iteration = c.addLinear(command{do: doSave, n: register}, iteration)
+		iteration = c.addLinear(command{op: doSave, n: register}, iteration)
 	}
 	if c.err != nil {
 		return 0
 	}
 	if n.form == lazy {
-		c.list[choice].y = iteration
+		c.commands[choiceFork].y = iteration
 	} else {
-		c.list[choice].x = iteration
+		c.commands[choiceFork].x = iteration
 	}
 	if atLeastOnce {
 		return iteration
 	}
-	return choice
+	return choiceFork
 }
 
 // stopOf returns the only byte that is not in s, stopNever if s has all bytes, or stopMany if it lacks several.
 func stopOf(s *byteSet) int16 {
-	out := *s
-	out.negate()
-	if out == (byteSet{}) {
+	complement := *s
+	complement.negate()
+	if complement == (byteSet{}) {
 		return stopNever
 	}
-	if b, ok := out.single(); ok {
+	if b, ok := complement.single(); ok {
 		return int16(b)
 	}
 	return stopMany

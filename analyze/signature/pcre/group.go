@@ -8,25 +8,25 @@ import (
 // group parses a group, after its opening parenthesis. It returns a nil node without an error for groups that match
 // nothing themselves: a comment, or a flag setting such as (?i).
 func (p *parser) group() (*node, error) {
-	if p.has("*") {
+	if p.hasPrefix("*") {
 		return nil, p.fail("backtracking verbs are not supported")
 	}
 	if !p.consume("?") {
-		p.captures++
-		return p.closeGroup(&node{kind: kindGroup, index: p.captures})
+		p.captureCount++
+		return p.groupBody(&node{kind: kindGroup, index: p.captureCount})
 	}
 	switch {
 	case p.consume("#"):
-		end := strings.IndexByte(p.text[p.at:], ')')
+		end := strings.IndexByte(p.text[p.pos:], ')')
 		if end < 0 {
 			return nil, p.fail("comment without end")
 		}
-		p.at += end + 1
+		p.pos += end + 1
 		return nil, nil
 	case p.consume(":"):
-		return p.closeGroup(&node{kind: kindGroup})
+		return p.groupBody(&node{kind: kindGroup})
 	case p.consume(">"):
-		return p.closeGroup(&node{kind: kindAtomic})
+		return p.groupBody(&node{kind: kindAtomic})
 	case p.consume("="):
 		return p.lookAround(&node{kind: kindLook})
 	case p.consume("!"):
@@ -36,27 +36,27 @@ func (p *parser) group() (*node, error) {
 	case p.consume("<!"):
 		return p.lookAround(&node{kind: kindLook, behind: true, negated: true})
 	case p.consume("P<"), p.consume("<"):
-		return p.named('>')
+		return p.namedGroup('>')
 	case p.consume("'"):
-		return p.named('\'')
+		return p.namedGroup('\'')
 	case p.consume("P="):
 		name, err := p.until(')')
 		if err != nil {
 			return nil, err
 		}
 		return p.backrefName(name)
-	case p.has("|"):
+	case p.hasPrefix("|"):
 		return nil, p.fail("branch reset groups are not supported")
 	case p.consume("("):
 		return p.conditional()
-	case p.has("R"), p.has("P>"), p.has("&"), p.has("C"), p.more() && p.text[p.at] >= '0' && p.text[p.at] <= '9':
+	case p.hasPrefix("R"), p.hasPrefix("P>"), p.hasPrefix("&"), p.hasPrefix("C"), p.hasMore() && p.text[p.pos] >= '0' && p.text[p.pos] <= '9':
 		return nil, p.fail("recursion and callouts are not supported")
 	}
 	return p.flagGroup()
 }
 
-// closeGroup parses the content of a group into n, and consumes the closing parenthesis.
-func (p *parser) closeGroup(n *node) (*node, error) {
+// groupBody parses the content of a group into n, and consumes the closing parenthesis.
+func (p *parser) groupBody(n *node) (*node, error) {
 	sub, err := p.alternation()
 	if err != nil {
 		return nil, err
@@ -71,14 +71,14 @@ func (p *parser) closeGroup(n *node) (*node, error) {
 func (p *parser) lookAround(n *node) (*node, error) {
 	p.lookAroundDepth++
 	defer func() { p.lookAroundDepth-- }()
-	return p.closeGroup(n)
+	return p.groupBody(n)
 }
 
 // conditional parses the text after "(?(": a group's number or name, or a look-around, then one or two branches.
 func (p *parser) conditional() (*node, error) {
 	out := &node{kind: kindConditional}
 	var condition *node
-	if p.has("?") {
+	if p.hasPrefix("?") {
 		look, err := p.group()
 		if err != nil {
 			return nil, err
@@ -123,16 +123,16 @@ func (p *parser) conditional() (*node, error) {
 func (p *parser) groupNumber(name string) (int, error) {
 	n, err := strconv.Atoi(name)
 	if err != nil {
-		index, ok := p.names[name]
+		index, ok := p.groupIndexByName[name]
 		if !ok {
 			return 0, p.fail("reference to the unknown group %q", name)
 		}
 		return index, nil
 	}
 	if n < 0 {
-		n += p.captures + 1
+		n += p.captureCount + 1
 	}
-	if n <= 0 || n > p.captures {
+	if n <= 0 || n > p.captureCount {
 		return 0, p.fail("reference to the unknown group %q", name)
 	}
 	return n, nil
@@ -140,23 +140,23 @@ func (p *parser) groupNumber(name string) (int, error) {
 
 // until consumes and returns the non-empty text before the byte stop, and skips that byte.
 func (p *parser) until(stop byte) (string, error) {
-	end := strings.IndexByte(p.text[p.at:], stop)
+	end := strings.IndexByte(p.text[p.pos:], stop)
 	if end <= 0 {
 		return "", p.fail("name without end")
 	}
-	name := p.text[p.at : p.at+end]
-	p.at += end + 1
+	name := p.text[p.pos : p.pos+end]
+	p.pos += end + 1
 	return name, nil
 }
 
-func (p *parser) named(stop byte) (*node, error) {
+func (p *parser) namedGroup(stop byte) (*node, error) {
 	name, err := p.until(stop)
 	if err != nil {
 		return nil, err
 	}
-	p.captures++
-	p.names[name] = p.captures
-	return p.closeGroup(&node{kind: kindGroup, index: p.captures})
+	p.captureCount++
+	p.groupIndexByName[name] = p.captureCount
+	return p.groupBody(&node{kind: kindGroup, index: p.captureCount})
 }
 
 func (p *parser) backrefName(name string) (*node, error) {
@@ -170,9 +170,9 @@ func (p *parser) backrefName(name string) (*node, error) {
 // flagGroup parses (?i) and (?i-s:...). Settings last to the end of the enclosing group.
 func (p *parser) flagGroup() (*node, error) {
 	on, opt := true, p.opt
-	for p.more() {
-		c := p.text[p.at]
-		p.at++
+	for p.hasMore() {
+		c := p.text[p.pos]
+		p.pos++
 		switch c {
 		case '-':
 			on = false
@@ -192,11 +192,11 @@ func (p *parser) flagGroup() (*node, error) {
 		case ':':
 			saved := p.opt
 			p.opt = opt
-			n, err := p.closeGroup(&node{kind: kindGroup})
+			n, err := p.groupBody(&node{kind: kindGroup})
 			p.opt = saved
 			return n, err
 		default:
-			p.at--
+			p.pos--
 			return nil, p.fail("group (?%c is not supported", c)
 		}
 	}
@@ -205,28 +205,28 @@ func (p *parser) flagGroup() (*node, error) {
 
 // escape parses an escape sequence outside a class, after its backslash.
 func (p *parser) escape() (*node, error) {
-	if !p.more() {
+	if !p.hasMore() {
 		return nil, p.fail("backslash at the end")
 	}
-	c := p.text[p.at]
-	if s, ok := classLetter(c); ok {
-		p.at++
+	c := p.text[p.pos]
+	if s, ok := escapeClass(c); ok {
+		p.pos++
 		return &node{kind: kindSet, set: s}, nil
 	}
-	p.at++
+	p.pos++
 	switch c {
 	case 'b':
 		return &node{kind: kindWord}, nil
 	case 'B':
 		return &node{kind: kindNotWord}, nil
 	case 'A':
-		return &node{kind: kindBegin}, nil
+		return &node{kind: kindTextBegin}, nil
 	case 'z':
 		return &node{kind: kindEnd}, nil
 	case 'Z':
-		return &node{kind: kindEndLF}, nil
+		return &node{kind: kindEndOrFinalLF}, nil
 	case 'G':
-		return &node{kind: kindStart}, nil
+		return &node{kind: kindSearchStart}, nil
 	case 'N':
 		var s byteSet
 		s.add('\n')
@@ -248,11 +248,11 @@ func (p *parser) escape() (*node, error) {
 	}
 	// Step back to the first digit and try a back reference. If it is none, read the digits as a character escape.
 	if c >= '1' && c <= '9' {
-		p.at--
+		p.pos--
 		if n, ok := p.backrefDigits(); ok {
 			return n, nil
 		}
-		p.at++
+		p.pos++
 	}
 	value, err := p.charEscape(c)
 	if err != nil {
@@ -276,16 +276,16 @@ func lineBreak() *node {
 // backrefDigits parses a back reference by number, such as \1. It returns false for a number of 10 or more that exceeds
 // the groups seen so far, which PCRE reads as an octal escape.
 func (p *parser) backrefDigits() (*node, bool) {
-	end := p.at
-	for end < len(p.text) && end < p.at+3 && p.text[end] >= '0' && p.text[end] <= '9' {
+	end := p.pos
+	for end < len(p.text) && end < p.pos+3 && p.text[end] >= '0' && p.text[end] <= '9' {
 		end++
 	}
-	n, err := strconv.Atoi(p.text[p.at:end])
-	isOctal := n >= 10 && n > p.captures
+	n, err := strconv.Atoi(p.text[p.pos:end])
+	isOctal := n >= 10 && n > p.captureCount
 	if err != nil || isOctal {
 		return nil, false
 	}
-	p.at = end
+	p.pos = end
 	return &node{kind: kindBackref, index: n, fold: p.opt.Caseless}, true
 }
 
@@ -313,15 +313,15 @@ func (p *parser) backrefG() (*node, error) {
 			return nil, err
 		}
 	} else {
-		end := p.at
-		if p.has("-") {
+		end := p.pos
+		if p.hasPrefix("-") {
 			end++
 		}
 		for end < len(p.text) && p.text[end] >= '0' && p.text[end] <= '9' {
 			end++
 		}
-		name = p.text[p.at:end]
-		p.at = end
+		name = p.text[p.pos:end]
+		p.pos = end
 	}
 	return p.backrefName(name)
 }

@@ -3,7 +3,7 @@ package pcre
 // firstSet holds the bytes with which a match from a command can begin. If nullable is set, the match can also be
 // empty.
 type firstSet struct {
-	first    byteSet
+	bytes    byteSet
 	nullable bool
 }
 
@@ -14,29 +14,29 @@ type firstSet struct {
 // In a command, do is the operation, and x and y are the successors. n is the entry point of a sub-search, or the index
 // of a span (a repeat of one byte set).
 func (c *compiler) link() {
-	for i := range c.list {
-		cmd := &c.list[i]
-		cmd.contextual = cmd.do == doBackref || cmd.do == doIfGroup || cmd.do == doBehindEnd
+	for i := range c.commands {
+		cmd := &c.commands[i]
+		cmd.contextual = cmd.op == doBackref || cmd.op == doIfGroup || cmd.op == doBehindEnd
 		c.addEdge(cmd.x)
 		c.addEdge(cmd.y)
 		// A span or an atomic group can reach its successor from many positions in the subject. Count the edge twice,
 		// so that the successor becomes a join and its failures are memoized.
-		if cmd.do == doSpan || cmd.do == doAtomic {
+		if cmd.op == doSpan || cmd.op == doAtomic {
 			c.addEdge(cmd.x)
 		}
 	}
-	firstSets := make([]firstSet, len(c.list))
+	firstSets := make([]firstSet, len(c.commands))
 	// Iterate to a fixed point. The code is emitted back to front, so a command's successors normally precede it in the
 	// list. Only loops need another pass.
 	for changed := true; changed; {
 		changed = false
-		for i := range c.list {
-			cmd := &c.list[i]
-			if now := c.firstSetOf(firstSets, cmd); now != firstSets[i] {
-				firstSets[i] = now
+		for i := range c.commands {
+			cmd := &c.commands[i]
+			if updated := c.firstSetOf(firstSets, cmd); updated != firstSets[i] {
+				firstSets[i] = updated
 				changed = true
 			}
-			subSearchContextual := (cmd.do == doAtomic || cmd.do == doLookAhead) && c.list[cmd.n].contextual
+			subSearchContextual := (cmd.op == doAtomic || cmd.op == doLookAhead) && c.commands[cmd.n].contextual
 			successorContextual := c.isContextual(cmd.x) || c.isContextual(cmd.y)
 			if !cmd.contextual && (subSearchContextual || successorContextual) {
 				cmd.contextual = true
@@ -46,9 +46,9 @@ func (c *compiler) link() {
 	}
 	// Store with each fork and span the bytes that may come next, so that the search can skip paths that must fail.
 	shared := map[byteSet]*byteSet{}
-	c.first = firstSets[c.start].requiredBytes(shared)
-	for i := range c.list {
-		switch cmd := &c.list[i]; cmd.do {
+	c.firstBytes = firstSets[c.start].requiredBytes(shared)
+	for i := range c.commands {
+		switch cmd := &c.commands[i]; cmd.op {
 		case doSet:
 			cmd.set = internSet(*cmd.set, shared)
 		case doFork:
@@ -67,12 +67,12 @@ func (c *compiler) link() {
 }
 
 // isContextual reports whether the command at pc is marked as contextual. pc may be noPos.
-func (c *compiler) isContextual(pc int32) bool { return pc != noPos && c.list[pc].contextual }
+func (c *compiler) isContextual(pc int32) bool { return pc != noPos && c.commands[pc].contextual }
 
 // addEdge records a predecessor of a command. The second one makes it a join.
 func (c *compiler) addEdge(to int32) {
 	if to != noPos {
-		cmd := &c.list[to]
+		cmd := &c.commands[to]
 		cmd.join = cmd.reached
 		cmd.reached = true
 	}
@@ -80,25 +80,25 @@ func (c *compiler) addEdge(to int32) {
 
 // firstSetOf computes the first set of cmd from those known so far for its successors.
 func (c *compiler) firstSetOf(firstSets []firstSet, cmd *command) (result firstSet) {
-	follow := func(pc int32) {
+	addFirstSetOf := func(pc int32) {
 		if pc != noPos {
-			result.first.addSet(&firstSets[pc].first)
+			result.bytes.addSet(&firstSets[pc].bytes)
 			result.nullable = result.nullable || firstSets[pc].nullable
 		}
 	}
-	switch cmd.do {
+	switch cmd.op {
 	case doAccept, doBehindEnd:
 		result.nullable = true
 	case doByte:
-		result.first.add(cmd.low)
+		result.bytes.add(cmd.low)
 	case doSet:
-		result.first = *cmd.set
+		result.bytes = *cmd.set
 	case doSpan:
 		if s := &c.spans[cmd.n]; s.max > 0 {
-			result.first = *s.set
+			result.bytes = *s.set
 		}
 		if c.spans[cmd.n].min == 0 {
-			follow(cmd.x)
+			addFirstSetOf(cmd.x)
 		}
 	case doAtomic:
 		// An atomic group begins like its sub-search. If the sub-search can be empty, the group can also begin like its
@@ -106,24 +106,24 @@ func (c *compiler) firstSetOf(firstSets []firstSet, cmd *command) (result firstS
 		result = firstSets[cmd.n]
 		if result.nullable {
 			result.nullable = false
-			follow(cmd.x)
+			addFirstSetOf(cmd.x)
 		}
 	case doBackref:
-		follow(cmd.x)
-		result.first = everything()
+		addFirstSetOf(cmd.x)
+		result.bytes = allBytes()
 	default:
-		follow(cmd.x)
-		follow(cmd.y)
+		addFirstSetOf(cmd.x)
+		addFirstSetOf(cmd.y)
 	}
 	return result
 }
 
 // requiredBytes returns the bytes of which one must come next, or nil if there is no such restriction.
 func (s *firstSet) requiredBytes(shared map[byteSet]*byteSet) *byteSet {
-	if s.nullable || s.first == everything() {
+	if s.nullable || s.bytes == allBytes() {
 		return nil
 	}
-	return internSet(s.first, shared)
+	return internSet(s.bytes, shared)
 }
 
 // internSet returns a shared copy of a set.

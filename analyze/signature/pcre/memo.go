@@ -19,7 +19,7 @@ func (s *search) runEnd(state *spanState, sp *span, pos, limit int32) int32 {
 	case state.from != noPos && pos >= state.from && pos <= state.to:
 		// The position is before the cached run. Scan the bytes in between.
 	case state.from != noPos && pos < state.from:
-		if to := s.scan(sp, pos, min(state.from, limit)); to < state.from {
+		if to := s.scanSet(sp, pos, min(state.from, limit)); to < state.from {
 			// The new run ends before the cached one, and replaces it.
 			state.from = pos
 			state.to = to
@@ -33,14 +33,14 @@ func (s *search) runEnd(state *spanState, sp *span, pos, limit int32) int32 {
 		state.to = pos
 	}
 	if state.to < limit {
-		state.to = s.scan(sp, state.to, limit)
+		state.to = s.scanSet(sp, state.to, limit)
 	}
 	return min(state.to, limit)
 }
 
-// scan finds the first byte from pos on that is not in the set, up to limit.
-func (s *search) scan(sp *span, pos, limit int32) int32 {
-	begun := pos
+// scanSet finds the first byte from pos on that is not in the set, up to limit.
+func (s *search) scanSet(sp *span, pos, limit int32) int32 {
+	start := pos
 	// stop is the only byte that is not in the set. It is stopNever if the set has all bytes, and stopMany if it lacks
 	// several.
 	switch sp.stop {
@@ -58,13 +58,13 @@ func (s *search) scan(sp *span, pos, limit int32) int32 {
 		}
 	}
 	// Charge the scanned bytes to the search's budget of remaining steps.
-	s.steps -= int(pos-begun) / bytesPerStep
+	s.stepsLeft -= int(pos-start) / bytesPerStep
 	return pos
 }
 
-// span executes the span command cmd, whose index in the program is pc. It consumes a run of bytes from pos, and
+// matchSpan executes the span command cmd, whose index in the program is pc. It consumes a run of bytes from pos, and
 // returns the position after it. Unless the span is possessive, it pushes a backtracking frame to try other lengths.
-func (s *search) span(cmd *command, pc, pos int32) (to int32, ok bool) {
+func (s *search) matchSpan(cmd *command, pc, pos int32) (to int32, ok bool) {
 	sp := &s.spans[cmd.n]
 	state := &s.spanStates[cmd.n]
 	size := int32(len(s.data))
@@ -94,7 +94,7 @@ func (s *search) span(cmd *command, pc, pos int32) (to int32, ok bool) {
 // retrySpan tries the next length of a span whose last length failed. f.at is the end position that failed, and f.to is
 // the last one to try.
 func (s *search) retrySpan(f frame) (to int32, ok bool) {
-	cmd := &s.list[f.pc]
+	cmd := &s.commands[f.pc]
 	sp := &s.spans[cmd.n]
 	// Failures of a contextual command are not recorded. For such a command, the rest of the match depends on more than
 	// the position, for example on captured groups.
@@ -165,7 +165,7 @@ func (s *search) findGreedyEnd(cmd *command, pc, high, low int32) (to int32, ok 
 		}
 		scanned++
 	}
-	s.steps -= scanned / bytesPerStep
+	s.stepsLeft -= scanned / bytesPerStep
 	if !cmd.contextual && pos < high {
 		state.recordFailure(max(pos+1, low), high, s.data, sp.set)
 	}
@@ -194,7 +194,7 @@ func (s *search) findLazyEnd(cmd *command, pc, low, high int32) (to int32, ok bo
 			break
 		}
 	}
-	s.steps -= scanned / bytesPerStep
+	s.stepsLeft -= scanned / bytesPerStep
 	// Every end position that was passed over has failed.
 	if !cmd.contextual {
 		lastFailed := pos
@@ -219,17 +219,17 @@ const (
 
 // failureTable is a hash table of failed search states. Collisions overwrite.
 type failureTable struct {
-	table []uint64
-	count uint64 // advances with each search
-	salt  uint64 // mixed into the current search's entries, so that stale ones do not match
+	table     []uint64
+	saltState uint64 // advances with each search
+	salt      uint64 // mixed into the current search's entries, so that stale ones do not match
 }
 
 // begin starts a new search. It derives a fresh salt with SplitMix64, which invalidates the table without clearing it.
 func (f *failureTable) begin() {
-	f.count += hashMultiplier
-	mark := (f.count ^ f.count>>30) * 0xBF58476D1CE4E5B9
-	mark = (mark ^ mark>>27) * 0x94D049BB133111EB
-	f.salt = mark ^ mark>>31
+	f.saltState += hashMultiplier
+	mixed := (f.saltState ^ f.saltState>>30) * 0xBF58476D1CE4E5B9
+	mixed = (mixed ^ mixed>>27) * 0x94D049BB133111EB
+	f.salt = mixed ^ mixed>>31
 }
 
 func (f *failureTable) has(key uint64) bool {
@@ -255,7 +255,7 @@ func (s *search) stateKey(cmd *command, pc, pos int32) uint64 {
 	for _, register := range s.referencedRegisters {
 		key = (key ^ key>>29 ^ uint64(uint32(s.registers[register]))) * hashMultiplier
 	}
-	return (key ^ key>>29 ^ uint64(uint32(s.origin))) * hashMultiplier
+	return (key ^ key>>29 ^ uint64(uint32(s.lookBehindPos))) * hashMultiplier
 }
 
 // shouldTry reports whether a state is worth trying, which it is unless it is known to fail. It also pushes a frame

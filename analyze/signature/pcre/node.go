@@ -13,16 +13,16 @@ const (
 	kindAtomic
 	kindLook // look-around: ahead or behind, negated or not
 	kindBackref
-	kindBegin       // \A, or ^ without m
-	kindBeginLine   // ^ with m
-	kindEnd         // \z, or $ with the end-only flag
-	kindEndLF       // \Z, or $ without m: at the end, or before a last line feed
-	kindEndLine     // $ with m
-	kindWord        // \b
-	kindNotWord     // \B
-	kindStart       // \G
-	kindKeep        // \K
-	kindConditional // subs[0] when group index has matched, else subs[1]; with index 0 the look-around subs[2] decides
+	kindTextBegin    // \A, or ^ without m
+	kindBeginLine    // ^ with m
+	kindEnd          // \z, or $ with the end-only flag
+	kindEndOrFinalLF // \Z, or $ without m: at the end, or before a last line feed
+	kindEndLine      // $ with m
+	kindWord         // \b
+	kindNotWord      // \B
+	kindSearchStart  // \G
+	kindKeep         // \K
+	kindConditional  // subs[0] when group index has matched, else subs[1]; with index 0 the look-around subs[2] decides
 )
 
 // repeatForm is the backtracking behaviour of a repeat.
@@ -49,8 +49,8 @@ type node struct {
 	fold     bool // back reference compares without case
 }
 
-// widthMax stands for a width without limit.
-const widthMax = 1 << 20
+// unboundedWidth stands for a width without limit.
+const unboundedWidth = 1 << 20
 
 // width returns the minimum and maximum number of bytes that n consumes.
 func (n *node) width() (low, high int) {
@@ -63,7 +63,7 @@ func (n *node) width() (low, high int) {
 			low, high = low+l, high+h
 		}
 	case kindAlternate:
-		low = widthMax
+		low = unboundedWidth
 		for _, sub := range n.subs {
 			l, h := sub.width()
 			low = min(low, l)
@@ -76,12 +76,12 @@ func (n *node) width() (low, high int) {
 		low = l * n.min
 		high = h * n.max
 		if n.max == noMax && h > 0 {
-			high = widthMax
+			high = unboundedWidth
 		}
 	case kindBackref, kindConditional:
-		high = widthMax
+		high = unboundedWidth
 	}
-	return min(low, widthMax), min(high, widthMax)
+	return min(low, unboundedWidth), min(high, unboundedWidth)
 }
 
 // byteSet is a set of byte values.
@@ -124,7 +124,7 @@ func (s *byteSet) fold() {
 	}
 }
 
-func everything() byteSet { return byteSet{^uint64(0), ^uint64(0), ^uint64(0), ^uint64(0)} }
+func allBytes() byteSet { return byteSet{^uint64(0), ^uint64(0), ^uint64(0), ^uint64(0)} }
 
 // single returns the byte of s, and reports whether it is the only one.
 func (s *byteSet) single() (byte, bool) {
@@ -177,8 +177,8 @@ func verticalSpaces() *byteSet {
 	return &s
 }
 
-// classLetter gives the set of \d, \w, \s, \h, \v and their negations.
-func classLetter(c byte) (*byteSet, bool) {
+// escapeClass gives the set of \d, \w, \s, \h, \v and their negations.
+func escapeClass(c byte) (*byteSet, bool) {
 	var s *byteSet
 	switch c | 0x20 {
 	case 'd':

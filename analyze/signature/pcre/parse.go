@@ -36,17 +36,17 @@ func (e *SyntaxError) Error() string {
 }
 
 type parser struct {
-	text            string
-	at              int
-	opt             Options
-	depth           int
-	captures        int
-	lookAroundDepth int // depth of nested look-arounds
-	names           map[string]int
+	text             string
+	pos              int
+	opt              Options
+	depth            int
+	captureCount     int
+	lookAroundDepth  int // depth of nested look-arounds
+	groupIndexByName map[string]int
 }
 
 func parsePattern(text string, opt Options) (root *node, err error) {
-	p := &parser{text: text, opt: opt, names: map[string]int{}}
+	p := &parser{text: text, opt: opt, groupIndexByName: map[string]int{}}
 	if len(text) > patternBytesMax {
 		return nil, p.fail("expression is longer than 8192 bytes")
 	}
@@ -54,23 +54,23 @@ func parsePattern(text string, opt Options) (root *node, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if p.at < len(p.text) {
+	if p.pos < len(p.text) {
 		return nil, p.fail("unmatched )")
 	}
 	return root, nil
 }
 
 func (p *parser) fail(format string, args ...any) error {
-	return &SyntaxError{Offset: p.at, Reason: fmt.Sprintf(format, args...)}
+	return &SyntaxError{Offset: p.pos, Reason: fmt.Sprintf(format, args...)}
 }
 
-func (p *parser) more() bool { return p.at < len(p.text) }
+func (p *parser) hasMore() bool { return p.pos < len(p.text) }
 
-func (p *parser) has(prefix string) bool { return strings.HasPrefix(p.text[p.at:], prefix) }
+func (p *parser) hasPrefix(prefix string) bool { return strings.HasPrefix(p.text[p.pos:], prefix) }
 
 func (p *parser) consume(prefix string) bool {
-	if p.has(prefix) {
-		p.at += len(prefix)
+	if p.hasPrefix(prefix) {
+		p.pos += len(prefix)
 		return true
 	}
 	return false
@@ -81,8 +81,8 @@ func (p *parser) alternation() (*node, error) {
 	if p.depth > nestingMax {
 		return nil, p.fail("groups nest deeper than 100")
 	}
-	saved := p.opt
-	defer func() { p.depth--; p.opt = saved }()
+	outerOptions := p.opt
+	defer func() { p.depth--; p.opt = outerOptions }()
 	var branches []*node
 	for {
 		branch, err := p.concat()
@@ -102,7 +102,7 @@ func (p *parser) alternation() (*node, error) {
 
 func (p *parser) concat() (*node, error) {
 	out := &node{kind: kindConcat}
-	for p.more() && p.text[p.at] != '|' && p.text[p.at] != ')' {
+	for p.hasMore() && p.text[p.pos] != '|' && p.text[p.pos] != ')' {
 		if p.opt.Extended && p.skipExtended() {
 			continue
 		}
@@ -133,32 +133,32 @@ func (p *parser) concat() (*node, error) {
 
 // skipExtended skips white space and comments under the x flag.
 func (p *parser) skipExtended() bool {
-	c := p.text[p.at]
+	c := p.text[p.pos]
 	if spaces().has(c) {
-		p.at++
+		p.pos++
 		return true
 	}
 	if c != '#' {
 		return false
 	}
-	for p.more() && p.text[p.at] != '\n' {
-		p.at++
+	for p.hasMore() && p.text[p.pos] != '\n' {
+		p.pos++
 	}
 	return true
 }
 
 // quoted parses literal text up to \E. A repeat after it applies to its last byte.
 func (p *parser) quoted(out *node) error {
-	end := strings.Index(p.text[p.at:], `\E`)
-	stop := len(p.text)
-	if end >= 0 {
-		stop = p.at + end
+	terminatorOffset := strings.Index(p.text[p.pos:], `\E`)
+	literalEnd := len(p.text)
+	if terminatorOffset >= 0 {
+		literalEnd = p.pos + terminatorOffset
 	}
-	for ; p.at < stop; p.at++ {
-		out.subs = append(out.subs, p.literal(p.text[p.at]))
+	for ; p.pos < literalEnd; p.pos++ {
+		out.subs = append(out.subs, p.literal(p.text[p.pos]))
 	}
-	if end >= 0 {
-		p.at += 2
+	if terminatorOffset >= 0 {
+		p.pos += 2
 	}
 	last := len(out.subs) - 1
 	if last < 0 {
@@ -184,8 +184,8 @@ func (p *parser) setNode(s *byteSet) *node {
 
 // atom parses one unit. It returns nil for comments and flag settings, which produce no node.
 func (p *parser) atom() (*node, error) {
-	c := p.text[p.at]
-	p.at++
+	c := p.text[p.pos]
+	p.pos++
 	switch c {
 	case '(':
 		return p.group()
@@ -204,7 +204,7 @@ func (p *parser) atom() (*node, error) {
 		if p.opt.Multiline {
 			return &node{kind: kindBeginLine}, nil
 		}
-		return &node{kind: kindBegin}, nil
+		return &node{kind: kindTextBegin}, nil
 	case '$':
 		switch {
 		case p.opt.Multiline:
@@ -212,9 +212,9 @@ func (p *parser) atom() (*node, error) {
 		case p.opt.DollarEnd:
 			return &node{kind: kindEnd}, nil
 		}
-		return &node{kind: kindEndLF}, nil
+		return &node{kind: kindEndOrFinalLF}, nil
 	case '*', '+', '?':
-		p.at--
+		p.pos--
 		return nil, p.fail("nothing to repeat before %c", c)
 	}
 	return p.literal(c), nil
@@ -222,7 +222,7 @@ func (p *parser) atom() (*node, error) {
 
 // repeats wraps n in the quantifiers that follow it.
 func (p *parser) repeats(n *node) (*node, error) {
-	for p.more() {
+	for p.hasMore() {
 		if p.opt.Extended && p.skipExtended() {
 			continue
 		}
@@ -236,21 +236,21 @@ func (p *parser) repeats(n *node) (*node, error) {
 		if minimum > repeatMax || maximum > repeatMax {
 			return nil, p.fail("repeat is larger than 65535")
 		}
-		form := greedy
+		greediness := greedy
 		if p.opt.Ungreedy {
-			form = lazy
+			greediness = lazy
 		}
 		if p.consume("+") {
-			form = possessive
+			greediness = possessive
 		} else if p.consume("?") {
 			// A trailing ? inverts the default.
-			if form == greedy {
-				form = lazy
+			if greediness == greedy {
+				greediness = lazy
 			} else {
-				form = greedy
+				greediness = greedy
 			}
 		}
-		n = &node{kind: kindRepeat, subs: []*node{n}, min: minimum, max: maximum, form: form}
+		n = &node{kind: kindRepeat, subs: []*node{n}, min: minimum, max: maximum, form: greediness}
 	}
 	return n, nil
 }
@@ -263,14 +263,14 @@ func (p *parser) quantifier() (minimum, maximum int, ok bool) {
 		return 1, noMax, true
 	case p.consume("?"):
 		return 0, 1, true
-	case !p.has("{"):
+	case !p.hasPrefix("{"):
 		return 0, 0, false
 	}
-	end := strings.IndexByte(p.text[p.at:], '}')
+	end := strings.IndexByte(p.text[p.pos:], '}')
 	if end < 0 {
 		return 0, 0, false
 	}
-	low, high, ranged := strings.Cut(p.text[p.at+1:p.at+end], ",")
+	low, high, ranged := strings.Cut(p.text[p.pos+1:p.pos+end], ",")
 	if low == "" && high != "" { // {,n} means {0,n}, as in PCRE2 10.43 and later
 		low = "0"
 	}
@@ -289,7 +289,7 @@ func (p *parser) quantifier() (minimum, maximum int, ok bool) {
 			return 0, 0, false
 		}
 	}
-	p.at += end + 1
+	p.pos += end + 1
 	return minimum, maximum, true
 }
 

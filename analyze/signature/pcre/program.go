@@ -11,10 +11,10 @@ const (
 )
 
 type instruction struct {
-	op     opcode
-	assert kind // kindBegin, kindBeginLine, kindEnd, kindEndLine, kindWord, kindNotWord
-	set    *byteSet
-	x, y   uint16
+	op        opcode
+	assert    kind // kindTextBegin, kindBeginLine, kindEnd, kindEndLine, kindWord, kindNotWord
+	set       *byteSet
+	next, alt uint16
 }
 
 const (
@@ -68,18 +68,18 @@ func (p *program) build(n *node, next uint16) uint16 {
 	}
 	switch n.kind {
 	case kindSet:
-		return p.add(instruction{op: opSet, set: n.set, x: next})
+		return p.add(instruction{op: opSet, set: n.set, next: next})
 	case kindConcat:
 		for i := len(n.subs) - 1; i >= 0; i-- {
 			next = p.build(n.subs[i], next)
 		}
 		return next
 	case kindAlternate:
-		at := p.build(n.subs[len(n.subs)-1], next)
+		entry := p.build(n.subs[len(n.subs)-1], next)
 		for i := len(n.subs) - 2; i >= 0; i-- {
-			at = p.add(instruction{op: opSplit, x: p.build(n.subs[i], next), y: at})
+			entry = p.add(instruction{op: opSplit, next: p.build(n.subs[i], next), alt: entry})
 		}
-		return at
+		return entry
 	case kindRepeat:
 		p.exact = p.exact && n.form != possessive
 		return p.repeat(n, next)
@@ -90,41 +90,41 @@ func (p *program) build(n *node, next uint16) uint16 {
 		return p.build(n.subs[0], next)
 	case kindBackref: // A backreference could match any text, so treat it as a loop over all bytes.
 		p.exact = false
-		var any byteSet
-		any.negate()
-		loop := p.add(instruction{op: opSplit, y: next})
+		var allBytes byteSet
+		allBytes.negate()
+		loop := p.add(instruction{op: opSplit, alt: next})
 		if !p.tooLarge {
-			p.code[loop].x = p.add(instruction{op: opSet, set: &any, x: loop})
+			p.code[loop].next = p.add(instruction{op: opSet, set: &allBytes, next: loop})
 		}
 		return loop
-	case kindLook, kindStart: // Look-arounds and \G only restrict matches, so ignoring them loses no match.
+	case kindLook, kindSearchStart: // Look-arounds and \G only restrict matches, so ignoring them loses no match.
 		p.exact = false
 		return next
-	case kindEndLF:
-		// kindEndLF matches at the end of the subject, or before a final line feed. If more of the expression follows,
+	case kindEndOrFinalLF:
+		// kindEndOrFinalLF matches at the end of the subject, or before a final line feed. If more of the expression follows,
 		// approximate it as the end of any line. Otherwise it is exactly an optional line feed and then the end.
 		const matchInstruction = 0 // newProgram adds opMatch first
 		if next != matchInstruction {
 			p.exact = false
 			p.hasLineAssertions = true
-			return p.add(instruction{op: opAssert, assert: kindEndLine, x: next})
+			return p.add(instruction{op: opAssert, assert: kindEndLine, next: next})
 		}
 		var lf byteSet
 		lf.add('\n')
-		end := p.add(instruction{op: opAssert, assert: kindEnd, x: next})
-		return p.add(instruction{op: opSplit, x: p.add(instruction{op: opSet, set: &lf, x: end}), y: end})
+		end := p.add(instruction{op: opAssert, assert: kindEnd, next: next})
+		return p.add(instruction{op: opSplit, next: p.add(instruction{op: opSet, set: &lf, next: end}), alt: end})
 	case kindConditional: // Ignore the condition, and accept either branch.
 		p.exact = false
 		yes := p.build(n.subs[0], next)
-		return p.add(instruction{op: opSplit, x: yes, y: p.build(n.subs[1], next)})
+		return p.add(instruction{op: opSplit, next: yes, alt: p.build(n.subs[1], next)})
 	case kindWord, kindNotWord:
 		p.hasWordAssertions = true
-		return p.add(instruction{op: opAssert, assert: n.kind, x: next})
+		return p.add(instruction{op: opAssert, assert: n.kind, next: next})
 	case kindBeginLine, kindEndLine:
 		p.hasLineAssertions = true
-		return p.add(instruction{op: opAssert, assert: n.kind, x: next})
-	case kindBegin, kindEnd:
-		return p.add(instruction{op: opAssert, assert: n.kind, x: next})
+		return p.add(instruction{op: opAssert, assert: n.kind, next: next})
+	case kindTextBegin, kindEnd:
+		return p.add(instruction{op: opAssert, assert: n.kind, next: next})
 	}
 	return next // kindEmpty
 }
@@ -133,31 +133,31 @@ func (p *program) build(n *node, next uint16) uint16 {
 // next: first the optional copies or the loop, then the required copies.
 func (p *program) repeat(n *node, next uint16) uint16 {
 	sub := n.subs[0]
-	low := n.min
-	high := n.max
-	if low > repeatsMax || high > repeatsMax {
+	minCount := n.min
+	maxCount := n.max
+	if minCount > repeatsMax || maxCount > repeatsMax {
 		p.exact = false
-		low = min(low, repeatsMax)
-		high = noMax
+		minCount = min(minCount, repeatsMax)
+		maxCount = noMax
 	}
-	at := next
-	if high == noMax {
-		loop := p.add(instruction{op: opSplit, y: next})
+	entry := next
+	if maxCount == noMax {
+		loop := p.add(instruction{op: opSplit, alt: next})
 		body := p.build(sub, loop)
 		if p.tooLarge {
 			return 0
 		}
-		p.code[loop].x = body
-		at = loop
+		p.code[loop].next = body
+		entry = loop
 	} else {
-		for range high - low {
-			at = p.add(instruction{op: opSplit, x: p.build(sub, at), y: next})
+		for range maxCount - minCount {
+			entry = p.add(instruction{op: opSplit, next: p.build(sub, entry), alt: next})
 		}
 	}
-	for range low {
-		at = p.build(sub, at)
+	for range minCount {
+		entry = p.build(sub, entry)
 	}
-	return at
+	return entry
 }
 
 // classify partitions the bytes into classes that no instruction distinguishes.
@@ -188,17 +188,17 @@ func (p *program) classify() {
 			}
 		}
 		// moved maps a class that is split to the new class of its bytes that are in s.
-		var moved [256]uint8
+		var newClass [256]uint8
 		for c := range 256 {
-			k := p.classes[c]
-			if !s.has(byte(c)) || !inside[k] || !outside[k] {
+			class := p.classes[c]
+			if !s.has(byte(c)) || !inside[class] || !outside[class] {
 				continue
 			}
-			if moved[k] == 0 {
-				moved[k] = uint8(p.classCount)
+			if newClass[class] == 0 {
+				newClass[class] = uint8(p.classCount)
 				p.classCount++
 			}
-			p.classes[c] = moved[k]
+			p.classes[c] = newClass[class]
 		}
 	}
 }

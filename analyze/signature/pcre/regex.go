@@ -29,10 +29,10 @@ const (
 
 // Reset sets the step budget for a subject of the given size. It covers all searches until the next Reset.
 func (s *Scratch) Reset(size int) {
-	s.Spent += uint64(s.budget - max(s.search.steps, 0))
+	s.Spent += uint64(s.budget - max(s.search.stepsLeft, 0))
 	s.budget = stepsBase + stepsPerByte*size
 	s.exhausted = false
-	s.search.steps = s.budget
+	s.search.stepsLeft = s.budget
 	// A search begins to memoize its failures only after shortSearch steps.
 	s.search.memoAfter = shortSearch
 }
@@ -60,7 +60,7 @@ func Compile(pattern string, opt Options) (*Regex, error) {
 // startsAnchored reports whether every alternative of n is anchored at the start of the subject.
 func startsAnchored(n *node) bool {
 	switch n.kind {
-	case kindBegin:
+	case kindTextBegin:
 		return true
 	case kindConcat, kindGroup, kindAtomic:
 		return len(n.subs) > 0 && startsAnchored(n.subs[0])
@@ -78,7 +78,7 @@ func startsAnchored(n *node) bool {
 // dependsOnPrefix reports whether any part of n depends on the text before the match.
 func dependsOnPrefix(n *node) bool {
 	switch n.kind {
-	case kindBegin, kindBeginLine, kindWord, kindNotWord, kindStart:
+	case kindTextBegin, kindBeginLine, kindWord, kindNotWord, kindSearchStart:
 		return true
 	case kindLook:
 		if n.behind {
@@ -137,7 +137,7 @@ func (r *Regex) find(s *Scratch, subject []byte, from int) (start, end int, ok b
 
 // checkExhausted reports whether the step budget is used up. It increments GivenUp at most once per subject.
 func (s *Scratch) checkExhausted() bool {
-	if s.search.steps > 0 {
+	if s.search.stepsLeft > 0 {
 		return false
 	}
 	if !s.exhausted {
@@ -174,7 +174,7 @@ func (r *Regex) runAutomaton(s *Scratch, subject []byte, from int) (result verdi
 		return unknown, false
 	}
 	result, read := a.run(s, subject, from)
-	s.search.steps -= read / bytesPerStep
+	s.search.stepsLeft -= read / bytesPerStep
 	if result == unknown {
 		s.tableCells -= len(a.table)
 		s.automata[r] = nil // too many states: use only the backtracking search from here on

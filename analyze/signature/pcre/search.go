@@ -42,24 +42,24 @@ const (
 // search is the state of one search.
 type search struct {
 	*code
-	data       []byte
-	from       int32 // the caller's start offset
-	origin     int32 // position of the innermost look-behind
-	steps      int   // remaining budget of steps
-	memoAfter  int   // number of steps after which failures at joins are memoized
-	memoBelow  int   // memoization is active once steps has fallen below this value
-	frames     []frame
-	registers  []int32
-	spanStates []spanState
-	failures   failureTable
+	data          []byte
+	startOffset   int32 // the caller's start offset
+	lookBehindPos int32 // position of the innermost look-behind
+	stepsLeft     int   // remaining budget of steps
+	memoAfter     int   // number of steps after which failures at joins are memoized
+	memoBelow     int   // memoization is active once steps has fallen below this value
+	frames        []frame
+	registers     []int32
+	spanStates    []spanState
+	failures      failureTable
 }
 
 // find looks for the first match that begins at from or later.
 func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end int, ok bool) {
 	s.code = c
 	s.data = data
-	s.from = int32(from)
-	s.memoBelow = s.steps - s.memoAfter
+	s.startOffset = int32(from)
+	s.memoBelow = s.stepsLeft - s.memoAfter
 	s.frames = s.frames[:0]
 	s.registers = fill(s.registers, c.registers, noPos)
 	// Each span begins with an empty cache: it knows no stretch of matching bytes and, as failFrom exceeds failTo, no
@@ -68,12 +68,12 @@ func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end
 	s.failures.begin()
 	for pos := from; pos <= len(data)-c.minLen; pos++ {
 		// Skip the bytes with which no match can begin.
-		if c.first != nil {
-			skipped := pos
-			for pos < len(data) && !c.first.has(data[pos]) {
+		if c.firstBytes != nil {
+			skipStart := pos
+			for pos < len(data) && !c.firstBytes.has(data[pos]) {
 				pos++
 			}
-			s.steps -= (pos - skipped) / bytesPerStep
+			s.stepsLeft -= (pos - skipStart) / bytesPerStep
 			if pos == len(data) || (anchored && pos > from) {
 				break
 			}
@@ -86,7 +86,7 @@ func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end
 			}
 			return start, int(end), true
 		}
-		if anchored || s.steps <= 0 {
+		if anchored || s.stepsLeft <= 0 {
 			break
 		}
 	}
@@ -108,23 +108,23 @@ func fill[T any](list []T, n int, value T) []T {
 // run executes the code from pc until it accepts. The frames that it leaves on the stack then belong to the caller,
 // which may use them to restore registers and try other alternatives.
 func (s *search) run(pc, pos int32) (end int32, ok bool) {
-	base, data := len(s.frames), s.data
+	stackBase, data := len(s.frames), s.data
 	for {
-		s.steps--
-		if s.steps <= 0 {
+		s.stepsLeft--
+		if s.stepsLeft <= 0 {
 			return 0, false
 		}
-		cmd := &s.list[pc]
+		cmd := &s.commands[pc]
 		next := int32(noPos)
 		// In a long search, backtrack at once from a join that is known to fail at this position.
-		if cmd.join && s.steps < s.memoBelow && !s.shouldTry(cmd, pc, pos) {
-			pc, pos, ok = s.backtrack(base)
+		if cmd.join && s.stepsLeft < s.memoBelow && !s.shouldTry(cmd, pc, pos) {
+			pc, pos, ok = s.backtrack(stackBase)
 			if !ok {
 				return 0, false
 			}
 			continue
 		}
-		switch cmd.do {
+		switch cmd.op {
 		case doAccept:
 			return pos, true
 		case doByte: // low is the byte to match
@@ -138,7 +138,7 @@ func (s *search) run(pc, pos int32) (end int32, ok bool) {
 				pos++
 			}
 		case doSpan:
-			if to, ok := s.span(cmd, pc, pos); ok {
+			if to, ok := s.matchSpan(cmd, pc, pos); ok {
 				next = cmd.x
 				pos = to
 			}
@@ -156,7 +156,7 @@ func (s *search) run(pc, pos int32) (end int32, ok bool) {
 				}
 			}
 		case doBehindEnd: // the last command of a look-behind
-			if pos == s.origin {
+			if pos == s.lookBehindPos {
 				return pos, true
 			}
 		default:
@@ -170,7 +170,7 @@ func (s *search) run(pc, pos int32) (end int32, ok bool) {
 			pc = next
 			continue
 		}
-		pc, pos, ok = s.backtrack(base)
+		pc, pos, ok = s.backtrack(stackBase)
 		if !ok {
 			return 0, false
 		}
@@ -179,7 +179,7 @@ func (s *search) run(pc, pos int32) (end int32, ok bool) {
 
 func (s *search) push(f frame) {
 	if len(s.frames) >= framesMax {
-		s.steps = 0
+		s.stepsLeft = 0
 		return
 	}
 	s.frames = append(s.frames, f)
@@ -192,8 +192,8 @@ func (s *search) setRegister(register, value int32) {
 }
 
 // backtrack resumes the most recent alternative pushed since base.
-func (s *search) backtrack(base int) (pc, pos int32, ok bool) {
-	for len(s.frames) > base {
+func (s *search) backtrack(stackBase int) (pc, pos int32, ok bool) {
+	for len(s.frames) > stackBase {
 		top := len(s.frames) - 1
 		f := s.frames[top]
 		s.frames = s.frames[:top]
@@ -203,12 +203,12 @@ func (s *search) backtrack(base int) (pc, pos int32, ok bool) {
 		case restoreRegister:
 			s.registers[f.pc] = f.at
 		case memoizeFailure:
-			if s.steps > 0 {
-				s.failures.add(s.stateKey(&s.list[f.pc], f.pc, f.at))
+			if s.stepsLeft > 0 {
+				s.failures.add(s.stateKey(&s.commands[f.pc], f.pc, f.at))
 			}
 		default: // shortenSpan or lengthenSpan
 			if pos, ok := s.retrySpan(f); ok {
-				return s.list[f.pc].x, pos, true
+				return s.commands[f.pc].x, pos, true
 			}
 		}
 	}
@@ -219,9 +219,9 @@ func (s *search) backtrack(base int) (pc, pos int32, ok bool) {
 // is noPos on failure.
 func (s *search) runRareCommand(cmd *command, pos int32) (to int32, next int32) {
 	next = cmd.x
-	switch cmd.do {
+	switch cmd.op {
 	case doAssert: // low is the kind of assertion
-		if !s.holds(kind(cmd.low), pos) {
+		if !s.assertionHolds(kind(cmd.low), pos) {
 			return pos, noPos
 		}
 	case doSave:
@@ -242,19 +242,19 @@ func (s *search) runRareCommand(cmd *command, pos int32) (to int32, next int32) 
 			next = cmd.y
 		}
 	case doAtomic: // for this and the look-around commands, n is the first command of the subexpression
-		base := len(s.frames)
+		stackBase := len(s.frames)
 		end, ok := s.run(cmd.n, pos)
 		if !ok {
 			return pos, noPos
 		}
-		s.commit(base)
+		s.commit(stackBase)
 		return end, next
 	case doLookAhead: // continue at x if the subexpression matches, and otherwise at y, which may be noPos
-		base := len(s.frames)
+		stackBase := len(s.frames)
 		if _, ok := s.run(cmd.n, pos); !ok {
 			return pos, cmd.y
 		}
-		s.commit(base)
+		s.commit(stackBase)
 	case doLookBehind:
 		if !s.matchBehind(cmd, pos) {
 			next = cmd.y
@@ -265,24 +265,24 @@ func (s *search) runRareCommand(cmd *command, pos int32) (to int32, next int32) 
 
 // matchBehind reports whether a look-behind matches text that ends at pos.
 func (s *search) matchBehind(cmd *command, pos int32) bool {
-	outer := s.origin
-	base := len(s.frames)
+	outerPos := s.lookBehindPos
+	stackBase := len(s.frames)
 	found := false
-	s.origin = pos
+	s.lookBehindPos = pos
 	for width := int32(cmd.low); width <= min(int32(cmd.high), pos) && !found; width++ {
 		_, found = s.run(cmd.n, pos-width)
 	}
-	s.origin = outer
+	s.lookBehindPos = outerPos
 	if found {
-		s.commit(base)
+		s.commit(stackBase)
 	}
 	return found
 }
 
 // commit drops the alternatives pushed since base, but keeps the frames that restore registers.
-func (s *search) commit(base int) {
-	kept := s.frames[:base]
-	for _, f := range s.frames[base:] {
+func (s *search) commit(stackBase int) {
+	kept := s.frames[:stackBase]
+	for _, f := range s.frames[stackBase:] {
 		if f.kind == restoreRegister {
 			kept = append(kept, f)
 		}
@@ -296,15 +296,15 @@ func (s *search) backref(cmd *command, pos int32) (to int32, next int32) {
 	if end == noPos || int(pos+end-from) > len(s.data) {
 		return pos, noPos
 	}
-	s.steps -= int(end-from) / bytesPerStep
-	for i, c := range s.data[from:end] {
-		d := s.data[int(pos)+i]
-		if c == d {
+	s.stepsLeft -= int(end-from) / bytesPerStep
+	for i, captured := range s.data[from:end] {
+		actual := s.data[int(pos)+i]
+		if captured == actual {
 			continue
 		}
 		// Setting the bit 0x20 converts an ASCII letter to lower case.
 		ignoreCase := cmd.low != 0
-		if !ignoreCase || !isLetter(c) || c|0x20 != d|0x20 {
+		if !ignoreCase || !isLetter(captured) || captured|0x20 != actual|0x20 {
 			return pos, noPos
 		}
 	}
@@ -313,22 +313,22 @@ func (s *search) backref(cmd *command, pos int32) (to int32, next int32) {
 
 func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 
-// holds reports whether an assertion holds at a position.
-func (s *search) holds(assert kind, pos int32) bool {
+// assertionHolds reports whether an assertion holds at a position.
+func (s *search) assertionHolds(assert kind, pos int32) bool {
 	data, size := s.data, int32(len(s.data))
 	switch assert {
-	case kindBegin:
+	case kindTextBegin:
 		return pos == 0
 	case kindBeginLine: // not after a line feed that ends the subject
 		return pos == 0 || (pos < size && data[pos-1] == '\n')
 	case kindEnd:
 		return pos == size
-	case kindEndLF:
+	case kindEndOrFinalLF:
 		return pos == size || (pos == size-1 && data[pos] == '\n')
 	case kindEndLine:
 		return pos == size || data[pos] == '\n'
-	case kindStart: // \G
-		return pos == s.from
+	case kindSearchStart: // \G
+		return pos == s.startOffset
 	}
 	// Only \b and \B remain.
 	wordBefore := pos > 0 && isWord(data[pos-1])

@@ -180,11 +180,11 @@ func TestCost(t *testing.T) {
 		s.Reset(size)
 		subject := bytes.Repeat([]byte(unit), size/len(unit))
 		budget := 1 << 30
-		s.search.steps = budget
+		s.search.stepsLeft = budget
 		if _, _, ok := r.find(&s, subject, 0); ok {
 			t.Errorf("%s matches", pattern)
 		}
-		if cost := float64(budget-s.search.steps) / size; cost > perByte {
+		if cost := float64(budget-s.search.stepsLeft) / size; cost > perByte {
 			t.Errorf("%s on %q: %.1f steps a byte, want %.1f at most", pattern, unit, cost, perByte)
 		}
 	}
