@@ -5,10 +5,10 @@ import (
 	"slices"
 )
 
-// A DFA is built lazily from a program while subjects are read. A state is the set of instructions that the program may
-// be at, plus the kind of the previous byte. The DFA decides in one step per byte whether an expression can match
-// anywhere, and rejects most subjects. Its memory is bounded: an expression with too many states is left to the
-// backtracking search.
+// A DFA is built lazily from a program while subjects, the texts to search, are read. A state is the set of
+// instructions that the program may be at, plus the kind of the previous byte. The DFA decides in one step per byte
+// whether an expression can match anywhere, and rejects most subjects. Its memory is bounded: an expression with too
+// many states is left to the backtracking search.
 
 const (
 	// Kinds of the byte before a state.
@@ -18,11 +18,13 @@ const (
 	prevOther
 
 	statesMax = 2000 // per automaton, before it is reset
-	// cellsMax bounds the tables of all automata of a Scratch: 4 bytes each.
+	// cellsMax limits the table cells, of 4 bytes each, of all automata in a Scratch, which is one goroutine's working
+	// memory.
 	cellsMax = 4 << 20
-	// wastedResetsMax is how many unprofitable resets an automaton may have before it is abandoned.
+	// wastedResetsMax is how many wasted resets an automaton may have before it is abandoned. A reset drops all states
+	// when a limit is reached.
 	wastedResetsMax = 4
-	// minBytesPerState is how many bytes must be read for each state built, for a reset to count as profitable.
+	// A reset counts as wasted if fewer than minBytesPerState bytes were read for each state that it drops.
 	minBytesPerState = 16
 
 	// Table cells that name no state: not computed yet, no match is possible, and a match was found.
@@ -31,13 +33,13 @@ const (
 	cellMatch   = -3
 )
 
-// automaton is a lazily built DFA. Each state has a row of stride cells in table, one per byte class and one for the
-// end of the subject, and is identified by the offset of that row. sets and before hold each state's instructions and
-// the kind of its previous byte.
+// automaton is a lazily built DFA. Each state has a row of stride cells in table: one cell for each byte class, and one
+// for the end of the subject. A state is identified by the offset of its row. sets and prevKinds are indexed by row
+// number. They hold each state's instructions, and the kind of its previous byte.
 type automaton struct {
 	prog         *program
 	stride       int
-	table        []int32 // at state*stride + class: the next state times stride, or one of the cell constants
+	table        []int32 // at state + class: the next state, or one of the cell constants
 	sets         [][]uint16
 	prevKinds    []uint8
 	byKey        map[string]int32
@@ -45,8 +47,8 @@ type automaton struct {
 	bytesRead    int      // bytes read since the last reset
 	resets       int
 	wastedResets int
-	// closure, mark and round are scratch space for epsilonClosure. An instruction has been seen if its mark equals
-	// round.
+	// closure, seenInRound and round are scratch space for epsilonClosure. Each call increments round. An instruction
+	// has been seen in this call if its entry in seenInRound equals round.
 	closure     []uint16
 	seenInRound []uint32
 	round       uint32
@@ -171,7 +173,7 @@ func (a *automaton) step(s *Scratch, current int32, class int, c byte) int32 {
 	}
 	resetsBefore := a.resets
 	nextState := a.findOrAddState(s, nextSet, a.kindOf(c))
-	if nextState >= 0 && a.resets == resetsBefore { // the tables were not reset in between
+	if nextState >= 0 && a.resets == resetsBefore { // after a reset, the row of current no longer exists
 		a.table[int(current)+class] = nextState
 	}
 	return nextState
@@ -186,8 +188,9 @@ func (a *automaton) onlyAtStart() bool {
 	return inst.op == opAssert && inst.assert == kindTextBegin
 }
 
-// epsilonClosure collects the instructions reachable from set without consuming a byte, and reports whether a match is
-// among them.
+// epsilonClosure collects in a.closure the instructions that are reachable from set without consuming a byte. It
+// reports whether a match is among them. Assertions are evaluated between the previous byte and c, or at the end of the
+// subject if atEnd is set. The fields x and y of an instruction are its successors.
 func (a *automaton) epsilonClosure(set []uint16, prevKind uint8, atEnd bool, c byte) bool {
 	a.round++
 	a.closure = append(a.closure[:0], set...)

@@ -29,6 +29,7 @@ func (p *parser) class() (*node, error) {
 				continue
 			}
 		}
+		// The quoting markers \Q and \E are skipped, and have no effect inside a class.
 		if p.consume(`\E`) || p.consume(`\Q`) {
 			continue
 		}
@@ -104,7 +105,8 @@ func (p *parser) classAtom() (byte, *byteSet, error) {
 	return value, nil, err
 }
 
-// charEscape gives the byte an escape stands for; c is the character after the backslash, already taken.
+// charEscape returns the byte that an escape stands for. c is the character after the backslash, and has already been
+// consumed.
 func (p *parser) charEscape(c byte) (byte, error) {
 	switch c {
 	case 'n':
@@ -148,6 +150,7 @@ func (p *parser) charEscape(c byte) (byte, error) {
 		p.pos = end
 		return byte(n), nil
 	}
+	// These letters are not valid escapes. Any other character stands for itself.
 	if isLetter(c) {
 		switch c {
 		case 'i', 'j', 'l', 'm', 'q', 'u', 'y', 'F', 'I', 'J', 'L', 'M', 'O', 'T', 'U', 'Y':
@@ -208,6 +211,7 @@ func (p *parser) posix(s *byteSet) (ok bool, err error) {
 		if !known {
 			return false, p.fail("class [:%s:] is not known", name)
 		}
+		// Add the bytes in the named class or, for [:^name:], those outside it.
 		if in != negated {
 			members.add(byte(b))
 		}
@@ -217,6 +221,7 @@ func (p *parser) posix(s *byteSet) (ok bool, err error) {
 	return true, nil
 }
 
+// posixHas reports whether c is in the named POSIX class, and whether that class is known.
 func posixHas(name string, c byte) (in, known bool) {
 	lower := c >= 'a' && c <= 'z'
 	upper := c >= 'A' && c <= 'Z'

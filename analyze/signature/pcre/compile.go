@@ -13,16 +13,21 @@ const (
 // compiler translates a syntax tree into code for the backtracking search. It works from the end of the expression to
 // its beginning, so that the successor of each part is known when that part is compiled.
 //
-// The code is a list of commands (instructions), which refer to each other by index. In a command, do is the operation,
-// x and y are the successors (noPos for none), and n, low and high are operands. Registers hold positions in the
-// subject during a search.
+// The embedded code holds the result. Its list field is the program: a list of commands (instructions), which refer to
+// each other by index. The methods that add commands return such an index.
+//
+// In a command, the field do is the operation. The fields x and y are the successors, or noPos for none. A fork tries x
+// first and y on backtracking, and a conditional command continues at x if its condition holds. The fields n, low and
+// high are operands, whose meaning depends on the operation. Registers hold positions in the searched text during a
+// search.
 type compiler struct {
 	code
-	groups map[int]int32 // first register of each referenced group; other groups do not capture
+	groups map[int]int32 // by group number: the first register of each group that captures
 	err    error
 }
 
-// compile translates root into code. group is the group to capture, or 0 for none.
+// compile translates root into code. captureGroup is the number of the group whose text the caller wants, or 0 for
+// none. Only that group and the groups that the expression itself refers to capture anything.
 func compile(root *node, captureGroup int) (*code, error) {
 	// Register 0 is keepRegister, which holds the position of \K.
 	c := &compiler{code: code{registers: 1}, groups: map[int]int32{}}
@@ -49,8 +54,8 @@ func (c *compiler) groupRegister(index int) int32 {
 	if !ok {
 		firstRegister = int32(c.registers)
 		c.groups[index] = firstRegister
-		// A group has three registers: the start and the end of its last capture, and the start of the capture in
-		// progress.
+		// A group has three registers. Those at the offsets groupBegin and groupEnd delimit its last capture. The one
+		// at groupOpen holds the start of the capture in progress.
 		c.registers += 3
 	}
 	return firstRegister
@@ -62,7 +67,7 @@ func (c *compiler) allocReferencedGroups(n *node) {
 	if n.kind == kindBackref || conditionOnGroup {
 		if _, ok := c.groups[n.index]; !ok {
 			firstRegister := c.groupRegister(n.index)
-			// context lists the registers on which the outcome of a command may depend.
+			// The outcome of a command may depend on the registers in referencedRegisters.
 			c.referencedRegisters = append(c.referencedRegisters, firstRegister+groupBegin, firstRegister+groupEnd,
 				firstRegister+groupOpen)
 		}
@@ -122,6 +127,8 @@ func (c *compiler) build(n *node, next int32) int32 {
 		if !ok {
 			return c.build(n.subs[0], next)
 		}
+		// At run time, doSave records where the capture starts, the group's content is matched, and doClose completes
+		// the capture.
 		end := c.addLinear(command{op: doClose, n: firstRegister}, next)
 		return c.addLinear(command{op: doSave, n: firstRegister + groupOpen}, c.build(n.subs[0], end))
 	case kindAtomic:
@@ -190,7 +197,8 @@ func (c *compiler) asSet(n *node) *byteSet {
 	return nil
 }
 
-// buildSubSearch compiles a part that is run as a separate search.
+// buildSubSearch compiles a part that is run as a separate search, such as an atomic group or a look-around, and
+// returns its entry point. end is the operation that finishes that search.
 func (c *compiler) buildSubSearch(n *node, end action) int32 {
 	return c.build(n, c.addLinear(command{op: end}, noPos))
 }
@@ -217,12 +225,14 @@ func (c *compiler) look(n *node, yes, no int32) int32 {
 	})
 }
 
-// repeat compiles a quantified node. A repeat of one byte set becomes a single span. Any other is unrolled into its
-// required copies, followed by a loop or by its optional copies.
+// repeat compiles a quantified node. A repeat of one byte set, such as [a-z]{2,5}, becomes a single command, which
+// refers to an entry of c.spans. Any other repeat is unrolled into its required copies, followed by a loop or by its
+// optional copies.
 func (c *compiler) repeat(n *node, next int32) int32 {
 	sub := n.subs[0]
 	minCount := n.min
 	maxCount := n.max
+	// From here on, the count spanMax stands for "unbounded".
 	if maxCount == noMax {
 		maxCount = spanMax
 	}
@@ -230,6 +240,7 @@ func (c *compiler) repeat(n *node, next int32) int32 {
 		c.spans = append(c.spans, span{set: s, min: int32(minCount), max: int32(maxCount), form: n.form, stop: stopOf(s)})
 		return c.addLinear(command{op: doSpan, n: int32(len(c.spans) - 1)}, next)
 	}
+	// A possessive repeat is a greedy repeat inside an atomic group.
 	if n.form == possessive {
 		greedyNode := *n
 		greedyNode.form = greedy
@@ -264,7 +275,8 @@ func (c *compiler) repeat(n *node, next int32) int32 {
 	return entry
 }
 
-// addChoice adds a fork that prefers another iteration, or the exit if the repeat is lazy.
+// addChoice adds a fork between another iteration and the exit of a repeat. The fork prefers the iteration, unless the
+// repeat is lazy.
 func (c *compiler) addChoice(form repeatForm, iteration, exit int32) int32 {
 	if form == lazy {
 		return c.addFork(exit, iteration)
@@ -273,11 +285,13 @@ func (c *compiler) addChoice(form repeatForm, iteration, exit int32) int32 {
 }
 
 // loop compiles an unbounded repeat. mayBeEmpty means that an iteration can consume nothing. If atLeastOnce is set, the
-// loop begins with an iteration instead of the choice.
+// loop is entered at the iteration, and otherwise at the fork that chooses between iterating and leaving.
 func (c *compiler) loop(n *node, next int32, mayBeEmpty, atLeastOnce bool) int32 {
 	// The iteration is not built yet, so the fork's branch to it is filled in below.
 	choiceFork := c.addChoice(n.form, noPos, next)
 	afterIteration := choiceFork
+	// If an iteration may be empty, a new register holds the position at which it began. doLoopCheck uses the register
+	// to detect that the iteration consumed nothing.
 	register := int32(c.registers)
 	if mayBeEmpty { // PCRE leaves the loop after an empty iteration
 		c.registers++
@@ -302,7 +316,8 @@ func (c *compiler) loop(n *node, next int32, mayBeEmpty, atLeastOnce bool) int32
 	return choiceFork
 }
 
-// stopOf returns the only byte that is not in s, stopNever if s has all bytes, or stopMany if it lacks several.
+// stopOf returns the byte that ends a run of bytes from s, if exactly one byte is missing from s. It returns stopNever
+// if s has all bytes, and stopMany if s lacks several.
 func stopOf(s *byteSet) int16 {
 	complement := *s
 	complement.negate()

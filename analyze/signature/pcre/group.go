@@ -7,6 +7,9 @@ import (
 
 // group parses a group, after its opening parenthesis. It returns a nil node without an error for groups that match
 // nothing themselves: a comment, or a flag setting such as (?i).
+//
+// p.has tests whether the remaining text begins with a prefix, and p.consume also skips that prefix. p.more reports
+// whether any text remains.
 func (p *parser) group() (*node, error) {
 	if p.hasPrefix("*") {
 		return nil, p.fail("backtracking verbs are not supported")
@@ -49,6 +52,7 @@ func (p *parser) group() (*node, error) {
 		return nil, p.fail("branch reset groups are not supported")
 	case p.consume("("):
 		return p.conditional()
+	// (?R), (?P>name), (?&name) and (?1) are recursion, and (?C) is a callout.
 	case p.hasPrefix("R"), p.hasPrefix("P>"), p.hasPrefix("&"), p.hasPrefix("C"), p.hasMore() && p.text[p.pos] >= '0' && p.text[p.pos] <= '9':
 		return nil, p.fail("recursion and callouts are not supported")
 	}
@@ -119,7 +123,8 @@ func (p *parser) conditional() (*node, error) {
 	return out, nil
 }
 
-// groupNumber resolves a group's name or number. A negative number is relative to the current position.
+// groupNumber resolves a group's name or number. A negative number counts backward, so -1 is the most recently opened
+// capturing group.
 func (p *parser) groupNumber(name string) (int, error) {
 	n, err := strconv.Atoi(name)
 	if err != nil {
@@ -149,6 +154,7 @@ func (p *parser) until(stop byte) (string, error) {
 	return name, nil
 }
 
+// namedGroup parses a named capturing group, whose name ends at the byte stop.
 func (p *parser) namedGroup(stop byte) (*node, error) {
 	name, err := p.until(stop)
 	if err != nil {
@@ -197,6 +203,7 @@ func (p *parser) flagGroup() (*node, error) {
 			return n, err
 		default:
 			p.pos--
+			// The position has been moved back to the unsupported character.
 			return nil, p.fail("group (?%c is not supported", c)
 		}
 	}
@@ -246,7 +253,8 @@ func (p *parser) escape() (*node, error) {
 	case 'g':
 		return p.backrefG()
 	}
-	// Step back to the first digit and try a back reference. If it is none, read the digits as a character escape.
+	// Step back to the first digit and try to parse a back reference. If the digits are not one, charEscape reads them
+	// as a character escape.
 	if c >= '1' && c <= '9' {
 		p.pos--
 		if n, ok := p.backrefDigits(); ok {

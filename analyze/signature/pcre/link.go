@@ -1,18 +1,19 @@
 package pcre
 
-// firstSet holds the bytes with which a match from a command can begin. If nullable is set, the match can also be
-// empty.
+// firstSet holds the bytes with which a match from a command can begin. A command is one instruction of the compiled
+// expression. If nullable is set, the match can also be empty.
 type firstSet struct {
 	bytes    byteSet
 	nullable bool
 }
 
-// link analyses the code. It computes the first set of each command, and marks the joins (commands with several
-// predecessors) and the contextual commands (those whose outcome depends on captured groups or on a look-behind's
-// position).
+// link analyses the compiled code, and annotates it for the search. It computes the first set of each command. It marks
+// the joins, which are commands with several predecessors. It also marks the contextual commands, whose outcome depends
+// on captured groups or on a look-behind's position.
 //
-// In a command, do is the operation, and x and y are the successors. n is the entry point of a sub-search, or the index
-// of a span (a repeat of one byte set).
+// In a command, do is the operation. x and y are the indexes of its successors, or noPos. For an atomic group or a
+// look-ahead, n is the index of the first command of its content, which runs as a sub-search. For a span (a repeat of
+// one byte set), n is an index into c.spans.
 func (c *compiler) link() {
 	for i := range c.commands {
 		cmd := &c.commands[i]
@@ -20,7 +21,7 @@ func (c *compiler) link() {
 		c.addEdge(cmd.x)
 		c.addEdge(cmd.y)
 		// A span or an atomic group can reach its successor from many positions in the subject. Count the edge twice,
-		// so that the successor becomes a join and its failures are memoized.
+		// so that the successor becomes a join. The search memoizes failures at joins.
 		if cmd.op == doSpan || cmd.op == doAtomic {
 			c.addEdge(cmd.x)
 		}
@@ -44,7 +45,8 @@ func (c *compiler) link() {
 			}
 		}
 	}
-	// Store with each fork and span the bytes that may come next, so that the search can skip paths that must fail.
+	// Store with each fork and span the bytes that may come next, so that the search can skip paths that must fail. A
+	// fork tries x and then y; set holds the bytes for x, and other those for y. Equal sets are stored only once.
 	shared := map[byteSet]*byteSet{}
 	c.firstBytes = firstSets[c.start].requiredBytes(shared)
 	for i := range c.commands {
@@ -69,7 +71,8 @@ func (c *compiler) link() {
 // isContextual reports whether the command at pc is marked as contextual. pc may be noPos.
 func (c *compiler) isContextual(pc int32) bool { return pc != noPos && c.commands[pc].contextual }
 
-// addEdge records a predecessor of a command. The second one makes it a join.
+// addEdge records that the command at index to has one more predecessor. The first edge marks the command as reached,
+// and any further edge marks it as a join.
 func (c *compiler) addEdge(to int32) {
 	if to != noPos {
 		cmd := &c.commands[to]
@@ -87,6 +90,7 @@ func (c *compiler) firstSetOf(firstSets []firstSet, cmd *command) (result firstS
 		}
 	}
 	switch cmd.op {
+	// These end the whole search, or the sub-search of a look-behind, so no byte has to follow.
 	case doAccept, doBehindEnd:
 		result.nullable = true
 	case doByte:
@@ -108,6 +112,7 @@ func (c *compiler) firstSetOf(firstSets []firstSet, cmd *command) (result firstS
 			result.nullable = false
 			addFirstSetOf(cmd.x)
 		}
+	// A back-reference can begin with any byte, and can also be empty.
 	case doBackref:
 		addFirstSetOf(cmd.x)
 		result.bytes = allBytes()

@@ -5,6 +5,9 @@ import "bytes"
 // spanState is the cache of one span during one search. A span is a repetition of one byte set, such as [a-z]+, and a
 // run is a stretch of input whose bytes are all in that set. The cache holds the extent of the current run, and the end
 // positions of the span from which the rest of the pattern has failed to match.
+//
+// Failed positions are not cached for a contextual command. For such a command, the rest of the match depends on more
+// than the position, for example on captured groups.
 type spanState struct {
 	from, to int32 // the bytes in [from, to) are in the set; from is noPos at first
 	// failFrom and failTo are the inclusive range of end positions that have failed. All bytes between them are in the
@@ -15,7 +18,7 @@ type spanState struct {
 // runEnd returns the end of the run of the span's set that starts at pos, up to limit.
 func (s *search) runEnd(state *spanState, sp *span, pos, limit int32) int32 {
 	switch {
-	// The position is inside the cached run, which only needs extending.
+	// The position is inside the cached run, so the cache stays as it is.
 	case state.from != noPos && pos >= state.from && pos <= state.to:
 		// The position is before the cached run. Scan the bytes in between.
 	case state.from != noPos && pos < state.from:
@@ -32,13 +35,14 @@ func (s *search) runEnd(state *spanState, sp *span, pos, limit int32) int32 {
 		state.from = pos
 		state.to = pos
 	}
+	// The cached run now includes pos. Extend it toward limit.
 	if state.to < limit {
 		state.to = s.scanSet(sp, state.to, limit)
 	}
 	return min(state.to, limit)
 }
 
-// scanSet finds the first byte from pos on that is not in the set, up to limit.
+// scanSet finds the first byte from pos on that is not in the span's set, up to limit.
 func (s *search) scanSet(sp *span, pos, limit int32) int32 {
 	start := pos
 	// stop is the only byte that is not in the set. It is stopNever if the set has all bytes, and stopMany if it lacks
@@ -62,8 +66,9 @@ func (s *search) scanSet(sp *span, pos, limit int32) int32 {
 	return pos
 }
 
-// matchSpan executes the span command cmd, whose index in the program is pc. It consumes a run of bytes from pos, and
-// returns the position after it. Unless the span is possessive, it pushes a backtracking frame to try other lengths.
+// matchSpan executes the span command cmd, whose index in the program is pc. cmd.n is the number of its span. matchSpan
+// consumes a run of bytes from pos, and returns the position after it. Unless the span is possessive, it pushes a
+// backtracking frame to try other lengths.
 func (s *search) matchSpan(cmd *command, pc, pos int32) (to int32, ok bool) {
 	sp := &s.spans[cmd.n]
 	state := &s.spanStates[cmd.n]
@@ -71,6 +76,7 @@ func (s *search) matchSpan(cmd *command, pc, pos int32) (to int32, ok bool) {
 	if sp.min > size-pos {
 		return 0, false
 	}
+	// low and high are the earliest and the latest position at which the span may end.
 	low, high := pos+sp.min, size
 	if sp.max < size-pos {
 		high = pos + sp.max
@@ -91,13 +97,12 @@ func (s *search) matchSpan(cmd *command, pc, pos int32) (to int32, ok bool) {
 	return s.findGreedyEnd(cmd, pc, high, low)
 }
 
-// retrySpan tries the next length of a span whose last length failed. f.at is the end position that failed, and f.to is
-// the last one to try.
+// retrySpan tries the next length of a span whose last length failed: a shorter one for a greedy span, a longer one for
+// a lazy span. f.at is the end position that failed, and f.to is the last one to try.
 func (s *search) retrySpan(f frame) (to int32, ok bool) {
 	cmd := &s.commands[f.pc]
 	sp := &s.spans[cmd.n]
-	// Failures of a contextual command are not recorded. For such a command, the rest of the match depends on more than
-	// the position, for example on captured groups.
+	// Remember the end position that failed.
 	if !cmd.contextual && s.canMemoize(f.at) {
 		s.spanStates[cmd.n].recordFailure(f.at, f.at, s.data, sp.set)
 	}
@@ -114,6 +119,7 @@ func (s *search) retrySpan(f frame) (to int32, ok bool) {
 // enclosing loop began its current iteration at pos. The iteration is then empty, and only a non-empty iteration may be
 // followed by another.
 func (s *search) canMemoize(pos int32) bool {
+	// Each of these registers holds the position at which a loop began its current iteration.
 	for _, register := range s.loopRegisters {
 		if s.registers[register] == pos {
 			return false
@@ -141,7 +147,8 @@ func (s *spanState) recordFailure(from, to int32, data []byte, set *byteSet) {
 	}
 }
 
-// canFollow reports whether the byte at a position can follow the span.
+// canFollow reports whether the rest of the pattern can begin with the byte at pos. sp.follow holds the possible bytes,
+// or is nil if they are unknown.
 func (s *search) canFollow(sp *span, pos int32) bool {
 	if sp.follow == nil {
 		return true
@@ -166,6 +173,7 @@ func (s *search) findGreedyEnd(cmd *command, pc, high, low int32) (to int32, ok 
 		scanned++
 	}
 	s.stepsLeft -= scanned / bytesPerStep
+	// Every end position that was passed over has failed.
 	if !cmd.contextual && pos < high {
 		state.recordFailure(max(pos+1, low), high, s.data, sp.set)
 	}
@@ -184,12 +192,14 @@ func (s *search) findLazyEnd(cmd *command, pc, low, high int32) (to int32, ok bo
 	scanned, pos := 0, low
 	for ; ; pos++ {
 		if hasFailedRange && pos >= state.failFrom && pos <= state.failTo {
+			// Skip to the last position of the failed range. The loop's increment moves past it.
 			pos = min(state.failTo, high)
 		} else if s.canFollow(sp, pos) {
 			ok = true
 			break
 		}
 		scanned++
+		// Stop if the span cannot grow by another byte.
 		if pos == high || !sp.set.has(s.data[pos]) {
 			break
 		}
@@ -220,7 +230,7 @@ const (
 // failureTable is a hash table of failed search states. Collisions overwrite.
 type failureTable struct {
 	table     []uint64
-	saltState uint64 // advances with each search
+	saltState uint64 // state of the generator of salts; advances with each search
 	salt      uint64 // mixed into the current search's entries, so that stale ones do not match
 }
 

@@ -1,28 +1,28 @@
 package pcre
 
-// kind is the type of a syntax tree node.
+// kind is the type of a syntax tree node. In the comments below, /m is the multi-line flag.
 type kind uint8
 
 const (
 	kindEmpty kind = iota
-	kindSet        // one byte out of set
+	kindSet        // matches one byte that is in node.set
 	kindConcat
 	kindAlternate
 	kindRepeat
-	kindGroup // subs[0]; capture number in index, 0 for none
+	kindGroup // matches subs[0]; index is the capture number, or 0 if it does not capture
 	kindAtomic
-	kindLook // look-around: ahead or behind, negated or not
+	kindLook // look-ahead or look-behind, possibly negated
 	kindBackref
-	kindTextBegin    // \A, or ^ without m
-	kindBeginLine    // ^ with m
-	kindEnd          // \z, or $ with the end-only flag
-	kindEndOrFinalLF // \Z, or $ without m: at the end, or before a last line feed
-	kindEndLine      // $ with m
+	kindTextBegin    // \A, or ^ without /m
+	kindBeginLine    // ^ with /m
+	kindEnd          // \z, or $ with PCRE's DOLLAR_ENDONLY flag
+	kindEndOrFinalLF // \Z, or $ without /m: at the end, or before a final line feed
+	kindEndLine      // $ with /m
 	kindWord         // \b
 	kindNotWord      // \B
 	kindSearchStart  // \G
 	kindKeep         // \K
-	kindConditional  // subs[0] when group index has matched, else subs[1]; with index 0 the look-around subs[2] decides
+	kindConditional  // (?(condition)yes|no); see node
 )
 
 // repeatForm is the backtracking behaviour of a repeat.
@@ -37,6 +37,9 @@ const (
 // noMax is the upper bound of an unbounded repeat.
 const noMax = -1
 
+// node is a node of the syntax tree, and subs are its children. min, max and form describe a repeat. In a
+// kindConditional node, subs[0] applies if the condition holds, and subs[1] otherwise. The condition is that the
+// capture group numbered index has matched or, if index is 0, the look-around in subs[2].
 type node struct {
 	kind     kind
 	set      *byteSet
@@ -44,9 +47,9 @@ type node struct {
 	min, max int
 	form     repeatForm
 	index    int  // capture or back reference number
-	behind   bool // look-around
-	negated  bool // look-around
-	fold     bool // back reference compares without case
+	behind   bool // a look-around that looks behind, not ahead
+	negated  bool // a negative look-around
+	fold     bool // a back reference that ignores case
 }
 
 // unboundedWidth stands for a width without limit.
@@ -177,7 +180,7 @@ func verticalSpaces() *byteSet {
 	return &s
 }
 
-// escapeClass gives the set of \d, \w, \s, \h, \v and their negations.
+// escapeClass returns the set for the letter c of an escape: \d, \w, \s, \h, \v or one of their negations.
 func escapeClass(c byte) (*byteSet, bool) {
 	var s *byteSet
 	switch c | 0x20 {

@@ -24,7 +24,7 @@ type Options struct {
 	Ungreedy  bool // G
 }
 
-// SyntaxError is a pattern that is not understood or cannot be honoured. Offset counts bytes of the pattern.
+// SyntaxError reports a pattern that is malformed or uses an unsupported feature. Offset counts bytes of the pattern.
 type SyntaxError struct {
 	Offset int
 	Reason string
@@ -81,6 +81,7 @@ func (p *parser) alternation() (*node, error) {
 	if p.depth > nestingMax {
 		return nil, p.fail("groups nest deeper than 100")
 	}
+	// A flag setting such as (?i) changes p.opt only until the end of the enclosing group.
 	outerOptions := p.opt
 	defer func() { p.depth--; p.opt = outerOptions }()
 	var branches []*node
@@ -112,6 +113,7 @@ func (p *parser) concat() (*node, error) {
 			}
 			continue
 		}
+		// A \E without \Q is ignored.
 		if p.consume(`\E`) {
 			continue
 		}
@@ -147,7 +149,8 @@ func (p *parser) skipExtended() bool {
 	return true
 }
 
-// quoted parses literal text up to \E. A repeat after it applies to its last byte.
+// quoted parses the literal text after \Q, up to \E or the end of the pattern. A quantifier after it applies to its
+// last byte.
 func (p *parser) quoted(out *node) error {
 	terminatorOffset := strings.Index(p.text[p.pos:], `\E`)
 	literalEnd := len(p.text)
@@ -177,6 +180,7 @@ func (p *parser) literal(c byte) *node {
 
 func (p *parser) setNode(s *byteSet) *node {
 	if p.opt.Caseless {
+		// Add the other case of each letter.
 		s.fold()
 	}
 	return &node{kind: kindSet, set: s}
@@ -212,6 +216,7 @@ func (p *parser) atom() (*node, error) {
 		case p.opt.DollarEnd:
 			return &node{kind: kindEnd}, nil
 		}
+		// By default, $ matches at the end, and also before a final line feed.
 		return &node{kind: kindEndOrFinalLF}, nil
 	case '*', '+', '?':
 		p.pos--
@@ -255,6 +260,8 @@ func (p *parser) repeats(n *node) (*node, error) {
 	return n, nil
 }
 
+// quantifier consumes *, +, ? or {n,m}, and returns its bounds. If no quantifier follows, it consumes nothing and ok is
+// false.
 func (p *parser) quantifier() (minimum, maximum int, ok bool) {
 	switch {
 	case p.consume("*"):

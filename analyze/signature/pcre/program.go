@@ -5,11 +5,12 @@ type opcode uint8
 
 const (
 	opMatch  opcode = iota
-	opSet           // consumes a byte in set, and continues at x
-	opSplit         // continues at both x and y
-	opAssert        // continues at x if the assertion holds
+	opSet           // consumes a byte in set, and continues at next
+	opSplit         // continues at both next and alt
+	opAssert        // continues at next if the assertion holds
 )
 
+// instruction is one state of the NFA. next and alt are indexes into program.code.
 type instruction struct {
 	op        opcode
 	assert    kind // kindTextBegin, kindBeginLine, kindEnd, kindEndLine, kindWord, kindNotWord
@@ -19,14 +20,14 @@ type instruction struct {
 
 const (
 	programMax = 2000 // instructions
-	// repeatsMax is the most copies to which a counted repeat is expanded. A larger count is treated as unbounded, so
+	// repeatsMax limits the copies to which a counted repeat is expanded. A larger count is treated as unbounded, so
 	// that the program accepts more than the expression.
 	repeatsMax = 64
 )
 
 // program is a regular expression compiled to an NFA, which only decides whether there is a match. It accepts every
-// subject that the expression does. Constructs that an NFA cannot express are approximated, so that it accepts more. If
-// exact is set, nothing was approximated.
+// subject (input text) that the expression does. Constructs that an NFA cannot express are approximated, so that it
+// accepts more. If exact is set, nothing was approximated.
 type program struct {
 	code              []instruction
 	start             uint16
@@ -37,10 +38,13 @@ type program struct {
 	// classes maps each byte to its class; see classify.
 	classes    [256]uint8
 	classCount int // number of byte classes; the end of the subject has the class classCount
-	tooLarge   bool
+	// tooLarge is set once the code would exceed programMax. The indexes that the build returns are then meaningless,
+	// and the program is discarded.
+	tooLarge bool
 }
 
-// newProgram builds the automaton of an expression, nil when it would be too large to be of use.
+// newProgram builds the automaton of an expression. It returns nil if that would need more than programMax
+// instructions.
 func newProgram(root *node, anchored bool) *program {
 	p := &program{exact: true, anchored: anchored}
 	match := p.add(instruction{op: opMatch})
@@ -81,6 +85,7 @@ func (p *program) build(n *node, next uint16) uint16 {
 		}
 		return entry
 	case kindRepeat:
+		// A possessive repeat is treated as an ordinary one, which accepts at least as much.
 		p.exact = p.exact && n.form != possessive
 		return p.repeat(n, next)
 	case kindGroup:
@@ -160,7 +165,8 @@ func (p *program) repeat(n *node, next uint16) uint16 {
 	return entry
 }
 
-// classify partitions the bytes into classes that no instruction distinguishes.
+// classify partitions the 256 byte values into classes. Two bytes are in the same class if every instruction treats
+// them alike.
 func (p *program) classify() {
 	var sets []*byteSet
 	for i := range p.code {
@@ -187,7 +193,8 @@ func (p *program) classify() {
 				outside[p.classes[c]] = true
 			}
 		}
-		// moved maps a class that is split to the new class of its bytes that are in s.
+		// newClass maps a class that is split to the class that receives its bytes in s. An entry of 0 means that this
+		// class has not been created yet.
 		var newClass [256]uint8
 		for c := range 256 {
 			class := p.classes[c]

@@ -2,15 +2,23 @@ package pcre
 
 import "slices"
 
-// The search tries the alternatives of a compiled expression in order and backtracks on failure, as PCRE does, so it
-// finds the same match. It avoids PCRE's worst cases by memoization: a command that failed at a position fails there
-// again, however it is reached. Each span (a repeat of one byte set) caches a range of such positions. Joins (commands
-// that are reached in several ways) share a table that is used once a search has become long (memo.go). A budget of
-// steps bounds the remaining cases.
+// An expression is compiled to a list of commands. The search tries their alternatives in order and backtracks on
+// failure, as PCRE does, so it finds the same match.
 //
-// In a command, do is the operation, x and y are the successors, and n, low and high are operands.
+// Memoization avoids PCRE's worst cases. If a command has failed at a position, it fails there again, however it is
+// reached. Such failures are remembered for two kinds of command. A span is a repeat of one byte set, such as [a-z]+,
+// and each span caches a range of failed positions. A join is a command with several predecessors, and all joins share
+// one table of failures (memo.go). That table is used only once a search has become long. A budget of steps bounds the
+// remaining cases.
+//
+// In a command, op is the operation. x is the index of the next command, and y is the index of the alternative, if
+// there is one. n, low and high are operands whose meaning depends on op. noPos stands for a missing command index as
+// well as for a missing position.
+//
+// A register stores a position in the data, such as the start or the end of a capture group.
 
-// frame is an entry of the backtracking stack. The meaning of its other fields depends on kind.
+// frame is an entry of the backtracking stack. The meaning of pc, at and to depends on kind, as described for each kind
+// below. pc is normally the index of a command, but for restoreRegister it is the number of a register.
 type frame struct {
 	kind frameKind
 	pc   int32
@@ -44,10 +52,10 @@ type search struct {
 	*code
 	data          []byte
 	startOffset   int32 // the caller's start offset
-	lookBehindPos int32 // position of the innermost look-behind
+	lookBehindPos int32 // position at which the innermost running look-behind must end
 	stepsLeft     int   // remaining budget of steps
 	memoAfter     int   // number of steps after which failures at joins are memoized
-	memoBelow     int   // memoization is active once steps has fallen below this value
+	memoBelow     int   // memoization is active once stepsLeft has fallen below this value
 	frames        []frame
 	registers     []int32
 	spanStates    []spanState
@@ -62,8 +70,8 @@ func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end
 	s.memoBelow = s.stepsLeft - s.memoAfter
 	s.frames = s.frames[:0]
 	s.registers = fill(s.registers, c.registers, noPos)
-	// Each span begins with an empty cache: it knows no stretch of matching bytes and, as failFrom exceeds failTo, no
-	// failed positions.
+	// Each span begins with an empty cache. A from of noPos means that no stretch of matching bytes is known. The range
+	// of failed positions is empty too, because failFrom (1) exceeds failTo (0).
 	s.spanStates = fill(s.spanStates, len(c.spans), spanState{from: noPos, failFrom: 1})
 	s.failures.begin()
 	for pos := from; pos <= len(data)-c.minLen; pos++ {
@@ -105,8 +113,9 @@ func fill[T any](list []T, n int, value T) []T {
 	return list
 }
 
-// run executes the code from pc until it accepts. The frames that it leaves on the stack then belong to the caller,
-// which may use them to restore registers and try other alternatives.
+// run executes the commands from index pc at position pos until they accept, and returns the end of the match. The
+// frames that it leaves on the stack then belong to the caller, which may use them to restore registers and try other
+// alternatives.
 func (s *search) run(pc, pos int32) (end int32, ok bool) {
 	stackBase, data := len(s.frames), s.data
 	for {
@@ -115,6 +124,7 @@ func (s *search) run(pc, pos int32) (end int32, ok bool) {
 			return 0, false
 		}
 		cmd := &s.commands[pc]
+		// next remains noPos if the command fails.
 		next := int32(noPos)
 		// In a long search, backtrack at once from a join that is known to fail at this position.
 		if cmd.join && s.stepsLeft < s.memoBelow && !s.shouldTry(cmd, pc, pos) {
@@ -143,8 +153,9 @@ func (s *search) run(pc, pos int32) (end int32, ok bool) {
 				pos = to
 			}
 		case doFork:
-			// set and other, if not nil, hold the bytes with which the branches x and y can begin. If both are
-			// possible, x is tried first.
+			// cmd.set holds the bytes with which branch x can begin, and cmd.other those with which branch y can begin.
+			// A nil set allows any byte. If both branches are possible, x is tried first and y is pushed for
+			// backtracking.
 			if cmd.set == nil || (int(pos) < len(data) && cmd.set.has(data[pos])) {
 				next = cmd.x
 			}
@@ -177,6 +188,7 @@ func (s *search) run(pc, pos int32) (end int32, ok bool) {
 	}
 }
 
+// push adds a frame to the stack. If the stack is full, it abandons the search by using up the budget of steps.
 func (s *search) push(f frame) {
 	if len(s.frames) >= framesMax {
 		s.stepsLeft = 0
@@ -191,7 +203,8 @@ func (s *search) setRegister(register, value int32) {
 	s.registers[register] = value
 }
 
-// backtrack resumes the most recent alternative pushed since base.
+// backtrack pops frames until it finds an alternative to try, and returns the alternative's command and position. It
+// leaves the first stackBase frames alone, and ok is false if there is no alternative above them.
 func (s *search) backtrack(stackBase int) (pc, pos int32, ok bool) {
 	for len(s.frames) > stackBase {
 		top := len(s.frames) - 1
@@ -203,6 +216,7 @@ func (s *search) backtrack(stackBase int) (pc, pos int32, ok bool) {
 		case restoreRegister:
 			s.registers[f.pc] = f.at
 		case memoizeFailure:
+			// A failure that may be due to the exhausted budget is not recorded.
 			if s.stepsLeft > 0 {
 				s.failures.add(s.stateKey(&s.commands[f.pc], f.pc, f.at))
 			}
@@ -263,7 +277,8 @@ func (s *search) runRareCommand(cmd *command, pos int32) (to int32, next int32) 
 	return pos, next
 }
 
-// matchBehind reports whether a look-behind matches text that ends at pos.
+// matchBehind reports whether a look-behind matches text that ends at pos. It tries every length of text from cmd.low
+// to cmd.high.
 func (s *search) matchBehind(cmd *command, pos int32) bool {
 	outerPos := s.lookBehindPos
 	stackBase := len(s.frames)
@@ -279,7 +294,7 @@ func (s *search) matchBehind(cmd *command, pos int32) bool {
 	return found
 }
 
-// commit drops the alternatives pushed since base, but keeps the frames that restore registers.
+// commit drops the alternatives above the first stackBase frames, but keeps the frames that restore registers.
 func (s *search) commit(stackBase int) {
 	kept := s.frames[:stackBase]
 	for _, f := range s.frames[stackBase:] {
@@ -290,6 +305,8 @@ func (s *search) commit(stackBase int) {
 	s.frames = kept
 }
 
+// backref matches the text of the capture group whose registers begin at cmd.n. Its results are those of
+// runRareCommand.
 func (s *search) backref(cmd *command, pos int32) (to int32, next int32) {
 	from := s.registers[cmd.n+groupBegin]
 	end := s.registers[cmd.n+groupEnd]
@@ -319,7 +336,7 @@ func (s *search) assertionHolds(assert kind, pos int32) bool {
 	switch assert {
 	case kindTextBegin:
 		return pos == 0
-	case kindBeginLine: // not after a line feed that ends the subject
+	case kindBeginLine: // a line feed at the very end of the data begins no line
 		return pos == 0 || (pos < size && data[pos-1] == '\n')
 	case kindEnd:
 		return pos == size
