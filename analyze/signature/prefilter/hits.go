@@ -22,7 +22,7 @@ type Hits struct {
 //
 // first is the window's first entry in the index. The record is valid only during the given round.
 type exhaustedWindow struct {
-	first *window
+	first *windowEntry
 	round uint32
 }
 

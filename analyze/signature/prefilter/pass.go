@@ -16,20 +16,20 @@ import (
 // A pass holds no pointers except to its own slices, because there are hundreds of tables and the garbage collector
 // scans every pointer.
 type pass struct {
-	window, stride int
-	minBytes       int // bytes needed to examine a position
+	windowSize, stride int
+	minBytes           int // bytes needed to examine a position
 	// some windows begin a byte before their pattern, or end a byte after it; that byte matches anything
 	wildcardFirst, wildcardLast bool
 	mask                        uint32   // selects the window's bytes in a little-endian load
 	shift                       uint     // right shift applied to the hash; see bitPositions
 	bits                        []uint32 // the bit table, with two bits set for each window
-	// secondFilter is the second filter, with one bit set for each key. It has marksPerSlot bits per slot, which is
+	// secondFilter is the second filter, with one bit set for each key. It has secondFilterBitsPerSlot bits per slot, which is
 	// small enough to stay in the cache.
 	secondFilter      []uint64
 	secondFilterShift uint
 	slots             []slot // open-addressed hash table of the keys
 	slotMask          uint32
-	windows           []window // grouped by slot
+	windows           []windowEntry // grouped by slot
 	literals
 }
 
@@ -46,9 +46,9 @@ type slot struct {
 	start uint32 // index of the key's first entry in pass.windows, plus one; 0 for an empty slot
 }
 
-// window records that a key occurs in a needle at an offset. The offset is -1 if the window begins one byte before the
+// windowEntry records that a key occurs in a needle at an offset. The offset is -1 if the window begins one byte before the
 // needle.
-type window struct {
+type windowEntry struct {
 	needle uint32 // index into literals.needles, with lastWindow set in the last window of a slot
 	offset int32
 	// checkBytes holds four more folded bytes of the needle, and checkOffset their distance from the window. Comparing
@@ -63,13 +63,13 @@ const lastWindow = 1 << 31
 
 // newWindow returns the window at an offset of a needle whose lower-case text is lower. It takes checkBytes from the
 // end of the needle that is farther from the window.
-func newWindow(needle uint32, lower string, offset int) window {
-	w := window{needle: needle, offset: int32(offset)}
+func newWindow(needle uint32, lower string, offset int) windowEntry {
+	w := windowEntry{needle: needle, offset: int32(offset)}
 	if at := len(lower) - 4; at >= 0 {
 		if 2*offset > at {
 			at = 0
 		}
-		w.checkBytes = key(lower, at, 4)
+		w.checkBytes = windowKey(lower, at, 4)
 		w.checkOffset = int32(at - offset)
 	}
 	return w
@@ -77,42 +77,42 @@ func newWindow(needle uint32, lower string, offset int) window {
 
 // packedNeedle is a needle as stored in literals.
 type packedNeedle struct {
-	text, size uint32 // range of the needle in literals.text
-	from, to   int32
-	ids, count uint32 // range of its pattern IDs in literals.ids
+	text, textLen uint32 // range of the needle in literals.text
+	from, to      int32
+	ids, count    uint32 // range of its pattern IDs in literals.ids
 }
 
 func buildPass(s step) pass {
-	p := pass{window: s.window, stride: s.stride, minBytes: s.window, mask: uint32(uint64(1)<<(8*s.window) - 1)}
+	p := pass{windowSize: s.window, stride: s.stride, minBytes: s.window, mask: uint32(uint64(1)<<(8*s.window) - 1)}
 	needles := p.merge(s.patterns)
 	used := newWindowCounter(s.stride * len(needles))
-	windows := make([]window, 0, s.stride*len(needles))
+	windows := make([]windowEntry, 0, s.stride*len(needles))
 	// Each entry of order has the folded window in its upper 32 bits and the index into windows in its lower 32, so
 	// that sorting groups equal windows.
-	order := make([]uint64, 0, s.stride*len(needles))
+	sortedKeys := make([]uint64, 0, s.stride*len(needles))
 	// A longer needle has more windows to choose from. The short needles therefore choose first, so that the long ones
 	// can avoid the windows that are already taken.
 	for _, n := range byLength(needles) {
 		lower := needles[n].lower
 		at, _ := p.rarestWindows(lower, used)
 		for i := at; i < at+s.stride; i++ {
-			key := key(lower, i, p.window)
+			key := windowKey(lower, i, p.windowSize)
 			used.add(key)
-			order = append(order, uint64(key)<<32|uint64(len(windows)))
+			sortedKeys = append(sortedKeys, uint64(key)<<32|uint64(len(windows)))
 			windows = append(windows, newWindow(n, lower, i))
 		}
 	}
-	slices.Sort(order)
+	slices.Sort(sortedKeys)
 	p.makeTables(used)
-	p.windows = make([]window, len(order))
-	for i, o := range order {
+	p.windows = make([]windowEntry, len(sortedKeys))
+	for i, o := range sortedKeys {
 		key := uint32(o >> 32)
 		p.windows[i] = windows[uint32(o)]
-		lastOfKey := i+1 == len(order) || uint32(order[i+1]>>32) != key
+		lastOfKey := i+1 == len(sortedKeys) || uint32(sortedKeys[i+1]>>32) != key
 		if lastOfKey {
 			p.windows[i].needle |= lastWindow
 		}
-		firstOfKey := i == 0 || uint32(order[i-1]>>32) != key
+		firstOfKey := i == 0 || uint32(sortedKeys[i-1]>>32) != key
 		if firstOfKey {
 			p.put(key, uint32(i+1))
 		}
@@ -139,7 +139,7 @@ func (l *literals) merge(patterns []pattern) (needles []needle) {
 	l.needles = make([]packedNeedle, len(needles))
 	text := make([]byte, 0, size)
 	for i, n := range needles {
-		l.needles[i] = packedNeedle{text: uint32(len(text)), size: uint32(len(n.lower)), from: n.from, to: n.to}
+		l.needles[i] = packedNeedle{text: uint32(len(text)), textLen: uint32(len(n.lower)), from: n.from, to: n.to}
 		text = append(text, n.lower...)
 	}
 	l.text = string(text)
@@ -164,13 +164,13 @@ func (l *literals) merge(patterns []pattern) (needles []needle) {
 
 // byLength returns the indexes of needles, the shortest needle first.
 func byLength(needles []needle) []uint32 {
-	order := make([]uint64, len(needles))
+	sortKeys := make([]uint64, len(needles))
 	for i, n := range needles {
-		order[i] = uint64(len(n.lower))<<32 | uint64(i)
+		sortKeys[i] = uint64(len(n.lower))<<32 | uint64(i)
 	}
-	slices.Sort(order)
+	slices.Sort(sortKeys)
 	list := make([]uint32, len(needles))
-	for i, o := range order {
+	for i, o := range sortKeys {
 		list[i] = uint32(o)
 	}
 	return list
@@ -178,28 +178,28 @@ func byLength(needles []needle) []uint32 {
 
 // makeTables sizes the tables for the windows in use.
 func (p *pass) makeTables(used *windowCounter) {
-	windows, bitKeys := 0, 0 // bitKeys counts a window with a wildcard byte once for each value of that byte
+	distinctKeys, bitKeys := 0, 0 // bitKeys counts a window with a wildcard byte once for each value of that byte
 	for _, u := range used.uses {
 		if u.count == 0 {
 			continue
 		}
-		windows++
+		distinctKeys++
 		bitKeys++
 		if p.hasWildcard(u.key) {
 			bitKeys += foldedByteValues - 1
 		}
 	}
 	// The number of slots is a power of two that leaves more than half of them empty.
-	slots := 1 << bits.Len(uint(2*windows))
-	p.slotMask = uint32(slots - 1)
-	p.slots = make([]slot, slots)
-	p.secondFilter = make([]uint64, max(slots*marksPerSlot/64, 1))
+	slotCount := 1 << bits.Len(uint(2*distinctKeys))
+	p.slotMask = uint32(slotCount - 1)
+	p.slots = make([]slot, slotCount)
+	p.secondFilter = make([]uint64, max(slotCount*secondFilterBitsPerSlot/64, 1))
 	p.secondFilterShift = uint(32 - bits.TrailingZeros(uint(64*len(p.secondFilter))))
-	order := tableOrder(bitKeys)
+	tableSizeLog2 := tableOrder(bitKeys)
 	// the hash uses order bits to select a bit of the table, and 5 more to select a second bit in the same word
 	const secondBitWidth = 5
-	p.shift = 32 - secondBitWidth - order
-	p.bits = make([]uint32, 1<<order/32)
+	p.shift = 32 - secondBitWidth - tableSizeLog2
+	p.bits = make([]uint32, 1<<tableSizeLog2/32)
 }
 
 // homeSlot returns the slot where the search for a key begins. It uses the upper bits of the product, because the lower
@@ -210,8 +210,8 @@ func (p *pass) homeSlot(key uint32) uint32 {
 
 // put adds a key to both filters and to the hash table. start is the value for slot.start.
 func (p *pass) put(key, start uint32) {
-	mark := key * markFactor >> p.secondFilterShift
-	p.secondFilter[mark>>6] |= 1 << (mark & 63)
+	filterBit := key * secondFilterHashFactor >> p.secondFilterShift
+	p.secondFilter[filterBit>>6] |= 1 << (filterBit & 63)
 	p.setBits(key)
 	at := p.homeSlot(key)
 	for p.slots[at].start != 0 {
@@ -230,8 +230,8 @@ func (p *pass) setBits(key uint32) {
 		wildcardUnit = 1
 	case p.hasWildcard(key):
 		p.wildcardLast = true
-		p.minBytes = p.window - 1
-		wildcardUnit = 1 << (8 * (p.window - 1))
+		p.minBytes = p.windowSize - 1
+		wildcardUnit = 1 << (8 * (p.windowSize - 1))
 	}
 	if wildcardUnit == 0 {
 		word, a, b := bitPositions(key, p.shift)
@@ -248,9 +248,9 @@ func (p *pass) setBits(key uint32) {
 	}
 }
 
-// key returns the folded window that begins at an offset of a pattern. Folded bytes are never 0, so a zero marks a
+// windowKey returns the folded window that begins at an offset of a pattern. Folded bytes are never 0, so a zero marks a
 // wildcard byte outside the pattern.
-func key(lower string, offset, size int) uint32 {
+func windowKey(lower string, offset, size int) uint32 {
 	var four [4]byte
 	for i := range size {
 		if at := offset + i; at >= 0 && at < len(lower) {
@@ -261,7 +261,7 @@ func key(lower string, offset, size int) uint32 {
 }
 
 // hasWildcard reports whether a key has a wildcard byte.
-func (p *pass) hasWildcard(key uint32) bool { return key&0xff == 0 || key>>(8*(p.window-1)) == 0 }
+func (p *pass) hasWildcard(key uint32) bool { return key&0xff == 0 || key>>(8*(p.windowSize-1)) == 0 }
 
 const (
 	// sharedCost is added to a window's estimated frequency for each pattern that already uses it, because a hit there
@@ -280,11 +280,11 @@ const (
 func (p *pass) rarestWindows(lower string, used *windowCounter) (at int, best float64) {
 	best = -1
 	var costs [4]float64 // costs of the latest windows
-	for j := -1; j+p.window <= len(lower)+1; j++ {
-		key := key(lower, j, p.window)
-		others := used.count(key)
-		cost := windowFrequency(key) + sharedCost*float64(others)
-		if others == 0 && p.hasWildcard(key) {
+	for j := -1; j+p.windowSize <= len(lower)+1; j++ {
+		key := windowKey(lower, j, p.windowSize)
+		sharingPatterns := used.count(key)
+		cost := windowFrequency(key) + sharedCost*float64(sharingPatterns)
+		if sharingPatterns == 0 && p.hasWildcard(key) {
 			cost += wildcardCost
 		}
 		// costs is a ring buffer of the last stride windows.
@@ -307,19 +307,19 @@ func (p *pass) rarestWindows(lower string, used *windowCounter) (at int, best fl
 // windowCounter counts the uses of windows, in an open-addressed table that is sized for all of them in advance. A nil
 // counter has all counts at zero.
 type windowCounter struct {
-	uses []use
+	uses []keyCount
 	mask uint32
 }
 
-type use struct{ key, count uint32 }
+type keyCount struct{ key, count uint32 }
 
 func newWindowCounter(n int) *windowCounter {
 	size := 1 << bits.Len(uint(2*n))
-	return &windowCounter{uses: make([]use, size), mask: uint32(size - 1)}
+	return &windowCounter{uses: make([]keyCount, size), mask: uint32(size - 1)}
 }
 
 // find returns the entry of a key, or the empty entry that it would use.
-func (c *windowCounter) find(key uint32) *use {
+func (c *windowCounter) find(key uint32) *keyCount {
 	// Probe linearly. The lowest bits of the hash are dropped, because they depend only on the key's first byte.
 	for i := key * hashFactor >> 7; ; i++ {
 		if u := &c.uses[i&c.mask]; u.key == key || u.count == 0 {

@@ -55,7 +55,7 @@ const commonMax = 1e-4
 
 // bestWindowsFrequency returns the estimated fraction of positions that match the best windows of a long pattern.
 func bestWindowsFrequency(lower string) float64 {
-	p := pass{window: 4, stride: 4}
+	p := pass{windowSize: 4, stride: 4}
 	_, cost := p.rarestWindows(lower, nil)
 	return cost
 }
@@ -78,12 +78,12 @@ func tableOrder(keys int) uint {
 }
 
 const (
-	// hashFactor is the multiplier of the hash for the bit table. markFactor is the multiplier for pass.marks, a second
-	// bit filter that is tested before the exact lookup. That filter has marksPerSlot bits for each slot of the pass's
+	// hashFactor is the multiplier of the hash for the bit table. secondFilterHashFactor is the multiplier for pass.marks, a second
+	// bit filter that is tested before the exact lookup. That filter has secondFilterBitsPerSlot bits for each slot of the pass's
 	// hash table.
-	hashFactor   = 0x9E3779B1
-	markFactor   = 0x85EBCA6B
-	marksPerSlot = 8
+	hashFactor              = 0x9E3779B1
+	secondFilterHashFactor  = 0x85EBCA6B
+	secondFilterBitsPerSlot = 8
 )
 
 // foldBits, when ORed into four bytes, folds the case of letters. It also merges some other pairs of bytes, which the

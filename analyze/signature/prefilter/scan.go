@@ -42,9 +42,9 @@ func (p *pass) scan(data []byte, anchor, alreadyScanned int, h *Hits) {
 
 // scanBlocks examines blocks of view, which holds data from offset at. Bytes of view beyond the end of data do not
 // affect the result.
-func (p *pass) scanBlocks(view []byte, at, blocks int, data []byte, anchor, alreadyScanned int, h *Hits) {
-	for done := 0; done < blocks; done += vector.BlocksMax {
-		hitBlocks := p.filterBlocks(view[done*blockSize:], min(blocks-done, vector.BlocksMax), &h.blockHits)
+func (p *pass) scanBlocks(view []byte, viewOffset, blocks int, data []byte, anchor, alreadyScanned int, h *Hits) {
+	for firstBlock := 0; firstBlock < blocks; firstBlock += vector.BlocksMax {
+		hitBlocks := p.filterBlocks(view[firstBlock*blockSize:], min(blocks-firstBlock, vector.BlocksMax), &h.blockHits)
 		for hitBlocks != 0 {
 			// Take the first block with a hit, which has the highest bit. The & 63 only saves a bounds check.
 			block := bits.LeadingZeros64(hitBlocks) & 63
@@ -53,12 +53,12 @@ func (p *pass) scanBlocks(view []byte, at, blocks int, data []byte, anchor, alre
 				bit := bits.TrailingZeros32(hits)
 				// Convert the bit to a position. Bits 0 to 7 stand for the offsets 0, 4, ..., 28 in the block, and bits
 				// 8 to 15 for the offsets 2, 6, ..., 30.
-				from := at + (done+block)*blockSize + bit%8*4 + bit/8*2
-				if from+4 <= len(data) {
-					key := (binary.LittleEndian.Uint32(data[from:]) | foldBits) & p.mask
-					p.verify(data, from, anchor, alreadyScanned, key, h)
-				} else if from+p.minBytes <= len(data) {
-					p.verifyEnd(data, from, anchor, alreadyScanned, h)
+				windowStart := viewOffset + (firstBlock+block)*blockSize + bit%8*4 + bit/8*2
+				if windowStart+4 <= len(data) {
+					key := (binary.LittleEndian.Uint32(data[windowStart:]) | foldBits) & p.mask
+					p.verify(data, windowStart, anchor, alreadyScanned, key, h)
+				} else if windowStart+p.minBytes <= len(data) {
+					p.verifyEnd(data, windowStart, anchor, alreadyScanned, h)
 				}
 			}
 		}
@@ -71,10 +71,10 @@ func (p *pass) verifyEnd(data []byte, at, anchor, alreadyScanned int, h *Hits) {
 	var four [4]byte
 	n := copy(four[:], data[at:])
 	key := (binary.LittleEndian.Uint32(four[:]) | foldBits) & p.mask
-	if n >= p.window {
+	if n >= p.windowSize {
 		p.verify(data, at, anchor, alreadyScanned, key, h)
 	} else {
-		p.compare(data, at, anchor, alreadyScanned, key&(p.mask>>8), h)
+		p.lookUpKey(data, at, anchor, alreadyScanned, key&(p.mask>>8), h)
 	}
 }
 
@@ -129,18 +129,18 @@ func bitPositions(key uint32, shift uint) (word, a, b uint32) {
 // verify compares the patterns of the window at data[at], whose folded bytes are key. It also tries the key with a
 // wildcard (zero) as its first or last byte, if the pass has such windows.
 func (p *pass) verify(data []byte, at, anchor, alreadyScanned int, key uint32, h *Hits) {
-	p.compare(data, at, anchor, alreadyScanned, key, h)
+	p.lookUpKey(data, at, anchor, alreadyScanned, key, h)
 	if p.wildcardFirst {
-		p.compare(data, at, anchor, alreadyScanned, key&^0xff, h)
+		p.lookUpKey(data, at, anchor, alreadyScanned, key&^0xff, h)
 	}
 	if p.wildcardLast {
-		p.compare(data, at, anchor, alreadyScanned, key&(p.mask>>8), h)
+		p.lookUpKey(data, at, anchor, alreadyScanned, key&(p.mask>>8), h)
 	}
 }
 
-// compare looks key up in the slots, and compares the needle of each of its windows with the data around data[at].
-func (p *pass) compare(data []byte, at, anchor, alreadyScanned int, key uint32, h *Hits) {
-	if mark := key * markFactor >> p.secondFilterShift; p.secondFilter[mark>>6]>>(mark&63)&1 == 0 {
+// lookUpKey looks key up in the slots, and compares the needle of each of its windows with the data around data[at].
+func (p *pass) lookUpKey(data []byte, at, anchor, alreadyScanned int, key uint32, h *Hits) {
+	if bit := key * secondFilterHashFactor >> p.secondFilterShift; p.secondFilter[bit>>6]>>(bit&63)&1 == 0 {
 		// The key is not in the second filter, which has one bit per window. Most false positives of the bit table end
 		// here, without a read of slots.
 		return
@@ -155,11 +155,11 @@ func (p *pass) compare(data []byte, at, anchor, alreadyScanned int, key uint32, 
 	if start == 0 {
 		return
 	}
-	first := &p.windows[start-1]
+	firstWindow := &p.windows[start-1]
 	// h.exhausted caches the slots whose patterns have all been found already. Skip such a slot. An entry is valid only
 	// for the round of matching in which it was made.
 	memo := &h.exhausted[start%uint32(len(h.exhausted))]
-	if memo.first == first && memo.round == h.round {
+	if memo.first == firstWindow && memo.round == h.round {
 		return
 	}
 	// Tried counts the comparisons made.
@@ -167,7 +167,7 @@ func (p *pass) compare(data []byte, at, anchor, alreadyScanned int, key uint32, 
 	for i := start - 1; ; i++ {
 		w := &p.windows[i]
 		h.Tried++
-		if w.witnessMissing(data, at) || !p.matchNeedle(w, data, at, anchor, alreadyScanned, h) {
+		if w.checkBytesMissing(data, at) || !p.matchNeedle(w, data, at, anchor, alreadyScanned, h) {
 			allFound = false
 		}
 		// The flag lastWindow marks the last window of the slot.
@@ -176,13 +176,13 @@ func (p *pass) compare(data []byte, at, anchor, alreadyScanned int, key uint32, 
 		}
 	}
 	if allFound && h.Tried-triedBefore >= minPatternsToMemoize {
-		*memo = exhaustedWindow{first: first, round: h.round}
+		*memo = exhaustedWindow{first: firstWindow, round: h.round}
 	}
 }
 
-// witnessMissing reports whether the witness of a window at data[at] is absent, which rules out its needle. The witness
+// checkBytesMissing reports whether the witness of a window at data[at] is absent, which rules out its needle. The witness
 // is four other bytes of the needle, and is 0 if the needle is too short to have one.
-func (w *window) witnessMissing(data []byte, at int) bool {
+func (w *windowEntry) checkBytesMissing(data []byte, at int) bool {
 	at += int(w.checkOffset)
 	return w.checkBytes != 0 &&
 		(at < 0 || at+4 > len(data) || binary.LittleEndian.Uint32(data[at:])|foldBits != w.checkBytes)
@@ -190,7 +190,7 @@ func (w *window) witnessMissing(data []byte, at int) bool {
 
 // matchNeedle compares the needle of a window at data[at], and reports whether its patterns are among the hits
 // afterwards.
-func (l *literals) matchNeedle(w *window, data []byte, at, anchor, alreadyScanned int, h *Hits) bool {
+func (l *literals) matchNeedle(w *windowEntry, data []byte, at, anchor, alreadyScanned int, h *Hits) bool {
 	n := &l.needles[w.needle&^lastWindow]
 	ids := l.ids[n.ids : n.ids+n.count]
 	if len(ids) == 1 && h.Has(ids[0]) {
@@ -207,21 +207,21 @@ func (l *literals) matchNeedle(w *window, data []byte, at, anchor, alreadyScanne
 }
 
 // occursAt reports whether a needle occurs at from, within its bounds.
-func (l *literals) occursAt(n *packedNeedle, data []byte, from, anchor, alreadyScanned int) bool {
-	to := from + int(n.size)
+func (l *literals) occursAt(n *packedNeedle, data []byte, start, anchor, alreadyScanned int) bool {
+	end := start + int(n.textLen)
 	// The match must lie within the needle's bounds, which count from anchor. Only a needle without any bounds may
 	// begin before anchor.
-	if from-anchor < int(n.from) && (n.from > 0 || n.to != noBound) {
+	if start-anchor < int(n.from) && (n.from > 0 || n.to != noBound) {
 		return false
 	}
-	if to-anchor > int(n.to) {
+	if end-anchor > int(n.to) {
 		return false
 	}
 	// The match must lie within data, and end after the bytes that were scanned before.
-	if from < 0 || to > len(data) || to <= alreadyScanned {
+	if start < 0 || end > len(data) || end <= alreadyScanned {
 		return false
 	}
-	return equalLower(data[from:to], l.text[n.text:n.text+n.size])
+	return equalLower(data[start:end], l.text[n.text:n.text+n.textLen])
 }
 
 func equalLower(data []byte, lower string) bool {

@@ -113,42 +113,42 @@ func (b *Builder) Build() *Table { return b.BuildShared(nil) }
 // BuildShared is like Build, but reuses the passes that are in the cache.
 func (b *Builder) BuildShared(c *Cache) *Table {
 	t := &Table{size: len(b.patterns)}
-	var ends [len(zoneLimits) + 1]int // end of each zone's patterns in sorted, after a leading zero
+	var boundaries [len(zoneLimits) + 1]int // end of each zone's patterns in sorted, after a leading zero
 	sorted := make([]pattern, 0, len(b.patterns))
-	low := int32(0)
+	previousLimit := int32(0)
 	for i, limit := range zoneLimits {
 		for _, p := range b.patterns {
-			if p.to > low && p.to <= limit {
+			if p.to > previousLimit && p.to <= limit {
 				sorted = append(sorted, p)
 				t.longest = max(t.longest, len(p.lower))
 			}
 		}
-		low = limit
-		ends[i+1] = len(sorted)
+		previousLimit = limit
+		boundaries[i+1] = len(sorted)
 	}
 	// Build the zones, beginning with the largest limit. near and far are indexes into ends, and the current zone
 	// covers sorted[ends[near]:ends[far]].
-	for far := len(zoneLimits); far > 0; {
-		near := far - 1
-		if ends[near] == ends[far] {
-			far--
+	for endIndex := len(zoneLimits); endIndex > 0; {
+		startIndex := endIndex - 1
+		if boundaries[startIndex] == boundaries[endIndex] {
+			endIndex--
 			continue
 		}
-		teddyMatcher := fastTeddy(sorted[ends[near]:ends[far]])
+		teddyMatcher := fastTeddy(sorted[boundaries[startIndex]:boundaries[endIndex]])
 		// A teddy search takes the same time for any set of patterns that suits it. So extend the zone by the patterns
 		// of the zones with smaller limits, for as long as one teddy can still hold them all.
-		for ; teddyMatcher != nil && near > 0; near-- {
-			if ends[near-1] == ends[near] {
+		for ; teddyMatcher != nil && startIndex > 0; startIndex-- {
+			if boundaries[startIndex-1] == boundaries[startIndex] {
 				continue
 			}
-			joined := fastTeddy(sorted[ends[near-1]:ends[far]])
+			joined := fastTeddy(sorted[boundaries[startIndex-1]:boundaries[endIndex]])
 			if joined == nil {
 				break
 			}
 			teddyMatcher = joined
 		}
-		t.zones = append(t.zones, buildZone(sorted[ends[near]:ends[far]], teddyMatcher, c))
-		far = near
+		t.zones = append(t.zones, buildZone(sorted[boundaries[startIndex]:boundaries[endIndex]], teddyMatcher, c))
+		endIndex = startIndex
 	}
 	return t
 }

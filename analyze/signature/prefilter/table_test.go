@@ -227,14 +227,14 @@ func checkSkip(t *testing.T, p *pass, data []byte) {
 		n := min(blocks, vector.BlocksMax)
 		some, plain := p.filterBlocks(data, n, &got), p.filterBlocksPortable(data, n, &want)
 		if some != plain || got != want {
-			t.Fatalf("window %d stride %d: blocks %#x, hits %#x; plain %#x, %#x; data %q", p.window, p.stride, some,
+			t.Fatalf("window %d stride %d: blocks %#x, hits %#x; plain %#x, %#x; data %q", p.windowSize, p.stride, some,
 				got, plain, want, data)
 		}
 		if vector.There {
 			first := min(bits.LeadingZeros64(plain), n)
 			if skipped, hits := vector.Skip(data, n, p.bits, p.mask, uint32(p.shift),
 				p.stride); skipped != first || first < n && hits != uint32(want[first]) {
-				t.Fatalf("window %d stride %d: skipped %d blocks, not %d; hits %#x", p.window, p.stride, skipped,
+				t.Fatalf("window %d stride %d: skipped %d blocks, not %d; hits %#x", p.windowSize, p.stride, skipped,
 					first, hits)
 			}
 		}

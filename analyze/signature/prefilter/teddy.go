@@ -17,13 +17,13 @@ import (
 type teddy struct {
 	masks   vector.Masks
 	members [teddyBuckets]uint64 // a bit for each needle
-	windows []window             // by needle
+	windows []windowEntry        // by needle
 	literals
 }
 
 const (
-	teddyBuckets = 8
-	teddyWindow  = 4
+	teddyBuckets     = 8
+	teddyWindowBytes = 4
 	// teddyMax is the largest number of patterns for which Teddy is tried. It must not exceed 64.
 	teddyMax = 48
 	// maxTeddyFrequency is the estimated fraction of admitted positions above which Teddy is not used, because looking
@@ -32,16 +32,16 @@ const (
 )
 
 // nibbles holds, as bit sets, the values that a bucket admits for each byte's low and high nibble.
-type nibbles [teddyWindow]struct{ low, high uint16 }
+type nibbles [teddyWindowBytes]struct{ low, high uint16 }
 
 // with returns n with a needle's window added. Past the end of a short needle, any byte is admitted.
-func (n nibbles) with(window string) nibbles {
+func (n nibbles) with(needleBytes string) nibbles {
 	for i := range n {
-		if i >= len(window) {
+		if i >= len(needleBytes) {
 			n[i].low, n[i].high = 0xffff, 0xffff
 			continue
 		}
-		c := window[i]
+		c := needleBytes[i]
 		n[i].low |= 1 << (c & 15)
 		n[i].high |= 1 << (c >> 4)
 		// Admit the upper-case letter too. It differs only in the high nibble.
@@ -79,14 +79,14 @@ func (n *nibbles) frequency() float64 {
 }
 
 // rarestWindow returns the offset of the four bytes of a needle that are rarest in traffic.
-func rarestWindow(lower string) (at int) {
+func rarestWindow(lower string) (offset int) {
 	best := 2.0 // higher than any frequency
-	for i := 0; i+teddyWindow <= len(lower); i++ {
-		if s := windowFrequency(key(lower, i, teddyWindow)); s < best {
-			best, at = s, i
+	for i := 0; i+teddyWindowBytes <= len(lower); i++ {
+		if frequency := windowFrequency(windowKey(lower, i, teddyWindowBytes)); frequency < best {
+			best, offset = frequency, i
 		}
 	}
-	return at
+	return offset
 }
 
 // newTeddy returns nil if there are no patterns, or if they are too many or too common.
@@ -96,22 +96,22 @@ func newTeddy(patterns []pattern) *teddy {
 	}
 	t := &teddy{}
 	needles := t.merge(patterns)
-	t.windows = make([]window, len(needles))
+	t.windows = make([]windowEntry, len(needles))
 	var buckets [teddyBuckets]nibbles
 	var admitted [teddyBuckets]float64
 	total := 0.0
 	for _, n := range byLength(needles) { // the short ones need buckets of their own
 		lower := needles[n].lower
-		at := rarestWindow(lower)
-		t.windows[n] = newWindow(n, lower, at)
+		windowOffset := rarestWindow(lower)
+		t.windows[n] = newWindow(n, lower, windowOffset)
 		// Put the needle in the bucket whose admitted fraction grows the least.
 		var added [teddyBuckets]float64
 		for b := range buckets {
-			joined := buckets[b].with(lower[at:])
+			joined := buckets[b].with(lower[windowOffset:])
 			added[b] = joined.frequency() - admitted[b]
 		}
 		b := slices.Index(added[:], slices.Min(added[:]))
-		buckets[b] = buckets[b].with(lower[at:])
+		buckets[b] = buckets[b].with(lower[windowOffset:])
 		admitted[b] += added[b]
 		t.members[b] |= 1 << n
 		total += added[b]
@@ -136,48 +136,48 @@ func newTeddy(patterns []pattern) *teddy {
 //
 // The SIMD code reads whole blocks and a few bytes beyond. If that memory is not readable, the end of data is copied
 // first.
-func (t *teddy) scan(data []byte, anchor, seen int, h *Hits) {
+func (t *teddy) scan(data []byte, anchor, alreadyScanned int, h *Hits) {
 	if len(data) == 0 {
 		return
 	}
-	const overread = teddyWindow - 1
+	const overread = teddyWindowBytes - 1
 	blocks := (len(data)-1)/blockSize + 1
 	if vector.FastTeddy && vector.Readable(data, blocks*blockSize+overread) {
-		t.scanBlocks(data, 0, blocks, data, anchor, seen, 0, h)
+		t.scanBlocks(data, 0, blocks, data, anchor, alreadyScanned, 0, h)
 		return
 	}
 	fullBlocks := max(len(data)-overread, 0) / blockSize
-	found := t.scanBlocks(data, 0, fullBlocks, data, anchor, seen, 0, h)
+	found := t.scanBlocks(data, 0, fullBlocks, data, anchor, alreadyScanned, 0, h)
 	var tail [2*blockSize + overread]byte
 	copy(tail[:], data[fullBlocks*blockSize:])
-	t.scanBlocks(tail[:], fullBlocks*blockSize, blocks-fullBlocks, data, anchor, seen, found, h)
+	t.scanBlocks(tail[:], fullBlocks*blockSize, blocks-fullBlocks, data, anchor, alreadyScanned, found, h)
 }
 
 // scanBlocks examines the given number of blocks of view, which holds the bytes of data from offset at. found has a bit
 // for each needle that has been found and need not be compared again. It returns found with the new matches added.
-func (t *teddy) scanBlocks(view []byte, at, blocks int, data []byte, anchor, seen int, found uint64, h *Hits) uint64 {
-	var buckets [blockSize]byte
+func (t *teddy) scanBlocks(view []byte, viewOffset, blocks int, data []byte, anchor, alreadyScanned int, found uint64, h *Hits) uint64 {
+	var bucketsAt [blockSize]byte
 	for block := 0; block < blocks; block++ {
-		skipped, hits := vector.Teddy(view[block*blockSize:], blocks-block, &t.masks, &buckets)
+		skipped, admitted := vector.Teddy(view[block*blockSize:], blocks-block, &t.masks, &bucketsAt)
 		// Teddy has skipped to the next block with hits. hits has a bit for each admitted position in that block.
 		block += skipped
-		for ; hits != 0; hits &= hits - 1 {
-			i := bits.TrailingZeros32(hits)
-			from := at + block*blockSize + i
-			var needles uint64
-			for b := buckets[i]; b != 0; b &= b - 1 {
-				needles |= t.members[bits.TrailingZeros8(b)]
+		for ; admitted != 0; admitted &= admitted - 1 {
+			i := bits.TrailingZeros32(admitted)
+			position := viewOffset + block*blockSize + i
+			var candidates uint64
+			for b := bucketsAt[i]; b != 0; b &= b - 1 {
+				candidates |= t.members[bits.TrailingZeros8(b)]
 			}
-			needles &^= found
-			for ; needles != 0; needles &= needles - 1 {
-				n := bits.TrailingZeros64(needles)
+			candidates &^= found
+			for ; candidates != 0; candidates &= candidates - 1 {
+				needleIndex := bits.TrailingZeros64(candidates)
 				// count the comparison only if bytes beyond data played no part in it
-				if from+teddyWindow <= len(data) {
+				if position+teddyWindowBytes <= len(data) {
 					h.Tried++
 				}
 				// The witness is four further bytes of the needle. Checking it first avoids most full comparisons.
-				if w := &t.windows[n]; !w.witnessMissing(data, from) && t.matchNeedle(w, data, from, anchor, seen, h) {
-					found |= 1 << n
+				if w := &t.windows[needleIndex]; !w.checkBytesMissing(data, position) && t.matchNeedle(w, data, position, anchor, alreadyScanned, h) {
+					found |= 1 << needleIndex
 				}
 			}
 		}

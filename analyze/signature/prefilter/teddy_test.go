@@ -26,7 +26,7 @@ func TestTeddyVectorsAgainstPlain(t *testing.T) {
 			}
 		}
 		blocks := 1 + rng.IntN(20)
-		data := randomBytes(rng, blocks*blockSize+teddyWindow-1)
+		data := randomBytes(rng, blocks*blockSize+teddyWindowBytes-1)
 		var got, want [blockSize]byte
 		skipped, hits := vector.Teddy(data, blocks, &masks, &got)
 		wantSkipped, wantHits := vector.TeddyPlain(data, blocks, &masks, &want)
