@@ -51,18 +51,21 @@ import (
 	"unsafe"
 )
 
-// Parted reports whether it pays to partition the patterns and build a smaller table for each subset. With Hyperscan it
-// does not: compiling a database takes about 20 ms, and search time hardly depends on the number of patterns.
+// Parted reports whether it pays to partition the patterns and build a smaller lookup table for each subset. This build
+// uses Hyperscan, with which it does not pay: compiling a database takes about 20 ms, and search time hardly depends on
+// the number of patterns.
 const Parted = false
 
 // accelerator is a Hyperscan (or Vectorscan) database of the patterns of a zone. A zone is a group of patterns that
 // must all occur within the same number of leading bytes. The accelerator finds the same matches as the package's own
 // lookup tables.
 //
-// In the C code above, bounds.from and bounds.to are the range in which a pattern must lie, and a negative to means no
-// upper bound. search.round numbers the scans. search.stamp holds for each pattern the round in which it last matched,
-// so that it is reported only once per scan. search.out receives the IDs of the matching patterns, and search.found
-// counts them. For anchor and seen, see accelerator.scan.
+// In the C code above, bounds.from and bounds.to are the range in which a pattern must lie. They count from the offset
+// search.anchor, and a negative to means no upper bound. search.seen is the number of leading bytes that were scanned
+// before. A match that ends within them is ignored.
+//
+// search.round numbers the scans. search.stamp holds for each pattern the round in which it last matched, so that it is
+// reported only once per scan. search.out receives the IDs of the matching patterns, and search.found counts them.
 type accelerator struct {
 	db       *C.hs_database_t
 	patterns *C.bounds
@@ -144,6 +147,8 @@ func (a *accelerator) scan(data []byte, anchor, seen int, h *Hits) bool {
 	if len(data) < acceleratedMin {
 		return false
 	}
+	// h.space is the calling goroutine's workspace. It is created on first use, as is its search state for this
+	// accelerator.
 	if h.space == nil {
 		h.space = newWorkspace()
 	}

@@ -17,13 +17,14 @@ import (
 // scans every pointer.
 type pass struct {
 	windowSize, stride int
-	minBytes           int // bytes needed to examine a position
-	// some windows begin a byte before their pattern, or end a byte after it; that byte matches anything
+	minBytes           int // bytes that must remain at a position to examine it: windowSize, or one fewer if wildcardLast is set
+	// wildcardFirst is set if some window begins one byte before its pattern. wildcardLast is set if some window ends
+	// one byte after its pattern. Such an extra byte is a wildcard, which matches anything.
 	wildcardFirst, wildcardLast bool
 	mask                        uint32   // selects the window's bytes in a little-endian load
 	shift                       uint     // right shift applied to the hash; see bitPositions
 	bits                        []uint32 // the bit table, with two bits set for each window
-	// secondFilter is the second filter, with one bit set for each key. It has secondFilterBitsPerSlot bits per slot, which is
+	// secondFilter is a bit set with one bit set for each key. It has secondFilterBitsPerSlot bits per slot, so it is
 	// small enough to stay in the cache.
 	secondFilter      []uint64
 	secondFilterShift uint
@@ -46,8 +47,8 @@ type slot struct {
 	start uint32 // index of the key's first entry in pass.windows, plus one; 0 for an empty slot
 }
 
-// windowEntry records that a key occurs in a needle at an offset. The offset is -1 if the window begins one byte before the
-// needle.
+// windowEntry records that a key occurs in a needle at an offset. The offset is -1 if the window begins one byte before
+// the needle.
 type windowEntry struct {
 	needle uint32 // index into literals.needles, with lastWindow set in the last window of a slot
 	offset int32
@@ -58,7 +59,7 @@ type windowEntry struct {
 	checkOffset int32
 }
 
-// lastWindow is the flag in window.needle that marks the last window of a slot.
+// lastWindow is the flag in windowEntry.needle that marks the last window of a slot.
 const lastWindow = 1 << 31
 
 // newWindow returns the window at an offset of a needle whose lower-case text is lower. It takes checkBytes from the
@@ -66,6 +67,7 @@ const lastWindow = 1 << 31
 func newWindow(needle uint32, lower string, offset int) windowEntry {
 	w := windowEntry{needle: needle, offset: int32(offset)}
 	if at := len(lower) - 4; at >= 0 {
+		// If the window is in the second half of the needle, take the first four bytes instead of the last four.
 		if 2*offset > at {
 			at = 0
 		}
@@ -75,11 +77,12 @@ func newWindow(needle uint32, lower string, offset int) windowEntry {
 	return w
 }
 
-// packedNeedle is a needle as stored in literals.
+// packedNeedle is a needle as stored in literals. from and to are its bounds: it counts only within that byte range of
+// the buffer.
 type packedNeedle struct {
-	text, textLen uint32 // range of the needle in literals.text
+	text, textLen uint32 // offset and length of the needle in literals.text
 	from, to      int32
-	ids, count    uint32 // range of its pattern IDs in literals.ids
+	ids, count    uint32 // offset and number of its pattern IDs in literals.ids
 }
 
 func buildPass(s step) pass {
@@ -87,8 +90,8 @@ func buildPass(s step) pass {
 	needles := p.merge(s.patterns)
 	used := newWindowCounter(s.stride * len(needles))
 	windows := make([]windowEntry, 0, s.stride*len(needles))
-	// Each entry of order has the folded window in its upper 32 bits and the index into windows in its lower 32, so
-	// that sorting groups equal windows.
+	// Each entry of sortedKeys has a key in its upper 32 bits and an index into windows in its lower 32, so that
+	// sorting groups equal keys.
 	sortedKeys := make([]uint64, 0, s.stride*len(needles))
 	// A longer needle has more windows to choose from. The short needles therefore choose first, so that the long ones
 	// can avoid the windows that are already taken.
@@ -120,7 +123,8 @@ func buildPass(s step) pass {
 	return p
 }
 
-// merge fills needles, text and ids. Patterns with the same needle share one entry.
+// merge fills l.needles, l.text and l.ids, and returns the distinct needles. Patterns with the same needle share one
+// entry.
 func (l *literals) merge(patterns []pattern) (needles []needle) {
 	indexByNeedle := make(map[needle]uint32, len(patterns))
 	needleOfPattern := make([]uint32, len(patterns))
@@ -164,6 +168,7 @@ func (l *literals) merge(patterns []pattern) (needles []needle) {
 
 // byLength returns the indexes of needles, the shortest needle first.
 func byLength(needles []needle) []uint32 {
+	// Each sort key has the needle's length in its upper 32 bits and its index in the lower 32.
 	sortKeys := make([]uint64, len(needles))
 	for i, n := range needles {
 		sortKeys[i] = uint64(len(n.lower))<<32 | uint64(i)
@@ -196,7 +201,8 @@ func (p *pass) makeTables(used *windowCounter) {
 	p.secondFilter = make([]uint64, max(slotCount*secondFilterBitsPerSlot/64, 1))
 	p.secondFilterShift = uint(32 - bits.TrailingZeros(uint(64*len(p.secondFilter))))
 	tableSizeLog2 := tableOrder(bitKeys)
-	// the hash uses order bits to select a bit of the table, and 5 more to select a second bit in the same word
+	// The hash uses tableSizeLog2 bits to select a bit of the table, and 5 more to select a second bit in the same
+	// word.
 	const secondBitWidth = 5
 	p.shift = 32 - secondBitWidth - tableSizeLog2
 	p.bits = make([]uint32, 1<<tableSizeLog2/32)
@@ -220,7 +226,8 @@ func (p *pass) put(key, start uint32) {
 	p.slots[at] = slot{key: key, start: start}
 }
 
-// setBits sets the bits of a key: two, or two for each value of a wildcard byte.
+// setBits sets the bits of a key in the bit table: two, or two for each value of a wildcard byte. For a key with a
+// wildcard, it also updates wildcardFirst, or wildcardLast and minBytes.
 func (p *pass) setBits(key uint32) {
 	// wildcardUnit is the place value of the wildcard byte within the key, or 0 if there is none.
 	wildcardUnit := 0
@@ -248,8 +255,8 @@ func (p *pass) setBits(key uint32) {
 	}
 }
 
-// windowKey returns the folded window that begins at an offset of a pattern. Folded bytes are never 0, so a zero marks a
-// wildcard byte outside the pattern.
+// windowKey returns the folded window that begins at an offset of a pattern. Folded bytes are never 0, so a zero marks
+// a wildcard byte outside the pattern.
 func windowKey(lower string, offset, size int) uint32 {
 	var four [4]byte
 	for i := range size {
@@ -278,6 +285,7 @@ const (
 // The first window may begin one byte before the pattern, and the last may end one byte after it. Short patterns have
 // no other choice, and some patterns that are mostly zeros get rarer windows that way.
 func (p *pass) rarestWindows(lower string, used *windowCounter) (at int, best float64) {
+	// A negative cost means that no choice has been evaluated yet.
 	best = -1
 	var costs [4]float64 // costs of the latest windows
 	for j := -1; j+p.windowSize <= len(lower)+1; j++ {
@@ -287,9 +295,11 @@ func (p *pass) rarestWindows(lower string, used *windowCounter) (at int, best fl
 		if sharingPatterns == 0 && p.hasWildcard(key) {
 			cost += wildcardCost
 		}
-		// costs is a ring buffer of the last stride windows.
+		// costs is a ring buffer of the last stride windows. The stride is 2 or 4, so the mask gives the index modulo
+		// stride.
 		costs[(j+1)&(p.stride-1)] = cost
 		first := j - p.stride + 1
+		// Fewer than stride windows have been seen so far.
 		if first < -1 {
 			continue
 		}

@@ -16,19 +16,23 @@ const (
 
 // scan makes one pass over data, and adds the patterns that it finds to h.
 //
-// A needle is the text of a pattern with its offset bounds. It is indexed by windows, which are two to four of its
-// bytes. At every stride-th position, scan hashes a window of data and tests the hash against a bit table, which is a
-// Bloom filter. For each position that passes, it looks the window up in a hash table (slots) and compares the needles.
-// ORing bytes with foldBits folds their case.
+// A needle is the text of a pattern with its offset bounds. Each needle is indexed by windows, which are runs of
+// p.window (two to four) of its bytes. A window's key is its bytes as an integer, with their case folded by ORing
+// foldBits.
+//
+// At every stride-th position, scan computes the key of the data and tests it against the bit table, which is a Bloom
+// filter. For each position that passes, it looks the key up in a hash table (p.slots), and compares the needles that
+// it finds there.
 //
 // The bounds of needles count from the offset anchor. Matches that end within the first alreadyScanned bytes are
-// ignored. If the last block cannot be read in place, it is copied first.
+// ignored.
 func (p *pass) scan(data []byte, anchor, alreadyScanned int, h *Hits) {
 	if len(data) < p.minBytes {
 		return
 	}
 	blocks := (len(data)-p.minBytes)/blockSize + 1
-	// vector.There is true if the processor has the SIMD instructions.
+	// vector.There is true if the processor has the SIMD instructions. The filter reads whole blocks and blockOverread
+	// more bytes. If that memory is not readable, or without SIMD, the end of data is copied to a padded buffer.
 	if vector.There && vector.Readable(data, blocks*blockSize+blockOverread) {
 		p.scanBlocks(data, 0, blocks, data, anchor, alreadyScanned, h)
 		return
@@ -40,7 +44,7 @@ func (p *pass) scan(data []byte, anchor, alreadyScanned int, h *Hits) {
 	p.scanBlocks(tail[:], fullBlocks*blockSize, blocks-fullBlocks, data, anchor, alreadyScanned, h)
 }
 
-// scanBlocks examines blocks of view, which holds data from offset at. Bytes of view beyond the end of data do not
+// scanBlocks examines blocks of view, which holds data from viewOffset on. Bytes of view beyond the end of data do not
 // affect the result.
 func (p *pass) scanBlocks(view []byte, viewOffset, blocks int, data []byte, anchor, alreadyScanned int, h *Hits) {
 	for firstBlock := 0; firstBlock < blocks; firstBlock += vector.BlocksMax {
@@ -126,8 +130,9 @@ func bitPositions(key uint32, shift uint) (word, a, b uint32) {
 	return h >> 10, h >> 5 & 31, h & 31
 }
 
-// verify compares the patterns of the window at data[at], whose folded bytes are key. It also tries the key with a
-// wildcard (zero) as its first or last byte, if the pass has such windows.
+// verify compares the needles of the window at data[at], whose key is given. A window may extend one byte beyond its
+// needle, and that byte is then a wildcard, written as zero in the key. If the pass has such windows, verify also tries
+// the key with its first or last byte zeroed.
 func (p *pass) verify(data []byte, at, anchor, alreadyScanned int, key uint32, h *Hits) {
 	p.lookUpKey(data, at, anchor, alreadyScanned, key, h)
 	if p.wildcardFirst {
@@ -138,7 +143,8 @@ func (p *pass) verify(data []byte, at, anchor, alreadyScanned int, key uint32, h
 	}
 }
 
-// lookUpKey looks key up in the slots, and compares the needle of each of its windows with the data around data[at].
+// lookUpKey looks key up in the slots, and compares the needle of each window with that key against the data around
+// data[at].
 func (p *pass) lookUpKey(data []byte, at, anchor, alreadyScanned int, key uint32, h *Hits) {
 	if bit := key * secondFilterHashFactor >> p.secondFilterShift; p.secondFilter[bit>>6]>>(bit&63)&1 == 0 {
 		// The key is not in the second filter, which has one bit per window. Most false positives of the bit table end
@@ -156,8 +162,8 @@ func (p *pass) lookUpKey(data []byte, at, anchor, alreadyScanned int, key uint32
 		return
 	}
 	firstWindow := &p.windows[start-1]
-	// h.exhausted caches the slots whose patterns have all been found already. Skip such a slot. An entry is valid only
-	// for the round of matching in which it was made.
+	// h.exhausted caches the slots whose patterns have all been found already, and identifies each slot by its first
+	// window. Skip such a slot. An entry is valid only for the round of matching in which it was made.
 	memo := &h.exhausted[start%uint32(len(h.exhausted))]
 	if memo.first == firstWindow && memo.round == h.round {
 		return
@@ -180,8 +186,8 @@ func (p *pass) lookUpKey(data []byte, at, anchor, alreadyScanned int, key uint32
 	}
 }
 
-// checkBytesMissing reports whether the witness of a window at data[at] is absent, which rules out its needle. The witness
-// is four other bytes of the needle, and is 0 if the needle is too short to have one.
+// checkBytesMissing reports whether the data lacks w.checkBytes, given that the window is at data[at]. That rules out
+// the window's needle cheaply. checkBytes holds four other bytes of the needle, and is 0 if the needle is too short.
 func (w *windowEntry) checkBytesMissing(data []byte, at int) bool {
 	at += int(w.checkOffset)
 	return w.checkBytes != 0 &&
@@ -192,6 +198,7 @@ func (w *windowEntry) checkBytesMissing(data []byte, at int) bool {
 // afterwards.
 func (l *literals) matchNeedle(w *windowEntry, data []byte, at, anchor, alreadyScanned int, h *Hits) bool {
 	n := &l.needles[w.needle&^lastWindow]
+	// Several patterns may share a needle. n.ids is the offset of their IDs in l.ids.
 	ids := l.ids[n.ids : n.ids+n.count]
 	if len(ids) == 1 && h.Has(ids[0]) {
 		return true
@@ -206,7 +213,8 @@ func (l *literals) matchNeedle(w *windowEntry, data []byte, at, anchor, alreadyS
 	return true
 }
 
-// occursAt reports whether a needle occurs at from, within its bounds.
+// occursAt reports whether a needle occurs at data[start], within its bounds n.from and n.to. n.text is the offset of
+// the needle's lower-case text in l.text.
 func (l *literals) occursAt(n *packedNeedle, data []byte, start, anchor, alreadyScanned int) bool {
 	end := start + int(n.textLen)
 	// The match must lie within the needle's bounds, which count from anchor. Only a needle without any bounds may

@@ -22,8 +22,8 @@ type pattern struct {
 type needle struct {
 	lower    string
 	from, to int32 // only occurrences within [from, to) of the buffer count
-	// common means that even the pattern's rarest four-byte windows are frequent in traffic. A search for those windows
-	// would give too many false candidates.
+	// common means that even the pattern's rarest windows (runs of four consecutive bytes) are frequent in traffic. A
+	// search for those windows would give too many false candidates.
 	common bool
 }
 
@@ -59,6 +59,7 @@ func Prepare(text []byte, id uint32, from, to int) (p Pattern, ok bool) {
 		lower[i] = lowerTable[c]
 	}
 	n := needle{lower: string(lower), from: int32(from), to: int32(to)}
+	// longMin is the minimum length of a long pattern, one that can be searched for at only every fourth position.
 	n.common = len(lower) >= longMin && bestWindowsFrequency(n.lower) > commonMax
 	return Pattern{pattern{needle: n, id: id}}, true
 }
@@ -113,7 +114,7 @@ func (b *Builder) Build() *Table { return b.BuildShared(nil) }
 // BuildShared is like Build, but reuses the passes that are in the cache.
 func (b *Builder) BuildShared(c *Cache) *Table {
 	t := &Table{size: len(b.patterns)}
-	var boundaries [len(zoneLimits) + 1]int // end of each zone's patterns in sorted, after a leading zero
+	var boundaries [len(zoneLimits) + 1]int // the patterns for zoneLimits[i] are sorted[boundaries[i]:boundaries[i+1]]
 	sorted := make([]pattern, 0, len(b.patterns))
 	previousLimit := int32(0)
 	for i, limit := range zoneLimits {
@@ -126,8 +127,8 @@ func (b *Builder) BuildShared(c *Cache) *Table {
 		previousLimit = limit
 		boundaries[i+1] = len(sorted)
 	}
-	// Build the zones, beginning with the largest limit. near and far are indexes into ends, and the current zone
-	// covers sorted[ends[near]:ends[far]].
+	// Build the zones, beginning with the largest limit. The current zone covers
+	// sorted[boundaries[startIndex]:boundaries[endIndex]]. A limit without patterns gets no zone.
 	for endIndex := len(zoneLimits); endIndex > 0; {
 		startIndex := endIndex - 1
 		if boundaries[startIndex] == boundaries[endIndex] {
@@ -208,6 +209,7 @@ func buildZone(group []pattern, teddyMatcher *teddy, c *Cache) zone {
 			rest = slices.DeleteFunc(rest, needsSmallStride)
 		}
 	}
+	// plan divides the remaining patterns among passes. c.pass builds each pass, or takes it from the cache.
 	for _, s := range plan(rest) {
 		z.passes = append(z.passes, c.pass(s))
 	}
@@ -239,6 +241,7 @@ func (t *Table) scan(data []byte, seen, anchor int, h *Hits) {
 			if len(part) > z.limit {
 				part = part[:z.limit]
 			}
+			// Scan a bounded zone only if some of its range has not been scanned before.
 			if skip := seen - anchor; skip < len(part) {
 				z.scan(part, 0, skip, h)
 			}
@@ -251,7 +254,8 @@ func (t *Table) scan(data []byte, seen, anchor int, h *Hits) {
 	}
 }
 
-// scan scans data with bounds counted from the offset anchor, which may be negative.
+// scan scans data with bounds counted from the offset anchor. anchor is negative if that point lies before the start of
+// data. If Hyperscan completes the scan, the other methods are not needed.
 func (z *zone) scan(data []byte, anchor, seen int, h *Hits) {
 	if z.accel != nil && z.accel.scan(data, anchor, seen, h) {
 		return

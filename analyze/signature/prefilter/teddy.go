@@ -16,8 +16,8 @@ import (
 // grows.
 type teddy struct {
 	masks   vector.Masks
-	members [teddyBuckets]uint64 // a bit for each needle
-	windows []windowEntry        // by needle
+	members [teddyBuckets]uint64 // by bucket: a bit for each needle in the bucket
+	windows []windowEntry        // by needle: where its window lies in the needle
 	literals
 }
 
@@ -34,7 +34,8 @@ const (
 // nibbles holds, as bit sets, the values that a bucket admits for each byte's low and high nibble.
 type nibbles [teddyWindowBytes]struct{ low, high uint16 }
 
-// with returns n with a needle's window added. Past the end of a short needle, any byte is admitted.
+// with returns n with a window added, namely the first four of needleBytes. Past the end of a short needle, any byte is
+// admitted.
 func (n nibbles) with(needleBytes string) nibbles {
 	for i := range n {
 		if i >= len(needleBytes) {
@@ -62,6 +63,7 @@ func (n *nibbles) frequency() float64 {
 	fraction, admitsZeros := 1.0, uint16(1)
 	for _, b := range n {
 		admitsZeros &= b.low & b.high
+		// A position that admits every byte does not reduce the fraction.
 		if b.low&b.high == 0xffff {
 			continue
 		}
@@ -69,7 +71,8 @@ func (n *nibbles) frequency() float64 {
 		for high := b.high; high != 0; high &= high - 1 {
 			for low := b.low; low != 0; low &= low - 1 {
 				admittedByte := byte(bits.TrailingZeros16(high)<<4 | bits.TrailingZeros16(low))
-				// The two tables give the measured frequency of the byte in traffic.
+				// rarity gives the byte's rarity in traffic on a logarithmic scale, and frequencies converts that to a
+				// fraction.
 				sum += frequencies[rarity[admittedByte]]
 			}
 		}
@@ -78,10 +81,12 @@ func (n *nibbles) frequency() float64 {
 	return fraction + float64(admitsZeros)*zeroRunFrequency
 }
 
-// rarestWindow returns the offset of the four bytes of a needle that are rarest in traffic.
+// rarestWindow returns the offset of the four consecutive bytes of a needle that are rarest in traffic. lower is the
+// needle in lower case.
 func rarestWindow(lower string) (offset int) {
 	best := 2.0 // higher than any frequency
 	for i := 0; i+teddyWindowBytes <= len(lower); i++ {
+		// Pack the four bytes at i into an integer, and estimate how often they occur.
 		if frequency := windowFrequency(windowKey(lower, i, teddyWindowBytes)); frequency < best {
 			best, offset = frequency, i
 		}
@@ -95,12 +100,13 @@ func newTeddy(patterns []pattern) *teddy {
 		return nil
 	}
 	t := &teddy{}
+	// merge stores the patterns in the embedded literals. It returns the distinct needles, which equal patterns share.
 	needles := t.merge(patterns)
 	t.windows = make([]windowEntry, len(needles))
 	var buckets [teddyBuckets]nibbles
 	var admitted [teddyBuckets]float64
 	total := 0.0
-	for _, n := range byLength(needles) { // the short ones need buckets of their own
+	for _, n := range byLength(needles) { // Place the shortest needles first. A needle shorter than a window admits any byte past its end, so it needs a bucket of its own.
 		lower := needles[n].lower
 		windowOffset := rarestWindow(lower)
 		t.windows[n] = newWindow(n, lower, windowOffset)
@@ -131,11 +137,12 @@ func newTeddy(patterns []pattern) *teddy {
 	return t
 }
 
-// scan examines every position of data, and adds the patterns that it finds to h. The patterns' position limits count
-// from the offset anchor. Matches that end within the first seen bytes are ignored.
+// scan examines every position of data, and adds the patterns that it finds to h. A pattern may be restricted to a
+// range of positions, which is counted from data[anchor]. Matches that end within the first alreadyScanned bytes are
+// ignored.
 //
-// The SIMD code reads whole blocks and a few bytes beyond. If that memory is not readable, the end of data is copied
-// first.
+// The SIMD code reads whole blocks and a few bytes beyond. If that memory is not readable, the end of data is copied to
+// a padded buffer first.
 func (t *teddy) scan(data []byte, anchor, alreadyScanned int, h *Hits) {
 	if len(data) == 0 {
 		return
@@ -153,13 +160,15 @@ func (t *teddy) scan(data []byte, anchor, alreadyScanned int, h *Hits) {
 	t.scanBlocks(tail[:], fullBlocks*blockSize, blocks-fullBlocks, data, anchor, alreadyScanned, found, h)
 }
 
-// scanBlocks examines the given number of blocks of view, which holds the bytes of data from offset at. found has a bit
-// for each needle that has been found and need not be compared again. It returns found with the new matches added.
+// scanBlocks examines the given number of blocks of view. view holds the bytes of data from viewOffset on, and may be a
+// padded copy. found has a bit for each needle that has been found and need not be compared again. scanBlocks returns
+// found with the new matches added.
 func (t *teddy) scanBlocks(view []byte, viewOffset, blocks int, data []byte, anchor, alreadyScanned int, found uint64, h *Hits) uint64 {
 	var bucketsAt [blockSize]byte
 	for block := 0; block < blocks; block++ {
 		skipped, admitted := vector.Teddy(view[block*blockSize:], blocks-block, &t.masks, &bucketsAt)
-		// Teddy has skipped to the next block with hits. hits has a bit for each admitted position in that block.
+		// vector.Teddy has skipped to the next block with admitted positions. admitted has a bit for each of them, and
+		// bucketsAt[i] has a bit for each bucket that admits position i.
 		block += skipped
 		for ; admitted != 0; admitted &= admitted - 1 {
 			i := bits.TrailingZeros32(admitted)
@@ -171,11 +180,13 @@ func (t *teddy) scanBlocks(view []byte, viewOffset, blocks int, data []byte, anc
 			candidates &^= found
 			for ; candidates != 0; candidates &= candidates - 1 {
 				needleIndex := bits.TrailingZeros64(candidates)
-				// count the comparison only if bytes beyond data played no part in it
+				// h.Tried counts comparisons. A window that extends beyond data is not counted, because the count would
+				// then depend on whichever bytes follow data in memory.
 				if position+teddyWindowBytes <= len(data) {
 					h.Tried++
 				}
-				// The witness is four further bytes of the needle. Checking it first avoids most full comparisons.
+				// The witness is four further bytes of the needle, outside its window. Checking it first avoids most
+				// full comparisons.
 				if w := &t.windows[needleIndex]; !w.checkBytesMissing(data, position) && t.matchNeedle(w, data, position, anchor, alreadyScanned, h) {
 					found |= 1 << needleIndex
 				}
