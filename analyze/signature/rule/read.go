@@ -13,7 +13,7 @@ const optionsMax = 1024
 
 // Read calls onRule for every rule in text and onProblem for every line that is not a valid rule, in line order.
 func Read(file, text string, onRule func(*Rule), onProblem func(*Problem)) {
-	r := &reader{file: file, text: text}
+	r := &reader{file: file, remaining: text}
 	for r.next() {
 		parsed, bad := r.parse()
 		if bad != nil {
@@ -26,42 +26,42 @@ func Read(file, text string, onRule func(*Rule), onProblem func(*Problem)) {
 
 // piece records the file position of a part of the logical line.
 type piece struct {
-	at     int // offset in the logical line
+	offset int // offset in the logical line
 	line   int
 	column int
 }
 
 type reader struct {
-	file   string
-	text   string
-	line   int // lines consumed
-	joined string
-	pieces []piece
+	file        string
+	remaining   string
+	line        int // lines consumed
+	logicalLine string
+	pieces      []piece
 }
 
 // next gathers one logical line that is neither empty nor a comment.
 func (r *reader) next() bool {
-	for r.text != "" {
+	for r.remaining != "" {
 		r.pieces = r.pieces[:0]
 		var joined strings.Builder
 		for {
 			var line string
-			line, r.text, _ = strings.Cut(r.text, "\n")
+			line, r.remaining, _ = strings.Cut(r.remaining, "\n")
 			line = strings.TrimPrefix(line, "\ufeff") // also in the middle, where files were concatenated
 			r.line++
-			r.pieces = append(r.pieces, piece{at: joined.Len(), line: r.line, column: 1})
+			r.pieces = append(r.pieces, piece{offset: joined.Len(), line: r.line, column: 1})
 			line = strings.TrimRight(line, " \t\r\f\v")
-			comment := joined.Len() == 0 && strings.HasPrefix(strings.TrimLeft(line, " \t"), "#")
+			isComment := joined.Len() == 0 && strings.HasPrefix(strings.TrimLeft(line, " \t"), "#")
 			// A trailing backslash has no effect in a comment, at the end of the text, or in an overlong rule.
-			isContinued := !comment && strings.HasSuffix(line, `\`) && r.text != "" && joined.Len() < ruleBytesMax
+			isContinued := !isComment && strings.HasSuffix(line, `\`) && r.remaining != "" && joined.Len() < ruleBytesMax
 			if !isContinued {
 				joined.WriteString(line)
 				break
 			}
 			joined.WriteString(strings.TrimSuffix(line, `\`))
 		}
-		r.joined = joined.String()
-		trimmed := strings.TrimLeft(r.joined, " \t")
+		r.logicalLine = joined.String()
+		trimmed := strings.TrimLeft(r.logicalLine, " \t")
 		if trimmed == "" || trimmed[0] == '#' || trimmed[0] == ';' {
 			continue
 		}
@@ -73,15 +73,15 @@ func (r *reader) next() bool {
 // pos maps an offset of the logical line to the file.
 func (r *reader) pos(at int) Pos {
 	for i := len(r.pieces) - 1; i >= 0; i-- {
-		if p := r.pieces[i]; at >= p.at {
-			return Pos{File: r.file, Line: p.line, Column: p.column + at - p.at}
+		if p := r.pieces[i]; at >= p.offset {
+			return Pos{File: r.file, Line: p.line, Column: p.column + at - p.offset}
 		}
 	}
 	return Pos{File: r.file, Line: r.line, Column: 1}
 }
 
-func (r *reader) problem(at int, keyword, reason string) *Problem {
-	return &Problem{Pos: r.pos(at), SID: guessSID(r.joined), Keyword: keyword, Reason: reason}
+func (r *reader) problemAt(at int, keyword, reason string) *Problem {
+	return &Problem{Pos: r.pos(at), SID: guessSID(r.logicalLine), Keyword: keyword, Reason: reason}
 }
 
 // guessSID finds the sid in a line too broken to parse, so that a refusal can still name the rule.
@@ -99,56 +99,56 @@ func guessSID(s string) string {
 }
 
 func (r *reader) parse() (*Rule, *Problem) {
-	if len(r.joined) > ruleBytesMax {
-		return nil, r.problem(0, "", "rule is longer than 65536 bytes")
+	if len(r.logicalLine) > ruleBytesMax {
+		return nil, r.problemAt(0, "", "rule is longer than 65536 bytes")
 	}
-	out := &Rule{Text: r.joined}
+	parsed := &Rule{Text: r.logicalLine}
 	var words [7]Word
 	at := 0
 	for i := range words {
-		start, end, ok := headerWord(r.joined, at)
+		start, end, ok := headerWord(r.logicalLine, at)
 		if !ok {
-			return nil, r.problem(start,
+			return nil, r.problemAt(start,
 				"", "header is incomplete: want action, protocol, source, ports, direction, destination, ports")
 		}
-		words[i] = Word{Text: r.joined[start:end], Pos: r.pos(start)}
+		words[i] = Word{Text: r.logicalLine[start:end], Pos: r.pos(start)}
 		at = end
 	}
-	out.Pos = words[0].Pos
-	out.Action = words[0]
-	out.Action.Text = strings.ToLower(out.Action.Text)
-	out.Proto = words[1]
-	out.Proto.Text = strings.ToLower(out.Proto.Text)
-	out.Src = words[2]
-	out.SrcPorts = words[3]
-	out.Dst = words[5]
-	out.DstPorts = words[6]
+	parsed.Pos = words[0].Pos
+	parsed.Action = words[0]
+	parsed.Action.Text = strings.ToLower(parsed.Action.Text)
+	parsed.Proto = words[1]
+	parsed.Proto.Text = strings.ToLower(parsed.Proto.Text)
+	parsed.Src = words[2]
+	parsed.SrcPorts = words[3]
+	parsed.Dst = words[5]
+	parsed.DstPorts = words[6]
 	switch words[4].Text {
 	case "->":
-		out.Direction = OneWay
+		parsed.Direction = OneWay
 	case "<>":
-		out.Direction = BothWays
+		parsed.Direction = BothWays
 	case "=>":
-		out.Direction = BothInTransaction
+		parsed.Direction = BothInTransaction
 	default:
 		return nil, &Problem{
 			Pos:    words[4].Pos,
-			SID:    guessSID(r.joined),
+			SID:    guessSID(r.logicalLine),
 			Reason: "direction is " + words[4].Text + ", want ->, <> or =>",
 		}
 	}
-	open := skipBlanks(r.joined, at)
-	if open == len(r.joined) || r.joined[open] != '(' {
-		return nil, r.problem(open, "", "options must start with (")
+	opening := skipBlanks(r.logicalLine, at)
+	if opening == len(r.logicalLine) || r.logicalLine[opening] != '(' {
+		return nil, r.problemAt(opening, "", "options must start with (")
 	}
-	closing := strings.LastIndexByte(r.joined, ')')
-	if closing < open || strings.TrimSpace(r.joined[closing+1:]) != "" {
-		return nil, r.problem(len(r.joined), "", "options must end with )")
+	closing := strings.LastIndexByte(r.logicalLine, ')')
+	if closing < opening || strings.TrimSpace(r.logicalLine[closing+1:]) != "" {
+		return nil, r.problemAt(len(r.logicalLine), "", "options must end with )")
 	}
-	if problem := r.options(out, open+1, closing); problem != nil {
+	if problem := r.parseOptions(parsed, opening+1, closing); problem != nil {
 		return nil, problem
 	}
-	return out, nil
+	return parsed, nil
 }
 
 // headerWord finds the next word. Blanks inside brackets belong to the word, and an opening parenthesis ends it.
@@ -177,25 +177,25 @@ func skipBlanks(s string, at int) int {
 	return at
 }
 
-func (r *reader) options(out *Rule, at, end int) *Problem {
+func (r *reader) parseOptions(out *Rule, at, end int) *Problem {
 	for {
-		at = skipBlanks(r.joined, at)
+		at = skipBlanks(r.logicalLine, at)
 		if at >= end {
 			return nil
 		}
 		if len(out.Options) == optionsMax {
-			return r.problem(at, "", "rule has more than 1024 options")
+			return r.problemAt(at, "", "rule has more than 1024 options")
 		}
-		stop := optionEnd(r.joined[:end], at)
-		if stop < 0 {
-			return r.problem(at, "", "option has no ; at its end")
+		semicolon := optionEnd(r.logicalLine[:end], at)
+		if semicolon < 0 {
+			return r.problemAt(at, "", "option has no ; at its end")
 		}
-		option, problem := r.option(at, stop)
+		option, problem := r.parseOption(at, semicolon)
 		if problem != nil {
 			return problem
 		}
 		out.Options = append(out.Options, option)
-		at = stop + 1
+		at = semicolon + 1
 	}
 }
 
@@ -209,21 +209,21 @@ func optionEnd(s string, at int) int {
 	return -1
 }
 
-func (r *reader) option(at, stop int) (Option, *Problem) {
-	raw := r.joined[at:stop]
-	name, value, has := strings.Cut(raw, ":")
-	option := Option{Name: strings.ToLower(strings.TrimSpace(name)), HasValue: has, Pos: r.pos(at), ValuePos: r.pos(at)}
+func (r *reader) parseOption(at, semicolon int) (Option, *Problem) {
+	raw := r.logicalLine[at:semicolon]
+	name, value, hasValue := strings.Cut(raw, ":")
+	option := Option{Name: strings.ToLower(strings.TrimSpace(name)), HasValue: hasValue, Pos: r.pos(at), ValuePos: r.pos(at)}
 	if option.Name == "" {
-		return option, r.problem(at, "", "option without a name")
+		return option, r.problemAt(at, "", "option without a name")
 	}
 	for i := 0; i < len(option.Name); i++ {
 		if !isNameByte(option.Name[i]) {
-			return option, r.problem(at+i, option.Name, "option name has a character that no keyword has")
+			return option, r.problemAt(at+i, option.Name, "option name has a character that no keyword has")
 		}
 	}
-	if has {
+	if hasValue {
 		start := at + len(name) + 1
-		start = skipBlanks(r.joined, start)
+		start = skipBlanks(r.logicalLine, start)
 		option.Value = strings.TrimSpace(value)
 		option.ValuePos = r.pos(start)
 	}
