@@ -4,8 +4,9 @@ import (
 	"strings"
 )
 
-// ruleBytesMax is the longest logical line that is read. Suricata's own limit is 8192, and real-world rules stay below
-// 6000.
+// ruleBytesMax is the longest logical line that is read. A logical line holds one rule, and consists of one or more
+// lines of the file. A backslash at the end of a line joins it to the next. Suricata's own limit is 8192, and
+// real-world rules stay below 6000.
 const ruleBytesMax = 64 << 10
 
 // optionsMax bounds the options of one rule.
@@ -24,7 +25,8 @@ func Read(file, text string, onRule func(*Rule), onProblem func(*Problem)) {
 	}
 }
 
-// piece records the file position of a part of the logical line.
+// piece records where one line of the file begins within the logical line, so that offsets can be mapped back to the
+// file.
 type piece struct {
 	offset int // offset in the logical line
 	line   int
@@ -103,6 +105,7 @@ func (r *reader) parse() (*Rule, *Problem) {
 		return nil, r.problemAt(0, "", "rule is longer than 65536 bytes")
 	}
 	parsed := &Rule{Text: r.logicalLine}
+	// The header has seven words: action, protocol, source, source ports, direction, destination and destination ports.
 	var words [7]Word
 	at := 0
 	for i := range words {
@@ -151,7 +154,9 @@ func (r *reader) parse() (*Rule, *Problem) {
 	return parsed, nil
 }
 
-// headerWord finds the next word. Blanks inside brackets belong to the word, and an opening parenthesis ends it.
+// headerWord finds the next word of the header, from offset at. Blanks inside brackets belong to the word, and an
+// opening parenthesis ends it. ok is false if the word is empty, or if it reaches the end of s, because the options
+// must still follow.
 func headerWord(s string, at int) (start, end int, ok bool) {
 	start = skipBlanks(s, at)
 	depth := 0
@@ -199,7 +204,8 @@ func (r *reader) parseOptions(out *Rule, at, end int) *Problem {
 	}
 }
 
-// optionEnd returns the index of the semicolon that ends the option starting at s[at], or -1.
+// optionEnd returns the index of the semicolon that ends the option starting at s[at], or -1. A semicolon after a
+// backslash is part of the option.
 func optionEnd(s string, at int) int {
 	for i := at; i < len(s); i++ {
 		if s[i] == ';' && (i == at || s[i-1] != '\\') {
