@@ -71,25 +71,27 @@ func MakeKey(gid, sid uint32, index uint8, by By, src, dst netip.Addr, flow uint
 	return k
 }
 
-type count struct {
-	start time.Time
-	end   time.Time
-	n     uint32
-	next  uint32 // for Backoff: the value of n at which the next alert is raised
+type matchCounter struct {
+	start       time.Time
+	end         time.Time
+	n           uint32
+	nextAlertAt uint32 // for Backoff: the value of n at which the next alert is raised
 }
 
-func (c count) expired(now time.Time) bool { return now.After(c.end) || clockWasSetBack(c.start, now) }
+func (c matchCounter) expired(now time.Time) bool {
+	return now.After(c.end) || clockWasSetBack(c.start, now)
+}
 
-// setBackMin is how far time must go back to count as a clock change. Smaller steps occur because the packets of a
+// minClockSetBack is how far time must go back to count as a clock change. Smaller steps occur because the packets of a
 // capture may be reordered.
-const setBackMin = 10 * time.Second
+const minClockSetBack = 10 * time.Second
 
-func clockWasSetBack(start, now time.Time) bool { return start.Sub(now) > setBackMin }
+func clockWasSetBack(start, now time.Time) bool { return start.Sub(now) > minClockSetBack }
 
 // Thresholds counts matches. The zero value is ready to use.
 type Thresholds struct {
 	mu     sync.Mutex
-	counts table[Key, count]
+	counts table[Key, matchCounter]
 }
 
 // Lost returns how many counts were evicted before they expired.
@@ -108,7 +110,7 @@ func (t *Thresholds) Pass(spec *Spec, key Key, now time.Time) bool {
 		return t.backoff(spec, key, c, now)
 	}
 	if !ok || c.expired(now) {
-		c = count{start: now, end: now.Add(spec.Window)}
+		c = matchCounter{start: now, end: now.Add(spec.Window)}
 	}
 	c.n++
 	pass := false
@@ -155,17 +157,17 @@ func (t *Thresholds) Settled(spec *Spec, key Key, now time.Time) (pass, ok bool)
 }
 
 // backoff alerts on match number spec.Count, and then each time the count has grown by the factor spec.Multiplier.
-func (t *Thresholds) backoff(spec *Spec, key Key, c count, now time.Time) bool {
-	if isFirstMatch := c.next == 0; isFirstMatch {
-		c.next = spec.Count
+func (t *Thresholds) backoff(spec *Spec, key Key, c matchCounter, now time.Time) bool {
+	if isFirstMatch := c.nextAlertAt == 0; isFirstMatch {
+		c.nextAlertAt = spec.Count
 		c.start = now
 		// A backoff has no window. end only determines whether evicting the entry counts as a loss.
 		c.end = now.Add(24 * time.Hour)
 	}
 	c.n++
-	pass := c.n == c.next
+	pass := c.n == c.nextAlertAt
 	if pass {
-		c.next *= spec.Multiplier
+		c.nextAlertAt *= spec.Multiplier
 	}
 	t.counts.put(key, c, now)
 	return pass
