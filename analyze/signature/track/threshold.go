@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Kind is the type of a threshold.
+// Kind is the type of a threshold. A threshold limits how often the matches of a rule raise an alert, as in Suricata.
 type Kind uint8
 
 // These are the threshold types. Within a window, Limit alerts on the first Count matches, Threshold on every Count-th
@@ -43,6 +43,7 @@ type Spec struct {
 
 // Key identifies one counter.
 type Key struct {
+	// GID and SID identify the rule.
 	GID, SID uint32
 	Index    uint8 // a rule may have several thresholds
 	// A and B are the addresses by which matches are counted. B is set only for ByBoth.
@@ -71,6 +72,7 @@ func MakeKey(gid, sid uint32, index uint8, by By, src, dst netip.Addr, flow uint
 	return k
 }
 
+// matchCounter counts n matches in the time window from start to end.
 type matchCounter struct {
 	start       time.Time
 	end         time.Time
@@ -173,7 +175,8 @@ func (t *Thresholds) backoff(spec *Spec, key Key, c matchCounter, now time.Time)
 	return pass
 }
 
-// Rate counts matches for rate_filter and determines whether its new action is in force.
+// Rate counts matches for a rate_filter, which gives a rule a different action for a while once the rule matches too
+// often. Rate determines whether that new action is in force.
 type Rate struct {
 	mu     sync.Mutex
 	counts table[Key, rateCount]
@@ -207,6 +210,7 @@ func (r *Rate) Exceeded(spec *Spec, timeout time.Duration, key Key, now time.Tim
 	if ok && clockWasSetBack(c.start, now) {
 		c = rateCount{}
 	}
+	// The new action is still in force. Matches are not counted meanwhile.
 	if !c.until.IsZero() && !now.After(c.until) {
 		return true
 	}
