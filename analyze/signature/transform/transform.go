@@ -33,7 +33,7 @@ var withoutArgument = map[string]Func{
 	"to_sha256":            func(dst, in []byte) []byte { h := sha256.Sum256(in); return append(dst, h[:]...) },
 	"url_decode":           urlDecode,
 	"header_lowercase":     headerLower,
-	"strip_pseudo_headers": stripPseudo,
+	"strip_pseudo_headers": stripPseudoHeaders,
 	"domain":               domain,
 	"tld":                  tld,
 }
@@ -158,14 +158,14 @@ func urlDecode(dst, in []byte) []byte {
 
 // headerLower puts the names of a header block in lower case and leaves the values.
 func headerLower(dst, in []byte) []byte {
-	name := true
+	inName := true
 	for _, c := range in {
 		switch {
 		case c == ':':
-			name = false
+			inName = false
 		case c == '\n':
-			name = true
-		case name && c >= 'A' && c <= 'Z':
+			inName = true
+		case inName && c >= 'A' && c <= 'Z':
 			c |= 0x20
 		}
 		dst = append(dst, c)
@@ -173,8 +173,8 @@ func headerLower(dst, in []byte) []byte {
 	return dst
 }
 
-// stripPseudo removes the lines of HTTP/2 pseudo headers (those that begin with a colon).
-func stripPseudo(dst, in []byte) []byte {
+// stripPseudoHeaders removes the lines of HTTP/2 pseudo headers (those that begin with a colon).
+func stripPseudoHeaders(dst, in []byte) []byte {
 	for len(in) > 0 {
 		line := in
 		if end := bytes.IndexByte(in, '\n'); end >= 0 {
@@ -295,13 +295,13 @@ func parseBase64(argument string) (Func, error) {
 // character, which cannot encode a byte.
 func decodableBase64Prefix(data []byte, mode inspect.Base64Mode) []byte {
 	// n counts the Base64 characters, and groupsEnd is the index after the last complete group of four.
-	n, groupsEnd := 0, 0
+	charCount, groupsEnd := 0, 0
 scan:
 	for i, c := range data {
 		switch {
-		case c >= 'A' && c <= 'Z', c >= 'a' && c <= 'z', c >= '0' && c <= '9', c == '+', c == '/', c == '=' && n > 0:
-			n++
-			if n%4 == 0 {
+		case c >= 'A' && c <= 'Z', c >= 'a' && c <= 'z', c >= '0' && c <= '9', c == '+', c == '/', c == '=' && charCount > 0:
+			charCount++
+			if charCount%4 == 0 {
 				groupsEnd = i + 1
 			}
 		// Cut data at this character, which also ends the loop. An '=' gets here only if it precedes all Base64
@@ -314,7 +314,7 @@ scan:
 	if mode == inspect.Base64RFC2045 {
 		return data[:min(groupsEnd, len(data))]
 	}
-	if n%4 == 1 {
+	if charCount%4 == 1 {
 		return nil
 	}
 	return data
