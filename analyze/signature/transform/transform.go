@@ -1,5 +1,5 @@
-// Package transform holds the transforms a rule puts between a sticky buffer and its content: dotprefix,
-// strip_whitespace, to_md5 and the rest.
+// Package transform implements Suricata's transforms, such as dotprefix, strip_whitespace and to_md5. A transform
+// changes a buffer before a rule's content is matched against it.
 //
 // A Func appends the transformed bytes to dst and returns it; it never writes to its input. Funcs are pure and safe for
 // concurrent use.
@@ -271,7 +271,8 @@ func parseBase64(argument string) (Func, error) {
 	}
 	return func(dst, in []byte) []byte {
 		start := len(dst)
-		// A bytesMax of 0 selects everything after offset. Any other range must end before the last byte of the input.
+		// A bytesMax of 0 selects everything after offset. With any other value, at least one byte of input must follow
+		// the selected range; otherwise nothing is decoded.
 		if offset < len(in) && bytesMax < len(in)-offset {
 			data := in[offset:]
 			if bytesMax > 0 {
@@ -294,7 +295,7 @@ func parseBase64(argument string) (Func, error) {
 // the first character outside the alphabet. Except in RFC 2045 mode, the result is nil if the last group has only one
 // character, which cannot encode a byte.
 func decodableBase64Prefix(data []byte, mode inspect.Base64Mode) []byte {
-	// n counts the Base64 characters, and groupsEnd is the index after the last complete group of four.
+	// charCount counts the Base64 characters, and groupsEnd is the index after the last complete group of four.
 	charCount, groupsEnd := 0, 0
 scan:
 	for i, c := range data {
@@ -304,8 +305,7 @@ scan:
 			if charCount%4 == 0 {
 				groupsEnd = i + 1
 			}
-		// Cut data at this character, which also ends the loop. An '=' gets here only if it precedes all Base64
-		// characters.
+		// The decodable prefix ends before this character. An '=' gets here only if it precedes all Base64 characters.
 		case mode == inspect.Base64RFC4648 || c == '=':
 			data = data[:i]
 			break scan
