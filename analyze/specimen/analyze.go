@@ -92,11 +92,11 @@ func (k *Knowledge) Analyze(name string, data []byte) Report {
 	dissect.Walk(name, data, func(p *dissect.Part) {
 		count++
 		// Parts arrive in post-order, so the deeper subtrees at the end of pending are the children of p.
-		first := len(pending)
-		for first > 0 && pending[first-1].parts[0].Depth > p.Depth {
-			first--
+		firstChild := len(pending)
+		for firstChild > 0 && pending[firstChild-1].parts[0].Depth > p.Depth {
+			firstChild--
 		}
-		pending = append(pending[:first], k.scorePart(p, pending[first:]))
+		pending = append(pending[:firstChild], k.scorePart(p, pending[firstChild:]))
 	})
 	root := pending[0]
 	r := Report{Verdict: Clean, Score: min(root.score, 100), Family: root.family, Parts: root.parts, Count: count}
@@ -128,7 +128,7 @@ func Describe(name string, data []byte) Part {
 
 // scorePart combines a part with the subtrees of its children. Its score is that of the heaviest child, plus the
 // weights of its own traits that are not yet on that path.
-func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (tree subtree) {
+func (k *Knowledge) scorePart(p *dissect.Part, children []subtree) (tree subtree) {
 	part := Describe(p.Name, p.Data)
 	// Describe is used here only to sanitize the type's text.
 	part.Type = Describe(p.Type[:min(len(p.Type), nameMax)], nil).Name
@@ -138,13 +138,13 @@ func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (tree subtree) {
 		return subtree{parts: []Part{part}}
 	}
 	// Sort the children by score and then by the number of parts that could not be read, highest first.
-	slices.SortStableFunc(inner, func(a, b subtree) int {
+	slices.SortStableFunc(children, func(a, b subtree) int {
 		return cmp.Or(b.score-a.score, b.unreadParts-a.unreadParts)
 	})
-	if len(inner) > 0 {
-		tree.traits = inner[0].traits
-		tree.score = inner[0].score
-		tree.family = inner[0].family
+	if len(children) > 0 {
+		tree.traits = children[0].traits
+		tree.score = children[0].score
+		tree.family = children[0].family
 	}
 	part.Reasons = k.reasons(p)
 	// Containers get no fuzzy hash, because they resemble each other regardless of their content.
@@ -167,7 +167,7 @@ func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (tree subtree) {
 		tree.unreadParts++
 	}
 	tree.parts = []Part{part}
-	for _, child := range inner {
+	for _, child := range children {
 		tree.parts = append(tree.parts, child.parts[:min(len(child.parts), maxListedParts-len(tree.parts))]...)
 		tree.unreadParts += child.unreadParts
 	}

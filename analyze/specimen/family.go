@@ -62,7 +62,7 @@ func (k *Knowledge) nearestFamily(hash string) (name string, r Reason) {
 	if h == nil {
 		return "", r
 	}
-	for _, m := range k.members {
+	for _, m := range k.familyHashes {
 		d := h.Diff(m.hash)
 		winsTie := d == nearest && m.family < name // makes the result independent of the order of members
 		if d < nearest || winsTie {

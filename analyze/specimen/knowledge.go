@@ -18,8 +18,8 @@ import (
 var builtinTraits string
 
 const (
-	documentMax = 1 << 20
-	wordsMax    = 2000 // across all traits, because each word costs one pass over a file
+	maxDocumentBytes = 1 << 20
+	maxTraitWords    = 2000 // across all traits, because each word costs one pass over a file
 )
 
 // Knowledge holds the rules by which files are analyzed.
@@ -28,7 +28,7 @@ type Knowledge struct {
 	Families map[string][]string `yaml:"families"` // TLSH fuzzy hashes of known samples, by malware family
 	Harmless []string            `yaml:"harmless"` // SHA-256 of files that a person has cleared
 
-	members []familyMember
+	familyHashes []familyMember
 }
 
 // Trait is a suspicious characteristic that a part may have. A part is a file, or an item nested in one (dissect.Part).
@@ -51,7 +51,7 @@ type Trait struct {
 func CompileTraits(documents ...string) (*Knowledge, error) {
 	k := &Knowledge{}
 	for _, text := range append([]string{builtinTraits}, documents...) {
-		if len(text) > documentMax {
+		if len(text) > maxDocumentBytes {
 			return nil, errors.New("a document of traits has at most 1 MiB")
 		}
 		parsed, parseErr := yamltext.Parse([]byte(text))
@@ -76,7 +76,7 @@ func CompileTraits(documents ...string) (*Knowledge, error) {
 }
 
 // Size counts traits, members of families and cleared files.
-func (k *Knowledge) Size() int { return len(k.Traits) + len(k.members) + len(k.Harmless) }
+func (k *Knowledge) Size() int { return len(k.Traits) + len(k.familyHashes) + len(k.Harmless) }
 
 func (k *Knowledge) add(more *Knowledge) error {
 	for i, t := range more.Traits {
@@ -93,8 +93,8 @@ func (k *Knowledge) add(more *Knowledge) error {
 	words := 0
 	for _, t := range k.Traits {
 		words += len(slices.Concat(t.Words...))
-		if words > wordsMax {
-			return fmt.Errorf("traits have at most %d words in all: long lists are for indicators or YARA", wordsMax)
+		if words > maxTraitWords {
+			return fmt.Errorf("traits have at most %d words in all: long lists are for indicators or YARA", maxTraitWords)
 		}
 	}
 	for family, hashes := range more.Families {
@@ -104,7 +104,7 @@ func (k *Knowledge) add(more *Knowledge) error {
 				return fmt.Errorf("family %s: %.80q is not a TLSH; `fengsui file analyse` prints a file's TLSH",
 					family, text)
 			}
-			k.members = append(k.members, familyMember{family, h})
+			k.familyHashes = append(k.familyHashes, familyMember{family, h})
 		}
 	}
 	for _, sum := range more.Harmless {
@@ -152,14 +152,14 @@ func isSubset(some, all []string) bool {
 // that were split and concatenated with +, & or a dot.
 func normalizeScript(text []byte) []byte {
 	out := make([]byte, 0, len(text))
-	quoted := false // the last non-space byte was a quote
+	afterQuote := false // the last non-space byte was a quote
 	for i := 0; i < len(text); i++ {
 		c := text[i]
 		switch c {
 		case 0, ' ', '\t', '\r', '\n', '`', '^', '\\', '@':
 			continue
 		case '"', '\'':
-			quoted = true
+			afterQuote = true
 			continue
 		case '+', '&', '.':
 			// Drop a concatenation operator between two quotes, as in "po" + "wer". The second quote must follow within
@@ -167,7 +167,7 @@ func normalizeScript(text []byte) []byte {
 			end := min(len(text), i+1+8)
 			next := bytes.TrimLeft(text[i+1:end], " _\r\n")
 			quoteFollows := len(next) > 0 && (next[0] == '"' || next[0] == '\'')
-			if quoted && quoteFollows {
+			if afterQuote && quoteFollows {
 				i = end - len(next) - 1 // the next iteration reads the second quote
 				continue
 			}
@@ -180,7 +180,7 @@ func normalizeScript(text []byte) []byte {
 				}
 			}
 		}
-		quoted = false
+		afterQuote = false
 		if c >= 'A' && c <= 'Z' {
 			c += 'a' - 'A'
 		}
