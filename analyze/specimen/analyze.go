@@ -1,12 +1,13 @@
 // Package specimen statically analyzes a file sample, and returns a verdict, the reasons, and the malware family that
 // it resembles.
 //
-// Package dissect splits the file into parts. Knowledge, which is data, assigns weights to the facts and words in a
-// part. Weights add up along the path from the file to each nested part, counting each trait once, and the heaviest
-// path is the file's score. So a thousand members with one oddity each do not make an archive malicious.
+// Package dissect splits the file into parts, and finds their facts (notable properties) and words. Knowledge, which is
+// loaded as data, defines traits: suspicious combinations of facts and words, each with a weight. Weights add up along
+// the path from the file to each nested part, counting each trait once. The heaviest path is the file's score. So a
+// thousand members with one oddity each do not make an archive malicious.
 //
 // It is not a virus scanner. "Clean" means that the whole file was read and nothing known was found. Like dissect, it
-// must run in a process that may be killed.
+// parses hostile input, so it must run in a process that may be killed.
 package specimen
 
 import (
@@ -41,33 +42,38 @@ type Report struct {
 	Family  string `json:"family,omitempty"`
 	// Parts lists the file and its nested parts depth first, with the highest-scoring sibling first.
 	Parts []Part `json:"parts" doc:"the file, then what it holds, each followed by its own; the heaviest first"`
-	Count int    `json:"count" doc:"of parts, with those that are not listed"`
+	// Count is the total number of parts, including those beyond maxListedParts, which Parts omits.
+	Count int `json:"count" doc:"of parts, with those that are not listed"`
 }
 
 // Part is the file itself or an item nested in it.
 type Part struct {
-	Name    string   `json:"name"`
-	Depth   int      `json:"depth"`
-	Type    string   `json:"type"`
-	Size    int      `json:"size"`
-	SHA256  string   `json:"sha256"`
-	TLSH    string   `json:"tlsh,omitempty"`
+	Name   string `json:"name"`
+	Depth  int    `json:"depth"`
+	Type   string `json:"type"`
+	Size   int    `json:"size"`
+	SHA256 string `json:"sha256"`
+	// TLSH is a fuzzy hash, by which similar files are recognized.
+	TLSH string `json:"tlsh,omitempty"`
+	// Unread is the reason why the part was not read completely, if any.
 	Unread  string   `json:"unread,omitempty" doc:"why it was not read to its end: encrypted, damaged, too-large, too-deep, no-reader, limits"`
 	Reasons []Reason `json:"reasons,omitempty"`
 }
 
 // Reason is a trait that a part has.
 type Reason struct {
-	Trait     string   `json:"trait"`
-	Weight    int      `json:"weight"`
-	EN        string   `json:"en"`
-	ZH        string   `json:"zh"`
-	Technique string   `json:"technique,omitempty" doc:"of ATT&CK"`
-	Words     []string `json:"words,omitempty" doc:"those of the trait that were found"`
+	Trait     string `json:"trait"`
+	Weight    int    `json:"weight"`
+	EN        string `json:"en"`
+	ZH        string `json:"zh"`
+	Technique string `json:"technique,omitempty" doc:"of ATT&CK"`
+	// Words lists those of the trait's words that were found in the part.
+	Words []string `json:"words,omitempty" doc:"those of the trait that were found"`
 }
 
 // MainReason returns the reason with the highest weight, or the zero Reason if there is none.
 func (r *Report) MainReason() (heaviest Reason) {
+	// The reasons of each part are sorted by weight, highest first.
 	for _, p := range r.Parts {
 		if len(p.Reasons) > 0 && p.Reasons[0].Weight > heaviest.Weight {
 			heaviest = p.Reasons[0]
@@ -111,7 +117,7 @@ func (k *Knowledge) Analyze(name string, data []byte) Report {
 	return r
 }
 
-// Describe returns a Part with only its name, size and hash.
+// Describe returns a Part with only its name, size and hash. It keeps the last nameMax bytes of the name.
 func Describe(name string, data []byte) Part {
 	sum := sha256.Sum256(data)
 	// Replace control and bidirectional characters, because they could reorder the line that shows the name.
@@ -133,7 +139,8 @@ func (k *Knowledge) scorePart(p *dissect.Part, children []subtree) (tree subtree
 	// Describe is used here only to sanitize the type's text.
 	part.Type = Describe(p.Type[:min(len(p.Type), nameMax)], nil).Name
 	part.Depth = p.Depth
-	// Harmless lists the files that a person has cleared.
+	// Harmless lists the hashes of the files that a person has cleared. Such a part scores 0, and its children are
+	// ignored.
 	if slices.Contains(k.Harmless, part.SHA256) {
 		return subtree{parts: []Part{part}}
 	}

@@ -75,7 +75,7 @@ func CompileTraits(documents ...string) (*Knowledge, error) {
 	return k, nil
 }
 
-// Size counts traits, members of families and cleared files.
+// Size returns the total number of traits, hashes of known malware samples, and cleared files.
 func (k *Knowledge) Size() int { return len(k.Traits) + len(k.familyHashes) + len(k.Harmless) }
 
 func (k *Knowledge) add(more *Knowledge) error {
@@ -163,7 +163,7 @@ func normalizeScript(text []byte) []byte {
 			continue
 		case '+', '&', '.':
 			// Drop a concatenation operator between two quotes, as in "po" + "wer". The second quote must follow within
-			// 8 bytes.
+			// 8 bytes. Only spaces, line breaks and Visual Basic's line continuation "_" may precede it.
 			end := min(len(text), i+1+8)
 			next := bytes.TrimLeft(text[i+1:end], " _\r\n")
 			quoteFollows := len(next) > 0 && (next[0] == '"' || next[0] == '\'')
@@ -189,6 +189,7 @@ func normalizeScript(text []byte) []byte {
 	return out
 }
 
+// reasons returns a Reason for each trait that the part has.
 func (k *Knowledge) reasons(p *dissect.Part) (list []Reason) {
 	text := normalizeScript(p.Text)
 	for i := range k.Traits {
@@ -230,6 +231,7 @@ func (t *Trait) find(text []byte) ([]string, bool) {
 	return nil, false
 }
 
+// findAnywhere is like find, but ignores the distance between the words. text must be normalized.
 func (t *Trait) findAnywhere(text []byte) (words []string, ok bool) {
 	for i, list := range t.normalizedWords {
 		at := slices.IndexFunc(list, func(word []byte) bool { return bytes.Contains(text, word) })
