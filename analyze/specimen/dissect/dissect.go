@@ -97,13 +97,13 @@ func Facts() []string {
 }
 
 // Walk calls visit for every part of a file, in post-order.
-func Walk(name string, data []byte, visit func(*Part)) {
+func Walk(name string, data []byte, onPart func(*Part)) {
 	root := &Part{
 		Name: name,
 		Data: data,
-		job:  &job{fileSize: len(data), bytesLeft: unpackedMax, partsLeft: partsMax, onPart: visit},
+		job:  &job{fileSize: len(data), bytesLeft: unpackedMax, partsLeft: partsMax, onPart: onPart},
 	}
-	root.open()
+	root.analyze()
 }
 
 // runReader calls read, and marks the part as damaged if read fails or panics.
@@ -119,7 +119,7 @@ func (p *Part) runReader(read func(*Part) error) {
 }
 
 // analyze identifies and reads the part, including the parts inside it, and then passes it to the callback.
-func (p *Part) open() {
+func (p *Part) analyze() {
 	p.runReader(p.identify())
 	p.readAsScript()
 	p.checkName()
@@ -253,7 +253,7 @@ func (p *Part) addChild(child Part) {
 	p.job.partsLeft--
 	child.Depth = p.Depth + 1
 	child.job = p.job
-	child.open()
+	child.analyze()
 	isProgram := child.Kind == "pe" || child.Kind == "elf" || slices.Contains(child.Facts, "runnable")
 	isArchiveWithProgram := child.Kind == "archive" && slices.Contains(child.Facts, "carries-program")
 	p.addFactIf("carries-program", isProgram || isArchiveWithProgram)

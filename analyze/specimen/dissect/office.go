@@ -29,15 +29,15 @@ func readOLE(p *Part) error {
 		p.Unread = NoReader
 	}
 	var macros []byte
-	for _, d := range f.Directory {
+	for _, entry := range f.Directory {
 		const stream = 2
 		// Mse is the type of the directory entry. Only streams hold data.
-		if d.Header.Mse != stream || !p.canAddPart() {
+		if entry.Header.Mse != stream || !p.canAddPart() {
 			continue
 		}
-		data := f.GetStream(d.Index)
+		data := f.GetStream(entry.Index)
 		p.job.bytesLeft -= len(data)
-		switch name := strings.ToLower(d.Name); {
+		switch name := strings.ToLower(entry.Name); {
 		case name == "encryptedpackage":
 			p.markUnread(Encrypted)
 		// A fact is a named observation about the part, which detection rules use. This stream holds an Equation Editor
@@ -46,12 +46,12 @@ func readOLE(p *Part) error {
 			p.addFactIf("equation", true)
 		case name == "\x01ole10native":
 			// This stream holds an embedded file after a four-byte length.
-			p.readPackage(clampedSlice(data, 4, math.MaxInt))
+			p.readEmbeddedPackage(clampedSlice(data, 4, math.MaxInt))
 		case name == "package", name == "contents", strings.HasPrefix(name, "__substg1.0_37010102"):
 			// These streams hold an embedded document or an Outlook attachment.
-			p.addChild(Part{Name: d.Name, Data: data})
+			p.addChild(Part{Name: entry.Name, Data: data})
 		case name == "workbook", name == "book":
-			p.readWorkbook(data)
+			p.scanWorkbookRecords(data)
 		default:
 			// A VBA module is found by how its compressed source begins, not by the project's directory, which
 			// attackers falsify. The compressed stream starts three bytes before the match.
@@ -71,9 +71,9 @@ func readOLE(p *Part) error {
 	return nil
 }
 
-// readPackage opens a file that is embedded in a document. Its layout is: two bytes, label, path, eight bytes, another
+// readEmbeddedPackage opens a file that is embedded in a document. Its layout is: two bytes, label, path, eight bytes, another
 // path, length, content.
-func (p *Part) readPackage(b []byte) {
+func (p *Part) readEmbeddedPackage(b []byte) {
 	label, rest, _ := bytes.Cut(clampedSlice(b, 2, math.MaxInt), []byte{0})
 	_, rest, _ = bytes.Cut(rest, []byte{0})
 	_, rest, _ = bytes.Cut(clampedSlice(rest, 8, math.MaxInt), []byte{0})
@@ -84,8 +84,8 @@ func (p *Part) readPackage(b []byte) {
 	p.addChild(Part{Name: string(label), Data: clampedSlice(rest, 4, uint64(binary.LittleEndian.Uint32(rest)))})
 }
 
-// readWorkbook looks through the records of [MS-XLS] for sheets of Excel 4 macros, and for a password.
-func (p *Part) readWorkbook(b []byte) {
+// scanWorkbookRecords looks through the records of [MS-XLS] for sheets of Excel 4 macros, and for a password.
+func (p *Part) scanWorkbookRecords(b []byte) {
 	const filePass, boundSheet = 0x2f, 0x85
 	// Each record has a two-byte type and a two-byte length, followed by its data.
 	for ; len(b) >= 10; b = clampedSlice(b, 4+uint64(binary.LittleEndian.Uint16(b[2:])), math.MaxInt) {
@@ -112,7 +112,7 @@ func (p *Part) readOfficeXML(name string, data []byte) bool {
 	if !hasExtension(name, ".rels") && !bytes.Contains(data, []byte("instr")) {
 		return true
 	}
-	var fields strings.Builder // field instructions may be split over any number of runs
+	var instructions strings.Builder // field instructions may be split over any number of runs
 	decoder := xml.NewDecoder(bytes.NewReader(data))
 	inField := false
 	for {
@@ -128,28 +128,28 @@ func (p *Part) readOfficeXML(name string, data []byte) bool {
 			}
 			inField = t.Name.Local == "instrText"
 			if strings.HasPrefix(t.Name.Local, "fld") {
-				fields.WriteString(" " + attr["instr"])
+				instructions.WriteString(" " + attr["instr"])
 			}
 			if target := attr["Target"]; attr["TargetMode"] == "external" {
 				// These relationships make the document load their target. It is remote if it is a UNC path, or a URL
 				// that is not a local file.
-				loaded := slices.Contains([]string{"attachedtemplate", "oleobject", "frame", "subdocument"},
+				loadsTarget := slices.Contains([]string{"attachedtemplate", "oleobject", "frame", "subdocument"},
 					path.Base(attr["Type"]))
 				isUNC := strings.Contains(target, `\\`)
 				isRemoteURL := strings.Contains(target, "://") && !strings.HasPrefix(target, "file:///")
-				p.addFactIf("remote-object", loaded && (isUNC || isRemoteURL))
+				p.addFactIf("remote-object", loadsTarget && (isUNC || isRemoteURL))
 				p.Text = append(p.Text, target...)
 			}
 		case xml.CharData:
 			if inField {
-				fields.Write(bytes.ToLower(t))
+				instructions.Write(bytes.ToLower(t))
 			}
 		}
 	}
-	p.addFactIf("dde", slices.ContainsFunc(strings.Fields(fields.String()), func(w string) bool {
+	p.addFactIf("dde", slices.ContainsFunc(strings.Fields(instructions.String()), func(w string) bool {
 		return w == "dde" || w == "ddeauto"
 	}))
-	p.Text = append(p.Text, fields.String()...)
+	p.Text = append(p.Text, instructions.String()...)
 	return true
 }
 
@@ -172,7 +172,7 @@ func readRTF(p *Part) error {
 		p.addFactIf("equation", strings.HasPrefix(class, "equation."))
 		p.addFactIf("remote-object", strings.HasPrefix(class, "ole2link"))
 		if strings.HasPrefix(class, "package") {
-			p.readPackage(fields[3])
+			p.readEmbeddedPackage(fields[3])
 		} else {
 			p.addChild(Part{Name: fmt.Sprint("object ", i+1), Data: fields[3]})
 		}

@@ -75,12 +75,12 @@ func nextStream(b []byte) (before, data, rest []byte) {
 // property) of p. It returns up to the first 1000 names.
 func (p *Part) scanPDFNames(b []byte) (names []string) {
 	_, b, _ = bytes.Cut(b, []byte("/"))
-	for written := range bytes.SplitSeq(b, []byte("/")) {
-		if end := bytes.IndexAny(written, " \t\r\n\f\x00()<>[]{}%"); end >= 0 {
-			written = written[:end]
+	for rawName := range bytes.SplitSeq(b, []byte("/")) {
+		if end := bytes.IndexAny(rawName, " \t\r\n\f\x00()<>[]{}%"); end >= 0 {
+			rawName = rawName[:end]
 		}
 		// Decode #xx escapes, which can disguise a name such as /J#53.
-		pieces := strings.Split(string(written[:min(len(written), 64)]), "#")
+		pieces := strings.Split(string(rawName[:min(len(rawName), 64)]), "#")
 		name := pieces[0]
 		for _, piece := range pieces[1:] {
 			c, _ := hex.DecodeString(piece[:min(2, len(piece))])

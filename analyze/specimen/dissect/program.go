@@ -16,13 +16,13 @@ func hasHighEntropy(b []byte) bool {
 	for _, c := range b {
 		counts[c]++
 	}
-	bits := 0.0
+	entropy := 0.0
 	for _, n := range counts {
 		if share := float64(n) / float64(len(b)); n > 0 {
-			bits -= share * math.Log2(share)
+			entropy -= share * math.Log2(share)
 		}
 	}
-	return bits > 7.3
+	return entropy > 7.3
 }
 
 // peHeader returns the bytes after the PE signature of a Windows program, or nil if b does not begin one.
@@ -48,13 +48,13 @@ func readPE(p *Part) error {
 		// Entry is AddressOfEntryPoint, which lies 16 bytes into the optional header.
 		Entry uint32
 	}
-	head := peHeader(p.Data)
-	if _, err := binary.Decode(head, binary.LittleEndian, &h); err != nil {
+	afterSignature := peHeader(p.Data)
+	if _, err := binary.Decode(afterSignature, binary.LittleEndian, &h); err != nil {
 		return err
 	}
 	const fileHeaderSize, maxSections = 20, 96
 	sections := make([]pe.SectionHeader32, min(h.NumberOfSections, maxSections))
-	sectionTable := clampedSlice(head, fileHeaderSize+uint64(h.SizeOfOptionalHeader), math.MaxInt)
+	sectionTable := clampedSlice(afterSignature, fileHeaderSize+uint64(h.SizeOfOptionalHeader), math.MaxInt)
 	if _, err := binary.Decode(sectionTable, binary.LittleEndian, sections); err != nil {
 		return err
 	}

@@ -18,8 +18,8 @@ import (
 	"golang.org/x/net/html/charset"
 )
 
-// encodedMin is the shortest run of base64 that is decoded: enough for a web shell of one line.
-const encodedMin = 24
+// minEncodedBytes is the shortest run of base64 that is decoded: enough for a web shell of one line.
+const minEncodedBytes = 24
 
 // readText decodes the base64 and hexadecimal content of a script. Each decoded container or program becomes a child
 // part of p. All decoded text is joined into one further child part.
@@ -29,7 +29,7 @@ func readText(p *Part) error {
 	for at := 0; at < len(p.Text); at++ {
 		run := base64Run(p.Text[at:])
 		at += len(run)
-		if len(run) < encodedMin {
+		if len(run) < minEncodedBytes {
 			continue
 		}
 		// The error is ignored, because an extra final digit does not spoil the data before it.
