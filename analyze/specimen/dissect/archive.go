@@ -22,7 +22,8 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
-// unreadReason maps an error to the value for Part.Unread, the reason why a part was not read completely.
+// unreadReason maps an error to the value for Part.Unread, the reason why a part was not read completely. A Part is the
+// analysed file or an item nested in it.
 func unreadReason(err error) string {
 	var sevenZipErr *sevenzip.ReadError
 	switch {
@@ -36,13 +37,13 @@ func unreadReason(err error) string {
 }
 
 // readMember reads one file of an archive and adds it as a child of p. If p is an office document, its XML markup is
-// analysed directly instead. A Part is a file or an item nested in one, and its facts are the notable properties that
-// were found.
+// analysed directly instead.
 func (p *Part) readMember(name string, r io.Reader) {
 	if !utf8.ValidString(name) { // assume GB 18030, which Chinese Windows uses for file names
 		name, _ = simplifiedchinese.GB18030.NewDecoder().String(name)
 	}
-	// Record whether the member would be extracted outside the target directory.
+	// A fact is a notable property of a part. The fact "escapes" means that a member would be extracted outside the
+	// target directory.
 	p.addFactIf("escapes", strings.HasPrefix(path.Clean(strings.ReplaceAll(name, `\`, "/")), "../"))
 	data := p.unpack(r)
 	readAsMarkup := p.Kind == "document" && p.readOfficeXML(name, data)
@@ -79,7 +80,8 @@ func readZip(p *Part) error {
 	if slices.ContainsFunc(z.File, isDocumentMember) {
 		p.Kind = "document"
 	}
-	// Read the small members first, so that padding cannot use up the budget before the payload is reached.
+	// Each analysis has a budget of unpacked bytes and parts. Read the small members first, so that padding cannot use
+	// up that budget before the payload is reached.
 	slices.SortStableFunc(z.File, func(a, b *zip.File) int {
 		return cmp.Compare(a.UncompressedSize64, b.UncompressedSize64)
 	})
@@ -152,6 +154,7 @@ func readTar(p *Part) error {
 	})
 }
 
+// readCompressed reads a single compressed file. Its one member is named like the file, without the extension.
 func readCompressed(p *Part) error {
 	in := bytes.NewReader(p.Data)
 	p.openMember(strings.TrimSuffix(path.Base(p.Name), path.Ext(p.Name)), func() (io.ReadCloser, error) {

@@ -51,6 +51,7 @@ type Part struct {
 	job *job
 }
 
+// job holds the state that all parts of one file share: the remaining limits, and the callback.
 type job struct {
 	fileSize             int // in bytes
 	bytesLeft, partsLeft int
@@ -96,7 +97,7 @@ func Facts() []string {
 		packed writable-code odd-entry no-sections macros old-macros remote-object dde equation script starts-itself launches hidden-names`)
 }
 
-// Walk calls visit for every part of a file, in post-order.
+// Walk calls onPart for every part of a file, in post-order.
 func Walk(name string, data []byte, onPart func(*Part)) {
 	root := &Part{
 		Name: name,
@@ -126,8 +127,8 @@ func (p *Part) analyze() {
 	p.job.onPart(p)
 }
 
-// readAsScript reads a container again as text if its name or its first bytes are those of a script, because an
-// interpreter ignores the markers of a PDF or an archive.
+// readAsScript also reads a PDF, document, archive or mail as text, if its name or its first bytes are those of a
+// script. A file can be both, because an interpreter ignores the markers of the other format.
 func (p *Part) readAsScript() {
 	if !slices.Contains([]string{"pdf", "document", "archive", "mail"}, p.Kind) {
 		return
@@ -140,7 +141,7 @@ func (p *Part) readAsScript() {
 
 // identify sets the part's kind and type, and returns its reader.
 func (p *Part) identify() (read func(*Part) error) {
-	if p.Kind != "" { // set by its container
+	if p.Kind != "" { // the containing part has already set the kind, and such parts are text
 		return readText
 	}
 	p.Type = file.Identify(p.Data).Description
@@ -181,8 +182,8 @@ func (p *Part) identify() (read func(*Part) error) {
 	return read
 }
 
-// Worth reports, from its name and first bytes, whether a file can carry code and is worth analyzing. Images, pages and
-// styles, which are most traffic, are skipped.
+// Worth reports whether a file is worth analyzing because it can carry code. It decides from the name and the first
+// bytes. Images, web pages and style sheets, which make up most traffic, are skipped.
 func Worth(name string, firstBytes []byte) bool {
 	p := Part{Data: firstBytes}
 	p.identify()
@@ -225,19 +226,20 @@ func (p *Part) canAddPart() bool {
 	return false
 }
 
-// unpack reads as much as the limits allow. It keeps the data read before an error, because programs open damaged files
-// too.
+// unpack reads as much as the limits allow. It keeps the data read before an error, because a user's programs may open
+// a damaged file too.
 func (p *Part) unpack(r io.Reader) []byte {
 	limit := max(0, min(BytesMax, p.job.bytesLeft))
 	data, err := io.ReadAll(io.LimitReader(r, int64(limit)+1))
 	p.job.bytesLeft -= len(data)
 	if len(data) > limit {
 		p.markUnread(TooLarge)
-		// A file that has unpacked to over 200 times its size, and to over 1 MiB in this part, is a decompression bomb.
+		// The file is a decompression bomb if it has unpacked to over 200 times its size in total, and to over 1 MiB in
+		// this part.
 		totalUnpacked := unpackedMax - p.job.bytesLeft
 		if totalUnpacked/200 > p.job.fileSize && len(data) > 1<<20 {
 			p.addFactIf("bomb", true)
-			return data[:1<<20] // the rest is padding
+			return data[:1<<20] // keep only the start; the rest of a bomb is padding
 		}
 	} else if err != nil {
 		p.markUnread(unreadReason(err))
@@ -268,12 +270,15 @@ const (
 	documentExtensions = ".pdf .doc .docx .xls .xlsx .ppt .pptx .wps .et .ofd .txt .jpg .jpeg .png .gif .bmp .mp4"
 )
 
+// hasExtension reports whether name has one of the space-separated extensions. It ignores case, and any trailing
+// spaces, dots and underscores.
 func hasExtension(name, extensions string) bool {
 	return slices.Contains(strings.Fields(extensions), strings.ToLower(path.Ext(strings.TrimRight(name, " ._"))))
 }
 
-// checkName adds the facts that follow from the part's name. A name is false if it has a right-to-left override
-// (U+202E), or gives a program the extension of a document.
+// checkName adds the facts that follow from the part's name. "false-name" means that the name has a right-to-left
+// override (U+202E), or gives a program the extension of a document. "double-ending" means a name such as
+// report.pdf.exe.
 func (p *Part) checkName() {
 	runs := hasExtension(p.Name, runnableExtensions)
 	p.addFactIf("runnable", runs)

@@ -14,6 +14,9 @@ import (
 )
 
 // readOLE reads a compound file: an older document, an installer, or the macros of a newer document.
+//
+// A Part is a file, or an item nested in one. The functions in this file add the items that they find as children of
+// the part, and record facts about it. A fact is a named observation that detection rules use.
 func readOLE(p *Part) error {
 	f, err := oleparse.NewOLEFile(p.Data)
 	if err != nil {
@@ -36,12 +39,12 @@ func readOLE(p *Part) error {
 			continue
 		}
 		data := f.GetStream(entry.Index)
+		// Count the stream against the limit on the bytes that are unpacked from the whole file.
 		p.job.bytesLeft -= len(data)
 		switch name := strings.ToLower(entry.Name); {
 		case name == "encryptedpackage":
 			p.markUnread(Encrypted)
-		// A fact is a named observation about the part, which detection rules use. This stream holds an Equation Editor
-		// object.
+		// This stream holds an Equation Editor object.
 		case name == "equation native":
 			p.addFactIf("equation", true)
 		case name == "\x01ole10native":
@@ -67,12 +70,14 @@ func readOLE(p *Part) error {
 		}
 	}
 	p.addFactIf("macros", len(macros) > 0)
+	// addChild ignores a part without data.
 	p.addChild(Part{Name: "VBA", Kind: "macro", Type: "VBA source", Data: macros})
 	return nil
 }
 
-// readEmbeddedPackage opens a file that is embedded in a document. Its layout is: two bytes, label, path, eight bytes, another
-// path, length, content.
+// readEmbeddedPackage adds the file in an OLE Package object as a child. The object consists of two bytes, a label, a
+// path, eight bytes, another path, a four-byte length and the content. The label and the paths end with a zero byte. If
+// the object is malformed, its bytes are searched for an embedded program or archive (carve).
 func (p *Part) readEmbeddedPackage(b []byte) {
 	label, rest, _ := bytes.Cut(clampedSlice(b, 2, math.MaxInt), []byte{0})
 	_, rest, _ = bytes.Cut(rest, []byte{0})
@@ -87,26 +92,29 @@ func (p *Part) readEmbeddedPackage(b []byte) {
 // scanWorkbookRecords looks through the records of [MS-XLS] for sheets of Excel 4 macros, and for a password.
 func (p *Part) scanWorkbookRecords(b []byte) {
 	const filePass, boundSheet = 0x2f, 0x85
-	// Each record has a two-byte type and a two-byte length, followed by its data.
+	// Each record has a two-byte type and a two-byte length, followed by its data. The loop needs 10 bytes, because it
+	// reads b[9].
 	for ; len(b) >= 10; b = clampedSlice(b, 4+uint64(binary.LittleEndian.Uint16(b[2:])), math.MaxInt) {
 		switch binary.LittleEndian.Uint16(b) {
 		case filePass:
 			p.markUnread(Encrypted)
 			return
 		case boundSheet:
-			// Sheet type 1 is an Excel 4 macro sheet.
+			// This record describes a sheet, and b[9] is the sheet's type. Type 1 is an Excel 4 macro sheet.
 			p.addFactIf("old-macros", b[9] == 1)
 		}
 	}
 }
 
-// readOfficeXML extracts facts from a member that is the markup of an XML-based document, and reports whether it was.
-// The document's prose is not treated as code, whatever it mentions.
+// readOfficeXML examines one member of a zip archive. If the member is XML markup of a document, it extracts facts from
+// it and returns true. It adds only external targets and field instructions to p.Text, the text that is searched for
+// suspicious words. The document's prose is left out, because it is not code.
 func (p *Part) readOfficeXML(name string, data []byte) bool {
 	p.addFactIf("old-macros", strings.Contains(name, "macrosheets/"))
 	if !hasExtension(name, ".xml .rels") || !bytes.HasPrefix(bytes.TrimLeft(data, "\ufeff \r\n"), []byte("<")) {
 		return false
 	}
+	// A spreadsheet declares a DDE link in the element ddeLink.
 	p.addFactIf("dde", bytes.Contains(data, []byte("ddeLink ")))
 	// Only relationships and field instructions are of interest, so other markup need not be parsed.
 	if !hasExtension(name, ".rels") && !bytes.Contains(data, []byte("instr")) {
@@ -127,6 +135,7 @@ func (p *Part) readOfficeXML(name string, data []byte) bool {
 				attr[a.Name.Local] = strings.ToLower(a.Value)
 			}
 			inField = t.Name.Local == "instrText"
+			// fldSimple has its instruction in an attribute. fldChar has none, and adds only a separating space.
 			if strings.HasPrefix(t.Name.Local, "fld") {
 				instructions.WriteString(" " + attr["instr"])
 			}
@@ -160,6 +169,7 @@ func readRTF(p *Part) error {
 	p.addFactIf("starts-itself", bytes.Contains(p.Data, []byte(`\objupdate`)))
 	p.addFactIf("dde", bytes.Contains(p.Data, []byte("DDEAUTO")))
 	p.addFactIf("remote-object", bytes.Contains(p.Data, []byte(`\template http`)))
+	// The hexadecimal data of each object follows the control word \objdata.
 	for i, text := range bytes.SplitN(p.Data, []byte(`\objdata`), partsMax)[1:] {
 		var fields [4][]byte // class, topic, item, data
 		// After 8 bytes of version and format, each field has a four-byte length followed by its content.

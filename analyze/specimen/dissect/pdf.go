@@ -20,6 +20,8 @@ func readPDF(p *Part) error {
 	for n := 1; len(rest) > 0 && p.canAddPart(); n++ {
 		var before, data []byte
 		before, data, rest = nextStream(rest)
+		// Record the facts from all objects before the stream. The second scan, below, gets only the stream's own
+		// names.
 		p.scanPDFNames(before)
 		text = append(text, before...)
 		// The stream's own dictionary follows the last obj keyword.
@@ -32,6 +34,7 @@ func readPDF(p *Part) error {
 		if (isImage || isFont) && !slices.Contains(names, "ObjStm") && !slices.Contains(names, "EmbeddedFile") {
 			continue
 		}
+		// The line end before the endstream keyword is not part of an unencoded stream's data.
 		if !slices.Contains(names, "Filter") {
 			data = bytes.TrimSuffix(bytes.TrimSuffix(data, []byte("\n")), []byte("\r"))
 		}
@@ -48,7 +51,7 @@ func readPDF(p *Part) error {
 		bytesLeft := max(0, BytesMax-len(text))
 		text = append(text, data[:min(len(data), bytesLeft)]...)
 	}
-	// search the text only if the PDF has active content
+	// p.Text is the text that is searched later. Set it only if the PDF has active content.
 	if slices.Contains(p.Facts, "script") || slices.Contains(p.Facts, "launches") {
 		p.Text = text
 	}
@@ -97,18 +100,20 @@ func (p *Part) scanPDFNames(b []byte) (names []string) {
 		case "Launch":
 			p.addFactIf("launches", true)
 		case "Encrypt":
-			p.Unread = Encrypted // overrides Damaged, since encrypted streams look damaged
+			p.Unread = Encrypted // replaces any earlier reason, since encrypted streams look damaged
 		case "JavaScript", "EmbeddedFile":
-			// These names matter only if they are disguised.
+			// These names are no fact in themselves. They count only if they are disguised, which is checked below.
 		default:
 			continue
 		}
-		// One of the names above was written with escapes.
+		// The name is one of those listed above. It is disguised if it was written with escapes.
 		p.addFactIf("hidden-names", len(pieces) > 1)
 	}
 	return names
 }
 
+// applyPDFFilters decodes a stream with the filters among names, in order. For a filter that is not supported, it
+// records in p.Unread that the part was not read completely.
 func (p *Part) applyPDFFilters(names []string, data []byte) []byte {
 	for _, name := range names {
 		switch name {

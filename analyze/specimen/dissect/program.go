@@ -9,8 +9,8 @@ import (
 	"math"
 )
 
-// hasHighEntropy reports whether bytes are as evenly distributed as only compression or encryption makes them. Machine
-// code has about 6.5 bits per byte.
+// hasHighEntropy reports whether b looks compressed or encrypted, which means an entropy above 7.3 bits per byte.
+// Machine code has about 6.5.
 func hasHighEntropy(b []byte) bool {
 	var counts [256]int
 	for _, c := range b {
@@ -37,9 +37,12 @@ func peHeader(b []byte) []byte {
 	return nil
 }
 
-// readPE records the suspicious traits of a Windows program. It reads only the headers, and does so as leniently as
-// Windows, because packers write values that debug/pe rejects. The import table is not parsed. Instead the whole file
-// becomes p.Text, which is later searched for words such as the names of imported functions.
+// readPE examines a Windows program. p is a file, or an item nested in one. Each suspicious trait is recorded on p as a
+// fact, a short label such as "packed".
+//
+// readPE reads only the headers. It does so as leniently as Windows, because packers write values that debug/pe
+// rejects. The import table is not parsed. Instead the whole file becomes p.Text, which is later searched for words
+// such as the names of imported functions.
 func readPE(p *Part) error {
 	p.Text = p.Data
 	var h struct {
@@ -65,6 +68,7 @@ func readPE(p *Part) error {
 		p.addFactIf("writable-code", executable && writable)
 		// An empty section that is writable and executable is space for unpacked code.
 		p.addFactIf("packed", executable && writable && s.SizeOfRawData == 0 && s.VirtualSize > 0)
+		// This section holds the entry point. If it is writable or has high entropy, the program is probably packed.
 		if h.Entry >= s.VirtualAddress && h.Entry-s.VirtualAddress < max(s.VirtualSize, s.SizeOfRawData) {
 			entryInCode = executable
 			p.addFactIf("packed",
@@ -77,6 +81,7 @@ func readPE(p *Part) error {
 	return nil
 }
 
+// readELF is like readPE, for an ELF program. It examines the executable segments among the first 32.
 func readELF(p *Part) error {
 	p.Text = p.Data
 	f, err := elf.NewFile(bytes.NewReader(p.Data))
@@ -97,9 +102,9 @@ func readELF(p *Part) error {
 // installer's tail. It adds everything from there to the end of b as a child of p. Any further embedded files are found
 // when that child is dissected in turn.
 func (p *Part) carve(b []byte) {
-	// A file that is nested too deeply is reported as a decompression bomb, so stop well before a long chain of
-	// embedded files reaches that depth. The word search loses nothing, because the text of the outermost file includes
-	// the embedded files.
+	// A file that is nested more than depthMax deep is reported as a decompression bomb. Stop at half that depth, so
+	// that a long chain of embedded files does not cause such a report. The search for words loses nothing, because the
+	// text of the outermost file includes the embedded files.
 	if p.Depth >= depthMax/2 {
 		return
 	}

@@ -18,11 +18,11 @@ import (
 	"golang.org/x/net/html/charset"
 )
 
-// minEncodedBytes is the shortest run of base64 that is decoded: enough for a web shell of one line.
+// minEncodedBytes is the length of the shortest run of base64 that is decoded: enough for a web shell of one line.
 const minEncodedBytes = 24
 
-// readText decodes the base64 and hexadecimal content of a script. Each decoded container or program becomes a child
-// part of p. All decoded text is joined into one further child part.
+// readText decodes the base64 and hexadecimal content of a script. A part is a file or an item nested in one. Each
+// decoded container or program becomes a child part of p. All decoded text is joined into one further child part.
 func readText(p *Part) error {
 	p.Text = stripNULs(p.Data)
 	var decoded []byte
@@ -78,6 +78,7 @@ func base64Run(b []byte) []byte {
 		// Setting bit 0x20 converts a letter to lower case, and '/' directly precedes '0' in ASCII.
 		case c|0x20 >= 'a' && c|0x20 <= 'z', c >= '/' && c <= '9', c == '+':
 			lineLen++
+		// A carriage return at the end of a wrapped line belongs to the run, but is not counted as a digit.
 		case c == '\r' && lineLen >= 60:
 		case c == '\n' && lineLen >= 60 && lineLen%4 == 0:
 			lineLen = 0
@@ -131,6 +132,7 @@ func readMail(p *Part) error {
 	return p.readEntity(textproto.MIMEHeader(m.Header), m.Body, 0)
 }
 
+// readEntity adds the content of a MIME entity to p as a child part. It descends into multipart entities.
 func (p *Part) readEntity(h textproto.MIMEHeader, body io.Reader, depth int) error {
 	// The error is ignored: an entity without a type is identified by its bytes, like any other.
 	media, params, _ := mime.ParseMediaType(h.Get("Content-Type"))
@@ -157,6 +159,8 @@ func (p *Part) readEntity(h textproto.MIMEHeader, body io.Reader, depth int) err
 		body = quotedprintable.NewReader(body)
 	}
 	_, disposition, _ := mime.ParseMediaType(h.Get("Content-Disposition"))
+	// Name the child after the attachment, or else after its media type. A name that cannot be decoded is used as it
+	// is.
 	name := cmp.Or(disposition["filename"], params["name"], media)
 	decodedName, _ := (&mime.WordDecoder{CharsetReader: charset.NewReaderLabel}).DecodeHeader(name)
 	p.readMember(cmp.Or(decodedName, name), body)
