@@ -52,8 +52,8 @@ func Merge(findings []Finding) []Vulnerability {
 			if findingsByIssue[key] == nil {
 				findingsByIssue[key] = map[socket][]int{}
 			}
-			at := socket{f.Port, f.Protocol}
-			findingsByIssue[key][at] = append(findingsByIssue[key][at], i)
+			sock := socket{f.Port, f.Protocol}
+			findingsByIssue[key][sock] = append(findingsByIssue[key][sock], i)
 		}
 	}
 	merged := make([]Vulnerability, 0, len(findingsByIssue))
@@ -64,14 +64,14 @@ func Merge(findings []Finding) []Vulnerability {
 			portless = sockets[socket{}]
 			delete(sockets, socket{})
 		}
-		for at, members := range sockets {
+		for sock, indexes := range sockets {
 			v := Vulnerability{
 				Host:     key.host,
-				Port:     at.port,
-				Protocol: at.protocol,
+				Port:     sock.port,
+				Protocol: sock.protocol,
 				ID:       key.id,
 				Subject:  key.subject,
-				Findings: slices.Concat(members, portless),
+				Findings: slices.Concat(indexes, portless),
 			}
 			v.summarize(findings)
 			merged = append(merged, v)
@@ -118,16 +118,16 @@ func addressesByName(findings []Finding) map[string]string {
 func issueKeys(f Finding, host string) []issueKey {
 	isCVE := func(id string) bool { return strings.HasPrefix(id, "CVE-") }
 	hasCVE := slices.ContainsFunc(f.IDs, isCVE)
-	var all []issueKey
+	var keys []issueKey
 	for _, id := range f.IDs {
 		if isCVE(id) || !hasCVE { // a national ID next to a CVE is an alias of it
-			all = append(all, issueKey{host: host, id: id})
+			keys = append(keys, issueKey{host: host, id: id})
 		}
 	}
-	if all == nil {
+	if keys == nil {
 		return []issueKey{{host: host, subject: subject(f)}}
 	}
-	return all
+	return keys
 }
 
 // topics match issues without an ID that many scanners report, each in its own words.
