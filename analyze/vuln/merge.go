@@ -13,7 +13,7 @@ type Vulnerability struct {
 	Port     uint16   `json:"port,omitempty"`
 	Protocol string   `json:"protocol,omitempty"`
 	ID       string   `json:"id,omitempty"`
-	Subject  string   `json:"-"` // identifies it if it has no ID
+	Subject  string   `json:"-"` // identifies the vulnerability if it has no ID; see subject
 	Title    string   `json:"title"`
 	Severity Severity `json:"severity"` // the highest that any tool reported
 	Status   Status   `json:"status"`
@@ -58,7 +58,8 @@ func Merge(findings []Finding) []Vulnerability {
 	}
 	merged := make([]Vulnerability, 0, len(findingsByIssue))
 	for key, sockets := range findingsByIssue {
-		// If the issue has one port and also findings without a port, add those to that port's vulnerability.
+		// Findings without a port are stored under the zero socket. If the issue has exactly one other socket, add them
+		// to that socket's vulnerability. If neither of two sockets is the zero one, nothing changes.
 		var portless []int
 		if len(sockets) == 2 {
 			portless = sockets[socket{}]
@@ -83,6 +84,8 @@ func Merge(findings []Finding) []Vulnerability {
 	return merged
 }
 
+// summarize fills in v from its findings. The title is the first one that is not just the ID. The status is Open if any
+// finding is open.
 func (v *Vulnerability) summarize(findings []Finding) {
 	for _, i := range v.Findings {
 		f := &findings[i]
@@ -115,6 +118,7 @@ func addressesByName(findings []Finding) map[string]string {
 	return addresses
 }
 
+// issueKeys returns one key for each issue that f reports on host.
 func issueKeys(f Finding, host string) []issueKey {
 	isCVE := func(id string) bool { return strings.HasPrefix(id, "CVE-") }
 	hasCVE := slices.ContainsFunc(f.IDs, isCVE)
