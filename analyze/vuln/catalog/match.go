@@ -16,7 +16,7 @@ import (
 const Tool = "cpe"
 
 // productAliases maps the names used by banners, packages and older CPEs to NVD's vendor and product.
-var productAliases = invert(map[string]string{
+var productAliases = indexByAlias(map[string]string{
 	"apache:http_server":                "apache apache2 httpd apache_httpd apache_http_server",
 	"apache:log4j":                      "log4j log4j2 log4j-core liblog4j2-java",
 	"apache:shiro":                      "shiro shiro-core",
@@ -37,13 +37,13 @@ var productAliases = invert(map[string]string{
 	"tukaani:xz":                              "xz xz-utils liblzma5",
 })
 
-func invert(names map[string]string) map[string]product {
+func indexByAlias(aliasesByProduct map[string]string) map[string]product {
 	products := map[string]product{}
-	for canonical, others := range names {
+	for canonical, aliases := range aliasesByProduct {
 		vendor, name, _ := strings.Cut(canonical, ":")
-		for other := range strings.FieldsSeq(others) {
+		for alias := range strings.FieldsSeq(aliases) {
 			// "a" is the CPE part for applications.
-			products[other] = product{"a", vendor, name}
+			products[alias] = product{"a", vendor, name}
 		}
 	}
 	return products
@@ -110,10 +110,10 @@ func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
 	if installed.vendor == "" {
 		installed.vendor = vendorOf(rules)
 	}
-	done := map[string]bool{}
+	matchedIDs := map[string]bool{}
 	for _, r := range rules {
 		otherVendor := r.vendor != "" && r.vendor != installed.vendor
-		if done[r.id] || otherVendor {
+		if matchedIDs[r.id] || otherVendor {
 			continue
 		}
 		reason, ok := r.match(installed)
@@ -121,7 +121,7 @@ func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
 			continue
 		}
 		e := c.Entry(r.id)
-		done[r.id] = true
+		matchedIDs[r.id] = true
 		findings = append(findings, vuln.Finding{
 			Tool:        Tool,
 			Title:       reason,
@@ -175,15 +175,15 @@ func (c *Catalog) Match(findings []vuln.Finding) ([]vuln.Finding, error) {
 		port               uint16
 	}
 	var matches []vuln.Finding
-	done := map[matchKey]bool{}
+	reported := map[matchKey]bool{}
 	for _, f := range findings {
 		for _, p := range f.Products() {
 			for _, m := range c.Affecting(p) {
 				key := matchKey{host: f.Host.String(), protocol: f.Protocol, id: m.IDs[0], port: f.Port}
-				if !done[key] {
+				if !reported[key] {
 					m.Evidence = f.Tool + " saw " + p.CPE
 					m.Seen = f.Seen
-					done[key] = true
+					reported[key] = true
 					matches = append(matches, m)
 				}
 			}

@@ -61,9 +61,9 @@ type nvdNode struct {
 	}
 }
 
-// metric chooses the primary score, else NVD's own, else any. Ties go to CVSS 3.1, 3.0, 4.0 and 2, in that order. The
+// bestMetric chooses the primary score, else NVD's own, else any. Ties go to CVSS 3.1, 3.0, 4.0 and 2, in that order. The
 // order in the file is irrelevant.
-func (r *nvdRecord) metric() (best nvdMetric) {
+func (r *nvdRecord) bestMetric() (best nvdMetric) {
 	bestPriority := 0
 	for _, m := range slices.Concat(r.Metrics.CVSSMetricV31, r.Metrics.CVSSMetricV30, r.Metrics.CVSSMetricV40,
 		r.Metrics.CVSSMetricV2) {
@@ -85,7 +85,7 @@ func (r *nvdRecord) metric() (best nvdMetric) {
 
 // entry converts the record to an Entry, and adds the parts that it cannot use to losses.
 func (r *nvdRecord) entry(losses *document.Losses) Entry {
-	cvss := r.metric().CVSSData
+	cvss := r.bestMetric().CVSSData
 	e := Entry{
 		ID:        strings.ToUpper(r.ID),
 		Exploited: r.CISAExploitAdd != "",

@@ -35,12 +35,12 @@ func (c *Catalog) Read(r io.Reader) ([]document.Loss, error) {
 	}
 	// The entries are about to change, so have the index of affected versions rebuilt on its next use.
 	c.rangesByProduct = sync.OnceValue(c.compile)
-	switch start := bytes.TrimPrefix(head, []byte("\ufeff")); {
-	case oldNVDPrefix.Match(start):
+	switch headWithoutBOM := bytes.TrimPrefix(head, []byte("\ufeff")); {
+	case oldNVDPrefix.Match(headWithoutBOM):
 		return nil, errOldNVD
-	case nvdPrefix.Match(start):
+	case nvdPrefix.Match(headWithoutBOM):
 		// skip the byte order mark; it is already buffered, so this cannot fail
-		_, _ = in.Discard(len(head) - len(start))
+		_, _ = in.Discard(len(head) - len(headWithoutBOM))
 		return c.readNVD(in)
 	}
 	file, err := document.ReadText(in, document.Limits{Bytes: document.UntrustedLimits().Bytes, Values: fileValuesMax})
