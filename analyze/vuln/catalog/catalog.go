@@ -17,7 +17,8 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// Entry holds the data on one vulnerability.
+// Entry holds the data on one vulnerability. Alias is the ID that a Chinese national database, such as CNVD or CNNVD,
+// gives to the same CVE.
 type Entry struct {
 	ID            string        `json:"id"`
 	Alias         string        `json:"alias,omitempty" doc:"the national number of a CVE"`
@@ -32,24 +33,28 @@ type Entry struct {
 	Exploited     bool          `json:"exploited,omitempty"`
 	EPSS          float64       `json:"epss,omitempty"`
 	Affects       []Range       `json:"affects,omitempty"`
-	// Of two entries with the same ID and a Modified time, the later replaces the earlier. Entries without one are
-	// merged on top of it.
+	// Modified decides how entries with the same ID are combined. Among those that have a Modified time, only the
+	// latest is kept. Entries without a Modified time are supplements, and their fields are merged over that latest
+	// entry.
 	Modified time.Time `json:"modified,omitzero" doc:"of two entries with this the later replaces the earlier; those without add to it"`
 }
 
 // Range gives the affected versions of a product. From and UpTo are inclusive bounds, and After and Before are
 // exclusive. Without bounds, all versions are affected.
 type Range struct {
-	Product     string `json:"product" doc:"a CPE, or a name"`
-	From        string `json:"from,omitempty"`
-	After       string `json:"after,omitempty"`
-	UpTo        string `json:"up_to,omitempty"`
-	Before      string `json:"before,omitempty"`
-	Conditional bool   `json:"conditional,omitempty" doc:"only together with another product, which is not checked"`
+	Product string `json:"product" doc:"a CPE, or a name"`
+	From    string `json:"from,omitempty"`
+	After   string `json:"after,omitempty"`
+	UpTo    string `json:"up_to,omitempty"`
+	Before  string `json:"before,omitempty"`
+	// Conditional means that the product is affected only in combination with another product. Matching does not check
+	// for that other product.
+	Conditional bool `json:"conditional,omitempty" doc:"only together with another product, which is not checked"`
 }
 
-// Package is this program's own file format for vulnerabilities. With a title it is a warning package (预警包), which also
-// lists the rules and indicators that detect attacks on them.
+// Package is this program's own file format for vulnerabilities. If it has a Title, it is a warning package (预警包),
+// which announces the vulnerabilities under the warning number in Warning. Rules and Indicators then list the detection
+// rules and indicators that detect attacks on them.
 type Package struct {
 	Title      string   `json:"title,omitempty"`
 	Warning    string   `json:"warning,omitempty" doc:"the number of the warning"`
@@ -150,9 +155,10 @@ func (c *Catalog) entries(yield func(*Entry) bool) {
 	}
 }
 
-// Write writes the catalog as one Package, with one vulnerability per line. Unused data of the source files is left
-// out.
+// Write writes the catalog as one Package, with one vulnerability per line. It writes only the fields of Entry, and so
+// omits any other data that the source files had.
 func (c *Catalog) Write(w io.Writer) error {
+	// The opening of the JSON document precedes the first entry, and a comma precedes each later one.
 	separator := "{\"flaws\":[\n"
 	for e := range c.entries {
 		line, err := json.Marshal(e)

@@ -9,6 +9,8 @@ import (
 	"strings"
 )
 
+// product identifies a product as a CPE name does. part is "a" for an application, "o" for an operating system and "h"
+// for hardware.
 type product struct{ part, vendor, name string }
 
 // cpe holds the parts of a CPE name that scanners can observe. An empty version or update means any.
@@ -50,7 +52,7 @@ func parseCPE(text string) (cpe, bool) {
 // release returns the version and update together, as banners have them: 7.4p1.
 func (c cpe) release() string { return strings.TrimRight(c.version+" "+c.update, " -") }
 
-// rule is a Range, ready to be matched.
+// rule is a Range of affected versions, together with the parsed CPE of its product. id is the ID of the vulnerability.
 type rule struct {
 	cpe
 	*Range
@@ -66,8 +68,10 @@ func (r rule) match(observed cpe) (reason string, ok bool) {
 	if observed.version == "-" && r.version != "-" {
 		return "", false
 	}
+	// version is the observed version without OpenSSH's suffix: 7.4 for 7.4p1.
 	version := opensshPortable.ReplaceAllString(observed.version, "$1")
 	var reasons []string
+	// The rule names one exact version. If it names no update, every update of that version matches.
 	if r.version != "" {
 		matchesAnyUpdate := r.update == "" && compareVersions(version, r.version) == 0
 		if !matchesAnyUpdate && compareVersions(observed.release(), r.release()) != 0 {
@@ -90,6 +94,7 @@ func (r rule) match(observed cpe) (reason string, ok bool) {
 			continue
 		}
 		order := compareVersions(version, b.limit)
+		// If the limit itself has OpenSSH's suffix, compare the observed version with its suffix too.
 		if opensshPortable.MatchString(b.limit) {
 			order = compareVersions(observed.release(), b.limit)
 		}
@@ -125,8 +130,9 @@ func compareVersions(a, b string) int {
 
 var prereleases = []string{"dev", "alpha", "beta", "milestone", "pre", "rc"}
 
-// versionPart returns part i with a rank, so that parts of equal rank compare as text. The ranks are, in order:
-// prereleases, absent or zero, letters, and numbers by their length.
+// versionPart returns part i of a version without leading zeros, and its rank. Parts are ordered by rank first, and as
+// text if their ranks are equal. From lowest to highest, the ranks are: prerelease words, an absent or zero part, other
+// letters, and numbers by their count of digits.
 func versionPart(parts []string, i int) (part string, rank int) {
 	if i < len(parts) {
 		part = strings.TrimLeft(parts[i], "0")

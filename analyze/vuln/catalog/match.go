@@ -37,6 +37,7 @@ var productAliases = indexByAlias(map[string]string{
 	"tukaani:xz":                              "xz xz-utils liblzma5",
 })
 
+// indexByAlias turns a map from "vendor:product" to space-separated aliases into a map from each alias to its product.
 func indexByAlias(aliasesByProduct map[string]string) map[string]product {
 	products := map[string]product{}
 	for canonical, aliases := range aliasesByProduct {
@@ -49,7 +50,8 @@ func indexByAlias(aliasesByProduct map[string]string) map[string]product {
 	return products
 }
 
-// identify reads a CPE or a bare name, whose vendor may stay unknown.
+// identify parses text, which is either a CPE or a bare product name, and replaces a known alias with NVD's vendor and
+// product. For a bare name that is not an alias, the vendor is left empty.
 func identify(text string) cpe {
 	c, _ := parseCPE(text)
 	key := c.vendor + ":" + c.name
@@ -100,6 +102,7 @@ func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
 	}
 	if parts := packageVersion.FindStringSubmatch(p.Version); parts != nil {
 		installed.version = cmp.Or(installed.version, strings.ToLower(parts[1]))
+		// A suffix marks a distribution's package, which may contain a backported fix.
 		if parts[2] != "" {
 			caveat = "; its distribution may have mended it"
 		}
@@ -143,8 +146,9 @@ func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
 	return findings
 }
 
-// vendorOf picks the vendor for a bare product name: GNU or a vendor named after the product, or else the only one.
-// Plug-ins are never chosen.
+// vendorOf picks the vendor for a bare product name, from the rules for that name. It prefers GNU or a vendor that is
+// named after the product. Otherwise it returns the vendor if the rules name only one, and "" if they name several.
+// Rules for plug-ins, which run inside other software, are ignored.
 func vendorOf(rules []rule) string {
 	var vendors []string
 	for _, r := range rules {

@@ -61,8 +61,8 @@ type nvdNode struct {
 	}
 }
 
-// bestMetric chooses the primary score, else NVD's own, else any. Ties go to CVSS 3.1, 3.0, 4.0 and 2, in that order. The
-// order in the file is irrelevant.
+// bestMetric returns the primary score if there is one, else NVD's own, else any other. It ignores scores outside the
+// range 0 to 10. Ties go to CVSS 3.1, 3.0, 4.0 and 2, in that order.
 func (r *nvdRecord) bestMetric() (best nvdMetric) {
 	bestPriority := 0
 	for _, m := range slices.Concat(r.Metrics.CVSSMetricV31, r.Metrics.CVSSMetricV30, r.Metrics.CVSSMetricV40,
@@ -83,7 +83,8 @@ func (r *nvdRecord) bestMetric() (best nvdMetric) {
 	return best
 }
 
-// entry converts the record to an Entry, and adds the parts that it cannot use to losses.
+// entry converts the record to an Entry. It adds the parts that it cannot use to losses, the report of data that an
+// import has left out.
 func (r *nvdRecord) entry(losses *document.Losses) Entry {
 	cvss := r.bestMetric().CVSSData
 	e := Entry{
@@ -104,10 +105,12 @@ func (r *nvdRecord) entry(losses *document.Losses) Entry {
 			losses.Add("configuration", "says what is not affected", e.ID)
 			continue
 		}
+		// With AND, a product is vulnerable only in combination with another product.
 		conditional := c.Operator == "AND" ||
 			slices.ContainsFunc(c.Nodes, func(n nvdNode) bool { return n.Operator == "AND" })
 		for _, n := range c.Nodes {
 			for _, m := range n.CPEMatch {
+				// Remove the trailing wildcard fields from the CPE name.
 				name := strings.TrimRight(m.Criteria, ":*")
 				if _, ok := parseCPE(name); !ok {
 					losses.Add("product", "not a CPE", e.ID)
@@ -195,7 +198,8 @@ func (c *Catalog) readNVD(from io.Reader) ([]document.Loss, error) {
 	}
 }
 
-// readPage reads the members of an object and its end.
+// readPage reads the rest of a top-level object, whose opening brace has been read. It imports the list of records, and
+// skips all other members.
 func (s *nvdStream) readPage() error {
 	for s.decoder.More() {
 		key, err := s.decoder.Token()
@@ -225,6 +229,7 @@ func (s *nvdStream) readRecords() error {
 			CVE *nvdRecord
 		}
 		err := s.decoder.Decode(&item)
+		// After a field of the wrong type the decoder can continue, so only this record is lost.
 		typeErr, malformed := errors.AsType[*json.UnmarshalTypeError](err)
 		if err != nil && !malformed {
 			return err

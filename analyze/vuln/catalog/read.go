@@ -33,7 +33,8 @@ func (c *Catalog) Read(r io.Reader) ([]document.Loss, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The entries are about to change, so have the index of affected versions rebuilt on its next use.
+	// The entries are about to change, so have the index of affected versions, which compile builds, rebuilt on its
+	// next use.
 	c.rangesByProduct = sync.OnceValue(c.compile)
 	switch headWithoutBOM := bytes.TrimPrefix(head, []byte("\ufeff")); {
 	case oldNVDPrefix.Match(headWithoutBOM):
@@ -77,8 +78,11 @@ func gunzipAndPeek(r io.Reader) (in *bufio.Reader, head []byte, err error) {
 
 func isCVE(id string) bool { return strings.HasPrefix(id, "CVE-") && vulnIDPattern.MatchString(id) }
 
-// readFeed reads KEV entries (which have dateAdded), EPSS entries, and NVD records that were not streamed. In document
-// paths, "/" descends, "|" separates alternatives, and "." is the node itself.
+// readFeed reads three kinds of entry. A KEV entry, which marks a vulnerability as known to be exploited, has
+// dateAdded. An EPSS entry, which gives the probability of exploitation, has epss. An NVD record that was not streamed
+// has descriptions. Unusable entries are skipped, and noted in file.Losses.
+//
+// In document paths, "/" descends, "|" separates alternatives, and "." is the node itself.
 func (c *Catalog) readFeed(file *document.File) error {
 	err := file.Parse()
 	// Plain lines of text are read as a CSV table. The callback recognizes its header row.
@@ -94,6 +98,7 @@ func (c *Catalog) readFeed(file *document.File) error {
 		e := Entry{ID: strings.ToUpper(n.Peek("cveID|cve|id"))}
 		switch {
 		case !isCVE(e.ID):
+			// Count a loss only if the node looks like an entry. It may also be a mere container, such as the root.
 			if n.Has("dateAdded|epss") {
 				file.Losses.Add("entry", "has no CVE number", e.ID)
 			}
