@@ -15,7 +15,7 @@ var acunetixTimes = []string{"2/1/2006, 15:04:05", "2/1/2006 03:04 PM", "2/1/200
 var acunetixItem = layout{
 	path:        "Affects",
 	component:   "Parameter",
-	check:       "ModuleName",
+	checkID:     "ModuleName",
 	title:       "Name",
 	severity:    "Severity",
 	levels:      levelsFromZero,
@@ -31,22 +31,22 @@ var acunetixItem = layout{
 }
 
 func acunetixXML(r *reader, top *node) {
-	for _, run := range top.All("ScanGroup/Scan") {
-		site := r.fill(vuln.Finding{}, run, layout{
-			host:  "StartURL|Crawler/StartUrl",
-			os:    "Os",
-			seen:  "FinishTime|StartTime",
-			times: acunetixTimes,
+	for _, scanNode := range top.All("ScanGroup/Scan") {
+		siteDefaults := r.fill(vuln.Finding{}, scanNode, layout{
+			host:        "StartURL|Crawler/StartUrl",
+			os:          "Os",
+			lastSeen:    "FinishTime|StartTime",
+			timeFormats: acunetixTimes,
 		})
-		r.addHost(site.Host)
-		if run.Bool("Aborted") {
+		r.addHost(siteDefaults.Host)
+		if scanNode.Bool("Aborted") {
 			r.markFailed("aborted")
 		}
-		if strings.EqualFold(run.Text("Responsive"), "false") {
+		if strings.EqualFold(scanNode.Text("Responsive"), "false") {
 			r.markFailed("the site did not answer")
 		}
-		for _, item := range run.All("ReportItems/ReportItem") {
-			f := r.fill(site, item, acunetixItem)
+		for _, item := range scanNode.All("ReportItems/ReportItem") {
+			f := r.fill(siteDefaults, item, acunetixItem)
 			if item.Bool("IsFalsePositive") {
 				f.Status = vuln.Dismissed
 			}
@@ -57,7 +57,7 @@ func acunetixXML(r *reader, top *node) {
 
 var acunetix360Item = layout{
 	url:         "Url",
-	check:       "Type",
+	checkID:     "Type",
 	title:       "Name",
 	severity:    "Severity",
 	status:      "State",
@@ -71,8 +71,8 @@ var acunetix360Item = layout{
 	references:  "ExternalReferences|RemedyReferences",
 	tags:        "Tags",
 	firstSeen:   "FirstSeenDate",
-	seen:        "LastSeenDate",
-	times:       acunetixTimes,
+	lastSeen:    "LastSeenDate",
+	timeFormats: acunetixTimes,
 }
 
 // acunetix360 reads both JSON and XML. In XML, each list has an enclosing element.
@@ -87,11 +87,11 @@ func acunetix360(r *reader, top *node) {
 }
 
 func acunetix360Scan(r *reader, top *node, items []*node) {
-	site := r.fill(vuln.Finding{}, top, layout{host: "Target/Url"})
-	r.addHost(site.Host)
+	siteDefaults := r.fill(vuln.Finding{}, top, layout{host: "Target/Url"})
+	r.addHost(siteDefaults.Host)
 	for _, item := range items {
 		f := r.fill(vuln.Finding{}, item, acunetix360Item)
-		f.Host = cmp.Or(f.Host, site.Host)
+		f.Host = cmp.Or(f.Host, siteDefaults.Host)
 		for _, parameter := range item.All("HttpRequest/Parameters|HttpRequest/Parameters/Parameter") {
 			if document.NameMatches(parameter.Text("Vulnerable"), "true|vulnerable") {
 				f.Component = parameter.Text("Name")
@@ -102,7 +102,7 @@ func acunetix360Scan(r *reader, top *node, items []*node) {
 }
 
 var acunetixType = layout{
-	check:       "vt_id",
+	checkID:     "vt_id",
 	title:       "name",
 	severity:    "severity",
 	levels:      levelsFromZero,
@@ -120,19 +120,19 @@ func acunetixExport(r *reader, top *node) {
 	if !top.First("export").Has("scans") {
 		r.err = ErrUnknown
 	}
-	for _, run := range top.All("export/scans") {
-		site := r.fill(vuln.Finding{}, run, layout{
-			host: "info/start_url|info/host",
-			seen: "info/end_date|info/start_date",
+	for _, scanNode := range top.All("export/scans") {
+		siteDefaults := r.fill(vuln.Finding{}, scanNode, layout{
+			host:     "info/start_url|info/host",
+			lastSeen: "info/end_date|info/start_date",
 		})
-		r.addHost(site.Host)
+		r.addHost(siteDefaults.Host)
 		// The export describes each type of vulnerability once. Each result starts from the type that its vt_id names.
-		types := r.definitions(run.All("vulnerability_types"), acunetixType)
-		for _, n := range run.All("vulnerabilities/info") {
+		types := r.definitions(scanNode.All("vulnerability_types"), acunetixType)
+		for _, n := range scanNode.All("vulnerabilities/info") {
 			// Peek reads a field without marking it as read. withLocation adds the scan's host and time.
 			vulnerabilityType := types[strings.ToLower(n.Peek("vt_id"))]
-			r.add(r.fill(withLocation(vulnerabilityType, site), n, layout{
-				check:     "vt_id",
+			r.add(r.fill(withLocation(vulnerabilityType, siteDefaults), n, layout{
+				checkID:   "vt_id",
 				title:     "name",
 				status:    "status",
 				url:       "url",

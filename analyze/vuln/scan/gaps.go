@@ -18,7 +18,7 @@ const maxGapExamples = 5
 // row or line that is being read.
 func (r *reader) addUnreadable(what, reason, example string) {
 	r.hasUnreadable = true
-	r.addGap(what, reason, strings.Trim(r.place+": "+example, ": "))
+	r.addGap(what, reason, strings.Trim(r.location+": "+example, ": "))
 }
 
 // addGap records a gap: a problem in the file because of which the report may lack some of the scanner's findings. what

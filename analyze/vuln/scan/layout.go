@@ -19,13 +19,13 @@ import (
 type layout struct {
 	host, mac, os, port, protocol, service            string
 	url, path, component, version, fixedIn, cpes      string
-	check, title, severity, status                    string
+	checkID, title, severity, status                  string
 	ids, cwes, score, vector, exploit                 string
 	description, solution, evidence, references, tags string
-	firstSeen, seen                                   string
+	firstSeen, lastSeen                               string
 
-	levels []vuln.Severity // meaning of numeric severities, from 0
-	times  []string        // the tool's own time layouts
+	levels      []vuln.Severity // meaning of numeric severities, from 0
+	timeFormats []string        // the tool's own time layouts
 	// utc means that times without a zone are in UTC. Otherwise they are in the scanner's local time, which is assumed
 	// to be China's.
 	utc bool
@@ -40,7 +40,7 @@ func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
 		return vuln.Finding{}
 	}
 	l.fillLocation(&f, n)
-	setIfNonZero(&f.Check, n.Text(l.check))
+	setIfNonZero(&f.Check, n.Text(l.checkID))
 	setIfNonZero(&f.Title, n.Text(l.title))
 	setIfNonZero(&f.FixedIn, n.Text(l.fixedIn))
 	setParsed(&f.Severity, n, l.severity, l.parseSeverity)
@@ -48,13 +48,13 @@ func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
 	setParsed(&f.Score, n, l.score, parseScore)
 	setParsed(&f.Vector, n, l.vector, parseVector)
 	setParsed(&f.FirstSeen, n, l.firstSeen, l.parseTime)
-	setParsed(&f.Seen, n, l.seen, l.parseTime)
+	setParsed(&f.Seen, n, l.lastSeen, l.parseTime)
 	f.Exploit = n.Bool(l.exploit) || f.Exploit
 	setIfNonZero(&f.Description, n.Prose(l.description))
 	setIfNonZero(&f.Solution, n.Prose(l.solution))
 	setIfNonZero(&f.Evidence, n.Prose(l.evidence))
-	f.IDs = slices.Concat(f.IDs, extract(n, l.ids, publicIDs))
-	f.CWEs = slices.Concat(f.CWEs, extract(n, l.cwes, cwes))
+	f.IDs = slices.Concat(f.IDs, extract(n, l.ids, parsePublicIDs))
+	f.CWEs = slices.Concat(f.CWEs, extract(n, l.cwes, parseCWEs))
 	f.CPEs = slices.Concat(f.CPEs,
 		extract(n, l.cpes, func(s string) []string { return cpePattern.FindAllString(s, -1) }))
 	f.References = slices.Concat(f.References, extract(n, l.references, parseReferences))
@@ -114,22 +114,22 @@ func extract(n *node, paths string, find func(string) []string) []string {
 
 // definitions reads the part of a report that describes each test once, for results to refer to.
 func (r *reader) definitions(nodes []*node, l layout) map[string]vuln.Finding {
-	byCheck := map[string]vuln.Finding{}
+	byCheckID := map[string]vuln.Finding{}
 	for _, n := range nodes {
 		if f := r.fill(vuln.Finding{}, n, l); r.chargeBudget(findingSize(f)) {
-			byCheck[strings.ToLower(f.Check)] = f
+			byCheckID[strings.ToLower(f.Check)] = f
 		}
 	}
-	return byCheck
+	return byCheckID
 }
 
 // withLocation returns f with the host, port, service and time of another finding.
-func withLocation(f, at vuln.Finding) vuln.Finding {
-	f.Host = at.Host
-	f.Port = at.Port
-	f.Protocol = at.Protocol
-	f.Service = at.Service
-	f.Seen = at.Seen
+func withLocation(f, other vuln.Finding) vuln.Finding {
+	f.Host = other.Host
+	f.Port = other.Port
+	f.Protocol = other.Protocol
+	f.Service = other.Service
+	f.Seen = other.Seen
 	return f
 }
 
@@ -158,15 +158,15 @@ func parsePort(s string) (uint16, bool) {
 	return uint16(n), true
 }
 
-func publicIDs(s string) []string {
+func parsePublicIDs(s string) []string {
 	if bareCVE.MatchString(s) {
 		return []string{"CVE-" + s}
 	}
 	return idPattern.FindAllString(strings.ToUpper(s), -1)
 }
 
-// cwes returns the CWE IDs in a text, which either has them with their prefix or is a list of bare numbers.
-func cwes(text string) []string {
+// parseCWEs returns the CWE IDs in a text, which either has them with their prefix or is a list of bare numbers.
+func parseCWEs(text string) []string {
 	var all []string
 	for _, m := range cwePattern.FindAllStringSubmatch(text, -1) {
 		for number := range strings.FieldsSeq(strings.ReplaceAll(m[1]+m[2], ",", " ")) {
@@ -248,7 +248,7 @@ func (l *layout) parseTime(s string) (time.Time, bool) {
 	if l.utc {
 		zone = time.UTC
 	}
-	for _, format := range l.times {
+	for _, format := range l.timeFormats {
 		if t, err := time.ParseInLocation(format, s, zone); err == nil {
 			return t.UTC(), true
 		}

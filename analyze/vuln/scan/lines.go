@@ -13,18 +13,18 @@ import (
 
 // lineFormats are the report formats that are neither XML, JSON nor a table with headings. Each has one result per
 // line, and read receives the submatches of line. The pattern for nmap begins with an empty group, which stands for the
-// timestamp that grepableLine expects first.
+// timestamp that readGrepableLine expects first.
 var lineFormats = []struct {
 	tool string
 	line *regexp.Regexp
 	read func(r *reader, parts []string)
 }{
-	{"masscan", regexp.MustCompile(`^(open|closed|banner) (\w+) (\d+) (\S+) (\d+) ?(\S*) ?(.*)`), masscanLine},
-	{"masscan", regexp.MustCompile(`^Timestamp: (\d+)\s+` + grepableHostPattern), grepableLine},
-	{"masscan", regexp.MustCompile(`^Discovered open port (\d+)/(\w+) on (\S+)`), discoveredLine},
-	{"nmap", regexp.MustCompile(`^()` + grepableHostPattern), grepableLine},
-	{"nuclei", regexp.MustCompile(`^(?:\[([\d :-]+)\] )?\[(\S.*?)\] \[([\w-]+)\] \[(\w+)\] (\S+) ?(.*)`), nucleiLine},
-	{"nikto", regexp.MustCompile(`^"([^"]*)","([^"]*)","(\d+)","([^"]*)","([A-Z]*)","(.*?)","(.*)"$`), niktoLine},
+	{"masscan", regexp.MustCompile(`^(open|closed|banner) (\w+) (\d+) (\S+) (\d+) ?(\S*) ?(.*)`), readMasscanLine},
+	{"masscan", regexp.MustCompile(`^Timestamp: (\d+)\s+` + grepableHostPattern), readGrepableLine},
+	{"masscan", regexp.MustCompile(`^Discovered open port (\d+)/(\w+) on (\S+)`), readDiscoveredLine},
+	{"nmap", regexp.MustCompile(`^()` + grepableHostPattern), readGrepableLine},
+	{"nuclei", regexp.MustCompile(`^(?:\[([\d :-]+)\] )?\[(\S.*?)\] \[([\w-]+)\] \[(\w+)\] (\S+) ?(.*)`), readNucleiLine},
+	{"nikto", regexp.MustCompile(`^"([^"]*)","([^"]*)","(\d+)","([^"]*)","([A-Z]*)","(.*?)","(.*)"$`), readNiktoLine},
 }
 
 const grepableHostPattern = `Host: (\S+) \((\S*)\)\s+(?:Status: (\w+)|Ports: ([^\t]*))(.*)`
@@ -47,15 +47,15 @@ func (r *reader) readLineReport(text string) {
 	if strings.HasPrefix(text, "#masscan") { // the only output if it found nothing
 		r.Tool = "masscan"
 	}
-	number, awaitingClosingComment := 0, false
+	lineNumber, awaitingClosingComment := 0, false
 	for line := range strings.Lines(text) {
-		number++
+		lineNumber++
 		const maxLinesToDetect = 50
-		unrecognized := r.Tool == "" && number > maxLinesToDetect
+		unrecognized := r.Tool == "" && lineNumber > maxLinesToDetect
 		if r.err != nil || unrecognized {
 			break
 		}
-		r.place = fmt.Sprint("line ", number)
+		r.location = fmt.Sprint("line ", lineNumber)
 		line = strings.TrimSpace(line)
 		switch {
 		case openingComment.MatchString(line):
@@ -115,8 +115,8 @@ func newFinding(when, port string, hosts ...string) (f vuln.Finding) {
 	return f
 }
 
-// masscanLine reads state, protocol, port, address, time, service and banner.
-func masscanLine(r *reader, parts []string) {
+// readMasscanLine reads state, protocol, port, address, time, service and banner.
+func readMasscanLine(r *reader, parts []string) {
 	state, protocol, port, address, when := parts[0], parts[1], parts[2], parts[3], parts[4]
 	f := newFinding(when, port, address)
 	f.Protocol = protocol
@@ -125,8 +125,8 @@ func masscanLine(r *reader, parts []string) {
 	r.addPort(f, strings.Replace(state, "banner", "open", 1)) // a port that sends a banner is open
 }
 
-// discoveredLine reads port, protocol and address.
-func discoveredLine(r *reader, parts []string) {
+// readDiscoveredLine reads port, protocol and address.
+func readDiscoveredLine(r *reader, parts []string) {
 	f := newFinding("", parts[0], parts[2])
 	f.Protocol = parts[1]
 	r.addPort(f, "open")
@@ -135,8 +135,8 @@ func discoveredLine(r *reader, parts []string) {
 // grepablePort captures the port, state, protocol, service and product of one entry in a list of ports.
 var grepablePort = regexp.MustCompile(`(\d+)/([^/]*)/([^/]*)/[^/]*/([^/]*)/[^/]*/([^/]*)`)
 
-// grepableLine reads time, address, name, status, ports and the rest.
-func grepableLine(r *reader, parts []string) {
+// readGrepableLine reads time, address, name, status, ports and the rest.
+func readGrepableLine(r *reader, parts []string) {
 	when, address, name := parts[0], parts[1], parts[2]
 	status, ports, rest := parts[3], parts[4], parts[5]
 	f := newFinding(when, "", address, name)
@@ -164,8 +164,8 @@ func grepableLine(r *reader, parts []string) {
 	}
 }
 
-// nucleiLine reads time, template, kind, severity, target and extracted values.
-func nucleiLine(r *reader, parts []string) {
+// readNucleiLine reads time, template, kind, severity, target and extracted values.
+func readNucleiLine(r *reader, parts []string) {
 	f := newFinding(parts[0], "")
 	fillFromTarget(&f, parts[4])
 	f.Check = parts[1]
@@ -178,9 +178,9 @@ func nucleiLine(r *reader, parts []string) {
 	r.add(f)
 }
 
-// niktoLine reads name, address, port, references, method, path and message. The line without a method holds the
+// readNiktoLine reads name, address, port, references, method, path and message. The line without a method holds the
 // server's banner.
-func niktoLine(r *reader, parts []string) {
+func readNiktoLine(r *reader, parts []string) {
 	name, address, port := parts[0], parts[1], parts[2]
 	references, method, message := parts[3], parts[4], parts[6]
 	f := newFinding("", port, name, address)
@@ -190,7 +190,7 @@ func niktoLine(r *reader, parts []string) {
 		return
 	}
 	f.References = parseReferences(references)
-	f.IDs = publicIDs(references)
+	f.IDs = parsePublicIDs(references)
 	f.Evidence = method
 	f.Path = parts[5]
 	f.Title = message

@@ -7,7 +7,7 @@ import "fengsui/analyze/vuln"
 var nessusHost = layout{
 	host: "HostProperties/host-ip|HostProperties/host-fqdn|name|HostProperties/netbios-name",
 	mac:  "HostProperties/mac-address", os: "HostProperties/operating-system",
-	seen: "HostProperties/HOST_END_TIMESTAMP|HostProperties/HOST_END|HostProperties/HOST_START",
+	lastSeen: "HostProperties/HOST_END_TIMESTAMP|HostProperties/HOST_END|HostProperties/HOST_START",
 }
 
 var nessusItem = layout{
@@ -15,7 +15,7 @@ var nessusItem = layout{
 	protocol:    "protocol",
 	service:     "svc_name",
 	cpes:        "cpe",
-	check:       "pluginID",
+	checkID:     "pluginID",
 	title:       "compliance-check-name|pluginName",
 	severity:    "severity|risk_factor",
 	levels:      levelsFromZero,
@@ -54,7 +54,7 @@ var nessusRow = layout{
 	protocol: "Protocol",
 	url:      "URL|URI",
 	cpes:     "CPE|definition.cpe",
-	check:    "Plugin ID|Plugin|definition.id",
+	checkID:  "Plugin ID|Plugin|definition.id",
 	title:    "Plugin Name|Name|definition.name|Synopsis",
 	severity: "Severity|Risk|Risk Factor",
 	levels:   levelsFromZero,
@@ -71,7 +71,7 @@ var nessusRow = layout{
 	references:  "See Also|XREF|Cross References|definition.see_also",
 	tags:        "Family|Plugin Family|definition.family",
 	firstSeen:   "First Discovered|First Found|first_observed",
-	seen:        "Last Observed|Last Found|last_seen|Host End",
+	lastSeen:    "Last Observed|Last Found|last_seen|Host End",
 }
 
 func nessusCSV(r *reader, row *node) { r.add(r.fill(vuln.Finding{}, row, nessusRow)) }

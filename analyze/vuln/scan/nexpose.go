@@ -16,7 +16,7 @@ var nexposeLevels = []vuln.Severity{
 // nexposeDefinition gives the path of each field in the definition of a vulnerability. In a path, "/" descends and "|"
 // separates alternatives.
 var nexposeDefinition = layout{
-	check:       "id",
+	checkID:     "id",
 	title:       "title",
 	severity:    "severity",
 	levels:      nexposeLevels,
@@ -29,32 +29,32 @@ var nexposeDefinition = layout{
 	tags:        "tags/tag",
 }
 
-// nexposeTimes holds the layouts of Nexpose's timestamps. The times are in UTC, as Rapid7's own client library reads
+// nexposeTimeFormats holds the layouts of Nexpose's timestamps. The times are in UTC, as Rapid7's own client library reads
 // them.
-var nexposeTimes = []string{"20060102T150405"}
+var nexposeTimeFormats = []string{"20060102T150405"}
 
 // nexposeTest gives the paths of the fields in a test's result. The path "." is the element itself.
 var nexposeTest = layout{
-	check:     "id",
-	status:    "status",
-	component: "key",
-	evidence:  ".",
-	firstSeen: "vulnerable-since",
-	times:     nexposeTimes,
-	utc:       true,
+	checkID:     "id",
+	status:      "status",
+	component:   "key",
+	evidence:    ".",
+	firstSeen:   "vulnerable-since",
+	timeFormats: nexposeTimeFormats,
+	utc:         true,
 }
 
 // nexposeXML reads the full XML export. Findings are built up in layers: r.fill copies a finding and adds the fields of
 // an element, first for the scan, then for the host, the port and the test.
 func nexposeXML(r *reader, top *node) {
-	nodes := top.All("*/VulnerabilityDefinitions/vulnerability")
-	defined := r.definitions(nodes, nexposeDefinition)
+	definitionNodes := top.All("*/VulnerabilityDefinitions/vulnerability")
+	definitionsByID := r.definitions(definitionNodes, nexposeDefinition)
 	exploitable := map[string]bool{}
-	for _, n := range nodes {
+	for _, n := range definitionNodes {
 		exploitable[strings.ToLower(n.Peek("id"))] = n.First("exploits/exploit") != nil
 	}
-	addTests := func(location vuln.Finding, all []*node) {
-		for _, test := range all {
+	addTests := func(location vuln.Finding, tests []*node) {
+		for _, test := range tests {
 			id := strings.ToLower(test.Peek("id"))
 			// The test yields no finding. A skipped or superseded test goes to r.losses, the list of entries that were
 			// left out. Any other test may have been a finding, and counts as unreadable.
@@ -67,7 +67,7 @@ func nexposeXML(r *reader, top *node) {
 				}
 				continue
 			}
-			f := r.fill(withLocation(defined[id], location), test, nexposeTest)
+			f := r.fill(withLocation(definitionsByID[id], location), test, nexposeTest)
 			f.Exploit = exploitable[id]
 			r.add(f)
 		}
@@ -75,18 +75,18 @@ func nexposeXML(r *reader, top *node) {
 	for _, state := range top.Texts("*/scans/scan/status") {
 		r.checkFinished(state, "finished")
 	}
-	run := r.fill(vuln.Finding{}, top, layout{seen: "*/scans/scan/endTime", times: nexposeTimes, utc: true})
+	scanFields := r.fill(vuln.Finding{}, top, layout{lastSeen: "*/scans/scan/endTime", timeFormats: nexposeTimeFormats, utc: true})
 	for _, n := range top.All("*/nodes/node") {
-		host := r.fill(run, n, layout{host: "address|names/name", mac: "hardware-address"})
+		host := r.fill(scanFields, n, layout{host: "address|names/name", mac: "hardware-address"})
 		host.Host.OS = strings.Join(n.First("fingerprints/os").Texts("product|version"), " ")
 		r.addHost(host.Host)
 		addTests(host, n.All("tests/test"))
-		for _, e := range n.All("endpoints/endpoint") {
-			port := r.fill(host, e, layout{port: "port", protocol: "protocol", service: "services/service/name"})
-			r.addPort(r.fill(port, e.First("services/service/fingerprints/fingerprint"),
+		for _, endpoint := range n.All("endpoints/endpoint") {
+			port := r.fill(host, endpoint, layout{port: "port", protocol: "protocol", service: "services/service/name"})
+			r.addPort(r.fill(port, endpoint.First("services/service/fingerprints/fingerprint"),
 				layout{component: "product", version: "version"}),
-				e.Text("status"))
-			addTests(port, e.All("services/service/tests/test"))
+				endpoint.Text("status"))
+			addTests(port, endpoint.All("services/service/tests/test"))
 		}
 	}
 }
@@ -98,7 +98,7 @@ var nexposeRow = layout{
 	port:        "Service Port",
 	protocol:    "Service Protocol",
 	service:     "Service Name",
-	check:       "Vulnerability ID",
+	checkID:     "Vulnerability ID",
 	title:       "Vulnerability Title",
 	severity:    "Vulnerability Severity Level",
 	levels:      nexposeLevels,
@@ -108,7 +108,7 @@ var nexposeRow = layout{
 	description: "Vulnerability Description",
 	solution:    "Vulnerability Solution",
 	evidence:    "Vulnerability Proof",
-	seen:        "Vulnerability Test Date",
+	lastSeen:    "Vulnerability Test Date",
 }
 
 func nexposeCSV(r *reader, row *node) {
@@ -119,12 +119,12 @@ func nexposeCSV(r *reader, row *node) {
 func nexposeSimple(r *reader, top *node) {
 	addTests := func(location vuln.Finding, parent *node) {
 		for _, n := range parent.All("vulnerabilities/vulnerability") {
-			addNexposeResult(r, r.fill(location, n, layout{check: "id", ids: "id"}), n.Text("resultCode"))
+			addNexposeResult(r, r.fill(location, n, layout{checkID: "id", ids: "id"}), n.Text("resultCode"))
 		}
 	}
-	run := r.fill(vuln.Finding{}, top, layout{seen: "*/generated", times: nexposeTimes, utc: true})
+	scanFields := r.fill(vuln.Finding{}, top, layout{lastSeen: "*/generated", timeFormats: nexposeTimeFormats, utc: true})
 	for _, device := range top.All("*/devices/device") {
-		host := r.fill(run, device, layout{host: "address", os: "fingerprint/description"})
+		host := r.fill(scanFields, device, layout{host: "address", os: "fingerprint/description"})
 		r.addHost(host.Host)
 		addTests(host, device)
 		for _, service := range device.All("services/service") {

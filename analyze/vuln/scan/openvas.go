@@ -15,7 +15,7 @@ var openvasXMLLayout = layout{
 	host:       "host|host/hostname",
 	port:       "port",
 	cpes:       "detection/result/details/detail/value",
-	check:      "nvt/oid",
+	checkID:    "nvt/oid",
 	title:      "nvt/name|name",
 	severity:   "threat",
 	status:     "threat",
@@ -26,7 +26,7 @@ var openvasXMLLayout = layout{
 	evidence:   "description",
 	references: "nvt/refs/ref/id|nvt/xref",
 	tags:       "nvt/family",
-	seen:       "creation_time",
+	lastSeen:   "creation_time",
 }
 
 // openvasXML reads an XML export of OpenVAS. In the paths, "*" matches any child element.
@@ -74,7 +74,7 @@ var openvasCSVLayout = layout{
 	port:        "Port",
 	protocol:    "Port Protocol",
 	cpes:        "Product Detection Result",
-	check:       "NVT OID",
+	checkID:     "NVT OID",
 	title:       "NVT Name",
 	severity:    "Severity",
 	status:      "Severity",
@@ -85,7 +85,7 @@ var openvasCSVLayout = layout{
 	evidence:    "Specific Result|Vulnerability Detection Method|Product Detection Result",
 	references:  "CERTs|Other References",
 	tags:        "Solution Type",
-	seen:        "Timestamp",
+	lastSeen:    "Timestamp",
 }
 
 func openvasCSV(r *reader, row *node) {

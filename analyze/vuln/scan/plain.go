@@ -75,9 +75,9 @@ func TableFields() []table.Field {
 	}
 }
 
-// plainTable reads a table that matches no scanner's format. r.Table gets the summary of the table even if reading
+// readPlainTable reads a table that matches no scanner's format. r.Table gets the summary of the table even if reading
 // fails.
-func (r *reader) plainTable(data []byte, o Options) error {
+func (r *reader) readPlainTable(data []byte, o Options) error {
 	t, err := table.Read(data, table.Options{Fields: TableFields(), Mapping: o.Columns})
 	if t != nil {
 		r.Table = &t.Summary
@@ -96,7 +96,7 @@ func (r *reader) plainTable(data []byte, o Options) error {
 	r.Tool = cmp.Or(strings.ToLower(o.Tool), ToolTable)
 	r.Syntax = t.Summary.Format
 	for _, row := range t.Rows {
-		r.place = row.Place()
+		r.location = row.Place()
 		if r.err != nil {
 			break
 		}
@@ -105,7 +105,7 @@ func (r *reader) plainTable(data []byte, o Options) error {
 		if row.Fault != "" {
 			r.addUnreadable("row", "cannot be read", row.Fault)
 		} else {
-			r.plainRow(row)
+			r.addPlainRow(row)
 		}
 	}
 	for _, c := range t.Summary.Columns {
@@ -131,7 +131,7 @@ func (r *reader) plainTable(data []byte, o Options) error {
 }
 
 // missingColumn returns the required column that a table lacks, or "".
-func missingColumn(t *table.Table, mapped table.Mapping) string {
+func missingColumn(t *table.Table, userMapping table.Mapping) string {
 	var hasHost, hasTitle bool
 	for _, c := range t.Summary.Columns {
 		switch c.Field {
@@ -142,10 +142,10 @@ func missingColumn(t *table.Table, mapped table.Mapping) string {
 		case "title":
 			// A vague heading counts only if the user mapped columns, the table is empty, or some row has a severity.
 			isVague := document.NameMatches(c.Heading, vagueTitles)
-			if !isVague || len(mapped) > 0 || len(t.Rows) == 0 {
+			if !isVague || len(userMapping) > 0 || len(t.Rows) == 0 {
 				hasTitle = true
 			} else if !hasTitle {
-				hasTitle = slices.ContainsFunc(t.Rows, isRated)
+				hasTitle = slices.ContainsFunc(t.Rows, hasSeverity)
 			}
 		case "id":
 			hasTitle = hasTitle || slices.ContainsFunc(t.Rows, func(row table.Row) bool { return rowIDs(row) != nil })
@@ -172,13 +172,13 @@ func rowIDs(row table.Row) (ids []string) {
 	for _, field := range []string{"cve", "cnvd", "cnnvd", "id"} {
 		// A bare number such as 2026-0001 may be a serial number, so it counts as a CVE only in the CVE column.
 		if text := document.Fold(cell(row, field)); field == "cve" || !bareCVE.MatchString(text) {
-			ids = append(ids, publicIDs(text)...)
+			ids = append(ids, parsePublicIDs(text)...)
 		}
 	}
 	return ids
 }
 
-func isRated(row table.Row) bool {
+func hasSeverity(row table.Row) bool {
 	_, ok := plainSeverity(cell(row, "severity"))
 	return ok
 }
@@ -221,14 +221,14 @@ func (r *reader) rowStatus(row table.Row) vuln.Status {
 			return vuln.Open
 		}
 	}
-	return plainValue(r, row, "status", plainStatus)
+	return parseCell(r, row, "status", plainStatus)
 }
 
 var spaceAtHan = regexp.MustCompile(`(\p{Han}) +| +(\p{Han})`)
 
-// plainTitle normalizes the spacing and width of a title. Without an ID, a retest matches findings only by title, so
+// normalizeTitle normalizes the spacing and width of a title. Without an ID, a retest matches findings only by title, so
 // "SQL 注入" must equal "SQL注入".
-func plainTitle(s string) string {
+func normalizeTitle(s string) string {
 	return spaceAtHan.ReplaceAllString(document.Fold(s), "$1$2")
 }
 
@@ -237,14 +237,14 @@ func plainTime(s string) (time.Time, bool) {
 	return d.UTC(), err == nil
 }
 
-// plainValue parses an optional cell. If the cell is invalid, it is added to r.losses, the list of data that was not
+// parseCell parses an optional cell. If the cell is invalid, it is added to r.losses, the list of data that was not
 // imported.
-func plainValue[T any](r *reader, row table.Row, field string, parse func(string) (T, bool)) (value T) {
+func parseCell[T any](r *reader, row table.Row, field string, parse func(string) (T, bool)) (value T) {
 	if text := document.Fold(cell(row, field)); text != "" {
 		if parsed, ok := parse(text); ok {
 			return parsed
 		}
-		r.losses.Add(row.Heading(field), "not understood", r.place+": "+text)
+		r.losses.Add(row.Heading(field), "not understood", r.location+": "+text)
 	}
 	return value
 }
@@ -257,7 +257,7 @@ var (
 	portSlash     = regexp.MustCompile(`(\d)/(\d)`)
 )
 
-func (r *reader) plainRow(row table.Row) {
+func (r *reader) addPlainRow(row table.Row) {
 	f := vuln.Finding{
 		Title:       cell(row, "title"),
 		IDs:         rowIDs(row),
@@ -267,11 +267,11 @@ func (r *reader) plainRow(row table.Row) {
 		Description: cell(row, "description"),
 		Solution:    cell(row, "solution"),
 		Evidence:    cell(row, "evidence"),
-		Severity:    plainValue(r, row, "severity", plainSeverity),
+		Severity:    parseCell(r, row, "severity", plainSeverity),
 		Status:      r.rowStatus(row),
-		Score:       plainValue(r, row, "cvss", parseScore),
-		FirstSeen:   plainValue(r, row, "first_seen", plainTime),
-		Seen:        plainValue(r, row, "seen", plainTime),
+		Score:       parseCell(r, row, "cvss", parseScore),
+		FirstSeen:   parseCell(r, row, "first_seen", plainTime),
+		Seen:        parseCell(r, row, "seen", plainTime),
 	}
 	protocol := strings.ToLower(document.Fold(cell(row, "protocol")))
 	if protocol == "tcp" || protocol == "udp" || protocol == "sctp" {
@@ -300,7 +300,7 @@ func (r *reader) plainRow(row table.Row) {
 		return
 	}
 	if f.IDs == nil {
-		f.Title = plainTitle(f.Title)
+		f.Title = normalizeTitle(f.Title)
 	} else if f.Title == "" {
 		f.Title = f.IDs[0]
 	}
@@ -314,10 +314,10 @@ func (r *reader) plainRow(row table.Row) {
 	// The row yields one finding for each port. countExpansion limits the total number of such copies.
 	r.countExpansion(len(ports))
 	for _, p := range ports {
-		at := f
-		at.Port = cmp.Or(p.number, f.Port)
-		at.Protocol = cmp.Or(p.protocol, f.Protocol)
-		r.add(at)
+		forPort := f
+		forPort.Port = cmp.Or(p.number, f.Port)
+		forPort.Protocol = cmp.Or(p.protocol, f.Protocol)
+		r.add(forPort)
 	}
 }
 

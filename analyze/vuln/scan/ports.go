@@ -7,9 +7,9 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// nmapPort gives the path of each field of a finding within a port element. In a layout's paths, "/" descends to a
+// nmapPortLayout gives the path of each field of a finding within a port element. In a layout's paths, "/" descends to a
 // child and "|" separates alternatives.
-var nmapPort = layout{
+var nmapPortLayout = layout{
 	port:      "portid",
 	protocol:  "protocol",
 	service:   "service/name",
@@ -20,16 +20,16 @@ var nmapPort = layout{
 }
 
 // nmapXML reads the XML report of nmap. It also reads that of masscan, which imitates the format.
-func nmapXML(r *reader, top *node) {
-	if top.Text("nmaprun/scanner") == "masscan" {
+func nmapXML(r *reader, root *node) {
+	if root.Text("nmaprun/scanner") == "masscan" {
 		r.Tool = "masscan"
 	}
 	// markFailed ignores an empty message. Text marks a value as read, whereas Peek, used below, does not.
-	r.markFailed(top.Text("nmaprun/runstats/finished/errormsg"))
+	r.markFailed(root.Text("nmaprun/runstats/finished/errormsg"))
 	// fill returns a copy of a finding with more fields set. Each level, from run to host to port, thus inherits the
 	// fields of the level above.
-	run := r.fill(vuln.Finding{}, top, layout{seen: "nmaprun/start"})
-	for _, h := range top.All("nmaprun/host") {
+	run := r.fill(vuln.Finding{}, root, layout{lastSeen: "nmaprun/start"})
+	for _, h := range root.All("nmaprun/host") {
 		if h.Text("status/state") == "down" {
 			r.losses.Add("host", "did not answer", h.Text("address/addr"))
 			continue
@@ -41,14 +41,14 @@ func nmapXML(r *reader, top *node) {
 		// mac.
 		nameByKey(h.All("address"), "addrtype")
 		host := r.fill(run, h, layout{
-			host: "ipv4/addr|ipv6/addr|address/addr|hostnames/hostname/name",
-			mac:  "mac/addr",
-			os:   "os/osmatch/name",
-			seen: "endtime",
+			host:     "ipv4/addr|ipv6/addr|address/addr|hostnames/hostname/name",
+			mac:      "mac/addr",
+			os:       "os/osmatch/name",
+			lastSeen: "endtime",
 		})
 		r.addHost(host.Host)
 		for _, p := range h.All("ports/port") {
-			port := r.fill(host, p, nmapPort)
+			port := r.fill(host, p, nmapPortLayout)
 			r.addPort(port, p.Text("state/state"))
 			for _, script := range p.All("script") {
 				nmapScript(r, port, script)
@@ -63,12 +63,12 @@ func nmapXML(r *reader, top *node) {
 // nmapScript reads the result of one nmap script. at holds the host and port on which the script ran. Two kinds of
 // structured tables are understood: those of the script "vulners", and those of scripts that use nmap's library
 // "vulns". If no table yields a finding, the script's text output is kept as evidence.
-func nmapScript(r *reader, at vuln.Finding, script *node) {
-	at.Check = script.Text("id")
-	before := len(r.Findings)
+func nmapScript(r *reader, base vuln.Finding, script *node) {
+	base.Check = script.Text("id")
+	findingsBefore := len(r.Findings)
 	for _, table := range script.All("table") {
-		if at.Check == "vulners" {
-			product := r.fill(at, table, layout{cpes: "key"})
+		if base.Check == "vulners" {
+			product := r.fill(base, table, layout{cpes: "key"})
 			product.Status = vuln.Potential
 			for _, entry := range table.All("table") {
 				nameByKey(entry.All("elem"), "key")
@@ -78,7 +78,7 @@ func nmapScript(r *reader, at vuln.Finding, script *node) {
 		}
 		nameByKey(table.All("elem|table"), "key")
 		if strings.Contains(table.Peek("state"), "VULNERABLE") {
-			r.add(r.fill(at, table, layout{
+			r.add(r.fill(base, table, layout{
 				title:       "title",
 				status:      "state",
 				severity:    "risk_factor",
@@ -90,24 +90,24 @@ func nmapScript(r *reader, at vuln.Finding, script *node) {
 			}))
 		}
 	}
-	if len(r.Findings) > before {
+	if len(r.Findings) > findingsBefore {
 		return
 	}
-	nmapOutput(r, at, script.Text("output"))
+	addScriptOutput(r, base, script.Text("output"))
 }
 
-func nmapOutput(r *reader, at vuln.Finding, output string) {
-	at.Evidence = output
-	at.Severity = vuln.Info
-	if at.Check == "vulners" || at.Check == "vulscan" || strings.Contains(at.Evidence, "State: VULNERABLE") {
-		at.IDs = publicIDs(at.Evidence)
-		at.Severity = vuln.Unrated
-		at.Status = vuln.Potential
+func addScriptOutput(r *reader, finding vuln.Finding, output string) {
+	finding.Evidence = output
+	finding.Severity = vuln.Info
+	if finding.Check == "vulners" || finding.Check == "vulscan" || strings.Contains(finding.Evidence, "State: VULNERABLE") {
+		finding.IDs = parsePublicIDs(finding.Evidence)
+		finding.Severity = vuln.Unrated
+		finding.Status = vuln.Potential
 	}
-	r.add(at)
+	r.add(finding)
 }
 
-var masscanPort = layout{
+var masscanPortLayout = layout{
 	port:     "port",
 	protocol: "proto",
 	service:  "service/name|data/service_name",
@@ -115,7 +115,7 @@ var masscanPort = layout{
 }
 
 func masscanJSON(r *reader, record *node) {
-	host := r.fill(vuln.Finding{}, record, layout{host: "ip", seen: "timestamp"})
+	host := r.fill(vuln.Finding{}, record, layout{host: "ip", lastSeen: "timestamp"})
 	ports := record.All("ports")
 	r.addHost(host.Host)
 	// A record with rec_type describes a single port itself, instead of holding a list of ports.
@@ -123,6 +123,6 @@ func masscanJSON(r *reader, record *node) {
 		ports = []*node{record}
 	}
 	for _, p := range ports {
-		r.addPort(r.fill(host, p, masscanPort), cmp.Or(p.Text("status|data/status"), "open")) // a banner has no status
+		r.addPort(r.fill(host, p, masscanPortLayout), cmp.Or(p.Text("status|data/status"), "open")) // a banner has no status
 	}
 }

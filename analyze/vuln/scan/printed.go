@@ -32,16 +32,16 @@ func nmapText(r *reader, text string) {
 	// current holds the host and port that the lines refer to. While a script's output is being collected,
 	// current.Check holds the name of that script. Otherwise it is empty.
 	var current vuln.Finding
-	var output strings.Builder
-	number, sawScanWideScripts := 0, false
+	var scriptOutput strings.Builder
+	lineNumber, sawScanWideScripts := 0, false
 	// The added line end produces a final empty line, at which an unfinished script is detected.
 	for line := range strings.SplitSeq(text+"\n", "\n") {
-		number++
+		lineNumber++
 		if r.err != nil {
 			return
 		}
 		line = strings.TrimSpace(line)
-		r.place = fmt.Sprint("line ", number)
+		r.location = fmt.Sprint("line ", lineNumber)
 		if current.Check != "" && !strings.HasPrefix(line, "|") {
 			r.addUnreadable("script", "its output breaks off", current.Check)
 			current.Check = ""
@@ -62,11 +62,11 @@ func nmapText(r *reader, text string) {
 			state := m[3]
 			r.addPort(current, state)
 		} else if current.Check != "" {
-			output.WriteString("\n" + strings.TrimLeft(line, "|_"))
+			scriptOutput.WriteString("\n" + strings.TrimLeft(line, "|_"))
 		} else if m := nmapScriptLine.FindStringSubmatch(line); m != nil {
 			current.Check = m[1]
-			output.Reset()
-			output.WriteString(m[2])
+			scriptOutput.Reset()
+			scriptOutput.WriteString(m[2])
 		} else if line == "Host script results:" {
 			current = vuln.Finding{Host: current.Host}
 		} else if line == "Pre-scan script results:" || line == "Post-scan script results:" {
@@ -83,7 +83,7 @@ func nmapText(r *reader, text string) {
 			if sawScanWideScripts && current.Host.String() == "" {
 				r.losses.Add("script of the whole scan", document.NotRead, "")
 			} else {
-				nmapOutput(r, current, strings.TrimSpace(output.String()))
+				addScriptOutput(r, current, strings.TrimSpace(scriptOutput.String()))
 			}
 			current.Check = ""
 		}
@@ -101,14 +101,14 @@ func nmapText(r *reader, text string) {
 func niktoText(r *reader, text string) {
 	r.Tool = "nikto"
 	var current vuln.Finding
-	number := 0
+	lineNumber := 0
 	for line := range strings.Lines(text) {
-		number++
+		lineNumber++
 		if r.err != nil {
 			return
 		}
 		line = strings.TrimSpace(line)
-		r.place = fmt.Sprint("line ", number)
+		r.location = fmt.Sprint("line ", lineNumber)
 		if host, ok := strings.CutPrefix(line, "+ Target Host: "); ok {
 			current = newFinding("" /* time */, "" /* port */, host)
 			r.addHost(current.Host)
@@ -119,7 +119,7 @@ func niktoText(r *reader, text string) {
 			reference, method, path, message := m[1], m[2], m[3], m[4]
 			title, see, _ := strings.Cut(message, " See: ")
 			f.References = parseReferences(reference + "\n" + strings.TrimSuffix(see, ":"))
-			f.IDs = publicIDs(line)
+			f.IDs = parsePublicIDs(line)
 			f.Evidence = method
 			f.Path = path
 			f.Title = title

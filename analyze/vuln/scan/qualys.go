@@ -20,7 +20,7 @@ var qualysEntry = layout{
 	service:     "SERVICE",
 	url:         "URL",
 	component:   "PARAM",
-	check:       "QID|number",
+	checkID:     "QID|number",
 	title:       "TITLE|VULN TITLE",
 	status:      "VULN_STATUS|STATUS",
 	severity:    "SEVERITY",
@@ -35,8 +35,8 @@ var qualysEntry = layout{
 	references:  "Vendor Reference|VENDOR_REFERENCE_LIST/*/URL|BUGTRAQ_ID_LIST/*/URL",
 	tags:        "CATEGORY|Associated Tags",
 	firstSeen:   "First Detected|FIRST_FOUND|FIRST_FOUND_DATETIME",
-	seen:        "Last Detected|LAST_FOUND|LAST_FOUND_DATETIME",
-	times:       []string{"1/2/2006 15:04:05", "1/2/2006 15:04"},
+	lastSeen:    "Last Detected|LAST_FOUND|LAST_FOUND_DATETIME",
+	timeFormats: []string{"1/2/2006 15:04:05", "1/2/2006 15:04"},
 }
 
 const qualysScores = "CVSS3.1 Base|CVSS3 Base|CVSS3_SCORE/CVSS3_BASE|CVSS_V3/BASE|CVSS Base|CVSS_SCORE/CVSS_BASE"

@@ -40,7 +40,7 @@ func ReadWith(from io.Reader, o Options) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &reader{losses: &file.Losses, hosts: map[vuln.Host]bool{}, bytesLeft: bytesMax}
+	r := &reader{losses: &file.Losses, hosts: map[vuln.Host]bool{}, bytesLeft: expandedBytesMax}
 	r.Report = Report{Syntax: string(file.Syntax), Encoding: file.Encoding, Hosts: []vuln.Host{}}
 	switch text := bytes.TrimSpace(file.Text); {
 	// The report is empty.
@@ -111,7 +111,7 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 // readTree reads JSON or XML. The input may be several concatenated files, so it can have several top-level values. All
 // of them must come from the same tool.
 func (r *reader) readTree(file *document.File) {
-	f, known := recognize(file.Syntax, file.Root.Has)
+	reportFormat, known := recognize(file.Syntax, file.Root.Has)
 	if !known {
 		// several tools write [] or {} when they found nothing
 		if file.Syntax != document.JSON || hasContent(file.Root) {
@@ -119,24 +119,24 @@ func (r *reader) readTree(file *document.File) {
 		}
 		return
 	}
-	r.Tool = f.tool
+	r.Tool = reportFormat.tool
 	// The path "." selects a node itself, or each of its items if it is a list.
 	topValues := file.Root.All(".")
 	for i, top := range topValues {
 		if len(topValues) > 1 {
 			// place is the position that error messages name.
-			r.place = fmt.Sprint("entry ", i+1)
+			r.location = fmt.Sprint("entry ", i+1)
 		}
 		switch {
 		case file.Syntax == document.XML:
 			for _, root := range top.Children() {
-				if !document.NameMatches(root.Name, f.signature) {
+				if !document.NameMatches(root.Name, reportFormat.signature) {
 					r.addUnreadable("part", "is of another report", root.Name)
 				}
 			}
-			f.read(r, top)
-		case f.fits(top.Has):
-			f.read(r, top)
+			reportFormat.read(r, top)
+		case reportFormat.matches(top.Has):
+			reportFormat.read(r, top)
 		case top.Peek("finished") == "" && hasContent(top):
 			// Report a value of another form, unless it is empty or is the {"finished": 1} with which masscan ends its
 			// output.
@@ -166,7 +166,7 @@ func (r *reader) readText(file *document.File, workbook []byte, o Options) {
 		niktoText(r, string(file.Text))
 		return
 	default:
-		if err := r.plainTable(data, o); err != nil {
+		if err := r.readPlainTable(data, o); err != nil {
 			r.tryLineFormats(file, err)
 			return
 		}
@@ -253,12 +253,12 @@ func (r *reader) readScannerTable(file *document.File) bool {
 	r.Tool = tableFormat.tool
 	r.Syntax = file.Summary.Format
 	for _, row := range file.Root.All(".") {
-		r.place = row.Place()
+		r.location = row.Place()
 		if r.err != nil {
 			return true
 		}
 		if startsAnotherReport(row) {
-			r.err = fmt.Errorf("%s has the headings of another report: import the reports one by one", r.place)
+			r.err = fmt.Errorf("%s has the headings of another report: import the reports one by one", r.location)
 			return true
 		}
 		tableFormat.read(r, row)

@@ -91,9 +91,9 @@ var formats = map[document.Syntax][]format{
 	},
 }
 
-// fits reports whether a file has every item of the format's signature. has reports whether the file has one of the
+// matches reports whether a file has every item of the format's signature. has reports whether the file has one of the
 // "|"-separated names of an item.
-func (f format) fits(has func(names string) bool) bool {
+func (f format) matches(has func(names string) bool) bool {
 	for names := range strings.FieldsSeq(f.signature) {
 		if !has(names) {
 			return false
@@ -104,16 +104,16 @@ func (f format) fits(has func(names string) bool) bool {
 
 func recognize(syntax document.Syntax, has func(names string) bool) (format, bool) {
 	for _, f := range formats[syntax] {
-		if f.fits(has) {
+		if f.matches(has) {
 			return f, true
 		}
 	}
 	return format{}, false
 }
 
-// bytesMax bounds the expanded size of a report's findings. Reports define a text once and refer to it, so a small file
+// expandedBytesMax bounds the expanded size of a report's findings. Reports define a text once and refer to it, so a small file
 // can expand greatly.
-const bytesMax = 1 << 30
+const expandedBytesMax = 1 << 30
 
 // reader builds a report. After an error it accepts nothing more.
 type reader struct {
@@ -123,7 +123,7 @@ type reader struct {
 	bytesLeft int
 	err       error
 
-	place string // the row, line or entry that is being read
+	location string // the row, line or entry that is being read
 	// signs that the report may be incomplete, although no loss is certain; added to Gaps
 	truncationHints []document.Loss
 	expanded        int // extra findings and hosts from expanding lists
@@ -147,7 +147,7 @@ func (r *reader) chargeBudget(size int) bool {
 	r.bytesLeft -= size
 	if r.bytesLeft < 0 && r.err == nil {
 		r.err = fmt.Errorf("%w: its findings come to more than %d MiB; export it in parts", document.ErrTooLarge,
-			bytesMax>>20)
+			expandedBytesMax>>20)
 	}
 	return r.err == nil
 }
@@ -180,12 +180,12 @@ func (r *reader) addHost(h vuln.Host) {
 		r.addBadHost(h, "")
 	}
 	for _, t := range targets {
-		r.keepHost(t.Host)
+		r.appendHostOnce(t.Host)
 	}
 }
 
-// keepHost adds a single host to the report, unless the host is empty or already listed.
-func (r *reader) keepHost(h vuln.Host) {
+// appendHostOnce adds a single host to the report, unless the host is empty or already listed.
+func (r *reader) appendHostOnce(h vuln.Host) {
 	if key := (vuln.Host{Address: h.Address, Name: h.Name}); h.String() != "" && !r.hosts[key] {
 		r.hosts[key] = true
 		r.Hosts = append(r.Hosts, h)
@@ -200,7 +200,7 @@ func (r *reader) add(f vuln.Finding) {
 	targets := r.targets(f.Host)
 	r.countExpansion(len(targets))
 	for _, t := range targets {
-		r.keepHost(t.Host)
+		r.appendHostOnce(t.Host)
 	}
 	f.Title = strings.Join(strings.Fields(cmp.Or(f.Title, f.Check)), " ")
 	if f.Title == "" {
@@ -217,7 +217,7 @@ func (r *reader) add(f vuln.Finding) {
 	f.Status = cmp.Or(f.Status, vuln.Open)
 	f.Severity = cmp.Or(f.Severity, vuln.SeverityOf(f.Score))
 	if len(f.IDs) == 0 {
-		f.IDs = publicIDs(f.Check + " " + f.Title)
+		f.IDs = parsePublicIDs(f.Check + " " + f.Title)
 	}
 	for _, list := range []*[]string{&f.URLs, &f.CPEs, &f.IDs, &f.CWEs, &f.References, &f.Tags} {
 		*list = slices.Compact(slices.Sorted(slices.Values(*list)))

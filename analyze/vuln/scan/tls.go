@@ -23,12 +23,12 @@ func testssl(r *reader, row *node) {
 
 // testsslNested reads a testssl.sh report in nested JSON.
 func testsslNested(r *reader, top *node) {
-	run := r.fill(vuln.Finding{}, top, layout{seen: "startTime"})
+	scanBase := r.fill(vuln.Finding{}, top, layout{lastSeen: "startTime"})
 	for _, target := range top.All("scanResult") {
-		host := r.fill(run, target, layout{host: "ip|targetHost", port: "port", service: "service"})
+		location := r.fill(scanBase, target, layout{host: "ip|targetHost", port: "port", service: "service"})
 		for _, n := range target.All(".|*") {
 			if n.Has("finding") {
-				testsslResult(r, host, n)
+				testsslResult(r, location, n)
 			}
 		}
 	}
@@ -38,7 +38,7 @@ func testsslNested(r *reader, top *node) {
 func testsslResult(r *reader, location vuln.Finding, n *node) {
 	f := r.fill(location, n, layout{
 		port:     "port",
-		check:    "id",
+		checkID:  "id",
 		severity: "severity",
 		status:   "severity",
 		ids:      "cve",
@@ -157,14 +157,14 @@ var sslyzeSuites = []struct {
 
 func sslyzeJSON(r *reader, top *node) {
 	// The time is in UTC, because SSLyze writes datetime.utcnow().
-	run := r.fill(vuln.Finding{}, top, layout{seen: "date_scans_completed", utc: true})
+	scanBase := r.fill(vuln.Finding{}, top, layout{lastSeen: "date_scans_completed", utc: true})
 	// Prose returns all text at a path. If there is any error text, markFailed marks the scan as unfinished.
 	r.markFailed(top.Prose("server_connectivity_errors|invalid_server_strings|invalid_targets"))
 	for _, server := range top.All("server_scan_results|accepted_targets") {
 		r.markFailed(server.Prose("connectivity_error_trace|scan_commands_errors|scan_result/*/error_reason"))
-		at := r.fill(run, server.First("server_location|server_info/server_location|server_info"),
+		location := r.fill(scanBase, server.First("server_location|server_info/server_location|server_info"),
 			layout{host: "ip_address|hostname", port: "port"})
-		sslyzeServer(r, at, server.First("scan_result|scan_commands_results|commands_results"))
+		sslyzeServer(r, location, server.First("scan_result|scan_commands_results|commands_results"))
 	}
 }
 
@@ -187,7 +187,7 @@ func sslyzeServer(r *reader, location vuln.Finding, commands *node) {
 		if len(evidence) > 0 {
 			r.add(withLocation(vuln.Finding{
 				Title:    title,
-				IDs:      publicIDs(id),
+				IDs:      parsePublicIDs(id),
 				Severity: severity,
 				Evidence: strings.Join(slices.Compact(evidence), "\n"),
 			}, location))

@@ -15,7 +15,7 @@ var trivyPackage = layout{
 	component:   "PkgName",
 	version:     "InstalledVersion",
 	fixedIn:     "FixedVersion",
-	check:       "VulnerabilityID",
+	checkID:     "VulnerabilityID",
 	title:       "Title",
 	severity:    "Severity",
 	ids:         "VulnerabilityID",
@@ -32,7 +32,7 @@ var trivyPackage = layout{
 var trivyRule = layout{
 	path:        "FilePath",
 	component:   "PkgName|CauseMetadata/Resource",
-	check:       "ID|AVDID|RuleID",
+	checkID:     "ID|AVDID|RuleID",
 	title:       "Title|Name",
 	severity:    "Severity",
 	status:      "Status",
@@ -50,7 +50,7 @@ func trivy(r *reader, top *node) {
 		trivyResult(r, vuln.Finding{}, top)
 		return
 	}
-	artifact := r.fill(vuln.Finding{}, top, layout{seen: "CreatedAt"})
+	artifact := r.fill(vuln.Finding{}, top, layout{lastSeen: "CreatedAt"})
 	artifact.Host = vuln.Host{
 		Name: top.Text("ArtifactName|ClusterName|Metadata/ImageID"),
 		OS:   strings.Join(top.Texts("Metadata/OS/Family|Metadata/OS/Name"), " "),

@@ -14,7 +14,7 @@ var nucleiResult = layout{
 	service:     "scheme|type",
 	url:         "matched-at|matched",
 	cpes:        "info/classification/cpe",
-	check:       "template-id",
+	checkID:     "template-id",
 	title:       "info/name|name",
 	severity:    "info/severity|severity",
 	ids:         "info/classification/cve-id",
@@ -26,7 +26,7 @@ var nucleiResult = layout{
 	evidence:    "extracted-results",
 	references:  "info/reference|template-url",
 	tags:        "info/tags",
-	seen:        "timestamp",
+	lastSeen:    "timestamp",
 }
 
 func readNuclei(r *reader, result *node) {
@@ -47,7 +47,7 @@ func readNuclei(r *reader, result *node) {
 var niktoItem = layout{
 	url:        "namelink",
 	path:       "uri|url",
-	check:      "id",
+	checkID:    "id",
 	title:      "description|msg",
 	ids:        "references|description|msg",
 	evidence:   "method",
@@ -57,22 +57,22 @@ var niktoItem = layout{
 // readNikto reads a Nikto report in XML or JSON. Nikto gives no severities.
 func readNikto(r *reader, top *node) {
 	for _, site := range top.All(".|*/scandetails|*/niktoscan/scandetails") {
-		host := r.fill(vuln.Finding{}, site, layout{
+		hostDefaults := r.fill(vuln.Finding{}, site, layout{
 			host:      "targetip|ip|targethostname|host",
 			port:      "targetport|port",
 			component: "targetbanner|banner|server_banner",
-			seen:      "starttime",
+			lastSeen:  "starttime",
 		})
-		r.addHost(host.Host)
+		r.addHost(hostDefaults.Host)
 		for _, item := range site.All("item|vulnerabilities") {
-			r.add(r.fill(host, item, niktoItem))
+			r.add(r.fill(hostDefaults, item, niktoItem))
 		}
 	}
 }
 
 var zapAlert = layout{
 	url:         "uri|instances/uri|instances/instance/uri",
-	check:       "alertRef|pluginid",
+	checkID:     "alertRef|pluginid",
 	title:       "alert|name",
 	severity:    "riskcode",
 	levels:      levelsFromZero,
@@ -92,15 +92,15 @@ func readZAP(r *reader, top *node) {
 		}
 		return
 	}
-	run := r.fill(vuln.Finding{}, top, layout{seen: "created|generated"})
+	scanDefaults := r.fill(vuln.Finding{}, top, layout{lastSeen: "created|generated"})
 	for _, site := range top.All("site") {
-		host := r.fill(run, site, layout{host: "host|name", port: "port"})
-		r.addHost(host.Host)
+		hostDefaults := r.fill(scanDefaults, site, layout{host: "host|name", port: "port"})
+		r.addHost(hostDefaults.Host)
 		for _, alert := range site.All("alerts/alertitem|alerts") {
 			if !alert.Has("pluginid|alert|name") { // in XML, "alerts" is the enclosing element
 				continue
 			}
-			f := r.fill(host, alert, zapAlert)
+			f := r.fill(hostDefaults, alert, zapAlert)
 			var evidence []string
 			for _, instance := range alert.All(".|instances|instances/instance") {
 				if parts := instance.Texts("method|uri|param|attack|evidence"); parts != nil {
@@ -140,7 +140,7 @@ func readZAPAPI(r *reader, top *node) {
 var wpscanEntry = layout{
 	url:        "url",
 	fixedIn:    "fixed_in",
-	check:      "references/wpvulndb|type",
+	checkID:    "references/wpvulndb|type",
 	title:      "title|to_s",
 	ids:        "references/cve",
 	score:      "cvss/score",
@@ -161,20 +161,20 @@ var wpscanLists = []struct {
 }
 
 func readWPScan(r *reader, top *node) {
-	site := r.fill(vuln.Finding{}, top, layout{
-		host: "target_ip|target_url|effective_url",
-		seen: "stop_time|start_time",
+	siteDefaults := r.fill(vuln.Finding{}, top, layout{
+		host:     "target_ip|target_url|effective_url",
+		lastSeen: "stop_time|start_time",
 	})
-	r.addHost(site.Host)
+	r.addHost(siteDefaults.Host)
 	r.markFailed(top.Text("scan_aborted|not_fully_configured"))
 	r.markFailed(top.Text("vuln_api/error"))
 	for _, n := range top.All("interesting_findings") {
-		f := r.fill(site, n, wpscanEntry)
+		f := r.fill(siteDefaults, n, wpscanEntry)
 		f.Severity = vuln.Info
 		r.add(f)
 	}
 	for _, n := range top.All("version|main_theme|main_theme/parents|plugins/*|themes/*|themes/*/parents|timthumbs/*") {
-		component := r.fill(site, n, layout{component: "slug", version: "number|version/number", url: "location"})
+		component := r.fill(siteDefaults, n, layout{component: "slug", version: "number|version/number", url: "location"})
 		if n.Name == "version" {
 			component.Component = "WordPress"
 		}
@@ -187,7 +187,7 @@ func readWPScan(r *reader, top *node) {
 	}
 	for _, list := range wpscanLists {
 		for _, n := range top.All(list.path) {
-			r.add(withLocation(vuln.Finding{Title: list.title, Severity: list.severity, Component: n.Name}, site))
+			r.add(withLocation(vuln.Finding{Title: list.title, Severity: list.severity, Component: n.Name}, siteDefaults))
 		}
 	}
 }
