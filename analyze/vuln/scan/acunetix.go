@@ -8,10 +8,12 @@ import (
 	"fengsui/analyze/vuln"
 )
 
+// acunetixTimes lists the time formats that Acunetix uses.
 var acunetixTimes = []string{"2/1/2006, 15:04:05", "2/1/2006 03:04 PM", "2/1/2006 15:04", "1/2/2006 3:04:05 PM -07:00"}
 
-// acunetixItem gives the path of each field of a finding in the XML report. In a path, "/" descends and "|" separates
-// alternatives.
+// acunetixItem gives the path of each field of a finding in the XML report. In a path, "/" descends, "*" is any child,
+// and "|" separates alternatives. check identifies the scanner's test, and seen is when the finding was last seen.
+// levels gives the meaning of numeric severities, where 0 is informational.
 var acunetixItem = layout{
 	path:        "Affects",
 	component:   "Parameter",
@@ -30,6 +32,8 @@ var acunetixItem = layout{
 	tags:        "Type",
 }
 
+// acunetixXML reads the XML report of Acunetix. r.fill returns a copy of a finding with the fields of a node added, so
+// each finding starts from the fields that apply to its whole scan.
 func acunetixXML(r *reader, top *node) {
 	for _, scanNode := range top.All("ScanGroup/Scan") {
 		siteDefaults := r.fill(vuln.Finding{}, scanNode, layout{
@@ -86,12 +90,14 @@ func acunetix360(r *reader, top *node) {
 	}
 }
 
+// acunetix360Scan reads the findings of one Acunetix 360 scan.
 func acunetix360Scan(r *reader, top *node, items []*node) {
 	siteDefaults := r.fill(vuln.Finding{}, top, layout{host: "Target/Url"})
 	r.addHost(siteDefaults.Host)
 	for _, item := range items {
 		f := r.fill(vuln.Finding{}, item, acunetix360Item)
 		f.Host = cmp.Or(f.Host, siteDefaults.Host)
+		// The affected component is the request parameter that is flagged as vulnerable.
 		for _, parameter := range item.All("HttpRequest/Parameters|HttpRequest/Parameters/Parameter") {
 			if document.NameMatches(parameter.Text("Vulnerable"), "true|vulnerable") {
 				f.Component = parameter.Text("Name")
@@ -116,6 +122,7 @@ var acunetixType = layout{
 	tags:        "tags",
 }
 
+// acunetixExport reads the export format of Acunetix, whose top element is "export".
 func acunetixExport(r *reader, top *node) {
 	if !top.First("export").Has("scans") {
 		r.err = ErrUnknown

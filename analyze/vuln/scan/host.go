@@ -27,15 +27,20 @@ var (
 	placeholders = []string{"", "-", "--", "—", "——", "/", "n/a", "null", "none", "unknown", "无", "暂无", "未知"}
 
 	// brokenAddress matches a malformed IPv4 address or a range, which must not be taken for a host name.
-	brokenAddress   = regexp.MustCompile(`^(\d+\.){3}[^.]*$|^[\d.]+[-~][\d.]+$`)
-	addressInText   = regexp.MustCompile(`\d+\.\d+\.\d+`)
+	brokenAddress = regexp.MustCompile(`^(\d+\.){3}[^.]*$|^[\d.]+[-~][\d.]+$`)
+	// addressInText matches three dotted numbers, which suggest an IPv4 address.
+	addressInText = regexp.MustCompile(`\d+\.\d+\.\d+`)
+	// addressRange matches 192.0.2.1-192.0.2.9 and its short form 192.0.2.1-9.
 	addressRange    = regexp.MustCompile(`^((?:\d+\.){3})(\d+)[-~]((?:\d+\.){3})?(\d+)$`)
 	rangeSeparator  = regexp.MustCompile(`(\d) *(?:[-~–—至到]|——) *(\d)`)
 	bracketedRemark = regexp.MustCompile(`[(【][^()【】]*[)】]|\[[^\[\]:]*\]`)
 	listSeparator   = regexp.MustCompile(`[,;、|\n]|和|以?及`)
-	slashedList     = regexp.MustCompile(`^((\d+\.){3}\d+ ?/ ?)+(\d+\.){3}\d+$`)
-	secondURL       = regexp.MustCompile(`[\s,;、，；]https?://`)
-	networkPattern  = regexp.MustCompile(`^((\d+\.){3}\d+|[\da-fA-F]*:[\da-fA-F]*:[\da-fA-F:]*)/[\d.]+$`)
+	// slashedList matches IPv4 addresses that are separated by slashes.
+	slashedList = regexp.MustCompile(`^((\d+\.){3}\d+ ?/ ?)+(\d+\.){3}\d+$`)
+	// secondURL matches a URL that follows a separator, and so is not the first in its text.
+	secondURL = regexp.MustCompile(`[\s,;、，；]https?://`)
+	// networkPattern matches an address with a prefix length or a netmask.
+	networkPattern = regexp.MustCompile(`^((\d+\.){3}\d+|[\da-fA-F]*:[\da-fA-F]*:[\da-fA-F:]*)/[\d.]+$`)
 )
 
 func isPlaceholder(s string) bool {
@@ -65,7 +70,7 @@ func isHostName(s string) bool {
 			return false
 		}
 	}
-	// reject a mixed last label, as in a.gov.cn门户
+	// Reject a last label that mixes ASCII and Chinese, as in a.gov.cn门户.
 	return !strings.ContainsFunc(lastLabel, isASCII) || !strings.ContainsFunc(lastLabel, isHan)
 }
 
@@ -150,6 +155,7 @@ func fillFromText(f *vuln.Finding, text string) bool {
 		}
 		return fillFromTarget(f, text)
 	}
+	// Do not overwrite an existing name, and do not take a bare URL path for a host.
 	if f.Host.Name != "" || text[0] == '/' {
 		return false
 	}
@@ -261,7 +267,7 @@ func ParseHosts(text string) (hosts []vuln.Host) {
 // match any asset.
 func (r *reader) targets(h vuln.Host) []target {
 	// The name needs no parsing if it is empty or valid, or if it is from a Trivy report, whose hosts are images with
-	// names of any form.
+	// names of any form. r.Table is set if the input is a plain table, for which the user supplies the tool's name.
 	fromTrivy := r.Tool == ToolTrivy && r.Table == nil
 	if h.Name == "" || fromTrivy || isHostName(h.Name) {
 		if h.String() == "" {

@@ -16,6 +16,9 @@ import (
 // layout says where one scanner's report keeps each field of a finding. Each string is a path in the report's tree of
 // nodes. In a path, "/" descends, "|" separates alternatives, "*" is any child, and "." is the node itself. A field
 // with a single value takes the first alternative that parses. A list or a descriptive text collects all alternatives.
+//
+// Reading a text from a node marks it as read. The texts that stay unread are later reported as data that was not
+// imported.
 type layout struct {
 	host, mac, os, port, protocol, service            string
 	url, path, component, version, fixedIn, cpes      string
@@ -24,14 +27,14 @@ type layout struct {
 	description, solution, evidence, references, tags string
 	firstSeen, lastSeen                               string
 
-	levels      []vuln.Severity // meaning of numeric severities, from 0
-	timeFormats []string        // the tool's own time layouts
+	levels      []vuln.Severity // by number, from 0: the severity that the scanner means by that number
+	timeFormats []string        // the scanner's own time formats, in the syntax of package time
 	// utc means that times without a zone are in UTC. Otherwise they are in the scanner's local time, which is assumed
 	// to be China's.
 	utc bool
 }
 
-// fill returns a copy of f with the fields from n added.
+// fill returns a copy of f with the fields from n added. It returns an empty finding if the memory budget is used up.
 func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
 	// The lists of f are copied below, so charge their size to the memory budget.
 	const stringHeaderBytes = 16
@@ -50,6 +53,7 @@ func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
 	setParsed(&f.FirstSeen, n, l.firstSeen, l.parseTime)
 	setParsed(&f.Seen, n, l.lastSeen, l.parseTime)
 	f.Exploit = n.Bool(l.exploit) || f.Exploit
+	// Prose reads all text at and below a path, one piece per line.
 	setIfNonZero(&f.Description, n.Prose(l.description))
 	setIfNonZero(&f.Solution, n.Prose(l.solution))
 	setIfNonZero(&f.Evidence, n.Prose(l.evidence))
@@ -64,11 +68,12 @@ func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
 
 func (l *layout) fillLocation(f *vuln.Finding, n *node) {
 	for _, host := range n.All(l.host) {
-		// Take marks a text as read if the function accepts it. Unread texts are later reported as data that was not
-		// imported.
+		// Take calls the function on the node's text, and marks the text as read if the function returns true.
+		// fillFromText stores the text in f as the host's address or name.
 		document.Take(host, ".", func(s string) (string, bool) { return s, fillFromText(f, s) })
 	}
 	if urls := n.Texts(l.url); len(urls) > 0 {
+		// The first URL supplies the address, name and port, if f lacks them.
 		fillFromTarget(f, urls[0])
 		f.URLs = urls
 	}
@@ -94,6 +99,7 @@ func (l *layout) fillLocation(f *vuln.Finding, n *node) {
 // setIfNonZero overwrites a field unless value is zero.
 func setIfNonZero[T comparable](field *T, value T) { *field = cmp.Or(value, *field) }
 
+// setParsed overwrites a field with the first text at paths that parse accepts, unless its value is zero.
 func setParsed[T comparable](field *T, n *node, paths string, parse func(string) (T, bool)) {
 	value, _ := document.Take(n, paths, parse)
 	setIfNonZero(field, value)
@@ -112,7 +118,8 @@ func extract(n *node, paths string, find func(string) []string) []string {
 	return all
 }
 
-// definitions reads the part of a report that describes each test once, for results to refer to.
+// definitions reads the part of a report that describes each of the scanner's checks once, for results to refer to. The
+// map's key is the check's ID in lower case.
 func (r *reader) definitions(nodes []*node, l layout) map[string]vuln.Finding {
 	byCheckID := map[string]vuln.Finding{}
 	for _, n := range nodes {
@@ -133,7 +140,8 @@ func withLocation(f, other vuln.Finding) vuln.Finding {
 	return f
 }
 
-// nameByKey turns <tag name="os">…</tag> into <os>…</os>, so that paths and the loss report can name it.
+// nameByKey renames each node to its text at the path key. With the key "name", <tag name="os">…</tag> becomes
+// <os>…</os>. Paths and the report of unread texts can then refer to the node by that name.
 func nameByKey(nodes []*node, key string) {
 	for _, n := range nodes {
 		setIfNonZero(&n.Name, n.Text(key))
@@ -141,9 +149,11 @@ func nameByKey(nodes []*node, key string) {
 }
 
 var (
-	portPattern   = regexp.MustCompile(`(?:^|\()(\d+)(?:/(\w+))?\)?(?:$| )`)
-	idPattern     = regexp.MustCompile(`(?i)\b(CVE-\d{4}|CNVD(-C)?-\d{4}|CNNVD-\d{6})-\d{3,}`)
-	bareCVE       = regexp.MustCompile(`^\d{4}-\d{4,}$`)
+	// portPattern matches "443", "443/tcp" or "https (443/tcp)", and captures the port and the protocol.
+	portPattern = regexp.MustCompile(`(?:^|\()(\d+)(?:/(\w+))?\)?(?:$| )`)
+	idPattern   = regexp.MustCompile(`(?i)\b(CVE-\d{4}|CNVD(-C)?-\d{4}|CNNVD-\d{6})-\d{3,}`)
+	bareCVE     = regexp.MustCompile(`^\d{4}-\d{4,}$`)
+	// cwePattern captures the number in "CWE-79" as group 1, or a whole text such as "79, 89" as group 2.
 	cwePattern    = regexp.MustCompile(`(?i)CWE[-: #]+([1-9]\d*)|^([1-9][\d, ]*)$`)
 	cpePattern    = regexp.MustCompile(`(?:[px]-)?cpe:(?:/|2\.3:)[^\s,]+`)
 	vectorPattern = regexp.MustCompile(`(CVSS:\d\.\d/)?AV:\w(/\w+:\w+)+`)
@@ -158,6 +168,7 @@ func parsePort(s string) (uint16, bool) {
 	return uint16(n), true
 }
 
+// parsePublicIDs returns the CVE, CNVD and CNNVD IDs in s. A text such as "2021-44228" is taken for a CVE ID.
 func parsePublicIDs(s string) []string {
 	if bareCVE.MatchString(s) {
 		return []string{"CVE-" + s}
@@ -169,6 +180,7 @@ func parsePublicIDs(s string) []string {
 func parseCWEs(text string) []string {
 	var all []string
 	for _, m := range cwePattern.FindAllStringSubmatch(text, -1) {
+		// One of the two groups is empty.
 		for number := range strings.FieldsSeq(strings.ReplaceAll(m[1]+m[2], ",", " ")) {
 			all = append(all, "CWE-"+number)
 		}
@@ -202,6 +214,7 @@ func parseVector(s string) (string, bool) {
 	return vector, vector != ""
 }
 
+// severityWords lists the words that scanners use for each severity, separated by "|".
 var severityWords = [...]string{
 	vuln.Unrated:  "unknown",
 	vuln.Info:     "info|information|informational|none|log|debug|ok|best practice|信息|提示",
@@ -211,6 +224,7 @@ var severityWords = [...]string{
 	vuln.Critical: "critical|严重|危急|超危|紧急|极高|极危",
 }
 
+// levelsFromZero is the value of layout.levels for scanners that number severities from 0 (Info) to 4 (Critical).
 var levelsFromZero = []vuln.Severity{vuln.Info, vuln.Low, vuln.Medium, vuln.High, vuln.Critical}
 
 func (l *layout) parseSeverity(s string) (vuln.Severity, bool) {

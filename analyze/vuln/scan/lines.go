@@ -12,8 +12,10 @@ import (
 )
 
 // lineFormats are the report formats that are neither XML, JSON nor a table with headings. Each has one result per
-// line, and read receives the submatches of line. The pattern for nmap begins with an empty group, which stands for the
-// timestamp that readGrepableLine expects first.
+// line. read receives the submatches of the line pattern as its parts argument.
+//
+// masscan and nmap share the "grepable" format (-oG), but only masscan writes a timestamp. The pattern for nmap
+// therefore begins with an empty group in the timestamp's position.
 var lineFormats = []struct {
 	tool string
 	line *regexp.Regexp
@@ -44,7 +46,7 @@ var (
 // readLineReport reads a line-based report. The first line with a known format, which must be near the top, determines
 // the tool.
 func (r *reader) readLineReport(text string) {
-	if strings.HasPrefix(text, "#masscan") { // the only output if it found nothing
+	if strings.HasPrefix(text, "#masscan") { // if masscan found nothing, no result line identifies the tool
 		r.Tool = "masscan"
 	}
 	lineNumber, awaitingClosingComment := 0, false
@@ -55,10 +57,12 @@ func (r *reader) readLineReport(text string) {
 		if r.err != nil || unrecognized {
 			break
 		}
+		// place is the location that messages about unreadable input refer to.
 		r.location = fmt.Sprint("line ", lineNumber)
 		line = strings.TrimSpace(line)
 		switch {
 		case openingComment.MatchString(line):
+			// A new run of the tool begins here, so a previous run without a closing comment was cut short.
 			if awaitingClosingComment {
 				r.markTruncated()
 			}
@@ -115,7 +119,8 @@ func newFinding(when, port string, hosts ...string) (f vuln.Finding) {
 	return f
 }
 
-// readMasscanLine reads state, protocol, port, address, time, service and banner.
+// readMasscanLine records a line of masscan's list format. parts holds the state, protocol, port, address, time,
+// service and banner.
 func readMasscanLine(r *reader, parts []string) {
 	state, protocol, port, address, when := parts[0], parts[1], parts[2], parts[3], parts[4]
 	f := newFinding(when, port, address)
@@ -125,7 +130,7 @@ func readMasscanLine(r *reader, parts []string) {
 	r.addPort(f, strings.Replace(state, "banner", "open", 1)) // a port that sends a banner is open
 }
 
-// readDiscoveredLine reads port, protocol and address.
+// readDiscoveredLine records a line of masscan's console output. parts holds the port, protocol and address.
 func readDiscoveredLine(r *reader, parts []string) {
 	f := newFinding("", parts[0], parts[2])
 	f.Protocol = parts[1]
@@ -135,7 +140,8 @@ func readDiscoveredLine(r *reader, parts []string) {
 // grepablePort captures the port, state, protocol, service and product of one entry in a list of ports.
 var grepablePort = regexp.MustCompile(`(\d+)/([^/]*)/([^/]*)/[^/]*/([^/]*)/[^/]*/([^/]*)`)
 
-// readGrepableLine reads time, address, name, status, ports and the rest.
+// readGrepableLine records a host and its ports. parts holds the time, address, name, status, list of ports and the
+// rest of the line.
 func readGrepableLine(r *reader, parts []string) {
 	when, address, name := parts[0], parts[1], parts[2]
 	status, ports, rest := parts[3], parts[4], parts[5]
@@ -144,6 +150,7 @@ func readGrepableLine(r *reader, parts []string) {
 	case status == "Timeout" || strings.Contains(rest, "Status: Timeout"):
 		r.markFailed("host timeout: " + address)
 	case status != "" && status != "Up":
+		// losses counts the parts of the input that are not imported, by kind and reason.
 		r.losses.Add("host", "did not answer", address)
 		return
 	}
@@ -164,7 +171,8 @@ func readGrepableLine(r *reader, parts []string) {
 	}
 }
 
-// readNucleiLine reads time, template, kind, severity, target and extracted values.
+// readNucleiLine records a result of nuclei. parts holds the time, template, protocol, severity, target and extracted
+// values.
 func readNucleiLine(r *reader, parts []string) {
 	f := newFinding(parts[0], "")
 	fillFromTarget(&f, parts[4])
@@ -178,8 +186,8 @@ func readNucleiLine(r *reader, parts []string) {
 	r.add(f)
 }
 
-// readNiktoLine reads name, address, port, references, method, path and message. The line without a method holds the
-// server's banner.
+// readNiktoLine records a line of Nikto's CSV format. parts holds the name, address, port, references, method, path and
+// message. A line without a method is not a vulnerability: its message is the server's banner.
 func readNiktoLine(r *reader, parts []string) {
 	name, address, port := parts[0], parts[1], parts[2]
 	references, method, message := parts[3], parts[4], parts[6]

@@ -13,8 +13,9 @@ var nexposeLevels = []vuln.Severity{
 	vuln.Medium, vuln.Medium, vuln.High, vuln.High, vuln.Critical, vuln.Critical,
 }
 
-// nexposeDefinition gives the path of each field in the definition of a vulnerability. In a path, "/" descends and "|"
-// separates alternatives.
+// nexposeDefinition locates the fields in the definition of a vulnerability. A layout gives, for each field of a
+// finding, the path of the element or column that holds it. In a path, "/" descends, "*" matches any element and "|"
+// separates alternatives. The field check is the ID of the scanner's test.
 var nexposeDefinition = layout{
 	checkID:     "id",
 	title:       "title",
@@ -29,8 +30,8 @@ var nexposeDefinition = layout{
 	tags:        "tags/tag",
 }
 
-// nexposeTimeFormats holds the layouts of Nexpose's timestamps. The times are in UTC, as Rapid7's own client library reads
-// them.
+// nexposeTimeFormats holds the formats of Nexpose's timestamps. The times are in UTC, as Rapid7's own client library
+// reads them.
 var nexposeTimeFormats = []string{"20060102T150405"}
 
 // nexposeTest gives the paths of the fields in a test's result. The path "." is the element itself.
@@ -51,13 +52,16 @@ func nexposeXML(r *reader, top *node) {
 	definitionsByID := r.definitions(definitionNodes, nexposeDefinition)
 	exploitable := map[string]bool{}
 	for _, n := range definitionNodes {
+		// Peek returns the text at a path without marking it as read. Parts of the report that are never read are
+		// listed as not imported.
 		exploitable[strings.ToLower(n.Peek("id"))] = n.First("exploits/exploit") != nil
 	}
 	addTests := func(location vuln.Finding, tests []*node) {
 		for _, test := range tests {
 			id := strings.ToLower(test.Peek("id"))
-			// The test yields no finding. A skipped or superseded test goes to r.losses, the list of entries that were
-			// left out. Any other test may have been a finding, and counts as unreadable.
+			// A test with an unrecognised status yields no finding. A skipped or superseded test goes to r.losses, the
+			// list of entries that were left out. Any other such test may have been a finding, and counts as
+			// unreadable.
 			if _, ok := parseStatus(test.Peek("status")); !ok {
 				if status := test.Peek("status"); strings.HasPrefix(status, "skipped") ||
 					document.NameMatches(status, "superseded|overridden-vulnerable-version") {
@@ -67,12 +71,14 @@ func nexposeXML(r *reader, top *node) {
 				}
 				continue
 			}
+			// Start from the vulnerability's definition, and add the host and port and then the test's own fields.
 			f := r.fill(withLocation(definitionsByID[id], location), test, nexposeTest)
 			f.Exploit = exploitable[id]
 			r.add(f)
 		}
 	}
 	for _, state := range top.Texts("*/scans/scan/status") {
+		// A scan in any other state marks the report as failed.
 		r.checkFinished(state, "finished")
 	}
 	scanFields := r.fill(vuln.Finding{}, top, layout{lastSeen: "*/scans/scan/endTime", timeFormats: nexposeTimeFormats, utc: true})
@@ -83,6 +89,7 @@ func nexposeXML(r *reader, top *node) {
 		addTests(host, n.All("tests/test"))
 		for _, endpoint := range n.All("endpoints/endpoint") {
 			port := r.fill(host, endpoint, layout{port: "port", protocol: "protocol", service: "services/service/name"})
+			// Record the port itself, with the product and version of its service. addPort imports only open ports.
 			r.addPort(r.fill(port, endpoint.First("services/service/fingerprints/fingerprint"),
 				layout{component: "product", version: "version"}),
 				endpoint.Text("status"))
@@ -150,9 +157,11 @@ func addNexposeResult(r *reader, f vuln.Finding, code string) {
 	// An exception was granted for the vulnerability.
 	case "ee", "ev", "ep":
 		f.Status = vuln.Dismissed
+	// The test failed, or its result is unknown.
 	case "er", "uk":
 		r.addUnreadable("test", "failed, or has an unknown result", f.Check+" "+code)
 		return
+	// The test was skipped or superseded.
 	case "ds", "nt", "ov", "sd", "sv":
 		r.losses.Add("test", "has no result: "+code, f.Check)
 		return

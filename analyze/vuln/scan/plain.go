@@ -75,8 +75,8 @@ func TableFields() []table.Field {
 	}
 }
 
-// readPlainTable reads a table that matches no scanner's format. r.Table gets the summary of the table even if reading
-// fails.
+// readPlainTable reads a plain table, which is a table that matches no scanner's format. r.Table gets the summary of
+// the table even if reading fails.
 func (r *reader) readPlainTable(data []byte, o Options) error {
 	t, err := table.Read(data, table.Options{Fields: TableFields(), Mapping: o.Columns})
 	if t != nil {
@@ -96,6 +96,7 @@ func (r *reader) readPlainTable(data []byte, o Options) error {
 	r.Tool = cmp.Or(strings.ToLower(o.Tool), ToolTable)
 	r.Syntax = t.Summary.Format
 	for _, row := range t.Rows {
+		// r.place names the row in any message about it. r.err is set once the report has failed as a whole.
 		r.location = row.Place()
 		if r.err != nil {
 			break
@@ -109,7 +110,8 @@ func (r *reader) readPlainTable(data []byte, o Options) error {
 		}
 	}
 	for _, c := range t.Summary.Columns {
-		// Report each column that has values but is mapped to no field.
+		// Add each column that has values but is mapped to no field to r.losses, the list of data that was not
+		// imported.
 		if c.Field == "" && c.Examples != nil {
 			r.losses.Add(c.Heading, document.NotRead, "")
 		}
@@ -160,7 +162,8 @@ func missingColumn(t *table.Table, userMapping table.Mapping) string {
 	return ""
 }
 
-// cell returns a field's text, or "" if it is a placeholder for an empty cell.
+// cell returns a field's text, or "" if it is a placeholder for an empty cell. document.Fold, here and below,
+// normalizes spacing and full-width characters.
 func cell(row table.Row, field string) string {
 	if text, _ := row.Cell(field); !isPlaceholder(document.Fold(text)) {
 		return text
@@ -168,6 +171,7 @@ func cell(row table.Row, field string) string {
 	return ""
 }
 
+// rowIDs returns the public vulnerability IDs, such as CVE IDs, in the ID columns of a row.
 func rowIDs(row table.Row) (ids []string) {
 	for _, field := range []string{"cve", "cnvd", "cnnvd", "id"} {
 		// A bare number such as 2026-0001 may be a serial number, so it counts as a CVE only in the CVE column.
@@ -192,6 +196,7 @@ func plainSeverity(s string) (vuln.Severity, bool) {
 	if s == "未定级" {
 		return vuln.Unrated, true
 	}
+	// A layout describes a scanner's format. The empty one has no numeric scale of severities.
 	return (&layout{}).parseSeverity(s)
 }
 
@@ -224,10 +229,12 @@ func (r *reader) rowStatus(row table.Row) vuln.Status {
 	return parseCell(r, row, "status", plainStatus)
 }
 
+// spaceAtHan matches the spaces after or before a Chinese character. It captures the character, so that replacing a
+// match with "$1$2" removes only the spaces.
 var spaceAtHan = regexp.MustCompile(`(\p{Han}) +| +(\p{Han})`)
 
-// normalizeTitle normalizes the spacing and width of a title. Without an ID, a retest matches findings only by title, so
-// "SQL 注入" must equal "SQL注入".
+// normalizeTitle normalizes the spacing and width of a title. A finding without an ID is matched with the findings of
+// later scans only by its title, so "SQL 注入" must equal "SQL注入".
 func normalizeTitle(s string) string {
 	return spaceAtHan.ReplaceAllString(document.Fold(s), "$1$2")
 }
@@ -237,8 +244,7 @@ func plainTime(s string) (time.Time, bool) {
 	return d.UTC(), err == nil
 }
 
-// parseCell parses an optional cell. If the cell is invalid, it is added to r.losses, the list of data that was not
-// imported.
+// parseCell parses an optional cell. If the cell is invalid, parseCell adds it to r.losses and returns the zero value.
 func parseCell[T any](r *reader, row table.Row, field string, parse func(string) (T, bool)) (value T) {
 	if text := document.Fold(cell(row, field)); text != "" {
 		if parsed, ok := parse(text); ok {
@@ -257,6 +263,7 @@ var (
 	portSlash     = regexp.MustCompile(`(\d)/(\d)`)
 )
 
+// addPlainRow adds the findings of one row of a plain table to the report.
 func (r *reader) addPlainRow(row table.Row) {
 	f := vuln.Finding{
 		Title:       cell(row, "title"),
@@ -279,11 +286,11 @@ func (r *reader) addPlainRow(row table.Row) {
 	} else {
 		f.Service = cmp.Or(f.Service, protocol) // people write http or ssh here
 	}
-	// locate fills in the finding's host and port from the text of a cell.
+	// fillFromText sets the finding's host and port from the text of a cell.
 	fillFromText(&f, cell(row, "host"))
 	fillFromText(&f, cell(row, "hostname"))
-	// The URL column holds a path or a full URL. A full URL supplies the host if there is none yet, and otherwise a
-	// missing port.
+	// The URL column holds a path or a full URL. If the finding has no host yet, a full URL supplies it. Otherwise the
+	// URL supplies only the port, and only if the row gives no port elsewhere.
 	if link := document.Fold(cell(row, "url")); strings.HasPrefix(link, "/") {
 		f.Path = link
 	} else {
@@ -308,6 +315,7 @@ func (r *reader) addPlainRow(row table.Row) {
 	if !ok {
 		r.addUnreadable("port", "not understood", cell(row, "port"))
 	}
+	// If the port column is empty or invalid, add the finding as it is. The loop below then adds nothing.
 	if ports == nil {
 		r.add(f)
 	}

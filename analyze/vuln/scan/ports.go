@@ -7,8 +7,8 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// nmapPortLayout gives the path of each field of a finding within a port element. In a layout's paths, "/" descends to a
-// child and "|" separates alternatives.
+// nmapPortLayout describes a port element of an nmap report. A layout gives, for each field of a finding, the path at
+// which the report holds its value. In a path, "/" descends to a child or attribute, and "|" separates alternatives.
 var nmapPortLayout = layout{
 	port:      "portid",
 	protocol:  "protocol",
@@ -24,13 +24,15 @@ func nmapXML(r *reader, root *node) {
 	if root.Text("nmaprun/scanner") == "masscan" {
 		r.Tool = "masscan"
 	}
-	// markFailed ignores an empty message. Text marks a value as read, whereas Peek, used below, does not.
+	// The reader tracks which values were read, so that it can list the rest as not imported. Text marks a value as
+	// read, whereas Peek, used below, does not. markFailed does nothing if the error message is empty.
 	r.markFailed(root.Text("nmaprun/runstats/finished/errormsg"))
-	// fill returns a copy of a finding with more fields set. Each level, from run to host to port, thus inherits the
-	// fields of the level above.
+	// fill returns a copy of a finding, with the fields that the layout names read from a node. The finding for a host
+	// thus inherits the fields of the scan run, and the finding for a port inherits those of its host.
 	run := r.fill(vuln.Finding{}, root, layout{lastSeen: "nmaprun/start"})
 	for _, h := range root.All("nmaprun/host") {
 		if h.Text("status/state") == "down" {
+			// r.losses lists the entries of the report that are not imported, each with the reason.
 			r.losses.Add("host", "did not answer", h.Text("address/addr"))
 			continue
 		}
@@ -60,7 +62,7 @@ func nmapXML(r *reader, root *node) {
 	}
 }
 
-// nmapScript reads the result of one nmap script. at holds the host and port on which the script ran. Two kinds of
+// nmapScript reads the result of one nmap script. base holds the host and port on which the script ran. Two kinds of
 // structured tables are understood: those of the script "vulners", and those of scripts that use nmap's library
 // "vulns". If no table yields a finding, the script's text output is kept as evidence.
 func nmapScript(r *reader, base vuln.Finding, script *node) {
@@ -68,6 +70,9 @@ func nmapScript(r *reader, base vuln.Finding, script *node) {
 	findingsBefore := len(r.Findings)
 	for _, table := range script.All("table") {
 		if base.Check == "vulners" {
+			// vulners writes one table per product, whose key is the product's CPE name, with one nested table per
+			// vulnerability. It infers these from the product's version without testing them, so they are only
+			// potential.
 			product := r.fill(base, table, layout{cpes: "key"})
 			product.Status = vuln.Potential
 			for _, entry := range table.All("table") {
@@ -76,6 +81,8 @@ func nmapScript(r *reader, base vuln.Finding, script *node) {
 			}
 			continue
 		}
+		// In the format of "vulns", each table describes one vulnerability. Rename <elem key="state"> to <state>, and
+		// so on, so that paths can select the values.
 		nameByKey(table.All("elem|table"), "key")
 		if strings.Contains(table.Peek("state"), "VULNERABLE") {
 			r.add(r.fill(base, table, layout{
@@ -96,6 +103,9 @@ func nmapScript(r *reader, base vuln.Finding, script *node) {
 	addScriptOutput(r, base, script.Text("output"))
 }
 
+// addScriptOutput adds a finding whose evidence is a script's text output. The finding is informational, unless the
+// script lists vulnerabilities or its output reports one. It then becomes a potential vulnerability, with the IDs (such
+// as CVEs) that the text mentions.
 func addScriptOutput(r *reader, finding vuln.Finding, output string) {
 	finding.Evidence = output
 	finding.Severity = vuln.Info
@@ -114,6 +124,7 @@ var masscanPortLayout = layout{
 	evidence: "service/banner|data/banner",
 }
 
+// masscanJSON reads one record of masscan's JSON output.
 func masscanJSON(r *reader, record *node) {
 	host := r.fill(vuln.Finding{}, record, layout{host: "ip", lastSeen: "timestamp"})
 	ports := record.All("ports")
@@ -123,6 +134,6 @@ func masscanJSON(r *reader, record *node) {
 		ports = []*node{record}
 	}
 	for _, p := range ports {
-		r.addPort(r.fill(host, p, masscanPortLayout), cmp.Or(p.Text("status|data/status"), "open")) // a banner has no status
+		r.addPort(r.fill(host, p, masscanPortLayout), cmp.Or(p.Text("status|data/status"), "open")) // a record of a banner has no status, but implies an open port
 	}
 }

@@ -25,8 +25,9 @@ var (
 )
 
 // nmapText reads the output of nmap -oN. The lines of a script's output begin with "|", and its last line with "|_".
-// current holds the host and port that the lines refer to, and its Check holds the name of a script while that script's
-// output is being collected.
+//
+// Input that yields no finding is counted in the report, with a kind, a reason and an example. r.losses.Add counts
+// input that is known not to be a finding. r.addUnreadable counts input that may have been one.
 func nmapText(r *reader, text string) {
 	r.Tool = "nmap"
 	// current holds the host and port that the lines refer to. While a script's output is being collected,
@@ -62,12 +63,15 @@ func nmapText(r *reader, text string) {
 			state := m[3]
 			r.addPort(current, state)
 		} else if current.Check != "" {
+			// The line continues the output of the current script.
 			scriptOutput.WriteString("\n" + strings.TrimLeft(line, "|_"))
 		} else if m := nmapScriptLine.FindStringSubmatch(line); m != nil {
+			// The line starts a script's output, and has the form "| name: text".
 			current.Check = m[1]
 			scriptOutput.Reset()
 			scriptOutput.WriteString(m[2])
 		} else if line == "Host script results:" {
+			// The following scripts refer to the host, and to no port.
 			current = vuln.Finding{Host: current.Host}
 		} else if line == "Pre-scan script results:" || line == "Post-scan script results:" {
 			current = vuln.Finding{}
@@ -79,6 +83,7 @@ func nmapText(r *reader, text string) {
 		} else if line != "" && line[0] != '#' {
 			r.addUnreadable("line", "not understood", "")
 		}
+		// The script's output is complete. A script that ran for the whole scan has no host, so it yields no finding.
 		if current.Check != "" && strings.HasPrefix(line, "|_") {
 			if sawScanWideScripts && current.Host.String() == "" {
 				r.losses.Add("script of the whole scan", document.NotRead, "")

@@ -39,6 +39,7 @@ var qualysEntry = layout{
 	timeFormats: []string{"1/2/2006 15:04:05", "1/2/2006 15:04"},
 }
 
+// qualysScores locates the CVSS base score, newest version first. The same fields are searched for the CVSS vector.
 const qualysScores = "CVSS3.1 Base|CVSS3 Base|CVSS3_SCORE/CVSS3_BASE|CVSS_V3/BASE|CVSS Base|CVSS_SCORE/CVSS_BASE"
 
 // qualysHostFinding returns a finding that holds only the host details of n.
@@ -57,17 +58,20 @@ func readQualysCSV(r *reader, row *node) {
 		return
 	}
 	// The last rows list the hosts without findings. Only the hosts that the scanner reached may be recorded as
-	// scanned, because a scan without findings counts as a retest. r.losses records the entries that are left out.
+	// scanned, because a scanned host without findings suggests that its earlier findings were fixed. r.losses records
+	// the entries that are left out of the import.
 	state := strings.ToLower(row.Text("IP Status"))
 	scannedWithoutFindings := strings.HasPrefix(state, "no vulnerabilities") || strings.HasPrefix(state, "host scanned")
 	for address := range strings.FieldsSeq(strings.ReplaceAll(row.Text("IP"), ",", " ")) {
-		// newFinding is used only to parse the address, so its time and port are empty.
+		// newFinding is used only to parse the address, so its time and port are empty. A range of addresses does not
+		// parse, and leaves host.Address empty.
 		switch host := newFinding("", "", address).Host; {
 		case !scannedWithoutFindings:
 			r.losses.Add("host", state, address)
 		case host.Address == "":
 			r.losses.Add("range of hosts", "has no findings, and does not count as scanned", address)
-		// A host takes as much of the reader's memory budget as an empty finding.
+		// Each host is charged to the reader's memory budget, at the size of an empty finding. chargeBudget returns
+		// false once the budget is used up.
 		case r.chargeBudget(findingSize(vuln.Finding{})):
 			r.addHost(host)
 		}
@@ -83,7 +87,8 @@ func readQualysXML(r *reader, top *node) {
 	// Rename each <KEY value="X"> to <X>, so that a path can select it.
 	nameByKey(top.All("SCAN/HEADER/KEY"), "value")
 	r.checkFinished(top.Text("SCAN/HEADER/STATUS"), "FINISHED")
-	// The glossary describes each test once. Results refer to a test by its QID (Qualys ID).
+	// The glossary describes each test once. Results refer to a test by its QID (Qualys ID). Peek, which reads that ID
+	// below, is like Text but does not mark the element as read.
 	glossary := r.definitions(top.All("*/GLOSSARY/VULN_DETAILS_LIST/VULN_DETAILS"), qualysEntry)
 	for _, h := range top.All("*/HOST_LIST/HOST|*/RESPONSE/HOST_LIST/HOST|SCAN/IP") {
 		host := qualysHostFinding(r, h)
@@ -91,6 +96,7 @@ func readQualysXML(r *reader, top *node) {
 		for _, n := range h.All("VULN_INFO_LIST/VULN_INFO|DETECTION_LIST/DETECTION") {
 			addQualysResult(r, withLocation(glossary[n.Peek("QID")], host), n)
 		}
+		// In a SCAN document, the results are grouped in CAT elements, which hold their port, protocol and category.
 		for _, category := range h.All("*/CAT") {
 			location := r.fill(host, category, layout{port: "port", protocol: "protocol", tags: "value"})
 			for _, n := range category.All("VULN|PRACTICE|INFO|SERVICE") {
@@ -121,6 +127,8 @@ func readQualysWeb(r *reader, top *node) {
 func addQualysResult(r *reader, f vuln.Finding, n *node) {
 	f = r.fill(f, n, qualysEntry)
 	f.Exploit = n.Peek("Exploitability") != "" || n.First("CORRELATION/EXPLOITABILITY") != nil
+	// The kind of result is in its TYPE field, or else is the name of its element. A "Practice" is a potential
+	// vulnerability, and "Ig" is short for "Information Gathered".
 	switch kind := cmp.Or(n.Text("TYPE"), n.Name); {
 	case n.Bool("IGNORED|IS_IGNORED"):
 		f.Status = vuln.Dismissed

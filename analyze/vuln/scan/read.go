@@ -43,7 +43,7 @@ func ReadWith(from io.Reader, o Options) (*Report, error) {
 	r := &reader{losses: &file.Losses, hosts: map[vuln.Host]bool{}, bytesLeft: expandedBytesMax}
 	r.Report = Report{Syntax: string(file.Syntax), Encoding: file.Encoding, Hosts: []vuln.Host{}}
 	switch text := bytes.TrimSpace(file.Text); {
-	// The report is empty.
+	// The report is empty, so there is nothing to read.
 	case len(text) == 0, string(text) == "null":
 	case file.Syntax == document.Lines: // neither JSON nor XML
 		r.readText(file, workbook, o)
@@ -67,7 +67,8 @@ func ReadWith(from io.Reader, o Options) (*Report, error) {
 	return &r.Report, nil
 }
 
-// open reads and parses the input. It also returns the bytes of a workbook, which the File does not keep.
+// open reads and parses the input, after decompressing it if it is gzip data. It also returns the bytes of a workbook,
+// which the File does not keep.
 func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 	in := bufio.NewReader(from)
 	const gzipMagic, zipMagic = "\x1f\x8b", "PK\x03\x04"
@@ -111,6 +112,7 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 // readTree reads JSON or XML. The input may be several concatenated files, so it can have several top-level values. All
 // of them must come from the same tool.
 func (r *reader) readTree(file *document.File) {
+	// A format is recognized by its signature: the names of the root element or of the members that it must have.
 	reportFormat, known := recognize(file.Syntax, file.Root.Has)
 	if !known {
 		// several tools write [] or {} when they found nothing
@@ -188,13 +190,15 @@ func (r *reader) readText(file *document.File, workbook []byte, o Options) {
 
 var (
 	// endsQuoted matches a last cell with a closing quote, which shows that it was not truncated.
-	endsQuoted    = regexp.MustCompile(`([^,;\t"]"|[,;\t]"")$`)
+	endsQuoted = regexp.MustCompile(`([^,;\t"]"|[,;\t]"")$`)
+	// findingInText matches a CVE number or an IPv4 address.
 	findingInText = regexp.MustCompile(`(?i)CVE-\d{4}-\d|(\d+\.){3}\d+( |$)`)
 )
 
 // tryLineFormats tries the formats that have a finding on each line. tableErr is the reason why the file is not a
 // table.
 func (r *reader) tryLineFormats(file *document.File, tableErr error) {
+	// Save the result of the attempt to read a table, in case no line format fits either.
 	tableReport := r.Report
 	r.Table = nil
 	r.readLineReport(string(file.Text))
@@ -244,6 +248,7 @@ func (r *reader) readScannerTable(file *document.File) bool {
 	}
 	found, err := file.Table(isHeader)
 	r.Table = file.Summary
+	// Return true after an error too, so that no other format is tried.
 	if err != nil || r.err != nil {
 		r.err = errors.Join(r.err, err)
 		return true

@@ -12,7 +12,7 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// Report is the parsed content of one file.
+// Report is the parsed content of one vulnerability scanner's report.
 type Report struct {
 	Tool     string         `json:"tool"`   // "" for an empty report, which looks the same for several tools
 	Syntax   string         `json:"syntax"` // xml, json, csv, xlsx or text
@@ -22,7 +22,7 @@ type Report struct {
 	// Losses lists the parts of the file that were not read or not understood.
 	Losses []document.Loss `json:"losses"`
 	Failed bool            `json:"failed,omitempty"` // the scanner did not finish
-	Gaps   []document.Loss `json:"gaps,omitempty"`   // reasons why an absent finding may still exist; see Complete
+	Gaps   []document.Loss `json:"gaps,omitempty"`   // reasons why the report may lack findings; see Complete
 	Table  *table.Summary  `json:"table,omitempty"`
 
 	hasUnreadable bool  // an entry could not be read
@@ -111,8 +111,8 @@ func recognize(syntax document.Syntax, has func(names string) bool) (format, boo
 	return format{}, false
 }
 
-// expandedBytesMax bounds the expanded size of a report's findings. Reports define a text once and refer to it, so a small file
-// can expand greatly.
+// expandedBytesMax bounds the memory that a report's findings take. A report may define a text once and refer to it
+// from many findings, so a small file can expand greatly.
 const expandedBytesMax = 1 << 30
 
 // reader builds a report. After an error it accepts nothing more.
@@ -124,7 +124,7 @@ type reader struct {
 	err       error
 
 	location string // the row, line or entry that is being read
-	// signs that the report may be incomplete, although no loss is certain; added to Gaps
+	// truncationHints are signs that the file may be cut off, although no loss is certain. They are added to Gaps.
 	truncationHints []document.Loss
 	expanded        int // extra findings and hosts from expanding lists
 }
@@ -169,7 +169,8 @@ func findingSize(f vuln.Finding) int {
 	return n + bytesPerID*len(f.IDs)
 }
 
-// addHost records that a host was scanned.
+// addHost records that a host was scanned. The host's name may be a list that a person has typed. r.targets expands it
+// to single hosts with optional ports, and returns nil if it is not valid.
 func (r *reader) addHost(h vuln.Host) {
 	if r.err != nil || h.String() == "" {
 		return
@@ -192,7 +193,8 @@ func (r *reader) appendHostOnce(h vuln.Host) {
 	}
 }
 
-// add fills in the defaults of a finding, and appends one copy to the report for each host that it names.
+// add fills in the defaults of a finding, and appends one copy to the report for each host that it names. A finding
+// without a title is named after Check, the tool's name for its test.
 func (r *reader) add(f vuln.Finding) {
 	if r.err != nil || !r.chargeBudget(findingSize(f)) {
 		return
@@ -220,9 +222,11 @@ func (r *reader) add(f vuln.Finding) {
 		f.IDs = parsePublicIDs(f.Check + " " + f.Title)
 	}
 	for _, list := range []*[]string{&f.URLs, &f.CPEs, &f.IDs, &f.CWEs, &f.References, &f.Tags} {
+		// Sort the list, and remove duplicates.
 		*list = slices.Compact(slices.Sorted(slices.Values(*list)))
 	}
 	for i, t := range targets {
+		// The first copy has been charged above.
 		if i > 0 && !r.chargeBudget(findingSize(f)) {
 			return
 		}
@@ -237,8 +241,8 @@ func (r *reader) add(f vuln.Finding) {
 	}
 }
 
-// addPort records an open port as a finding. A port in any other state is not imported, and is listed in the report's
-// Losses.
+// addPort records an open port as a finding. The state "open|filtered" means that the scanner could not tell, and gives
+// a potential finding. A port in any other state is not imported, and is listed in the report's Losses.
 func (r *reader) addPort(f vuln.Finding, state string) {
 	if state == "open|filtered" {
 		f.Status = vuln.Potential

@@ -16,7 +16,9 @@ import (
 // and "." is the node itself. A layout gives the path of each field of a finding, and r.fill returns a copy of a
 // finding with those fields added.
 func testssl(r *reader, row *node) {
+	// The CSV column "fqdn/ip" (paths ignore punctuation in names) and the JSON member "ip" both hold NAME/ADDRESS.
 	name, address, _ := strings.Cut(row.Text("fqdn ip|ip"), "/")
+	// A row has no time, and testsslResult reads its port.
 	const noTime, noPort = "", ""
 	testsslResult(r, newFinding(noTime, noPort, name, address), row)
 }
@@ -26,6 +28,8 @@ func testsslNested(r *reader, top *node) {
 	scanBase := r.fill(vuln.Finding{}, top, layout{lastSeen: "startTime"})
 	for _, target := range top.All("scanResult") {
 		location := r.fill(scanBase, target, layout{host: "ip|targetHost", port: "port", service: "service"})
+		// Test results are grouped in sections, which are the target's children. The target itself may also be a
+		// result.
 		for _, n := range target.All(".|*") {
 			if n.Has("finding") {
 				testsslResult(r, location, n)
@@ -34,7 +38,8 @@ func testsslNested(r *reader, top *node) {
 	}
 }
 
-// testsslResult adds the finding for one test result. location holds the host and port that were tested.
+// testsslResult adds the finding for one test result. location holds the host and port that were tested. The result's
+// "severity" supplies both the severity and the status, because it is "OK" for a test that passed.
 func testsslResult(r *reader, location vuln.Finding, n *node) {
 	f := r.fill(location, n, layout{
 		port:     "port",
@@ -53,7 +58,7 @@ func testsslResult(r *reader, location vuln.Finding, n *node) {
 		r.markFailed(f.Title)
 		f.Severity = vuln.Info
 	}
-	if f.Severity == vuln.Info && len(f.IDs) > 0 { // the IDs only name the tests that were run
+	if f.Severity == vuln.Info && len(f.IDs) > 0 { // an informational result lists the CVE IDs that were tested for and not found
 		f.Status = vuln.Passed
 	}
 	r.add(f)
@@ -134,6 +139,8 @@ var sslyzeChecks = []struct {
 	{"ocsp_response_is_trusted", "false", "OCSP response is not trusted", "", vuln.Low},
 }
 
+// sslyzeProtocols lists the protocol versions. command is the path of the scan command that lists a version's cipher
+// suites, and severity applies if the server offers that version.
 var sslyzeProtocols = []struct {
 	command, name string
 	severity      vuln.Severity
@@ -146,6 +153,7 @@ var sslyzeProtocols = []struct {
 	{"tls_1_3_cipher_suites|tlsv1_3", "TLS 1.3", vuln.Info},
 }
 
+// sslyzeSuites lists the groups of weak cipher suites, each with a pattern for their names.
 var sslyzeSuites = []struct {
 	names    *regexp.Regexp
 	title    string
@@ -169,6 +177,7 @@ func sslyzeJSON(r *reader, top *node) {
 }
 
 func sslyzeXML(r *reader, top *node) {
+	// Without this attribute, the file is not an SSLyze report.
 	if top.Peek("document/SSLyzeVersion") == "" {
 		r.err = ErrUnknown
 	}
@@ -193,6 +202,7 @@ func sslyzeServer(r *reader, location vuln.Finding, commands *node) {
 			}, location))
 		}
 	}
+	// Depending on the version of SSLyze, the values are directly under a command or nested within it.
 	for _, result := range commands.All(
 		"*|*/result|*/certificate_deployments|*/result/certificate_deployments|*/certificateValidation") {
 		for _, c := range sslyzeChecks {

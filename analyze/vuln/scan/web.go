@@ -30,8 +30,10 @@ var nucleiResult = layout{
 }
 
 func readNuclei(r *reader, result *node) {
+	// fill returns a copy of a finding, completed with the fields that the layout locates in the node.
 	f := r.fill(vuln.Finding{}, result, nucleiResult)
 	var matched vuln.Finding // a nuclei template may test another port than the one it was given
+	// Peek is like Text, but does not mark the value as read.
 	fillFromTarget(&matched, result.Peek(nucleiResult.url))
 	setIfNonZero(&f.Port, matched.Port)
 	if matcher := result.Text("matcher-name|extractor-name"); matcher != "" {
@@ -71,10 +73,11 @@ func readNikto(r *reader, top *node) {
 }
 
 var zapAlert = layout{
-	url:         "uri|instances/uri|instances/instance/uri",
-	checkID:     "alertRef|pluginid",
-	title:       "alert|name",
-	severity:    "riskcode",
+	url:      "uri|instances/uri|instances/instance/uri",
+	checkID:  "alertRef|pluginid",
+	title:    "alert|name",
+	severity: "riskcode",
+	// levels maps the numeric severity, which starts at 0 for Info.
 	levels:      levelsFromZero,
 	ids:         "otherinfo|tags/tag/tag|tags/tag",
 	cwes:        "cweid",
@@ -102,6 +105,8 @@ func readZAP(r *reader, top *node) {
 			}
 			f := r.fill(hostDefaults, alert, zapAlert)
 			var evidence []string
+			// An instance is one affected request. The report lists instances in the alert itself, in a JSON array, or
+			// in XML child elements.
 			for _, instance := range alert.All(".|instances|instances/instance") {
 				if parts := instance.Texts("method|uri|param|attack|evidence"); parts != nil {
 					evidence = append(evidence, strings.Join(parts, " "))
@@ -119,6 +124,7 @@ func readZAP(r *reader, top *node) {
 
 // readZAPAPI reads the response of ZAP's API call core/view/alerts, which has a separate alert for each page.
 func readZAPAPI(r *reader, top *node) {
+	// Without a plugin ID, the document is not recognized as this format.
 	if top.Peek("alerts/pluginId") == "" {
 		r.err = ErrUnknown
 	}
@@ -166,6 +172,7 @@ func readWPScan(r *reader, top *node) {
 		lastSeen: "stop_time|start_time",
 	})
 	r.addHost(siteDefaults.Host)
+	// Each of these calls marks the scan as incomplete, but only if the report has that error message.
 	r.markFailed(top.Text("scan_aborted|not_fully_configured"))
 	r.markFailed(top.Text("vuln_api/error"))
 	for _, n := range top.All("interesting_findings") {
@@ -178,7 +185,7 @@ func readWPScan(r *reader, top *node) {
 		if n.Name == "version" {
 			component.Component = "WordPress"
 		}
-		if component.Version == "" { // WPScan then lists the vulnerabilities of all versions
+		if component.Version == "" { // without a version, WPScan lists the vulnerabilities of all versions
 			component.Status = vuln.Potential
 		}
 		for _, v := range n.All("vulnerabilities|version/vulnerabilities") {
