@@ -120,7 +120,7 @@ func fieldIs(e *event.Event, name event.Name, texts ...string) bool {
 	})
 }
 
-func number(e *event.Event, name event.Name) uint64 {
+func fieldNumber(e *event.Event, name event.Name) uint64 {
 	if f := e.Find(name); f != nil {
 		return f.Number()
 	}
@@ -151,9 +151,9 @@ func plainLogin(e *event.Event) bool {
 	case "redis":
 		return fieldIs(e, event.DBOperation, "AUTH") && succeeded(e)
 	case "ldap":
-		return number(e, event.LDAPRequestBindRequestPasswordSent) == 1 && succeeded(e)
+		return fieldNumber(e, event.LDAPRequestBindRequestPasswordSent) == 1 && succeeded(e)
 	}
-	return number(e, event.MQTTPasswordSet) == 1 && succeeded(e)
+	return fieldNumber(e, event.MQTTPasswordSet) == 1 && succeeded(e)
 }
 
 // telnetLogin reports whether a telnet login succeeded. Telnet has no success status, so the server must have answered
@@ -172,7 +172,7 @@ func telnetLogin(e *event.Event) bool {
 // server accepted the client.
 func isPasswordlessVNC(e *event.Event) bool {
 	const none = 1
-	return number(e, event.RFBAuthenticationSecurityType) == none && number(e, event.RFBFramebufferWidth) > 0
+	return fieldNumber(e, event.RFBAuthenticationSecurityType) == none && fieldNumber(e, event.RFBFramebufferWidth) > 0
 }
 
 // negotiated returns a predicate that matches handshakes with the given protocol and version in which a cipher was

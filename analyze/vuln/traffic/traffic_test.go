@@ -92,7 +92,7 @@ func TestASoundHandshakeCostsNoAllocation(t *testing.T) {
 func TestVulnerabilitiesBeyondTheLimitWaitForTheNextHour(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := New(netip.Addr.IsPrivate, func() {})
-		w.Limit(2)
+		w.SetLimit(2)
 		see := func(port uint16) {
 			w.record(sighting{netip.AddrPortFrom(packettest.Server.Addr(), port), &checks[0]}, &event.Event{})
 		}
@@ -100,11 +100,11 @@ func TestVulnerabilitiesBeyondTheLimitWaitForTheNextHour(t *testing.T) {
 			see(port)
 		}
 		found := len(w.Collect().Findings)
-		if used, missed := w.Held(); found != 2 || used != 2 || missed != 1 {
+		if used, missed := w.LimitUsage(); found != 2 || used != 2 || missed != 1 {
 			t.Errorf("%d found, %d held, %d missed", found, used, missed)
 		}
 		<-time.After(reportInterval + time.Second)
-		if used, _ := w.Held(); used != 0 {
+		if used, _ := w.LimitUsage(); used != 0 {
 			t.Errorf("%d are held after the hour", used)
 		}
 		if see(2); len(w.Collect().Findings) != 1 {

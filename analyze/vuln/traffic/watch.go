@@ -56,15 +56,15 @@ func New(isSiteAddress func(netip.Addr) bool, onFinding func()) *Watch {
 	return w
 }
 
-// Limit sets how many vulnerabilities are reported per hour; 0 selects the default.
-func (w *Watch) Limit(n int) {
+// SetLimit sets how many vulnerabilities are reported per hour; 0 selects the default.
+func (w *Watch) SetLimit(n int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.limit = cmp.Or(n, defaultLimit)
 }
 
-// Held returns how much of the limit is used, and how many findings were dropped.
-func (w *Watch) Held() (used int64, missed uint64) {
+// LimitUsage returns how much of the limit is used, and how many findings were dropped.
+func (w *Watch) LimitUsage() (used int64, missed uint64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	n := len(w.findings)
@@ -81,7 +81,7 @@ func (w *Watch) Event(e *event.Event) {
 			continue
 		}
 		if to := e.Find(event.DestinationIP); to != nil && w.isSiteAddress(e.Address(to)) {
-			port := uint16(number(e, event.DestinationPort))
+			port := uint16(fieldNumber(e, event.DestinationPort))
 			server := netip.AddrPortFrom(e.Address(to), port)
 			w.record(sighting{server: server, check: c}, e)
 		}

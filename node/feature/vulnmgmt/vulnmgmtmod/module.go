@@ -128,8 +128,8 @@ func (m *Module) open(h *module.Host) error {
 	m.policy.Handle(policy.KindCatalog, m.svc)
 	// Traffic finds vulnerabilities in observed traffic. Set its limit, register its current usage (Held) for
 	// monitoring, and pass every event to it.
-	m.svc.Traffic.Limit(m.Limits.Value(limits.TrafficVulnerabilities))
-	m.Limits.Watch(limits.TrafficVulnerabilities, m.svc.Traffic.Held)
+	m.svc.Traffic.SetLimit(m.Limits.Value(limits.TrafficVulnerabilities))
+	m.Limits.Watch(limits.TrafficVulnerabilities, m.svc.Traffic.LimitUsage)
 	m.detection.Rules.Use("weaknesses", engine.Tap(m.svc.Traffic.Event))
 	// Services start in ascending Order and stop in reverse. Why is the reason for the Order, and Budget is the time
 	// that a service is given to stop.
