@@ -120,6 +120,7 @@ func fieldIs(e *event.Event, name event.Name, texts ...string) bool {
 	})
 }
 
+// fieldNumber returns the value of a numeric field, or 0 if it is absent. A boolean field is 1 if true.
 func fieldNumber(e *event.Event, name event.Name) uint64 {
 	if f := e.Find(name); f != nil {
 		return f.Number()
@@ -165,6 +166,7 @@ func telnetLogin(e *event.Event) bool {
 		return false
 	}
 	answer := e.Text(event.TelnetOutput)
+	// Output that ends in a colon is another prompt.
 	return answer != "" && !strings.HasSuffix(answer, ":")
 }
 

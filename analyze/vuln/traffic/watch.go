@@ -63,7 +63,9 @@ func (w *Watch) SetLimit(n int) {
 	w.limit = cmp.Or(n, defaultLimit)
 }
 
-// LimitUsage returns how much of the limit is used, and how many findings were dropped.
+// LimitUsage returns how much of the limit is used, and how many findings were dropped. The limit applies both to the
+// sightings reported in the current interval and to the findings that wait for Collect. The larger of the two numbers
+// counts as used.
 func (w *Watch) LimitUsage() (used int64, missed uint64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -88,6 +90,7 @@ func (w *Watch) Event(e *event.Event) {
 	}
 }
 
+// record adds a finding for s, unless s was already reported in this interval or the limit is reached.
 func (w *Watch) record(s sighting, e *event.Event) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -121,9 +124,9 @@ func (w *Watch) record(s sighting, e *event.Event) {
 	w.onFinding()
 }
 
-// Collect returns the findings since the last call. The survey's Covered list stays empty, because earlier findings
-// about a covered host would count as fixed. Traffic cannot prove a fix: a weak password may still be set although
-// nobody has logged in with it.
+// Collect returns the findings since the last call. A survey's Covered list names the hosts that were examined fully,
+// and any earlier finding about them that is not repeated counts as fixed. Collect leaves that list empty, because
+// traffic cannot prove a fix: a weak password may still be set although nobody has logged in with it.
 func (w *Watch) Collect() vuln.Survey {
 	w.mu.Lock()
 	defer w.mu.Unlock()
