@@ -100,7 +100,7 @@ var partNames = [...]text{
 	partFile:   {ZH: "上传文件", EN: "uploaded file"},
 }
 
-var layersInChinese = map[layer]string{layerOverlong: "超长 UTF-8", layerFullWidth: "全角字符", layerHex: "十六进制"}
+var layerNamesInChinese = map[layer]string{layerOverlong: "超长 UTF-8", layerFullWidth: "全角字符", layerHex: "十六进制"}
 
 // explanation says where in the request the attack was found, which construct (Form) it used, and how it was encoded.
 func (f *finding) explanation(request string) text {
@@ -120,7 +120,7 @@ func (f *finding) explanation(request string) text {
 	if len(f.layers) > 0 {
 		var zh, en []string
 		for _, l := range f.layers {
-			name, translated := layersInChinese[l]
+			name, translated := layerNamesInChinese[l]
 			if !translated {
 				name = string(l)
 			}
@@ -140,14 +140,14 @@ func (f *finding) newAlert(at time.Time, request string, status int, v verdict) 
 	if f.Doubtful && v.outcome != alert.OutcomeSucceeded {
 		return nil
 	}
-	d := &detections[f.Class]
-	level, stage := d.level, "access"
+	detection := &detections[f.Class]
+	level, stage := detection.level, "access"
 	// The attack's outcome adjusts the detection's level. An unknown outcome leaves it unchanged.
 	succeeded := v.outcome == alert.OutcomeSucceeded
 	switch {
 	case v.outcome == alert.OutcomeFailed:
 		level = alert.Medium
-	case succeeded && d.level == alert.High:
+	case succeeded && detection.level == alert.High:
 		level = alert.Critical
 		stage = "execution"
 	case succeeded:
@@ -178,8 +178,8 @@ func (f *finding) newAlert(at time.Time, request string, status int, v verdict) 
 		Last:     at,
 		Count:    1,
 		Detector: Name,
-		Rule:     d.id,
-		Msg:      d.title.EN,
+		Rule:     detection.id,
+		Msg:      detection.title.EN,
 		Class:    "Web Application Attack",
 		Action:   "allowed",
 		Grade:    level,
@@ -189,8 +189,8 @@ func (f *finding) newAlert(at time.Time, request string, status int, v verdict) 
 		Outcome:  v.outcome,
 		Status:   status,
 		Metadata: map[string][]string{
-			"title_zh":           {d.title.ZH},
-			"mitre_technique_id": slices.Clone(d.techniques),
+			"title_zh":           {detection.title.ZH},
+			"mitre_technique_id": slices.Clone(detection.techniques),
 			"attack_stage":       {stage},
 			"why":                en,
 			"why_zh":             zh,

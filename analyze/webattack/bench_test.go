@@ -50,8 +50,8 @@ func TestOrdinaryRequestsAllocateNothing(t *testing.T) {
 		if n := testing.AllocsPerRun(5, func() {
 			clear(s.cleanCache[:])
 			s.scanRequest(tx)
-		}); n > 0 || len(s.found) > 0 {
-			t.Errorf("%s: %v allocations, found %+v", o.name, n, s.found)
+		}); n > 0 || len(s.findings) > 0 {
+			t.Errorf("%s: %v allocations, found %+v", o.name, n, s.findings)
 		}
 	}
 }
@@ -117,8 +117,8 @@ func everywhere(t *testing.T, s *scanner, value string) {
 }
 
 func sound(t *testing.T, s *scanner, found []finding) {
-	if len(s.arena) != 0 || len(s.layers) != 0 || s.secret {
-		t.Fatalf("left behind: %d bytes, layers %v, secret %v", len(s.arena), s.layers, s.secret)
+	if len(s.arena) != 0 || len(s.layers) != 0 || s.inSecret {
+		t.Fatalf("left behind: %d bytes, layers %v, secret %v", len(s.arena), s.layers, s.inSecret)
 	}
 	seen := map[string]bool{}
 	for _, f := range found {

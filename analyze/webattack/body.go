@@ -52,7 +52,7 @@ func trimBOMAndSpace(text string) string {
 // scanDocument scans the values of a JSON or XML document, and reports whether text is such a document.
 func (s *scanner) scanDocument(text string) bool {
 	text = trimBOMAndSpace(text)
-	if len(text) < 4 || len(s.layers) >= layersMax {
+	if len(text) < 4 || len(s.layers) >= decodingDepthMax {
 		return false
 	}
 	switch text[0] {
@@ -82,16 +82,16 @@ func (s *scanner) scanXMLBody(body string) bool {
 // scanContainer calls walk on a JSON or XML document, and then restores the scanner's state. During the walk, l is
 // added to s.layers, the stack of encodings and containers that enclose the current value. If the document is the value
 // of a secret parameter, such as a password, all values inside it are secret too.
-func (s *scanner) scanContainer(l layer, text string, walk func(*scanner, string) bool) bool {
-	name, secret := s.name, s.secret
-	s.layers = append(s.layers, l)
+func (s *scanner) scanContainer(containerLayer layer, text string, walk func(*scanner, string) bool) bool {
+	name, secret := s.name, s.inSecret
+	s.layers = append(s.layers, containerLayer)
 	if !secret && s.part != partFile {
-		s.secret = isSecretName(name)
+		s.inSecret = isSecretName(name)
 	}
 	ok := walk(s, text)
 	s.layers = s.layers[:len(s.layers)-1]
 	s.name = name
-	s.secret = secret
+	s.inSecret = secret
 	return ok
 }
 
@@ -102,11 +102,11 @@ func (s *scanner) scanJSON(text string) bool {
 	initialArenaLen := len(s.arena)
 	defer func() { s.arena = s.arena[:initialArenaLen] }()
 	var lastPunct byte // the last punctuation character
-	for i := 0; i < len(text) && s.budget >= 0; i++ {
+	for i := 0; i < len(text) && s.budgetLeft >= 0; i++ {
 		switch c := text[i]; {
 		case c == '"' || c == '\'':
 			end := stringEnd(text, i)
-			raw := text[i+1 : end]
+			value := text[i+1 : end]
 			next := trimBOMAndSpace(text[min(end+1, len(text)):])
 			// Skip a short comment after the string.
 			if comment, isComment := strings.CutPrefix(next, "/*"); isComment {
@@ -118,31 +118,31 @@ func (s *scanner) scanJSON(text string) bool {
 				return false
 			}
 			arenaLen := len(s.arena)
-			if strings.IndexByte(raw, '\\') >= 0 {
-				s.arena = decodeString(s.arena, raw)
-				raw = unsafeString(s.arena[arenaLen:])
+			if strings.IndexByte(value, '\\') >= 0 {
+				s.arena = decodeString(s.arena, value)
+				value = unsafeString(s.arena[arenaLen:])
 			}
 			i = end
 			// A string before a colon is a key. It names the values that follow, and is itself scanned only if it is
 			// unusual.
 			if strings.HasPrefix(next, ":") {
 				s.name = ""
-				if !isPlainName(raw) {
-					s.scanValue(raw)
+				if !isPlainName(value) {
+					s.scanValue(value)
 				}
-				s.name = raw // the decoded key stays on the arena
+				s.name = value // the decoded key stays on the arena
 				continue
 			}
 			// The string may name a class to instantiate: as the value of a type key, or as the first element of a
 			// Jackson wrapper array.
 			isTypeKeyValue := lastPunct == ':' && isTypeKey(s.name)
-			isWrapperClass := lastPunct == '[' && strings.HasPrefix(next, ",") && isJacksonWrapper(next[1:], raw)
+			isWrapperClass := lastPunct == '[' && strings.HasPrefix(next, ",") && isJacksonWrapper(next[1:], value)
 			if isTypeKeyValue || isWrapperClass {
-				if h, found := s.checker.CheckTypeHint(raw, isTypeKeyValue); found {
-					s.recordHit(h, raw)
+				if h, found := s.checker.CheckTypeHint(value, isTypeKeyValue); found {
+					s.recordHit(h, value)
 				}
 			}
-			s.scanValue(raw)
+			s.scanValue(value)
 			s.arena = s.arena[:arenaLen]
 		case c == '{' && lastPunct == '{' && !strings.HasPrefix(text[i+1:], `"`):
 			// "{{" begins a template, not JSON. The exception is an object used as a key, which Fastjson accepts.
@@ -199,7 +199,7 @@ func isJacksonWrapper(rest, class string) bool {
 func (s *scanner) scanXML(text string) bool {
 	documentClasses := syntax.XXE.Set() | syntax.Deserialization.Set() | syntax.XSS.Set() | syntax.JNDI.Set()
 	s.check(text, syntax.Markup, syntax.MarksOf(text), s.detector.enabled&documentClasses)
-	for text != "" && s.budget >= 0 {
+	for text != "" && s.budgetLeft >= 0 {
 		content, rest, _ := strings.Cut(text, "<")
 		s.scanXMLText(strings.TrimSpace(content))
 		if data, isCDATA := strings.CutPrefix(rest, "![CDATA["); isCDATA {
@@ -214,7 +214,7 @@ func (s *scanner) scanXML(text string) bool {
 		s.name = rest[:end]
 		text = rest[end:]
 		// Scan the quoted attribute values up to the end of the tag, except in declarations.
-		declaration := strings.HasPrefix(rest, "!") || strings.HasPrefix(rest, "?")
+		isDeclaration := strings.HasPrefix(rest, "!") || strings.HasPrefix(rest, "?")
 		for {
 			i := strings.IndexAny(text, `"'>`)
 			if i < 0 {
@@ -226,7 +226,7 @@ func (s *scanner) scanXML(text string) bool {
 				break
 			}
 			content, text, _ = strings.Cut(text, quote)
-			if !declaration {
+			if !isDeclaration {
 				s.scanXMLText(content)
 			}
 		}
@@ -262,7 +262,7 @@ func (s *scanner) scanMultipart(body string) bool {
 		if !s.spendBudget("") { // each part has a fixed cost, even if it is empty
 			break
 		}
-		var content, name, file string
+		var content, name, fileName string
 		content, rest, _ = strings.Cut(rest, separator)
 		_, rest, _ = strings.Cut(rest, "\n")
 		// Read the part's headers, up to the empty line.
@@ -272,7 +272,7 @@ func (s *scanner) scanMultipart(body string) bool {
 			if line == "" || line == "\r" {
 				break
 			}
-			name, file = parseDisposition(line, name, file)
+			name, fileName = parseDisposition(line, name, fileName)
 		}
 		content = strings.TrimSuffix(content, "\r")
 		s.part = partBody
@@ -281,8 +281,8 @@ func (s *scanner) scanMultipart(body string) bool {
 			s.scanValue(name)
 		}
 		s.name = name
-		if file != "" {
-			s.scanFile(file, content)
+		if fileName != "" {
+			s.scanFile(fileName, content)
 		} else if isBinary(content, binarySniffBytes) {
 			s.scanBinary(content)
 		} else {
@@ -295,11 +295,11 @@ func (s *scanner) scanMultipart(body string) bool {
 
 // parseDisposition updates the field name and file name from one header line of a part. If a name is given more than
 // once, the last one wins, as in PHP.
-func parseDisposition(line, name, file string) (string, string) {
+func parseDisposition(line, name, fileName string) (string, string) {
 	for {
 		key, rest, hasEquals := strings.Cut(line, "=")
 		if !hasEquals {
-			return name, file
+			return name, fileName
 		}
 		terminator := ";"
 		rest = strings.TrimLeft(rest, " \t")
@@ -320,7 +320,7 @@ func parseDisposition(line, name, file string) (string, string) {
 		case strings.EqualFold(key, "name"):
 			name = value
 		case hasPrefixFold(key, "filename"):
-			file = value
+			fileName = value
 		}
 	}
 }

@@ -165,11 +165,11 @@ func decodeEntities(dst []byte, s string) []byte {
 			continue
 		}
 		// A numeric reference is "&#" with decimal digits or "&#x" with hexadecimal ones. Its semicolon is optional.
-		from, base := i+2, 10
-		if s[from]|0x20 == 'x' {
-			from, base = from+1, 16
+		digitsStart, base := i+2, 10
+		if s[digitsStart]|0x20 == 'x' {
+			digitsStart, base = digitsStart+1, 16
 		}
-		end, r := from, 0
+		end, r := digitsStart, 0
 		for ; end < len(s) && r <= utf8.MaxRune; end++ {
 			digit := hexValue(s[end])
 			if digit < 0 || digit >= base {
@@ -177,7 +177,7 @@ func decodeEntities(dst []byte, s string) []byte {
 			}
 			r = r*base + digit
 		}
-		if end == from {
+		if end == digitsStart {
 			dst = append(dst, '&')
 			continue
 		}
@@ -257,12 +257,12 @@ func isUTF16(s string) bool {
 // decodeUTF16 converts UTF-16 to UTF-8, dropping byte order marks and surrogates. The first byte of s gives the byte
 // order.
 func decodeUTF16(dst []byte, s string) []byte {
-	highByte := 1
+	highByteOffset := 1
 	if s[0] == 0xfe || s[0] == 0 {
-		highByte = 0
+		highByteOffset = 0
 	}
 	for i := 0; i+1 < len(s); i += 2 {
-		if r := rune(s[i+highByte])<<8 | rune(s[i+1-highByte]); r != 0xfeff && !utf16.IsSurrogate(r) {
+		if r := rune(s[i+highByteOffset])<<8 | rune(s[i+1-highByteOffset]); r != 0xfeff && !utf16.IsSurrogate(r) {
 			dst = utf8.AppendRune(dst, r)
 		}
 	}

@@ -94,8 +94,8 @@ func (s *scanner) scanPath(path string) {
 	s.scanValue(path)
 	// Routes can take parameters from the path, as in "/item/1 and 1=1". Scan the rest of the path as a value of its
 	// own, from the first segment that has a special character.
-	if special := strings.IndexAny(path, "%( +"); special > 0 {
-		if rest := path[strings.LastIndexByte(path[:special], '/')+1:]; len(rest) < len(path) {
+	if firstSpecial := strings.IndexAny(path, "%( +"); firstSpecial > 0 {
+		if rest := path[strings.LastIndexByte(path[:firstSpecial], '/')+1:]; len(rest) < len(path) {
 			s.scanURLEncoded(strings.TrimSuffix(rest, "/"))
 		}
 	}
@@ -111,7 +111,7 @@ func (s *scanner) scanPath(path string) {
 
 // scanPairs scans a list of the form name=value&….
 func (s *scanner) scanPairs(list string) {
-	for list != "" && s.budget >= 0 {
+	for list != "" && s.budgetLeft >= 0 {
 		var pair string
 		pair, list, _ = strings.Cut(list, "&")
 		name, value, hasValue := strings.Cut(pair, "=")
@@ -119,16 +119,16 @@ func (s *scanner) scanPairs(list string) {
 		if !hasValue || !isPlainName(name) {
 			// While the name is scanned as part of a value, s.secret records whether that value is secret, as a
 			// password is.
-			s.secret = isSecretName(name)
+			s.inSecret = isSecretName(name)
 			s.scanURLEncoded(pair)
 			// In "name[key]", PHP uses the bracketed part as an array key, which frameworks put into queries. Scan it
 			// by itself, whether or not the brackets are percent-encoded.
-			if open := strings.LastIndexByte(name, '['); open >= 0 {
-				s.scanURLEncoded(strings.TrimSuffix(name[open+1:], "]"))
-			} else if open = max(strings.LastIndex(name, "%5B"), strings.LastIndex(name, "%5b")); open >= 0 {
-				s.scanURLEncoded(strings.TrimSuffix(strings.TrimSuffix(name[open+3:], "%5D"), "%5d"))
+			if bracket := strings.LastIndexByte(name, '['); bracket >= 0 {
+				s.scanURLEncoded(strings.TrimSuffix(name[bracket+1:], "]"))
+			} else if bracket = max(strings.LastIndex(name, "%5B"), strings.LastIndex(name, "%5b")); bracket >= 0 {
+				s.scanURLEncoded(strings.TrimSuffix(strings.TrimSuffix(name[bracket+3:], "%5D"), "%5d"))
 			}
-			s.secret = false
+			s.inSecret = false
 		}
 		if hasValue {
 			s.name = name
@@ -180,13 +180,13 @@ func (s *scanner) scanHeader(name, value string) {
 	s.name = name
 	switch {
 	case strings.EqualFold(name, "cookie"):
-		s.scanCached(value, (*scanner).scanCookies)
+		s.scanUnlessKnownClean(value, (*scanner).scanCookies)
 	case strings.EqualFold(name, "referer"):
-		s.scanCached(value, (*scanner).scanReferrer)
+		s.scanUnlessKnownClean(value, (*scanner).scanReferrer)
 	case strings.EqualFold(name, "authorization"):
-		s.scanCached(value, (*scanner).scanCredentials)
+		s.scanUnlessKnownClean(value, (*scanner).scanCredentials)
 	default:
-		s.scanCached(value, (*scanner).scanValue)
+		s.scanUnlessKnownClean(value, (*scanner).scanValue)
 	}
 }
 
@@ -198,7 +198,7 @@ func (s *scanner) scanCookies(list string) {
 		s.check(list, syntax.Cookie, syntax.MarksOf(list),
 			s.detector.enabled&(syntax.JNDI.Set()|syntax.Command.Set()|syntax.Deserialization.Set()))
 	}
-	for list != "" && s.budget >= 0 {
+	for list != "" && s.budgetLeft >= 0 {
 		var cookie string
 		cookie, list, _ = strings.Cut(list, "; ")
 		name, value, hasValue := strings.Cut(cookie, "=")
@@ -210,7 +210,7 @@ func (s *scanner) scanCookies(list string) {
 		if len(value) > 2 && value[0] == '"' && value[len(value)-1] == '"' {
 			value = value[1 : len(value)-1]
 		}
-		s.scanCached(value, (*scanner).scanValue)
+		s.scanUnlessKnownClean(value, (*scanner).scanValue)
 	}
 }
 
@@ -245,25 +245,25 @@ func (s *scanner) scanCredentials(value string) {
 
 // checkFraming detects requests whose length two servers could read differently (request smuggling).
 func (s *scanner) checkFraming(t *http.Transaction, coding string) {
-	h := syntax.Hit{Class: syntax.Smuggling}
+	hit := syntax.Hit{Class: syntax.Smuggling}
 	s.part = partHeader
 	s.name = "Transfer-Encoding"
 	switch r := &t.Request; {
 	case slices.Contains(t.Anomalies, "duplicate_content_length_field_in_request"):
-		h.Form = formTwoLengths
+		hit.Form = formTwoLengths
 		s.name = "Content-Length"
 	case !strings.Contains(strings.ToLower(coding), "chunked"):
 		return // the remaining cases all concern chunked coding
 	case r.Get("content-length") != nil:
-		h.Form = formBothLengths
+		hit.Form = formBothLengths
 	// HTTP/2, recognized by its :method header, forbids chunked coding. The search for "ncoding :" finds
 	// "Transfer-Encoding :", with a space before the colon.
 	case isDisguisedCoding(coding) || r.Get(":method") != nil || bytes.Contains(r.RawHeaders, []byte("ncoding :")):
-		h.Form = formDisguisedCoding
+		hit.Form = formDisguisedCoding
 	default:
 		return
 	}
-	s.recordHit(h, "")
+	s.recordHit(hit, "")
 }
 
 // isDisguisedCoding reports whether a list of transfer codings has an unknown coding or does not end with chunked.

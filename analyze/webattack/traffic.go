@@ -53,7 +53,7 @@ type attack struct {
 	bytesScanned   int // bytes of the response body examined so far
 	// delivered is set once the pipeline has delivered the request, which lookAhead may have seen earlier. reported is
 	// set once the alerts are raised.
-	delivered, reported bool
+	delivered, alertsEmitted bool
 }
 
 // inspector scans the requests of one worker.
@@ -119,7 +119,7 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 		return
 	}
 	id := exchangeID{flow: f.ID, tx: t.TxID + 1}
-	a := in.find(id)
+	a := in.findWaiting(id)
 	recentSlot := &in.recentlyScanned[(id.flow*31+id.tx)%uint64(len(in.recentlyScanned))]
 	// Scan each request once. While the waiting list is full, leave a request seen ahead until it is delivered.
 	isNewRequest := a == nil && dir == flow.ToServer && *recentSlot != id
@@ -140,7 +140,7 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 			// If the attack cannot wait, raise its alerts at once, with as much of the response as has arrived.
 			if !in.enqueue(a) {
 				a.observeResponse(t, p.Time)
-				in.raise(a)
+				in.emitAlerts(a)
 				return
 			}
 		}
@@ -152,15 +152,15 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 		a.delivered = true
 		*recentSlot = id
 	}
-	if !a.reported {
+	if !a.alertsEmitted {
 		if waitIsOver := a.observeResponse(t, p.Time); !waitIsOver {
 			return
 		}
 	}
-	in.report(a) // raises no second alert; removes the attack from in.waiting once its request is delivered
+	in.finish(a) // raises no second alert; removes the attack from in.waiting once its request is delivered
 }
 
-func (in *inspector) find(id exchangeID) *attack {
+func (in *inspector) findWaiting(id exchangeID) *attack {
 	if in.waitingCount > 0 {
 		for _, a := range in.waiting[id.flow] {
 			if a.tx == id.tx {
@@ -179,7 +179,7 @@ func (in *inspector) enqueue(a *attack) bool {
 		return false
 	}
 	if len(in.queue) >= 2*in.maxWaiting {
-		in.queue = slices.DeleteFunc(in.queue, func(a *attack) bool { return a.reported })
+		in.queue = slices.DeleteFunc(in.queue, func(a *attack) bool { return a.alertsEmitted })
 	}
 	in.waiting[a.flow] = append(in.waiting[a.flow], a)
 	in.queue = append(in.queue, a)
@@ -201,29 +201,29 @@ func (a *attack) observeResponse(t *http.Transaction, now time.Time) bool {
 		a.status = r.Status
 		a.latency = now.Sub(a.at)
 	}
-	done := t.Complete(flow.ToClient)
+	responseComplete := t.Complete(flow.ToClient)
 	contentType := r.Get("content-type")
 	from := min(max(0, a.bytesScanned-rescanOverlap), len(r.Body.Data))
 	// Some checks, such as the one for block pages, need a small body as a whole.
-	if done && len(r.Body.Data) < 8<<10 {
+	if responseComplete && len(r.Body.Data) < 8<<10 {
 		from = 0
 	}
-	seen := response{
+	observed := response{
 		status:   a.status,
 		latency:  a.latency,
 		html:     contentType == nil || bytes.Contains(contentType, []byte("html")),
 		body:     unsafeString(r.Body.Data[from:]),
-		complete: done && from == 0,
+		complete: responseComplete && from == 0,
 	}
 	a.bytesScanned = len(r.Body.Data)
 	allSucceeded := true
 	for i := range a.findings {
 		if a.verdicts[i].outcome != alert.OutcomeSucceeded {
-			a.verdicts[i] = a.findings[i].evaluateResponse(&seen)
+			a.verdicts[i] = a.findings[i].evaluateResponse(&observed)
 		}
 		allSucceeded = allSucceeded && a.verdicts[i].outcome == alert.OutcomeSucceeded
 	}
-	return done || allSucceeded || r.Body.Truncated
+	return responseComplete || allSucceeded || r.Body.Truncated
 }
 
 // Packet implements engine.Inspector. It reports attacks that have waited long enough, since a silent flow ends only
@@ -234,7 +234,7 @@ func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) 
 	}
 	for len(in.queue) > 0 {
 		a := in.queue[0]
-		if !a.reported {
+		if !a.alertsEmitted {
 			waited := p.Time.Sub(a.at)
 			// The sensor gives an alert the VLAN of the flow that it is currently processing. So a timed-out attack is
 			// best reported during a packet of its own network. Wait for such a packet for up to one more
@@ -246,7 +246,7 @@ func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) 
 			if !sameNetwork && waited <= 2*responseTimeout {
 				return
 			}
-			in.report(a)
+			in.finish(a)
 		}
 		in.queue[0] = nil
 		in.queue = in.queue[1:]
@@ -258,25 +258,25 @@ func (in *inspector) FlowEnd(f *flow.Flow) {
 	for in.waitingCount > 0 && len(in.waiting[f.ID]) > 0 {
 		a := in.waiting[f.ID][0]
 		a.delivered = true
-		in.report(a)
+		in.finish(a)
 	}
 }
 
 // Retire reports all waiting attacks, because the engine is switching to another rule set.
 func (in *inspector) Retire() {
 	for _, a := range in.queue {
-		if !a.reported {
-			in.report(a)
+		if !a.alertsEmitted {
+			in.finish(a)
 		}
 	}
 	in.waitingGauge.Store(0)
 }
 
-// report raises the alerts of an attack once. The attack stays in waiting until the pipeline has delivered its request,
+// finish raises the alerts of an attack once. The attack stays in waiting until the pipeline has delivered its request,
 // so that it is not detected again.
-func (in *inspector) report(a *attack) {
-	if !a.reported {
-		in.raise(a)
+func (in *inspector) finish(a *attack) {
+	if !a.alertsEmitted {
+		in.emitAlerts(a)
 	}
 	if !a.delivered {
 		return
@@ -290,7 +290,7 @@ func (in *inspector) report(a *attack) {
 	in.waitingGauge.Store(int64(in.waitingCount))
 }
 
-func (in *inspector) raise(a *attack) {
+func (in *inspector) emitAlerts(a *attack) {
 	for i := range a.findings {
 		if out := a.findings[i].newAlert(a.at, a.request, a.status, a.verdicts[i]); out != nil {
 			out.Proto = "TCP"
@@ -304,7 +304,7 @@ func (in *inspector) raise(a *attack) {
 			in.emit(out)
 		}
 	}
-	a.reported = true
+	a.alertsEmitted = true
 	a.findings = nil
 	a.verdicts = nil
 }

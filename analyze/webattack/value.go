@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	layersMax        = 6
+	decodingDepthMax = 6
 	scanBudget       = 2 << 20 // bytes of all values and layers of a request
 	costPerValue     = 16      // charged for each value in addition to its length
 	arenaRetainedMax = 1 << 20
@@ -69,18 +69,18 @@ type finding struct {
 
 // scanner scans one request at a time. It allocates only for findings.
 type scanner struct {
-	detector  *Detector
-	checker   syntax.Checker
-	found     []finding
-	hits      int        // includes hits that were not kept
-	undecided syntax.Set // classes without a certain finding yet
-	budget    int
+	detector                 *Detector
+	checker                  syntax.Checker
+	findings                 []finding
+	hits                     int        // includes hits that were not kept
+	classesWithoutCertainHit syntax.Set // classes without a certain finding yet
+	budgetLeft               int
 
-	part   part
-	name   string
-	secret bool // the value is nested in a secret value
-	layers []layer
-	arena  []byte // stack of decoded texts
+	part     part
+	name     string
+	inSecret bool // the value is nested in a secret value
+	layers   []layer
+	arena    []byte // stack of decoded texts
 
 	gbk   gbkDecoder
 	unzip gzipDecoder
@@ -94,28 +94,28 @@ type scanner struct {
 func newScanner(d *Detector) *scanner { return &scanner{detector: d, seed: maphash.MakeSeed()} }
 
 func (s *scanner) begin() {
-	s.found = nil
-	s.undecided = s.detector.enabled
-	s.budget = scanBudget
+	s.findings = nil
+	s.classesWithoutCertainHit = s.detector.enabled
+	s.budgetLeft = scanBudget
 }
 
 func (s *scanner) end() []finding {
-	if s.budget < 0 {
+	if s.budgetLeft < 0 {
 		s.detector.partlyScanned.Add(1)
 	}
 	s.name = ""
 	if cap(s.arena) > arenaRetainedMax {
 		s.arena = nil
 	}
-	return s.found
+	return s.findings
 }
 
 // recordHit keeps the first hit of each class. A certain hit replaces a doubtful one.
 func (s *scanner) recordHit(h syntax.Hit, text string) {
 	s.hits++
-	i := slices.IndexFunc(s.found, func(f finding) bool { return f.Class == h.Class })
-	hasEarlierFinding := i >= 0
-	if !s.undecided.Has(h.Class) || (hasEarlierFinding && h.Doubtful) {
+	earlierIndex := slices.IndexFunc(s.findings, func(f finding) bool { return f.Class == h.Class })
+	hasEarlierFinding := earlierIndex >= 0
+	if !s.classesWithoutCertainHit.Has(h.Class) || (hasEarlierFinding && h.Doubtful) {
 		return
 	}
 	f := finding{
@@ -126,7 +126,7 @@ func (s *scanner) recordHit(h syntax.Hit, text string) {
 		proofsInRequest: findProofs(text, h.Class),
 	}
 	// Quote the attack only if the value is not confidential. The name of a file does not make its content a secret.
-	mayBeConfidential := s.secret || s.part == partCookie || (s.part != partFile && isSecretName(s.name))
+	mayBeConfidential := s.inSecret || s.part == partCookie || (s.part != partFile && isSecretName(s.name))
 	if !mayBeConfidential {
 		f.excerpt = excerpt(text, h.At)
 	}
@@ -136,12 +136,12 @@ func (s *scanner) recordHit(h syntax.Hit, text string) {
 		f.Expect = ""
 	}
 	if !h.Doubtful {
-		s.undecided &^= h.Class.Set()
+		s.classesWithoutCertainHit &^= h.Class.Set()
 	}
-	if i >= 0 {
-		s.found[i] = f
+	if earlierIndex >= 0 {
+		s.findings[earlierIndex] = f
 	} else {
-		s.found = append(s.found, f)
+		s.findings = append(s.findings, f)
 	}
 }
 
@@ -156,7 +156,7 @@ func (s *scanner) check(text string, place syntax.Place, marks syntax.Marks, cla
 func (s *scanner) decodeLayer(
 	l layer, decode func([]byte, string) []byte, text string, scanDecoded func(*scanner, string),
 ) bool {
-	if len(s.layers) >= layersMax {
+	if len(s.layers) >= decodingDepthMax {
 		return false
 	}
 	arenaLen := len(s.arena)
@@ -174,8 +174,8 @@ func (s *scanner) decodeLayer(
 
 // spendBudget charges text to the request's scan budget, and reports whether the budget covers it.
 func (s *scanner) spendBudget(text string) bool {
-	s.budget -= len(text) + costPerValue
-	return s.budget >= 0
+	s.budgetLeft -= len(text) + costPerValue
+	return s.budgetLeft >= 0
 }
 
 // scanValue scans a value as it is, and then its decoded forms.
@@ -265,7 +265,7 @@ func (s *scanner) scanNonUTF8(text string, marks syntax.Marks) bool {
 func (s *scanner) scanBinary(b string) {
 	if h, found := s.checker.CheckBinary(b); found {
 		s.recordHit(h, b)
-	} else if syntax.IsSerializedObject(b) && len(s.layers) < layersMax/2 {
+	} else if syntax.IsSerializedObject(b) && len(s.layers) < decodingDepthMax/2 {
 		// Java also accepts class names in overlong UTF-8, so decode that and check again.
 		s.decodeLayer(layerOverlong, decodeOverlong, b, (*scanner).scanBinary)
 	}
@@ -275,8 +275,8 @@ func (s *scanner) scanBinary(b string) {
 	}
 }
 
-// scanCached calls scan on a header or cookie, unless cleanCache shows that it has no hit.
-func (s *scanner) scanCached(text string, scan func(*scanner, string)) {
+// scanUnlessKnownClean calls scan on a header or cookie, unless cleanCache shows that it has no hit.
+func (s *scanner) scanUnlessKnownClean(text string, scan func(*scanner, string)) {
 	key := maphash.String(s.seed, text) ^ maphash.String(s.seed, s.name)*31
 	slot := &s.cleanCache[key%uint64(len(s.cleanCache))]
 	if *slot == key {
@@ -284,7 +284,7 @@ func (s *scanner) scanCached(text string, scan func(*scanner, string)) {
 	}
 	hits := s.hits
 	scan(s, text)
-	if s.hits == hits && s.budget >= 0 {
+	if s.hits == hits && s.budgetLeft >= 0 {
 		*slot = key
 	}
 }
