@@ -47,6 +47,7 @@ func excerpt(value string, start int) string {
 		}
 		key := strings.TrimRight(value[:i], `"' `)
 		key = key[strings.LastIndexAny(key, "&;,{<\"' ?\n")+1:]
+		// A key with a slash is a path such as /etc/passwd, or a closing XML tag, and not the name of a secret.
 		if isSecretName(key) && !strings.Contains(key, "/") {
 			value = value[:i+1] + "…"
 			break
@@ -117,6 +118,7 @@ func (f *finding) explanation(request string) text {
 		ZH: fmt.Sprintf("%s：%s中发现：%s", request, where.ZH, f.Form.ZH),
 		EN: fmt.Sprintf("%s: %s has %s", request, where.EN, f.Form.EN),
 	}
+	// The layers are the encodings that were removed to reveal the attack.
 	if len(f.layers) > 0 {
 		var zh, en []string
 		for _, l := range f.layers {
@@ -133,9 +135,11 @@ func (f *finding) explanation(request string) text {
 	return explanation
 }
 
-// newAlert builds the alert for a finding. It returns nil for a doubtful finding, one that harmless requests also
-// produce, unless the response confirms it. status is 0 if no response was seen. The caller adds where the attack was
-// seen.
+// newAlert builds the alert for a finding. v is the outcome of the attack, as inferred from the response, and status is
+// the response's HTTP status, or 0 if no response was seen. The caller adds where the attack was seen.
+//
+// A finding is doubtful if harmless requests also produce it. For such a finding, newAlert returns nil unless the
+// response confirms the attack.
 func (f *finding) newAlert(at time.Time, request string, status int, v verdict) *alert.Alert {
 	if f.Doubtful && v.outcome != alert.OutcomeSucceeded {
 		return nil

@@ -6,8 +6,11 @@ import (
 	"fengsui/analyze/webattack/syntax"
 )
 
-// scanBody scans a body according to both its content and its declared type, because not all applications check the
-// type.
+// scanBody scans a request body for attacks. It goes by both the content and the declared type, because not all
+// applications check the type.
+//
+// Throughout this file, s.part is the part of the request being scanned, and s.name is the name of the parameter that
+// holds the current value. s.name is empty while the text belongs to no parameter, as when a name itself is scanned.
 func (s *scanner) scanBody(body, contentType string) {
 	s.part = partBody
 	s.name = ""
@@ -16,6 +19,7 @@ func (s *scanner) scanBody(body, contentType string) {
 	}
 	isForm := hasPrefixFold(contentType, "application/x-www-form-urlencoded")
 	switch {
+	// These encodings would look binary, but scanValue decodes them and scans the result.
 	case isUTF16(body) || strings.HasPrefix(body, gzipMagic):
 		s.scanValue(body)
 	case isBinary(body, binarySniffBytes):
@@ -123,8 +127,8 @@ func (s *scanner) scanJSON(text string) bool {
 				value = unsafeString(s.arena[arenaLen:])
 			}
 			i = end
-			// A string before a colon is a key. It names the values that follow, and is itself scanned only if it is
-			// unusual.
+			// A string before a colon is a key. It names the values that follow. The key itself is scanned only if it
+			// contains more than the characters of an ordinary name.
 			if strings.HasPrefix(next, ":") {
 				s.name = ""
 				if !isPlainName(value) {
@@ -195,9 +199,11 @@ func isJacksonWrapper(rest, class string) bool {
 	return strings.HasPrefix(rest, `"http`) && strings.HasSuffix(class, "Context")
 }
 
-// scanXML scans a document as a whole, and then its text nodes and attribute values.
+// scanXML scans a document as a whole, and then its text nodes and attribute values. It accepts any text, and so always
+// returns true.
 func (s *scanner) scanXML(text string) bool {
 	documentClasses := syntax.XXE.Set() | syntax.Deserialization.Set() | syntax.XSS.Set() | syntax.JNDI.Set()
+	// Check the whole document only for the attack classes above. syntax.Markup tells the checker to expect tags.
 	s.check(text, syntax.Markup, syntax.MarksOf(text), s.detector.enabled&documentClasses)
 	for text != "" && s.budgetLeft >= 0 {
 		content, rest, _ := strings.Cut(text, "<")
@@ -207,6 +213,7 @@ func (s *scanner) scanXML(text string) bool {
 			s.scanValue(data)
 			continue
 		}
+		// The tag's name becomes the parameter name of its attribute values and of the text that follows.
 		end := strings.IndexAny(rest, " \t\r\n>")
 		if end < 0 {
 			break
@@ -247,6 +254,8 @@ func (s *scanner) scanXMLText(text string) {
 // scanMultipart scans the fields and files of a form, and reports whether body is multipart. It takes the boundary from
 // the body, because servers differ in how they read it from the header.
 func (s *scanner) scanMultipart(body string) bool {
+	// Skip any preamble before the first boundary line. If there is no such line, Index returns -1 and body stays
+	// unchanged.
 	if !strings.HasPrefix(body, "--") {
 		body = body[strings.Index(body, "\n--")+1:]
 	}
@@ -256,6 +265,7 @@ func (s *scanner) scanMultipart(body string) bool {
 		return false
 	}
 	arenaLen := len(s.arena)
+	// Parts are separated by a newline and the boundary. Build that string on the arena to avoid an allocation.
 	s.arena = append(append(s.arena, '\n'), boundary...)
 	separator := unsafeString(s.arena[arenaLen:])
 	for rest != "" {
@@ -264,6 +274,7 @@ func (s *scanner) scanMultipart(body string) bool {
 		}
 		var content, name, fileName string
 		content, rest, _ = strings.Cut(rest, separator)
+		// Skip the remainder of the boundary line.
 		_, rest, _ = strings.Cut(rest, "\n")
 		// Read the part's headers, up to the empty line.
 		for content != "" {
@@ -315,6 +326,7 @@ func parseDisposition(line, name, fileName string) (string, string) {
 			value = strings.TrimSuffix(rest, terminator)
 			line = ""
 		}
+		// The key is the text between the last ";" or ":" and the equals sign.
 		key = strings.TrimSpace(key[strings.LastIndexAny(key, ";:")+1:])
 		switch {
 		case strings.EqualFold(key, "name"):
@@ -342,9 +354,11 @@ func (s *scanner) scanFile(name, content string) {
 	}
 	s.scanValue(name)
 	s.scanUpload(name, content)
+	// Check the upload again under its percent-decoded name.
 	if strings.Contains(name, "%") {
 		s.decodeLayer(layerURL, decodePath, name, func(s *scanner, name string) { s.scanUpload(name, content) })
 	}
+	// Serialized objects and XML files are also checked for the attacks that target their parsers.
 	switch start := trimBOMAndSpace(content); {
 	case syntax.IsSerializedObject(content):
 		s.scanBinary(content)
@@ -357,8 +371,8 @@ func (s *scanner) scanFile(name, content string) {
 }
 
 // scanUpload scans content that the server is asked to store under the given name: a multipart file, or the body of a
-// PUT request. For a PUT request, a hit counts only if the content has a server-side script tag. h.At is the offset of
-// that tag, but is also 0 if there is none, so offset 0 needs the additional check.
+// PUT request. A hit in a multipart file always counts. A hit in a PUT body counts only if the content has a
+// server-side script tag.
 func (s *scanner) scanUpload(name, content string) {
 	h, found := s.checker.File(name, content)
 	if !found {

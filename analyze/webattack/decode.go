@@ -139,6 +139,8 @@ var entities = map[string]byte{
 	"equals": '=', "grave": '`', "semi": ';', "period": '.', "dollar": '$', "lbrace": '{', "rbrace": '}', "num": '#',
 }
 
+// lookupEntity returns the character of a named reference. The reference counts only if it was terminated by a
+// semicolon.
 func lookupEntity(name string, terminated bool) (c byte, known bool) {
 	if terminated {
 		c, known = entities[strings.ToLower(name)]
@@ -258,6 +260,7 @@ func isUTF16(s string) bool {
 // order.
 func decodeUTF16(dst []byte, s string) []byte {
 	highByteOffset := 1
+	// Big-endian text begins with the byte order mark FE FF, or with the zero byte of an ASCII character.
 	if s[0] == 0xfe || s[0] == 0 {
 		highByteOffset = 0
 	}
@@ -356,6 +359,8 @@ func decodeHex(dst []byte, s string) []byte {
 	return discardUnlessTextOrObject(dst, begin)
 }
 
+// discardUnlessTextOrObject removes the decoded bytes, dst[begin:], unless they are valid UTF-8, a serialized object or
+// gzip data.
 func discardUnlessTextOrObject(dst []byte, begin int) []byte {
 	if b := dst[begin:]; !isObjectOrGzip(b) && !utf8.Valid(b) {
 		return dst[:begin]

@@ -103,8 +103,10 @@ type response struct {
 	latency  time.Duration // from the request to the first byte of the response
 }
 
-// evaluateResponse derives the outcome of the finding from the response.
+// evaluateResponse derives the outcome of the finding from the response. A doubtful finding (f.Doubtful) is one that
+// harmless requests also produce.
 func (f *finding) evaluateResponse(r *response) verdict {
+	// Ignore proofs that the request itself contains, because the response may merely echo them.
 	if set := findProofs(r.body, f.Class) &^ f.proofsInRequest; set != 0 {
 		for i := range successProofs {
 			if set&(1<<i) != 0 {
@@ -130,7 +132,7 @@ func (f *finding) evaluateResponse(r *response) verdict {
 			text{ZH: "响应中有注入内容的运算结果", EN: "the response holds the result of what was injected"},
 		}
 	// The payload asked the server to wait for f.Delay, and the response took that long. A delay does not confirm a
-	// doubtful finding, one that harmless requests also produce.
+	// doubtful finding.
 	case delayedAsRequested && !refused && !f.Doubtful:
 		return verdict{
 			alert.OutcomeSucceeded,
@@ -140,6 +142,7 @@ func (f *finding) evaluateResponse(r *response) verdict {
 	switch {
 	case refused:
 		return verdict{alert.OutcomeFailed, text{ZH: "请求被拒绝", EN: "the request was refused"}}
+	// Only a complete body of less than 8 KiB can count as a block page.
 	case r.complete && len(r.body) < 8<<10 && containsAny(r.body, blockPageMarkers):
 		return verdict{alert.OutcomeFailed, text{ZH: "响应是防火墙的拦截页面", EN: "the response is a firewall's block page"}}
 	}
@@ -179,9 +182,10 @@ func containsNumber(body, number string) bool {
 	return false
 }
 
-// isRefusalStatus reports whether an HTTP status shows that an attack failed. A JNDI lookup runs when the request is
-// logged, and a serialized object when it is read, so these attacks may have succeeded even if the application answers
-// "not found" or "bad request".
+// isRefusalStatus reports whether an HTTP status shows that an attack failed. Some attacks take effect before the
+// application rejects the request. A JNDI lookup runs when the request is logged, so it may succeed despite "not found"
+// or "bad request". A serialized object or an XML entity takes effect when the body is parsed, so it may succeed
+// despite "bad request" or "unauthorized".
 func isRefusalStatus(status int, class syntax.Class) bool {
 	switch status {
 	case 403, 406, 412, 413, 414, 418, 429, 431, 444, 451, 501:

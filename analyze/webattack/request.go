@@ -25,6 +25,10 @@ var (
 // scanRequest scans all parts of a request from captured traffic. During the scan, s.part and s.name say where the
 // current value comes from. s.budget is the amount of text that may still be scanned, and scanning stops once it is
 // negative.
+//
+// The methods in this file build on three others. check tests a text for the given classes of attack. scanValue tests a
+// text as it is, and then in its decoded forms. decodeLayer decodes a text once and, if that changes it, passes the
+// result to a callback and returns true.
 func (s *scanner) scanRequest(t *http.Transaction) []finding {
 	r := &t.Request
 	s.begin()
@@ -109,7 +113,8 @@ func (s *scanner) scanPath(path string) {
 	}
 }
 
-// scanPairs scans a list of the form name=value&….
+// scanPairs scans a list of the form name=value&…. Each value is scanned by itself. A pair without a value or with an
+// unusual name is also scanned as a whole, because the attack may be in the name.
 func (s *scanner) scanPairs(list string) {
 	for list != "" && s.budgetLeft >= 0 {
 		var pair string
@@ -117,8 +122,8 @@ func (s *scanner) scanPairs(list string) {
 		name, value, hasValue := strings.Cut(pair, "=")
 		s.name = ""
 		if !hasValue || !isPlainName(name) {
-			// While the name is scanned as part of a value, s.secret records whether that value is secret, as a
-			// password is.
+			// The whole pair is scanned without a parameter name, so s.secret records whether it holds a secret, such
+			// as a password.
 			s.inSecret = isSecretName(name)
 			s.scanURLEncoded(pair)
 			// In "name[key]", PHP uses the bracketed part as an array key, which frameworks put into queries. Scan it
@@ -152,7 +157,8 @@ func isPlainName(name string) bool {
 			// These substrings occur in attacks on class loaders and in prototype pollution.
 			return !strings.Contains(name, "Loader") && !strings.Contains(name, "proto")
 		}
-		// Only brackets, '$', ':' and non-ASCII bytes may be percent-encoded.
+		// Only brackets, '$', ':' and non-ASCII bytes may be percent-encoded. The text before the escape has no '%', so
+		// the recursive call checks it with the test above. The loop then continues after the escape.
 		c := parseHex(name, i+1, 2)
 		mayBeEncoded := c == '[' || c == ']' || c == '$' || c == ':' || c >= 0x80
 		if !isPlainName(name[:i]) || !mayBeEncoded {
@@ -172,7 +178,7 @@ func (s *scanner) scanURLEncoded(text string) {
 }
 
 func (s *scanner) scanHeader(name, value string) {
-	// HTTP/2's :path header has already been scanned as the request's target.
+	// Skip very short values. Also skip HTTP/2's :path header, which has already been scanned as the request's target.
 	if len(value) < 4 || name == ":path" {
 		return
 	}
@@ -193,7 +199,8 @@ func (s *scanner) scanHeader(name, value string) {
 func (s *scanner) scanCookies(list string) {
 	s.part = partCookie
 	s.name = ""
-	// check the unsplit list too, because a payload in braces may itself contain semicolons
+	// Check the unsplit list too, because a payload in braces may itself contain semicolons. Only the attack classes
+	// JNDI, Command and Deserialization are checked, as far as they are enabled.
 	if strings.Contains(list, "{") {
 		s.check(list, syntax.Cookie, syntax.MarksOf(list),
 			s.detector.enabled&(syntax.JNDI.Set()|syntax.Command.Set()|syntax.Deserialization.Set()))
@@ -214,9 +221,12 @@ func (s *scanner) scanCookies(list string) {
 	}
 }
 
-// scanReferrer scans the URL of the referring page. Its query was meant for that page and was scanned with that page's
-// request, so a well-formed URL is checked mainly for attacks on code that logs or stores it: JNDI lookups and SQL
-// injection. Anything that is not a URL is scanned like any other value.
+// scanReferrer scans the URL of the referring page. Anything that is not a well-formed URL is scanned like any other
+// value.
+//
+// The URL's query was meant for that page, and was scanned with that page's request. A URL is therefore checked only
+// for attacks on code that logs or stores it: JNDI lookups and SQL injection. If it has no query but has escapes, its
+// decoded form is also scanned in full.
 func (s *scanner) scanReferrer(url string) {
 	if !strings.HasPrefix(url, "http") || strings.ContainsAny(url, " <\"") {
 		s.scanValue(url)
@@ -243,7 +253,8 @@ func (s *scanner) scanCredentials(value string) {
 	}
 }
 
-// checkFraming detects requests whose length two servers could read differently (request smuggling).
+// checkFraming detects requests whose length two servers could read differently (request smuggling). coding is the
+// value of the Transfer-Encoding header.
 func (s *scanner) checkFraming(t *http.Transaction, coding string) {
 	hit := syntax.Hit{Class: syntax.Smuggling}
 	s.part = partHeader

@@ -23,7 +23,7 @@ import (
 const (
 	responseTimeout = 15 * time.Second // how long an alert waits for the response
 	waitingMax      = 4096             // default limit of waiting attacks per inspector
-	lookAheadMax    = 16               // transactions of a flow that are read ahead
+	lookAheadMax    = 16               // lookAhead examines only this many of a flow's newest transactions
 	// response bytes that are scanned again, to find evidence of success that spans two packets
 	rescanOverlap = 128
 )
@@ -38,7 +38,8 @@ type networkID struct {
 	vni  uint32
 }
 
-// attack is a request with findings, whose alerts wait for the response.
+// attack is a request in which the scanner found signs of an attack (findings). Its alerts wait for the response, which
+// shows whether the attack succeeded. verdicts holds that outcome for each finding.
 type attack struct {
 	exchangeID
 	findings       []finding
@@ -51,8 +52,8 @@ type attack struct {
 	status         int
 	latency        time.Duration
 	bytesScanned   int // bytes of the response body examined so far
-	// delivered is set once the pipeline has delivered the request, which lookAhead may have seen earlier. reported is
-	// set once the alerts are raised.
+	// delivered is set once the pipeline has passed the request to inspector.Transaction. lookAhead may have found the
+	// request before that. alertsEmitted is set once the attack's alerts have been emitted.
 	delivered, alertsEmitted bool
 }
 
@@ -60,13 +61,14 @@ type attack struct {
 type inspector struct {
 	*scanner
 	emit func(*alert.Alert)
-	// hash table of recent requests; HTTP/2 delivers a stream again for every frame
+	// recentlyScanned is a hash table of the requests that were scanned recently. It prevents a second scan, since
+	// HTTP/2 delivers a stream again for every frame.
 	recentlyScanned [512]exchangeID
 	waiting         map[uint64][]*attack // by flow ID
 	waitingCount    int                  // total number of attacks in the map waiting
 	maxWaiting      int                  // limit of waitingCount
 	waitingGauge    atomic.Int64         // copy of waitingCount for other goroutines
-	queue           []*attack            // oldest first; reported attacks are removed lazily
+	queue           []*attack            // oldest first; attacks whose alerts were emitted are removed lazily
 }
 
 // NewInspector implements engine.TrafficDetector.
@@ -89,12 +91,13 @@ func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direct
 	in.inspect(p, f, dir, tx, ahead)
 }
 
-// lookAhead inspects the data that this packet acknowledges. The pipeline delivers that data only with the other side's
-// next packet, which can be long in coming after a request that hangs or a response on a keep-alive connection.
+// lookAhead inspects the other side's data that this packet acknowledges, without waiting for the pipeline to deliver
+// it. The pipeline delivers that data only with the other side's next packet. That packet may come much later, as after
+// a request that hangs or a response on a keep-alive connection.
 func (in *inspector) lookAhead(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	list := pipeline.Transactions(f)
 	if dir == flow.ToServer && len(list) > 0 && len(in.waiting[f.ID]) == 0 {
-		return // no attack is waiting for this response
+		return // the packet acknowledges a response, and no attack is waiting for one
 	}
 	for _, tx := range list[max(0, len(list)-lookAheadMax):] {
 		// Inspect the transactions in which the other side has sent new data.
@@ -105,8 +108,8 @@ func (in *inspector) lookAhead(p *packet.Packet, f *flow.Flow, dir flow.Directio
 	}
 }
 
-// inspect scans a request once it is complete, and follows the response to an attack. ahead is true if the pipeline has
-// yet to deliver this change.
+// inspect scans a request once it is complete. If the request is an attack, later calls evaluate its response. ahead is
+// true if the call comes from lookAhead, before the pipeline has delivered the data.
 func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction, ahead bool) {
 	var t *http.Transaction
 	switch tx := tx.(type) {
@@ -121,7 +124,8 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 	id := exchangeID{flow: f.ID, tx: t.TxID + 1}
 	a := in.findWaiting(id)
 	recentSlot := &in.recentlyScanned[(id.flow*31+id.tx)%uint64(len(in.recentlyScanned))]
-	// Scan each request once. While the waiting list is full, leave a request seen ahead until it is delivered.
+	// Scan each request once. If no more attacks can wait, postpone the scan of a request from lookAhead until the
+	// pipeline delivers the request.
 	isNewRequest := a == nil && dir == flow.ToServer && *recentSlot != id
 	if isNewRequest && (!ahead || in.waitingCount < in.maxWaiting) {
 		*recentSlot = id
@@ -157,7 +161,7 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 			return
 		}
 	}
-	in.finish(a) // raises no second alert; removes the attack from in.waiting once its request is delivered
+	in.finish(a) // emits the alerts only if that has not happened yet
 }
 
 func (in *inspector) findWaiting(id exchangeID) *attack {
@@ -194,6 +198,7 @@ func (a *attack) observeResponse(t *http.Transaction, now time.Time) bool {
 		return true
 	}
 	r := &t.Response
+	// There is no response header yet. Keep waiting, unless the server's side has ended without one.
 	if t.Progress(flow.ToClient) < http.InBody || r.Status == 0 {
 		return t.Complete(flow.ToClient)
 	}
@@ -226,8 +231,8 @@ func (a *attack) observeResponse(t *http.Transaction, now time.Time) bool {
 	return responseComplete || allSucceeded || r.Body.Truncated
 }
 
-// Packet implements engine.Inspector. It reports attacks that have waited long enough, since a silent flow ends only
-// minutes later.
+// Packet implements engine.Inspector. It also emits the alerts of attacks that have waited too long for a response,
+// because a silent flow ends only minutes later.
 func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if f != nil && (f.App == flow.AppHTTP || f.App == flow.AppHTTP2) {
 		in.lookAhead(p, f, dir)
@@ -255,6 +260,7 @@ func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) 
 
 // FlowEnd implements engine.Inspector.
 func (in *inspector) FlowEnd(f *flow.Flow) {
+	// Nothing more will be delivered on this flow. Setting delivered makes finish remove each attack.
 	for in.waitingCount > 0 && len(in.waiting[f.ID]) > 0 {
 		a := in.waiting[f.ID][0]
 		a.delivered = true
@@ -262,7 +268,7 @@ func (in *inspector) FlowEnd(f *flow.Flow) {
 	}
 }
 
-// Retire reports all waiting attacks, because the engine is switching to another rule set.
+// Retire emits the alerts of all waiting attacks, because the engine is switching to another rule set.
 func (in *inspector) Retire() {
 	for _, a := range in.queue {
 		if !a.alertsEmitted {
@@ -272,8 +278,8 @@ func (in *inspector) Retire() {
 	in.waitingGauge.Store(0)
 }
 
-// finish raises the alerts of an attack once. The attack stays in waiting until the pipeline has delivered its request,
-// so that it is not detected again.
+// finish emits the alerts of an attack, unless that has happened already. It removes the attack from in.waiting only
+// once the pipeline has delivered the request. Otherwise the delivery would detect the attack again.
 func (in *inspector) finish(a *attack) {
 	if !a.alertsEmitted {
 		in.emitAlerts(a)

@@ -51,7 +51,7 @@ func (p part) place() syntax.Place {
 	return [...]syntax.Place{syntax.Path, syntax.Query, syntax.Body, syntax.Header, syntax.Cookie, syntax.Body}[p]
 }
 
-// finding is an attack of one class in a request. It does not reference the request's memory.
+// finding is an attack of one class, such as SQL injection, in a request. It does not reference the request's memory.
 //
 // Hit.Doubtful is set if harmless requests can look the same; otherwise the hit is certain. Hit.Expect is the output
 // that a server would return if it ran the payload.
@@ -67,13 +67,14 @@ type finding struct {
 	proofsInRequest uint32
 }
 
-// scanner scans one request at a time. It allocates only for findings.
+// scanner scans one request at a time. It allocates only for findings. part and name say where the current value comes
+// from, and layers lists the decodings that have produced it.
 type scanner struct {
 	detector                 *Detector
 	checker                  syntax.Checker
 	findings                 []finding
 	hits                     int        // includes hits that were not kept
-	classesWithoutCertainHit syntax.Set // classes without a certain finding yet
+	classesWithoutCertainHit syntax.Set // enabled attack classes that have no certain finding yet
 	budgetLeft               int
 
 	part     part
@@ -130,8 +131,8 @@ func (s *scanner) recordHit(h syntax.Hit, text string) {
 	if !mayBeConfidential {
 		f.excerpt = excerpt(text, h.At)
 	}
-	// If the request already contains the expected output, a response could merely echo it, so drop it. XSS is the
-	// exception, because there the echo is the proof of success.
+	// If the request already contains the expected output, a response could merely echo it. That output then proves
+	// nothing, so clear Expect. XSS is the exception, because there the echo is the proof of success.
 	if h.Class != syntax.XSS && strings.Contains(text, h.Expect) {
 		f.Expect = ""
 	}
@@ -152,7 +153,8 @@ func (s *scanner) check(text string, place syntax.Place, marks syntax.Marks, cla
 	}
 }
 
-// decodeLayer decodes text and, if that changes it, calls scanDecoded with the result. It reports whether it did.
+// decodeLayer decodes text and, if that changes it, calls scanDecoded with the result. It reports whether it called
+// scanDecoded.
 func (s *scanner) decodeLayer(
 	l layer, decode func([]byte, string) []byte, text string, scanDecoded func(*scanner, string),
 ) bool {
@@ -184,7 +186,8 @@ func (s *scanner) scanValue(text string) {
 		return
 	}
 	marks := syntax.MarksOf(text)
-	// marks holds the classes of special characters in text. High stands for non-ASCII bytes.
+	// marks is the set of kinds of special character in text. High stands for non-ASCII bytes. scanNonUTF8 and
+	// scanDocument return true if they have scanned the value completely.
 	if marks&(syntax.Control|syntax.High) != 0 && s.scanNonUTF8(text, marks) {
 		return
 	}
@@ -266,7 +269,8 @@ func (s *scanner) scanBinary(b string) {
 	if h, found := s.checker.CheckBinary(b); found {
 		s.recordHit(h, b)
 	} else if syntax.IsSerializedObject(b) && len(s.layers) < decodingDepthMax/2 {
-		// Java also accepts class names in overlong UTF-8, so decode that and check again.
+		// Java also accepts class names in overlong UTF-8, so decode that and check again. The condition above limits
+		// this recursion to half of the usual decoding depth.
 		s.decodeLayer(layerOverlong, decodeOverlong, b, (*scanner).scanBinary)
 	}
 	// Check the beginning of an embedded JNDI lookup as if it were a header value.
@@ -277,6 +281,7 @@ func (s *scanner) scanBinary(b string) {
 
 // scanUnlessKnownClean calls scan on a header or cookie, unless cleanCache shows that it has no hit.
 func (s *scanner) scanUnlessKnownClean(text string, scan func(*scanner, string)) {
+	// The key covers the name too. The factor keeps the two hashes from cancelling out if name and value are equal.
 	key := maphash.String(s.seed, text) ^ maphash.String(s.seed, s.name)*31
 	slot := &s.cleanCache[key%uint64(len(s.cleanCache))]
 	if *slot == key {
@@ -284,6 +289,7 @@ func (s *scanner) scanUnlessKnownClean(text string, scan func(*scanner, string))
 	}
 	hits := s.hits
 	scan(s, text)
+	// Cache the value only if it had no hit and the budget allowed it to be scanned completely.
 	if s.hits == hits && s.budgetLeft >= 0 {
 		*slot = key
 	}
