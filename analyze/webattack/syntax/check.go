@@ -254,8 +254,8 @@ func skipWhile(s string, i int, match func(byte) bool) int {
 
 func allOf(s string, match func(byte) bool) bool { return s != "" && skipWhile(s, 0, match) == len(s) }
 
-// window returns at most n bytes of s, starting at i.
-func window(s string, i, n int) string { return s[min(i, len(s)):min(i+n, len(s))] }
+// substring returns at most n bytes of s, starting at i.
+func substring(s string, i, n int) string { return s[min(i, len(s)):min(i+n, len(s))] }
 
 // indexAny returns the index in s of the first needle, in list order, that s contains, or -1.
 func indexAny(s string, needles []string) int {
@@ -288,15 +288,15 @@ func wordSet(list string) map[string]bool {
 
 // isNameIn reports whether the lower-case form of name is in set.
 func isNameIn(name string, set map[string]bool) bool {
-	var low [16]byte
-	if len(name) > len(low) {
+	var lowered [16]byte
+	if len(name) > len(lowered) {
 		return false
 	}
 	for i := range len(name) {
-		low[i] = name[i]
+		lowered[i] = name[i]
 		if isLetter(name[i]) {
-			low[i] |= 0x20
+			lowered[i] |= 0x20
 		}
 	}
-	return set[string(low[:len(name)])]
+	return set[string(lowered[:len(name)])]
 }

@@ -52,9 +52,9 @@ func (c *Checker) checkCode() Hit {
 	if c.Marks&Angle != 0 {
 		// short means that the value is neither free text nor a pasted file. In a short value, any PHP code is
 		// reported. In other values, only a web shell is reported.
-		short := !isNameIn(c.Name, freeTextParams) && (c.Place != Body || strings.Count(s, "\n") < 2)
+		isShortValue := !isNameIn(c.Name, freeTextParams) && (c.Place != Body || strings.Count(s, "\n") < 2)
 		if i := indexServerTag(s); i >= 0 {
-			isPHPInShortValue := short && s[i+1] == '?' && containsAny(s[i:], "(", "`", ";", "$", `"`, "'")
+			isPHPInShortValue := isShortValue && s[i+1] == '?' && containsAny(s[i:], "(", "`", ";", "$", `"`, "'")
 			if isPHPInShortValue || isWebShell(s[i:]) {
 				// Expect is the output of a server that has run the payload. It is known if the payload prints the MD5
 				// of a constant.
@@ -64,9 +64,9 @@ func (c *Checker) checkCode() Hit {
 	}
 	// A short web shell without an opening tag, such as eval($_POST['x']);.
 	const statementBytesLimit = 400
-	input := strings.Index(s, "$_")
-	if input > 0 && c.Marks&Paren != 0 && len(s) < statementBytesLimit && strings.HasSuffix(s, ";") {
-		if sink := indexAny(s[:input], webShellSinks); sink >= 0 && isWebShell(s) {
+	inputIndex := strings.Index(s, "$_")
+	if inputIndex > 0 && c.Marks&Paren != 0 && len(s) < statementBytesLimit && strings.HasSuffix(s, ";") {
+		if sink := indexAny(s[:inputIndex], webShellSinks); sink >= 0 && isWebShell(s) {
 			return Hit{Form: formCall, At: sink}
 		}
 	}
@@ -90,17 +90,17 @@ func (c *Checker) findDangerousCall() Hit {
 			break
 		}
 		i += n
-		if begin, sure := dangerousCallAt(s, i); begin >= 0 {
+		if begin, certain := dangerousCallAt(s, i); begin >= 0 {
 			if tag := indexServerTag(s[:begin]); tag >= 0 {
 				begin = tag
 			}
 			// A user may type a call into a search box, but rarely ends it with a semicolon. Such a hit is Doubtful: it
 			// counts only if the response shows that the attack succeeded.
-			mayBeSearchTerm := sure && begin == 0 && isNameIn(c.Name, freeTextParams) && !strings.HasSuffix(s, ";")
+			mayBeSearchTerm := certain && begin == 0 && isNameIn(c.Name, freeTextParams) && !strings.HasSuffix(s, ";")
 			return Hit{
 				Form:     formCall,
 				At:       begin,
-				Doubtful: !sure || mayBeSearchTerm,
+				Doubtful: !certain || mayBeSearchTerm,
 				Expect:   expectedMD5(c.Text, s),
 			}
 		}
@@ -110,39 +110,39 @@ func (c *Checker) findDangerousCall() Hit {
 
 // dangerousCallAt returns the start of the dangerous call whose opening parenthesis is at index open, or -1. sure is
 // false if the call could also be harmless.
-func dangerousCallAt(s string, open int) (begin int, sure bool) {
+func dangerousCallAt(s string, open int) (begin int, certain bool) {
 	begin = findIndirectCall(s, open)
 	if begin >= 0 {
 		return begin, true
 	}
 	searchStart := max(0, open-calleeLookbackBytes)
 	// Find the name before the parenthesis, skipping white space and a comment.
-	lead := strings.TrimRight(s[searchStart:open], " \t\r\n")
-	if i := strings.LastIndex(lead, "/*"); i >= 0 && strings.HasSuffix(lead, "*/") {
-		lead = strings.TrimRight(lead[:i], " ")
+	beforeParen := strings.TrimRight(s[searchStart:open], " \t\r\n")
+	if i := strings.LastIndex(beforeParen, "/*"); i >= 0 && strings.HasSuffix(beforeParen, "*/") {
+		beforeParen = strings.TrimRight(beforeParen[:i], " ")
 	}
-	end := searchStart + len(lead)
-	begin = end
-	for begin > 0 && end-begin < funcNameBytesMax && isWordByte(s[begin-1]) {
+	nameEnd := searchStart + len(beforeParen)
+	begin = nameEnd
+	for begin > 0 && nameEnd-begin < funcNameBytesMax && isWordByte(s[begin-1]) {
 		begin--
 	}
-	name := s[begin:end]
-	before := byteAt(s, begin-1)
+	name := s[begin:nameEnd]
+	byteBeforeName := byteAt(s, begin-1)
 	if len(name) < funcNameBytesMin {
 		return -1, false
 	}
-	argument := strings.TrimLeft(window(s, open+1, argumentLookaheadBytes), " @")
+	argument := strings.TrimLeft(substring(s, open+1, argumentLookaheadBytes), " @")
 	firstWord := argument[:skipWhile(argument, 0, isWordByte)]
 	isPHPVariable := byteAt(argument, 0) == '$' && !isDigit(byteAt(argument, 1))
-	literal := isPHPVariable || oneOf(byteAt(argument, 0), "'\"`") // a variable or a quoted string
-	parenFollowsName := end == open
+	isVariableOrString := isPHPVariable || oneOf(byteAt(argument, 0), "'\"`") // a variable or a quoted string
+	parenFollowsName := nameEnd == open
 	// A dot after a quote is PHP's concatenation rather than a method call, except in Groovy's "…".execute().
-	isDotMethod := before == '.' && (!oneOf(byteAt(s, begin-2), `'"`) || name == "execute")
-	isArrowMethod := before == '>' && byteAt(s, begin-2) == '-'
-	isStaticMethod := before == ':' && byteAt(s, begin-2) == ':'
+	isDotMethod := byteBeforeName == '.' && (!oneOf(byteAt(s, begin-2), `'"`) || name == "execute")
+	isArrowMethod := byteBeforeName == '>' && byteAt(s, begin-2) == '-'
+	isStaticMethod := byteBeforeName == ':' && byteAt(s, begin-2) == ':'
 	switch {
 	case name == "require":
-		if containsAny(window(argument, 0, 20), "child_process") || hasAnyPrefix(argument, `'fs').`, `"fs").`) {
+		if containsAny(substring(argument, 0, 20), "child_process") || hasAnyPrefix(argument, `'fs').`, `"fs").`) {
 			return begin, true
 		}
 	case name == "phpinfo":
@@ -161,14 +161,14 @@ func dangerousCallAt(s string, open int) (begin int, sure bool) {
 	// A method call counts only if it is in dangerousMethods.
 	case isDotMethod:
 		for _, m := range dangerousMethods {
-			if strings.HasSuffix(s[:end], m) && (literal || oneOf(byteAt(argument, 0), "[)")) {
-				return end - len(m), true
+			if strings.HasSuffix(s[:nameEnd], m) && (isVariableOrString || oneOf(byteAt(argument, 0), "[)")) {
+				return nameEnd - len(m), true
 			}
 		}
 	// The function is harmless, or is a method (-> or ::) that only shares a dangerous name.
 	case !dangerousFuncs[name] || isArrowMethod || isStaticMethod:
 	// A dangerous function is called with a literal, with the result of another call, or with request data.
-	case literal,
+	case isVariableOrString,
 		firstWord != "" && byteAt(argument, len(firstWord)) == '(' && parenFollowsName,
 		hasAnyPrefix(argument, "request.", "system.text.", "system.convert."):
 		// These names are also ordinary words, and functions of query languages. A call to one of them is certain only
@@ -230,7 +230,7 @@ func indexServerTag(s string) int {
 			break
 		}
 		i += n
-		rest := window(s, i+1, 12)
+		rest := substring(s, i+1, 12)
 		// The accepted tags are <?…, <%…, <jsp:… and a <script> element that runs on the server. Setting bit 0x20
 		// converts a letter to lower case.
 		switch byteAt(rest, 0) | 0x20 {
@@ -244,8 +244,8 @@ func indexServerTag(s string) int {
 				continue
 			}
 		case 's':
-			tag, _, _ := strings.Cut(window(s, i, 80), ">")
-			isScript := strings.EqualFold(window(rest, 0, len("script")), "script")
+			tag, _, _ := strings.Cut(substring(s, i, 80), ">")
+			isScript := strings.EqualFold(substring(rest, 0, len("script")), "script")
 			if !isScript || !containsAny(tag, "runat", "RUNAT", `"php"`, "=php", "'php'") {
 				continue
 			}
@@ -278,12 +278,12 @@ var (
 
 // isWebShell reports whether a script executes input from the request. low is the script in lower case. It must have
 // both a sink (a call that runs code or writes files) and an input, or be short with a sink and several variables.
-func isWebShell(low string) bool {
+func isWebShell(lowerScript string) bool {
 	// without the last two sinks, which would by themselves count as both sink and input
-	pureSinks := webShellSinks[:len(webShellSinks)-2]
-	if indexAny(low, pureSinks) >= 0 && indexAny(low, webShellInputs) >= 0 {
+	sinksWithoutInput := webShellSinks[:len(webShellSinks)-2]
+	if indexAny(lowerScript, sinksWithoutInput) >= 0 && indexAny(lowerScript, webShellInputs) >= 0 {
 		return true
 	}
 	const shortScriptBytes = 200
-	return len(low) < shortScriptBytes && indexAny(low, webShellSinks) >= 0 && strings.Count(low, "$") > 2
+	return len(lowerScript) < shortScriptBytes && indexAny(lowerScript, webShellSinks) >= 0 && strings.Count(lowerScript, "$") > 2
 }

@@ -106,18 +106,18 @@ func (c *Checker) findTemplateExpression() Hit {
 			}
 			const probeBytesMax, expressionBytesMax = 40, 2048
 			isSingleBrace := d.open == "{"
-			body, _, closed := strings.Cut(window(s, i+len(d.open), probeBytesMax), d.close)
-			if result, isArithmetic := evalArithmetic(body); isArithmetic && (closed || d.open == "#set") {
+			bodyPrefix, _, closed := strings.Cut(substring(s, i+len(d.open), probeBytesMax), d.close)
+			if result, isArithmetic := evalArithmetic(bodyPrefix); isArithmetic && (closed || d.open == "#set") {
 				// A single brace is common in ordinary text, so it counts only with a multiplication, at the start or
 				// after a plus sign.
 				atStartOrAfterPlus := i == 0 || s[i-1] == '+'
-				if !isSingleBrace || (atStartOrAfterPlus && strings.Contains(body, "*")) {
+				if !isSingleBrace || (atStartOrAfterPlus && strings.Contains(bodyPrefix, "*")) {
 					return Hit{Form: formArithmetic, At: i, Expect: result}
 				}
 			}
 			// The whole value is {{config}} or {{self}}.
-			if d.open == "{{" && closed && i == 0 && len(s) == len(body)+len("{{}}") {
-				if name := strings.TrimSpace(body); name == "config" || name == "self" {
+			if d.open == "{{" && closed && i == 0 && len(s) == len(bodyPrefix)+len("{{}}") {
+				if name := strings.TrimSpace(bodyPrefix); name == "config" || name == "self" {
 					return Hit{Form: formRuntimeAccess, Doubtful: isNameIn(c.Name, freeTextParams)}
 				}
 			}
@@ -126,18 +126,18 @@ func (c *Checker) findTemplateExpression() Hit {
 			}
 			// A single brace must begin a known template tag.
 			if isSingleBrace &&
-				!hasAnyPrefix(body, "if ", "if(", "if:", "php", "system(", "$smarty", "pboot:", "literal") {
+				!hasAnyPrefix(bodyPrefix, "if ", "if(", "if:", "php", "system(", "$smarty", "pboot:", "literal") {
 				break
 			}
-			whole := window(s, i, expressionBytesMax)
+			expression := substring(s, i, expressionBytesMax)
 			// Search up to the closing delimiter. After "{" and "<#", search the whole window instead, including the
 			// text that follows the tag.
 			if d.open != "{" && d.open != "<#" {
-				whole, _, _ = strings.Cut(whole, d.close)
+				expression, _, _ = strings.Cut(expression, d.close)
 			}
-			searchedTo = i + len(whole)
+			searchedTo = i + len(expression)
 			// Between <% and %>, a pair of backquotes runs a shell command.
-			if indexAny(whole, runtimeAccessMarkers) >= 0 || (d.open == "<%" && strings.Count(whole, "`") == 2) {
+			if indexAny(expression, runtimeAccessMarkers) >= 0 || (d.open == "<%" && strings.Count(expression, "`") == 2) {
 				return Hit{Form: formRuntimeAccess, At: i, Expect: expectedMD5(c.Text, s)}
 			}
 			break

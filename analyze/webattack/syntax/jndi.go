@@ -59,7 +59,7 @@ func (c *Checker) checkJNDI() Hit {
 		}
 		// Match without waiting for the closing brace, which a log may have truncated.
 		if depth > 0 {
-			lookup := window(unsafeString(resolved), open[depth-1].resolved, lookupPrefixBytes)
+			lookup := substring(unsafeString(resolved), open[depth-1].resolved, lookupPrefixBytes)
 			isJNDI := strings.HasPrefix(lookup, "jndi:") && strings.Contains(lookup[len("jndi:"):], ":")
 			// The word "jndi" before the scheme is missing if it came from a lookup that only the server can resolve.
 			if isJNDI || hasAnyPrefix(lookup, ":ldap:/", ":ldaps:/", ":rmi:/", ":dns:/") {
@@ -73,13 +73,13 @@ func (c *Checker) checkJNDI() Hit {
 // resolveLookup returns the value of a lookup, or "" if the value depends on the server.
 func resolveLookup(lookup string) string {
 	if _, fallback, has := strings.Cut(lookup, ":-"); has {
-		return window(fallback, 0, resolvedBytesMax)
+		return substring(fallback, 0, resolvedBytesMax)
 	}
 	switch kind, argument, _ := strings.Cut(lookup, ":"); kind {
 	case "lower", "upper":
-		return window(argument, 0, resolvedBytesMax)
+		return substring(argument, 0, resolvedBytesMax)
 	case "date":
-		return window(strings.Trim(argument, "'"), 0, resolvedBytesMax)
+		return substring(strings.Trim(argument, "'"), 0, resolvedBytesMax)
 	}
 	return ""
 }

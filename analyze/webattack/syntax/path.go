@@ -162,35 +162,35 @@ func (c *Checker) walkPath(s string) (clean string, levelsUp, firstUp int, obfus
 	firstUp = -1
 	for i := 0; i < len(s); i++ {
 		end := skipWhile(s, i, func(c byte) bool { return !isSlash(c) })
-		name := s[i:end]
+		segment := s[i:end]
 		// In "file=..", a new path starts after the equals sign.
-		if equals := strings.LastIndexByte(name, '='); equals >= 0 && strings.HasSuffix(name, "..") {
-			name = name[equals+1:]
+		if equals := strings.LastIndexByte(segment, '='); equals >= 0 && strings.HasSuffix(segment, "..") {
+			segment = segment[equals+1:]
 			depth = 0
 		}
-		bare, _, hasParameter := strings.Cut(name, ";")
-		onlyDots := strings.Trim(bare, ".\x00") == ""
-		looksLikeUp := onlyDots && len(bare) >= 2 && len(bare) <= 5
+		beforeSemicolon, _, hasParameter := strings.Cut(segment, ";")
+		onlyDots := strings.Trim(beforeSemicolon, ".\x00") == ""
+		looksLikeUp := onlyDots && len(beforeSemicolon) >= 2 && len(beforeSemicolon) <= 5
 		switch {
-		case name == "" || name == ".": // stays in the same directory
+		case segment == "" || segment == ".": // stays in the same directory
 		// This is a ".." segment, or an evasive form of it such as "....", "..;" or one with a NUL.
-		case looksLikeUp && (end < len(s) || name == ".."):
+		case looksLikeUp && (end < len(s) || segment == ".."):
 			if firstUp < 0 {
 				firstUp = i
 			}
 			obfuscated = obfuscated || hasParameter
-			if !obfuscated && len(bare) > 2 {
+			if !obfuscated && len(beforeSemicolon) > 2 {
 				// Forms such as "..././" and "....//" become "../" when a filter removes "../" or a NUL from them.
 				obfuscated = strings.HasPrefix(s[end:], "/./") || isSlash(byteAt(s, end+1)) ||
-					strings.Contains(bare, "\x00")
+					strings.Contains(beforeSemicolon, "\x00")
 			}
-			if len(bare) != 3 { // three dots are an ellipsis, which does not go up a level
+			if len(beforeSemicolon) != 3 { // three dots are an ellipsis, which does not go up a level
 				depth--
 			}
 			levelsUp = max(levelsUp, -depth)
 		default:
 			depth++
-			out = append(append(out, name...), '/')
+			out = append(append(out, segment...), '/')
 		}
 		i = end
 	}
@@ -205,14 +205,14 @@ func (c *Checker) isRemoteInclude(s string) bool {
 	if !isParameter || !hasAnyPrefix(s, "http://", "https://", "ftp://") {
 		return false
 	}
-	file := strings.TrimRight(s, "?\x00#")
-	extension := file[strings.LastIndexByte(file, '.')+1:]
-	host := file[strings.IndexByte(file, ':')+1:]
-	cutsOffSuffix := len(file) < len(s)
+	trimmedURL := strings.TrimRight(s, "?\x00#")
+	extension := trimmedURL[strings.LastIndexByte(trimmedURL, '.')+1:]
+	afterScheme := trimmedURL[strings.IndexByte(trimmedURL, ':')+1:]
+	cutsOffSuffix := len(trimmedURL) < len(s)
 	lastByte := s[len(s)-1]
 	isTextFile := extension == "txt" || extension == "inc"
 	switch {
-	case strings.Contains(file, "?"):
+	case strings.Contains(trimmedURL, "?"):
 		return false
 	// A trailing "?", "#" or NUL cuts off the suffix. That is enough with a text file, with a NUL, or in a path
 	// parameter.
@@ -224,6 +224,6 @@ func (c *Checker) isRemoteInclude(s string) bool {
 	if !isNameIn(c.Name, includeParamNames) {
 		return false
 	}
-	hostIsNumeric := isDigit(byteAt(host, len("//")))
+	hostIsNumeric := isDigit(byteAt(afterScheme, len("//")))
 	return lastByte == '?' || (hostIsNumeric && (isTextFile || extension == "php"))
 }

@@ -25,23 +25,23 @@ const (
 // proseScore measures the natural language in s, up to paragraphScore. It counts one point for each function word, and
 // one for every three letters of a non-Latin script.
 func proseScore(s string) int {
-	thirds := 0
-	for i := 0; i < len(s) && thirds < 3*paragraphScore; i++ {
+	scoreInThirds := 0
+	for i := 0; i < len(s) && scoreInThirds < 3*paragraphScore; i++ {
 		switch c := s[i]; {
 		// Count a non-Latin letter by its UTF-8 lead byte, which a continuation byte must follow. The lead byte 0xe2 is
 		// excluded, because it begins punctuation and symbols.
 		case c >= 0xd0 && c <= 0xee && byteAt(s, i+1)&0xc0 == 0x80 && c != 0xe2:
-			thirds++
+			scoreInThirds++
 		case isLetter(c):
 			end := skipWhile(s, i, isLetter)
 			// A function word counts only if it stands by itself and a space follows it.
 			if (i == 0 || oneOf(s[i-1], " \n>")) && byteAt(s, end) == ' ' && isNameIn(s[i:end], functionWords) {
-				thirds += 3
+				scoreInThirds += 3
 			}
 			i = end
 		}
 	}
-	return thirds / 3
+	return scoreInThirds / 3
 }
 
 // codeSampleMarkup lists the delimiters of code samples. alone is set if the delimiter is by itself proof of prose,
@@ -71,19 +71,19 @@ func nextCodeSample(
 		if c := lowered[i]; c != '<' && c != '`' && c != '[' {
 			continue
 		}
-		for k, s := range codeSampleMarkup {
+		for markupIndex, markup := range codeSampleMarkup {
 			// Skip markup that does not open here. Also skip a single backquote right after a word or a shell operator,
 			// which is a command substitution rather than a code sample.
-			if unclosed[k] || !strings.HasPrefix(lowered[i:], s.open) {
+			if unclosed[markupIndex] || !strings.HasPrefix(lowered[i:], markup.open) {
 				continue
 			}
-			if before := byteAt(lowered, i-1); s.open == "`" && (isWordByte(before) || oneOf(before, ";|&'\"=")) {
+			if before := byteAt(lowered, i-1); markup.open == "`" && (isWordByte(before) || oneOf(before, ";|&'\"=")) {
 				continue
 			}
-			if n := strings.Index(lowered[i+len(s.open):], s.close); n >= 0 {
-				return i, i + len(s.open) + n + len(s.close), s.alone
+			if n := strings.Index(lowered[i+len(markup.open):], markup.close); n >= 0 {
+				return i, i + len(markup.open) + n + len(markup.close), markup.alone
 			}
-			unclosed[k] = true
+			unclosed[markupIndex] = true
 		}
 	}
 	return -1, -1, false
@@ -120,11 +120,11 @@ func (c *Checker) isQuotedInProse(h Hit) bool {
 	prefix := c.lower[:h.At]
 	rest := c.lower[h.At:]
 	// before and after measure the natural language on each side of the start of the hit.
-	before := proseScore(prefix)
-	after := proseScore(rest)
+	proseBefore := proseScore(prefix)
+	proseAfter := proseScore(rest)
 	// A hit in a code sample is quoted if the markup, the surrounding words or the parameter's name suggest prose.
 	if inSample, provesProse := inCodeSample(c.lower, h.At); inSample {
-		if provesProse || before+after > 0 {
+		if provesProse || proseBefore+proseAfter > 0 {
 			return true
 		}
 		if h.At > 0 && isNameIn(c.Name, freeTextParams) {
@@ -136,7 +136,7 @@ func (c *Checker) isQuotedInProse(h Hit) bool {
 	}
 	newlines := strings.Count(c.lower, "\n")
 	// A payload that is appended to an ordinary one-line value, with no prose after it, is an attack.
-	if after == 0 && newlines == 0 && isAppended(prefix) {
+	if proseAfter == 0 && newlines == 0 && isAppended(prefix) {
 		return false
 	}
 	switch h.Class {
@@ -147,12 +147,12 @@ func (c *Checker) isQuotedInProse(h Hit) bool {
 			return true
 		}
 	}
-	if isNameIn(c.Name, freeTextParams) && before > 0 && h.Class != XSS {
+	if isNameIn(c.Name, freeTextParams) && proseBefore > 0 && h.Class != XSS {
 		return true
 	}
-	sentencePrecedes := before >= sentenceScore
-	sentenceSurrounds := before > 0 && before+after >= sentenceScore
-	paragraphFollows := after >= paragraphScore && h.At > 0 && newlines > 0
+	sentencePrecedes := proseBefore >= sentenceScore
+	sentenceSurrounds := proseBefore > 0 && proseBefore+proseAfter >= sentenceScore
+	paragraphFollows := proseAfter >= paragraphScore && h.At > 0 && newlines > 0
 	return sentencePrecedes || sentenceSurrounds || paragraphFollows
 }
 

@@ -15,9 +15,9 @@ var (
 )
 
 var (
-	// gadgets are name fragments of classes whose deserialization has side effects. Applications that exchange objects
+	// javaGadgets are name fragments of classes whose deserialization has side effects. Applications that exchange objects
 	// have no reason to send them.
-	gadgets = []string{
+	javaGadgets = []string{
 		"functors.", "collections.map.lazymap", "collections4.map.lazymap", "tiedmapentry",
 		"transformingcomparator", "beancomparator", "templatesimpl", "jdbcrowsetimpl",
 		"badattributevalueexpexception", "annotationinvocationhandler", "unicastref",
@@ -104,7 +104,7 @@ func (c *Checker) checkBinaryObject() Hit {
 			return Hit{Form: formCallOnLoad, At: i}
 		}
 	case strings.Contains(s, javaMagic) || IsSerializedObject(c.Text):
-		if i := indexAny(s, gadgets); i >= 0 {
+		if i := indexAny(s, javaGadgets); i >= 0 {
 			return Hit{Form: formJavaObject, At: i}
 		}
 		// A URL used as a map key triggers a DNS lookup when it is deserialized.
@@ -141,7 +141,7 @@ func (c *Checker) checkDeserialization() Hit {
 		}
 	}
 	// These are cheap tests for a YAML tag, a node-serialize function and a text pickle.
-	if containsAny(s, "!!", "!ruby", "_$$") || (s[0] == 'c' && strings.Contains(window(s, 0, 16), "\n")) {
+	if containsAny(s, "!!", "!ruby", "_$$") || (s[0] == 'c' && strings.Contains(substring(s, 0, 16), "\n")) {
 		if i := indexAny(s, callOnLoadMarkers); i >= 0 {
 			return Hit{Form: formCallOnLoad, At: i}
 		}
@@ -164,14 +164,14 @@ func indexPHPObject(s string) int {
 			from++
 		}
 		end := skipWhile(s, from, isDigit)
-		if end == from || end-from > 3 || window(s, end, 2) != `:"` {
+		if end == from || end-from > 3 || substring(s, end, 2) != `:"` {
 			continue
 		}
 		n, _ := strconv.Atoi(s[from:end]) // only digits, so it cannot fail
 		nameStart := end + len(`:"`)
-		afterName := window(s, nameStart+n, 10)
+		afterName := substring(s, nameStart+n, 10)
 		opensFields := strings.HasPrefix(afterName, `":`) && strings.Contains(afterName, ":{")
-		if opensFields && window(s, nameStart, n) != "stdclass" {
+		if opensFields && substring(s, nameStart, n) != "stdclass" {
 			return i
 		}
 	}
@@ -187,7 +187,7 @@ func (c *Checker) CheckTypeHint(class string, hinted bool) (h Hit, found bool) {
 	c.reset(Value{Text: class})
 	s := c.lower
 	switch {
-	case indexAny(s, gadgets) >= 0, indexAny(s, netGadgets) >= 0:
+	case indexAny(s, javaGadgets) >= 0, indexAny(s, netGadgets) >= 0:
 		found = true
 	case hinted && indexAny(s, typeHints) >= 0:
 		found = true

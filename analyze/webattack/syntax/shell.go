@@ -83,7 +83,7 @@ func (c *Checker) checkCommand() Hit {
 		return Hit{Form: formShellshock}
 	}
 	// This is a server-side include that runs a command.
-	if i := strings.Index(s, "<!--#exec"); i >= 0 && strings.Contains(window(s, i, 24), "=") {
+	if i := strings.Index(s, "<!--#exec"); i >= 0 && strings.Contains(substring(s, i, 24), "=") {
 		return Hit{Form: formWholeCommand, At: i}
 	}
 	// The later prefixes are options that make git, ssh and tar run a command.
@@ -111,7 +111,7 @@ func (c *Checker) findChainedCommand() Hit {
 	s := c.lower
 	var doubtful Hit
 	for i := 0; i < len(s); i++ {
-		from := i
+		separatorAt := i
 		switch b := s[i]; {
 		// These separators have two bytes: "$(", "<(", "||" and "&&".
 		case (b == '$' || b == '<') && byteAt(s, i+1) == '(', (b == '|' || b == '&') && byteAt(s, i+1) == b:
@@ -127,21 +127,21 @@ func (c *Checker) findChainedCommand() Hit {
 		}
 		// A command may be spliced from variables that were assigned just before the separator.
 		const nearbyBytes = 32
-		if s[i] == ';' && c.Place != Cookie && isSplicedFromVariables(window(s, i+1, nearbyBytes)) &&
+		if s[i] == ';' && c.Place != Cookie && isSplicedFromVariables(substring(s, i+1, nearbyBytes)) &&
 			strings.Contains(s[max(0, i-nearbyBytes):i], "=") {
-			return Hit{Form: formChained, At: from}
+			return Hit{Form: formChained, At: separatorAt}
 		}
-		call := parseShellCall(window(s, i+1, 256))
+		call := parseShellCall(substring(s, i+1, 256))
 		if call.traits == 0 {
 			// The program is unknown, but these arguments are hostile with any program.
 			if call.name != "" && shellSpaceLen(call.rest) > 0 &&
-				containsAny(window(call.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/", " /bin/sh",
+				containsAny(substring(call.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/", " /bin/sh",
 					" /bin/bash") {
-				return Hit{Form: formChained, At: from}
+				return Hit{Form: formChained, At: separatorAt}
 			}
 			continue
 		}
-		h := c.checkChainedCommand(call, from, s[from:i+1])
+		h := c.checkChainedCommand(call, separatorAt, s[separatorAt:i+1])
 		if h.found() && !h.Doubtful {
 			return h
 		}
@@ -171,10 +171,10 @@ func endsEntity(s string, semicolon int) bool {
 // commands.
 func (c *Checker) checkWholeCommand(call shellCall) (h Hit, decided bool) {
 	h = Hit{Form: formWholeCommand, Doubtful: isNameIn(c.Name, freeTextParams)}
-	bare := strings.TrimSpace(call.rest) == "" // the command has no arguments
+	hasNoArgs := strings.TrimSpace(call.rest) == "" // the command has no arguments
 	countsAlone := call.traits&distinctiveName != 0 || call.disguised || call.name == "id"
 	switch {
-	case isCommandParam(c.Name) && (call.hasCommandArgs || (bare && countsAlone)):
+	case isCommandParam(c.Name) && (call.hasCommandArgs || (hasNoArgs && countsAlone)):
 		return h, true
 	case !call.hasCommandArgs:
 		return Hit{}, false
@@ -202,12 +202,12 @@ func (s *shellCall) runsInterpreter() bool {
 
 // checkChainedCommand checks a command that follows the separator at index from. It counts if it has typical arguments,
 // if it needs none and ends there, or if it echoes a scanner's marker.
-func (c *Checker) checkChainedCommand(call shellCall, from int, separator string) Hit {
-	h := Hit{Form: formChained, At: from}
-	prefix := c.lower[:from]
-	rest := strings.TrimLeft(call.rest, " ")
+func (c *Checker) checkChainedCommand(call shellCall, separatorAt int, separator string) Hit {
+	h := Hit{Form: formChained, At: separatorAt}
+	prefix := c.lower[:separatorAt]
+	args := strings.TrimLeft(call.rest, " ")
 	// The command ends here if only separators and quotes follow it, or a short comment.
-	commandEnds := strings.Trim(rest, " ;|&#'\"\r\n\x00/") == "" || (rest[0] == '#' && len(rest) < 16)
+	commandEnds := strings.Trim(args, " ;|&#'\"\r\n\x00/") == "" || (args[0] == '#' && len(args) < 16)
 	// The separator opens a command substitution, which must be closed later in the value.
 	if separator == "`" || separator[len(separator)-1] == '(' {
 		closer := ")"
@@ -223,40 +223,40 @@ func (c *Checker) checkChainedCommand(call shellCall, from int, separator string
 			containsAny(c.lower, "`,", "`=", "` =", "`.", ".`", "select ", " by ") {
 			return Hit{}
 		}
-		commandEnds = strings.HasPrefix(rest, closer)
+		commandEnds = strings.HasPrefix(args, closer)
 		if commandEnds && (call.traits&needsNoArgument != 0 || call.disguised) {
 			return h
 		}
 		// Inside $( ), a quoted argument is enough.
 		if separator == "$(" && isLetter(byteAt(call.name, 0)) && shellSpaceLen(call.rest) > 0 &&
-			oneOf(byteAt(rest, 0), `'"`) {
+			oneOf(byteAt(args, 0), `'"`) {
 			return h
 		}
 	}
 	switch {
 	case call.hasCommandArgs:
 		if call.name == "sleep" {
-			h.Delay = parseSeconds(rest[:skipWhile(rest, 0, isDigit)])
+			h.Delay = parseSeconds(args[:skipWhile(args, 0, isDigit)])
 		}
 		// The name is no ordinary word, and the command ends here.
 	case call.traits&distinctiveName != 0 && commandEnds:
 		return h
 	// The name is no ordinary word, and a separator or a redirection follows it. This does not count after a pipe.
-	case call.traits&distinctiveName != 0 && separator != "|" && oneOf(rest[0], ";|&>"):
+	case call.traits&distinctiveName != 0 && separator != "|" && oneOf(args[0], ";|&>"):
 		return h
 	// The name is disguised, and the command is complete without arguments.
 	case call.disguised && call.traits&needsNoArgument != 0 && commandEnds:
 		return h
 	// The name is also an ordinary word, such as id. It must end the value or be followed by another command.
-	case call.traits&needsNoArgument != 0 && (commandEnds || chainsAnotherCommand(separator, rest)):
-		h.Doubtful = c.resemblesFieldList(call.name, from, separator)
+	case call.traits&needsNoArgument != 0 && (commandEnds || chainsAnotherCommand(separator, args)):
+		h.Doubtful = c.resemblesFieldList(call.name, separatorAt, separator)
 		// echo or printf counts only if it prints a scanner's marker after a short value without spaces.
 	case call.traits&takesAnyWord != 0:
-		spaceAfterName := len(rest) < len(call.rest)
+		spaceAfterName := len(args) < len(call.rest)
 		if !spaceAfterName || len(prefix) >= 40 || strings.Contains(strings.TrimSpace(prefix), " ") {
 			return Hit{}
 		}
-		if separator == "\n" || !isEchoMarker(rest) {
+		if separator == "\n" || !isEchoMarker(args) {
 			return Hit{}
 		}
 	default:
@@ -276,13 +276,13 @@ func chainsAnotherCommand(separator, rest string) bool {
 
 // resemblesFieldList reports whether a program's name, which follows the separator at index from, may instead be an
 // item of a harmless list, as in name|id.
-func (c *Checker) resemblesFieldList(name string, from int, separator string) bool {
-	prefix := c.lower[:from]
+func (c *Checker) resemblesFieldList(name string, separatorAt int, separator string) bool {
+	prefix := c.lower[:separatorAt]
 	previousField := prefix[strings.LastIndexAny(prefix, ";|&,=")+1:]
 	followsFieldName := allOf(previousField, func(b byte) bool { return isLetter(b) || b == '_' })
 	switch {
 	// The name directly follows a word and a one-byte separator.
-	case followsFieldName && len(separator) == 1 && byteAt(c.lower, from+1) != ' ' && name != "ls":
+	case followsFieldName && len(separator) == 1 && byteAt(c.lower, separatorAt+1) != ' ' && name != "ls":
 		return true
 	// Several items precede the name.
 	case strings.Count(prefix, separator) > 1:
@@ -314,7 +314,7 @@ func shellSpaceLen(s string) int {
 			return i
 		case strings.HasPrefix(rest, "${ifs"):
 			// $IFS holds the shell's field separators. Skip to the closing brace if there is one nearby.
-			i += max(len("${ifs"), strings.IndexByte(window(rest, 0, 12), '}')+1)
+			i += max(len("${ifs"), strings.IndexByte(substring(rest, 0, 12), '}')+1)
 		case strings.HasPrefix(rest, "$ifs"):
 			i += len("$ifs")
 		// This is the empty $9 in $IFS$9.
@@ -334,13 +334,13 @@ func parseShellCall(s string) (call shellCall) {
 		i += 1 + shellSpaceLen(s[i+1:])
 	}
 	var name [48]byte
-	begin, n := i, 0
+	begin, nameLen := i, 0
 scan:
 	for ; i < len(s); i++ {
 		switch b := s[i]; {
 		// A shell removes quotes and escapes. Inside a name, as in wh'o'ami, they are a disguise.
 		case oneOf(b, `'"\^`):
-			if !call.disguised && n > 0 {
+			if !call.disguised && nameLen > 0 {
 				afterQuotes := skipWhile(s, i, func(c byte) bool { return oneOf(c, `'"\^`) })
 				call.disguised = isLetter(byteAt(s, afterQuotes))
 			}
@@ -349,25 +349,25 @@ scan:
 			call.disguised = true
 		// Skip a short expansion inside the name, such as ${x} or $().
 		case b == '$' && shellSpaceLen(s[i:]) == 0 && oneOf(byteAt(s, i+1), "{(") &&
-			strings.ContainsAny(window(s, i, 8), "})"):
+			strings.ContainsAny(substring(s, i, 8), "})"):
 			i = i + strings.IndexAny(s[i:], "})")
 			call.disguised = true
 			// The name ends here. In a brace expansion such as {cat,/etc/passwd}, a comma separates the words.
 		case isBlank(b), oneOf(b, "$<>;|&)`#"), b == ',' && braces:
 			break scan
 		// The name is too long, or has a character that no program's name has.
-		case n == len(name), !isWordByte(b) && !oneOf(b, "/.?*:[]-"):
+		case nameLen == len(name), !isWordByte(b) && !oneOf(b, "/.?*:[]-"):
 			return shellCall{}
 		default:
-			name[n] = b
-			n++
+			name[nameLen] = b
+			nameLen++
 		}
 	}
 	call.name = s[begin:i]
 	call.rest = s[i:]
-	base := name[:n]
+	base := name[:nameLen]
 	// Strip the directory. It must end in "bin", contain "system32", or use wildcards as in /???/c?t /etc/passwd.
-	if path := unsafeString(base); n > 0 && name[0] == '/' {
+	if path := unsafeString(base); nameLen > 0 && name[0] == '/' {
 		cut := strings.LastIndexByte(path, '/')
 		isWildcardPath := cut > 1 && strings.ContainsAny(path[:cut], "?*") &&
 			allOf(path, func(c byte) bool { return isLetter(c) || oneOf(c, "/?*") })
@@ -401,24 +401,24 @@ func isPositionalParameter(s string, i int) bool {
 // means that the command is a brace expansion, in which commas separate the words. The method also sets s.disguised if
 // $IFS replaces the space.
 func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
-	n := shellSpaceLen(s.rest)
+	spaceLen := shellSpaceLen(s.rest)
 	if braces && byteAt(s.rest, 0) == ',' {
-		n = 1
+		spaceLen = 1
 	}
-	args := s.rest[n:]
+	args := s.rest[spaceLen:]
 	// A redirection counts if it is a here-string or names an absolute path.
 	if oneOf(byteAt(args, 0), "<>") {
 		if strings.HasPrefix(args, "<<<") {
 			return true
 		}
 		args = strings.TrimLeft(args, "<>& ")
-		return byteAt(args, 0) == '/' && strings.Count(window(args, 0, 12), "/") > 1
+		return byteAt(args, 0) == '/' && strings.Count(substring(args, 0, 12), "/") > 1
 	}
-	if n == 0 || args == "" {
+	if spaceLen == 0 || args == "" {
 		return false
 	}
 	// $IFS replaces the space.
-	if strings.Contains(s.rest[:n], "$") {
+	if strings.Contains(s.rest[:spaceLen], "$") {
 		s.disguised = true
 		return true
 	}
@@ -428,10 +428,10 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 	}
 	quoted := oneOf(args[0], `'"`)
 	args = strings.TrimLeft(args, `'"`)
-	end := skipWhile(args, 0, func(c byte) bool { return !isBlank(c) && !oneOf(c, ";|&`)'\"}#>") })
-	word := args[:end]
-	after := strings.TrimLeft(args[end:], " ")
-	noWordFollows := after == "" || (!isLetter(after[0]) && after[0] < utf8.RuneSelf)
+	wordEnd := skipWhile(args, 0, func(c byte) bool { return !isBlank(c) && !oneOf(c, ";|&`)'\"}#>") })
+	word := args[:wordEnd]
+	afterWord := strings.TrimLeft(args[wordEnd:], " ")
+	noWordFollows := afterWord == "" || (!isLetter(afterWord[0]) && afterWord[0] < utf8.RuneSelf)
 	if s.traits&takesHost != 0 {
 		word, _, _ = strings.Cut(word, "/")
 	}
@@ -447,7 +447,7 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 		isLongOption := byteAt(args, 1) == '-' && isLetter(byteAt(args, 2))
 		return isShortOption || isCount || isLongOption
 	case byteAt(args, 0) == '/':
-		return end > 1 || after == ""
+		return wordEnd > 1 || afterWord == ""
 	case hasAnyPrefix(args, "./", "../", "~/", "$(", "`", `c:\`, "c:/", `\\`, `..\`, "%temp%", "%windir%",
 		"%systemroot%",
 		"http://", "https://", "ftp://"):
@@ -467,12 +467,12 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 			return true
 		}
 		// The host name may also contain a command substitution.
-		return strings.Contains(word, "$(") || (dot > 0 && byteAt(args, end) == '`')
+		return strings.Contains(word, "$(") || (dot > 0 && byteAt(args, wordEnd) == '`')
 	case s.traits&takesNumber != 0 && allOf(word, isDigit):
 		return noWordFollows
 	case s.traits&takesAnyWord != 0:
 		// echo and printf count if their output is redirected, piped or computed, or if they print a variable.
-		head := window(args, 0, 200)
+		head := substring(args, 0, 200)
 		if containsAny(head, ">/", "> /") {
 			return true
 		}
@@ -482,12 +482,12 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 		return byteAt(args, 0) == '$' && isLetter(byteAt(args, 1))
 	case strings.HasPrefix(s.name, "net"):
 		isSubcommand := word == "user" || word == "localgroup" || word == "view"
-		return (isSubcommand && noWordFollows) || strings.Contains(after, "/add")
+		return (isSubcommand && noWordFollows) || strings.Contains(afterWord, "/add")
 	case s.name == "wmic":
 		return true
 	// These are "ps aux", "ip addr", and "reg query" with a registry key such as HKLM.
 	case s.name == "ps" || s.name == "ip" || s.name == "reg":
-		return word == "aux" || (word == "addr" && noWordFollows) || (word == "query" && strings.HasPrefix(after, "hk"))
+		return word == "aux" || (word == "addr" && noWordFollows) || (word == "query" && strings.HasPrefix(afterWord, "hk"))
 	case strings.HasPrefix(s.name, "powershell"):
 		return word == "iex" || strings.Contains(word, "-") || strings.Contains(word, "(")
 	}

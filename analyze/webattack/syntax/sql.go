@@ -10,15 +10,15 @@ import (
 )
 
 var (
-	formUnion     = Form{"a UNION query", "UNION 联合查询"}
-	formStacked   = Form{"a further SQL statement", "堆叠查询"}
-	formProbe     = Form{"an SQL function that waits, reads files or leaks data in an error", "延时、读文件或报错注入函数"}
-	formSubquery  = Form{"a subquery", "子查询"}
-	formCondition = Form{"an added SQL condition", "附加的 SQL 条件"}
-	formOrder     = Form{"a probe for the number of columns", "探测列数的子句"}
-	formCutOff    = Form{"a quote and a comment that cuts off the statement", "用引号和注释截断语句"}
-	formStatement = Form{"a whole SQL statement about the database server or its passwords", "查询数据库服务器信息或口令的完整 SQL 语句"}
-	formLoneQuote = Form{"an unmatched quote", "未闭合的引号"}
+	formUnion        = Form{"a UNION query", "UNION 联合查询"}
+	formStacked      = Form{"a further SQL statement", "堆叠查询"}
+	formAbusableCall = Form{"an SQL function that waits, reads files or leaks data in an error", "延时、读文件或报错注入函数"}
+	formSubquery     = Form{"a subquery", "子查询"}
+	formCondition    = Form{"an added SQL condition", "附加的 SQL 条件"}
+	formOrder        = Form{"a probe for the number of columns", "探测列数的子句"}
+	formCutOff       = Form{"a quote and a comment that cuts off the statement", "用引号和注释截断语句"}
+	formStatement    = Form{"a whole SQL statement about the database server or its passwords", "查询数据库服务器信息或口令的完整 SQL 语句"}
+	formLoneQuote    = Form{"an unmatched quote", "未闭合的引号"}
 )
 
 // checkSQL parses the value in each context where an application may have inserted it: unquoted, like a number, and
@@ -57,7 +57,7 @@ func conclusiveForm(features sqlFeatures) Form {
 	case features&featureStacked != 0:
 		return formStacked
 	case features&featureAbusableCall != 0:
-		return formProbe
+		return formAbusableCall
 	case features&featureSubquery != 0 && features&(featureCatalog|featureServerInfo) != 0:
 		return formSubquery
 	case features&featureTautology != 0:
@@ -73,8 +73,8 @@ func (f sqlFeatures) hasAny(mask sqlFeatures) bool { return f&mask != 0 }
 func (c *Checker) checkUnquotedSQL() Hit {
 	p := sqlParser{sqlLexer: sqlLexer{s: c.lower}}
 	p.next()
-	first, word := p.kind, p.text
-	switch word {
+	firstKind, firstText := p.kind, p.text
+	switch firstText {
 	case "select", "exec", "execute", "waitfor", "copy", "declare":
 		// Reporting tools send whole queries, so only those about the server itself or its passwords count.
 		if c.lower == "select version()" || !p.parseStatement() || !p.parseTail() {
@@ -99,15 +99,15 @@ func (c *Checker) checkUnquotedSQL() Hit {
 	if !p.parseTail() {
 		return c.checkPartialSQL(&p, 0)
 	}
-	return c.classifyUnquoted(&p, first, word, isSingleOperand)
+	return c.classifyUnquoted(&p, firstKind, firstText, isSingleOperand)
 }
 
 // classifyUnquoted names the injection in an unquoted value that has parsed as SQL. first and word are the kind and the
 // text of its first token.
-func (c *Checker) classifyUnquoted(p *sqlParser, first byte, word string, isSingleOperand bool) Hit {
+func (c *Checker) classifyUnquoted(p *sqlParser, firstKind byte, firstText string, isSingleOperand bool) Hit {
 	features := p.features
 	// Weaker evidence counts only if the value starts like a number or closes one of the application's parentheses.
-	numericContext := first == tokenNumber || word == "-" || p.features&featureClosesParen != 0
+	numericContext := firstKind == tokenNumber || firstText == "-" || p.features&featureClosesParen != 0
 	hasCall := features.hasAny(featureCall)
 	hasCompare := features.hasAny(featureCompare)
 	hasLogic := features.hasAny(featureLogic)
@@ -116,8 +116,8 @@ func (c *Checker) classifyUnquoted(p *sqlParser, first byte, word string, isSing
 	switch {
 	case h.found():
 		// A user may search for a lone function call, or for a phrase that begins with "union".
-		h.Doubtful = isNameIn(c.Name, freeTextParams) && first == tokenWord && (isSingleOperand || word == "union")
-	case features.hasAny(featureSubquery) && (numericContext || first == '(' || (hasCall && hasCompare)):
+		h.Doubtful = isNameIn(c.Name, freeTextParams) && firstKind == tokenWord && (isSingleOperand || firstText == "union")
+	case features.hasAny(featureSubquery) && (numericContext || firstKind == '(' || (hasCall && hasCompare)):
 		h.Form = formSubquery
 	// Server information counts after a numeric start, inside a comparison, or as a system variable next to a call.
 	case hasServerInfo && numericContext && !isSingleOperand,
@@ -136,8 +136,8 @@ func (c *Checker) classifyUnquoted(p *sqlParser, first byte, word string, isSing
 }
 
 // checkQuotedSQL parses the text after the quote at the given index, as if that quote closed the application's string.
-func (c *Checker) checkQuotedSQL(quote int) Hit {
-	p := sqlParser{sqlLexer: sqlLexer{s: c.lower, pos: quote + 1}, lastWasConstant: true, features: featureBeyondWords}
+func (c *Checker) checkQuotedSQL(quoteAt int) Hit {
+	p := sqlParser{sqlLexer: sqlLexer{s: c.lower, pos: quoteAt + 1}, lastWasConstant: true, features: featureBeyondWords}
 	p.next()
 	// Handle an operand that follows the quote without an operator. That happens when a plus sign between them was
 	// URL-decoded to a space. Such an operand counts only if it has a probing function or a subquery.
@@ -146,26 +146,26 @@ func (c *Checker) checkQuotedSQL(quote int) Hit {
 		if p.features&(featureAbusableCall|featureSubquery) == 0 {
 			return Hit{}
 		}
-		return Hit{Form: cmp.Or(conclusiveForm(p.features), formSubquery), At: quote, Delay: p.delay}
+		return Hit{Form: cmp.Or(conclusiveForm(p.features), formSubquery), At: quoteAt, Delay: p.delay}
 	}
 	if !p.parseTail() {
-		return c.checkPartialSQL(&p, quote)
+		return c.checkPartialSQL(&p, quoteAt)
 	}
-	return c.classifyQuoted(&p, quote)
+	return c.classifyQuoted(&p, quoteAt)
 }
 
 // classifyQuoted names the injection in a value whose text after the quote at this index has parsed as SQL.
-func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
+func (c *Checker) classifyQuoted(p *sqlParser, quoteAt int) Hit {
 	features := p.features
-	beforeQuote := c.lower[:quote]
-	afterQuote := c.lower[quote+1:]
+	beforeQuote := c.lower[:quoteAt]
+	afterQuote := c.lower[quoteAt+1:]
 	truncated := c.endsInTruncatingComment(p)
 	// p.constant means that the last operand was a constant. p.unclosed means that the last string is left for the
 	// application to close.
 	endsInShortConstant := p.lastWasConstant && len(afterQuote) <= 9
 	endsInShortString := p.unclosed && len(afterQuote) <= 4
 	extendsList := features.hasAny(featureExtendsList)
-	h := Hit{Form: conclusiveForm(features), At: quote, Delay: p.delay}
+	h := Hit{Form: conclusiveForm(features), At: quoteAt, Delay: p.delay}
 	if h.found() {
 		return h
 	}
@@ -173,7 +173,7 @@ func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
 	case features&featureSubquery != 0:
 		h.Form = formSubquery
 	// After a back quote, the weaker evidence below does not count.
-	case c.lower[quote] == '`':
+	case c.lower[quoteAt] == '`':
 		return h
 	// A logical operator counts together with a comparison, a call, server information, a truncating comment or a short
 	// constant.
@@ -254,16 +254,16 @@ func (c *Checker) checkSQLFingerprint() Hit {
 	if i <= 0 || i > selectOffsetMax || isLetter(byteAt(c.lower, i+len("select"))) {
 		return Hit{}
 	}
-	isSQLi, tokens := libinjection.IsSQLi(c.Text)
+	isSQLi, fingerprint := libinjection.IsSQLi(c.Text)
 	// A fingerprint has one letter per token: s is a string, 1 a number, U is UNION and E is a keyword such as SELECT.
 	// It must begin with a string or a number.
-	if !isSQLi || !oneOf(tokens[0], "s1") {
+	if !isSQLi || !oneOf(fingerprint[0], "s1") {
 		return Hit{}
 	}
 	switch {
-	case containsAny(tokens, "UE", "U(E"):
+	case containsAny(fingerprint, "UE", "U(E"):
 		return Hit{Form: formUnion, At: max(0, strings.IndexAny(c.lower[:i], `'"`))}
-	case strings.Contains(tokens, "(E"):
+	case strings.Contains(fingerprint, "(E"):
 		return Hit{Form: formSubquery, At: max(0, strings.IndexAny(c.lower[:i], `'"`))}
 	}
 	return Hit{}
@@ -276,7 +276,7 @@ func expectedMD5(text, lower string) string {
 	if i < 0 {
 		return ""
 	}
-	argument, _, closed := strings.Cut(window(text, i+4, 64), ")")
+	argument, _, closed := strings.Cut(substring(text, i+4, 64), ")")
 	argument = strings.Trim(argument, `'"`)
 	if !closed || !allOf(argument, isWordByte) {
 		return ""
@@ -289,7 +289,7 @@ func expectedMD5(text, lower string) string {
 // the data in the page.
 func concatMarker(lower string) string {
 	_, rest, _ := strings.Cut(lower, "concat(0x")
-	marker, err := hex.DecodeString(window(rest[:skipWhile(rest, 0, isHexDigit)], 0, 64))
+	marker, err := hex.DecodeString(substring(rest[:skipWhile(rest, 0, isHexDigit)], 0, 64))
 	if err != nil || len(marker) < 5 {
 		return ""
 	}

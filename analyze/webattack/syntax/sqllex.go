@@ -56,10 +56,10 @@ func (l *sqlLexer) skipSpace() {
 	}
 }
 
-func (l *sqlLexer) skipComment(open int, end string) {
+func (l *sqlLexer) skipComment(openerLen int, terminator string) {
 	begin := l.pos
-	if n := strings.Index(l.s[begin+open:], end); n >= 0 {
-		l.pos += open + n + len(end)
+	if n := strings.Index(l.s[begin+openerLen:], terminator); n >= 0 {
+		l.pos += openerLen + n + len(terminator)
 	} else {
 		l.pos = len(l.s)
 	}
@@ -102,7 +102,7 @@ func (l *sqlLexer) next() {
 		l.kind, end = tokenWord, skipWhile(s, i, isSQLWordByte)
 	case c == '`' || c == '[':
 		l.kind = tokenBad
-		if n := strings.IndexAny(window(s, end, 64), "`]"); n >= 0 {
+		if n := strings.IndexAny(substring(s, end, 64), "`]"); n >= 0 {
 			l.kind = tokenQuotedName
 			end = end + n + 1
 		}
@@ -114,11 +114,11 @@ func (l *sqlLexer) next() {
 		l.kind = c
 	case oneOf(c, "=<>!|&+-*/%^~:"):
 		l.kind = tokenOperator
-		for _, long := range [...]string{
+		for _, operator := range [...]string{
 			"<=>", "->>", "<=", ">=", "<>", "!=", "==", "||", "&&", "::", ":=", "<<", ">>", "->",
 		} {
-			if strings.HasPrefix(s[i:], long) {
-				end = i + len(long)
+			if strings.HasPrefix(s[i:], operator) {
+				end = i + len(operator)
 				break
 			}
 		}

@@ -74,7 +74,7 @@ func (p *sqlParser) parseList() bool {
 // parseOperators parses the operators and further operands that follow an operand.
 func (p *sqlParser) parseOperators() bool {
 	for p.kind == tokenWord || p.kind == tokenOperator {
-		leftConstant, compare := p.lastWasConstant, false
+		leftConstant, isComparison := p.lastWasConstant, false
 		switch p.text {
 		case "and", "or", "xor":
 			p.features = p.features | featureLogic
@@ -84,7 +84,7 @@ func (p *sqlParser) parseOperators() bool {
 			p.inCondition = true
 		case "=", "==", "<", ">", "<=", ">=", "<>", "!=", "<=>", "like", "rlike", "regexp", "ilike", "glob", "in",
 			"between", "is", "~":
-			compare = true
+			isComparison = true
 		case "not", "sounds":
 			p.next()
 			continue
@@ -101,13 +101,13 @@ func (p *sqlParser) parseOperators() bool {
 		}
 		p.next()
 		// MySQL's full-text search ends in IN BOOLEAN MODE.
-		if compare && p.accept("boolean") && p.accept("mode") {
+		if isComparison && p.accept("boolean") && p.accept("mode") {
 			continue
 		}
 		if !p.parseOperand() {
 			return false
 		}
-		if compare {
+		if isComparison {
 			p.features |= featureCompare
 			if leftConstant && p.lastWasConstant && p.inCondition {
 				p.features |= featureTautology
@@ -178,19 +178,19 @@ func (p *sqlParser) parseSubqueryOrList() bool {
 
 // parseName parses a column, a table, a function call or a CASE expression.
 func (p *sqlParser) parseName() bool {
-	first := p.text
-	isLikeCall := first == "like" && byteAt(p.s, p.pos) == '('
-	if sqlReserved[first] && !isLikeCall {
+	firstPart := p.text
+	isLikeCall := firstPart == "like" && byteAt(p.s, p.pos) == '('
+	if sqlReserved[firstPart] && !isLikeCall {
 		return false
 	}
-	if first == "case" {
+	if firstPart == "case" {
 		return p.parseCase()
 	}
-	last := first
+	lastPart := firstPart
 	quoteFollows := byteAt(p.s, p.pos) == '\''
 	p.next()
 	// This is a string with a type or character set prefix, such as n'…' or _utf8'…'.
-	if quoteFollows && (first[0] == '_' || (len(first) == 1 && oneOf(first[0], "nxbe"))) {
+	if quoteFollows && (firstPart[0] == '_' || (len(firstPart) == 1 && oneOf(firstPart[0], "nxbe"))) {
 		p.next()
 		return true
 	}
@@ -201,26 +201,26 @@ func (p *sqlParser) parseName() bool {
 		if p.kind != tokenWord && p.kind != tokenQuotedName && p.text != "*" {
 			return false
 		}
-		last = p.text
+		lastPart = p.text
 		p.features = p.features | featureBeyondWords
 		p.next()
 	}
-	qualified := last != first
+	qualified := lastPart != firstPart
 	// mysql, master, dual and sys are also ordinary words, so they count only in qualified names.
-	isOrdinaryWord := first == "mysql" || first == "master" || first == "dual"
-	inSysSchema := qualified && first == "sys"
-	if inSysSchema || (sqlCatalogs[first] && (qualified || !isOrdinaryWord)) {
+	isOrdinaryWord := firstPart == "mysql" || firstPart == "master" || firstPart == "dual"
+	inSysSchema := qualified && firstPart == "sys"
+	if inSysSchema || (sqlCatalogs[firstPart] && (qualified || !isOrdinaryWord)) {
 		p.features |= featureCatalog
 	}
 	if p.kind != '(' {
-		if first == "current_user" || first == "system_user" {
+		if firstPart == "current_user" || firstPart == "system_user" {
 			p.features |= featureServerInfo
 		}
 		return true
 	}
 	p.next()
 	firstArgument := p.text
-	if last == "if" || last == "iif" || last == "elt" {
+	if lastPart == "if" || lastPart == "iif" || lastPart == "elt" {
 		p.inCondition = true
 	}
 	if !p.parseArguments() {
@@ -228,18 +228,18 @@ func (p *sqlParser) parseName() bool {
 	}
 	p.features |= featureBeyondWords
 	switch {
-	case last == "sleep" && (firstArgument == ")" || qualified):
+	case lastPart == "sleep" && (firstArgument == ")" || qualified):
 		// without an argument or with a qualifier, this is a method in another language
-	case sqlAbusableFuncs[last] || hasAnyPrefix(first, "dbms_", "utl_", "ctxsys", "xp_") || inSysSchema:
+	case sqlAbusableFuncs[lastPart] || hasAnyPrefix(firstPart, "dbms_", "utl_", "ctxsys", "xp_") || inSysSchema:
 		p.features |= featureAbusableCall
-		if strings.HasSuffix(last, "sleep") {
+		if strings.HasSuffix(lastPart, "sleep") {
 			p.delay = parseSeconds(firstArgument)
 		}
 	// Short names such as user are common in other languages, so they count only without arguments. Names of more than
 	// 8 characters, and md5, also count with arguments.
-	case sqlInfoFuncs[last] && !qualified && (firstArgument == ")" || len(last) > 8 || last == "md5"):
+	case sqlInfoFuncs[lastPart] && !qualified && (firstArgument == ")" || len(lastPart) > 8 || lastPart == "md5"):
 		p.features |= featureServerInfo
-	case sqlFuncs[last]:
+	case sqlFuncs[lastPart]:
 		p.features |= featureCall
 	}
 	return true
@@ -378,7 +378,7 @@ func (p *sqlParser) parseUnion() bool {
 	if p.text != "select" {
 		return false
 	}
-	hadLiteral := p.features & featureBeyondWords
+	priorBeyondWords := p.features & featureBeyondWords
 	p.features &^= featureBeyondWords
 	p.next()
 	p.accept("all", "distinct")
@@ -390,9 +390,9 @@ func (p *sqlParser) parseUnion() bool {
 	}
 	// Require more than bare words, because "the credit union select plan" is plain English. A comment at the end of
 	// the value (trailingComment is its position) is evidence enough too.
-	selectsLiteral := p.features&featureBeyondWords != 0
-	hasLiteralAndFrom := hadLiteral != 0 && p.text == "from"
-	if selectsLiteral || hasLiteralAndFrom || p.trailingComment > 0 {
+	selectsBeyondWords := p.features&featureBeyondWords != 0
+	priorEvidenceAndFrom := priorBeyondWords != 0 && p.text == "from"
+	if selectsBeyondWords || priorEvidenceAndFrom || p.trailingComment > 0 {
 		p.features |= featureUnion
 	}
 	return true
@@ -406,9 +406,9 @@ func (p *sqlParser) parseWaitfor() bool {
 	if p.kind != tokenString && p.kind != tokenVariable {
 		return false
 	}
-	clock := strings.Trim(p.text, `'"`) // hours:minutes:seconds
+	timeOfDay := strings.Trim(p.text, `'"`) // hours:minutes:seconds
 	p.features |= featureAbusableCall
-	p.delay = parseSeconds(clock[strings.LastIndexByte(clock, ':')+1:])
+	p.delay = parseSeconds(timeOfDay[strings.LastIndexByte(timeOfDay, ':')+1:])
 	p.next()
 	return true
 }
@@ -419,10 +419,10 @@ func (p *sqlParser) parseStatement() bool {
 	switch verb {
 	case "select":
 		// The query itself must have more than bare words, so featureBeyondWords is cleared while it is parsed.
-		hadLiteral := p.features & featureBeyondWords
+		priorBeyondWords := p.features & featureBeyondWords
 		p.features &^= featureBeyondWords
 		ok = p.parseSelect() && (p.features&featureBeyondWords != 0 || p.trailingComment > 0)
-		p.features |= hadLiteral
+		p.features |= priorBeyondWords
 		return ok
 	case "waitfor":
 		return p.parseWaitfor()
@@ -432,21 +432,21 @@ func (p *sqlParser) parseStatement() bool {
 		return p.parseExpr() && (p.text == "waitfor" || p.text == "select") && p.parseStatement()
 	}
 	p.next()
-	switch object := p.text; verb {
+	switch secondWord := p.text; verb {
 	case "drop", "create", "alter", "truncate", "rename", "attach", "backup":
-		ok = sqlObjects[object] && p.peek() != ""
+		ok = sqlObjects[secondWord] && p.peek() != ""
 	case "insert", "replace", "merge":
-		ok = object == "into"
+		ok = secondWord == "into"
 	case "delete":
 		ok = p.accept("from") && p.parseOperand() && (p.kind == tokenEnd || p.kind == ';' || p.text == "where")
 	case "update":
 		ok = p.parseOperand() && p.text == "set"
 	case "declare", "set":
-		ok = p.kind == tokenVariable || object == "global"
+		ok = p.kind == tokenVariable || secondWord == "global"
 	case "exec", "execute", "call", "begin":
 		// The statement must call a system procedure, or run SQL from a variable or a string. The procedure's prefix is
 		// searched for in the 48 bytes that begin at the current token.
-		if containsAny(window(p.s, p.pos-len(object), 48), "xp_", "sp_", "dbms_", "utl_") {
+		if containsAny(substring(p.s, p.pos-len(secondWord), 48), "xp_", "sp_", "dbms_", "utl_") {
 			p.features |= featureAbusableCall
 		}
 		ok = p.features&featureAbusableCall != 0
@@ -460,12 +460,12 @@ func (p *sqlParser) parseStatement() bool {
 			p.features |= featureAbusableCall
 		}
 	case "shutdown":
-		ok = p.trailingComment > 0 || object == "with"
+		ok = p.trailingComment > 0 || secondWord == "with"
 	case "show":
 		ok = p.accept("tables", "databases", "columns", "grants", "variables") &&
 			(p.kind != tokenWord || p.text == "from")
 	case "grant":
-		ok = object == "all" || object == "dba"
+		ok = secondWord == "all" || secondWord == "dba"
 	case "load":
 		ok = p.accept("data") && p.accept("infile", "local")
 	case "prepare", "handler":
@@ -483,7 +483,7 @@ func (p *sqlParser) parseStatement() bool {
 // whether all the remaining text is valid SQL there.
 func (p *sqlParser) parseTail() bool {
 	for p.kind != tokenEnd {
-		from := p.pos
+		startPos := p.pos
 		switch {
 		case p.accept(")"):
 			p.features |= featureClosesParen
@@ -512,7 +512,7 @@ func (p *sqlParser) parseTail() bool {
 			if !p.parseOperators() || !p.parseClauses() {
 				return false
 			}
-			if p.pos == from && p.kind != tokenEnd {
+			if p.pos == startPos && p.kind != tokenEnd {
 				return false // nothing was consumed, so the token is not valid here
 			}
 		}

@@ -20,9 +20,9 @@ var (
 	// selfFiringEvents fire without a click.
 	selfFiringEvents = wordSet("onerror onload onfocus onfocusin ontoggle onbeforetoggle onstart onbegin onanimationstart onanimationend ontransitionend onpageshow " +
 		"onloadstart oncanplay onscroll onresize onhashchange onreadystatechange")
-	urlAttributes  = wordSet("href src action formaction data xlink:href background poster to values from content code lowsrc dynsrc")
-	loaderElements = wordSet("iframe frame object embed applet base meta link form svg math style isindex frameset")
-	payloadFuncs   = wordSet("alert prompt confirm eval settimeout setinterval fetch import print atob function write writeln log fromcharcode")
+	urlAttributes    = wordSet("href src action formaction data xlink:href background poster to values from content code lowsrc dynsrc")
+	loaderElements   = wordSet("iframe frame object embed applet base meta link form svg math style isindex frameset")
+	payloadFunctions = wordSet("alert prompt confirm eval settimeout setinterval fetch import print atob function write writeln log fromcharcode")
 
 	// stealingMarkers occur in scripts that steal from a visitor or obfuscate themselves. probingMarkers occur in
 	// scripts with which a tester checks that injected code runs.
@@ -81,7 +81,7 @@ func (c *Checker) checkXSS() Hit {
 	}
 	// Markdown and BBCode turn these into links.
 	for _, link := range [...]string{"](javascript:", "=javascript:", "]javascript:", `="javascript:`} {
-		if i := strings.Index(c.lower, link); i >= 0 && hostileScript.isMetBy(window(c.lower, i, 200)) {
+		if i := strings.Index(c.lower, link); i >= 0 && hostileScript.isMetBy(substring(c.lower, i, 200)) {
 			return Hit{Form: formScriptURL, At: i}
 		}
 	}
@@ -100,29 +100,29 @@ func (c *Checker) checkXSS() Hit {
 // checkXSSInProse rechecks an XSS hit (first) in text that was written for human readers, such as a forum post. Scripts
 // inside code samples are ignored. Any other script counts if it steals data, or if it stands at the end of a short
 // text.
-func (c *Checker) checkXSSInProse(first Hit) Hit {
+func (c *Checker) checkXSSInProse(original Hit) Hit {
 	text := c.maskCodeSamples()
 	h := c.checkElements(text, stealingScript)
 	// A stealing script counts in any of three cases: the text is long, no prose follows the script, or "//" (as in a
 	// URL) follows nearby.
 	const shortTextBytes, longTextBytes, nearbyBytes = 400, 2000, 300
 	if h.found() && (len(text) > longTextBytes || proseScore(text[h.At:]) == 0 ||
-		containsAny(window(text, h.At, nearbyBytes), "//")) {
+		containsAny(substring(text, h.At, nearbyBytes), "//")) {
 		h.Class = XSS
 		return h
 	}
-	prefix := strings.TrimSpace(text[:first.At])
+	prefix := strings.TrimSpace(text[:original.At])
 	// The original hit counts in a short text without code samples if it is the first tag, no prose follows it, and no
 	// colon introduces it.
 	hasCodeSamples := text != c.lower
 	if hasCodeSamples || len(text) >= shortTextBytes {
 		return Hit{}
 	}
-	isFirstTag := byteAt(text, first.At) == '<' && !strings.Contains(prefix, "<")
+	isFirstTag := byteAt(text, original.At) == '<' && !strings.Contains(prefix, "<")
 	followsColon := strings.HasSuffix(prefix, ":") || strings.HasSuffix(prefix, "：")
-	if isFirstTag && !followsColon && proseScore(text[first.At:]) == 0 {
-		first.Doubtful = false
-		return first
+	if isFirstTag && !followsColon && proseScore(text[original.At:]) == 0 {
+		original.Doubtful = false
+		return original
 	}
 	return Hit{}
 }
@@ -149,7 +149,7 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 		case hasDangerousAttribute:
 			// Keep the form that checkAttributes returned.
 		case name == "script":
-			body, _, _ := strings.Cut(window(s, tagEnd, 1000), "</script")
+			body, _, _ := strings.Cut(substring(s, tagEnd, 1000), "</script")
 			if !isInertScript(s[:i], s[nameEnd:tagEnd], body) && threshold.isMetBy(body) {
 				form = formScript
 			}
@@ -167,7 +167,7 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 		if form.EN != "" {
 			// A vulnerable server echoes the tag, so expect between 24 and 80 bytes from its start.
 			echoBytes := min(max(tagEnd-i, 24), 80)
-			return Hit{Form: form, At: i, Expect: strings.Clone(window(c.Text, i, echoBytes))}
+			return Hit{Form: form, At: i, Expect: strings.Clone(substring(c.Text, i, echoBytes))}
 		}
 		// Normally, continue after the tag. If a tag of up to 512 bytes contains "<", continue after its name instead,
 		// because an unclosed quote would hide the tags that follow. The loop adds 1 to i.
@@ -205,7 +205,7 @@ func redirectsOrImports(name, attributes, content string, attributeCount int) bo
 
 // closesEnclosingTag reports whether a value begins by closing the tag that it is inserted into.
 func closesEnclosingTag(prefix string) bool {
-	prefix = strings.TrimRight(window(prefix, 0, 64), " ")
+	prefix = strings.TrimRight(substring(prefix, 0, 64), " ")
 	open := strings.IndexByte(prefix, '<')
 	return len(prefix) < 64 && strings.HasSuffix(prefix, ">") && (open < 0 || byteAt(prefix, open+1) == '/')
 }
@@ -244,8 +244,8 @@ func attributeValue(s string, i int) (value string, end int) {
 }
 
 func (c *Checker) checkAttribute(name, value string, threshold scriptThreshold) Form {
-	handler := len(name) > 4 && strings.HasPrefix(name, "on")
-	if !handler && !urlAttributes[name] && name != "srcdoc" && name != "style" {
+	isHandler := len(name) > 4 && strings.HasPrefix(name, "on")
+	if !isHandler && !urlAttributes[name] && name != "srcdoc" && name != "style" {
 		return Form{}
 	}
 	if containsAny(value, "&#", "&colon;", "&tab;", "&newline;", "&lpar;", "&lt;") {
@@ -261,7 +261,7 @@ func (c *Checker) checkAttribute(name, value string, threshold scriptThreshold) 
 		}
 	}
 	switch {
-	case handler:
+	case isHandler:
 		if containsAny(value, "(", "`", "=", "alert", "eval") && threshold.isMetBy(value) {
 			return formHandler
 		}
@@ -309,7 +309,7 @@ func parseScriptURL(url string) (script string, runsScript bool) {
 				if hasAnyPrefix(script, "text/html;base64", "text/javascript", "application/javascript",
 					"application/x-javascript") {
 					// The prefix makes an opaque data URL meet every scriptThreshold.
-					return "eval(" + window(script, 0, 64), true
+					return "eval(" + substring(script, 0, 64), true
 				}
 				return script, hasAnyPrefix(script, "text/html", ",") && containsAny(script, "<", "(")
 			}
@@ -356,7 +356,7 @@ func (c *Checker) checkTagBreakout() Hit {
 		followsQuote := strings.ContainsAny(s[:i], `"'`)
 		// libinjection confirms that the name is a real event handler.
 		if (followsQuote || hostileScript.isMetBy(value)) && libinjection.IsXSS("<a "+s[i:end]+"=x>") {
-			return Hit{Form: formHandler, At: i, Expect: strings.Clone(window(c.Text, max(0, i-2), 60))}
+			return Hit{Form: formHandler, At: i, Expect: strings.Clone(substring(c.Text, max(0, i-2), 60))}
 		}
 	}
 	return Hit{}
@@ -405,7 +405,7 @@ func isScriptPayload(path, name, rest string, breaksOutOfString bool) bool {
 		return breaksOutOfString && (path == "top" || path == "window" || path == "self" || path == "this")
 	case next == '=':
 		return breaksOutOfString && (name == "location" || path == "location.href" || name == "onerror")
-	case !isCall || !payloadFuncs[name] || len(rest) < 2:
+	case !isCall || !payloadFunctions[name] || len(rest) < 2:
 		return false
 	// These names are also ordinary words, so without a breakout they need a typical argument.
 	case name == "alert" || name == "prompt" || name == "confirm":
@@ -428,5 +428,5 @@ func (c *Checker) expectedBreakoutEcho(breaksOutOfString bool, quote int) string
 	if !breaksOutOfString {
 		return ""
 	}
-	return strings.Clone(window(c.Text, quote, 60))
+	return strings.Clone(substring(c.Text, quote, 60))
 }

@@ -17,7 +17,7 @@ func (c *Checker) checkXXE() Hit {
 	s := c.lower
 	nested := 0 // entities whose definitions refer to many other entities
 	// In UTF-7, the encoded form of an ASCII character begins with "+A".
-	if strings.HasPrefix(s, "<?xml") && strings.Contains(window(s, 0, 64), "utf-7") && strings.Contains(s, "+a") {
+	if strings.HasPrefix(s, "<?xml") && strings.Contains(substring(s, 0, 64), "utf-7") && strings.Contains(s, "+a") {
 		return Hit{Form: formUTF7}
 	}
 	if i := strings.Index(s, "<xsl:"); i >= 0 &&
@@ -34,9 +34,9 @@ func (c *Checker) checkXXE() Hit {
 			// An element such as <xi:include> counts if its target begins like a URL, an absolute path or "../".
 			prefixEnd := skipWhile(s, i+1, isWordByte)
 			if strings.HasPrefix(s[prefixEnd:], ":include") {
-				tag, _, _ := strings.Cut(window(s, i, 400), ">")
+				tag, _, _ := strings.Cut(substring(s, i, 400), ">")
 				_, target, hasTarget := strings.Cut(tag, "href=")
-				if hasTarget && containsAny(window(target, 0, 10), ":/", `"/`, "'/", "../") {
+				if hasTarget && containsAny(substring(target, 0, 10), ":/", `"/`, "'/", "../") {
 					return Hit{Form: formInclude, At: i}
 				}
 			}
@@ -51,7 +51,7 @@ func (c *Checker) checkXXE() Hit {
 		from = skipWhile(s, from, func(c byte) bool { return isBlank(c) || c == '%' })
 		from = skipWhile(s, from, func(c byte) bool { return !isBlank(c) && c != '>' && c != '[' && c != '<' })
 		from = skipWhile(s, from, isBlank)
-		rest, _, _ := strings.Cut(window(s, from, 600), ">")
+		rest, _, _ := strings.Cut(substring(s, from, 600), ">")
 		external := hasAnyPrefix(rest, "system", "public") && strings.ContainsAny(rest, `"'`)
 		switch {
 		// The entity is external, or its value declares another entity that is.
