@@ -75,8 +75,8 @@ type Hit struct {
 
 func (h Hit) found() bool { return h.Form.EN != "" }
 
-// Marks is a bit set of the character classes in a value. A check runs only if the value has the characters that the
-// check needs.
+// Marks is a bit set of the character classes in a value, such as quotes or slashes. They are unrelated to the attack
+// classes. A check runs only if the value has the characters that the check needs.
 type Marks uint32
 
 // These are the character classes.
@@ -162,7 +162,7 @@ type Checker struct {
 
 var checks = [...]struct {
 	class Class
-	needs Marks // the check runs if the value has any of these
+	needs Marks // the check runs if the value has any of these; ^Marks(0) means any mark
 	run   func(*Checker) Hit
 }{
 	{JNDI, Brace, (*Checker).checkJNDI},
@@ -179,8 +179,9 @@ var checks = [...]struct {
 // Check returns at most one hit for each class in want. The result is valid until the next call.
 func (c *Checker) Check(v Value, want Set) []Hit {
 	c.hits = c.hits[:0]
-	// Skip plain values, which have no character that an attack needs. The exceptions are command parameters, and
-	// property paths through "class" (in either case) or "proto".
+	// Skip plain values, which have no character that an attack needs. There are two exceptions: a parameter whose name
+	// suggests a command, and a property path such as class.module or __proto__.x. The needle "lass" finds both "class"
+	// and "Class".
 	const plainMarks = Dot | High | Other | Equals | Plus | Percent
 	if v.Marks&^plainMarks == 0 && !isCommandParam(v.Name) {
 		mayBePropertyPath := v.Marks&(Dot|Other) != 0 && containsAny(v.Text, "lass", "proto")
@@ -203,6 +204,7 @@ func (c *Checker) Check(v Value, want Set) []Hit {
 		h.Class = check.class
 		if c.isQuotedInProse(h) {
 			h.Doubtful = true
+			// A script in prose may still be an attack. The second check ignores code samples, and may find no hit.
 			if h.Class == XSS {
 				h = c.checkXSSInProse(h)
 				if !h.found() {
@@ -229,6 +231,8 @@ func (c *Checker) reset(v Value) {
 // unsafeString returns b as a string without copying. The string is valid only while b is unchanged.
 func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
+// isLetter and isDigit test for ASCII, with the same tricks as reset: bit 0x20 selects lower case, and byte subtraction
+// wraps around.
 func isLetter(c byte) bool   { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 func isDigit(c byte) bool    { return c-'0' < 10 }
 func isWordByte(c byte) bool { return isLetter(c) || isDigit(c) || c == '_' }

@@ -25,8 +25,9 @@ var (
 	}
 )
 
-// checkCode detects injected server-side code: ThinkPHP routes, prototype pollution, PHP-CGI options, script blocks and
-// dangerous calls.
+// checkCode detects injected server-side code in one value of an HTTP request: ThinkPHP routes, prototype pollution,
+// PHP-CGI options, script blocks and dangerous calls. c.lower is the value in lower case, and c.Name is the name of its
+// parameter. freeTextParams lists the names of parameters that hold free text, such as search terms.
 func (c *Checker) checkCode() Hit {
 	s := c.lower
 	// Marks holds the character classes that occur in the value, and Place is the part of the request that the value
@@ -50,19 +51,20 @@ func (c *Checker) checkCode() Hit {
 		return Hit{Form: formServerCode, At: i}
 	}
 	if c.Marks&Angle != 0 {
-		// short means that the value is neither free text nor a pasted file. In a short value, any PHP code is
-		// reported. In other values, only a web shell is reported.
+		// A short value is neither free text nor a pasted file, which is a request body of several lines. In a short
+		// value, any PHP code is reported. In other values, only a web shell is reported.
 		isShortValue := !isNameIn(c.Name, freeTextParams) && (c.Place != Body || strings.Count(s, "\n") < 2)
 		if i := indexServerTag(s); i >= 0 {
 			isPHPInShortValue := isShortValue && s[i+1] == '?' && containsAny(s[i:], "(", "`", ";", "$", `"`, "'")
 			if isPHPInShortValue || isWebShell(s[i:]) {
-				// Expect is the output of a server that has run the payload. It is known if the payload prints the MD5
-				// of a constant.
+				// Expect is the output by which a response would prove that the server ran the payload. It is known if
+				// the payload prints the MD5 of a constant.
 				return Hit{Form: formServerCode, At: i, Expect: expectedMD5(c.Text, s)}
 			}
 		}
 	}
-	// A short web shell without an opening tag, such as eval($_POST['x']);.
+	// Look for a short web shell without an opening tag, such as eval($_POST['x']);. A sink is a call that runs code or
+	// writes files, and it must precede the PHP request variable ($_…).
 	const statementBytesLimit = 400
 	inputIndex := strings.Index(s, "$_")
 	if inputIndex > 0 && c.Marks&Paren != 0 && len(s) < statementBytesLimit && strings.HasSuffix(s, ";") {
@@ -94,8 +96,9 @@ func (c *Checker) findDangerousCall() Hit {
 			if tag := indexServerTag(s[:begin]); tag >= 0 {
 				begin = tag
 			}
-			// A user may type a call into a search box, but rarely ends it with a semicolon. Such a hit is Doubtful: it
-			// counts only if the response shows that the attack succeeded.
+			// A user may type a call into a search box, but rarely ends it with a semicolon. A call that may be a
+			// search term is only Doubtful, like one that is not certain. A Doubtful hit counts only if the response
+			// shows that the attack succeeded.
 			mayBeSearchTerm := certain && begin == 0 && isNameIn(c.Name, freeTextParams) && !strings.HasSuffix(s, ";")
 			return Hit{
 				Form:     formCall,
@@ -108,8 +111,8 @@ func (c *Checker) findDangerousCall() Hit {
 	return Hit{}
 }
 
-// dangerousCallAt returns the start of the dangerous call whose opening parenthesis is at index open, or -1. sure is
-// false if the call could also be harmless.
+// dangerousCallAt returns the start of the dangerous call whose opening parenthesis is at index open, or -1 if the call
+// is not dangerous. certain is false if the call could also be harmless.
 func dangerousCallAt(s string, open int) (begin int, certain bool) {
 	begin = findIndirectCall(s, open)
 	if begin >= 0 {
@@ -131,16 +134,18 @@ func dangerousCallAt(s string, open int) (begin int, certain bool) {
 	if len(name) < funcNameBytesMin {
 		return -1, false
 	}
+	// window(s, i, n) returns up to n bytes of s from index i. The "@" is PHP's operator for suppressing errors.
 	argument := strings.TrimLeft(substring(s, open+1, argumentLookaheadBytes), " @")
 	firstWord := argument[:skipWhile(argument, 0, isWordByte)]
 	isPHPVariable := byteAt(argument, 0) == '$' && !isDigit(byteAt(argument, 1))
-	isVariableOrString := isPHPVariable || oneOf(byteAt(argument, 0), "'\"`") // a variable or a quoted string
+	isVariableOrString := isPHPVariable || oneOf(byteAt(argument, 0), "'\"`") // "$" before a digit is not a variable
 	parenFollowsName := nameEnd == open
 	// A dot after a quote is PHP's concatenation rather than a method call, except in Groovy's "…".execute().
 	isDotMethod := byteBeforeName == '.' && (!oneOf(byteAt(s, begin-2), `'"`) || name == "execute")
 	isArrowMethod := byteBeforeName == '>' && byteAt(s, begin-2) == '-'
 	isStaticMethod := byteBeforeName == ':' && byteAt(s, begin-2) == ':'
 	switch {
+	// Node.js loads the module for running commands or for accessing files.
 	case name == "require":
 		if containsAny(substring(argument, 0, 20), "child_process") || hasAnyPrefix(argument, `'fs').`, `"fs").`) {
 			return begin, true
@@ -165,9 +170,9 @@ func dangerousCallAt(s string, open int) (begin int, certain bool) {
 				return nameEnd - len(m), true
 			}
 		}
-	// The function is harmless, or is a method (-> or ::) that only shares a dangerous name.
+	// Report nothing if the function is harmless, or is a method (-> or ::) that only shares a dangerous name.
 	case !dangerousFuncs[name] || isArrowMethod || isStaticMethod:
-	// A dangerous function is called with a literal, with the result of another call, or with request data.
+	// A dangerous function is called with a variable, a quoted string, the result of another call, or request data.
 	case isVariableOrString,
 		firstWord != "" && byteAt(argument, len(firstWord)) == '(' && parenFollowsName,
 		hasAnyPrefix(argument, "request.", "system.text.", "system.convert."):
@@ -205,7 +210,8 @@ func findIndirectCall(s string, open int) int {
 		hasAnyPrefix(s[searchStart+i+2:], "get[", "post[", "request[", "cookie[") {
 		return searchStart + i
 	}
-	// Collect the name backwards, skipping the quotes, dots and brackets that split it.
+	// The name may be split, as in ('sys'.'tem'). Collect its letters backwards into the end of name, skipping the
+	// quotes, dots, spaces and brackets between them.
 	var name [12]byte
 	n, i := len(name), open-1
 	for ; i >= searchStart && n > 0 && (isWordByte(s[i]) || oneOf(s[i], `()[]'". `)); i-- {
@@ -231,8 +237,9 @@ func indexServerTag(s string) int {
 		}
 		i += n
 		rest := substring(s, i+1, 12)
-		// The accepted tags are <?…, <%…, <jsp:… and a <script> element that runs on the server. Setting bit 0x20
-		// converts a letter to lower case.
+		// The accepted tags are <?…, <%…, <jsp:… and a <script> element that runs on the server. A case continues the
+		// loop to reject this "<", and leaves the switch to accept it. Setting bit 0x20 converts a letter to lower
+		// case.
 		switch byteAt(rest, 0) | 0x20 {
 		case '?':
 			if !oneOf(byteAt(rest, 1), "pP= \t\r\n@$e") {
@@ -252,8 +259,8 @@ func indexServerTag(s string) int {
 		default:
 			continue
 		}
-		// At least six bytes of printable ASCII must follow. The test of rest[0] excludes the control characters that
-		// setting bit 0x20 has turned into "?" or "%".
+		// At least six bytes must follow the "<", and rest must be free of non-ASCII and control bytes. The test of
+		// rest[0] excludes the control characters that setting bit 0x20 has turned into "?" or "%".
 		if len(rest) >= 6 && rest[0] >= '%' && MarksOf(rest)&(High|Control) == 0 {
 			return i
 		}
@@ -279,7 +286,8 @@ var (
 // isWebShell reports whether a script executes input from the request. low is the script in lower case. It must have
 // both a sink (a call that runs code or writes files) and an input, or be short with a sink and several variables.
 func isWebShell(lowerScript string) bool {
-	// without the last two sinks, which would by themselves count as both sink and input
+	// The last two sinks, "($_post[" and "($_request[", each contain an input. They are left out of the first test,
+	// which either of them would satisfy on its own.
 	sinksWithoutInput := webShellSinks[:len(webShellSinks)-2]
 	if indexAny(lowerScript, sinksWithoutInput) >= 0 && indexAny(lowerScript, webShellInputs) >= 0 {
 		return true

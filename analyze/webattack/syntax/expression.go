@@ -72,8 +72,8 @@ func (c *Checker) checkExpression() Hit {
 			return Hit{Form: formClassLoader, At: i}
 		}
 	}
-	// This is a cheap test for fragments of javaCalls, made before the costly search. Marks holds the character classes
-	// in the value.
+	// This is a cheap test for fragments of javaCalls, made before the costly search. c.Marks holds the classes of
+	// special characters that occur in the value, such as Paren for parentheses and Sigil for any of "@#$!*".
 	if c.Marks&(Paren|Sigil) != 0 &&
 		containsAny(s, "java", "#", "getruntime", "forname", "processbuilder", "@o", "getengine", "context(", "mvel") {
 		i := c.indexIgnoringSpace(javaCalls)
@@ -100,12 +100,15 @@ func (c *Checker) findTemplateExpression() Hit {
 		if !oneOf(s[i], "$#%*{<[@") {
 			continue
 		}
+		// Only the first delimiter that opens at i is examined. Each break below moves on to the next position.
 		for _, d := range templateDelimiters {
 			if !strings.HasPrefix(s[i:], d.open) {
 				continue
 			}
 			const probeBytesMax, expressionBytesMax = 40, 2048
 			isSingleBrace := d.open == "{"
+			// bodyPrefix is the text after the opening delimiter, cut at the closing one or at probeBytesMax. That is
+			// enough for the short probes that are checked first.
 			bodyPrefix, _, closed := strings.Cut(substring(s, i+len(d.open), probeBytesMax), d.close)
 			if result, isArithmetic := evalArithmetic(bodyPrefix); isArithmetic && (closed || d.open == "#set") {
 				// A single brace is common in ordinary text, so it counts only with a multiplication, at the start or
@@ -121,6 +124,7 @@ func (c *Checker) findTemplateExpression() Hit {
 					return Hit{Form: formRuntimeAccess, Doubtful: isNameIn(c.Name, freeTextParams)}
 				}
 			}
+			// This position lies within an expression that was already searched for runtimeAccessMarkers.
 			if i < searchedTo {
 				break
 			}
@@ -138,6 +142,8 @@ func (c *Checker) findTemplateExpression() Hit {
 			searchedTo = i + len(expression)
 			// Between <% and %>, a pair of backquotes runs a shell command.
 			if indexAny(expression, runtimeAccessMarkers) >= 0 || (d.open == "<%" && strings.Count(expression, "`") == 2) {
+				// Scanners often inject md5(constant), and look for its digest in the response. expectedMD5 computes
+				// that digest.
 				return Hit{Form: formRuntimeAccess, At: i, Expect: expectedMD5(c.Text, s)}
 			}
 			break
@@ -172,6 +178,7 @@ func (c *Checker) indexIgnoringSpace(needles []string) int {
 // evalArithmetic evaluates an expression such as "7*7" or "1000+337". The only reason to put one into a template is to
 // probe whether it is evaluated.
 func evalArithmetic(body string) (result string, ok bool) {
+	// In an assignment such as #set($x=7*7), evaluate the right side.
 	if _, assigned, has := strings.Cut(body, "="); has {
 		body = assigned
 	}
@@ -189,7 +196,8 @@ func evalArithmetic(body string) (result string, ok bool) {
 	if !allOf(left, isDigit) || !allOf(right, isDigit) || len(left) > 9 || len(right) > 9 {
 		return "", false
 	}
-	// A subtraction counts only if its left operand has at least five digits.
+	// A subtraction counts only if its left operand has at least five digits, so that an ordinary range or date such as
+	// 2024-10 does not match.
 	if body[i] == '-' && len(left) < 5 {
 		return "", false
 	}

@@ -3,6 +3,7 @@ package syntax
 import "strings"
 
 var (
+	// A Form describes a detected construct, in English and Chinese.
 	formTraversal     = Form{"steps up that leave the directory", "跳出所在目录的路径"}
 	formSystemFile    = Form{"the path of a system or configuration file", "系统文件或配置文件的路径"}
 	formWrapper       = Form{"a URL scheme that reads or runs local content", "可读取或执行本地内容的伪协议"}
@@ -37,7 +38,8 @@ var (
 
 func isSlash(c byte) bool { return c == '/' || c == '\\' }
 
-// checkTraversal detects path traversal, access to system files, PHP stream wrappers and remote file inclusion.
+// checkTraversal detects path traversal, access to system files, PHP stream wrappers and remote file inclusion in the
+// value being checked. c.lower is that value in lower case, and c.Name is the name of its parameter.
 func (c *Checker) checkTraversal() Hit {
 	s := strings.TrimSpace(c.lower)
 	const pathBytesMax = 8192
@@ -86,10 +88,12 @@ func (c *Checker) checkTraversal() Hit {
 		systemFileAt = -1
 	}
 	if firstUp < 0 {
+		// The path has no ".." segment.
 		if h := c.checkDirectPath(s); h.found() {
 			return h
 		}
-		// There is no ".." segment, so only an absolute path to a system file counts.
+		// Otherwise only an absolute path to a system file counts. A path that begins with "~", "." or "web-inf" is
+		// treated as absolute too.
 		startsAtRoot := isSlash(s[0]) || byteAt(s, 1) == ':' || strings.HasPrefix(s, "file:")
 		absolute := startsAtRoot || s[0] == '~' || s[0] == '.' || strings.HasPrefix(s, "web-inf")
 		// No space may precede the file's name.
@@ -103,7 +107,8 @@ func (c *Checker) checkTraversal() Hit {
 		}
 		return Hit{}
 	}
-	// Relative links to images, scripts and pages are common, so they must climb further to count.
+	// Relative links to images, scripts and pages are common, so they must climb further to count. A value with a
+	// control character is never taken for such a link.
 	isStaticFile := staticFileTypes[clean[strings.LastIndexByte(clean, '.')+1:]] && c.Marks&Control == 0
 	h := Hit{Form: formTraversal, At: trimmedStart + firstUp}
 	switch {
@@ -138,8 +143,8 @@ func (c *Checker) checkDirectPath(s string) Hit {
 		if i := strings.Index(s, "../"); i > 1 && isLetter(s[i-1]) && allOf(s[1:i], isWordByte) {
 			return Hit{Form: formTraversal, At: i}
 		}
-		// File managers legitimately send such paths, in parameters named like path or dir. "ath" matches both "path"
-		// and "Path".
+		// A query parameter names a file in a system directory. File managers legitimately send such paths, so
+		// parameters named like path or dir are exempt. "ath" matches both "path" and "Path".
 	case c.Place == Query && hasAnyPrefix(s, "/etc/", "/proc/", "/root/.") && c.Marks&Dot != 0 &&
 		!containsAny(c.Name, "ath", "dir", "Dir"):
 		return Hit{Form: formSystemFile, Doubtful: isNameIn(c.Name, freeTextParams)}
@@ -173,7 +178,8 @@ func (c *Checker) walkPath(s string) (clean string, levelsUp, firstUp int, obfus
 		looksLikeUp := onlyDots && len(beforeSemicolon) >= 2 && len(beforeSemicolon) <= 5
 		switch {
 		case segment == "" || segment == ".": // stays in the same directory
-		// This is a ".." segment, or an evasive form of it such as "....", "..;" or one with a NUL.
+		// This is a ".." segment, or an evasive form of it such as "....", "..;" or one with a NUL. An evasive form
+		// counts only if a slash follows it.
 		case looksLikeUp && (end < len(s) || segment == ".."):
 			if firstUp < 0 {
 				firstUp = i
@@ -198,8 +204,8 @@ func (c *Checker) walkPath(s string) (clean string, levelsUp, firstUp int, obfus
 	return strings.TrimSuffix(unsafeString(out), "/"), levelsUp, firstUp, obfuscated
 }
 
-// isRemoteInclude reports whether a value is a URL meant for include(): it names a text or script file, and cuts off
-// any suffix that the application would append.
+// isRemoteInclude reports whether a value is a URL meant for PHP's include(). Such a URL typically names a text or
+// script file, and cuts off any suffix that the application would append.
 func (c *Checker) isRemoteInclude(s string) bool {
 	isParameter := c.Place == Query || c.Place == Body
 	if !isParameter || !hasAnyPrefix(s, "http://", "https://", "ftp://") {

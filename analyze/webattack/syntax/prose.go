@@ -38,14 +38,15 @@ func proseScore(s string) int {
 			if (i == 0 || oneOf(s[i-1], " \n>")) && byteAt(s, end) == ' ' && isNameIn(s[i:end], functionWords) {
 				scoreInThirds += 3
 			}
+			// Skip the word. The loop also skips the byte that follows it.
 			i = end
 		}
 	}
 	return scoreInThirds / 3
 }
 
-// codeSampleMarkup lists the delimiters of code samples. alone is set if the delimiter is by itself proof of prose,
-// because it means nothing to a browser or is typical of editors.
+// codeSampleMarkup lists the delimiters of code samples. alone is true if the delimiter alone proves that the text is
+// prose, because it means nothing to a browser or is typical of editors. The other delimiters also occur in attacks.
 var codeSampleMarkup = [...]struct {
 	open, close string
 	alone       bool
@@ -72,11 +73,12 @@ func nextCodeSample(
 			continue
 		}
 		for markupIndex, markup := range codeSampleMarkup {
-			// Skip markup that does not open here. Also skip a single backquote right after a word or a shell operator,
-			// which is a command substitution rather than a code sample.
+			// Skip the markup if it does not open here, or is known to have no closing delimiter.
 			if unclosed[markupIndex] || !strings.HasPrefix(lowered[i:], markup.open) {
 				continue
 			}
+			// A single backquote right after a word or a shell operator begins a command substitution, not a code
+			// sample.
 			if before := byteAt(lowered, i-1); markup.open == "`" && (isWordByte(before) || oneOf(before, ";|&'\"=")) {
 				continue
 			}
@@ -89,6 +91,7 @@ func nextCodeSample(
 	return -1, -1, false
 }
 
+// inCodeSample reports whether pos lies in a code sample, and whether that sample's delimiter alone proves prose.
 func inCodeSample(lowered string, pos int) (in, provesProse bool) {
 	var unclosed [len(codeSampleMarkup)]bool
 	from := 0
@@ -112,14 +115,15 @@ func IsProse(text string) bool {
 }
 
 // isQuotedInProse reports whether a hit, an apparent attack in the value, is merely quoted in text for human readers.
-// c.Place is the part of the request that holds the value; Markup means a whole XML document.
+// c.lower is the value in lower case, and c.Name is the name of its parameter. c.Place is the part of the request that
+// holds the value; Markup means a whole XML document.
 func (c *Checker) isQuotedInProse(h Hit) bool {
 	if c.Place != Body && c.Place != Query && c.Place != Markup {
 		return false
 	}
 	prefix := c.lower[:h.At]
 	rest := c.lower[h.At:]
-	// before and after measure the natural language on each side of the start of the hit.
+	// Measure the natural language on each side of the start of the hit.
 	proseBefore := proseScore(prefix)
 	proseAfter := proseScore(rest)
 	// A hit in a code sample is quoted if the markup, the surrounding words or the parameter's name suggest prose.
@@ -147,6 +151,7 @@ func (c *Checker) isQuotedInProse(h Hit) bool {
 			return true
 		}
 	}
+	// In a free-text parameter such as a search, any prose before the hit is enough, except for XSS.
 	if isNameIn(c.Name, freeTextParams) && proseBefore > 0 && h.Class != XSS {
 		return true
 	}

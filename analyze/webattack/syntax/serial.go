@@ -15,8 +15,9 @@ var (
 )
 
 var (
-	// javaGadgets are name fragments of classes whose deserialization has side effects. Applications that exchange objects
-	// have no reason to send them.
+	// javaGadgets are name fragments of Java classes whose deserialization has side effects. Applications that exchange
+	// objects have no reason to send them. netGadgets and xmlGadgets are the equivalents for .NET and for objects in
+	// XML.
 	javaGadgets = []string{
 		"functors.", "collections.map.lazymap", "collections4.map.lazymap", "tiedmapentry",
 		"transformingcomparator", "beancomparator", "templatesimpl", "jdbcrowsetimpl",
@@ -54,6 +55,7 @@ var (
 		"unitofworkchangeset", "xmlapplicationcontext", "objectdataprovider",
 		"system.diagnostics.process", "java.io.printwriter", "sun.rmi.", "javax.naming.ldap",
 	}
+	// callOnLoadMarkers are YAML tags, a node-serialize marker and pickle opcodes that call a function on loading.
 	callOnLoadMarkers = []string{
 		"!!python/object/apply", "!!python/object/new", "!!javax.script", "!!com.sun.",
 		"!!java.net.url", "!!org.springframework", "!ruby/object:gem::", "_$$nd_func$$_",
@@ -96,13 +98,16 @@ func (c *Checker) checkBinaryObject() Hit {
 		}
 	// A Python pickle begins with 0x80.
 	case byteAt(s, 0) == 0x80:
-		// The name of a dangerous function must come early, after the name of its module. "subprocess" is itself a
-		// module, so the search for the module also covers the first four bytes of the match, where it finds "subp".
+		// The name of a dangerous function must come early, after the name of its module.
+		//
+		// "subprocess" is a special case, because it is itself a module and no other name precedes it. The search for a
+		// module therefore extends four bytes into the match, where it finds "subp".
 		const callOffsetLimit = 64
 		i := indexAny(s, []string{"system", "popen", "subprocess", "eval", "exec"})
 		if i >= 0 && i < callOffsetLimit && containsAny(s[:i+4], "posix", "os", "nt", "builtin", "subp") {
 			return Hit{Form: formCallOnLoad, At: i}
 		}
+	// The remaining formats, Java serialization and Hessian, both name Java classes.
 	case strings.Contains(s, javaMagic) || IsSerializedObject(c.Text):
 		if i := indexAny(s, javaGadgets); i >= 0 {
 			return Hit{Form: formJavaObject, At: i}
@@ -181,6 +186,7 @@ func indexPHPObject(s string) int {
 // CheckTypeHint checks the class that a JSON document names for one of its objects. hinted is true if a key such as
 // @type names the class, and false if an array element does.
 func (c *Checker) CheckTypeHint(class string, hinted bool) (h Hit, found bool) {
+	// Skip values that cannot be a qualified class name.
 	if len(class) > 512 || !strings.Contains(class, ".") || strings.Contains(class, "/") {
 		return Hit{}, false
 	}

@@ -26,6 +26,8 @@ const (
 	needsOptionOrPath                           // counts only with an option, a path or a URL
 )
 
+// programs maps the name of each known program to its traits. A name that is in several lists has the traits of all of
+// them.
 var programs = func() map[string]programTraits {
 	all := map[string]programTraits{}
 	for kind, names := range map[programTraits]string{
@@ -75,8 +77,9 @@ type shellCall struct {
 // checkCommand detects shell command injection: a value that is a command, or one that appends a command after a
 // separator.
 //
-// c.Name is the parameter's name, c.Place is the part of the request that the value comes from, and c.Marks holds the
-// character classes in the value. A hit is Doubtful if harmless requests look the same.
+// c.lower is the value in lower case, c.Name is the parameter's name, c.Place is the part of the request that the value
+// comes from, and c.Marks holds the character classes in the value. A hit is Doubtful if harmless requests look the
+// same. window(s, i, n) returns up to n bytes of s from index i.
 func (c *Checker) checkCommand() Hit {
 	s := c.lower
 	if c.Marks&Brace != 0 && strings.HasPrefix(s, "() {") && strings.Contains(s, "}") {
@@ -125,7 +128,8 @@ func (c *Checker) findChainedCommand() Hit {
 		default:
 			continue // not a separator
 		}
-		// A command may be spliced from variables that were assigned just before the separator.
+		// i is now the index of the separator's last byte. A command may be spliced from variables that were assigned
+		// just before the separator.
 		const nearbyBytes = 32
 		if s[i] == ';' && c.Place != Cookie && isSplicedFromVariables(substring(s, i+1, nearbyBytes)) &&
 			strings.Contains(s[max(0, i-nearbyBytes):i], "=") {
@@ -133,7 +137,8 @@ func (c *Checker) findChainedCommand() Hit {
 		}
 		call := parseShellCall(substring(s, i+1, 256))
 		if call.traits == 0 {
-			// The program is unknown, but these arguments are hostile with any program.
+			// The program is unknown, but these arguments are hostile with any program. "}/etc/" matches a path that
+			// follows ${IFS}.
 			if call.name != "" && shellSpaceLen(call.rest) > 0 &&
 				containsAny(substring(call.rest, 0, 32), " /etc/passwd", " /etc/shadow", "}/etc/", " /bin/sh",
 					" /bin/bash") {
@@ -183,9 +188,11 @@ func (c *Checker) checkWholeCommand(call shellCall) (h Hit, decided bool) {
 	// The name is disguised, and is not a full path.
 	case call.disguised && !strings.HasPrefix(call.name, "/"):
 		return h, true
+	// The command runs an interpreter. /c is the option with which Windows' cmd runs a command.
 	case strings.HasPrefix(call.rest, " /c "), call.runsInterpreter():
 		return h, true
 	}
+	// The command looks harmless. In a free-text parameter, such as a search box, that result is final.
 	return Hit{}, isNameIn(c.Name, freeTextParams)
 }
 
@@ -200,8 +207,8 @@ func (s *shellCall) runsInterpreter() bool {
 	return isInterpreter && hasAnyPrefix(s.rest, " -c ", " -i", " -e ", " -r ")
 }
 
-// checkChainedCommand checks a command that follows the separator at index from. It counts if it has typical arguments,
-// if it needs none and ends there, or if it echoes a scanner's marker.
+// checkChainedCommand checks a command that follows the separator at index separatorAt. The command counts as an attack
+// if it has typical arguments, if it needs none and ends there, or if it echoes a scanner's marker.
 func (c *Checker) checkChainedCommand(call shellCall, separatorAt int, separator string) Hit {
 	h := Hit{Form: formChained, At: separatorAt}
 	prefix := c.lower[:separatorAt]
@@ -274,14 +281,14 @@ func chainsAnotherCommand(separator, rest string) bool {
 	return parseShellCall(strings.TrimLeft(rest, ";|&")).traits != 0
 }
 
-// resemblesFieldList reports whether a program's name, which follows the separator at index from, may instead be an
-// item of a harmless list, as in name|id.
+// resemblesFieldList reports whether a program's name, which follows the separator at index separatorAt, may instead be
+// an item of a harmless list, as in name|id.
 func (c *Checker) resemblesFieldList(name string, separatorAt int, separator string) bool {
 	prefix := c.lower[:separatorAt]
 	previousField := prefix[strings.LastIndexAny(prefix, ";|&,=")+1:]
 	followsFieldName := allOf(previousField, func(b byte) bool { return isLetter(b) || b == '_' })
 	switch {
-	// The name directly follows a word and a one-byte separator.
+	// The name directly follows a word and a one-byte separator. "ls" is not accepted as a field name here.
 	case followsFieldName && len(separator) == 1 && byteAt(c.lower, separatorAt+1) != ' ' && name != "ls":
 		return true
 	// Several items precede the name.
@@ -291,6 +298,7 @@ func (c *Checker) resemblesFieldList(name string, separatorAt int, separator str
 	case separator == "&" && strings.Contains(prefix, "="):
 		return true
 	}
+	// In a header that has several words, "id" may be the name of an attribute.
 	return c.Place == Header && name == "id" && strings.Contains(prefix, " ")
 }
 
@@ -344,6 +352,7 @@ scan:
 				afterQuotes := skipWhile(s, i, func(c byte) bool { return oneOf(c, `'"\^`) })
 				call.disguised = isLetter(byteAt(s, afterQuotes))
 			}
+		// Skip a parameter that expands to nothing, as in who$@ami.
 		case b == '$' && isPositionalParameter(s, i):
 			i = i + 1
 			call.disguised = true
@@ -366,7 +375,8 @@ scan:
 	call.name = s[begin:i]
 	call.rest = s[i:]
 	base := name[:nameLen]
-	// Strip the directory. It must end in "bin", contain "system32", or use wildcards as in /???/c?t /etc/passwd.
+	// Strip the directory from the name. A Unix directory must end in "bin", or use wildcards as in /???/c?t
+	// /etc/passwd. A Windows directory must end in "system32".
 	if path := unsafeString(base); nameLen > 0 && name[0] == '/' {
 		cut := strings.LastIndexByte(path, '/')
 		isWildcardPath := cut > 1 && strings.ContainsAny(path[:cut], "?*") &&
@@ -431,6 +441,7 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 	wordEnd := skipWhile(args, 0, func(c byte) bool { return !isBlank(c) && !oneOf(c, ";|&`)'\"}#>") })
 	word := args[:wordEnd]
 	afterWord := strings.TrimLeft(args[wordEnd:], " ")
+	// In a sentence, another word would follow the first argument. Any non-ASCII character counts as a word.
 	noWordFollows := afterWord == "" || (!isLetter(afterWord[0]) && afterWord[0] < utf8.RuneSelf)
 	if s.traits&takesHost != 0 {
 		word, _, _ = strings.Cut(word, "/")
@@ -447,6 +458,7 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 		isLongOption := byteAt(args, 1) == '-' && isLetter(byteAt(args, 2))
 		return isShortOption || isCount || isLongOption
 	case byteAt(args, 0) == '/':
+		// A lone slash counts only at the end of the value.
 		return wordEnd > 1 || afterWord == ""
 	case hasAnyPrefix(args, "./", "../", "~/", "$(", "`", `c:\`, "c:/", `\\`, `..\`, "%temp%", "%windir%",
 		"%systemroot%",
@@ -480,6 +492,7 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 			return true
 		}
 		return byteAt(args, 0) == '$' && isLetter(byteAt(args, 1))
+	// These are Windows commands such as "net user".
 	case strings.HasPrefix(s.name, "net"):
 		isSubcommand := word == "user" || word == "localgroup" || word == "view"
 		return (isSubcommand && noWordFollows) || strings.Contains(afterWord, "/add")

@@ -21,16 +21,21 @@ var (
 	formLoneQuote    = Form{"an unmatched quote", "未闭合的引号"}
 )
 
-// checkSQL parses the value in each context where an application may have inserted it: unquoted, like a number, and
-// inside each kind of quotes. In the result, Form names the construct that was found. Doubtful marks a hit that counts
-// only if the response shows that the attack succeeded. Expect is the text that such a response would contain.
+// checkSQL looks for SQL injection. It parses the value in each context where an application may have inserted it:
+// unquoted, like a number, and inside each kind of quotes. c.Text is the value, c.lower is its lower-case form, c.Marks
+// is the set of its character classes, and c.Name is the name of its parameter.
+//
+// In the result, Form names the construct that was found. Doubtful marks a hit that counts only if the response shows
+// that the attack succeeded. Expect is the text that such a response would contain, and Delay is how long the server
+// would wait before it.
 func (c *Checker) checkSQL() Hit {
 	h := c.checkUnquotedSQL()
 	if c.Marks&Quote != 0 {
 		for _, quote := range []byte("'\"`") {
-			// Try each kind of quote that occurs, until there is a hit that is not doubtful. In \'' the second quote is
-			// the one that closes the string.
+			// Try each kind of quote that occurs, until there is a hit that is not doubtful.
 			if i := strings.IndexByte(c.lower, quote); i >= 0 && (!h.found() || h.Doubtful) {
+				// If an escaped quote is followed by a second quote, the second quote is the one that closes the
+				// string.
 				if byteAt(c.lower, i-1) == '\\' && byteAt(c.lower, i+1) == quote {
 					i++
 				}
@@ -76,7 +81,8 @@ func (c *Checker) checkUnquotedSQL() Hit {
 	firstKind, firstText := p.kind, p.text
 	switch firstText {
 	case "select", "exec", "execute", "waitfor", "copy", "declare":
-		// Reporting tools send whole queries, so only those about the server itself or its passwords count.
+		// The value may be a whole statement. Reporting tools send whole queries, so only those about the server itself
+		// or its passwords count. A plain "select version()" is exempt as harmless.
 		if c.lower == "select version()" || !p.parseStatement() || !p.parseTail() {
 			return Hit{}
 		}
@@ -87,7 +93,8 @@ func (c *Checker) checkUnquotedSQL() Hit {
 		}
 		return Hit{}
 	// The value begins with a keyword or operator that continues the application's statement, so there is no first
-	// operand to parse.
+	// operand to parse. featureBeyondWords tells the parser that the text is more than bare words, which could be
+	// English prose.
 	case "and", "or", "union", "order", "having", ")", ";", ",", "||", "&&", "procedure", "asc", "desc":
 		p.features |= featureBeyondWords
 	default:
@@ -102,8 +109,8 @@ func (c *Checker) checkUnquotedSQL() Hit {
 	return c.classifyUnquoted(&p, firstKind, firstText, isSingleOperand)
 }
 
-// classifyUnquoted names the injection in an unquoted value that has parsed as SQL. first and word are the kind and the
-// text of its first token.
+// classifyUnquoted names the injection in an unquoted value that has parsed as SQL. firstKind and firstText describe
+// its first token.
 func (c *Checker) classifyUnquoted(p *sqlParser, firstKind byte, firstText string, isSingleOperand bool) Hit {
 	features := p.features
 	// Weaker evidence counts only if the value starts like a number or closes one of the application's parentheses.
@@ -124,7 +131,7 @@ func (c *Checker) classifyUnquoted(p *sqlParser, firstKind byte, firstText strin
 		hasServerInfo && hasCompare && (hasCall || hasLogic),
 		hasServerInfo && hasCall && strings.Contains(c.lower, "@@"):
 		h.Form = formCondition
-	case strings.HasPrefix(c.lower, "1=1 and"): // clients of map servers begin filters this way
+	case strings.HasPrefix(c.lower, "1=1 and"): // This is not an attack: clients of map servers begin their filters this way.
 	// A logical operator counts together with a comparison, a call, a truncating comment or a Boolean constant.
 	case numericContext && hasLogic &&
 		(hasCompare || hasCall || c.endsInTruncatingComment(p) || containsAny(c.lower, " true", " false")):
@@ -137,10 +144,12 @@ func (c *Checker) classifyUnquoted(p *sqlParser, firstKind byte, firstText strin
 
 // checkQuotedSQL parses the text after the quote at the given index, as if that quote closed the application's string.
 func (c *Checker) checkQuotedSQL(quoteAt int) Hit {
+	// The closed string is the first operand. It is a constant, and so the text is more than bare words.
 	p := sqlParser{sqlLexer: sqlLexer{s: c.lower, pos: quoteAt + 1}, lastWasConstant: true, features: featureBeyondWords}
 	p.next()
 	// Handle an operand that follows the quote without an operator. That happens when a plus sign between them was
-	// URL-decoded to a space. Such an operand counts only if it has a probing function or a subquery.
+	// URL-decoded to a space. Such an operand counts only if it has a subquery or an abusable function, which is one
+	// that waits, reads files or leaks data in an error.
 	if p.accept(".") || p.kind == '(' || sqlAbusableFuncs[p.text] {
 		p.parseOperand()
 		if p.features&(featureAbusableCall|featureSubquery) == 0 {
@@ -154,14 +163,13 @@ func (c *Checker) checkQuotedSQL(quoteAt int) Hit {
 	return c.classifyQuoted(&p, quoteAt)
 }
 
-// classifyQuoted names the injection in a value whose text after the quote at this index has parsed as SQL.
+// classifyQuoted names the injection in a value whose text after the quote at index quoteAt has parsed as SQL.
 func (c *Checker) classifyQuoted(p *sqlParser, quoteAt int) Hit {
 	features := p.features
 	beforeQuote := c.lower[:quoteAt]
 	afterQuote := c.lower[quoteAt+1:]
 	truncated := c.endsInTruncatingComment(p)
-	// p.constant means that the last operand was a constant. p.unclosed means that the last string is left for the
-	// application to close.
+	// p.unclosed means that the last string is left for the application to close.
 	endsInShortConstant := p.lastWasConstant && len(afterQuote) <= 9
 	endsInShortString := p.unclosed && len(afterQuote) <= 4
 	extendsList := features.hasAny(featureExtendsList)
@@ -193,7 +201,8 @@ func (c *Checker) classifyQuoted(p *sqlParser, quoteAt int) Hit {
 	// A truncating comment counts after a plain word, or after the value has closed a parenthesis and continued a list.
 	case truncated && !containsAny(beforeQuote, " ", "=", "(", ":", "{", "["),
 		truncated && features.hasAny(featureClosesParen) && extendsList:
-		// Real passwords can look like this, and an attacker truncates the statement before the password field.
+		// The hit is doubtful in a password parameter. Real passwords can look like this, and an attacker would put the
+		// comment in an earlier parameter, to cut off the password check.
 		h.Form, h.Doubtful = formCutOff, containsAny(c.Name, "pass", "Pass", "pwd", "Pwd")
 	// A number followed only by quotes, as in 1', probes for an error.
 	case allOf(beforeQuote, isDigit) && strings.Trim(afterQuote, `'")\`) == "":
@@ -233,7 +242,7 @@ func (c *Checker) checkPartialSQL(p *sqlParser, from int) Hit {
 		}
 		return Hit{}
 	}
-	// A UNION or a probing function is enough by itself. Other conclusive features must be confirmed by libinjection.
+	// A UNION or an abusable function is enough by itself. Other conclusive features must be confirmed by libinjection.
 	if isSQLi, _ := libinjection.IsSQLi(c.Text); !isSQLi && p.features&(featureUnion|featureAbusableCall) == 0 {
 		return Hit{}
 	}

@@ -14,7 +14,8 @@ const (
 	tokenBad        = 'x'
 )
 
-// sqlLexer tokenizes lower-case text in the union of the MySQL, SQL Server, Oracle, PostgreSQL and SQLite dialects.
+// sqlLexer tokenizes lower-case text in the union of the MySQL, SQL Server, Oracle, PostgreSQL and SQLite dialects. s
+// is the input. kind and text describe the current token, and pos is the offset after it.
 type sqlLexer struct {
 	s    string
 	pos  int
@@ -26,8 +27,8 @@ type sqlLexer struct {
 	unclosed        bool // the last string has no closing quote; in an injection, the application's query supplies it
 }
 
-// skipSpace skips white space, including no-break spaces, and comments. It skips only the delimiters and version number
-// of /*! … */.
+// skipSpace skips white space, including no-break spaces, and comments. MySQL executes the content of /*! … */, so only
+// the delimiters and the version number of such a comment are skipped.
 func (l *sqlLexer) skipSpace() {
 	// A no-break space is 0xa0 in Latin-1, and 0xc2 0xa0 in UTF-8.
 	for s := l.s; l.pos < len(s); {
@@ -56,6 +57,8 @@ func (l *sqlLexer) skipSpace() {
 	}
 }
 
+// skipComment skips a comment up to and including terminator, or to the end of the input. The search for terminator
+// starts openerLen bytes into the comment.
 func (l *sqlLexer) skipComment(openerLen int, terminator string) {
 	begin := l.pos
 	if n := strings.Index(l.s[begin+openerLen:], terminator); n >= 0 {
@@ -68,11 +71,13 @@ func (l *sqlLexer) skipComment(openerLen int, terminator string) {
 	}
 }
 
+// isSQLWordByte reports whether c can occur in an identifier. Non-ASCII bytes can, except those of a no-break space.
 func isSQLWordByte(c byte) bool {
 	return isWordByte(c) || c == '$' || c >= 0x80 && c != 0xa0 && c != 0xc2
 }
 func isHexDigit(c byte) bool { return isDigit(c) || c >= 'a' && c <= 'f' }
 
+// next advances to the next token.
 func (l *sqlLexer) next() {
 	l.skipSpace()
 	s, i := l.s, l.pos
@@ -85,6 +90,8 @@ func (l *sqlLexer) next() {
 	switch c := s[i]; {
 	case c == '\'' || c == '"':
 		l.kind, end = tokenString, l.stringEnd(i)
+	// A number may begin with a dot, except after a word, where the dot qualifies a name. l.kind is still the kind of
+	// the previous token.
 	case isDigit(c) || c == '.' && isDigit(byteAt(s, end)) && l.kind != tokenWord:
 		l.kind, end = tokenNumber, numberEnd(s, i)
 	// \N is MySQL's NULL.
@@ -102,6 +109,7 @@ func (l *sqlLexer) next() {
 		l.kind, end = tokenWord, skipWhile(s, i, isSQLWordByte)
 	case c == '`' || c == '[':
 		l.kind = tokenBad
+		// The closing quote or bracket must be within the next 64 bytes.
 		if n := strings.IndexAny(substring(s, end, 64), "`]"); n >= 0 {
 			l.kind = tokenQuotedName
 			end = end + n + 1

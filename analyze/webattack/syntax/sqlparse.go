@@ -47,9 +47,12 @@ var (
 )
 
 // sqlParser parses the longest SQL prefix of a request value and records its features, in order to detect SQL
-// injection. Its parse methods return false on a syntax error. The embedded lexer holds the current token in kind and
-// text. Its accept method consumes that token if it is one of the given texts. delay is the pause that the SQL requests
-// with SLEEP or WAITFOR.
+// injection. Its parse methods return false on a syntax error.
+//
+// The embedded lexer holds the input in s, the offset after the current token in pos, and that token in kind and text.
+// Its method next advances by one token. Its method accept consumes the token if it is one of the given texts.
+//
+// delay is the pause that the SQL requests with SLEEP or WAITFOR.
 type sqlParser struct {
 	sqlLexer
 	features        sqlFeatures
@@ -85,6 +88,7 @@ func (p *sqlParser) parseOperators() bool {
 		case "=", "==", "<", ">", "<=", ">=", "<>", "!=", "<=>", "like", "rlike", "regexp", "ilike", "glob", "in",
 			"between", "is", "~":
 			isComparison = true
+		// These words only modify the operator that follows, as in NOT IN or SOUNDS LIKE.
 		case "not", "sounds":
 			p.next()
 			continue
@@ -94,6 +98,7 @@ func (p *sqlParser) parseOperators() bool {
 			if !p.parseOperand() {
 				return false
 			}
+			// The result of an arithmetic or similar operator is constant only if both operands are.
 			p.lastWasConstant = p.lastWasConstant && leftConstant
 			continue
 		default:
@@ -122,6 +127,7 @@ func (p *sqlParser) parseOperand() bool {
 	if p.depth > sqlDepthMax {
 		return false
 	}
+	// Skip unary operators.
 	for p.accept("-", "+", "!", "~", "not", "binary") {
 		continue
 	}
@@ -179,6 +185,7 @@ func (p *sqlParser) parseSubqueryOrList() bool {
 // parseName parses a column, a table, a function call or a CASE expression.
 func (p *sqlParser) parseName() bool {
 	firstPart := p.text
+	// LIKE is reserved, except as the function call like(...).
 	isLikeCall := firstPart == "like" && byteAt(p.s, p.pos) == '('
 	if sqlReserved[firstPart] && !isLikeCall {
 		return false
@@ -194,6 +201,7 @@ func (p *sqlParser) parseName() bool {
 		p.next()
 		return true
 	}
+	// Read the remaining parts of a qualified name. Dots may repeat, as in SQL Server's master..sysobjects.
 	for p.kind == '.' {
 		for p.accept(".") {
 			continue
@@ -219,6 +227,7 @@ func (p *sqlParser) parseName() bool {
 		return true
 	}
 	p.next()
+	// firstArgument is the first token of the arguments, or ")" if there are none.
 	firstArgument := p.text
 	if lastPart == "if" || lastPart == "iif" || lastPart == "elt" {
 		p.inCondition = true
@@ -229,7 +238,7 @@ func (p *sqlParser) parseName() bool {
 	p.features |= featureBeyondWords
 	switch {
 	case lastPart == "sleep" && (firstArgument == ")" || qualified):
-		// without an argument or with a qualifier, this is a method in another language
+		// Without an argument or with a qualifier, sleep is a method in another language, so no feature is recorded.
 	case sqlAbusableFuncs[lastPart] || hasAnyPrefix(firstPart, "dbms_", "utl_", "ctxsys", "xp_") || inSysSchema:
 		p.features |= featureAbusableCall
 		if strings.HasSuffix(lastPart, "sleep") {
@@ -245,6 +254,7 @@ func (p *sqlParser) parseName() bool {
 	return true
 }
 
+// parseSeconds parses a whole number of seconds with up to three digits. It returns 0 for any other text.
 func parseSeconds(number string) time.Duration {
 	if !allOf(number, isDigit) || len(number) > 3 {
 		return 0
@@ -259,7 +269,8 @@ func (p *sqlParser) parseArguments() bool {
 		if !p.parseSubqueryOrList() {
 			return false
 		}
-		// Keywords may separate arguments, as in CAST(x AS t) or SUBSTRING(x FROM 1 FOR 2).
+		// Keywords may separate arguments, as in CAST(x AS t), SUBSTRING(x FROM 1 FOR 2) or GROUP_CONCAT(x ORDER BY y).
+		// ORDER without BY ends the arguments.
 		if p.accept("order") && p.text != "by" {
 			break
 		}
@@ -317,7 +328,8 @@ func (p *sqlParser) parseSelect() bool {
 	return p.parseAliasedList() && p.parseClauses()
 }
 
-// parseClauses parses the clauses that may follow the columns of a query, in any order.
+// parseClauses parses the clauses that may follow the columns of a query, in any order. It stops at the first token
+// that begins no clause.
 func (p *sqlParser) parseClauses() bool {
 	p.depth++
 	if p.depth > sqlDepthMax {
@@ -370,6 +382,8 @@ func (p *sqlParser) parseClauses() bool {
 	return ok
 }
 
+// parseUnion parses the SELECT that follows UNION or a similar operator. It clears featureBeyondWords first, so that
+// the flag then describes only the selected columns.
 func (p *sqlParser) parseUnion() bool {
 	p.accept("all", "distinct", "distinctrow")
 	for p.accept("(") {
@@ -388,8 +402,9 @@ func (p *sqlParser) parseUnion() bool {
 	if !p.parseAliasedList() {
 		return false
 	}
-	// Require more than bare words, because "the credit union select plan" is plain English. A comment at the end of
-	// the value (trailingComment is its position) is evidence enough too.
+	// Require more than bare words, because "the credit union select plan" is plain English. The evidence may be in the
+	// selected columns, or in the earlier text if FROM follows. A comment at the end of the value is also enough;
+	// trailingComment is its offset, or 0.
 	selectsBeyondWords := p.features&featureBeyondWords != 0
 	priorEvidenceAndFrom := priorBeyondWords != 0 && p.text == "from"
 	if selectsBeyondWords || priorEvidenceAndFrom || p.trailingComment > 0 {
@@ -413,7 +428,8 @@ func (p *sqlParser) parseWaitfor() bool {
 	return true
 }
 
-// parseStatement parses a statement. For statements other than queries, it checks only the beginning.
+// parseStatement parses a statement. For statements other than queries, it checks only the beginning. Most of their
+// verbs are also English words, so each case requires a continuation that is typical of SQL.
 func (p *sqlParser) parseStatement() bool {
 	verb, ok := p.text, false
 	switch verb {
@@ -444,8 +460,8 @@ func (p *sqlParser) parseStatement() bool {
 	case "declare", "set":
 		ok = p.kind == tokenVariable || secondWord == "global"
 	case "exec", "execute", "call", "begin":
-		// The statement must call a system procedure, or run SQL from a variable or a string. The procedure's prefix is
-		// searched for in the 48 bytes that begin at the current token.
+		// The statement must call a system procedure, or run SQL from a variable or a string. window returns the 48
+		// bytes that begin at the current token, and these are searched for the prefix of a system procedure.
 		if containsAny(substring(p.s, p.pos-len(secondWord), 48), "xp_", "sp_", "dbms_", "utl_") {
 			p.features |= featureAbusableCall
 		}

@@ -8,6 +8,7 @@ import (
 )
 
 var (
+	// A Form names the dangerous construct that a hit has found, in English and Chinese.
 	formScript     = Form{"a script element", "script 标签"}
 	formHandler    = Form{"an event handler attribute", "事件处理属性"}
 	formScriptURL  = Form{"a URL that runs script", "可执行脚本的 URL"}
@@ -55,8 +56,9 @@ func (t scriptThreshold) isMetBy(script string) bool {
 // checkXSS detects cross-site scripting: dangerous elements, script URLs, bare scripts, and values that break out of a
 // tag or a script.
 //
-// c.Place is the part of the request that the value comes from. The place Markup is a whole XML document, in which tags
-// are expected. c.Marks is the set of special characters in the value, such as angle brackets.
+// c.Text is the value, and c.lower is the value in lower case. c.Place is the part of the request that the value comes
+// from. The place Markup is a whole XML document, in which tags are expected. c.Marks is the set of special characters
+// in the value, such as angle brackets.
 func (c *Checker) checkXSS() Hit {
 	threshold := anyScript
 	if c.Place == Markup {
@@ -79,7 +81,7 @@ func (c *Checker) checkXSS() Hit {
 	if c.Marks&(Paren|Quote) == 0 {
 		return Hit{}
 	}
-	// Markdown and BBCode turn these into links.
+	// Markdown and BBCode turn these into links. window(s, i, n) returns up to n bytes of s from offset i.
 	for _, link := range [...]string{"](javascript:", "=javascript:", "]javascript:", `="javascript:`} {
 		if i := strings.Index(c.lower, link); i >= 0 && hostileScript.isMetBy(substring(c.lower, i, 200)) {
 			return Hit{Form: formScriptURL, At: i}
@@ -97,14 +99,14 @@ func (c *Checker) checkXSS() Hit {
 	return c.checkScriptBreakout()
 }
 
-// checkXSSInProse rechecks an XSS hit (first) in text that was written for human readers, such as a forum post. Scripts
-// inside code samples are ignored. Any other script counts if it steals data, or if it stands at the end of a short
-// text.
+// checkXSSInProse rechecks an XSS hit in text that was written for human readers, such as a forum post. Such a text may
+// only be discussing a script, so scripts inside code samples are ignored. Other scripts count as attacks only in the
+// two situations that are described below.
 func (c *Checker) checkXSSInProse(original Hit) Hit {
 	text := c.maskCodeSamples()
 	h := c.checkElements(text, stealingScript)
-	// A stealing script counts in any of three cases: the text is long, no prose follows the script, or "//" (as in a
-	// URL) follows nearby.
+	// First, look for a script that steals data. It counts if the text is long, if no prose follows the script, or if
+	// "//" (as in a URL) follows nearby. proseScore is 0 for a text without natural language.
 	const shortTextBytes, longTextBytes, nearbyBytes = 400, 2000, 300
 	if h.found() && (len(text) > longTextBytes || proseScore(text[h.At:]) == 0 ||
 		containsAny(substring(text, h.At, nearbyBytes), "//")) {
@@ -112,8 +114,8 @@ func (c *Checker) checkXSSInProse(original Hit) Hit {
 		return h
 	}
 	prefix := strings.TrimSpace(text[:original.At])
-	// The original hit counts in a short text without code samples if it is the first tag, no prose follows it, and no
-	// colon introduces it.
+	// Second, the original hit counts in a short text without code samples. The hit must be the first tag, no prose may
+	// follow it, and no colon may introduce it as an example.
 	hasCodeSamples := text != c.lower
 	if hasCodeSamples || len(text) >= shortTextBytes {
 		return Hit{}
@@ -143,6 +145,7 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 		// Drop an XML namespace prefix.
 		name = name[strings.LastIndexByte(name, ':')+1:]
 		form, tagEnd, attributeCount := c.checkAttributes(s, nameEnd, threshold)
+		// A request body may legitimately embed content, and svg and math elements are common everywhere.
 		mayBeLegitimate := c.Place == Body || name == "svg" || name == "math"
 		hasDangerousAttribute := form.EN != ""
 		switch {
@@ -153,19 +156,21 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 			if !isInertScript(s[:i], s[nameEnd:tagEnd], body) && threshold.isMetBy(body) {
 				form = formScript
 			}
-		// This element loads other content. A request body may legitimately embed content, and svg and math elements
-		// are common. In those cases, the element counts only if the value first closes the enclosing tag.
+		// The element is one that loads other content. If the element may be legitimate, it counts only if the value
+		// first closes the tag that it is inserted into.
 		case threshold == anyScript && loaderElements[name] && attributeCount > 0 &&
 			(!mayBeLegitimate || closesEnclosingTag(s[:i])):
 			if libinjection.IsXSS(s[i:tagEnd]) || name == "form" {
 				form = formElement
 			}
+		// At the very start of the value, an element that redirects or imports counts in any case.
 		case threshold == anyScript && i == 0 &&
 			redirectsOrImports(name, s[nameEnd:tagEnd], s[tagEnd:], attributeCount):
 			form = formElement
 		}
 		if form.EN != "" {
-			// A vulnerable server echoes the tag, so expect between 24 and 80 bytes from its start.
+			// A dangerous construct was found. Expect is the text that a vulnerable server would echo in its response:
+			// between 24 and 80 bytes from the start of the tag.
 			echoBytes := min(max(tagEnd-i, 24), 80)
 			return Hit{Form: form, At: i, Expect: strings.Clone(substring(c.Text, i, echoBytes))}
 		}
@@ -203,15 +208,17 @@ func redirectsOrImports(name, attributes, content string, attributeCount int) bo
 	return false
 }
 
-// closesEnclosingTag reports whether a value begins by closing the tag that it is inserted into.
+// closesEnclosingTag reports whether a value begins by closing the tag that it is inserted into, as in "> or </title>.
+// prefix is the part of the value before the element being checked. It must be short and end with ">", and its first
+// "<", if any, must begin a closing tag.
 func closesEnclosingTag(prefix string) bool {
 	prefix = strings.TrimRight(substring(prefix, 0, 64), " ")
 	open := strings.IndexByte(prefix, '<')
 	return len(prefix) < 64 && strings.HasSuffix(prefix, ">") && (open < 0 || byteAt(prefix, open+1) == '/')
 }
 
-// checkAttributes parses the rest of a tag. It returns the dangerous construct in the tag, if any, the end of the tag,
-// and the number of attributes with values.
+// checkAttributes parses the attributes of a tag, starting at offset i. It returns the first dangerous construct, or
+// the zero Form if there is none. It also returns the end of the tag and the number of attributes with values.
 func (c *Checker) checkAttributes(s string, i int, threshold scriptThreshold) (form Form, end, count int) {
 	for {
 		i = skipWhile(s, i, func(c byte) bool { return isBlank(c) || c == '/' })
@@ -284,7 +291,8 @@ func (c *Checker) checkAttribute(name, value string, threshold scriptThreshold) 
 	return Form{}
 }
 
-// parseScriptURL returns the script that a URL runs. Like browsers, it skips control characters in the scheme.
+// parseScriptURL reports whether a URL runs a script. It also returns the text that callers test against a
+// scriptThreshold. That text is normally the script itself, but in two cases it is a substitute that contains a marker.
 func parseScriptURL(url string) (script string, runsScript bool) {
 	var scheme [10]byte
 	n := 0
@@ -308,7 +316,8 @@ func parseScriptURL(url string) (script string, runsScript bool) {
 			case "data":
 				if hasAnyPrefix(script, "text/html;base64", "text/javascript", "application/javascript",
 					"application/x-javascript") {
-					// The prefix makes an opaque data URL meet every scriptThreshold.
+					// The content of this data URL is not inspected. Adding "eval(", one of stealingMarkers, makes it
+					// meet every scriptThreshold.
 					return "eval(" + substring(script, 0, 64), true
 				}
 				return script, hasAnyPrefix(script, "text/html", ",") && containsAny(script, "<", "(")
@@ -326,13 +335,14 @@ func parseScriptURL(url string) (script string, runsScript bool) {
 	return "", false
 }
 
-// checkTagBreakout finds an event handler in a value that is inserted into one of the application's tags, as in x"
-// onfocus="….
+// checkTagBreakout finds an event handler in a value that is inserted into one of the application's tags. An example is
+// the value `x" onfocus="alert(1)`.
 func (c *Checker) checkTagBreakout() Hit {
 	s := c.lower
 	if c.Marks&Equals == 0 {
 		return Hit{}
 	}
+	// Search only the text before the first "<". checkElements handles the value's own tags.
 	s = s[:skipWhile(s, 0, func(c byte) bool { return c != '<' })]
 	const triesMax, handlerNameBytesMin = 16, 5
 	for i, tries := 1, 0; i < len(s) && tries < triesMax; i++ {
@@ -378,7 +388,7 @@ func (c *Checker) checkScriptBreakout() Hit {
 		path := s[i:end]
 		name := path[strings.LastIndexByte(path, '.')+1:]
 		breaksOutOfString := from > 0 && from == quote+1
-		if byteAt(s, end) == ')' && byteAt(s, i-1) == '(' { // (alert)(1)
+		if byteAt(s, end) == ')' && byteAt(s, i-1) == '(' { // the function's name is in parentheses, as in (alert)(1)
 			end++
 		}
 		if !isScriptPayload(path, name, s[end:], breaksOutOfString) {
@@ -419,6 +429,7 @@ func isScriptPayload(path, name, rest string, breaksOutOfString bool) bool {
 	case name == "log":
 		return path == "console.log"
 	}
+	// After a breakout, a call of any other payload function counts, except for these two.
 	return name != "function" && name != "print"
 }
 
