@@ -37,15 +37,15 @@ func Read(list string) ([]Case, error) {
 		if line == "" || line[0] == '#' {
 			continue
 		}
-		f := strings.SplitN(line, "\t", 3)
-		if len(f) != 3 {
+		fields := strings.SplitN(line, "\t", 3)
+		if len(fields) != 3 {
 			return nil, fmt.Errorf("line %d: want a label, a place and a value", n+1)
 		}
-		request := Request(f[1], strings.NewReplacer("⏎", "\n", "⇥", "\t", "␀", "\x00").Replace(f[2]))
+		request := Request(fields[1], strings.NewReplacer("⏎", "\n", "⇥", "\t", "␀", "\x00").Replace(fields[2]))
 		if request == "" {
-			return nil, fmt.Errorf("line %d: cannot put the value into %q", n+1, f[1])
+			return nil, fmt.Errorf("line %d: cannot put the value into %q", n+1, fields[1])
 		}
-		cases = append(cases, Case{f[0], f[1], f[2], request})
+		cases = append(cases, Case{fields[0], fields[1], fields[2], request})
 	}
 	return cases, nil
 }
@@ -59,7 +59,7 @@ func Request(place, value string) string {
 	target := "/app/view"
 	contentType := ""
 	body := ""
-	extra := ""
+	extraHeaders := ""
 	agent := "User-Agent: Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/126.0.0.0 Safari/537.36\r\n"
 	const boundary, multipart = "--FormBoundary7MA4YWxk", "multipart/form-data; boundary=FormBoundary7MA4YWxk"
 	switch kind {
@@ -70,13 +70,13 @@ func Request(place, value string) string {
 		method, target = "GET", value
 	case "header":
 		method = "GET"
-		extra = name + ": " + value + "\r\n"
+		extraHeaders = name + ": " + value + "\r\n"
 		if name == "User-Agent" {
 			agent = ""
 		}
 	case "cookie":
 		method = "GET"
-		extra = "Cookie: lang=zh; " + name + "=" + url.PathEscape(value) + "\r\n"
+		extraHeaders = "Cookie: lang=zh; " + name + "=" + url.PathEscape(value) + "\r\n"
 	case "form":
 		contentType = "application/x-www-form-urlencoded"
 		body = "page=1&" + name + "=" + url.QueryEscape(value)
@@ -116,9 +116,9 @@ func Request(place, value string) string {
 		return ""
 	}
 	if contentType != "" {
-		extra = fmt.Sprintf("Content-Type: %s\r\nContent-Length: %d\r\n", contentType, len(body))
+		extraHeaders = fmt.Sprintf("Content-Type: %s\r\nContent-Length: %d\r\n", contentType, len(body))
 	}
-	return method + " " + target + " HTTP/1.1\r\nHost: portal.example\r\n" + agent + "Accept: */*\r\n" + extra +
+	return method + " " + target + " HTTP/1.1\r\nHost: portal.example\r\n" + agent + "Accept: */*\r\n" + extraHeaders +
 		"\r\n" + body
 }
 
