@@ -129,7 +129,7 @@ type Change struct {
 func Compare(previous, current *Outline) Change {
 	c := Change{
 		Structure: percentMissing(previous.Shape, current.Shape),
-		Picture:   previous.Picture.Differs(current.Picture),
+		Picture:   previous.Picture.PercentDifferent(current.Picture),
 	}
 	if !slices.Equal(previous.Lines, current.Lines) {
 		c.Text = percentMissing(shingles(previous.Lines), shingles(current.Lines))
@@ -140,7 +140,7 @@ func Compare(previous, current *Outline) Change {
 // detectReplacement returns a defacement sign if the change does not look like normal editing. Editors keep the layout
 // and add about as much text as they remove, in the same language. A redesign keeps the text.
 func detectReplacement(previous, current *Outline) (Sign, bool) {
-	sign := func(reason, reasonZH string) (Sign, bool) {
+	defacement := func(reason, reasonZH string) (Sign, bool) {
 		return NewSign(Defaced, Odd, reason, reasonZH, current.Title), true
 	}
 	change := Compare(previous, current)
@@ -159,15 +159,15 @@ func detectReplacement(previous, current *Outline) (Sign, bool) {
 	chineseReplaced := removedHan*2 > removedLetters && addedHan*10 < addedLetters
 	switch {
 	case newTextAndLayoutOrTitle, almostAllTextGone, newTitleAndLayout:
-		return sign("the page has been replaced", "页面被整体替换")
+		return defacement("the page has been replaced", "页面被整体替换")
 	case change.Text >= 60 && littleTextAdded:
-		return sign("most of the text has been wiped out", "页面内容被大量清除")
+		return defacement("most of the text has been wiped out", "页面内容被大量清除")
 	case change.Text >= 30 && chineseReplaced:
-		return sign("the text has given way to another language", "正文被替换为其他语言")
+		return defacement("the text has given way to another language", "正文被替换为其他语言")
 	case titleChange == 100 && !strings.Contains(current.Title, previous.Title):
-		return sign("the title has been replaced", "标题被替换")
+		return defacement("the title has been replaced", "标题被替换")
 	case change.Picture >= 60:
-		return sign("the page looks wholly different", "页面外观整体改变")
+		return defacement("the page looks wholly different", "页面外观整体改变")
 	}
 	return Sign{}, false
 }

@@ -52,3 +52,10 @@ func (l Lexicon) Foreign(home, to *url.URL) bool {
 func Gravest(signs []Sign, maxPerKind int) (out []Sign) {
 	return MostSuspicious(signs, maxPerKind)
 }
+
+// Differs is the earlier name of [Grid.PercentDifferent].
+//
+// Deprecated: Use [Grid.PercentDifferent].
+func (g Grid) Differs(other Grid) int {
+	return g.PercentDifferent(other)
+}

@@ -89,9 +89,9 @@ func isDropdown(n *html.Node) bool {
 
 // hiddenBlock is a hidden element. It contains the references Page.Refs[first:last].
 type hiddenBlock struct {
-	id          string
-	widget      bool
-	first, last int
+	id         string
+	widget     bool
+	first, end int
 }
 
 // markCollapsed marks the links in blocks that a user can expand: widgets, lists of government sites, and blocks that a
@@ -101,7 +101,7 @@ func (p *Page) markCollapsed(blocks []hiddenBlock) {
 	const searchesMax = 50
 	searches := 0
 	for _, b := range blocks {
-		refs := p.Refs[b.first:b.last]
+		refs := p.Refs[b.first:b.end]
 		governmentLinks := 0
 		for _, r := range refs {
 			if r.URL.Host != p.URL.Host && strings.HasSuffix(r.URL.Hostname(), ".gov.cn") {
@@ -122,10 +122,10 @@ func (p *Page) markCollapsed(blocks []hiddenBlock) {
 
 // scriptShowsElement reports whether code mentions the element id near a keyword such as "show" or "toggle".
 func scriptShowsElement(code, id string) bool {
-	const near = 80
-	for _, name := range []string{"'" + id + "'", `"` + id + `"`, "#" + id + "'", "#" + id + `"`} {
-		if at := strings.Index(code, name); at >= 0 &&
-			containsAny(strings.ToLower(code[max(0, at-near):min(len(code), at+near)]), "block", "show", "toggle",
+	const nearBytes = 80
+	for _, quotedID := range []string{"'" + id + "'", `"` + id + `"`, "#" + id + "'", "#" + id + `"`} {
+		if at := strings.Index(code, quotedID); at >= 0 &&
+			containsAny(strings.ToLower(code[max(0, at-nearBytes):min(len(code), at+nearBytes)]), "block", "show", "toggle",
 				"fadein", "slidedown", "open") {
 			return true
 		}

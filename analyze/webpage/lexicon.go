@@ -174,16 +174,16 @@ func (l Lexicon) countMatches(normalized string, words []string) (n int) {
 
 // find returns an excerpt of the normalized code where the pattern matches.
 func (p Pattern) find(code string) (excerpt string, found bool) {
-	const near, excerptBytes, maxTries = 300, 60, 100
+	const nearBytes, excerptBytes, maxOccurrencesTried = 300, 60, 100
 	for _, word := range p.Any {
 		at := 0
-		for range maxTries {
+		for range maxOccurrencesTried {
 			i := strings.Index(code[at:], word)
 			if i < 0 {
 				break
 			}
 			at += i
-			if len(p.Near) == 0 || containsAny(code[max(0, at-near):min(len(code), at+near)], p.Near...) {
+			if len(p.Near) == 0 || containsAny(code[max(0, at-nearBytes):min(len(code), at+nearBytes)], p.Near...) {
 				return code[at:min(len(code), at+excerptBytes)], true
 			}
 			at += len(word)

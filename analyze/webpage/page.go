@@ -90,48 +90,48 @@ func ParseRendered(pageURL *url.URL, source string) (*Page, error) {
 }
 
 // parse builds the DOM tree and extracts a Page from it. b limits the CPU time and memory that it may use.
-func parse(pageURL *url.URL, source string, rendered bool, b budget) (*Page, error) {
+func parse(pageURL *url.URL, source string, rendered bool, limits budget) (*Page, error) {
 	if !isWithinTreeLimits(source) {
 		return nil, errTooComplex
 	}
 	// The metered reader measures the CPU time of the current thread, so the goroutine must stay on that thread.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	m := newMeteredReader(strings.NewReader(source), b)
-	root, err := html.ParseWithOptions(m, html.ParseOptionEnableScripting(false))
+	meter := newMeteredReader(strings.NewReader(source), limits)
+	root, err := html.ParseWithOptions(meter, html.ParseOptionEnableScripting(false))
 	if err != nil {
 		return nil, fmt.Errorf("read the page: %w", err)
 	}
-	r := extractor{
+	e := extractor{
 		Page:       &Page{URL: pageURL},
 		base:       pageURL,
-		meter:      m,
+		meter:      meter,
 		appearance: func(n *html.Node) string { return attr(n, Attribute) },
 	}
 	if !rendered {
-		r.appearance = parseStyleSheet(root).appearance
+		e.appearance = parseStyleSheet(root).appearance
 	}
-	r.walkChildren(root, parentContext{})
-	if r.attributeBytes > attributeBytesMax || m.exceeded {
+	e.walkChildren(root, parentContext{})
+	if e.attributeBytes > attributeBytesMax || meter.exceeded {
 		return nil, errTooComplex
 	}
-	r.endLine()
-	r.markCollapsed(r.hiddenBlocks)
-	slices.Sort(r.Shape)
-	r.Shape = slices.Compact(r.Shape)
-	return r.Page, nil
+	e.endLine()
+	e.markCollapsed(e.hiddenBlocks)
+	slices.Sort(e.Shape)
+	e.Shape = slices.Compact(e.Shape)
+	return e.Page, nil
 }
 
 // isWithinTreeLimits estimates the size of the DOM tree before it is built, and reports whether it is acceptable. An
 // HTML parser reopens unclosed formatting elements in each block, so a few hundred tags can create millions of
 // elements.
 func isWithinTreeLimits(source string) bool {
-	const formatting, elementsMax = " b big code em font i nobr s small strike strong tt u ", 10 * tagsMax
+	const formattingTags, elementsMax = " b big code em font i nobr s small strike strong tt u ", 10 * tagsMax
 	tokens := html.NewTokenizer(strings.NewReader(source))
 	openByName := map[string]int{}
 	distinctStartTags := map[string]bool{}
-	tags, unclosed, elements := 0, 0, 0
-	for tags <= tagsMax && elements <= elementsMax {
+	tags, unclosed, reopenedElements := 0, 0, 0
+	for tags <= tagsMax && reopenedElements <= elementsMax {
 		kind := tokens.Next()
 		tokens.NextIsNotRawText() // inside SVG, no element holds raw text
 		switch raw := tokens.Raw(); kind {
@@ -142,9 +142,9 @@ func isWithinTreeLimits(source string) bool {
 		default:
 			tags++
 			// Each tag may reopen all unclosed formatting elements, but at most three identical ones.
-			elements += min(unclosed, 3*len(distinctStartTags))
+			reopenedElements += min(unclosed, 3*len(distinctStartTags))
 			name, _ := tokens.TagName()
-			if !strings.Contains(formatting, " "+string(name)+" ") {
+			if !strings.Contains(formattingTags, " "+string(name)+" ") {
 				continue
 			}
 			if kind != html.EndTagToken {
@@ -205,9 +205,9 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 		return
 	}
 	class, _, _ := strings.Cut(attr(n, "class"), " ")
-	name := n.Data + "." + withoutDigits(Clip(class))
-	e.Shape = append(e.Shape, crc32.ChecksumIEEE([]byte(inherited.parent+">"+name)))
-	inherited.parent = name
+	tagAndClass := n.Data + "." + withoutDigits(Clip(class))
+	e.Shape = append(e.Shape, crc32.ChecksumIEEE([]byte(inherited.parent+">"+tagAndClass)))
+	inherited.parent = tagAndClass
 	inherited.menuLevelsLeft--
 	if isMenu(n) {
 		inherited.menuLevelsLeft = menuLevels
@@ -220,7 +220,7 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 	switch {
 	case inherited.hidden != "":
 	// Keep the ancestor's hiding method.
-	case hiding == covering:
+	case hiding == coversWindow:
 		e.Covers = append(e.Covers, "<"+n.Data+"> "+cmp.Or(textOf(n), attr(n, "src")))
 	case !inMenu || hiding == tinyText || isStyledLink || n.DataAtom == atom.Iframe:
 		inherited.hidden = hiding
@@ -263,13 +263,13 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 
 // recordHiddenBlock records a hidden element after its children were walked, so that markCollapsed can later decide
 // whether a user can expand it. The element's references are those in Refs from index first on.
-func (e *extractor) recordHiddenBlock(n *html.Node, first int) {
-	if first < len(e.Refs) {
+func (e *extractor) recordHiddenBlock(n *html.Node, firstRef int) {
+	if firstRef < len(e.Refs) {
 		e.hiddenBlocks = append(e.hiddenBlocks, hiddenBlock{
 			id:     attr(n, "id"),
 			widget: isWidget(n) || isDropdown(n),
-			first:  first,
-			last:   len(e.Refs),
+			first:  firstRef,
+			end:    len(e.Refs),
 		})
 	}
 }

@@ -49,9 +49,9 @@ func GridOf(file []byte) Grid {
 	return grid
 }
 
-// Differs returns the percentage of grid squares that are much brighter or darker in other. It returns 0 if either grid
+// PercentDifferent returns the percentage of grid squares that are much brighter or darker in other. It returns 0 if either grid
 // is missing.
-func (g Grid) Differs(other Grid) int {
+func (g Grid) PercentDifferent(other Grid) int {
 	const threshold = 48
 	if len(g) == 0 || len(g) != len(other) {
 		return 0

@@ -42,7 +42,7 @@ var benignWords = sync.OnceValue(func() (o benignLists) {
 // DetectPlaceholder reports whether p is a placeholder that the owner or a server shows instead of the page, such as a
 // notice of maintenance, a move or a closed site. It returns the text of the notice. An attacker can write
 // "maintenance" too, so every clause must be typical of notices, and the page must have no new external references.
-func (b *Baseline) DetectPlaceholder(l Lexicon, home *url.URL, p *Page) (notice string, ok bool) {
+func (b *Baseline) DetectPlaceholder(lexicon Lexicon, home *url.URL, p *Page) (notice string, ok bool) {
 	const lettersMax = 500
 	current, previous := p.Outline(), b.Outline
 	if previous == nil {
@@ -50,11 +50,11 @@ func (b *Baseline) DetectPlaceholder(l Lexicon, home *url.URL, p *Page) (notice 
 	} else if _, isReplaced := detectReplacement(previous, current); !isReplaced {
 		return "", false
 	}
-	lines := slices.Concat(Missing([]string{current.Title}, []string{previous.Title}),
+	newLines := slices.Concat(Missing([]string{current.Title}, []string{previous.Title}),
 		Missing(current.Lines, previous.Lines))
-	text := strings.ToLower(strings.Join(lines, "\n"))
+	text := strings.ToLower(strings.Join(newLines, "\n"))
 	words := benignWords()
-	letters, _ := countLetters(lines)
+	letters, _ := countLetters(newLines)
 	isShortNotice := letters <= lettersMax && containsAny(text, words.Closed...)
 	if !isShortNotice || containsAny(text, words.Taunts...) {
 		return "", false
@@ -65,29 +65,29 @@ func (b *Baseline) DetectPlaceholder(l Lexicon, home *url.URL, p *Page) (notice 
 			return "", false
 		}
 	}
-	for _, s := range l.Signs(home, p) {
+	for _, sign := range lexicon.Signs(home, p) {
 		// Signs are indications that a page is compromised, and b.Marks holds the keys of those that the baseline
 		// already had. A new sign rules out a placeholder, with two exceptions. A notice may cover the window. It may
 		// also load a script of a kind that is common on legitimate pages, such as a library or a visit counter.
-		isCommonScript := s.Kind == Injected && s.Weight <= Common
-		isKnown := slices.Contains(b.Marks, s.Key())
-		if !isKnown && s.Why != coverReason && !isCommonScript {
+		isCommonScript := sign.Kind == Injected && sign.Weight <= Common
+		isKnown := slices.Contains(b.Marks, sign.Key())
+		if !isKnown && sign.Why != coverReason && !isCommonScript {
 			return "", false
 		}
 	}
-	for _, r := range p.Refs {
-		existedBefore := r.Use == Link && r.Text != "" && strings.Contains(previousText, strings.ToLower(r.Text))
+	for _, ref := range p.Refs {
+		isOldLink := ref.Use == Link && ref.Text != "" && strings.Contains(previousText, strings.ToLower(ref.Text))
 		// A third-party reference rules out a placeholder, unless it is an old link, a well-known domain, a style
 		// sheet, or a host that the baseline already knows.
-		if !l.IsThirdParty(home, r.URL) || existedBefore || isWellKnownDomain(r.URL) || r.Use == Style {
+		if !lexicon.IsThirdParty(home, ref.URL) || isOldLink || isWellKnownDomain(ref.URL) || ref.Use == Style {
 			continue
 		}
-		isKnownHost := slices.Contains(b.Marks, Sign{Kind: Injected, Subject: r.URL.Host}.Key())
+		isKnownHost := slices.Contains(b.Marks, Sign{Kind: Injected, Subject: ref.URL.Host}.Key())
 		if !isKnownHost {
 			return "", false
 		}
 	}
-	return strings.Join(lines, " "), true
+	return strings.Join(newLines, " "), true
 }
 
 // contactPattern matches details that any notice may contain: a government web or mail address, a place name or a
@@ -107,7 +107,7 @@ func (l benignLists) isNoticeClause(clause, previousText, siteName string) bool 
 	}
 	// Mark the bytes that belong to a known word, or to two Chinese characters that also occur in the website's name.
 	known := make([]bool, len(clause))
-	mark := func(from, size int) {
+	markKnown := func(from, size int) {
 		for i := range size {
 			known[from+i] = true
 		}
@@ -115,12 +115,12 @@ func (l benignLists) isNoticeClause(clause, previousText, siteName string) bool 
 	const twoHanBytes = 6 // bytes in two Chinese characters
 	for at, r := range clause {
 		if at+twoHanBytes <= len(clause) && isHan(r) && strings.Contains(siteName, clause[at:at+twoHanBytes]) {
-			mark(at, twoHanBytes)
+			markKnown(at, twoHanBytes)
 		}
 		for _, list := range [][]string{l.Closed, l.Notice, l.Bodies} {
 			for _, w := range list {
 				if strings.HasPrefix(clause[at:], w) && (isHan(r) || isWholeWord(clause, at, at+len(w))) {
-					mark(at, len(w))
+					markKnown(at, len(w))
 				}
 			}
 		}
@@ -153,6 +153,6 @@ func (l benignLists) isNoticeClause(clause, previousText, siteName string) bool 
 }
 
 func isWholeWord(s string, from, to int) bool {
-	letter := func(i int) bool { return i >= 0 && i < len(s) && s[i] >= 'a' && s[i] <= 'z' }
-	return !letter(from-1) && !letter(to)
+	isLetterAt := func(i int) bool { return i >= 0 && i < len(s) && s[i] >= 'a' && s[i] <= 'z' }
+	return !isLetterAt(from-1) && !isLetterAt(to)
 }

@@ -81,7 +81,7 @@ func (l Lexicon) Signs(home *url.URL, p *Page) []Sign {
 
 func (l Lexicon) signsInText(p *Page) (signs []Sign) {
 	const maxSloganBytes = 200 // a longer line with one such phrase is ordinary prose
-	for _, part := range []struct {
+	for _, section := range []struct {
 		lines        []string
 		kind         Kind
 		minSpamWords int // minimum number of spam words
@@ -94,15 +94,15 @@ func (l Lexicon) signsInText(p *Page) (signs []Sign) {
 		{lines: p.Lines, kind: Defaced, minSpamWords: 2, why: "the text carries spam", whyZH: "正文被植入违规内容"},
 		{lines: p.Unseen, kind: HiddenLink, minSpamWords: 1, why: "hidden text carries spam", whyZH: "隐藏文字含违规内容"},
 	} {
-		for _, line := range part.lines {
+		for _, line := range section.lines {
 			folded := normalizeText(line)
 			// Boasts are phrases that intruders leave on a page.
 			boasts := l.countMatches(folded, l.Boasts)
 			isSlogan := boasts == 1 && len(line) < maxSloganBytes
 			if boasts > 1 || isSlogan {
 				signs = append(signs, NewSign(Defaced, Sure, "an intruder has left a message", "出现入侵者留言", line))
-			} else if l.countMatches(folded, l.Spam) >= part.minSpamWords {
-				signs = append(signs, NewSign(part.kind, Sure, part.why, part.whyZH, line))
+			} else if l.countMatches(folded, l.Spam) >= section.minSpamWords {
+				signs = append(signs, NewSign(section.kind, Sure, section.why, section.whyZH, line))
 			}
 		}
 	}
@@ -199,9 +199,9 @@ func (l Lexicon) signsInCode(home *url.URL, code string) (signs []Sign) {
 		}
 	}
 	const contextBytes, maxHosts = 28, 1000
-	for _, at := range hostInCode.FindAllStringIndex(code, maxHosts) {
-		before := code[max(0, at[0]-contextBytes):at[0]]
-		to := &url.URL{Host: code[at[0]+len("//") : at[1]]}
+	for _, match := range hostInCode.FindAllStringIndex(code, maxHosts) {
+		before := code[max(0, match[0]-contextBytes):match[0]]
+		to := &url.URL{Host: code[match[0]+len("//") : match[1]]}
 		// A host counts only if the preceding code loads from it or sends to it. "n.replace(" and "n.assign(" match the
 		// methods of location.
 		loads := containsAny(before, "src=", "'src',", "location=", "location.href=", "n.replace(", "n.assign(",
@@ -240,13 +240,13 @@ func registeredDomain(u *url.URL) string {
 // MostSuspicious returns up to maxPerKind distinct signs of each kind, ordered by descending weight.
 func MostSuspicious(signs []Sign, maxPerKind int) (out []Sign) {
 	seen := map[string]bool{}
-	kinds := map[Kind]int{}
+	countByKind := map[Kind]int{}
 	for _, s := range slices.SortedStableFunc(slices.Values(signs), func(a, b Sign) int {
 		return int(b.Weight - a.Weight)
 	}) {
-		if !seen[s.Key()] && kinds[s.Kind] < maxPerKind {
+		if !seen[s.Key()] && countByKind[s.Kind] < maxPerKind {
 			seen[s.Key()] = true
-			kinds[s.Kind]++
+			countByKind[s.Kind]++
 			out = append(out, s)
 		}
 	}

@@ -25,7 +25,7 @@ const (
 	tinySize     = "size"
 	tinyText     = "font-size"
 	sameColour   = "color"
-	covering     = "cover"
+	coversWindow = "cover"
 )
 
 // style maps CSS properties to their values, in lower case and without spaces.
@@ -71,21 +71,21 @@ func (s style) pixels(name string) float64 {
 type styleSheet map[string]style
 
 func parseStyleSheet(root *html.Node) styleSheet {
-	all := styleSheet{}
+	sheet := styleSheet{}
 	for n := range root.Descendants() {
 		if n.DataAtom != atom.Style || n.FirstChild == nil || attr(n, "media") == "print" {
 			continue
 		}
 		depth := 0
 		for rule := range strings.SplitSeq(stripCSSComments(n.FirstChild.Data), "}") {
-			opened := strings.Count(rule, "{")
-			if depth == 0 && opened == 1 { // not within @media
-				all.add(rule)
+			openingBraces := strings.Count(rule, "{")
+			if depth == 0 && openingBraces == 1 { // not within @media
+				sheet.add(rule)
 			}
-			depth = max(0, depth+opened-1)
+			depth = max(0, depth+openingBraces-1)
 		}
 	}
-	return all
+	return sheet
 }
 
 func (ss styleSheet) add(rule string) {
@@ -151,7 +151,7 @@ func (ss styleSheet) appearance(n *html.Node) string {
 	case background != "" && background != "inherit" && s["color"] == background:
 		return sameColour
 	case fullWindow && s["position"] == "fixed" && !anyBelow(0, "z-index"):
-		return covering
+		return coversWindow
 	}
 	return ""
 }

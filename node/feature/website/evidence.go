@@ -104,7 +104,7 @@ func (mo *monitor) saveScreenshot(v checks.View) (err error) {
 		if e, lookupErr := mo.watcher.Evidence(mo.watcher.Site, episode.Evidence); lookupErr == nil && e.After == nil {
 			e.After = v.Screenshot
 			// Reduce both screenshots to coarse grids of brightness, and record the percentage of squares that differ.
-			e.Change.Picture = webpage.GridOf(e.Before).Differs(webpage.GridOf(v.Screenshot))
+			e.Change.Picture = webpage.GridOf(e.Before).PercentDifferent(webpage.GridOf(v.Screenshot))
 			err = errors.Join(err, mo.watcher.evidence.Put(episode.Evidence, e))
 		}
 	}

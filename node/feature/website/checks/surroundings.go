@@ -158,7 +158,7 @@ func (c Checker) Files(ctx context.Context, p *webpage.Page, known *PageResource
 			// Editors upload a new image under a new name, whereas intruders overwrite it. Accept a change only if less
 			// than half of the picture differs.
 			current := ImageBaseline{Sum: sum, Grid: webpage.GridOf(file)}
-			if changedPercent := stored.Grid.Differs(current.Grid); changedPercent < 50 {
+			if changedPercent := stored.Grid.PercentDifferent(current.Grid); changedPercent < 50 {
 				stored = current
 			} else {
 				signs = append(signs, webpage.NewSign(webpage.Defaced, webpage.Odd, "a picture has been overwritten",
