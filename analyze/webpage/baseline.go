@@ -42,7 +42,8 @@ func (p *Page) Outline() *Outline {
 // Digest returns a checksum of the page that ignores volatile content such as clocks and counters.
 func (p *Page) Digest() uint32 {
 	var all strings.Builder
-	// Unseen is the hidden text, and Covers lists the elements that cover the whole window.
+	// Unseen is the hidden text, and Covers lists the elements that cover the whole window. The Hidden field of a
+	// reference names the method by which the reference is hidden, if any.
 	fmt.Fprint(&all, p.Title, p.Lines, p.Unseen, p.Covers, p.Code, p.Styles)
 	for _, r := range p.Refs {
 		all.WriteString(r.URL.Host + r.URL.Path + r.Hidden)
@@ -58,16 +59,16 @@ func (p *Page) Digest() uint32 {
 
 func isHan(r rune) bool { return unicode.Is(unicode.Han, r) }
 
-// Baseline is the known-good state of a page. The zero value describes a page that has not been seen yet.
+// Baseline is the known-good state of a page. The zero value describes a page that has not been seen yet. A Sign is one
+// indication that the page is compromised, such as a hidden link.
 type Baseline struct {
 	Seen    bool     `json:"seen"`
 	Outline *Outline `json:"outline,omitempty"`
-	Marks   []string `json:"marks,omitempty"` // keys (Sign.Key) of the signs that are accepted as normal, oldest first
+	Marks   []string `json:"marks,omitempty"` // the known signs: keys (Sign.Key) of the signs that are accepted as normal, oldest first
 }
 
-// Evaluate returns the signs that should raise an alarm. A sign is one indication that the page is compromised. Signs
-// that the baseline already knows are skipped. On the first check, inconclusive signs are added to the baseline. After
-// that, every new sign raises an alarm.
+// Evaluate returns the signs that should raise an alarm. Signs that the baseline already knows are skipped. On the
+// first check, inconclusive signs are added to the baseline. After that, every new sign raises an alarm.
 //
 // Evaluate also compares current with the baseline's outline. Unless the page is defaced, current becomes the new
 // outline. If current is nil, only the signs are evaluated.

@@ -17,8 +17,8 @@ func isWellKnownDomain(u *url.URL) bool {
 	return slices.ContainsFunc(benignWords().Familiar, func(d string) bool { return strings.HasSuffix(host, "."+d) })
 }
 
-// isBenignHiddenLink reports whether r is a kind of hidden link that legitimate pages have. Such a link is suspicious
-// only if it is new on the page.
+// isBenignHiddenLink reports whether r, a URL that the page refers to, is a kind of hidden link that legitimate pages
+// have. Such a link is suspicious only if it is new on the page.
 func (r Ref) isBenignHiddenLink() bool {
 	// Bodies lists the suffixes with which the names of public bodies end.
 	isPublicBody := slices.ContainsFunc(benignWords().Bodies, func(ending string) bool {
@@ -63,7 +63,7 @@ func isDropdown(n *html.Node) bool {
 	if n.Parent == nil || n.Parent.DataAtom == atom.Body {
 		return false
 	}
-	// Look through a wrapping div to its child.
+	// If n is a div, the list may be wrapped in it. Take its first child element that is not a div.
 	list := n
 	for c := range n.ChildNodes() {
 		if list.DataAtom == atom.Div && c.Type == html.ElementNode {
@@ -74,11 +74,13 @@ func isDropdown(n *html.Node) bool {
 	if list.DataAtom != atom.Ul && list.DataAtom != atom.Ol && list.DataAtom != atom.Dd {
 		return false
 	}
-	// The label is all the text that precedes n in its parent.
+	// The label is all the text that precedes n in its parent. With siblingLimit or more preceding nodes, n is not a
+	// dropdown.
 	const siblingLimit = 8
 	label, siblings := "", 0
 	for c := n.PrevSibling; c != nil && siblings < siblingLimit; c = c.PrevSibling {
 		siblings++
+		// textOf returns only the text of a node's descendants, so the content of a text node is added separately.
 		label += textOf(c)
 		if c.Type == html.TextNode {
 			label += Clip(collapseSpaces(c.Data))
@@ -87,7 +89,7 @@ func isDropdown(n *html.Node) bool {
 	return siblings < siblingLimit && label != "" && len(label) <= labelMax
 }
 
-// hiddenBlock is a hidden element. It contains the references Page.Refs[first:last].
+// hiddenBlock is a hidden element. It contains the references Page.Refs[first:end].
 type hiddenBlock struct {
 	id         string
 	widget     bool

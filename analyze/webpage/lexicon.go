@@ -16,9 +16,13 @@ import (
 // Lexicon holds the phrases and script patterns that indicate a compromised page. Use Builtin and With to get the
 // normalized form that matching requires.
 //
-// Boasts are phrases that intruders write on a defaced page, and Spam lists the things that they advertise. Doubtful
-// lists the ambiguous entries of Boasts and Spam, which legitimate pages use too. Reporting lists words which show that
-// a line is a news report about such attacks, and not an attack. Trusted lists domains that any website may refer to.
+// Boasts lists phrases that intruders write on a defaced page. Spam lists the things that intruders advertise on it.
+//
+// The next three lists prevent false positives. Doubtful repeats those entries of Boasts and Spam that legitimate pages
+// use too. Reporting lists words that are typical of news reports about such attacks. Trusted lists domains that any
+// website may refer to.
+//
+// Code lists the patterns of harmful scripts.
 type Lexicon struct {
 	Boasts    []string  `json:"boasts,omitempty"`
 	Spam      []string  `json:"spam,omitempty"`
@@ -28,8 +32,9 @@ type Lexicon struct {
 	Code      []Pattern `json:"code,omitempty"`
 }
 
-// Pattern describes a harmful script. One of Any must occur in the script and, if Near is set, one of Near close to it.
-// Sure means that a match is conclusive. Why and WhyZH give the reason in English and Chinese.
+// Pattern describes a harmful script. One of the strings in Any must occur in the script. If Near is set, one of its
+// strings must also occur within 300 bytes of that match. Sure means that a match is conclusive. Why and WhyZH give the
+// reason in English and Chinese.
 type Pattern struct {
 	Kind  Kind     `json:"kind"`
 	Sure  bool     `json:"sure,omitempty"`
@@ -112,6 +117,7 @@ func normalizeText(s string) string {
 	const digits, letters = "013457", "oieast"
 	var out strings.Builder
 	inWord, endsWithSpace := false, false
+	// NFKC folds full-width forms. The appended space ends the last word.
 	for _, r := range norm.NFKC.String(s) + " " {
 		if unicode.Is(unicode.Cf, r) {
 			continue // an invisible format character, such as a zero-width space

@@ -57,7 +57,8 @@ type Page struct {
 	Meta   []string // keywords and description
 	Lines  []string // visible text, one line per block; table cells are separated by tabs
 	Unseen []string // hidden text
-	// the page's structure: a sorted set with one hash per element, of its own and its parent's tag and class
+	// Shape describes the page's structure as a sorted set of hashes. Each element contributes one hash, which covers
+	// the tag and class of the element and of its parent.
 	Shape  []uint32
 	Refs   []Ref
 	Code   []string // scripts and handlers
@@ -89,7 +90,7 @@ func ParseRendered(pageURL *url.URL, source string) (*Page, error) {
 	return parse(pageURL, source, true /* rendered */, pageBudget())
 }
 
-// parse builds the DOM tree and extracts a Page from it. b limits the CPU time and memory that it may use.
+// parse builds the DOM tree and extracts a Page from it. limits bounds the CPU time and memory that it may use.
 func parse(pageURL *url.URL, source string, rendered bool, limits budget) (*Page, error) {
 	if !isWithinTreeLimits(source) {
 		return nil, errTooComplex
@@ -133,7 +134,7 @@ func isWithinTreeLimits(source string) bool {
 	tags, unclosed, reopenedElements := 0, 0, 0
 	for tags <= tagsMax && reopenedElements <= elementsMax {
 		kind := tokens.Next()
-		tokens.NextIsNotRawText() // inside SVG, no element holds raw text
+		tokens.NextIsNotRawText() // never skip content as raw text, because inside SVG even <script> may hold tags
 		switch raw := tokens.Raw(); kind {
 		case html.ErrorToken:
 			return true // the end of the source
@@ -141,7 +142,8 @@ func isWithinTreeLimits(source string) bool {
 			// Text does not count as a tag.
 		default:
 			tags++
-			// Each tag may reopen all unclosed formatting elements, but at most three identical ones.
+			// Each tag may make the parser reopen all unclosed formatting elements. HTML limits this to three copies of
+			// each distinct start tag.
 			reopenedElements += min(unclosed, 3*len(distinctStartTags))
 			name, _ := tokens.TagName()
 			if !strings.Contains(formattingTags, " "+string(name)+" ") {
@@ -165,8 +167,8 @@ type extractor struct {
 	*Page
 	base  *url.URL
 	meter *meteredReader
-	// appearance returns the method by which an element is hidden, such as tinyText. It returns covering if the element
-	// covers the window, and "" for an ordinary element.
+	// appearance returns the method by which an element is hidden, such as the constant tinyText. It returns the
+	// constant covering if the element covers the window, and "" for an ordinary element.
 	appearance     func(*html.Node) string
 	line           strings.Builder
 	hiddenBlocks   []hiddenBlock
@@ -246,6 +248,7 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 		inherited.inCell = true
 		e.walkChildren(n, inherited)
 		e.line.WriteByte('\t')
+	// Inline elements continue the current line. The elements of the default case are blocks, which start a new line.
 	case atom.A, atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font, atom.Small, atom.Code, atom.Time,
 		atom.Sup, atom.Sub, atom.Abbr, atom.Bdi:
 		e.walkChildren(n, inherited)
@@ -262,7 +265,7 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 }
 
 // recordHiddenBlock records a hidden element after its children were walked, so that markCollapsed can later decide
-// whether a user can expand it. The element's references are those in Refs from index first on.
+// whether a user can expand it. The element's references are Refs[firstRef:].
 func (e *extractor) recordHiddenBlock(n *html.Node, firstRef int) {
 	if firstRef < len(e.Refs) {
 		e.hiddenBlocks = append(e.hiddenBlocks, hiddenBlock{
@@ -306,8 +309,8 @@ func (e *extractor) collectReferences(n *html.Node, hidden string) {
 	}
 	switch n.DataAtom {
 	case atom.A, atom.Area:
-		// A link with at most two attributes also counts as hidden if its only child is a hidden element without a
-		// class.
+		// A link can also be hidden by hiding its content. This is recognized only in the simple case of a link with at
+		// most two attributes, whose only child is an element without a class.
 		child := n.FirstChild
 		wrapsOneElement := child != nil && child == n.LastChild && child.Type == html.ElementNode
 		isPlainLink := len(n.Attr) <= 2
@@ -335,6 +338,7 @@ func (e *extractor) collectReferences(n *html.Node, hidden string) {
 		}
 	case atom.Meta:
 		content := attr(n, "content")
+		// The content of a refresh has the form "5; url=address".
 		if _, to, ok := strings.Cut(content, "="); ok && strings.EqualFold(attr(n, "http-equiv"), "refresh") {
 			add(Redirect, strings.Trim(to, `'" `), "")
 		} else if containsAny(strings.ToLower(attr(n, "name")), "keywords", "description") {

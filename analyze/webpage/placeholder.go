@@ -14,11 +14,13 @@ import (
 
 // benignLists holds the word lists of ordinary.yaml, which identify harmless content.
 //
-// Three lists identify a notice that replaces a page. A notice must contain a word of Closed, such as "maintenance".
-// The rest of it must consist of words of Notice. It must not contain a word of Taunts, which are typical of attackers.
+// Three lists identify a notice that replaces a page. Closed lists words that announce a closure, such as
+// "maintenance", and a notice must contain one of them. Notice lists the other words that are usual in notices, of
+// which the rest must mostly consist. Taunts lists words that are typical of attackers, and a notice must contain none
+// of them.
 //
 // Familiar lists well-known domains. Widgets are names of elements that are shown on demand. Adverts are words of
-// advertising links. Bodies are the endings of the names of public bodies.
+// advertising links. Bodies are the endings of the names of public bodies, such as government agencies.
 type benignLists struct {
 	Closed   []string `json:"closed"`
 	Notice   []string `json:"notice"`
@@ -44,12 +46,15 @@ var benignWords = sync.OnceValue(func() (o benignLists) {
 // "maintenance" too, so every clause must be typical of notices, and the page must have no new external references.
 func (b *Baseline) DetectPlaceholder(lexicon Lexicon, home *url.URL, p *Page) (notice string, ok bool) {
 	const lettersMax = 500
+	// An outline holds a page's title and lines. If the baseline has one, p can be a placeholder only if it replaces
+	// that page, as opposed to being an edited version.
 	current, previous := p.Outline(), b.Outline
 	if previous == nil {
 		previous = &Outline{}
 	} else if _, isReplaced := detectReplacement(previous, current); !isReplaced {
 		return "", false
 	}
+	// Only the new text is examined. Missing returns the lines of its first argument that are not in the second.
 	newLines := slices.Concat(Missing([]string{current.Title}, []string{previous.Title}),
 		Missing(current.Lines, previous.Lines))
 	text := strings.ToLower(strings.Join(newLines, "\n"))
@@ -66,9 +71,10 @@ func (b *Baseline) DetectPlaceholder(lexicon Lexicon, home *url.URL, p *Page) (n
 		}
 	}
 	for _, sign := range lexicon.Signs(home, p) {
-		// Signs are indications that a page is compromised, and b.Marks holds the keys of those that the baseline
-		// already had. A new sign rules out a placeholder, with two exceptions. A notice may cover the window. It may
-		// also load a script of a kind that is common on legitimate pages, such as a library or a visit counter.
+		// Signs are indications that a page is compromised, and b.Marks holds the keys of the signs that the baseline
+		// already had. A new sign rules out a placeholder, with two exceptions. One is an element that covers the whole
+		// page (coverReason), as notices often do. The other is a new script (Injected) whose weight is at most Common,
+		// such as a library or a page view counter.
 		isCommonScript := sign.Kind == Injected && sign.Weight <= Common
 		isKnown := slices.Contains(b.Marks, sign.Key())
 		if !isKnown && sign.Why != coverReason && !isCommonScript {
@@ -82,6 +88,7 @@ func (b *Baseline) DetectPlaceholder(lexicon Lexicon, home *url.URL, p *Page) (n
 		if !lexicon.IsThirdParty(home, ref.URL) || isOldLink || isWellKnownDomain(ref.URL) || ref.Use == Style {
 			continue
 		}
+		// The baseline knows a third-party host if it has accepted a sign of kind Injected for it.
 		isKnownHost := slices.Contains(b.Marks, Sign{Kind: Injected, Subject: ref.URL.Host}.Key())
 		if !isKnownHost {
 			return "", false
@@ -125,8 +132,9 @@ func (l benignLists) isNoticeClause(clause, previousText, siteName string) bool 
 			}
 		}
 	}
-	// Measure the text that no known word covers. A Chinese character counts as three letters. The clause passes if
-	// that text is at most three letters or less than half of the whole, and has no run of more than 15.
+	// Measure the text that no known word covers, with a Chinese character counting as three letters. The clause passes
+	// if two conditions hold. The unknown text has at most three letters, or is less than half of the clause. Also, no
+	// more than 15 unknown letters occur in a row.
 	totalWeight := 0
 	unknownWeight := 0
 	unknownRun := 0

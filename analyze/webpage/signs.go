@@ -30,12 +30,13 @@ type Weight int
 // Values of Weight, in order of increasing suspicion. Odd is unusual but may be legitimate, and Sure is certain
 // evidence of compromise.
 const (
-	Common Weight = iota // also found on legitimate pages
+	Common Weight = iota // also found on legitimate pages, so it matters only when it is new
 	Odd
 	Sure
 )
 
-// Sign is one indication that a page is compromised. Why and WhyZH give the reason in English and Chinese.
+// Sign is one indication that a page is compromised. Why and WhyZH give the reason in English and Chinese. Subject is
+// the domain, words or code concerned. It comes from the page, and so is untrusted.
 type Sign struct {
 	Kind    Kind   `json:"kind"`
 	Weight  Weight `json:"weight" doc:"0: matters only when it is new, 1: odd, 2: sure"`
@@ -60,7 +61,8 @@ func (s Sign) Key() string { return string(s.Kind) + " " + s.Subject }
 
 const coverReason = "something lies over the whole page"
 
-// Signs returns the signs that p shows without comparison to a baseline. home is the URL of its website.
+// Signs returns the signs that p shows without comparison to a baseline. home is the URL of its website. The lexicon
+// supplies the suspicious phrases, the patterns of harmful scripts, and the trusted domains.
 func (l Lexicon) Signs(home *url.URL, p *Page) []Sign {
 	signs := l.signsInText(p)
 	for _, ref := range p.Refs {
@@ -80,7 +82,7 @@ func (l Lexicon) Signs(home *url.URL, p *Page) []Sign {
 }
 
 func (l Lexicon) signsInText(p *Page) (signs []Sign) {
-	const maxSloganBytes = 200 // a longer line with one such phrase is ordinary prose
+	const maxSloganBytes = 200 // a line of this length or more with only one intruder's phrase is ordinary prose
 	for _, section := range []struct {
 		lines        []string
 		kind         Kind
@@ -110,7 +112,8 @@ func (l Lexicon) signsInText(p *Page) (signs []Sign) {
 }
 
 // signInRef returns the sign of compromise that a reference shows, if any. Apart from harmful scripts and automatic
-// downloads, only references to other owners' domains count.
+// downloads, only references to other owners' domains count. r.Hidden names the method by which the reference is
+// hidden, and is empty if it is visible.
 func (l Lexicon) signInRef(home *url.URL, r Ref) (Sign, bool) {
 	host := r.URL.Host
 	if r.Use == Script {

@@ -14,8 +14,8 @@ import (
 )
 
 // Attribute is the name of an HTML attribute that the rendering browser adds to suspicious elements. Its value is one
-// of the constants below. The value covering means that the element covers the window, and the others name the method
-// by which it is hidden.
+// of the constants below. coversWindow means that the element covers the browser window. The others name the method by
+// which the element is hidden.
 const Attribute = "data-fengsui"
 
 const (
@@ -76,10 +76,11 @@ func parseStyleSheet(root *html.Node) styleSheet {
 		if n.DataAtom != atom.Style || n.FirstChild == nil || attr(n, "media") == "print" {
 			continue
 		}
+		// Split the CSS at closing braces. depth counts the blocks, such as @media, that are open before each piece.
 		depth := 0
 		for rule := range strings.SplitSeq(stripCSSComments(n.FirstChild.Data), "}") {
 			openingBraces := strings.Count(rule, "{")
-			if depth == 0 && openingBraces == 1 { // not within @media
+			if depth == 0 && openingBraces == 1 { // Only a plain top-level rule counts. A piece with more braces begins a block such as @media.
 				sheet.add(rule)
 			}
 			depth = max(0, depth+openingBraces-1)
@@ -88,6 +89,8 @@ func parseStyleSheet(root *html.Node) styleSheet {
 	return sheet
 }
 
+// add stores a rule of the form "selectors { declarations". It skips selectors that have a descendant or child
+// combinator, a pseudo-class or an attribute test.
 func (ss styleSheet) add(rule string) {
 	const maxSelectors, maxSelectorsPerRule = 5000, 8
 	selectors, declarations, _ := strings.Cut(rule, "{")
@@ -110,6 +113,7 @@ func (ss styleSheet) appearance(n *html.Node) string {
 		return notDisplayed
 	}
 	s := style{}
+	// These elements show nothing outside their own box, and take their size from the width and height attributes.
 	clipsContent := slices.Contains([]atom.Atom{atom.Iframe, atom.Marquee, atom.Embed, atom.Object, atom.Img},
 		n.DataAtom)
 	if clipsContent {
@@ -131,6 +135,7 @@ func (ss styleSheet) appearance(n *html.Node) string {
 	fullSize := containsAny(s["width"], "100%", "100vw") && containsAny(s["height"], "100%", "100vh")
 	fullWindow := s["inset"] == "0" || fullSize
 	clipped := clipsContent || s["overflow"] == "hidden"
+	// An element with vertical padding is visible even if its height is zero.
 	hasVerticalPadding := s["padding-bottom"] != "" || s["padding-top"] != ""
 	zeroFontShorthand := strings.HasPrefix(s["font"], "0/") || strings.HasPrefix(s["font"], "0px")
 	// The limits below are in pixels, except for opacity and z-index.
