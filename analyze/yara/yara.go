@@ -87,13 +87,14 @@ func (in *inspector) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.
 func (in *inspector) FlowEnd(*flow.Flow) {}
 
 // Transaction implements engine.Inspector. It scans the files that were sent in one direction of a transaction, once
-// that direction is complete. It is called only once for a complete direction.
+// that direction is complete. The caller reports a complete direction only once, so its files are not scanned again.
 func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	c, ok := tx.(proto.FileCarrier)
 	if !ok {
 		return
 	}
-	// A pseudo packet, which was not seen on the wire, triggers the scan even if the direction is incomplete.
+	// A pseudo packet is a synthetic packet that marks the end of the flow. No more data will follow, so the files are
+	// scanned even if the direction is incomplete.
 	readyToScan := tx.Complete(dir) || p.Pseudo
 	if !readyToScan {
 		return
@@ -158,8 +159,8 @@ func newAlert(p *packet.Packet, f *flow.Flow, tx proto.Transaction, scanned *fil
 	if len(m.Tags) > 0 {
 		a.Metadata["tags"] = m.Tags
 	}
-	// Record in the alert if only a part of the file was scanned, because its data was truncated (Cut) or it was not
-	// received completely.
+	// Note in the alert if only a part of the file was scanned. That is the case if its data was truncated (Cut), or if
+	// it was not received completely.
 	if scanned.Cut() || scanned.State != file.Closed {
 		a.Metadata["scanned"] = []string{fmt.Sprintf("the first %d bytes of %d", len(scanned.Data), scanned.Size)}
 	}
