@@ -20,7 +20,7 @@ func (l *Live) Set(entries map[netip.Prefix]Asset) {
 		t.assets = maps.Clone(l.File.assets)
 	}
 	maps.Copy(t.assets, entries)
-	t.index()
+	t.indexPrefixLengths()
 	l.merged.Store(t)
 }
 

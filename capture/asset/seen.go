@@ -49,12 +49,12 @@ func (s *Seen) Limit(addresses int) {
 func (s *Seen) First(a netip.Addr, at time.Time) time.Time {
 	now := at.UnixNano()
 	s.mu.RLock()
-	known := s.addresses[a]
+	entry := s.addresses[a]
 	// The last sighting is updated at most once an hour, so that most calls need only the read lock.
-	seenRecently := known != nil && now-known.last < int64(time.Hour)
+	seenRecently := entry != nil && now-entry.last < int64(time.Hour)
 	var first int64
-	if known != nil {
-		first = known.first
+	if entry != nil {
+		first = entry.first
 	}
 	s.mu.RUnlock()
 	if !seenRecently {
@@ -73,9 +73,9 @@ func (s *Seen) First(a netip.Addr, at time.Time) time.Time {
 func (s *Seen) record(a netip.Addr, now int64) int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if known := s.addresses[a]; known != nil {
-		known.last = max(known.last, now)
-		return known.first
+	if entry := s.addresses[a]; entry != nil {
+		entry.last = max(entry.last, now)
+		return entry.first
 	}
 	if len(s.addresses) >= s.limit && !s.evictStaleLocked(now) {
 		s.overflows++
@@ -91,8 +91,8 @@ func (s *Seen) evictStaleLocked(now int64) bool {
 		return false
 	}
 	s.lastSweep = time.Unix(0, now)
-	for a, known := range s.addresses {
-		if now-known.last > int64(staleAfter) {
+	for a, entry := range s.addresses {
+		if now-entry.last > int64(staleAfter) {
 			delete(s.addresses, a)
 		}
 	}
@@ -100,7 +100,7 @@ func (s *Seen) evictStaleLocked(now int64) bool {
 }
 
 // Stats returns the number of tracked addresses, and the number not recorded because the table was full.
-func (s *Seen) Stats() (known int, full uint64) {
+func (s *Seen) Stats() (known int, overflows uint64) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return len(s.addresses), s.overflows
@@ -114,10 +114,10 @@ func (s *Seen) Encode() []byte {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	b := binary.BigEndian.AppendUint64([]byte(seenMagic), uint64(s.startedAt))
-	for a, known := range s.addresses {
+	for a, entry := range s.addresses {
 		raw := a.As16()
-		b = binary.BigEndian.AppendUint64(append(b, raw[:]...), uint64(known.first))
-		b = binary.BigEndian.AppendUint64(b, uint64(known.last))
+		b = binary.BigEndian.AppendUint64(append(b, raw[:]...), uint64(entry.first))
+		b = binary.BigEndian.AppendUint64(b, uint64(entry.last))
 	}
 	return b
 }

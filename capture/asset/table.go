@@ -93,7 +93,7 @@ func Parse(file, text string) (*Table, error) {
 		if !network.IsValid() {
 			continue // a blank line or a comment
 		}
-		if _, again := t.assets[network]; again {
+		if _, duplicate := t.assets[network]; duplicate {
 			return nil, errorAt(0, "%s stands in a line before", network)
 		}
 		t.assets[network] = a
@@ -101,13 +101,13 @@ func Parse(file, text string) (*Table, error) {
 			return nil, errorAt(0, "more than %d lines", assetsMax)
 		}
 	}
-	t.index()
+	t.indexPrefixLengths()
 	return t, nil
 }
 
-func (t *Table) index() {
+func (t *Table) indexPrefixLengths() {
 	for p := range t.assets {
-		lengths := &t.prefixLengths[family(p.Addr())]
+		lengths := &t.prefixLengths[familyIndex(p.Addr())]
 		if !slices.Contains(*lengths, p.Bits()) {
 			*lengths = append(*lengths, p.Bits())
 		}
@@ -129,7 +129,7 @@ func parsePrefix(s string) netip.Prefix {
 	return p.Masked()
 }
 
-func family(a netip.Addr) int {
+func familyIndex(a netip.Addr) int {
 	if a.Is4() {
 		return 0
 	}
@@ -142,7 +142,7 @@ func (t *Table) Find(a netip.Addr) (Asset, bool) {
 		return Asset{}, false
 	}
 	a = a.Unmap()
-	for _, bits := range t.prefixLengths[family(a)] {
+	for _, bits := range t.prefixLengths[familyIndex(a)] {
 		p, err := a.Prefix(bits)
 		if err != nil {
 			break
@@ -155,17 +155,17 @@ func (t *Table) Find(a netip.Addr) (Asset, bool) {
 }
 
 // endpointFields names the fields of an event's source or destination.
-type endpointFields struct{ ip, name, unit, owner, seen event.Name }
+type endpointFields struct{ ip, name, unit, owner, firstSeen event.Name }
 
 func endpoints() [2]endpointFields {
 	return [2]endpointFields{
 		{
 			ip: event.SourceIP, name: event.SourceAsset,
-			unit: event.SourceUnit, owner: event.SourceOwner, seen: event.SourceFirstSeen,
+			unit: event.SourceUnit, owner: event.SourceOwner, firstSeen: event.SourceFirstSeen,
 		},
 		{
 			ip: event.DestinationIP, name: event.DestinationAsset,
-			unit: event.DestinationUnit, owner: event.DestinationOwner, seen: event.DestinationFirstSeen,
+			unit: event.DestinationUnit, owner: event.DestinationOwner, firstSeen: event.DestinationFirstSeen,
 		},
 	}
 }
@@ -190,7 +190,7 @@ func Tag(e *event.Event, d Directory, s *Seen) {
 		}
 		// First-seen times are tracked only for the site's own addresses: known assets and private addresses.
 		if s != nil && (known || a.IsPrivate()) {
-			e.At(endpoint.seen, s.First(a, e.When()))
+			e.At(endpoint.firstSeen, s.First(a, e.When()))
 		}
 	}
 }
