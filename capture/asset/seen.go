@@ -44,8 +44,9 @@ func (s *Seen) Limit(addresses int) {
 	s.limit = min(addresses, seenMax)
 }
 
-// First records a sighting of a, and returns the time it was first seen if it is new: first seen less than Young ago,
-// and after the learning period. Otherwise it returns the zero time.
+// First records a sighting of the address. If the address is new, First returns the time at which it was first seen.
+// Otherwise it returns the zero time. An address is new if it was first seen after the learning period, and less than
+// Young ago.
 func (s *Seen) First(a netip.Addr, at time.Time) time.Time {
 	now := at.UnixNano()
 	s.mu.RLock()
