@@ -45,8 +45,8 @@ func (b *Budget) Total() int64 { return b.total }
 func (b *Budget) Join() *Share {
 	b.workers.Add(1)
 	s := &Share{budget: b}
-	for i := range s.rings {
-		head := &s.rings[i]
+	for i := range s.accountsByClass {
+		head := &s.accountsByClass[i]
 		head.next = head
 		head.prev = head
 	}
@@ -116,8 +116,8 @@ type Share struct {
 	budget *Budget
 	held   int64
 	stats  Stats
-	// rings holds the sentinel of a circular list of accounts for each size class, oldest first.
-	rings [sizeClasses]Account
+	// accountsByClass holds the sentinel of a circular list of accounts for each size class, oldest first.
+	accountsByClass [sizeClasses]Account
 }
 
 // Leave returns the share to the budget, so that the shares of the other workers grow. It must be called once, after
@@ -193,7 +193,7 @@ func (a *Account) link(class uint8) {
 		return
 	}
 	a.class = class
-	head := &a.share.rings[class]
+	head := &a.share.accountsByClass[class]
 	a.prev = head.prev
 	a.next = head
 	a.prev.next = a
@@ -219,7 +219,7 @@ func (s *Share) EnforceLimit() {
 	limit := s.limit()
 	// Free memory down to seven eighths of the limit, starting with the largest accounts.
 	for s.held > limit-limit/8 {
-		a := s.largestAccount()
+		a := s.oldestLargeAccount()
 		if a == nil {
 			return
 		}
@@ -233,9 +233,9 @@ func (s *Share) EnforceLimit() {
 	}
 }
 
-func (s *Share) largestAccount() *Account {
-	for i := len(s.rings) - 1; i > 0; i-- {
-		if head := &s.rings[i]; head.next != head {
+func (s *Share) oldestLargeAccount() *Account {
+	for i := len(s.accountsByClass) - 1; i > 0; i-- {
+		if head := &s.accountsByClass[i]; head.next != head {
 			return head.next
 		}
 	}

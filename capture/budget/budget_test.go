@@ -59,7 +59,7 @@ func TestCloseGivesBack(t *testing.T) {
 	a.Take(Streams, 5)
 	a.Close()
 	a.Take(Streams, 5) // closed: notes nothing
-	if st := s.Stats(); st.Total() != 70 || st.Held[Streams] != 0 || s.largestAccount() != &b.Account {
+	if st := s.Stats(); st.Total() != 70 || st.Held[Streams] != 0 || s.oldestLargeAccount() != &b.Account {
 		t.Fatalf("counters %+v", st)
 	}
 	var none *Account
