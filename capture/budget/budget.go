@@ -116,7 +116,9 @@ type Share struct {
 	budget *Budget
 	held   int64
 	stats  Stats
-	// accountsByClass holds the sentinel of a circular list of accounts for each size class, oldest first.
+	// accountsByClass holds a circular list of accounts, called a ring, for each size class. Each array element is the
+	// sentinel of its ring, and the account that entered the class first follows it. The rings let EnforceLimit find a
+	// large account without sorting.
 	accountsByClass [sizeClasses]Account
 }
 
@@ -188,6 +190,7 @@ func (a *Account) Close() {
 	*a = Account{}
 }
 
+// link appends the account to the ring of a size class. Empty accounts (class 0) are in no ring.
 func (a *Account) link(class uint8) {
 	if class == 0 {
 		return
@@ -228,11 +231,12 @@ func (s *Share) EnforceLimit() {
 		s.stats.Times++
 		s.stats.Bytes += uint64(max(before-s.held, 0))
 		if s.held >= before {
-			a.unlink() // it freed nothing, so skip it until its size changes
+			a.unlink() // it freed nothing, so skip it until its size next changes
 		}
 	}
 }
 
+// oldestLargeAccount returns the oldest account of the highest size class that has any, or nil.
 func (s *Share) oldestLargeAccount() *Account {
 	for i := len(s.accountsByClass) - 1; i > 0; i-- {
 		if head := &s.accountsByClass[i]; head.next != head {
