@@ -267,14 +267,14 @@ func appendOptions(b, raw []byte) []byte {
 
 // appendGrouped appends the answers' data grouped by type. Types are ordered by their first answer.
 func appendGrouped(b []byte, list []dns.Record) []byte {
-	open := false
+	objectOpened := false
 	for i := range list {
 		if key, ok := dataKey(&list[i]); !ok || key == "opt" || typeSeenBefore(list, i) {
 			continue
 		}
-		if !open {
+		if !objectOpened {
 			b = append(appendKey(b, "grouped"), '{')
-			open = true
+			objectOpened = true
 		}
 		b = append(appendKey(b, dns.TypeName(list[i].Type)), '[')
 		for j := i; j < len(list); j++ {
@@ -292,7 +292,7 @@ func appendGrouped(b []byte, list []dns.Record) []byte {
 		}
 		b = append(b, ']')
 	}
-	if open {
+	if objectOpened {
 		b = append(b, '}')
 	}
 	return b

@@ -42,7 +42,7 @@ func (l *Logger) writeFlow(f *flow.Flow) {
 	b = strconv.AppendInt(b, f.Last.Unix()-f.First.Unix(), 10)
 	b = appendString(b, "state", f.State.String())
 	b = appendString(b, "reason", endReasonName(f.End))
-	_, alerted := l.alerted[f.ID]
+	_, alerted := l.alertedFlows[f.ID]
 	b = appendBool(b, "alerted", alerted)
 	if f.TxCount > 0 {
 		b = appendUint(b, "tx_cnt", f.TxCount)

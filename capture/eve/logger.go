@@ -48,17 +48,17 @@ type Logger struct {
 	timestamps timeFormatter
 	headers    [headerCacheSize]flowHeader
 	alerts     []Alert
-	ready      []completedTx // transactions to write with the current packet
-	// ended holds the transactions that FlowEnd must skip. They have been written already, but the pipeline may still
+	queuedTxs  []completedTx // transactions to write with the current packet
+	// skipAtFlowEnd holds the transactions that FlowEnd must skip. They have been written already, but the pipeline may still
 	// list them when the flow ends.
-	ended   []proto.Transaction
-	alerted map[uint64]struct{} // IDs of flows that raised an alert
+	skipAtFlowEnd []proto.Transaction
+	alertedFlows  map[uint64]struct{} // IDs of flows that raised an alert
 	// transactions that queueCompleted has written before their inspection finished
 	writtenEarly map[proto.Transaction]struct{}
 	nester       nester
 
 	// These flags cache the selected event types.
-	logAlerts, logFlows, logFiles, logAnomalies, logDecode bool
+	logAlerts, logFlows, logFiles, logAnomalies, logPacketAnomalies bool
 }
 
 // completedTx is a transaction to be written with the packet that completed it.
@@ -79,14 +79,14 @@ func NewLogger(cfg Config, out *Output) *Logger {
 		cfg:          cfg,
 		out:          out,
 		buf:          make([]byte, 0, bufferBytes+headroomBytes),
-		alerted:      map[uint64]struct{}{},
+		alertedFlows: map[uint64]struct{}{},
 		writtenEarly: map[proto.Transaction]struct{}{},
 	}
 	l.logAlerts = cfg.Types.Has("alert")
 	l.logFlows = cfg.Types.Has("flow")
 	l.logFiles = cfg.Types.Has("fileinfo")
 	l.logAnomalies = cfg.Types.Has("anomaly")
-	l.logDecode = cfg.Types.Has("decode")
+	l.logPacketAnomalies = cfg.Types.Has("decode")
 	return l
 }
 
@@ -123,26 +123,26 @@ func (l *Logger) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction,
 	if len(l.writtenEarly) > 0 {
 		if _, ok := l.writtenEarly[tx]; ok {
 			delete(l.writtenEarly, tx)
-			l.ended = append(l.ended, tx)
+			l.skipAtFlowEnd = append(l.skipAtFlowEnd, tx)
 			return
 		}
 	}
-	l.ready = append(l.ready, completedTx{tx: tx, dir: dir})
+	l.queuedTxs = append(l.queuedTxs, completedTx{tx: tx, dir: dir})
 }
 
 const (
-	// liveMax limits the work of queueCompleted on each packet. It skips a flow that has more open transactions than
+	// openTxsMax limits the work of queueCompleted on each packet. It skips a flow that has more open transactions than
 	// this.
-	liveMax = 16
-	// earlyMax limits the size of Logger.writtenEarly. Beyond it, transactions are written only after inspection.
-	earlyMax = 1 << 16
+	openTxsMax = 16
+	// writtenEarlyMax limits the size of Logger.writtenEarly. Beyond it, transactions are written only after inspection.
+	writtenEarlyMax = 1 << 16
 )
 
 // queueCompleted queues the transactions that are complete in both directions but not yet fully inspected. A response
 // is parsed when its receiver acknowledges it, but is inspected on the sender's next packet, which may come much later.
 func (l *Logger) queueCompleted(f *flow.Flow, dir flow.Direction) {
 	list := pipeline.Transactions(f)
-	if len(list) == 0 || len(list) > liveMax || len(l.writtenEarly) >= earlyMax {
+	if len(list) == 0 || len(list) > openTxsMax || len(l.writtenEarly) >= writtenEarlyMax {
 		return
 	}
 	for _, tx := range list {
@@ -153,7 +153,7 @@ func (l *Logger) queueCompleted(f *flow.Flow, dir flow.Direction) {
 		}
 		if _, ok := l.writtenEarly[tx]; !ok {
 			l.writtenEarly[tx] = struct{}{}
-			l.ready = append(l.ready, completedTx{tx: tx, dir: dir})
+			l.queuedTxs = append(l.queuedTxs, completedTx{tx: tx, dir: dir})
 		}
 	}
 }
@@ -182,31 +182,31 @@ func (l *Logger) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 		}
 		clear(l.alerts)
 		l.alerts = l.alerts[:0]
-		if f != nil && len(l.alerted) < alertedMax {
-			l.alerted[f.ID] = struct{}{}
+		if f != nil && len(l.alertedFlows) < alertedMax {
+			l.alertedFlows[f.ID] = struct{}{}
 		}
 	}
 	if f != nil && !p.Pseudo {
 		l.queueCompleted(f, dir)
 	}
-	if len(l.ready) > 0 {
-		for i := range l.ready {
-			completed := &l.ready[i]
+	if len(l.queuedTxs) > 0 {
+		for i := range l.queuedTxs {
+			completed := &l.queuedTxs[i]
 			l.writeTx(p, f, completed.dir, completed.tx)
 			if p.Pseudo {
-				l.ended = append(l.ended, completed.tx)
+				l.skipAtFlowEnd = append(l.skipAtFlowEnd, completed.tx)
 			}
 		}
-		clear(l.ready)
-		l.ready = l.ready[:0]
+		clear(l.queuedTxs)
+		l.queuedTxs = l.queuedTxs[:0]
 	}
 	// The pipeline generates pseudo-packets just before a flow ends, so FlowEnd may follow one and needs l.ended. After
 	// a real packet, the pipeline releases the finished transactions, so the list can be cleared.
 	if !p.Pseudo {
-		clear(l.ended)
-		l.ended = l.ended[:0]
+		clear(l.skipAtFlowEnd)
+		l.skipAtFlowEnd = l.skipAtFlowEnd[:0]
 	}
-	if l.logDecode && !p.Pseudo && hasAnomalies(p) {
+	if l.logPacketAnomalies && !p.Pseudo && hasAnomalies(p) {
 		l.writeDecode(p, f, dir)
 	}
 }
@@ -220,7 +220,7 @@ func hasAnomalies(p *packet.Packet) bool {
 func (l *Logger) FlowEnd(f *flow.Flow) {
 	p := packet.Packet{Time: f.Last, Pseudo: true, Kind: f.Kind, Proto: f.Proto}
 	for _, tx := range pipeline.Transactions(f) {
-		if slices.Contains(l.ended, tx) {
+		if slices.Contains(l.skipAtFlowEnd, tx) {
 			continue
 		}
 		if _, ok := l.writtenEarly[tx]; ok {
@@ -233,10 +233,10 @@ func (l *Logger) FlowEnd(f *flow.Flow) {
 		}
 		l.writeTx(&p, f, dir, tx)
 	}
-	clear(l.ended)
-	l.ended = l.ended[:0]
+	clear(l.skipAtFlowEnd)
+	l.skipAtFlowEnd = l.skipAtFlowEnd[:0]
 	if l.logFlows {
 		l.writeFlow(f)
 	}
-	delete(l.alerted, f.ID)
+	delete(l.alertedFlows, f.ID)
 }

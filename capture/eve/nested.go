@@ -24,9 +24,9 @@ type cachedPath struct {
 
 // entry is one value, or one list, and the path it is written under.
 type entry struct {
-	path string
-	list []event.Field
-	done bool
+	path   string
+	values []event.Field
+	skip   bool
 }
 
 // path returns the EVE path of a field in a protocol's records, or "" if the field is omitted.
@@ -34,16 +34,16 @@ func (n *nester) path(f *event.Field, protocol, eventType string) string {
 	if !f.Name().Known() {
 		return defaultPath(n.ev.NameOf(f), protocol, eventType)
 	}
-	list := n.paths[eventType]
-	if list == nil {
+	cache := n.paths[eventType]
+	if cache == nil {
 		if n.paths == nil {
 			n.paths = map[string][]cachedPath{}
 		}
 		// event.Names returns the number of known field names.
-		list = make([]cachedPath, event.Names())
-		n.paths[eventType] = list
+		cache = make([]cachedPath, event.Names())
+		n.paths[eventType] = cache
 	}
-	cached := &list[f.Name()]
+	cached := &cache[f.Name()]
 	if !cached.resolved {
 		name := f.Name().String()
 		var ok bool
@@ -69,7 +69,7 @@ func (l *Logger) appendNested(b []byte, tx proto.Transaction) []byte {
 		// The values of a list are consecutive fields. End returns the index after the last of them.
 		end := n.ev.End(i)
 		if path := n.path(&fields[i], tx.Protocol(), eventType); path != "" {
-			n.entries = append(n.entries, entry{path: path, list: fields[i:end]})
+			n.entries = append(n.entries, entry{path: path, values: fields[i:end]})
 		}
 		i = end
 	}
@@ -77,14 +77,14 @@ func (l *Logger) appendNested(b []byte, tx proto.Transaction) []byte {
 	// The first pass skips them by marking them done, and the second pass writes only them.
 	b = beginObject(b, eventType)
 	for i := range n.entries {
-		n.entries[i].done = strings.HasPrefix(n.entries[i].path, "/")
+		n.entries[i].skip = strings.HasPrefix(n.entries[i].path, "/")
 	}
 	b = append(n.appendMembers(b, n.entries, 0), '}')
 	hasSiblings := false
 	for i := range n.entries {
 		e := &n.entries[i]
-		e.done = !strings.HasPrefix(e.path, "/")
-		hasSiblings = hasSiblings || !e.done
+		e.skip = !strings.HasPrefix(e.path, "/")
+		hasSiblings = hasSiblings || !e.skip
 	}
 	if hasSiblings {
 		b = n.appendMembers(b, n.entries, len("/"))
@@ -124,10 +124,10 @@ func hasDottedPrefix(name, prefix string) bool {
 
 // appendMembers appends the entries that are not yet done, using their paths from offset on. Entries that share the
 // next path component become one object.
-func (n *nester) appendMembers(b []byte, list []entry, offset int) []byte {
-	for i := range list {
-		if e := &list[i]; !e.done {
-			b = n.appendMember(b, list[i:], e, offset)
+func (n *nester) appendMembers(b []byte, entries []entry, offset int) []byte {
+	for i := range entries {
+		if e := &entries[i]; !e.skip {
+			b = n.appendMember(b, entries[i:], e, offset)
 		}
 	}
 	return b
@@ -135,30 +135,30 @@ func (n *nester) appendMembers(b []byte, list []entry, offset int) []byte {
 
 // appendMember appends e and the entries of list that share its path component at offset. A component that ends in "!"
 // writes only the first value of a list, and one that ends in "[]" combines parallel lists into a list of objects.
-func (n *nester) appendMember(b []byte, list []entry, e *entry, offset int) []byte {
-	head, _, nested := strings.Cut(e.path[offset:], ".")
+func (n *nester) appendMember(b []byte, entries []entry, e *entry, offset int) []byte {
+	component, _, nested := strings.Cut(e.path[offset:], ".")
 	if !nested {
-		e.done = true
-		if key, firstOnly := strings.CutSuffix(head, "!"); firstOnly {
-			return n.appendValue(appendKey(b, key), &e.list[0])
+		e.skip = true
+		if key, firstOnly := strings.CutSuffix(component, "!"); firstOnly {
+			return n.appendValue(appendKey(b, key), &e.values[0])
 		}
-		return n.appendValues(appendKey(b, head), e.list)
+		return n.appendValues(appendKey(b, component), e.values)
 	}
-	prefix := e.path[:offset+len(head)+1]
-	if key, rows := strings.CutSuffix(head, "[]"); rows {
-		return n.appendRows(appendKey(b, key), list, prefix)
+	prefix := e.path[:offset+len(component)+1]
+	if key, isRows := strings.CutSuffix(component, "[]"); isRows {
+		return n.appendRows(appendKey(b, key), entries, prefix)
 	}
-	b = beginObject(b, head)
-	for i := range list {
-		if x := &list[i]; !x.done && strings.HasPrefix(x.path, prefix) {
-			b = n.appendMember(b, list[i:], x, len(prefix))
+	b = beginObject(b, component)
+	for i := range entries {
+		if other := &entries[i]; !other.skip && strings.HasPrefix(other.path, prefix) {
+			b = n.appendMember(b, entries[i:], other, len(prefix))
 		}
 	}
 	return append(b, '}')
 }
 
 // appendRows appends parallel lists of equal length as a list of objects.
-func (n *nester) appendRows(b []byte, list []entry, prefix string) []byte {
+func (n *nester) appendRows(b []byte, entries []entry, prefix string) []byte {
 	b = append(b, '[')
 	for row := 0; ; row++ {
 		rowStart := len(b)
@@ -167,14 +167,14 @@ func (n *nester) appendRows(b []byte, list []entry, prefix string) []byte {
 		}
 		b = append(b, '{')
 		hasValues := false
-		for i := range list {
-			x := &list[i]
-			if !strings.HasPrefix(x.path, prefix) {
+		for i := range entries {
+			column := &entries[i]
+			if !strings.HasPrefix(column.path, prefix) {
 				continue
 			}
-			x.done = true
-			if row < len(x.list) {
-				b = n.appendValue(appendKey(b, x.path[len(prefix):]), &x.list[row])
+			column.skip = true
+			if row < len(column.values) {
+				b = n.appendValue(appendKey(b, column.path[len(prefix):]), &column.values[row])
 				hasValues = true
 			}
 		}
@@ -187,16 +187,16 @@ func (n *nester) appendRows(b []byte, list []entry, prefix string) []byte {
 }
 
 // appendValues appends a single value, or a list as a JSON array.
-func (n *nester) appendValues(b []byte, list []event.Field) []byte {
-	if !list[0].InList() {
-		return n.appendValue(b, &list[0])
+func (n *nester) appendValues(b []byte, values []event.Field) []byte {
+	if !values[0].InList() {
+		return n.appendValue(b, &values[0])
 	}
 	b = append(b, '[')
-	for i := range list {
+	for i := range values {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = n.appendValue(b, &list[i])
+		b = n.appendValue(b, &values[i])
 	}
 	return append(b, ']')
 }

@@ -26,17 +26,17 @@ func typeName(tx proto.Transaction) string {
 func (l *Logger) writeTx(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	kind := typeName(tx)
 	if l.cfg.Types.Has(kind) && shouldLog(tx) {
-		at := len(l.buf)
+		recordStart := len(l.buf)
 		b := l.beginRecord(p, f, recordDirection(kind, dir, tx), kind)
 		switch kind {
 		case "http", "smtp", "smb":
 			b = appendUint(b, "tx_id", tx.ID())
 		}
-		if object := l.appendTransaction(b, tx); len(object) > len(b) {
-			l.buf = object
+		if withTx := l.appendTransaction(b, tx); len(withTx) > len(b) {
+			l.buf = withTx
 			l.endRecord()
 		} else { // the exchange is empty, so drop the record
-			l.buf = l.buf[:at]
+			l.buf = l.buf[:recordStart]
 		}
 	}
 	if l.logAnomalies {
@@ -145,11 +145,11 @@ func (l *Logger) appendFiles(b []byte, tx proto.Transaction) []byte {
 	if !ok {
 		return b
 	}
-	n := 0
+	fileCount := 0
 	for _, d := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		for _, carried := range c.Files(d) {
-			n++
-			if n == 1 {
+			fileCount++
+			if fileCount == 1 {
 				b = append(b, `,"files":[`...)
 			} else {
 				b = append(b, ',')
@@ -157,7 +157,7 @@ func (l *Logger) appendFiles(b []byte, tx proto.Transaction) []byte {
 			b = append(appendFileMembers(append(b, '{'), tx, carried), '}')
 		}
 	}
-	if n > 0 {
+	if fileCount > 0 {
 		b = append(b, ']')
 	}
 	return b
