@@ -137,6 +137,7 @@ func appendRecords(b []byte, key string, list []dns.Record) []byte {
 		}
 	}
 	if written == 0 {
+		// All records were left out, so remove the key and the opening bracket again.
 		return b[:start]
 	}
 	return append(b, ']')
@@ -298,6 +299,7 @@ func appendGrouped(b []byte, list []dns.Record) []byte {
 	return b
 }
 
+// typeSeenBefore reports whether an earlier record has the same type as list[i].
 func typeSeenBefore(list []dns.Record, i int) bool {
 	for j := range i {
 		if list[j].Type == list[i].Type {

@@ -10,6 +10,7 @@ import (
 
 // writeFlow writes a finished flow.
 func (l *Logger) writeFlow(f *flow.Flow) {
+	// h holds the JSON text of the flow's endpoints and its Community ID.
 	h := l.cachedHeader(f)
 	b := append(l.buf, `{"timestamp":"`...)
 	b = l.timestamps.append(b, f.Last)
@@ -57,7 +58,8 @@ func (l *Logger) writeFlow(f *flow.Flow) {
 	l.endRecord()
 }
 
-// appendAppProto appends the application protocol. It writes "failed" only if the flow had payload.
+// appendAppProto appends the application protocol, unless it is still unknown. If detection failed, the value "failed"
+// is written only if the flow had payload.
 func appendAppProto(b []byte, f *flow.Flow) []byte {
 	if f.App == flow.AppUnknown {
 		return b

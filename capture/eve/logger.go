@@ -23,7 +23,7 @@ type Config struct {
 	Packet    bool   // alerts carry the frame
 }
 
-// Alert is a detection, with the fields of an EVE alert record.
+// Alert is a detection, with the fields of an alert record of EVE, which is Suricata's JSON log format.
 type Alert struct {
 	Time          time.Time
 	Action        string // "allowed" or "blocked"
@@ -39,7 +39,11 @@ type Alert struct {
 	Extra []byte
 }
 
-// Logger writes the events of one worker. It has the methods of pipeline.Inspector.
+// Logger writes the events of one worker as lines of EVE JSON. It has the methods of pipeline.Inspector.
+//
+// A transaction is written once, at the first of three points. Transaction queues it when it is complete and fully
+// inspected. queueCompleted queues it earlier, when it is complete but still waits for inspection. FlowEnd writes it in
+// any case.
 type Logger struct {
 	cfg        Config
 	out        *Output
@@ -49,11 +53,11 @@ type Logger struct {
 	headers    [headerCacheSize]flowHeader
 	alerts     []Alert
 	queuedTxs  []completedTx // transactions to write with the current packet
-	// skipAtFlowEnd holds the transactions that FlowEnd must skip. They have been written already, but the pipeline may still
-	// list them when the flow ends.
+	// skipAtFlowEnd holds transactions that have been written already, but that the pipeline may still list when the
+	// flow ends.
 	skipAtFlowEnd []proto.Transaction
 	alertedFlows  map[uint64]struct{} // IDs of flows that raised an alert
-	// transactions that queueCompleted has written before their inspection finished
+	// writtenEarly holds the transactions that queueCompleted has queued before their inspection finished.
 	writtenEarly map[proto.Transaction]struct{}
 	nester       nester
 
@@ -69,7 +73,7 @@ type completedTx struct {
 
 var _ pipeline.Inspector = (*Logger)(nil)
 
-// alertedMax limits the size of Logger.alerted.
+// alertedMax limits the size of Logger.alertedFlows.
 const alertedMax = 1 << 16
 
 // NewLogger returns a logger for one worker.
@@ -115,7 +119,9 @@ func (l *Logger) endRecord() {
 // Stream implements pipeline.Inspector.
 func (l *Logger) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk) {}
 
-// Transaction implements pipeline.Inspector. It queues finished transactions for writing.
+// Transaction implements pipeline.Inspector. It queues finished transactions for writing, unless they were written
+// early. It ignores frames, which are pieces of protocol data that are passed as transactions only so that rules can
+// match them.
 func (l *Logger) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	if _, frame := tx.(*proto.Frame); frame || !isFinished(tx) {
 		return
@@ -134,7 +140,8 @@ const (
 	// openTxsMax limits the work of queueCompleted on each packet. It skips a flow that has more open transactions than
 	// this.
 	openTxsMax = 16
-	// writtenEarlyMax limits the size of Logger.writtenEarly. Beyond it, transactions are written only after inspection.
+	// writtenEarlyMax limits the size of Logger.writtenEarly. Beyond it, transactions are written only after
+	// inspection.
 	writtenEarlyMax = 1 << 16
 )
 
@@ -200,8 +207,9 @@ func (l *Logger) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 		clear(l.queuedTxs)
 		l.queuedTxs = l.queuedTxs[:0]
 	}
-	// The pipeline generates pseudo-packets just before a flow ends, so FlowEnd may follow one and needs l.ended. After
-	// a real packet, the pipeline releases the finished transactions, so the list can be cleared.
+	// A pseudo packet is one that the pipeline generates just before a flow ends. FlowEnd may follow it, and needs
+	// l.skipAtFlowEnd. After a real packet, the pipeline releases the finished transactions, so the list can be
+	// cleared.
 	if !p.Pseudo {
 		clear(l.skipAtFlowEnd)
 		l.skipAtFlowEnd = l.skipAtFlowEnd[:0]

@@ -9,7 +9,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// nester converts the flat fields of an event into nested JSON objects. It holds reusable scratch space.
+// nester converts the flat fields of an event into the nested JSON objects of EVE, Suricata's log format. It holds
+// reusable scratch space.
 type nester struct {
 	ev      event.Event
 	entries []entry
@@ -22,7 +23,8 @@ type cachedPath struct {
 	resolved bool
 }
 
-// entry is one value, or one list, and the path it is written under.
+// entry is one value, or one list of values, and the dotted path under which it is written. skip is set once the entry
+// has been written, and also while it does not belong to the current pass of appendNested.
 type entry struct {
 	path   string
 	values []event.Field
@@ -73,8 +75,9 @@ func (l *Logger) appendNested(b []byte, tx proto.Transaction) []byte {
 		}
 		i = end
 	}
-	// Members that go next to the protocol's object, such as "email" for smtp, have a path that begins with a slash.
-	// The first pass skips them by marking them done, and the second pass writes only them.
+	// The entries are written in two passes. The first pass writes the members of the protocol's object. The second
+	// pass writes the members that go next to that object, such as "email" for smtp. The paths of those members begin
+	// with a slash. Before each pass, skip is set for the entries of the other pass.
 	b = beginObject(b, eventType)
 	for i := range n.entries {
 		n.entries[i].skip = strings.HasPrefix(n.entries[i].path, "/")
@@ -92,8 +95,9 @@ func (l *Logger) appendNested(b []byte, tx proto.Transaction) []byte {
 	return b
 }
 
-// defaultPath returns the path of a field that is not in pathOverrides, or "" to omit it. A field with the protocol's
-// prefix loses that prefix, and other fields keep their ECS name.
+// defaultPath returns the path of a field that is not in pathOverrides, or "" to omit the field. The path is the
+// field's name without the prefix "fengsui." and without the prefix of the protocol or event type. Fields under
+// "fengsui.tx.", "event." and "network." are omitted.
 func defaultPath(name, protocol, eventType string) string {
 	const productPrefix = "fengsui."
 	if rest, ok := strings.CutPrefix(name, productPrefix); ok {
@@ -122,8 +126,8 @@ func hasDottedPrefix(name, prefix string) bool {
 	return len(name) > len(prefix) && name[len(prefix)] == '.' && name[:len(prefix)] == prefix
 }
 
-// appendMembers appends the entries that are not yet done, using their paths from offset on. Entries that share the
-// next path component become one object.
+// appendMembers appends the entries that do not have skip set. It ignores the first offset bytes of each path. Entries
+// that share the next path component become one object.
 func (n *nester) appendMembers(b []byte, entries []entry, offset int) []byte {
 	for i := range entries {
 		if e := &entries[i]; !e.skip {
@@ -133,8 +137,12 @@ func (n *nester) appendMembers(b []byte, entries []entry, offset int) []byte {
 	return b
 }
 
-// appendMember appends e and the entries of list that share its path component at offset. A component that ends in "!"
-// writes only the first value of a list, and one that ends in "[]" combines parallel lists into a list of objects.
+// appendMember appends one JSON member, named after the component of e's path that starts at offset. If more components
+// follow, the member is an object that also holds the other entries with the same path prefix. Every entry that is
+// written gets skip set.
+//
+// A component may end in one of two markers. With "!", only the first value of a list is written. With "[]", the lists
+// below the component are combined into a list of objects; see appendRows.
 func (n *nester) appendMember(b []byte, entries []entry, e *entry, offset int) []byte {
 	component, _, nested := strings.Cut(e.path[offset:], ".")
 	if !nested {
@@ -157,7 +165,8 @@ func (n *nester) appendMember(b []byte, entries []entry, e *entry, offset int) [
 	return append(b, '}')
 }
 
-// appendRows appends parallel lists of equal length as a list of objects.
+// appendRows appends the entries whose path begins with prefix as a JSON array of objects. Each such entry is a column:
+// the object at index i holds value i of every column.
 func (n *nester) appendRows(b []byte, entries []entry, prefix string) []byte {
 	b = append(b, '[')
 	for row := 0; ; row++ {

@@ -35,7 +35,7 @@ func (l *Logger) writeTx(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx 
 		if withTx := l.appendTransaction(b, tx); len(withTx) > len(b) {
 			l.buf = withTx
 			l.endRecord()
-		} else { // the exchange is empty, so drop the record
+		} else { // the transaction appended nothing, so drop the record that was begun
 			l.buf = l.buf[:recordStart]
 		}
 	}
@@ -66,7 +66,8 @@ func shouldLog(tx proto.Transaction) bool {
 }
 
 // recordDirection returns the direction of the addresses in a record. As in Suricata, most protocols are logged from
-// client to server, and message-based protocols from sender to receiver.
+// client to server, and message-based protocols from sender to receiver. A transaction with OneSide set has only one
+// direction, which is given by its field Only.
 func recordDirection(kind string, dir flow.Direction, tx proto.Transaction) flow.Direction {
 	switch kind {
 	case "dns", "krb5", "snmp", "sip", "dhcp", "quic", "rdp", "tftp", "ntp", "ike":
@@ -113,7 +114,7 @@ func (l *Logger) writeAnomaly(p *packet.Packet, f *flow.Flow, dir flow.Direction
 // fileHashes lists the digests to log, in Suricata's order. sm3 is a Fengsui extension. Read-only.
 var fileHashes = [...]string{"md5", "sha1", "sha256", "sm3"}
 
-// appendFileMembers appends the members of a file's object.
+// appendFileMembers appends the members of the JSON object that describes a file, without the enclosing braces.
 func appendFileMembers(b []byte, tx proto.Transaction, carried *file.File) []byte {
 	b = jsontext.WireText(appendKey(b, "filename"), carried.Name)
 	b = appendBool(b, "gaps", carried.HasGaps())
