@@ -68,13 +68,13 @@ func (b *Batch) AppendBinary(dst []byte) []byte {
 			case f.typ == TypeText, f.typ == TypeIP && f.size == ipv6Bytes:
 				dst = binary.AppendUvarint(dst, uint64(f.size))
 				// For these types, word is an offset into e.text.
-				dst = append(dst, e.text[f.word:][:f.size]...)
+				dst = append(dst, e.text[f.numberOrOffset:][:f.size]...)
 			case f.typ == TypeIP:
 				// An IPv4 address is stored in word itself.
 				dst = binary.AppendUvarint(dst, ipv4Bytes)
-				dst = binary.BigEndian.AppendUint32(dst, uint32(f.word))
+				dst = binary.BigEndian.AppendUint32(dst, uint32(f.numberOrOffset))
 			default:
-				dst = binary.AppendUvarint(dst, f.word)
+				dst = binary.AppendUvarint(dst, f.numberOrOffset)
 			}
 		}
 	}
@@ -89,17 +89,17 @@ type stringTable struct {
 }
 
 func (t *stringTable) indexOf(text string) int {
-	at, ok := t.byText[text]
+	index, ok := t.byText[text]
 	if !ok {
 		if t.byText == nil {
 			t.byText = map[string]int{}
 		}
 		text = strings.Clone(text) // text may alias a batch's buffer
-		at = len(t.list)
-		t.byText[text] = at
+		index = len(t.list)
+		t.byText[text] = index
 		t.list = append(t.list, text)
 	}
-	return at
+	return index
 }
 
 func (t *stringTable) indexOfName(n Name) int {
@@ -130,9 +130,9 @@ func (b *Batch) Decode(src []byte) error {
 	count := d.readCount(eventBytesMin)
 	fieldNames := d.readStrings()
 	kinds := d.readStrings()
-	known := make([]Name, len(fieldNames))
+	dictionaryNames := make([]Name, len(fieldNames))
 	for i, s := range fieldNames {
-		known[i] = nameByText[s]
+		dictionaryNames[i] = nameByText[s]
 	}
 	var e Event
 	var prev Head
@@ -148,7 +148,7 @@ func (b *Batch) Decode(src []byte) error {
 		e.Severity = Severity(flags >> 4)
 		prev = e.Head
 		for range d.readCount(fieldBytesMin) {
-			d.readField(&e, fieldNames, known)
+			d.readField(&e, fieldNames, dictionaryNames)
 		}
 		if !d.failed {
 			b.Add(&e)
@@ -243,7 +243,7 @@ func (d *decoder) readTableRef(list []string) string {
 
 // readField reads one field into e. fieldNames is the batch's table of names, and known holds the dictionary Name of
 // each, or 0 if it has none.
-func (d *decoder) readField(e *Event, fieldNames []string, known []Name) {
+func (d *decoder) readField(e *Event, fieldNames []string, dictionaryNames []Name) {
 	nameIndex := d.uvarint()
 	flags := d.byte()
 	t := Type(flags & 0x0f)
@@ -255,7 +255,7 @@ func (d *decoder) readField(e *Event, fieldNames []string, known []Name) {
 		d.pos = len(d.src)
 		return
 	}
-	name := known[nameIndex]
+	name := dictionaryNames[nameIndex]
 	if name == 0 {
 		name = e.Name(fieldNames[nameIndex])
 	}
@@ -279,9 +279,9 @@ func (d *decoder) readField(e *Event, fieldNames []string, known []Name) {
 		// After a failure b may be nil, and Decode discards the event.
 		if !d.failed {
 			if v == ipv4Bytes {
-				f.word = uint64(binary.BigEndian.Uint32(b))
+				f.numberOrOffset = uint64(binary.BigEndian.Uint32(b))
 			} else {
-				f.word = uint64(len(e.text))
+				f.numberOrOffset = uint64(len(e.text))
 				e.text = append(e.text, b...)
 			}
 		}

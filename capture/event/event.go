@@ -74,11 +74,11 @@ const (
 
 // Field is one value, in 16 bytes without pointers. It can be read only together with its event.
 type Field struct {
-	name     Name
-	size     uint16 // length of the text in bytes; 4 or 16 for an address
-	typ      Type
-	position listPosition
-	word     uint64 // a number, or an offset into the event's text
+	name           Name
+	size           uint16 // length of the text in bytes; 4 or 16 for an address
+	typ            Type
+	position       listPosition
+	numberOrOffset uint64 // a number, or an offset into the event's text
 }
 
 // listPosition marks a value as a scalar, the first item of a list, or a later item.
@@ -149,7 +149,7 @@ func addText[T string | []byte](e *Event, name Name, position listPosition, v T)
 		v = v[:end]
 		e.setFlagOnce(EventTruncated)
 	}
-	e.fields = append(e.fields, Field{name: name, size: uint16(len(v)), position: position, word: uint64(len(e.text))})
+	e.fields = append(e.fields, Field{name: name, size: uint16(len(v)), position: position, numberOrOffset: uint64(len(e.text))})
 	e.text = append(e.text, v...)
 }
 
@@ -161,7 +161,7 @@ func (e *Event) setFlagOnce(name Name) {
 }
 
 func (e *Event) addNumber(name Name, t Type, position listPosition, v uint64) {
-	e.fields = append(e.fields, Field{name: name, typ: t, position: position, word: v})
+	e.fields = append(e.fields, Field{name: name, typ: t, position: position, numberOrOffset: v})
 }
 
 // Int adds a signed number.
@@ -201,20 +201,20 @@ func (e *Event) addAddr(name Name, position listPosition, v netip.Addr) {
 	case v.Is4():
 		b := v.As4()
 		e.fields = append(e.fields, Field{
-			name:     name,
-			typ:      TypeIP,
-			position: position,
-			size:     4,
-			word:     uint64(binary.BigEndian.Uint32(b[:])),
+			name:           name,
+			typ:            TypeIP,
+			position:       position,
+			size:           4,
+			numberOrOffset: uint64(binary.BigEndian.Uint32(b[:])),
 		})
 	case v.IsValid():
 		b := v.As16()
 		e.fields = append(e.fields, Field{
-			name:     name,
-			typ:      TypeIP,
-			position: position,
-			size:     16,
-			word:     uint64(len(e.text)),
+			name:           name,
+			typ:            TypeIP,
+			position:       position,
+			size:           16,
+			numberOrOffset: uint64(len(e.text)),
 		})
 		e.text = append(e.text, b[:]...)
 	}

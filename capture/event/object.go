@@ -20,7 +20,7 @@ const (
 type Reader struct {
 	parser     fastjson.Parser
 	path       []byte
-	rest       []byte
+	restJSON   []byte
 	fieldsLeft int
 }
 
@@ -37,11 +37,11 @@ func (r *Reader) Object(e *Event, b []byte) error {
 		return fmt.Errorf("read JSON event: it begins with %s, not with an object", v.Type())
 	}
 	r.path = r.path[:0]
-	r.rest = r.rest[:0]
+	r.restJSON = r.restJSON[:0]
 	r.fieldsLeft = fieldsMax
 	r.readObject(e, o, 1 /* depth */)
-	if len(r.rest) > 0 {
-		e.Bytes(EventRest, append(r.rest, '}'))
+	if len(r.restJSON) > 0 {
+		e.Bytes(EventRest, append(r.restJSON, '}'))
 	}
 	return nil
 }
@@ -83,18 +83,18 @@ func (r *Reader) readList(e *Event, list []*fastjson.Value, depth int) {
 	if len(list) == 0 {
 		return
 	}
-	objects := 0
+	objectCount := 0
 	hasNestedList := false
 	for _, v := range list {
 		switch v.Type() {
 		case fastjson.TypeObject:
-			objects++
+			objectCount++
 		case fastjson.TypeArray:
 			hasNestedList = true
 		}
 	}
 	switch {
-	case objects == 0 && !hasNestedList && len(list) <= r.fieldsLeft:
+	case objectCount == 0 && !hasNestedList && len(list) <= r.fieldsLeft:
 		r.fieldsLeft -= len(list)
 		name := e.Name(unsafeString(r.path))
 		position := listFirst
@@ -104,7 +104,7 @@ func (r *Reader) readList(e *Event, list []*fastjson.Value, depth int) {
 				position = listNext
 			}
 		}
-	case objects == len(list):
+	case objectCount == len(list):
 		r.readColumns(e, list, depth)
 	default:
 		for _, v := range list {
@@ -149,19 +149,19 @@ func (r *Reader) readColumns(e *Event, list []*fastjson.Value, depth int) {
 
 // addToRest appends a value that cannot become a field to event.rest, unless event.rest is full.
 func (r *Reader) addToRest(v *fastjson.Value) {
-	if len(r.rest)+len(r.path) > TextMax/2 {
+	if len(r.restJSON)+len(r.path) > TextMax/2 {
 		return
 	}
-	before := len(r.rest)
+	before := len(r.restJSON)
 	if before == 0 {
-		r.rest = append(r.rest, '{')
+		r.restJSON = append(r.restJSON, '{')
 	} else {
-		r.rest = append(r.rest, ',')
+		r.restJSON = append(r.restJSON, ',')
 	}
-	r.rest = append(strconv.AppendQuote(r.rest, unsafeString(r.path)), ':')
-	r.rest = v.MarshalTo(r.rest)
-	if len(r.rest) >= TextMax {
-		r.rest = r.rest[:before]
+	r.restJSON = append(strconv.AppendQuote(r.restJSON, unsafeString(r.path)), ':')
+	r.restJSON = v.MarshalTo(r.restJSON)
+	if len(r.restJSON) >= TextMax {
+		r.restJSON = r.restJSON[:before]
 	}
 }
 

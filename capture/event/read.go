@@ -27,7 +27,7 @@ func (f *Field) InList() bool { return f.position != scalar }
 func (f *Field) StartsValue() bool { return f.position != listNext }
 
 // Number returns the stored form of a number, boolean or time (microseconds since 1970).
-func (f *Field) Number() uint64 { return f.word }
+func (f *Field) Number() uint64 { return f.numberOrOffset }
 
 // NameOf returns the text of a field's name.
 func (e *Event) NameOf(f *Field) string {
@@ -45,7 +45,7 @@ func (e *Event) Raw(f *Field) []byte {
 	if f.typ != TypeText {
 		return nil
 	}
-	return e.text[f.word:][:f.size]
+	return e.text[f.numberOrOffset:][:f.size]
 }
 
 // Address returns the value as an IP address, parsing it if it is text. The result is invalid if the value is not an
@@ -59,10 +59,10 @@ func (e *Event) Address(f *Field) netip.Addr {
 		return netip.Addr{}
 	case f.size == 4:
 		var b [4]byte
-		binary.BigEndian.PutUint32(b[:], uint32(f.word))
+		binary.BigEndian.PutUint32(b[:], uint32(f.numberOrOffset))
 		return netip.AddrFrom4(b)
 	}
-	return netip.AddrFrom16([16]byte(e.text[f.word:]))
+	return netip.AddrFrom16([16]byte(e.text[f.numberOrOffset:]))
 }
 
 // unsafeString returns b as a string without copying. The string is valid until b changes.
@@ -118,21 +118,21 @@ func (e *Event) joinValues(match func(*Field) bool) string {
 func (e *Event) AppendValue(dst []byte, f *Field) []byte {
 	switch f.typ {
 	case TypeInt:
-		return strconv.AppendInt(dst, int64(f.word), 10)
+		return strconv.AppendInt(dst, int64(f.numberOrOffset), 10)
 	case TypeUint:
-		return strconv.AppendUint(dst, f.word, 10)
+		return strconv.AppendUint(dst, f.numberOrOffset, 10)
 	case TypeFloat:
-		return strconv.AppendFloat(dst, math.Float64frombits(f.word), 'g', -1, 64)
+		return strconv.AppendFloat(dst, math.Float64frombits(f.numberOrOffset), 'g', -1, 64)
 	case TypeBool:
-		return strconv.AppendBool(dst, f.word != 0)
+		return strconv.AppendBool(dst, f.numberOrOffset != 0)
 	case TypeTime:
-		return appendTime(dst, time.UnixMicro(int64(f.word)))
+		return appendTime(dst, time.UnixMicro(int64(f.numberOrOffset)))
 	case TypeIP:
 		return e.Address(f).AppendTo(dst)
 	case TypeMAC:
 		var b [8]byte
-		binary.BigEndian.PutUint64(b[:], f.word)
+		binary.BigEndian.PutUint64(b[:], f.numberOrOffset)
 		return append(dst, net.HardwareAddr(b[2:]).String()...)
 	}
-	return append(dst, e.text[f.word:][:f.size]...)
+	return append(dst, e.text[f.numberOrOffset:][:f.size]...)
 }
