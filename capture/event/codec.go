@@ -7,13 +7,14 @@ import (
 	"strings"
 )
 
-// A serialized batch has tables of its repeated strings (field names and kinds), followed by the events. Numbers are
-// varints. Name values are valid for only one build of the program, so a field refers to its name by its index in the
-// table.
+// A serialized batch has two tables of repeated strings (field names and event kinds), followed by the events. Numbers
+// are varints. A field refers to its name by an index into the table. It cannot use its Name, the number of the name in
+// the built-in dictionary, because those numbers change between builds of the program.
 //
-//	batch = count names kinds event…          names, kinds = count (length text)…
-//	event = time-difference ingest-difference sequence-difference kind class|severity<<4 fields field…
-//	field = name type|row<<4 (length text | number)
+// Both tables consist of a count, followed by the length and the text of each string. The batch begins with the number
+// of events. Each event holds its time, ingest time and sequence number as differences from the previous event. Then
+// come the index of its kind, one byte of class|severity<<4, the number of fields, and the fields. Each field holds the
+// index of its name, one byte of type|position<<4, and either a length with that many bytes, or a number.
 
 // errTruncated means that a batch ends too early, or declares more items than it can hold.
 var errTruncated = errors.New("it is cut off or damaged")
@@ -61,8 +62,7 @@ func (b *Batch) AppendBinary(dst []byte) []byte {
 			} else {
 				dst = binary.AppendUvarint(dst, uint64(fieldNames.indexOf(e.NameOf(f))))
 			}
-			// position, called "row" in the format above, says whether the field is a single value, or starts or
-			// continues a list.
+			// position says whether the field is a single value, or starts or continues a list.
 			dst = append(dst, byte(f.typ)|byte(f.position)<<4)
 			switch {
 			case f.typ == TypeText, f.typ == TypeIP && f.size == ipv6Bytes:
@@ -85,7 +85,7 @@ func (b *Batch) AppendBinary(dst []byte) []byte {
 type stringTable struct {
 	list   []string
 	byText map[string]int
-	byName []int32 // table index plus one, by dictionary Name
+	byName []int32 // by dictionary Name: the index in list plus one, or 0 if not yet listed
 }
 
 func (t *stringTable) indexOf(text string) int {
@@ -102,6 +102,7 @@ func (t *stringTable) indexOf(text string) int {
 	return index
 }
 
+// indexOfName is like indexOf for a name of the dictionary. It avoids the map lookup after the first use.
 func (t *stringTable) indexOfName(n Name) int {
 	if t.byName == nil {
 		t.byName = make([]int32, len(names))
@@ -124,6 +125,7 @@ func (t *stringTable) append(dst []byte) []byte {
 func (b *Batch) Decode(src []byte) error {
 	d := decoder{src: src}
 	const (
+		// Lower bounds on the encoded sizes, with which readCount rejects impossible counts.
 		eventBytesMin = 5
 		fieldBytesMin = 3
 	)
@@ -163,7 +165,7 @@ func (b *Batch) Decode(src []byte) error {
 // decoder reads numbers and strings. It sets failed when the input is short or invalid.
 type decoder struct {
 	src    []byte
-	pos    int // reslicing src instead would write a pointer for every number
+	pos    int // offset of the next byte; cheaper than reslicing src, which writes a pointer
 	failed bool
 }
 
@@ -231,6 +233,7 @@ func (d *decoder) readStrings() []string {
 	return list
 }
 
+// readTableRef reads an index, and returns that element of list.
 func (d *decoder) readTableRef(list []string) string {
 	n := d.uvarint()
 	if n >= uint64(len(list)) {
@@ -241,8 +244,8 @@ func (d *decoder) readTableRef(list []string) string {
 	return list[n]
 }
 
-// readField reads one field into e. fieldNames is the batch's table of names, and known holds the dictionary Name of
-// each, or 0 if it has none.
+// readField reads one field into e. fieldNames is the batch's table of names. dictionaryNames holds the dictionary Name
+// of each, or 0 if it has none.
 func (d *decoder) readField(e *Event, fieldNames []string, dictionaryNames []Name) {
 	nameIndex := d.uvarint()
 	flags := d.byte()

@@ -50,7 +50,8 @@ type Head struct {
 	Severity Severity
 }
 
-// Event is one observation. Fields keep the order in which they were added.
+// Event is one observation. Fields keep the order in which they were added, and are named as in the Elastic Common
+// Schema (ECS). text is one buffer for all strings, IPv6 addresses and custom field names of the event.
 type Event struct {
 	Head
 	fields []Field
@@ -110,8 +111,8 @@ func (e *Event) Clone() *Event {
 // When returns the time of the event.
 func (e *Event) When() time.Time { return time.Unix(0, e.Time).UTC() }
 
-// Name returns the Name for text. If text is not in the dictionary, the Name is valid only for this event, until its
-// Reset.
+// Name returns the Name, a numeric ID, for the field name text. The dictionary lists the predefined field names. If
+// text is not in it, the Name is a custom one, which is valid only for this event and until its Reset.
 func (e *Event) Name(text string) Name {
 	if n, ok := nameByText[text]; ok {
 		return n
@@ -142,6 +143,7 @@ func (e *Event) Bytes(name Name, v []byte) {
 // addText adds a text value, even an empty one.
 func addText[T string | []byte](e *Event, name Name, position listPosition, v T) {
 	if len(v) > TextMax {
+		// Truncate at the start of a UTF-8 character, if there is one within the last few bytes.
 		end := TextMax
 		for end > TextMax-utf8.UTFMax && !utf8.RuneStart(v[end]) {
 			end--
@@ -196,6 +198,7 @@ func (e *Event) At(name Name, v time.Time) {
 // Addr adds an address; an invalid one is left out.
 func (e *Event) Addr(name Name, v netip.Addr) { e.addAddr(name, scalar, v) }
 
+// addAddr stores an IPv4 address in the field itself, and an IPv6 address in the event's text.
 func (e *Event) addAddr(name Name, position listPosition, v netip.Addr) {
 	switch {
 	case v.Is4():

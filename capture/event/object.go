@@ -10,13 +10,15 @@ import (
 	"github.com/valyala/fastjson"
 )
 
-// Limits on a JSON object that is converted to an event. Members beyond them are stored as JSON text in event.rest.
+// Limits on a JSON object that is converted to an event. Members beyond them are collected into one JSON object, which
+// is stored as text in the field named "event.rest".
 const (
 	depthMax  = 8
 	fieldsMax = 512
 )
 
-// Reader reads JSON objects into events. It holds scratch space, so each goroutine needs its own.
+// Reader reads JSON objects into events. It holds scratch space, so each goroutine needs its own. path is the dotted
+// name of the current member, and restJSON is the unfinished value of event.rest.
 type Reader struct {
 	parser     fastjson.Parser
 	path       []byte
@@ -147,7 +149,8 @@ func (r *Reader) readColumns(e *Event, list []*fastjson.Value, depth int) {
 	}
 }
 
-// addToRest appends a value that cannot become a field to event.rest, unless event.rest is full.
+// addToRest appends a value that cannot become a field to event.rest. No member is started once event.rest would be
+// more than half of TextMax with the member's name. A member that makes it reach TextMax is removed again.
 func (r *Reader) addToRest(v *fastjson.Value) {
 	if len(r.restJSON)+len(r.path) > TextMax/2 {
 		return
@@ -165,8 +168,9 @@ func (r *Reader) addToRest(v *fastjson.Value) {
 	}
 }
 
-// readHeadMember reports whether the current member belongs to the event's Head, and stores it if so. An invalid
-// timestamp or severity is kept as an ordinary field under another name.
+// readHeadMember reports whether the current member belongs to the event's Head, the fixed values that every event has
+// outside its fields. If so, it stores the value there. An invalid timestamp or severity is kept as an ordinary field
+// under another name.
 func (r *Reader) readHeadMember(e *Event, v *fastjson.Value) bool {
 	text := unsafeString(v.GetStringBytes())
 	switch string(r.path) {
@@ -212,10 +216,11 @@ func (e *Event) addJSONValue(name Name, position listPosition, v *fastjson.Value
 			e.addNumber(name, TypeUint, position, n)
 		} else if f, err := strconv.ParseFloat(text, 64); err == nil && strconv.FormatFloat(f, 'g', -1, 64) == text {
 			e.addNumber(name, TypeFloat, position, math.Float64bits(f))
-		} else { // keep the original digits, because a float would lose precision
+		} else { // a float would not reproduce these digits, so keep them as text
 			addText(e, name, position, text)
 		}
 	case fastjson.TypeString:
+		// An empty string is omitted, unless it is an item of a list.
 		if s := v.GetStringBytes(); len(s) > 0 || position != scalar {
 			addText(e, name, position, s)
 		}

@@ -12,9 +12,13 @@ import (
 
 // Fields returns the fields in the order in which they were added. The items of a list are adjacent. The slice aliases
 // the event's storage.
+//
+// A field's word holds the value itself for a number, boolean, time, MAC address or IPv4 address. For text and IPv6
+// addresses, word is the offset of the value in e.text, and size is its length in bytes.
 func (e *Event) Fields() []Field { return e.fields }
 
-// Name returns the number of the field's name.
+// Name returns the field's name in numeric form. That is an index into the dictionary of standard field names, unless
+// the customName bit is set. NameOf returns the text.
 func (f *Field) Name() Name { return f.name }
 
 // Type returns the type of the field's value.
@@ -34,7 +38,7 @@ func (e *Event) NameOf(f *Field) string {
 	if f.name&customName == 0 {
 		return f.name.String()
 	}
-	// A name that is not in the dictionary is stored in e.text at this offset, after a length byte.
+	// For a custom name, the other bits are an offset into e.text. A length byte is stored there, followed by the name.
 	at := int(f.name &^ customName)
 	length := e.text[at]
 	return unsafeString(e.text[at+1:][:length])
@@ -100,6 +104,7 @@ func (e *Event) TextOf(name string) string {
 	return e.joinValues(func(f *Field) bool { return f.name&customName != 0 && e.NameOf(f) == name })
 }
 
+// joinValues returns the value of the first field that matches, as text. The items of a list are joined by commas.
 func (e *Event) joinValues(match func(*Field) bool) string {
 	for i := range e.fields {
 		if !match(&e.fields[i]) {
