@@ -10,11 +10,13 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// field is an entry of the dictionary.
+// field is an entry of the dictionary. List means that the field has several values. Secret is the category of
+// sensitive data that the field holds, if any. Alias is the field's name in Windows events and Sigma rules.
 type field struct {
-	name   string
-	Type   string `yaml:"type"`
-	List   bool   `yaml:"list"`
+	name string
+	Type string `yaml:"type"`
+	List bool   `yaml:"list"`
+	// Means is the field's description in the documentation.
 	Means  string `yaml:"means"`
 	Secret string `yaml:"secret"`
 	Alias  string `yaml:"alias"`
@@ -46,6 +48,7 @@ func readDictionary(path string) ([]field, error) {
 	if err != nil {
 		return nil, err
 	}
+	// Decode the file twice: into entries for the order of the fields, and strictly into byName for their values.
 	var entries yaml.MapSlice
 	if err := yaml.Unmarshal(text, &entries); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
