@@ -26,13 +26,13 @@ type protectedBudget struct {
 	total, minCost int64 // the store's limit in bytes, and the minimum cost of a file
 	used           int64
 	files          int
-	// surplus is the number of bytes by which the first files of open Low and Medium groups extend into the reserve.
+	// reserveOverrun is the number of bytes by which the first files of open Low and Medium groups extend into the reserve.
 	// While it is positive, even protected files are evicted. That happens only in unusual cases, such as after the
 	// limits were lowered.
-	surplus      int64
-	usedByHolder map[holder]int64
-	firstFiles   map[groupLevel][16]byte // first file of each open group and level
-	incidents    map[uint64]bool
+	reserveOverrun int64
+	usedByHolder   map[holder]int64
+	firstFiles     map[groupLevel][16]byte // first file of each open group and level
+	incidents      map[uint64]bool
 }
 
 func (b *protectedBudget) cost(blocks uint32) int64 { return max(int64(blocks)*blockBytes, b.minCost) }
@@ -81,32 +81,32 @@ func (b *protectedBudget) admits(f *fileInfo, cost int64) bool {
 // recomputeBudget recounts the protected files, which change as groups are closed, reopened or expire. It returns the
 // ranking that it used, which classifies each file for eviction. s.dirMu must be held.
 func (s *Store) recomputeBudget() *ranking {
-	r := newRanking(s.files, s.cfg.BytesMax, s.cfg.FilesMax, s.decisions, s.cfg.Hooks.ExpiryNow())
+	ranks := newRanking(s.files, s.cfg.BytesMax, s.cfg.FilesMax, s.decisions, s.cfg.Hooks.ExpiryNow())
 	s.budget = protectedBudget{
-		total:        r.total,
-		minCost:      r.minCost,
+		total:        ranks.bytesMax,
+		minCost:      ranks.minCost,
 		usedByHolder: map[holder]int64{},
 		firstFiles:   map[groupLevel][16]byte{},
 		incidents:    hashSet(s.decisions.Incidents),
 	}
 	// If the number of files is the binding limit, the total is the cost of that many files. It can be less than
 	// BytesMax, because minCost is rounded down.
-	if r.minCost > blockBytes {
-		s.budget.total = r.minCost * int64(s.cfg.FilesMax)
+	if ranks.minCost > blockBytes {
+		s.budget.total = ranks.minCost * int64(s.cfg.FilesMax)
 	}
 	// The surplus is the cost of certain first files, minus the space outside the reserve. Subtract that space here;
 	// the loop adds the files.
-	s.budget.surplus = r.total/reserveDivisor - r.total
-	for i, fileRole := range r.roles {
+	s.budget.reserveOverrun = ranks.bytesMax/reserveDivisor - ranks.bytesMax
+	for i, fileRole := range ranks.roles {
 		if fileRole == firstOfOpen && s.files[i].level.effective() >= Medium { // Medium or Low; higher is less severe
-			s.budget.surplus += r.cost(int32(i))
+			s.budget.reserveOverrun += ranks.cost(int32(i))
 		}
 		if fileRole.protected() {
-			s.budget.add(&s.files[i], r.cost(int32(i)))
+			s.budget.add(&s.files[i], ranks.cost(int32(i)))
 			s.budget.files++
 		}
 	}
-	return r
+	return ranks
 }
 
 // admit reports whether a queued file may be written. A file that was already written early, while its packets were
@@ -117,9 +117,9 @@ func (s *Store) admit(j *job) bool {
 		size += size/1024 + 256 // upper bound on the encryption overhead
 	}
 	cost := s.budget.cost(blocksOf(size))
-	at, exists := s.find(j.id)
+	index, exists := s.find(j.id)
 	if exists {
-		cost -= s.budget.cost(s.files[at].blocks)
+		cost -= s.budget.cost(s.files[index].blocks)
 		if cost <= 0 {
 			return true
 		}

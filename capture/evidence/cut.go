@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	commentsMax  = 16
-	commentBytes = 1024
+	commentsMax     = 16
+	commentBytesMax = 1024
 )
 
 // cut is an evidence file whose packets are still being collected: a pcapng excerpt of the traffic around an alert. A
@@ -25,17 +25,17 @@ type cut struct {
 	alertSeq uint64    // sequence number of the frame that raised the alert
 	comments []string
 
-	ifaces  []iface
-	blocks  []byte // packet blocks
-	packets int
-	bytes   int
+	ifaces      []iface
+	blocks      []byte // packet blocks
+	packetCount int
+	frameBytes  int
 	// full means that the cut accepts no more packets.
 	full bool
 
-	draft           bool      // tentative: not written unless committed, because the alert may be a repeat
-	waitsForPackets bool      // still collecting, and so counted in the quota of open cuts
-	earlyWriteAt    time.Time // capture time of the early write; zero means that none is pending
-	saved           bool      // unchanged since the early write
+	draft               bool      // tentative: not written unless committed, because the alert may be a repeat
+	waitsForPackets     bool      // still collecting, and so counted in the quota of open cuts
+	earlyWriteAt        time.Time // capture time of the early write; zero means that none is pending
+	unchangedSinceWrite bool      // unchanged since the early write
 }
 
 type iface struct {
@@ -48,11 +48,11 @@ const interfacesMax = 16
 
 func (c *cut) addComment(s string) {
 	if len(c.comments) < commentsMax {
-		if len(s) > commentBytes {
-			s = strings.ToValidUTF8(s[:commentBytes], "") + "…"
+		if len(s) > commentBytesMax {
+			s = strings.ToValidUTF8(s[:commentBytesMax], "") + "…"
 		}
 		c.comments = append(c.comments, s)
-		c.saved = false
+		c.unchangedSinceWrite = false
 	}
 }
 
@@ -61,30 +61,30 @@ func (c *cut) add(r *ring, e *entry) {
 	if c.full || e == nil {
 		return
 	}
-	if c.packets == c.limits.Packets || c.bytes+int(e.size) > c.limits.Bytes {
+	if c.packetCount == c.limits.Packets || c.frameBytes+int(e.size) > c.limits.Bytes {
 		c.full = true
 		return
 	}
-	index := -1
+	ifaceIndex := -1
 	for i, f := range c.ifaces {
 		if f.link == e.link && f.name == e.iface {
-			index = i
+			ifaceIndex = i
 		}
 	}
-	if index < 0 {
+	if ifaceIndex < 0 {
 		if len(c.ifaces) == interfacesMax {
 			return
 		}
-		index = len(c.ifaces)
+		ifaceIndex = len(c.ifaces)
 		c.ifaces = append(c.ifaces, iface{e.link, e.iface})
 	}
-	c.packets++
-	c.saved = false
-	c.bytes += int(e.size)
+	c.packetCount++
+	c.unchangedSinceWrite = false
+	c.frameBytes += int(e.size)
 	le := binary.LittleEndian
 	// The block holds the interface index, the two halves of the timestamp, the captured and original lengths, and the
 	// frame.
-	body := le.AppendUint32(nil, uint32(index))
+	body := le.AppendUint32(nil, uint32(ifaceIndex))
 	body = le.AppendUint32(body, uint32(uint64(e.time)>>32))
 	body = le.AppendUint32(body, uint32(e.time))
 	body = le.AppendUint32(body, e.size)

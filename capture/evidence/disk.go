@@ -80,11 +80,11 @@ func (s *Store) scan() error {
 		if !e.Type().IsRegular() {
 			continue
 		}
-		id, valid := s.parseName(e.Name())
+		id, valid := s.parseStoredName(e.Name())
 		// A leading dot marks the temporary file of an interrupted write.
 		if tempName, ok := strings.CutPrefix(e.Name(), "."); ok {
 			name, _, ok := strings.Cut(tempName, extension+".")
-			id, _ = parseName(name + extension)
+			id, _ = parseAlertID(name + extension)
 			valid = ok && s.recoverPartial(name+extension, e.Name())
 		}
 		if valid {
@@ -120,7 +120,7 @@ func (s *Store) scan() error {
 // recoverPartial renames the temporary file of an interrupted write to its final name, or removes it.
 func (s *Store) recoverPartial(name, tempName string) (recovered bool) {
 	path := filepath.Join(s.cfg.Dir, tempName)
-	if _, valid := parseName(name); !valid {
+	if _, valid := parseAlertID(name); !valid {
 		return false
 	}
 	// Keep it only if it is encrypted, no complete file exists, and its first byte can be decrypted.

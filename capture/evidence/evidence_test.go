@@ -425,7 +425,7 @@ func FuzzRecorder(f *testing.F) {
 		}
 		entries, _ := os.ReadDir(dir)
 		for _, e := range entries {
-			if _, ours := parseName(e.Name()); !ours {
+			if _, ours := parseAlertID(e.Name()); !ours {
 				t.Fatalf("a file named %s", e.Name())
 			}
 			var flowOf uint64

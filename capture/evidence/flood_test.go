@@ -321,7 +321,7 @@ func FuzzIndex(f *testing.F) {
 			t.Fatal(err)
 		}
 		if r := newRanking(files, small, 8, Decisions{},
-			start).arrange(); len(r.order) != len(files) || len(files) > len(data)/recordBytes {
+			start).sortForEviction(); len(r.order) != len(files) || len(files) > len(data)/recordBytes {
 			t.Errorf("%d of %d files are ranked", len(r.order), len(files))
 		}
 	})
@@ -431,7 +431,7 @@ func TestADraftTakesAFileOnlyWhenItIsKept(t *testing.T) {
 			t.Errorf("%q, %v", data, err)
 		}
 	}
-	if st := b.bounded(); st.Files != 2 || st.Cuts != 2 || b.rec.openCount != 0 || len(b.rec.open) != 0 {
+	if st := b.bounded(); st.Files != 2 || st.Cuts != 2 || b.rec.openCount != 0 || len(b.rec.openCuts) != 0 {
 		t.Errorf("%+v, %d open", st, b.rec.openCount)
 	}
 }
@@ -447,6 +447,6 @@ func BenchmarkRank(b *testing.B) {
 	}
 	b.ReportAllocs()
 	for b.Loop() {
-		newRanking(files, 4<<30, len(files), Decisions{}, start).arrange()
+		newRanking(files, 4<<30, len(files), Decisions{}, start).sortForEviction()
 	}
 }

@@ -137,24 +137,24 @@ func (i *index) writeFrames(f *os.File, list []fileInfo) error {
 // add appends the records in list, and syncs the index if flush is set. fileCount is the number of evidence files in
 // the store. If the index is damaged or holds far more records than that, add rewrites it instead. It then calls all to
 // get the current records of the other files.
-func (i *index) add(list []fileInfo, flush bool, fileCount int, all func() []fileInfo) error {
-	if i.vault == nil || len(list) == 0 {
+func (i *index) add(added []fileInfo, flush bool, fileCount int, allRecords func() []fileInfo) error {
+	if i.vault == nil || len(added) == 0 {
 		return nil
 	}
 	// The fixed allowance keeps a small index from being rewritten often.
 	mostlyObsolete := i.records > 2*fileCount+frameRecords/4
 	if i.damaged || mostlyObsolete {
-		return i.rewrite(append(all(), list...))
+		return i.rewrite(append(allRecords(), added...))
 	}
 	f, err := os.OpenFile(i.path(), os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
 	if err != nil {
 		return err
 	}
-	if err = i.writeFrames(f, list); err == nil && flush {
+	if err = i.writeFrames(f, added); err == nil && flush {
 		err = f.Sync()
 	}
 	err = errors.Join(err, f.Close())
-	i.records = i.records + len(list)
+	i.records = i.records + len(added)
 	i.damaged = err != nil
 	return err
 }

@@ -60,14 +60,14 @@ func shortHash(h uint64) uint32 {
 // holder is the party to which a file's disk usage is charged: one rule or one source, at one level. Each level is
 // charged separately, so a source's flood of low alerts does not count against its critical ones.
 type holder struct {
-	hash   uint32
-	level  Level
-	source bool
+	hash     uint32
+	level    Level
+	isSource bool
 }
 
 func (o origin) ruleHolder() holder { return holder{hash: o.rule, level: o.level.effective()} }
 func (o origin) sourceHolder() holder {
-	return holder{hash: o.source, level: o.level.effective(), source: true}
+	return holder{hash: o.source, level: o.level.effective(), isSource: true}
 }
 
 // fileInfo is the metadata of an evidence file.
@@ -136,13 +136,13 @@ const (
 
 // ranking computes the eviction order of a store's files.
 type ranking struct {
-	files   []fileInfo // oldest first
-	total   int64      // the store's limit in bytes
-	minCost int64      // least cost charged for a file, so that many small files also use up a holder's share
-	roles   []role
-	ranks   []uint8
-	groups  map[uint64]span
-	order   []int32 // indexes into files, in eviction order
+	files    []fileInfo // oldest first
+	bytesMax int64      // the store's limit in bytes
+	minCost  int64      // least cost charged for a file, so that many small files also use up a holder's share
+	roles    []role
+	ranks    []uint8
+	groups   map[uint64]span
+	order    []int32 // indexes into files, in eviction order
 }
 
 // span holds the indexes of a group's first and last file.
@@ -151,15 +151,15 @@ type span struct{ first, last int32 }
 // newRanking assigns each file its role. Call arrange to compute the order.
 func newRanking(files []fileInfo, bytesMax int64, filesMax int, d Decisions, now time.Time) *ranking {
 	r := &ranking{
-		files: files, total: bytesMax, minCost: bytesMax / int64(filesMax),
+		files: files, bytesMax: bytesMax, minCost: bytesMax / int64(filesMax),
 		roles: make([]role, len(files)), ranks: make([]uint8, len(files)), groups: map[uint64]span{},
 	}
 	r.assignRoles(d, now)
 	return r
 }
 
-// arrange computes the eviction order and returns r. It sorts again after markFloods, which changes ranks.
-func (r *ranking) arrange() *ranking {
+// sortForEviction computes the eviction order and returns r. It sorts again after markFloods, which changes ranks.
+func (r *ranking) sortForEviction() *ranking {
 	r.sort()
 	// A source's basic share is 1/16 of the store, and a rule's is 1/8. Sources are checked first, so that one source
 	// does not use up a rule's share.
@@ -188,8 +188,8 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 	closed := map[uint64]bool{}
 	incidents := hashSet(d.Incidents)
 	// A group counts as closed only if none of its files is later than the time at which it was closed.
-	for name, upTo := range d.Closed {
-		if s, ok := r.groups[hash(name)]; ok && !time.Unix(0, r.files[s.last].at).After(upTo) {
+	for name, closedAt := range d.Closed {
+		if s, ok := r.groups[hash(name)]; ok && !time.Unix(0, r.files[s.last].at).After(closedAt) {
 			closed[hash(name)] = true
 		}
 	}
@@ -253,14 +253,14 @@ func (r *ranking) sort() {
 
 // markFloods demotes the files by which a holder exceeds its share of the store to the lowest rank of their level. A
 // holder's share is 1/parts of the store at Low and Medium, twice as much at High, and four times as much at Critical.
-func (r *ranking) markFloods(holderOf func(origin) holder, parts int64) {
+func (r *ranking) markFloods(holderOf func(origin) holder, shareDivisor int64) {
 	type usage struct{ cost, files int64 }
 	usageByHolder := map[holder]usage{}
-	eligible := func(i int32) bool {
+	canDemote := func(i int32) bool {
 		return !r.roles[i].protected() && r.ranks[i] != r.levelIndex(i)*ranksPerLevel+rankFlood
 	}
 	for _, i := range r.order {
-		if h := holderOf(r.files[i].origin); h.hash != 0 && eligible(i) {
+		if h := holderOf(r.files[i].origin); h.hash != 0 && canDemote(i) {
 			usageByHolder[h] = usage{cost: usageByHolder[h].cost + r.cost(i), files: usageByHolder[h].files + 1}
 		}
 	}
@@ -271,8 +271,8 @@ func (r *ranking) markFloods(holderOf func(origin) holder, parts int64) {
 			continue
 		}
 		doublings := Medium - min(h.level, Medium) // 1 at High and 2 at Critical
-		share := (r.total / parts) << doublings
-		if u.cost > share && eligible(i) {
+		share := (r.bytesMax / shareDivisor) << doublings
+		if u.cost > share && canDemote(i) {
 			usageByHolder[h] = usage{cost: u.cost - r.cost(i), files: u.files - 1}
 			r.ranks[i] = r.levelIndex(i)*ranksPerLevel + rankFlood
 		}

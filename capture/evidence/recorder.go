@@ -85,13 +85,13 @@ type Recorder struct {
 	limits       Limits
 	store        *Store
 	ring         *ring
-	open         map[uint64][]*cut // by flow
+	openCuts     map[uint64][]*cut // by flow
 	openCount    int               // number of open cuts
 	nextDeadline time.Time         // earliest end or early write of an open cut
 	longQuota    quota             // limits the long cuts; drafts do not count
 
-	shortQuota quota // limits the short cuts in the interval that ends at shortUntil
-	shortUntil time.Time
+	shortQuota       quota // limits the short cuts in the interval that ends at shortIntervalEnd
+	shortIntervalEnd time.Time
 
 	stats recorderStats
 }
@@ -138,7 +138,7 @@ func (r *Recorder) assignFrame(e *entry, flowID uint64) {
 	if !r.ring.assignToFlow(e, flowID) || r.openCount == 0 {
 		return
 	}
-	for _, c := range r.open[flowID] {
+	for _, c := range r.openCuts[flowID] {
 		c.add(r.ring, e)
 	}
 	r.finishFullCuts(flowID)
@@ -199,11 +199,11 @@ func (r *Recorder) Cut(req Request) string {
 	if name := r.joinOpenCut(&req); name != "" {
 		return name
 	}
-	long, ok := r.admit(&req)
+	isLong, ok := r.admit(&req)
 	if !ok {
 		return ""
 	}
-	return r.commitDraft(r.startCut(&req), &req, long)
+	return r.commitDraft(r.startCut(&req), &req, isLong)
 }
 
 // Draft is a cut that gets a file only if Keep is called. The caller must limit the number of drafts, and call Keep or
@@ -224,8 +224,8 @@ func (r *Recorder) Draft(req Request) *Draft {
 func (d *Draft) Keep() string {
 	name := d.recorder.joinOpenCut(&d.req)
 	if name == "" {
-		if long, ok := d.recorder.admit(&d.req); ok {
-			return d.recorder.commitDraft(d.cut, &d.req, long)
+		if isLong, ok := d.recorder.admit(&d.req); ok {
+			return d.recorder.commitDraft(d.cut, &d.req, isLong)
 		}
 	}
 	d.Discard()
@@ -242,7 +242,7 @@ func (d *Draft) Discard() {
 // returns the file's name, or "" if there is no such cut.
 func (r *Recorder) joinOpenCut(req *Request) string {
 	o := req.origin()
-	for _, c := range r.open[req.FlowID] {
+	for _, c := range r.openCuts[req.FlowID] {
 		sameRule := req.Rule != 0 && c.rule == req.Rule
 		severeEnough := c.file.level.effective() <= o.level.effective()
 		if sameRule && !c.draft && c.file.group == o.group && severeEnough {
@@ -257,15 +257,15 @@ func (r *Recorder) joinOpenCut(req *Request) string {
 // admit reports whether an alert gets a file (ok), and whether its cut waits for more packets (long). When the quota of
 // long cuts is full, an alert still gets a short cut, with only the packets that led to it, so that a scan cannot
 // deprive a later attack of evidence.
-func (r *Recorder) admit(req *Request) (long, ok bool) {
+func (r *Recorder) admit(req *Request) (isLong, ok bool) {
 	o := req.origin()
-	long = r.longQuota.admits(o, 1)
-	ok = long
-	if !long {
+	isLong = r.longQuota.admits(o, 1)
+	ok = isLong
+	if !isLong {
 		// Start a new interval of the short quota if the last one has ended, or if there has been none.
-		if !req.Time.Before(r.shortUntil) || r.shortQuota.usedByHolder == nil {
+		if !req.Time.Before(r.shortIntervalEnd) || r.shortQuota.usedByHolder == nil {
 			r.shortQuota = newQuota(int64(r.limits.Short))
-			r.shortUntil = req.Time.Add(r.limits.After)
+			r.shortIntervalEnd = req.Time.Add(r.limits.After)
 		}
 		ok = o.level == Critical || r.shortQuota.admits(o, 1)
 		if ok {
@@ -275,7 +275,7 @@ func (r *Recorder) admit(req *Request) (long, ok bool) {
 		}
 	}
 	r.store.recordAdmission(req.ID, ok)
-	return long, ok
+	return isLong, ok
 }
 
 // startCut returns a draft with the packets up to the alert's. The draft is added to r.open unless it is full.
@@ -300,7 +300,7 @@ func (r *Recorder) startCut(req *Request) *cut {
 		c.add(r.ring, r.ring.get(seq))
 	}
 	if !c.full {
-		r.open[req.FlowID] = append(r.open[req.FlowID], c)
+		r.openCuts[req.FlowID] = append(r.openCuts[req.FlowID], c)
 		r.openCount++
 		if r.openCount == 1 || c.end.Before(r.nextDeadline) {
 			r.nextDeadline = c.end
@@ -310,13 +310,13 @@ func (r *Recorder) startCut(req *Request) *cut {
 }
 
 // commitDraft turns a draft into a real cut and returns its file name.
-func (r *Recorder) commitDraft(c *cut, req *Request, long bool) string {
+func (r *Recorder) commitDraft(c *cut, req *Request, isLong bool) string {
 	r.stats.cuts.Add(1)
 	c.draft = false
 	switch {
 	case c.full: // already removed from r.open
 		r.finish(c)
-	case !long:
+	case !isLong:
 		c.full = true
 		r.finishFullCuts(req.FlowID)
 	default:
@@ -337,14 +337,14 @@ func (r *Recorder) finish(c *cut) {
 	if c.waitsForPackets {
 		r.longQuota.add(c.file.origin, -1)
 	}
-	if !c.draft && !c.saved {
+	if !c.draft && !c.unchangedSinceWrite {
 		r.store.enqueue(job{fileInfo: c.file, data: c.encode()})
 	}
 }
 
 // finishFlow finishes the cuts of a flow.
 func (r *Recorder) finishFlow(flowID uint64) {
-	for _, c := range r.open[flowID] {
+	for _, c := range r.openCuts[flowID] {
 		c.full = true
 	}
 	r.finishFullCuts(flowID)
@@ -353,7 +353,7 @@ func (r *Recorder) finishFlow(flowID uint64) {
 // finishFullCuts finishes the cuts of a flow that are marked as full, and removes them from r.open. To end a cut for
 // any reason, set its full field and call finishFullCuts.
 func (r *Recorder) finishFullCuts(flowID uint64) {
-	list := r.open[flowID]
+	list := r.openCuts[flowID]
 	remaining := list[:0]
 	for _, c := range list {
 		if c.full {
@@ -364,24 +364,24 @@ func (r *Recorder) finishFullCuts(flowID uint64) {
 		}
 	}
 	if len(remaining) == 0 {
-		delete(r.open, flowID)
+		delete(r.openCuts, flowID)
 		return
 	}
 	clear(list[len(remaining):])
-	r.open[flowID] = remaining
+	r.openCuts[flowID] = remaining
 }
 
 // expire finishes the cuts whose deadline has passed, and performs the early writes that are due.
 func (r *Recorder) expire(now time.Time) {
 	r.nextDeadline = time.Time{}
-	for id, list := range r.open {
+	for id, list := range r.openCuts {
 		for _, c := range list {
 			c.full = !now.Before(c.end)
 			if c.full {
 				continue
 			}
 			if !c.earlyWriteAt.IsZero() && !now.Before(c.earlyWriteAt) {
-				c.saved = r.store.enqueue(job{fileInfo: c.file, data: c.encode(), isEarlyWrite: true})
+				c.unchangedSinceWrite = r.store.enqueue(job{fileInfo: c.file, data: c.encode(), isEarlyWrite: true})
 				c.earlyWriteAt = time.Time{}
 			}
 			for _, t := range [...]time.Time{c.earlyWriteAt, c.end} {
@@ -396,7 +396,7 @@ func (r *Recorder) expire(now time.Time) {
 
 // Close finishes all open cuts. Call it after the worker has stopped.
 func (r *Recorder) Close() {
-	for id := range r.open {
+	for id := range r.openCuts {
 		r.finishFlow(id)
 	}
 	r.stats.frames.Store(r.ring.seq)

@@ -87,8 +87,8 @@ func (r *ring) bytes(e *entry) []byte {
 	return r.data[off : off+uint64(e.size)]
 }
 
-// head returns the head of the hash chain for a flow ID.
-func (r *ring) head(flow uint64) *chainRef {
+// chainHead returns the head of the hash chain for a flow ID.
+func (r *ring) chainHead(flow uint64) *chainRef {
 	const fibonacciMultiplier = 0x9e3779b97f4a7c15 // mixes all bits of flow into the upper half
 	mixed := (flow * fibonacciMultiplier) >> 32
 	return &r.heads[mixed&uint64(len(r.heads)-1)]
@@ -108,27 +108,27 @@ func (r *ring) assignToFlow(e *entry, flow uint64) bool {
 	default:
 		return false // in nested tunnels, only the two outermost flows are tracked
 	}
-	h := r.head(flow)
+	h := r.chainHead(flow)
 	e.flow[slot], e.prev[slot] = flow, *h
 	*h = makeChainRef(e.seq, slot)
 	return true
 }
 
 // recentFrames returns the sequence numbers of a flow's frames, newest first, within the given limits.
-func (r *ring) recentFrames(flow uint64, since time.Time, packets, bytes int) []uint64 {
+func (r *ring) recentFrames(flow uint64, since time.Time, maxPackets, bytesLeft int) []uint64 {
 	var out []uint64
 	oldest := since.UnixNano()
 	// Other flows share the hash chain, so their frames are skipped. The walk stops when it reaches a frame that has
 	// been overwritten or is too old.
-	for at, steps := *r.head(flow), 0; at != 0 && steps < walkMax; steps++ {
+	for at, steps := *r.chainHead(flow), 0; at != 0 && steps < walkMax; steps++ {
 		e := r.get(uint64(at >> 1))
 		if e == nil || e.time < oldest {
 			break
 		}
 		slot := at & 1
 		if e.flow[slot] == flow {
-			bytes -= int(e.size)
-			if len(out) == packets || bytes < 0 {
+			bytesLeft -= int(e.size)
+			if len(out) == maxPackets || bytesLeft < 0 {
 				break
 			}
 			out = append(out, e.seq)

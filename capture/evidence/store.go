@@ -91,18 +91,18 @@ func Name(id [16]byte) string {
 	return hex.EncodeToString(id[:]) + extension
 }
 
-// parseName returns the alert id in a file name, and whether the name is that of an evidence file of this store.
-func (s *Store) parseName(name string) (id [16]byte, valid bool) {
+// parseStoredName returns the alert id in a file name, and whether the name is that of an evidence file of this store.
+func (s *Store) parseStoredName(name string) (id [16]byte, valid bool) {
 	if s.cfg.Vault != nil {
 		name, valid = strings.CutSuffix(name, encryptedSuffix)
 		if !valid {
 			return id, false
 		}
 	}
-	return parseName(name)
+	return parseAlertID(name)
 }
 
-func parseName(name string) ([16]byte, bool) {
+func parseAlertID(name string) ([16]byte, bool) {
 	var id [16]byte
 	text, ok := strings.CutSuffix(name, extension)
 	if !ok || len(text) != 32 {
@@ -196,7 +196,7 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 	if cfg.Hooks.Decisions == nil {
 		s.trim()
 	}
-	go s.run()
+	go s.runWriter()
 	return s, nil
 }
 
@@ -208,7 +208,7 @@ func (s *Store) NewRecorder() *Recorder {
 		limits:    l,
 		store:     s,
 		ring:      newRing(l.RingBytes),
-		open:      map[uint64][]*cut{},
+		openCuts:  map[uint64][]*cut{},
 		longQuota: newQuota(int64(l.Open)),
 	}
 	s.mu.Lock()
@@ -353,7 +353,7 @@ func (s *Store) Close() error {
 	return nil
 }
 
-func (s *Store) run() {
+func (s *Store) runWriter() {
 	defer close(s.done)
 	for {
 		j, queueShort, ok := s.dequeue()
@@ -422,7 +422,7 @@ func (s *Store) filePath(name string) string {
 // Open opens the evidence file that is named in an alert's metadata. Reading a file from an interrupted write ends with
 // the vault's error. If the file does not exist, a *MissingError gives the reason.
 func (s *Store) Open(name string) (io.ReadCloser, error) {
-	id, valid := parseName(name)
+	id, valid := parseAlertID(name)
 	if !valid {
 		return nil, fmt.Errorf("evidence: %q is not a valid file name: %w", name, fs.ErrNotExist)
 	}

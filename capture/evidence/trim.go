@@ -36,15 +36,15 @@ func (s *Store) refreshDecisions() error {
 	if s.cfg.Hooks.Decisions == nil {
 		return nil
 	}
-	d, err := s.cfg.Hooks.Decisions()
+	decisions, err := s.cfg.Hooks.Decisions()
 	if err != nil {
 		return err
 	}
-	s.decisions = d
-	if len(d.Incidents) == 0 {
+	s.decisions = decisions
+	if len(decisions.Incidents) == 0 {
 		return nil
 	}
-	incidents := hashSet(d.Incidents)
+	incidents := hashSet(decisions.Incidents)
 	var marked []fileInfo
 	s.mu.Lock()
 	for i := range s.files {
@@ -76,7 +76,7 @@ func (s *Store) needsEviction(moreFiles int, moreBytes int64) bool {
 	// Medium alert groups extend into the reserve.
 	hasUnprotected := len(s.files) > s.budget.files
 	files, bytes := s.excess(hasUnprotected)
-	return files+moreFiles > 0 || bytes+moreBytes > 0 || s.budget.surplus > 0
+	return files+moreFiles > 0 || bytes+moreBytes > 0 || s.budget.reserveOverrun > 0
 }
 
 // trim evicts files in rank order until the store is within its limits. s.dirMu must be held.
@@ -86,7 +86,7 @@ func (s *Store) trim() {
 	}
 	now := s.cfg.Hooks.Now()
 	// r.order lists the indexes of the files in eviction order. The protected files come last.
-	r := s.recomputeBudget().arrange()
+	ranked := s.recomputeBudget().sortForEviction()
 	// Unprotected files are evicted until the reserve and some slack are free. Protected files are evicted only while
 	// the store is over its hard limits (overFiles, overBytes) or the budget has a surplus, and never after a removal
 	// has failed.
@@ -94,15 +94,15 @@ func (s *Store) trim() {
 	// Free some more than necessary, so that the next files need no eviction.
 	filesToFree += s.cfg.FilesMax / slackDivisor
 	bytesToFree += s.cfg.BytesMax / slackDivisor
-	overFiles, overBytes := s.excess(false /* withReserve */)
+	filesOverLimit, bytesOverLimit := s.excess(false /* withReserve */)
 	deleted, failures := map[[16]byte]bool{}, 0
-	for _, i := range r.order {
-		if r.roles[i].protected() {
-			withinLimits := overFiles <= 0 && overBytes <= 0 && s.budget.surplus <= 0
+	for _, i := range ranked.order {
+		if ranked.roles[i].protected() {
+			withinLimits := filesOverLimit <= 0 && bytesOverLimit <= 0 && s.budget.reserveOverrun <= 0
 			if failures > 0 || withinLimits {
 				break
 			}
-			s.budget.surplus -= r.cost(i)
+			s.budget.reserveOverrun -= ranked.cost(i)
 		} else if filesToFree <= 0 && bytesToFree <= 0 {
 			break
 		}
@@ -118,12 +118,12 @@ func (s *Store) trim() {
 		deleted[f.id] = true
 		filesToFree--
 		bytesToFree -= f.bytes()
-		overFiles--
-		overBytes -= f.bytes()
+		filesOverLimit--
+		bytesOverLimit -= f.bytes()
 		// Each level has its own block of ranks. Within a block, rankFlood marks the files that exceed the share of
 		// their rule or source.
-		isFlood := r.ranks[i] == r.levelIndex(i)*ranksPerLevel+rankFlood
-		s.recordEviction(f, r.roles[i], isFlood, now)
+		isFlood := ranked.ranks[i] == ranked.levelIndex(i)*ranksPerLevel+rankFlood
+		s.recordEviction(f, ranked.roles[i], isFlood, now)
 	}
 	s.mu.Lock()
 	s.files = slices.DeleteFunc(s.files, func(f fileInfo) bool { return deleted[f.id] })
@@ -148,8 +148,8 @@ func (s *Store) recordEviction(f *fileInfo, fileRole role, flood bool, now time.
 	}
 	s.evictedLog.add(f.id, cause, now)
 	s.stats.Removed++
-	upTo := &s.removedUpTo[f.level.effective()-1]
-	*upTo = max(*upTo, f.at)
+	newestEvicted := &s.removedUpTo[f.level.effective()-1]
+	*newestEvicted = max(*newestEvicted, f.at)
 	if fileRole.protected() {
 		s.stats.Displaced++
 		s.stats.LastDisplaced = now
@@ -168,9 +168,9 @@ func (s *Store) recount() {
 
 func (s *Store) countFile(f *fileInfo) {
 	s.bytes += f.bytes()
-	l := &s.stats.Levels[f.level.effective()-1]
-	if at := time.Unix(0, f.at); l.Files == 0 || at.Before(l.Oldest) {
-		l.Oldest = at
+	levelStats := &s.stats.Levels[f.level.effective()-1]
+	if at := time.Unix(0, f.at); levelStats.Files == 0 || at.Before(levelStats.Oldest) {
+		levelStats.Oldest = at
 	}
-	l.Files++
+	levelStats.Files++
 }
