@@ -11,8 +11,9 @@ const (
 	reserveDivisor = 8
 )
 
-// groupLevel identifies the files of one alert group at one severity level. Levels are kept apart because the alert for
-// a successful attack is more severe than those for the attempts before it.
+// groupLevel identifies the evidence files of one alert group at one severity level. The first such file of an open
+// group is protected from eviction. Levels are kept apart because the alert for a successful attack is more severe than
+// those for the attempts before it, and needs its own evidence.
 type groupLevel struct {
 	group uint64
 	level Level
@@ -20,15 +21,18 @@ type groupLevel struct {
 
 func (o origin) groupLevel() groupLevel { return groupLevel{o.group, o.level.effective()} }
 
-// protectedBudget tracks the space used by protected files. They are never evicted, so a new one is admitted only if it
-// leaves space for others.
+// protectedBudget tracks the space used by protected files. These are normally never evicted, so a new one is admitted
+// only if it leaves space for others.
+//
+// The cost of a file is its size in bytes, but at least minCost, which is the byte limit divided by the file limit. One
+// budget thus enforces both limits.
 type protectedBudget struct {
 	total, minCost int64 // the store's limit in bytes, and the minimum cost of a file
 	used           int64
 	files          int
-	// reserveOverrun is the number of bytes by which the first files of open Low and Medium groups extend into the reserve.
-	// While it is positive, even protected files are evicted. That happens only in unusual cases, such as after the
-	// limits were lowered.
+	// reserveOverrun considers only the protected first files of open groups at the levels Low and Medium. It is their
+	// total cost minus the space outside the reserve. While it is positive, even protected files are evicted. That
+	// happens only in unusual cases, such as after the limits were lowered.
 	reserveOverrun int64
 	usedByHolder   map[holder]int64
 	firstFiles     map[groupLevel][16]byte // first file of each open group and level
@@ -45,11 +49,12 @@ func (b *protectedBudget) isProtected(f *fileInfo) bool {
 	}
 	first, hasFirst := b.firstFiles[f.groupLevel()]
 	isFirst := !hasFirst || first == f.id
+	// Group 0 means that the file belongs to no alert group.
 	return f.group != 0 && isFirst
 }
 
-// add charges the size of a protected file, or its growth, to the budget and to the file's two holders: its rule and
-// its source. A holder with a zero hash is unknown, and is not charged.
+// add charges the size of a protected file, or its growth, to the budget. It also charges the file's two holders, which
+// are the rule and the source of its alert. A holder with a zero hash is unknown, and is not charged.
 func (b *protectedBudget) add(f *fileInfo, cost int64) {
 	b.used += cost
 	b.firstFiles[f.groupLevel()] = f.id
@@ -65,7 +70,7 @@ func (b *protectedBudget) add(f *fileInfo, cost int64) {
 func (b *protectedBudget) admits(f *fileInfo, cost int64) bool {
 	if !b.isProtected(f) {
 		// An unprotected file must fit beside the protected ones. It may use neither the reserve nor the slack, which
-		// is the extra space that each round of eviction frees.
+		// is the extra space that each round of eviction frees. If there are no protected files, it is always admitted.
 		available := b.total - b.total/reserveDivisor - b.total/slackDivisor
 		return b.used == 0 || b.used+cost <= available
 	}
@@ -89,13 +94,13 @@ func (s *Store) recomputeBudget() *ranking {
 		firstFiles:   map[groupLevel][16]byte{},
 		incidents:    hashSet(s.decisions.Incidents),
 	}
-	// If the number of files is the binding limit, the total is the cost of that many files. It can be less than
-	// BytesMax, because minCost is rounded down.
+	// If minCost exceeds one block, the limit on the number of files can be reached first. The total is then the cost
+	// of that many files. It can be less than BytesMax, because minCost is rounded down.
 	if ranks.minCost > blockBytes {
 		s.budget.total = ranks.minCost * int64(s.cfg.FilesMax)
 	}
-	// The surplus is the cost of certain first files, minus the space outside the reserve. Subtract that space here;
-	// the loop adds the files.
+	// Start reserveOverrun at minus the space outside the reserve. The loop adds the cost of the files that it
+	// considers.
 	s.budget.reserveOverrun = ranks.bytesMax/reserveDivisor - ranks.bytesMax
 	for i, fileRole := range ranks.roles {
 		if fileRole == firstOfOpen && s.files[i].level.effective() >= Medium { // Medium or Low; higher is less severe
@@ -109,8 +114,9 @@ func (s *Store) recomputeBudget() *ranking {
 	return ranks
 }
 
-// admit reports whether a queued file may be written. A file that was already written early, while its packets were
-// still being collected, is left unchanged if it may not grow. s.dirMu must be held.
+// admit reports whether a queued file may be written. An earlier version of the file may exist, written while its
+// packets were still being collected. Only the growth is then charged, and the earlier version stays if the growth is
+// refused. s.dirMu must be held.
 func (s *Store) admit(j *job) bool {
 	size := int64(len(j.data))
 	if s.cfg.Vault != nil {
@@ -131,6 +137,7 @@ func (s *Store) admit(j *job) bool {
 		s.recomputeBudget()
 		admitted = s.budget.admits(&j.fileInfo, cost)
 	}
+	// The evidence counts as lost only if no earlier version is stored.
 	if !admitted && !exists {
 		s.mu.Lock()
 		defer s.mu.Unlock()

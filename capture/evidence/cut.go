@@ -32,10 +32,10 @@ type cut struct {
 	// full means that the cut accepts no more packets.
 	full bool
 
-	draft               bool      // tentative: not written unless committed, because the alert may be a repeat
+	draft               bool      // the alert may turn out to be a repeat, so the cut is not written until the caller confirms it
 	waitsForPackets     bool      // still collecting, and so counted in the quota of open cuts
 	earlyWriteAt        time.Time // capture time of the early write; zero means that none is pending
-	unchangedSinceWrite bool      // unchanged since the early write
+	unchangedSinceWrite bool      // the early write has happened, and nothing was added after it
 }
 
 type iface struct {
@@ -56,7 +56,8 @@ func (c *cut) addComment(s string) {
 	}
 }
 
-// add appends a frame as an enhanced packet block.
+// add appends a captured frame as an enhanced packet block of pcapng. e is the frame's entry in r, the ring buffer of
+// recent frames. The frame is dropped if it would exceed a limit of the cut.
 func (c *cut) add(r *ring, e *entry) {
 	if c.full || e == nil {
 		return
@@ -90,6 +91,7 @@ func (c *cut) add(r *ring, e *entry) {
 	body = le.AppendUint32(body, e.size)
 	body = le.AppendUint32(body, e.origLen)
 	body = pad(append(body, r.bytes(e)...))
+	// Attach the first comment to the frame that raised the alert as well, so that the frame is easy to find.
 	if e.seq == c.alertSeq && len(c.comments) > 0 {
 		body = endOptions(appendOption(body, optComment, c.comments[0]))
 	}
@@ -142,6 +144,7 @@ func pad(b []byte) []byte {
 }
 
 func appendOption(b []byte, code uint16, v string) []byte {
+	// All options but the timestamp resolution are text, which must be valid UTF-8.
 	if code != optTSResol && !utf8.ValidString(v) {
 		v = strings.ToValidUTF8(v, "�")
 	}

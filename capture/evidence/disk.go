@@ -10,7 +10,8 @@ import (
 	"strings"
 )
 
-// writeFile atomically creates the evidence file of a job, and adds the file to the index.
+// writeFile atomically creates the evidence file of a job, and adds the file to the index. A job holds the packets of
+// one alert. The file is encrypted if the store has a Vault.
 //
 // If shouldSync is set, an encrypted file is synced to disk, because its packets may be needed to investigate the time
 // before a power failure. The caller sets shouldSync only while few jobs are waiting to be written. The file is written
@@ -45,7 +46,7 @@ func (s *Store) writeFile(j *job, shouldSync bool) error {
 			j.incident = s.files[at].incident
 		}
 		// The index is updated before the rename, so that a crash leaves no file without an index record.
-		syncIndex := shouldSync && j.level.effective() <= High // only for High and Critical files
+		syncIndex := shouldSync && j.level.effective() <= High // only for High and Critical files; lower levels are more severe
 		s.addToIndex(syncIndex, j.fileInfo)
 		err = os.Rename(f.Name(), s.filePath(name))
 	}
@@ -81,7 +82,8 @@ func (s *Store) scan() error {
 			continue
 		}
 		id, valid := s.parseStoredName(e.Name())
-		// A leading dot marks the temporary file of an interrupted write.
+		// A leading dot marks the temporary file of an interrupted write. Its name is a dot, the final name, another
+		// dot and a random suffix.
 		if tempName, ok := strings.CutPrefix(e.Name(), "."); ok {
 			name, _, ok := strings.Cut(tempName, extension+".")
 			id, _ = parseAlertID(name + extension)
@@ -92,6 +94,7 @@ func (s *Store) scan() error {
 		}
 	}
 	slices.SortFunc(s.files, func(a, b fileInfo) int { return slices.Compare(a.id[:], b.id[:]) })
+	// Complete the entries with the details from the index. Records of files that no longer exist are ignored.
 	if err := s.index.read(func(f fileInfo) {
 		if at, found := s.find(f.id); found {
 			s.files[at] = f
@@ -123,7 +126,7 @@ func (s *Store) recoverPartial(name, tempName string) (recovered bool) {
 	if _, valid := parseAlertID(name); !valid {
 		return false
 	}
-	// Keep it only if it is encrypted, no complete file exists, and its first byte can be decrypted.
+	// Keep the temporary file only if it is encrypted, no complete file exists, and its first byte can be decrypted.
 	if _, err := os.Stat(s.filePath(name)); s.cfg.Vault != nil && errors.Is(err, fs.ErrNotExist) {
 		if f, err := os.Open(path); err == nil {
 			r, err := s.cfg.Vault.Unseal(f, name)

@@ -88,6 +88,7 @@ func (i *index) read(each func(fileInfo)) error {
 	for {
 		var length uint32
 		if err := binary.Read(in, binary.LittleEndian, &length); err != nil || length > frameBytesMax {
+			// io.EOF is the clean end of the file. A partial or oversized length means damage.
 			i.damaged = !errors.Is(err, io.EOF)
 			return nil
 		}
@@ -134,9 +135,9 @@ func (i *index) writeFrames(f *os.File, list []fileInfo) error {
 	return nil
 }
 
-// add appends the records in list, and syncs the index if flush is set. fileCount is the number of evidence files in
-// the store. If the index is damaged or holds far more records than that, add rewrites it instead. It then calls all to
-// get the current records of the other files.
+// add appends the added records, and syncs the index if flush is set. fileCount is the number of evidence files in the
+// store. If the index is damaged or holds far more records than there are files, add rewrites the index instead. It
+// then calls allRecords to get the current records of the other files.
 func (i *index) add(added []fileInfo, flush bool, fileCount int, allRecords func() []fileInfo) error {
 	if i.vault == nil || len(added) == 0 {
 		return nil
@@ -187,6 +188,7 @@ func (s *Store) addToIndex(flush bool, list ...fileInfo) {
 
 // watermarkRecords returns the index records that hold, for each level, the time up to which files were evicted.
 func (s *Store) watermarkRecords() (list []fileInfo) {
+	// Levels are numbered from 1, so removedUpTo[i] belongs to level i+1.
 	for i, at := range s.removedUpTo {
 		if at != 0 {
 			list = append(list, fileInfo{at: at, origin: origin{level: Level(i + 1)}})

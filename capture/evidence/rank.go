@@ -30,8 +30,8 @@ type Decisions struct {
 	Incidents []string
 }
 
-// origin identifies the alert group, rule and source of a file by their hashes, and holds its level. In each field, 0
-// means unknown.
+// origin identifies the alert group, rule and source of an evidence file by their hashes, and holds its level. The
+// source is the sender of the traffic. In each field, 0 means unknown.
 type origin struct {
 	group        uint64
 	rule, source uint32
@@ -91,13 +91,14 @@ const (
 	// incidentRetention is how long a file stays protected when its incident is no longer listed: the six months for
 	// which logs must be kept.
 	incidentRetention = 184 * 24 * time.Hour
-	// floodFiles is the number of files that a rule or source may hold, whatever their size, before it counts as a
-	// flood.
+	// floodFiles is the number of files that a holder may always have, whatever their size. With more files than this,
+	// a holder that exceeds its share of the store counts as a flood.
 	floodFiles = 8
 )
 
 // role classifies a file by the state of its alert group (closed, open, or part of an incident) and its position in
-// that group. The roles from firstOfOpen on are protected from eviction.
+// that group. The role and the level together determine the file's eviction rank. The roles from firstOfOpen on are
+// protected: such files are evicted only in unusual cases, such as after the limits were lowered.
 type role uint8
 
 const (
@@ -130,7 +131,7 @@ const (
 	ranksPerLevel        // the number of ranks that each level has in this block
 
 	rankNewest   = 4 * ranksPerLevel
-	rankFirst    = rankNewest + 4 // from here on, evicted only if the limits were lowered
+	rankFirst    = rankNewest + 4 // ranks from here on belong to protected roles
 	rankIncident = rankFirst + 4
 )
 
@@ -225,6 +226,7 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 	}
 }
 
+// hashSet returns the set of the groups' hashes. The empty name, which means no group, is never a member.
 func hashSet(groups []string) map[uint64]bool {
 	set := make(map[uint64]bool, len(groups))
 	for _, g := range groups {
@@ -252,7 +254,11 @@ func (r *ranking) sort() {
 }
 
 // markFloods demotes the files by which a holder exceeds its share of the store to the lowest rank of their level. A
-// holder's share is 1/parts of the store at Low and Medium, twice as much at High, and four times as much at Critical.
+// holder's share is 1/shareDivisor of the store at Low and Medium, twice as much at High, and four times as much at
+// Critical.
+//
+// It first adds up each holder's usage, leaving out protected files and those already demoted. It then demotes files in
+// eviction order, until their holder is within its share or has only floodFiles left.
 func (r *ranking) markFloods(holderOf func(origin) holder, shareDivisor int64) {
 	type usage struct{ cost, files int64 }
 	usageByHolder := map[holder]usage{}

@@ -14,8 +14,10 @@ import (
 )
 
 // Limits bounds a Recorder and its cuts. A cut is an evidence file in progress: the packets of one flow around an
-// alert. A long cut stays open for the packets after the alert, whereas a short cut ends with the alert's packet. A
-// zero field takes the default that ends its comment.
+// alert. A long cut stays open for the packets after the alert, whereas a short cut ends with the alert's packet.
+//
+// The last value in each field's comment is its default, which applies if the field is zero. Packet time is the time
+// given by the packets' timestamps.
 type Limits struct {
 	RingBytes     int           // buffer of recent frames, per worker, 32 MiB
 	Before        time.Duration // packet time before the alert, 60 s
@@ -25,7 +27,7 @@ type Limits struct {
 	Packets       int           // total packets, 1000
 	Bytes         int           // total packet bytes, 1 MiB
 	Open          int           // long cuts open at once, 256
-	Short         int           // short cuts per After interval, used when no long cut is available, 16384
+	Short         int           // short cuts in each interval of length After, for alerts that get no long cut, 16384
 }
 
 func (l *Limits) setDefaults() {
@@ -71,6 +73,7 @@ type Request struct {
 const earlyWriteDelay = time.Second
 
 // origin returns the hashes of the request's group, rule and source, with its level. Quotas are accounted by these.
+// Levels run from Critical (1) to Low (4), so a lower number is more severe. A number above Low counts as Low.
 func (r *Request) origin() origin {
 	return origin{
 		group:  hash(r.Group),
@@ -85,10 +88,10 @@ type Recorder struct {
 	limits       Limits
 	store        *Store
 	ring         *ring
-	openCuts     map[uint64][]*cut // by flow
+	openCuts     map[uint64][]*cut // by flow ID
 	openCount    int               // number of open cuts
 	nextDeadline time.Time         // earliest end or early write of an open cut
-	longQuota    quota             // limits the long cuts; drafts do not count
+	longQuota    quota             // limits the long cuts; drafts (see Draft) do not count
 
 	shortQuota       quota // limits the short cuts in the interval that ends at shortIntervalEnd
 	shortIntervalEnd time.Time
@@ -115,13 +118,15 @@ func (r *Recorder) Frame(f *source.Frame) {
 	}
 }
 
-// Packet implements pipeline.Inspector. It assigns the current frame to f.
+// Packet implements pipeline.Inspector. It assigns the current frame, which is the newest one in the ring buffer, to
+// the flow f.
 func (r *Recorder) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 	e := r.ring.get(r.ring.seq)
 	if e == nil || p.Pseudo {
 		return
 	}
 	if f == nil {
+		// An IP fragment has no flow yet. Tag its frame, so that assignFragments finds it after reassembly.
 		if p.Fragment {
 			e.frag = fragmentKey(p)
 		}
@@ -232,7 +237,7 @@ func (d *Draft) Keep() string {
 	return name
 }
 
-// Discard drops the packets.
+// Discard drops the draft's packets. It ends the cut, which is not written because it is still a draft.
 func (d *Draft) Discard() {
 	d.cut.full = true
 	d.recorder.finishFullCuts(d.req.FlowID)
@@ -254,9 +259,9 @@ func (r *Recorder) joinOpenCut(req *Request) string {
 	return ""
 }
 
-// admit reports whether an alert gets a file (ok), and whether its cut waits for more packets (long). When the quota of
-// long cuts is full, an alert still gets a short cut, with only the packets that led to it, so that a scan cannot
-// deprive a later attack of evidence.
+// admit reports whether an alert gets a file (ok), and whether its cut waits for more packets (isLong). When the quota
+// of long cuts is used up, an alert still gets a short cut, with only the packets that led to it. This way a scan
+// cannot deprive a later attack of evidence.
 func (r *Recorder) admit(req *Request) (isLong, ok bool) {
 	o := req.origin()
 	isLong = r.longQuota.admits(o, 1)
@@ -278,7 +283,8 @@ func (r *Recorder) admit(req *Request) (isLong, ok bool) {
 	return isLong, ok
 }
 
-// startCut returns a draft with the packets up to the alert's. The draft is added to r.open unless it is full.
+// startCut returns a draft with the packets up to the alert's. The draft is added to r.openCuts unless it is full. A
+// cut is marked as full once it takes no more packets, whether it has reached a limit or has ended for another reason.
 func (r *Recorder) startCut(req *Request) *cut {
 	c := &cut{
 		file:     fileInfo{id: req.ID, at: r.store.cfg.Hooks.Now().UnixNano(), origin: req.origin()},
@@ -314,7 +320,7 @@ func (r *Recorder) commitDraft(c *cut, req *Request, isLong bool) string {
 	r.stats.cuts.Add(1)
 	c.draft = false
 	switch {
-	case c.full: // already removed from r.open
+	case c.full: // not in r.openCuts any more, or never added to it
 		r.finish(c)
 	case !isLong:
 		c.full = true
@@ -350,8 +356,8 @@ func (r *Recorder) finishFlow(flowID uint64) {
 	r.finishFullCuts(flowID)
 }
 
-// finishFullCuts finishes the cuts of a flow that are marked as full, and removes them from r.open. To end a cut for
-// any reason, set its full field and call finishFullCuts.
+// finishFullCuts finishes the cuts of a flow that are marked as full, and removes them from r.openCuts. To end a cut
+// for any reason, set its full field and call finishFullCuts.
 func (r *Recorder) finishFullCuts(flowID uint64) {
 	list := r.openCuts[flowID]
 	remaining := list[:0]

@@ -9,7 +9,7 @@ import (
 
 // entry is one frame in the ring.
 type entry struct {
-	seq     uint64 // starts at 1; 0 marks an empty slot
+	seq     uint64 // starts at 1; 0 marks an unused entry
 	offset  uint64 // virtual offset of its bytes; modulo the ring size it indexes data
 	time    int64  // Unix nanoseconds
 	size    uint32
@@ -21,13 +21,16 @@ type entry struct {
 	iface   string
 }
 
-// chainRef refers to a frame and to one of its two flow slots, as seq<<1 | slot. 0 ends the chain.
+// chainRef refers to a frame and to one of its two flow slots, as seq<<1 | slot. A slot is an index into entry.flow and
+// entry.prev. A hash chain links the frames of all flows that hash to the same element of ring.heads, newest first. The
+// value 0 ends the chain.
 type chainRef uint64
 
 func makeChainRef(seq uint64, slot int) chainRef { return chainRef(seq<<1 | uint64(slot)) }
 
-// ring is a circular buffer of recent frames. Virtual offsets only increase, so a frame's offset shows whether it was
-// overwritten.
+// ring is a circular buffer of recent frames. A virtual offset counts bytes from the ring's creation and never wraps,
+// so a frame's offset shows whether the frame was overwritten. The lengths of entries and heads are powers of two, so
+// both are indexed with a mask.
 type ring struct {
 	data    []byte
 	pos     uint64 // virtual offset of the next write

@@ -31,15 +31,17 @@ type StoreConfig struct {
 	BytesMax   int64  // maximum total size; default 1 GiB
 	Queue      int    // maximum cuts in the write queue; default 4096
 	QueueBytes int64  // maximum bytes in the write queue; default 64 MiB
-	Limits     Limits
-	Vault      Vault // if nil, files are plaintext and the metadata that ranks them for eviction is not stored
-	Hooks      *Hooks
+	// Limits bounds each Recorder, which buffers the recent frames of one capture worker and collects the cuts.
+	Limits Limits
+	Vault  Vault // if nil, files are not encrypted and their eviction metadata is not stored
+	Hooks  *Hooks
 }
 
 // Hooks holds the callbacks of a store. It is a separate type so that StoreConfig stays comparable.
 type Hooks struct {
-	// Decisions returns which alert groups analysts have closed or made incidents. The files of incidents are protected
-	// from eviction. So is the first file of each severity level in a group that is still open.
+	// Decisions returns the alert groups that analysts have closed, and those that they have turned into incidents. The
+	// files of incidents are protected from eviction. So is the first file of each severity level in a group that is
+	// still open.
 	//
 	// Decisions is called before files are evicted; see Review. It is never called concurrently, nor by NewStore. If it
 	// is nil, all groups count as open.
@@ -67,8 +69,8 @@ type Stats struct {
 
 	// Displaced counts the protected files among Removed, which were evicted because the limits were lowered.
 	Displaced uint64
-	// These are the last times that an alert's packets were not stored for any reason, that NoRoom increased, and that
-	// Displaced increased.
+	// LastNotKept is the last time that an alert's packets were not stored, for any reason. LastNoRoom and
+	// LastDisplaced are the last times that NoRoom and Displaced increased.
 	LastNotKept, LastNoRoom, LastDisplaced time.Time
 	FilesMax, BytesMax                     uint64
 	Levels                                 [4]Reach // by severity level, from Critical to Low
@@ -91,7 +93,8 @@ func Name(id [16]byte) string {
 	return hex.EncodeToString(id[:]) + extension
 }
 
-// parseStoredName returns the alert id in a file name, and whether the name is that of an evidence file of this store.
+// parseStoredName returns the alert id in the name of a file on disk, and whether the name is that of an evidence file
+// of this store. It expects encryptedSuffix if the store encrypts its files.
 func (s *Store) parseStoredName(name string) (id [16]byte, valid bool) {
 	if s.cfg.Vault != nil {
 		name, valid = strings.CutSuffix(name, encryptedSuffix)
@@ -102,6 +105,7 @@ func (s *Store) parseStoredName(name string) (id [16]byte, valid bool) {
 	return parseAlertID(name)
 }
 
+// parseAlertID is the inverse of Name. It reports false for a name that Name cannot return.
 func parseAlertID(name string) ([16]byte, bool) {
 	var id [16]byte
 	text, ok := strings.CutSuffix(name, extension)
@@ -139,11 +143,13 @@ type Store struct {
 	droppedLog, evictedLog lossLog
 
 	// Writing the following fields requires both locks. Reading requires either.
-	files       []fileInfo // sorted by id, and so by time
-	bytes       int64
+	files []fileInfo // sorted by id, and so by time
+	bytes int64
+	// removedUpTo holds, for each level, the time of the newest evicted file in Unix nanoseconds, or 0.
 	removedUpTo [4]int64
 }
 
+// job is a cut that waits in the write queue.
 type job struct {
 	fileInfo
 	data         []byte
@@ -191,8 +197,8 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 		return nil, fmt.Errorf("evidence: %w", err)
 	}
 	s.recomputeBudget()
-	// With a Decisions hook, nothing is evicted until Review has fetched the decisions, because they determine which
-	// files are protected.
+	// trim evicts files until the store is within its limits. With a Decisions hook, nothing is evicted until Review
+	// has fetched the decisions, because they determine which files are protected.
 	if cfg.Hooks.Decisions == nil {
 		s.trim()
 	}
@@ -203,7 +209,8 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 // NewRecorder returns the recorder of one worker.
 func (s *Store) NewRecorder() *Recorder {
 	l := s.cfg.Limits
-	// longQuota limits the open cuts that keep collecting packets after their alert.
+	// ring buffers the worker's recent frames. longQuota limits the open cuts that keep collecting packets after their
+	// alert.
 	r := &Recorder{
 		limits:    l,
 		store:     s,
@@ -227,7 +234,8 @@ func (s *Store) Release(r *Recorder) {
 		return
 	}
 	s.recorders = slices.Delete(s.recorders, i, i+1)
-	// The counters of released recorders accumulate in a placeholder without a ring, which is first in the list.
+	// The counters of released recorders accumulate in a placeholder Recorder. The placeholder is first in the list,
+	// and is recognized by having no ring buffer.
 	totals := &Recorder{}
 	if len(s.recorders) > 0 && s.recorders[0].ring == nil {
 		totals = s.recorders[0]
@@ -297,7 +305,10 @@ func (s *Store) enqueue(j job) bool {
 		}
 		return false
 	}
+	// The origin identifies the alert's rule and source. The quota tracks their usage, so that one flood of alerts
+	// cannot crowd out all others.
 	s.queueQuota.add(j.origin, s.queueCost(j))
+	// effective maps any level, even an unknown one, to the range from 1 (Critical) to 4 (Low).
 	q := &s.queue[j.level.effective()-1]
 	*q = append(*q, j)
 	s.changed.Broadcast()
@@ -361,6 +372,7 @@ func (s *Store) runWriter() {
 			return
 		}
 		s.dirMu.Lock()
+		// admit checks that there is space for the file. After the write, trim evicts files to stay within the limits.
 		if s.admit(&j) {
 			s.writeAndCount(j, queueShort)
 			s.trim()

@@ -18,7 +18,10 @@ const (
 )
 
 // Review fetches the triage decisions about alert groups: which are closed, and which are incidents. It marks the files
-// of incidents so that they stay protected from eviction, and enforces the limits.
+// of incidents so that they stay protected, and enforces the store's limits.
+//
+// A file is protected if it belongs to an incident, or is the first file of an open alert group at its severity level.
+// Protected files are evicted last.
 //
 // If Hooks.Decisions is set, call Review at startup and periodically. If it returns an error, the limits were still
 // enforced, using the last known decisions.
@@ -59,8 +62,10 @@ func (s *Store) refreshDecisions() error {
 	return nil
 }
 
-// excess returns the amount by which the store exceeds its limits. The reserve is the 1/reserveDivisor of the store
-// that unprotected files may not use. If withReserve is set, the limits are lowered by the reserve.
+// excess returns the amount by which the store exceeds its limits, which is negative if there is space left.
+//
+// The reserve is the 1/reserveDivisor of the store that unprotected files may not use. If withReserve is set, the
+// limits are lowered by the reserve. A store without Hooks.Decisions has no reserve.
 func (s *Store) excess(withReserve bool) (files int, bytes int64) {
 	files = len(s.files) - s.cfg.FilesMax
 	bytes = s.bytes - s.cfg.BytesMax
@@ -72,24 +77,27 @@ func (s *Store) excess(withReserve bool) (files int, bytes int64) {
 
 // needsEviction reports whether adding moreFiles and moreBytes would require evicting files.
 func (s *Store) needsEviction(moreFiles int, moreBytes int64) bool {
-	// s.budget counts the protected files. Its surplus is the number of bytes by which protected files of Low and
-	// Medium alert groups extend into the reserve.
+	// s.budget accounts for the protected files, and s.budget.files is their number. s.budget.surplus is positive if
+	// the first files of Low and Medium alert groups alone extend into the reserve, and is then the number of bytes by
+	// which they do.
 	hasUnprotected := len(s.files) > s.budget.files
 	files, bytes := s.excess(hasUnprotected)
 	return files+moreFiles > 0 || bytes+moreBytes > 0 || s.budget.reserveOverrun > 0
 }
 
-// trim evicts files in rank order until the store is within its limits. s.dirMu must be held.
+// trim evicts files, the least valuable first, until the store is within its limits. s.dirMu must be held.
 func (s *Store) trim() {
 	if !s.needsEviction(0, 0) {
 		return
 	}
 	now := s.cfg.Hooks.Now()
-	// r.order lists the indexes of the files in eviction order. The protected files come last.
+	// recomputeBudget also classifies each file: it has a role, which says whether it is protected, and a rank, of
+	// which the lowest is evicted first. ranked.order lists the indexes of the files in eviction order, so the
+	// protected files come last.
 	ranked := s.recomputeBudget().sortForEviction()
 	// Unprotected files are evicted until the reserve and some slack are free. Protected files are evicted only while
-	// the store is over its hard limits (overFiles, overBytes) or the budget has a surplus, and never after a removal
-	// has failed.
+	// the store is over its hard limits (filesOverLimit, bytesOverLimit) or the budget has a surplus. No protected file
+	// is evicted after a removal has failed.
 	filesToFree, bytesToFree := s.excess(true /* withReserve */)
 	// Free some more than necessary, so that the next files need no eviction.
 	filesToFree += s.cfg.FilesMax / slackDivisor
@@ -120,8 +128,9 @@ func (s *Store) trim() {
 		bytesToFree -= f.bytes()
 		filesOverLimit--
 		bytesOverLimit -= f.bytes()
-		// Each level has its own block of ranks. Within a block, rankFlood marks the files that exceed the share of
-		// their rule or source.
+		// A file is part of a flood if its rule or its source address has used more than its share of the store. Each
+		// severity level has its own block of ranksPerLevel ranks, and rankFlood is the offset of such files within the
+		// block.
 		isFlood := ranked.ranks[i] == ranked.levelIndex(i)*ranksPerLevel+rankFlood
 		s.recordEviction(f, ranked.roles[i], isFlood, now)
 	}
@@ -148,6 +157,7 @@ func (s *Store) recordEviction(f *fileInfo, fileRole role, flood bool, now time.
 	}
 	s.evictedLog.add(f.id, cause, now)
 	s.stats.Removed++
+	// Levels are numbered from 1. effective treats an unknown level as Medium.
 	newestEvicted := &s.removedUpTo[f.level.effective()-1]
 	*newestEvicted = max(*newestEvicted, f.at)
 	if fileRole.protected() {
