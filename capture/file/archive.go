@@ -150,13 +150,13 @@ func describeRAROS(w window) string {
 // describeShortcut describes a Windows shortcut ([MS-SHLLINK] 2.1).
 func describeShortcut(w window) string {
 	s := "MS Windows shortcut"
-	for i, word := range []string{
+	for i, flagText := range []string{
 		"Item id list present", "Points to a file or directory", "Has Description string", "Has Relative path",
 		"Has Working directory", "Has command line arguments", "Icon number=0",
 	} {
 		// The words describe the link flags, from the lowest bit up.
 		if w.le32(20)&(1<<i) != 0 {
-			s += ", " + word
+			s += ", " + flagText
 		}
 	}
 	return s
@@ -247,7 +247,7 @@ func identifyZipDocument(w window, names []string) (Type, bool) {
 	if hasMacros {
 		macroSuffix = ", with macros"
 	}
-	ooxml := len(names) > 0 &&
+	startsLikeOOXML := len(names) > 0 &&
 		(names[0] == "[Content_Types].xml" || names[0] == "_rels/.rels" || names[0] == "docProps/app.xml" ||
 			names[0] == "mimetype")
 	for i, n := range names {
@@ -272,7 +272,7 @@ func identifyZipDocument(w window, names []string) (Type, bool) {
 			return Type{"application/x-ios-app", "iOS App Zip archive data"}, true
 		}
 	}
-	if ooxml {
+	if startsLikeOOXML {
 		return Type{"application/octet-stream", "Microsoft OOXML" + macroSuffix}, true
 	}
 	return Type{}, false

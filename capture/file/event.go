@@ -14,7 +14,7 @@ func (f *File) Event(e *event.Event) {
 	e.Bytes(event.FileName, f.Name)
 	e.Uint(event.FileSize, f.Size)
 	e.Str(event.FileState, f.State.String())
-	e.Bool(event.FileGaps, f.gap)
+	e.Bool(event.FileGaps, f.hasGap)
 	// f may be a piece of a larger file, such as an HTTP byte range. Start is the piece's offset, and Whole is the
 	// declared size of the complete file.
 	if f.Start > 0 || f.Whole > 0 {

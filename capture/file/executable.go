@@ -15,30 +15,30 @@ func identifyMZ(b []byte) (Type, bool) {
 	const mime = "application/x-dosexec"
 	// Offset 0x3c points to the second header (PE, NE, LE or LX). In a plain DOS program, the relocation table offset
 	// at 0x18 is less than 0x40, and there is no second header.
-	at := int(w.le32(0x3c))
+	secondHeader := int(w.le32(0x3c))
 	const headerOffsetLimit = 1 << 24
 	looksLikePlainDOS := w.le16(0x18) < 0x40
-	beyondData := at > len(b)-4
-	if !looksLikePlainDOS && beyondData && at > 0 && at < headerOffsetLimit {
+	beyondData := secondHeader > len(b)-4
+	if !looksLikePlainDOS && beyondData && secondHeader > 0 && secondHeader < headerOffsetLimit {
 		// The second header has a plausible offset, but lies beyond the available bytes.
 		return Type{mime, "MS-DOS executable, MZ for MS-DOS"}, true
 	}
-	if at <= 0 || beyondData || (looksLikePlainDOS && !w.hasAt(at, "PE\x00\x00")) {
+	if secondHeader <= 0 || beyondData || (looksLikePlainDOS && !w.hasAt(secondHeader, "PE\x00\x00")) {
 		return Type{mime, "MS-DOS executable"}, true
 	}
 	switch {
-	case w.hasAt(at, "PE\x00\x00"):
-		return describePE(w, at), true
-	case w.hasAt(at, "NE"):
+	case w.hasAt(secondHeader, "PE\x00\x00"):
+		return describePE(w, secondHeader), true
+	case w.hasAt(secondHeader, "NE"):
 		kind := "executable"
 		const libraryFlag = 0x8000
-		if flags := w.le16(at + 0x0c); flags&libraryFlag != 0 {
+		if flags := w.le16(secondHeader + 0x0c); flags&libraryFlag != 0 {
 			kind = "DLL"
 		}
 		return Type{mime, "MS-DOS executable, NE for MS Windows 3.x (" + kind + ")"}, true
-	case w.hasAt(at, "LE"):
+	case w.hasAt(secondHeader, "LE"):
 		return Type{mime, "MS-DOS executable, LE executable"}, true
-	case w.hasAt(at, "LX"):
+	case w.hasAt(secondHeader, "LX"):
 		return Type{mime, "MS-DOS executable, LX for OS/2"}, true
 	}
 	return Type{mime, "MS-DOS executable"}, true
@@ -221,20 +221,20 @@ func hasInterpreter(w window, bigEndian bool) bool {
 	}
 	// Read e_phoff, e_phentsize and e_phnum. They are at other offsets in a 64-bit file, of whose e_phoff only the low
 	// half is read.
-	at := int(u32(28))
-	size := u16(42)
+	tableOffset := int(u32(28))
+	entrySize := u16(42)
 	count := u16(44)
 	const class64Bit, ptInterp, maxHeaders = 2, 3, 64
 	if w.u8(4) == class64Bit {
-		at = int(u32(32))
-		size = u16(54)
+		tableOffset = int(u32(32))
+		entrySize = u16(54)
 		count = u16(56)
 		if bigEndian {
-			at = int(u32(36))
+			tableOffset = int(u32(36))
 		}
 	}
 	for i := range min(count, maxHeaders) {
-		if u32(at+i*size) == ptInterp {
+		if u32(tableOffset+i*entrySize) == ptInterp {
 			return true
 		}
 	}

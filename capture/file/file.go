@@ -30,7 +30,7 @@ type File struct {
 	Store        bool // a rule requested storing it; see Config.Store
 
 	cfg           *Config
-	keep          int
+	maxDataBytes  int
 	expectedBytes int // expected length of Data, from the declared size
 	account       *budget.Account
 	charged       int // bytes charged to account
@@ -38,7 +38,7 @@ type File struct {
 	sums          [][]byte
 	tail          []byte // the bytes after Data, buffered for the store
 	reservedBytes int    // taken from the store's memory budget
-	gap           bool
+	hasGap        bool
 	tailDropped   bool // tail exceeded a limit of the store
 	logged        bool
 	done          bool // Finish has run
@@ -49,10 +49,10 @@ type File struct {
 
 // New returns an open file. cfg may be nil.
 func New(cfg *Config, dir flow.Direction, name []byte) *File {
-	f := &File{Dir: dir, Name: append([]byte(nil), name[:min(len(name), NameBytesMax)]...), keep: KeepDefault, cfg: cfg}
+	f := &File{Dir: dir, Name: append([]byte(nil), name[:min(len(name), NameBytesMax)]...), maxDataBytes: KeepDefault, cfg: cfg}
 	if cfg != nil {
 		if cfg.Keep > 0 {
-			f.keep = cfg.Keep
+			f.maxDataBytes = cfg.Keep
 		}
 		for _, d := range cfg.Digests {
 			f.hashes = append(f.hashes, d.New())
@@ -79,7 +79,7 @@ const maxPreallocBytes = 32 << 10
 // Expect gives the declared size of the file, so that the buffer for its first bytes is allocated only once.
 func (f *File) Expect(n int64) {
 	if n > 0 && f.Data == nil {
-		f.expectedBytes = int(min(n, int64(f.keep)))
+		f.expectedBytes = int(min(n, int64(f.maxDataBytes)))
 		f.Data = make([]byte, 0, min(f.expectedBytes, maxPreallocBytes))
 		f.adjustCharge(cap(f.Data))
 	}
@@ -94,10 +94,10 @@ func (f *File) Write(b []byte) {
 	for _, h := range f.hashes {
 		h.Write(b) //nolint:errcheck // hash.Hash never fails
 	}
-	if f.gap {
+	if f.hasGap {
 		return
 	}
-	if free := f.keep - len(f.Data); free > 0 {
+	if free := f.maxDataBytes - len(f.Data); free > 0 {
 		n, oldCap := min(free, len(b)), cap(f.Data)
 		// Grow the slice explicitly, because append grows large slices by only a quarter, which would copy a file five
 		// times.
@@ -119,21 +119,21 @@ func (f *File) nextCapacity(need int) int {
 	if need <= f.expectedBytes {
 		return min(max(need, 4*cap(f.Data)), f.expectedBytes)
 	}
-	return min(max(need, 2*cap(f.Data)), f.keep)
+	return min(max(need, 2*cap(f.Data)), f.maxDataBytes)
 }
 
 // Wants returns how many of the n bytes at offset would be kept or hashed. A caller that buffers out-of-order data may
 // discard the other bytes, and report them with Skip.
 func (f *File) Wants(offset uint64, n int) int {
 	switch {
-	case f.State != Open || f.gap:
+	case f.State != Open || f.hasGap:
 		return 0
 	case len(f.hashes) > 0, f.cfg != nil && f.cfg.Store != nil: // the digests and the store need every byte
 		return n
-	case offset >= uint64(f.keep):
+	case offset >= uint64(f.maxDataBytes):
 		return 0
 	}
-	return min(n, f.keep-int(offset))
+	return min(n, f.maxDataBytes-int(offset))
 }
 
 // Skip counts the next n bytes without receiving them. It is for the bytes that Wants excludes.
@@ -166,7 +166,7 @@ func (f *File) Gap(n int64) {
 		return
 	}
 	f.Size += uint64(max(n, 0))
-	f.gap = true
+	f.hasGap = true
 	f.hashes = nil
 }
 
@@ -176,7 +176,7 @@ func (f *File) Close() {
 		return
 	}
 	f.State = Closed
-	if f.gap {
+	if f.hasGap {
 		f.State = Truncated
 	}
 	f.finishDigests()
@@ -211,16 +211,16 @@ func (f *File) Sum(name string) []byte {
 }
 
 // HasGaps reports whether bytes in the middle are missing.
-func (f *File) HasGaps() bool { return f.gap }
+func (f *File) HasGaps() bool { return f.hasGap }
 
 // Cut reports whether Data lacks some of the bytes seen so far.
-func (f *File) Cut() bool { return f.gap || f.Size > uint64(len(f.Data)) }
+func (f *File) Cut() bool { return f.hasGap || f.Size > uint64(len(f.Data)) }
 
 // TakeLog reports whether the file's event is still to be logged. It returns true only on the first call.
 func (f *File) TakeLog() bool {
-	was := f.logged
+	alreadyLogged := f.logged
 	f.logged = true
-	return !was
+	return !alreadyLogged
 }
 
 // Release frees the bytes buffered for the store and returns the file's charge to its account. Call it when the file's

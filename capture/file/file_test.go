@@ -139,7 +139,7 @@ func TestStoreKeepsWhatRulesAskFor(t *testing.T) {
 		if st.Written != 1 || st.Known != 1 || st.Refused != 0 {
 			t.Errorf("stats %+v", st)
 		}
-		if left := s.memory.Load(); left != 0 {
+		if left := s.reservedMemory.Load(); left != 0 {
 			t.Errorf("%d bytes of memory are not given back", left)
 		}
 	}
@@ -172,7 +172,7 @@ func TestStoreIsBounded(t *testing.T) {
 	if stored := large[event.FileStored.String()]; stored == true {
 		t.Error("a file beyond the limit is said to be stored")
 	}
-	if left := s.memory.Load(); left != 0 {
+	if left := s.reservedMemory.Load(); left != 0 {
 		t.Errorf("%d bytes of memory are not given back", left)
 	}
 	files := 0

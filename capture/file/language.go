@@ -18,7 +18,7 @@ func detectLanguage(b []byte) textLanguage {
 			return t
 		}
 	case hasPrefixFold(trimmed, "<?xml"):
-		if bytes.Contains(lowerHead(trimmed, 1024), []byte("<svg")) {
+		if bytes.Contains(lowercasePrefix(trimmed, 1024), []byte("<svg")) {
 			return textLanguage{Type: Type{"image/svg+xml", "SVG Scalable Vector Graphics image"}, omitEncoding: true}
 		}
 		version := "1.0"
@@ -153,21 +153,21 @@ func isMail(b []byte) bool {
 		"Return-Path:", "Received:", "Delivered-To:", "Message-ID:",
 		"From:", "To: ", "Relay-Version:", "Date: ", "Subject: ",
 	} {
-		if hasPrefixFold(b, lowerText(s)) {
+		if hasPrefixFold(b, lowercaseString(s)) {
 			return bytes.Contains(b, []byte("\n"))
 		}
 	}
 	return false
 }
 
-func lowerText(s string) string { return string(bytes.ToLower([]byte(s))) }
+func lowercaseString(s string) string { return string(bytes.ToLower([]byte(s))) }
 
-func lowerHead(b []byte, limit int) []byte { return bytes.ToLower(b[:min(len(b), limit)]) }
+func lowercasePrefix(b []byte, limit int) []byte { return bytes.ToLower(b[:min(len(b), limit)]) }
 
 // detectScript identifies a script without a signature by its keywords: at least two different ones, or one that does
 // not occur in prose.
 func detectScript(b []byte) textLanguage {
-	text := lowerHead(b, 8192)
+	text := lowercasePrefix(b, 8192)
 	for _, s := range [...]struct {
 		mime, name    string
 		executable    bool

@@ -84,16 +84,16 @@ const (
 // Store keeps files on disk by their SHA-256, as dir/ab/abcdef…. Each has a sidecar file with one JSON line: the event
 // of its first sighting. OpenStore creates a Store, and Run writes the files.
 type Store struct {
-	cfg    StoreConfig
-	queue  chan *pendingFile
-	memory atomic.Int64
-	total  atomic.Int64 // bytes on disk
+	cfg            StoreConfig
+	queue          chan *pendingFile
+	reservedMemory atomic.Int64
+	diskBytes      atomic.Int64 // bytes on disk
 
-	written, bytes, known, refused, removed, failed atomic.Uint64
+	written, bytesWritten, known, refused, removed, failed atomic.Uint64
 
 	// Owned by Run.
-	entries map[string]*entry
-	order   []*entry // oldest first
+	entries     map[string]*entry
+	oldestFirst []*entry // oldest first
 }
 
 // pendingFile is a file that is queued for writing.
@@ -107,9 +107,9 @@ type pendingFile struct {
 
 // entry is a file on disk.
 type entry struct {
-	digest string // hexadecimal digest
-	size   int64  // on disk, with its sidecar
-	at     time.Time
+	digest   string // hexadecimal digest
+	size     int64  // on disk, with its sidecar
+	storedAt time.Time
 }
 
 // OpenStore opens or creates the directory and indexes its files. It removes partial files left by an interrupted run.
@@ -163,21 +163,21 @@ func (s *Store) scan() error {
 		if !isDigest(digest) {
 			return nil // not a file of the store
 		}
-		e := s.entries[digest]
-		if e == nil {
-			e = &entry{digest: digest, at: info.ModTime()}
-			s.entries[digest] = e
-			s.order = append(s.order, e)
+		stored := s.entries[digest]
+		if stored == nil {
+			stored = &entry{digest: digest, storedAt: info.ModTime()}
+			s.entries[digest] = stored
+			s.oldestFirst = append(s.oldestFirst, stored)
 		}
-		e.size += info.Size()
-		s.total.Add(info.Size())
+		stored.size += info.Size()
+		s.diskBytes.Add(info.Size())
 		return nil
 	})
 	if err != nil {
 		return fmt.Errorf("listing: %w", err)
 	}
-	slices.SortStableFunc(s.order, func(a, b *entry) int {
-		return cmp.Or(a.at.Compare(b.at), cmp.Compare(a.digest, b.digest))
+	slices.SortStableFunc(s.oldestFirst, func(a, b *entry) int {
+		return cmp.Or(a.storedAt.Compare(b.storedAt), cmp.Compare(a.digest, b.digest))
 	})
 	return nil
 }
@@ -224,29 +224,29 @@ func (s *Store) diskPath(path string) string {
 // Stats returns the counters. Any goroutine may call it.
 func (s *Store) Stats() StoreStats {
 	return StoreStats{
-		Written: s.written.Load(), Bytes: s.bytes.Load(), Known: s.known.Load(), Refused: s.refused.Load(),
+		Written: s.written.Load(), Bytes: s.bytesWritten.Load(), Known: s.known.Load(), Refused: s.refused.Load(),
 		Removed: s.removed.Load(), Failed: s.failed.Load(),
 	}
 }
 
 // Size is how many bytes the files take on disk. Any goroutine may call it.
-func (s *Store) Size() int64 { return s.total.Load() }
+func (s *Store) Size() int64 { return s.diskBytes.Load() }
 
 // reserve takes n bytes from the memory budget that all files share, and reports whether they were available.
 func (s *Store) reserve(n int) bool {
-	if s.memory.Add(int64(n)) > s.cfg.MemoryBytesMax {
-		s.memory.Add(-int64(n))
+	if s.reservedMemory.Add(int64(n)) > s.cfg.MemoryBytesMax {
+		s.reservedMemory.Add(-int64(n))
 		return false
 	}
 	return true
 }
 
-func (s *Store) release(n int) { s.memory.Add(-int64(n)) }
+func (s *Store) release(n int) { s.reservedMemory.Add(-int64(n)) }
 
 // enqueue queues a complete file for writing, and reports whether it was accepted.
 func (s *Store) enqueue(f *File, e *event.Event) bool {
 	// The file must have ended normally, all its bytes must be in memory, and Data must fit into the memory budget.
-	allInMemory := !f.gap && !f.tailDropped && uint64(len(f.Data)+len(f.tail)) == f.Size
+	allInMemory := !f.hasGap && !f.tailDropped && uint64(len(f.Data)+len(f.tail)) == f.Size
 	if f.State != Closed || !allInMemory || !s.reserve(len(f.Data)) {
 		s.refused.Add(1)
 		return false
@@ -313,12 +313,12 @@ func (s *Store) save(pending *pendingFile) {
 		s.failed.Add(1)
 		return
 	}
-	e := &entry{digest: digest, size: size, at: time.Now()}
-	s.entries[digest] = e
-	s.order = append(s.order, e)
-	s.total.Add(size)
+	stored := &entry{digest: digest, size: size, storedAt: time.Now()}
+	s.entries[digest] = stored
+	s.oldestFirst = append(s.oldestFirst, stored)
+	s.diskBytes.Add(size)
 	s.written.Add(1)
-	s.bytes.Add(uint64(len(pending.head) + len(pending.tail)))
+	s.bytesWritten.Add(uint64(len(pending.head) + len(pending.tail)))
 	s.evictOldest()
 }
 
@@ -328,7 +328,7 @@ func (s *Store) write(digest string, pending *pendingFile) (int64, error) {
 		return 0, fmt.Errorf("making %s: %w", dir, err)
 	}
 	path := s.path(digest)
-	n, err := s.writeAtomic(path, func(f io.Writer) error {
+	contentSize, err := s.writeAtomic(path, func(f io.Writer) error {
 		if !s.cfg.Gzip {
 			if _, err := f.Write(pending.head); err != nil {
 				return fmt.Errorf("writing: %w", err)
@@ -348,7 +348,7 @@ func (s *Store) write(digest string, pending *pendingFile) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	m, err := s.writeAtomic(filepath.Join(dir, digest+sidecarSuffix), func(f io.Writer) error {
+	sidecarSize, err := s.writeAtomic(filepath.Join(dir, digest+sidecarSuffix), func(f io.Writer) error {
 		_, err := f.Write(append(pending.sidecar, '\n'))
 		return err
 	})
@@ -356,15 +356,15 @@ func (s *Store) write(digest string, pending *pendingFile) (int64, error) {
 		os.Remove(s.diskPath(path)) //nolint:errcheck // the first error is the one to tell
 		return 0, err
 	}
-	return n + m, nil
+	return contentSize + sidecarSize, nil
 }
 
 // path returns the path of the file with the given digest, without the suffix that diskPath adds.
-func (s *Store) path(name string) string {
+func (s *Store) path(digest string) string {
 	if s.cfg.Gzip {
-		name += gzipSuffix
+		digest += gzipSuffix
 	}
-	return filepath.Join(s.cfg.Dir, name[:2], name)
+	return filepath.Join(s.cfg.Dir, digest[:2], digest)
 }
 
 // writeAtomic writes a temporary file and renames it to path, so that a reader never sees a partial file. It returns
@@ -386,7 +386,7 @@ func (s *Store) writeAtomic(path string, fill func(io.Writer) error) (int64, err
 		path = s.diskPath(path)
 	}
 	if err == nil {
-		if info, e := f.Stat(); e == nil {
+		if info, statErr := f.Stat(); statErr == nil {
 			size = info.Size()
 		}
 	}
@@ -403,21 +403,21 @@ func (s *Store) writeAtomic(path string, fill func(io.Writer) error) (int64, err
 
 // evictOldest removes the oldest files until the limits hold.
 func (s *Store) evictOldest() {
-	n := 0
+	removed := 0
 	// n counts the files removed. The newest file always stays.
-	for len(s.order)-n > 1 && (s.total.Load() > s.cfg.BytesMax || len(s.order)-n > s.cfg.FilesMax) {
-		e := s.order[n]
-		n++
-		delete(s.entries, e.digest)
-		s.total.Add(-e.size)
+	for len(s.oldestFirst)-removed > 1 && (s.diskBytes.Load() > s.cfg.BytesMax || len(s.oldestFirst)-removed > s.cfg.FilesMax) {
+		oldest := s.oldestFirst[removed]
+		removed++
+		delete(s.entries, oldest.digest)
+		s.diskBytes.Add(-oldest.size)
 		s.removed.Add(1)
-		dir := filepath.Join(s.cfg.Dir, e.digest[:2])
+		dir := filepath.Join(s.cfg.Dir, oldest.digest[:2])
 		for _, suffix := range [...]string{"", gzipSuffix, sidecarSuffix} {
-			path := s.diskPath(filepath.Join(dir, e.digest+suffix))
+			path := s.diskPath(filepath.Join(dir, oldest.digest+suffix))
 			if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				s.failed.Add(1)
 			}
 		}
 	}
-	s.order = slices.Delete(s.order, 0, n)
+	s.oldestFirst = slices.Delete(s.oldestFirst, 0, removed)
 }

@@ -125,26 +125,26 @@ func identifyKeys(b []byte) (Type, bool) {
 
 // identifyText distinguishes text from binary data, and identifies its encoding and, if possible, its language.
 func identifyText(b []byte) (Type, bool) {
-	encoding, plain, ok := encodingOf(b)
+	encoding, text, ok := encodingOf(b)
 	if !ok {
 		return Type{}, false
 	}
-	head := plain[:min(len(plain), 8192)]
-	t := detectLanguage(head)
-	lines := describeLines(plain)
+	head := text[:min(len(text), 8192)]
+	language := detectLanguage(head)
+	lineDescription := describeLines(text)
 	switch {
-	case t.Description == "":
-		return Type{"text/plain", encoding + lines}, true
-	case t.omitEncoding:
-		return Type{t.MIME, t.Description}, true
-	case t.executable:
-		return Type{t.MIME, t.Description + ", " + encoding + " executable" + lines}, true
+	case language.Description == "":
+		return Type{"text/plain", encoding + lineDescription}, true
+	case language.omitEncoding:
+		return Type{language.MIME, language.Description}, true
+	case language.executable:
+		return Type{language.MIME, language.Description + ", " + encoding + " executable" + lineDescription}, true
 	}
-	return Type{t.MIME, t.Description + ", " + encoding + lines}, true
+	return Type{language.MIME, language.Description + ", " + encoding + lineDescription}, true
 }
 
 // encodingOf returns the name of the character set, and the text to examine, with UTF-16 narrowed to single bytes.
-func encodingOf(b []byte) (name string, plain []byte, ok bool) {
+func encodingOf(b []byte) (name string, text []byte, ok bool) {
 	switch {
 	case hasPrefix(b, "\xef\xbb\xbf"):
 		if isText(b[3:]) {
