@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// identifyCompressed identifies single-stream compression formats.
+// identifyCompressed identifies single-stream compression formats. A window, here and below, is a byte slice with
+// methods that read integers at byte offsets. Bytes beyond its end read as zero.
 func identifyCompressed(b []byte) (Type, bool) {
 	w := window(b)
 	switch {
@@ -103,6 +104,7 @@ func identifyArchive(b []byte) (Type, bool) {
 			"application/x-7z-compressed",
 			fmt.Sprintf("7-zip archive data, version %d.%d", w.u8(6), w.u8(7)),
 		}, true
+	// A cabinet's header has its size at offset 8, and the number of files at 28.
 	case hasPrefix(b, "MSCF\x00\x00\x00\x00"):
 		return Type{
 			"application/vnd.ms-cab-compressed",
@@ -154,7 +156,7 @@ func describeShortcut(w window) string {
 		"Item id list present", "Points to a file or directory", "Has Description string", "Has Relative path",
 		"Has Working directory", "Has command line arguments", "Icon number=0",
 	} {
-		// The words describe the link flags, from the lowest bit up.
+		// The link flags are at offset 20. The texts describe them from the lowest bit up.
 		if w.le32(20)&(1<<i) != 0 {
 			s += ", " + flagText
 		}
@@ -177,6 +179,7 @@ func identifyZip(b []byte) (Type, bool) {
 	if t, ok := identifyZipDocument(w, names); ok {
 		return t, true
 	}
+	// The local header has the required version, in tenths, at offset 4, and the compression method at 8.
 	version := w.u8(4)
 	method := map[int]string{
 		0:  "store",
@@ -227,6 +230,7 @@ func zipNames(w window) []string {
 	return names
 }
 
+// identifyZipDocument identifies a format that is based on ZIP by names, the names of the archive's first members.
 func identifyZipDocument(w window, names []string) (Type, bool) {
 	const office = "application/vnd.openxmlformats-officedocument."
 	// In OpenDocument and EPUB files, the first member holds the MIME type, uncompressed.
@@ -247,6 +251,8 @@ func identifyZipDocument(w window, names []string) (Type, bool) {
 	if hasMacros {
 		macroSuffix = ", with macros"
 	}
+	// Office Open XML files typically begin with one of these members. This is the fallback if no member shows the
+	// exact format.
 	startsLikeOOXML := len(names) > 0 &&
 		(names[0] == "[Content_Types].xml" || names[0] == "_rels/.rels" || names[0] == "docProps/app.xml" ||
 			names[0] == "mimetype")
@@ -265,6 +271,7 @@ func identifyZipDocument(w window, names []string) (Type, bool) {
 		// A JAR has its manifest among the first two members, or the marker 0xCAFE in the extra field of the first.
 		case n == "META-INF/MANIFEST.MF" && i < 2,
 			strings.HasPrefix(n, "META-INF/") && i == 0 && hasJARMarker(w):
+			// An APK has such a manifest too. It is identified when the loop reaches its Android manifest.
 			if !containsName(names, "AndroidManifest.xml") {
 				return Type{"application/java-archive", "Java archive data (JAR)"}, true
 			}
@@ -349,6 +356,7 @@ func identifyOLE2(b []byte) (Type, bool) {
 	if bytes.Contains(b, []byte("\x84\x10\x0c\x00\x00\x00\x00\x00\xc0\x00\x00\x00\x00\x00\x00\x46")) {
 		return Type{"application/x-msi", text + ", Little Endian, MSI Installer"}, true
 	}
+	// "Book" is the name of the workbook stream in Excel 5 and 95.
 	if bytes.Contains(b, toUTF16LE("Book")) {
 		return Type{
 			"application/vnd.ms-excel",

@@ -7,6 +7,8 @@ import (
 )
 
 // identifyMZ identifies DOS, Windows and OS/2 programs, which begin with MZ.
+//
+// Here and below, a window reads integers at byte offsets of the file. Bytes beyond the end read as zero.
 func identifyMZ(b []byte) (Type, bool) {
 	if !hasPrefix(b, "MZ") && !hasPrefix(b, "ZM") {
 		return Type{}, false
@@ -98,6 +100,7 @@ func describePE(w window, header int) Type {
 	if characteristics&0x0200 != 0 {
 		s.WriteString(" (stripped to external PDB)")
 	}
+	// Find the table of data directories, whose entries have 8 bytes.
 	directories := optionalHeader + 96
 	if is64Bit {
 		directories = optionalHeader + 112
@@ -109,7 +112,8 @@ func describePE(w window, header int) Type {
 	s.WriteString(", for MS Windows")
 	sections := w.le16(header + sectionCountAt)
 	sectionTable := optionalHeader + w.le16(header+optionalHeaderSizeAt)
-	// Each 40-byte section header begins with its name, which reveals common packers.
+	// Each 40-byte section header begins with its name, which reveals common packers. The PE format allows at most 96
+	// sections.
 	for i := range min(sections, 96) {
 		switch {
 		case w.hasAt(sectionTable+40*i, "UPX0"):
@@ -313,7 +317,8 @@ func identifyMachO(b []byte) (Type, bool) {
 	case 0xcefaedfe, 0xcffaedfe:
 		u32 = w.le32
 	case 0xcafebabe:
-		// the number of architectures; a Java class has the same magic number, but its version here
+		// A universal binary has the number of its architectures at offset 4. A Java class has the same magic number,
+		// but has its version there, which is at least 45.
 		if n := w.be32(4); n > 0 && n < 20 {
 			return Type{mime, fmt.Sprintf("Mach-O universal binary with %d architectures", n)}, true
 		}
@@ -328,6 +333,7 @@ func identifyMachO(b []byte) (Type, bool) {
 	if u32(0)&1 == 1 {
 		bitness = "64-bit "
 	}
+	// Look up the header's cputype field, at offset 4.
 	cpu := map[uint32]string{
 		7:          "i386",
 		0x01000007: "x86_64",
@@ -339,6 +345,7 @@ func identifyMachO(b []byte) (Type, bool) {
 	if cpu == "" {
 		cpu = "unknown architecture"
 	}
+	// Look up the header's filetype field, at offset 12.
 	kind := map[uint32]string{
 		1:  "object",
 		2:  "executable",

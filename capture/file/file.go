@@ -17,7 +17,8 @@ const (
 	Truncated       // bytes are missing
 )
 
-// File is a file seen in network traffic.
+// File is a file seen in network traffic. Only its first bytes are kept for inspection. If Config.Store is set, the
+// remaining bytes are buffered too, so that the store can save the whole file when a rule requests it.
 type File struct {
 	Name  []byte // as the protocol names it, without interpretation; empty when it has none; at most NameBytesMax
 	Dir   flow.Direction
@@ -160,7 +161,7 @@ func (f *File) bufferTail(b []byte) {
 	f.adjustCharge(cap(f.tail) - oldCap)
 }
 
-// Gap records that n bytes are missing.
+// Gap records that n bytes are missing. After a gap, no further bytes are kept, and no digests are computed.
 func (f *File) Gap(n int64) {
 	if f.State != Open {
 		return

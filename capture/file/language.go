@@ -2,7 +2,8 @@ package file
 
 import "bytes"
 
-// textLanguage is the language or markup of a text.
+// textLanguage is the language or markup of a text. Its Type holds the MIME type and the description, in the wording of
+// file(1).
 type textLanguage struct {
 	Type
 	executable   bool // file(1) calls it executable
@@ -21,6 +22,7 @@ func detectLanguage(b []byte) textLanguage {
 		if bytes.Contains(lowercasePrefix(trimmed, 1024), []byte("<svg")) {
 			return textLanguage{Type: Type{"image/svg+xml", "SVG Scalable Vector Graphics image"}, omitEncoding: true}
 		}
+		// Take the three characters after version=" in the XML declaration. Without that attribute, assume 1.0.
 		version := "1.0"
 		i := bytes.Index(trimmed[:min(len(trimmed), 64)], []byte("version="))
 		start := i + len(`version="`)
@@ -59,10 +61,12 @@ func detectLanguage(b []byte) textLanguage {
 	return detectScript(b)
 }
 
-// parseShebang reads a #! line.
+// parseShebang identifies a script by the interpreter in its #! line. It returns false if the line names no
+// interpreter.
 func parseShebang(b []byte) (textLanguage, bool) {
 	line, _, _ := bytes.Cut(b[2:], []byte{'\n'})
 	line = bytes.TrimSpace(line[:min(len(line), 128)])
+	// The first word that occurs in the line wins. "sh" comes last, because it is part of "bash", "zsh" and others.
 	for _, s := range [...]struct{ word, mime, name string }{
 		{"bash", "text/x-shellscript", "Bourne-Again shell script"},
 		{"python", "text/x-script.python", "Python script"},
@@ -85,8 +89,9 @@ func parseShebang(b []byte) (textLanguage, bool) {
 	return textLanguage{Type: Type{"text/plain", "a " + printable(line) + " script"}, executable: true}, len(line) > 0
 }
 
+// isHTML reports whether b begins with a common HTML tag.
 func isHTML(b []byte) bool {
-	for range 8 { // comments may come first
+	for range 8 { // skip up to 8 leading HTML comments
 		if !hasPrefix(b, "<!--") {
 			break
 		}
@@ -164,8 +169,9 @@ func lowercaseString(s string) string { return string(bytes.ToLower([]byte(s))) 
 
 func lowercasePrefix(b []byte, limit int) []byte { return bytes.ToLower(b[:min(len(b), limit)]) }
 
-// detectScript identifies a script without a signature by its keywords: at least two different ones, or one that does
-// not occur in prose.
+// detectScript identifies a script without a signature by the keywords in its first 8 KiB. A language matches if the
+// text contains one of its decisiveWords, which do not occur in prose, or at least two of its commonWords. The first
+// language that matches wins. If none does, the result is the zero value.
 func detectScript(b []byte) textLanguage {
 	text := lowercasePrefix(b, 8192)
 	for _, s := range [...]struct {

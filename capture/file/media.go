@@ -6,6 +6,9 @@ import (
 	"strings"
 )
 
+// identifyImage identifies image formats. The descriptions in this file are worded like those of file(1), which rules
+// match against. A window is the file's first bytes, with methods that read an integer at an offset: u8 reads one byte,
+// le16 and le32 are little-endian, and be16 and be32 are big-endian. Bytes past the end read as zero.
 func identifyImage(b []byte) (Type, bool) {
 	w := window(b)
 	switch {
@@ -18,13 +21,13 @@ func identifyImage(b []byte) (Type, bool) {
 	// The signatures of bitmaps, icons and cursors are weak, so their header fields must also be plausible.
 	case hasPrefix(b, "BM") && isPlausibleBitmap(w):
 		return Type{"image/bmp", describeBitmap(w)}, true
-	case hasPrefix(b, "\x00\x00\x01\x00") && isPlausibleIconDirectory(w) && w.le16(10) < 2: // color planes
+	case hasPrefix(b, "\x00\x00\x01\x00") && isPlausibleIconDirectory(w) && w.le16(10) < 2: // an icon has 0 or 1 color planes
 		return Type{
 			"image/vnd.microsoft.icon",
 			fmt.Sprintf("MS Windows icon resource - %d icon%s, %dx%d", w.le16(4), pluralSuffix(w.le16(4)),
 				iconDimension(w.u8(6)), iconDimension(w.u8(7))),
 		}, true
-	case hasPrefix(b, "\x00\x00\x02\x00") && isPlausibleIconDirectory(w) && w.le32(14) > 40: // image size
+	case hasPrefix(b, "\x00\x00\x02\x00") && isPlausibleIconDirectory(w) && w.le32(14) > 40: // the first image must be larger than its 40-byte header
 		return Type{
 			"image/x-win-bitmap",
 			fmt.Sprintf("MS Windows cursor resource - %d icon%s, %dx%d", w.le16(4), pluralSuffix(w.le16(4)),
@@ -99,7 +102,8 @@ func describeJPEG(w window) string {
 			break
 		}
 		marker, length := w.u8(at+1), w.be16(at+2)
-		// Exif data is in an APP1 segment. The capitalization depends on whether that is the first segment.
+		// Exif data is in an APP1 segment. As in file(1), the capitalization depends on whether that is the first
+		// segment.
 		if marker == 0xe1 && w.hasAt(at+4, "Exif\x00") {
 			if w.hasAt(6, "Exif\x00") {
 				s.WriteString(", Exif standard")
@@ -114,6 +118,7 @@ func describeJPEG(w window) string {
 			} else {
 				s.WriteString(", baseline")
 			}
+			// The frame header has the precision, the height, the width and the number of components, in that order.
 			fmt.Fprintf(&s, ", precision %d, %dx%d, components %d", w.u8(at+4), w.be16(at+7), w.be16(at+5), w.u8(at+9))
 			break
 		}
@@ -126,7 +131,7 @@ func describeJPEG(w window) string {
 }
 
 func describeBitmap(w window) string {
-	// The size of the second header identifies the format.
+	// The size of the second header identifies the format. The width, the height and the bits per pixel follow it.
 	if w.le32(14) == 12 {
 		return fmt.Sprintf("PC bitmap, OS/2 1.x format, %d x %d", w.le16(18), w.le16(20))
 	}

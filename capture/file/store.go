@@ -21,13 +21,14 @@ import (
 	"fengsui/capture/event"
 )
 
-// Vault encrypts the files on disk; gmcrypto/sealfile implements it. Each chunk of an encrypted file is one write.
+// Vault encrypts the files on disk; gmcrypto/sealfile implements it. The writer that Create returns encrypts the data
+// of each Write call as a separate chunk.
 type Vault interface {
 	Create(w io.Writer, name string) (io.WriteCloser, error)
 	Unseal(r io.Reader, name string) (io.Reader, error)
 }
 
-// StoreConfig bounds a store. Zero fields take the defaults in their comments.
+// StoreConfig configures a Store. A limit that is zero takes the default given at the end of its comment.
 type StoreConfig struct {
 	Dir            string
 	BytesMax       int64 // on disk, 2 GiB
@@ -35,7 +36,7 @@ type StoreConfig struct {
 	FileBytesMax   int   // of one file, 16 MiB
 	MemoryBytesMax int64 // of files not written yet, 128 MiB
 	Gzip           bool  // files are compressed on disk (name.gz)
-	Vault          Vault // nil stores plaintext; otherwise files and their sidecar events are encrypted (name.sealed)
+	Vault          Vault // nil stores plaintext; otherwise files and their sidecars (see Store) are encrypted (name.sealed)
 
 	Kept func(Sighting) // optional; called for each stored file, including duplicates; must not block
 }
@@ -93,12 +94,13 @@ type Store struct {
 
 	// Owned by Run.
 	entries     map[string]*entry
-	oldestFirst []*entry // oldest first
+	oldestFirst []*entry // the values of entries, in the order of eviction
 }
 
 // pendingFile is a file that is queued for writing.
 type pendingFile struct {
-	// The content is head followed by tail. head is the File's Data, and tail holds the remaining bytes.
+	// The content is head followed by tail. head is File.Data, the first bytes that are kept for every file. tail holds
+	// the remaining bytes, which were buffered only for the store.
 	head, tail    []byte
 	reservedBytes int
 	sidecar       []byte
@@ -245,7 +247,8 @@ func (s *Store) release(n int) { s.reservedMemory.Add(-int64(n)) }
 
 // enqueue queues a complete file for writing, and reports whether it was accepted.
 func (s *Store) enqueue(f *File, e *event.Event) bool {
-	// The file must have ended normally, all its bytes must be in memory, and Data must fit into the memory budget.
+	// The file must have ended normally, and all its bytes must be in memory. Its first bytes (Data) must also fit into
+	// the memory budget; the rest (tail) was reserved as it arrived.
 	allInMemory := !f.hasGap && !f.tailDropped && uint64(len(f.Data)+len(f.tail)) == f.Size
 	if f.State != Closed || !allInMemory || !s.reserve(len(f.Data)) {
 		s.refused.Add(1)
@@ -299,6 +302,7 @@ func (s *Store) save(pending *pendingFile) {
 	h.Write(pending.tail)
 	digest := hex.EncodeToString(h.Sum(nil))
 	defer func() {
+		// Report the sighting if the file is on disk now, whether it was just written or already known.
 		pending.sighting.Digest = digest
 		if s.cfg.Kept != nil && s.entries[digest] != nil {
 			s.cfg.Kept(pending.sighting)
@@ -404,7 +408,7 @@ func (s *Store) writeAtomic(path string, fill func(io.Writer) error) (int64, err
 // evictOldest removes the oldest files until the limits hold.
 func (s *Store) evictOldest() {
 	removed := 0
-	// n counts the files removed. The newest file always stays.
+	// The newest file always stays.
 	for len(s.oldestFirst)-removed > 1 && (s.diskBytes.Load() > s.cfg.BytesMax || len(s.oldestFirst)-removed > s.cfg.FilesMax) {
 		oldest := s.oldestFirst[removed]
 		removed++

@@ -7,6 +7,9 @@ import (
 )
 
 // identifyDocument identifies documents that begin with a readable signature but need not be text.
+//
+// As elsewhere in this file, w is a window on b: it reads integers and strings at byte offsets, and bytes beyond the
+// end read as zero.
 func identifyDocument(b []byte) (Type, bool) {
 	w := window(b)
 	// The PDF signature may follow other data, within the first KiB. The version comes directly after it.
@@ -44,6 +47,7 @@ func identifyDocument(b []byte) (Type, bool) {
 func identifyPcap(b []byte) (Type, bool) {
 	w := window(b)
 	const mime = "application/vnd.tcpdump.pcap"
+	// The pcap header has the version at offsets 4 and 6, the capture length at 16, and the link type at 20.
 	describe := func(resolution, order string, u16 func(int) int, u32 func(int) uint32) (Type, bool) {
 		return Type{
 			mime,
@@ -60,6 +64,7 @@ func identifyPcap(b []byte) (Type, bool) {
 		return describe("nanosecond", "big-endian", w.be16, w.be32)
 	case 0x4d3cb2a1:
 		return describe("nanosecond", "little-endian", w.le16, w.le32)
+	// This is the type of the first pcapng block. The byte-order magic follows at offset 8.
 	case 0x0a0d0d0a:
 		if w.le32(8) == 0x1a2b3c4d || w.be32(8) == 0x1a2b3c4d {
 			return Type{"application/octet-stream", "pcapng capture file"}, true
@@ -133,6 +138,7 @@ func identifyText(b []byte) (Type, bool) {
 	language := detectLanguage(head)
 	lineDescription := describeLines(text)
 	switch {
+	// No language was recognized.
 	case language.Description == "":
 		return Type{"text/plain", encoding + lineDescription}, true
 	case language.omitEncoding:
@@ -143,7 +149,8 @@ func identifyText(b []byte) (Type, bool) {
 	return Type{language.MIME, language.Description + ", " + encoding + lineDescription}, true
 }
 
-// encodingOf returns the name of the character set, and the text to examine, with UTF-16 narrowed to single bytes.
+// encodingOf returns the name of the character set, and the text to examine. The text has no byte order mark (BOM), and
+// UTF-16 is narrowed to single bytes. ok is false if b is not text.
 func encodingOf(b []byte) (name string, text []byte, ok bool) {
 	switch {
 	case hasPrefix(b, "\xef\xbb\xbf"):
@@ -173,6 +180,7 @@ func encodingOf(b []byte) (name string, text []byte, ok bool) {
 		return "Unicode text, UTF-8 text", b, true
 	}
 	for _, c := range b {
+		// ISO 8859 has no printable characters in this range.
 		if c >= 0x80 && c < 0xa0 {
 			return "Non-ISO extended-ASCII text", b, true
 		}
