@@ -18,11 +18,11 @@ const (
 // buildRelation builds an arithmetic comparison. The protocols whose bytes it reads must be present in the packet.
 func (b *builder) buildRelation(n *node) (*cond, error) {
 	var guards []*cond
-	x, err := b.foldConstants(n.a, &guards)
+	x, err := b.foldConstants(n.lhs, &guards)
 	if err != nil {
 		return nil, err
 	}
-	y, err := b.foldConstants(n.b, &guards)
+	y, err := b.foldConstants(n.rhs, &guards)
 	if err != nil {
 		return nil, err
 	}
@@ -35,23 +35,23 @@ func (b *builder) buildRelation(n *node) (*cond, error) {
 		">":  bpf.JumpGreaterThan,
 		">=": bpf.JumpGreaterOrEqual,
 	}
-	c := &cond{jump: jumpTests[n.op]}
-	b.slot = 0
+	comparison := &cond{jump: jumpTests[n.op]}
+	b.slotsInUse = 0
 	// The jump can compare with a constant directly. Any other operand must be in register X.
 	if y.op == arithConstant {
-		c.val = y.k
-		c.load, err = b.compileArith(x)
+		comparison.val = y.constant
+		comparison.load, err = b.compileArith(x)
 		if err != nil {
 			return nil, err
 		}
 	} else {
-		c.compareX = true
-		c.load, err = b.compileOperands(x, y)
+		comparison.compareX = true
+		comparison.load, err = b.compileOperands(x, y)
 		if err != nil {
 			return nil, err
 		}
 	}
-	return allOf(append(guards, c)...), nil
+	return allOf(append(guards, comparison)...), nil
 }
 
 // foldConstants evaluates constant subexpressions, and appends to guards the conditions under which the loads are
@@ -69,39 +69,39 @@ func (b *builder) foldConstants(a *arith, guards *[]*cond) (*arith, error) {
 		if guard != nil {
 			*guards = append(*guards, guard)
 		}
-		index, err := b.foldConstants(a.l, guards)
+		index, err := b.foldConstants(a.left, guards)
 		if err != nil {
 			return nil, err
 		}
-		c := *a
-		c.l = index
-		return &c, nil
+		folded := *a
+		folded.left = index
+		return &folded, nil
 	}
 	c := *a
 	var err error
-	c.l, err = b.foldConstants(a.l, guards)
+	c.left, err = b.foldConstants(a.left, guards)
 	if err != nil {
 		return nil, err
 	}
 	if a.op == "neg" {
-		if c.l.op == arithConstant {
-			return &arith{offset: a.offset, k: -c.l.k}, nil
+		if c.left.op == arithConstant {
+			return &arith{textOffset: a.textOffset, constant: -c.left.constant}, nil
 		}
 		return &c, nil
 	}
-	c.r, err = b.foldConstants(a.r, guards)
+	c.right, err = b.foldConstants(a.right, guards)
 	if err != nil {
 		return nil, err
 	}
-	rightIsConstant := c.r.op == arithConstant
-	if rightIsConstant && c.r.k == 0 && (a.op == "/" || a.op == "%") {
-		return nil, &Error{b.e.text, a.offset, "division by zero"}
+	rightIsConstant := c.right.op == arithConstant
+	if rightIsConstant && c.right.constant == 0 && (a.op == "/" || a.op == "%") {
+		return nil, &Error{b.expr.text, a.textOffset, "division by zero"}
 	}
-	if rightIsConstant && c.r.k > 31 && (a.op == "<<" || a.op == ">>") {
-		return nil, &Error{b.e.text, a.offset, "a shift by more than 31 bits"}
+	if rightIsConstant && c.right.constant > 31 && (a.op == "<<" || a.op == ">>") {
+		return nil, &Error{b.expr.text, a.textOffset, "a shift by more than 31 bits"}
 	}
-	if c.l.op == arithConstant && rightIsConstant {
-		return &arith{offset: a.offset, k: calculate(a.op, c.l.k, c.r.k)}, nil
+	if c.left.op == arithConstant && rightIsConstant {
+		return &arith{textOffset: a.textOffset, constant: calculate(a.op, c.left.constant, c.right.constant)}, nil
 	}
 	return &c, nil
 }
@@ -157,21 +157,21 @@ var aluOps = map[string]bpf.ALUOp{
 func (b *builder) compileArith(a *arith) ([]bpf.Instruction, error) {
 	switch a.op {
 	case arithConstant:
-		return []bpf.Instruction{bpf.LoadConstant{Dst: bpf.RegA, Val: a.k}}, nil
+		return []bpf.Instruction{bpf.LoadConstant{Dst: bpf.RegA, Val: a.constant}}, nil
 	case "len":
 		return []bpf.Instruction{bpf.LoadExtension{Num: bpf.ExtLen}}, nil
 	case arithLoad:
 		return b.compileLoad(a)
 	case "neg":
-		code, err := b.compileArith(a.l)
+		code, err := b.compileArith(a.left)
 		return append(code, bpf.NegateA{}), err
 	}
 	op := aluOps[a.op]
-	if a.r.op == arithConstant {
-		code, err := b.compileArith(a.l)
-		return append(code, bpf.ALUOpConstant{Op: op, Val: a.r.k}), err
+	if a.right.op == arithConstant {
+		code, err := b.compileArith(a.left)
+		return append(code, bpf.ALUOpConstant{Op: op, Val: a.right.constant}), err
 	}
-	code, err := b.compileOperands(a.l, a.r)
+	code, err := b.compileOperands(a.left, a.right)
 	return append(code, bpf.ALUOpX{Op: op}), err
 }
 
@@ -190,20 +190,20 @@ func (b *builder) compileOperands(x, y *arith) ([]bpf.Instruction, error) {
 	if err != nil {
 		return nil, err
 	}
-	b.slot--
+	b.slotsInUse--
 	return append(append(code, more...), bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: slot}), nil
 }
 
 func (b *builder) reserveSlot(a *arith) (int, error) {
-	if b.slot >= scratchSlots {
+	if b.slotsInUse >= scratchSlots {
 		return 0, &Error{
-			b.e.text,
-			a.offset,
+			b.expr.text,
+			a.textOffset,
 			fmt.Sprintf("the arithmetic needs more than %d intermediate results", scratchSlots),
 		}
 	}
-	b.slot++
-	return b.slot - 1, nil
+	b.slotsInUse++
+	return b.slotsInUse - 1, nil
 }
 
 // compileLoad returns code that loads proto[index:size] into register A.
@@ -223,19 +223,19 @@ func (b *builder) compileLoad(a *arith) ([]bpf.Instruction, error) {
 	}
 	// LoadMemShift loads the length of the IPv4 header into register X.
 	shift := bpf.LoadMemShift{Off: uint32(b.layout.netOffset)}
-	if a.l.op == arithConstant {
-		off := uint32(base) + a.l.k
+	if a.left.op == arithConstant {
+		off := uint32(base) + a.left.constant
 		const maxOffset = 1 << 20
-		overflowed := off < a.l.k
+		overflowed := off < a.left.constant
 		if overflowed || off > maxOffset {
-			return nil, &Error{b.e.text, a.offset, "the offset is behind every packet"}
+			return nil, &Error{b.expr.text, a.textOffset, "the offset is behind every packet"}
 		}
 		if !afterIPv4 {
 			return []bpf.Instruction{bpf.LoadAbsolute{Off: off, Size: int(a.size)}}, nil
 		}
 		return []bpf.Instruction{shift, bpf.LoadIndirect{Off: off, Size: int(a.size)}}, nil
 	}
-	code, err := b.compileArith(a.l)
+	code, err := b.compileArith(a.left)
 	if err != nil {
 		return nil, err
 	}
@@ -247,7 +247,7 @@ func (b *builder) compileLoad(a *arith) ([]bpf.Instruction, error) {
 		// Add the length of the IPv4 header to the index in A.
 		code = append(code, bpf.StoreScratch{Src: bpf.RegA, N: slot}, shift, bpf.LoadScratch{Dst: bpf.RegA, N: slot},
 			bpf.ALUOpX{Op: bpf.ALUOpAdd})
-		b.slot--
+		b.slotsInUse--
 	}
 	return append(code, bpf.TAX{}, bpf.LoadIndirect{Off: uint32(base), Size: int(a.size)}), nil
 }

@@ -43,10 +43,10 @@ type frameLayout struct {
 }
 
 type builder struct {
-	e      *Expr
-	target Target
-	layout frameLayout
-	slot   int // scratch memory in use
+	expr       *Expr
+	target     Target
+	layout     frameLayout
+	slotsInUse int // scratch memory in use
 }
 
 // linkLayouts holds the initial layout of each link type. It is read-only.
@@ -71,7 +71,7 @@ func (e *Expr) Compile(t Target) (*Program, error) {
 	if t.SnapLen == 0 {
 		t.SnapLen = 256 << 10
 	}
-	b := &builder{e: e, target: t}
+	b := &builder{expr: e, target: t}
 	layout, ok := linkLayouts[t.Link]
 	if !ok {
 		return nil, &Error{e.text, 0, fmt.Sprintf("no filters for link type %s", t.Link)}
@@ -97,18 +97,18 @@ func (e *Expr) Compile(t Target) (*Program, error) {
 }
 
 func (b *builder) fail(n *node, format string, args ...any) error {
-	return &Error{b.e.text, n.offset, fmt.Sprintf(format, args...)}
+	return &Error{b.expr.text, n.offset, fmt.Sprintf(format, args...)}
 }
 
 // build generates conditions in source order, because vlan, mpls and pppoes change the layout for later tests.
 func (b *builder) build(n *node) (*cond, error) {
 	switch n.kind {
 	case nodeAnd, nodeOr:
-		l, err := b.build(n.l)
+		l, err := b.build(n.left)
 		if err != nil {
 			return nil, err
 		}
-		r, err := b.build(n.r)
+		r, err := b.build(n.right)
 		if err != nil {
 			return nil, err
 		}
@@ -117,7 +117,7 @@ func (b *builder) build(n *node) (*cond, error) {
 		}
 		return anyOf(l, r), nil
 	case nodeNot:
-		x, err := b.build(n.l)
+		x, err := b.build(n.left)
 		if err != nil {
 			return nil, err
 		}
@@ -146,18 +146,18 @@ func (b *builder) build(n *node) (*cond, error) {
 func (b *builder) matchEtherType(etherType uint32) *cond {
 	layout := &b.layout
 	// nibble is the IP version in the upper half of a byte, or 0 if the protocol is not IP.
-	nibble := map[uint32]uint32{typeIP: 4 << 4, typeIP6: 6 << 4}[etherType]
+	versionByte := map[uint32]uint32{typeIP: 4 << 4, typeIP6: 6 << 4}[etherType]
 	switch layout.framing {
 	case framingEther:
 		return matchBytes(layout.typeOffset, 2, 0xffff, etherType)
 	case framingRaw:
-		if nibble != 0 {
-			return matchBytes(layout.netOffset, 1, 0xf0, nibble)
+		if versionByte != 0 {
+			return matchBytes(layout.netOffset, 1, 0xf0, versionByte)
 		}
 	case framingMPLS:
-		if nibble != 0 {
+		if versionByte != 0 {
 			// The previous label must have the bottom-of-stack bit set.
-			return allOf(matchBytes(layout.netOffset-2, 1, 1, 1), matchBytes(layout.netOffset, 1, 0xf0, nibble))
+			return allOf(matchBytes(layout.netOffset-2, 1, 1, 1), matchBytes(layout.netOffset, 1, 0xf0, versionByte))
 		}
 	case framingIP4, framingIP6:
 		bothIPv4 := etherType == typeIP && layout.framing == framingIP4
@@ -205,9 +205,9 @@ func (b *builder) matchIPv4Proto(proto uint32) *cond {
 // matchIPv6Proto tests the next header, which is at offset 6 of the IPv6 header. If that is a fragment header (44), it
 // also tests the next header there, at offset 40.
 func (b *builder) matchIPv6Proto(proto uint32) *cond {
-	n := b.layout.netOffset
-	return allOf(b.matchEtherType(typeIP6), anyOf(matchBytes(n+6, 1, 0xff, proto),
-		allOf(matchBytes(n+6, 1, 0xff, 44), matchBytes(n+40, 1, 0xff, proto))))
+	netOffset := b.layout.netOffset
+	return allOf(b.matchEtherType(typeIP6), anyOf(matchBytes(netOffset+6, 1, 0xff, proto),
+		allOf(matchBytes(netOffset+6, 1, 0xff, 44), matchBytes(netOffset+40, 1, 0xff, proto))))
 }
 
 // matchProtoName tests for a protocol that is named without a value: tcp, ip6, arp.
@@ -339,7 +339,7 @@ func (b *builder) matchMPLS(n *node) (*cond, error) {
 
 func (b *builder) matchBroadcastOrMulticast(n *node) (*cond, error) {
 	isMulticast := n.word == "multicast"
-	net := b.layout.netOffset
+	netOffset := b.layout.netOffset
 	switch n.quals.proto {
 	case "", "ether", "link":
 		if !b.layout.hasMAC {
@@ -354,7 +354,7 @@ func (b *builder) matchBroadcastOrMulticast(n *node) (*cond, error) {
 		if isMulticast {
 			// The first byte of the destination address, at offset 16, is at least 224.
 			return allOf(b.matchEtherType(typeIP), &cond{
-				load: []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(net + 16), Size: 1}},
+				load: []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(netOffset + 16), Size: 1}},
 				jump: bpf.JumpGreaterOrEqual,
 				val:  224,
 			}), nil
@@ -363,7 +363,7 @@ func (b *builder) matchBroadcastOrMulticast(n *node) (*cond, error) {
 	case "ip6":
 		if isMulticast {
 			// The first byte of the destination address, at offset 24, is 255.
-			return allOf(b.matchEtherType(typeIP6), matchBytes(net+24, 1, 0xff, 255)), nil
+			return allOf(b.matchEtherType(typeIP6), matchBytes(netOffset+24, 1, 0xff, 255)), nil
 		}
 	}
 	return nil, b.fail(n, "%s %s has no meaning", n.quals.proto, n.word)

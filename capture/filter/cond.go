@@ -73,25 +73,25 @@ func (e *emitter) newLabel() int {
 func (e *emitter) placeLabel(l int) { e.labelSteps[l] = len(e.steps) }
 
 // emit generates code for c that jumps to label t if c is true, and to label f otherwise. All jumps go forward.
-func (e *emitter) emit(c *cond, t, f int) {
+func (e *emitter) emit(c *cond, trueLabel, falseLabel int) {
 	switch c.op {
 	case condTrue:
-		e.steps = append(e.steps, step{onTrue: t, onFalse: t})
+		e.steps = append(e.steps, step{onTrue: trueLabel, onFalse: trueLabel})
 	case condFalse:
-		e.steps = append(e.steps, step{onTrue: f, onFalse: f})
+		e.steps = append(e.steps, step{onTrue: falseLabel, onFalse: falseLabel})
 	case condNot:
-		e.emit(c.list[0], f, t)
+		e.emit(c.list[0], falseLabel, trueLabel)
 	case condAnd, condOr:
 		for i, sub := range c.list {
 			if i == len(c.list)-1 {
-				e.emit(sub, t, f)
+				e.emit(sub, trueLabel, falseLabel)
 				return
 			}
 			next := e.newLabel()
 			if c.op == condAnd {
-				e.emit(sub, next, f)
+				e.emit(sub, next, falseLabel)
 			} else {
-				e.emit(sub, t, next)
+				e.emit(sub, trueLabel, next)
 			}
 			e.placeLabel(next)
 		}
@@ -99,7 +99,7 @@ func (e *emitter) emit(c *cond, t, f int) {
 		for _, ins := range c.load {
 			e.steps = append(e.steps, step{ins: ins})
 		}
-		e.steps = append(e.steps, step{jump: c.jump, val: c.val, compareX: c.compareX, onTrue: t, onFalse: f})
+		e.steps = append(e.steps, step{jump: c.jump, val: c.val, compareX: c.compareX, onTrue: trueLabel, onFalse: falseLabel})
 	}
 }
 
@@ -107,9 +107,9 @@ func (e *emitter) emit(c *cond, t, f int) {
 // target is known when its jump is written. A conditional jump can skip at most 255 instructions; a farther target is
 // reached through an unconditional jump. Label 0 accepts the packet and label 1 rejects it.
 func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
-	var out []bpf.Instruction // in reverse order
+	var reversed []bpf.Instruction // in reverse order
 	// The program ends with the instruction that accepts, followed by the one that rejects.
-	out = append(out, bpf.RetConstant{Val: 0}, bpf.RetConstant{Val: snapLen})
+	reversed = append(reversed, bpf.RetConstant{Val: 0}, bpf.RetConstant{Val: snapLen})
 	distToEnd := make([]int, len(e.labelSteps)) // instructions from the label to the end
 	const acceptLabel, rejectLabel = 0, 1
 	distToEnd[rejectLabel] = 1
@@ -124,44 +124,44 @@ func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
 		if i < len(e.steps) {
 			s := e.steps[i]
 			if s.ins != nil {
-				out = append(out, s.ins)
+				reversed = append(reversed, s.ins)
 			} else {
-				out = s.appendJump(out, distToEnd)
+				reversed = s.appendJump(reversed, distToEnd)
 			}
 		}
 		for _, l := range labelsAtStep[i] {
-			distToEnd[l] = len(out)
+			distToEnd[l] = len(reversed)
 		}
-		if len(out) > programMax {
+		if len(reversed) > programMax {
 			return nil
 		}
 	}
-	slices.Reverse(out)
-	return out
+	slices.Reverse(reversed)
+	return reversed
 }
 
 // appendJump appends the jump s to the reversed program. A target more than 250 instructions away gets an unconditional
 // jump in between, which keeps both skips within a byte.
-func (s step) appendJump(out []bpf.Instruction, distToEnd []int) []bpf.Instruction {
+func (s step) appendJump(reversed []bpf.Instruction, distToEnd []int) []bpf.Instruction {
 	if s.onTrue == s.onFalse {
-		if d := len(out) - distToEnd[s.onTrue]; d > 0 {
-			out = append(out, bpf.Jump{Skip: uint32(d)})
+		if skip := len(reversed) - distToEnd[s.onTrue]; skip > 0 {
+			reversed = append(reversed, bpf.Jump{Skip: uint32(skip)})
 		}
-		return out
+		return reversed
 	}
-	t, f := distToEnd[s.onTrue], distToEnd[s.onFalse]
-	if len(out)-t > 250 {
-		out = append(out, bpf.Jump{Skip: uint32(len(out) - t)})
-		t = len(out)
+	trueDist, falseDist := distToEnd[s.onTrue], distToEnd[s.onFalse]
+	if len(reversed)-trueDist > 250 {
+		reversed = append(reversed, bpf.Jump{Skip: uint32(len(reversed) - trueDist)})
+		trueDist = len(reversed)
 	}
-	if len(out)-f > 250 {
-		out = append(out, bpf.Jump{Skip: uint32(len(out) - f)})
-		f = len(out)
+	if len(reversed)-falseDist > 250 {
+		reversed = append(reversed, bpf.Jump{Skip: uint32(len(reversed) - falseDist)})
+		falseDist = len(reversed)
 	}
-	skipT := uint8(len(out) - t)
-	skipF := uint8(len(out) - f)
+	skipT := uint8(len(reversed) - trueDist)
+	skipF := uint8(len(reversed) - falseDist)
 	if s.compareX {
-		return append(out, bpf.JumpIfX{Cond: s.jump, SkipTrue: skipT, SkipFalse: skipF})
+		return append(reversed, bpf.JumpIfX{Cond: s.jump, SkipTrue: skipT, SkipFalse: skipF})
 	}
-	return append(out, bpf.JumpIf{Cond: s.jump, Val: s.val, SkipTrue: skipT, SkipFalse: skipF})
+	return append(reversed, bpf.JumpIf{Cond: s.jump, Val: s.val, SkipTrue: skipT, SkipFalse: skipF})
 }

@@ -33,17 +33,17 @@ const (
 // node is one part of an expression. offset is its position in the text. l and r are the operands of and, or and not (l
 // only). A relation compares a with b by op.
 type node struct {
-	kind   nodeKind
-	offset int
-	l, r   *node
+	kind        nodeKind
+	offset      int
+	left, right *node
 
 	quals      qualifiers
 	operand    value
 	word       string
 	hasOperand bool // operand is given (nodeWord)
 
-	op   string
-	a, b *arith
+	op       string
+	lhs, rhs *arith
 }
 
 // qualifiers are the words before a value: in "tcp src port 80", proto is "tcp", dir is "src" and kind is "port".
@@ -51,23 +51,23 @@ type qualifiers struct{ proto, dir, kind string }
 
 // value is the operand of a primitive.
 type value struct {
-	text   string
-	offset int
-	lo, hi uint32 // numbers, ports
-	num    bool
-	addr   netip.Addr
-	bits   int // prefix length of a network
-	mac    [6]byte
+	text     string
+	offset   int
+	lo, hi   uint32 // numbers, ports
+	isNumber bool
+	addr     netip.Addr
+	bits     int // prefix length of a network
+	mac      [6]byte
 }
 
 // arith is an arithmetic expression. k is the value of a constant. A load reads size bytes at index l of proto.
 type arith struct {
-	offset int
-	op     string // "" for a constant, "len", "[" for a load, else an operator
-	k      uint32
-	proto  string
-	size   uint32
-	l, r   *arith
+	textOffset  int
+	op          string // "" for a constant, "len", "[" for a load, else an operator
+	constant    uint32
+	proto       string
+	size        uint32
+	left, right *arith
 }
 
 // The keywords of the language. The maps are read-only.
@@ -118,11 +118,11 @@ var (
 )
 
 type parser struct {
-	text  string
-	toks  []token
-	pos   int
-	depth int
-	last  qualifiers // carried over to bare values: port 80 or 443
+	text           string
+	toks           []token
+	pos            int
+	depth          int
+	lastQualifiers qualifiers // carried over to bare values: port 80 or 443
 }
 
 // Parse parses an expression. The error is an *Error. A blank expression matches every packet.
@@ -205,7 +205,7 @@ func (p *parser) parseExpression() (*node, error) {
 		var right *node
 		right, err = p.parseTerm()
 		if err == nil {
-			left = &node{kind: kind, offset: at, l: left, r: right}
+			left = &node{kind: kind, offset: at, left: left, right: right}
 		}
 	}
 	return nil, err
@@ -223,7 +223,7 @@ func (p *parser) parseTerm() (*node, error) {
 		if err != nil {
 			return nil, err
 		}
-		return &node{kind: nodeNot, offset: t.at, l: x}, nil
+		return &node{kind: nodeNot, offset: t.at, left: x}, nil
 	}
 	if n, ok, err := p.parseRelation(); ok || err != nil {
 		return n, err
@@ -246,22 +246,22 @@ func (p *parser) parseTerm() (*node, error) {
 // parseRelation parses an arithmetic comparison. If the input is not one, it restores the position and returns false.
 func (p *parser) parseRelation() (*node, bool, error) {
 	start, depth, t := p.pos, p.depth, p.peek()
-	a, err := p.parseBinary(0)
+	lhs, err := p.parseBinary(0)
 	if err == nil {
 		if op := p.peek(); op.kind == tokOp {
 			switch op.text {
 			case "=", "==", "!=", "<", "<=", ">", ">=":
 				p.pos++
-				b, err := p.parseBinary(0)
+				rhs, err := p.parseBinary(0)
 				if err != nil {
 					return nil, false, err
 				}
-				return &node{kind: nodeRelation, offset: t.at, op: op.text, a: a, b: b}, true, nil
+				return &node{kind: nodeRelation, offset: t.at, op: op.text, lhs: lhs, rhs: rhs}, true, nil
 			}
 		}
 		// No comparison operator follows. A constant or "len" may still be something else, but a load or an operator
 		// can only be part of a comparison.
-		needsComparison := a.op != "" && a.op != "len"
+		needsComparison := lhs.op != "" && lhs.op != "len"
 		if needsComparison && start != p.pos {
 			return nil, false, p.fail(p.peek(), "a comparison is missing: write such as tcp[13] & 2 != 0")
 		}
@@ -294,7 +294,7 @@ func (p *parser) parseBinary(level int) (*arith, error) {
 		var right *arith
 		right, err = p.parseBinary(level + 1)
 		if err == nil {
-			left = &arith{offset: t.at, op: t.text, l: left, r: right}
+			left = &arith{textOffset: t.at, op: t.text, left: left, right: right}
 		}
 	}
 	return nil, err
@@ -322,17 +322,17 @@ func (p *parser) parseFactor() (*arith, error) {
 		if err != nil {
 			return nil, err
 		}
-		return &arith{offset: t.at, op: "neg", l: x}, nil
+		return &arith{textOffset: t.at, op: "neg", left: x}, nil
 	case t.kind == tokWord && t.text == "len":
-		return &arith{offset: t.at, op: "len"}, nil
+		return &arith{textOffset: t.at, op: "len"}, nil
 	case t.kind == tokWord && p.isOp("["):
 		return p.parseLoad(t)
 	case t.kind == tokWord:
 		if k, ok := constants[t.text]; ok {
-			return &arith{offset: t.at, k: k}, nil
+			return &arith{textOffset: t.at, constant: k}, nil
 		}
 		if k, err := strconv.ParseUint(t.text, 0, 32); err == nil {
-			return &arith{offset: t.at, k: uint32(k)}, nil
+			return &arith{textOffset: t.at, constant: uint32(k)}, nil
 		}
 	}
 	return nil, p.fail(t, "a number is missing")
@@ -351,22 +351,22 @@ func (p *parser) parseLoad(t token) (*arith, error) {
 	if err != nil {
 		return nil, err
 	}
-	a := &arith{offset: t.at, op: "[", proto: t.text, size: 1, l: index}
+	load := &arith{textOffset: t.at, op: "[", proto: t.text, size: 1, left: index}
 	if p.isOp(":") {
 		p.pos++
-		s := p.next()
-		switch s.text {
+		sizeToken := p.next()
+		switch sizeToken.text {
 		case "1", "2", "4":
-			a.size = uint32(s.text[0] - '0')
+			load.size = uint32(sizeToken.text[0] - '0')
 		default:
-			return nil, p.fail(s, "the size is 1, 2 or 4 bytes")
+			return nil, p.fail(sizeToken, "the size is 1, 2 or 4 bytes")
 		}
 	}
 	if !p.isOp("]") {
 		return nil, p.fail(p.peek(), "a closing bracket is missing")
 	}
 	p.pos++
-	return a, nil
+	return load, nil
 }
 
 // parseNumber parses an unsigned number that is at most limit.

@@ -26,7 +26,7 @@ func (p *parser) parsePrimitive() (*node, error) {
 		if t.kind == tokOp {
 			return nil, p.fail(t, fmt.Sprintf("%q stands where a test should", t.text))
 		}
-		q = p.last
+		q = p.lastQualifiers
 		if q == (qualifiers{}) {
 			q.kind = "host" // a bare value, with no earlier qualifiers to carry over
 		}
@@ -41,13 +41,13 @@ func (p *parser) parsePrimitive() (*node, error) {
 		case next.kind == tokWord && unsupportedWords[next.text] != "":
 			return nil, p.fail(next, unsupportedWords[next.text])
 		}
-		p.last = qualifiers{}
+		p.lastQualifiers = qualifiers{}
 		return &node{kind: nodeWord, offset: t.at, word: "proto", quals: q}, nil
 	}
 	if q.kind == "" {
 		q.kind = "host"
 	}
-	p.last = q
+	p.lastQualifiers = q
 	if p.isOp("(") {
 		return p.parseValueList(q)
 	}
@@ -93,7 +93,7 @@ func (p *parser) parseValueList(q qualifiers) (*node, error) {
 		if t := p.peek(); p.isWord("not") || p.isOp("!") {
 			p.pos++
 			x, err := p.parseValueList(q)
-			return &node{kind: nodeNot, offset: t.at, l: x}, err
+			return &node{kind: nodeNot, offset: t.at, left: x}, err
 		}
 		return p.parseValue(q)
 	}
@@ -107,7 +107,7 @@ func (p *parser) parseValueList(q qualifiers) (*node, error) {
 		}
 		var right *node
 		right, err = p.parseValueList(q)
-		left = &node{kind: kind, offset: at, l: left, r: right}
+		left = &node{kind: kind, offset: at, left: left, right: right}
 	}
 	if err != nil {
 		return nil, err
@@ -143,7 +143,7 @@ func (p *parser) parseKeyword() (*node, error) {
 			return nil, p.fail(next, fmt.Sprintf("%s takes a number up to %d", t.text, limit))
 		}
 		p.pos++
-		n.operand = value{lo: k, num: true}
+		n.operand = value{lo: k, isNumber: true}
 		n.hasOperand = true
 	} else if numberRequired {
 		return nil, p.fail(next, t.text+" needs a length in bytes")
