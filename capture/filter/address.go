@@ -6,7 +6,8 @@ import (
 	"golang.org/x/net/bpf"
 )
 
-// byDirection combines a source test and a destination test according to the direction qualifier.
+// byDirection combines a source test and a destination test according to the direction qualifier. Without a direction,
+// either test may match.
 func byDirection(dir string, src, dst *cond) *cond {
 	switch dir {
 	case "src":
@@ -46,6 +47,7 @@ func (b *builder) matchHost(n *node) (*cond, error) {
 		return allOf(b.matchEtherType(typeIP6),
 			byDirection(q.dir, b.matchAddress(netOffset+8, n.operand), b.matchAddress(netOffset+24, n.operand))), nil
 	}
+	// src and dst are the offsets of the two addresses in the protocol's header.
 	matchProtocol := func(etherType uint32, src, dst int) *cond {
 		return allOf(b.matchEtherType(etherType),
 			byDirection(q.dir, b.matchAddress(netOffset+src, n.operand), b.matchAddress(netOffset+dst, n.operand)))
@@ -81,8 +83,9 @@ func (b *builder) matchAddress(off int, network value) *cond {
 	return allOf(list...)
 }
 
-// matchPort tests ports of TCP (6), UDP (17) and SCTP (132) in first fragments. The protocol number is at offset 9 of
-// an IPv4 header, and at offset 6 of the 40-byte IPv6 header.
+// matchPort tests a port or a range of ports. Without a protocol qualifier, it tests TCP (6), UDP (17) and SCTP (132).
+// An IPv4 packet must be unfragmented or the first fragment. The protocol number is at offset 9 of an IPv4 header, and
+// at offset 6 of the 40-byte IPv6 header.
 func (b *builder) matchPort(n *node) (*cond, error) {
 	protos := []uint32{6, 17, 132}
 	switch n.quals.proto {
@@ -101,7 +104,7 @@ func (b *builder) matchPort(n *node) (*cond, error) {
 		return anyOf(list...)
 	}
 	// v4 and v6 test the port at offset off of the transport header: 0 for the source and 2 for the destination.
-	// LoadMemShift loads the length of the IPv4 header.
+	// LoadMemShift loads the length of the IPv4 header, which LoadIndirect then adds to its offset.
 	v4 := func(off int) *cond {
 		return b.matchRange(n.operand, []bpf.Instruction{
 			bpf.LoadMemShift{Off: uint32(netOffset)}, bpf.LoadIndirect{Off: uint32(netOffset + off), Size: 2},

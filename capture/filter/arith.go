@@ -15,7 +15,8 @@ const (
 	arithLoad     = "[" // a load from the packet, proto[left:size]
 )
 
-// buildRelation builds an arithmetic comparison. The protocols whose bytes it reads must be present in the packet.
+// buildRelation builds the comparison of the arithmetic expressions n.a and n.b. The resulting condition also requires
+// the packet to contain every protocol whose bytes the expressions read. Those extra conditions are called guards.
 func (b *builder) buildRelation(n *node) (*cond, error) {
 	var guards []*cond
 	x, err := b.foldConstants(n.lhs, &guards)
@@ -55,8 +56,7 @@ func (b *builder) buildRelation(n *node) (*cond, error) {
 }
 
 // foldConstants evaluates constant subexpressions, and appends to guards the conditions under which the loads are
-// valid. In an arith, the op "" is the constant k, the op "[" is a load, proto[l:size], and the operands of an operator
-// are l and r.
+// valid.
 func (b *builder) foldConstants(a *arith, guards *[]*cond) (*arith, error) {
 	switch a.op {
 	case arithConstant, "len":
@@ -120,6 +120,7 @@ func (b *builder) protocolGuard(a *arith) (*cond, error) {
 	case "icmp6":
 		return b.matchIPv6Proto(ipProtocols["icmp6"]), nil
 	}
+	// The remaining protocols, such as tcp, are read only over IPv4. Their header is only in the first fragment.
 	return allOf(b.matchIPv4Proto(ipProtocols[a.proto]), b.matchFirstFragment()), nil
 }
 
@@ -194,6 +195,8 @@ func (b *builder) compileOperands(x, y *arith) ([]bpf.Instruction, error) {
 	return append(append(code, more...), bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: slot}), nil
 }
 
+// reserveSlot returns the next free word of scratch memory. The caller releases it by decrementing b.slotsInUse. a
+// gives the position for an error message.
 func (b *builder) reserveSlot(a *arith) (int, error) {
 	if b.slotsInUse >= scratchSlots {
 		return 0, &Error{

@@ -8,7 +8,8 @@ import (
 	"fengsui/capture/packet"
 )
 
-// Target describes the frames on which a program will run.
+// Target describes the frames on which a program will run. A program is a filter expression in tcpdump syntax, compiled
+// to classic BPF.
 type Target struct {
 	Link packet.LinkType
 	// Metadata is set if the program runs in the kernel, which provides the outermost VLAN tag and the packet's
@@ -42,11 +43,12 @@ type frameLayout struct {
 	metadataTagUsed bool // the VLAN tag in the kernel's metadata has been tested
 }
 
+// builder translates the syntax tree of an expression into a tree of conditions on packet bytes.
 type builder struct {
 	expr       *Expr
 	target     Target
 	layout     frameLayout
-	slotsInUse int // scratch memory in use
+	slotsInUse int // number of BPF scratch memory slots in use
 }
 
 // linkLayouts holds the initial layout of each link type. It is read-only.
@@ -85,7 +87,8 @@ func (e *Expr) Compile(t Target) (*Program, error) {
 			return nil, err
 		}
 	}
-	// The labels that accept and reject are predefined, and belong to no step.
+	// The emitter turns the conditions into steps, which jump to labels. labelSteps maps each label to its step. The
+	// labels that accept and reject are predefined, and have no step, which -1 marks.
 	em := &emitter{labelSteps: []int{-1, -1}}
 	const acceptLabel, rejectLabel = 0, 1
 	em.emit(root, acceptLabel, rejectLabel)
@@ -145,7 +148,7 @@ func (b *builder) build(n *node) (*cond, error) {
 // matchBytes are an offset, a size, a mask and the value that the masked bytes must have.
 func (b *builder) matchEtherType(etherType uint32) *cond {
 	layout := &b.layout
-	// nibble is the IP version in the upper half of a byte, or 0 if the protocol is not IP.
+	// versionByte has the IP version in its upper half. It is 0 if the protocol is not IP.
 	versionByte := map[uint32]uint32{typeIP: 4 << 4, typeIP6: 6 << 4}[etherType]
 	switch layout.framing {
 	case framingEther:
@@ -156,7 +159,8 @@ func (b *builder) matchEtherType(etherType uint32) *cond {
 		}
 	case framingMPLS:
 		if versionByte != 0 {
-			// The previous label must have the bottom-of-stack bit set.
+			// The previous label must have the bottom-of-stack bit set. That is the lowest bit of the third of its four
+			// bytes.
 			return allOf(matchBytes(layout.netOffset-2, 1, 1, 1), matchBytes(layout.netOffset, 1, 0xf0, versionByte))
 		}
 	case framingIP4, framingIP6:
@@ -166,7 +170,7 @@ func (b *builder) matchEtherType(etherType uint32) *cond {
 			return always()
 		}
 	case framingNull:
-		switch etherType { // the family is in the capturing host's byte order
+		switch etherType { // the family is in the capturing host's byte order, so test both orders
 		case typeIP:
 			return anyOf(matchBytes(0, 4, 0xffffffff, 2), matchBytes(0, 4, 0xffffffff, 2<<24))
 		case typeIP6:
@@ -226,6 +230,8 @@ func (b *builder) matchProtoName(word string) (*cond, bool) {
 	return b.matchEtherType(etherTypes[word]), true
 }
 
+// buildKeyword builds the condition for a keyword such as vlan or less. The word "proto" stands for a bare protocol
+// name.
 func (b *builder) buildKeyword(n *node) (*cond, error) {
 	layout := &b.layout
 	switch n.word {
@@ -273,6 +279,7 @@ func (b *builder) buildKeyword(n *node) (*cond, error) {
 	}
 	c := b.matchEtherType(typePPPoES)
 	if n.hasOperand {
+		// The operand is the session ID, at offset 2 of the PPPoE header.
 		c = allOf(c, matchBytes(layout.netOffset+2, 2, 0xffff, n.operand.lo))
 	}
 	// Later tests apply to the PPP payload, after the 6-byte PPPoE header and the 2-byte PPP protocol.
@@ -288,6 +295,8 @@ func (b *builder) matchVLAN(n *node) (*cond, error) {
 	if layout.framing != framingEther || !canCarryTag {
 		return nil, b.fail(n, "vlan has no meaning on this link type")
 	}
+	// The kernel moves the outermost tag from the frame into metadata. Test it there, and leave the offsets unchanged.
+	// The VLAN ID is the low 12 bits of a tag.
 	if b.target.Metadata && !layout.metadataTagUsed {
 		layout.metadataTagUsed = true
 		c := &cond{
@@ -330,6 +339,7 @@ func (b *builder) matchMPLS(n *node) (*cond, error) {
 		return nil, b.fail(n, "mpls has no meaning on this link type")
 	}
 	if n.hasOperand {
+		// The label's value is in the top 20 of its 32 bits.
 		c = allOf(c, matchBytes(layout.netOffset, 4, 0xfffff000, n.operand.lo<<12))
 	}
 	layout.framing = framingMPLS
@@ -349,6 +359,7 @@ func (b *builder) matchBroadcastOrMulticast(n *node) (*cond, error) {
 			// Test the group bit of the destination MAC address.
 			return matchBytes(0, 1, 1, 1), nil
 		}
+		// All six bytes of the destination MAC address are 0xff. They are tested as four bytes and two.
 		return allOf(matchBytes(2, 4, 0xffffffff, 0xffffffff), matchBytes(0, 2, 0xffff, 0xffff)), nil
 	case "ip":
 		if isMulticast {

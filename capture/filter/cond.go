@@ -6,10 +6,12 @@ import (
 	"golang.org/x/net/bpf"
 )
 
-// cond is a condition on a packet: a single test, or a Boolean combination of conditions.
+// cond is a condition on a packet: a single test, or a Boolean combination of conditions. It is compiled to classic
+// BPF, whose two registers are A and X. A test runs load, and then uses jump to compare A with val, or with X if
+// compareX is set.
 type cond struct {
 	op   condOp
-	list []*cond // condAnd, condOr; one for condNot
+	list []*cond // the operands of condAnd and condOr, or the only operand of condNot
 
 	load     []bpf.Instruction // loads the operands into A and, if compareX is set, into X
 	jump     bpf.JumpTest
@@ -50,16 +52,19 @@ const (
 	programMax = 4096
 )
 
-// step is one instruction with symbolic targets.
+// step is either a finished instruction, or a jump whose targets are still labels. The fields jump, val and compareX
+// are those of cond.
 type step struct {
-	ins             bpf.Instruction // nil: a jump
+	ins             bpf.Instruction // nil if the step is a jump
 	jump            bpf.JumpTest
 	val             uint32
 	compareX        bool
 	onTrue, onFalse int // labels; equal for an unconditional jump
 }
 
-// emitter turns conditions into code. Labels are numbers; labelSteps[l] is the index of the step that follows label l.
+// emitter turns conditions into code. Labels are numbers; labelSteps[l] is the index of the step that follows label l,
+// or -1 if the label has not been placed. The labels 0 (accept the packet) and 1 (reject it) are predefined, and are
+// never placed.
 type emitter struct {
 	steps      []step
 	labelSteps []int
@@ -72,7 +77,7 @@ func (e *emitter) newLabel() int {
 
 func (e *emitter) placeLabel(l int) { e.labelSteps[l] = len(e.steps) }
 
-// emit generates code for c that jumps to label t if c is true, and to label f otherwise. All jumps go forward.
+// emit generates code for c that jumps to trueLabel if c is true, and to falseLabel otherwise. All jumps go forward.
 func (e *emitter) emit(c *cond, trueLabel, falseLabel int) {
 	switch c.op {
 	case condTrue:
@@ -104,8 +109,7 @@ func (e *emitter) emit(c *cond, trueLabel, falseLabel int) {
 }
 
 // assemble resolves the labels and returns the program, or nil if it exceeds programMax. It works backward, so every
-// target is known when its jump is written. A conditional jump can skip at most 255 instructions; a farther target is
-// reached through an unconditional jump. Label 0 accepts the packet and label 1 rejects it.
+// target is known when its jump is written. The program keeps snapLen bytes of an accepted packet.
 func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
 	var reversed []bpf.Instruction // in reverse order
 	// The program ends with the instruction that accepts, followed by the one that rejects.
@@ -120,6 +124,7 @@ func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
 			labelsAtStep[i] = append(labelsAtStep[i], l)
 		}
 	}
+	// Start one past the last step, because a label may have been placed there.
 	for i := len(e.steps); i >= 0; i-- {
 		if i < len(e.steps) {
 			s := e.steps[i]
@@ -140,8 +145,11 @@ func (e *emitter) assemble(snapLen uint32) []bpf.Instruction {
 	return reversed
 }
 
-// appendJump appends the jump s to the reversed program. A target more than 250 instructions away gets an unconditional
-// jump in between, which keeps both skips within a byte.
+// appendJump appends the jump s to the reversed program. An unconditional jump to the very next instruction is left
+// out.
+//
+// A conditional jump can skip at most 255 instructions, so a farther target is reached through an unconditional jump.
+// The limit used is 250, which leaves a margin for the unconditional jumps that are inserted here.
 func (s step) appendJump(reversed []bpf.Instruction, distToEnd []int) []bpf.Instruction {
 	if s.onTrue == s.onFalse {
 		if skip := len(reversed) - distToEnd[s.onTrue]; skip > 0 {

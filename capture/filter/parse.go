@@ -10,7 +10,7 @@ import (
 
 const nestingMax = 64
 
-// Expr is a parsed expression.
+// Expr is a parsed capture filter, in the expression language of tcpdump (pcap-filter).
 type Expr struct {
 	text string
 	root *node // nil matches every packet
@@ -25,13 +25,14 @@ const (
 	nodeAnd nodeKind = iota
 	nodeOr
 	nodeNot
-	nodePrimitive // qualifiers and a value
+	nodePrimitive // qualifiers and a value: tcp port 80
 	nodeWord      // a keyword, with or without a number: vlan 5, broadcast, less 100
 	nodeRelation  // a comparison of two arithmetic expressions: tcp[13] & 2 != 0
 )
 
-// node is one part of an expression. offset is its position in the text. l and r are the operands of and, or and not (l
-// only). A relation compares a with b by op.
+// node is one part of an expression. offset is its position in the text. The other fields depend on kind. "and" and
+// "or" have the operands left and right, and "not" has only left. A primitive has quals and operand. A keyword has
+// word, and may have an operand. A relation compares lhs with rhs by the operator op.
 type node struct {
 	kind        nodeKind
 	offset      int
@@ -53,17 +54,18 @@ type qualifiers struct{ proto, dir, kind string }
 type value struct {
 	text     string
 	offset   int
-	lo, hi   uint32 // numbers, ports
+	lo, hi   uint32 // a number, or a range of ports
 	isNumber bool
 	addr     netip.Addr
 	bits     int // prefix length of a network
 	mac      [6]byte
 }
 
-// arith is an arithmetic expression. k is the value of a constant. A load reads size bytes at index l of proto.
+// arith is an arithmetic expression: a constant, the packet's length, a load, or an operator applied to left and right.
+// A load, such as tcp[13:1], reads size bytes from the header of proto, at the index that left gives.
 type arith struct {
 	textOffset  int
-	op          string // "" for a constant, "len", "[" for a load, else an operator
+	op          string // "" for a constant, "len" for the length, "[" for a load, "neg" for a negation, or a binary operator
 	constant    uint32
 	proto       string
 	size        uint32
@@ -144,7 +146,7 @@ func Parse(text string) (*Expr, error) {
 		return nil, p.fail(t, fmt.Sprintf("%q does not follow here; join tests with and, or", t.text))
 	}
 	// A trial compilation for Ethernet finds the errors that do not depend on the link type. The others are found by
-	// Compile.
+	// Compile. Metadata assumes that the kernel provides the VLAN tag and the packet's direction.
 	const linkEthernet = 1
 	if _, err := e.Compile(Target{Link: linkEthernet, Metadata: true}); err != nil {
 		return nil, err
@@ -280,6 +282,8 @@ func (p *parser) parseRelation() (*node, bool, error) {
 // precedenceLevels lists the binary arithmetic operators from lowest to highest precedence. It is read-only.
 var precedenceLevels = [][]string{{"|"}, {"^"}, {"&"}, {"<<", ">>"}, {"+", "-"}, {"*", "/", "%"}}
 
+// parseBinary parses an arithmetic expression whose operators are in precedenceLevels[level:]. Level 0 allows all
+// operators.
 func (p *parser) parseBinary(level int) (*arith, error) {
 	if level == len(precedenceLevels) {
 		return p.parseFactor()

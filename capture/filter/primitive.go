@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// parsePrimitive reads qualifiers and a value, a protocol alone, or a keyword.
+// parsePrimitive parses one test of a tcpdump-style filter: qualifiers and a value (tcp dst port 80), a protocol alone
+// (tcp), or a keyword (vlan).
 func (p *parser) parsePrimitive() (*node, error) {
 	t := p.peek()
 	if t.kind == tokWord {
@@ -26,6 +27,7 @@ func (p *parser) parsePrimitive() (*node, error) {
 		if t.kind == tokOp {
 			return nil, p.fail(t, fmt.Sprintf("%q stands where a test should", t.text))
 		}
+		// A bare value inherits the qualifiers of the previous test, as 443 does in "port 80 or 443".
 		q = p.lastQualifiers
 		if q == (qualifiers{}) {
 			q.kind = "host" // a bare value, with no earlier qualifiers to carry over
@@ -83,7 +85,8 @@ func (p *parser) parseQualifiers() (q qualifiers, given bool) {
 	return q, given
 }
 
-// parseValueList reads (80 or 443) after qualifiers.
+// parseValueList parses the values that share the qualifiers q, such as (80 or 443). It calls itself for each element,
+// so it also accepts a single value or a negated element.
 func (p *parser) parseValueList(q qualifiers) (*node, error) {
 	if err := p.enterNested(); err != nil {
 		return nil, err
@@ -143,6 +146,7 @@ func (p *parser) parseKeyword() (*node, error) {
 			return nil, p.fail(next, fmt.Sprintf("%s takes a number up to %d", t.text, limit))
 		}
 		p.pos++
+		// lo holds an operand that is a single number.
 		n.operand = value{lo: k, isNumber: true}
 		n.hasOperand = true
 	} else if numberRequired {
@@ -264,6 +268,7 @@ func (v *value) parseMAC() string {
 // parseNetwork reads 10.0.0.0/8, 10.0.0.0 mask 255.0.0.0, 192.168 (which means /16), 2001:db8::/32.
 func (p *parser) parseNetwork(v *value) string {
 	text := v.text
+	// Set the default prefix length. A shortened IPv4 address implies 8 bits for each number, and is padded with zeros.
 	if !strings.Contains(text, ":") {
 		if n := strings.Count(text, "."); n < 3 {
 			v.bits = 8 * (n + 1)
