@@ -30,9 +30,9 @@ func (c *Config) setDefaults() {
 	if c.FlowsMax <= 0 {
 		c.FlowsMax = FlowsMax
 	}
-	set := func(t *Timeouts, fresh, established, closed time.Duration) {
+	set := func(t *Timeouts, newTimeout, established, closed time.Duration) {
 		if t.New <= 0 {
-			t.New = fresh
+			t.New = newTimeout
 		}
 		if t.Established <= 0 {
 			t.Established = established
@@ -81,14 +81,14 @@ type Table struct {
 	seed    uint64
 	lists   [numLists]timeoutList
 	count   int
-	// numSpilled counts the flows whose hash includes their VLAN tags. Tags are hashed only once a chain holds
+	// numHashedWithVLAN counts the flows whose hash includes their VLAN tags. Tags are hashed only once a chain holds
 	// siblingsMax flows that differ in nothing else.
-	numSpilled int
+	numHashedWithVLAN int
 	// free is the list of ended flows whose memory can be reused.
 	free      *Flow
 	nextID    uint64
 	clock     packet.Clock
-	age       time.Duration // elapsed capture time, by which flows expire
+	elapsed   time.Duration // elapsed capture time, by which flows expire
 	lastSweep time.Duration
 	onEnd     func(*Flow)
 	stats     Stats
@@ -102,10 +102,10 @@ func NewTable(cfg Config, end func(*Flow)) *Table {
 		seed:   maphash.Bytes(maphash.MakeSeed(), []byte("flow table")),
 		nextID: uint64(cfg.Worker)<<48 | 1,
 	}
-	for g, o := range [numGroups]Timeouts{cfg.TCP, cfg.UDP, cfg.ICMP, cfg.Other} {
-		t.lists[g*numStates+int(StateNew)].timeout = o.New
-		t.lists[g*numStates+int(StateEstablished)].timeout = o.Established
-		t.lists[g*numStates+int(StateClosed)].timeout = o.Closed
+	for group, timeouts := range [numGroups]Timeouts{cfg.TCP, cfg.UDP, cfg.ICMP, cfg.Other} {
+		t.lists[group*numStates+int(StateNew)].timeout = timeouts.New
+		t.lists[group*numStates+int(StateEstablished)].timeout = timeouts.Established
+		t.lists[group*numStates+int(StateClosed)].timeout = timeouts.Closed
 	}
 	return t
 }
@@ -135,24 +135,24 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, isNew bool) {
 		return nil, ToServer, false
 	}
 	t.advance(p.Time)
-	var opening stream.Opening
-	var renewed bool
+	var earlierSYN stream.Opening
+	var isNewConnection bool
 	const joinAcrossVLANs = true // a first reply with other VLAN tags may join an existing flow
-	f, hash, spilled := t.find(&key, swapped, joinAcrossVLANs)
+	f, hash, hashedWithVLAN := t.find(&key, swapped, joinAcrossVLANs)
 	if f != nil {
 		hash = f.link.hash
-		spilled = f.link.hashedWithVLAN
+		hashedWithVLAN = f.link.hashedWithVLAN
 		dir = f.direction(swapped)
 		switch {
-		case t.age-f.link.lastSeen > t.lists[f.link.list].timeout:
+		case t.elapsed-f.link.lastSeen > t.lists[f.link.list].timeout:
 			t.stats.TimedOut++
 			t.finish(f, EndTimeout)
 			f = nil
 		case f.TCP != nil && p.Kind == packet.KindTCP:
 			// Renewal reports whether the packet begins a new connection on the same addresses and ports. opening is
 			// the SYN of that connection, if the SYN arrived earlier.
-			opening, renewed = f.TCP.Renewal(p, dir)
-			if renewed {
+			earlierSYN, isNewConnection = f.TCP.Renewal(p, dir)
+			if isNewConnection {
 				t.stats.Reused++
 				t.finish(f, EndReused)
 				f = nil
@@ -164,11 +164,11 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, isNew bool) {
 			return nil, ToServer, false
 		}
 		f = t.create(key, hash, swapped, p)
-		f.link.hashedWithVLAN = spilled
-		if spilled {
-			t.numSpilled++
+		f.link.hashedWithVLAN = hashedWithVLAN
+		if hashedWithVLAN {
+			t.numHashedWithVLAN++
 		}
-		f.Opening = opening
+		f.Opening = earlierSYN
 		dir = f.direction(swapped)
 		isNew = true
 	}
@@ -301,7 +301,7 @@ func (t *Table) countPacket(f *Flow, p *packet.Packet, dir Direction) {
 	if p.Time.After(f.Last) {
 		f.Last = p.Time
 	}
-	f.link.lastSeen = t.age
+	f.link.lastSeen = t.elapsed
 	f.TCPFlags[dir] |= p.TCP.Flags
 	// f.established is the value that rules see as flow:established. For TCP, it reflects the state before this
 	// packet. Other protocols are established from the first reply on.
@@ -359,14 +359,14 @@ func (t *Table) Flush() {
 // advance moves the clock and ends flows whose time is up.
 func (t *Table) advance(now time.Time) {
 	// At advances the clock and returns the elapsed capture time.
-	t.age = t.clock.At(now)
-	if t.age-t.lastSweep < sweepInterval {
+	t.elapsed = t.clock.At(now)
+	if t.elapsed-t.lastSweep < sweepInterval {
 		return
 	}
-	t.lastSweep = t.age
+	t.lastSweep = t.elapsed
 	for i := range t.lists {
 		l := &t.lists[i]
-		for l.head != nil && t.age-l.head.link.lastSeen > l.timeout {
+		for l.head != nil && t.elapsed-l.head.link.lastSeen > l.timeout {
 			t.stats.TimedOut++
 			t.finish(l.head, EndTimeout)
 		}
@@ -410,7 +410,7 @@ func (t *Table) finish(f *Flow, reason EndReason) {
 	*b = f.link.chain
 	t.count--
 	if f.link.hashedWithVLAN {
-		t.numSpilled--
+		t.numHashedWithVLAN--
 	}
 	*f = Flow{}
 	f.link.chain = t.free

@@ -55,7 +55,7 @@ func (t *Table) find(key *Key, swapped, join bool) (f *Flow, hash uint64, spille
 		}
 	}
 	// Flows beyond siblingsMax were hashed with their tags, so look for an exact match in that bucket too.
-	if t.numSpilled > 0 {
+	if t.numHashedWithVLAN > 0 {
 		for f = t.buckets[key.Hash(t.seed)&t.mask]; f != nil; f = f.link.chain {
 			if f.Key == *key {
 				return f, hash, false
