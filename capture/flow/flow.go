@@ -73,8 +73,8 @@ type Counters struct {
 	Payload        uint64 // transport payload
 }
 
-// Flow is one conversation. It belongs to the worker that owns its table; inspectors may read it during their calls
-// and keep their own state in Ext.
+// Flow is one conversation. It belongs to the worker that owns its table. Inspectors are the analyzers to which the
+// pipeline passes traffic. They may read a Flow during their calls, and keep their own state in Ext.
 type Flow struct {
 	ID   uint64 // unique within a run
 	Key  Key
@@ -83,9 +83,10 @@ type Flow struct {
 	// the SYN was not seen.
 	Client, Server netip.AddrPort
 	Proto          packet.Proto
-	VLAN           [3]uint16
-	VLANs          int
-	VNI            uint32 // of the VXLAN or GENEVE tunnel its first packet was inside
+	// VLAN holds the VLAN tags of the first packet, and VLANs is their number.
+	VLAN  [3]uint16
+	VLANs int
+	VNI   uint32 // of the VXLAN or GENEVE tunnel its first packet was inside
 
 	State       State
 	First, Last time.Time
@@ -95,24 +96,24 @@ type Flow struct {
 	ICMPCode    uint8
 	App         App       // application protocol of the flow
 	AppBefore   App       // the protocol before the latest protocol change
-	AppDir      [2]App    // as recognised in each direction
+	AppDir      [2]App    // the protocol as recognised in each direction
 	AppDone     [2]bool   // recognition has ended for this direction
 	AppEvents   AppEvent  // anomalies of protocol detection
 	End         EndReason // set when FlowEnd is called
-	NoPayload   bool      // the payload is encrypted or bypassed, and is not inspected in packets after NoPayloadAt
-	NoPayloadAt uint64    // number of the packet that set NoPayload
-	Cut         [2]bool   // this direction's payload is no longer matched, to shed load
-	LetGo       bool      // no longer parsed or inspected, to shed load
-	TxCount     uint64    // transactions begun
+	NoPayload   bool      // the payload is encrypted or bypassed, so it is no longer inspected
+	NoPayloadAt uint64    // number of the packet that set NoPayload; later packets are affected
+	Cut         [2]bool   // by Direction: the payload is no longer matched, to shed load
+	LetGo       bool      // the whole flow is no longer parsed or inspected, to shed load
+	TxCount     uint64    // number of application transactions begun
 
 	// TCP is the stream tracking of a TCP flow, nil otherwise.
 	TCP *stream.Session
 
-	// Opening is the SYN of a session that replaced an earlier one. It is the zero value if the flow's first packet
-	// began the session.
+	// Opening describes the SYN that began the current TCP session, if that session replaced an earlier one in this
+	// flow. It is the zero value if the flow's first packet began the session.
 	Opening stream.Opening
 
-	// Layer belongs to the pipeline (parser and live transactions).
+	// Layer holds the pipeline's state for the flow: the protocol parser and the live transactions.
 	Layer any
 
 	// Ext belongs to the inspector. It is nil for a new flow.
@@ -133,11 +134,12 @@ func (f *Flow) SeenBoth() bool { return f.Count[0].Packets > 0 && f.Count[1].Pac
 // Duration is the time from the first to the last packet.
 func (f *Flow) Duration() time.Duration { return f.Last.Sub(f.First) }
 
-// links is the flow table's bookkeeping for a flow.
+// links is the flow table's bookkeeping for a flow. A Key stores the two endpoints in sorted order, as a (the smaller)
+// and b.
 type links struct {
 	next, prev *Flow         // in the timeout list
 	chain      *Flow         // in the hash bucket, or in the free list
-	lastSeen   time.Duration // time of the flow's latest packet, measured as the age of the table
+	lastSeen   time.Duration // time of the flow's latest packet, counted from the start of the table
 	// list is the index of the timeout list that holds the flow.
 	list      uint8
 	clientIsB bool   // the client is endpoint b of the key

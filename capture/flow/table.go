@@ -17,12 +17,12 @@ const FlowsMax = 200_000
 
 // Config bounds a Table. A zero field takes the default in its comment.
 type Config struct {
-	FlowsMax int      // 200 000, divided among the tables of a process; see Limit
-	TCP      Timeouts // 60 s, 600 s, 60 s
-	UDP      Timeouts // 30 s, 300 s
-	ICMP     Timeouts // 30 s, 300 s
-	Other    Timeouts // 30 s, 300 s
-	Worker   uint16   // goes into the flow IDs
+	FlowsMax int      // 200 000; a process divides this among its tables with Table.Limit
+	TCP      Timeouts // new 60 s, established 600 s, closed 60 s
+	UDP      Timeouts // 30 s, 300 s, 10 s
+	ICMP     Timeouts // 30 s, 300 s, 10 s
+	Other    Timeouts // 30 s, 300 s, 10 s
+	Worker   uint16   // becomes the top 16 bits of each flow ID
 	VLAN     VLANMode
 }
 
@@ -73,7 +73,9 @@ const (
 	sweepInterval = 100 * time.Millisecond // packet time between checks for expired flows
 )
 
-// Table is the bounded flow table of one worker.
+// Table is the bounded flow table of one worker. Each flow is in two linked lists. The chain of its hash bucket
+// (Flow.link.chain) serves lookups. The timeout list for its protocol group and state (Flow.link.prev and next) serves
+// expiry.
 type Table struct {
 	cfg     Config
 	buckets []*Flow
@@ -81,14 +83,15 @@ type Table struct {
 	seed    uint64
 	lists   [numLists]timeoutList
 	count   int
-	// numHashedWithVLAN counts the flows whose hash includes their VLAN tags. Tags are hashed only once a chain holds
-	// siblingsMax flows that differ in nothing else.
+	// numHashedWithVLAN counts the flows whose hash includes their VLAN tags. The hash normally leaves the tags out, so
+	// flows that differ only in their tags share a chain. Once a chain holds siblingsMax such flows, further ones are
+	// hashed with their tags, so that a sender cannot make the chain arbitrarily long.
 	numHashedWithVLAN int
 	// free is the list of ended flows whose memory can be reused.
 	free      *Flow
 	nextID    uint64
 	clock     packet.Clock
-	elapsed   time.Duration // elapsed capture time, by which flows expire
+	elapsed   time.Duration // capture time so far; Flow.link.lastSeen and lastSweep use this scale
 	lastSweep time.Duration
 	onEnd     func(*Flow)
 	stats     Stats
@@ -128,8 +131,8 @@ func (t *Table) Limit(flows int) { t.cfg.FlowsMax = flows }
 // is true for a new flow, to which the caller then attaches its own state.
 func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, isNew bool) {
 	var key Key
-	// Both directions of a flow have the same key. swapped is true if the packet's endpoints were exchanged to form the
-	// key.
+	// Both directions of a flow have the same key, which orders the two endpoints as A and B. swapped is true if the
+	// packet comes from B.
 	swapped, ok := key.set(p)
 	if !ok {
 		return nil, ToServer, false
@@ -140,6 +143,8 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, isNew bool) {
 	const joinAcrossVLANs = true // a first reply with other VLAN tags may join an existing flow
 	f, hash, hashedWithVLAN := t.find(&key, swapped, joinAcrossVLANs)
 	if f != nil {
+		// If this flow has timed out or its ports are being reused, it ends below, and its replacement takes over its
+		// hash.
 		hash = f.link.hash
 		hashedWithVLAN = f.link.hashedWithVLAN
 		dir = f.direction(swapped)
@@ -149,8 +154,8 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, isNew bool) {
 			t.finish(f, EndTimeout)
 			f = nil
 		case f.TCP != nil && p.Kind == packet.KindTCP:
-			// Renewal reports whether the packet begins a new connection on the same addresses and ports. opening is
-			// the SYN of that connection, if the SYN arrived earlier.
+			// Renewal reports whether the packet begins a new connection on the same addresses and ports. If the SYN of
+			// that connection arrived before this packet, Renewal returns it too, and the new flow keeps it in Opening.
 			earlierSYN, isNewConnection = f.TCP.Renewal(p, dir)
 			if isNewConnection {
 				t.stats.Reused++
@@ -199,6 +204,8 @@ func isICMPError(p *packet.Packet) bool {
 	return false
 }
 
+// direction returns the direction of a packet within f. swapped is true if the packet comes from endpoint B of the
+// flow's key, and clientIsB is true if B is the client.
 func (f *Flow) direction(swapped bool) Direction {
 	if swapped == f.link.clientIsB {
 		return ToServer
@@ -206,6 +213,7 @@ func (f *Flow) direction(swapped bool) Direction {
 	return ToClient
 }
 
+// create adds a flow for its first packet p. If the table is full, create first evicts flows.
 func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Flow {
 	for n := 0; t.count >= t.cfg.FlowsMax && n < evictMax; n++ {
 		t.stats.Evicted++
@@ -268,6 +276,7 @@ func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Fl
 	b := &t.buckets[hash&t.mask]
 	f.link.chain = *b
 	*b = f
+	// A flow begins in the first list of its group, which is that of StateNew.
 	f.link.list = uint8(group * numStates)
 	t.pushBack(f)
 	t.count++
@@ -373,9 +382,9 @@ func (t *Table) advance(now time.Time) {
 	}
 }
 
-// evictionCandidate returns the flow to evict from a full table: the longest idle of the new and closed flows. A flood
-// of single packets thus displaces itself, not established flows. If new and closed flows are few, it returns the
-// longest idle flow of all.
+// evictionCandidate returns the flow to evict from a full table. Normally this is the longest idle of the new and
+// closed flows, so that a flood of single packets does not displace established flows. If at most an eighth of the
+// flows are new or closed, it is the longest idle flow of all.
 func (t *Table) evictionCandidate() *Flow {
 	unestablished := 0
 	for i := range t.lists {
@@ -398,6 +407,7 @@ func (t *Table) evictionCandidate() *Flow {
 	return f
 }
 
+// finish reports the end of a flow to onEnd, removes the flow from the table, and puts its memory on the free list.
 func (t *Table) finish(f *Flow, reason EndReason) {
 	f.End = reason
 	t.stats.Ends++
