@@ -26,7 +26,7 @@ func (r *Reader) joinAuditRecord(line []byte, e *event.Event) {
 	}
 	// The key of the pending entry identifies the log stream, the host and the audit event.
 	key := r.stream()
-	key.part += "\x00" + truncateKeyPart(e.Text(event.HostName)) + "\x00" + auditEventID(line)
+	key.subsource += "\x00" + keyPartTail(e.Text(event.HostName)) + "\x00" + auditEventID(line)
 	m := r.memory
 	m.joinMu.Lock()
 	defer m.joinMu.Unlock()
@@ -70,7 +70,7 @@ func auditEventID(line []byte) string {
 	id, _, _ := bytes.Cut(rest, []byte(")"))
 	_, node, _ := bytes.Cut(before, []byte("node="))
 	node, _, _ = bytes.Cut(node, []byte(" "))
-	return truncateKeyPart(string(node) + " " + string(id))
+	return keyPartTail(string(node) + " " + string(id))
 }
 
 func (p *pending) copyFields(e *event.Event, names ...event.Name) {

@@ -29,9 +29,9 @@ const rawChunkBytes = event.TextMax / 4 * 3
 
 // asciiPrefixLen returns how many bytes at the beginning of b are ASCII.
 func asciiPrefixLen(b []byte) int {
-	const high = 0x8080808080808080
+	const highBits = 0x8080808080808080
 	n := 0
-	for ; len(b) >= 16 && (binary.LittleEndian.Uint64(b)|binary.LittleEndian.Uint64(b[8:]))&high == 0; b = b[16:] {
+	for ; len(b) >= 16 && (binary.LittleEndian.Uint64(b)|binary.LittleEndian.Uint64(b[8:]))&highBits == 0; b = b[16:] {
 		n += 16
 	}
 	for _, c := range b {
@@ -54,16 +54,16 @@ func (r *Reader) decode(raw []byte) []byte {
 	if r.converted {
 		return raw
 	}
-	valid := utf8.Valid(raw[asciiLen:])
-	encodingName := r.from.Encoding
+	validUTF8 := utf8.Valid(raw[asciiLen:])
+	encodingName := r.sender.Encoding
 	switch {
-	case hasBOM && valid:
+	case hasBOM && validUTF8:
 		return raw
 	case encodingName == "" || encodingName == logs.UTF16:
 		// No encoding is configured, or it is UTF-16. The file reader has already converted UTF-16 files, so this line
 		// is either UTF-8 by now or comes from a file in another encoding. Guess in both cases.
-		encodingName = r.guessEncoding(raw, asciiLen, valid)
-	case valid && (encodingName == logs.Latin1 || classifyUTF8(raw, asciiLen) == wide):
+		encodingName = r.guessEncoding(raw, asciiLen, validUTF8)
+	case validUTF8 && (encodingName == logs.Latin1 || classifyUTF8(raw, asciiLen) == hasWideCharacters):
 		// despite the configured encoding, a log shipper has already converted the line to UTF-8
 		return raw
 	}
@@ -74,20 +74,20 @@ func (r *Reader) decode(raw []byte) []byte {
 			storeRaw(raw, &r.envelope)
 		}
 		// Remember that this stream sends GBK, which decides its later ambiguous lines.
-		if !valid && encodingName == logs.GB18030 {
+		if !validUTF8 && encodingName == logs.GB18030 {
 			r.memory.setGBK(r.stream(), true)
 		}
 		return r.decoded
 	}
-	if valid {
+	if validUTF8 {
 		return raw
 	}
 	return r.escape(raw)
 }
 
 // guessEncoding returns the encoding to try. asciiLen is the offset of the first non-ASCII byte.
-func (r *Reader) guessEncoding(raw []byte, asciiLen int, valid bool) string {
-	if !valid {
+func (r *Reader) guessEncoding(raw []byte, asciiLen int, validUTF8 bool) string {
+	if !validUTF8 {
 		if isTruncatedUTF8(raw[asciiLen:]) {
 			return logs.UTF8
 		}
@@ -104,7 +104,7 @@ func (r *Reader) guessEncoding(raw []byte, asciiLen int, valid bool) string {
 		if anyGBK && r.memory.isGBK(r.stream()) {
 			return logs.GB18030
 		}
-	case likely, wide:
+	case likely, hasWideCharacters:
 		if anyGBK {
 			r.memory.setGBK(r.stream(), false)
 		}
@@ -134,7 +134,7 @@ func (r *Reader) undoAgentDecoding(text []byte) []byte {
 	guessed := r.envelope.Text(event.LogCharset)
 	encodedRaw := r.envelope.Text(event.Raw)
 	r.converted = guessed != "" || encodedRaw != ""
-	if !r.converted || r.from.Encoding == "" || r.from.Encoding == guessed {
+	if !r.converted || r.sender.Encoding == "" || r.sender.Encoding == guessed {
 		return text
 	}
 	var raw []byte
@@ -184,21 +184,21 @@ func storeRaw(raw []byte, e *event.Event) {
 
 // transcode decodes raw and reports whether the text encodes back to the same bytes.
 func (c *charset) transcode(raw []byte, encodingName string) bool {
-	var set encoding.Encoding
+	var codec encoding.Encoding
 	switch encodingName {
 	case logs.Big5:
-		set = traditionalchinese.Big5
+		codec = traditionalchinese.Big5
 	case logs.Latin1:
-		set = charmap.ISO8859_1
+		codec = charmap.ISO8859_1
 	default:
-		set = simplifiedchinese.GB18030
+		codec = simplifiedchinese.GB18030
 	}
 	var ok bool
-	c.decoded, ok = transformBytes(c.decoded, raw, set.NewDecoder())
+	c.decoded, ok = transformBytes(c.decoded, raw, codec.NewDecoder())
 	if !ok || bytes.ContainsRune(c.decoded, utf8.RuneError) {
 		return false
 	}
-	c.reencoded, ok = transformBytes(c.reencoded, c.decoded, set.NewEncoder())
+	c.reencoded, ok = transformBytes(c.reencoded, c.decoded, codec.NewEncoder())
 	return ok && bytes.Equal(c.reencoded, raw)
 }
 

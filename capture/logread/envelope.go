@@ -17,16 +17,16 @@ const kindAgent = "agent"
 // prependEnvelopeHeader gives a bare message a syslog-style header, "host program[pid]: ", and returns the line to
 // parse. The values come from the envelope, the metadata that a wrapper or transport supplied with the line.
 func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
-	h, program := &r.header, rawField(&r.envelope, event.LogSyslogAppname)
+	header, program := &r.header, rawField(&r.envelope, event.LogSyslogAppname)
 	if program == nil {
 		program = rawField(&r.envelope, event.ProcessName)
 	}
 	// Keep the line if the envelope names no program, or if the line has its own header: a syslog priority, or a
 	// program tag that comes with a host or names the same program.
-	if program == nil || h.Priority >= 0 {
+	if program == nil || header.Priority >= 0 {
 		return line
 	}
-	if h.Program != nil && (h.Host != nil || bytes.Equal(h.Program, program)) {
+	if header.Program != nil && (header.Host != nil || bytes.Equal(header.Program, program)) {
 		return line
 	}
 	b := r.withHeader[:0]
@@ -47,7 +47,7 @@ func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 	b = append(b, ": "...)
 	messageStart := len(b)
 	b = append(b, bytes.TrimPrefix(line, []byte(" "))...)
-	*h = logs.Header{
+	*header = logs.Header{
 		Priority: -1,
 		Line:     b,
 		Body:     b[hostEnd+1:],
@@ -55,10 +55,10 @@ func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 		Message:  b[messageStart:],
 	}
 	if hostEnd > 0 {
-		h.Host = b[:hostEnd]
+		header.Host = b[:hostEnd]
 	}
 	if pidEnd > programNameEnd {
-		h.PID = b[programNameEnd+1 : pidEnd]
+		header.PID = b[programNameEnd+1 : pidEnd]
 	}
 	r.withHeader = b
 	return b
@@ -67,16 +67,16 @@ func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 // addEnvelope merges the envelope into e, the event that was parsed from the line. The envelope's fields override those
 // of e, with two exceptions: a host that the line's header names, and a time whose zone is known.
 func (r *Reader) addEnvelope(e *event.Event) {
-	envelope, h := &r.envelope, &r.header
+	envelope, header := &r.envelope, &r.header
 	if len(envelope.Fields()) == 0 && envelope.Time == 0 {
 		return
 	}
-	isAgent := r.from.Kind == kindAgent
+	isAgent := r.sender.Kind == kindAgent
 	// If the envelope has no host.name, use its host.hostname.
 	if name := rawField(envelope, event.HostHostname); envelope.Find(event.HostName) == nil {
 		envelope.Bytes(event.HostName, name)
 	}
-	lineNamesHost := r.isWindowsEvent || h.Priority >= 0 || h.Program != nil
+	lineNamesHost := r.isWindowsEvent || header.Priority >= 0 || header.Program != nil
 	// Drop the envelope's host name if the line names its own host, or if it only repeats the name of the observer (the
 	// device that reported the event). An agent's host name always stays, because it is authenticated.
 	if !isAgent {
@@ -95,7 +95,7 @@ func (r *Reader) addEnvelope(e *event.Event) {
 	// The line's own time wins in three cases: the line states its zone (assumedZone is nil), the sender has a
 	// configured zone, or the envelope only says when the line was read. The envelope's time then becomes
 	// event.created.
-	case e.Time != 0 && (r.assumedZone == nil || r.from.Zone != nil || isReadTime):
+	case e.Time != 0 && (r.assumedZone == nil || r.sender.Zone != nil || isReadTime):
 		if e.Find(event.EventCreated) == nil {
 			e.At(event.EventCreated, time.Unix(0, envelope.Time))
 		}
@@ -160,15 +160,15 @@ next:
 // copyField copies the value that begins at field i. Text is converted to the type that the field dictionary specifies.
 func copyField(dst *event.Event, name event.Name, src *event.Event, i int) {
 	f := &src.Fields()[i]
-	typ, _ := name.Type()
+	dictionaryType, _ := name.Type()
 	switch {
 	case f.InList():
 		copyList(dst, name, src, src.Fields()[i:src.End(i)])
-	case f.Type() == event.TypeText && typ == event.TypeText:
+	case f.Type() == event.TypeText && dictionaryType == event.TypeText:
 		dst.Bytes(name, src.Raw(f))
 	case f.Type() == event.TypeUint:
 		dst.Uint(name, f.Number())
-	case f.Type() == event.TypeInt && typ == event.TypeUint && int64(f.Number()) >= 0:
+	case f.Type() == event.TypeInt && dictionaryType == event.TypeUint && int64(f.Number()) >= 0:
 		// The dictionary declares the field as unsigned, and the value is not negative.
 		dst.Uint(name, f.Number())
 	case f.Type() == event.TypeInt:

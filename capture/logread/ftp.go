@@ -13,7 +13,7 @@ import (
 // the HTTP column names.
 func (r *Reader) parseFTPCommand(l *layout, e *event.Event) {
 	column := func(name string) string {
-		if i := slices.Index(l.names, name); i >= 0 && !bytes.Equal(r.values[i], []byte("-")) {
+		if i := slices.Index(l.columns, name); i >= 0 && !bytes.Equal(r.values[i], []byte("-")) {
 			return string(r.values[i])
 		}
 		return ""

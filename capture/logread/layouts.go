@@ -38,11 +38,11 @@ func (m *Memory) layout(s stream, now time.Time) *layout {
 func (m *Memory) setLayout(s stream, l *layout, now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	before := m.layouts[s]
-	if before != nil && reflect.DeepEqual(before.layout, l) {
+	existing := m.layouts[s]
+	if existing != nil && reflect.DeepEqual(existing.layout, l) {
 		return
 	}
-	if before == nil && len(m.layouts) >= layoutsMax {
+	if existing == nil && len(m.layouts) >= layoutsMax {
 		var oldest stream
 		var oldestEntry *layoutEntry
 		for other, entry := range m.layouts {
@@ -52,9 +52,9 @@ func (m *Memory) setLayout(s stream, l *layout, now time.Time) {
 		}
 		delete(m.layouts, oldest)
 	}
-	d := &layoutEntry{layout: l}
-	d.lastUsed.Store(now.Unix())
-	putBounded(&m.layouts, layoutsMax, s, d)
+	newEntry := &layoutEntry{layout: l}
+	newEntry.lastUsed.Store(now.Unix())
+	putBounded(&m.layouts, layoutsMax, s, newEntry)
 	m.anyLayout.Store(true)
 	m.layoutChanges.Add(1)
 }
@@ -86,34 +86,34 @@ func (m *Memory) Layouts() ([]byte, error) {
 		all = append(all, savedLayout{
 			Input:    s.input,
 			Sender:   []byte(s.sender),
-			Part:     []byte(s.part),
+			Part:     []byte(s.subsource),
 			Used:     entry.lastUsed.Load(),
 			Software: entry.software,
 			Day:      entry.day,
-			Local:    entry.local,
-			Commas:   entry.commas,
-			Fields:   strings.Join(entry.names, " "),
+			Local:    entry.localTime,
+			Commas:   entry.commaSeparated,
+			Fields:   strings.Join(entry.columns, " "),
 			Kind:     entry.kind,
 		})
 	}
 	m.mu.RUnlock()
 	slices.SortFunc(all, func(a, b savedLayout) int { return cmp.Compare(b.Used, a.Used) })
-	const end = "]}"
+	const closing = "]}"
 	text := []byte(`{"layouts":[`)
 	for i, l := range all {
-		one, err := json.Marshal(l)
+		encoded, err := json.Marshal(l)
 		if err != nil {
 			return nil, err
 		}
-		if len(text)+len(",")+len(one)+len(end) > maxSavedLayoutBytes {
+		if len(text)+len(",")+len(encoded)+len(closing) > maxSavedLayoutBytes {
 			break
 		}
 		if i > 0 {
 			text = append(text, ',')
 		}
-		text = append(text, one...)
+		text = append(text, encoded...)
 	}
-	return append(text, end...), nil
+	return append(text, closing...), nil
 }
 
 // LoadLayouts restores the layouts serialized by Layouts.
@@ -125,9 +125,9 @@ func (m *Memory) LoadLayouts(text []byte) error {
 		return fmt.Errorf("read the columns of W3C logs: %w", err)
 	}
 	for _, s := range saved.Layouts[:min(len(saved.Layouts), layoutsMax)] {
-		l := &layout{software: s.Software, day: s.Day, local: s.Local, commas: s.Commas, kind: s.Kind}
+		l := &layout{software: s.Software, day: s.Day, localTime: s.Local, commaSeparated: s.Commas, kind: s.Kind}
 		if s.Fields != "" {
-			l.names = strings.Split(s.Fields, " ")
+			l.columns = strings.Split(s.Fields, " ")
 		}
 		m.setLayout(stream{s.Input, string(s.Sender), string(s.Part)}, l, time.Unix(s.Used, 0))
 	}

@@ -8,10 +8,10 @@ import "unicode/utf8"
 type utf8Likelihood uint8
 
 const (
-	unlikely  utf8Likelihood = iota // 谢伟 is "лΰ"
-	ambiguous                       // 写邪 is "да": the sender's other lines decide
-	likely                          // José, Иванов
-	wide                            // it has characters of three bytes or more
+	unlikely          utf8Likelihood = iota // 谢伟 is "лΰ"
+	ambiguous                               // 写邪 is "да": the sender's other lines decide
+	likely                                  // José, Иванов
+	hasWideCharacters                       // it has characters of three bytes or more
 )
 
 // classifyUTF8 rates valid UTF-8 whose first asciiLen bytes are ASCII.
@@ -22,16 +22,16 @@ func classifyUTF8(b []byte, asciiLen int) utf8Likelihood {
 			i++
 			continue
 		}
-		from := i
+		wordStart := i
 		for ; i < len(b) && b[i] >= utf8.RuneSelf; i += 2 {
 			// A first byte of 0xe0 or more begins a character of three or four bytes.
 			if b[i] >= 0xe0 {
-				return wide
+				return hasWideCharacters
 			}
 			anyLikely = anyLikely || b[i+1] < 0xa1 // no GB 2312 character has such a second byte
 		}
-		attached := (from > 0 && isASCIILetter(b[from-1])) || (i < len(b) && isASCIILetter(b[i]))
-		rating := classifyWord(b[from:i], attached)
+		attached := (wordStart > 0 && isASCIILetter(b[wordStart-1])) || (i < len(b) && isASCIILetter(b[i]))
+		rating := classifyWord(b[wordStart:i], attached)
 		anyUnlikely = anyUnlikely || rating == unlikely
 		anyLikely = anyLikely || rating == likely
 	}

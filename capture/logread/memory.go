@@ -25,7 +25,7 @@ const (
 const JoinWithin = 3 * time.Second
 
 // stream identifies related lines: those of one sender, or of one file if the sender ships several.
-type stream struct{ input, sender, part string }
+type stream struct{ input, sender, subsource string }
 
 // maxKeyPartBytes bounds each sender-supplied part of a stream key.
 const maxKeyPartBytes = 512
@@ -33,16 +33,16 @@ const maxKeyPartBytes = 512
 // stream returns the stream of the current line. If the line came wrapped in another format, such as a container
 // runtime's, the wrapper's metadata (the envelope) identifies the host and the file.
 func (r *Reader) stream() stream {
-	s := stream{input: r.from.Input, sender: r.from.Name}
+	s := stream{input: r.sender.Input, sender: r.sender.Name}
 	if r.wrapped {
-		s.part = truncateKeyPart(r.envelope.Text(event.HostName)) +
-			"\x00" + truncateKeyPart(r.envelope.Text(event.Sender)) +
-			truncateKeyPart(r.envelope.Text(event.LogFilePath))
+		s.subsource = keyPartTail(r.envelope.Text(event.HostName)) +
+			"\x00" + keyPartTail(r.envelope.Text(event.Sender)) +
+			keyPartTail(r.envelope.Text(event.LogFilePath))
 	}
 	return s
 }
 
-func truncateKeyPart(s string) string { return s[max(0, len(s)-maxKeyPartBytes):] }
+func keyPartTail(s string) string { return s[max(0, len(s)-maxKeyPartBytes):] }
 
 // Memory is the per-sender state learned from earlier lines. The zero value is empty and ready to use.
 type Memory struct {
@@ -59,7 +59,7 @@ type Memory struct {
 
 	joinMu       sync.Mutex
 	pending      map[stream]*list.Element // of *pending
-	order        list.List                // the oldest first
+	pendingByAge list.List                // the oldest first
 	pendingBytes int
 	maxPending   int // limit on len(pending); 0 means pendingMax
 }
@@ -126,7 +126,7 @@ func (r *Reader) reservePending(key stream, size int) *pending {
 		if m.pending == nil {
 			m.pending = map[stream]*list.Element{}
 		}
-		m.pending[key] = m.order.PushBack(&pending{key: key, from: r.from, since: r.now})
+		m.pending[key] = m.pendingByAge.PushBack(&pending{key: key, from: r.sender, since: r.now})
 		m.pendingCount.Add(1)
 	}
 	p := m.find(key)
@@ -144,7 +144,7 @@ func (m *Memory) find(key stream) *pending {
 }
 
 func (m *Memory) remove(p *pending) {
-	m.order.Remove(m.pending[p.key])
+	m.pendingByAge.Remove(m.pending[p.key])
 	delete(m.pending, p.key)
 	m.pendingBytes -= p.size
 	m.pendingCount.Add(-1)
@@ -171,8 +171,8 @@ func (m *Memory) JoinStats() (waiting int64, unjoined uint64) {
 func (m *Memory) popExpired(cutoff time.Time) (all []*pending) {
 	m.joinMu.Lock()
 	defer m.joinMu.Unlock()
-	for m.order.Len() > 0 {
-		p, _ := m.order.Front().Value.(*pending)
+	for m.pendingByAge.Len() > 0 {
+		p, _ := m.pendingByAge.Front().Value.(*pending)
 		if p.since.After(cutoff) {
 			fewEntries := len(m.pending) <= cmp.Or(m.maxPending, pendingMax)/2
 			fewBytes := m.pendingBytes <= maxPendingBytes/2
@@ -187,12 +187,12 @@ func (m *Memory) popExpired(cutoff time.Time) (all []*pending) {
 	return all
 }
 
-// copyUnsaved copies the parts of a sender's pending lines that have not been emitted yet. The entries remain, so that
+// copyUnemitted copies the parts of a sender's pending lines that have not been emitted yet. The entries remain, so that
 // the complete line can still be parsed.
-func (m *Memory) copyUnsaved(from *logs.Sender) (all []*pending) {
+func (m *Memory) copyUnemitted(from *logs.Sender) (all []*pending) {
 	m.joinMu.Lock()
 	defer m.joinMu.Unlock()
-	for at := m.order.Front(); at != nil; at = at.Next() {
+	for at := m.pendingByAge.Front(); at != nil; at = at.Next() {
 		if p, _ := at.Value.(*pending); p.emitted < len(p.text) && p.key.input == from.Input &&
 			p.key.sender == from.Name {
 			all = append(all, &pending{
@@ -216,7 +216,7 @@ func (r *Reader) Flush(cutoff, now time.Time, e *event.Event, emit func(from *lo
 // Save emits events for a sender's incomplete lines, whose parts are so far held only in memory (the result Held). It
 // must be called before those parts are acknowledged to the sender.
 func (r *Reader) Save(from *logs.Sender, now time.Time, e *event.Event, emit func(from *logs.Sender)) {
-	r.emitPending(r.memory.copyUnsaved(from), now, e, emit)
+	r.emitPending(r.memory.copyUnemitted(from), now, e, emit)
 }
 
 func (r *Reader) emitPending(all []*pending, now time.Time, e *event.Event, emit func(*logs.Sender)) {
@@ -260,7 +260,7 @@ func (r *Reader) join(part []byte, more bool) ([]byte, bool) {
 	}
 	key := r.stream()
 	// A container's stdout and stderr are joined separately.
-	key.part += "\x00" + truncateKeyPart(r.envelope.TextOf("stream"))
+	key.subsource += "\x00" + keyPartTail(r.envelope.TextOf("stream"))
 	m.joinMu.Lock()
 	defer m.joinMu.Unlock()
 	p, buffered := m.find(key), 0

@@ -59,7 +59,7 @@ func (p *previousLines) appendTo(dst []byte, key uint64) []byte {
 // hostKey returns a hash that identifies the host of the current line. The input and the sender are not enough, because
 // a relay mixes the lines of many hosts.
 func (r *Reader) hostKey() uint64 {
-	key := maphash.Comparable(previousSeed, [2]string{r.from.Input, r.from.Name})
+	key := maphash.Comparable(previousSeed, [2]string{r.sender.Input, r.sender.Name})
 	parts := [4][]byte{r.header.Host}
 	// If a log shipper wrapped the line in metadata, the host, sender and file named there are part of the key too.
 	if r.wrapped {

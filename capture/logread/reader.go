@@ -39,7 +39,7 @@ type Reader struct {
 	charset
 	wrappers
 
-	from        *logs.Sender
+	sender      *logs.Sender
 	now         time.Time
 	header      logs.Header
 	assumedZone *time.Location
@@ -69,7 +69,7 @@ func (r *Reader) Trace() *Trace { return &r.trace }
 func (r *Reader) AssumedZone() *time.Location { return r.assumedZone }
 
 func (r *Reader) begin(from *logs.Sender, now time.Time) {
-	r.from = from
+	r.sender = from
 	r.now = now
 	r.assumedZone = nil
 	r.converted = false
@@ -102,7 +102,7 @@ func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result
 		return Read
 	}
 	if e.Kind != from.Kind || e.Class != event.ClassLog {
-		r.convert(e)
+		r.convertOriginal(e)
 		return Read
 	}
 	r.wrapped = true
@@ -132,7 +132,7 @@ func (r *Reader) Forward(from *logs.Sender, raw []byte, now time.Time, e *event.
 	e.Class = event.ClassLog
 	e.Bytes(event.EventOriginal, raw)
 	r.begin(from, now)
-	r.header.Read(r.convert(e), now, r.zone())
+	r.header.Read(r.convertOriginal(e), now, r.zone())
 	if !r.header.Time.IsZero() {
 		e.Time = r.header.Time.UnixNano()
 	}
@@ -142,12 +142,12 @@ func (r *Reader) Forward(from *logs.Sender, raw []byte, now time.Time, e *event.
 func (r *Reader) Convert(from *logs.Sender, e *event.Event) {
 	r.begin(from, time.Time{})
 	if e.Find(event.EventOriginal) != nil {
-		r.convert(e)
+		r.convertOriginal(e)
 	}
 }
 
-// convert converts e's event.original to UTF-8 and returns it.
-func (r *Reader) convert(e *event.Event) []byte {
+// convertOriginal converts e's event.original to UTF-8 and returns it.
+func (r *Reader) convertOriginal(e *event.Event) []byte {
 	raw := e.Raw(e.Find(event.EventOriginal))
 	text := r.decode(raw)
 	if r.converted || len(text) != len(raw) {
@@ -159,7 +159,7 @@ func (r *Reader) convert(e *event.Event) []byte {
 	return text
 }
 
-func (r *Reader) zone() *time.Location { return cmp.Or(r.from.Zone, logs.China()) }
+func (r *Reader) zone() *time.Location { return cmp.Or(r.sender.Zone, logs.China()) }
 
 // parseText parses a line whose wrappers have been removed.
 func (r *Reader) parseText(line []byte, e *event.Event) Result {
@@ -168,25 +168,25 @@ func (r *Reader) parseText(line []byte, e *event.Event) Result {
 	h.Read(line, r.now, r.zone())
 	// If this line is a "last message repeated" notice, the next call replaces the header with that of the repeated
 	// line. Save the notice's own time first.
-	noticeTime, noticeZoned := h.Time, h.Zoned
-	line, lastRepeatCount := r.expandLastRepeated(line)
+	noticeTime, noticeHasZone := h.Time, h.Zoned
+	line, bsdRepeatCount := r.expandLastRepeated(line)
 	if r.wrapped {
 		line = r.prependEnvelopeHeader(line)
 	}
 	line, count := r.expandRepeated(line)
-	result, done := r.parseW3C(e)
-	if !done {
-		result = r.applyPacks(line, r.from.Pack, e)
+	result, isW3C := r.parseW3C(e)
+	if !isW3C {
+		result = r.applyPacks(line, r.sender.Pack, e)
 	} else if r.Explain {
 		r.trace = Trace{Line: line}
 	}
-	if lastRepeatCount > 0 { // the repetitions take the time of the notice
-		count = lastRepeatCount
+	if bsdRepeatCount > 0 { // the repetitions take the time of the notice
+		count = bsdRepeatCount
 		e.Time = 0
 		r.assumedZone = nil
 		if !noticeTime.IsZero() {
 			e.Time = noticeTime.UnixNano()
-			if !noticeZoned {
+			if !noticeHasZone {
 				r.assumedZone = r.zone()
 			}
 		}
@@ -196,14 +196,14 @@ func (r *Reader) parseText(line []byte, e *event.Event) Result {
 		e.Uint(event.EventCount, count)
 	}
 	r.addEnvelope(e)
-	if e.Kind == kindAudit && lastRepeatCount == 0 {
+	if e.Kind == kindAudit && bsdRepeatCount == 0 {
 		r.joinAuditRecord(line, e)
 	}
 	return result
 }
 
 func (r *Reader) resetEvent(e *event.Event, line []byte) {
-	e.Reset(r.from.Kind, time.Time{})
+	e.Reset(r.sender.Kind, time.Time{})
 	e.Class = event.ClassLog
 	e.Bytes(event.EventOriginal, line)
 }
@@ -215,7 +215,7 @@ func (r *Reader) applyPacks(line []byte, preferredPack string, e *event.Event) R
 		r.trace = Trace{Line: line, Header: r.header}
 		r.packs.Listen(&r.trace.Packs)
 	}
-	result := r.packs.Line(line, &r.header, normalize.Hints{Pack: preferredPack, Zone: r.from.Zone, Received: r.now}, e)
+	result := r.packs.Line(line, &r.header, normalize.Hints{Pack: preferredPack, Zone: r.sender.Zone, Received: r.now}, e)
 	r.assumedZone = r.packs.AssumedZone()
 	r.trace.Packs.Fate = result
 	switch result {

@@ -60,12 +60,12 @@ func hasAny(v *fastjson.Value, names []string) bool {
 
 // isOnlyEnvelope reports whether an object holds only a line and metadata on where and when it was written.
 func isOnlyEnvelope(v *fastjson.Value) bool {
-	only := true
+	allKnown := true
 	v.GetObject().Visit(func(key []byte, _ *fastjson.Value) {
 		name := string(key)
-		only = only && (logs.IsLineName(name) || isMetadataName(name))
+		allKnown = allKnown && (logs.IsLineName(name) || isMetadataName(name))
 	})
-	return only
+	return allKnown
 }
 
 // isMetadataName reports whether shippers use a member of this name for a line's metadata.

@@ -21,12 +21,12 @@ const (
 
 // layout is the format declared by the directives of a W3C log. It is replaced, never modified.
 type layout struct {
-	software string
-	day      string // from #Date, for logs without a date column
-	local    bool   // its times are not UTC
-	commas   bool   // columns are comma-separated, as in Exchange
-	names    []string
-	kind     string
+	software       string
+	day            string // from #Date, for logs without a date column
+	localTime      bool   // its times are not UTC
+	commaSeparated bool   // columns are comma-separated, as in Exchange
+	columns        []string
+	kind           string
 }
 
 // Kinds of events of W3C logs.
@@ -93,11 +93,11 @@ func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 	if h.Priority >= 0 && !startsWithDigit(h.Message) && !startsWithDigit(h.Line) {
 		return 0, false
 	}
-	if r.from.Pack != "" && r.from.Pack != kindIIS {
+	if r.sender.Pack != "" && r.sender.Pack != kindIIS {
 		return 0, false
 	}
 	l := r.memory.layout(r.stream(), r.now)
-	if l == nil || l.names == nil {
+	if l == nil || l.columns == nil {
 		return 0, false
 	}
 	if r.matchLayout(l, h.Line) {
@@ -131,11 +131,11 @@ func (r *Reader) applyDirective(line []byte) bool {
 	switch truncatedValue := strings.Clone(value[:min(len(value), 64)]); name {
 	case "Software":
 		l.software = truncatedValue
-		l.local = false
+		l.localTime = false
 	case "Date":
 		l.day, _, _ = strings.Cut(truncatedValue, " ")
 	case "Time Format":
-		l.local = strings.EqualFold(value, "local")
+		l.localTime = strings.EqualFold(value, "local")
 	case "Fields":
 		l.setColumns(value)
 	default:
@@ -146,18 +146,18 @@ func (r *Reader) applyDirective(line []byte) bool {
 }
 
 func (l *layout) setColumns(fields string) {
-	l.names = nil
+	l.columns = nil
 	// Blue Coat's SGOS has a mapping pack of its own
 	if len(fields) > directiveMax || strings.HasPrefix(l.software, "SGOS") {
 		return
 	}
 	fields = strings.ToLower(fields)
-	l.commas = strings.Contains(fields, ",")
+	l.commaSeparated = strings.Contains(fields, ",")
 	names := strings.FieldsFunc(fields, func(c rune) bool { return c == ',' || c <= ' ' })
 	if len(names) == 0 || len(names) > columnsMax {
 		return
 	}
-	l.names = names
+	l.columns = names
 	l.kind = kindW3C
 	has := func(name string) bool { return slices.Contains(names, name) }
 	switch {
@@ -165,7 +165,7 @@ func (l *layout) setColumns(fields string) {
 		// The firewall logs local time. A resumed file repeats only #Fields, so assume local time if no other directive
 		// was seen.
 		l.kind = kindFirewall
-		l.local = l.local || l.software == ""
+		l.localTime = l.localTime || l.software == ""
 	case has("x-session"): // the FTP server of IIS, which keeps the generic kind
 	case has("cs-uri-stem") || has("cs-uri") || has("cs-method"):
 		if l.software == "" || strings.HasPrefix(l.software, "Microsoft") {
@@ -177,9 +177,9 @@ func (l *layout) setColumns(fields string) {
 // matchLayout splits a line into r.values and reports whether they match the layout.
 func (r *Reader) matchLayout(l *layout, line []byte) bool {
 	separator := byte(' ')
-	if l.commas {
+	if l.commaSeparated {
 		separator = ','
-	} else if bytes.Count(line, []byte("\t")) == len(l.names)-1 {
+	} else if bytes.Count(line, []byte("\t")) == len(l.columns)-1 {
 		separator = '\t'
 	}
 	line = bytes.TrimRight(line, " \r\n")
@@ -187,13 +187,13 @@ func (r *Reader) matchLayout(l *layout, line []byte) bool {
 	r.values = splitColumns(r.values[:0], line, separator, ignoreQuotes)
 	// Honour quotes only if the plain split gives a different number of columns. IIS quotes nothing, so quotes that a
 	// client put into a request must not change the column boundaries.
-	if len(r.values) != len(l.names) {
+	if len(r.values) != len(l.columns) {
 		r.values = splitColumns(r.values[:0], line, separator, honorQuotes)
 	}
-	if len(r.values) != len(l.names) {
+	if len(r.values) != len(l.columns) {
 		return false
 	}
-	for i, name := range l.names {
+	for i, name := range l.columns {
 		value := r.values[i]
 		if name == "date" || name == "time" || name == "date-time" {
 			if !startsWithDigit(value) {
@@ -243,8 +243,8 @@ func parseAddress(text []byte) netip.Addr {
 func (r *Reader) mapRow(l *layout, e *event.Event) {
 	e.Kind = l.kind
 	day, clock := l.day, ""
-	ftp := slices.Contains(l.names, "x-session")
-	for i, name := range l.names {
+	ftp := slices.Contains(l.columns, "x-session")
+	for i, name := range l.columns {
 		switch v := r.values[i]; {
 		case len(v) == 0 || string(v) == "-":
 			// The column has no value.
@@ -261,7 +261,7 @@ func (r *Reader) mapRow(l *layout, e *event.Event) {
 		}
 	}
 	zone := time.UTC
-	if l.local {
+	if l.localTime {
 		zone = r.zone()
 		// The line names no time zone, so record the zone that is assumed for it.
 		r.assumedZone = r.zone()

@@ -32,11 +32,11 @@ type wrappers struct {
 	isSubmittedDocument bool
 	isWindowsEvent      bool // the line is a Windows event in JSON
 
-	parser  fastjson.Parser
-	object  event.Reader
-	layer   event.Event // the members of one document
-	rawLine []byte
-	inner   [wrappersMax][]byte
+	parser     fastjson.Parser
+	object     event.Reader
+	members    event.Event // the members of one document
+	rawLine    []byte
+	innerLines [wrappersMax][]byte
 }
 
 // postedDocument returns the JSON document from which a log input built e, or nil if there is none. Such an event has
@@ -81,9 +81,9 @@ func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 		}
 		r.wrapped = true
 		r.isSubmittedDocument = false
-		r.inner[depth] = append(r.inner[depth][:0], inner...)
+		r.innerLines[depth] = append(r.innerLines[depth][:0], inner...)
 		var complete bool
-		line, complete = r.join(r.inner[depth], more)
+		line, complete = r.join(r.innerLines[depth], more)
 		if !complete {
 			return Held
 		}
@@ -135,8 +135,8 @@ func (r *Reader) unwrapCRI(line []byte) (text []byte, more, ok bool) {
 // line. more reports whether that line continues in the next wrapper. For any other object, ok is false and the members
 // are left in r.layer. e is scratch space.
 func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (line []byte, more, ok bool) {
-	layer := &r.layer
-	layer.Reset("", time.Time{})
+	members := &r.members
+	members.Reset("", time.Time{})
 	r.isWindowsEvent = windows.IsObject(v)
 	if r.isWindowsEvent {
 		// A Windows event is a record, not a wrapper. If Winlogbeat sent it, keep all its members. Otherwise keep only
@@ -144,22 +144,22 @@ func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (
 		if v.Exists("winlog") {
 			r.loadMembers(doc)
 		} else if at, err := time.Parse(time.RFC3339Nano, string(v.GetStringBytes("@timestamp"))); err == nil {
-			layer.Time = at.UnixNano()
+			members.Time = at.UnixNano()
 		}
 		return nil, false, false
 	}
 	// An entry of the systemd journal wraps its MESSAGE.
 	if v.Exists("MESSAGE") && hasAny(v, journalMarkers) {
-		logs.JournalEntry(layer, v)
-		line = rawField(layer, event.EventOriginal)
+		logs.JournalEntry(members, v)
+		line = rawField(members, event.EventOriginal)
 		if line != nil {
 			r.mergeIntoEnvelope(v)
 			return line, false, true
 		}
-		layer.Reset("", time.Time{})
+		members.Reset("", time.Time{})
 	}
 	r.loadMembers(doc)
-	name, line := logs.LineOf(layer)
+	name, line := logs.LineOf(members)
 	if line == nil {
 		return nil, false, false
 	}
@@ -170,11 +170,11 @@ func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (
 	if !r.isWrapper(doc, v, line, e) {
 		return nil, false, false
 	}
-	removeField(layer, name)
-	if bytes.Equal(rawField(layer, event.Message), line) { // Logstash sends it twice
-		layer.Remove(event.Message)
+	removeField(members, name)
+	if bytes.Equal(rawField(members, event.Message), line) { // Logstash sends it twice
+		members.Remove(event.Message)
 	}
-	normalizeEnvelope(layer)
+	normalizeEnvelope(members)
 	r.mergeIntoEnvelope(v)
 	// Docker marks a partial line by a full-sized part without a newline, and Fluent Bit and Fluentd by the tag P.
 	isDocker := name == "log" && v.Exists("stream")
@@ -185,36 +185,36 @@ func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (
 
 // loadMembers loads a document's members into r.layer, dropping the fields that only a node may set.
 func (r *Reader) loadMembers(doc []byte) {
-	layer := &r.layer
-	if r.object.Object(layer, doc) != nil {
+	members := &r.members
+	if r.object.Object(members, doc) != nil {
 		return // not expected: doc has already been parsed
 	}
-	layer.RemoveReservedFields()
+	members.RemoveReservedFields()
 	// Object stores the members event.dataset and event.severity outside the fields, so add them back as fields.
-	layer.Str(event.EventProvider, layer.Kind)
-	if layer.Severity != event.SeverityNone {
-		layer.Str(event.EventSeverityName, strconv.Itoa(int(layer.Severity)))
+	members.Str(event.EventProvider, members.Kind)
+	if members.Severity != event.SeverityNone {
+		members.Str(event.EventSeverityName, strconv.Itoa(int(members.Severity)))
 	}
 }
 
 // mergeIntoEnvelope adds r.layer to the envelope. An inner wrapper is closer to the event, so its fields override those
 // of outer ones.
 func (r *Reader) mergeIntoEnvelope(v *fastjson.Value) {
-	layer := &r.layer
+	members := &r.members
 	var zone *time.Location
-	if layer.Time == 0 {
-		layer.Time, zone = r.documentTime(v)
+	if members.Time == 0 {
+		members.Time, zone = r.documentTime(v)
 	}
-	if layer.Time != 0 {
-		r.envelope.Time = layer.Time
+	if members.Time != 0 {
+		r.envelope.Time = members.Time
 		r.envelopeZone = zone
 		r.hasWrapperTime = true
 	}
-	if r.from.Kind == kindAgent { // an agent may not claim another host's name
-		layer.Remove(event.HostName)
+	if r.sender.Kind == kindAgent { // an agent may not claim another host's name
+		members.Remove(event.HostName)
 	}
 	// Copy all fields, from index 0, except event.original.
-	overlay(&r.envelope, layer, 0, event.EventOriginal)
+	overlay(&r.envelope, members, 0, event.EventOriginal)
 }
 
 // documentTime returns a document's time, and the zone assumed for it, if any.
@@ -254,7 +254,7 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 	}
 	// A mapping pack is a set of parsing rules for a log format. If a product-specific pack recognizes the whole
 	// document, the document is a record. If such a pack recognizes the inner line, the document is a wrapper.
-	r.applyPacksToDocument(doc, r.from.Pack, e)
+	r.applyPacksToDocument(doc, r.sender.Pack, e)
 	if r.packs.MatchedSpecificPack() && r.packs.Structured() {
 		return false
 	}
@@ -269,7 +269,7 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 		line = append(append(programOf(v), ": "...), line...)
 		h.Read(line, r.now, r.zone())
 	}
-	r.applyPacks(line, r.from.Pack, e)
+	r.applyPacks(line, r.sender.Pack, e)
 	// MatchedSpecificPack means that a product-specific pack matched, rather than one that guesses.
 	if r.packs.MatchedSpecificPack() {
 		return true
@@ -282,7 +282,7 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 func (r *Reader) hasRecordFields(v *fastjson.Value, e *event.Event) bool {
 	var a fastjson.Arena
 	rest := a.NewObject()
-	name, _ := logs.LineOf(&r.layer)
+	name, _ := logs.LineOf(&r.members)
 	v.GetObject().Visit(func(key []byte, member *fastjson.Value) {
 		if string(key) != name {
 			rest.Set(string(key), member)
@@ -302,7 +302,7 @@ func (r *Reader) applyPacksToDocument(doc []byte, preferredPack string, e *event
 
 // parseRecord parses a document that is not a wrapper. Its members are in r.layer.
 func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
-	preferredPack, layer := r.from.Pack, &r.layer
+	preferredPack, members := r.sender.Pack, &r.members
 	if r.isWindowsEvent && preferredPack == "" {
 		preferredPack = "windows"
 	}
@@ -311,27 +311,27 @@ func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
 	for _, name := range []string{"@timestamp", "event.dataset", "event.sequence", "event.severity", "event.ingested"} {
 		removeField(e, name)
 	}
-	if e.Time == 0 && layer.Time == 0 {
+	if e.Time == 0 && members.Time == 0 {
 		if v, err := r.parser.ParseBytes(doc); err == nil {
 			e.Time, r.assumedZone = r.documentTime(v)
 		}
 	}
 	// The document's own @timestamp wins, unless a product-specific mapping pack found a time with an explicit zone.
 	packTimeIsReliable := e.Time != 0 && r.assumedZone == nil && r.packs.MatchedSpecificPack()
-	if layer.Time != 0 && !packTimeIsReliable {
-		e.Time = layer.Time
+	if members.Time != 0 && !packTimeIsReliable {
+		e.Time = members.Time
 		r.assumedZone = nil
 	}
 	if r.isWindowsEvent { // copy the fields that Winlogbeat adds to the event
-		fields := layer.Fields()
-		for i := 0; i < len(fields); i = layer.End(i) {
-			if name := layer.NameOf(&fields[i]); findField(e, name) == nil &&
+		fields := members.Fields()
+		for i := 0; i < len(fields); i = members.End(i) {
+			if name := members.NameOf(&fields[i]); findField(e, name) == nil &&
 				!strings.HasPrefix(name, "winlog.event_data.") {
-				copyField(e, e.Name(name), layer, i)
+				copyField(e, e.Name(name), members, i)
 			}
 		}
 	} else if !r.packs.MatchedSpecificPack() {
-		overlay(e, layer, 0, event.EventOriginal)
+		overlay(e, members, 0, event.EventOriginal)
 	}
 	r.addEnvelope(e)
 	return result
