@@ -17,11 +17,12 @@ import (
 	"fengsui/capture/logs"
 )
 
-// charset holds the state for converting lines to UTF-8. The conversion is reversible: the original bytes can be
-// recovered from the text and log.charset, or from fengsui.raw.
+// charset holds the state for converting lines to UTF-8. The conversion is reversible. The original bytes can be
+// recovered from the text and the event field log.charset, or else from the field fengsui.raw, which holds them in
+// base64.
 type charset struct {
 	decoded, reencoded []byte
-	converted          bool // the current line has been converted
+	converted          bool // the current line has been converted, here or by the agent that sent it
 }
 
 // rawChunkBytes is the most bytes whose base64 form fits in one field value without truncation.
@@ -29,6 +30,7 @@ const rawChunkBytes = event.TextMax / 4 * 3
 
 // asciiPrefixLen returns how many bytes at the beginning of b are ASCII.
 func asciiPrefixLen(b []byte) int {
+	// Test 16 bytes at a time. A byte is ASCII if its high bit is clear.
 	const highBits = 0x8080808080808080
 	n := 0
 	for ; len(b) >= 16 && (binary.LittleEndian.Uint64(b)|binary.LittleEndian.Uint64(b[8:]))&highBits == 0; b = b[16:] {
@@ -64,12 +66,14 @@ func (r *Reader) decode(raw []byte) []byte {
 		// is either UTF-8 by now or comes from a file in another encoding. Guess in both cases.
 		encodingName = r.guessEncoding(raw, asciiLen, validUTF8)
 	case validUTF8 && (encodingName == logs.Latin1 || classifyUTF8(raw, asciiLen) == hasWideCharacters):
-		// despite the configured encoding, a log shipper has already converted the line to UTF-8
+		// The line is valid UTF-8 despite the configured encoding, so a log shipper has already converted it. For the
+		// Chinese encodings, that is assumed only if the line has characters of three or more bytes (wide).
 		return raw
 	}
 	if encodingName != logs.UTF8 && r.transcode(raw, encodingName) {
 		r.converted = true
 		r.envelope.Str(event.LogCharset, encodingName)
+		// The text will be truncated, so the original could not be recovered from it.
 		if len(r.decoded) > event.TextMax {
 			storeRaw(raw, &r.envelope)
 		}
@@ -95,8 +99,10 @@ func (r *Reader) guessEncoding(raw []byte, asciiLen int, validUTF8 bool) string 
 	}
 	anyGBK := r.memory.anyGBK.Load()
 	// The line is valid UTF-8, but GBK text can be valid UTF-8 by chance. classifyUTF8 rates how plausible the line is
-	// as UTF-8; the rating wide means that it has characters of three or more bytes. An ambiguous line gets the
-	// encoding of the earlier lines of its stream.
+	// as UTF-8. The highest rating, wide, means that it has characters of three or more bytes.
+	//
+	// An ambiguous line gets the encoding of the earlier lines of its stream (the same sender or file). anyGBK avoids
+	// that lookup while no stream has sent GBK.
 	switch classifyUTF8(raw, asciiLen) {
 	case unlikely:
 		return logs.GB18030
@@ -119,8 +125,9 @@ func isTruncatedUTF8(b []byte) bool {
 		before, lastBytes := b[:len(b)-n], b[len(b)-n:]
 		if !utf8.FullRune(lastBytes) && utf8.Valid(before) {
 			last, _ := utf8.DecodeLastRune(before)
-			// Require at least four continuation bytes, as in two Chinese characters, and a last whole character that
-			// is plausible in Chinese text.
+			// Require at least four continuation bytes, as in two Chinese characters. The last whole character must
+			// also be plausible in Chinese text: ASCII, or from U+2000 up, where punctuation and the CJK characters
+			// are.
 			return len(before)-utf8.RuneCount(before) >= 4 && (last < utf8.RuneSelf || last >= 0x2000)
 		}
 	}
@@ -140,6 +147,7 @@ func (r *Reader) undoAgentDecoding(text []byte) []byte {
 	var raw []byte
 	var err error
 	if encodedRaw != "" {
+		// The chunks that storeRaw wrote are joined by commas.
 		raw, err = base64.StdEncoding.DecodeString(strings.ReplaceAll(encodedRaw, ",", ""))
 	} else {
 		raw, err = simplifiedchinese.GB18030.NewEncoder().Bytes(text)
@@ -204,7 +212,7 @@ func (c *charset) transcode(raw []byte, encodingName string) bool {
 
 // transformBytes transforms src into dst, reallocating dst if it is too small.
 func transformBytes(dst, src []byte, t transform.Transformer) ([]byte, bool) {
-	if need := 4*len(src) + 16; cap(dst) < need { // at most three bytes of UTF-8 for two, four for one
+	if need := 4*len(src) + 16; cap(dst) < need { // an upper bound: one source byte yields at most four bytes
 		dst = make([]byte, need)
 	}
 	n, _, err := t.Transform(dst[:cap(dst)], src, true)

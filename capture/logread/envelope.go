@@ -10,8 +10,9 @@ import (
 	"fengsui/capture/logs"
 )
 
-// kindAgent is the kind of a sender that is an agent on a host. Such a host is authenticated by token or key. An
-// agent's timestamps say when it read a line, not when the line was written.
+// kindAgent is the kind of a sender that is an agent on a host. The Reader's field from describes the sender of the
+// current line. An agent's host is authenticated by token or key. An agent's timestamps say when it read a line, not
+// when the line was written.
 const kindAgent = "agent"
 
 // prependEnvelopeHeader gives a bare message a syslog-style header, "host program[pid]: ", and returns the line to
@@ -21,8 +22,9 @@ func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 	if program == nil {
 		program = rawField(&r.envelope, event.ProcessName)
 	}
-	// Keep the line if the envelope names no program, or if the line has its own header: a syslog priority, or a
-	// program tag that comes with a host or names the same program.
+	// Keep the line if the envelope names no program, or if the line has its own header. A line has its own header if
+	// it has a syslog priority (Priority is -1 otherwise). It also has one if it has a program tag that either comes
+	// with a host or names the same program as the envelope.
 	if program == nil || header.Priority >= 0 {
 		return line
 	}
@@ -47,6 +49,7 @@ func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 	b = append(b, ": "...)
 	messageStart := len(b)
 	b = append(b, bytes.TrimPrefix(line, []byte(" "))...)
+	// Body is the line without its host, and Message is the body without the program tag.
 	*header = logs.Header{
 		Priority: -1,
 		Line:     b,
@@ -130,8 +133,9 @@ func removeField(e *event.Event, name string) {
 	}
 }
 
-// overlay copies the fields of src to dst, beginning at index start. It skips the fields named except, unless except is
-// 0. The copies replace dst's fields of the same name. If src has a name twice, the first wins.
+// overlay copies the fields of src to dst, beginning at index start. If except is not 0, it skips the fields with that
+// name. The copies replace dst's fields of the same name. If src has a name from the dictionary twice, the first value
+// wins.
 func overlay(dst, src *event.Event, start int, except event.Name) {
 	fields := src.Fields()
 	// A list takes several fields, and End returns the index after the whole value.
@@ -142,6 +146,7 @@ next:
 		case name == except:
 			continue
 		case name.Known():
+			// The name is in the dictionary. Skip the value if an earlier field of src had the same name.
 			for j := start; j < i; j++ {
 				if fields[j].Name() == name {
 					continue next
@@ -183,6 +188,7 @@ func copyField(dst *event.Event, name event.Name, src *event.Event, i int) {
 	case f.Type() == event.TypeIP:
 		dst.Addr(name, src.Address(f))
 	default:
+		// Put parses the text as the type that the dictionary specifies.
 		logs.Put(dst, name, src.AppendValue(nil, f))
 	}
 }

@@ -55,13 +55,19 @@ func (m *Memory) setLayout(s stream, l *layout, now time.Time) {
 	newEntry := &layoutEntry{layout: l}
 	newEntry.lastUsed.Store(now.Unix())
 	putBounded(&m.layouts, layoutsMax, s, newEntry)
+	// While anyLayout is false, readers skip the lock and the look-up.
 	m.anyLayout.Store(true)
 	m.layoutChanges.Add(1)
 }
 
-// savedLayout is a layout on disk. Input, Sender and Part identify its stream; the last two are bytes, because they
-// need not be UTF-8. Used is the Unix time of its last use. Day comes from the #Date directive, Local means that times
-// are not UTC, and Commas that columns are comma-separated.
+// savedLayout is a layout on disk.
+//
+// Input, Sender and Part identify its stream. Part names the host and file if the sender ships several files. Sender
+// and Part are bytes, because they need not be UTF-8. Used is the Unix time of the layout's last use.
+//
+// Software and Day come from the #Software and #Date directives, and Fields holds the column names, separated by
+// spaces. Local means that times are not UTC, and Commas that columns are comma-separated. Kind is the kind of log,
+// such as "iis".
 type savedLayout struct {
 	Input    string `json:"input"`
 	Sender   []byte `json:"sender"`
@@ -98,6 +104,7 @@ func (m *Memory) Layouts() ([]byte, error) {
 	}
 	m.mu.RUnlock()
 	slices.SortFunc(all, func(a, b savedLayout) int { return cmp.Compare(b.Used, a.Used) })
+	// Assemble the JSON object one layout at a time, so that it can be ended before it exceeds the size limit.
 	const closing = "]}"
 	text := []byte(`{"layouts":[`)
 	for i, l := range all {

@@ -8,13 +8,14 @@ import "unicode/utf8"
 type utf8Likelihood uint8
 
 const (
-	unlikely          utf8Likelihood = iota // 谢伟 is "лΰ"
-	ambiguous                               // 写邪 is "да": the sender's other lines decide
-	likely                                  // José, Иванов
-	hasWideCharacters                       // it has characters of three bytes or more
+	unlikely          utf8Likelihood = iota // the GBK name 谢伟 reads as "лΰ" in UTF-8
+	ambiguous                               // GBK 写邪 reads as "да", a real word, so the sender's other lines decide
+	likely                                  // such as José or Иванов
+	hasWideCharacters                       // the text has UTF-8 characters of three bytes or more, such as Chinese
 )
 
-// classifyUTF8 rates valid UTF-8 whose first asciiLen bytes are ASCII.
+// classifyUTF8 rates valid UTF-8 whose first asciiLen bytes are ASCII. It rates each run of non-ASCII characters as a
+// word. One likely word outweighs any unlikely ones.
 func classifyUTF8(b []byte, asciiLen int) utf8Likelihood {
 	anyUnlikely, anyLikely := false, false
 	for i := asciiLen; i < len(b); {
@@ -28,7 +29,7 @@ func classifyUTF8(b []byte, asciiLen int) utf8Likelihood {
 			if b[i] >= 0xe0 {
 				return hasWideCharacters
 			}
-			anyLikely = anyLikely || b[i+1] < 0xa1 // no GB 2312 character has such a second byte
+			anyLikely = anyLikely || b[i+1] < 0xa1 // no common GBK character (GB 2312) has such a second byte
 		}
 		attached := (wordStart > 0 && isASCIILetter(b[wordStart-1])) || (i < len(b) && isASCIILetter(b[i]))
 		rating := classifyWord(b[wordStart:i], attached)
@@ -81,7 +82,8 @@ func classifyWord(word []byte, attached bool) utf8Likelihood {
 	return ambiguous
 }
 
-// script is the alphabet or other class to which a two-byte character belongs.
+// script is the alphabet or other class to which a two-byte character belongs. The non-Latin alphabets must come after
+// latin, because classifyWord relies on that order.
 type script uint8
 
 const (

@@ -11,9 +11,13 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Limits of a Memory. gbkMax bounds the streams that are known to use the GBK encoding, and layoutsMax those with a
-// known layout (the columns of a W3C log). At these limits, a new entry evicts another. The other two bound the pending
-// entries, which wait to be joined. At those limits, Linux audit records and partial lines are left unjoined.
+// Limits of a Memory.
+//
+// gbkMax limits the streams that are known to use the GBK encoding. layoutsMax limits the streams with a known layout
+// (the columns of a W3C log). At either limit, a new entry evicts another.
+//
+// pendingMax and maxPendingBytes limit the pending entries, which wait to be joined with later lines. At either limit,
+// Linux audit records and partial lines are left unjoined.
 const (
 	gbkMax          = 16384
 	layoutsMax      = 4096
@@ -24,7 +28,8 @@ const (
 // JoinWithin is how long a node waits for the rest of a line, or for the other audit records of a process.
 const JoinWithin = 3 * time.Second
 
-// stream identifies related lines: those of one sender, or of one file if the sender ships several.
+// stream identifies related lines: those of one sender, or of one file if the sender ships several. subsource
+// distinguishes the streams of one sender, for example by host and file path.
 type stream struct{ input, sender, subsource string }
 
 // maxKeyPartBytes bounds each sender-supplied part of a stream key.
@@ -42,6 +47,7 @@ func (r *Reader) stream() stream {
 	return s
 }
 
+// keyPartTail returns the last maxKeyPartBytes bytes of s.
 func keyPartTail(s string) string { return s[max(0, len(s)-maxKeyPartBytes):] }
 
 // Memory is the per-sender state learned from earlier lines. The zero value is empty and ready to use.
@@ -55,8 +61,10 @@ type Memory struct {
 	layouts       map[stream]*layoutEntry
 	layoutChanges atomic.Uint64 // counts layout changes
 
+	// previous holds the last syslog line of each host.
 	previous previousLines
 
+	// joinMu guards the fields below.
 	joinMu       sync.Mutex
 	pending      map[stream]*list.Element // of *pending
 	pendingByAge list.List                // the oldest first
@@ -187,8 +195,8 @@ func (m *Memory) popExpired(cutoff time.Time) (all []*pending) {
 	return all
 }
 
-// copyUnemitted copies the parts of a sender's pending lines that have not been emitted yet. The entries remain, so that
-// the complete line can still be parsed.
+// copyUnemitted copies the parts of a sender's pending lines that have not been emitted yet, and marks them as emitted.
+// The entries remain, so that the complete line can still be parsed.
 func (m *Memory) copyUnemitted(from *logs.Sender) (all []*pending) {
 	m.joinMu.Lock()
 	defer m.joinMu.Unlock()
@@ -213,8 +221,8 @@ func (r *Reader) Flush(cutoff, now time.Time, e *event.Event, emit func(from *lo
 	}
 }
 
-// Save emits events for a sender's incomplete lines, whose parts are so far held only in memory (the result Held). It
-// must be called before those parts are acknowledged to the sender.
+// Save emits events for a sender's incomplete lines. Their parts, for which the Reader returned [Held], exist only in
+// memory until then. Save must therefore be called before those parts are acknowledged to the sender.
 func (r *Reader) Save(from *logs.Sender, now time.Time, e *event.Event, emit func(from *logs.Sender)) {
 	r.emitPending(r.memory.copyUnemitted(from), now, e, emit)
 }

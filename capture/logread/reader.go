@@ -57,7 +57,8 @@ type Trace struct {
 	Packs  normalize.Explanation
 }
 
-// New returns a reader.
+// New returns a reader. m holds the state that is learned from each sender's earlier lines, such as its encoding and
+// its W3C columns.
 func New(packs *normalize.Packs, m *Memory) *Reader {
 	return &Reader{packs: normalize.NewReader(packs), memory: m}
 }
@@ -87,6 +88,7 @@ func (r *Reader) begin(from *logs.Sender, now time.Time) {
 // Line parses a raw line into e. now is the time at which the line arrived.
 func (r *Reader) Line(from *logs.Sender, raw []byte, now time.Time, e *event.Event) Result {
 	r.begin(from, now)
+	// decode converts the line to UTF-8. unwrap removes its wrappers and passes the rest to parseText.
 	return r.unwrap(r.decode(raw), e)
 }
 
@@ -122,6 +124,8 @@ func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result
 		normalizeOrigin(&r.envelope)
 	}
 	r.rawLine = append(r.rawLine[:0], line...) // copy the line, because parsing resets e
+	// An agent may have converted the line to UTF-8 from an encoding other than the configured one. If so, restore the
+	// original bytes and decode them again.
 	return r.unwrap(r.decode(r.undoAgentDecoding(r.rawLine)), e)
 }
 
@@ -150,10 +154,12 @@ func (r *Reader) Convert(from *logs.Sender, e *event.Event) {
 func (r *Reader) convertOriginal(e *event.Event) []byte {
 	raw := e.Raw(e.Find(event.EventOriginal))
 	text := r.decode(raw)
+	// The text differs from raw if decode has changed its encoding, or has removed a byte order mark.
 	if r.converted || len(text) != len(raw) {
 		e.Remove(event.EventOriginal)
 		e.Bytes(event.EventOriginal, text)
-		// Copy the whole envelope to e: start at its first field, and skip none.
+		// decode has put the fields that are needed to recover the original bytes into the envelope. Copy them to e.
+		// The zeros mean: start at the first field, and skip none.
 		overlay(e, &r.envelope, 0, 0)
 	}
 	return text
@@ -166,14 +172,18 @@ func (r *Reader) parseText(line []byte, e *event.Event) Result {
 	r.resetEvent(e, line)
 	h := &r.header
 	h.Read(line, r.now, r.zone())
-	// If this line is a "last message repeated" notice, the next call replaces the header with that of the repeated
-	// line. Save the notice's own time first.
+	// Syslog daemons abbreviate repeated lines with two kinds of notice. BSD's "last message repeated" refers to the
+	// previous line, and expandLastRepeated resolves it. rsyslog's "message repeated" includes the text, and
+	// expandRepeated resolves it.
+	//
+	// expandLastRepeated replaces the header with that of the previous line, so save the notice's own time first.
 	noticeTime, noticeHasZone := h.Time, h.Zoned
 	line, bsdRepeatCount := r.expandLastRepeated(line)
 	if r.wrapped {
 		line = r.prependEnvelopeHeader(line)
 	}
 	line, count := r.expandRepeated(line)
+	// A W3C log declares its own columns, so its lines need no mapping pack.
 	result, isW3C := r.parseW3C(e)
 	if !isW3C {
 		result = r.applyPacks(line, r.sender.Pack, e)
@@ -197,6 +207,7 @@ func (r *Reader) parseText(line []byte, e *event.Event) Result {
 	}
 	r.addEnvelope(e)
 	if e.Kind == kindAudit && bsdRepeatCount == 0 {
+		// auditd describes one new process in several lines. Collect their fields in the event of the last line.
 		r.joinAuditRecord(line, e)
 	}
 	return result
@@ -217,6 +228,7 @@ func (r *Reader) applyPacks(line []byte, preferredPack string, e *event.Event) R
 	}
 	result := r.packs.Line(line, &r.header, normalize.Hints{Pack: preferredPack, Zone: r.sender.Zone, Received: r.now}, e)
 	r.assumedZone = r.packs.AssumedZone()
+	// Fate is the trace's field for the outcome.
 	r.trace.Packs.Fate = result
 	switch result {
 	case normalize.Read:
@@ -254,7 +266,8 @@ func (r *Reader) expandRepeated(line []byte) ([]byte, uint64) {
 			*part = r.withoutRepeat[offset : offset+len(*part)]
 		}
 	}
-	// Line and Body are suffixes of the old line. They keep their start, unless it lay beyond the header.
+	// Line and Body are suffixes of the old line. Each keeps its starting offset in the new line. If it began after the
+	// header, it now begins at the end of the header.
 	h.Line = r.withoutRepeat[min(headerLen, len(line)-len(h.Line)):]
 	h.Body = r.withoutRepeat[min(headerLen, len(line)-len(h.Body)):]
 	h.Message = r.withoutRepeat[headerLen:]

@@ -43,7 +43,8 @@ var (
 		"stream", "tag", "tags", "facility", "offset", "attrs", "container_id", "container_name", "logtag", "_p",
 	}
 
-	// These members identify an object as a wrapper.
+	// Any of these members identifies an object as a wrapper: journalMarkers as an entry of the systemd journal, and
+	// shipperMarkers as the output of a log shipper.
 	journalMarkers = []string{
 		"__REALTIME_TIMESTAMP", "__CURSOR", "SYSLOG_IDENTIFIER", "_HOSTNAME", "_TRANSPORT", "_SYSTEMD_UNIT", "_COMM",
 	}
@@ -108,7 +109,8 @@ func normalizeEnvelope(e *event.Event) {
 	}
 }
 
-// normalizeOrigin copies a wrapper's program, process ID and host to the standard event fields.
+// normalizeOrigin copies a wrapper's program, process ID and host to the standard event fields. A missing value adds no
+// field, because e.Bytes ignores empty values.
 func normalizeOrigin(e *event.Event) {
 	// The program may be given as a whole syslog tag, such as "sshd[811]:", which includes the process ID.
 	program, pid, _ := bytes.Cut(bytes.TrimRight(firstNonEmpty(e, programNames), "]: "), []byte("["))
@@ -119,17 +121,18 @@ func normalizeOrigin(e *event.Event) {
 		pid = firstNonEmpty(e, pidNames)
 	}
 	if len(pid) == 0 {
+		// The program may have come from another member, while a separate syslog tag holds the process ID.
 		tag := firstNonEmpty(e, []string{"syslogtag", "syslog-tag", "syslog_tag"})
 		_, pid, _ = bytes.Cut(bytes.TrimRight(tag, "]: "), []byte("["))
 	}
 	if n, err := strconv.ParseUint(string(pid), 10, 32); err == nil && e.Find(event.ProcessPid) == nil {
 		e.Uint(event.ProcessPid, n)
 	}
-	host := firstNonEmpty(e, hostNames[:1]) // log.syslog.hostname, the original sender; host.name is then the relay
+	host := firstNonEmpty(e, hostNames[:1]) // only log.syslog.hostname, which names the original sender
 	if host == nil {
-		host = firstNonEmpty(e, nodeNames) // in Kubernetes the shipper's own host is its pod
+		host = firstNonEmpty(e, nodeNames) // the Kubernetes node, because the shipper's own host is just its pod
 	}
-	// The syslog host name and the Kubernetes node override host.name, which names the shipper. The other members in
+	// A host found above overrides host.name, which then names only the shipper or a relay. The other members in
 	// hostNames are used only if the event has no host.name.
 	if host != nil {
 		e.Remove(event.HostName)

@@ -71,8 +71,9 @@ var columnFields = map[string]event.Name{
 }
 
 // parseW3C parses the current line if it is a directive, or if it matches the columns declared for its stream. A stream
-// is the lines of one sender, or of one of the sender's files. done is false if the mapping packs must still parse the
-// line.
+// is the lines of one sender, or of one of the sender's files. r.memory holds the layout of each stream.
+//
+// If done is false, result has no meaning and the mapping packs must still parse the line.
 func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 	h := &r.header
 	// h.Line is the whole line, and h.Message is the part after its syslog header. Try the whole line first, because
@@ -85,8 +86,8 @@ func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 			return Dropped, isWholeLine
 		}
 	}
-	// Skip the line in three cases: no stream has declared a layout yet, the line is a syslog message that does not
-	// begin with a digit as rows do, or the sender is configured for another mapping pack.
+	// The line is not a W3C row in three cases: no stream has declared a layout yet, the line is a syslog message that
+	// does not begin with a digit as rows do, or the sender (r.from) is configured for another mapping pack.
 	if !r.memory.anyLayout.Load() {
 		return 0, false
 	}
@@ -101,7 +102,7 @@ func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 		return 0, false
 	}
 	if r.matchLayout(l, h.Line) {
-		*h = logs.Header{Priority: -1} // the supposed header was really the first columns
+		*h = logs.Header{Priority: -1} // the whole line is a row, so its first columns were mistaken for a syslog header
 	} else if !r.matchLayout(l, h.Message) {
 		return 0, false
 	}
@@ -145,6 +146,8 @@ func (r *Reader) applyDirective(line []byte) bool {
 	return true
 }
 
+// setColumns applies the value of a #Fields directive, and derives the kind of log from the column names. It leaves
+// l.columns nil if the log must be left to the mapping packs.
 func (l *layout) setColumns(fields string) {
 	l.columns = nil
 	// Blue Coat's SGOS has a mapping pack of its own
@@ -162,8 +165,8 @@ func (l *layout) setColumns(fields string) {
 	has := func(name string) bool { return slices.Contains(names, name) }
 	switch {
 	case has("src-ip") && has("tcpflags"):
-		// The firewall logs local time. A resumed file repeats only #Fields, so assume local time if no other directive
-		// was seen.
+		// These are the columns of Windows Firewall, which logs local time. When reading resumes in the middle of a
+		// file, only #Fields is repeated. So assume local time if no #Software directive was seen.
 		l.kind = kindFirewall
 		l.localTime = l.localTime || l.software == ""
 	case has("x-session"): // the FTP server of IIS, which keeps the generic kind
@@ -284,6 +287,8 @@ func (r *Reader) mapRow(l *layout, e *event.Event) {
 	}
 }
 
+// mapColumn adds one column's value to e. If several columns map to the same event field, the first one fills it, and
+// the others are stored as w3c.NAME.
 func (l *layout) mapColumn(e *event.Event, name string, v []byte) {
 	field, known := columnFields[name]
 	typ, _ := field.Type()
@@ -305,6 +310,7 @@ func (l *layout) mapColumn(e *event.Event, name string, v []byte) {
 	case name == "cs(cookie)": // a credential, so it is kept only in the original line
 	case strings.Contains(name, "forwarded-for") || strings.Contains(name, "x-real-ip") || name == "originalip":
 		var all []netip.Addr
+		// IIS writes a space as "+".
 		for item := range bytes.SplitSeq(v, []byte(",")) {
 			all = append(all, parseAddress(bytes.Trim(item, "+ ")))
 		}

@@ -23,7 +23,7 @@ const dockerPartBytes = 16<<10 - 4
 
 // wrappers is the scratch state for unwrapping a line.
 type wrappers struct {
-	envelope     event.Event    // metadata from all wrappers removed so far
+	envelope     event.Event    // the envelope: metadata from all wrappers removed so far
 	envelopeZone *time.Location // zone assumed for the envelope's time; nil if it had its own
 	// wrapped means that the line came with metadata: in a wrapper, or as an event with fields (see Reader.Fields).
 	wrapped        bool
@@ -34,7 +34,7 @@ type wrappers struct {
 
 	parser     fastjson.Parser
 	object     event.Reader
-	members    event.Event // the members of one document
+	members    event.Event // the members of the JSON document that is being examined
 	rawLine    []byte
 	innerLines [wrappersMax][]byte
 }
@@ -132,8 +132,8 @@ func (r *Reader) unwrapCRI(line []byte) (text []byte, more, ok bool) {
 }
 
 // unwrapDocument unwraps a JSON object if it is a wrapper: it adds the members to the envelope and returns the inner
-// line. more reports whether that line continues in the next wrapper. For any other object, ok is false and the members
-// are left in r.layer. e is scratch space.
+// line. more reports whether that line continues in the next wrapper. Any other object is a record, which is a log
+// entry in its own right. For a record, ok is false and the members are left in r.members. e is scratch space.
 func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (line []byte, more, ok bool) {
 	members := &r.members
 	members.Reset("", time.Time{})
@@ -159,6 +159,7 @@ func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (
 		members.Reset("", time.Time{})
 	}
 	r.loadMembers(doc)
+	// LineOf finds the member that holds the log line, such as "message" or "log".
 	name, line := logs.LineOf(members)
 	if line == nil {
 		return nil, false, false
@@ -183,7 +184,7 @@ func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (
 	return line, more, true
 }
 
-// loadMembers loads a document's members into r.layer, dropping the fields that only a node may set.
+// loadMembers loads a document's members into r.members, dropping the fields that only a node may set.
 func (r *Reader) loadMembers(doc []byte) {
 	members := &r.members
 	if r.object.Object(members, doc) != nil {
@@ -197,8 +198,8 @@ func (r *Reader) loadMembers(doc []byte) {
 	}
 }
 
-// mergeIntoEnvelope adds r.layer to the envelope. An inner wrapper is closer to the event, so its fields override those
-// of outer ones.
+// mergeIntoEnvelope adds r.members to the envelope. An inner wrapper is closer to the event, so its fields override
+// those of outer ones.
 func (r *Reader) mergeIntoEnvelope(v *fastjson.Value) {
 	members := &r.members
 	var zone *time.Location
@@ -252,8 +253,9 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 	if h.Priority >= 0 || hasFullHeader { // the inner line is syslog
 		return true
 	}
-	// A mapping pack is a set of parsing rules for a log format. If a product-specific pack recognizes the whole
-	// document, the document is a record. If such a pack recognizes the inner line, the document is a wrapper.
+	// A mapping pack is a set of parsing rules for a log format. A pack is either specific to a product, or generic and
+	// only guesses. If a product-specific pack for structured logs (JSON or Windows events) recognizes the whole
+	// document, the document is a record.
 	r.applyPacksToDocument(doc, r.sender.Pack, e)
 	if r.packs.MatchedSpecificPack() && r.packs.Structured() {
 		return false
@@ -270,7 +272,7 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 		h.Read(line, r.now, r.zone())
 	}
 	r.applyPacks(line, r.sender.Pack, e)
-	// MatchedSpecificPack means that a product-specific pack matched, rather than one that guesses.
+	// If a product-specific pack recognizes the inner line, the document is a wrapper.
 	if r.packs.MatchedSpecificPack() {
 		return true
 	}
@@ -300,7 +302,7 @@ func (r *Reader) applyPacksToDocument(doc []byte, preferredPack string, e *event
 	return r.applyPacks(doc, preferredPack, e)
 }
 
-// parseRecord parses a document that is not a wrapper. Its members are in r.layer.
+// parseRecord parses a document that is not a wrapper. Its members are in r.members.
 func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
 	preferredPack, members := r.sender.Pack, &r.members
 	if r.isWindowsEvent && preferredPack == "" {
@@ -331,6 +333,7 @@ func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
 			}
 		}
 	} else if !r.packs.MatchedSpecificPack() {
+		// No pack knows the product, so keep all of the document's members as fields, except event.original.
 		overlay(e, members, 0, event.EventOriginal)
 	}
 	r.addEnvelope(e)
