@@ -38,7 +38,7 @@ type offsetTracker struct {
 // RecordTimestamp records the timestamp at of a line that arrived at now. assumed is the time zone that was assumed for
 // the timestamp, or nil if the timestamp named its own zone.
 func (s *Sender) RecordTimestamp(at, now time.Time, assumed *time.Location) {
-	c, skew := &s.clock, at.Sub(now)
+	c, skew := &s.clockOffset, at.Sub(now)
 	// hours stays 0 unless the skew is within offsetTolerance of a whole number of hours, and is less than 23 hours.
 	hours := 0
 	if skew.Abs() > time.Hour-offsetTolerance && skew.Abs() < 23*time.Hour {
@@ -68,7 +68,7 @@ func (s *Sender) RecordTimestamp(at, now time.Time, assumed *time.Location) {
 
 // ClockOffset returns the whole-hour offset of the sender's recent timestamps, or the zero value if there is none.
 func (s *Sender) ClockOffset(now time.Time) (o ClockOffset) {
-	c := &s.clock
+	c := &s.clockOffset
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.score.Load() < minOffsetScore || now.Sub(c.lastSeen) > offsetTTL {

@@ -37,14 +37,14 @@ type memberWalker struct {
 }
 
 func (w *memberWalker) object(o *fastjson.Object, depth int) {
-	at := len(w.path)
+	parentLen := len(w.path)
 	o.Visit(func(key []byte, v *fastjson.Value) {
-		if at > 0 {
+		if parentLen > 0 {
 			w.path = append(w.path, '.')
 		}
 		w.path = append(w.path, key...)
 		w.member(v, depth)
-		w.path = w.path[:at]
+		w.path = w.path[:parentLen]
 	})
 }
 

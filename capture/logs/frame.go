@@ -30,15 +30,15 @@ const (
 // Frames splits a stream into lines. It detects which of the two syslog framings is in use from the first bytes, and
 // again after an error.
 type Frames struct {
-	Framing Framing
-	r       *bufio.Reader
-	syslog  bool   // a NUL may end a message too
-	buf     []byte // a line that does not fit the reader's buffer
+	Framing        Framing
+	r              *bufio.Reader
+	nulEndsMessage bool   // a NUL may end a message too
+	buf            []byte // a line that does not fit the reader's buffer
 }
 
 // NewFrames reads from r.
 func NewFrames(r io.Reader, framing Framing) *Frames {
-	return &Frames{Framing: framing, syslog: framing == Unknown, r: bufio.NewReaderSize(r, 64<<10)}
+	return &Frames{Framing: framing, nulEndsMessage: framing == Unknown, r: bufio.NewReaderSize(r, 64<<10)}
 }
 
 // Buffered returns the number of buffered bytes. If it is 0, Next may block.
@@ -93,19 +93,19 @@ func (f *Frames) detectFraming() (Framing, error) {
 }
 
 func (f *Frames) readCounted() (line []byte, cut bool, err error) {
-	size, n := 0, 0
+	size, digits := 0, 0
 	for {
 		c, err := f.r.ReadByte()
 		if err != nil {
 			return nil, false, err
 		}
-		if c == ' ' && n > 0 {
+		if c == ' ' && digits > 0 {
 			break
 		}
-		if n == 0 && (c == '\n' || c == '\r' || c == 0) { // skip a line end that follows the previous frame
+		if digits == 0 && (c == '\n' || c == '\r' || c == 0) { // skip a line end that follows the previous frame
 			continue
 		}
-		if c < '0' || c > '9' || n == maxLengthDigits {
+		if c < '0' || c > '9' || digits == maxLengthDigits {
 			f.Framing = Unknown
 			_ = f.r.UnreadByte() // nothing was read since
 			line, _, err = f.readLine()
@@ -115,7 +115,7 @@ func (f *Frames) readCounted() (line []byte, cut bool, err error) {
 			return line, false, err
 		}
 		size = size*10 + int(c-'0')
-		n++
+		digits++
 	}
 	keep := min(size, FrameMax)
 	if cap(f.buf) < keep {
@@ -152,10 +152,10 @@ func (f *Frames) readLine() (line []byte, cut bool, err error) {
 	}
 	f.buf = f.buf[:0]
 	for {
-		remaining := FrameMax - len(f.buf)
-		if len(line) > remaining {
-			cut = cut || len(trimEnd(line)) > remaining
-			line = line[:remaining]
+		spaceLeft := FrameMax - len(f.buf)
+		if len(line) > spaceLeft {
+			cut = cut || len(trimEnd(line)) > spaceLeft
+			line = line[:spaceLeft]
 		}
 		f.buf = append(f.buf, line...)
 		if !errors.Is(err, bufio.ErrBufferFull) {
@@ -171,7 +171,7 @@ func (f *Frames) readLine() (line []byte, cut bool, err error) {
 
 // readSlice is like bufio.Reader.ReadSlice, but in syslog a message may end with a line feed or a NUL.
 func (f *Frames) readSlice() ([]byte, error) {
-	if !f.syslog {
+	if !f.nulEndsMessage {
 		return f.r.ReadSlice('\n')
 	}
 	searched := 0 // buffered bytes that are known to hold no terminator
@@ -200,8 +200,8 @@ func (f *Frames) readSlice() ([]byte, error) {
 func messageEnd(b []byte, from int) int {
 	// end is the result if no NUL ends the message, and limit bounds the search for a NUL.
 	end, limit := 0, len(b)
-	if feed := bytes.IndexByte(b[from:], '\n'); feed >= 0 {
-		end = from + feed + 1
+	if lineFeed := bytes.IndexByte(b[from:], '\n'); lineFeed >= 0 {
+		end = from + lineFeed + 1
 		limit = end
 		// If the next line has no priority, it may continue this message, as in a stack trace. Extend the search for a
 		// NUL up to the next line that has one.

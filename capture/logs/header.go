@@ -27,9 +27,9 @@ type Header struct {
 }
 
 const (
-	priorityDigits = 5
-	programMax     = 48
-	hostMax        = 255
+	maxPriorityDigits = 5
+	maxProgramBytes   = 48
+	maxHostBytes      = 255
 )
 
 // Read parses the header of a line: RFC 5424, RFC 3164, a vendor's variant, or none. If the line gives no year, it is
@@ -46,7 +46,7 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 	if dateEnd < 0 { // Cisco and Ruijie put a counter, and perhaps the host, before the date
 		// Skip up to two words that end in ": ", and look for the date after each.
 		for at, tries := 0, 0; tries < 2 && dateEnd < 0; tries++ {
-			n := bytes.Index(rest[at:min(len(rest), at+hostMax)], []byte(": "))
+			n := bytes.Index(rest[at:min(len(rest), at+maxHostBytes)], []byte(": "))
 			if n <= 0 || bytes.IndexByte(rest[at:at+n], ' ') >= 0 {
 				break
 			}
@@ -99,7 +99,7 @@ func (h *Header) parsePriority(b []byte) []byte {
 		i++
 	}
 	from := i
-	for i < len(b) && i-from < priorityDigits && b[i] >= '0' && b[i] <= '9' {
+	for i < len(b) && i-from < maxPriorityDigits && b[i] >= '0' && b[i] <= '9' {
 		n = n*10 + int(b[i]-'0')
 		i++
 	}
@@ -214,7 +214,7 @@ func (h *Header) parseDate(b []byte, now time.Time, zone *time.Location) int {
 // parseHost takes the next word as the host if it can be one, and returns the rest of b.
 func (h *Header) parseHost(b []byte) []byte {
 	n := bytes.IndexByte(b, ' ')
-	if n <= 0 || n > hostMax {
+	if n <= 0 || n > maxHostBytes {
 		return b
 	}
 	word := b[:n]
@@ -255,7 +255,7 @@ func skipVerbosePriority(b []byte) []byte {
 // parseProgram parses "name[123]: " or "name: " and returns the rest of b, or all of b if there is no such tag.
 func (h *Header) parseProgram(b []byte) []byte {
 	i := 0
-	for i < len(b) && i < programMax && isNameByte(b[i]) {
+	for i < len(b) && i < maxProgramBytes && isNameByte(b[i]) {
 		i++
 	}
 	if i == 0 || i == len(b) {

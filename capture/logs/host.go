@@ -68,21 +68,21 @@ func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
 	if word == nil || ciscoTagFollows {
 		return rest
 	}
-	isClassic, hasOffset := classifySyslogDate(date)
-	var next Header
-	next.parseProgram(rest)
-	hasProgramTag := next.Program != nil && !isLevel(next.Program)
+	isClassicDate, hasOffset := classifySyslogDate(date)
+	var programHeader Header
+	programHeader.parseProgram(rest)
+	hasProgramTag := programHeader.Program != nil && !isLevel(programHeader.Program)
 	afterWord := b[len(word):]
 	hasPriority := h.Priority >= 0
 	isHost := false
 	switch {
-	case (isClassic || hasOffset) && hasProgramTag && next.PID != nil && word[0] >= 'a':
+	case (isClassicDate || hasOffset) && hasProgramTag && programHeader.PID != nil && word[0] >= 'a':
 		// A syslog date together with a program tag that has a process ID is conclusive, unless the word begins with
 		// a capital or a digit.
 		isHost = true
 	case isLevel(word) || isProgramInternalName(word):
 		// The word is certainly not a host.
-	case isClassic:
+	case isClassicDate:
 		isHost = true
 	case hasPriority && !hasCommaBeforeFraction(date) && !bytes.HasPrefix(afterWord, []byte("   ")):
 		// A priority shows that the line is syslog. The exceptions are typical of applications: a comma before the
@@ -91,7 +91,7 @@ func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
 	case bytes.HasPrefix(afterWord, []byte("  ")):
 		// The word is padded to a column, as in SQL Server's log.
 		h.Doubtful = true
-	case hasProgramTag && (hasOffset || next.PID != nil || isSystemProgram(next.Program)):
+	case hasProgramTag && (hasOffset || programHeader.PID != nil || isSystemProgram(programHeader.Program)):
 		// A program tag needs one more sign of syslog: a zone offset, a process ID or a system program.
 		isHost = true
 	case hasProgramTag && bytes.ContainsAny(word, "0123456789"):
@@ -197,8 +197,8 @@ func isLevel(word []byte) bool {
 	return false
 }
 
-// maxLevelWordOffset is how many words after the time are searched for a level.
-const maxLevelWordOffset = 5
+// maxLevelSearchWords is how many words after the time are searched for a level.
+const maxLevelSearchWords = 5
 
 // levelIn finds the log level among the first words of b. Because "error" can also be an ordinary word, a level must
 // come first, or be in capitals, in brackets, or in Chinese.
@@ -206,12 +206,12 @@ func levelIn(b []byte) []byte {
 	const separators = " \t[]()<>|,;:\"【】：，"
 	const maxSearchedBytes = 160
 	b = b[:min(len(b), maxSearchedBytes)]
-	for n := 0; n < maxLevelWordOffset; {
+	for wordIndex := 0; wordIndex < maxLevelSearchWords; {
 		rest := bytes.TrimLeft(b, separators)
 		if len(rest) == 0 {
 			break
 		}
-		bracket := len(rest) < len(b) && b[len(b)-len(rest)-1] == '['
+		afterBracket := len(rest) < len(b) && b[len(b)-len(rest)-1] == '['
 		end := bytes.IndexAny(rest, separators)
 		if end < 0 {
 			end = len(rest)
@@ -223,13 +223,13 @@ func levelIn(b []byte) []byte {
 			word = word[dot+1:]
 		}
 		// A last byte outside a to z means that the word is in capitals or in Chinese.
-		if isLevel(word) && (n == 0 || bracket || !isLowerASCII(rest[end-1])) {
+		if isLevel(word) && (wordIndex == 0 || afterBracket || !isLowerASCII(rest[end-1])) {
 			return word
 		}
 		b = rest[end:]
 		// A dash between fields does not count as a word.
 		if word[0] != '-' {
-			n++
+			wordIndex++
 		}
 	}
 	return nil

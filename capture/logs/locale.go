@@ -23,7 +23,7 @@ func readChinese(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 	s := timeScanner{b: b}
 	var d date
 	s.skipChineseWeekday()
-	if !s.chineseDate(&d) {
+	if !s.readChineseDate(&d) {
 		return time.Time{}, false, 0
 	}
 	s.skipAny(",:")
@@ -37,7 +37,7 @@ func readChinese(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 	clockStart := s.at
 	if !s.readClock(&d) {
 		s.at = clockStart
-		if !s.chineseClock(&d) {
+		if !s.readChineseClock(&d) {
 			return time.Time{}, false, 0
 		}
 	}
@@ -108,10 +108,10 @@ func (s *timeScanner) skipWord(words ...string) int {
 // skipChineseWeekday skips "星期四 ", "周四 " and "四 ".
 func (s *timeScanner) skipChineseWeekday() {
 	before := s.at
-	named := s.skipWord("星期", "周") >= 0
+	hasWeekWord := s.skipWord("星期", "周") >= 0
 	hasDay := s.skipWord("一", "二", "三", "四", "五", "六", "日", "天") >= 0
 	// Without a word for "week", a space must follow, or the numeral could begin the name of a month.
-	if !hasDay || (!named && s.peek() != ' ') {
+	if !hasDay || (!hasWeekWord && s.peek() != ' ') {
 		s.at = before
 		return
 	}
@@ -119,8 +119,8 @@ func (s *timeScanner) skipChineseWeekday() {
 	s.skipSpaces()
 }
 
-// chineseMonth reads "11月" and "十一月".
-func (s *timeScanner) chineseMonth(d *date) bool {
+// readChineseMonth reads "11月" and "十一月".
+func (s *timeScanner) readChineseMonth(d *date) bool {
 	d.month = s.readNumber(2)
 	if d.month >= 0 {
 		s.skip(' ')
@@ -130,22 +130,22 @@ func (s *timeScanner) chineseMonth(d *date) bool {
 	return d.month > 0
 }
 
-// chineseDate reads a date that begins with its year, its month or its day.
-func (s *timeScanner) chineseDate(d *date) bool {
-	from := s.at
+// readChineseDate reads a date that begins with its year, its month or its day.
+func (s *timeScanner) readChineseDate(d *date) bool {
+	start := s.at
 	if y := s.readNumber(4); isSupportedYear(y) {
 		d.year = y
-		if s.numericMonthDay(d) {
+		if s.readNumericMonthDay(d) {
 			return true
 		}
-		s.at = from + 4
+		s.at = start + 4
 		s.skipSpaces()
 		s.skipWord("年")
 		s.skipSpaces()
-		from = s.at
+		start = s.at
 	}
-	s.at = from
-	if s.chineseMonth(d) {
+	s.at = start
+	if s.readChineseMonth(d) {
 		s.skipSpaces()
 		d.day = s.readNumber(2)
 		if bytes.HasPrefix(s.b[s.at:], []byte(" 日")) {
@@ -154,18 +154,18 @@ func (s *timeScanner) chineseDate(d *date) bool {
 		s.skipWord("日", "号")
 		return d.day > 0
 	}
-	s.at = from
+	s.at = start
 	d.day = s.readNumber(2)
 	// The remaining form is day, month and year, as in "12-十一月-2026".
-	if d.year != 0 || !s.skipAny("/- ") || !s.chineseMonth(d) || !s.skipAny("/- ") {
+	if d.year != 0 || !s.skipAny("/- ") || !s.readChineseMonth(d) || !s.skipAny("/- ") {
 		return false
 	}
 	d.year = s.readNumber(4)
 	return isSupportedYear(d.year)
 }
 
-// chineseClock reads "10时01分02秒" and "10：01：02".
-func (s *timeScanner) chineseClock(d *date) bool {
+// readChineseClock reads "10时01分02秒" and "10：01：02".
+func (s *timeScanner) readChineseClock(d *date) bool {
 	d.hour = s.readNumber(2)
 	if d.hour < 0 || s.skipWord("时", "点", "：") < 0 {
 		return false

@@ -36,8 +36,8 @@ func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location)
 		}
 		from := s.at
 		// No time begins here, so read one word of name bytes and Chinese characters. The word is limited to about the
-		// longest program name, programMax.
-		for s.at-from <= programMax && (isNameByte(s.peek()) || s.atChineseCharacter()) {
+		// longest program name, maxProgramBytes.
+		for s.at-from <= maxProgramBytes && (isNameByte(s.peek()) || s.atChineseCharacter()) {
 			s.at++
 			if b[s.at-1] > cjkPunctuationLeadByte { // a Chinese character has two more bytes
 				s.at += 2

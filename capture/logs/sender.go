@@ -23,9 +23,9 @@ type Sender struct {
 
 	Encoding string // as returned by ParseEncoding; "" = detect from the lines
 
-	clock offsetTracker
+	clockOffset offsetTracker
 
-	lines, bytes, shed, truncated, unmatched atomic.Uint64
+	lines, bytes, shed, truncated, unparsed atomic.Uint64
 
 	lastSent   atomic.Int64 // nanoseconds since 1970
 	lastLookup atomic.Int64 // when an input last looked the sender up in the table of senders
@@ -57,8 +57,8 @@ const (
 func (s *Sender) CountLine(size int, now int64) {
 	s.lines.Add(1)
 	s.bytes.Add(uint64(size))
-	if before := s.lastSent.Swap(now); before != 0 && now-before > s.longestGap.Load() {
-		s.longestGap.Store(now - before)
+	if previous := s.lastSent.Swap(now); previous != 0 && now-previous > s.longestGap.Load() {
+		s.longestGap.Store(now - previous)
 	}
 }
 
@@ -69,7 +69,7 @@ func (s *Sender) CountDropped(n uint64) { s.shed.Add(n) }
 func (s *Sender) Cut() { s.truncated.Add(1) }
 
 // CountUnparsed counts a line that matched no mapping pack.
-func (s *Sender) CountUnparsed() { s.unmatched.Add(1) }
+func (s *Sender) CountUnparsed() { s.unparsed.Add(1) }
 
 // Malformed counts input that could not be read, and keeps one sample an hour. kind names the fault, and is one of the
 // fixed strings that the transport uses.
@@ -119,7 +119,7 @@ func (s *Sender) Status() SenderStatus {
 		Bytes:  s.bytes.Load(),
 		Shed:   s.shed.Load(),
 		Cut:    s.truncated.Load(),
-		Unread: s.unmatched.Load(),
+		Unread: s.unparsed.Load(),
 	}
 	out.Clock = s.ClockOffset(time.Now())
 	if n := s.lastSent.Load(); n != 0 {
@@ -175,7 +175,7 @@ func (s *Sender) Evict() SenderStatus {
 		{&s.bytes, out.Bytes},
 		{&s.shed, out.Shed},
 		{&s.truncated, out.Cut},
-		{&s.unmatched, out.Unread},
+		{&s.unparsed, out.Unread},
 	} {
 		c.counter.Add(-c.reported) // unsigned negation wraps around, so this subtracts
 	}
@@ -206,13 +206,13 @@ func (s *SenderStatus) Add(status SenderStatus) {
 		s.Last = status.Last
 	}
 	for _, f := range status.Faults {
-		at := slices.IndexFunc(s.Faults, func(have Fault) bool { return have.Kind == f.Kind })
-		if at < 0 {
+		i := slices.IndexFunc(s.Faults, func(have Fault) bool { return have.Kind == f.Kind })
+		if i < 0 {
 			s.Faults = append(s.Faults, f)
 			continue
 		}
-		f.Count += s.Faults[at].Count
-		s.Faults[at] = f
+		f.Count += s.Faults[i].Count
+		s.Faults[i] = f
 	}
 }
 

@@ -31,8 +31,8 @@ func Serve(
 	handle func(ctx context.Context, conn net.Conn, from *Sender) error,
 ) error {
 	ctx, cancel := context.WithCancel(ctx)
-	var all sync.WaitGroup
-	defer all.Wait()
+	var handlers sync.WaitGroup
+	defer handlers.Wait()
 	defer cancel()
 	stopClosingListener := context.AfterFunc(ctx, func() { _ = l.Close() })
 	defer stopClosingListener()
@@ -56,7 +56,7 @@ func Serve(
 		}
 		addr := Peer(conn.RemoteAddr())
 		from := in.Sender(addr.String(), addr)
-		all.Go(func() {
+		handlers.Go(func() {
 			defer conn.Close()
 			stopClosingConn := context.AfterFunc(ctx, func() { _ = conn.Close() })
 			defer stopClosingConn()
@@ -81,7 +81,7 @@ func Secure(ctx context.Context, conn net.Conn, config *tls.Config, from *Sender
 
 // ServerTLS returns the TLS configuration that authenticates the site to senders. If clients names a file of PEM
 // certificates, senders must present a client certificate that verifies against one of them.
-func ServerTLS(in Intake, clients string) (*tls.Config, error) {
+func ServerTLS(in Intake, clientCAFile string) (*tls.Config, error) {
 	config, err := in.TLS()
 	if err != nil {
 		return nil, err
@@ -90,16 +90,16 @@ func ServerTLS(in Intake, clients string) (*tls.Config, error) {
 	// unread, which resets the connection and discards the lines that have not left it yet.
 	config = config.Clone()
 	config.SessionTicketsDisabled = true
-	if clients == "" {
+	if clientCAFile == "" {
 		return config, nil
 	}
-	text, err := os.ReadFile(clients)
+	text, err := os.ReadFile(clientCAFile)
 	if err != nil {
 		return nil, fmt.Errorf("read the senders' authority: %w", err)
 	}
 	config.ClientAuth, config.ClientCAs = tls.RequireAndVerifyClientCert, x509.NewCertPool()
 	if !config.ClientCAs.AppendCertsFromPEM(text) {
-		return nil, fmt.Errorf("%s holds no certificate in PEM form", clients)
+		return nil, fmt.Errorf("%s holds no certificate in PEM form", clientCAFile)
 	}
 	return config, nil
 }

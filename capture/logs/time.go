@@ -30,7 +30,7 @@ func isSupportedYear(year int) bool { return year >= 1970 && year <= 2262 }
 
 // readAfterYear parses the month, the day and the time of day that follow a leading year.
 func (s *timeScanner) readAfterYear(d *date) bool {
-	hasDate := s.numericMonthDay(d) || (s.skip(' ') && s.namedMonthDay(d))
+	hasDate := s.readNumericMonthDay(d) || (s.skip(' ') && s.readNamedMonthDay(d))
 	return hasDate && s.skipSeparator() && s.readClock(d)
 }
 
@@ -63,25 +63,25 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 		if hasWeekday && isASCIIDigit(s.peek()) && s.readOtherNumericTime(&d) { // "Thu, 12 Nov 2026 10:01:02"
 			return s.parseSuffix(&d, now, zone)
 		}
-		if !s.namedMonthDay(&d) {
+		if !s.readNamedMonthDay(&d) {
 			return time.Time{}, false, 0
 		}
 		s.skip(',')
-		before := s.at
+		savedOffset := s.at
 		s.skipSpaces()
 		if s.readYear(&d) {
 			s.skipSpaces()
 		} else {
-			s.at = before
+			s.at = savedOffset
 			s.skipSpaces()
 		}
 		if !s.readClock(&d) {
 			return time.Time{}, false, 0
 		}
 		if d.year == 0 { // the year may follow the time of day, as in asctime and H3C logs
-			before = s.at
+			savedOffset = s.at
 			if !s.skip(' ') || !s.readYear(&d) {
-				s.at = before
+				s.at = savedOffset
 			}
 		}
 	}
@@ -125,26 +125,26 @@ func (d *date) toTime(zone *time.Location, now time.Time) time.Time {
 
 // parseUnixTime reads 10 digits of seconds, perhaps with a fraction, 13 of milliseconds or 16 of microseconds.
 func parseUnixTime(b []byte) (time.Time, int) {
-	n, v := 0, int64(0)
-	for n < len(b) && n < 17 && b[n] >= '0' && b[n] <= '9' {
-		v = v*10 + int64(b[n]-'0')
-		n++
+	size, value := 0, int64(0)
+	for size < len(b) && size < 17 && b[size] >= '0' && b[size] <= '9' {
+		value = value*10 + int64(b[size]-'0')
+		size++
 	}
 	switch {
-	case n == 13:
-		return time.UnixMilli(v), n
-	case n == 16:
-		return time.UnixMicro(v), n
-	case n != 10:
+	case size == 13:
+		return time.UnixMilli(value), size
+	case size == 16:
+		return time.UnixMicro(value), size
+	case size != 10:
 		return time.Time{}, 0
 	}
 	nano := 0
-	if n < len(b) && b[n] == '.' {
-		s := timeScanner{b: b, at: n + 1}
+	if size < len(b) && b[size] == '.' {
+		s := timeScanner{b: b, at: size + 1}
 		nano = s.readFraction()
-		n = s.at
+		size = s.at
 	}
-	return time.Unix(v, int64(nano)), n
+	return time.Unix(value, int64(nano)), size
 }
 
 // timeScanner is a cursor over b; at is the current offset. Its parsing methods advance the cursor, store their results
@@ -187,8 +187,8 @@ func (s *timeScanner) readNumber(maxDigits int) int {
 	return n
 }
 
-// numericMonthDay reads "-12-07", "/12/07", ".12.07", " 12 07".
-func (s *timeScanner) numericMonthDay(d *date) bool {
+// readNumericMonthDay reads "-12-07", "/12/07", ".12.07", " 12 07".
+func (s *timeScanner) readNumericMonthDay(d *date) bool {
 	c := s.peek()
 	isPunctuation := c == '-' || c == '/' || c == '.'
 	// If the separator is a space, the month must have two digits, so its first digit is 0 or 1.
@@ -291,8 +291,8 @@ func (s *timeScanner) skipWeekday() {
 	}
 }
 
-// namedMonthDay reads "Dec  7" and "December 7".
-func (s *timeScanner) namedMonthDay(d *date) bool {
+// readNamedMonthDay reads "Dec  7" and "December 7".
+func (s *timeScanner) readNamedMonthDay(d *date) bool {
 	d.month = monthOf(s.b[s.at:])
 	if d.month == 0 {
 		return false
@@ -314,11 +314,11 @@ func monthOf(b []byte) int {
 		return 0
 	}
 	const names = "janfebmaraprmayjunjulaugsepoctnovdec"
-	x := b[0] | 0x20
-	y := b[1] | 0x20
-	z := b[2] | 0x20
+	first := b[0] | 0x20
+	second := b[1] | 0x20
+	third := b[2] | 0x20
 	for i := 0; i < len(names); i += 3 {
-		if names[i] == x && names[i+1] == y && names[i+2] == z {
+		if names[i] == first && names[i+1] == second && names[i+2] == third {
 			return i/3 + 1
 		}
 	}
@@ -328,37 +328,37 @@ func monthOf(b []byte) int {
 // readZone reads "Z", "+08:00", "+0800", "+08", " +0800", " UTC", " GMT+8" or " CST", and returns seconds east of
 // Greenwich. CST is taken as China Standard Time.
 func (s *timeScanner) readZone() (offset int, ok bool) {
-	before := s.at
-	spaced := s.skip(' ')
-	hourDigits := 2
+	start := s.at
+	afterSpace := s.skip(' ')
+	minHourDigits := 2
 	// Skip "GMT" or "UTC" before a sign. The hour may then have a single digit.
-	if spaced && s.at+4 < len(s.b) {
+	if afterSpace && s.at+4 < len(s.b) {
 		switch string(s.b[s.at : s.at+4]) {
 		case "GMT+", "GMT-", "UTC+", "UTC-":
 			s.at = s.at + 3
-			hourDigits = 1
+			minHourDigits = 1
 		}
 	}
 	switch c := s.peek(); {
-	case (c == 'Z' || c == 'z') && !spaced:
+	case (c == 'Z' || c == 'z') && !afterSpace:
 		s.at++
 		return 0, true
 	case c == '+' || c == '-':
 		s.at++
-		from := s.at
-		h := s.readNumber(2)
-		if s.at-from >= hourDigits && h <= 14 {
+		hoursStart := s.at
+		hours := s.readNumber(2)
+		if s.at-hoursStart >= minHourDigits && hours <= 14 {
 			s.skip(':')
-			m := max(s.readNumber(2), 0)
+			minutes := max(s.readNumber(2), 0)
 			s.skip('Z') // some senders write "+08:00Z"
-			offset = (h*60 + m) * 60
+			offset = (hours*60 + minutes) * 60
 			if c == '-' {
 				offset = -offset
 			}
-			return offset, m < 60
+			return offset, minutes < 60
 		}
 	// A word of exactly three letters may be the name of a zone.
-	case spaced && s.at+3 <= len(s.b) && (s.at+3 == len(s.b) || !isNameByte(s.b[s.at+3])):
+	case afterSpace && s.at+3 <= len(s.b) && (s.at+3 == len(s.b) || !isNameByte(s.b[s.at+3])):
 		word := string(s.b[s.at : s.at+3])
 		s.at += 3
 		switch word {
@@ -368,7 +368,7 @@ func (s *timeScanner) readZone() (offset int, ok bool) {
 			return chinatime.OffsetSeconds, true
 		}
 	}
-	s.at = before
+	s.at = start
 	return 0, false
 }
 
@@ -378,13 +378,13 @@ func fixedZone(offset int) *time.Location {
 		return time.UTC
 	}
 	if offset%3600 == 0 && offset <= 14*3600 && offset >= -14*3600 {
-		return zones[offset/3600+14]
+		return wholeHourZones[offset/3600+14]
 	}
 	return time.FixedZone("", offset)
 }
 
-// zones holds the whole-hour time zones from -14 to 14. It is read-only.
-var zones = func() (out [29]*time.Location) {
+// wholeHourZones holds the whole-hour time zones from -14 to 14. It is read-only.
+var wholeHourZones = func() (out [29]*time.Location) {
 	for i := range out {
 		out[i] = time.FixedZone("", (i-14)*3600)
 	}
