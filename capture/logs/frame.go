@@ -32,11 +32,11 @@ const (
 type Frames struct {
 	Framing        Framing
 	r              *bufio.Reader
-	nulEndsMessage bool   // a NUL may end a message too
+	nulEndsMessage bool   // a NUL may end a message too, as in syslog
 	buf            []byte // a line that does not fit the reader's buffer
 }
 
-// NewFrames reads from r.
+// NewFrames returns a Frames that reads from r. Syslog inputs pass Unknown, which also allows a NUL to end a message.
 func NewFrames(r io.Reader, framing Framing) *Frames {
 	return &Frames{Framing: framing, nulEndsMessage: framing == Unknown, r: bufio.NewReaderSize(r, 64<<10)}
 }
@@ -44,8 +44,8 @@ func NewFrames(r io.Reader, framing Framing) *Frames {
 // Buffered returns the number of buffered bytes. If it is 0, Next may block.
 func (f *Frames) Buffered() int { return f.r.Buffered() }
 
-// Next returns the next line without its terminator. The line is valid until the next call, and cut reports whether it
-// was truncated. With ErrFrame, line holds the skipped bytes and reading can continue.
+// Next returns the next line without its terminator, and skips empty lines. The line is valid until the next call, and
+// cut reports whether it was truncated. With ErrFrame, line holds the skipped bytes and reading can continue.
 func (f *Frames) Next() (line []byte, cut bool, err error) {
 	for {
 		if f.Framing == Unknown {
@@ -92,6 +92,8 @@ func (f *Frames) detectFraming() (Framing, error) {
 	}
 }
 
+// readCounted reads a frame that consists of a decimal length, a space, and that many bytes. If the length is invalid,
+// it returns the rest of the line with ErrFrame, and the framing is detected anew.
 func (f *Frames) readCounted() (line []byte, cut bool, err error) {
 	size, digits := 0, 0
 	for {
@@ -107,7 +109,7 @@ func (f *Frames) readCounted() (line []byte, cut bool, err error) {
 		}
 		if c < '0' || c > '9' || digits == maxLengthDigits {
 			f.Framing = Unknown
-			_ = f.r.UnreadByte() // nothing was read since
+			_ = f.r.UnreadByte() // cannot fail directly after ReadByte
 			line, _, err = f.readLine()
 			if err == nil {
 				err = ErrFrame
@@ -150,10 +152,12 @@ func (f *Frames) readLine() (line []byte, cut bool, err error) {
 	if err == nil {
 		return trimEnd(line), false, nil
 	}
+	// The line is longer than the reader's buffer, or the read failed. Collect up to FrameMax bytes of it in f.buf.
 	f.buf = f.buf[:0]
 	for {
 		spaceLeft := FrameMax - len(f.buf)
 		if len(line) > spaceLeft {
+			// The line does not count as truncated if only its terminator is lost.
 			cut = cut || len(trimEnd(line)) > spaceLeft
 			line = line[:spaceLeft]
 		}
@@ -189,7 +193,7 @@ func (f *Frames) readSlice() ([]byte, error) {
 			searched = len(b)
 			continue
 		}
-		_, _ = f.r.Discard(end) // they are buffered
+		_, _ = f.r.Discard(end) // cannot fail, because these bytes are buffered
 		return b[:end], err
 	}
 }
@@ -203,8 +207,9 @@ func messageEnd(b []byte, from int) int {
 	if lineFeed := bytes.IndexByte(b[from:], '\n'); lineFeed >= 0 {
 		end = from + lineFeed + 1
 		limit = end
-		// If the next line has no priority, it may continue this message, as in a stack trace. Extend the search for a
-		// NUL up to the next line that has one.
+		// A syslog message begins with a priority, such as <13>. If this message has one and the next line does not,
+		// that line may continue the message, as in a stack trace. Extend the search for a NUL up to the next line that
+		// has a priority.
 		if b[0] == '<' && end < len(b) && b[end] != '<' {
 			limit = len(b)
 			if next := bytes.Index(b[end:], []byte("\n<")); next >= 0 {

@@ -54,6 +54,7 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 			at += n + 2
 			dateEnd = h.parseDate(rest[at:], now, zone)
 			if dateEnd >= 0 {
+				// The word before the date is the host, unless it is the counter.
 				if !allDigits(word) {
 					h.Host = word
 				}
@@ -62,7 +63,9 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 		}
 	}
 	if dateEnd < 0 {
-		// The line has no syslog date. It may still be an application's line with a time near its beginning.
+		// The line has no syslog date. It may still be an application's line. parseInlineTime finds a time at its very
+		// beginning, such as one in brackets. parsePrefixedTime finds a time after a prefix, such as "WARN [main] ".
+		// Both set h.Inline if they succeed.
 		h.parseInlineTime(rest, now, zone)
 		if !h.Inline && h.Priority < 0 {
 			h.parsePrefixedTime(rest, now, zone)
@@ -74,6 +77,7 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 	date := rest[:dateEnd]
 	rest = skipVerbosePriority(bytes.TrimLeft(rest[dateEnd:], " "))
 	if h.Host == nil {
+		// In syslog, the word after the date is the host. In an application's line, it is part of the text.
 		rest = h.parseHostIfSyslog(date, rest)
 	}
 	h.Body = rest
@@ -88,7 +92,8 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 	}
 }
 
-// parsePriority parses a priority such as <13> and returns the rest of b.
+// parsePriority parses a priority such as <13> and returns the rest of b. A negative priority is skipped, but counts as
+// absent.
 func (h *Header) parsePriority(b []byte) []byte {
 	if len(b) < 3 || b[0] != '<' {
 		return b
@@ -152,7 +157,8 @@ func nilIfDash(b []byte) []byte {
 	return b
 }
 
-// structuredDataLen returns the length of structured data at the beginning of b, -1 when there is none.
+// structuredDataLen returns the length of the RFC 5424 structured data at the beginning of b, or -1 if there is none.
+// Structured data is either "-" or a run of elements in brackets. It must be followed by a space or the end of b.
 func structuredDataLen(b []byte) int {
 	if len(b) > 0 && b[0] == '-' && (len(b) == 1 || b[1] == ' ') {
 		return 1
@@ -182,8 +188,8 @@ func structuredDataLen(b []byte) int {
 	return i
 }
 
-// parseDate parses a date, optionally preceded by a Cisco or H3C marker. It returns the offset of its end, or -1 if
-// there is none.
+// parseDate parses a date, optionally preceded by one of the markers '*', '.' and '%' that Cisco and H3C devices write.
+// It returns the offset of the date's end, or -1 if there is no date.
 func (h *Header) parseDate(b []byte, now time.Time, zone *time.Location) int {
 	at := 0
 	const maxMarkerBytes = 2

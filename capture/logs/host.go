@@ -5,10 +5,11 @@ import (
 	"time"
 )
 
-// parseInlineTime parses a time that begins an application's line and is in brackets or quotes, or followed by a
-// separator. The time remains part of the message.
+// parseInlineTime parses a time at the start of an application's line. The time must be in brackets or quotes, or be
+// followed by a separator. It remains part of the message.
 func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
 	s := timeScanner{b: b}
+	// skipWord consumes the first of its arguments that matches, and returns -1 if none does.
 	bracketed := s.skipWord("[", "(", `"`, "【") >= 0
 	from := s.at
 	t, zoned, n := ReadTime(b[from:], now, zone)
@@ -27,7 +28,7 @@ func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
 		}
 	} else {
 		hasSeparator := s.skipWord(",", "\t", "，", "[", "【", "：") >= 0
-		if !hasSeparator && h.Priority < 0 { // "|" and ";" count as separators only in a line without a syslog priority
+		if !hasSeparator && h.Priority < 0 { // Priority is -1 for a line without a syslog priority; only there do "|" and ";" count as separators
 			hasSeparator = s.skipAny("|;")
 		}
 		if !hasSeparator {
@@ -56,7 +57,8 @@ func (h *Header) TakeHost() {
 
 // parseHostIfSyslog decides whether the first word of b, the text after a date, is a syslog host. If it is, the
 // function sets h.Host and returns the text after the word. Otherwise it returns b: the line comes from an application,
-// and the word is a level, a thread or the start of a sentence.
+// and the word is a level, a thread or the start of a sentence. If the evidence is inconclusive, the function also
+// returns b, and sets h.Doubtful.
 func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
 	// Older syslog daemons forward this notice without a host.
 	if bytes.HasPrefix(bytes.TrimPrefix(b, []byte("--- ")), []byte("last message repeated ")) {
@@ -69,6 +71,7 @@ func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
 		return rest
 	}
 	isClassicDate, hasOffset := classifySyslogDate(date)
+	// Check whether a program tag, such as "sshd[123]:", follows the word.
 	var programHeader Header
 	programHeader.parseProgram(rest)
 	hasProgramTag := programHeader.Program != nil && !isLevel(programHeader.Program)
@@ -122,6 +125,7 @@ func classifySyslogDate(date []byte) (classic, offset bool) {
 	if n > secondsEnd && date[dayEnd] == 'T' {
 		return false, bytes.ContainsAny(date[secondsEnd:], "+-")
 	}
+	// The date begins with a month name. It is in the classic form unless it has a comma.
 	if monthOf(date) != 0 {
 		return bytes.IndexByte(date, ',') < 0, false
 	}
@@ -168,7 +172,8 @@ func isProgramInternalName(word []byte) bool {
 		}
 	}
 	dot := bytes.LastIndexByte(word, '.')
-	// A class name looks like com.example.Main.
+	// A class name looks like com.example.Main: it does not begin with a capital or a digit, and its last part is
+	// capitalized.
 	if dot <= 0 || dot+2 >= len(word) {
 		return false
 	}

@@ -119,13 +119,14 @@ func (s *timeScanner) skipChineseWeekday() {
 	s.skipSpaces()
 }
 
-// readChineseMonth reads "11月" and "十一月".
+// readChineseMonth reads "11月" and "十一月". readNumber returns a negative value if there is no digit.
 func (s *timeScanner) readChineseMonth(d *date) bool {
 	d.month = s.readNumber(2)
 	if d.month >= 0 {
 		s.skip(' ')
 		return s.skipWord("月") == 0
 	}
+	// skipWord returns -1 if no name matches, which gives the invalid month 0.
 	d.month = 1 + s.skipWord("一月", "二月", "三月", "四月", "五月", "六月", "七月", "八月", "九月", "十月", "十一月", "十二月")
 	return d.month > 0
 }
@@ -138,6 +139,7 @@ func (s *timeScanner) readChineseDate(d *date) bool {
 		if s.readNumericMonthDay(d) {
 			return true
 		}
+		// The date is not all numeric. Go back to the end of the four-digit year, and skip the word for "year".
 		s.at = start + 4
 		s.skipSpaces()
 		s.skipWord("年")

@@ -31,10 +31,10 @@ type Sender struct {
 	lastLookup atomic.Int64 // when an input last looked the sender up in the table of senders
 	longestGap atomic.Int64 // longest pause between lines, halved every day
 
-	tag atomic.Uint64 // the input's tag for the next line; see SetTag
+	tag atomic.Uint64 // a number that the input attaches to the next line, to recognize its receipt; see SetTag
 
 	finite    atomic.Bool // it is expected to end, so silence is not reported
-	evicted   atomic.Bool // it was removed from the table of senders
+	evicted   atomic.Bool // it was removed from the node's table of senders
 	mu        sync.Mutex
 	malformed map[string]*Fault
 }
@@ -53,7 +53,7 @@ const (
 	maxFaultKinds = 16
 )
 
-// CountLine counts a received line.
+// CountLine counts a received line of size bytes. now is in nanoseconds since 1970.
 func (s *Sender) CountLine(size int, now int64) {
 	s.lines.Add(1)
 	s.bytes.Add(uint64(size))
@@ -62,7 +62,7 @@ func (s *Sender) CountLine(size int, now int64) {
 	}
 }
 
-// CountDropped counts lines that were dropped for lack of capacity.
+// CountDropped counts lines that were dropped (shed) for lack of capacity.
 func (s *Sender) CountDropped(n uint64) { s.shed.Add(n) }
 
 // Cut counts a line that was truncated because it was longer than FrameMax.
@@ -78,6 +78,7 @@ func (s *Sender) Malformed(kind string, sample []byte, now time.Time) {
 	defer s.mu.Unlock()
 	f := s.malformed[kind]
 	if f == nil {
+		// All further kinds share one entry.
 		if len(s.malformed) >= maxFaultKinds {
 			kind = "other"
 			f = s.malformed[kind]
@@ -97,13 +98,14 @@ func (s *Sender) Malformed(kind string, sample []byte, now time.Time) {
 	}
 }
 
-// SenderStatus is a snapshot of a sender's counters.
+// SenderStatus is a snapshot of a sender's counters. Last is the time of its last line. Clock describes a constant
+// error of whole hours in its timestamps, if one was detected.
 type SenderStatus struct {
 	Input, Kind, Name string
 	Lines, Bytes      uint64
 	Shed              uint64 // lines dropped for lack of capacity
-	Cut               uint64 // lines longer than FrameMax
-	Unread            uint64 // lines that matched no mapping pack
+	Cut               uint64 // lines truncated because they were longer than FrameMax
+	Unread            uint64 // unparsed lines, which matched no mapping pack
 	Last              time.Time
 	Faults            []Fault
 	Clock             ClockOffset
@@ -134,7 +136,8 @@ func (s *Sender) Status() SenderStatus {
 	return out
 }
 
-// A sender is silent when it has paused ten times as long as it ever did before, and at least a quarter of an hour.
+// A sender counts as silent once its current pause exceeds both minSilence and silenceFactor times its longest earlier
+// pause.
 const (
 	silenceFactor = 10
 	minSilence    = 15 * time.Minute
@@ -144,6 +147,7 @@ const (
 // it.
 func (s *Sender) Silent(now time.Time) (since time.Time, silent bool) {
 	last := s.lastSent.Load()
+	// The sender has no line on record, so measure from when an input last looked it up.
 	if last == 0 {
 		last = s.lastLookup.Load()
 	}
@@ -216,6 +220,6 @@ func (s *SenderStatus) Add(status SenderStatus) {
 	}
 }
 
-// DecayLongestGap halves the recorded longest pause, so that one long night does not count forever. It is called once a
-// day.
+// DecayLongestGap halves the recorded longest pause, so that a single long pause does not raise the threshold for
+// silence forever. It is called once a day.
 func (s *Sender) DecayLongestGap() { s.longestGap.Store(s.longestGap.Load() / 2) }

@@ -23,7 +23,8 @@ const (
 )
 
 // Serve calls handle for each connection in its own goroutine, until ctx ends or l fails. It then closes the
-// connections, which interrupts their reads, and waits for all handlers. LimitConnections limits the number of connections.
+// connections, which interrupts their reads, and waits for all handlers. in is the node's interface for log inputs. The
+// number of connections is limited by LimitConnections.
 func Serve(
 	ctx context.Context,
 	in Intake,
@@ -79,15 +80,16 @@ func Secure(ctx context.Context, conn net.Conn, config *tls.Config, from *Sender
 	return secured, nil
 }
 
-// ServerTLS returns the TLS configuration that authenticates the site to senders. If clients names a file of PEM
+// ServerTLS returns the TLS configuration that authenticates the site to senders. If clientCAFile names a file of PEM
 // certificates, senders must present a client certificate that verifies against one of them.
 func ServerTLS(in Intake, clientCAFile string) (*tls.Config, error) {
 	config, err := in.TLS()
 	if err != nil {
 		return nil, err
 	}
-	// TLS 1.3 sends session tickets after the handshake. A sender that never reads would close its socket with them
-	// unread, which resets the connection and discards the lines that have not left it yet.
+	// Disable session tickets. TLS 1.3 sends them after the handshake, and a sender that never reads would close its
+	// socket with them unread. That resets the connection, and discards the log lines that are still in the sender's
+	// socket buffer.
 	config = config.Clone()
 	config.SessionTicketsDisabled = true
 	if clientCAFile == "" {
@@ -104,7 +106,7 @@ func ServerTLS(in Intake, clientCAFile string) (*tls.Config, error) {
 	return config, nil
 }
 
-// Peer is the address of the other end, not valid for sockets that have none.
+// Peer returns the IP address in a TCP or UDP address. For any other kind of address it returns the zero Addr.
 func Peer(a net.Addr) netip.Addr {
 	switch a := a.(type) {
 	case *net.TCPAddr:

@@ -8,9 +8,12 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// ReadTime parses the time at the beginning of b, in any form found in log headers: RFC 3339 and its variants, "Dec 7
-// 10:13:06" with a year before, after or absent, Unix time, and the forms of Chinese locales. It returns the time,
-// whether it specifies its zone, and its length in bytes, which is 0 if there is none.
+// ReadTime parses the time at the beginning of b, in any form found in log headers. These are RFC 3339 and its
+// variants, Unix time, the forms of Chinese locales, and "Dec 7 10:13:06", whose year may come before or after the time
+// of day or be absent.
+//
+// zone applies if the text names no zone, and now is used to infer a missing year. zoned reports whether the text
+// determines its own zone. size is the length of the text in bytes, or 0 if b does not begin with a time.
 func ReadTime(b []byte, now time.Time, zone *time.Location) (at time.Time, zoned bool, size int) {
 	at, zoned, size = readEnglish(b, now, zone)
 	if size > 0 {
@@ -34,8 +37,12 @@ func (s *timeScanner) readAfterYear(d *date) bool {
 	return hasDate && s.skipSeparator() && s.readClock(d)
 }
 
-// readEnglish is like ReadTime, for the forms that have only digits and English names.
+// readEnglish is like ReadTime, for the forms that have only digits and English names. A text that begins with a digit
+// is a Unix time or a numeric date. Any other text begins with an optional weekday, normally followed by the name of a
+// month. In both cases, parseSuffix finally reads any AM or PM, zone and year after the time of day, and builds the
+// result.
 func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zoned bool, size int) {
+	// No supported form is shorter than eight bytes.
 	if len(b) < 8 {
 		return time.Time{}, false, 0
 	}
@@ -46,7 +53,8 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 			return t, true, n
 		}
 		d.year = s.readNumber(4)
-		// A first number of exactly four digits is the year. For any other, start again with the other numeric forms.
+		// A first number of exactly four digits is the year. Otherwise, rewind and try the numeric forms that begin
+		// with the day, have no separators, or have a two-digit year.
 		startsWithYear := s.at >= 4 && !isASCIIDigit(s.peek())
 		if !startsWithYear {
 			s.at = 0
@@ -69,6 +77,7 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 		s.skip(',')
 		savedOffset := s.at
 		s.skipSpaces()
+		// The year may precede the time of day, as in "Dec 7, 2026 10:13:06".
 		if s.readYear(&d) {
 			s.skipSpaces()
 		} else {
@@ -123,7 +132,8 @@ func (d *date) toTime(zone *time.Location, now time.Time) time.Time {
 	return inYear(year)
 }
 
-// parseUnixTime reads 10 digits of seconds, perhaps with a fraction, 13 of milliseconds or 16 of microseconds.
+// parseUnixTime parses a Unix time of 10 digits (seconds, with an optional fraction), 13 digits (milliseconds) or 16
+// digits (microseconds). It also returns the number of bytes read, which is 0 if b does not begin with such a time.
 func parseUnixTime(b []byte) (time.Time, int) {
 	size, value := 0, int64(0)
 	for size < len(b) && size < 17 && b[size] >= '0' && b[size] <= '9' {
@@ -280,7 +290,7 @@ func (s *timeScanner) skipWeekday() {
 		}
 	}
 	end := 3
-	// A weekday's full name ends in "day". Two more bytes must follow it, because they are read below.
+	// A weekday's full name ends in "day". The check below reads the two bytes after the name, so they must exist.
 	if i := bytes.Index(s.b[:min(len(s.b), len("Wednesday"))], []byte("day")); i >= 3 && i+5 <= len(s.b) {
 		end = i + 3
 	}
@@ -347,6 +357,7 @@ func (s *timeScanner) readZone() (offset int, ok bool) {
 		s.at++
 		hoursStart := s.at
 		hours := s.readNumber(2)
+		// No zone is more than 14 hours from UTC. The minutes are optional.
 		if s.at-hoursStart >= minHourDigits && hours <= 14 {
 			s.skip(':')
 			minutes := max(s.readNumber(2), 0)
@@ -357,7 +368,8 @@ func (s *timeScanner) readZone() (offset int, ok bool) {
 			}
 			return offset, minutes < 60
 		}
-	// A word of exactly three letters may be the name of a zone.
+	// A separate word of exactly three bytes may be the name of a zone. An unknown word falls through to the failure
+	// below.
 	case afterSpace && s.at+3 <= len(s.b) && (s.at+3 == len(s.b) || !isNameByte(s.b[s.at+3])):
 		word := string(s.b[s.at : s.at+3])
 		s.at += 3
@@ -372,7 +384,8 @@ func (s *timeScanner) readZone() (offset int, ok bool) {
 	return 0, false
 }
 
-// fixedZone returns the zone of an offset; those of whole hours are made once.
+// fixedZone returns the zone with an offset in seconds east of UTC. It takes whole-hour zones from a table, to avoid an
+// allocation.
 func fixedZone(offset int) *time.Location {
 	if offset == 0 {
 		return time.UTC
@@ -383,7 +396,7 @@ func fixedZone(offset int) *time.Location {
 	return time.FixedZone("", offset)
 }
 
-// wholeHourZones holds the whole-hour time zones from -14 to 14. It is read-only.
+// wholeHourZones holds the zones from UTC-14 to UTC+14, so the index is the offset in hours plus 14. It is read-only.
 var wholeHourZones = func() (out [29]*time.Location) {
 	for i := range out {
 		out[i] = time.FixedZone("", (i-14)*3600)
@@ -398,8 +411,8 @@ func China() *time.Location { return fixedZone(chinatime.OffsetSeconds) }
 // in the future would close the windows of other events too early.
 const maxClockAhead = time.Minute
 
-// Plausible reports whether at is an acceptable event time: after oldest, where retention begins, and less than a
-// minute after now.
+// Plausible reports whether at is an acceptable event time. It must be representable as positive Unix nanoseconds,
+// later than oldest (the start of the retention period), and less than maxClockAhead after now.
 func Plausible(at time.Time, oldest, now time.Time) bool {
 	return at.Unix() > 0 && at.Unix() < math.MaxInt64/int64(time.Second) && at.After(oldest) &&
 		at.Before(now.Add(maxClockAhead))
