@@ -38,14 +38,14 @@ func notEmpty(s string) string {
 	return ""
 }
 
-func oneOf(words ...string) func(string) string {
+func oneOf(allowed ...string) func(string) string {
 	return func(s string) string {
-		for _, w := range words {
+		for _, w := range allowed {
 			if s == w {
 				return ""
 			}
 		}
-		return "is not one of " + strings.Join(words, ", ")
+		return "is not one of " + strings.Join(allowed, ", ")
 	}
 }
 
@@ -97,31 +97,31 @@ func (c *Config) options() ([]kgo.Opt, error) {
 	if c.Start == "end" {
 		start = kgo.NewOffset().AtEnd()
 	}
-	out := []kgo.Opt{
+	opts := []kgo.Opt{
 		kgo.SeedBrokers(c.Brokers...), kgo.ConsumeTopics(c.Topics...), kgo.ConsumerGroup(c.Group),
 		// If the committed offset has expired, reading restarts at the oldest remaining record.
 		kgo.ConsumeStartOffset(start), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(), kgo.FetchMaxBytes(fetchBytes), kgo.ClientID("fengsui"),
 	}
 	if c.TLS {
-		out = append(out, kgo.DialTLSConfig(&tls.Config{MinVersion: tls.VersionTLS12}))
+		opts = append(opts, kgo.DialTLSConfig(&tls.Config{MinVersion: tls.VersionTLS12}))
 	}
 	if c.User == "" {
-		return out, nil
+		return opts, nil
 	}
 	text, err := os.ReadFile(c.Password)
 	if err != nil {
 		return nil, fmt.Errorf("read the password for Kafka: %w", err)
 	}
 	password := strings.TrimSpace(string(text))
-	var login sasl.Mechanism
+	var mechanism sasl.Mechanism
 	switch c.Login {
 	case "plain":
-		login = plain.Auth{User: c.User, Pass: password}.AsMechanism()
+		mechanism = plain.Auth{User: c.User, Pass: password}.AsMechanism()
 	case "scram-sha-256":
-		login = scram.Auth{User: c.User, Pass: password}.AsSha256Mechanism()
+		mechanism = scram.Auth{User: c.User, Pass: password}.AsSha256Mechanism()
 	default:
-		login = scram.Auth{User: c.User, Pass: password}.AsSha512Mechanism()
+		mechanism = scram.Auth{User: c.User, Pass: password}.AsSha512Mechanism()
 	}
-	return append(out, kgo.SASL(login)), nil
+	return append(opts, kgo.SASL(mechanism)), nil
 }
