@@ -14,7 +14,7 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Config is an input that reads Kafka topics.
+// Config configures a log input that reads Kafka topics.
 type Config struct {
 	Brokers  []string // host:port of some of the cluster's servers
 	Topics   []string
@@ -23,7 +23,7 @@ type Config struct {
 	TLS      bool
 	User     string // SASL user; empty means no authentication
 	Password string // path of the file with the user's password
-	Login    string // SASL mechanism: plain, scram-sha-256 or scram-sha-512
+	Login    string // plain, scram-sha-256 or scram-sha-512
 }
 
 // New returns a Config with the default settings.
@@ -49,7 +49,7 @@ func oneOf(allowed ...string) func(string) string {
 	}
 }
 
-// Settings implements logs.Input.
+// Settings implements logs.Input. It lists the configuration keys, each with the field that receives its value (To).
 func (c *Config) Settings() []logs.Setting {
 	return []logs.Setting{
 		{Name: "brokers", Doc: "some of the cluster's servers, host:port", To: &c.Brokers, Check: logs.CheckReach},
