@@ -80,20 +80,20 @@ func encodingOf(head []byte) Form {
 		printable := low >= ' ' && low < 0x7f
 		return high == 0 && (printable || low == '\r' || low == '\n')
 	}
-	little, big := 0, 0
+	littleEndianPairs, bigEndianPairs := 0, 0
 	for b := head; len(b) >= 4; b = b[2:] {
 		if isASCIIUnit(b[0], b[1]) && isASCIIUnit(b[2], b[3]) {
-			little++
+			littleEndianPairs++
 		}
 		if isASCIIUnit(b[1], b[0]) && isASCIIUnit(b[3], b[2]) {
-			big++
+			bigEndianPairs++
 		}
 	}
 	// UTF-16 requires more than one such pair per 64 bytes.
-	if max(little, big)*64 <= len(bytes.TrimRight(head, "\x00")) {
+	if max(littleEndianPairs, bigEndianPairs)*64 <= len(bytes.TrimRight(head, "\x00")) {
 		return Form{}
 	}
-	return Form{isUTF16: true, bigEndian: big > little}
+	return Form{isUTF16: true, bigEndian: bigEndianPairs > littleEndianPairs}
 }
 
 // isBinary reports whether text is binary data: it has many control characters, or short fields between NUL bytes, as
@@ -161,15 +161,15 @@ func (f Form) decode(dst, b []byte) []byte {
 
 // newTextReader is the streaming form of decode. It also drops the byte order mark.
 func (f Form) newTextReader(r io.Reader) io.Reader {
-	var plain transform.Transformer = transform.Nop
+	var fallback transform.Transformer = transform.Nop
 	if f.isUTF16 {
 		order := unicode.LittleEndian
 		if f.bigEndian {
 			order = unicode.BigEndian
 		}
-		plain = unicode.UTF16(order, unicode.IgnoreBOM).NewDecoder()
+		fallback = unicode.UTF16(order, unicode.IgnoreBOM).NewDecoder()
 	}
-	return transform.NewReader(r, unicode.BOMOverride(plain))
+	return transform.NewReader(r, unicode.BOMOverride(fallback))
 }
 
 // Align rounds an offset up to a code unit boundary.

@@ -84,7 +84,7 @@ func TestEveryEncodingGivesTheSameRecords(t *testing.T) {
 			"</Event>" + one: {"<Event>" + long[:93] + "…", one},
 		"<Event xmlns='x'><Sys\n" + one: {"<Event xmlns='x'><Sys ", one},
 	} {
-		files := []string{text, bom + text, hole + text}
+		files := []string{text, utf8BOM + text, hole + text}
 		for _, order := range []unicode.Endianness{unicode.LittleEndian, unicode.BigEndian} {
 			for _, mark := range []unicode.BOMPolicy{unicode.UseBOM, unicode.IgnoreBOM} {
 				wide, _ := unicode.UTF16(order, mark).NewEncoder().String(text)

@@ -82,18 +82,18 @@ func wrapMemberError(member string, err error) error {
 
 // detectForm skips leading NUL bytes and detects the Form of the remaining data.
 func detectForm(src io.Reader) (io.Reader, Form, error) {
-	b := bufio.NewReaderSize(src, readBytes)
+	buffered := bufio.NewReaderSize(src, readBytes)
 	for {
-		head, err := b.Peek(HeadBytes)
+		head, err := buffered.Peek(HeadBytes)
 		if err != nil && !errors.Is(err, io.EOF) {
 			return nil, Form{}, err
 		}
 		if n := LeadingNULs(head); n > 0 {
-			_, _ = b.Discard(n) // cannot fail, as the bytes are buffered
+			_, _ = buffered.Discard(n) // cannot fail, as the bytes are buffered
 			continue
 		}
 		form, err := Detect(head)
-		return b, form, err
+		return buffered, form, err
 	}
 }
 
@@ -141,12 +141,12 @@ func Unpack(r io.Reader) (io.Reader, error) {
 }
 
 type unpacker struct {
-	archive  *Archive
-	src      io.Reader
-	isEVTX   bool
-	inNULRun bool
-	buf, out []byte
-	err      error
+	archive      *Archive
+	src          io.Reader
+	isEVTX       bool
+	inNULRun     bool
+	buf, pending []byte
+	err          error
 }
 
 func (u *unpacker) openNext() error {
@@ -168,12 +168,12 @@ func (u *unpacker) openNext() error {
 
 // Read implements io.Reader.
 func (u *unpacker) Read(p []byte) (int, error) {
-	for len(u.out) == 0 {
+	for len(u.pending) == 0 {
 		if u.err != nil {
 			return 0, u.err
 		}
 		n, err := u.src.Read(u.buf)
-		u.out = u.buf[:n]
+		u.pending = u.buf[:n]
 		if !u.isEVTX {
 			u.replaceNULRuns()
 		}
@@ -182,22 +182,22 @@ func (u *unpacker) Read(p []byte) (int, error) {
 			wasEVTX := u.isEVTX
 			u.err = u.openNext()
 			if u.err == nil && !wasEVTX {
-				u.out = append(u.out, '\n')
+				u.pending = append(u.pending, '\n')
 			}
 		}
 	}
-	n := copy(p, u.out)
-	u.out = u.out[n:]
+	n := copy(p, u.pending)
+	u.pending = u.pending[n:]
 	return n, nil
 }
 
 func (u *unpacker) replaceNULRuns() {
-	if bytes.IndexByte(u.out, 0) < 0 {
-		u.inNULRun = u.inNULRun && len(u.out) == 0
+	if bytes.IndexByte(u.pending, 0) < 0 {
+		u.inNULRun = u.inNULRun && len(u.pending) == 0
 		return
 	}
-	cleaned := u.out[:0]
-	for _, c := range u.out {
+	cleaned := u.pending[:0]
+	for _, c := range u.pending {
 		if c != 0 {
 			cleaned = append(cleaned, c)
 		} else if !u.inNULRun {
@@ -205,5 +205,5 @@ func (u *unpacker) replaceNULRuns() {
 		}
 		u.inNULRun = c == 0
 	}
-	u.out = cleaned
+	u.pending = cleaned
 }

@@ -24,13 +24,13 @@ type Splitter struct {
 	// Skip is set while the rest of a truncated record is being dropped. It is part of the read position.
 	Skip bool
 
-	text, line []byte
+	decodeBuf, oneLineBuf []byte
 }
 
 const (
-	bom      = "\xef\xbb\xbf"
-	eventEnd = "</Event>"
-	tagMax   = 1024
+	utf8BOM       = "\xef\xbb\xbf"
+	eventEnd      = "</Event>"
+	maxWrapperLen = 1024
 )
 
 // Split returns the number of bytes of data that it consumed, the record in them, if any, and whether the record was
@@ -78,12 +78,12 @@ func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut boo
 	}
 	record = data[:n]
 	if s.Form.isUTF16 || isEvent {
-		s.text = s.Form.decode(s.text[:0], record)
-		record = s.text
+		s.decodeBuf = s.Form.decode(s.decodeBuf[:0], record)
+		record = s.decodeBuf
 	}
 	if isEvent {
-		s.line = appendAsOneLine(s.line[:0], record)
-		record = s.line
+		s.oneLineBuf = appendAsOneLine(s.oneLineBuf[:0], record)
+		record = s.oneLineBuf
 	}
 	s.Skip = !complete
 	if s.Skip && isEvent {
@@ -109,8 +109,8 @@ func truncateRecord(record []byte, maxLen int) ([]byte, bool) {
 
 // separatorLen returns the length of the record separators at the start of data.
 func (s *Splitter) separatorLen(data []byte) (n int) {
-	if !s.Form.isUTF16 && bytes.HasPrefix(data, []byte(bom)) {
-		return len(bom)
+	if !s.Form.isUTF16 && bytes.HasPrefix(data, []byte(utf8BOM)) {
+		return len(utf8BOM)
 	}
 	for ; n < len(data); n += s.Form.unitSize() {
 		c := s.Form.codeUnitAt(data, n)
@@ -153,25 +153,25 @@ func (s *Splitter) lineEnd(data []byte) (int, bool) {
 
 // multilineEnd returns the length of the multi-line record whose first line has n bytes, and whether the record is
 // complete.
-func (s *Splitter) multilineEnd(data []byte, n, maxLen int, atEOF bool) (int, bool) {
+func (s *Splitter) multilineEnd(data []byte, n, maxRawLen int, atEOF bool) (int, bool) {
 	for n < len(data) {
 		// The record ends when it has become too long, or at a NUL.
-		if n > maxLen || s.Form.codeUnitAt(data, n) == 0 {
+		if n > maxRawLen || s.Form.codeUnitAt(data, n) == 0 {
 			return n, true
 		}
-		next, complete := s.lineEnd(data[n:])
+		nextLineLen, complete := s.lineEnd(data[n:])
 		if !complete && !atEOF {
 			// The next line is unfinished, so it may still belong to this record. Wait for it, unless the writer has
 			// paused or the line is already too long.
-			return n, s.Quiet || next > maxLen
+			return n, s.Quiet || nextLineLen > maxRawLen
 		}
-		s.text = s.Form.decode(s.text[:0], data[n:n+next])
-		if s.First.Match(s.text) {
+		s.decodeBuf = s.Form.decode(s.decodeBuf[:0], data[n:n+nextLineLen])
+		if s.First.Match(s.decodeBuf) {
 			return n, true
 		}
-		n += next
+		n += nextLineLen
 	}
-	return n, s.Quiet || n > maxLen
+	return n, s.Quiet || n > maxRawLen
 }
 
 // skipRest returns the number of bytes to drop from the rest of a truncated record. It clears Skip when it reaches the
@@ -236,7 +236,7 @@ func (s *Splitter) wrapperLen(data []byte) int {
 	if !s.hasPrefix(data, "<") || s.startsWithTag(data, "<Event") {
 		return 0
 	}
-	data = data[:min(len(data), tagMax*unitSize)]
+	data = data[:min(len(data), maxWrapperLen*unitSize)]
 	if s.hasPrefix(data, "<!--") {
 		if at := s.index(data, "-->"); at >= 0 {
 			return at + len("-->")*unitSize
