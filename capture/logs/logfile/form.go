@@ -43,6 +43,8 @@ var (
 		{"\x0a\x0d\x0d\x0a", "a packet capture"},
 		{"\xff\xfe\x00\x00", "in UTF-32; save it as UTF-8"},
 	}
+	// windowsXML matches text that begins with an <Event> or <Events> element, which may follow an XML declaration,
+	// comments and one enclosing element. It also matches an XML declaration with nothing after it.
 	windowsXML = regexp.MustCompile(`^[\s\x00\x{feff}]*(?:<\?xml[^>]*>\s*$|(?:<\?xml[^>]*>\s*|<!--(?s:.*?)-->\s*)*(?:<\w+>\s*)?<Events?[\s>/])`)
 )
 
@@ -66,6 +68,7 @@ func Detect(head []byte) (Form, error) {
 		return Form{}, fmt.Errorf("%w: it holds binary data", ErrUnreadable)
 	}
 	f.xml = windowsXML.Match(text)
+	// If the head has no line feed, apart from leading ones, assume that carriage returns end its lines.
 	f.bareCR = bytes.IndexByte(bytes.TrimLeft(text, "\n"), '\n') < 0
 	return f, nil
 }
@@ -169,6 +172,7 @@ func (f Form) newTextReader(r io.Reader) io.Reader {
 		}
 		fallback = unicode.UTF16(order, unicode.IgnoreBOM).NewDecoder()
 	}
+	// A byte order mark selects the decoder. Without one, fallback is used.
 	return transform.NewReader(r, unicode.BOMOverride(fallback))
 }
 

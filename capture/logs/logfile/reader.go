@@ -43,8 +43,9 @@ func NewReader(r io.Reader) (*Reader, error) {
 	return out, nil
 }
 
-// openNext advances to the next archive member that is text. It skips other members, and reports the first of them at
-// the end.
+// openNext advances to the next archive member that is text. A plain file counts as an archive with one member. Members
+// that are not text are skipped. At the end of the archive, openNext returns the error of the first skipped member
+// instead of io.EOF.
 func (r *Reader) openNext() error {
 	for {
 		name, src, err := r.archive.Next()
@@ -80,7 +81,8 @@ func wrapMemberError(member string, err error) error {
 	return fmt.Errorf("%s: %w", member, err)
 }
 
-// detectForm skips leading NUL bytes and detects the Form of the remaining data.
+// detectForm skips leading NUL bytes and detects the Form (encoding and line ends) of the remaining data. It also
+// returns a reader for that data.
 func detectForm(src io.Reader) (io.Reader, Form, error) {
 	buffered := bufio.NewReaderSize(src, readBytes)
 	for {
@@ -117,6 +119,7 @@ func (r *Reader) Next() ([]byte, error) {
 		case r.readErr != nil:
 			return nil, wrapMemberError(r.name, r.readErr)
 		default:
+			// The splitter needs more data. Move the unconsumed bytes to the front of the buffer, and read after them.
 			r.buf = slices.Grow(append(r.buf[:0], r.buf[r.offset:]...), readBytes)
 			r.offset = 0
 			n, r.readErr = r.src.Read(r.buf[len(r.buf):cap(r.buf)])
@@ -129,8 +132,8 @@ func (r *Reader) Next() ([]byte, error) {
 func (r *Reader) Cut() bool { return r.truncated }
 
 // Unpack returns the text of r as one decompressed stream, without a byte order mark and with UTF-16 converted to
-// UTF-8. A line feed replaces each run of NUL bytes and separates the files of an archive. An EVTX file is only
-// decompressed.
+// UTF-8. A line feed replaces each run of NUL bytes and separates the files of an archive. An EVTX file, the binary
+// Windows event log, is only decompressed.
 func Unpack(r io.Reader) (io.Reader, error) {
 	u := &unpacker{archive: NewArchive(r), buf: make([]byte, readBytes)}
 	u.err = u.openNext()
@@ -140,6 +143,8 @@ func Unpack(r io.Reader) (io.Reader, error) {
 	return u, nil
 }
 
+// unpacker is the reader that Unpack returns. pending is the part of the last read into buf that has not been returned
+// yet. inNULRun is set if the last byte read was a NUL.
 type unpacker struct {
 	archive      *Archive
 	src          io.Reader
@@ -193,6 +198,7 @@ func (u *unpacker) Read(p []byte) (int, error) {
 
 func (u *unpacker) replaceNULRuns() {
 	if bytes.IndexByte(u.pending, 0) < 0 {
+		// Any byte other than NUL ends a run, but an empty read does not.
 		u.inNULRun = u.inNULRun && len(u.pending) == 0
 		return
 	}

@@ -38,6 +38,8 @@ const (
 // will follow.
 func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut bool) {
 	unitSize := s.Form.unitSize()
+	// unitSize is the size of a code unit: two bytes in UTF-16, and otherwise one. Drop a partial unit at the end of
+	// the file.
 	if len(data) < unitSize && atEOF {
 		return len(data), nil, false
 	}
@@ -49,6 +51,7 @@ func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut boo
 	if s.Skip {
 		return s.skipRest(data, atEOF), nil, false
 	}
+	// Separators and XML wrappers before a record are consumed on their own, without a record.
 	n = s.separatorLen(data)
 	if n > 0 {
 		return n, nil, false
@@ -87,7 +90,7 @@ func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut boo
 	}
 	s.Skip = !complete
 	if s.Skip && isEvent {
-		n -= len(eventEnd) * unitSize // the data may end inside the end tag
+		n -= len(eventEnd) * unitSize // leave these bytes for skipRest: the end tag may begin in them
 	}
 	record, cut = truncateRecord(bytes.TrimRight(record, "\r\n\x00"), maxLen)
 	return n, record, cut || s.Skip
@@ -99,6 +102,7 @@ func truncateRecord(record []byte, maxLen int) ([]byte, bool) {
 	if len(record) <= maxLen {
 		return record, false
 	}
+	// Look for a character boundary in the last few bytes. If the record is not valid UTF-8, cut it at maxLen.
 	for n := maxLen; n > max(0, maxLen-utf8.UTFMax); n-- {
 		if utf8.RuneStart(record[n]) && utf8.Valid(record[:n]) {
 			return record[:n], true
@@ -152,7 +156,7 @@ func (s *Splitter) lineEnd(data []byte) (int, bool) {
 }
 
 // multilineEnd returns the length of the multi-line record whose first line has n bytes, and whether the record is
-// complete.
+// complete. maxRawLen is the maximum length of a record in bytes of the file, before decoding.
 func (s *Splitter) multilineEnd(data []byte, n, maxRawLen int, atEOF bool) (int, bool) {
 	for n < len(data) {
 		// The record ends when it has become too long, or at a NUL.
@@ -229,8 +233,9 @@ func (s *Splitter) startsWithTag(data []byte, tag string) bool {
 
 var rootTag = regexp.MustCompile(`^<(?:\?xml[^>]*|/?Events\b[^>]*|/?\w+)>$`)
 
-// wrapperLen returns the length of the XML declaration, comment or root tag at the start of data. wevtutil lets the
-// user choose the root's name.
+// wrapperLen returns the length of the wrapper at the start of data, or 0 if there is none. A wrapper is markup around
+// the events: an XML declaration, a comment, or a start or end tag of the root element. Any plain tag name is accepted
+// for the root, because the Windows tool wevtutil lets the user choose it.
 func (s *Splitter) wrapperLen(data []byte) int {
 	unitSize := s.Form.unitSize()
 	if !s.hasPrefix(data, "<") || s.startsWithTag(data, "<Event") {
@@ -251,7 +256,7 @@ func (s *Splitter) wrapperLen(data []byte) int {
 }
 
 // elementEnd returns the length of the Event element at the start of data, and whether it is complete. An event without
-// an end tag ends where the next one begins.
+// an end tag ends where the next one begins, which is recognised by "<Event xmlns".
 func (s *Splitter) elementEnd(data []byte) (int, bool) {
 	unitSize := s.Form.unitSize()
 	for at := unitSize; ; at += unitSize {
@@ -269,8 +274,8 @@ func (s *Splitter) elementEnd(data []byte) (int, bool) {
 	}
 }
 
-// appendAsOneLine appends XML text to dst without the indentation between tags, and with the line ends in values
-// written as character references.
+// appendAsOneLine appends XML text to dst as a single line. It drops NUL bytes and the indentation between tags. A line
+// end becomes a space inside a tag, and a character reference elsewhere.
 func appendAsOneLine(dst, text []byte) []byte {
 	inTag := false
 	for i := 0; i < len(text); i++ {
