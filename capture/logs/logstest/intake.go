@@ -162,7 +162,7 @@ func (in *Intake) update(f func()) {
 }
 
 // Open implements logs.Intake.
-func (in *Intake) Open(whenFull logs.Full) logs.Out { return &out{in: in, whenFull: whenFull} }
+func (in *Intake) Open(whenFull logs.Full) logs.Out { return &output{in: in, whenFull: whenFull} }
 
 // Sender implements logs.Intake.
 func (in *Intake) Sender(name string, addr netip.Addr) *logs.Sender {
@@ -194,13 +194,13 @@ func (in *Intake) TLS() (*tls.Config, error) { return in.Secured, nil }
 // Log implements logs.Intake.
 func (in *Intake) Log() *slog.Logger { return slog.New(slog.NewTextHandler(in.t.Output(), nil)) }
 
-type out struct {
+type output struct {
 	in          *Intake
 	whenFull    logs.Full
 	uncommitted int
 }
 
-func (o *out) add(from *logs.Sender, text string) error {
+func (o *output) add(from *logs.Sender, text string) error {
 	o.in.mu.Lock()
 	full := o.in.full
 	o.in.mu.Unlock()
@@ -214,10 +214,10 @@ func (o *out) add(from *logs.Sender, text string) error {
 }
 
 // Line implements logs.Out.
-func (o *out) Line(from *logs.Sender, raw []byte) error { return o.add(from, string(raw)) }
+func (o *output) Line(from *logs.Sender, raw []byte) error { return o.add(from, string(raw)) }
 
 // Event implements logs.Out.
-func (o *out) Event(from *logs.Sender, fill func(*event.Event) error) error {
+func (o *output) Event(from *logs.Sender, fill func(*event.Event) error) error {
 	var e event.Event
 	e.Reset(from.Kind, time.Time{})
 	e.Class = event.ClassLog
@@ -228,7 +228,7 @@ func (o *out) Event(from *logs.Sender, fill func(*event.Event) error) error {
 }
 
 // Commit implements logs.Out.
-func (o *out) Commit(context.Context) error {
+func (o *output) Commit(context.Context) error {
 	o.in.mu.Lock()
 	full := o.in.full
 	o.in.mu.Unlock()
