@@ -19,7 +19,9 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Intake implements logs.Intake in memory.
+// Intake implements logs.Intake in memory. An intake is the interface through which a log input, such as a syslog
+// listener, delivers its lines to the node. The input opens an output (logs.Out), writes lines to it, and commits them
+// to make them durable.
 type Intake struct {
 	t       testing.TB
 	Secured *tls.Config // returned by TLS
@@ -133,7 +135,8 @@ func (in *Intake) SetFull(full bool) {
 	in.full = full
 }
 
-// Positions returns the positions that were saved with Keep.
+// Positions returns the read positions that the input has saved, by key. An input saves them with Keep, so that it can
+// resume after a restart.
 func (in *Intake) Positions() map[string][]byte {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -194,6 +197,7 @@ func (in *Intake) TLS() (*tls.Config, error) { return in.Secured, nil }
 // Log implements logs.Intake.
 func (in *Intake) Log() *slog.Logger { return slog.New(slog.NewTextHandler(in.t.Output(), nil)) }
 
+// output implements logs.Out. whenFull selects its behaviour while the store is full.
 type output struct {
 	in          *Intake
 	whenFull    logs.Full
