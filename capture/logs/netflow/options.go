@@ -98,13 +98,13 @@ func (s *exporterState) applyOptions(version uint16, domain uint32, r netflow.Op
 	if rate == 0 {
 		return
 	}
-	ingress := uint16(elementIngress)
+	interfaceScope := uint16(elementIngress)
 	if version == 9 {
-		ingress = scopeInterface
+		interfaceScope = scopeInterface
 	}
 	// The rate applies to the whole domain, unless the record's scope fields name one interface.
 	scopeKey := samplerKey{domain: domain}
-	if interfaceIndex, ok := findElement(r.ScopesValues, ingress); ok && interfaceIndex != 0 {
+	if interfaceIndex, ok := findElement(r.ScopesValues, interfaceScope); ok && interfaceIndex != 0 {
 		scopeKey = samplerKey{domain: domain, element: elementIngress, id: interfaceIndex}
 	}
 	keys := []samplerKey{scopeKey}

@@ -57,9 +57,9 @@ var endReasons = [...]string{
 
 // exporterClock is the reference for an exporter's relative timestamps.
 type exporterClock struct {
-	export    time.Time
-	uptime    uint32 // milliseconds at export
-	hasUptime bool   // uptime is valid
+	exportTime time.Time
+	uptime     uint32 // milliseconds at export
+	hasUptime  bool   // uptime is valid
 }
 
 // timeAt converts an uptime to a time. The uptime wraps after 49.7 days, so the difference is computed in 32 bits.
@@ -69,12 +69,12 @@ func (c exporterClock) timeAt(uptime uint32) time.Time {
 	if ahead := time.Duration(uptime-c.uptime) * time.Millisecond; ahead < 24*time.Hour {
 		ago = -ahead
 	}
-	return c.export.Add(-ago)
+	return c.exportTime.Add(-ago)
 }
 
 // withBootTime returns the clock of a device that started at boot.
 func (c exporterClock) withBootTime(boot time.Time) exporterClock {
-	return exporterClock{export: c.export, uptime: uint32(c.export.Sub(boot).Milliseconds()), hasUptime: true}
+	return exporterClock{exportTime: c.exportTime, uptime: uint32(c.exportTime.Sub(boot).Milliseconds()), hasUptime: true}
 }
 
 // unixMillis converts an exporter's count of milliseconds since 1970 to a time. It drops the top two bits, so that the
@@ -94,23 +94,23 @@ func relativeTimes(list []netflow.DataField, c exporterClock) (start, end time.T
 		end = c.timeAt(uint32(last))
 		c.hasUptime = true // the start below uses the same uptime, whether known or assumed
 	} else if ago, ok := findElement(list, elementEndDelta); ok {
-		end = c.export.Add(-time.Duration(uint32(ago)) * time.Microsecond)
+		end = c.exportTime.Add(-time.Duration(uint32(ago)) * time.Microsecond)
 	} else if ms, ok := findElement(list, elementObserved); ok {
 		end = unixMillis(ms)
 	}
 	if first, ok := findElement(list, elementFirstSwitched); ok && c.hasUptime {
 		start = c.timeAt(uint32(first))
 	} else if ago, ok := findElement(list, elementStartDelta); ok {
-		start = c.export.Add(-time.Duration(uint32(ago)) * time.Microsecond)
+		start = c.exportTime.Add(-time.Duration(uint32(ago)) * time.Microsecond)
 	}
 	return start, end
 }
 
 // fillFlow fills e from the fields of one flow record, whose packets were sampled at rate.
-func fillFlow(e *event.Event, list []netflow.DataField, c exporterClock, rate uint64) {
+func fillFlow(e *event.Event, list []netflow.DataField, c exporterClock, samplingRate uint64) {
 	start, end := relativeTimes(list, c)
 	var duration time.Duration
-	rate = setSamplingRate(e, rate)
+	samplingRate = setSamplingRate(e, samplingRate)
 	for _, f := range list {
 		b, ok := f.Value.([]byte)
 		// Skip empty fields, and vendor-specific ones (those with a private enterprise number).
@@ -141,14 +141,14 @@ func fillFlow(e *event.Event, list []netflow.DataField, c exporterClock, rate ui
 			}
 		default:
 			if name, ok := elementFields[f.Type]; ok {
-				setField(e, name, b, rate)
+				setField(e, name, b, samplingRate)
 			}
 		}
 	}
 	switch {
 	case duration > 0 && start.IsZero():
 		if end.IsZero() {
-			end = c.export
+			end = c.exportTime
 		}
 		start = end.Add(-duration)
 	case duration > 0 && end.IsZero():
@@ -158,11 +158,11 @@ func fillFlow(e *event.Event, list []netflow.DataField, c exporterClock, rate ui
 }
 
 // setSamplingRate records a sampling rate in e, and returns the factor by which to multiply packet and byte counts.
-func setSamplingRate(e *event.Event, rate uint64) uint64 {
-	if rate > 1 {
-		e.Uint(event.FlowSamplingRate, rate)
+func setSamplingRate(e *event.Event, samplingRate uint64) uint64 {
+	if samplingRate > 1 {
+		e.Uint(event.FlowSamplingRate, samplingRate)
 	}
-	return max(rate, 1)
+	return max(samplingRate, 1)
 }
 
 // decodeTimestamp decodes the value of one of the elements 150 to 157.
@@ -191,7 +191,7 @@ func setTimes(e *event.Event, start, end time.Time) {
 }
 
 // setField adds a field to e, decoding b according to the field's type in the event dictionary.
-func setField(e *event.Event, name event.Name, b []byte, rate uint64) {
+func setField(e *event.Event, name event.Name, b []byte, samplingRate uint64) {
 	typ, _ := name.Type()
 	switch typ {
 	case event.TypeIP:
@@ -204,11 +204,11 @@ func setField(e *event.Event, name event.Name, b []byte, rate uint64) {
 		// Only byte and packet counts are scaled by the sampling rate.
 		if name != event.SourceBytes && name != event.SourcePackets && name != event.DestinationBytes &&
 			name != event.DestinationPackets {
-			rate = 1
+			samplingRate = 1
 		}
 		if e.Find(name) == nil { // some devices send a count twice, the second time for egress
 			// The count is capped so that the product fits in an int64.
-			e.Uint(name, min(decodeUint(b), math.MaxInt64/rate)*rate)
+			e.Uint(name, min(decodeUint(b), math.MaxInt64/samplingRate)*samplingRate)
 		}
 	default:
 		for len(b) > 0 && b[len(b)-1] == 0 {
@@ -260,11 +260,11 @@ func fillFlowV5(e *event.Event, p *netflowlegacy.PacketNetFlowV5, r *netflowlega
 	e.Uint(event.SourcePort, uint64(r.SrcPort))
 	e.Uint(event.DestinationPort, uint64(r.DstPort))
 	setProtocol(e, r.Proto)
-	rate := setSamplingRate(e, uint64(p.SamplingInterval&(1<<14-1))) // the first two bits are the mode
-	e.Uint(event.SourceBytes, uint64(r.DOctets)*rate)
-	e.Uint(event.SourcePackets, uint64(r.DPkts)*rate)
+	samplingRate := setSamplingRate(e, uint64(p.SamplingInterval&(1<<14-1))) // the first two bits are the mode
+	e.Uint(event.SourceBytes, uint64(r.DOctets)*samplingRate)
+	e.Uint(event.SourcePackets, uint64(r.DPkts)*samplingRate)
 	e.Str(event.ObserverIngressInterfaceName, strconv.Itoa(int(r.Input)))
 	e.Str(event.ObserverEgressInterfaceName, strconv.Itoa(int(r.Output)))
-	c := exporterClock{export: time.Unix(int64(p.UnixSecs), int64(p.UnixNSecs)), uptime: p.SysUptime}
+	c := exporterClock{exportTime: time.Unix(int64(p.UnixSecs), int64(p.UnixNSecs)), uptime: p.SysUptime}
 	setTimes(e, c.timeAt(r.First), c.timeAt(r.Last))
 }

@@ -112,7 +112,7 @@ func (d *decoder) decode(from *logs.Sender, b []byte) (decodeErr, err error) {
 	if len(b) < 4 {
 		return errors.New("it is too short"), nil
 	}
-	add := func(fill func(*event.Event)) {
+	emitFlow := func(fill func(*event.Event)) {
 		if err == nil {
 			err = d.out.Event(from, func(e *event.Event) error {
 				e.Kind = event.KindFlow
@@ -129,36 +129,36 @@ func (d *decoder) decode(from *logs.Sender, b []byte) (decodeErr, err error) {
 		decodeErr = netflowlegacy.DecodeMessageVersion(r, &p)
 		if decodeErr == nil {
 			for i := range p.Records {
-				add(func(e *event.Event) { fillFlowV5(e, &p, &p.Records[i]) })
+				emitFlow(func(e *event.Event) { fillFlowV5(e, &p, &p.Records[i]) })
 			}
 		}
 	case version == 9:
 		var p netflow.NFv9Packet
-		state := d.exporterState(from.Name)
+		state := d.stateOf(from.Name)
 		decodeErr = netflow.DecodeMessageVersion(r, state, &p, nil)
 		state.addFlows(version, p.SourceId, p.FlowSets, exporterClock{
-			export:    time.Unix(int64(p.UnixSeconds), 0),
-			uptime:    p.SystemUptime,
-			hasUptime: true,
-		}, add)
+			exportTime: time.Unix(int64(p.UnixSeconds), 0),
+			uptime:     p.SystemUptime,
+			hasUptime:  true,
+		}, emitFlow)
 	case version == 10:
 		var p netflow.IPFIXPacket
-		state := d.exporterState(from.Name)
+		state := d.stateOf(from.Name)
 		decodeErr = netflow.DecodeMessageVersion(r, state, nil, &p)
 		state.addFlows(version, p.ObservationDomainId, p.FlowSets,
-			exporterClock{export: time.Unix(int64(p.ExportTime), 0)}, add)
+			exporterClock{exportTime: time.Unix(int64(p.ExportTime), 0)}, emitFlow)
 	// sFlow has a 32-bit version number, whereas NetFlow and IPFIX (version 10) have 16 bits.
 	case binary.BigEndian.Uint32(b) == 5:
-		decodeErr = d.decodeSFlow(b, add)
+		decodeErr = d.decodeSFlow(b, emitFlow)
 	default:
 		decodeErr = fmt.Errorf("version %d is not known", version)
 	}
 	return decodeErr, err
 }
 
-// exporterState returns the state of an exporter. Each exporter has its own, because template IDs are not unique across
+// stateOf returns the state of an exporter. Each exporter has its own, because template IDs are not unique across
 // exporters.
-func (d *decoder) exporterState(exporter string) *exporterState {
+func (d *decoder) stateOf(exporter string) *exporterState {
 	now := time.Now()
 	state := d.exporters[exporter]
 	if state == nil {
@@ -190,7 +190,7 @@ func (d *decoder) evictIdle(now time.Time) {
 // addFlows adds the data records of a message. It first applies the message's option records, wherever they are in the
 // message.
 func (s *exporterState) addFlows(
-	version uint16, domain uint32, sets []any, c exporterClock, add func(func(*event.Event)),
+	version uint16, domain uint32, sets []any, clock exporterClock, emitFlow func(func(*event.Event)),
 ) {
 	for _, set := range sets {
 		if data, ok := set.(netflow.OptionsDataFlowSet); ok {
@@ -199,13 +199,13 @@ func (s *exporterState) addFlows(
 			}
 		}
 	}
-	if boot, ok := s.bootTimes[domain]; ok && !c.hasUptime {
-		c = c.withBootTime(boot)
+	if boot, ok := s.bootTimes[domain]; ok && !clock.hasUptime {
+		clock = clock.withBootTime(boot)
 	}
 	for _, set := range sets {
 		if data, ok := set.(netflow.DataFlowSet); ok {
 			for _, r := range data.Records {
-				add(func(e *event.Event) { fillFlow(e, r.Values, c, s.samplingRate(domain, r.Values)) })
+				emitFlow(func(e *event.Event) { fillFlow(e, r.Values, clock, s.samplingRate(domain, r.Values)) })
 			}
 		}
 	}
