@@ -8,7 +8,8 @@ import (
 	"github.com/netsampler/goflow2/v2/decoders/netflow"
 )
 
-// These are the information elements with which an exporter describes itself, in option records or in each flow.
+// These are the information elements (numbered field types) with which an exporter describes itself. They appear in
+// each flow, or in option records, which are records about the exporter and not about a flow.
 const (
 	elementSamplingInterval = 34
 	elementSamplerID        = 48
@@ -26,7 +27,9 @@ const (
 	optionCost = 64
 )
 
-// samplerKey identifies the scope of a sampling rate. If element is 0, the scope is the whole observation domain.
+// samplerKey identifies what a sampling rate applies to. domain is an observation domain, which is a part of the
+// exporter, such as a line card. Within it, the key selects one sampler or one ingress interface by its id. If element
+// is 0, the rate applies to the whole domain.
 type samplerKey struct {
 	domain  uint32
 	element uint16 // elementSamplerID or elementIngress
@@ -52,7 +55,9 @@ func findElement(list []netflow.DataField, elements ...uint16) (uint64, bool) {
 	return 0, false
 }
 
-// statedRate returns the sampling rate that a record states, as packets per sample, or 0 if it states none.
+// statedRate returns the sampling rate that a record states, as packets per sample, or 0 if it states none. Exporters
+// state it in one of five ways: as runs of sampled and skipped packets, as a sample size out of a population, as a
+// probability, or directly in either of two elements.
 func statedRate(list []netflow.DataField) uint64 {
 	rate := 0.0
 	if interval, _ := findElement(list, elementPacketInterval); interval > 0 {
@@ -82,8 +87,8 @@ func statedRate(list []netflow.DataField) uint64 {
 	return 0
 }
 
-// applyOptions stores the content of an option record. Options count towards the exporter's memory limit, and new ones
-// are dropped once it is reached.
+// applyOptions stores the boot time and the sampling rate in an option record. version is 9 for NetFlow v9, and 10 for
+// IPFIX. Options count towards the exporter's memory limit, and new ones are dropped once it is reached.
 func (s *exporterState) applyOptions(version uint16, domain uint32, r netflow.OptionsDataRecord) {
 	if s.rates == nil {
 		s.rates = map[samplerKey]uint64{}

@@ -58,7 +58,7 @@ var endReasons = [...]string{
 // exporterClock is the reference for an exporter's relative timestamps.
 type exporterClock struct {
 	exportTime time.Time
-	uptime     uint32 // milliseconds at export
+	uptime     uint32 // the exporter's uptime at exportTime, in milliseconds
 	hasUptime  bool   // uptime is valid
 }
 
@@ -83,6 +83,7 @@ func unixMillis(ms uint64) time.Time { return time.UnixMilli(int64(ms & (1<<62 -
 
 // relativeTimes decodes the timestamps that are relative to the device's boot or to the export time.
 func relativeTimes(list []netflow.DataField, c exporterClock) (start, end time.Time) {
+	// A record may state when the device booted, which gives its uptime.
 	if ms, _ := findElement(list, elementSystemInit); ms > 0 {
 		c = c.withBootTime(unixMillis(ms))
 	}
@@ -106,7 +107,8 @@ func relativeTimes(list []netflow.DataField, c exporterClock) (start, end time.T
 	return start, end
 }
 
-// fillFlow fills e from the fields of one flow record, whose packets were sampled at rate.
+// fillFlow fills e from the fields of one flow record. The exporter sampled one in every samplingRate packets; 0 means
+// no sampling.
 func fillFlow(e *event.Event, list []netflow.DataField, c exporterClock, samplingRate uint64) {
 	start, end := relativeTimes(list, c)
 	var duration time.Duration
@@ -175,7 +177,8 @@ func decodeTimestamp(element uint16, b []byte) time.Time {
 	case 1:
 		return unixMillis(n)
 	}
-	const ntpOffset = 2208988800 // seconds from 1900 to 1970; the fraction counts in 2^-32
+	const ntpOffset = 2208988800 // seconds from 1900 to 1970
+	// An NTP timestamp has the seconds since 1900 in its upper 32 bits, and a binary fraction of a second in the rest.
 	return time.Unix(int64(n>>32)-ntpOffset, int64((n&0xffffffff)*1e9>>32))
 }
 

@@ -31,7 +31,9 @@ type templateKey struct {
 	domain      uint32
 }
 
-// exporterState holds the templates and options of one exporter.
+// exporterState holds the templates of one exporter, the device that sends flow records. exporterOptions holds the
+// sampling rates and boot times that it has reported. costs is the estimated memory of each template, and memory is the
+// total charged to the exporter.
 type exporterState struct {
 	netflow.NetFlowTemplateSystem
 	exporterOptions
@@ -112,6 +114,8 @@ func (d *decoder) decode(from *logs.Sender, b []byte) (decodeErr, err error) {
 	if len(b) < 4 {
 		return errors.New("it is too short"), nil
 	}
+	// emitFlow sends one flow event to d.out, and calls fill to set its fields. After the first failure, which it
+	// stores in err, it does nothing.
 	emitFlow := func(fill func(*event.Event)) {
 		if err == nil {
 			err = d.out.Event(from, func(e *event.Event) error {
@@ -157,7 +161,7 @@ func (d *decoder) decode(from *logs.Sender, b []byte) (decodeErr, err error) {
 }
 
 // stateOf returns the state of an exporter. Each exporter has its own, because template IDs are not unique across
-// exporters.
+// exporters. A new state is added to d.exporters only later, by AddTemplate.
 func (d *decoder) stateOf(exporter string) *exporterState {
 	now := time.Now()
 	state := d.exporters[exporter]
@@ -187,8 +191,8 @@ func (d *decoder) evictIdle(now time.Time) {
 	}
 }
 
-// addFlows adds the data records of a message. It first applies the message's option records, wherever they are in the
-// message.
+// addFlows emits a flow for each data record of a message. It first applies the message's option records, wherever they
+// are in the message, because they may carry the sampling rate and boot time for those flows.
 func (s *exporterState) addFlows(
 	version uint16, domain uint32, sets []any, clock exporterClock, emitFlow func(func(*event.Event)),
 ) {
@@ -199,6 +203,8 @@ func (s *exporterState) addFlows(
 			}
 		}
 	}
+	// An IPFIX header has no uptime. Times relative to the exporter's boot then need the boot time from an option
+	// record.
 	if boot, ok := s.bootTimes[domain]; ok && !clock.hasUptime {
 		clock = clock.withBootTime(boot)
 	}
