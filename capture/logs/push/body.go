@@ -126,11 +126,11 @@ func (b *body) readAllFrom(r io.Reader) ([]byte, error) {
 	var text []byte
 	for {
 		if len(text) == cap(text) {
-			size := min(max(2*len(text), 16<<10), bufferedBodyMax+1)
-			if err := b.reservation.reserveMemory(size - len(text)); err != nil {
+			newCapacity := min(max(2*len(text), 16<<10), bufferedBodyMax+1)
+			if err := b.reservation.reserveMemory(newCapacity - len(text)); err != nil {
 				return nil, err
 			}
-			text = append(make([]byte, 0, size), text...)
+			text = append(make([]byte, 0, newCapacity), text...)
 		}
 		n, err := r.Read(text[len(text):cap(text)])
 		text = text[:len(text)+n]

@@ -21,34 +21,34 @@ const elasticVersion = "8.17.0"
 func serveClientProbe(w http.ResponseWriter, r *http.Request) bool {
 	w.Header().Set("X-Elastic-Product", "Elasticsearch") // official clients check this header
 	w.Header().Set("Content-Type", "application/json")
-	text := ""
-	switch p := path.Clean("/" + r.URL.Path); {
-	case isSetupPath(p), r.Method == http.MethodPut && strings.Count(p, "/") == 1 && isIndexName(p[1:]):
-		text = `{"acknowledged":true}`
+	response := ""
+	switch urlPath := path.Clean("/" + r.URL.Path); {
+	case isSetupPath(urlPath), r.Method == http.MethodPut && strings.Count(urlPath, "/") == 1 && isIndexName(urlPath[1:]):
+		response = `{"acknowledged":true}`
 	case r.Method != http.MethodGet && r.Method != http.MethodHead:
 		return false
-	case p == "/":
-		text = `{"name":"fengsui","cluster_name":"fengsui","cluster_uuid":"fengsui","version":{"number":"` +
+	case urlPath == "/":
+		response = `{"name":"fengsui","cluster_name":"fengsui","cluster_uuid":"fengsui","version":{"number":"` +
 			elasticVersion +
 			`","build_flavor":"default","build_type":"tar","build_snapshot":false,"lucene_version":"9.12.0",` +
 			`"minimum_wire_compatibility_version":"7.17.0","minimum_index_compatibility_version":"7.0.0"},"tagline":"You Know, for Search"}`
-	case p == "/_license":
-		text = `{"license":{"uid":"fengsui","type":"basic","mode":"basic","status":"active"}}`
-	case p == "/_xpack":
-		text = `{"license":{"type":"basic","mode":"basic","status":"active"},"features":{}}`
-	case strings.HasPrefix(p, "/_cat/health"), strings.HasPrefix(p, "/_cluster/health"):
-		text = `{"cluster_name":"fengsui","status":"green","timed_out":false,"number_of_nodes":1}`
-	case p == "/_nodes/http", p == "/_nodes":
-		text = `{"_nodes":{"total":1,"successful":1,"failed":0},"nodes":{}}`
-	case p == "/services/collector/health", strings.HasPrefix(p, "/services/collector/health/"):
-		text = `{"text":"HEC is healthy","code":17}`
-	case p == "/ready":
-		text = `"ready"`
+	case urlPath == "/_license":
+		response = `{"license":{"uid":"fengsui","type":"basic","mode":"basic","status":"active"}}`
+	case urlPath == "/_xpack":
+		response = `{"license":{"type":"basic","mode":"basic","status":"active"},"features":{}}`
+	case strings.HasPrefix(urlPath, "/_cat/health"), strings.HasPrefix(urlPath, "/_cluster/health"):
+		response = `{"cluster_name":"fengsui","status":"green","timed_out":false,"number_of_nodes":1}`
+	case urlPath == "/_nodes/http", urlPath == "/_nodes":
+		response = `{"_nodes":{"total":1,"successful":1,"failed":0},"nodes":{}}`
+	case urlPath == "/services/collector/health", strings.HasPrefix(urlPath, "/services/collector/health/"):
+		response = `{"text":"HEC is healthy","code":17}`
+	case urlPath == "/ready":
+		response = `"ready"`
 	default:
 		return false
 	}
 	if r.Method != http.MethodHead {
-		fmt.Fprintln(w, text)
+		fmt.Fprintln(w, response)
 	}
 	return true
 }
@@ -108,7 +108,7 @@ func readBulk(req *request) error {
 	var p fastjson.Parser
 	req.bulkResults = []byte{}
 	// orphan is set if the previous line was a malformed action, so that this one may be its document.
-	sawAction, orphan := false, false
+	sawAction, afterBadAction := false, false
 	for {
 		line, err := req.body.readLine()
 		if errors.Is(err, io.EOF) {
@@ -124,17 +124,17 @@ func readBulk(req *request) error {
 		reason := reasonBadAction
 		switch {
 		case action != "":
-			sawAction, orphan = true, false
+			sawAction, afterBadAction = true, false
 			reason, err = req.readBulkDocument(action)
 			if err != nil {
 				return err
 			}
-		case orphan:
+		case afterBadAction:
 			// Skip the document of the malformed action, which already has its result.
-			orphan = false
+			afterBadAction = false
 			continue
 		default:
-			action, orphan = "index", true
+			action, afterBadAction = "index", true
 			req.countMalformed("bulk action", line)
 		}
 		if err := req.reservation.reserveMemory(bulkResultCost); err != nil {
@@ -178,7 +178,7 @@ func (re *request) readBulkDocument(action string) (reason string, err error) {
 		re.countMalformed("bulk action", []byte(action))
 		return reasonImmutable, nil
 	}
-	if good, err := re.stageDocument(doc); !good {
+	if staged, err := re.stageDocument(doc); !staged {
 		return reasonNotObject, err
 	}
 	return "", nil

@@ -38,11 +38,11 @@ type lokiLogEntry struct {
 // readLoki reads Loki streams of labelled lines, as JSON or as snappy-compressed protobuf.
 func readLoki(req *request) error {
 	if strings.HasPrefix(req.Header.Get("Content-Type"), "application/json") {
-		text, err := req.body.readAll()
+		body, err := req.body.readAll()
 		if err != nil {
 			return err
 		}
-		return req.readLokiJSON(text)
+		return req.readLokiJSON(body)
 	}
 	read := req.body.readSnappy
 	// Loki's protobuf body is snappy-compressed. If the Content-Encoding header says so, openBody has already
@@ -140,20 +140,20 @@ func labelsFromJSON(v *fastjson.Value) (out labelSet) {
 
 // forEachProtoField calls f for each field of a protobuf message. f receives the field number and the field's value,
 // which is in text for a length-delimited field and in number for a varint.
-func forEachProtoField(b []byte, f func(fieldNumber protowire.Number, text []byte, number uint64) error) error {
+func forEachProtoField(b []byte, f func(fieldNumber protowire.Number, bytesValue []byte, varintValue uint64) error) error {
 	for len(b) > 0 {
 		fieldNumber, wireType, size := protowire.ConsumeTag(b)
 		if size < 0 {
 			return fmt.Errorf("%w: protobuf: %w", errMalformed, protowire.ParseError(size))
 		}
 		b = b[size:]
-		var text []byte
-		var number uint64
+		var bytesValue []byte
+		var varintValue uint64
 		switch wireType {
 		case protowire.BytesType:
-			text, size = protowire.ConsumeBytes(b)
+			bytesValue, size = protowire.ConsumeBytes(b)
 		case protowire.VarintType:
-			number, size = protowire.ConsumeVarint(b)
+			varintValue, size = protowire.ConsumeVarint(b)
 		default:
 			size = protowire.ConsumeFieldValue(fieldNumber, wireType, b)
 		}
@@ -161,7 +161,7 @@ func forEachProtoField(b []byte, f func(fieldNumber protowire.Number, text []byt
 			return fmt.Errorf("%w: protobuf: %w", errMalformed, protowire.ParseError(size))
 		}
 		b = b[size:]
-		if err := f(fieldNumber, text, number); err != nil {
+		if err := f(fieldNumber, bytesValue, varintValue); err != nil {
 			return err
 		}
 	}

@@ -23,7 +23,7 @@ const (
 
 // readOTLPLogs reads an OTLP export request, which has the same layout as LogsData.
 func readOTLPLogs(req *request) error {
-	text, err := req.body.readAll()
+	body, err := req.body.readAll()
 	if err != nil {
 		return err
 	}
@@ -31,26 +31,26 @@ func readOTLPLogs(req *request) error {
 	if strings.HasPrefix(req.Header.Get("Content-Type"), "application/json") {
 		// Before decoding, reserve the memory that the decoded request is estimated to need. nodeCost is the estimate
 		// in bytes for each JSON object, and itemCost for each other value.
-		objects, others := countJSON(text)
-		if err := req.reservation.reserveMemory(len(text) + objects*nodeCost + others*itemCost); err != nil {
+		objects, others := countJSON(body)
+		if err := req.reservation.reserveMemory(len(body) + objects*nodeCost + others*itemCost); err != nil {
 			return err
 		}
-		err = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal(text, &data)
+		err = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal(body, &data)
 	} else {
 		var cost int
 		// Estimate and reserve the memory for the protobuf form. The 0 is the initial nesting depth.
-		cost, err = messageCost(text, data.ProtoReflect().Descriptor(), 0)
+		cost, err = messageCost(body, data.ProtoReflect().Descriptor(), 0)
 		if err != nil {
 			return err
 		}
-		if err := req.reservation.reserveMemory(len(text) + cost); err != nil {
+		if err := req.reservation.reserveMemory(len(body) + cost); err != nil {
 			return err
 		}
-		err = proto.Unmarshal(text, &data)
+		err = proto.Unmarshal(body, &data)
 	}
 	if err != nil {
 		// The request could not be decoded as a whole, so decode it record by record and keep the valid records.
-		if err := req.salvageOTLP(text, &data); err != nil {
+		if err := req.salvageOTLP(body, &data); err != nil {
 			return err
 		}
 	}
@@ -82,7 +82,7 @@ func fillLogRecord(e *event.Event, r *otlp.LogRecord) {
 	if e.Time == 0 {
 		e.Time = int64(r.GetObservedTimeUnixNano())
 	}
-	if body, nested := r.GetBody().GetValue().(*common.AnyValue_KvlistValue); nested {
+	if body, isStructured := r.GetBody().GetValue().(*common.AnyValue_KvlistValue); isStructured {
 		addAttributes(e, "", body.KvlistValue.GetValues(), 0)
 		setLineAndTime(e, appendJSON(nil, r.GetBody(), 0))
 	} else {

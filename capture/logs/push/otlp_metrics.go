@@ -76,7 +76,7 @@ func readOTLPMetrics(req *request) error {
 						firstErr = fmt.Errorf("resourceMetrics[%d].scopeMetrics[%d].metrics[%d].dataPoints[%d]: %w", i,
 							j, k, n, pointErr)
 					}
-					req.from.Malformed("metric", []byte(firstErr.Error()), time.Now())
+					req.sender.Malformed("metric", []byte(firstErr.Error()), time.Now())
 				}
 			}
 		}
@@ -89,26 +89,26 @@ func readOTLPMetrics(req *request) error {
 
 // decodeMetrics decodes the body into data. It first reserves the memory that the decoder will need.
 func (re *request) decodeMetrics(data *metrics.MetricsData) error {
-	text, err := re.body.readAll()
+	body, err := re.body.readAll()
 	if err != nil {
 		return err
 	}
-	decode, cost := proto.Unmarshal, 0
+	decode, decodedBytes := proto.Unmarshal, 0
 	if isJSONRequest(re) {
-		objects, others := countJSON(text)
+		objects, others := countJSON(body)
 		decode = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal
-		cost = objects*nodeCost + others*itemCost
+		decodedBytes = objects*nodeCost + others*itemCost
 	} else {
-		cost, err = messageCost(text, data.ProtoReflect().Descriptor(), 0 /* depth */)
+		decodedBytes, err = messageCost(body, data.ProtoReflect().Descriptor(), 0 /* depth */)
 		if err != nil {
 			return err
 		}
-		cost += 8 * len(text) // a packed bucket count of one byte becomes eight
+		decodedBytes += 8 * len(body) // a packed bucket count of one byte becomes eight
 	}
-	if err := re.reservation.reserveMemory(len(text) + cost); err != nil {
+	if err := re.reservation.reserveMemory(len(body) + decodedBytes); err != nil {
 		return err
 	}
-	if err := decode(text, data); err != nil {
+	if err := decode(body, data); err != nil {
 		return fmt.Errorf("%w: %w", errMalformed, err)
 	}
 	return nil
@@ -130,7 +130,7 @@ func appendPoints[P dataPoint](list []dataPoint, points []P) []dataPoint {
 }
 
 // fillDataPoint resets e and fills it from a data point.
-func fillDataPoint(e *event.Event, m *metrics.Metric, p dataPoint, resource []*common.KeyValue) error {
+func fillDataPoint(e *event.Event, m *metrics.Metric, p dataPoint, resourceAttrs []*common.KeyValue) error {
 	if m.GetName() == "" {
 		return errNoName
 	}
@@ -145,14 +145,14 @@ func fillDataPoint(e *event.Event, m *metrics.Metric, p dataPoint, resource []*c
 	}
 	// The arguments "labels." and 0 are the prefix of the field names and the initial nesting depth.
 	addAttributes(e, "labels.", p.GetAttributes(), 0)
-	for i, a := range resource {
-		path := ""
+	for i, a := range resourceAttrs {
+		prefix := ""
 		// A resource attribute named metric.* or event.* gets a prefix, so that it is not mistaken for one of the data
 		// point's own fields.
 		if family, _, _ := strings.Cut(a.GetKey(), "."); family == "metric" || family == "event" {
-			path = "labels."
+			prefix = "labels."
 		}
-		addAttributes(e, path, resource[i:i+1], 0)
+		addAttributes(e, prefix, resourceAttrs[i:i+1], 0)
 	}
 	// Remove the fields under "fengsui.", which only the node may set.
 	e.RemoveReservedFields()

@@ -17,25 +17,25 @@ import (
 
 // salvageOTLP decodes a request record by record, after decoding it as a whole has failed. It counts the records that
 // cannot be decoded.
-func (re *request) salvageOTLP(text []byte, data *otlp.LogsData) error {
+func (re *request) salvageOTLP(body []byte, data *otlp.LogsData) error {
 	data.Reset()
 	read := re.salvageProtobuf
 	if strings.HasPrefix(re.Header.Get("Content-Type"), "application/json") {
-		objects, others := countJSON(text)
-		if err := re.reservation.reserveMemory(2*len(text) + (objects+others)*nodeCost); err != nil {
+		objects, others := countJSON(body)
+		if err := re.reservation.reserveMemory(2*len(body) + (objects+others)*nodeCost); err != nil {
 			return err
 		}
 		read = re.salvageJSON
 	}
-	if err := read(text, data); err != nil {
+	if err := read(body, data); err != nil {
 		return fmt.Errorf("%w: OTLP: %w", errMalformed, err)
 	}
 	return nil
 }
 
 // salvageJSON removes the log records that cannot be decoded from the JSON text, and decodes the rest into data.
-func (re *request) salvageJSON(text []byte, data *otlp.LogsData) error {
-	v, err := fastjson.ParseBytes(text)
+func (re *request) salvageJSON(body []byte, data *otlp.LogsData) error {
+	v, err := fastjson.ParseBytes(body)
 	if err != nil {
 		return err
 	}
@@ -103,12 +103,12 @@ func decodeRecord(recordBytes []byte) (*otlp.LogRecord, error) {
 // unmarshalExcept decodes all fields of a message into m, except for the given field, whose values it passes to each.
 func unmarshalExcept(b []byte, m proto.Message, field protowire.Number, each func([]byte) error) error {
 	for len(b) > 0 {
-		n, kind, size := protowire.ConsumeField(b)
+		number, wireType, size := protowire.ConsumeField(b)
 		if size < 0 {
 			return errors.New("a field is cut off")
 		}
 		var err error
-		if n == field && kind == protowire.BytesType {
+		if number == field && wireType == protowire.BytesType {
 			err = forEachProtoField(b[:size], func(_ protowire.Number, text []byte, _ uint64) error {
 				return each(text)
 			})

@@ -30,7 +30,7 @@ const (
 var errMalformed = errors.New("the request cannot be read")
 
 type server struct {
-	in       logs.Intake
+	intake   logs.Intake
 	tokens   tokens
 	http     *http.Server
 	limiter  limiter
@@ -39,8 +39,8 @@ type server struct {
 	readers  sync.Pool // *event.Reader
 }
 
-func newServer(in logs.Intake, t tokens) *server {
-	s := &server{in: in, tokens: t, limiter: limiter{byAddr: map[netip.Addr]usage{}}}
+func newServer(intake logs.Intake, t tokens) *server {
+	s := &server{intake: intake, tokens: t, limiter: limiter{byAddr: map[netip.Addr]usage{}}}
 	s.readers.New = func() any { return &event.Reader{} }
 	s.http = &http.Server{
 		Handler:           s,
@@ -54,10 +54,10 @@ func newServer(in logs.Intake, t tokens) *server {
 
 func (s *server) run(ctx context.Context, l net.Listener) error {
 	// Report the bound address to the node.
-	s.in.Listening(l.Addr())
+	s.intake.Listening(l.Addr())
 	ended := make(chan error, 1)
 	go func() {
-		limited := logs.LimitConnections(s.in, l)
+		limited := logs.LimitConnections(s.intake, l)
 		if s.http.TLSConfig != nil {
 			ended <- s.http.ServeTLS(limited, "", "")
 		} else {
@@ -81,9 +81,9 @@ func (s *server) run(ctx context.Context, l net.Listener) error {
 // server's limits on concurrent requests.
 type request struct {
 	*http.Request
-	s                *server
+	server           *server
 	staged           staged
-	from             *logs.Sender
+	sender           *logs.Sender
 	body             *body
 	reader           *event.Reader
 	reservation      reservation
@@ -131,39 +131,39 @@ func handlerFor(r *http.Request) *protocolHandler {
 // ServeHTTP implements http.Handler.
 func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	addr := logs.Peer(parseRemoteAddr(r.RemoteAddr))
-	name, known := s.tokens.authenticate(r)
-	if name == "" {
-		name = addr.String()
+	senderName, authenticated := s.tokens.authenticate(r)
+	if senderName == "" {
+		senderName = addr.String()
 	}
-	if !known {
+	if !authenticated {
 		w.Header().Set("WWW-Authenticate", "Bearer")
-		refuse(w, r, s.in.Sender(name, addr), errToken)
+		refuse(w, r, s.intake.Sender(senderName, addr), errToken)
 		return
 	}
 	handler := handlerFor(r)
 	if handler == nil {
 		if !serveClientProbe(w, r) {
-			refuse(w, r, s.in.Sender(name, addr), errPath)
+			refuse(w, r, s.intake.Sender(senderName, addr), errPath)
 		}
 		return
 	}
 	// WithContext copies r. The copy's Body is replaced below, while the server keeps using the original.
 	req := &request{
 		Request:     r.WithContext(r.Context()),
-		s:           s,
-		from:        s.in.Sender(name, addr),
+		server:      s,
+		sender:      s.intake.Sender(senderName, addr),
 		reservation: reservation{limiter: &s.limiter, addr: addr},
 	}
 	if err := req.reservation.acquire(usage{requests: 1}); err != nil {
-		refuse(w, r, req.from, err)
+		refuse(w, r, req.sender, err)
 		return
 	}
 	defer req.reservation.release()
-	conn := http.NewResponseController(w)
+	controller := http.NewResponseController(w)
 	// pacedBody enforces a minimum transfer rate on the sender.
 	paced := &pacedBody{
 		ReadCloser:    r.Body,
-		setDeadline:   conn.SetReadDeadline,
+		setDeadline:   controller.SetReadDeadline,
 		finalDeadline: time.Now().Add(readTimeout),
 	}
 	req.Body, req.reader = paced, s.readers.Get().(*event.Reader)
@@ -177,9 +177,9 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		err = s.requests.Store(req.store)
 	}
 	// Without a deadline, a client that never reads would hold its reservation.
-	_ = conn.SetWriteDeadline(time.Now().Add(responseTimeout))
+	_ = controller.SetWriteDeadline(time.Now().Add(responseTimeout))
 	if err != nil {
-		refuse(w, r, req.from, err)
+		refuse(w, r, req.sender, err)
 		return
 	}
 	handler.respond(w, req)
@@ -232,11 +232,11 @@ func parseRemoteAddr(s string) net.Addr {
 // countMalformed counts a malformed document. The other documents of the request are still accepted.
 func (re *request) countMalformed(kind string, doc []byte) {
 	re.rejected++
-	re.from.Malformed(kind, doc, time.Now())
+	re.sender.Malformed(kind, doc, time.Now())
 }
 
 // tryStageEvent is like stageEvent, but if fill fails, it counts doc as malformed and returns false without an error.
-func (re *request) tryStageEvent(doc []byte, fill func(*event.Event) error) (good bool, err error) {
+func (re *request) tryStageEvent(doc []byte, fill func(*event.Event) error) (staged bool, err error) {
 	var fillErr error
 	err = re.stageEvent(func(e *event.Event) error { fillErr = fill(e); return fillErr })
 	if fillErr != nil {
@@ -247,7 +247,7 @@ func (re *request) tryStageEvent(doc []byte, fill func(*event.Event) error) (goo
 }
 
 // stageDocument stages a JSON object as an event.
-func (re *request) stageDocument(doc []byte) (good bool, err error) {
+func (re *request) stageDocument(doc []byte) (staged bool, err error) {
 	return re.tryStageEvent(doc, func(e *event.Event) error {
 		err := re.reader.Object(e, doc)
 		if err == nil {

@@ -36,12 +36,12 @@ func (re *request) stageLine(line []byte) error {
 // stageEvent stages the event that fill builds, without the fields that only the node may set.
 func (re *request) stageEvent(fill func(*event.Event) error) error {
 	e := &re.staged.scratch
-	e.Reset(re.from.Kind, time.Time{})
+	e.Reset(re.sender.Kind, time.Time{})
 	e.Class = event.ClassLog
 	if err := fill(e); err != nil {
 		return err
 	}
-	stripReservedFields(e, re.from.Kind)
+	stripReservedFields(e, re.sender.Kind)
 	before := re.staged.events.Size()
 	re.staged.events.Add(e)
 	re.accepted++
@@ -50,7 +50,9 @@ func (re *request) stageEvent(fill func(*event.Event) error) error {
 
 // checkBackpressure returns logs.ErrFull while the event store is backlogged. It finds out by committing an empty batch
 // in the mode logs.Refuse, which fails instead of waiting.
-func (re *request) checkBackpressure() error { return re.s.in.Open(logs.Refuse).Commit(re.Context()) }
+func (re *request) checkBackpressure() error {
+	return re.server.intake.Open(logs.Refuse).Commit(re.Context())
+}
 
 // store writes all staged logs to the node's log intake. It refuses the request only before writing the first log.
 // After that it waits for the event store, because a refused sender would resend the logs that were already written.
@@ -62,36 +64,36 @@ func (re *request) store() error {
 		return err
 	}
 	current := &storeAttempt{
-		from:          re.from.Name,
+		from:          re.sender.Name,
 		bodyHash:      re.body.contentHash.Sum64(),
 		size:          re.body.size,
 		disconnectErr: re.Context().Err,
 	}
-	if isRetry, err := re.s.retries.begin(current); isRetry || err != nil {
+	if isRetry, err := re.server.retries.begin(current); isRetry || err != nil {
 		return err
 	}
 	err := re.writeAndCommit()
-	re.s.retries.end(current, err == nil)
+	re.server.retries.end(current, err == nil)
 	return err
 }
 
 func (re *request) writeAndCommit() error {
-	out := re.s.in.Open(logs.Wait)
+	out := re.server.intake.Open(logs.Wait)
 	for _, line := range re.staged.lines {
-		if err := out.Line(re.from, line); err != nil {
+		if err := out.Line(re.sender, line); err != nil {
 			return err
 		}
 	}
-	var view event.Event
+	var stagedEvent event.Event
 	for i := range re.staged.events.Len() {
-		re.staged.events.Event(i, &view)
-		if err := out.Event(re.from, func(e *event.Event) error { *e = *view.Clone(); return nil }); err != nil {
+		re.staged.events.Event(i, &stagedEvent)
+		if err := out.Event(re.sender, func(e *event.Event) error { *e = *stagedEvent.Clone(); return nil }); err != nil {
 			return err
 		}
 	}
 	for range re.truncated {
 		// Cut counts a truncated line.
-		re.from.Cut()
+		re.sender.Cut()
 	}
 	// Commit even if the sender has disconnected, because retryFilter needs to know whether the logs were stored.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(re.Context()), readTimeout)
@@ -119,26 +121,26 @@ type storeAttempt struct {
 // retryFilter prevents duplicate logs when a sender times out and retries. It does not filter repeats of requests that
 // were answered, because identical logs are normal.
 type retryFilter struct {
-	mu   sync.Mutex
-	list []*storeAttempt
+	mu       sync.Mutex
+	attempts []*storeAttempt
 }
 
 // begin reports whether a is a retry of a request that was already stored. It returns logs.ErrFull if that request is
 // still being stored, so that the sender tries again later. If begin returns false and no error, the caller must call
 // end.
-func (f *retryFilter) begin(a *storeAttempt) (isRetry bool, err error) {
+func (f *retryFilter) begin(attempt *storeAttempt) (isRetry bool, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.list = slices.DeleteFunc(f.list, func(earlier *storeAttempt) bool {
+	f.attempts = slices.DeleteFunc(f.attempts, func(earlier *storeAttempt) bool {
 		return !earlier.storedAt.IsZero() && time.Since(earlier.storedAt) > retryEntryTTL
 	})
-	for i, earlier := range f.list {
-		sameRequest := earlier.bodyHash == a.bodyHash && earlier.size == a.size && earlier.from == a.from
+	for i, earlier := range f.attempts {
+		sameRequest := earlier.bodyHash == attempt.bodyHash && earlier.size == attempt.size && earlier.from == attempt.from
 		if !sameRequest {
 			continue
 		}
 		if alreadyStored := !earlier.storedAt.IsZero(); alreadyStored {
-			f.list = slices.Delete(f.list, i, i+1)
+			f.attempts = slices.Delete(f.attempts, i, i+1)
 			return true, nil
 		}
 		// The earlier attempt is still being stored. The new one is a retry only if the sender has given up on it.
@@ -146,22 +148,22 @@ func (f *retryFilter) begin(a *storeAttempt) (isRetry bool, err error) {
 			return false, logs.ErrFull
 		}
 	}
-	if len(f.list) >= retryEntriesMax {
-		f.list = slices.Delete(f.list, 0, 1)
+	if len(f.attempts) >= retryEntriesMax {
+		f.attempts = slices.Delete(f.attempts, 0, 1)
 	}
-	f.list = append(f.list, a)
+	f.attempts = append(f.attempts, attempt)
 	return false, nil
 }
 
 // end finishes an attempt. It is remembered only if its logs were stored but its sender has disconnected, and may
 // therefore retry.
-func (f *retryFilter) end(a *storeAttempt, stored bool) {
+func (f *retryFilter) end(attempt *storeAttempt, stored bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if stored && a.disconnectErr() != nil {
-		a.storedAt = time.Now()
-		a.disconnectErr = nil
+	if stored && attempt.disconnectErr() != nil {
+		attempt.storedAt = time.Now()
+		attempt.disconnectErr = nil
 		return
 	}
-	f.list = slices.DeleteFunc(f.list, func(earlier *storeAttempt) bool { return earlier == a })
+	f.attempts = slices.DeleteFunc(f.attempts, func(earlier *storeAttempt) bool { return earlier == attempt })
 }
