@@ -93,7 +93,8 @@ func (re *request) openBody() error {
 
 func (b *body) close() { b.closeSrc() }
 
-// Read implements io.Reader as the source of the embedded bufio.Reader.
+// Read implements io.Reader as the source of the embedded bufio.Reader. It hashes and counts the decompressed bytes.
+// Other code must read through b.Reader, because this method bypasses the buffer.
 func (b *body) Read(p []byte) (int, error) {
 	if b.stickyErr != nil {
 		return 0, b.stickyErr
@@ -126,6 +127,7 @@ func (b *body) readAllFrom(r io.Reader) ([]byte, error) {
 	var text []byte
 	for {
 		if len(text) == cap(text) {
+			// Double the buffer, up to one byte beyond the limit, so that an oversized body can be detected.
 			newCapacity := min(max(2*len(text), 16<<10), bufferedBodyMax+1)
 			if err := b.reservation.reserveMemory(newCapacity - len(text)); err != nil {
 				return nil, err

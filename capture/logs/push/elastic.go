@@ -17,12 +17,14 @@ import (
 const elasticVersion = "8.17.0"
 
 // serveClientProbe answers the discovery, health and setup requests that clients make before they send logs. It
-// responds like an Elasticsearch that already has everything they want to install. It returns false for other requests.
+// responds like an Elasticsearch that already has everything they want to install. It also answers the health checks of
+// Splunk's HTTP Event Collector (HEC) and of Loki (/ready). It returns false for other requests.
 func serveClientProbe(w http.ResponseWriter, r *http.Request) bool {
 	w.Header().Set("X-Elastic-Product", "Elasticsearch") // official clients check this header
 	w.Header().Set("Content-Type", "application/json")
 	response := ""
 	switch urlPath := path.Clean("/" + r.URL.Path); {
+	// Acknowledge setup requests, and a PUT to /INDEX, which creates an index.
 	case isSetupPath(urlPath), r.Method == http.MethodPut && strings.Count(urlPath, "/") == 1 && isIndexName(urlPath[1:]):
 		response = `{"acknowledged":true}`
 	case r.Method != http.MethodGet && r.Method != http.MethodHead:
@@ -107,7 +109,7 @@ const (
 func readBulk(req *request) error {
 	var p fastjson.Parser
 	req.bulkResults = []byte{}
-	// orphan is set if the previous line was a malformed action, so that this one may be its document.
+	// afterBadAction is set if the previous line was a malformed action, so that this one may be its document.
 	sawAction, afterBadAction := false, false
 	for {
 		line, err := req.body.readLine()
@@ -134,6 +136,7 @@ func readBulk(req *request) error {
 			afterBadAction = false
 			continue
 		default:
+			// The line is a malformed action. Report it to the client as a failed "index" action.
 			action, afterBadAction = "index", true
 			req.countMalformed("bulk action", line)
 		}
@@ -161,8 +164,8 @@ func actionOf(p *fastjson.Parser, line []byte) string {
 	return ""
 }
 
-// readBulkDocument reads and stages the document of an action. It returns the reason for rejecting the item, or "" if
-// it is accepted.
+// readBulkDocument reads the document of an action, and adds it to the events that the request will deliver. It returns
+// the reason for rejecting the item, or "" if it is accepted.
 func (re *request) readBulkDocument(action string) (reason string, err error) {
 	var doc []byte
 	if action != "delete" {

@@ -138,8 +138,8 @@ func labelsFromJSON(v *fastjson.Value) (out labelSet) {
 	return out
 }
 
-// forEachProtoField calls f for each field of a protobuf message. f receives the field number and the field's value,
-// which is in text for a length-delimited field and in number for a varint.
+// forEachProtoField calls f for each field of a protobuf message. f receives the field number and two values, of which
+// at most one is set: the bytes of a length-delimited field, and the number of a varint field.
 func forEachProtoField(b []byte, f func(fieldNumber protowire.Number, bytesValue []byte, varintValue uint64) error) error {
 	for len(b) > 0 {
 		fieldNumber, wireType, size := protowire.ConsumeTag(b)
@@ -196,7 +196,7 @@ func decodeLokiPush(b []byte, handle func(*lokiLogEntry) error, skip func(entry 
 	})
 }
 
-// decodeLokiEntry decodes one entry. The field numbers are listed at decodeLokiPush.
+// decodeLokiEntry decodes the protobuf message of one entry into in.
 func decodeLokiEntry(b []byte, in *lokiLogEntry) error {
 	const (
 		timestampField, lineField, metadataField = 1, 2, 3 // of an entry

@@ -14,7 +14,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// These are the limits on attributes. Attributes beyond them are dropped.
+// These constants limit the attributes of one log record. Attributes beyond the limits are dropped.
 const (
 	attributesMax     = 512
 	attributePathMax  = 255 // bytes of the name prefix of nested attributes
@@ -63,6 +63,7 @@ func readOTLPLogs(req *request) error {
 				if err := req.chargeSharedLabels(sharedBytes + len(scope.GetScope().GetName())); err != nil {
 					return err
 				}
+				// stageEvent builds an event with the callback, and adds it to the request's pending events.
 				if err := req.stageEvent(func(e *event.Event) error {
 					fillLogRecord(e, record)
 					addAttributes(e, "", resource.GetResource().GetAttributes(), 0)
@@ -82,6 +83,8 @@ func fillLogRecord(e *event.Event, r *otlp.LogRecord) {
 	if e.Time == 0 {
 		e.Time = int64(r.GetObservedTimeUnixNano())
 	}
+	// A structured body becomes fields. setLineAndTime then picks the log line and the time from the body's JSON form.
+	// Any other body is the log line itself. Each argument 0 is the initial nesting depth.
 	if body, isStructured := r.GetBody().GetValue().(*common.AnyValue_KvlistValue); isStructured {
 		addAttributes(e, "", body.KvlistValue.GetValues(), 0)
 		setLineAndTime(e, appendJSON(nil, r.GetBody(), 0))
@@ -114,6 +117,8 @@ func addAttributes(e *event.Event, path string, list []*common.KeyValue, depth i
 	}
 }
 
+// addAttribute adds one attribute to e. senderFieldName maps names that the node reserves to other fields, so that a
+// sender cannot set the reserved ones.
 func addAttribute(e *event.Event, name string, v *common.AnyValue, depth int) {
 	switch v := v.GetValue().(type) {
 	case *common.AnyValue_StringValue:

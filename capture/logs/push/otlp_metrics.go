@@ -76,6 +76,7 @@ func readOTLPMetrics(req *request) error {
 						firstErr = fmt.Errorf("resourceMetrics[%d].scopeMetrics[%d].metrics[%d].dataPoints[%d]: %w", i,
 							j, k, n, pointErr)
 					}
+					// Count the invalid point against its sender. The request's first error serves as the sample.
 					req.sender.Malformed("metric", []byte(firstErr.Error()), time.Now())
 				}
 			}
@@ -97,6 +98,7 @@ func (re *request) decodeMetrics(data *metrics.MetricsData) error {
 	if isJSONRequest(re) {
 		objects, others := countJSON(body)
 		decode = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal
+		// nodeCost and itemCost are the estimated bytes of memory for a decoded object and for any other value.
 		decodedBytes = objects*nodeCost + others*itemCost
 	} else {
 		decodedBytes, err = messageCost(body, data.ProtoReflect().Descriptor(), 0 /* depth */)
@@ -165,6 +167,7 @@ func addValue(e *event.Event, p dataPoint) error {
 		e.Float(e.Name("metric.sum"), d.GetSum())
 		return nil
 	}
+	// Every data point that is not a distribution is a number.
 	number, _ := p.(*metrics.NumberDataPoint)
 	switch v := number.GetValue().(type) {
 	case *metrics.NumberDataPoint_AsInt:
@@ -179,8 +182,9 @@ func addValue(e *event.Event, p dataPoint) error {
 	return errNoValue
 }
 
-// stageDataPoint adds the scratch event to the request's staged events, and reserves memory for it. Unlike a log, a
-// data point keeps the dataset that it already has, DatasetMetric.
+// stageDataPoint adds the scratch event to the request's staged events, which wait in memory until the whole request
+// has been read. It reserves memory for the event's size plus logCost, a fixed overhead per event. The event keeps its
+// dataset, DatasetMetric.
 func (re *request) stageDataPoint() error {
 	before := re.staged.events.Size()
 	re.staged.events.Add(&re.staged.scratch)

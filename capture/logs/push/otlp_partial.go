@@ -21,6 +21,7 @@ func (re *request) salvageOTLP(body []byte, data *otlp.LogsData) error {
 	data.Reset()
 	read := re.salvageProtobuf
 	if strings.HasPrefix(re.Header.Get("Content-Type"), "application/json") {
+		// Reserve memory for the copies of the text that salvageJSON makes, and for each parsed JSON value.
 		objects, others := countJSON(body)
 		if err := re.reservation.reserveMemory(2*len(body) + (objects+others)*nodeCost); err != nil {
 			return err
@@ -109,6 +110,7 @@ func unmarshalExcept(b []byte, m proto.Message, field protowire.Number, each fun
 		}
 		var err error
 		if number == field && wireType == protowire.BytesType {
+			// b[:size] holds just this field, so forEachProtoField only strips its tag and length.
 			err = forEachProtoField(b[:size], func(_ protowire.Number, text []byte, _ uint64) error {
 				return each(text)
 			})
@@ -130,6 +132,7 @@ func respondOTLP(w http.ResponseWriter, req *request) {
 	const reason = "records could not be decoded"
 	contentType := req.Header.Get("Content-Type")
 	w.Header().Set("Content-Type", contentType)
+	// A complete success in protobuf is an empty message, so nothing is written for it.
 	switch asJSON := strings.HasPrefix(contentType, "application/json"); {
 	case asJSON && req.rejected == 0:
 		_, _ = io.WriteString(w, "{}")

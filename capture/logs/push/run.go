@@ -81,17 +81,20 @@ func (s *server) run(ctx context.Context, l net.Listener) error {
 // server's limits on concurrent requests.
 type request struct {
 	*http.Request
-	server           *server
-	staged           staged
-	sender           *logs.Sender
-	body             *body
-	reader           *event.Reader
-	reservation      reservation
+	server      *server
+	staged      staged
+	sender      *logs.Sender
+	body        *body
+	reader      *event.Reader
+	reservation reservation
+	// sharedLabelBytes limits the work for labels that are sent once for many log lines. It sums their size once for
+	// each line.
 	sharedLabelBytes int64
-	accepted         int
-	rejected         int
-	truncated        int
-	bulkResults      []byte // JSON results of the items of an Elasticsearch bulk request
+	// accepted, rejected and truncated count the request's logs.
+	accepted    int
+	rejected    int
+	truncated   int
+	bulkResults []byte // JSON results of the items of an Elasticsearch bulk request
 
 	bulkHasErrors bool // at least one bulk item was rejected
 }
@@ -132,6 +135,7 @@ func handlerFor(r *http.Request) *protocolHandler {
 func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	addr := logs.Peer(parseRemoteAddr(r.RemoteAddr))
 	senderName, authenticated := s.tokens.authenticate(r)
+	// A sender is named after its token or, without one, after its address.
 	if senderName == "" {
 		senderName = addr.String()
 	}
@@ -142,6 +146,8 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	handler := handlerFor(r)
 	if handler == nil {
+		// The request carries no logs. It may be one of the discovery and health requests that clients make before they
+		// send any.
 		if !serveClientProbe(w, r) {
 			refuse(w, r, s.intake.Sender(senderName, addr), errPath)
 		}
@@ -173,7 +179,8 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		err = fmt.Errorf("the request did not arrive whole: %w", paced.readErr)
 	}
 	if err == nil {
-		// Store keeps a shutdown from interrupting req.store, which would make the sender repeat the logs.
+		// requests.Store runs req.store and keeps a shutdown from interrupting it. An interruption would make the
+		// sender repeat the logs.
 		err = s.requests.Store(req.store)
 	}
 	// Without a deadline, a client that never reads would hold its reservation.
@@ -194,7 +201,8 @@ func (re *request) read(handler *protocolHandler) error {
 		return err
 	}
 	defer re.body.close()
-	// Loki bodies may be snappy blocks, whose length prefix can look like a byte order mark
+	// Skip a byte order mark, except for Loki. A Loki body may be a snappy block, whose length prefix can look like
+	// such a mark.
 	if !strings.Contains(re.URL.Path, "/loki/") {
 		re.body.skipBOM()
 	}

@@ -12,8 +12,9 @@ import (
 	"fengsui/capture/logs"
 )
 
-// logCost is the memory charged for each staged log in addition to its bytes. It also limits the number of empty logs
-// in a request.
+// logCost is the memory charged for each staged log in addition to its bytes. A staged log has been read from a
+// request, and is held in memory until the whole request is stored. The charge also limits the number of empty logs in
+// a request.
 const logCost = 512
 
 // staged holds the logs read from a request so far: events or lines, never both.
@@ -92,7 +93,8 @@ func (re *request) writeAndCommit() error {
 		}
 	}
 	for range re.truncated {
-		// Cut counts a truncated line.
+		// Cut adds one to the sender's count of truncated lines. re.truncated is the number of such lines in this
+		// request.
 		re.sender.Cut()
 	}
 	// Commit even if the sender has disconnected, because retryFilter needs to know whether the logs were stored.
@@ -115,11 +117,12 @@ type storeAttempt struct {
 	bodyHash      uint64
 	size          int64
 	disconnectErr func() error // returns an error once the sender has disconnected
-	storedAt      time.Time
+	// storedAt is zero while the request is still being stored. Once it is set, disconnectErr is nil.
+	storedAt time.Time
 }
 
-// retryFilter prevents duplicate logs when a sender times out and retries. It does not filter repeats of requests that
-// were answered, because identical logs are normal.
+// retryFilter prevents duplicate logs when a sender times out and retries. It does not filter a repeat of a request
+// whose response reached the sender, because identical logs are normal.
 type retryFilter struct {
 	mu       sync.Mutex
 	attempts []*storeAttempt
@@ -148,6 +151,7 @@ func (f *retryFilter) begin(attempt *storeAttempt) (isRetry bool, err error) {
 			return false, logs.ErrFull
 		}
 	}
+	// Forget the oldest attempt if the list is full.
 	if len(f.attempts) >= retryEntriesMax {
 		f.attempts = slices.Delete(f.attempts, 0, 1)
 	}
