@@ -124,14 +124,14 @@ type file struct {
 
 // ReadAt implements io.ReaderAt. A deleted file reads as empty.
 func (f file) ReadAt(p []byte, at int64) (int, error) {
-	open, err := f.files.Open(f.name)
+	remote, err := f.files.Open(f.name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return 0, io.EOF
 	} else if err != nil {
 		return 0, err
 	}
-	defer func() { _ = open.Close() }() // the file was only read
-	n, err := open.ReadAt(p, at)
+	defer func() { _ = remote.Close() }() // the file was only read
+	n, err := remote.ReadAt(p, at)
 	if err == nil && n < len(p) {
 		err = io.EOF
 	}
