@@ -18,7 +18,8 @@ import (
 
 const dialTimeout = 20 * time.Second
 
-// share lists and opens the files of an SMB share. It implements tail.Place.
+// share lists and opens the files of an SMB share. It implements tail.Place, the location from which package tail
+// follows log files. paths holds the glob patterns of those files.
 type share struct {
 	conn  net.Conn
 	files *smb2.Share
@@ -26,6 +27,7 @@ type share struct {
 }
 
 func (c *Config) connect(ctx context.Context) (*share, error) {
+	// c.Password is the path of a file that holds the password.
 	password, err := os.ReadFile(c.Password)
 	if err != nil {
 		return nil, fmt.Errorf("read login credentials: %w", err)
@@ -73,10 +75,11 @@ func (c *Config) mount(ctx context.Context, conn net.Conn, password string) (*sm
 // List implements tail.Place. It stats each file, because the size in the directory entry is stale while Windows writes
 // the file.
 func (s *share) List() (out []tail.Entry, err error) {
-	if _, err := s.files.Stat(""); err != nil { // Glob treats a broken connection as an empty directory
+	if _, err := s.files.Stat(""); err != nil { // check the connection first, because Glob treats a broken one as an empty directory
 		return nil, fmt.Errorf("list files: %w", err)
 	}
 	for _, pattern := range s.paths {
+		// The widened pattern also finds rotated and compressed files. tail.Match then filters the results.
 		names, err := fs.Glob(globFS{s.files}, tail.WidenGlob(pattern))
 		if err != nil {
 			return nil, fmt.Errorf("find %s: %w", pattern, err)
