@@ -118,7 +118,7 @@ func readSecrets(path string) (*secrets, error) {
 	}
 	defer f.Close()
 	lines := bufio.NewScanner(f)
-	for n := 1; lines.Scan(); n++ {
+	for lineNumber := 1; lines.Scan(); lineNumber++ {
 		words := strings.Fields(lines.Text())
 		switch {
 		case len(words) == 0 || words[0][0] == '#':
@@ -128,12 +128,12 @@ func readSecrets(path string) (*secrets, error) {
 		case words[0] == "user" && (len(words) == 2 || len(words) == 4 || len(words) == 6):
 			u, err := newUser(words[1:])
 			if err != nil {
-				return nil, fmt.Errorf("%s:%d: %w", path, n, err)
+				return nil, fmt.Errorf("%s:%d: %w", path, lineNumber, err)
 			}
 			s.users = append(s.users, u)
 		default:
 			return nil, fmt.Errorf("%s:%d: write `community TEXT` or `user NAME SHA256 PASSPHRASE AES PASSPHRASE`",
-				path, n)
+				path, lineNumber)
 		}
 	}
 	if len(s.communities) == 0 && len(s.users) == 0 {
@@ -157,11 +157,11 @@ func newUser(words []string) (*gosnmp.UsmSecurityParameters, error) {
 			"SHA384": gosnmp.SHA384,
 			"SHA512": gosnmp.SHA512,
 		}
-		p, ok := known[normalizeAlgorithm(words[1])]
+		protocol, ok := known[normalizeAlgorithm(words[1])]
 		if !ok {
 			return nil, errors.New("the authentication is one of MD5, SHA, SHA224, SHA256, SHA384, SHA512")
 		}
-		u.AuthenticationProtocol = p
+		u.AuthenticationProtocol = protocol
 		u.AuthenticationPassphrase = words[2]
 	}
 	if len(words) > 4 {
@@ -171,11 +171,11 @@ func newUser(words []string) (*gosnmp.UsmSecurityParameters, error) {
 			"AES192": gosnmp.AES192,
 			"AES256": gosnmp.AES256,
 		}
-		p, ok := known[normalizeAlgorithm(words[3])]
+		protocol, ok := known[normalizeAlgorithm(words[3])]
 		if !ok {
 			return nil, errors.New("the privacy is one of DES, AES, AES192, AES256")
 		}
-		u.PrivacyProtocol = p
+		u.PrivacyProtocol = protocol
 		u.PrivacyPassphrase = words[4]
 	}
 	return u, nil

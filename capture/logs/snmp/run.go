@@ -165,11 +165,11 @@ func (p *Poll) pollOnce(
 	defer client.Conn.Close()
 	rows := map[string][]gosnmp.SnmpPDU{}
 	rowOrder := []string(nil)
-	count := 0
+	valueCount := 0
 	for _, object := range p.Objects {
 		err := client.BulkWalk("."+strings.Trim(object, "."), func(v gosnmp.SnmpPDU) error {
-			count++
-			if count > valuesMax {
+			valueCount++
+			if valueCount > valuesMax {
 				return errors.New("it has more than 100000 values: ask for smaller subtrees")
 			}
 			_, row := splitOID(v.Name)
