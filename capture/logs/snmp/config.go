@@ -17,7 +17,7 @@ import (
 // Traps is an input that receives traps.
 type Traps struct {
 	Listen  string
-	Secrets string // file with communities and users; "" = any community, no v3
+	Secrets string // path of a file with communities and SNMPv3 users; if empty, any community is accepted, and no SNMPv3
 }
 
 // NewTraps returns the default configuration.
@@ -45,7 +45,8 @@ func (t *Traps) Run(ctx context.Context, in logs.Intake) error {
 	})
 }
 
-// Poll is an input that polls devices.
+// Poll is an input that polls devices. Targets are their addresses, Objects are the OIDs of the subtrees to read, and
+// Every is the interval between polls.
 type Poll struct {
 	Targets []string
 	Objects []string
@@ -82,7 +83,7 @@ func (p *Poll) Settings() []logs.Setting {
 	}
 }
 
-// Check implements logs.Input.
+// Check implements logs.Input. It describes the problem with the settings, or returns "" if they are valid.
 func (p *Poll) Check() string {
 	switch {
 	case len(p.Targets) == 0:
@@ -101,7 +102,8 @@ type secrets struct {
 	users       []*gosnmp.UsmSecurityParameters
 }
 
-// acceptsCommunity reports whether a version 1 or 2c trap may use the community. Any may if nothing is listed.
+// acceptsCommunity reports whether a version 1 or 2c trap may use the community. If neither communities nor users are
+// listed, every community is accepted.
 func (s *secrets) acceptsCommunity(community string) bool {
 	return s.communities[community] || len(s.communities)+len(s.users) == 0
 }
@@ -142,6 +144,8 @@ func readSecrets(path string) (*secrets, error) {
 	return s, lines.Err()
 }
 
+// newUser parses an SNMPv3 user. words holds the name, optionally the authentication algorithm and its passphrase, and
+// then optionally the privacy algorithm and its passphrase.
 func newUser(words []string) (*gosnmp.UsmSecurityParameters, error) {
 	u := &gosnmp.UsmSecurityParameters{
 		UserName:               words[0],

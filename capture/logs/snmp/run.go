@@ -124,6 +124,7 @@ func (p *Poll) pollLoop(ctx context.Context, in logs.Intake, s *secrets, target 
 	defer tick.Stop()
 	for {
 		if err := p.pollOnce(ctx, s, host, uint16(portNumber), from, out); err != nil && ctx.Err() == nil {
+			// Malformed counts a failure of the given kind for this device, and keeps the error text as a sample.
 			from.Malformed("no answer", []byte(err.Error()), time.Now())
 			in.Log().Warn("a device did not answer", "target", target, "error", err)
 		}
@@ -172,6 +173,7 @@ func (p *Poll) pollOnce(
 			if valueCount > valuesMax {
 				return errors.New("it has more than 100000 values: ask for smaller subtrees")
 			}
+			// row is the index at the end of the OID. The values of one table row have the same index.
 			_, row := splitOID(v.Name)
 			if _, seen := rows[row]; !seen {
 				rowOrder = append(rowOrder, row)
