@@ -34,8 +34,8 @@ const positionKey = "row"
 // Run implements logs.Input. It polls the table, and saves the read position (Intake.Keep) only after the new rows have
 // been committed.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
-	from := in.Sender(c.Table, netip.Addr{})
-	db, err := c.open(cmp.Or(from.Zone, logs.China()))
+	sender := in.Sender(c.Table, netip.Addr{})
+	db, err := c.open(cmp.Or(sender.Zone, logs.China()))
 	if err != nil {
 		return fmt.Errorf("open %s: %w", c.Address, err)
 	}
@@ -56,7 +56,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	}
 	out := in.Open(logs.Wait)
 	for {
-		rows, newRows, err := c.pollOnce(ctx, db, &p, from, out)
+		rows, newRows, err := c.pollOnce(ctx, db, &p, sender, out)
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -97,7 +97,7 @@ func commitAndSavePosition(ctx context.Context, in logs.Intake, out logs.Out, p 
 
 // pollOnce reads the next rows, and returns how many there were and how many of them were new.
 func (c *Config) pollOnce(
-	ctx context.Context, db *sql.DB, p *position, from *logs.Sender, out logs.Out,
+	ctx context.Context, db *sql.DB, p *position, sender *logs.Sender, out logs.Out,
 ) (rows, newRows int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
@@ -114,13 +114,13 @@ func (c *Config) pollOnce(
 	if err != nil {
 		return 0, 0, fmt.Errorf("read the columns of %s: %w", c.Table, err)
 	}
-	column := -1
+	columnIndex := -1
 	for i, name := range names {
 		if strings.EqualFold(name, c.Column) {
-			column = i
+			columnIndex = i
 		}
 	}
-	if column < 0 {
+	if columnIndex < 0 {
 		return 0, 0, errors.New("the rows lack the column " + c.Column)
 	}
 	seen := make(map[uint64]bool, len(p.Seen))
@@ -142,8 +142,8 @@ func (c *Config) pollOnce(
 		if seen[d] {
 			continue
 		}
-		if err := out.Event(from, func(e *event.Event) error {
-			fillRow(e, names, values, column, line)
+		if err := out.Event(sender, func(e *event.Event) error {
+			fillRow(e, names, values, columnIndex, line)
 			return nil
 		}); err != nil {
 			return rows, newRows, err
@@ -151,7 +151,7 @@ func (c *Config) pollOnce(
 		newRows++
 		seen[d] = true
 		p.Seen = append(p.Seen, d)
-		p.Last.advance(values[column])
+		p.Last.advance(values[columnIndex])
 	}
 	p.Seen = p.Seen[max(0, len(p.Seen)-maxSeenRows):]
 	if err := result.Err(); err != nil {
