@@ -23,7 +23,7 @@ type Config struct {
 	Address  string // host:port, or the file's path for SQLite
 	Database string
 	User     string
-	Password string // path of a file with the password
+	Password string // path of the file that holds the password, not the password itself
 	TLS      bool
 	Table    string
 	Column   string // a column that increases from row to row
@@ -41,7 +41,8 @@ const (
 // New returns the default configuration.
 func New() *Config { return &Config{Every: 10 * time.Second} }
 
-// Settings implements logs.Input.
+// Settings implements logs.Input. In each setting, To points to the field that receives the value, and Check returns a
+// description of the problem, or "" if the value is valid.
 func (c *Config) Settings() []logs.Setting {
 	return []logs.Setting{
 		{
@@ -66,6 +67,8 @@ func (c *Config) Settings() []logs.Setting {
 	}
 }
 
+// checkName validates the name of a table or column. It rejects the characters that could escape from the quotes in
+// selectQuery.
 func checkName(s string) string {
 	if s == "" || strings.ContainsAny(s, "\"'`[];\\ \n\x00") {
 		return "is no name; write such as audit.events"
@@ -73,7 +76,8 @@ func checkName(s string) string {
 	return ""
 }
 
-// Check implements logs.Input.
+// Check implements logs.Input. It returns a description of the first problem in the configuration, or "" if there is
+// none.
 func (c *Config) Check() string {
 	switch {
 	case c.Driver == "":
@@ -82,6 +86,7 @@ func (c *Config) Check() string {
 		return "table and column must be given"
 	case c.Driver == SQLite && !filepath.IsAbs(c.Address):
 		return "address must be the whole path of the file"
+	// CheckReach only checks that the address has the form host:port.
 	case c.Driver != SQLite && logs.CheckReach(c.Address) != "":
 		return "address must be host:port"
 	case c.Every < time.Second:
@@ -131,6 +136,7 @@ func (c *Config) Connect(password string, zone *time.Location) (*sql.DB, error) 
 		u.Scheme, u.RawQuery = "sqlserver", url.Values{"database": {c.Database}, "encrypt": {encrypt}}.Encode()
 		return sql.Open("sqlserver", u.String())
 	}
+	// The remaining driver is PostgreSQL.
 	mode := "disable"
 	if c.TLS {
 		mode = "verify-full"

@@ -16,14 +16,17 @@ import (
 )
 
 const (
+	// A table is read in the order of one increasing column (Config.Column), such as an ID or a timestamp. A row can
+	// become visible later than rows with higher values, so each query starts somewhat below the highest value read.
+	// Consecutive queries therefore overlap, and the rows that were already read are recognized by their digests.
 	maxRowsPerQuery = 5000
-	maxSeenRows     = 8192 // row digests kept, so that consecutive queries can overlap
-	numberOverlap   = 1000 // how far below the last value a query starts, in a numeric column
+	maxSeenRows     = 8192 // row digests that are kept to recognize rows in the overlap
+	numberOverlap   = 1000 // size of the overlap for a numeric column; timeOverlap is the same for a time column
 	timeOverlap     = time.Minute
 	queryTimeout    = time.Minute
 )
 
-// position records how far a table has been read.
+// position records how far a table has been read. Last is the highest value of the increasing column so far.
 type position struct {
 	Last watermark `json:"last"`
 	Seen []uint64  `json:"seen"` // digests of the newest rows, the oldest first
@@ -35,6 +38,7 @@ const positionKey = "row"
 // been committed.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	sender := in.Sender(c.Table, netip.Addr{})
+	// The time zone is the one configured for the sender, and defaults to China's.
 	db, err := c.open(cmp.Or(sender.Zone, logs.China()))
 	if err != nil {
 		return fmt.Errorf("open %s: %w", c.Address, err)
@@ -54,6 +58,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	if err := db.PingContext(pingCtx); err != nil && ctx.Err() == nil {
 		return fmt.Errorf("cannot reach %s: %w", c.Address, err)
 	}
+	// With logs.Wait, writes block instead of dropping events while the event store is backlogged.
 	out := in.Open(logs.Wait)
 	for {
 		rows, newRows, err := c.pollOnce(ctx, db, &p, sender, out)
