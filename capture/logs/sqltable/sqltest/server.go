@@ -28,9 +28,9 @@ type Server struct {
 	DB       *sql.DB // connected to Database as User
 	Log      string  // the file into which the server writes its standard error
 
-	files     testenv.Server
+	install   testenv.Server
 	dir, port string
-	owner     *syscall.Credential
+	runAs     *syscall.Credential
 }
 
 // PostgreSQL starts a PostgreSQL server that trusts every known user. Settings have the form "log_statement=all".
@@ -54,7 +54,7 @@ func MariaDB(t testing.TB, options ...string) *Server {
 	s := prepare(t, "mariadb", "root", "test")
 	commonArgs := []string{
 		"--no-defaults",
-		"--basedir=" + string(s.files) + "/usr",
+		"--basedir=" + string(s.install) + "/usr",
 		"--datadir=" + s.dir + "/data",
 		"--tmpdir=" + s.dir,
 		"--innodb-log-file-size=4M",
@@ -81,7 +81,7 @@ func (s *Server) Exec(t testing.TB, statements ...string) {
 	}
 }
 
-func check(t testing.TB, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
@@ -93,32 +93,32 @@ func prepare(t testing.TB, server, user, database string) *Server {
 	if testing.Short() {
 		t.Skip("databases take their time to start")
 	}
-	files := testenv.Unpacked(t, server)
+	install := testenv.Unpacked(t, server)
 	dir, err := os.MkdirTemp("", "fengsui-sql") // another user cannot enter t.TempDir
-	check(t, err)
+	must(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	s := &Server{User: user, Database: database, Log: filepath.Join(dir, "log"), files: files, dir: dir}
+	s := &Server{User: user, Database: database, Log: filepath.Join(dir, "log"), install: install, dir: dir}
 	if os.Getuid() == 0 { // neither server will run as root
 		const nobody = 65534
-		s.files = files.WorldAccessible(t)
-		s.owner = &syscall.Credential{Uid: nobody, Gid: nobody}
-		check(t, os.Chown(dir, nobody, nobody))
+		s.install = install.WorldAccessible(t)
+		s.runAs = &syscall.Credential{Uid: nobody, Gid: nobody}
+		must(t, os.Chown(dir, nobody, nobody))
 	}
 	return s
 }
 
 func (s *Server) choosePort(t testing.TB) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
-	check(t, err)
+	must(t, err)
 	s.Address = l.Addr().String()
 	_, s.port, _ = net.SplitHostPort(s.Address)
-	check(t, l.Close())
+	must(t, l.Close())
 }
 
 func (s *Server) command(program string, args ...string) *exec.Cmd {
-	cmd := s.files.Command(program, args...)
+	cmd := s.install.Command(program, args...)
 	cmd.Dir = s.dir
-	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: s.owner}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: s.runAs}
 	return cmd
 }
 
@@ -130,26 +130,26 @@ func (s *Server) run(t testing.TB, program string, args ...string) {
 }
 
 // serve starts the server and waits until it answers.
-func (s *Server) serve(t testing.TB, cmd *exec.Cmd, stop os.Signal, driver, dsn string) {
+func (s *Server) serve(t testing.TB, cmd *exec.Cmd, stopSignal os.Signal, driver, dsn string) {
 	t.Helper()
 	out, err := os.Create(s.Log)
-	check(t, err)
+	must(t, err)
 	defer out.Close()
 	cmd.Stderr = out
 	s.DB, err = sql.Open(driver, dsn)
-	check(t, err)
-	check(t, cmd.Start())
-	running, ended := context.WithCancel(context.Background())
+	must(t, err)
+	must(t, cmd.Start())
+	untilExit, markExited := context.WithCancel(context.Background())
 	go func() {
-		defer ended()
+		defer markExited()
 		_ = cmd.Wait()
 	}()
 	t.Cleanup(func() {
 		_ = s.DB.Close()
-		_ = cmd.Process.Signal(stop)
-		<-running.Done()
+		_ = cmd.Process.Signal(stopSignal)
+		<-untilExit.Done()
 	})
-	ctx, cancel := context.WithTimeout(running, 3*time.Minute)
+	ctx, cancel := context.WithTimeout(untilExit, 3*time.Minute)
 	defer cancel()
 	for s.DB.PingContext(ctx) != nil {
 		select {
