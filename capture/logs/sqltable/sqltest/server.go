@@ -28,9 +28,11 @@ type Server struct {
 	DB       *sql.DB // connected to Database as User
 	Log      string  // the file into which the server writes its standard error
 
+	// install is the directory into which the server's packages were unpacked.
 	install   testenv.Server
 	dir, port string
-	runAs     *syscall.Credential
+	// runAs is the user that runs the server's programs; nil means the current user.
+	runAs *syscall.Credential
 }
 
 // PostgreSQL starts a PostgreSQL server that trusts every known user. Settings have the form "log_statement=all".
@@ -39,6 +41,7 @@ func PostgreSQL(t testing.TB, settings ...string) *Server {
 	s := prepare(t, "postgresql", "postgres", "postgres")
 	s.run(t, "initdb", "-D", "data", "-U", s.User, "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync")
 	s.choosePort(t)
+	// -k sets the directory of the Unix socket, and -F turns off fsync.
 	args := []string{"-D", "data", "-k", s.dir, "-p", s.port, "-h", "127.0.0.1", "-F"}
 	for _, setting := range settings {
 		args = append(args, "-c", setting)
@@ -88,6 +91,8 @@ func must(t testing.TB, err error) {
 	}
 }
 
+// prepare finds the unpacked server and creates its working directory, without starting it. It skips the test in short
+// mode, or if the server is missing.
 func prepare(t testing.TB, server, user, database string) *Server {
 	t.Helper()
 	if testing.Short() {
@@ -107,6 +112,7 @@ func prepare(t testing.TB, server, user, database string) *Server {
 	return s
 }
 
+// choosePort finds a free port by listening on it briefly.
 func (s *Server) choosePort(t testing.TB) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
@@ -129,7 +135,8 @@ func (s *Server) run(t testing.TB, program string, args ...string) {
 	}
 }
 
-// serve starts the server and waits until it answers.
+// serve starts the server, opens s.DB and waits until the server answers. When the test ends, the server is stopped
+// with stopSignal.
 func (s *Server) serve(t testing.TB, cmd *exec.Cmd, stopSignal os.Signal, driver, dsn string) {
 	t.Helper()
 	out, err := os.Create(s.Log)
@@ -139,6 +146,7 @@ func (s *Server) serve(t testing.TB, cmd *exec.Cmd, stopSignal os.Signal, driver
 	s.DB, err = sql.Open(driver, dsn)
 	must(t, err)
 	must(t, cmd.Start())
+	// untilExit is cancelled when the server's process exits.
 	untilExit, markExited := context.WithCancel(context.Background())
 	go func() {
 		defer markExited()
@@ -156,6 +164,7 @@ func (s *Server) serve(t testing.TB, cmd *exec.Cmd, stopSignal os.Signal, driver
 		case <-time.After(50 * time.Millisecond):
 		case <-ctx.Done():
 			output, _ := os.ReadFile(s.Log)
+			// Args[0] is a wrapper script, so Args[1] is the server program.
 			t.Fatalf("%s does not answer:\n%s", cmd.Args[1], output)
 		}
 	}
