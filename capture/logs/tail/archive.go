@@ -51,7 +51,7 @@ func (m *memberReader) ReadAt(p []byte, at int64) (n int, err error) {
 }
 
 // listMembers lists the files of an archive. On error, it also returns the files found so far.
-func listMembers(s *source) (parts []*filePart, err error) {
+func listMembers(s *followedFile) (parts []*filePart, err error) {
 	archive := logfile.NewArchive(io.NewSectionReader(s.file, 0, s.Size))
 	for {
 		name, r, err := archive.Next()
@@ -65,11 +65,11 @@ func listMembers(s *source) (parts []*filePart, err error) {
 			return parts, fmt.Errorf("only the first %d files of an archive are read", membersMax)
 		}
 		// Mark is the member's stored read state. Its Packed field holds the size of the whole archive.
-		part := &filePart{Mark: Mark{Packed: s.Size}, member: name, index: len(parts)}
+		part := &filePart{Mark: Mark{Packed: s.Size}, memberName: name, memberIndex: len(parts)}
 		// The member is decompressed once just to learn its size. An error means that the archive is truncated or
 		// damaged there.
 		part.size, err = io.Copy(io.Discard, r)
-		part.partial = err != nil
+		part.archiveTruncated = err != nil
 		parts = append(parts, part)
 		if err != nil {
 			return parts, err
@@ -78,12 +78,12 @@ func listMembers(s *source) (parts []*filePart, err error) {
 }
 
 // content returns a reader for the decompressed bytes of a part.
-func (s *source) content(part *filePart) io.ReaderAt {
-	if !s.isArchive {
-		return s.file
+func (f *followedFile) content(part *filePart) io.ReaderAt {
+	if !f.isArchive {
+		return f.file
 	}
 	if part.unpacked == nil {
-		part.unpacked = io.NewSectionReader(&memberReader{file: s.file, size: s.Size, index: part.index}, 0, part.size)
+		part.unpacked = io.NewSectionReader(&memberReader{file: f.file, size: f.Size, index: part.memberIndex}, 0, part.size)
 	}
 	return part.unpacked
 }

@@ -26,7 +26,7 @@ var errReplaced = errors.New("the file was replaced")
 //
 // A part is a plain file or one member of an archive, and each part has its own mark.
 func (f *follower) startFollowing(e Entry) (err error) {
-	s := &source{Entry: e, unrotatedPath: unrotatedPath(e.Path), wasRotated: e.Rotated}
+	s := &followedFile{Entry: e, unrotatedPath: unrotatedPath(e.Path), wasRotated: e.Rotated}
 	if f.adoptFinishedArchive(s) {
 		return nil
 	}
@@ -80,7 +80,7 @@ func (f *follower) startFollowing(e Entry) (err error) {
 
 // adoptFinishedArchive takes over the marks of an unchanged, completely read archive without decompressing it again. It
 // reports whether it did.
-func (f *follower) adoptFinishedArchive(s *source) bool {
+func (f *follower) adoptFinishedArchive(s *followedFile) bool {
 	// Packed is the size of the archive that the mark belongs to.
 	isOwnMark := func(m Mark) bool {
 		return m.ID == s.ID && m.Packed == s.Size && m.Modified == s.Modified.UnixNano() && m.Packed > 0
@@ -105,7 +105,7 @@ func (f *follower) adoptFinishedArchive(s *source) bool {
 }
 
 // locateParts finds the resume offset of each part, and drops the parts that are not text.
-func (f *follower) locateParts(s *source) error {
+func (f *follower) locateParts(s *followedFile) error {
 	var parts []*filePart
 	for _, part := range s.parts {
 		part.Path = s.Path
@@ -150,7 +150,7 @@ func (p *filePart) readHead(r io.ReaderAt) (head []byte, err error) {
 		readSize = readBytes // a run of NUL bytes can be long, so skip it in larger steps
 	}
 	head = head[:min(len(head), headBytes)]
-	p.form, err = logfile.Detect(head)
+	p.encoding, err = logfile.Detect(head)
 	if err != nil {
 		return nil, err
 	}
@@ -167,7 +167,7 @@ func (p *filePart) readHead(r io.ReaderAt) (head []byte, err error) {
 // checkNotCopy returns errDeferred if part is only a copy of the beginning of a followed file, its original. Log
 // rotation by copying and truncating makes such copies. A file's unrotated path is its path without the suffix that
 // rotation adds.
-func (f *follower) checkNotCopy(s *source, part *filePart, head []byte) error {
+func (f *follower) checkNotCopy(s *followedFile, part *filePart, head []byte) error {
 	if part.Length == 0 {
 		return nil
 	}
@@ -186,12 +186,12 @@ func (f *follower) checkNotCopy(s *source, part *filePart, head []byte) error {
 			continue
 		}
 		// A file of another log can be the original only if both have the same full head.
-		theirs := other.parts[0]
-		if !sameLog && (isShort || theirs.Head != part.Head) {
+		otherPart := other.parts[0]
+		if !sameLog && (isShort || otherPart.Head != part.Head) {
 			continue
 		}
 		// Skip a file that begins differently.
-		if theirs.Length <= part.Length && !theirs.matchesHead(part, head) {
+		if otherPart.Length <= part.Length && !otherPart.matchesHead(part, head) {
 			continue
 		}
 		// Make the mark that part would have if it were read to its end. If the other file matches it, part is a copy.
@@ -206,7 +206,7 @@ func (f *follower) checkNotCopy(s *source, part *filePart, head []byte) error {
 		}
 		// If the other file no longer matches its own mark, the original was just truncated. The copy may have grown
 		// since it was examined, so both must be discovered again.
-		if ok, err := theirs.matches(other.file); err == nil && !ok {
+		if ok, err := otherPart.matches(other.file); err == nil && !ok {
 			f.forget(other)
 			return errReplaced
 		}
@@ -227,7 +227,7 @@ func (m *Mark) matchesHead(part *filePart, head []byte) bool {
 
 // resume positions part at the matching mark with the highest offset. It considers the retired marks, and those of
 // followed files with the same head. On a tie, it prefers a mark with the same file ID.
-func (f *follower) resume(s *source, part *filePart, head []byte) error {
+func (f *follower) resume(s *followedFile, part *filePart, head []byte) error {
 	r := s.content(part)
 	marks := slices.Clip(f.retired)
 	for _, other := range f.followed {
@@ -237,14 +237,14 @@ func (f *follower) resume(s *source, part *filePart, head []byte) error {
 			}
 		}
 	}
-	best := -1
+	bestIndex := -1
 	for i, m := range marks {
 		if !m.matchesHead(part, head) || m.Offset > part.size {
 			continue
 		}
-		if best >= 0 {
-			isFurther := m.Offset > marks[best].Offset
-			winsTie := m.Offset == marks[best].Offset && m.ID == part.ID
+		if bestIndex >= 0 {
+			isFurther := m.Offset > marks[bestIndex].Offset
+			winsTie := m.Offset == marks[bestIndex].Offset && m.ID == part.ID
 			if !isFurther && !winsTie {
 				continue
 			}
@@ -252,52 +252,52 @@ func (f *follower) resume(s *source, part *filePart, head []byte) error {
 		if ok, err := m.matchesTail(r); err != nil {
 			return err
 		} else if ok {
-			best = i
+			bestIndex = i
 		}
 	}
-	var from Mark
-	if best >= 0 {
-		from = marks[best]
+	var resumeMark Mark
+	if bestIndex >= 0 {
+		resumeMark = marks[bestIndex]
 	}
-	alreadyRead, err := f.isAlreadyReadCopy(s, part, head, from.Offset)
+	alreadyRead, err := f.isAlreadyReadCopy(s, part, head, resumeMark.Offset)
 	if err != nil {
 		return err
 	}
 	// On the first run, the input may be configured to start at the end of the existing files.
 	skipsExisting := f.firstRun && f.rules.Start == End
-	bestIsRetired := best >= 0 && best < len(f.retired) // the retired marks come first in marks
+	bestIsRetired := bestIndex >= 0 && bestIndex < len(f.retired) // the retired marks come first in marks
 	switch {
 	// partial means that the archive is truncated, and may still be being written.
-	case alreadyRead && part.partial:
+	case alreadyRead && part.archiveTruncated:
 		return errDeferred
 	case alreadyRead || skipsExisting:
-		from = Mark{Offset: part.size}
+		resumeMark = Mark{Offset: part.size}
 	case bestIsRetired:
-		s.wasRotated = s.wasRotated || from.Path != s.Path
-		f.retired = slices.Delete(f.retired, best, best+1)
+		s.wasRotated = s.wasRotated || resumeMark.Path != s.Path
+		f.retired = slices.Delete(f.retired, bestIndex, bestIndex+1)
 	}
-	if from.Offset == 0 {
+	if resumeMark.Offset == 0 {
 		return nil
 	}
 	// Skip means that the offset is inside a truncated record, and Fields is the last W3C #Fields line.
-	part.Skip = from.Skip
-	part.Fields = from.Fields
-	part.Checks = from.Checks
+	part.Skip = resumeMark.Skip
+	part.Fields = resumeMark.Fields
+	part.Checks = resumeMark.Checks
 	// A mark without Tail was made just above or by an older release, so it lacks the #Fields line. Search the file for
 	// that line if its head has one. Removing the NUL bytes lets the search work on UTF-16 too.
-	if from.Tail == 0 {
-		narrowHead := bytes.ReplaceAll(head, []byte{0}, nil)
-		if bytes.Contains(narrowHead, []byte(fieldsLine)) {
-			part.Fields = lastFields(io.NewSectionReader(r, 0, from.Offset))
+	if resumeMark.Tail == 0 {
+		headWithoutNULs := bytes.ReplaceAll(head, []byte{0}, nil)
+		if bytes.Contains(headWithoutNULs, []byte(fieldsLine)) {
+			part.Fields = lastFields(io.NewSectionReader(r, 0, resumeMark.Offset))
 		}
 	}
-	return part.advance(r, min(part.form.Align(from.Offset), part.size))
+	return part.advance(r, min(part.encoding.Align(resumeMark.Offset), part.size))
 }
 
 // isAlreadyReadCopy reports whether all of part has already been read from its original. That happens if the copy was
 // made, more lines were then read from the original, and the original has since disappeared. matchedOffset is the
 // offset of the best mark that matches part, or 0. A retired mark counts only if it can be verified beyond that offset.
-func (f *follower) isAlreadyReadCopy(s *source, part *filePart, head []byte, matchedOffset int64) (bool, error) {
+func (f *follower) isAlreadyReadCopy(s *followedFile, part *filePart, head []byte, matchedOffset int64) (bool, error) {
 	if s.Path == s.unrotatedPath {
 		return false, nil
 	}
@@ -308,7 +308,7 @@ func (f *follower) isAlreadyReadCopy(s *source, part *filePart, head []byte, mat
 		}
 		// The copy must not be newer than the last read, unless it is truncated or the mark is from an older release.
 		isLegacyMark := m.Tail == 0
-		if part.Modified > m.Modified && !isLegacyMark && !part.partial {
+		if part.Modified > m.Modified && !isLegacyMark && !part.archiveTruncated {
 			continue
 		}
 		// Both must begin with the same bytes, and belong to the same log.
@@ -323,27 +323,27 @@ func (f *follower) isAlreadyReadCopy(s *source, part *filePart, head []byte, mat
 			return true, nil
 		}
 		// Compare the mark's checksums at each checkpoint within the copy. One mismatch rules the mark out.
-		verified := int64(0)
+		verifiedOffset := int64(0)
 		for i := 0; i < len(m.Checks)/checkDigits && m.checkpoint(i) <= part.size; i++ {
 			b, err := bytesBefore(s.content(part), m.checkpoint(i))
 			if err != nil {
 				return false, err
 			}
-			verified = m.checkpoint(i)
+			verifiedOffset = m.checkpoint(i)
 			recorded := m.Checks[i*checkDigits : (i+1)*checkDigits]
 			if checksum(b) != recorded {
-				verified = 0
+				verifiedOffset = 0
 				break
 			}
 		}
-		if verified <= matchedOffset {
+		if verifiedOffset <= matchedOffset {
 			continue
 		}
-		if part.partial {
+		if part.archiveTruncated {
 			return true, nil
 		}
 		// The verified bytes identify the original only if other files do not begin with them too.
-		if !f.isCommonHeader(s, part, verified) && !f.isSharedPrefix(m, verified) {
+		if !f.isCommonHeader(s, part, verifiedOffset) && !f.isSharedPrefix(m, verifiedOffset) {
 			return true, nil
 		}
 	}
@@ -352,12 +352,12 @@ func (f *follower) isAlreadyReadCopy(s *source, part *filePart, head []byte, mat
 
 // isCommonHeader reports whether the bytes before offset are also in the current file with the original's name. If so,
 // they do not identify a copy.
-func (f *follower) isCommonHeader(s *source, part *filePart, offset int64) bool {
+func (f *follower) isCommonHeader(s *followedFile, part *filePart, offset int64) bool {
 	for _, other := range f.followed {
 		if other.Path == s.unrotatedPath && !other.isArchive {
-			ours, _ := bytesBefore(s.content(part), offset) // these bytes were just read successfully
-			theirs, err := bytesBefore(other.file, offset)
-			return err == nil && offset >= headBytes && bytes.Equal(ours, theirs)
+			copyBytes, _ := bytesBefore(s.content(part), offset) // these bytes were just read successfully
+			currentBytes, err := bytesBefore(other.file, offset)
+			return err == nil && offset >= headBytes && bytes.Equal(copyBytes, currentBytes)
 		}
 	}
 	return false

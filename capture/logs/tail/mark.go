@@ -142,7 +142,7 @@ func (m *Mark) matches(r io.ReaderAt) (bool, error) {
 
 // loadPosition reads the stored position, and finds the lines that were stored after it was written.
 func (f *follower) loadPosition() error {
-	text, err := f.in.Position(positionKey)
+	text, err := f.intake.Position(positionKey)
 	f.firstRun = text == nil
 	if err != nil || f.firstRun {
 		return err
@@ -171,7 +171,7 @@ func (f *follower) loadPosition() error {
 			f.storedTags[tag]++
 		}
 	}
-	f.loaded = time.Now()
+	f.positionLoadedAt = time.Now()
 	f.hasUnsavedFile = true
 	return nil
 }
@@ -196,7 +196,7 @@ func (f *follower) savePosition(mayEmitMore bool) error {
 	for _, m := range f.retired {
 		all = append(all, positionEntry{Mark: m})
 	}
-	for _, s := range f.sources() {
+	for _, s := range f.followedFiles() {
 		for _, part := range s.parts {
 			all = append(all, positionEntry{Mark: part.Mark})
 		}
@@ -210,22 +210,22 @@ func (f *follower) savePosition(mayEmitMore bool) error {
 		}
 		maps.DeleteFunc(f.firstSeenModTime, func(name string, _ int64) bool { return !used[name] })
 	}
-	state := positionEntry{Since: f.firstSeenModTime}
+	inputState := positionEntry{Since: f.firstSeenModTime}
 	if mayEmitMore && f.receipts != nil {
-		state.From = f.receipts.Next()
+		inputState.From = f.receipts.Next()
 	}
-	if time.Since(f.loaded) > storedTagTTL {
+	if time.Since(f.positionLoadedAt) > storedTagTTL {
 		clear(f.storedTags)
 	}
 	for tag, n := range f.storedTags {
-		state.Given = append(state.Given, slices.Repeat([]uint64{tag}, n)...)
+		inputState.Given = append(inputState.Given, slices.Repeat([]uint64{tag}, n)...)
 	}
-	text, err := json.Marshal(append(all, state))
+	text, err := json.Marshal(append(all, inputState))
 	if err != nil {
 		return fmt.Errorf("save file read positions: %w", err)
 	}
 	f.dirty = false
 	f.hasUnsavedFile = false
-	f.journalPointSaved = state.From != 0
-	return f.in.Keep(positionKey, text)
+	f.journalPointSaved = inputState.From != 0
+	return f.intake.Keep(positionKey, text)
 }

@@ -42,9 +42,9 @@ func (f *follower) recordProblem(name string, p problem, err error) {
 	if known {
 		return
 	}
-	f.in.Log().Warn("a file cannot be read", "path", name, "error", err)
+	f.intake.Log().Warn("a file cannot be read", "path", name, "error", err)
 	// Count the problem in the statistics that the input keeps for this file.
-	from := f.in.Sender(name, netip.Addr{})
+	from := f.intake.Sender(name, netip.Addr{})
 	from.MarkFinite()
 	from.Malformed("unreadable file", []byte(p.reason), time.Now())
 }

@@ -26,21 +26,21 @@ const (
 // their digest. Length is their number, not the length of the file.
 type filePart struct {
 	Mark
-	form   logfile.Form
-	sender *logs.Sender
+	encoding logfile.Form
+	sender   *logs.Sender
 
-	size     int64 // size at discovery
-	member   string
-	index    int
-	partial  bool // its archive is truncated
-	unpacked io.ReaderAt
+	size             int64 // size at discovery
+	memberName       string
+	memberIndex      int
+	archiveTruncated bool // its archive is truncated
+	unpacked         io.ReaderAt
 }
 
 func (p *filePart) name() string {
-	if p.member == "" {
+	if p.memberName == "" {
 		return p.Path
 	}
-	return p.Path + "/" + p.member
+	return p.Path + "/" + p.memberName
 }
 
 // fatalError wraps a failure of the node itself, which stops the whole input. A failure to read one file does not stop
@@ -56,10 +56,10 @@ type window struct {
 // ReadAt implements io.ReaderAt. Bytes before the window read as NUL. This is correct because the only earlier bytes
 // that are requested lie in a run of NUL bytes that reading has skipped.
 func (w window) ReadAt(p []byte, at int64) (int, error) {
-	hole := min(max(0, w.start-at), int64(len(p)))
-	clear(p[:hole])
-	n, err := bytes.NewReader(w.b).ReadAt(p[hole:], max(0, at-w.start))
-	return int(hole) + n, err
+	nulCount := min(max(0, w.start-at), int64(len(p)))
+	clear(p[:nulCount])
+	n, err := bytes.NewReader(w.b).ReadAt(p[nulCount:], max(0, at-w.start))
+	return int(nulCount) + n, err
 }
 
 // read emits a file's new records, and reports whether there are more. It stops after about maxBytesPerPoll, so that
@@ -67,23 +67,23 @@ func (w window) ReadAt(p []byte, at int64) (int, error) {
 //
 // lastRead means that the file will not be read again. In that case read continues to the end. It then also emits an
 // unterminated last line, unless the file continues under another name.
-func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, err error) {
+func (f *follower) read(s *followedFile, part *filePart, lastRead bool) (more bool, err error) {
 	r := s.content(part)
 	if err := f.refreshHead(s, part); err != nil {
 		return false, err
 	}
 	// final means that the file will not grow, so an unterminated line at its end is complete.
 	goneForGood := lastRead && !s.mayContinue
-	inCompleteArchive := s.isArchive && !part.partial
+	inCompleteArchive := s.isArchive && !part.archiveTruncated
 	idleTime := time.Duration(s.idlePolls) * f.rules.Every
 	rotatedAndIdle := s.Path != s.unrotatedPath && s.wasRotated && idleTime >= rotatedIdleTimeout
 	final := goneForGood || inCompleteArchive || rotatedAndIdle
-	splitter := logfile.Splitter{Form: part.form, First: f.firstLine, Skip: part.Skip}
+	splitter := logfile.Splitter{Form: part.encoding, First: f.firstLine, Skip: part.Skip}
 	startOffset := part.Offset
-	at := max(part.Offset, part.Lead)
+	readOffset := max(part.Offset, part.Lead)
 	for lastRead || part.Offset-startOffset < maxBytesPerPoll {
 		// Also read the bytes before at, from which the mark's checksums are computed.
-		start := max(0, at-tailBytes)
+		start := max(0, readOffset-tailBytes)
 		n, err := r.ReadAt(f.buf, start)
 		if err != nil && !errors.Is(err, io.EOF) {
 			return false, err
@@ -96,12 +96,12 @@ func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, er
 			part.Modified = modified
 		}
 		atEOF := n < len(f.buf)
-		if int64(n) <= at-start { // no data beyond the read position
+		if int64(n) <= readOffset-start { // no data beyond the read position
 			return false, nil
 		}
 		// Once the file has been idle for long enough, a pending multi-line record counts as complete.
 		splitter.Quiet = atEOF && s.idlePolls >= maxIdlePolls
-		at, err = f.emitRecords(part, &splitter, window{b: f.buf[:n], start: start}, at, atEOF && final)
+		readOffset, err = f.emitRecords(part, &splitter, window{b: f.buf[:n], start: start}, readOffset, atEOF && final)
 		if err != nil || atEOF {
 			return false, err
 		}
@@ -119,22 +119,22 @@ func (p *filePart) verify(r io.ReaderAt) error {
 }
 
 // refreshHead extends the head digest of a file that was shorter than headBytes.
-func (f *follower) refreshHead(s *source, part *filePart) error {
+func (f *follower) refreshHead(s *followedFile, part *filePart) error {
 	if s.isArchive || part.Length >= headBytes-1 {
 		return nil
 	}
-	current := filePart{Mark: Mark{Lead: part.Lead}}
-	head, err := current.readHead(s.file)
+	onDisk := filePart{Mark: Mark{Lead: part.Lead}}
+	head, err := onDisk.readHead(s.file)
 	if verifyErr := part.verify(s.file); verifyErr != nil {
 		return verifyErr
 	}
 	// An empty file now has content. That content may be a copy of another file, so the file must be discovered and
 	// checked again, unless this is its last read.
-	if part.Length == 0 && current.Length > 0 && !s.draining {
+	if part.Length == 0 && onDisk.Length > 0 && !s.draining {
 		return errReplaced
 	}
 	// The file no longer begins with the recorded bytes.
-	if part.Length > 0 && err == nil && !part.matchesHead(&current, head) {
+	if part.Length > 0 && err == nil && !part.matchesHead(&onDisk, head) {
 		return errReplaced
 	}
 	// An unreadable head is an error only if nothing has been read from the file yet.
@@ -142,10 +142,10 @@ func (f *follower) refreshHead(s *source, part *filePart) error {
 		return err
 	}
 	if err == nil {
-		part.form = current.form
-		part.Lead = current.Lead
-		part.Length = current.Length
-		part.Head = current.Head
+		part.encoding = onDisk.encoding
+		part.Lead = onDisk.Lead
+		part.Length = onDisk.Length
+		part.Head = onDisk.Head
 	}
 	return nil
 }
@@ -193,7 +193,7 @@ func (f *follower) emitRecord(part *filePart, at int64, record []byte, truncated
 	// A sender represents the origin of log lines, here the file. The node evicts a sender that has been silent for
 	// long.
 	if part.sender == nil || part.sender.IsEvicted() {
-		part.sender = f.in.Sender(part.name(), netip.Addr{})
+		part.sender = f.intake.Sender(part.name(), netip.Addr{})
 		// A file is finite, so the sender's silence must not be reported.
 		part.sender.MarkFinite()
 		if part.Fields != "" && part.Fields != string(record) { // the new sender has not seen the #Fields line

@@ -75,8 +75,8 @@ const (
 	maxBytesPerPoll = 4 << 20 // read from one file in a poll, before the other files get their turn
 )
 
-// source is a followed file.
-type source struct {
+// followedFile is a followed file.
+type followedFile struct {
 	Entry
 	unrotatedPath string
 	file          File // an archive is open only while it is read
@@ -88,11 +88,11 @@ type source struct {
 	wasRotated    bool        // the file was rotated, rather than just named after a date
 }
 
-func (s *source) close() {
-	if s.file != nil {
-		_ = s.file.Close()
+func (f *followedFile) close() {
+	if f.file != nil {
+		_ = f.file.Close()
 	}
-	s.file = nil
+	f.file = nil
 }
 
 // waitingFile is a listed file that is not followed. Normally the next poll tries it again. If parked is set, the file
@@ -105,8 +105,8 @@ type waitingFile struct {
 // follower reads the files of one place. A Mark is the read state of one file, and includes a digest of the file's
 // first bytes (its head), by which the file is recognized. The position is the stored form of all marks.
 type follower struct {
-	in  logs.Intake
-	out logs.Out
+	intake logs.Intake
+	out    logs.Out
 	// receipts reports which lines the node has already stored, to avoid duplicates after a crash. It may be nil.
 	receipts         logs.Receipts
 	reportUnreadable func([]logs.UnreadableFile)
@@ -115,14 +115,14 @@ type follower struct {
 	firstLine        *regexp.Regexp
 	buf              []byte
 
-	followed map[string]*source     // by ID
-	waiting  map[string]waitingFile // by ID
-	problems map[string]problem     // by name
+	followed map[string]*followedFile // by ID
+	waiting  map[string]waitingFile   // by ID
+	problems map[string]problem       // by name
 	// retired holds the marks of files that are not followed now, in case their content reappears.
 	retired          []Mark
 	firstSeenModTime map[string]int64 // by unrotated path: the file's modification time when it was first seen
 	storedTags       map[uint64]int   // tags (identifiers) of lines that were stored before a crash
-	loaded           time.Time
+	positionLoadedAt time.Time
 
 	firstRun       bool // no position is stored: Rules.Start decides where to begin
 	dirty          bool // the marks have changed since the position was stored
@@ -134,14 +134,14 @@ type follower struct {
 
 func newFollower(ctx context.Context, in logs.Intake, place Place, rules Rules) *follower {
 	f := &follower{
-		in:               in,
+		intake:           in,
 		out:              in.Open(logs.Wait),
 		receipts:         logs.ReceiptsOf(ctx),
 		reportUnreadable: logs.UnreadableOf(ctx),
 		place:            place,
 		rules:            rules,
 		buf:              make([]byte, readBytes),
-		followed:         map[string]*source{},
+		followed:         map[string]*followedFile{},
 		waiting:          map[string]waitingFile{},
 		problems:         map[string]problem{},
 		firstSeenModTime: map[string]int64{},
@@ -187,9 +187,9 @@ func Follow(ctx context.Context, in logs.Intake, place Place, rules Rules) error
 	}
 }
 
-// sources returns the followed files, oldest first.
-func (f *follower) sources() []*source {
-	return slices.SortedFunc(maps.Values(f.followed), func(a, b *source) int {
+// followedFiles returns the followed files, oldest first.
+func (f *follower) followedFiles() []*followedFile {
+	return slices.SortedFunc(maps.Values(f.followed), func(a, b *followedFile) int {
 		return cmp.Or(a.Modified.Compare(b.Modified), cmp.Compare(b.Path, a.Path))
 	})
 }
@@ -201,8 +201,8 @@ func (f *follower) poll() (more bool, err error) {
 		return false, err
 	}
 	listed := map[string]Entry{}
-	paths := map[string]bool{}
-	defer f.publishProblems(paths)
+	listedPaths := map[string]bool{}
+	defer f.publishProblems(listedPaths)
 	for _, e := range list {
 		if e.Err != nil {
 			if !e.Rotated && !f.isExcluded(e.Path) {
@@ -221,12 +221,12 @@ func (f *follower) poll() (more bool, err error) {
 			continue
 		}
 		listed[e.ID] = e
-		paths[e.Path] = true
+		listedPaths[e.Path] = true
 	}
 	maps.DeleteFunc(f.waiting, func(id string, _ waitingFile) bool { return listed[id].ID == "" })
 	f.emitted = false
 	// Update the followed files first, because a file that looks new may be one of them under another name.
-	for _, s := range f.sources() {
+	for _, s := range f.followedFiles() {
 		if err := f.handleError(s, f.update(s, listed)); err != nil {
 			return false, err
 		}
@@ -235,7 +235,7 @@ func (f *follower) poll() (more bool, err error) {
 	f.dirty = f.dirty || f.firstRun
 	f.firstRun = false
 	unpacking := false // one archive at a time, to limit memory use
-	for _, s := range f.sources() {
+	for _, s := range f.followedFiles() {
 		if s.isArchive && unpacking {
 			continue
 		}
@@ -256,7 +256,7 @@ func (f *follower) poll() (more bool, err error) {
 
 // handleError handles an error from reading s. An error that concerns only this file is handled here. A fatalError,
 // which is a failure of the node, is returned and stops the input.
-func (f *follower) handleError(s *source, err error) error {
+func (f *follower) handleError(s *followedFile, err error) error {
 	var fatal fatalError
 	switch {
 	case errors.As(err, &fatal):
@@ -270,7 +270,7 @@ func (f *follower) handleError(s *source, err error) error {
 }
 
 // update refreshes s from the listing. It returns errReplaced if the file or its content has disappeared.
-func (f *follower) update(s *source, listed map[string]Entry) error {
+func (f *follower) update(s *followedFile, listed map[string]Entry) error {
 	e := listed[s.ID]
 	isListed := e.ID != ""
 	changed := !s.sameSizeAndTime(e)
@@ -329,7 +329,7 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 
 // drain reads the rest of a file that is reachable only through its open handle. Unless the input must stop, it returns
 // errReplaced, so that the caller stops following the file.
-func (f *follower) drain(s *source, listed map[string]Entry) error {
+func (f *follower) drain(s *followedFile, listed map[string]Entry) error {
 	part := s.parts[0]
 	// an empty rotated copy was replaced by the complete copy, so there is nothing to read
 	if part.Length == 0 && s.Path != s.unrotatedPath {
@@ -367,24 +367,24 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 		rankArchive
 		rankCount
 	)
-	var ranks [rankCount][]Entry
+	var entriesByRank [rankCount][]Entry
 	for id, e := range listed {
 		w := f.waiting[id]
 		staysParked := w.parked && w.sameSizeAndTime(e) && w.Path == e.Path
 		if f.followed[id] != nil || staysParked {
 			continue
 		}
-		name := unrotatedPath(e.Path)
+		logPath := unrotatedPath(e.Path)
 		rank := rankRotated
-		if name == e.Path {
+		if logPath == e.Path {
 			rank = rankUnrotated
 		} else if packedSuffix.MatchString(e.Path) {
 			rank = rankArchive
 		}
-		if _, ok := f.firstSeenModTime[name]; !ok && !e.Rotated {
-			f.firstSeenModTime[name] = e.Modified.UnixNano()
+		if _, ok := f.firstSeenModTime[logPath]; !ok && !e.Rotated {
+			f.firstSeenModTime[logPath] = e.Modified.UnixNano()
 		}
-		ranks[rank] = append(ranks[rank], e)
+		entriesByRank[rank] = append(entriesByRank[rank], e)
 	}
 	openFiles := 0
 	for _, s := range f.followed {
@@ -392,7 +392,7 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 			openFiles++
 		}
 	}
-	for _, entries := range ranks {
+	for _, entries := range entriesByRank {
 		slices.SortFunc(entries, func(a, b Entry) int {
 			return cmp.Or(cmp.Compare(b.Size, a.Size), cmp.Compare(a.Path, b.Path))
 		})
@@ -435,7 +435,7 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 var errTooMany = errors.New("there are more files than the 1024 that an input follows: some are not read")
 
 // readBatch reads the next batch from a file, or from the first unfinished part of an archive.
-func (f *follower) readBatch(s *source) (more bool, err error) {
+func (f *follower) readBatch(s *followedFile) (more bool, err error) {
 	if !s.isArchive {
 		part := s.parts[0]
 		if s.idlePolls > maxIdlePolls && s.Size == part.Offset {
@@ -484,7 +484,7 @@ func (f *follower) isExcluded(name string) bool {
 }
 
 // forget stops following a file and retains its marks.
-func (f *follower) forget(s *source) {
+func (f *follower) forget(s *followedFile) {
 	s.close()
 	delete(f.followed, s.ID)
 	for _, part := range s.parts {
