@@ -125,8 +125,8 @@ type localFiles []string
 // List implements Place.
 func (l localFiles) List() (out []Entry, err error) {
 	for _, pattern := range l {
-		// The widened pattern also finds the rotated and compressed versions of a file. Match below discards the names
-		// that it finds in excess.
+		// The widened pattern also finds the rotated and compressed versions of a file. It can find unrelated names
+		// too, which Match discards below.
 		names, err := filepath.Glob(WidenGlob(pattern))
 		if err != nil {
 			return nil, fmt.Errorf("find %s: %w", pattern, err)

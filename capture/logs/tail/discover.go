@@ -13,23 +13,24 @@ import (
 // errDeferred means that a file is not read yet: it is being written, or is a copy of a followed file.
 var errDeferred = errors.New("not yet")
 
-// errReplaced means that a file no longer has the content that was read.
+// errReplaced means that a file must be discovered again, because it has changed since it was examined.
 var errReplaced = errors.New("the file was replaced")
 
 // startFollowing opens a new file. If its content matches a retired mark, reading resumes there.
 //
 // A Mark is the saved read state of a file. It is retired, that is, moved to f.retired, when the file disappears. A
-// mark identifies the file by its content:
+// part is a plain file or one member of an archive, and each part has its own mark.
 //
-// Lead is the number of leading NUL bytes. Head is the digest of the Length bytes after them. Tail is the digest of the
-// bytes before the read Offset. Checks holds checksums at earlier offsets, called checkpoints.
-//
-// A part is a plain file or one member of an archive, and each part has its own mark.
+// A mark identifies the file by its content, in these fields. Lead is the number of leading NUL bytes. Length is the
+// number of bytes that were sampled after them, at most headBytes; it is not the file's size. Head is the digest of
+// that sample. Tail is the digest of the bytes just before the read Offset. Checks holds checksums of the bytes before
+// earlier offsets, which are called checkpoints.
 func (f *follower) startFollowing(e Entry) (err error) {
 	s := &followedFile{Entry: e, unrotatedPath: unrotatedPath(e.Path), wasRotated: e.Rotated}
 	if f.adoptFinishedArchive(s) {
 		return nil
 	}
+	// f.place is the file system or other location that holds the followed files.
 	s.file, err = f.place.Open(e.Path)
 	if err != nil {
 		return err
@@ -81,7 +82,7 @@ func (f *follower) startFollowing(e Entry) (err error) {
 // adoptFinishedArchive takes over the marks of an unchanged, completely read archive without decompressing it again. It
 // reports whether it did.
 func (f *follower) adoptFinishedArchive(s *followedFile) bool {
-	// Packed is the size of the archive that the mark belongs to.
+	// A mark belongs to this archive if the file ID, the archive's size (Packed) and the modification time all match.
 	isOwnMark := func(m Mark) bool {
 		return m.ID == s.ID && m.Packed == s.Size && m.Modified == s.Modified.UnixNano() && m.Packed > 0
 	}
@@ -104,7 +105,8 @@ func (f *follower) adoptFinishedArchive(s *followedFile) bool {
 	return true
 }
 
-// locateParts finds the resume offset of each part, and drops the parts that are not text.
+// locateParts finds the resume offset of each part, and drops the archive members that are not text. It clears each
+// part's unpacked field when it has finished with the part, to release the decompressed content.
 func (f *follower) locateParts(s *followedFile) error {
 	var parts []*filePart
 	for _, part := range s.parts {
@@ -165,8 +167,8 @@ func (p *filePart) readHead(r io.ReaderAt) (head []byte, err error) {
 }
 
 // checkNotCopy returns errDeferred if part is only a copy of the beginning of a followed file, its original. Log
-// rotation by copying and truncating makes such copies. A file's unrotated path is its path without the suffix that
-// rotation adds.
+// rotation by copying and truncating makes such copies. It returns errReplaced if the original has just been truncated.
+// A file's unrotated path is its path without the suffix that rotation adds.
 func (f *follower) checkNotCopy(s *followedFile, part *filePart, head []byte) error {
 	if part.Length == 0 {
 		return nil
@@ -185,12 +187,14 @@ func (f *follower) checkNotCopy(s *followedFile, part *filePart, head []byte) er
 		if other.isArchive || isOwnRotation {
 			continue
 		}
-		// A file of another log can be the original only if both have the same full head.
+		// A file of another log can be the original only if both files have a full sample of headBytes, with the same
+		// digest.
 		otherPart := other.parts[0]
 		if !sameLog && (isShort || otherPart.Head != part.Head) {
 			continue
 		}
-		// Skip a file that begins differently.
+		// Skip a file that begins differently. The Head digests can be compared only if part's sample is at least as
+		// long as the other file's.
 		if otherPart.Length <= part.Length && !otherPart.matchesHead(part, head) {
 			continue
 		}
@@ -225,8 +229,9 @@ func (m *Mark) matchesHead(part *filePart, head []byte) bool {
 	return m.Length > 0 && m.Length <= len(head) && digest(head[:m.Length]) == m.Head
 }
 
-// resume positions part at the matching mark with the highest offset. It considers the retired marks, and those of
-// followed files with the same head. On a tie, it prefers a mark with the same file ID.
+// resume positions part at the matching mark with the highest offset. It considers the retired marks, and the marks of
+// followed files with the same Head. On a tie, it prefers a mark with the same file ID. If no mark matches, reading
+// starts at offset 0.
 func (f *follower) resume(s *followedFile, part *filePart, head []byte) error {
 	r := s.content(part)
 	marks := slices.Clip(f.retired)
@@ -273,24 +278,28 @@ func (f *follower) resume(s *followedFile, part *filePart, head []byte) error {
 	case alreadyRead || skipsExisting:
 		resumeMark = Mark{Offset: part.size}
 	case bestIsRetired:
+		// The part takes over the retired mark. If the path has changed since, the file was rotated.
 		s.wasRotated = s.wasRotated || resumeMark.Path != s.Path
 		f.retired = slices.Delete(f.retired, bestIndex, bestIndex+1)
 	}
 	if resumeMark.Offset == 0 {
 		return nil
 	}
-	// Skip means that the offset is inside a truncated record, and Fields is the last W3C #Fields line.
+	// Carry over the rest of the read state. Skip means that the offset is inside a truncated record, and Fields is the
+	// last W3C #Fields line.
 	part.Skip = resumeMark.Skip
 	part.Fields = resumeMark.Fields
 	part.Checks = resumeMark.Checks
-	// A mark without Tail was made just above or by an older release, so it lacks the #Fields line. Search the file for
-	// that line if its head has one. Removing the NUL bytes lets the search work on UTF-16 too.
+	// A mark without Tail lacks the #Fields line. Such a mark was either created in the switch above or stored by an
+	// older release. If the file's first bytes contain a #Fields line, search for the last one before the offset.
+	// Removing the NUL bytes lets that check work on UTF-16 too.
 	if resumeMark.Tail == 0 {
 		headWithoutNULs := bytes.ReplaceAll(head, []byte{0}, nil)
 		if bytes.Contains(headWithoutNULs, []byte(fieldsLine)) {
 			part.Fields = lastFields(io.NewSectionReader(r, 0, resumeMark.Offset))
 		}
 	}
+	// Align moves the offset to a character boundary of the file's encoding.
 	return part.advance(r, min(part.encoding.Align(resumeMark.Offset), part.size))
 }
 
@@ -311,7 +320,8 @@ func (f *follower) isAlreadyReadCopy(s *followedFile, part *filePart, head []byt
 		if part.Modified > m.Modified && !isLegacyMark && !part.archiveTruncated {
 			continue
 		}
-		// Both must begin with the same bytes, and belong to the same log.
+		// Both must begin with the same bytes, and belong to the same log. The Head digests can be compared only if the
+		// copy's sample is at least as long as the mark's.
 		if m.Length <= part.Length && !m.matchesHead(part, head) {
 			continue
 		}
@@ -322,7 +332,9 @@ func (f *follower) isAlreadyReadCopy(s *followedFile, part *filePart, head []byt
 		if isLegacyMark && m.Length == headBytes && matchedOffset == 0 {
 			return true, nil
 		}
-		// Compare the mark's checksums at each checkpoint within the copy. One mismatch rules the mark out.
+		// Compare the mark's checksums at each checkpoint within the copy. m.Checks holds checkDigits characters for
+		// each checkpoint. verifiedOffset becomes the last such checkpoint, or 0 after any mismatch, which rules the
+		// mark out.
 		verifiedOffset := int64(0)
 		for i := 0; i < len(m.Checks)/checkDigits && m.checkpoint(i) <= part.size; i++ {
 			b, err := bytesBefore(s.content(part), m.checkpoint(i))
@@ -363,7 +375,8 @@ func (f *follower) isCommonHeader(s *followedFile, part *filePart, offset int64)
 	return false
 }
 
-// isSharedPrefix reports whether another file has the same checksums as m up to offset.
+// isSharedPrefix reports whether another file has the same checksums as m up to offset. A mark with a different Tail is
+// taken to belong to another file.
 func (f *follower) isSharedPrefix(m Mark, offset int64) bool {
 	checkpointCount := 0
 	for m.checkpoint(checkpointCount) <= offset {

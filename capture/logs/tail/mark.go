@@ -14,39 +14,45 @@ import (
 )
 
 // Mark is the stored read state of one log file. It holds the read offset, and digests by which the file's content is
-// recognized after a rotation. Offsets count decompressed bytes. Older releases write and read only the first five
-// fields.
+// recognized after a rotation. Offsets count decompressed bytes.
+//
+// Head is a digest of the beginning of the file. It covers Length bytes, and skips the Lead NUL bytes with which the
+// file may begin. Tail is a digest of the last bytes that were read.
+//
+// Older releases write and read only the first five fields.
 type Mark struct {
 	Path   string `json:"path"`
 	ID     string `json:"id"`
 	Offset int64  `json:"offset"` // everything before it was committed
-	Head   uint64 `json:"head"`   // digest of the Length bytes that start at Lead
+	Head   uint64 `json:"head"`   // digest of the Length bytes that start at the offset Lead
 	Length int    `json:"length"`
 
 	Lead   int64  `json:"lead,omitempty"`   // number of leading NUL bytes
-	Tail   uint64 `json:"tail,omitempty"`   // digest of the bytes before Offset
-	Skip   bool   `json:"skip,omitempty"`   // Offset is inside a truncated record
+	Tail   uint64 `json:"tail,omitempty"`   // digest of up to tailBytes bytes before Offset
+	Skip   bool   `json:"skip,omitempty"`   // Offset is in a truncated record, whose rest is to be skipped
 	Fields string `json:"fields,omitempty"` // the last W3C #Fields line
 	// Checks holds one checksum, of checkDigits hexadecimal digits, for each checkpoint before Offset. Checkpoints are
 	// fixed offsets in the file; see checkpoint. The checksums are used to recognize a shorter copy of the file.
 	Checks   string `json:"checks,omitempty"`
 	Modified int64  `json:"modified,omitempty"` // the file's modification time at the last read, in nanoseconds
-	Packed   int64  `json:"packed,omitempty"`   // size of the containing archive
-	Done     bool   `json:"done,omitempty"`     // in an archive, and completely read
+	Packed   int64  `json:"packed,omitempty"`   // size of the archive that contains the file, if any
+	Done     bool   `json:"done,omitempty"`     // the file is in an archive, and has been read completely
 }
 
 // positionEntry is an element of the stored position, which is the JSON list in which an input saves its progress.
-// There is one element for each file. One more element has an empty Mark, and holds the state of the whole input in the
-// other fields.
+// There is one element for each file, with only Mark set. One more element has an empty Mark, and uses the other fields
+// for the state of the whole input.
 type positionEntry struct {
 	Mark
-	// Since maps the path of each log, as it is before rotation, to the modification time that its file had when it was
-	// first seen.
+	// Since maps the path of each log, without any rotation suffix, to the modification time that its file had when it
+	// was first seen.
 	Since map[string]int64 `json:"since,omitempty"`
-	// From is a point in the node's event journal. From that point on, the journal may hold lines that the marks do not
-	// cover yet. After a crash, those lines are looked up so that they are not stored twice.
+	// From is a position in the node's event journal, where emitted lines are stored. From that position on, the
+	// journal may hold lines that lie beyond the marks' offsets. After a crash, those lines are looked up so that they
+	// are not stored twice.
 	From uint64 `json:"from,omitempty"`
-	// tags (see recordTag) of lines that are already stored although the marks do not cover them
+	// Given holds the tags (see recordTag) of lines that lie beyond the marks' offsets but were already given to the
+	// journal.
 	Given []uint64 `json:"given,omitempty"`
 }
 
@@ -54,7 +60,7 @@ const (
 	positionKey  = "files"
 	tailBytes    = 256
 	checkDigits  = 8
-	storedTagTTL = time.Hour // after this, an already stored line is not expected in any file
+	storedTagTTL = time.Hour // time after loading for which the tags of already stored lines are kept
 )
 
 func digest(b []byte) uint64 {
@@ -152,13 +158,15 @@ func (f *follower) loadPosition() error {
 		return fmt.Errorf("load file read positions: %w", err)
 	}
 	for _, entry := range all {
-		// Every loaded mark starts as retired, which means that it belongs to no followed file until its content is
-		// found again.
+		// A retired mark is one that belongs to no followed file. Every loaded mark starts as retired, until a file
+		// with its content is found. An entry with Length 0 has no digest by which a file could be recognized, so it
+		// yields no mark.
 		if entry.Length > 0 {
 			f.retired = append(f.retired, entry.Mark)
 		}
 		maps.Copy(f.firstSeenModTime, entry.Since)
-		// f.receipts reports which of this input's lines the node has stored in its journal.
+		// Add the lines that reached the journal after the position was saved. f.receipts looks them up, and may be
+		// nil.
 		if entry.From != 0 && f.receipts != nil {
 			tags, err := f.receipts.Since(entry.From)
 			if err != nil {
@@ -172,6 +180,7 @@ func (f *follower) loadPosition() error {
 		}
 	}
 	f.positionLoadedAt = time.Now()
+	// The files that will be followed may differ from the stored ones, so make prepareToEmit save the position.
 	f.hasUnsavedFile = true
 	return nil
 }

@@ -21,9 +21,12 @@ const (
 
 // filePart is the read state of a plain file, or of one member of an archive.
 //
-// The embedded Mark is the part of that state that is saved. Its Offset is how far the file has been read, and Lead is
-// the number of leading NUL bytes. The first bytes after those are called the head, and identify the file. Head is
-// their digest. Length is their number, not the length of the file.
+// The embedded Mark is the portion of that state that is saved. Mark.Offset is the end of the last record that was
+// emitted, and Mark.Lead is the number of leading NUL bytes. The first bytes after those are called the head, and
+// identify the file. Mark.Head is the digest of the head, and Mark.Length is the length of the head, not of the file.
+//
+// The fields memberName, memberIndex and unpacked are used only for a member of an archive. unpacked reads the member's
+// decompressed content.
 type filePart struct {
 	Mark
 	encoding logfile.Form
@@ -32,7 +35,7 @@ type filePart struct {
 	size             int64 // size at discovery
 	memberName       string
 	memberIndex      int
-	archiveTruncated bool // its archive is truncated
+	archiveTruncated bool // the archive that holds this member is truncated
 	unpacked         io.ReaderAt
 }
 
@@ -62,8 +65,8 @@ func (w window) ReadAt(p []byte, at int64) (int, error) {
 	return int(nulCount) + n, err
 }
 
-// read emits a file's new records, and reports whether there are more. It stops after about maxBytesPerPoll, so that
-// the other files get their turn.
+// read emits the new records of one part of the followed file s, and reports whether there are more. It stops after
+// about maxBytesPerPoll, so that the other files get their turn.
 //
 // lastRead means that the file will not be read again. In that case read continues to the end. It then also emits an
 // unterminated last line, unless the file continues under another name.
@@ -72,7 +75,8 @@ func (f *follower) read(s *followedFile, part *filePart, lastRead bool) (more bo
 	if err := f.refreshHead(s, part); err != nil {
 		return false, err
 	}
-	// final means that the file will not grow, so an unterminated line at its end is complete.
+	// final means that the file will not grow, so an unterminated line at its end is complete. That is the case if the
+	// file has disappeared for good, is in a complete archive, or was renamed by log rotation and has been idle since.
 	goneForGood := lastRead && !s.mayContinue
 	inCompleteArchive := s.isArchive && !part.archiveTruncated
 	idleTime := time.Duration(s.idlePolls) * f.rules.Every
@@ -82,7 +86,7 @@ func (f *follower) read(s *followedFile, part *filePart, lastRead bool) (more bo
 	startOffset := part.Offset
 	readOffset := max(part.Offset, part.Lead)
 	for lastRead || part.Offset-startOffset < maxBytesPerPoll {
-		// Also read the bytes before at, from which the mark's checksums are computed.
+		// Also read up to tailBytes before the read offset, because the mark's checksums are computed from them.
 		start := max(0, readOffset-tailBytes)
 		n, err := r.ReadAt(f.buf, start)
 		if err != nil && !errors.Is(err, io.EOF) {
@@ -118,8 +122,10 @@ func (p *filePart) verify(r io.ReaderAt) error {
 	return err
 }
 
-// refreshHead extends the head digest of a file that was shorter than headBytes.
+// refreshHead extends the head of a file that was shorter than headBytes when the head was last read. It returns
+// errReplaced if the file has to be treated as a new one.
 func (f *follower) refreshHead(s *followedFile, part *filePart) error {
+	// Length excludes trailing NUL bytes, so a complete head can be one byte short, as in UTF-16.
 	if s.isArchive || part.Length >= headBytes-1 {
 		return nil
 	}
@@ -190,8 +196,8 @@ func (f *follower) emitRecord(part *filePart, at int64, record []byte, truncated
 	if bytes.HasPrefix(record, []byte(fieldsLine)) {
 		part.Fields = string(record)
 	}
-	// A sender represents the origin of log lines, here the file. The node evicts a sender that has been silent for
-	// long.
+	// A sender represents the origin of log lines, here the file. The node evicts a sender that has been silent for a
+	// long time, in which case a new one is needed.
 	if part.sender == nil || part.sender.IsEvicted() {
 		part.sender = f.intake.Sender(part.name(), netip.Addr{})
 		// A file is finite, so the sender's silence must not be reported.
@@ -202,6 +208,7 @@ func (f *follower) emitRecord(part *filePart, at int64, record []byte, truncated
 			}
 		}
 	}
+	// f.receipts is set if the node can report which lines it has already stored.
 	if f.receipts != nil {
 		// Skip a record that was already stored before a crash. Such records are identified by a tag, which is computed
 		// from the offset and the content. The #Fields line is always passed on, because later lines need it.

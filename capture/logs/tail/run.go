@@ -27,8 +27,9 @@ type Entry struct {
 	Path, ID string
 	Size     int64
 	Modified time.Time
-	// Rotated means that the file's current name matches no pattern, but its name before rotation does: app.log.1 for
-	// the pattern app.log. Such a file is read only if it is not older than app.log was when the input first saw it.
+	// Rotated means that the file's current name matches no pattern, but its name before rotation does, as with
+	// app.log.1 for the pattern app.log. Such a file is skipped if it is older than the modification time that app.log
+	// had when the input first saw it.
 	Rotated bool
 	Err     error // why the path, which may be a pattern, cannot be examined; if set, the entry is not read
 }
@@ -75,7 +76,8 @@ const (
 	maxBytesPerPoll = 4 << 20 // read from one file in a poll, before the other files get their turn
 )
 
-// followedFile is a followed file.
+// followedFile is a file that is being read. unrotatedPath is its path without the suffix that rotation adds: app.log
+// for app.log.1.
 type followedFile struct {
 	Entry
 	unrotatedPath string
@@ -102,8 +104,11 @@ type waitingFile struct {
 	parked bool
 }
 
-// follower reads the files of one place. A Mark is the read state of one file, and includes a digest of the file's
-// first bytes (its head), by which the file is recognized. The position is the stored form of all marks.
+// follower reads the files of one Place.
+//
+// A Mark is the read state of one file. It includes a digest of the file's first bytes (its head), by which the file is
+// recognized after a rename. The position is the stored form of all marks, from which the follower resumes after a
+// restart.
 type follower struct {
 	intake logs.Intake
 	out    logs.Out
@@ -121,20 +126,22 @@ type follower struct {
 	// retired holds the marks of files that are not followed now, in case their content reappears.
 	retired          []Mark
 	firstSeenModTime map[string]int64 // by unrotated path: the file's modification time when it was first seen
-	storedTags       map[uint64]int   // tags (identifiers) of lines that were stored before a crash
+	storedTags       map[uint64]int   // counts, by tag (line identifier), the lines that were stored before a crash
 	positionLoadedAt time.Time
 
 	firstRun       bool // no position is stored: Rules.Start decides where to begin
 	dirty          bool // the marks have changed since the position was stored
 	hasUnsavedFile bool // a followed file is missing from the stored position
-	// the stored position says from where to search the node's event journal for stored lines after a crash
+	// journalPointSaved is set while the stored position includes a point in the node's event journal. After a crash,
+	// the journal is searched from that point for lines that are already stored.
 	journalPointSaved bool
 	emitted           bool // a record was emitted in the current poll
 }
 
 func newFollower(ctx context.Context, in logs.Intake, place Place, rules Rules) *follower {
 	f := &follower{
-		intake:           in,
+		intake: in,
+		// Wait makes the follower block while the node cannot accept more lines.
 		out:              in.Open(logs.Wait),
 		receipts:         logs.ReceiptsOf(ctx),
 		reportUnreadable: logs.UnreadableOf(ctx),
@@ -223,6 +230,7 @@ func (f *follower) poll() (more bool, err error) {
 		listed[e.ID] = e
 		listedPaths[e.Path] = true
 	}
+	// Forget the waiting files that are no longer listed.
 	maps.DeleteFunc(f.waiting, func(id string, _ waitingFile) bool { return listed[id].ID == "" })
 	f.emitted = false
 	// Update the followed files first, because a file that looks new may be one of them under another name.
@@ -284,6 +292,7 @@ func (f *follower) update(s *followedFile, listed map[string]Entry) error {
 	if !isListed {
 		return f.drain(s, listed)
 	}
+	// The file was renamed. Clearing a part's sender makes its later lines carry the new name.
 	if e.Path != s.Path {
 		s.unrotatedPath = unrotatedPath(e.Path)
 		s.wasRotated = true
@@ -299,6 +308,7 @@ func (f *follower) update(s *followedFile, listed map[string]Entry) error {
 	}
 	firstPart := s.parts[0]
 	if e.ID == e.Path { // the place has no stable IDs, so reopen the path: it may now name another file
+		// A file that has not changed for several polls need not be reopened.
 		if s.idlePolls > maxIdlePolls {
 			return nil
 		}
@@ -306,6 +316,7 @@ func (f *follower) update(s *followedFile, listed map[string]Entry) error {
 		if err != nil {
 			return err
 		}
+		// verify returns errReplaced if the content no longer matches the checksums in the mark.
 		if err := firstPart.verify(file); err != nil {
 			_ = file.Close()
 			if errors.Is(err, errReplaced) {
@@ -331,7 +342,8 @@ func (f *follower) update(s *followedFile, listed map[string]Entry) error {
 // errReplaced, so that the caller stops following the file.
 func (f *follower) drain(s *followedFile, listed map[string]Entry) error {
 	part := s.parts[0]
-	// an empty rotated copy was replaced by the complete copy, so there is nothing to read
+	// An empty file under a rotated name was a copy in progress. The complete copy has replaced it, so there is nothing
+	// to read.
 	if part.Length == 0 && s.Path != s.unrotatedPath {
 		return errReplaced
 	}
@@ -434,10 +446,12 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 
 var errTooMany = errors.New("there are more files than the 1024 that an input follows: some are not read")
 
-// readBatch reads the next batch from a file, or from the first unfinished part of an archive.
+// readBatch reads the next batch from a file, or from the first unfinished part of an archive. It reports whether more
+// may be ready. For an archive, that is true until a call finds no unfinished part.
 func (f *follower) readBatch(s *followedFile) (more bool, err error) {
 	if !s.isArchive {
 		part := s.parts[0]
+		// Skip a file that is fully read and has been idle long enough for its last multi-line record to be complete.
 		if s.idlePolls > maxIdlePolls && s.Size == part.Offset {
 			return false, nil
 		}
