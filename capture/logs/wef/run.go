@@ -37,7 +37,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		return fmt.Errorf("listen for Windows hosts: %w", err)
 	}
 	in.Listening(l.Addr())
-	handler := &collector{in: in, channels: c.Channels, messageSlots: make(chan struct{}, maxConcurrentMessages)}
+	handler := &collector{intake: in, channels: c.Channels, messageSlots: make(chan struct{}, maxConcurrentMessages)}
 	server := &http.Server{
 		Handler:        handler,
 		BaseContext:    func(net.Listener) context.Context { return ctx },
@@ -59,7 +59,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 // collector serves Windows Event Forwarding over HTTPS. It identifies each host by its client certificate, and handles
 // one message of a host at a time.
 type collector struct {
-	in           logs.Intake
+	intake       logs.Intake
 	channels     []string
 	messageSlots chan struct{}
 	requests     logs.Requests
@@ -86,7 +86,7 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	host = strings.ToLower(host)
 	remote, _ := netip.ParseAddrPort(r.RemoteAddr) // a TCP address always parses
-	sender := c.in.Sender(host, remote.Addr().Unmap())
+	sender := c.intake.Sender(host, remote.Addr().Unmap())
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, bodyMax))
 	if err == nil && len(body) == 0 { // Windows first probes authentication with an empty request
 		return
@@ -108,9 +108,9 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusNoContent)
 	default:
 		// encoding to UTF-16 cannot fail
-		wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(response)
+		encoded, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(response)
 		w.Header().Set("Content-Type", "application/soap+xml;charset=UTF-16")
-		_, _ = io.WriteString(w, wide) // a host that gets no response resends
+		_, _ = io.WriteString(w, encoded) // a host that gets no response resends
 	}
 }
 
@@ -121,13 +121,13 @@ func (c *collector) handleMessage(r *http.Request, host string, sender *logs.Sen
 		issuer := chain[min(1, len(chain)-1)] // the second certificate of the chain, or the only one
 		// The bookmark tells the host where to resume sending. The method store has saved it as the host's read
 		// position.
-		bookmark, err := c.in.Position(host)
+		bookmark, err := c.intake.Position(host)
 		body := enumerateResponse(r.Host, issuer, c.channels, string(bookmark))
 		return reply(e, actionEnumerate+"Response", body), err
 	case actionEvents:
 		ack := reply(e, actionAck, "")
 		// requests.Store delays a shutdown until the events are written.
-		return ack, c.requests.Store(func() error { return c.store(r.Context(), host, sender, e) })
+		return ack, c.requests.Store(func() error { return c.storeEvents(r.Context(), host, sender, e) })
 	case actionHeartbeat:
 		// A heartbeat has no events. Record only the time of the contact.
 		sender.RecordLookup(time.Now())
@@ -139,17 +139,17 @@ func (c *collector) handleMessage(r *http.Request, host string, sender *logs.Sen
 	return reply(e, actionAck, ""), nil
 }
 
-// store writes the events and the bookmark of a message. If the event store is overloaded, it refuses the message
+// storeEvents writes the events and the bookmark of a message. If the event store is overloaded, it refuses the message
 // before writing anything. After the first event it waits instead of refusing, because the host would resend the whole
 // message and duplicate the events already written.
-func (c *collector) store(ctx context.Context, host string, sender *logs.Sender, e envelope) error {
+func (c *collector) storeEvents(ctx context.Context, host string, sender *logs.Sender, e envelope) error {
 	// An empty commit with the policy logs.Refuse fails if the event store is overloaded, and writes nothing.
-	if err := cmp.Or(ctx.Err(), c.in.Open(logs.Refuse).Commit(ctx)); err != nil {
+	if err := cmp.Or(ctx.Err(), c.intake.Open(logs.Refuse).Commit(ctx)); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*requestTimeout)
 	defer cancel()
-	out := c.in.Open(logs.Wait)
+	out := c.intake.Open(logs.Wait)
 	for _, text := range e.Events {
 		if !isFromHost(text, host) {
 			sender.Malformed("computer", []byte(text), time.Now())
@@ -163,5 +163,5 @@ func (c *collector) store(ctx context.Context, host string, sender *logs.Sender,
 	if e.Bookmark.XML == "" || len(e.Bookmark.XML) > bookmarkMax {
 		return nil
 	}
-	return c.in.Keep(host, []byte(e.Bookmark.XML))
+	return c.intake.Keep(host, []byte(e.Bookmark.XML))
 }

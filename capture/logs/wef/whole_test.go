@@ -33,13 +33,13 @@ func (i interrupted) Commit(ctx context.Context) error { return cmp.Or(ctx.Err()
 func TestAMessageIsStoredWholeOrNotAtAll(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	in := interrupted{Intake: logstest.New(t), stop: stop}
-	c, from, e := &collector{in: in}, in.Sender("pc1", netip.Addr{}),
+	c, from, e := &collector{intake: in}, in.Sender("pc1", netip.Addr{}),
 		must(parse(sent(actionEvents, "pc1", "pc1", "pc1")))
-	if err := c.store(ctx, "pc1", from, e); err != nil || len(in.Lines(0)) != 3 {
+	if err := c.storeEvents(ctx, "pc1", from, e); err != nil || len(in.Lines(0)) != 3 {
 		t.Errorf("%d of 3 events: %v", len(in.Lines(0)), err)
 	}
 	in.SetFull(false)
-	if err := c.store(ctx, "pc1", from, e); err == nil || len(in.Lines(0)) != 3 {
+	if err := c.storeEvents(ctx, "pc1", from, e); err == nil || len(in.Lines(0)) != 3 {
 		t.Errorf("%d events after the stop: %v", len(in.Lines(0)), err)
 	}
 }
