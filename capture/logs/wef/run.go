@@ -49,6 +49,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	stopWatching := context.AfterFunc(ctx, func() { _ = l.Close() })
 	defer stopWatching()
 	err = server.Serve(tls.NewListener(logs.LimitConnections(in, l), tlsConfig))
+	// Let the requests that are being stored finish, so that their hosts do not send the same events again.
 	handler.requests.Stop(ctx, server)
 	if ctx.Err() != nil {
 		return nil
@@ -114,13 +115,13 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// handleMessage handles one WS-Management message and returns the response, or "" if the message needs none.
 func (c *collector) handleMessage(r *http.Request, host string, sender *logs.Sender, e envelope) (string, error) {
 	switch e.Action {
 	case actionEnumerate: // the host asks which events it should send
 		chain := r.TLS.VerifiedChains[0]
 		issuer := chain[min(1, len(chain)-1)] // the second certificate of the chain, or the only one
-		// The bookmark tells the host where to resume sending. The method store has saved it as the host's read
-		// position.
+		// The bookmark tells the host where to resume sending. storeEvents has saved it as the host's read position.
 		bookmark, err := c.intake.Position(host)
 		body := enumerateResponse(r.Host, issuer, c.channels, string(bookmark))
 		return reply(e, actionEnumerate+"Response", body), err
@@ -140,8 +141,8 @@ func (c *collector) handleMessage(r *http.Request, host string, sender *logs.Sen
 }
 
 // storeEvents writes the events and the bookmark of a message. If the event store is overloaded, it refuses the message
-// before writing anything. After the first event it waits instead of refusing, because the host would resend the whole
-// message and duplicate the events already written.
+// before writing anything. Once it has begun to write, it waits instead of refusing. Otherwise the host would resend
+// the whole message and duplicate the events already written.
 func (c *collector) storeEvents(ctx context.Context, host string, sender *logs.Sender, e envelope) error {
 	// An empty commit with the policy logs.Refuse fails if the event store is overloaded, and writes nothing.
 	if err := cmp.Or(ctx.Err(), c.intake.Open(logs.Refuse).Commit(ctx)); err != nil {
@@ -151,6 +152,7 @@ func (c *collector) storeEvents(ctx context.Context, host string, sender *logs.S
 	defer cancel()
 	out := c.intake.Open(logs.Wait)
 	for _, text := range e.Events {
+		// Reject an event that names another computer than the authenticated host.
 		if !isFromHost(text, host) {
 			sender.Malformed("computer", []byte(text), time.Now())
 		} else if err := out.Line(sender, []byte(strings.TrimSpace(text))); err != nil {
@@ -163,5 +165,6 @@ func (c *collector) storeEvents(ctx context.Context, host string, sender *logs.S
 	if e.Bookmark.XML == "" || len(e.Bookmark.XML) > bookmarkMax {
 		return nil
 	}
+	// Save the bookmark as the host's read position.
 	return c.intake.Keep(host, []byte(e.Bookmark.XML))
 }
