@@ -28,7 +28,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 // NewReader returns a function that parses one line of the named file into e. The function returns logs.ErrSkip for
 // header and empty lines, and is not safe for concurrent use.
 func NewReader() func(file string, line []byte, e *event.Event) error {
-	r := &reader{files: map[string]*columns{}, readHeader: readHeader}
+	r := &reader{columnsByFile: map[string]*columns{}, readHeader: readHeader}
 	return r.read
 }
 

@@ -81,9 +81,9 @@ type columns struct {
 const filesMax = 4096
 
 type reader struct {
-	parser     fastjson.Parser
-	files      map[string]*columns
-	readHeader func(path string) ([]byte, error)
+	parser        fastjson.Parser
+	columnsByFile map[string]*columns
+	readHeader    func(path string) ([]byte, error)
 }
 
 // read parses one line of a file into e.
@@ -91,20 +91,20 @@ func (r *reader) read(file string, line []byte, e *event.Event) error {
 	if len(line) > 0 && line[0] == '{' {
 		return r.readJSON(file, line, e)
 	}
-	c := r.files[file]
+	c := r.columnsByFile[file]
 	if c == nil {
-		if len(r.files) >= filesMax {
-			clear(r.files)
+		if len(r.columnsByFile) >= filesMax {
+			clear(r.columnsByFile)
 		}
 		c = newColumns()
-		r.files[file] = c
+		r.columnsByFile[file] = c
 		if len(line) > 0 && line[0] != '#' { // reading resumed in the middle of the file
 			text, err := r.readHeader(file)
 			if err != nil {
 				return fmt.Errorf("read the columns of %s: %w", file, err)
 			}
-			for head := range bytes.SplitSeq(text, []byte("\n")) {
-				c.parseHeaderLine(head)
+			for headerLine := range bytes.SplitSeq(text, []byte("\n")) {
+				c.parseHeaderLine(headerLine)
 			}
 		}
 	}
@@ -195,8 +195,8 @@ func isListColumn(logName, name string) bool {
 	if !ok {
 		return false
 	}
-	_, list := n.Type()
-	return list
+	_, isList := n.Type()
+	return isList
 }
 
 func fieldFor(e *event.Event, logName, name string) event.Name {
@@ -215,11 +215,11 @@ func (r *reader) readJSON(file string, line []byte, e *event.Event) error {
 	if err != nil {
 		return fmt.Errorf("read a line of Zeek: %w", err)
 	}
-	declared := v.GetStringBytes("_path")
-	if declared == nil {
-		declared = v.GetStringBytes("@stream")
+	declaredLogName := v.GetStringBytes("_path")
+	if declaredLogName == nil {
+		declaredLogName = v.GetStringBytes("@stream")
 	}
-	logName := logNameOf(string(declared), file)
+	logName := logNameOf(string(declaredLogName), file)
 	initEvent(e, logName, line)
 	v.GetObject().Visit(func(key []byte, v *fastjson.Value) {
 		name := string(key)

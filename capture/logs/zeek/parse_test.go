@@ -45,8 +45,8 @@ func TestRecords(t *testing.T) {
 		"zeek.dns.rtt":      "",
 	}
 	r := &reader{
-		files:      map[string]*columns{},
-		readHeader: func(string) ([]byte, error) { return nil, errors.New("no need") },
+		columnsByFile: map[string]*columns{},
+		readHeader:    func(string) ([]byte, error) { return nil, errors.New("no need") },
 	}
 	for line := range strings.SplitSeq(strings.TrimSpace(head), "\n") {
 		if err := r.read("x.log", []byte(line), nil); !errors.Is(err, logs.ErrSkip) {
@@ -56,8 +56,8 @@ func TestRecords(t *testing.T) {
 	f(r, "x.log", dnsLine, "dns", event.ClassTraffic, dns)
 	// After a restart the columns are found at the beginning of the file.
 	f(&reader{
-		files:      map[string]*columns{},
-		readHeader: func(string) ([]byte, error) { return []byte(head + dnsLine), nil },
+		columnsByFile: map[string]*columns{},
+		readHeader:    func(string) ([]byte, error) { return []byte(head + dnsLine), nil },
 	}, "x.log", dnsLine, "dns", event.ClassTraffic, dns)
 	f(r, "notice.log", `{"ts":1521911720.865716,"id.orig_h":"10.1.1.1","note":"Scan::Port_Scan","msg":"scanned"}`,
 		"zeek", event.ClassAlert, map[string]string{"rule.name": "Scan::Port_Scan", "source.ip": "10.1.1.1"})
@@ -70,7 +70,7 @@ func FuzzRead(f *testing.F) {
 	f.Add([]byte(`{"ts":1,"a":[1,2],"id_orig_h":"x"}`))
 	f.Add([]byte("#separator \\x\n#fields\ta\nb"))
 	f.Fuzz(func(_ *testing.T, text []byte) {
-		r := &reader{files: map[string]*columns{}, readHeader: func(string) ([]byte, error) { return text, nil }}
+		r := &reader{columnsByFile: map[string]*columns{}, readHeader: func(string) ([]byte, error) { return text, nil }}
 		for line := range strings.SplitSeq(string(text), "\n") {
 			var e event.Event
 			e.Reset("zeek", time.Time{})
