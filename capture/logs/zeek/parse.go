@@ -78,6 +78,7 @@ type columns struct {
 	unset        string
 }
 
+// filesMax limits the number of files whose headers are cached. At the limit, the cache is cleared.
 const filesMax = 4096
 
 type reader struct {
@@ -144,7 +145,8 @@ func newColumns() *columns {
 	return &columns{separator: "\t", setSeparator: ",", empty: "(empty)", unset: "-"}
 }
 
-// parseHeaderLine parses a line that begins with '#'.
+// parseHeaderLine parses a line that begins with '#'. In the #separator line, a space follows the name. In all other
+// lines, the separator that it has declared does.
 func (c *columns) parseHeaderLine(line []byte) {
 	name, rest, _ := strings.Cut(strings.TrimRight(string(line), "\r"), " ")
 	if name == "#separator" {
@@ -223,6 +225,7 @@ func (r *reader) readJSON(file string, line []byte, e *event.Event) error {
 	initEvent(e, logName, line)
 	v.GetObject().Visit(func(key []byte, v *fastjson.Value) {
 		name := string(key)
+		// Accept id_orig_h as another spelling of id.orig_h, and so on.
 		if rest, ok := strings.CutPrefix(name, "id_"); ok {
 			name = "id." + rest
 		}
